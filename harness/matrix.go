@@ -67,7 +67,7 @@ func (s *selection) run(ctx context.Context) (*report.Matrix, time.Duration, err
 	if s.full {
 		size = scenario.Full
 	}
-	lab, leave, err := openLab(ctx, s.bug, scenario.Options{Size: size, Brief: s.keep == "", Columns: columns})
+	lab, leave, err := openLab(ctx, s.bug, scenario.Options{Size: size, Brief: s.keep == "", Columns: columns, World: s.world})
 	if err != nil {
 		return nil, 0, err
 	}

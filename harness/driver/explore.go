@@ -7,7 +7,9 @@ import (
 	"io"
 	"reflect"
 	"runtime/debug"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"zeyrho/harness/check"
@@ -62,24 +64,30 @@ func runExplore(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	r := report{What: c.what, Verdict: "pass", Programs: map[string]int{}}
-	for _, p := range programs {
-		var got explore.Report
-		switch {
-		case c.schedule == "":
-			got, err = explore.Exhaustive(p.setup(sys), p.bounds)
-		case p.name == name:
-			got, err = explore.Replay(p.setup(sys), schedule)
-		default:
-			continue
-		}
-		if err != nil {
-			return fmt.Errorf("driver: explore %s: %w", p.name, err)
-		}
-		r.add(p.name, got)
+	if c.schedule != "" {
+		programs = slices.DeleteFunc(programs, func(p program) bool { return p.name != name })
 	}
-	if r.Schedules == 0 {
+	if len(programs) == 0 {
 		return fmt.Errorf("driver: %s has no program %q", c.what, name)
+	}
+	got, failed := make([]explore.Report, len(programs)), make([]error, len(programs))
+	var all sync.WaitGroup
+	for i, p := range programs { // they share nothing, so every processor can help
+		all.Go(func() {
+			if c.schedule == "" {
+				got[i], failed[i] = explore.Exhaustive(p.setup(sys), p.bounds)
+			} else {
+				got[i], failed[i] = explore.Replay(p.setup(sys), schedule)
+			}
+		})
+	}
+	all.Wait()
+	r := report{What: c.what, Verdict: "pass", Programs: map[string]int{}}
+	for i, p := range programs {
+		if failed[i] != nil {
+			return fmt.Errorf("driver: explore %s: %w", p.name, failed[i])
+		}
+		r.add(p.name, got[i])
 	}
 	return r.write(c, out)
 }

@@ -13,18 +13,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	cluster "zeyrho/harness/search"
 	"zeyrho/harness/sim"
 )
 
-// What needs a cluster is left out with the tag early: the driver is then built in a fifth of the
-// time, and steps 01 to 04 need no more.
-var clusterVerbs = map[string]verb{
-	"sim":     {"let a cluster of step 05 or 06 live in a simulated world (-scenario)", runSim},
-	"search":  {"try everything that can happen to a small cluster of step 07 (-what)", runSearch},
-	"clients": {"several clients share their messages to a cluster of step 07 (-connect)", runClients},
-	"txns":    {"several clients use the transactions of a cluster of step 08 (-connect, -what)", runTxns},
-	"moment":  {"list the keys of a cluster of step 08 slowly, while somebody writes (-connect)", runMoment},
+var simVerbs = map[string]verb{
+	"sim": {"let a cluster of steps 05 to 08 live in a simulated world (-scenario)", runSim},
 }
 
 // runSim lets a cluster live in a simulated world. The history goes to -out; on
@@ -86,26 +79,4 @@ func writeSim(out io.Writer, r *sim.Report) {
 		fmt.Fprintf(out, "%s: %s\n", r.Checker, r.Reason)
 		fmt.Fprintf(out, "Again: go run ./harness/driver sim -column %s -scenario %s -seed %d\n", r.Column, r.Scenario, r.Seed)
 	}
-}
-
-// runSearch tries everything that can happen to a small cluster of step 07.
-func runSearch(c config, out io.Writer) error {
-	debug.SetGCPercent(400) // most of what is made stays
-	w, err := cluster.Find(c.what)
-	if err != nil {
-		return fmt.Errorf("driver: %w", err)
-	}
-	r, err := cluster.Run(w)
-	if err != nil {
-		return fmt.Errorf("driver: %w", err)
-	}
-	if c.story {
-		fmt.Fprintf(out, "%s%s\n", r.Story, r.Summary())
-	} else {
-		err = json.NewEncoder(out).Encode(r)
-	}
-	if r.Verdict == check.Violation {
-		return violated("%s: %s", r.Promise, r.Reason)
-	}
-	return err
 }

@@ -1,4 +1,4 @@
-//go:build !early
+//go:build !early && !simulated
 
 package main
 

@@ -156,6 +156,7 @@ func TestCutFrontLeavesNoGapWhereverItStops(t *testing.T) {
 // So others are held up for a few files only. And if the files are so small that many are
 // added at once, they are removed as fast.
 func TestCutFrontRemovesAFewFilesAtATime(t *testing.T) {
+	t.Parallel()
 	m := newMemory()
 	j, _, _ := open(t, m, small)
 	most := 0

@@ -64,6 +64,7 @@ func requireReads(t *testing.T, j *journal.Journal, r *rand.Rand, want []string)
 }
 
 func TestReadFindsItsPlaceWhateverHasBeenCut(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(6) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		m := newMemory()
@@ -108,6 +109,7 @@ func inPieces(t *testing.T, j *journal.Journal) []string {
 // If every piece were looked for from the beginning of its segment, much more
 // would be read.
 func TestAJournalThatIsReadInPiecesIsReadAboutOnce(t *testing.T) {
+	t.Parallel()
 	m := newMemory()
 	j, _, _ := open(t, m, journal.Config{})
 	want := appendSome(t, j, rand.New(rand.NewPCG(1, 2)), 16<<20)

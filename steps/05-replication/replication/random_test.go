@@ -24,7 +24,7 @@ type chaos struct {
 	acks    int
 	careful bool // the operator promotes only a node that has all that was acknowledged
 
-	entries   map[node.Position]string // each, and what is before it
+	entries   map[node.Position]content // each, and what is before it
 	held      map[node.Position][3]bool
 	committed map[uint64]node.Position
 	acked     node.Position // the last of them
@@ -36,7 +36,7 @@ func TestWhateverHappens(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 5))
 			c := &chaos{
 				t: t, rng: rng, acks: 1 + rng.IntN(3), careful: seed%2 == 0,
-				entries: map[node.Position]string{}, held: map[node.Position][3]bool{}, committed: map[uint64]node.Position{},
+				entries: map[node.Position]content{}, held: map[node.Position][3]bool{}, committed: map[uint64]node.Position{},
 			}
 			if c.careful { // with one disk, there may be no such node
 				c.acks = max(c.acks, 2)
@@ -190,19 +190,19 @@ func (c *chaos) check() {
 		require.NoError(c.t, err)
 		before := node.Position{}
 		for _, e := range log {
-			what := fmt.Sprintf("%q after %v", e.Record, before)
-			if c.entries[e.Position] == "" {
-				c.entries[e.Position] = what
+			is := content{string(e.Record), before}
+			if was, ok := c.entries[e.Position]; ok && was != is {
+				c.t.Fatalf("%v is not the same everywhere: %q after %v, and %q after %v", e.Position, was.record, was.after, is.record, is.after)
 			}
-			require.Equal(c.t, c.entries[e.Position], what, "%v is not the same everywhere", e.Position)
+			c.entries[e.Position] = is
 			held := c.held[e.Position]
 			held[i] = true
 			c.held[e.Position], before = held, e.Position
 			if e.Index <= m.Committed && c.careful {
-				if c.committed[e.Index].Index == 0 {
-					c.committed[e.Index] = e.Position
+				if was, ok := c.committed[e.Index]; ok && was != e.Position {
+					c.t.Fatalf("what was committed has changed: %v was, and now %v is", was, e.Position)
 				}
-				require.Equal(c.t, c.committed[e.Index], e.Position, "what was committed has changed")
+				c.committed[e.Index] = e.Position
 			}
 		}
 		if m.Applied > 0 {
@@ -249,4 +249,10 @@ func (c *chaos) calm() {
 	for _, m := range c.Members {
 		require.Equal(c.t, c.acked, m.Log.At(m.Applied))
 	}
+}
+
+// content is what a log holds at a position, and which position comes before it.
+type content struct {
+	record string
+	after  node.Position
 }

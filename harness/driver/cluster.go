@@ -1,0 +1,42 @@
+//go:build !early && !simulated
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"runtime/debug"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/search"
+)
+
+var clusterVerbs = map[string]verb{
+	"search":  {"try everything that can happen to a small cluster of step 07 (-what)", runSearch},
+	"clients": {"several clients share their messages to a cluster of step 07 (-connect)", runClients},
+	"txns":    {"several clients use the transactions of a cluster of step 08 (-connect, -what)", runTxns},
+	"moment":  {"list the keys of a cluster of step 08 slowly, while somebody writes (-connect)", runMoment},
+}
+
+// runSearch tries everything that can happen to a small cluster of step 07.
+func runSearch(c config, out io.Writer) error {
+	debug.SetGCPercent(400) // most of what is made stays
+	w, err := search.Find(c.what)
+	if err != nil {
+		return fmt.Errorf("driver: %w", err)
+	}
+	r, err := search.Run(w)
+	if err != nil {
+		return fmt.Errorf("driver: %w", err)
+	}
+	if c.story {
+		fmt.Fprintf(out, "%s%s\n", r.Story, r.Summary())
+	} else {
+		err = json.NewEncoder(out).Encode(r)
+	}
+	if r.Verdict == check.Violation {
+		return violated("%s: %s", r.Promise, r.Reason)
+	}
+	return err
+}

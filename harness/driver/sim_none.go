@@ -1,0 +1,5 @@
+//go:build early
+
+package main
+
+var simVerbs map[string]verb
