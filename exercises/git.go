@@ -32,6 +32,18 @@ func sh(script string, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
+// remember keeps a note about an exercise, which git forgets with its branch. A note that is lost
+// costs a hint at worst.
+func remember(e exercise.Exercise, name string, value any) {
+	_, _ = sh(`git config "branch.$1.$2" "$3"`, branches+e.ID, name, fmt.Sprint(value))
+}
+
+// recall returns a note, or "" if there is none.
+func recall(e exercise.Exercise, name string) string {
+	value, _ := sh(`git config "branch.$1.$2"`, branches+e.ID, name)
+	return value
+}
+
 // checkedOut returns the branch that is, if one can leave it without losing anything.
 func checkedOut() (string, error) {
 	if _, err := sh(`above=$(git rev-parse --show-prefix); test -z "$above"; git rev-parse --verify HEAD`); err != nil {

@@ -121,7 +121,7 @@ func begin(e exercise.Exercise, from string) error {
 // try judges the work by the tests, and once they pass by the harness, which tells what becomes
 // of a store with it. It does so the first time in any case, as that is what the exercise is about.
 func try(e exercise.Exercise) error {
-	first := seen(e) == ""
+	first := untouched(e)
 	_, base := origin(e.ID)
 	wrong, played := error(nil), false
 	if e.Bug == nil {
@@ -151,19 +151,21 @@ func try(e exercise.Exercise) error {
 // tests runs those of the exercise, up to the first that fails, and then all others of its package.
 // These say little that is new, so what comes next need not wait for them.
 func tests(e exercise.Exercise, next func() error) error {
-	text, _ := sh(`git config "branch.$1.passed"`, branches+e.ID)
-	had, _ := strconv.Atoi(text)
+	had, _ := strconv.Atoi(recall(e, "passed"))
 	passed, err := climb(".", e, had)
-	_, _ = sh(`git config "branch.$1.passed" $2`, branches+e.ID, strconv.Itoa(max(had, passed)))
+	remember(e, "passed", max(had, passed))
 	if err == nil && e.Climb == nil {
 		err = test(".", e, 120, "", "run", e.Tests)
 	}
 	if err == nil {
+		fmt.Println("✓ The tests of the exercise pass. Now for the rest.")
 		others := make(chan error)
 		go func() { others <- test(".", e, 120, "", "skip", cmp.Or(e.Tests, ".")) }()
 		said := next()
 		err = cmp.Or(<-others, said)
 	}
+	f, _ := errors.AsType[failure](err)
+	remember(e, "failed", f.test)
 	return err
 }
 
@@ -205,30 +207,40 @@ func watch(e exercise.Exercise) error {
 	}
 }
 
-// seen returns how many hints somebody has had, and nothing if this is the first thing that
-// is done about an exercise. Git forgets it with the branch.
-func seen(e exercise.Exercise) string {
-	n, _ := sh(`git config "branch.$1.hints" || git config "branch.$1.hints" 0`, branches+e.ID)
-	return n
+// untouched reports whether this is the first thing done about an exercise. It is true only once.
+func untouched(e exercise.Exercise) bool {
+	first := recall(e, "hints") == ""
+	if first {
+		remember(e, "hints", 0)
+	}
+	return first
 }
 
+// hint prints the mistakes that are known to fail the test that failed last. If there are none,
+// or they were shown already, it prints the next hint on the page.
 func hint(e exercise.Exercise) error {
+	test := recall(e, "failed")
+	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
+		remember(e, "explained", test)
+		fmt.Printf("%s fails. It catches this, among other things:\n\n%s\n\nNot your mistake? Type make hint again.\n", test, strings.Join(known, "\n"))
+		return nil
+	}
 	hints, err := e.Hints(".")
-	n, _ := strconv.Atoi(seen(e))
+	n, _ := strconv.Atoi(recall(e, "hints"))
 	if n = min(n+1, len(hints)); n == 0 {
 		return cmp.Or(err, errors.New("there is no hint"))
 	}
+	remember(e, "hints", n)
 	fmt.Printf("Hint %d of %d\n\n%s\n", n, len(hints), hints[n-1])
 	if n == len(hints) {
 		fmt.Println("\nThat was the last one; make solution shows ours.")
 	}
-	_, err = sh(`git config "branch.$1.hints" $2`, branches+e.ID, strconv.Itoa(n))
-	return err
+	return nil
 }
 
 // solution shows what the step has, as a change of what is there now.
 func solution(e exercise.Exercise) error {
-	if seen(e) == "" {
+	if untouched(e) {
 		fmt.Println("This shows the answer, and you have not tried yet: make try and make hint come first. To see it all the same, type make solution again.")
 		return nil
 	}

@@ -110,6 +110,23 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	d.refuses("hunt-1.99", "  1.11–")
 }
 
+func TestAHintFitsTheTestThatFailed(t *testing.T) {
+	d := newDesk(t)
+	d.write("solutions/01-a/1-hi/README.md", "- *Shout.* It is rude: `TestWordy`.\n- *Say nothing* ([01a](01a.diff)). Nobody\n  hears it: `TestWord`.\n")
+	d.run("git", "init", "-q", "-b", "main")
+	d.commit()
+	d.do("1.1")
+	d.refuses("try", "TestWord fails")
+	require.Contains(t, d.do("hint"), "things:\n\n- *Say nothing*. Nobody\n  hears it: `TestWord`.\n\n")
+	require.Contains(t, d.do("hint"), "Hint 1 of 1")
+
+	e := exercise.Exercise{Dir: "01-a/1-hi"}
+	d.write("solutions/01-a/1-hi/README.md", "- *One.* Conversation 12.\n- *Two*: conversation\n  12b.\n")
+	require.Equal(t, []string{"- *One.* Conversation 12."}, e.Mistakes(".", "TestConversations/12_fences.txt"))
+	require.Len(t, e.Mistakes(".", "TestConversations/12b_cut.txt"), 1)
+	require.Empty(t, e.Mistakes(".", ""))
+}
+
 func TestTheLastLineNamesThePromiseAndTheCommandThatShowsItAgain(t *testing.T) {
 	d := newDesk(t)
 	d.run("git", "init", "-q", "-b", "main")

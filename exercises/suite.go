@@ -11,11 +11,17 @@ import (
 
 var errBuild = errors.New("not yet: it does not compile")
 
+// failure is the error of a test that fails.
+type failure struct {
+	error
+	test string // its full name; empty if it did not come to an end
+}
+
 // climb builds the tests of the package, and runs those of the milestones, the easiest first, up
 // to the first that fails. It counts those that pass; so many had passed before.
 func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 	// If somebody has removed all tests, they all pass; changedTests misses them later.
-	if _, err = sh(`p=$PWD/.build/exercise.test; rm -f $p; cd "$1"; go test -c -vet=off -o $p .; test -x $p || install /dev/null $p`, root+"/"+e.Package); err != nil {
+	if _, err = sh(`p=$PWD/.build/exercise.test; rm -f $p; cd "$1"; go test -c -vet=off -ldflags "-s -w" -o $p .; test -x $p || install /dev/null $p`, root+"/"+e.Package); err != nil {
 		return 0, fmt.Errorf("%w\n\n%w", err, errBuild)
 	}
 	for i, m := range e.Climb {
@@ -39,7 +45,7 @@ var failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
 // their own, in which an endless loop or a panic hurts nobody else, and may compute for so many
 // seconds.
 func test(root string, e exercise.Exercise, seconds int, standing, choose, pattern string) error {
-	_, err := sh(`p=$PWD/.build/exercise.test; cd "$1"; ulimit -t $2; exec $p -test.short -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
+	_, err := sh(`p=$PWD/.build/exercise.test; cd "$1"; ulimit -t $2; GOGC=400 exec $p -test.short -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
 		root+"/"+e.Package, fmt.Sprint(seconds), choose, pattern)
 	if err == nil {
 		return nil
@@ -51,5 +57,6 @@ func test(root string, e exercise.Exercise, seconds int, standing, choose, patte
 			choose, pattern = "run", strings.TrimSuffix(exercise.Pattern(name), "$")+"$"
 		}
 	}
-	return fmt.Errorf("%s\n%snot yet: %s\nAgain:  go test ./%s -%s '%s'", strings.TrimSuffix(err.Error(), "FAIL"), standing, why, e.Package, choose, pattern)
+	err = fmt.Errorf("%s\n%snot yet: %s\nAgain:  go test ./%s -%s '%s'", strings.TrimSuffix(err.Error(), "FAIL"), standing, why, e.Package, choose, pattern)
+	return failure{err, name}
 }

@@ -37,7 +37,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -163,23 +162,3 @@ func find(all []Exercise, id string) (Exercise, error) {
 	}
 	return Exercise{}, fmt.Errorf("there is no exercise %s; make exercises lists them", id)
 }
-
-// Hints returns those of an exercise, the smallest first: what is folded on its page,
-// or else what the zoo knows about the bug.
-func (e Exercise) Hints(root string) (hints []string, err error) {
-	if e.Dir == "" {
-		pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")
-		return []string{
-			"It is “" + e.Cell.Checker + "” that objects. Which promise is broken, and by which reply?",
-			"Search in the package " + pkg + ".",
-			"Read " + name + ". What would happen without each of its lines, and what is missing?",
-		}, nil
-	}
-	text, err := os.ReadFile(filepath.Join(root, "exercises", e.Dir, "README.md"))
-	for _, m := range hint.FindAllStringSubmatch(string(text), -1) {
-		hints = append(hints, strings.TrimSpace(m[1]))
-	}
-	return hints, err
-}
-
-var hint = regexp.MustCompile(`(?s)<summary>Hint.*?</summary>(.*?)</details>`)

@@ -1,0 +1,52 @@
+package exercise
+
+import (
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// Hints returns those of an exercise, the smallest first: what is folded on its page,
+// or else what the zoo knows about the bug.
+func (e Exercise) Hints(root string) (hints []string, err error) {
+	if e.Dir == "" {
+		pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")
+		return []string{
+			"It is “" + e.Cell.Checker + "” that objects. Which promise is broken, and by which reply?",
+			"Search in the package " + pkg + ".",
+			"Read " + name + ". What would happen without each of its lines, and what is missing?",
+		}, nil
+	}
+	text, err := os.ReadFile(filepath.Join(root, "exercises", e.Dir, "README.md"))
+	for _, m := range hint.FindAllStringSubmatch(string(text), -1) {
+		hints = append(hints, strings.TrimSpace(m[1]))
+	}
+	return hints, err
+}
+
+var hint = regexp.MustCompile(`(?s)<summary>Hint.*?</summary>(.*?)</details>`)
+
+var (
+	mistake      = regexp.MustCompile(`(?m)^- \*.*(\n  .*)*`)
+	link         = regexp.MustCompile(` ?\(\[[^\]]*\]\([^)]*\)\)`)
+	conversation = regexp.MustCompile(`^TestConversations/(\d+[a-z]?)_`)
+)
+
+// Mistakes returns the wrong answers that a test is known to catch. They are the items on the
+// solution's page that name the test, or its conversation (“conversation 12b”).
+func (e Exercise) Mistakes(root, test string) (known []string) {
+	top, _, _ := strings.Cut(test, "/")
+	names := "`(" + regexp.QuoteMeta(top) + "|" + regexp.QuoteMeta(test) + ")`"
+	if m := conversation.FindStringSubmatch(test); m != nil {
+		names = `[Cc]onversation\s+` + m[1] + `\b`
+	}
+	page, _ := os.ReadFile(filepath.Join(root, "solutions", e.Dir, "README.md")) // a hunt may have none
+	for _, item := range mistake.FindAllString(string(page), -1) {
+		if regexp.MustCompile(names).MatchString(item) {
+			known = append(known, link.ReplaceAllString(item, ""))
+		}
+	}
+	return known
+}
