@@ -24,7 +24,7 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 		return false, r.Log.Last()
 	}
 	if r.Log.Last().Index > m.Prev.Index {
-		r.Cut(m.Prev.Index)
+		r.DiscardAfter(m.Prev.Index)
 	}
 	for _, e := range m.Entries {
 		r.Log.Append(e.Epoch, e.Record)

@@ -23,7 +23,7 @@ func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
-// Cut removes the entries above last. If some of them were committed, lost says so.
-func (r *Replication) Cut(last uint64) {
-	r.CutBack(last)
+// DiscardAfter removes the entries above last. If some of them were committed, lost says so.
+func (r *Replication) DiscardAfter(last uint64) {
+	r.Rewind(last)
 }

@@ -56,6 +56,6 @@ func (r *Replication) commit() {
 	r.Commit(r.Log.Last().Index)
 }
 
-// Followed returns a moment after which as many nodes have followed this leader as must acknowledge
+// FollowedAt returns a moment after which as many nodes have followed this leader as must acknowledge
 // a write.
-func (r *Replication) Followed() time.Duration { return r.Now }
+func (r *Replication) FollowedAt() time.Duration { return r.Now }

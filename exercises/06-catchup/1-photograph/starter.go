@@ -28,6 +28,6 @@ func (c *Catchup) save() {
 		before := c.at.Index
 		c.publish(snapshot.Written, s.Position, size)
 		c.Status.Written++
-		c.cutFront(before)
+		c.compact(before)
 	})
 }

@@ -2,7 +2,7 @@
 
 package catchup
 
-// cutFront removes the front of the log.
+// compact removes the front of the log.
 //
 // EXERCISE 6.2: this one keeps nothing that the snapshot has.
-func (c *Catchup) cutFront(before uint64) { c.Log.CutFront(c.at.Index) }
+func (c *Catchup) compact(before uint64) { c.Log.CutFront(c.at.Index) }

@@ -13,5 +13,5 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	}
 	c.Fail(c.into.Append(p.Data))
 	c.Coming.Offset += int64(len(p.Data))
-	c.ask(from)
+	c.askOrInstall(from)
 }

@@ -55,7 +55,7 @@ func (r *Replication) take(entries []node.Entry) bool {
 	}
 	before := entries[fresh].Index - 1
 	if r.Log.Last().Index > before {
-		r.Cut(before)
+		r.DiscardAfter(before)
 	}
 	if r.Log.Last().Index != before {
 		return false
@@ -71,13 +71,13 @@ func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
-// Cut removes the entries above last. What was committed of it was acknowledged, and is lost.
-func (r *Replication) Cut(last uint64) {
+// DiscardAfter removes the entries above last. What was committed of it was acknowledged, and is lost.
+func (r *Replication) DiscardAfter(last uint64) {
 	if last < r.Committed {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())
 	}
 	if last < r.Applied {
 		r.whole = false
 	}
-	r.CutBack(last)
+	r.Rewind(last)
 }

@@ -110,7 +110,7 @@ func (r *Replication) ship() {
 // asks reports whether a read waits for the follower to say that it still follows, and no answer is on
 // its way.
 func (r *Replication) asks(f *Follower) bool {
-	return f.contact >= f.spoke && r.Followed()+r.Lease < r.Now && slices.ContainsFunc(r.reads, func(q Read) bool { return q.Came > f.spoke })
+	return f.contact >= f.spoke && r.FollowedAt()+r.Lease < r.Now && slices.ContainsFunc(r.reads, func(q Read) bool { return q.Came > f.spoke })
 }
 
 func (r *Replication) receiveAck(from node.ID, a Ack) {
@@ -174,8 +174,8 @@ func (r *Replication) enough(have func(*Follower) bool) bool {
 	return n >= r.Quorum(disks)
 }
 
-// Followed returns the latest moment after which enough nodes have followed this leader.
-func (r *Replication) Followed() (latest time.Duration) {
+// FollowedAt returns the latest moment after which enough nodes have followed this leader.
+func (r *Replication) FollowedAt() (latest time.Duration) {
 	if r.enough(func(*Follower) bool { return false }) {
 		return r.Now
 	}

@@ -35,7 +35,7 @@ func (r *Replication) answerReads() {
 		r.fresh = r.Now
 	case !r.complete() || !r.settled():
 	case r.Leads:
-		r.fresh = r.Followed()
+		r.fresh = r.FollowedAt()
 	default:
 		r.fresh = r.heard
 	}
@@ -64,7 +64,7 @@ func (r *Replication) ready(q Read) (bool, error) {
 		if !r.Leads {
 			return false, NotLeader(r.Leader())
 		}
-		return r.complete() && r.Followed()+r.Lease >= q.Came, nil
+		return r.complete() && r.FollowedAt()+r.Lease >= q.Came, nil
 	}
 	switch {
 	case !r.complete():

@@ -16,7 +16,7 @@ func (c *Catchup) save() {
 		} else if before := c.at.Index; c.Log.Has(picture.Position) && picture.Index > before {
 			c.publish(snapshot.Written, picture.Position, size)
 			c.Status.Written++
-			c.cutFront(before)
+			c.compact(before)
 		}
 	})
 }

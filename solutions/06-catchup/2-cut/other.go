@@ -2,7 +2,7 @@
 
 package catchup
 
-func (c *Catchup) cutFront(before uint64) {
+func (c *Catchup) compact(before uint64) {
 	keep := c.at.Index + 1 - min(c.at.Index, c.Keep) // the first entry that stays
 	for _, f := range c.Followers {
 		if next := f.Match + 1; c.hears(f) && next < keep {

@@ -12,5 +12,5 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	err := c.into.Append(p.Data)
 	c.Fail(err)
 	c.Coming.Offset += int64(len(p.Data))
-	c.ask(from)
+	c.askOrInstall(from)
 }

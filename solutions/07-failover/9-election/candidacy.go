@@ -82,7 +82,7 @@ func (e *Election) Tick() {
 
 // doubt makes a leader step down that a majority no longer follows.
 func (e *Election) doubt() {
-	if followed := max(e.heard, e.Followed()); e.Alone() || e.Now-followed <= e.timeout {
+	if followed := max(e.heard, e.FollowedAt()); e.Alone() || e.Now-followed <= e.timeout {
 		return
 	}
 	e.StepDown()

@@ -56,7 +56,8 @@ func (p Position) String() string { return strconv.FormatUint(p.Index, 10) + "@"
 func ParsePosition(text string) (p Position, err error) {
 	var number, leader uint64
 	fmt.Sscanf(text, "%d@%d.n%d", &p.Index, &number, &leader)
-	if p.Epoch = Epoch(number<<16 | leader); p.String() != text || p.Epoch > 0 && p.Epoch.Leader() == 0 {
+	p.Epoch = Epoch(number<<16 | leader)
+	if p.String() != text || p.Epoch > 0 && p.Epoch.Leader() == 0 {
 		return Position{}, fmt.Errorf("%.60q is not a position, such as 41@2.n3", text)
 	}
 	return p, nil

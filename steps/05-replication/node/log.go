@@ -30,13 +30,15 @@ type Log struct {
 	ClusterID string           // drawn when the history began: logs with different ones have nothing in common
 
 	journal *journal.Journal
-	base    uint64 // a snapshot stands for the entries up to there (step 06); 0 is none
 	last    uint64
 	written uint64 // up to there the journal has the same
-	stale   bool   // the journal has nothing that is of use any more
 	epochs  []Position
 	recent  []Entry
-	bytes   int // that recent takes, about
+	bytes   int // approximate size of recent
+
+	// For step 06 (see base.go); 0 and false until then.
+	base  uint64 // a snapshot covers the entries up to this index
+	stale bool   // nothing in the journal is still of use
 }
 
 const (
@@ -44,16 +46,9 @@ const (
 	frameBytes  = 4 << 20 // that are written in one piece
 )
 
-// Base is what a log goes on from, if it does not have its first entries.
-type Base struct {
-	Position
-	Epochs    []Position // the first entry of every epoch up to there
-	ClusterID string
-}
-
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	l = new(Log)
-	l.begin(b)
+	l.restartAt(b)
 	stale := false
 	l.journal, l.Found, err = journal.Open(d, c, func(e journal.Entry) error {
 		if len(e.Data) < 8 {
@@ -65,9 +60,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 			}
 		}
 		at := Position{e.Index, Epoch(binary.LittleEndian.Uint64(e.Data))}
-		// The power may have gone after a snapshot had come, and before the journal began
-		// again: then what is there may be of another history.
-		stale = stale || at.Index >= b.Index && at.Epoch < b.Epoch || at.Index == b.Index && at.Epoch != b.Epoch
+		stale = stale || b.contradicts(at)
 		if at.Index > b.Index && !stale {
 			l.add(Entry{at, slices.Clone(e.Data[8:])})
 			l.written = at.Index
@@ -84,12 +77,6 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	}
 	l.stale = stale || l.journal.Last() < b.Index
 	return l, nil
-}
-
-// begin lets the log go on from b, without any entries.
-func (l *Log) begin(b Base) {
-	l.base, l.last, l.written, l.stale = b.Index, b.Index, b.Index, true
-	l.epochs, l.recent, l.bytes, l.ClusterID = slices.Clone(b.Epochs), nil, 0, b.ClusterID
 }
 
 // First returns the index of the first entry that is there, or that it will have.
@@ -131,22 +118,14 @@ func (l *Log) UpTo(p Position) Position {
 	return Position{}
 }
 
-// BaseAt returns what another log can go on from that has the entries behind index.
-func (l *Log) BaseAt(index uint64) Base {
-	n := len(l.epochs)
-	for n > 0 && l.epochs[n-1].Index > index {
-		n--
-	}
-	return Base{l.At(index), slices.Clone(l.epochs[:n]), l.ClusterID}
-}
-
 // From returns entries from index on: about limit bytes of them, and at least one if there
 // is any. Old ones are read from the journal.
 func (l *Log) From(index uint64, limit int) (some []Entry, err error) {
 	if n := len(l.recent) - int(l.last+1-index); n >= 0 {
 		some = l.recent[n:]
 		for i, e := range some {
-			if limit -= len(e.Record) + 16; limit < 0 {
+			limit -= len(e.Record) + 16
+			if limit < 0 {
 				return some[: i+1 : i+1], nil
 			}
 		}
@@ -184,9 +163,6 @@ func (l *Log) add(e Entry) {
 	l.recent = l.recent[drop:] // messages may still have the others
 }
 
-// CutFront lets the log begin behind index, for which a snapshot stands.
-func (l *Log) CutFront(index uint64) { l.base = max(l.base, index) }
-
 // cutBack removes the entries above last.
 func (l *Log) cutBack(last uint64) {
 	keep := max(0, len(l.recent)-int(l.last-last))
@@ -200,26 +176,42 @@ func (l *Log) cutBack(last uint64) {
 
 // sync makes the journal say what the log does, on the disk.
 func (l *Log) sync() error {
-	var err error
-	if l.stale {
-		err = l.journal.Restart(l.base + 1)
-	} else if err = l.journal.CutBack(l.written); err == nil {
-		_, err = l.journal.CutFront(l.base + 1) // a few files at a time
-	}
-	for l.stale = false; err == nil && l.written < l.last; {
-		var frame [][]byte
-		size := 0
-		for _, e := range l.recent[len(l.recent)-int(l.last-l.written):] {
-			if size += len(e.Record); len(frame) > 0 && size > frameBytes {
-				break
-			}
-			frame = append(frame, append(binary.LittleEndian.AppendUint64(make([]byte, 0, 8+len(e.Record)), uint64(e.Epoch)), e.Record...))
-		}
-		err = l.journal.Append(frame...)
-		l.written += uint64(len(frame))
-	}
-	if err != nil {
+	if err := l.trim(); err != nil {
 		return err
 	}
+	for l.written < l.last {
+		frame := l.unwritten()
+		if err := l.journal.Append(frame...); err != nil {
+			return err
+		}
+		l.written += uint64(len(frame))
+	}
 	return l.journal.Sync()
+}
+
+// trim removes from the journal the entries that the log no longer has.
+func (l *Log) trim() error {
+	if l.stale {
+		l.stale = false
+		return l.journal.Restart(l.First())
+	}
+	if err := l.journal.CutBack(l.written); err != nil {
+		return err
+	}
+	_, err := l.journal.CutFront(l.First()) // a few files at a time
+	return err
+}
+
+// unwritten returns the next entries that the journal lacks, as many as fit in a frame.
+func (l *Log) unwritten() (frame [][]byte) {
+	size := 0
+	for _, e := range l.recent[len(l.recent)-int(l.last-l.written):] {
+		size += len(e.Record)
+		if len(frame) > 0 && size > frameBytes {
+			break
+		}
+		epoch := binary.LittleEndian.AppendUint64(make([]byte, 0, 8+len(e.Record)), uint64(e.Epoch))
+		frame = append(frame, append(epoch, e.Record...))
+	}
+	return frame
 }

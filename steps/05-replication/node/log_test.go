@@ -27,7 +27,7 @@ func TestTheLogIsASlice(t *testing.T) {
 				lead(r, node.ID(1+rng.IntN(3)))
 			case 1:
 				model = model[:1+rng.IntN(len(model))]
-				r.CutBack(uint64(len(model) - 1))
+				r.Rewind(uint64(len(model) - 1))
 			case 2:
 				require.NoError(t, r.Sync())
 			default:

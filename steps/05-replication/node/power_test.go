@@ -42,10 +42,10 @@ func stateOf(t *testing.T, r *node.Replica) state {
 var life = []func(r *node.Replica){
 	func(r *node.Replica) { lead(r, 1); write(r, 3) },
 	func(r *node.Replica) { write(r, 4) },
-	func(r *node.Replica) { lead(r, 2); r.CutBack(5); write(r, 1) },
-	func(r *node.Replica) { r.CutBack(4) },
+	func(r *node.Replica) { lead(r, 2); r.Rewind(5); write(r, 1) },
+	func(r *node.Replica) { r.Rewind(4) },
 	func(r *node.Replica) { lead(r, 1); write(r, 9) },
-	func(r *node.Replica) { lead(r, 3); r.CutBack(2); write(r, 2) },
+	func(r *node.Replica) { lead(r, 3); r.Rewind(2); write(r, 2) },
 }
 
 func lead(r *node.Replica, id node.ID) { r.Epoch, r.Leads = r.Epoch.Next(id), id == r.Self }

@@ -33,7 +33,7 @@ type Replica struct {
 	disk   disk.Disk
 	lock   io.Closer
 	saved  HardState
-	forget bool // the snapshot, when the log does without it
+	forget bool // step 06: the next Sync removes the snapshot
 	failed error
 }
 
@@ -48,12 +48,6 @@ type Config struct {
 	// whether it does. Both may be nil.
 	Snapshot Snapshot
 	Other    func(Entry) bool
-}
-
-// Snapshot is what the first entries of a log add up to.
-type Snapshot interface {
-	Load() (Base, *machine.Machine, error)
-	Forget() error
 }
 
 // Open opens the replica that is on d, or makes an empty one.
@@ -85,7 +79,7 @@ func (r *Replica) load() (err error) {
 	if r.Step != 0 && (r.Step < r.config.From || r.Step > r.config.Step) {
 		return WrongStep(r.Step)
 	}
-	b, err := r.begin()
+	b, err := r.resetMachine()
 	if err != nil {
 		return err
 	}
@@ -104,8 +98,8 @@ func (r *Replica) BeforeCut() error {
 	return r.save(r.disk)
 }
 
-// begin lets the machine begin again, with what the log goes on from.
-func (r *Replica) begin() (b Base, err error) {
+// resetMachine takes the machine back to the beginning: to nothing or, in step 06, to the snapshot.
+func (r *Replica) resetMachine() (b Base, err error) {
 	r.Machine = nil
 	if r.config.Snapshot != nil {
 		b, r.Machine, err = r.config.Snapshot.Load()
@@ -114,26 +108,20 @@ func (r *Replica) begin() (b Base, err error) {
 	return b, err
 }
 
-// CutBack removes the entries above last. A machine cannot go back: if some of them had been
+// Rewind removes the entries above last. A machine cannot go back: if some of them had been
 // applied, it begins again; and if some are in the snapshot, nothing is left.
-func (r *Replica) CutBack(last uint64) {
+func (r *Replica) Rewind(last uint64) {
 	r.Log.cutBack(last)
 	r.Committed = min(r.Committed, last)
 	if r.Applied > last {
 		r.Rebuilt++
-		b, err := r.begin()
-		if r.Fail(err); b.Index > last {
+		b, err := r.resetMachine()
+		r.Fail(err)
+		if b.Index > last { // step 06: the snapshot has entries that must go
 			r.Install(Base{}, nil)
 			r.forget = true
 		}
 	}
-}
-
-// Install lets this node go on from b, of which m is the machine, and not from what it had.
-// From now on, Config.Snapshot must say the same.
-func (r *Replica) Install(b Base, m *machine.Machine) {
-	r.Log.begin(b)
-	r.Machine, r.Applied, r.Committed, r.forget = m, b.Index, b.Index, false
 }
 
 // Fail ends the node, if err is not nil: it is about its disk.
@@ -187,7 +175,8 @@ func (r *Replica) apply(e Entry) (a machine.Answer, err error) {
 	if err != nil {
 		return a, err
 	}
-	if a = r.Machine.Apply(e.Index, q); errors.Is(a.Err, machine.ErrRecord) {
+	a = r.Machine.Apply(e.Index, q)
+	if errors.Is(a.Err, machine.ErrRecord) {
 		return a, a.Err
 	}
 	return a, nil

@@ -16,12 +16,15 @@ type following struct {
 }
 
 func (r *Replication) receiveAppend(m Append) Ack {
-	ok, at := false, node.Position{}
 	if mine := r.Log.ClusterID; mine != "" && mine != m.ClusterID {
 		r.foreign = m.Epoch.Leader()
-	} else if r.ObserveEpoch(m.Epoch); m.Epoch == r.Epoch && !r.Leads { // else that leader has been replaced, and learns it now
-		ok, at = r.follow(m)
+		return r.Ack(m.Sent, false, node.Position{})
 	}
+	r.ObserveEpoch(m.Epoch)
+	if m.Epoch != r.Epoch || r.Leads { // that leader has been replaced, and learns it now
+		return r.Ack(m.Sent, false, node.Position{})
+	}
+	ok, at := r.follow(m)
 	return r.Ack(m.Sent, ok, at)
 }
 
@@ -50,10 +53,10 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 			continue // it came before
 		}
 		if e.Index <= r.Log.Last().Index {
-			r.Cut(e.Index - 1) // only now is it sure that the rest is not the leader's
+			r.DiscardAfter(e.Index - 1) // only now is it sure that the rest is not the leader's
 		}
 		if last := r.Log.Last(); last.Index+1 != e.Index {
-			return false, last // nothing is left: see node.Replica.CutBack
+			return false, last // nothing is left: see node.Replica.Rewind
 		}
 		r.Log.Append(e.Epoch, e.Record)
 	}
@@ -64,11 +67,11 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	return true, at
 }
 
-// Cut removes the entries above last. What was committed of it was acknowledged, and is lost.
-func (r *Replication) Cut(last uint64) {
+// DiscardAfter removes the entries above last. What was committed of it was acknowledged, and is lost.
+func (r *Replication) DiscardAfter(last uint64) {
 	if r.Committed > last {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())
 	}
 	r.caughtUp = r.caughtUp && r.Applied <= last
-	r.CutBack(last)
+	r.Rewind(last)
 }

@@ -92,7 +92,7 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 		f.next, f.flight, f.again = r.Log.UpTo(a.At).Index+1, 0, r.Now
 		f.Match = min(f.Match, a.At.Index) // it had more, if the end of its log has rotted
 	}
-	if f.next < r.Log.First() && !f.Full {
+	if f.next < r.Log.First() && !f.Full { // only in step 06, which cuts the front of the log
 		r.Behind(f)
 	}
 }
@@ -134,9 +134,9 @@ func (r *Replication) commit() {
 	}
 }
 
-// Followed returns a moment after which as many nodes have followed this leader as must acknowledge
+// FollowedAt returns a moment after which as many nodes have followed this leader as must acknowledge
 // a write. If that is a majority, no other node can have committed anything before that moment.
-func (r *Replication) Followed() time.Duration {
+func (r *Replication) FollowedAt() time.Duration {
 	return reached(r, r.Now, func(f *Follower) time.Duration { return f.contact })
 }
 

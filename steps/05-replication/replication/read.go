@@ -23,7 +23,7 @@ func (r *Replication) current() bool {
 // doubts says whether a read has come since a moment that waits until this leader is known to
 // lead still.
 func (r *Replication) doubts(since time.Duration) bool {
-	return len(r.reads) > 0 && r.reads[len(r.reads)-1].Came > since && r.Followed()+r.Lease < r.Now
+	return len(r.reads) > 0 && r.reads[len(r.reads)-1].Came > since && r.FollowedAt()+r.Lease < r.Now
 }
 
 // answerReads answers the reads that can be answered now. The others wait.
@@ -36,8 +36,9 @@ func (r *Replication) answerReads() {
 		r.caughtUp = true
 	}
 	if r.current() && r.Applied >= r.owed {
-		if r.fresh = r.heard; r.Leads {
-			r.fresh = r.Followed()
+		r.fresh = r.heard
+		if r.Leads {
+			r.fresh = r.FollowedAt()
 		}
 	}
 	var waiting []Read
@@ -64,7 +65,7 @@ func (r *Replication) mayRead(q Read) error {
 	switch current := r.current(); {
 	case q.Level == Leader && !r.Leads:
 		return NotLeader(r.Leader())
-	case q.Level == Leader && current && r.Followed()+r.Lease >= q.Came, // else another one may lead
+	case q.Level == Leader && current && r.FollowedAt()+r.Lease >= q.Came, // else another one may lead
 		q.Level == Stale && r.caughtUp && r.Applied == r.Committed: // else much is being applied again
 		return nil
 	case q.Level != Session || !current:

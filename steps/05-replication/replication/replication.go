@@ -50,13 +50,11 @@ type Replication struct {
 	Gather    time.Duration // for how long the next entries wait for that: few large messages cost less than many small ones (Nagle's algorithm)
 	Refuse    error         // if it is set, no write is taken
 
-	// Counts says whether the disk of a follower counts. Here, every one does; that of a
-	// learner does not (step 06). Behind is told of a follower that needs entries which the
-	// log does not have (step 06). Lease is for how long a leader that was followed answers
-	// reads without asking again: for ever, before step 07.
-	Counts func(*Follower) bool
-	Behind func(*Follower)
-	Lease  time.Duration
+	// Later steps set these three. In step 05 every disk counts, no follower is behind the
+	// beginning of the log, and a lease never ends.
+	Counts func(*Follower) bool // step 06: reports whether a follower's disk counts; a learner's does not
+	Behind func(*Follower)      // step 06: is called with a follower that needs entries from before the log begins
+	Lease  time.Duration        // step 07: how long a leader that was followed answers reads without asking again
 
 	pending []Write
 	backlog int // bytes of pending
@@ -78,15 +76,15 @@ func New(r *node.Replica, out *node.Outbox, c Config) (*Replication, error) {
 	m.SetFollowers(c.Peers)
 	switch {
 	case c.New != nil:
-		return m, m.begin(*c.New)
+		return m, m.newHistory(*c.New)
 	case r.Leads:
 		m.BecomeLeader(r.Epoch, nil)
 	}
 	return m, nil
 }
 
-// begin begins a new history, which this node leads. Its first entry is the settings.
-func (r *Replication) begin(s machine.Settings) error {
+// newHistory begins a new history, which this node leads. Its first entry is the settings.
+func (r *Replication) newHistory(s machine.Settings) error {
 	if r.Log.Last().Index > 0 {
 		return errors.New("a new history needs an empty disk; this one has one already, so leave -new away")
 	}

@@ -32,10 +32,13 @@ type post struct {
 // Serve hears other nodes at l, until that is closed.
 func (t *Transport) Serve(l net.Listener) {
 	for {
-		if conn, err := l.Accept(); err == nil {
+		switch conn, err := l.Accept(); {
+		case err == nil:
 			go t.hear(conn)
-		} else if time.Sleep(10 * time.Millisecond); errors.Is(err, net.ErrClosed) { // or too many files are open
+		case errors.Is(err, net.ErrClosed):
 			return
+		default: // too many files are open
+			time.Sleep(10 * time.Millisecond)
 		}
 	}
 }
@@ -53,7 +56,8 @@ func (t *Transport) hear(conn net.Conn) {
 			return
 		}
 		refusal := t.receive(f)
-		if cbor.NewEncoder(conn).Encode(refusal); refusal != "" {
+		cbor.NewEncoder(conn).Encode(refusal) // if this fails, so does the next Decode
+		if refusal != "" {
 			return
 		}
 	}

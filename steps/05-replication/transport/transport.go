@@ -162,21 +162,31 @@ func (t *Transport) run(to node.ID, p *peer) {
 			}
 		}
 		err := t.deliver(p, out)
-		t.note(to, func(p *peer) {
-			was, n := p.LastError, len(out.Messages)
-			if p.Sent, p.LastError = p.Sent+n, ""; err != nil {
-				p.Sent, p.Lost, p.LastError = p.Sent-n, p.Lost+n, fmt.Sprintf("%s, where %v should hear other nodes: %v", p.Address, to, err)
-			}
-			if (was == "") != (err == nil) && t.ctx.Err() == nil {
-				t.Log.Warn("messages to a peer", "peer", to, "are lost", cmp.Or(p.LastError, "no more"))
-			}
-		})
+		t.count(out, err)
 		if err != nil {
-			for time.Sleep(50 * time.Millisecond); len(p.queue) > 0; { // nobody wants to hear old news
+			time.Sleep(50 * time.Millisecond)
+			for len(p.queue) > 0 { // nobody wants to hear old news
 				<-p.queue
 			}
 		}
 	}
+}
+
+// count counts the messages of a post as sent or as lost. It logs when losses begin and end.
+func (t *Transport) count(out post, err error) {
+	t.note(out.To, func(p *peer) {
+		wasLosing := p.LastError != ""
+		if err == nil {
+			p.Sent += len(out.Messages)
+			p.LastError = ""
+		} else {
+			p.Lost += len(out.Messages)
+			p.LastError = fmt.Sprintf("%s, where %v should hear other nodes: %v", p.Address, out.To, err)
+		}
+		if wasLosing != (err != nil) && t.ctx.Err() == nil {
+			t.Log.Warn("messages to a peer", "peer", out.To, "are lost", cmp.Or(p.LastError, "no more"))
+		}
+	})
 }
 
 // deliver sends a post on the connection that there is; or on a new one, if that has died.
@@ -198,7 +208,10 @@ func (t *Transport) deliver(p *peer, out post) error {
 func (p *peer) ask(text []byte) (err error) {
 	p.conn.SetDeadline(time.Now().Add(patience + time.Duration(len(text))*8*time.Microsecond)) // a line of 128 KiB a second will do
 	refusal := ""
-	if err = cmp.Or(cbor.NewEncoder(p.conn).Encode(frame{crc32.ChecksumIEEE(text), text}), cbor.NewDecoder(p.conn).Decode(&refusal)); refusal != "" {
+	sent := cbor.NewEncoder(p.conn).Encode(frame{crc32.ChecksumIEEE(text), text})
+	answered := cbor.NewDecoder(p.conn).Decode(&refusal) // a peer may refuse before it has read everything
+	err = cmp.Or(sent, answered)
+	if refusal != "" {
 		err = errors.New(refusal)
 	}
 	if err != nil {

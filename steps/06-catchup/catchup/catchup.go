@@ -126,13 +126,13 @@ func (c *Catchup) save() {
 		before := c.at.Index
 		c.publish(snapshot.Written, s.Position, size)
 		c.Status.Written++
-		c.cutFront(before)
+		c.compact(before)
 	})
 }
 
-// cutFront cuts off what the snapshot stands for; but not what a follower still reads, if
+// compact cuts off what the snapshot stands for; but not what a follower still reads, if
 // that is behind the snapshot before this one.
-func (c *Catchup) cutFront(before uint64) {
+func (c *Catchup) compact(before uint64) {
 	cut := c.at.Index - min(c.at.Index, c.Keep)
 	for _, f := range c.Followers {
 		if c.hears(f) {

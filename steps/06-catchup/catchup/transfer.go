@@ -44,11 +44,11 @@ func (c *Catchup) Handle(input any) {
 		case c.Log.Has(in.At): // it has come so far by now
 			c.Send(m.From, c.Ack(0, true, in.At))
 		case in.At.Index < c.Log.First()-1: // what this log goes on from is not in the leader's
-			c.Cut(0)
+			c.DiscardAfter(0)
 		case c.Full(in.Size - c.Coming.Offset):
 			c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", in.Size, m.From)
 		case c.Coming.Offer != in:
-			c.begin(in)
+			c.expect(in)
 			c.ask(m.From)
 		case c.Now-c.asked > overdue:
 			c.ask(m.From)
@@ -68,7 +68,7 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	if c.into != nil && p.Want == c.Coming {
 		c.Fail(c.into.Append(p.Data))
 		c.Coming.Offset += int64(len(p.Data))
-		c.ask(from)
+		c.askOrInstall(from)
 	}
 }
 
@@ -88,15 +88,16 @@ func (c *Catchup) send(to node.ID, w Want) {
 	if w.Offset == 0 && !c.checking { // it may be asked again before that has ended
 		c.checking = true
 		c.Env.Start(func() { _, _, err = snapshot.Read(c.disk, name) }, func() {
-			if c.checking = false; errors.Is(err, snapshot.ErrDamaged) {
+			c.checking = false
+			if errors.Is(err, snapshot.ErrDamaged) {
 				c.Fail(err)
 			}
 		})
 	}
 }
 
-// begin begins to take a snapshot.
-func (c *Catchup) begin(o Offer) {
+// expect starts an empty file for the snapshot that o offers.
+func (c *Catchup) expect(o Offer) {
 	if c.into != nil {
 		c.into.Close()
 	}
@@ -106,12 +107,17 @@ func (c *Catchup) begin(o Offer) {
 	c.Coming = Want{Offer: o}
 }
 
-// ask asks for what is missing. If that is nothing, the node goes on from there.
-func (c *Catchup) ask(from node.ID) {
+// askOrInstall asks for the next piece or, if none is missing, installs the snapshot.
+func (c *Catchup) askOrInstall(from node.ID) {
 	if c.Coming.Offset == c.Coming.Size {
 		c.install()
-		return
+	} else {
+		c.ask(from)
 	}
+}
+
+// ask asks for the next piece.
+func (c *Catchup) ask(from node.ID) {
 	c.asked = c.Now
 	c.Send(from, c.Coming)
 }

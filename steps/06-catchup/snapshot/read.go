@@ -78,7 +78,8 @@ func (r *reader) next() {
 	head := r.read(5)
 	size := min(binary.LittleEndian.Uint32(head[1:]), maxPayload) // if there is more, that is damage, too
 	r.kind, r.rest = head[0], r.read(int(size))
-	if r.check(); r.err != nil {
+	r.check()
+	if r.err != nil {
 		r.kind, r.rest = 0, nil
 	}
 }
@@ -113,7 +114,8 @@ func (r *reader) more(kind byte) bool {
 // state reads what writer.state writes. All that there is to check is the checksums.
 func (r *reader) state() (s State) {
 	head := r.read(len(magic))
-	if r.check(); string(head) != magic && string(head) != magic2 {
+	r.check()
+	if string(head) != magic && string(head) != magic2 {
 		r.fail(errors.New("it was written by another version of this program; use that one, or choose another directory"))
 	}
 	r.next()
@@ -128,7 +130,8 @@ func (r *reader) state() (s State) {
 	for n := r.number(); n > 0 && r.err == nil; n-- {
 		s.Members = append(s.Members, Member{ID: node.ID(r.number()), Voter: r.number() == 1, Disk: r.number(), Peer: string(r.text())})
 	}
-	for r.next(); r.more(kindSessions); {
+	r.next()
+	for r.more(kindSessions) {
 		slot := session.Slot{
 			ID: session.ID(r.text()), Number: r.number(),
 			Result: kv.Result{Status: kv.Status(r.number()), Version: kv.Version(r.number())},

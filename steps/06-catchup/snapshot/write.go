@@ -80,7 +80,8 @@ func (w *writer) add(b []byte) {
 	}
 	w.sum = crc32.Update(w.sum, castagnoli, b)
 	w.err = w.file.Append(binary.LittleEndian.AppendUint32(b, w.sum))
-	if w.unsynced += len(b); w.err == nil && w.unsynced > syncBytes {
+	w.unsynced += len(b)
+	if w.err == nil && w.unsynced > syncBytes {
 		w.err, w.unsynced = w.file.Sync(), 0
 	}
 }

@@ -68,11 +68,11 @@ func NewAgent(m *members.Members, c Config) *Agent {
 func (a *Agent) Tick() {
 	a.leave()
 	a.Refuse = nil
-	if a.leaving > 0 || a.config.Stage == Leases && !a.Alone() && a.Now-max(a.Replication.Followed(), a.led) > a.config.Timeout {
+	if a.leaving > 0 || a.config.Stage == Leases && !a.Alone() && a.Now-max(a.FollowedAt(), a.led) > a.config.Timeout {
 		a.Refuse = replication.NotLeader(0) // it may have been replaced: clients had better ask the others
 	}
 	r := Report{
-		Epoch: a.Epoch, Leads: a.Leads, Followed: a.Leads && a.followed(),
+		Epoch: a.Epoch, Leads: a.Leads, Followed: a.Leads && a.hasMajority(),
 		Over: !a.Leads && a.Epoch <= a.past && a.Epoch.Leader() == a.Self,
 	}
 	if a.Torn && a.Now < a.whole && !a.Alone() {
@@ -86,14 +86,15 @@ func (a *Agent) Tick() {
 	a.Send(a.config.ID, r)
 }
 
-func (a *Agent) followed() bool { return a.Now-a.Replication.Followed() < a.config.Timeout }
+func (a *Agent) hasMajority() bool { return a.Now-a.FollowedAt() < a.config.Timeout }
 
 // Handle implements node.Module.
 func (a *Agent) Handle(input any) {
 	m, _ := input.(node.Message)
 	if o, ok := m.Body.(Order); ok && o.Disk == a.Disk {
 		a.heard = o.Now
-		if a.ObserveEpoch(o.Epoch); o.Lead && o.Epoch == a.Epoch && !a.Leads && a.Epoch > a.past {
+		a.ObserveEpoch(o.Epoch)
+		if o.Lead && o.Epoch == a.Epoch && !a.Leads && a.Epoch > a.past {
 			a.past, a.led = a.Epoch, a.Now
 			a.BecomeLeader(a.Epoch, nil)
 		}
@@ -112,7 +113,7 @@ func (a *Agent) Transfer(to ...node.ID) error {
 		return replication.NotLeader(a.Leader())
 	case len(to) > 0:
 		return a.Promote()
-	case a.Alone() || !a.followed():
+	case a.Alone() || !a.hasMajority():
 		return errors.New("there is no node that could lead instead")
 	}
 	a.leaving = a.Now + 2*a.config.Timeout

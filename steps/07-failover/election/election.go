@@ -65,7 +65,8 @@ func (e *Election) abstains() bool { return e.Torn && e.Now < e.whole && !e.Alon
 // last.
 func (e *Election) wait() {
 	e.due = e.Now + e.timeout + time.Duration(e.Env.Rand()%uint64(e.timeout))
-	if e.ask.Epoch = 0; e.Full(0) {
+	e.ask.Epoch = 0
+	if e.Full(0) {
 		e.due += 2 * e.timeout
 	}
 }
@@ -89,7 +90,7 @@ func (e *Election) Tick() {
 	e.compare()
 	e.listen()
 	switch {
-	case e.Leads && !e.Alone() && e.Now-max(e.Followed(), e.heard) > e.timeout:
+	case e.Leads && !e.Alone() && e.Now-max(e.FollowedAt(), e.heard) > e.timeout:
 		e.StepDown()
 		e.wait()
 		e.due += e.timeout // its links may be what is bad, so let others stand first
@@ -101,7 +102,8 @@ func (e *Election) Tick() {
 
 // stand asks for votes. A node that does not count could not do what a leader is for.
 func (e *Election) stand(a VoteRequest) {
-	if e.wait(); e.retired || !e.Counts(e.Self, e.Disk) {
+	e.wait()
+	if e.retired || !e.Counts(e.Self, e.Disk) {
 		return
 	}
 	a.Epoch, _ = e.Next()

@@ -28,7 +28,7 @@ func (m *Members) Tick() {
 		return
 	}
 	if len(m.All()) == 0 {
-		m.begin()
+		m.writeFirst()
 		return
 	}
 	if m.Now-m.since > lately || m.Log.At(m.goal).Epoch != m.Epoch {
@@ -60,9 +60,9 @@ func (m *Members) alive(f *replication.Follower, d time.Duration) bool {
 	return f.Contact() > 0 && m.Now-f.Contact() < d
 }
 
-// begin writes down the first members of a history: this node, which counts, and those that
+// writeFirst writes down the first members of a history: this node, which counts, and those that
 // will when they have everything.
-func (m *Members) begin() {
+func (m *Members) writeFirst() {
 	m.write(catchup.Change{Member: snapshot.Member{ID: m.Self, Voter: true, Disk: m.Disk}})
 	for _, id := range m.first {
 		m.write(catchup.Change{Member: snapshot.Member{ID: id, Voter: true}})
@@ -73,7 +73,7 @@ func (m *Members) write(c catchup.Change) { m.Log.Append(m.Epoch, c.Record()) }
 
 // Ready returns why no change can be begun now, or nil.
 func (m *Members) Ready() error {
-	m.look()
+	m.refresh()
 	switch {
 	case !m.Leads:
 		return replication.NotLeader(m.Leader())
@@ -103,7 +103,8 @@ func (m *Members) Change(c catchup.Change) error {
 	case i < 0 && c.Peer == "":
 		return errors.New("a node that is new has an address at which it hears others")
 	}
-	if c.Disk = 0; i >= 0 {
+	c.Disk = 0
+	if i >= 0 {
 		had := m.now[i]
 		if c.Peer == "" {
 			c.Peer = had.Peer

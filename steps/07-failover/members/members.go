@@ -63,47 +63,51 @@ func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
 	c.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
 	c.Changed = func() { m.applied = 0 }
-	m.look()
+	m.refresh()
 	return m
 }
 
 // All returns the members. Nobody may change them.
 func (m *Members) All() []snapshot.Member {
-	m.look()
+	m.refresh()
 	return m.now
 }
 
-// look finds out who the members are, if there is more in the log than there was, or less.
-func (m *Members) look() {
-	last := m.Log.Last()
-	if last == m.seen && m.applied == m.Applied && m.applied > 0 {
+// refresh works out the members again if the log has changed or more of it has been applied.
+func (m *Members) refresh() {
+	if m.Log.Last() == m.seen && m.applied == m.Applied && m.applied > 0 {
 		return
 	}
-	if !m.Log.Has(m.seen) || m.seen.Index < m.Applied {
+	m.readChanges()
+	now, gone := m.Members, []node.ID(nil)
+	for _, e := range m.early {
+		now = e.Of(now)
+		if e.Gone && e.ID != m.Self {
+			gone = append(gone, e.ID) // it is sent everything until that is applied, so it usually learns that it is out
+		}
+	}
+	m.tell(now, gone)
+	m.now, m.applied = now, m.Applied
+}
+
+// readChanges brings early up to date, reading only the entries after seen.
+func (m *Members) readChanges() {
+	if !m.Log.Has(m.seen) || m.seen.Index < m.Applied { // cut off, or overtaken
 		m.seen, m.early = m.Log.At(m.Applied), nil
 	}
-	for m.seen.Index < last.Index {
+	m.early = slices.DeleteFunc(m.early, func(e entry) bool { return e.index <= m.Applied })
+	for m.seen.Index < m.Log.Last().Index {
 		some := m.From(m.seen.Index+1, 1<<20)
+		if len(some) == 0 {
+			return // the disk has failed, and the node with it
+		}
 		for _, e := range some {
 			if c, ok := catchup.ReadChange(e.Record); ok {
 				m.early = append(m.early, entry{e.Index, c})
 			}
 		}
-		if len(some) == 0 {
-			return // the disk has failed, and the node with it
-		}
 		m.seen = some[len(some)-1].Position
 	}
-	m.early = slices.DeleteFunc(m.early, func(e entry) bool { return e.index <= m.Applied })
-	m.applied = m.Applied
-	now, gone := m.Members, []node.ID(nil)
-	for _, e := range m.early {
-		if now = e.Of(now); e.Gone && e.ID != m.Self {
-			gone = append(gone, e.ID) // it is sent everything until that is applied: so it learns it, mostly
-		}
-	}
-	m.tell(now, gone)
-	m.now = now
 }
 
 // tell tells the rest of the node who the members are.
