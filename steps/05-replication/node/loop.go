@@ -73,7 +73,7 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer close(l.ended)
 	var out Outbox
 	var batch []any
-	size, urgent := 0, false // urgent: there is more in the batch than writes
+	size, urgent := 0, true // urgent: the turn does not wait for more writes, and nor does the first
 	take := func(a *arrival) {
 		if a.request {
 			l.queued.Add(-int64(a.size))
