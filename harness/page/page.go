@@ -2,8 +2,7 @@
 //
 // Write makes one HTML page of a history and of what the checkers say about it:
 // a diagram of space and time, with a lane for each node. Everything is in the
-// page, and it asks no network for anything. Diagram draws a short run, or a
-// part of one, as a picture that does not move.
+// page, and it asks no network for anything.
 package page
 
 import (

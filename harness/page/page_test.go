@@ -254,5 +254,4 @@ func TestARunOfAnyStepHasAPage(t *testing.T) {
 func TestAnImpossibleRunHasNoPage(t *testing.T) {
 	h := &history.History{Ops: []history.Op{{Kind: "dance"}}}
 	assert.ErrorContains(t, page.Write(io.Discard, h, nil, page.Options{}), `malformed history: operation 0 is of kind "dance"`)
-	assert.ErrorContains(t, page.Diagram(io.Discard, h, page.DiagramOptions{}), "malformed history")
 }

@@ -126,23 +126,6 @@ func carried(text string) (first, n uint64) {
 	return first, last - first + 1
 }
 
-// reigning is what a message says of its epoch.
-var reigning = regexp.MustCompile(` in epoch [^:]*:`)
-
-// short says in a few words what a message is: its kind and its entries.
-func short(e history.Event) string {
-	kind, _, _ := strings.Cut(e.Text, " ")
-	switch first, n := carried(e.Text); {
-	case n == 1:
-		return fmt.Sprintf("%s %d", kind, first)
-	case n > 1:
-		return fmt.Sprintf("%s %d..%d", kind, first, first+n-1)
-	}
-	text, _, _ := strings.Cut(reigning.ReplaceAllString(e.Text, ":"), " after ")
-	text, _, _ = strings.Cut(text, ",")
-	return text
-}
-
 // items prints what a scan found, as far as there is room.
 func items(op history.Op) string {
 	s := fmt.Sprintf("%d keys", len(op.Items))

@@ -82,8 +82,7 @@ const style = `
 func (p picture) draw(w io.Writer) error {
 	var b strings.Builder
 	total := len(p.panels)*(above+height+below) + footerHeight
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" height="%d" role="img">`+"\n", width, total, width, total)
-	fmt.Fprintf(&b, "<title>%s</title>\n<style>%s</style>\n", html.EscapeString(p.title), style)
+	begin(&b, width, total, p.title, style)
 	for i, one := range p.panels {
 		p.panel(&b, one, float64(i*(above+height+below)+above))
 	}
@@ -91,6 +90,12 @@ func (p picture) draw(w io.Writer) error {
 	b.WriteString("</svg>\n")
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// begin writes the opening of an SVG file.
+func begin(b *strings.Builder, width, height int, title, style string) {
+	fmt.Fprintf(b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" height="%d" role="img">`+"\n", width, height, width, height)
+	fmt.Fprintf(b, "<title>%s</title>\n<style>%s</style>\n", html.EscapeString(title), style)
 }
 
 func text(b *strings.Builder, class string, x, y float64, anchor, s string) {

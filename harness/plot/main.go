@@ -9,8 +9,11 @@
 //
 // Each prints a picture as SVG, in the colours of the documents, to be read on
 // light and on dark pages. The first three draw what go run ./harness bench -curve
-// has measured, failover what -failover has, and goodput what a simulation has shown. The names of scenes stand
-// for short runs of a simulated cluster: what the messages were, and who was told what.
+// has measured, failover what -failover has, and goodput what a simulation has shown.
+// The name of a scene, such as 05-write, gives a sequence diagram of a short run of a
+// simulated cluster: runs.go lists the scenes, rows.go picks their events, and
+// sequence.go draws them.
+//
 // Same data, same picture, to the letter: so the documents can be checked.
 package main
 

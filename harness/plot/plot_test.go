@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/real"
 )
 
@@ -29,12 +28,25 @@ func TestThePicturesOfTheDocumentsAreUpToDate(t *testing.T) {
 		"05-deposed.svg":      {"05-deposed"},
 		"05-tail.svg":         {"05-tail"},
 		"06-transfer.svg":     {"06-transfer"},
+		"07-election.svg":     {"07-election"},
 	} {
 		want, err := os.ReadFile(assets(picture))
 		require.NoError(t, err)
 		var got bytes.Buffer
 		require.NoError(t, run(args, &got))
 		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s > docs/assets/%s draws it anew", args, picture)
+	}
+}
+
+func requireXML(t *testing.T, text []byte) {
+	t.Helper()
+	d := xml.NewDecoder(bytes.NewReader(text))
+	for {
+		_, err := d.Token()
+		if errors.Is(err, io.EOF) {
+			return
+		}
+		require.NoError(t, err)
 	}
 }
 
@@ -49,14 +61,7 @@ func TestAPictureIsWellFormed(t *testing.T) {
 	}
 	var b bytes.Buffer
 	require.NoError(t, p.draw(&b))
-	d := xml.NewDecoder(bytes.NewReader(b.Bytes()))
-	for {
-		_, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		require.NoError(t, err)
-	}
+	requireXML(t, b.Bytes())
 	assert.Contains(t, b.String(), `d="M52.0 204.0 L484.0 34.0"`, "from corner to corner")
 	assert.Equal(t, 2, strings.Count(b.String(), "<circle"))
 	assert.Contains(t, b.String(), "prefers-color-scheme: dark")
@@ -92,28 +97,6 @@ func TestNamesDoNotCoverEachOther(t *testing.T) {
 		assert.GreaterOrEqual(t, at[i]-at[i-1], lineHeight-1.0)
 	}
 	assert.Equal(t, 100.0, at[3], "what is far enough stays")
-}
-
-// What the text of the documents says of a picture is in it.
-func TestTheScenesShowWhatTheyAreAbout(t *testing.T) {
-	for scene, parts := range map[string][]string{
-		"05-write":    {">2 written<", ">2 committed, applied<", ">put k = v<", ">ok, version 2<", ">append 2<", ">n2: ack 2<", ">n3: ack 2<", ">committed 2<"},
-		"05-deposed":  {`class="mark"`, "✂ n2, n3: cut", ">leader 2.n2<", ">follower 2.n2<", ">mark 3<", ">put k = new<", ">old, version 2<", ">epoch 2.n2<"},
-		"05-tail":     {`class="cross"`, ">log cut back to 2<", ">map begins again<", ">put k = lost<", ">ok, version 3<", ">append 3..4<"},
-		"06-transfer": {`class="cross"`, ">joins<", ">a snapshot: 725 KiB<", ">I want it from 256 KiB on<", ">256 to 512 KiB<", ">append 119.."},
-	} {
-		var b bytes.Buffer
-		require.NoError(t, run([]string{scene}, &b))
-		for _, part := range parts {
-			assert.Contains(t, b.String(), part, scene)
-		}
-	}
-}
-
-func TestARunWithoutWhatASceneIsAboutIsRefused(t *testing.T) {
-	h := &history.History{Events: []history.Event{{Kind: "fault", Node: "n1", To: "n2", Text: "split"}}}
-	assert.ErrorContains(t, scenes()["05-tail"].drawRun(h, io.Discard), "ends")
-	assert.ErrorContains(t, scenes()["05-write"].drawRun(h, io.Discard), "begins")
 }
 
 func TestWhatCannotBeDrawnIsRefused(t *testing.T) {
