@@ -90,17 +90,13 @@ var (
 type packer struct {
 	*data
 	texts map[string]int
-	nodes map[string]int
 	last  map[string]history.Positions // of each node
 	at    [4]int64                     // the last instant of ops, messages, positions, samples
 }
 
 func (m *model) data() *data {
 	p := &packer{data: &data{Nodes: m.nodes, End: m.end, Bands: m.bands, Links: m.linksOf()}, texts: map[string]int{},
-		nodes: map[string]int{}, last: map[string]history.Positions{}}
-	for i, name := range m.nodes {
-		p.nodes[name] = i
-	}
+		last: map[string]history.Positions{}}
 	for _, op := range m.ops {
 		p.op(op)
 	}
@@ -124,12 +120,8 @@ func (p *packer) text(s string) int {
 	return i
 }
 
-func (p *packer) node(name string) int {
-	if i, ok := p.nodes[name]; ok {
-		return i
-	}
-	return -1
-}
+// node returns the index of a node, or -1 if it is not known.
+func (p *packer) node(name string) int { return slices.Index(p.Nodes, name) }
 
 // since returns how much later at is than the last of its column.
 func (p *packer) since(column int, at int64) int64 {
@@ -142,11 +134,11 @@ func (p *packer) op(op history.Op) {
 	c := &p.Ops
 	c.ID = append(c.ID, op.ID)
 	c.Client = append(c.Client, op.Client)
-	c.Kind = append(c.Kind, index(kinds, op.Kind))
+	c.Kind = append(c.Kind, slices.Index(kinds, op.Kind))
 	c.Key = append(c.Key, p.text(show(op.Key)))
 	c.Call = append(c.Call, p.since(0, op.Call))
 	c.Took = append(c.Took, told(op)-op.Call)
-	c.Outcome = append(c.Outcome, index(outcomes, op.Outcome))
+	c.Outcome = append(c.Outcome, slices.Index(outcomes, op.Outcome))
 	c.Version = append(c.Version, op.Version)
 	c.Node = append(c.Node, p.node(op.Node))
 	c.Phase = append(c.Phase, p.text(op.Phase))
@@ -220,15 +212,6 @@ func (p *packer) position(e history.Event) {
 	c.Applied = append(c.Applied, int64(e.Positions.Applied-last.Applied))
 	c.Role, c.Epoch = append(c.Role, p.text(e.Role)), append(c.Epoch, p.text(e.Epoch))
 	p.last[e.Node] = *e.Positions
-}
-
-func index[T comparable](all []T, one T) int {
-	for i, v := range all {
-		if v == one {
-			return i
-		}
-	}
-	return -1
 }
 
 // focus returns what to look at first: where the blamed operations are; else
