@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"go/scanner"
+	"go/token"
 	"os"
 	"os/exec"
 	"path"
@@ -153,12 +155,19 @@ func changedTests(e exercise.Exercise, base string) string {
 	}), " ")
 }
 
-var comment = regexp.MustCompile(`(?m)//.*$`)
+// words returns the tokens of Go code, without its comments.
+func words(code string) (all []string) {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(code)), []byte(code), nil, 0)
+	for _, kind, text := s.Scan(); kind != token.EOF; _, kind, text = s.Scan() {
+		all = append(all, kind.String()+text)
+	}
+	return all
+}
 
 // unlike returns the packages of the steps in which the code is not what it was at base. Comments
 // do not count.
 func unlike(base string) (packages []string) {
-	words := func(text string) []string { return strings.Fields(comment.ReplaceAllString(text, "")) }
 	files, _ := sh(`git diff --name-only --no-renames "$1" -- "steps/*.go" ":!*_test.go"; git ls-files --others -- "steps/*.go" ":!*_test.go"`, base)
 	for _, file := range strings.Fields(files) {
 		was, _ := sh(`git show "$1:$2"`, base, file)

@@ -20,7 +20,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-const usage = `usage: go run ./exercises [4.2 | hunt-1.15 | try | watch | hint | solution | leave]
+const usage = `usage: go run ./exercises [4.2 | hunt-1.17 | try | watch | hint | solution | leave]
 Without an argument it lists what there is to do; exercises/README.md says how it goes`
 
 func main() {
@@ -153,14 +153,21 @@ func try(e exercise.Exercise) error {
 func tests(e exercise.Exercise, next func() error) error {
 	had, _ := strconv.Atoi(recall(e, "passed"))
 	passed, err := climb(".", e, had)
-	remember(e, "passed", max(had, passed))
+	standing := ""
+	if e.Climb != nil {
+		standing = fmt.Sprintf("%d of %[1]d: all milestones are reached. This is one of the package's other tests.\n", passed)
+	}
+	remember(e, "passed", max(had, passed)) // the most so far
+	if !errors.Is(err, errBuild) {
+		remember(e, "passes", passed)
+	}
 	if err == nil && e.Climb == nil {
 		err = test(".", e, 120, "", "run", e.Tests)
 	}
 	if err == nil {
 		fmt.Println("✓ The tests of the exercise pass. Now for the rest.")
 		others := make(chan error)
-		go func() { others <- test(".", e, 120, "", "skip", cmp.Or(e.Tests, ".")) }()
+		go func() { others <- test(".", e, 120, standing, "skip", cmp.Or(e.Tests, ".")) }()
 		said := next()
 		err = cmp.Or(<-others, said)
 	}
@@ -176,7 +183,10 @@ func play(c zoo.Cell) error {
 	}
 	judge, err := harness()
 	if err == nil {
-		err = show(judge, "run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds))
+		err = show(judge, "run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief")
+	}
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
+		return errors.New("undecided: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
 	}
 	return err
 }
@@ -217,7 +227,8 @@ func untouched(e exercise.Exercise) bool {
 }
 
 // hint prints the mistakes that are known to fail the test that failed last. If there are none,
-// or they were shown already, it prints the next hint on the page.
+// or they were shown already, it prints a hint from the page: the next one or, in a long
+// exercise, the one for the milestone at hand.
 func hint(e exercise.Exercise) error {
 	test := recall(e, "failed")
 	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
@@ -226,10 +237,17 @@ func hint(e exercise.Exercise) error {
 		return nil
 	}
 	hints, err := e.Hints(".")
-	n, _ := strconv.Atoi(recall(e, "hints"))
-	if n = min(n+1, len(hints)); n == 0 {
+	if len(hints) == 0 {
 		return cmp.Or(err, errors.New("there is no hint"))
 	}
+	if e.Climb != nil {
+		passed, _ := strconv.Atoi(recall(e, "passes"))
+		n := min(e.Reached(passed), len(hints)-1)
+		fmt.Printf("Hint for milestone %d: %s\n\n%s\n", n+1, e.Climb[n].Title, hints[n])
+		return nil
+	}
+	n, _ := strconv.Atoi(recall(e, "hints"))
+	n = min(n+1, len(hints))
 	remember(e, "hints", n)
 	fmt.Printf("Hint %d of %d\n\n%s\n", n, len(hints), hints[n-1])
 	if n == len(hints) {

@@ -136,10 +136,12 @@ func TestTheLastLineNamesThePromiseAndTheCommandThatShowsItAgain(t *testing.T) {
 	d.write(greet, ours)
 	d.write("harness.sh", "echo The promise is broken. Again: so\nexit 1\n")
 	require.True(t, strings.HasSuffix(d.refuses("try", "broken"), "Again: so\n"), "the harness has the last word")
+	d.write("harness.sh", "exit 2\n")
+	require.NotContains(t, d.refuses("try", "undecided: this run says nothing about your answer"), "not yet")
 }
 
 const (
-	longPage = "# 1.9 All of it\n\n- Minutes: 90\n- Writes: `greet.go`\n- Caught by: baseline × 01 (real): model, 1 seed\n\n| | milestone | tests | to read |\n|---|---|---|---|\n| 1 | Speak | `TestAloud` | |\n| 2 | Be polite | `TestWord` `TestMore/03` | Knigge |\n"
+	longPage = "# 1.9 All of it\n\n- Minutes: 90\n- Writes: `greet.go`\n- Caught by: baseline × 01 (real): model, 1 seed\n\n| | milestone | tests | to read |\n|---|---|---|---|\n| 1 | Speak | `TestAloud` | |\n| 2 | Be polite | `TestWord` `TestMore/03` | Knigge |\n\n<details><summary>Hint 1</summary>Open your mouth.</details>\n<details><summary>Hint 2</summary>Smile.</details>\n"
 	moreTest = "package greet\n\nimport \"testing\"\n\nfunc TestAloud(t *testing.T) {\n\tif Word() == `` {\n\t\tt.Error(`silence`)\n\t}\n}\n\nfunc TestMore(t *testing.T) {\n\tt.Run(`03_more`, func(*testing.T) { Word() })\n\tt.Run(`04_rest`, func(t *testing.T) {\n\t\tif Word() != `hello` {\n\t\t\tt.Error(`the rest`)\n\t\t}\n\t})\n}\n"
 )
 
@@ -157,10 +159,13 @@ func TestALongExerciseIsClimbed(t *testing.T) {
 		d.write(greet, "package greet\n\nfunc Word() string { "+body+" }\n\nfunc loud() string { return `HELLO` }\n")
 	}
 	require.Contains(t, d.refuses("try", "silence"), "0 of 3. Milestone 1 of 2: Speak.\nnot yet: TestAloud fails\nAgain:  go test ./steps/01-a/greet -run '^TestAloud$'")
+	d.do("hint")
+	require.Contains(t, d.do("hint"), "milestone 1: Speak\n\nOpen your mouth.", "hints follow the milestones, and are not counted")
 	word("panic(`oh`)")
 	require.Regexp(t, `panic: oh(.*\n)*.*greet.go:3\n`, d.refuses("try", "0 of 3. Milestone 1"))
 	word("return `hi`")
-	require.Contains(t, d.refuses("try", "the rest"), "not yet: TestMore/04_rest fails", "the milestones are not all")
+	require.Contains(t, d.refuses("try", "the rest"), "other tests.\nnot yet: TestMore/04_rest fails", "the milestones are not all")
+	require.Contains(t, d.do("hint"), "Smile.")
 	word("for { }")
 	d.refuses("try", "You had 3: what you wrote last has broken this one.\nnot yet: no test comes to its end.")
 	d.write(greet, ours)
@@ -192,6 +197,7 @@ func TestAnExerciseIsNotSolvedWithoutItsTests(t *testing.T) {
 
 	d.write(greet, "// Greet is polite.\n"+ours)
 	require.Empty(t, unlike("main"), "so a hunt would be over")
+	require.NotEqual(t, words(`a := "http://b"`), words(`a := "http://c"`))
 	d.write(greet, strings.Replace(ours, "hello", "hi", 1))
 	require.Equal(t, []string{"./steps/01-a/greet"}, unlike("main"))
 }

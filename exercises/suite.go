@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 
@@ -10,6 +12,13 @@ import (
 )
 
 var errBuild = errors.New("not yet: it does not compile")
+
+// testProgram holds the tests of the exercise. Each verb has its own, since make watch and make
+// try may run at the same time.
+func testProgram() string {
+	path, _ := filepath.Abs(".build/" + os.Args[1] + ".test")
+	return path
+}
 
 // failure is the error of a test that fails.
 type failure struct {
@@ -21,7 +30,7 @@ type failure struct {
 // to the first that fails. It counts those that pass; so many had passed before.
 func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 	// If somebody has removed all tests, they all pass; changedTests misses them later.
-	if _, err = sh(`p=$PWD/.build/exercise.test; rm -f $p; cd "$1"; go test -c -vet=off -ldflags "-s -w" -o $p .; test -x $p || install /dev/null $p`, root+"/"+e.Package); err != nil {
+	if _, err = sh(`rm -f "$2"; cd "$1"; go test -c -vet=off -ldflags "-s -w" -o "$2" .; test -x "$2" || install /dev/null "$2"`, root+"/"+e.Package, testProgram()); err != nil {
 		return 0, fmt.Errorf("%w\n\n%w", err, errBuild)
 	}
 	for i, m := range e.Climb {
@@ -45,8 +54,8 @@ var failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
 // their own, in which an endless loop or a panic hurts nobody else, and may compute for so many
 // seconds.
 func test(root string, e exercise.Exercise, seconds int, standing, choose, pattern string) error {
-	_, err := sh(`p=$PWD/.build/exercise.test; cd "$1"; ulimit -t $2; GOGC=400 exec $p -test.short -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
-		root+"/"+e.Package, fmt.Sprint(seconds), choose, pattern)
+	_, err := sh(`cd "$1"; ulimit -t $2; GOGC=400 exec "$5" -test.short -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
+		root+"/"+e.Package, fmt.Sprint(seconds), choose, pattern, testProgram())
 	if err == nil {
 		return nil
 	}

@@ -34,6 +34,7 @@ judge looks at that one again.`), selection{again: "-again"})
 func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (int, error) {
 	sel.register(fs)
 	fs.StringVar(&sel.bug, "bug", "", "plant the bug with this `id` first (see mutants)")
+	brief := fs.Bool("brief", false, "if the store keeps its promises, say only that")
 	if err := parse(fs, args); err != nil {
 		return exitUsage, err
 	}
@@ -55,8 +56,8 @@ func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (
 		return status(m), nil
 	}
 	told := m.Cells
-	if sel.seeds > 1 { // then one story is enough: that of the first surprise, if there is any
-		told = told[max(0, slices.IndexFunc(told, func(c report.Cell) bool { return !c.OK })):][:1]
+	if sel.seeds > 1 {
+		told = []report.Cell{worst(told)} // one story is enough
 	}
 	for _, c := range told {
 		if c.Look() == report.Blank {
@@ -65,12 +66,23 @@ func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (
 			}
 			continue
 		}
+		if *brief && c.Look() == report.Good {
+			fmt.Printf("%s: %s × %s\n", report.Paint(c.Look(), c.Mark()), c.Scenario, c.Column)
+			continue
+		}
 		if err := story(os.Stdout, c, sel.bug); err != nil {
 			return exitUsage, err
 		}
 		fmt.Println()
 	}
 	return status(m), nil
+}
+
+// worst returns the first cell with a wrong verdict; or else the first that is undecided; or else
+// the first.
+func worst(cells []report.Cell) report.Cell {
+	rank := map[report.Look]int{report.Unexpected: 2, report.LostTeeth: 2, report.Inconclusive: 1}
+	return slices.MaxFunc(cells, func(a, b report.Cell) int { return rank[a.Look()] - rank[b.Look()] })
 }
 
 // story tells what happened in the run whose history c names, with a bug
@@ -88,8 +100,10 @@ func story(w io.Writer, c report.Cell, bug string) error {
 	if bug != "" {
 		again += " -bug " + bug
 	}
-	broken := map[bool]string{true: "The promise “" + c.Checker + "” is broken. "}[c.Look() == report.Unexpected]
-	fmt.Fprintf(w, "%sAgain: %s\n", broken, again)
+	if c.Look() == report.Unexpected {
+		fmt.Fprintf(w, "The promise “%s” is broken. ", c.Checker)
+	}
+	fmt.Fprintf(w, "Again: %s\n", again)
 	return nil
 }
 

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"zeyrho/harness/report"
+
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -44,4 +46,12 @@ func TestAPageIsDrawnOfAKeyThatIsThere(t *testing.T) {
 func TestAListOfKeysEnds(t *testing.T) {
 	assert.Equal(t, `"a", "b c"`, enumerate([]string{"a", "b c"}))
 	assert.Contains(t, enumerate(make([]string, 100)), ", and 70 more")
+}
+
+func TestOfSeveralSeedsABrokenPromiseIsToldBeforeAnUndecidedRun(t *testing.T) {
+	good := report.Cell{Seed: 1, Expected: "pass", Verdict: "pass", OK: true}
+	undecided := report.Cell{Seed: 2, Expected: "pass", Verdict: "inconclusive"}
+	broken := report.Cell{Seed: 3, Expected: "pass", Verdict: "violation"}
+	require.Equal(t, broken, worst([]report.Cell{good, undecided, broken}))
+	require.Equal(t, undecided, worst([]report.Cell{good, undecided}))
 }

@@ -8,6 +8,10 @@ import (
 
 const answered finder = "answered"
 
+// CutShort is the error of an operation that was under way when the harness ended the run.
+// The store is not to blame for it.
+const CutShort = "the harness ended the run"
+
 // Answered returns the checker of phases in which nothing is broken: there,
 // every operation is answered, and none is refused. Without it a store that
 // crashes now and then, or turns every tenth request away, could pass all the
@@ -15,7 +19,7 @@ const answered finder = "answered"
 func Answered(phases ...string) Checker {
 	return func(h *history.History) Finding {
 		for _, op := range h.Ops {
-			if op.Outcome == history.OK || !slices.Contains(phases, op.Phase) {
+			if op.Outcome == history.OK || op.Error == CutShort || !slices.Contains(phases, op.Phase) {
 				continue
 			}
 			what := "failed"

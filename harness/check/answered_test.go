@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -20,4 +21,9 @@ func TestWhereNothingIsBrokenEverythingIsAnswered(t *testing.T) {
 	assert.Equal(t, check.Violation, f.Verdict)
 	assert.Equal(t, `nothing was broken in the phase "quiet", and yet a put of "k" by client 3 at 1.000s failed: no room`, f.Reason)
 	assert.Contains(t, checker(h("warm-up", history.Unknown)).Reason, "was left unknown: no room")
+}
+
+func TestAnOperationThatTheHarnessCutShortBreaksNoPromise(t *testing.T) {
+	op := history.Op{Kind: history.Put, Key: "a", Phase: "warm-up", Outcome: history.Unknown, Error: check.CutShort}
+	require.Equal(t, check.Pass, check.Answered("warm-up")(&history.History{Ops: []history.Op{op}}).Verdict)
 }

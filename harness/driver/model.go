@@ -36,7 +36,7 @@ func model(c config, s kv.Store, u *user) (err error) {
 		key := userKeys[u.rnd.IntN(len(userKeys))]
 		it, err := s.Get(ctx, key)
 		need(err == nil, "get %q: %v", key, err)
-		need(it.Exists() == (it.Value != nil), "get %q: its version is %d, its value %#v, and Exists says %v: the value is nil if the key is absent, and only then", key, it.Version, it.Value, it.Exists())
+		need(it.Exists() == (it.Value != nil), "get %q: Exists says %v, but the version is %d and the value is %#v. A key that exists has a value that is not nil, even if it is empty; an absent key has nil", key, it.Exists(), it.Version, it.Value)
 		was := string(it.Value)
 		kept = append(kept, func() {
 			need(string(it.Value) == was, "the store changed a value of %q that it had handed out: it was %q and is now %q", key, was, it.Value)

@@ -26,7 +26,8 @@
 //
 //	| 2 | Promise, count, lead | `TestConversations/02b` `TestCountsVotes` | Raft 5.2 |
 //
-// A test is named in full, and of the last subtest its beginning is enough.
+// A test is named in full; for the last subtest, its beginning is enough. The page has one hint
+// for each milestone.
 //
 // A hunt is a bug of the zoo that nobody names. Its number stands in the bug's file.
 // Some hunts have a page, too, with a line such as “- Hunt: 4.30” and no starter.
@@ -64,6 +65,17 @@ type Exercise struct {
 type Milestone struct {
 	Title string
 	Tests []string // such as TestConversations/02b
+}
+
+// Reached returns how many milestones are complete when the first n tests pass.
+func (e Exercise) Reached(n int) int {
+	for i, m := range e.Climb {
+		n -= len(m.Tests)
+		if n < 0 {
+			return i
+		}
+	}
+	return len(e.Climb)
 }
 
 // Pattern chooses a test by its name as it stands in a milestone: it is for go test -run.

@@ -42,9 +42,10 @@ func (e Exercise) Mistakes(root, test string) (known []string) {
 	if m := conversation.FindStringSubmatch(test); m != nil {
 		names = `[Cc]onversation\s+` + m[1] + `\b`
 	}
+	named := regexp.MustCompile(names)
 	page, _ := os.ReadFile(filepath.Join(root, "solutions", e.Dir, "README.md")) // a hunt may have none
 	for _, item := range mistake.FindAllString(string(page), -1) {
-		if regexp.MustCompile(names).MatchString(item) {
+		if named.MatchString(item) {
 			known = append(known, link.ReplaceAllString(item, ""))
 		}
 	}

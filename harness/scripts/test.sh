@@ -53,6 +53,7 @@ formatted() {
 check gofmt "These files are not formatted; mend them with gofmt -w FILE." formatted
 check vet '' go vet "./$tree/..."
 if [ "$tree" = . ]; then
+	check 'vet driver' '' sh -c 'go vet -tags early ./harness/driver && go vet -tags simulated ./harness/driver'
 	exercise=$(git branch --show-current 2>/dev/null | sed -n 's|^exercise/||p')
 	if [ -n "$exercise" ]; then
 		echo "You are at exercise $exercise: what compares documents and bugs with the sources fails until you make leave."

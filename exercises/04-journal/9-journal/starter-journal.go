@@ -68,7 +68,7 @@ func (j *Journal) Sync() error { return nil }
 //
 // Other goroutines may go through the entries while the journal goes on. If CutBack or Restart
 // was called since, there are no more entries, and the error wraps ErrCut. An index below First is an
-// error, too.
+// error, too. If a frame has gone bad since Open, the error wraps ErrDamaged.
 func (j *Journal) Read(from uint64) iter.Seq2[Entry, error] {
 	from = max(from, j.first)
 	entries := j.entries[min(from, j.Last()+1)-j.first:]
@@ -83,7 +83,8 @@ func (j *Journal) Read(from uint64) iter.Seq2[Entry, error] {
 
 // CutFront removes files from the front, as long as all their entries are below the index
 // before. The last file always stays. It removes two files, or one in 128 if that is more, and
-// reports whether there are others to remove: then it is called again.
+// reports whether there are others to remove: then it is called again. If a file cannot be
+// removed, the journal goes on, and CutFront may be called again.
 func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	if before = min(before, j.Last()); before > j.first {
 		j.entries, j.first = j.entries[before-j.first:], before

@@ -41,11 +41,11 @@ func TestAFailedAppendIsUndoneAndTheJournalGoesOn(t *testing.T) {
 			_, err := tryAppend(j, "no room", "for these")
 			require.ErrorIs(t, err, syscall.ENOSPC)
 			require.NotErrorIs(t, err, journal.ErrFailed)
-			require.Len(t, m.files[m.last()].bytes, len(before[m.last()]), "something of the frame is still in the file")
+			require.Equal(t, len(before[m.last()]), len(m.files[m.last()].bytes), "something of the frame is still in the file")
 			require.ErrorContains(t, err, m.last())
 		}
 		require.Equal(t, before, m.bytes())
-		require.Equal(t, j.Last(), j.Synced(), "the cut was synced, and what lies before it with it")
+		require.Equal(t, j.Last(), j.Synced(), "undoing the Append synced the file, so Synced() must be Last()")
 
 		m.fail = nil
 		want = append(want, appendEntries(t, j, "there is room again")...)
@@ -234,7 +234,7 @@ func requireKept(t *testing.T, d *memory, m *model, failed error, what string) {
 	require.Equal(t, m.maybe[first:j.Last()], got, what)
 }
 
-func TestNothingIsRetriedOnAFileThatIsGone(t *testing.T) {
+func TestACutFrontThatFailedCanBeTriedAgain(t *testing.T) {
 	m, want := several(t)
 	j, _, _ := open(t, m, small)
 	m.failOn(fs.ErrPermission, "remove")

@@ -138,7 +138,7 @@ func TestTheLastEntryIsReadWithoutThoseBefore(t *testing.T) {
 	got, err := list(j.Read(j.Last()))
 	require.NoError(t, err)
 	require.Len(t, got, 1)
-	require.Less(t, m.read, 100<<10)
+	require.Less(t, m.read, 100<<10, "bytes read to return the last entry: Read must jump to its frame")
 	got, err = list(j.Read(j.Last() + 1))
 	require.NoError(t, err)
 	require.Empty(t, got)

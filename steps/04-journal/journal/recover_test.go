@@ -333,6 +333,7 @@ func TestASegmentThatWasNotCompletedIsRemoved(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, want, got)
 			require.Nil(t, r.Torn)
+			require.Equal(t, m.names(), d.names(), "Open must remove %s.new", left)
 			require.Equal(t, m.bytes(), d.bytes())
 		}
 	}
@@ -390,7 +391,7 @@ func TestMemoryInRecoveryDoesNotGrowWithTheJournal(t *testing.T) {
 		appendEntries(t, j, strings.Repeat("x", 1<<20))
 	}
 	var err error
-	assert.Less(t, allocated(func() { _, _, err = journal.Open(m, small, nil) }), 3<<20)
+	assert.Less(t, allocated(func() { _, _, err = journal.Open(m, small, nil) }), 3<<20, "bytes that Open allocated for 32 frames of 1 MiB: use one buffer for all")
 	require.NoError(t, err)
 	require.Contains(t, m.names(), name(1))
 	m.files[name(1)].bytes[headerSize+1] ^= 1

@@ -140,7 +140,7 @@ func TestAVoteThatComesTwiceCountsOnce(t *testing.T) {
 		arrive(id, 2)
 	}
 	epoch := w.nodes[2].Election.Standing()
-	require.Equal(t, node.ID(2), epoch.Leader(), "n2 stands for an epoch of its own, and says so")
+	require.Equal(t, node.ID(2), epoch.Leader(), "n2 has asked for votes, so Standing() must return the epoch that it asked for")
 	arrive(2, 3)
 	w.Arrive(arrive(3, 2))
 	require.False(t, n2.Leads, "n2 has its own vote and n3's, which came twice. It needs three of five")
