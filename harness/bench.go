@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"runtime/pprof"
 
 	"zeyrho/harness/bench"
@@ -17,8 +20,8 @@ so that what disturbs one disturbs the other. A ratio is the median over the
 rounds; the smallest and the largest stand beside it. All other numbers are
 medians too.
 
-  kv-*, mapped-*, sharded-*  loops in this process: nanoseconds (less is better)
-                             and allocations per operation
+  kv-*, mapped-*, sharded-*  Go benchmarks of the steps: nanoseconds (less is
+                             better) and allocations per operation
   http-*                     step 03 and a bare net/http server, each a process of
                              its own on the loopback interface, under the same
                              clients: requests a second (more is better), and the
@@ -60,7 +63,7 @@ func runBench(ctx context.Context, args []string) (int, error) {
 	jsonTo := fs.String("json", "", "write the results as JSON to this `file` (- for standard output)")
 	curve := fs.String("curve", "", "measure what can be drawn, and nothing else, into this `file`")
 	of := fs.String("of", "group-commit", "with -curve, `what`: group-commit (step 04, 1 to 128 clients), acks (step 05, what an acknowledgement means,\n1 to 64 clients) or growth (steps 05 and 06, after up to a million writes)")
-	profileTo := fs.String("cpuprofile", "", "write to this `file` where the time of the harness' own process goes; go tool pprof reads it")
+	profileTo := fs.String("cpuprofile", "", "write to this `file` where the time of the harness and of the Go benchmarks goes; go tool pprof reads it")
 	failover := fs.Bool("failover", false, "kill leaders of step 07, and nothing else: 20 for each way to find the next, with -full 100")
 	page := fs.String("markdown", "", "also refresh the table in this `file`, such as docs/bench.md")
 	if err := parse(fs, args); err != nil {
@@ -87,7 +90,18 @@ func runBench(ctx context.Context, args []string) (int, error) {
 		p.total = total
 		p.show(done, name)
 	}
-	f, err := measure(ctx, o, *failover, *curve, *of, *profileTo)
+	var f facts
+	var err error
+	switch {
+	case *failover:
+		f, err = bench.RunFailover(ctx, o)
+	case *curve != "":
+		f, err = bench.RunSeries(ctx, o, *of)
+	case *profileTo != "":
+		f, err = profiled(ctx, o, *profileTo)
+	default:
+		f, err = bench.Run(ctx, o)
+	}
 	p.clear()
 	if err == nil {
 		file := cmp.Or(*jsonTo, *curve)
@@ -111,23 +125,30 @@ func runBench(ctx context.Context, args []string) (int, error) {
 // facts are what a measurement found.
 type facts interface{ WriteTable(io.Writer) }
 
-func measure(ctx context.Context, o bench.Options, failover bool, curve, of, profileTo string) (facts, error) {
-	if profileTo != "" {
-		f, err := os.Create(profileTo)
-		if err == nil {
-			err = pprof.StartCPUProfile(f)
-		}
-		if err != nil {
-			return nil, err
-		}
-		defer f.Close()
-		defer pprof.StopCPUProfile()
+// profiled runs the comparisons and writes one CPU profile of this process and of the Go
+// benchmarks that it starts.
+func profiled(ctx context.Context, o bench.Options, file string) (*bench.Report, error) {
+	own, err := os.Create(file)
+	if err != nil {
+		return nil, err
 	}
-	switch {
-	case failover:
-		return bench.RunFailover(ctx, o)
-	case curve != "":
-		return bench.RunSeries(ctx, o, of)
+	defer own.Close()
+	if o.Profiles, err = os.MkdirTemp("", "zeyrho-profiles-"); err != nil {
+		return nil, err
 	}
-	return bench.Run(ctx, o)
+	defer os.RemoveAll(o.Profiles)
+	if err := pprof.StartCPUProfile(own); err != nil {
+		return nil, err
+	}
+	r, err := bench.Run(ctx, o)
+	pprof.StopCPUProfile()
+	others, _ := filepath.Glob(filepath.Join(o.Profiles, "*", "cpu")) // the pattern is valid
+	if err != nil || len(others) == 0 {
+		return r, err
+	}
+	merge := append([]string{"tool", "pprof", "-proto", "-symbolize=none", "-output", file, file}, others...)
+	if out, err := exec.CommandContext(ctx, "go", merge...).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("merge the profiles: %w\n%s", err, out)
+	}
+	return r, nil
 }

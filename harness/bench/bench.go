@@ -8,6 +8,9 @@
 // the median of those is the result. It is not moved by a few bad rounds; the
 // smallest and the largest ratio show how bad they were.
 //
+// Code that runs within one process is measured by Go benchmarks in its own package;
+// see suite. Servers are measured by one load generator, clients.Take.
+//
 // Some comparisons have an aim. It is never a test: on a busy machine a good
 // program can miss it.
 package bench
@@ -35,6 +38,7 @@ type Options struct {
 	Keys        int
 	Connections int    // to step 03, one request at a time on each
 	Dir         string // where files go; "" means a directory for temporary files
+	Profiles    string // if set, each run of a Go benchmark writes a CPU profile to Profiles/*/cpu
 	// Progress is told how far the run has got with something.
 	Progress func(done, total int, name string)
 }
@@ -102,7 +106,7 @@ type bench struct {
 	scratch  string // where the files of the run are; "" until it is needed
 	doing    string // what is measured now
 	ends     []func()
-	shrink   int // divides what is counted in thousands, for a test; 0: it does not
+	tests    map[string]string // the test programs built so far, by package
 }
 
 func newBench(ctx context.Context, o Options) (*bench, error) {
@@ -111,12 +115,9 @@ func newBench(ctx context.Context, o Options) (*bench, error) {
 	}
 	return &bench{
 		Options: o, settings: Settings{Full: o.Full, ValueBytes: o.Value, Keys: o.Keys, Connections: o.Connections},
-		keys: clients.Keys(o.Keys), value: make([]byte, o.Value), world: real.NewWorld(ctx),
+		keys: clients.Keys(o.Keys), value: make([]byte, o.Value), world: real.NewWorld(ctx), tests: map[string]string{},
 	}, nil
 }
-
-// scaled returns n or, in a test, fewer.
-func (b *bench) scaled(n int) int { return n / max(b.shrink, 1) }
 
 // after has end called when a comparison is over: the last one first.
 func (b *bench) after(end func()) { b.ends = append(b.ends, end) }

@@ -23,7 +23,6 @@ import (
 func small(t *testing.T) *bench {
 	b, err := newBench(t.Context(), Options{Keys: 10, Value: 20, Connections: 3, Progress: func(int, int, string) {}})
 	require.NoError(t, err)
-	b.shrink = 1000
 	t.Cleanup(b.close)
 	return b
 }
@@ -34,6 +33,9 @@ func TestEveryComparisonCanBeMade(t *testing.T) {
 	for _, c := range comparisons() {
 		kind, _, _ := strings.Cut(c.name, "-")
 		if testing.Short() && (tried[kind] || kind == "etcd") { // building etcd takes minutes
+			continue
+		}
+		if strings.HasSuffix(c.name, "-1m") { // the same code as with fewer, only slower
 			continue
 		}
 		tried[kind] = true
@@ -81,26 +83,16 @@ func TestWhatCannotBeMeasuredIsAnError(t *testing.T) {
 	require.EqualError(t, try(t.Context(), func(context.Context, time.Duration) Numbers { return got(Numbers{}, errors.New("no")) }), "it: no")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	require.ErrorIs(t, try(ctx, loop(func(int) {})), context.Canceled)
-	require.PanicsWithValue(t, "a bug", func() { _ = try(t.Context(), loop(func(int) { panic("a bug") })) })
+	require.ErrorIs(t, try(ctx, func(context.Context, time.Duration) Numbers { return Numbers{} }), context.Canceled)
+	require.PanicsWithValue(t, "a bug", func() { _ = try(t.Context(), func(context.Context, time.Duration) Numbers { panic("a bug") }) })
 }
 
-func TestALoopCountsItsAllocationsAndGrows(t *testing.T) {
-	var kept *[100]byte
-	most := 0
-	take := loop(func(n int) {
-		most = max(most, n)
-		for range n {
-			kept = new([100]byte)
-		}
-	})
-	var last Numbers
-	for range warmUps {
-		last = take(t.Context(), time.Millisecond)
-	}
-	assert.NotNil(t, kept)
-	assert.Greater(t, most, 10)
-	assert.GreaterOrEqual(t, last.AllocsPerOp, 1.0)
+func TestTheMetricsOfAGoBenchmarkAreRead(t *testing.T) {
+	n, err := metrics("goos: linux\nBenchmarkGet/ours-2 \t 1000\t 90.5 ns/op\t 1.020 mallocs/op\t 112 B/op\nPASS\n")
+	require.NoError(t, err)
+	assert.Equal(t, Numbers{NsPerOp: 90.5, AllocsPerOp: 1.02}, n)
+	_, err = metrics("PASS\n")
+	require.ErrorContains(t, err, "reported nothing", "as when a benchmark has been renamed")
 }
 
 func TestTheMedianIsTheMiddle(t *testing.T) {

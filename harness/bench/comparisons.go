@@ -1,18 +1,25 @@
 package bench
 
 import (
-	"bytes"
 	"fmt"
 	"runtime"
 	"slices"
 	"strings"
 
-	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/05-replication/replication"
 )
 
 // crowd is how many clients there are when there are many.
 const crowd = 64
+
+// The packages whose Go benchmarks are compared.
+var (
+	maps01    = suite{"steps/01-map/kv", []string{"-keys", "-value"}}
+	stores02  = suite{"steps/02-concurrency", []string{"-keys", "-value"}}
+	journal04 = suite{"steps/04-journal/store", []string{"-keys", "-value"}}
+	tree06    = suite{"steps/06-catchup/tree", []string{"-value"}}
+	worlds    = suite{"harness/sim", nil}
+)
 
 func comparisons() []comparison {
 	return slices.Concat(ofMaps(), ofServers(), ofDisks(), ofSimulations(), ofClusters(), ofSnapshots())
@@ -21,29 +28,22 @@ func comparisons() []comparison {
 func ofMaps() []comparison {
 	list := []comparison{{
 		name: "kv-get", what: "a Get, which copies the value", unit: operations, aim: Aim{AtMost: 2, Allocs: 1},
-		ours: ourMap(func(_ *bench, m *kv.Map, key string) { kept.value = m.Get(key).Value }),
-		bare: plainMap(func(_ *bench, m map[string][]byte, key string) { kept.value = bytes.Clone(m[key]) }),
+		ours: maps01.side("kv.Map", "Get/ours"), bare: maps01.side("a Go map", "Get/bare"),
 	}, {
 		name: "kv-put", what: "a put, which copies the value", unit: operations, aim: Aim{AtMost: 2},
-		ours: ourMap(func(b *bench, m *kv.Map, key string) { b.apply(m, key) }),
-		bare: plainMap(func(b *bench, m map[string][]byte, key string) { m[key] = bytes.Clone(b.value) }),
+		ours: maps01.side("kv.Map", "Put/ours"), bare: maps01.side("a Go map", "Put/bare"),
 	}, {
 		name: "mapped-get", what: "a Get, while nothing is written", unit: operations, aim: Aim{AtMost: 2},
-		ours: stored("mapped.Store", openMapped, 1, 0),
-		bare: stored("locked.Map", openLocked, 1, 0),
+		ours: stores02.side("mapped.Store", "MappedGet/ours"), bare: stores02.side("locked.Map", "MappedGet/bare"),
 	}}
-	const goroutines = 8
 	all := runtime.NumCPU()
 	for _, cpus := range slices.Compact([]int{1, min(2, all), all}) {
-		for _, w := range []struct {
-			name   string
-			writes int
-		}{{"reads", 5}, {"writes", 90}} {
+		for _, w := range []struct{ name, writes string }{{"reads", "5 %"}, {"writes", "90 %"}} {
 			list = append(list, comparison{
 				name: fmt.Sprintf("sharded-%s-%d", w.name, cpus), cpus: cpus, unit: operations,
-				what: fmt.Sprintf("%d goroutines, %d %% writes, GOMAXPROCS %d", goroutines, w.writes, cpus),
-				ours: stored(fmt.Sprintf("locked.Sharded (%d)", shards), openSharded, goroutines, w.writes),
-				bare: stored("locked.Map", openLocked, goroutines, w.writes),
+				what: fmt.Sprintf("8 goroutines, %s writes, GOMAXPROCS %d", w.writes, cpus),
+				ours: stores02.side("locked.Sharded (16)", "Sharded/"+w.name+"/ours"),
+				bare: stores02.side("locked.Map", "Sharded/"+w.name+"/bare"),
 			})
 		}
 	}
@@ -84,10 +84,10 @@ func ofDisks() []comparison {
 		ours: step04(syncing).with(1), bare: bareServer(appended).with(1),
 	}, {
 		name: "recover", what: opening, unit: records, cpus: 1, aim: Aim{RecordsPerSecond: 1e6},
-		ours: recovery(16), bare: plainFile,
+		ours: journal04.side("step 04, frames of 16", "Recover/frames-of-16"), bare: journal04.side("a plain file", "Recover/bare"),
 	}, {
 		name: "recover-alone", what: opening + "; ours were written by one client, each in a frame of its own", unit: records, cpus: 1, aim: Aim{RecordsPerSecond: 1e6},
-		ours: recovery(1), bare: plainFile,
+		ours: journal04.side("step 04, frames of 1", "Recover/frames-of-1"), bare: journal04.side("a plain file", "Recover/bare"),
 	}, {
 		name: "recover-memory", what: "peak memory of the server, on one CPU, when it has opened its journal; both hold the same keys", unit: peak, cpus: 1, aim: Aim{AtMost: 1.25},
 		ours: opened(1000), bare: opened(100),
@@ -102,7 +102,7 @@ func ofSimulations() (list []comparison) {
 		list = append(list, comparison{
 			name: "sim-" + column, unit: seconds, cpus: 1, aim: Aim{SecondsPerSecond: 200},
 			what: "five nodes of step " + column + " on simulated disks, 25 clients that want to do 500 operations a second, history, invariants and checkers; simulated seconds in a second of one CPU",
-			ours: world("baseline", column), bare: world("everything", column),
+			ours: worlds.side("baseline", "World/"+column+"/baseline"), bare: worlds.side("everything", "World/"+column+"/everything"),
 		})
 	}
 	return list
@@ -166,10 +166,12 @@ func ofClusters() (list []comparison) {
 // saves: step 05 has all that was ever written in its log.
 func ofSnapshots() (list []comparison) {
 	const frozen = "the map as it is at one moment, to be written down while it changes"
+	const copied = "a Go map that is copied, without its values"
 	for _, n := range []int{1000, 10_000, 100_000, 1_000_000} {
 		list = append(list, comparison{
 			name: "freeze-" + short(n), what: fmt.Sprintf("%s; keys: %d", frozen, n), unit: pauses,
-			ours: freeze(n, 0), bare: copyMap(n),
+			ours: tree06.side("a tree that is frozen, with 0 sessions", fmt.Sprintf("FreezeOrCopy/%d/ours", n)),
+			bare: tree06.side(copied, fmt.Sprintf("FreezeOrCopy/%d/bare", n)),
 		})
 	}
 	alone := func(every string) source {
@@ -178,10 +180,10 @@ func ofSnapshots() (list []comparison) {
 	}
 	list = append(list, comparison{
 		name: "freeze-sessions", what: frozen + ", and who asked for what last; keys: 100000", unit: pauses,
-		ours: freeze(100_000, 10_000), bare: copyMap(100_000),
+		ours: tree06.side("a tree that is frozen, with 10000 sessions", "FreezeOrCopy/sessions/ours"), bare: tree06.side(copied, "FreezeOrCopy/sessions/bare"),
 	}, comparison{
 		name: "freeze-put", what: "a put to one of 100,000 keys, each after a freeze (the worst that can be), beside those after none", unit: pauses,
-		ours: treePut("a put after a freeze", true), bare: treePut("a put", false),
+		ours: tree06.side("a put after a freeze", "FirstPut/ours"), bare: tree06.side("a put", "FirstPut/bare"),
 	}, comparison{
 		name: "snapshot-put", what: "PUT by 64 clients to a single node, ours with one snapshot after the other, and theirs with none" + answers, unit: shared,
 		ours: alone("1"), bare: alone("1000000000000"),

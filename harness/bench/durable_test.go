@@ -40,13 +40,3 @@ func TestWritesThatShareASyncAreCounted(t *testing.T) {
 	n := step04(syncing, "-batch", "1").with(4)(t.Context(), b).take(t.Context(), 20*time.Millisecond)
 	assert.Equal(t, 1.0, n.WritesPerSync)
 }
-
-func TestAPlainFileIsReadAndChecked(t *testing.T) {
-	path := small(t).writePlain(25)
-	require.NoError(t, readPlain(path))
-	text, err := os.ReadFile(path)
-	require.NoError(t, err)
-	text[len(text)-1] ^= 1
-	require.NoError(t, os.WriteFile(path, text, 0o644))
-	require.ErrorContains(t, readPlain(path), "wrong checksum")
-}

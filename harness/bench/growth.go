@@ -13,12 +13,36 @@ import (
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/04-journal/durable"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	store05 "zeyrho/steps/05-replication/store"
 	store06 "zeyrho/steps/06-catchup/store"
 )
+
+// opened is a side that starts step 04 on a journal with writes records for each key. It
+// looks at the server's memory when it listens: by then it has read them all.
+func opened(writes int) source {
+	return func(ctx context.Context, b *bench) side {
+		path, dir, n := build(ctx, "steps/04-journal"), b.files(), writes*len(b.keys)
+		e := got(durable.OpenEngine(got(disk.OpenDir(dir)), durable.Config{Lazy: true}))
+		var batch []machine.Request
+		for i := range n {
+			batch = append(batch, machine.Request{Command: kv.Put(b.keys[i%len(b.keys)], b.value)})
+			if len(batch) == 16 || i == n-1 {
+				got(e.Commit(batch))
+				batch = batch[:0]
+			}
+		}
+		must(errors.Join(e.Sync(), e.Close()))
+		return side{fmt.Sprintf("step 04 on %d records", n), func(ctx context.Context, _ time.Duration) Numbers {
+			p, _ := b.serve(ctx, real.Spec{Name: "step 04", Path: path, Args: append(serving[:4:4], dir)})
+			defer p.Kill()
+			return Numbers{PeakBytes: got(peakMemory(p.Pid()))}
+		}}
+	}
+}
 
 // growing is a step whose log grows.
 type growing struct {
@@ -92,7 +116,7 @@ type measure func(g *grower, ctx context.Context) take
 func grown(step growing, n int, measure measure) source {
 	return func(ctx context.Context, b *bench) side {
 		g := b.grower(ctx, step)
-		g.grow(ctx, b.scaled(n))
+		g.grow(ctx, n)
 		return side{step.name, measure(g, ctx)}
 	}
 }

@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"runtime"
-	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // Machine is where it was measured.
@@ -29,12 +26,4 @@ func thisMachine() Machine {
 // String returns the machine in a line.
 func (m Machine) String() string {
 	return fmt.Sprintf("%s, %d CPUs, GOMAXPROCS %d, %s %s/%s", cmp.Or(m.CPU, "unknown CPU"), m.CPUs, m.GOMAXPROCS, m.Go, m.OS, m.Arch)
-}
-
-// cpuTime returns how long CPUs have worked for this process. Who waits for
-// nothing takes as much of it on a busy machine as on an idle one, or nearly.
-func cpuTime() time.Duration {
-	var r unix.Rusage
-	unix.Getrusage(unix.RUSAGE_SELF, &r) // of oneself it cannot fail
-	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }

@@ -113,7 +113,9 @@ func readers(level replication.Level) users {
 		}
 		c := got(route.Dial(urls, level, client.Config{}))
 		defer c.Close()
-		b.put(ctx, c)
+		for _, key := range b.keys {
+			got(c.Do(ctx, kv.Put(key, b.value)))
+		}
 		must(get(ctx, c, b.keys[len(b.keys)-1])) // waits, at the level session
 		return b.routed(urls, n, level, get)
 	}

@@ -3,9 +3,7 @@ package bench
 import (
 	"context"
 	"fmt"
-	"math"
 	"reflect"
-	"runtime"
 	"slices"
 	"time"
 )
@@ -65,14 +63,14 @@ type pace struct {
 }
 
 var (
-	operations = unit{"time", nsPerOp, pace{rounds: 101, length: 10 * time.Millisecond}}
-	pauses     = unit{"time", nsPerOp, pace{rounds: 7, length: 10 * time.Millisecond}} // there is much garbage to be collected before each
+	operations = unit{"time", nsPerOp, pace{rounds: 21, length: 50 * time.Millisecond, cold: true}}
+	pauses     = unit{"time", nsPerOp, pace{rounds: 5, length: 100 * time.Millisecond, cold: true}} // each round first builds a large map
 	requests   = unit{"throughput", perSecond, pace{rounds: 41, length: 100 * time.Millisecond}}
 	shared     = unit{"throughput", perSecond, pace{rounds: 21, length: 100 * time.Millisecond}} // by several processes; there are many comparisons of them
 	clusters   = unit{"throughput", perSecond, pace{rounds: 11, length: time.Second}}            // each takes a while to get going again
 	waits      = unit{"latency", func(n Numbers) float64 { return n.P50 }, requests.pace}
-	records    = unit{"throughput", func(n Numbers) float64 { return n.RecordsPerSecond }, pace{rounds: 15, length: 200 * time.Millisecond}}
-	seconds    = unit{"throughput", func(n Numbers) float64 { return n.SecondsPerSecond }, pace{rounds: 15, length: 100 * time.Millisecond}}
+	records    = unit{"throughput", func(n Numbers) float64 { return n.RecordsPerSecond }, pace{rounds: 7, length: 300 * time.Millisecond, cold: true}}
+	seconds    = unit{"throughput", func(n Numbers) float64 { return n.SecondsPerSecond }, pace{rounds: 5, length: time.Second, cold: true}}
 	peak       = unit{"memory", func(n Numbers) float64 { return n.PeakBytes }, pace{rounds: 5, length: 400 * time.Millisecond, cold: true}}
 	restarts   = unit{"time", nsPerOp, pace{rounds: 5, length: 400 * time.Millisecond, cold: true}}
 	joins      = unit{"time", nsPerOp, pace{rounds: 3, length: time.Second, cold: true}}
@@ -82,8 +80,7 @@ func nsPerOp(n Numbers) float64   { return n.NsPerOp }
 func perSecond(n Numbers) float64 { return n.PerSecond }
 
 const (
-	// warmUps is how many rounds are thrown away at the beginning. A loop learns
-	// meanwhile how many operations fill a sample.
+	// warmUps is how many rounds are thrown away at the beginning.
 	warmUps = 4
 	// fewest is how many rounds there are at least, if time runs out.
 	fewest = 11
@@ -117,26 +114,6 @@ func (b *bench) takeTurns(ctx context.Context, p pace, sides []side) [][]Numbers
 		}
 	}
 	return samples
-}
-
-// loop returns a take of run, which does n operations in this process.
-func loop(run func(n int)) take {
-	n := 1
-	return func(_ context.Context, length time.Duration) Numbers {
-		var before, after runtime.MemStats
-		runtime.GC() // so that nobody cleans up behind the other side
-		runtime.ReadMemStats(&before)
-		began := time.Now()
-		run(n)
-		took := max(time.Since(began), 1)
-		runtime.ReadMemStats(&after)
-		// The runtime makes a few allocations of its own now and then, hence the rounding.
-		allocs := math.Round(float64(after.Mallocs-before.Mallocs)/float64(n)*100) / 100
-		s := Numbers{NsPerOp: float64(took) / float64(n), AllocsPerOp: allocs}
-		fit := float64(n) * float64(length) / float64(took)
-		n = int(max(1, min(fit, float64(n)*100)))
-		return s
-	}
 }
 
 // medians returns the median of each number.
