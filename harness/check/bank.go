@@ -21,8 +21,7 @@ func Bank(prefix string, total int64, phases ...string) Checker {
 	return func(h *history.History) Finding {
 		var good *history.Op // the last page with the right total
 		judged := false
-		ops := inOrder(h.Ops)
-		for i, op := range ops {
+		for _, op := range inOrder(h.Ops) {
 			whole := op.Kind == history.Scan && op.Outcome == history.OK && op.Key == prefix && op.After == "" && !op.More
 			if !whole || !slices.Contains(phases, op.Phase) {
 				continue
@@ -35,7 +34,7 @@ func Bank(prefix string, total int64, phases ...string) Checker {
 			if sum != total {
 				return missingMoney(h, op, sum-total, total, good)
 			}
-			good = &ops[i]
+			good = op
 		}
 		if !judged {
 			return bank.inconclusive("nobody looked at all accounts of %s at once", quote(prefix))
@@ -58,7 +57,7 @@ func balance(items []history.Item) (int64, error) {
 
 // missingMoney says that a page has the wrong total, since when, and which
 // write in between did not go well, if there is one.
-func missingMoney(h *history.History, op history.Op, more, total int64, good *history.Op) Finding {
+func missingMoney(h *history.History, op *history.Op, more, total int64, good *history.Op) Finding {
 	what := fmt.Sprintf("%d was made", more)
 	if more < 0 {
 		what = fmt.Sprintf("%d was lost", -more)

@@ -8,6 +8,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -69,6 +70,17 @@ const (
 	Liveness = "liveness" // after everything is healed
 	Quiet    = "quiet"    // nobody writes any more; everything is read once
 )
+
+// inOrder returns ops in the order of their calls. They are large, so checkers pass them
+// around as pointers into the history.
+func inOrder(ops []history.Op) []*history.Op {
+	out := make([]*history.Op, len(ops))
+	for i := range ops {
+		out[i] = &ops[i]
+	}
+	slices.SortStableFunc(out, func(a, b *history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	return out
+}
 
 // finder makes the findings of one checker.
 type finder string

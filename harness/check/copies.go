@@ -25,7 +25,7 @@ const (
 func Agree(nodes int) Checker {
 	return func(h *history.History) Finding {
 		all := make(map[string]map[string]history.Item)
-		seen := make(map[string]history.Op)
+		seen := make(map[string]*history.Op)
 		for _, op := range inOrder(h.Ops) {
 			if op.Phase != Quiet || op.Kind != history.Scan || op.Level != "stale" || op.Node == "" || op.Key != "" {
 				continue

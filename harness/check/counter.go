@@ -19,7 +19,7 @@ func Counter(key string) Checker {
 	return func(h *history.History) Finding {
 		h = apart(h)
 		unknown := 0
-		var puts []history.Op // that were acknowledged
+		var puts []*history.Op // that were acknowledged
 		for _, op := range writesByKey(h)[key] {
 			switch {
 			case op.Kind == history.Delete:
@@ -50,7 +50,7 @@ func Counter(key string) Checker {
 }
 
 // count judges the number that get read at the end.
-func count(get history.Op, unknown int, puts []history.Op) Finding {
+func count(get *history.Op, unknown int, puts []*history.Op) Finding {
 	n, acked := 0, len(puts)
 	if get.Status == history.Done {
 		var err error
@@ -73,8 +73,8 @@ func count(get history.Op, unknown int, puts []history.Op) Finding {
 }
 
 // sameCondition finds two puts that were both done on the same condition.
-func sameCondition(puts []history.Op) ([]int, string) {
-	by := make(map[uint64]history.Op)
+func sameCondition(puts []*history.Op) ([]int, string) {
+	by := make(map[uint64]*history.Op)
 	for _, op := range puts {
 		if op.If == nil {
 			continue

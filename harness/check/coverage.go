@@ -28,10 +28,10 @@ type Need struct {
 func Coverage(need Need) Checker {
 	return func(h *history.History) Finding {
 		var missing []string
-		atLeast := func(want int, what string, like func(history.Op) bool) {
+		atLeast := func(want int, what string, like func(*history.Op) bool) {
 			have := 0
-			for _, op := range h.Ops {
-				if like(op) {
+			for i := range h.Ops {
+				if like(&h.Ops[i]) {
 					have++
 				}
 			}
@@ -39,11 +39,11 @@ func Coverage(need Need) Checker {
 				missing = append(missing, fmt.Sprintf("%s that %s instead of %d", plural(have, "operation"), what, want))
 			}
 		}
-		atLeast(need.OK, "went well", func(op history.Op) bool { return op.Outcome == history.OK })
-		atLeast(need.Unknown, "had an unknown outcome", func(op history.Op) bool { return op.Outcome == history.Unknown })
-		atLeast(need.Conflicts, "met a conflict", func(op history.Op) bool { return op.Status == history.Conflict })
+		atLeast(need.OK, "went well", func(op *history.Op) bool { return op.Outcome == history.OK })
+		atLeast(need.Unknown, "had an unknown outcome", func(op *history.Op) bool { return op.Outcome == history.Unknown })
+		atLeast(need.Conflicts, "met a conflict", func(op *history.Op) bool { return op.Status == history.Conflict })
 		for _, kind := range slices.Sorted(maps.Keys(need.Kinds)) {
-			atLeast(need.Kinds[kind], fmt.Sprintf("were a %s and went well", kind), func(op history.Op) bool { return op.Outcome == history.OK && op.Kind == kind })
+			atLeast(need.Kinds[kind], fmt.Sprintf("were a %s and went well", kind), func(op *history.Op) bool { return op.Outcome == history.OK && op.Kind == kind })
 		}
 		for _, name := range need.Faults {
 			if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return isFault(e, name) }) {

@@ -52,8 +52,8 @@ func Durable(h *history.History) Finding {
 }
 
 // writesByKey returns, a list a key, the writes that happened or may have.
-func writesByKey(h *history.History) map[string][]history.Op {
-	m := make(map[string][]history.Op)
+func writesByKey(h *history.History) map[string][]*history.Op {
+	m := make(map[string][]*history.Op)
 	for _, op := range inOrder(h.Ops) {
 		write := op.Kind == history.Put || op.Kind == history.Delete
 		if write && (op.Outcome == history.Unknown || op.Status == history.Done) {
@@ -64,39 +64,34 @@ func writesByKey(h *history.History) map[string][]history.Op {
 }
 
 // recovered judges one read, given the writes to its key.
-func recovered(get history.Op, writes []history.Op) Finding {
+func recovered(get *history.Op, writes []*history.Op) Finding {
 	last, ok := lastAcked(get, writes)
-	if get.Status == history.Absent && (!ok || last.Kind == history.Delete) {
+	if !ok && get.Status == history.Absent || ok && leaves(last, get) {
 		return durability.pass()
 	}
-	if ok && last.Kind == history.Put && get.Status == history.Done && get.Value == last.Value {
-		return durability.pass()
-	}
-	var written *history.Op
-	for i, w := range writes {
-		same := w.Kind == history.Delete && get.Status == history.Absent ||
-			w.Kind == history.Put && get.Status == history.Done && w.Value == get.Value
-		if !same || w.Call > get.Return {
-			continue
-		}
-		if w.Outcome == history.Unknown || w.Return >= get.Call {
+	for _, w := range writes {
+		if leaves(w, get) && w.Call <= get.Return && (w.Outcome == history.Unknown || w.Return >= get.Call) {
 			return durability.pass()
 		}
-		written = &writes[i]
 	}
 	ids := []int{get.ID}
 	switch {
-	case !ok && written == nil:
+	case !ok:
 		return durability.violation(ids, "%s, which nobody had written", told(get))
-	case ok && last.Kind == history.Delete:
+	case last.Kind == history.Delete:
 		return durability.violation(append(ids, last.ID), "%s, but %s: it came back", told(get), had(last))
 	}
 	return durability.violation(append(ids, last.ID), "%s, but %s: that write was lost", told(get), had(last))
 }
 
+// leaves reports whether the write w leaves its key as get found it.
+func leaves(w, get *history.Op) bool {
+	return w.Kind == history.Delete && get.Status == history.Absent || w.Kind == history.Put && get.Status == history.Done && w.Value == get.Value
+}
+
 // lastAcked returns the last of the writes that were acknowledged before get.
 // Those that nothing follows overlap each other; versions tell them apart.
-func lastAcked(get history.Op, writes []history.Op) (last history.Op, ok bool) {
+func lastAcked(get *history.Op, writes []*history.Op) (last *history.Op, ok bool) {
 	var latest int64 = -1
 	for _, w := range writes {
 		if w.Outcome == history.OK && w.Return < get.Call {

@@ -16,11 +16,10 @@ import (
 // explain puts in words why the operations on one key have no order. It finds
 // the first reply that cannot be true: up to the reply before it, there is an
 // order that explains everything that clients had been told by then.
-func explain(ops []history.Op, deadline time.Time) Finding {
+func explain(ops, replies []*history.Op, deadline time.Time) Finding {
 	if soon := time.Now().Add(2 * time.Second); deadline.Before(soon) {
 		deadline = soon
 	}
-	replies := newQuick(ops).replies
 	late := false
 	first := sort.Search(len(replies), func(i int) bool {
 		result := linearizable(regOps(until(ops, replies[:i+1]), values{}), deadline)
@@ -34,7 +33,7 @@ func explain(ops []history.Op, deadline time.Time) Finding {
 }
 
 // blame says what is wrong with the last of replies.
-func blame(ops, replies []history.Op) Finding {
+func blame(ops, replies []*history.Op) Finding {
 	bad := replies[len(replies)-1]
 	why, witnesses := because(bad, replies[:len(replies)-1], ops)
 	if why == "" {
@@ -45,18 +44,19 @@ func blame(ops, replies []history.Op) Finding {
 
 // until returns ops as they were known when the last of replies came in: what
 // was still running had no outcome yet.
-func until(ops, replies []history.Op) []history.Op {
+func until(ops, replies []*history.Op) []*history.Op {
 	now := replies[len(replies)-1].Return
 	answered := make(map[int]bool)
 	for _, op := range replies {
 		answered[op.ID] = true
 	}
-	var out []history.Op
+	var out []*history.Op
 	for _, op := range ops {
 		if op.Call > now {
 			continue
 		}
 		if op.Outcome == history.OK && !answered[op.ID] {
+			op = new(*op)
 			op.Outcome, op.Status, op.Version = history.Unknown, "", 0
 		}
 		out = append(out, op)
@@ -66,7 +66,7 @@ func until(ops, replies []history.Op) []history.Op {
 
 // because looks for operations that alone contradict bad, and returns the
 // clause that says so, or nothing.
-func because(bad history.Op, earlier, ops []history.Op) (string, []int) {
+func because(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
 	switch {
 	case bad.Status == history.Done && bad.Version == 0:
 		return "but 0 is no version", nil
@@ -76,7 +76,7 @@ func because(bad history.Op, earlier, ops []history.Op) (string, []int) {
 	if s := neverWritten(bad, ops); s != "" {
 		return s, nil
 	}
-	if put, ok := neverDeleted(bad, earlier, ops); ok {
+	if put := neverDeleted(bad, earlier, ops); put != nil {
 		return "after " + had(put) + ", and nobody deleted it", []int{put.ID}
 	}
 	for _, op := range slices.Backward(earlier) {
@@ -85,7 +85,7 @@ func because(bad history.Op, earlier, ops []history.Op) (string, []int) {
 		}
 	}
 	// A version does not come back, so of two writes that were done on it one must have met a conflict.
-	i := slices.IndexFunc(ops, func(op history.Op) bool {
+	i := slices.IndexFunc(ops, func(op *history.Op) bool {
 		return bad.Status == history.Done && bad.If != nil && *bad.If != 0 && op.ID != bad.ID && op.Status == history.Done && op.If != nil && *op.If == *bad.If
 	})
 	if i >= 0 {
@@ -100,24 +100,24 @@ func because(bad history.Op, earlier, ops []history.Op) (string, []int) {
 }
 
 // neverDeleted finds a put that shows that the key existed, if bad was told
-// that it did not.
-func neverDeleted(bad history.Op, earlier, ops []history.Op) (history.Op, bool) {
-	deletes := func(op history.Op) bool {
+// that it did not. It returns nil if there is none.
+func neverDeleted(bad *history.Op, earlier, ops []*history.Op) *history.Op {
+	deletes := func(op *history.Op) bool {
 		return op.Kind == history.Delete && op.Call <= bad.Return && (op.Outcome == history.Unknown || op.Status == history.Done)
 	}
 	if !absentFor(bad) || slices.ContainsFunc(ops, deletes) {
-		return history.Op{}, false
+		return nil
 	}
 	for _, op := range slices.Backward(earlier) {
 		if op.Kind == history.Put && op.Status == history.Done && op.Return < bad.Call {
-			return op, true
+			return op
 		}
 	}
-	return history.Op{}, false
+	return nil
 }
 
 // neverWritten says that nobody wrote what a get returned.
-func neverWritten(bad history.Op, ops []history.Op) string {
+func neverWritten(bad *history.Op, ops []*history.Op) string {
 	if bad.Kind != history.Get || bad.Status != history.Done {
 		return ""
 	}
@@ -141,7 +141,7 @@ func neverWritten(bad history.Op, ops []history.Op) string {
 // contradicts says how op, which was answered before bad, shows that bad
 // cannot be true. Versions give the order of writes; where they do not tell,
 // it keeps silent.
-func contradicts(bad, op history.Op) string {
+func contradicts(bad, op *history.Op) string {
 	before := op.Return < bad.Call
 	write := op.Kind != history.Get && op.Status == history.Done
 	badWrite := bad.Kind != history.Get && bad.Status == history.Done

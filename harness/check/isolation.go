@@ -53,7 +53,7 @@ func Isolation(h *history.History) Finding {
 
 // lists is what a history says of lists. Transactions are known by their place in ops.
 type lists struct {
-	ops     []history.Op
+	ops     []*history.Op
 	by      map[entry]int       // who appended a number
 	numbers map[string][]string // of each list, in the order in which they were appended
 	looks   [][]look            // what each transaction saw

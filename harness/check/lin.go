@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -55,21 +56,17 @@ func Linearizable(timeout time.Duration) Checker {
 
 // byKey returns the operations on single keys, a slice a key, in the order of
 // the keys; the operations of a key are in the order of their calls.
-func byKey(h *history.History) [][]history.Op {
-	m := make(map[string][]history.Op)
+func byKey(h *history.History) [][]*history.Op {
+	m := make(map[string][]*history.Op)
 	for _, op := range inOrder(apart(h).Ops) {
 		if op.Kind != history.Scan {
 			m[op.Key] = append(m[op.Key], op)
 		}
 	}
-	var keys [][]history.Op
-	for _, key := range slices.Sorted(maps.Keys(m)) {
-		keys = append(keys, m[key])
-	}
-	return keys
+	return slices.SortedFunc(maps.Values(m), func(a, b []*history.Op) int { return cmp.Compare(a[0].Key, b[0].Key) })
 }
 
-func linKey(ops []history.Op, deadline time.Time) Finding {
+func linKey(ops []*history.Op, deadline time.Time) Finding {
 	q := newQuick(ops)
 	if i := slices.IndexFunc(q.replies, q.impossible); i >= 0 {
 		return blame(ops, q.replies[:i+1])
@@ -82,13 +79,13 @@ func linKey(ops []history.Op, deadline time.Time) Finding {
 	case porcupine.Ok:
 		return lin.pass()
 	case porcupine.Illegal:
-		return explain(ops, deadline)
+		return explain(ops, q.replies, deadline)
 	}
 	return lin.inconclusive("the time was not enough to order the %d operations on %s", len(ops), quote(ops[0].Key))
 }
 
 // concurrency returns how many operations with a known outcome run at a time.
-func concurrency(ops []history.Op) int {
+func concurrency(ops []*history.Op) int {
 	var calls, returns []int64
 	for _, op := range ops {
 		if op.Outcome == history.OK {

@@ -87,16 +87,16 @@ func Gap(name string, bound time.Duration) Checker {
 		if !ok {
 			return gap.inconclusive("the run has no phase %q", name)
 		}
-		var answered []history.Op
-		for _, op := range h.Ops {
-			if op.Outcome == history.OK && begin <= op.Return && op.Return <= end {
+		var answered []*history.Op
+		for i := range h.Ops {
+			if op := &h.Ops[i]; op.Outcome == history.OK && begin <= op.Return && op.Return <= end {
 				answered = append(answered, op)
 			}
 		}
-		slices.SortStableFunc(answered, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) })
-		answered = append(answered, history.Op{ID: -1, Return: end}) // nobody's
+		slices.SortStableFunc(answered, func(a, b *history.Op) int { return cmp.Compare(a.Return, b.Return) })
+		answered = append(answered, &history.Op{ID: -1, Return: end}) // nobody's
 		from, since, longest := begin, int64(0), int64(-1)
-		var first history.Op // after the longest time
+		var first *history.Op // after the longest time
 		for _, op := range answered {
 			if op.Return-from > longest {
 				longest, since, first = op.Return-from, from, op

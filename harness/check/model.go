@@ -27,14 +27,13 @@ const maxWorlds = 4096
 // are inconclusive.
 func Model(h *history.History) Finding {
 	h = apart(h)
-	m := &sequential{numbers: values{}, keys: make(map[string]*modelKey), all: keysOf(h)}
-	m.taken = make(map[uint64]bool)
+	m := &sequential{numbers: values{}, keys: make(map[string]*modelKey), all: keysOf(h), taken: make(map[uint64]bool), namer: unsaid.Op}
 	for _, op := range h.Ops {
 		if op.Kind != history.Scan && op.Outcome == history.OK && op.Status == history.Done && op.Kind != history.Get {
 			m.taken[op.Version] = true
 		}
 	}
-	var last history.Op
+	last := unsaid.Op
 	for _, op := range inOrder(h.Ops) {
 		if op.Outcome == history.OK {
 			if op.Call < last.Return {
@@ -49,25 +48,13 @@ func Model(h *history.History) Finding {
 	return model.pass()
 }
 
-// inOrder returns ops in the order of their calls. Nobody changes them: mostly
-// they are in that order, and then they are not copied.
-func inOrder(ops []history.Op) []history.Op {
-	byCall := func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) }
-	if slices.IsSortedFunc(ops, byCall) {
-		return ops
-	}
-	ops = slices.Clone(ops)
-	slices.SortStableFunc(ops, byCall)
-	return ops
-}
-
 // sequential is the sorted map, as far as it can be known.
 type sequential struct {
 	numbers values
 	keys    map[string]*modelKey
 	all     []string        // keys of the whole history, sorted
 	taken   map[uint64]bool // versions of the writes that are done
-	namer   history.Op      // the reply with the greatest version so far
+	namer   *history.Op     // the reply with the greatest version so far
 }
 
 // modelKey is what may be the case with one key.
@@ -91,7 +78,7 @@ func (m *sequential) key(name string) *modelKey {
 	return k
 }
 
-func (m *sequential) apply(op history.Op) Finding {
+func (m *sequential) apply(op *history.Op) Finding {
 	switch {
 	case op.Outcome == history.Fail:
 		return model.pass()
@@ -108,7 +95,7 @@ func (m *sequential) apply(op history.Op) Finding {
 	})
 }
 
-func (m *sequential) unknown(op history.Op) Finding {
+func (m *sequential) unknown(op *history.Op) Finding {
 	if op.Kind == history.Get || op.Kind == history.Scan {
 		return model.pass()
 	}
@@ -124,7 +111,7 @@ func (m *sequential) unknown(op history.Op) Finding {
 
 // version checks what a reply says about the whole history: a write has a
 // version that is greater than every one that was named before.
-func (m *sequential) version(op history.Op) Finding {
+func (m *sequential) version(op *history.Op) Finding {
 	write := op.Kind != history.Get && op.Status == history.Done
 	if write && op.Version == 0 {
 		return model.violation([]int{op.ID}, "%s, but 0 is no version", told(op))
@@ -140,7 +127,7 @@ func (m *sequential) version(op history.Op) Finding {
 
 // reply keeps the worlds in which op can have had its reply. If there are
 // none, wrong is told which replies would have been right.
-func (m *sequential) reply(op history.Op, wrong func(answers string) Finding) Finding {
+func (m *sequential) reply(op *history.Op, wrong func(answers string) Finding) Finding {
 	k, o := m.key(op.Key), m.regOp(op)
 	before := k.reachable()
 	next := make(map[world]bool)
@@ -159,8 +146,8 @@ func (m *sequential) reply(op history.Op, wrong func(answers string) Finding) Fi
 	return model.pass()
 }
 
-func (m *sequential) regOp(op history.Op) regOp {
-	o := regOp{Op: &op, value: m.numbers.number(op.Value), taken: m.taken[op.Version]}
+func (m *sequential) regOp(op *history.Op) regOp {
+	o := regOp{Op: op, value: m.numbers.number(op.Value), taken: m.taken[op.Version]}
 	o.ifTaken = op.If != nil && m.taken[*op.If]
 	return o
 }
@@ -186,7 +173,7 @@ func (k *modelKey) reachable() []world {
 }
 
 // answers says what op could have been told in any of the worlds.
-func (m *sequential) answers(op history.Op, worlds []world) string {
+func (m *sequential) answers(op *history.Op, worlds []world) string {
 	names := make([]string, len(m.numbers))
 	for v, n := range m.numbers {
 		names[n] = v
@@ -200,7 +187,7 @@ func (m *sequential) answers(op history.Op, worlds []world) string {
 }
 
 // answer says what op should be told of a register that holds value.
-func (r register) answer(op history.Op, value string) string {
+func (r register) answer(op *history.Op, value string) string {
 	fits := op.If == nil || *op.If == 0 && !r.exists || *op.If != 0 && *op.If == r.version
 	switch {
 	case op.Kind == history.Get:
@@ -218,7 +205,7 @@ func (r register) answer(op history.Op, value string) string {
 }
 
 // scan checks a page: its shape, then every key that it speaks about.
-func (m *sequential) scan(op history.Op) Finding {
+func (m *sequential) scan(op *history.Op) Finding {
 	if wrong := pageShape(op); wrong != "" {
 		return model.violation([]int{op.ID}, "%s and %s", told(op), wrong)
 	}
@@ -235,7 +222,7 @@ func (m *sequential) scan(op history.Op) Finding {
 }
 
 // misfit says what is wrong with what a page says of a key, which was as in answers.
-func misfit(page, get history.Op, answers string) string {
+func misfit(page, get *history.Op, answers string) string {
 	what := "is missing. It was there, as " + answers
 	switch n := len(page.Items); {
 	case answers == "absent":
@@ -262,7 +249,7 @@ func names(items []history.Item) string {
 }
 
 // more checks that a page that says that there is more tells the truth.
-func (m *sequential) more(op history.Op) Finding {
+func (m *sequential) more(op *history.Op) Finding {
 	if !op.More {
 		return model.pass()
 	}

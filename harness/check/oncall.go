@@ -13,7 +13,7 @@ const onCall finder = "on-call"
 // "on-call-" and the name of a ward. Where somebody has been seen once, nobody who scans
 // the ward later finds it empty.
 func OnCall(h *history.History) Finding {
-	seen := map[string]history.Op{}
+	seen := map[string]*history.Op{}
 	for _, op := range inOrder(h.Ops) {
 		if op.Kind != history.Scan || op.Outcome != history.OK || op.After != "" || !strings.HasPrefix(op.Key, "on-call-") {
 			continue
@@ -34,7 +34,7 @@ func OnCall(h *history.History) Finding {
 }
 
 // left returns the two transactions that were the last to let somebody go from a ward.
-func left(h *history.History, empty history.Op) (ids []int) {
+func left(h *history.History, empty *history.Op) (ids []int) {
 	for _, op := range slices.Backward(inOrder(h.Ops)) {
 		if len(ids) < 2 && op.Status == history.Done && op.Call < empty.Return && slices.ContainsFunc(op.Writes, func(w history.Item) bool {
 			return w.Deleted && strings.HasPrefix(w.Key, empty.Key)

@@ -19,20 +19,19 @@ const sessions finder = "sessions"
 // increments, Counter sees that.
 func Once(h *history.History) Finding {
 	h = apart(h)
-	type write struct{ key, value string }
-	puts := make(map[write][]*history.Op)
+	puts := make(map[keyValue][]*history.Op, len(h.Ops)/2)
 	for i := range h.Ops {
 		if op := &h.Ops[i]; op.Kind == history.Put {
-			w := write{op.Key, op.Value}
+			w := keyValue{op.Key, op.Value}
 			puts[w] = append(puts[w], op)
 		}
 	}
-	seen := make(map[write][]*history.Op) // one for every version
+	seen := make(map[keyValue][]*history.Op, len(h.Ops)/2) // one for every version
 	for _, c := range claims(h) {
 		if !c.exact || c.delete {
 			continue
 		}
-		w := write{c.Key, c.Value}
+		w := keyValue{c.Key, c.Value}
 		if slices.ContainsFunc(seen[w], func(op *history.Op) bool { return op.Version == c.Version }) {
 			continue
 		}
@@ -63,13 +62,13 @@ func applied(seen, puts []*history.Op) Finding {
 		return sessions.pass() // a value that nobody wrote is for other checkers
 	case allowed == 0 && refused.Outcome == history.Fail:
 		return sessions.violation([]int{refused.ID, last.ID}, "%s, although client %d had been told at %s that %s failed: it was refused and applied",
-			told(*last), refused.Client, at(refused.Return), wish(*refused))
+			told(last), refused.Client, at(refused.Return), wish(refused))
 	case allowed == 0:
-		return sessions.violation([]int{refused.ID, last.ID}, "%s, although %s: it was refused and applied", told(*last), told(*refused))
+		return sessions.violation([]int{refused.ID, last.ID}, "%s, although %s: it was refused and applied", told(last), told(refused))
 	case allowed > 1:
 		return sessions.violation([]int{seen[0].ID, last.ID}, "%s, and the same value was seen with %s, although it was put only %d times: it was applied once too often",
-			told(*last), plural(len(seen), "version"), allowed)
+			told(last), plural(len(seen), "version"), allowed)
 	}
 	return sessions.violation([]int{put.ID, seen[0].ID, last.ID}, "%s, and %s: the put by client %d was applied twice",
-		told(*seen[0]), told(*last), put.Client)
+		told(seen[0]), told(last), put.Client)
 }

@@ -17,7 +17,7 @@ import (
 // of order or twice, outside the range, too many, or none where there is said
 // to be more. It returns "" for a good page. (A page may be shorter than its
 // limit: a store may also end it by its bytes.)
-func pageShape(op history.Op) string {
+func pageShape(op *history.Op) string {
 	if op.Limit > 0 && len(op.Items) > op.Limit {
 		return fmt.Sprintf("got %s", plural(len(op.Items), "key"))
 	}
@@ -40,12 +40,12 @@ func pageShape(op history.Op) string {
 }
 
 // covers reports whether a page speaks about key: it is there or it is absent.
-func covers(op history.Op, key string) bool {
+func covers(op *history.Op, key string) bool {
 	return strings.HasPrefix(key, op.Key) && key > op.After && (!op.More || key <= op.Items[len(op.Items)-1].Key)
 }
 
 // shows reports whether key is on a page.
-func shows(op history.Op, key string) bool {
+func shows(op *history.Op, key string) bool {
 	_, ok := slices.BinarySearchFunc(op.Items, key, func(it history.Item, k string) int { return cmp.Compare(it.Key, k) })
 	return ok
 }
@@ -53,27 +53,27 @@ func shows(op history.Op, key string) bool {
 // reads returns what op says about single keys, as gets: a get as it is, and a
 // scan as a get of every one of keys that it covers, and of every key that it
 // shows.
-func reads(op history.Op, keys []string) []history.Op {
+func reads(op *history.Op, keys []string) []*history.Op {
 	if op.Outcome != history.OK {
 		return nil
 	}
 	if op.Kind == history.Get {
-		return []history.Op{op}
+		return []*history.Op{op}
 	}
 	if op.Kind != history.Scan || pageShape(op) != "" {
 		return nil
 	}
-	one := op
+	one := *op
 	one.Kind, one.After, one.Limit, one.Items, one.More = history.Get, "", 0, nil, false
-	var gets []history.Op
+	var gets []*history.Op
 	for _, it := range op.Items {
 		one.Key, one.Value, one.Version, one.Status = it.Key, it.Value, it.Version, history.Done
-		gets = append(gets, one)
+		gets = append(gets, new(one))
 	}
 	for _, key := range keys {
 		if covers(op, key) && !shows(op, key) {
 			one.Key, one.Value, one.Version, one.Status = key, "", 0, history.Absent
-			gets = append(gets, one)
+			gets = append(gets, new(one))
 		}
 	}
 	return gets
@@ -82,7 +82,8 @@ func reads(op history.Op, keys []string) []history.Op {
 // keysOf returns all keys that operations of a history name, sorted.
 func keysOf(h *history.History) []string {
 	m := make(map[string]bool)
-	for _, op := range h.Ops {
+	for i := range h.Ops {
+		op := &h.Ops[i]
 		if op.Kind != history.Scan {
 			m[op.Key] = true
 		}

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"zeyrho/harness/history"
 )
@@ -11,7 +12,7 @@ import (
 // true: versions tell most of the order, and most violations go against that.
 // It saves the search, which takes longest where there is nothing to find.
 type quick struct {
-	replies   []history.Op           // by Return
+	replies   []*history.Op          // by Return
 	greatest  []uint64               // the greatest version named in replies up to each
 	done      map[uint64]*history.Op // writes, by version: the first of each
 	versions  []uint64               // of done, sorted
@@ -22,13 +23,12 @@ type quick struct {
 
 const never = 1<<63 - 1
 
-func newQuick(ops []history.Op) *quick {
+func newQuick(ops []*history.Op) *quick {
 	q := &quick{done: make(map[uint64]*history.Op), maybe: make(map[string]int64), deleted: never, firstDone: never}
-	q.replies = slices.DeleteFunc(slices.Clone(ops), func(op history.Op) bool { return op.Outcome != history.OK })
-	slices.SortFunc(q.replies, func(a, b history.Op) int { return cmp.Or(cmp.Compare(a.Return, b.Return), cmp.Compare(a.ID, b.ID)) })
+	q.replies = slices.DeleteFunc(slices.Clone(ops), func(op *history.Op) bool { return op.Outcome != history.OK })
+	slices.SortFunc(q.replies, func(a, b *history.Op) int { return cmp.Or(cmp.Compare(a.Return, b.Return), cmp.Compare(a.ID, b.ID)) })
 	var greatest uint64
-	for i := range q.replies {
-		op := &q.replies[i]
+	for _, op := range q.replies {
 		greatest = max(greatest, op.Version)
 		q.greatest = append(q.greatest, greatest)
 		if op.Kind == history.Get || op.Status != history.Done {
@@ -43,8 +43,7 @@ func newQuick(ops []history.Op) *quick {
 		}
 	}
 	for _, op := range ops {
-		first, ok := q.maybe[op.Value]
-		switch {
+		switch first, ok := q.maybe[op.Value]; {
 		case op.Kind == history.Put && op.Outcome == history.Unknown && (!ok || op.Call < first):
 			q.maybe[op.Value] = op.Call
 		case op.Kind == history.Delete && (op.Outcome == history.Unknown || op.Status == history.Done):
@@ -56,8 +55,8 @@ func newQuick(ops []history.Op) *quick {
 }
 
 // impossible says whether a reply cannot be true.
-func (q *quick) impossible(op history.Op) bool {
-	before, _ := slices.BinarySearchFunc(q.replies, op.Call, func(o history.Op, t int64) int { return cmp.Compare(o.Return, t) })
+func (q *quick) impossible(op *history.Op) bool {
+	before := sort.Search(len(q.replies), func(i int) bool { return q.replies[i].Return >= op.Call })
 	var known uint64 // some version at least as great as this was there before op began
 	if before > 0 {
 		known = q.greatest[before-1]
@@ -81,7 +80,7 @@ func (q *quick) impossible(op history.Op) bool {
 }
 
 // impossibleWrite judges a write that is said to be done.
-func (q *quick) impossibleWrite(op history.Op, known uint64) bool {
+func (q *quick) impossibleWrite(op *history.Op, known uint64) bool {
 	switch {
 	case op.Version <= known || q.done[op.Version].ID != op.ID:
 		return true
@@ -93,7 +92,7 @@ func (q *quick) impossibleWrite(op history.Op, known uint64) bool {
 }
 
 // absentFor reports whether op was told that the key was absent.
-func absentFor(op history.Op) bool {
+func absentFor(op *history.Op) bool {
 	done := op.Status == history.Done
 	return done && op.Kind != history.Get && op.If != nil && *op.If == 0 || !done && op.Version == 0
 }

@@ -157,10 +157,9 @@ func (r register) at(v uint64, taken bool) (register, bool) {
 
 // regOps prepares the operations on one key, in the order of their calls, for
 // a register: what did not happen, and reads that nobody got, are left out.
-func regOps(ops []history.Op, numbers values) []regOp {
+func regOps(ops []*history.Op, numbers values) []regOp {
 	out := make([]regOp, 0, len(ops))
-	for i := range ops {
-		op := &ops[i]
+	for _, op := range ops {
 		read := op.Kind == history.Get || op.Kind == history.Scan
 		if op.Outcome == history.Fail || op.Outcome == history.Unknown && read {
 			continue
@@ -190,7 +189,7 @@ func (o regOp) String() string {
 		return "the end of the run"
 	}
 	if o.Outcome == history.Unknown {
-		return fmt.Sprintf("maybe: %s", wish(*o.Op))
+		return fmt.Sprintf("maybe: %s", wish(o.Op))
 	}
-	return told(*o.Op)
+	return told(o.Op)
 }

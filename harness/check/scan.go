@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"strings"
 
 	"zeyrho/harness/history"
@@ -24,7 +25,7 @@ const scans finder = "scan"
 // with one another: several pages are several instants.
 func Scans(h *history.History) Finding {
 	h = apart(h)
-	w := newWrites(h)
+	w := newTimeline(h)
 	for _, op := range inOrder(h.Ops) {
 		if op.Kind != history.Scan || op.Outcome != history.OK {
 			continue
@@ -36,41 +37,52 @@ func Scans(h *history.History) Finding {
 	return scans.pass()
 }
 
-// writes is what replies tell about the history of a store.
+// writes is what replies tell about the history of each key.
 type writes struct {
-	sorted []string                   // all keys
-	keys   map[string][]claim         // by version, one a version
-	puts   map[string]map[string]bool // key, value: somebody may have put it
-	maybe  map[string]bool            // keys with a delete of unknown outcome
-
-	named    []claim // by Return
-	greatest []claim // of named, up to each
-	coming   []claim // writes, by Call
-	least    []claim // of coming, from each on
+	sorted []string           // all keys
+	keys   map[string][]claim // by version, one a version
+	maybe  map[string]bool    // keys with a delete of unknown outcome
+	named  []claim            // all claims, by Return
 }
 
 func newWrites(h *history.History) *writes {
-	w := &writes{sorted: keysOf(h), keys: make(map[string][]claim), puts: make(map[string]map[string]bool), maybe: make(map[string]bool)}
-	for _, key := range w.sorted {
-		w.puts[key] = make(map[string]bool)
-	}
-	for _, op := range h.Ops {
-		if op.Kind == history.Delete && op.Outcome == history.Unknown {
+	w := &writes{sorted: keysOf(h), keys: make(map[string][]claim), maybe: make(map[string]bool), named: claims(h)}
+	for i := range h.Ops {
+		if op := &h.Ops[i]; op.Kind == history.Delete && op.Outcome == history.Unknown {
 			w.maybe[op.Key] = true
 		}
-		if op.Kind == history.Put && (op.Outcome == history.Unknown || op.Status == history.Done) {
-			w.puts[op.Key][op.Value] = true
-		}
 	}
-	w.order(claims(h))
+	for _, c := range w.named {
+		w.keys[c.Key] = append(w.keys[c.Key], c)
+	}
+	for key, list := range w.keys {
+		slices.SortStableFunc(list, func(a, b claim) int {
+			return cmp.Or(cmp.Compare(a.Version, b.Version), cmp.Compare(b.weight(), a.weight()))
+		})
+		w.keys[key] = slices.CompactFunc(list, func(a, b claim) bool { return a.Version == b.Version })
+	}
 	return w
 }
 
-// order makes the claims ready to be searched by key, by Return and by Call.
-func (w *writes) order(named []claim) {
-	w.named = named
-	for i, c := range named {
-		w.keys[c.Key] = append(w.keys[c.Key], c)
+// timeline adds to writes what it takes to place a page in time.
+type timeline struct {
+	*writes
+	puts     map[keyValue]bool // somebody may have put it
+	greatest []claim           // of named, up to each
+	coming   []claim           // writes, by Call
+	least    []claim           // of coming, from each on
+}
+
+type keyValue struct{ key, value string }
+
+func newTimeline(h *history.History) *timeline {
+	w := &timeline{writes: newWrites(h), puts: make(map[keyValue]bool)}
+	for _, op := range h.Ops {
+		if op.Kind == history.Put && (op.Outcome == history.Unknown || op.Status == history.Done) {
+			w.puts[keyValue{op.Key, op.Value}] = true
+		}
+	}
+	for i, c := range w.named {
 		if c.write {
 			w.coming = append(w.coming, c)
 		}
@@ -86,12 +98,7 @@ func (w *writes) order(named []claim) {
 			w.least[i] = w.least[i+1]
 		}
 	}
-	for key, list := range w.keys {
-		slices.SortStableFunc(list, func(a, b claim) int {
-			return cmp.Or(cmp.Compare(a.Version, b.Version), cmp.Compare(b.weight(), a.weight()))
-		})
-		w.keys[key] = slices.CompactFunc(list, func(a, b claim) bool { return a.Version == b.Version })
-	}
+	return w
 }
 
 // weight puts the reply to a write before what others say about it.
@@ -107,7 +114,7 @@ func (c claim) weight() int {
 
 // before returns the claim with the greatest version that was named before an
 // instant.
-func (w *writes) before(instant int64) claim {
+func (w *timeline) before(instant int64) claim {
 	n, _ := slices.BinarySearchFunc(w.named, instant, func(c claim, t int64) int { return cmp.Compare(c.Return, t) })
 	if n == 0 {
 		return unsaid
@@ -117,7 +124,7 @@ func (w *writes) before(instant int64) claim {
 
 // after returns the write with the least version that was called after an
 // instant.
-func (w *writes) after(instant int64) claim {
+func (w *timeline) after(instant int64) claim {
 	n, _ := slices.BinarySearchFunc(w.coming, instant+1, func(c claim, t int64) int { return cmp.Compare(c.Call, t) })
 	if n == len(w.least) {
 		return claim{Op: &history.Op{Version: math.MaxUint64}}
@@ -125,14 +132,11 @@ func (w *writes) after(instant int64) claim {
 	return w.least[n]
 }
 
-// next returns the first write to key after version v, if there is one.
-func (w *writes) next(key string, v uint64) (claim, bool) {
+// split returns the known writes to key up to version v, and those after it.
+func (w *writes) split(key string, v uint64) (earlier, later []claim) {
 	list := w.keys[key]
-	n, _ := slices.BinarySearchFunc(list, v+1, func(c claim, v uint64) int { return cmp.Compare(c.Version, v) })
-	if n == len(list) {
-		return claim{}, false
-	}
-	return list[n], true
+	n := sort.Search(len(list), func(i int) bool { return list[i].Version > v })
+	return list[:n], list[n:]
 }
 
 // absentAt says whether key may have been absent at version v.
@@ -149,22 +153,22 @@ type span struct {
 	lowWhy, highWhy   claim
 }
 
-func (w *writes) page(op history.Op) Finding {
+func (w *timeline) page(op *history.Op) Finding {
 	if wrong := pageShape(op); wrong != "" {
 		return scans.violation([]int{op.ID}, "%s and %s", told(op), wrong)
 	}
 	s := span{lowWhy: w.before(op.Call), highWhy: w.after(op.Return)}
 	s.low, s.high = s.lowWhy.Version, s.highWhy.Version
 	for _, it := range op.Items {
-		if !w.puts[it.Key][it.Value] {
+		if !w.puts[keyValue{it.Key, it.Value}] {
 			return scans.violation([]int{op.ID}, "%s: the page shows %s as %s, which nobody wrote",
 				told(op), quote(it.Key), shown(it.Value, it.Version))
 		}
 		if it.Version > s.low {
 			s.low, s.lowItem, s.lowWhy = it.Version, it, unsaid
 		}
-		if c, ok := w.next(it.Key, it.Version); ok && c.Version < s.high {
-			s.high, s.highItem, s.highWhy = c.Version, it, c
+		if _, later := w.split(it.Key, it.Version); len(later) > 0 && later[0].Version < s.high {
+			s.high, s.highItem, s.highWhy = later[0].Version, it, later[0]
 		}
 	}
 	if s.low >= s.high {
@@ -175,7 +179,7 @@ func (w *writes) page(op history.Op) Finding {
 
 // gaps looks for a version of s at which all keys that the page covers and
 // does not show were absent.
-func (w *writes) gaps(op history.Op, s span) Finding {
+func (w *timeline) gaps(op *history.Op, s span) Finding {
 	var absent []string
 	instants := []uint64{s.low}
 	from, _ := slices.BinarySearch(w.sorted, op.Key)
@@ -203,10 +207,10 @@ func (w *writes) gaps(op history.Op, s span) Finding {
 	}
 	put, _ := w.upTo(missed, s.low)
 	return scans.violation([]int{op.ID, put.ID}, "%s: the page leaves out %s, which was there when the rest of the page became true (at version %d): %s",
-		told(op), quote(missed), s.low, told(*put.Op))
+		told(op), quote(missed), s.low, told(put.Op))
 }
 
-func (s span) violation(op history.Op) Finding {
+func (s span) violation(op *history.Op) Finding {
 	low, high := s.lowItem, s.highItem
 	ids := []int{op.ID}
 	for _, c := range []claim{s.lowWhy, s.highWhy} {
@@ -217,13 +221,13 @@ func (s span) violation(op history.Op) Finding {
 	switch {
 	case low.Version != 0 && high.Version != 0:
 		return scans.violation(ids, "%s: the page shows %s as %s beside %s as %s, but the latter had been replaced by version %d before: no instant had both (%s)",
-			told(op), quote(low.Key), shown(low.Value, low.Version), quote(high.Key), shown(high.Value, high.Version), s.high, told(*s.highWhy.Op))
+			told(op), quote(low.Key), shown(low.Value, low.Version), quote(high.Key), shown(high.Value, high.Version), s.high, told(s.highWhy.Op))
 	case high.Version != 0:
 		return scans.violation(ids, "%s: the page shows %s as %s, which version %d had replaced, although version %d had been named before the scan was called at %s: %s",
-			told(op), quote(high.Key), shown(high.Value, high.Version), s.high, s.low, at(op.Call), told(*s.lowWhy.Op))
+			told(op), quote(high.Key), shown(high.Value, high.Version), s.high, s.low, at(op.Call), told(s.lowWhy.Op))
 	case low.Version != 0:
 		return scans.violation(ids, "%s: the page shows %s as %s, although version %d belongs to a write that was called only later, at %s: %s",
-			told(op), quote(low.Key), shown(low.Value, low.Version), s.high, at(s.highWhy.Call), told(*s.highWhy.Op))
+			told(op), quote(low.Key), shown(low.Value, low.Version), s.high, at(s.highWhy.Call), told(s.highWhy.Op))
 	}
 	return scans.violation(ids, "%s, but no instant is left for it: version %d had been named before it was called, and version %d belongs to a write that was called later",
 		told(op), s.low, s.high)

@@ -35,7 +35,7 @@ func Session(h *history.History) Finding {
 		}
 		s := clients[op.Client]
 		if s == nil {
-			s = &sight{places: make(map[uint64]history.Op), gone: make(map[string]history.Op)}
+			s = &sight{latest: unsaid.Op, places: make(map[uint64]*history.Op), gone: make(map[string]*history.Op)}
 			clients[op.Client] = s
 		}
 		if f := s.back(op); f.Verdict != Pass {
@@ -54,14 +54,14 @@ func Session(h *history.History) Finding {
 
 // sight is what one client has seen.
 type sight struct {
-	latest history.Op            // the reply that named the greatest version
-	places map[uint64]history.Op // for each epoch, the reply that named the latest place
-	gone   map[string]history.Op // what had been in a key that the client found absent since
+	latest *history.Op            // the reply that named the greatest version
+	places map[uint64]*history.Op // for each epoch, the reply that named the latest place
+	gone   map[string]*history.Op // what had been in a key that the client found absent since
 }
 
 // learn notes what a reply says of the history, and of single keys.
-func (s *sight) learn(op history.Op, gets []history.Op) {
-	if op.At.Index > s.places[op.At.Epoch].At.Index {
+func (s *sight) learn(op *history.Op, gets []*history.Op) {
+	if op.At.Index > cmp.Or(s.places[op.At.Epoch], unsaid.Op).At.Index {
 		s.places[op.At.Epoch] = op
 	}
 	if op.Kind != history.Scan && op.Version > s.latest.Version {
@@ -76,7 +76,7 @@ func (s *sight) learn(op history.Op, gets []history.Op) {
 
 // back judges where in the history a read is. No later place of an earlier epoch,
 // nor an earlier one of a later epoch, can include what was seen.
-func (s *sight) back(op history.Op) Finding {
+func (s *sight) back(op *history.Op) Finding {
 	if op.Level != "session" || op.At.Index == 0 {
 		return session.pass()
 	}
@@ -91,24 +91,24 @@ func (s *sight) back(op history.Op) Finding {
 }
 
 // judge judges one read.
-func (s *sight) judge(get history.Op, w *writes) Finding {
+func (s *sight) judge(get *history.Op, w *writes) Finding {
 	if gone, ok := s.gone[get.Key]; ok && get.Status == history.Done && get.Version <= gone.Version {
 		return session.violation([]int{gone.ID, get.ID}, "%s, but the same client had found %s absent after this version: it went back in time",
 			told(get), quote(get.Key))
 	}
 	last, known := w.upTo(get.Key, s.latest.Version)
 	if known && get.Status == history.Absent && !last.delete && w.deletedAfter(get.Key, last.Version) {
-		s.gone[get.Key] = *last.Op
+		s.gone[get.Key] = last.Op
 	}
 	if !known || w.shows(get, last) {
 		return session.pass()
 	}
 	return session.violation([]int{s.latest.ID, get.ID}, "%s, but version %d had been named to the same client (%s), and up to there %s: it went back in time",
-		told(get), s.latest.Version, told(s.latest), had(*last.Op))
+		told(get), s.latest.Version, told(s.latest), had(last.Op))
 }
 
 // shows says whether a read may be of a history that has a write to its key.
-func (w *writes) shows(get history.Op, last claim) bool {
+func (w *writes) shows(get *history.Op, last claim) bool {
 	if get.Status == history.Absent {
 		return last.delete || w.deletedAfter(get.Key, last.Version)
 	}
@@ -117,15 +117,15 @@ func (w *writes) shows(get history.Op, last claim) bool {
 
 // upTo returns the last known write to key with a version of at most v.
 func (w *writes) upTo(key string, v uint64) (claim, bool) {
-	list := w.keys[key]
-	n, _ := slices.BinarySearchFunc(list, v+1, func(c claim, v uint64) int { return cmp.Compare(c.Version, v) })
-	if n == 0 {
+	earlier, _ := w.split(key, v)
+	if len(earlier) == 0 {
 		return claim{}, false
 	}
-	return list[n-1], true
+	return earlier[len(earlier)-1], true
 }
 
 // deletedAfter says whether key may have been deleted after version v.
 func (w *writes) deletedAfter(key string, v uint64) bool {
-	return w.maybe[key] || slices.ContainsFunc(w.keys[key], func(c claim) bool { return c.delete && c.Version > v })
+	_, later := w.split(key, v)
+	return w.maybe[key] || slices.ContainsFunc(later, func(c claim) bool { return c.delete })
 }

@@ -53,10 +53,9 @@ func CheckValue(v string) error {
 func Torn(prefix string) Checker {
 	return func(h *history.History) Finding {
 		h = apart(h)
-		type write struct{ key, value string }
-		called := make(map[write]int64)
+		called := make(map[keyValue]int64)
 		for _, op := range inOrder(h.Ops) {
-			w := write{op.Key, op.Value}
+			w := keyValue{op.Key, op.Value}
 			if _, ok := called[w]; !ok && op.Kind == history.Put && op.Outcome != history.Fail && op.Status != history.Conflict {
 				called[w] = op.Call
 			}
@@ -69,7 +68,7 @@ func Torn(prefix string) Checker {
 				if err := CheckValue(get.Value); err != nil {
 					return torn.violation([]int{get.ID}, "%s: %s", told(get), err)
 				}
-				if since, ok := called[write{get.Key, get.Value}]; !ok || since > get.Return {
+				if since, ok := called[keyValue{get.Key, get.Value}]; !ok || since > get.Return {
 					return torn.violation([]int{get.ID}, "%s, a whole value, but nobody had written it there", told(get))
 				}
 			}

@@ -45,9 +45,8 @@ func claims(h *history.History) []claim {
 		switch op := &h.Ops[i]; {
 		case op.Outcome != history.OK:
 		case op.Kind == history.Scan:
-			items := reads(*op, nil)
-			for i := range items {
-				out = append(out, claim{Op: &items[i], exact: true})
+			for _, get := range reads(op, nil) {
+				out = append(out, claim{Op: get, exact: true})
 			}
 		case op.Status == history.Done:
 			out = append(out, claim{Op: op, write: op.Kind != history.Get, exact: true, delete: op.Kind == history.Delete})
@@ -61,10 +60,10 @@ func claims(h *history.History) []claim {
 
 // oneWriteEach checks that claims of one version agree.
 func oneWriteEach(all []claim, byKey bool) Finding {
-	first := make(map[history.Item]claim, len(all))
+	first := make(map[history.Item]claim, len(all)/2)
 	for _, c := range all {
 		if c.Version == 0 {
-			return versions.violation([]int{c.ID}, "%s, but 0 is no version", told(*c.Op))
+			return versions.violation([]int{c.ID}, "%s, but 0 is no version", told(c.Op))
 		}
 		w := history.Item{Version: c.Version}
 		if byKey {
@@ -73,7 +72,7 @@ func oneWriteEach(all []claim, byKey bool) Finding {
 		before, ok := first[w]
 		if ok && !agree(before, c) {
 			return versions.violation([]int{before.ID, c.ID}, "version %d belongs to two writes: %s, and %s",
-				c.Version, told(*before.Op), told(*c.Op))
+				c.Version, told(before.Op), told(c.Op))
 		}
 		if !ok || !before.write && c.exact {
 			first[w] = c
@@ -83,13 +82,10 @@ func oneWriteEach(all []claim, byKey bool) Finding {
 }
 
 func agree(a, b claim) bool {
-	if a.Key != b.Key || a.write && b.write {
+	if a.Key != b.Key || a.write && b.write || a.delete || b.delete { // only its own reply names the version of a delete
 		return false
 	}
-	if !a.exact || !b.exact {
-		return !a.delete && !b.delete // a conflict names the version of a put
-	}
-	return !a.delete && !b.delete && a.Value == b.Value
+	return !a.exact || !b.exact || a.Value == b.Value
 }
 
 // growing checks that a write that is done has a greater version than any that
@@ -107,7 +103,7 @@ func growing(replies []claim) Finding {
 		}
 		if w.Version <= greatest.Version {
 			return versions.violation([]int{greatest.ID, w.ID}, "%s, which it called at %s, after version %d had been named: %s: versions must grow",
-				told(*w.Op), at(w.Call), greatest.Version, told(*greatest.Op))
+				told(w.Op), at(w.Call), greatest.Version, told(greatest.Op))
 		}
 	}
 	return versions.pass()

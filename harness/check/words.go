@@ -42,7 +42,7 @@ func shown(value string, version uint64) string {
 
 // told says in one clause what a client was told and when:
 // client 3 read "7" (version 12) from "x" at 1.203s.
-func told(op history.Op) string {
+func told(op *history.Op) string {
 	who, key, when := fmt.Sprintf("client %d", op.Client), quote(op.Key), at(op.Return)
 	switch {
 	case op.Outcome != history.OK:
@@ -70,7 +70,7 @@ func told(op history.Op) string {
 }
 
 // wish says what a write asked for: its put of "8" to "x" if at version 12.
-func wish(op history.Op) string {
+func wish(op *history.Op) string {
 	s := fmt.Sprintf("its put of %s to %s", quote(op.Value), quote(op.Key))
 	if op.Kind == history.Delete {
 		s = fmt.Sprintf("its delete of %s", quote(op.Key))
@@ -89,7 +89,7 @@ func wish(op history.Op) string {
 
 // had says of an earlier operation what its client knew from then on:
 // client 1 had been told at 1.100s that "8" was written (version 13).
-func had(op history.Op) string {
+func had(op *history.Op) string {
 	who := fmt.Sprintf("client %d", op.Client)
 	switch {
 	case op.Status == history.Conflict:
