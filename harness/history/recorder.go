@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -50,7 +51,7 @@ type Recorder struct {
 
 	mu      sync.Mutex
 	phase   string
-	ops     []Op // by id; Outcome is "" while an operation runs
+	ops     []*Op // by id; Outcome is "" while an operation runs
 	events  []Event
 	counts  Counts
 	clients int
@@ -85,8 +86,9 @@ func (r *Recorder) Take(h History) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.header.Shown = h.Header.Seed
-	r.ops, r.events = append(r.ops, h.Ops...), append(r.events, h.Events...)
+	r.events = append(r.events, h.Events...)
 	for _, op := range h.Ops {
+		r.ops = append(r.ops, &op)
 		r.clients = max(r.clients, op.Client+1)
 	}
 }
@@ -132,16 +134,17 @@ func (r *Recorder) Client() *Client {
 func (r *Recorder) History() History {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	h := History{Header: r.header, Ops: append([]Op(nil), r.ops...), Events: append([]Event(nil), r.events...)}
-	for i := range h.Ops {
-		if h.Ops[i].Outcome == "" {
+	h := History{Header: r.header, Ops: slices.Grow([]Op(nil), len(r.ops)), Events: slices.Clone(r.events)}
+	for i, op := range r.ops {
+		h.Ops = append(h.Ops, *op)
+		if op.Outcome == "" {
 			h.Ops[i].Outcome, h.Ops[i].Error = Unknown, "no answer yet"
 		}
 	}
 	return h
 }
 
-func (r *Recorder) begin(op Op) (Counts, Op) {
+func (r *Recorder) begin(op *Op) Counts {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if op.Client < 0 {
@@ -151,13 +154,12 @@ func (r *Recorder) begin(op Op) (Counts, Op) {
 	op.ID, op.Phase, op.Call = len(r.ops), r.phase, r.Now()
 	r.ops = append(r.ops, op)
 	r.counts.Begun++
-	return r.counts, op
+	return r.counts
 }
 
-func (r *Recorder) end(id int, at int64, a Answer) (Counts, Op) {
+func (r *Recorder) end(op *Op, at int64, a Answer) Counts {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	op := &r.ops[id]
 	op.Return, op.Outcome, op.Status, op.Version = at, a.Outcome, a.Status, a.Version
 	op.Items, op.More, op.Error, op.Node, op.At = a.Items, a.More, a.Error, a.Node, a.At
 	if op.Kind == Get {
@@ -173,7 +175,7 @@ func (r *Recorder) end(id int, at int64, a Answer) (Counts, Op) {
 	case Unknown:
 		r.counts.Unknown++
 	}
-	return r.counts, *op
+	return r.counts
 }
 
 // Client is one caller of the store. It does one thing at a time, and is for
@@ -193,18 +195,18 @@ func (c *Client) Begin(op Op) *Call {
 	}
 	c.busy = true
 	op.Client = c.number
-	counts, op := c.r.begin(op)
+	counts := c.r.begin(&op)
 	c.number = op.Client
 	if c.r.OnBegin != nil {
 		c.r.OnBegin(counts, op)
 	}
-	return &Call{c, op.ID}
+	return &Call{c, &op}
 }
 
 // Call is an operation that runs.
 type Call struct {
 	c  *Client
-	id int
+	op *Op // only its client changes it, under the lock
 }
 
 // End records the answer and returns the whole operation. After an Unknown the
@@ -215,13 +217,13 @@ func (c *Call) End(a Answer) Op {
 	if !c.c.busy {
 		panic("history: an operation ended twice")
 	}
-	counts, op := c.c.r.end(c.id, at, a)
+	counts := c.c.r.end(c.op, at, a)
 	c.c.busy = false
-	if op.Outcome == Unknown {
+	if a.Outcome == Unknown {
 		c.c.number = -1
 	}
 	if c.c.r.OnEnd != nil {
-		c.c.r.OnEnd(counts, op)
+		c.c.r.OnEnd(counts, *c.op)
 	}
-	return op
+	return *c.op
 }

@@ -10,8 +10,11 @@ import (
 // store did: the harness that wrote it is broken, and no verdict may rest on
 // it. It asks for nothing that only a correct store would deliver.
 func Validate(h History) error {
-	ids := make(map[int]bool)
-	for _, op := range h.Ops {
+	ids := make(map[int]bool, len(h.Ops))
+	ops := make([]*Op, len(h.Ops))
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		ops[i] = op
 		if ids[op.ID] {
 			return fmt.Errorf("malformed history: two operations have id %d", op.ID)
 		}
@@ -25,7 +28,7 @@ func Validate(h History) error {
 			return fmt.Errorf("malformed history: event %d %s", i, problem)
 		}
 	}
-	return validateClients(h.Ops)
+	return validateClients(ops)
 }
 
 func (e Event) problem() string {
@@ -53,7 +56,7 @@ var statuses = map[Kind][]Status{
 	Txn:    {Done, Conflict},
 }
 
-func (op Op) problem() string {
+func (op *Op) problem() string {
 	write := op.Kind == Put || op.Kind == Delete
 	switch {
 	case statuses[op.Kind] == nil:
@@ -90,7 +93,7 @@ func (op Op) problem() string {
 	return fmt.Sprintf("has the outcome %q", op.Outcome)
 }
 
-func (op Op) problemOK() string {
+func (op *Op) problemOK() string {
 	switch {
 	case op.Return < op.Call:
 		return "was answered before it was called"
@@ -105,15 +108,11 @@ func (op Op) problemOK() string {
 }
 
 // validateClients checks that every client did one thing at a time, and
-// nothing after an unknown outcome.
-func validateClients(ops []Op) error {
-	byCall := make([]*Op, len(ops))
-	for i := range ops {
-		byCall[i] = &ops[i]
-	}
-	slices.SortStableFunc(byCall, func(a, b *Op) int { return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.ID, b.ID)) })
+// nothing after an unknown outcome. It sorts ops.
+func validateClients(ops []*Op) error {
+	slices.SortStableFunc(ops, func(a, b *Op) int { return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.ID, b.ID)) })
 	last := make(map[int]*Op)
-	for _, op := range byCall {
+	for _, op := range ops {
 		before, ok := last[op.Client]
 		if ok && before.Outcome == Unknown {
 			return fmt.Errorf("malformed history: client %d went on with operation %d after operation %d had an unknown outcome",
