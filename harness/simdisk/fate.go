@@ -145,6 +145,9 @@ func (d *Disk) Draw(rng *rand.Rand) Fate {
 // Unsynced returns the names of the files of which anything is open: their bytes,
 // their length or their name.
 func (d *Disk) Unsynced() (names []string) {
+	if len(d.unsafe) == 0 && len(d.pending) == 0 {
+		return nil
+	}
 	for name, n := range d.names {
 		if !n.safe() || d.synced[name] != n {
 			names = append(names, name)
@@ -270,7 +273,7 @@ func (d *Disk) Describe(f Fate) (lines []string) {
 		}
 	}
 	for _, r := range decided.files {
-		if len(r.node.sizes) > 1 || len(r.node.sectors) > 0 {
+		if !r.node.safe() {
 			lines = append(lines, r.words())
 		}
 	}

@@ -46,7 +46,7 @@ func (n *inode) write(content []byte) {
 	for i := from / Sector; i*Sector < to; i++ {
 		at, found := slices.BinarySearchFunc(n.sectors, i, func(s sector, i int) int { return s.index - i })
 		if !found {
-			n.sectors = slices.Insert(n.sectors, at, sector{index: i, versions: [][]byte{n.content}})
+			n.sectors = slices.Insert(n.sectors, at, sector{index: i, versions: append(make([][]byte, 0, 2), n.content)})
 		}
 		s := &n.sectors[at]
 		s.versions, s.dirty = append(s.versions, content), true
@@ -89,6 +89,9 @@ func (f *file) begin(op Op) (Fault, error) {
 	if f.closed {
 		return Fault{}, &fs.PathError{Op: string(op.Kind), Path: f.node.name, Err: fs.ErrClosed}
 	}
+	if op.Kind.Changes() && f.node.safe() {
+		f.d.unsafe = append(f.d.unsafe, f.node)
+	}
 	op.Name = f.node.name
 	return f.d.begin(op)
 }
@@ -122,7 +125,7 @@ func (f *file) Append(b []byte) error {
 	if err != nil {
 		b = b[:min(fault.Keep, len(b))]
 	}
-	f.d.mix(b)
+	f.d.unhashed = append(f.d.unhashed, b...)
 	content := f.node.content
 	if cap(content)-size < len(b) {
 		content = slices.Grow(content, size+len(b)) // twice as much: most files only grow
@@ -169,6 +172,7 @@ func (f *file) Sync() error {
 		f.node.giveUp()
 	case err == nil && fault.Kind != Lie:
 		f.node.sync()
+		f.d.unsafe = slices.DeleteFunc(f.d.unsafe, (*inode).safe)
 	}
 	if err == nil && f.d.names[f.node.name] != f.node {
 		return fmt.Errorf("%s: %w", f.node.name, disk.ErrRemoved)

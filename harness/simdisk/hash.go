@@ -7,17 +7,19 @@ import (
 
 // Hash is a number that differs, in all likelihood, when anything that was done
 // to the disk does.
-func (d *Disk) Hash() uint64 { return d.hash }
+func (d *Disk) Hash() uint64 { return crc64.Update(d.hash, table, d.unhashed) }
 
 var table = crc64.MakeTable(crc64.ECMA)
 
-func (d *Disk) mix(b []byte) { d.hash = crc64.Update(d.hash, table, b) }
-
+// mixOp adds an operation to the hash. A CRC is much faster for a few long pieces
+// than for many short ones, so they are collected first.
 func (d *Disk) mixOp(op Op) {
-	b := make([]byte, 0, 128)
+	if len(d.unhashed) > 4<<10 {
+		d.hash, d.unhashed = d.Hash(), d.unhashed[:0]
+	}
+	b := d.unhashed
 	for _, text := range []string{string(op.Kind), op.Name, op.To, string(op.Fault)} {
 		b = append(append(b, text...), 0)
 	}
-	b = binary.AppendVarint(b, op.Off)
-	d.mix(binary.AppendVarint(b, int64(op.Size)))
+	d.unhashed = binary.AppendVarint(binary.AppendVarint(b, op.Off), int64(op.Size))
 }

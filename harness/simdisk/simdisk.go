@@ -62,8 +62,11 @@ type Disk struct {
 	ops     int               // how many operations there were
 	hits    int               // how many of them a fault has hit
 	read    int               // bytes that were read
-	hash    uint64            // of everything that was done
 	locked  bool
+
+	unsafe   []*inode // every file that is not safe, and perhaps others
+	hash     uint64   // of everything that was done, up to unhashed
+	unhashed []byte
 }
 
 // rename is one change of the directory: a file goes from one name to another.
@@ -88,6 +91,7 @@ func (d *Disk) Clone() *Disk {
 	twin := func(n *inode) *inode {
 		if copies[n] == nil {
 			copies[n] = n.clone()
+			c.unsafe = append(c.unsafe, copies[n])
 		}
 		return copies[n]
 	}
@@ -243,6 +247,14 @@ func (d *Disk) Bytes(name string) []byte {
 		return slices.Clone(n.content)
 	}
 	return nil
+}
+
+// Used returns how many bytes all files hold together. It is no operation either.
+func (d *Disk) Used() (bytes int) {
+	for _, n := range d.names {
+		bytes += len(n.content)
+	}
+	return bytes
 }
 
 // SyncDir implements disk.Disk.
