@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -17,14 +17,13 @@ type event struct {
 
 // add writes down that something will happen.
 func (a *agenda) add(at time.Duration, do func()) {
-	i, _ := slices.BinarySearchFunc(*a, at, func(e event, at time.Duration) int { return cmp.Compare(at, e.at) })
+	i := sort.Search(len(*a), func(i int) bool { return (*a)[i].at <= at })
 	*a = slices.Insert(*a, i, event{at, do})
 }
 
 // next takes out what happens next.
 func (a *agenda) next() event {
-	last := len(*a) - 1
-	e := (*a)[last]
-	*a = slices.Delete(*a, last, last+1)
+	e := (*a)[len(*a)-1]
+	*a = (*a)[:len(*a)-1]
 	return e
 }

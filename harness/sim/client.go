@@ -109,7 +109,7 @@ func (c *client) next() {
 	if c.w.rush && c.w.plan.Work.Rush > 1 {
 		pause /= time.Duration(c.w.plan.Work.Rush)
 	}
-	c.w.agenda.add(max(c.w.now, c.began+pause), func() { c.begin(op) })
+	c.w.after(max(0, c.began+pause-c.w.now), func() { c.begin(op) })
 }
 
 func (c *client) begin(op Op) {
@@ -315,7 +315,7 @@ func (c *client) done(r *request, reply reply) {
 	}
 	c.w.trace.add(uint64(c.w.now))
 	c.reply = reply
-	a := history.Answer{Outcome: history.OK, Status: history.Done, Node: r.host.id.String()}
+	a := history.Answer{Outcome: history.OK, Status: history.Done, Node: r.host.name}
 	a.At = history.Place{Index: reply.At.Index, Epoch: uint64(reply.At.Epoch)}
 	switch q := r.asks.(type) {
 	case machine.Request:

@@ -82,10 +82,6 @@ func (w *world) costs() {
 	}
 	bound := 6*live + 6*int(w.plan.Snapshot) + 4*int(w.plan.Segment)
 	for _, h := range slices.Backward(w.hosts) { // who came last, first
-		kept := 0
-		for _, name := range h.disk.Names() {
-			kept += len(h.disk.Bytes(name))
-		}
 		if h.fetched > mostSnapshots {
 			w.find("cost", false, "%v was sent %d snapshots, one after another: each time, what came after it was gone already", h.id, h.fetched)
 			return
@@ -93,7 +89,7 @@ func (w *world) costs() {
 		for _, c := range []struct {
 			n    int
 			what string
-		}{{h.fed, "was sent %d bytes before it held what the others had when it came"}, {kept, "has %d bytes on its disk"}, {h.replayed, "has read %d bytes when it was started"}} {
+		}{{h.fed, "was sent %d bytes before it held what the others had when it came"}, {h.disk.Used(), "has %d bytes on its disk"}, {h.replayed, "has read %d bytes when it was started"}} {
 			if what := fmt.Sprintf(c.what, c.n); c.n > bound {
 				w.find("cost", false, "%v %s, and the store holds %d bytes; %d would be in order", h.id, what, live, bound)
 				return

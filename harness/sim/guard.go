@@ -294,7 +294,7 @@ func (g *guard) entry(h *host, s *seen, e *node.Entry) bool {
 		g.w.fail("log matching", "%v has entry %v on its disk, and %v, which leads that epoch, never had", h.id, e.Position, e.Epoch.Leader())
 		return false
 	case known == nil:
-		slot.entries = append(slot.entries, entry{epoch: e.Epoch, before: s.safe.Epoch, chain: chain, who: who})
+		slot.entries = append(slot.entries, entry{epoch: e.Epoch, before: s.safe.Epoch, chain: chain, who: who.after(e)})
 		known = slot.find(e.Epoch)
 		if g.marks[e.Epoch] == 0 {
 			g.marks[e.Epoch] = e.Index

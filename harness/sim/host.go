@@ -27,6 +27,7 @@ import (
 type host struct {
 	w       *world
 	id      node.ID
+	name    string // id.String()
 	disk    *simdisk.Disk
 	clock   clock
 	drift   int        // of the clock, in millionths
@@ -84,7 +85,7 @@ const (
 
 func newHost(w *world, id node.ID) *host {
 	return &host{
-		w: w, id: id, bit: int(id), address: id.String(), disk: simdisk.New(), clock: clock{read: time.Second, rate: right},
+		w: w, id: id, name: id.String(), bit: int(id), address: id.String(), disk: simdisk.New(), clock: clock{read: time.Second, rate: right},
 		env: w.rng(forEnv, int(id)), rng: w.rng(forDisk, int(id)),
 	}
 }
@@ -93,10 +94,7 @@ func newHost(w *world, id node.ID) *host {
 func (h *host) learns() bool { return int(h.id) > h.w.plan.Nodes }
 
 // env is what the node may know of the world: it is a node.Env.
-type env struct {
-	h    *host
-	life int
-}
+type env struct{ h *host }
 
 func (e env) Now() time.Duration { return e.h.clock.at(e.h.w.now) }
 func (e env) Rand() uint64       { return e.h.env.Uint64() }
@@ -106,7 +104,7 @@ func (e env) Table(id node.ID, address string) { e.h.book[id] = address }
 
 // knows reports whether the process knows the address of another node.
 func (h *host) knows(other *host) bool {
-	return cmp.Or(h.book[other.id], other.id.String()) == other.address
+	return cmp.Or(h.book[other.id], other.name) == other.address
 }
 
 // Start lets work take a while. What it finds is as it is at one moment in that
@@ -157,7 +155,7 @@ func (h *host) start(fresh bool) {
 	before := h.disk.ReadBytes()
 	h.fill()
 	h.w.acting = h
-	p, err := h.w.system.open(h.id, h.w.plan, fresh, env{h, h.life}, h.disk)
+	p, err := h.w.system.open(h.id, h.w.plan, fresh, env{h}, h.disk)
 	if h.struck() {
 		return
 	}
@@ -276,7 +274,7 @@ func (h *host) turn() {
 	h.sync()
 }
 
-// batch takes everything that has arrived.
+// batch takes everything that has arrived. It is valid until anything more does.
 func (h *host) batch() []any {
 	writes, late := h.queue.Take(batchItems, batchBytes, h.w.wall())
 	h.refuse(late)
@@ -284,7 +282,7 @@ func (h *host) batch() []any {
 		h.inbox = append(h.inbox, h.input(r))
 	}
 	batch := h.inbox
-	h.inbox, h.bytes = nil, 0
+	h.inbox, h.bytes = batch[:0], 0
 	return batch
 }
 

@@ -71,12 +71,11 @@ func (w *world) send(m node.Message) {
 	for range times {
 		d := n.delay(Late) * time.Duration(max(l.slow, 1))
 		event := w.sent(m)
-		at := w.now + d
 		if w.plan.Thin {
-			at = max(w.now, l.last) + d
-			l.last = at
+			d += max(0, l.last-w.now)
+			l.last = w.now + d
 		}
-		w.agenda.add(at, func() { w.deliver(m, event) })
+		w.after(d, func() { w.deliver(m, event) })
 	}
 }
 

@@ -41,9 +41,10 @@ func (s Scenario) Columns() []string { return s.columns }
 // Scenarios returns all of them.
 func Scenarios() []Scenario {
 	all := slices.Concat(plainScenarios, diskScenarios, leaderScenarios, stageScenarios, costScenarios, everydayScenarios(), transactionScenarios(), stressScenarios)
+	columns := Columns()
 	for i := range all {
 		if all[i].columns == nil {
-			all[i].columns = Columns()
+			all[i].columns = columns
 		}
 	}
 	return all

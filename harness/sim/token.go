@@ -1,11 +1,6 @@
 package sim
 
-import (
-	"maps"
-	"slices"
-
-	"zeyrho/steps/05-replication/node"
-)
+import "zeyrho/steps/05-replication/node"
 
 // token is how much of the history a client has seen, as it must carry it to be
 // shown no less at the level session: the greatest position of every epoch. See
@@ -15,9 +10,10 @@ type token map[node.Epoch]uint64
 // next is what the client asks for: the oldest that is not known to be part of
 // the later ones.
 func (t token) next() (p node.Position) {
-	if len(t) > 0 {
-		p.Epoch = slices.Min(slices.Collect(maps.Keys(t)))
-		p.Index = t[p.Epoch]
+	for epoch, index := range t {
+		if p.Index == 0 || epoch < p.Epoch {
+			p = node.Position{Index: index, Epoch: epoch}
+		}
 	}
 	return p
 }

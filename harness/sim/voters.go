@@ -101,7 +101,8 @@ func (g *guard) leads(h *host) {
 	}
 }
 
-// follow returns what is known of an entry, and what it would be after one of an epoch.
+// follow returns what is known of e and, given the epoch of the entry before it, the hash of
+// the log up to e and the members before e.
 func (g *guard) follow(e *node.Entry, before node.Epoch) (known *entry, chain hash, who members) {
 	if e.Index > 1 {
 		if b := g.slot(e.Index - 1).find(before); b != nil {
@@ -110,7 +111,7 @@ func (g *guard) follow(e *node.Entry, before node.Epoch) (known *entry, chain ha
 	}
 	chain.add(uint64(e.Epoch))
 	chain.bytes(e.Record)
-	return g.slot(e.Index).find(e.Epoch), chain, who.after(e)
+	return g.slot(e.Index).find(e.Epoch), chain, who
 }
 
 // promises counts the disks that know of an epoch, of those that count in the log of

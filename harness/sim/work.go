@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"time"
 
@@ -77,7 +77,7 @@ func (d *drawer) op(i int) (op Op, ok bool) {
 		if w.Size > 0 {
 			n = r.IntN(2 * w.Size)
 		}
-		op.Value = fmt.Sprintf("%d-%d%s", d.client, i, strings.Repeat(".", n)) // there is no other like it
+		op.Value = strconv.Itoa(d.client) + "-" + strconv.Itoa(i) + strings.Repeat(".", n) // there is no other like it
 	}
 	return op, true
 }
