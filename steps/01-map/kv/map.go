@@ -3,8 +3,6 @@ package kv
 import (
 	"bytes"
 	"fmt"
-	"slices"
-	"strings"
 )
 
 // Map is the store itself: keys, their values, and how far it has come in the
@@ -67,72 +65,4 @@ func (m *Map) Apply(e Entry) Result {
 func (m *Map) Get(key string) Item {
 	it := m.items[key]
 	return Item{key, bytes.Clone(it.value), it.version}
-}
-
-// Range names the keys that a scan looks at, in ascending byte order.
-type Range struct {
-	Prefix string // only keys that begin with it; "" means all
-	After  string // only keys greater than it: the cursor of the last page
-	Limit  int    // at most so many items; 0 means MaxScan, which is also the most
-}
-
-// Check returns nil if a scan can serve r, or an error that wraps ErrInvalid.
-func (r Range) Check() error {
-	if r.Limit < 0 {
-		return fmt.Errorf("%w limit: %d is negative", ErrInvalid, r.Limit)
-	}
-	return nil
-}
-
-// Max returns the greatest number of items that a page of r may have.
-func (r Range) Max() int {
-	if r.Limit == 0 {
-		return MaxScan
-	}
-	return min(r.Limit, MaxScan)
-}
-
-// Page is the answer to a scan.
-type Page struct {
-	Items []Item // sorted by key; the values are the caller's own copies
-	More  bool   // whether there are more: go on with After = the last key
-}
-
-// Scan returns the items of a range, sorted by key.
-//
-// It looks at every key of the map, every time: simple, and right for a map of
-// thousands. A store with millions of keys keeps them in a sorted structure (a
-// B-tree, a skip list) instead.
-func (m *Map) Scan(r Range) Page {
-	var p Page
-	size := 0
-	for _, k := range m.first(r, r.Max()+1) {
-		if len(p.Items) == r.Max() || size >= MaxPage {
-			p.More = true
-			break
-		}
-		it := m.Get(k)
-		p.Items = append(p.Items, it)
-		size += len(it.Value)
-	}
-	return p
-}
-
-// first returns the first n keys of a range, sorted. It never sorts more than 2n
-// at a time: keys that cannot be among the first n are skipped.
-func (m *Map) first(r Range, n int) []string {
-	var keys []string
-	last := "" // the first n keys end here at the latest; "": not known yet
-	for k := range m.items {
-		if !strings.HasPrefix(k, r.Prefix) || k <= r.After || last != "" && k > last {
-			continue
-		}
-		if keys = append(keys, k); len(keys) == 2*n {
-			slices.Sort(keys)
-			keys = keys[:n]
-			last = keys[n-1]
-		}
-	}
-	slices.Sort(keys)
-	return keys[:min(n, len(keys))]
 }

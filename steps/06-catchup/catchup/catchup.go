@@ -102,10 +102,6 @@ func (c *Catchup) needed() bool {
 	})
 }
 
-func (c *Catchup) hears(f *replication.Follower) bool {
-	return f.Contact() > 0 && c.Now-f.Contact() < idle
-}
-
 // save makes a snapshot of what has been applied. To freeze the map takes no time to speak of;
 // to write it down is done elsewhere.
 func (c *Catchup) save() {
@@ -128,18 +124,6 @@ func (c *Catchup) save() {
 		c.Status.Written++
 		c.compact(before)
 	})
-}
-
-// compact cuts off what the snapshot stands for; but not what a follower still reads, if
-// that is behind the snapshot before this one.
-func (c *Catchup) compact(before uint64) {
-	cut := c.at.Index - min(c.at.Index, c.Keep)
-	for _, f := range c.Followers {
-		if c.hears(f) {
-			cut = min(cut, max(f.Match, before))
-		}
-	}
-	c.Log.CutFront(cut)
 }
 
 // Promote makes this node the leader, unless it is a learner: that may lack what has been

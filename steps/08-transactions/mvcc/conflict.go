@@ -1,0 +1,55 @@
+package mvcc
+
+import (
+	"slices"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// Conflict returns what is not as t has seen it, or nil.
+func (m *Map) Conflict(t Txn) *Conflict {
+	c := Conflict{Keys: map[string]kv.Version{}}
+	for key, seen := range t.If {
+		if now := m.find(key).Version; now != seen {
+			c.Keys[key] = now
+		}
+	}
+	for _, r := range t.Ranges {
+		if !m.same(r, t.At) && !slices.Contains(c.Ranges, r.Prefix) {
+			c.Ranges = append(c.Ranges, r.Prefix)
+		}
+	}
+	if len(c.Keys)+len(c.Ranges) == 0 {
+		return nil
+	}
+	return &c
+}
+
+// find is Get without a copy of the value.
+func (m *Map) find(key string) (it kv.Item) {
+	for it = range m.From(key) {
+		break
+	}
+	if it.Key != key {
+		return kv.Item{}
+	}
+	return it
+}
+
+// same says whether a range is as it was: it has as many keys, and none of them is later. So
+// each of them was there, and none is missing.
+func (m *Map) same(r Range, at kv.Version) bool {
+	n := 0
+	for it := range m.From(max(r.Prefix, r.After)) {
+		switch {
+		case it.Key == r.After:
+			continue
+		case !r.holds(it.Key):
+			return n == r.Count
+		case it.Version > at, n == r.Count:
+			return false
+		}
+		n++
+	}
+	return n == r.Count
+}
