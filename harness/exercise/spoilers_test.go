@@ -1,0 +1,118 @@
+package exercise_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
+)
+
+// answer is a function of ours that the starter of a short exercise replaces.
+type answer struct {
+	zoo.Function
+	id   string // the exercise's number
+	path string // the function's file, from the root of the repository
+}
+
+func answers(t *testing.T) (all []answer) {
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	bugs, err := exercise.Bugs(root)
+	require.NoError(t, err)
+	for _, b := range bugs {
+		if !strings.HasPrefix(b.File, "exercises/") {
+			continue
+		}
+		for _, edit := range b.Edits[1:] { // the first holds what is added to the package
+			f, err := zoo.Find(root, edit.In)
+			require.NoError(t, err)
+			path, err := filepath.Rel(root, f.File)
+			require.NoError(t, err)
+			all = append(all, answer{f, b.ID, filepath.ToSlash(path)})
+		}
+	}
+	require.NotEmpty(t, all)
+	return all
+}
+
+// pages returns the texts of the matching pages in docs/, by name.
+func pages(t *testing.T, pattern string) map[string]string {
+	files, err := filepath.Glob("../../docs/" + pattern)
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	texts := map[string]string{}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		texts[filepath.Base(file)] = string(text)
+	}
+	return texts
+}
+
+func TestNoTwoShortExercisesShareAFile(t *testing.T) {
+	owner := map[string]string{}
+	for _, a := range answers(t) {
+		if other, taken := owner[a.path]; taken && other != a.id {
+			t.Errorf("whoever opens %s for exercise %s sees the answer to %s: move %s to another file", a.path, other, a.id, zoo.NameOf(a.Decl))
+			continue
+		}
+		owner[a.path] = a.id
+	}
+}
+
+var listing = regexp.MustCompile("(?s)<!-- code: (\\S+)(.*?)-->\\s*```\\w*\n(.*?)```")
+
+// shownBy reports whether a listing of a's file shows a. The words follow the path in the
+// listing's comment. If they name no declaration, the code is compared.
+func (a answer) shownBy(words []string, code string) bool {
+	if len(words) > 0 && words[0] != "lines" {
+		return slices.Contains(words, zoo.NameOf(a.Decl))
+	}
+	return slices.ContainsFunc(strings.Split(code, "\n"), func(line string) bool {
+		line = strings.TrimSpace(line)
+		return len(line) > 20 && strings.Contains(a.Body, line) // short lines occur everywhere
+	})
+}
+
+func TestAChapterShowsAnAnswerOnlyInAFoldThatWarns(t *testing.T) {
+	const warning = `<details markdown="1"><summary>Ours: write yours first</summary>`
+	all, seen := answers(t), 0
+	for name, text := range pages(t, "*.md") {
+		for _, at := range listing.FindAllStringSubmatchIndex(text, -1) {
+			above, path, words, code := text[:at[0]], text[at[2]:at[3]], text[at[4]:at[5]], text[at[6]:at[7]]
+			folded := strings.LastIndex(above, warning) > strings.LastIndex(above, "</details>")
+			for _, a := range all {
+				if a.path == path && a.shownBy(strings.Fields(words), code) {
+					seen++
+					assert.True(t, folded, "docs/%s:%d shows the answer to exercise %s: put it after %s", name, strings.Count(above, "\n")+1, a.id, warning)
+				}
+			}
+		}
+	}
+	require.NotZero(t, seen, "no listing was recognised")
+}
+
+func TestEveryExerciseWithAPageIsOfferedByAChapter(t *testing.T) {
+	all, err := exercise.All("../..")
+	require.NoError(t, err)
+	chapters := pages(t, "0*.md")
+	for _, e := range all {
+		if e.Dir == "" {
+			continue
+		}
+		command := regexp.MustCompile(`make\s+exercise-` + regexp.QuoteMeta(e.ID) + `\b`)
+		offered := false
+		for _, text := range chapters {
+			offered = offered || command.MatchString(text) && strings.Contains(text, "(../exercises/"+e.Dir+"/README.md)")
+		}
+		assert.True(t, offered, "no chapter has both make exercise-%s and a link to exercises/%s/README.md", e.ID, e.Dir)
+	}
+}
