@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -57,8 +58,24 @@ func TestEveryStarterFailsATestAndEveryOtherAnswerPassesAll(t *testing.T) {
 			assert.Error(t, err, "no test notices the starter")
 			assert.Contains(t, out, "--- FAIL: Test", "the starter ought to build, and to fail a test")
 			assert.NotContains(t, out, "panic:")
+			if e.Writes == nil {
+				test := firstFailure(out)
+				assert.NotEmpty(t, e.Mistakes(root, test), "the starter fails %s first, and make hint finds no mistake that names it in solutions/%s/README.md", test, e.Dir)
+			}
 		})
 	}
+}
+
+var failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
+
+// firstFailure returns the test that make try would name: the first to fail, down to its subtest.
+func firstFailure(out string) (test string) {
+	for _, m := range failed.FindAllStringSubmatch(out, -1) {
+		if test == "" || strings.HasPrefix(m[1], test+"/") {
+			test = m[1]
+		}
+	}
+	return test
 }
 
 func plant(t *testing.T, root string, bugs ...zoo.Bug) (overlay string) {
