@@ -80,7 +80,10 @@ func TestNobodyChangesTheMapThroughASlice(t *testing.T) {
 	_ = append(got[:0], "other"...)
 	assert.Equal(t, "value", string(h.Get("k").Value))
 
+	kept := h.Get("k").Value
 	h.put("k", "later")
+	assert.Equal(t, "later", string(h.Get("k").Value))
+	assert.Equal(t, "value", string(kept), "the map has reused a slice that Get returned")
 	assert.Equal(t, "va!ue", string(scanned), "and the map does not change what it gave away")
 }
 

@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -30,11 +31,15 @@ func TestEveryCommandTakesTheNextVersion(t *testing.T) {
 
 func TestABadRequestIsRefusedAndUsesUpNoVersion(t *testing.T) {
 	s := store.Open()
-	_, err := s.Get(t.Context(), "")
+	bad := []kv.Command{{Key: "no op"}, kv.Put("k", make([]byte, kv.MaxValue+1))}
+	for _, key := range []string{"", strings.Repeat("k", kv.MaxKey+1), "\xff"} {
+		_, err := s.Get(t.Context(), key)
+		assert.ErrorIs(t, err, kv.ErrInvalid)
+		bad = append(bad, kv.Put(key, nil), kv.Delete(key))
+	}
+	_, err := s.Scan(t.Context(), kv.Range{Limit: -1})
 	assert.ErrorIs(t, err, kv.ErrInvalid)
-	_, err = s.Scan(t.Context(), kv.Range{Limit: -1})
-	assert.ErrorIs(t, err, kv.ErrInvalid)
-	for _, c := range []kv.Command{{}, kv.Put("", nil), kv.Delete("\xff"), kv.Put("k", make([]byte, kv.MaxValue+1))} {
+	for _, c := range bad {
 		_, err = s.Do(t.Context(), c)
 		assert.ErrorIs(t, err, kv.ErrInvalid)
 	}
