@@ -20,14 +20,13 @@ import (
 
 // report is what explore prints, as one line of JSON.
 type report struct {
-	What      string         `json:"what"`
-	Verdict   string         `json:"verdict"` // pass or violation
-	Schedules int            `json:"schedules"`
-	Failed    int            `json:"failed"`
-	Programs  map[string]int `json:"programs"`           // schedules of each
-	Reason    string         `json:"reason,omitempty"`   // what is wrong with the simplest schedule that fails
-	Schedule  string         `json:"schedule,omitempty"` // that schedule, for -schedule
-	Story     string         `json:"story,omitempty"`    // and what happens in it
+	What      string `json:"what"`
+	Verdict   string `json:"verdict"` // pass or violation
+	Schedules int    `json:"schedules"`
+	Failed    int    `json:"failed"`
+	Reason    string `json:"reason,omitempty"`   // what is wrong with the simplest schedule that fails
+	Schedule  string `json:"schedule,omitempty"` // that schedule, for -schedule
+	Story     string `json:"story,omitempty"`    // and what happens in it
 }
 
 // program is a handful of operations by a few tasks on one store.
@@ -82,7 +81,7 @@ func runExplore(c config, out io.Writer) error {
 		})
 	}
 	all.Wait()
-	r := report{What: c.what, Verdict: "pass", Programs: map[string]int{}}
+	r := report{What: c.what, Verdict: "pass"}
 	for i, p := range programs {
 		if failed[i] != nil {
 			return fmt.Errorf("driver: explore %s: %w", p.name, failed[i])
@@ -94,7 +93,6 @@ func runExplore(c config, out io.Writer) error {
 
 // add adds what came of a program. The first that goes wrong is told.
 func (r *report) add(program string, got explore.Report) {
-	r.Programs[program] = got.Schedules
 	r.Schedules += got.Schedules
 	r.Failed += got.Failed
 	if run := got.First; run != nil && r.Verdict == "pass" {

@@ -37,7 +37,7 @@ func inHandles(c config, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	other, err := startServant(c.mappedFile())
+	other, err := startServant(c.dir)
 	if err != nil {
 		return err
 	}
@@ -85,8 +85,8 @@ type servant struct {
 	out *json.Decoder
 }
 
-func startServant(file string) (*servant, error) {
-	cmd := myself("servant", "-file", file, "-store", "mapped")
+func startServant(dir string) (*servant, error) {
+	cmd := myself("servant", "-dir", dir)
 	cmd.Stderr = os.Stderr
 	in, noIn := cmd.StdinPipe()
 	out, noOut := cmd.StdoutPipe()
@@ -117,7 +117,7 @@ func (s *servant) end() error {
 
 // runServant is what runs in the second process.
 func runServant(c config, out io.Writer) error {
-	s, err := mapped.Open(c.file, 0)
+	s, err := mapped.Open(c.mappedFile(), 0)
 	if err != nil {
 		return err
 	}

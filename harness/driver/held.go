@@ -49,9 +49,7 @@ type finding struct {
 // runHeld looks at a store whose disk stands still, at a gate. The first promise that is
 // broken ends it: what goes wrong after that may be a consequence.
 func runHeld(c config, out io.Writer) (broken error) {
-	var report struct {
-		Findings []finding `json:"findings"`
-	}
+	var findings []finding
 	for _, l := range looks() {
 		if l.group != c.what || broken != nil {
 			continue
@@ -60,12 +58,12 @@ func runHeld(c config, out io.Writer) (broken error) {
 		if broken = l.kept(); broken != nil {
 			text = broken.Error()
 		}
-		report.Findings = append(report.Findings, finding{Checker: l.checker, OK: broken == nil, Text: text})
+		findings = append(findings, finding{Checker: l.checker, OK: broken == nil, Text: text})
 	}
-	if len(report.Findings) == 0 {
+	if len(findings) == 0 {
 		return fmt.Errorf("driver held: nothing is called %q; there are errors, loop, overload and sharing", c.what)
 	}
-	return errors.Join(broken, json.NewEncoder(out).Encode(report))
+	return errors.Join(broken, json.NewEncoder(out).Encode(findings))
 }
 
 func (l look) kept() (err error) {

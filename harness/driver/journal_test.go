@@ -22,9 +22,9 @@ func report04(t *testing.T, into any, args ...string) error {
 func TestAStoreKeepsItsPromisesWhileItsDiskStandsStill(t *testing.T) {
 	seen := 0
 	for _, what := range []string{"errors", "loop", "overload", "sharing"} {
-		var r struct{ Findings []finding }
-		require.NoError(t, report04(t, &r, "held", "-what", what))
-		for _, f := range r.Findings {
+		var findings []finding
+		require.NoError(t, report04(t, &findings, "held", "-what", what))
+		for _, f := range findings {
 			require.True(t, f.OK, f.Text)
 			seen++
 		}

@@ -235,21 +235,15 @@ func (r *Run) sizeOf(dir string) (bytes int64) {
 	return bytes
 }
 
-// look lets the driver look at the store, and notes each promise that it has
-// something to say about, as what the checker of that name has seen.
-func (r *Run) look(args ...string) {
-	var got struct {
-		Findings []struct {
-			Checker, Text string
-			OK            bool
-		}
-		Doubt string
+// look lets the driver look at the store while its disk is held up, and records each finding
+// under the name of its checker.
+func (r *Run) look(what string) {
+	var findings []struct {
+		Checker, Text string
+		OK            bool
 	}
-	r.ask(&got, args...)
-	for _, f := range got.Findings {
+	r.ask(&findings, "held", "-what", what)
+	for _, f := range findings {
 		r.expect(f.Checker, f.OK, "%s", f.Text)
-	}
-	if got.Doubt != "" {
-		r.must(fmt.Errorf("driver %s: %s", args[0], got.Doubt))
 	}
 }

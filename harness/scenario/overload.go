@@ -67,7 +67,7 @@ func floodCluster(r *Run) {
 // its memory: how much the queue holds is judged by the looks, and in the
 // simulation.
 func floodQueue(r *Run) {
-	r.look("held", "-what", "overload")
+	r.look("overload")
 	put := func() int {
 		status, _ := r.put(r.theServer().addr, "small", flooding[:512])
 		return status
