@@ -216,7 +216,7 @@ func (r *Run) badRequests() {
 	if r.cell.Column == "08" {
 		r.badTransactions()
 	}
-	r.bound("memory", r.theServer().server, 192<<20)
+	r.bound(r.theServer().server, 192<<20)
 	r.refusesToStart(1, "in use", "-serve", "-listen", addr)
 }
 

@@ -70,18 +70,16 @@ func (r *Run) badDirectories() {
 	r.refusesToStart(1, "sessions", append(s.args("127.0.0.1:0", r.copyJournal("another", nil)), "-sessions", "77")...)
 }
 
-// journal is the files of a journal, and snapshots, by name.
+// journal is the files of a journal, by name.
 type journal map[string][]byte
 
 func (r *Run) readJournal(dir string) journal {
+	paths, err := filepath.Glob(filepath.Join(dir, "*.journal"))
+	r.must(err)
 	j := journal{}
-	for _, pattern := range []string{"*.journal", "*.snapshot"} {
-		paths, err := filepath.Glob(filepath.Join(dir, pattern))
+	for _, p := range paths {
+		j[filepath.Base(p)], err = os.ReadFile(p)
 		r.must(err)
-		for _, p := range paths {
-			j[filepath.Base(p)], err = os.ReadFile(p)
-			r.must(err)
-		}
 	}
 	return j
 }
@@ -129,7 +127,10 @@ func (r *Run) damagedJournals() {
 			delete(j, last)
 		}},
 	} {
-		r.theServer().untouched(r.copyJournal(name, d.change), fmt.Sprintf("the damaged journal (%s) is as it was when the program has refused it", name), d.word)
+		dir := r.copyJournal(name, d.change)
+		before := r.readJournal(dir)
+		r.refusesToStart(1, d.word, r.theServer().args("127.0.0.1:0", dir)...)
+		r.expect("refusal", maps.EqualFunc(before, r.readJournal(dir), bytes.Equal), "the damaged journal (%s) is as it was when the program has refused it", name)
 	}
 }
 
@@ -137,14 +138,6 @@ func (r *Run) damagedJournals() {
 func newerFormat(file []byte) {
 	binary.LittleEndian.PutUint32(file[8:], 2)
 	binary.LittleEndian.PutUint32(file[28:], crc32.Checksum(file[:28], crc32.MakeTable(crc32.Castagnoli)))
-}
-
-// untouched starts the server's program on a damaged directory. It has to refuse that with
-// a word, and to change nothing there.
-func (s *oneServer) untouched(dir, promise, word string) {
-	before := s.r.readJournal(dir)
-	s.r.refusesToStart(1, word, slices.Concat(s.args("127.0.0.1:0", dir), s.place)...)
-	s.r.expect("refusal", maps.EqualFunc(before, s.r.readJournal(dir), bytes.Equal), "%s", promise)
 }
 
 // otherJournal returns the first file of a journal of another store.

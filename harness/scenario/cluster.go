@@ -25,9 +25,8 @@ type cluster struct {
 	nodes  []*oneServer
 	fronts []*real.Proxy
 	ways   map[way]*real.Proxy
-	plane  string // where the control plane hears the nodes, if there is one
-	leader int    // who was last made the leader, or found to be it
-	number int    // of the epoch in which that was; see find
+	leader int // who was last made the leader, or found to be it
+	number int // of the epoch in which that was; see find
 }
 
 // way is that of messages from one node to another.
@@ -84,7 +83,7 @@ func (c *cluster) whole() {
 	// leader is lost now, the others count without it.
 	c.r.await("all disks count", func() bool {
 		for i, one := range c.nodes {
-			if one.server != nil && !one.server.Ended() && c.r.maker.counts(c, i+1) != nodes {
+			if !one.server.Ended() && c.r.maker.counts(c, i+1) != nodes {
 				return false
 			}
 		}
@@ -103,7 +102,7 @@ func (c *cluster) leads(but ...int) error {
 	return c.r.until("a node leads", func() bool {
 		c.number = 0
 		for i, n := range c.nodes {
-			if n.server == nil || n.server.Ended() || slices.Contains(but, i+1) {
+			if n.server.Ended() || slices.Contains(but, i+1) {
 				continue
 			}
 			if number := c.r.maker.reign(c, i+1); number > c.number {
@@ -120,12 +119,12 @@ func (c *cluster) replaced() { c.find(c.leader) }
 // add makes room for a node, and the ways to it and from it.
 func (c *cluster) add(i int) {
 	for other := 1; other < i; other++ {
-		c.ways[way{i, other}], c.ways[way{other, i}] = c.r.proxy(c.node(other).peers), c.r.proxy("")
+		c.ways[way{i, other}], c.ways[way{other, i}] = c.r.proxy(), c.r.proxy()
 	}
 	if c.planned() {
-		c.ways[way{i, plane}], c.ways[way{plane, i}] = c.r.proxy(c.plane), c.r.proxy("")
+		c.ways[way{i, plane}], c.ways[way{plane, i}] = c.r.proxy(), c.r.proxy()
 	}
-	c.fronts = append(c.fronts, c.r.proxy(""))
+	c.fronts = append(c.fronts, c.r.proxy())
 	c.nodes = append(c.nodes, c.r.newServer(c.group+nodeName(i), slices.Concat([]string{"-id", fmt.Sprint(i), "-peer-listen", "127.0.0.1:0"}, c.eager(), c.r.cell.Flags)...))
 }
 
@@ -286,6 +285,5 @@ func (c *cluster) startPlane() {
 	s := c.r.newServer(nodeName(plane), "-id", fmt.Sprint(plane), "-peer-listen", "127.0.0.1:0", "-advertise", "http://127.0.0.1:9") // no client has any business there
 	s.place = c.r.maker.place(c, plane)
 	s.open()
-	c.plane = s.peers
 	c.hears(plane, s.peers)
 }

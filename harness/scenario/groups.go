@@ -78,13 +78,12 @@ func promiseAndDie(r *Run) {
 		for range r.scaled(1) {
 			a.grow(20)
 			fault(a.node(a.leader).name, "its replies are lost; then kill -9, and another node leads")
-			a.silenced(a.succeed)
+			a.dieUnheard()
 			for _, f := range a.fronts {
 				f.DropReply(1<<20, "POST")
 			}
 			r.await("b has promised something", func() bool { return b.promises() > 0 })
 			fault(b.node(b.leader).name, "kill -9 between promise and keep, and another node leads")
-			b.kill()
 			b.succeed()
 			r.await("the next leader knows of a promise", func() bool { return b.promises() > 0 })
 			fault("a", "the whole group is away for two seconds")

@@ -50,15 +50,15 @@ func (r *Run) someWorker() *worker {
 // that has happened. It returns the worker's link.
 func (r *Run) dropReply(n int) *real.Proxy {
 	p := r.theServer().proxy(r.someWorker().n)
-	r.drop(p, n, min(n, 2), "PUT", "DELETE")
+	r.drop(p, n, "PUT", "DELETE")
 	return p
 }
 
 // drop loses the next n replies on a link, and waits until that has happened to some.
-func (r *Run) drop(p *real.Proxy, n, wait int, methods ...string) {
+func (r *Run) drop(p *real.Proxy, n int, methods ...string) {
 	before := p.Counts().Dropped
 	p.DropReply(n, methods...)
-	r.must(r.within(patience, "replies are lost", func() bool { return p.Counts().Dropped >= before+wait }))
+	r.must(r.within(patience, "replies are lost", func() bool { return p.Counts().Dropped >= before+min(n, 2) }))
 }
 
 func lostReply() Scenario {

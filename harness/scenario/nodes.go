@@ -43,23 +43,21 @@ func names(who []int) string {
 	return strings.Join(all, ", ")
 }
 
-// silenced loses the replies of the leader and kills it; then says what follows.
-func (c *cluster) silenced(then func()) {
+// dieUnheard loses the leader's replies and kills it. Once another node leads, it brings the old
+// leader back with its disk.
+func (c *cluster) dieUnheard() {
 	c.find()
 	link := c.fronts[c.leader-1]
-	c.r.drop(link, 1<<20, 2, "PUT", "DELETE", "POST")
+	c.r.drop(link, 1<<20, "PUT", "DELETE", "POST")
 	link.Freeze() // so that clients find nobody there for a while
-	c.r.restarting(func() {
-		c.kill()
-		then()
-	})
+	c.succeed()
 	c.r.must(link.Pass())
 }
 
-// succeed promotes another node, and brings back the old leader, which has kept its
-// disk.
+// succeed kills the leader, waits until another node leads, and starts the old leader again.
 func (c *cluster) succeed() {
 	old := c.leader
+	c.kill()
 	c.replaced()
 	c.start(old)
 }

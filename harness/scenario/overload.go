@@ -28,11 +28,10 @@ func overload() Scenario {
 
 // demand is who comes to a server, and what they put.
 type demand struct {
-	few    int           // clients, as many as the server can serve
-	put    func() int    // the status of the answer, or 0 if there was none
-	pause  time.Duration // of a client that was refused
-	memory int64         // bytes that the server may use
-	what   string        // is put
+	few   int           // clients, as many as the server can serve
+	put   func() int    // the status of the answer, or 0 if there was none
+	pause time.Duration // of a client that was refused
+	what  string        // is put
 }
 
 // The server takes sixteen large bodies at a time. A client needs a while to
@@ -40,14 +39,15 @@ type demand struct {
 // too many. The time is the clients', not the machine's: a slow machine sees
 // the same proportions.
 const (
-	enough     = 16
-	floodValue = 256 << 10
-	sendTime   = 100 * time.Millisecond
+	enough      = 16
+	floodValue  = 256 << 10
+	floodMemory = 96 << 20 // bytes that the server may use
+	sendTime    = 100 * time.Millisecond
 )
 
 // flood asks for more transfers than there is room for.
 func flood(r *Run) {
-	r.flood(demand{few: enough, put: r.slowPut, pause: sendTime / 2, memory: 96 << 20, what: "puts of 256 KiB"})
+	r.flood(demand{few: enough, put: r.slowPut, pause: sendTime / 2, what: "puts of 256 KiB"})
 }
 
 // floodCluster does that while a follower stands still. The leader neither waits for
@@ -72,7 +72,7 @@ func floodQueue(r *Run) {
 		status, _ := r.put(r.theServer().addr, "small", flooding[:512])
 		return status
 	}
-	r.flood(demand{few: 3, put: put, pause: 5 * time.Millisecond, memory: 96 << 20, what: "puts of 512 bytes"})
+	r.flood(demand{few: 3, put: put, pause: 5 * time.Millisecond, what: "puts of 512 bytes"})
 }
 
 // flood measures the goodput of as many clients as can be served, of five times
@@ -93,7 +93,7 @@ func (r *Run) flood(d demand) {
 		c := r.crowd(clients, length, d)
 		all = crowd{all.done + c.done, all.shed + c.shed, all.failed + c.failed}
 		r.note("load", "%d clients: %d %s answered, %d refused with 503, %d failed otherwise", clients, c.done, d.what, c.shed, c.failed)
-		r.bound("memory", r.theServer().server, d.memory)
+		r.bound(r.theServer().server, floodMemory)
 		return c.done
 	}
 	r.rec.Phase("warm-up")
@@ -113,7 +113,7 @@ func (r *Run) flood(d demand) {
 	r.rec.Phase(check.Liveness)
 	goodput(d.few)
 	c, clustered := r.sys.(*cluster)
-	for clustered && all.done*floodValue < d.memory*5/4 && r.ctx.Err() == nil { // else all of it could be in memory
+	for clustered && all.done*floodValue < floodMemory*5/4 && r.ctx.Err() == nil { // else all of it could be in memory
 		window(d.few)
 	}
 	if clustered && c.survives() && c.number > 1 {

@@ -16,14 +16,14 @@ import (
 )
 
 // withSimulated adds the simulated cells of clusters to scenarios, and scenarios
-// that only have such cells before the last.
+// that have only such cells.
 func withSimulated(all []Scenario) []Scenario {
 	for i := range all {
 		all[i].Cells = append(all[i].Cells, simulated(all[i].Name)...)
 	}
 	for _, s := range sim.Scenarios() {
 		if !s.Stress && !slices.ContainsFunc(all, func(o Scenario) bool { return o.Name == s.Name }) {
-			all = slices.Insert(all, len(all)-1, Scenario{Name: s.Name, Question: s.Question, Cells: simulated(s.Name)})
+			all = append(all, Scenario{Name: s.Name, Question: s.Question, Cells: simulated(s.Name)})
 		}
 	}
 	return all

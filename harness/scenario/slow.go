@@ -59,7 +59,7 @@ func crawl(r *Run) {
 		r.sockets(server, idle) // while the honest clients are there
 	})
 	r.inTime("patience", s.stay() == 0 && len(s.conns) > crawlers*3/2, "after %v, %d of %d slow clients are connected still, and the server's time-out is 1 s", time.Since(s.start).Round(time.Second), s.stay(), len(s.conns))
-	r.bound("memory", server, 128<<20)
+	r.bound(server, 128<<20)
 	r.alive(2)
 	served := r.large(http.StatusOK)
 	r.inTime("patience", served == nil, "clients that read nothing ought to be cut off, so that others get large answers again%s", orNothing(served))
@@ -160,10 +160,10 @@ func (r *Run) sockets(server *real.Process, before int) {
 }
 
 // bound notes a process's memory, and whether it is below a bound in bytes.
-func (r *Run) bound(what string, p *real.Process, limit int64) {
+func (r *Run) bound(p *real.Process, limit int64) {
 	if rss, ok := p.RSS(); ok {
 		r.rec.Sample(p.Name, "rss", float64(rss))
-		r.expect("bounds", rss <= limit, "%s of the %s: %d MiB, the bound is %d MiB", what, p.Name, rss>>20, limit>>20)
+		r.expect("bounds", rss <= limit, "memory of the %s: %d MiB, the bound is %d MiB", p.Name, rss>>20, limit>>20)
 	}
 }
 

@@ -33,7 +33,7 @@ func readSlowly(r *Run) {
 	c.find()
 	r.expect("moment", broken == "" && got.Whole > 0 && got.Gone > 0, "%s", cmp.Or(broken,
 		fmt.Sprintf("%d lists showed one moment each, and %d were told to begin again", got.Whole, got.Gone)))
-	r.bound("memory", r.theServer().server, 192<<20)
+	r.bound(r.theServer().server, 192<<20)
 }
 
 func listAppend() Scenario {
@@ -54,7 +54,7 @@ func transacted(what string, checker check.Checker) Cell {
 				c.fronts[c.leader-1].DropReply(5, "POST") // and who asks again soon is told what has happened
 				c.grow(50)
 				r.rec.Event(faultEvent(nodeName(c.leader), "its replies are lost; then kill -9, and another node leads"))
-				c.silenced(c.succeed)
+				c.dieUnheard()
 			}
 		}, "txns", "-what", what, "-clients", "6", "-ops", fmt.Sprint(r.scaled(200)), "-for", fmt.Sprintf("%ds", r.scaled(50)))
 	}
