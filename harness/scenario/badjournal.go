@@ -159,7 +159,7 @@ func (r *Run) cutInUse() {
 	name := j.name(len(j) - 1)
 	path := filepath.Join(s.dir, name)
 	r.must(os.Truncate(path, int64(len(j[name])/2)))
-	status, _ := r.put(s.addr, "cut", "v")
+	status := r.put("cut", "v")
 	r.expect("refusal", status != http.StatusNoContent, "the last file was cut short while the server ran, and the next put got the answer %d", status)
 	if status != http.StatusNoContent {
 		exit, err := r.ended(s.server)

@@ -216,22 +216,13 @@ func (c *cluster) unasked(p *real.Process) bool {
 	return slices.ContainsFunc(c.nodes, func(n *oneServer) bool { return n.name == p.Name })
 }
 
-// request asks a node for something, and returns what it says if that is done.
-func (c *cluster) request(limit time.Duration, i int, method, path, body string) ([]byte, error) {
-	resp, said, err := c.r.send(limit, method, "http://"+c.node(i).addr+path, body)
-	if err == nil && resp.StatusCode >= 300 {
-		err = fmt.Errorf("%s %s %s: %s %s", method, path, body, resp.Status, said)
-	}
-	return said, err
-}
-
-// ask gets what a node has at a path, in JSON.
+// ask reads the JSON that a node has at a path.
 func (c *cluster) ask(i int, path string, into any) error {
-	said, err := c.request(time.Second, i, http.MethodGet, path, "")
-	if err != nil {
-		return err
+	a := c.r.send(time.Second, ask{method: http.MethodGet, path: path}, c.node(i).addr)
+	if !a.ok() {
+		return fmt.Errorf("GET %s got the answer %s", path, a)
 	}
-	return json.Unmarshal(said, into)
+	return json.Unmarshal([]byte(a.body), into)
 }
 
 // disturb does something to ways, and returns what mends them.

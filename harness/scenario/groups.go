@@ -107,8 +107,7 @@ func (c *cluster) blocked() {
 	answers := func(path, body string) func() bool {
 		return func() bool {
 			c.find()
-			_, err := c.request(patience, c.leader, http.MethodPost, path, body)
-			return err == nil
+			return c.r.send(patience, ask{method: http.MethodPost, path: path, body: body}, c.node(c.leader).addr).ok()
 		}
 	}
 	c.r.await("b makes a promise", answers("/part", `{"id": "T", "do": "promise", "home": "a", "txn": {"put": {"zoe": "1"}}}`))

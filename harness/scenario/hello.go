@@ -79,6 +79,9 @@ type reply struct {
 	err  error
 }
 
+// ok reports whether the server did what it was asked.
+func (a reply) ok() bool { return a.err == nil && a.StatusCode < 300 }
+
 // String tells a reply in a line.
 func (a reply) String() string {
 	if a.err != nil {
@@ -94,9 +97,12 @@ func (a reply) String() string {
 	return text
 }
 
-// curl asks a server for something, and waits for the whole answer.
-func (r *Run) curl(q ask, addr string) reply {
-	ctx, cancel := context.WithTimeout(r.ctx, clientPatience+r.maker.slack())
+// curl is send, with the patience of a client.
+func (r *Run) curl(q ask, addr string) reply { return r.send(clientPatience+r.maker.slack(), q, addr) }
+
+// send asks a server over HTTP and waits up to limit for the whole answer.
+func (r *Run) send(limit time.Duration, q ask, addr string) reply {
+	ctx, cancel := context.WithTimeout(r.ctx, limit)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, q.method, "http://"+addr+q.path, strings.NewReader(q.body))
 	if err != nil {

@@ -3,16 +3,15 @@ package scenario
 import (
 	"encoding/json"
 	"fmt"
-	"time"
 )
 
 // reusedNumber sends other requests under the number of one that was answered. Only
 // that one may be sent again.
 func (r *Run) reusedNumber(addr string) {
 	var opened struct{ Session string }
-	_, said, err := r.send(5*time.Second, "POST", "http://"+addr+"/sessions", "")
-	r.must(err)
-	r.must(json.Unmarshal(said, &opened))
+	a := r.send(patience, ask{method: "POST", path: "/sessions"}, addr)
+	r.must(a.err)
+	r.must(json.Unmarshal([]byte(a.body), &opened))
 	request := func(method, key, condition, value string) string {
 		return fmt.Sprintf("%s /kv/%s HTTP/1.1\r\nHost: h\r\nIdempotency-Key: %s/1\r\n%sContent-Length: %d\r\n\r\n%s", method, key, opened.Session, condition, len(value), value)
 	}

@@ -68,10 +68,7 @@ func floodCluster(r *Run) {
 // simulation.
 func floodQueue(r *Run) {
 	r.look("overload")
-	put := func() int {
-		status, _ := r.put(r.theServer().addr, "small", flooding[:512])
-		return status
-	}
+	put := func() int { return r.put("small", flooding[:512]) }
 	r.flood(demand{few: 3, put: put, pause: 5 * time.Millisecond, what: "puts of 512 bytes"})
 }
 

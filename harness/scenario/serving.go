@@ -107,13 +107,7 @@ func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 	}
 	r.restarting(func() {
 		r.must(s.server.Terminate())
-		err := r.until("the server refuses newcomers", func() bool {
-			c, err := net.DialTimeout("tcp", s.addr, time.Second)
-			if err == nil {
-				c.Close()
-			}
-			return err != nil
-		})
+		err := r.until("the server refuses newcomers", func() bool { return !accepts(s.addr) })
 		r.inTime("drain", err == nil, "the server was told to stop (SIGTERM), and takes no new connections%s", orNothing(err))
 		for _, h := range halves {
 			status, err := h.finish()
@@ -127,6 +121,15 @@ func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 		s.kill()
 		restart()
 	})
+}
+
+// accepts reports whether somebody takes connections at addr.
+func accepts(addr string) bool {
+	c, err := net.DialTimeout("tcp", addr, time.Second)
+	if err == nil {
+		c.Close()
+	}
+	return err == nil
 }
 
 // orNothing appends an error to a sentence, if there is one.
@@ -193,14 +196,14 @@ func (h *half) status() (int, error) {
 	return resp.StatusCode, resp.Body.Close()
 }
 
-// put returns the status of the answer, or 0 if there is none, and the version that it names.
+// put writes to the server and returns the status of the answer, or 0 if there is none.
 // A 503 has to say when to come again.
-func (r *Run) put(addr, key, value string) (status int, etag string) {
-	resp, _, err := r.send(patience, http.MethodPut, "http://"+addr+"/kv/"+key, value)
-	if err != nil || resp.StatusCode == http.StatusServiceUnavailable && resp.Header.Get("Retry-After") == "" {
-		return 0, ""
+func (r *Run) put(key, value string) int {
+	a := r.send(patience, ask{method: http.MethodPut, path: "/kv/" + key, body: value}, r.theServer().addr)
+	if a.err != nil || a.StatusCode == http.StatusServiceUnavailable && a.Header.Get("Retry-After") == "" {
+		return 0
 	}
-	return resp.StatusCode, resp.Header.Get("ETag")
+	return a.StatusCode
 }
 
 // answerOf says what the answer to a put means.

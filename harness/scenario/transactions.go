@@ -104,10 +104,11 @@ func (r *Run) badTransactions() {
 	} {
 		method, path, _ := strings.Cut(q.request, " ")
 		var problem struct{ Code string }
-		resp, said, err := r.send(time.Second, method, "http://"+r.theServer().addr+path, q.body)
+		a := r.send(time.Second, ask{method: method, path: path, body: q.body}, r.theServer().addr)
+		err := a.err
 		if err == nil {
-			err = json.Unmarshal(said, &problem)
-			problem.Code = fmt.Sprint(resp.StatusCode, " ", problem.Code)
+			err = json.Unmarshal([]byte(a.body), &problem)
+			problem.Code = fmt.Sprint(a.StatusCode, " ", problem.Code)
 		}
 		r.expecting(err)("refusal", err == nil && problem.Code == q.want, "%s %s is answered with %s, as %s is asked%s", q.request, brief(q.body), problem.Code, q.want, orNothing(err))
 	}

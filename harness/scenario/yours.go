@@ -104,13 +104,7 @@ func (y *yours) ready(s *oneServer) {
 // started has listened there soon, or else at its PORT.
 func (y *yours) door(s *oneServer) {
 	opens := func(limit time.Duration) bool {
-		return nil == s.r.within(limit, "", func() bool {
-			c, err := net.Dial("tcp", s.peers)
-			if err == nil {
-				c.Close()
-			}
-			return err == nil
-		})
+		return s.r.within(limit, "", func() bool { return accepts(s.peers) }) == nil
 	}
 	y.first.Do(func() { y.apart = opens(time.Second + y.slack()) })
 	if !y.apart || !opens(patience) {
