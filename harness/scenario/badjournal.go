@@ -26,8 +26,7 @@ func (r *Run) badJournals() {
 	r.badStoreFlags()
 	r.badDirectories()
 	r.damagedJournals()
-	s.kill()
-	s.restart()
+	r.bounce()
 	b, err := os.ReadFile(notes)
 	r.expect("refusal", err == nil && string(b) == "buy milk", "a file in the directory that is not the store's is left alone: %q%s", b, orNothing(err))
 }

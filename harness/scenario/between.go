@@ -96,10 +96,10 @@ func disturbWays(r *Run) {
 func (c *cluster) forget() {
 	c.find()
 	f := 1 + (c.leader+1)%nodes // not whom clients ask next, who have little patience
-	c.r.rec.Event(faultEvent(nodeName(f), "old connections are dead, and stay so: its own, and those of clients"))
+	c.r.happens(nodeName(f), "old connections are dead, and stay so: its own, and those of clients")
 	old := slices.Clone(c.fronts)
-	for _, w := range c.waysFrom(f) {
-		old = append(old, c.ways[w], c.ways[way{w.to, f}])
+	for _, w := range c.waysOf(f) {
+		old = append(old, c.ways[w])
 	}
 	for _, p := range old {
 		p.Forget()

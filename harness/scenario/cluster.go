@@ -258,6 +258,9 @@ func (c *cluster) waysTo(i int) (all []way) {
 	return all
 }
 
+// waysOf returns the ways from a node and to it.
+func (c *cluster) waysOf(i int) []way { return append(c.waysFrom(i), c.waysTo(i)...) }
+
 // freeze lets nothing arrive.
 func freeze(p *real.Proxy) { p.Freeze() }
 

@@ -41,10 +41,7 @@ func killRestart() Scenario {
 
 // killed lets whatever holds the data be killed and brought back, several times.
 func (r *Run) killed(workers, times, n int) {
-	r.struck(workers, times, n, Fault{Node: "store", Text: "kill -9, and restart", Do: func() {
-		r.sys.kill()
-		r.sys.restart()
-	}})
+	r.struck(workers, times, n, Fault{Node: "store", Text: "kill -9, and restart", Do: r.bounce})
 }
 
 // struck lets workers write n keys while something happens, several times. With many

@@ -103,11 +103,10 @@ var pauses = isolation{
 var splits = isolation{
 	begins: "the leader is cut off from the others, and another is promoted",
 	begin: func(c *cluster) (end func()) {
-		ways := append(c.waysFrom(c.leader), c.waysTo(c.leader)...)
 		if c.r.rng.IntN(2) == 0 {
-			return c.disturb("nothing arrives", ways, freeze)
+			return c.isolate(c.leader)
 		}
-		return c.disturb("every connection is refused", ways, (*real.Proxy).Cut)
+		return c.disturb("every connection is refused", c.waysOf(c.leader), (*real.Proxy).Cut)
 	},
 	asks: "a client asks the old leader",
 	ask:  func(*real.Process) error { return nil },

@@ -73,20 +73,19 @@ func listsOnly(c check.Checker) check.Checker {
 func promiseAndDie(r *Run) {
 	g := r.sys.(*groups)
 	a, b := g.cluster, g.b
-	fault := func(node, text string) { r.rec.Event(history.Event{Kind: "fault", Node: node, Text: text}) }
 	a.driven(func() {
 		for range r.scaled(1) {
 			a.grow(20)
-			fault(a.node(a.leader).name, "its replies are lost; then kill -9, and another node leads")
+			r.happens(a.node(a.leader).name, "its replies are lost; then kill -9, and another node leads")
 			a.dieUnheard()
 			for _, f := range a.fronts {
 				f.DropReply(1<<20, "POST")
 			}
 			r.await("b has promised something", func() bool { return b.promises() > 0 })
-			fault(b.node(b.leader).name, "kill -9 between promise and keep, and another node leads")
+			r.happens(b.node(b.leader).name, "kill -9 between promise and keep, and another node leads")
 			b.succeed()
 			r.await("the next leader knows of a promise", func() bool { return b.promises() > 0 })
-			fault("a", "the whole group is away for two seconds")
+			r.happens("a", "the whole group is away for two seconds")
 			for i := range a.nodes {
 				a.node(i + 1).kill()
 			}

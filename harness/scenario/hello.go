@@ -149,9 +149,8 @@ func (r *Run) polite(checker string, questions ...func(*guest) []greeting) (ok b
 	g := &guest{}
 	for i, some := range questions {
 		if i > 0 {
-			r.rec.Event(faultEvent("store", "kill -9, and restart"))
-			r.sys.kill()
-			r.sys.restart()
+			r.happens("store", "kill -9, and restart")
+			r.bounce()
 		}
 		for _, q := range some(g) {
 			if !r.question(checker, g, q) {

@@ -33,8 +33,7 @@ func killKept(r *Run) {
 		}
 		faults = append(faults, Fault{At: at, Node: s.name, Text: "kill -9, and restart" + with, Do: func() {
 			s.flags = flags
-			s.kill()
-			s.restart()
+			r.bounce()
 		}})
 	}
 	r.contest(workers, 3, each, keys(4), faults...)
@@ -76,10 +75,7 @@ func dropAndKillKept(r *Run) {
 func (r *Run) dropUntilKilled() {
 	link := r.dropReply(1 << 20)
 	link.Freeze() // so that the client finds nobody before the restart
-	r.restarting(func() {
-		r.sys.kill()
-		r.sys.restart()
-	})
+	r.restarting(r.bounce)
 	r.must(link.Pass())
 }
 
@@ -142,10 +138,9 @@ func fullDisk(r *Run) {
 	s := r.theServer()
 	again := func(blocks int) {
 		s.blocks = blocks
-		s.kill()
-		s.restart()
+		r.bounce()
 	}
-	r.rec.Event(faultEvent("disk", "no file may grow beyond 100 KiB"))
+	r.happens("disk", "no file may grow beyond 100 KiB")
 	again(200)
 	r.attempt("faults", workers, large(r.scaled(60)))
 	r.refusals()

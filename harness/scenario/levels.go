@@ -163,9 +163,8 @@ func ghost() Scenario {
 					w.put("k1", w.value(), nil)
 					w.delete("k1", nil)
 				})
-				r.rec.Event(faultEvent("store", "kill -9, and restart"))
-				r.sys.kill()
-				r.sys.restart()
+				r.happens("store", "kill -9, and restart")
+				r.bounce()
 				r.load("warm-up", 1, func(w *worker) { w.put(fmt.Sprint("next", i), w.value(), nil) })
 			}
 			r.quiet("bytes", "k1")

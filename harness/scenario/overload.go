@@ -54,7 +54,7 @@ func flood(r *Run) {
 // it nor keeps for it whatever it misses.
 func floodCluster(r *Run) {
 	still := r.sys.(*cluster).node(3).server
-	r.rec.Event(faultEvent("n3", "a follower stands still (SIGSTOP)"))
+	r.happens("n3", "a follower stands still (SIGSTOP)")
 	r.must(still.Stop())
 	flood(r)
 	r.must(still.Continue())

@@ -19,10 +19,6 @@ import (
 
 // The scenarios of this file look at a server under load, and while it goes.
 
-func faultEvent(node, text string) history.Event {
-	return history.Event{Kind: "fault", Node: node, Text: text}
-}
-
 func rollingRestart() Scenario {
 	checkers := []check.Checker{undisturbed, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, living(4)}
 	return Scenario{

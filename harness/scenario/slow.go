@@ -40,7 +40,7 @@ func crawl(r *Run) {
 	r.readTogether()
 	s := newSlow(r.ctx, addr, 2*crawlers)
 	defer s.close()
-	r.rec.Event(faultEvent("network", fmt.Sprintf("%d slow clients connect", len(s.conns))))
+	r.happens("network", fmt.Sprintf("%d slow clients connect", len(s.conns)))
 	r.crowded(s)
 	for range places {
 		c, err := (&net.Dialer{Control: tiny}).DialContext(r.ctx, "tcp", addr)

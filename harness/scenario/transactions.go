@@ -53,7 +53,7 @@ func transacted(what string, checker check.Checker) Cell {
 			for range r.scaled(2) {
 				c.fronts[c.leader-1].DropReply(5, "POST") // and who asks again soon is told what has happened
 				c.grow(50)
-				r.rec.Event(faultEvent(nodeName(c.leader), "its replies are lost; then kill -9, and another node leads"))
+				r.happens(nodeName(c.leader), "its replies are lost; then kill -9, and another node leads")
 				c.dieUnheard()
 			}
 		}, "txns", "-what", what, "-clients", "6", "-ops", fmt.Sprint(r.scaled(200)), "-for", fmt.Sprintf("%ds", r.scaled(50)))

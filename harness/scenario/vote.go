@@ -53,10 +53,10 @@ func (c *cluster) voteTwice(names []string, what string, take func(follower int)
 	for _, w := range []way{{a, b}, {b, a}} { // so that there is time after the vote
 		c.ways[w].Delay(real.ToServer, 150*time.Millisecond)
 	}
-	r.rec.Event(faultEvent(nodeName(old), what))
+	r.happens(nodeName(old), what)
 	end := take(a)
 	first, voter := c.vote(a, b)
-	r.rec.Event(faultEvent(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first)+", and restarted; it does not reach that any more"))
+	r.happens(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first)+", and restarted; it does not reach that any more")
 	end()
 	mend := c.isolate(first)
 	c.node(voter).kill()
@@ -86,7 +86,7 @@ func (c *cluster) voteTwice(names []string, what string, take func(follower int)
 
 // isolate cuts a node off from the others, until it is mended.
 func (c *cluster) isolate(i int) (mend func()) {
-	return c.disturb("nothing arrives", append(c.waysFrom(i), c.waysTo(i)...), freeze)
+	return c.disturb("nothing arrives", c.waysOf(i), freeze)
 }
 
 // vote waits until one of two nodes has asked the other for something, and was answered. When
