@@ -24,6 +24,7 @@ import (
 // goroutine at a time.
 type Client struct {
 	*Process
+	stdin io.WriteCloser
 	lines queue
 	open  *reply // asked, and not completely answered
 	lost  error  // the answers cannot be told apart any more

@@ -57,7 +57,7 @@ func (p *Process) StopHolding(ctx context.Context, path string, tries int) (bool
 		if err != nil {
 			return false, fmt.Errorf("stop %s while it holds %s: %w", p.Name, path, err)
 		}
-		pause(ctx, time.Duration(try%16)*50*time.Microsecond) // never in step with what it does
+		time.Sleep(time.Duration(try%16) * 50 * time.Microsecond) // never in step with what it does
 	}
 	return false, nil
 }
@@ -75,20 +75,10 @@ func (p *Process) holds(ctx context.Context, path string) (bool, error) {
 		if mine, known := lockedBy(p.Pid(), path); known {
 			return mine, nil
 		}
-		pause(ctx, time.Millisecond)
+		time.Sleep(time.Millisecond)
 		if ctx.Err() != nil {
 			return false, context.Cause(ctx)
 		}
 	}
 	return true, nil
-}
-
-// pause lets some time go by; nothing waits for anything here.
-func pause(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
 }
