@@ -20,6 +20,9 @@ import (
 
 // look is something that a store of step 04, or a node of step 05, has to do while its disk
 // stands still. If the store does not, it panics with a violation: see need.
+//
+// The steps have tests of the same promises. The looks are here too because hunts and exercises
+// need a cell that tells what went wrong, and a hunter must not run those tests.
 type look struct {
 	group   string // for -what
 	checker string
