@@ -91,6 +91,10 @@ func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 		op := history.Op{Kind: history.Put, Key: "half", Value: strings.Repeat("d", 64<<10)}
 		call := r.rec.Client().Begin(op)
 		h, refused, err := r.halfPut(s.addr, op.Value)
+		for began := time.Now(); refused == http.StatusServiceUnavailable && time.Since(began) < patience; {
+			r.idle(20 * time.Millisecond) // a store may need a moment after its previous restart
+			h, refused, err = r.halfPut(s.addr, op.Value)
+		}
 		if slices.Contains(want, refused) { // by a node that does not lead, before it has read the rest
 			call.End(answerOf(refused, ""))
 			continue
