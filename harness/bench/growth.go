@@ -30,11 +30,13 @@ func opened(writes int) source {
 		var batch []machine.Request
 		for i := range n {
 			batch = append(batch, machine.Request{Command: kv.Put(b.keys[i%len(b.keys)], b.value)})
-			if len(batch) == 16 || i == n-1 {
+			if len(batch) == 16 && i < n-1 {
 				got(e.Commit(batch))
 				batch = batch[:0]
 			}
 		}
+		must(e.Sync())
+		got(e.Commit(batch)) // this frame says that the others are synced, as it would on a server
 		must(errors.Join(e.Sync(), e.Close()))
 		return side{fmt.Sprintf("step 04 on %d records", n), func(ctx context.Context, _ time.Duration) Numbers {
 			p, _ := b.serve(ctx, real.Spec{Name: "step 04", Path: path, Args: append(serving[:4:4], dir)})

@@ -78,7 +78,11 @@ func writeJournal(b *testing.B, perFrame int) (dir string) {
 	require.NoError(b, err)
 	e, err := durable.OpenEngine(d, durable.Config{Lazy: true})
 	require.NoError(b, err)
-	for frame := range slices.Chunk(slices.Repeat(onePutPerKey(), writesPerKey), perFrame) {
+	frames := slices.Collect(slices.Chunk(slices.Repeat(onePutPerKey(), writesPerKey), perFrame))
+	for i, frame := range frames {
+		if i == len(frames)-1 {
+			require.NoError(b, e.Sync()) // so the last frame says that the others are synced, as it would on a server
+		}
 		_, err := e.Commit(frame)
 		require.NoError(b, err)
 	}
