@@ -1,0 +1,57 @@
+package mvcc
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"unicode/utf8"
+)
+
+// Value is a value. In JSON it is a string or, if it is no text, {"base64": "..."}.
+type Value []byte
+
+// MarshalJSON implements json.Marshaler.
+func (v Value) MarshalJSON() ([]byte, error) {
+	text, err := json.Marshal(string(v))
+	if utf8.Valid(v) && len(text) <= len(v)*4/3+16 {
+		return text, err
+	}
+	return append(base64.StdEncoding.AppendEncode([]byte(`{"base64":"`), v), `"}`...), nil // shorter, too, than many escapes
+}
+
+// UnmarshalJSON implements json.Unmarshaler. Every node calls it for every value, so the form that
+// MarshalJSON writes is read without starting a second JSON parser.
+func (v *Value) UnmarshalJSON(b []byte) error {
+	if text, ok := between(b, `"`, `"`); ok && utf8.Valid(text) {
+		*v = bytes.Clone(text)
+		return nil
+	}
+	if text, ok := between(b, `{"base64":"`, `"}`); ok {
+		if value, err := base64.StdEncoding.AppendDecode([]byte{}, text); err == nil {
+			*v = value
+			return nil
+		}
+	}
+	if b[0] == '"' {
+		var text string
+		err := json.Unmarshal(b, &text)
+		*v = Value(text)
+		return err
+	}
+	var raw map[string][]byte
+	err := json.Unmarshal(b, &raw)
+	value, ok := raw["base64"]
+	if !ok || len(raw) != 1 || err != nil {
+		return fmt.Errorf(`the value %.40s is neither a string nor {"base64": "..."}`, b)
+	}
+	*v = value
+	return nil
+}
+
+// between returns the part of b between prefix and suffix, if that has no escape in it.
+func between(b []byte, prefix, suffix string) (text []byte, ok bool) {
+	text, opened := bytes.CutPrefix(b, []byte(prefix))
+	text, closed := bytes.CutSuffix(text, []byte(suffix))
+	return text, opened && closed && bytes.IndexByte(text, '\\') < 0
+}
