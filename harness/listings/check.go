@@ -137,6 +137,9 @@ func (c *checker) checkBlock(ctx context.Context, s *stage, p *page, b block) (w
 		return nil, false
 	}
 	want, err := c.truth(ctx, s, b)
+	if choice, ok := b.directive.options["only"]; ok && err == nil {
+		want, err = only(choice, want)
+	}
 	if err != nil {
 		c.report(p, b.line, "%v", err)
 		return nil, false

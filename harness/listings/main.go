@@ -21,6 +21,7 @@
 //
 //	exit: 1                 the exit status of the last command, if not 0
 //	mask: pid, time         what may differ: pid, time, date, /regexp/
+//	only: /regexp/ 2        keep the lines that match, and 2 before each; "…" marks a gap
 //	server: steps/03-server a server to run meanwhile, shown as 127.0.0.1:7003
 //
 // Blocks of text and of sh need no comment (but make's verbs and the paths in

@@ -41,7 +41,7 @@ var (
 )
 
 // verbs are the directives, and options what may stand below their first lines.
-var verbs, options = []string{"code", "run", "shell", "judge", "sketch"}, []string{"mask", "exit", "server"}
+var verbs, options = []string{"code", "run", "shell", "judge", "sketch"}, []string{"mask", "exit", "server", "only"}
 
 // parsePage finds the blocks of a page and their directives.
 func parsePage(path, text string) (*page, error) {

@@ -12,7 +12,7 @@ import (
 var (
 	linked = regexp.MustCompile(`\]\(([^)\s#]*)(#[^)\s]*)?\)`)         // the text before it may begin on another line
 	played = regexp.MustCompile(`(?m)^<!-- playground: (\S+) -->\n.*`) // the picture is for the pages of the repository
-	judged = regexp.MustCompile(`^<!-- judge: docs/(\S+) -->$`)
+	judged = regexp.MustCompile(`^<!-- judge: docs/(\S+)`)
 	folded = strings.NewReplacer(
 		// Some releases of Markdown put a summary that is not on a line of its own into a
 		// paragraph, where browsers do not find it.
