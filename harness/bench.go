@@ -79,7 +79,10 @@ func runBench(ctx context.Context, args []string) (int, error) {
 	case *curve != "" && (o.Only != "" || *page != "" || *jsonTo != "" || *profileTo != ""):
 		return exitUsage, errors.New("-curve goes with -of, -full, -value, -keys and -dir only")
 	}
-	place := map[bool]string{false: "bench", true: "failover"}[*failover]
+	place := "bench"
+	if *failover {
+		place = "failover"
+	}
 	if *page != "" {
 		if err := bench.Refresh(*page, place, nil); err != nil {
 			return exitUsage, err

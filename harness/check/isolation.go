@@ -188,7 +188,10 @@ func (l *lists) contradiction(circle []int) Finding {
 		clauses[n] = fmt.Sprintf("%s before %s, because %s", l.name(a), l.name(b), why)
 	}
 	name := map[string]string{"rr": "write skew: ", "rw": "read skew: ", "wr": "read skew: "}[kinds]
-	end := map[bool]string{true: "both", false: "all of that"}[len(circle) == 2]
+	end := "all of that"
+	if len(circle) == 2 {
+		end = "both"
+	}
 	clauses[len(circle)-1] = "and " + clauses[len(circle)-1]
 	text := strings.Replace(strings.Join(clauses, "; "), " before", " must come before", 1)
 	return l.violation(circle, "%s%s: %s cannot be", name, text, end)

@@ -87,12 +87,16 @@ type window struct{ from, to int64 }
 func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 	const requests = 5
 	var halves []*half
+	starting := time.Now()
+	if r.maker.slack() > 0 { // a reader's store may listen before it is ready; ours may not
+		starting = starting.Add(patience)
+	}
 	for range requests {
 		op := history.Op{Kind: history.Put, Key: "half", Value: strings.Repeat("d", 64<<10)}
 		call := r.rec.Client().Begin(op)
 		h, refused, err := r.halfPut(s.addr, op.Value)
-		for began := time.Now(); refused == http.StatusServiceUnavailable && time.Since(began) < patience; {
-			r.idle(20 * time.Millisecond) // a store may need a moment after its previous restart
+		for refused == http.StatusServiceUnavailable && len(halves) == 0 && time.Now().Before(starting) {
+			r.idle(20 * time.Millisecond)
 			h, refused, err = r.halfPut(s.addr, op.Value)
 		}
 		if slices.Contains(want, refused) { // by a node that does not lead, before it has read the rest

@@ -38,7 +38,7 @@ func (e *Election) wait() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
-	e.compare() // in transfer.go, as is handOver: one belongs at the beginning, the other at the end
+	e.watchDisk() // in transfer.go, as is handOver: one belongs at the beginning, the other at the end
 	e.handOver()
 }
 

@@ -166,7 +166,7 @@ func (h *host) do(ctx context.Context, f func() error) error { return Do(ctx, h.
 
 // Do does it for any node.
 func Do(ctx context.Context, l *node.Loop, n *node.Node, f func() error) error {
-	err, lost := node.Ask(ctx, l, 0, func(reply func(error)) any {
+	err, lost := node.Ask(ctx, l, func(reply func(error)) any {
 		return func() {
 			err := f()
 			n.Out.Replies = append(n.Out.Replies, func() { reply(err) })

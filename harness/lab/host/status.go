@@ -19,7 +19,7 @@ type fields = map[string]any
 func (h *host) status() fields {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	s, err := node.Ask(ctx, h.loop, 0, func(reply func(fields)) any {
+	s, err := node.Ask(ctx, h.loop, func(reply func(fields)) any {
 		return func() { h.Node.Out.Replies = append(h.Node.Out.Replies, func() { reply(h.say()) }) }
 	})
 	if err != nil {

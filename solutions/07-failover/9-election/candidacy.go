@@ -71,7 +71,7 @@ func (e *Election) content() bool {
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
-	e.compare()
+	e.watchDisk()
 	if e.Leads {
 		e.doubt()
 	} else if _, at := e.Next(); e.Now >= at && !e.content() {

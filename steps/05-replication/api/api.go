@@ -55,7 +55,7 @@ const patience = 2 * time.Second
 // never called: a client may leave before its turn comes.
 func (s *Store) Look(ctx context.Context, look func(*machine.Machine)) error {
 	asks, once := exchangeOf(ctx), new(sync.Once)
-	shown, err := node.Ask(ctx, s.Loop, 0, func(reply func(replication.Shown)) any {
+	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
 		return replication.Read{
 			Level: asks.level, Seen: asks.seen, Until: s.Loop.Now() + patience,
 			Look:  func(m *machine.Machine) { once.Do(func() { look(m) }) },
@@ -92,7 +92,7 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
 
 // Write carries out a request that is well formed; once, if it is numbered.
 func (s *Store) Write(ctx context.Context, q machine.Request) (machine.Answer, error) {
-	r, err := node.Ask(ctx, s.Loop, q.Size(), func(reply func(replication.Result)) any {
+	r, err := node.Submit(ctx, s.Loop, q.Size(), func(reply func(replication.Result)) any {
 		return replication.Write{Request: q, Reply: reply}
 	})
 	if err = errors.Join(err, r.Err); err == nil {

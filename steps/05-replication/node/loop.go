@@ -30,7 +30,7 @@ type Loop struct {
 // arrival is an input that waits for its turn.
 type arrival struct {
 	input   any
-	size    int         // in bytes; 0 for a read
+	size    int         // in bytes
 	request bool        // of a client, and not a message
 	urgent  bool        // anything but a write, which can wait for others to share its sync
 	taken   atomic.Bool // by the node; or back, by the client that has brought it
@@ -73,7 +73,7 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer close(l.ended)
 	var out Outbox
 	var batch []any
-	size, urgent := 0, true // urgent: the turn does not wait for more writes, and nor does the first
+	size, urgent := 0, true // an urgent turn does not wait for more writes
 	take := func(a *arrival) {
 		if a.request {
 			l.queued.Add(-int64(a.size))
@@ -84,7 +84,8 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 			urgent = urgent || a.urgent
 		}
 	}
-	for ticks := time.NewTicker(tick); ctx.Err() == nil; {
+	ticks := time.NewTicker(tick)
+	for first := true; ctx.Err() == nil; first = false {
 		if !urgent {
 			select {
 			case a := <-l.inbox:
@@ -95,7 +96,7 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 			}
 		}
 		runtime.Gosched() // requests that are about to arrive come along, and share the sync
-		for len(l.inbox) > 0 && size < turnBytes {
+		for !first && len(l.inbox) > 0 && size < turnBytes { // in its first turn, a node only sets itself up
 			take(<-l.inbox)
 		}
 		if out.Busy && !urgent && size < turnBytes {
@@ -134,15 +135,24 @@ func (l *Loop) enter(a *arrival) bool {
 // Queued returns how many inputs wait for their turn, and their bytes.
 func (l *Loop) Queued() (inputs int, bytes int64) { return len(l.inbox), l.queued.Load() }
 
-// Ask gives the node an input of size bytes, or 0 for a read, which has a place for the answer, and waits for that. An error
-// that wraps kv.ErrUnknown means that nobody knows what becomes of it; after any other one the
-// node has never heard of it.
-func Ask[T any](ctx context.Context, l *Loop, size int, input func(reply func(T)) any) (answer T, err error) {
+// Ask gives the node an input that has a place for the answer, and waits for that answer. An
+// error that wraps kv.ErrUnknown means that the outcome is unknown. After any other error, the
+// node has never heard of the input.
+func Ask[T any](ctx context.Context, l *Loop, input func(reply func(T)) any) (T, error) {
+	return await(ctx, l, &arrival{request: true, urgent: true}, input)
+}
+
+// Submit is Ask for a write of size bytes, which may wait for other writes to share its sync.
+func Submit[T any](ctx context.Context, l *Loop, size int, input func(reply func(T)) any) (T, error) {
+	return await(ctx, l, &arrival{request: true, size: size}, input)
+}
+
+func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply func(T)) any) (answer T, err error) {
 	answers := make(chan T, 1)
-	a := &arrival{input: input(func(t T) { answers <- t }), size: size, request: true, urgent: size == 0}
-	full := l.queued.Add(int64(size)) > int64(max(l.Room, size)) // a single one may be larger
+	a.input = input(func(t T) { answers <- t })
+	full := l.queued.Add(int64(a.size)) > int64(max(l.Room, a.size)) // a single write may be larger
 	if full || !l.enter(a) {
-		l.queued.Add(-int64(size))
+		l.queued.Add(-int64(a.size))
 		return answer, fmt.Errorf("the queue is full: %w", kv.ErrOverloaded)
 	}
 	late := time.NewTimer(l.Wait)

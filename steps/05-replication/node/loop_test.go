@@ -82,7 +82,7 @@ func (r *running) put(ctx context.Context, key, value string) chan error {
 	answer := make(chan error, 1)
 	q := machine.Request{Command: kv.Put(key, []byte(value))}
 	go func() {
-		a, err := node.Ask(ctx, r.Loop, q.Size(), func(reply func(replication.Result)) any {
+		a, err := node.Submit(ctx, r.Loop, q.Size(), func(reply func(replication.Result)) any {
 			return replication.Write{Request: q, Reply: reply}
 		})
 		answer <- errors.Join(err, a.Err)
@@ -260,21 +260,23 @@ func TestWritesGatherWhileOthersAreAtWork(t *testing.T) {
 		require.NoError(t, err)
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)
+		go node.Submit(ctx, l, 1, func(func(int)) any { return 1 })
+		synctest.Wait()
 		go func() {
 			ended <- l.Run(ctx, &node.Node{Replica: replica, Out: others.Outbox, Modules: []node.Module{others}}, nil)
 		}()
-		ask := func(size int) {
-			go node.Ask(ctx, l, size, func(func(int)) any { return size })
+		input := func(func(int)) any { return 1 }
+		write := func() {
+			go node.Submit(ctx, l, 1, input)
 			synctest.Wait()
 		}
-		require.Zero(t, <-others.turns)
+		require.Zero(t, <-others.turns, "the first turn leaves even a waiting write for the next")
 		began := time.Now()
-		ask(1)
-		ask(1)
+		write()
 		require.Equal(t, 2, <-others.turns)
 		require.Equal(t, 10*time.Millisecond, time.Since(began), "but not for ever")
-		ask(1)
-		ask(0)
+		write()
+		go node.Ask(ctx, l, input)
 		require.Equal(t, 2, <-others.turns, "a read does not wait, and takes the write along")
 		require.Equal(t, 10*time.Millisecond, time.Since(began))
 		stop()

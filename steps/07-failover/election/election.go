@@ -87,7 +87,7 @@ func (e *Election) hasLeader() bool {
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
-	e.compare()
+	e.watchDisk()
 	e.listen()
 	switch {
 	case e.Leads && !e.Alone() && e.Now-max(e.FollowedAt(), e.heard) > e.timeout:

@@ -109,10 +109,10 @@ func (p *pace) of(id node.ID, said Pace) {
 	p.others[id] = said.Sync
 }
 
-// compare measures the disk, which it tells the leader from time to time. A leader hands over
-// when its own was slow for a while, or is full.
-func (e *Election) compare() {
-	e.measure()
+// watchDisk times this node's syncs. Twice in every timeout it acts on the best time: a follower
+// reports it, and a leader compares it with the reports.
+func (e *Election) watchDisk() {
+	e.excuse(e.measure())
 	p := &e.pace
 	if e.Now-p.since < e.timeout/2 {
 		return
@@ -127,20 +127,26 @@ func (e *Election) compare() {
 	}
 }
 
-// measure notes how long the disk takes for a sync, at best.
-func (e *Election) measure() {
+// excuse gives a leader a fresh timeout after a long sync. While its disk slept, the followers had
+// nothing to answer.
+func (e *Election) excuse(sync time.Duration) {
+	if e.Leads && e.timeout/2 < sync && sync < e.timeout {
+		e.heard = e.Now
+	}
+}
+
+// measure returns how long the previous turn's sync took, or 0 if it had none. It keeps the best time.
+func (e *Election) measure() (took time.Duration) {
 	p := &e.pace
 	if p.began > 0 {
-		took := e.Now - p.began
+		took = e.Now - p.began
 		p.own = min(took, cmp.Or(p.own, took))
-		if e.Leads && e.timeout/2 < took && took < e.timeout {
-			e.heard = e.Now // the disk has slept, and the followers had nothing to answer: they get a chance
-		}
 	}
 	p.began = 0
 	if e.Log.Synced() < e.Log.Last().Index {
 		p.began = e.Now
 	}
+	return took
 }
 
 // yield lets another node lead if the disk of this one is full, or much slower than others for some time.
