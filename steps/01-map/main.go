@@ -23,7 +23,7 @@ func main() {
 	flag.Usage = func() { fmt.Fprint(flag.CommandLine.Output(), usage) }
 	flag.Parse()
 	if flag.NArg() > 0 {
-		fmt.Fprintf(os.Stderr, "01-map takes no arguments, such as %q\n%s", flag.Arg(0), usage)
+		fmt.Fprintf(os.Stderr, "01-map takes no arguments, but got %q\n%s", flag.Arg(0), usage)
 		os.Exit(2)
 	}
 	sh := shell.Shell{

@@ -7,8 +7,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// A scan looks at every key; what it costs beyond that must depend on what it
-// returns.
+// A scan looks at every key. Any cost beyond that must depend only on how much it returns.
 func BenchmarkScanOfAMillionKeys(b *testing.B) {
 	m := kv.NewMap()
 	for i := range 1_000_000 {

@@ -13,10 +13,10 @@ import (
 
 var (
 	keyCount  = flag.Int("keys", 1000, "how many keys the comparisons use")
-	valueSize = flag.Int("value", 100, "bytes of a value in the comparisons")
+	valueSize = flag.Int("value", 100, "size of each value in the comparisons, in bytes")
 )
 
-// lastRead keeps the compiler from leaving out a copy that nobody looks at.
+// lastRead keeps the compiler from optimising away a copy that is never used.
 var lastRead []byte
 
 // BenchmarkGet compares a Get with a lookup in a Go map. Both copy the value.

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/01-map/store"
 )
 
-// A map is told what was done, and in which order. From that it knows what is there.
+// Tell a map what was done, and in what order, and it knows what it holds.
 func ExampleMap() {
 	log := []kv.Entry{
 		{Version: 1, Command: kv.Put("colour", []byte("red"))},
@@ -29,9 +29,8 @@ func ExampleMap() {
 	// shape exists: false
 }
 
-// Two people have read version 1 and change what they read. The second to
-// write learns that the value is no longer the one that was read, instead of
-// overwriting what the first wrote.
+// Two people have read version 1, and both want to change it. The second does not overwrite
+// the work of the first: it learns that the value has changed since it was read.
 func ExampleCommand_IfVersion() {
 	m := kv.NewMap()
 	m.Apply(kv.Entry{Version: 1, Command: kv.Put("seats", []byte("1"))})
@@ -46,8 +45,8 @@ func ExampleCommand_IfVersion() {
 	// second: conflict with version 2
 }
 
-// Large answers come in pages. The last key of a page is the cursor for the
-// next one; nothing has to be kept for the caller in between.
+// Large answers come in pages. The last key of a page is the cursor for the next, so the
+// map keeps no state between pages.
 func ExampleMap_Scan() {
 	m := kv.NewMap()
 	for i, key := range []string{"fruit/pear", "fruit/apple", "nut/hazel", "fruit/fig"} {
@@ -71,8 +70,8 @@ func ExampleMap_Scan() {
 	//   fruit/pear
 }
 
-// There is no command "add one". A counter is a loop: read, add, and put if
-// nobody else was faster.
+// There is no "add one" command. A counter is a loop: read, add, and put if nobody else was
+// faster.
 func ExampleUpdate() {
 	ctx := context.Background()
 	s := store.Open()

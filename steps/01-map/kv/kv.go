@@ -5,8 +5,8 @@
 // the thread that runs through all eight steps: the same commands, applied at
 // the same versions, give the same map.
 //
-// The package holds the words (Command, Version, Entry, Result, Item) and the
-// Map itself. It knows nothing of goroutines, processes, networks or disks.
+// The package defines the vocabulary (Command, Version, Entry, Result, Item) and the Map
+// itself. It knows nothing of goroutines, processes, networks or disks.
 package kv
 
 import (
@@ -15,51 +15,51 @@ import (
 	"unicode/utf8"
 )
 
-// Version is a position in the history of a store. The first command has
-// version 1 and every later one a greater number; none is ever used twice.
-// Zero means "no such command": an absent key has version 0.
+// Version is a position in the history of a store. The first command has version 1, and
+// every later command has a higher one; no version is ever used twice. Zero means "no such
+// command": an absent key has version 0.
 type Version uint64
 
-// Limits on what a store takes, in bytes.
+// Limits on the size of keys and values, in bytes.
 const (
 	MaxKey   = 1 << 10 // 1 KiB
 	MaxValue = 1 << 20 // 1 MiB
 )
 
-// Limits on one page of a scan: the number of its items, which is also what a
-// scan without a limit gets, and the bytes of its values, after which the page
-// ends. A page with anything to show holds at least one item.
+// Limits on one page of a scan. A page holds at most MaxScan items, which is also the
+// default limit. It ends early once its values add up to MaxPage bytes. If there is
+// anything to show, a page holds at least one item.
 const (
 	MaxScan = 1000
 	MaxPage = 4 << 20 // 4 MiB
 )
 
-// ErrInvalid is wrapped by every error that says that a request can never
-// succeed as it stands: an empty key, a value that is too large. Nothing has
-// happened, and trying again will not help.
+// ErrInvalid is wrapped by the error for any request that can never succeed as it stands,
+// such as one with an empty key or an oversized value. Nothing has happened, and retrying
+// will not help.
 var ErrInvalid = errors.New("invalid")
 
 // Op is what a command does.
 type Op uint8
 
-// The two things that a command can do to a key. The zero Op is neither, so
-// that a forgotten one is noticed.
+// The two things that a command can do to a key. The zero Op is neither, so a forgotten Op
+// does not go unnoticed.
 const (
 	OpPut Op = iota + 1
 	OpDelete
 )
 
-// Condition says when a command takes effect. The zero Condition is "always".
+// Condition says when a command takes effect. The zero Condition means "always".
 type Condition struct {
 	Checked bool    // whether there is a condition at all
-	Version Version // if so, the version that the key must have (0: absent)
+	Version Version // if so, the version that the key must have; 0 means absent
 }
 
-// holds says whether a key at version v satisfies the condition.
+// holds reports whether a key at version v satisfies the condition.
 func (c Condition) holds(v Version) bool { return !c.Checked || c.Version == v }
 
-// Command is a request to change one key. Commands that only read do not
-// exist: reading leaves no trace in the history.
+// Command is a request to change one key. There are no read commands: reading leaves no
+// trace in the history.
 type Command struct {
 	Op    Op
 	Key   string
@@ -75,13 +75,13 @@ func Put(key string, value []byte) Command {
 // Delete returns the command that removes key.
 func Delete(key string) Command { return Command{Op: OpDelete, Key: key} }
 
-// IfVersion returns c on the condition that its key is at version v.
+// IfVersion returns c with the condition that its key is at version v.
 func (c Command) IfVersion(v Version) Command {
 	c.If = Condition{Checked: true, Version: v}
 	return c
 }
 
-// IfAbsent returns c on the condition that its key does not exist.
+// IfAbsent returns c with the condition that its key does not exist.
 func (c Command) IfAbsent() Command { return c.IfVersion(0) }
 
 // Check returns nil if c is well formed, or an error that wraps ErrInvalid
@@ -97,8 +97,8 @@ func (c Command) Check() error {
 	return CheckKey(c.Key)
 }
 
-// CheckKey returns nil if key can be a key: valid UTF-8 of 1 to MaxKey bytes.
-// Otherwise the error wraps ErrInvalid and says what is wrong.
+// CheckKey returns nil if key is a valid key: 1 to MaxKey bytes of UTF-8. Otherwise the
+// error wraps ErrInvalid and says what is wrong.
 func CheckKey(key string) error {
 	switch {
 	case key == "":
@@ -117,13 +117,13 @@ type Entry struct {
 	Command Command
 }
 
-// Status is what became of a command.
+// Status is the outcome of a command.
 type Status uint8
 
-// The fates of a command that was applied to a map. In the last two the map is
-// as it was.
+// The possible outcomes of applying a command to a map. The last two leave the map
+// unchanged.
 const (
-	Done     Status = iota + 1 // the key was set, or removed
+	Done     Status = iota + 1 // the key was set or removed
 	Conflict                   // the condition did not hold
 	NotFound                   // there was nothing to delete
 )
@@ -143,14 +143,13 @@ func (s Status) String() string {
 // Result is the answer to a command.
 type Result struct {
 	Status Status
-	// Version is the command's own version if it is Done. Otherwise it is the
-	// version that the key has (0: absent), which is what a caller needs in
-	// order to look again and retry.
+	// Version is the command's own version if Status is Done. Otherwise it is the key's
+	// current version (0 if absent), which a caller needs for a retry.
 	Version Version
 }
 
-// Decide says what becomes of the entry's command if its key is at version old
-// (0: absent). It is the whole rule, for a Map and for whatever else holds keys.
+// Decide returns the outcome of e's command if its key is at version old (0 means absent).
+// This is the whole rule, for a Map and for anything else that holds keys.
 func (e Entry) Decide(old Version) Result {
 	c := e.Command
 	switch {
@@ -162,12 +161,12 @@ func (e Entry) Decide(old Version) Result {
 	return Result{Done, e.Version}
 }
 
-// Item is what a map holds for a key. An absent key has version 0 and no
-// value (nil), which is not the same as an empty value (not nil).
+// Item is what a map holds for a key. An absent key has version 0 and a nil value. An empty
+// value is different: it is never nil.
 type Item struct {
 	Key     string
 	Value   []byte
-	Version Version // of the command that put the value there
+	Version Version // the version of the put that set the value
 }
 
 // Exists reports whether the key was there.

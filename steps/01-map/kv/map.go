@@ -5,16 +5,16 @@ import (
 	"fmt"
 )
 
-// Map is the store itself: keys, their values, and how far it has come in the
-// history. The steps up to 05 apply their commands to one.
+// Map is the store itself: keys, their values, and how much of the history has been
+// applied. Steps 01 to 05 apply their commands to a Map.
 //
 // Invariants:
 //   - The map is a function of the entries applied so far, and of nothing else.
 //   - applied grows with every entry; no entry is applied twice.
-//   - Every item's version is at most applied, and belongs to one key only.
-//   - No slice inside the map is known to anybody outside.
+//   - Every item's version is at most applied, and no two items share a version.
+//   - No slice inside the map is shared with a caller.
 //
-// A Map is for one goroutine. Step 02 shows what two do to it.
+// A Map is not safe for concurrent use. Step 02 shows what two goroutines do to it.
 type Map struct {
 	items   map[string]item
 	applied Version
@@ -28,7 +28,7 @@ type item struct {
 // NewMap returns an empty map at version 0.
 func NewMap() *Map { return &Map{items: make(map[string]item)} }
 
-// Applied returns the version of the last entry that was applied, or 0.
+// Applied returns the version of the last entry applied, or 0 if there was none.
 func (m *Map) Applied() Version { return m.applied }
 
 // Len returns the number of keys.
@@ -37,9 +37,8 @@ func (m *Map) Len() int { return len(m.items) }
 // Apply carries out e's command. Every entry uses up its version, whether or
 // not its condition held: the history remembers that somebody tried.
 //
-// Entries must come in the order of their versions. Gaps are allowed; an entry
-// that is not later than the last one is a bug in the caller, and Apply panics
-// before it can bend the history.
+// Entries must arrive in version order, but gaps are allowed. An entry whose version is not
+// above Applied is a bug in the caller, and Apply panics before it can bend the history.
 func (m *Map) Apply(e Entry) Result {
 	if e.Version <= m.applied {
 		panic(fmt.Sprintf("kv: entry %d applied after entry %d", e.Version, m.applied))

@@ -33,9 +33,9 @@ func keys(p kv.Page) string {
 	return strings.Join(all, " ")
 }
 
-// Somebody reads version 1. The key is deleted and put again, with the very
-// same value. A store that counted per key would be back at version 1, and the
-// reader would think that nothing had happened (the ABA problem).
+// Somebody reads version 1. The key is deleted and put again, with exactly the same value.
+// A store that counted per key would be back at version 1, and the reader would think that
+// nothing had happened (the ABA problem).
 func TestAVersionIsNeverUsedTwice(t *testing.T) {
 	h := newHistory()
 	seen := h.put("k", "same").Version
@@ -84,7 +84,7 @@ func TestNobodyChangesTheMapThroughASlice(t *testing.T) {
 	h.put("k", "later")
 	assert.Equal(t, "later", string(h.Get("k").Value))
 	assert.Equal(t, "value", string(kept), "the map has reused a slice that Get returned")
-	assert.Equal(t, "va!ue", string(scanned), "and the map does not change what it gave away")
+	assert.Equal(t, "va!ue", string(scanned), "the map has changed a slice that Scan returned")
 }
 
 func TestAConditionThatFailsUsesUpAVersionAndChangesNothing(t *testing.T) {

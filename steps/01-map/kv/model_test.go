@@ -61,7 +61,7 @@ func (m model) scan(r kv.Range) kv.Page {
 	return p
 }
 
-// randomKey returns one of few keys, so that commands meet.
+// randomKey returns one of only a few keys, so that commands collide.
 func randomKey(r *rand.Rand) string {
 	return []string{"a", "ab", "abc", "b", "ba", "c", "é", "\x00"}[r.IntN(8)]
 }
@@ -74,7 +74,7 @@ func randomEntry(r *rand.Rand, last kv.Version) kv.Entry {
 	switch r.IntN(4) {
 	case 0:
 		c = c.IfAbsent()
-	case 1: // often right: a version of the recent past
+	case 1: // often right: a recent version
 		c = c.IfVersion(last - min(last, kv.Version(r.IntN(8))))
 	}
 	return kv.Entry{Version: last + 1 + kv.Version(r.IntN(2)), Command: c}
@@ -101,8 +101,8 @@ func TestTheMapDoesWhatTheModelDoes(t *testing.T) {
 	}
 }
 
-// All later steps rest on this: a journal that is read again, a follower, and a
-// process that catches up get the same map because they apply the same commands.
+// All later steps rest on this: a replayed journal, a follower and a process that is
+// catching up all get the same map, because they apply the same commands.
 func TestTheSameEntriesGiveTheSameMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	first, second := kv.NewMap(), kv.NewMap()

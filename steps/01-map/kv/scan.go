@@ -8,12 +8,12 @@ import (
 
 // Range names the keys that a scan looks at, in ascending byte order.
 type Range struct {
-	Prefix string // only keys that begin with it; "" means all
-	After  string // only keys greater than it: the cursor of the last page
-	Limit  int    // at most so many items; 0 means MaxScan, which is also the most
+	Prefix string // only keys with this prefix; "" means all
+	After  string // only keys greater than this: the previous page's cursor
+	Limit  int    // maximum number of items, capped at MaxScan; 0 means MaxScan
 }
 
-// Check returns nil if a scan can serve r, or an error that wraps ErrInvalid.
+// Check returns nil if r is a valid range, or an error that wraps ErrInvalid.
 func (r Range) Check() error {
 	if r.Limit < 0 {
 		return fmt.Errorf("%w limit: %d is negative", ErrInvalid, r.Limit)
@@ -21,7 +21,7 @@ func (r Range) Check() error {
 	return nil
 }
 
-// Max returns the greatest number of items that a page of r may have.
+// Max returns the maximum number of items on a page of r.
 func (r Range) Max() int {
 	if r.Limit == 0 {
 		return MaxScan
@@ -32,13 +32,13 @@ func (r Range) Max() int {
 // Page is the answer to a scan.
 type Page struct {
 	Items []Item // sorted by key; the values are the caller's own copies
-	More  bool   // whether there are more: go on with After = the last key
+	More  bool   // whether more items follow; to get them, set After to the last key
 }
 
 // Scan returns the items of a range, sorted by key.
 //
-// It looks at every key of the map, every time: simple, and right for a map of
-// thousands. A store with millions of keys keeps them in a sorted structure (a
+// It looks at every key of the map, every time. That is simple, and good enough for
+// thousands of keys. A store with millions of keys keeps them in a sorted structure (a
 // B-tree, a skip list) instead.
 func (m *Map) Scan(r Range) Page {
 	var p Page
@@ -59,7 +59,7 @@ func (m *Map) Scan(r Range) Page {
 // at a time: keys that cannot be among the first n are skipped.
 func (m *Map) first(r Range, n int) []string {
 	var keys []string
-	last := "" // the first n keys end here at the latest; "": not known yet
+	last := "" // an upper bound on the first n keys; "" until one is known
 	for k := range m.items {
 		if !strings.HasPrefix(k, r.Prefix) || k <= r.After || last != "" && k > last {
 			continue

@@ -6,15 +6,16 @@ import (
 	"fmt"
 )
 
-// Store is what every step offers and what the shell talks to. In step 01 it
-// is a map and a counter; later it is a file, a server, a cluster. The people
-// who use it do not have to know which.
+// Store is the interface that every step offers and the shell talks to. In step 01 it is a
+// map and a counter; later it is a file, a server, a cluster. Its users need not know
+// which.
 //
-// Calls may take long or fail once a store is more than a map, hence the
-// context and the errors. An error that wraps ErrInvalid means that nothing
-// happened and nothing will; one that wraps ErrUnknown means that the command
-// may have happened. Any other error means that it did not; ErrOverloaded says
-// that it may well succeed later.
+// Once a store is more than a map, calls can be slow or fail; hence the context and the
+// errors.
+//
+// An error that wraps ErrUnknown means that the command may have happened. Any other error
+// means that it did not. After ErrInvalid it never will; after ErrOverloaded a later
+// attempt may well succeed.
 type Store interface {
 	// Get returns what the store holds for key; see Item.Exists.
 	Get(ctx context.Context, key string) (Item, error)
@@ -25,18 +26,19 @@ type Store interface {
 	Scan(ctx context.Context, r Range) (Page, error)
 }
 
-// ErrUnknown is wrapped by the error of a command that may or may not have
-// happened: a reply that was lost, a time-out. Never take it for a no.
+// ErrUnknown is wrapped by the error for a command that may or may not have happened, as
+// after a lost reply or a timeout. Never take it for a no.
 var ErrUnknown = errors.New("it may have happened")
 
-// ErrOverloaded is wrapped by the error of a request that came when the store had
-// too much to do. Nothing has happened, and later there may be room.
+// ErrOverloaded is wrapped by the error for a request that arrived when the store had too
+// much to do. Nothing has happened, and there may be room later.
 var ErrOverloaded = errors.New("too many requests at once; try again later")
 
-// Update changes the value of a key in a loop: read it, let change compute the
-// new value, put that on the condition that nobody else was faster, and start
-// again if somebody was. It is how counters and lists are built on a store
-// that knows only put. change gets nil for an absent key.
+// Update changes the value of a key in a loop. It reads the key, calls change to compute
+// the new value, and puts that value on condition that nobody else was faster. If somebody
+// was, it starts again. For an absent key, change is called with nil.
+//
+// This is how counters and lists are built on a store that knows only put.
 func Update(ctx context.Context, s Store, key string, change func(old []byte) ([]byte, error)) (Result, error) {
 	for {
 		if err := ctx.Err(); err != nil {

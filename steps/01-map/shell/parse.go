@@ -19,8 +19,8 @@ type Word struct {
 
 func (w Word) is(keyword string) bool { return !w.Quoted && w.Text == keyword }
 
-// UsageError is the error of a verb that was called with wrong arguments. It
-// says what is wrong; the shell adds how the verb is used.
+// UsageError is returned by a verb that was called with the wrong arguments. It says what
+// is wrong; the shell adds the verb's usage.
 type UsageError string
 
 func (e UsageError) Error() string { return string(e) }
@@ -31,8 +31,8 @@ func misuse(format string, args ...any) error {
 
 const blanks = " \t"
 
-// words splits a line. A word is bare (no blanks, no quotes), or it is a Go
-// string in double quotes, in which every sequence of bytes can be written.
+// words splits a line into words. A word is either bare (no spaces, tabs or quotes) or a Go
+// string in double quotes, which can express any sequence of bytes.
 func words(line string) ([]Word, error) {
 	var found []Word
 	for at := 0; ; {
@@ -66,17 +66,17 @@ func bareWord(line string, at int) (Word, int, error) {
 	if i := strings.IndexFunc(line[at:end], unseen); i >= 0 {
 		r, _ := utf8.DecodeRuneInString(line[at+i:])
 		if r == '\r' {
-			return Word{}, end, fmt.Errorf(`column %d: a line must end with \n; here is a \r alone`, column(line, at+i))
+			return Word{}, end, fmt.Errorf(`column %d: a line must end with \n, not with a lone \r`, column(line, at+i))
 		}
-		return Word{}, end, fmt.Errorf(`column %d: %U is invisible here, and may have come with a copied text; remove it, or quote the whole word`, column(line, at+i), r)
+		return Word{}, end, fmt.Errorf(`column %d: %U is invisible and may have been pasted in by accident; remove it, or quote the whole word`, column(line, at+i), r)
 	}
 	return Word{Text: line[at:end]}, end, nil
 }
 
-// unseen says whether a rune looks like a blank, or like nothing at all: a no-break
-// space (U+00A0), a soft hyphen (U+00AD), a byte order mark (U+FEFF). Joiners are not
-// among them: they are part of words, and of emoji. Nor are the few format characters that
-// can be seen, such as the Arabic number sign.
+// unseen reports whether r looks like a space, or like nothing at all: a no-break space
+// (U+00A0), a soft hyphen (U+00AD), a byte order mark (U+FEFF). Joiners do not count,
+// because they are part of words and emoji. Nor do the few visible format characters, such
+// as the Arabic number sign.
 func unseen(r rune) bool {
 	blank := unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point)
 	return blank && !unicode.In(r, unicode.Join_Control, unicode.Prepended_Concatenation_Mark)
@@ -91,7 +91,7 @@ func quotedWord(line string, at int) (Word, int, error) {
 	for rest != "" && rest[0] != '"' {
 		char, multibyte, tail, err := strconv.UnquoteChar(rest, '"')
 		if err != nil {
-			return Word{}, at, fmt.Errorf(`column %d: not an escape sequence of Go (\\ is a backslash, \n a new line, \xff a byte)`,
+			return Word{}, at, fmt.Errorf(`column %d: not a Go escape sequence (\\ is a backslash, \n a newline, \xff a byte)`,
 				column(line, len(line)-len(rest)))
 		}
 		if multibyte {
@@ -106,15 +106,15 @@ func quotedWord(line string, at int) (Word, int, error) {
 	}
 	end := len(line) - len(rest) + 1
 	if end < len(line) && !strings.ContainsRune(blanks, rune(line[end])) {
-		return Word{}, end, fmt.Errorf("column %d: put a blank after the closing quote", column(line, end))
+		return Word{}, end, fmt.Errorf("column %d: put a space after the closing quote", column(line, end))
 	}
 	return Word{Text: string(text), Quoted: true}, end, nil
 }
 
-// column says where line[at] is, for a person: in characters, from 1.
+// column returns the position of line[at] as a person counts it: in characters, from 1.
 func column(line string, at int) int { return utf8.RuneCountInString(line[:at]) + 1 }
 
-// invalidUTF8 returns the place of the first byte that is not UTF-8, or -1.
+// invalidUTF8 returns the index of the first byte that is not valid UTF-8, or -1.
 func invalidUTF8(line string) int {
 	for i, r := range line {
 		if r == utf8.RuneError && !strings.HasPrefix(line[i:], string(utf8.RuneError)) {
@@ -201,5 +201,5 @@ func parseRange(args []Word) (kv.Range, error) {
 }
 
 func surplus(w Word) error {
-	return misuse("%.60q is one word too many; put text with blanks in double quotes", w.Text)
+	return misuse("%.60q is one word too many; text with spaces goes in double quotes", w.Text)
 }

@@ -18,8 +18,8 @@ import (
 
 var update = flag.Bool("update", false, "write what the shell answers to testdata")
 
-// The files in testdata are conversations, to be read in their order. After a
-// ">" comes what is typed; the lines below must be the answer, to the letter.
+// The files in testdata are conversations, meant to be read in order. The text after a ">"
+// is typed in; the lines below it must match the answer to the letter.
 func TestTheShellAnswersAsWritten(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	require.NoError(t, err)
@@ -39,8 +39,8 @@ func TestTheShellAnswersAsWritten(t *testing.T) {
 	}
 }
 
-// script types the requests of a conversation, one with each Read. It also copies
-// them, and the comments, to where the answers go.
+// script types the requests of a conversation, one per Read. It also echoes the requests
+// and comments to the writer that receives the answers.
 type script struct {
 	lines []string
 	echo  io.Writer

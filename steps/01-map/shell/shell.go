@@ -1,11 +1,11 @@
-// Package shell answers: how does one talk to a store?
+// Package shell answers: how do you talk to a store?
 //
-// By lines: a request goes in, an answer comes out. A person on a terminal
-// gets a prompt, line editing, a history and some colour. A program on a pipe
-// gets the bare answers, each sent as soon as it is known, so that it can wait
-// for one before it asks again. The requests and answers are the same.
+// Line by line: a request goes in, an answer comes out. A person at a terminal gets a
+// prompt, line editing, a history and some colour. A program on a pipe gets the bare
+// answers. Each is sent as soon as it is known, so the program can wait for it before
+// asking again. The requests and answers are the same for both.
 //
-// Every step has this shell, over its own kv.Store and with verbs of its own.
+// Every step uses this shell, with its own kv.Store and verbs of its own.
 package shell
 
 import (
@@ -28,24 +28,25 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// MaxLine is the length of the longest line that a pipe takes, in bytes:
-// enough for the largest put even if each of its bytes is written as \xNN.
+// MaxLine is the maximum length of a line from a pipe, in bytes: enough for the largest put
+// even if each of its bytes is written as \xNN.
 const MaxLine = 4*(kv.MaxKey+kv.MaxValue) + 1<<10
 
 // Shell is a conversation with a store, ready to begin.
 type Shell struct {
 	Store    kv.Store
-	In       io.Reader // nil: the standard input
-	Out      io.Writer // nil: the standard output
-	Greeting string    // said at the beginning, to people only
-	Verbs    []Verb    // in addition to those that every shell has
+	In       io.Reader // nil means standard input
+	Out      io.Writer // nil means standard output
+	Greeting string    // printed at the start, but only on a terminal
+	Verbs    []Verb    // extra verbs, on top of the standard set
 }
 
-// Run answers line after line until there are no more, somebody types exit, ctx
-// ends, the process is told to stop (SIGTERM, on a pipe SIGINT too) or nobody
-// reads the answers any longer. It returns the exit status for the process: 1
-// if this was a pipe and a line of it failed or its answer could not be
-// written, otherwise 0.
+// Run answers line after line. It stops when the input ends, somebody types exit, ctx is
+// done, the process gets SIGTERM (or SIGINT, on a pipe), or the reader of the answers has
+// gone.
+//
+// It returns the exit status for the process. On a pipe, that is 1 if a line failed or an
+// answer could not be written. Otherwise it is 0.
 func (sh Shell) Run(ctx context.Context) int {
 	if sh.In == nil {
 		sh.In = os.Stdin
@@ -59,16 +60,16 @@ func (sh Shell) Run(ctx context.Context) int {
 		s.converse(ctx, sh.Greeting)
 		return 0
 	}
-	// Otherwise writing to a reader that has left would kill the process before
-	// the step has put its things in order.
+	// Otherwise writing to a reader that has left would kill the process before the step
+	// could clean up.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	context.AfterFunc(ctx, stop) // the second one kills, should a command hang
+	context.AfterFunc(ctx, stop) // a second signal kills, in case a command hangs
 	return s.status(s.loop(ctx, &pipe{r: bufio.NewReader(sh.In)}))
 }
 
-// status is the exit status after a loop on a pipe that has ended with err.
+// status returns the exit status for a loop on a pipe that ended with err.
 func (s *session) status(err error) int {
 	if err != nil && err != errExit && !errors.Is(err, syscall.EPIPE) {
 		fmt.Fprintln(os.Stderr, "error:", err)
@@ -82,32 +83,32 @@ func (s *session) status(err error) int {
 
 // source is where lines come from.
 type source interface {
-	// next returns the next line without its end, or io.EOF. After
-	// errLongLine or errLost, which stand for a line, one can go on.
+	// next returns the next line without its line ending, or io.EOF. The errors errLongLine
+	// and errLost each stand for one bad line, and reading may continue.
 	next() (string, error)
 }
 
-var errLongLine = fmt.Errorf("the line is longer than %d bytes, which is the limit", MaxLine)
+var errLongLine = fmt.Errorf("the line is longer than the limit of %d bytes", MaxLine)
 
-// errLost stands for a line in which U+FFFD has replaced something that could not be
-// read. Two keys could become one in this way.
-var errLost = errors.New(`a character of this line was lost, because it came in another encoding or only by half; if you mean U+FFFD itself, write "\ufffd"`)
+// errLost stands for a line in which U+FFFD has replaced something that could not be read.
+// Accepting such a line could turn two different keys into one.
+var errLost = errors.New(`a character of this line was lost because it was incomplete or in another encoding; if you mean U+FFFD itself, write "\ufffd"`)
 
-// session is a Shell that runs.
+// session is a running Shell.
 type session struct {
 	store  kv.Store
 	verbs  []Verb
 	out    *bufio.Writer
 	paint  func(color.Attribute, string) string
 	person bool // somebody is at a terminal
-	lines  int  // how many have come
+	lines  int  // number of lines read so far
 	failed bool // a line got an error, or its outcome is unknown
 }
 
 func plain(_ color.Attribute, text string) string { return text }
 
-// loop answers the lines of src. It returns nil when they or ctx have come to
-// an end, errExit if somebody says so, or what went wrong with src or out.
+// loop answers the lines from src. It returns nil when they run out or ctx is done, errExit
+// if somebody asks to leave, and otherwise the error from src or out.
 func (s *session) loop(ctx context.Context, src source) error {
 	for {
 		line, err := s.next(ctx, src)
@@ -130,8 +131,8 @@ func (s *session) loop(ctx context.Context, src source) error {
 	}
 }
 
-// next waits for a line or the end of ctx. Reading cannot be interrupted: at
-// the end of ctx it is left behind, and ends with the process.
+// next waits for a line, or until ctx is done. A read cannot be interrupted, so in that
+// case it is abandoned and ends with the process.
 func (s *session) next(ctx context.Context, src source) (string, error) {
 	type read struct {
 		line string
@@ -150,8 +151,7 @@ func (s *session) next(ctx context.Context, src source) (string, error) {
 	}
 }
 
-// answer carries out a line and reports what went wrong with it, if anything.
-// Its own error is errExit or nil.
+// answer carries out a line and prints its error, if any. It returns errExit or nil.
 func (s *session) answer(ctx context.Context, line string) error {
 	if text := strings.TrimLeft(line, blanks); text == "" || text[0] == '#' && !strings.Contains(text, "\r") {
 		return nil
@@ -189,8 +189,8 @@ func (s *session) request(ctx context.Context, line string) error {
 	return err
 }
 
-// report prints an error as one line, which also says whether the request may have
-// happened all the same.
+// report prints an error on one line. The label says whether the request may have happened
+// anyway.
 func (s *session) report(err error) {
 	s.failed = true
 	label := s.paint(color.FgRed, "error")
@@ -202,16 +202,16 @@ func (s *session) report(err error) {
 
 func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
 
-// pipe is the source of a program: a line is what ends with "\n" or "\r\n".
+// pipe is the source of lines from a program. A line ends with "\n" or "\r\n".
 type pipe struct {
 	r     *bufio.Reader
 	begun bool
-	wide  bool // it is UTF-16
+	wide  bool // the input is UTF-16
 }
 
-// begin looks for a byte order mark at the start of a script: some editors write one,
-// and some of those write UTF-16. It looks at one byte first, so that a short first line
-// is answered at once.
+// begin looks for a byte order mark at the start of a script: some editors write one, and
+// some even write UTF-16. It peeks at a single byte first, so that a short first line is
+// answered at once.
 func (p *pipe) begin() {
 	p.begun = true
 	first, err := p.r.Peek(1)
@@ -241,7 +241,7 @@ func (p *pipe) next() (string, error) {
 		switch {
 		case errors.Is(err, bufio.ErrBufferFull):
 			continue
-		case errors.Is(err, io.EOF) && size > 0: // a last line without its end
+		case errors.Is(err, io.EOF) && size > 0: // a last line with no line ending
 		case err != nil:
 			return "", err
 		}

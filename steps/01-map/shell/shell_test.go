@@ -94,7 +94,7 @@ func TestALongerLineIsOneErrorAndTheShellGoesOn(t *testing.T) {
 	lines := strings.Split(answers, "\n")
 	require.Len(t, lines, 5, answers)
 	assert.Contains(t, lines[0], "error: there is no command")
-	assert.Equal(t, "error: the line is longer than 4199424 bytes, which is the limit", lines[1])
+	assert.Equal(t, "error: the line is longer than the limit of 4199424 bytes", lines[1])
 	assert.Equal(t, "absent", lines[2])
 	assert.Equal(t, lines[1], lines[3])
 	assert.Equal(t, 1, status)
@@ -139,7 +139,7 @@ func TestACarriageReturnAloneEndsNoLine(t *testing.T) {
 		assert.Equal(t, 1, status)
 	}
 	answers, _ := ask(t, "put k \"a\rb\"\r\r\nget k\r")
-	assert.Equal(t, "ok, version 1\n\"a\\rb\", version 1\n", answers, "in quotes it is a character like others")
+	assert.Equal(t, "ok, version 1\n\"a\\rb\", version 1\n", answers, "in quotes it is a character like any other")
 }
 
 func TestTheFirstLineIsAnsweredHoweverShortItIs(t *testing.T) {
@@ -166,7 +166,7 @@ ok, version 1
 `, answers)
 }
 
-// conversation is a shell on a pipe that has not come to its end.
+// conversation is a shell on a pipe that is still open.
 type conversation struct {
 	in      *io.PipeWriter
 	answers *bufio.Reader
@@ -267,7 +267,7 @@ func TestAStepAddsVerbsOfItsOwn(t *testing.T) {
 	assert.Equal(t, "promote NODE\n", c.ask(t, "help promote"))
 }
 
-// The shell understands what strconv.Quote writes, and quotes in the same way: so
+// The shell understands what strconv.Quote writes, and quotes its answers the same way, so
 // programs can talk to it.
 func FuzzWhatIsQuotedComesBack(f *testing.F) {
 	for _, seed := range []string{"", "plain", "a b", `"`, `\`, "\n", "\r\n", "\x00\xff", "日本", "\ufffd", "'", "`", "#", "\u00a0", "\xed\xa0\x80"} {
@@ -284,8 +284,7 @@ func FuzzWhatIsQuotedComesBack(f *testing.F) {
 	})
 }
 
-// Whatever is typed, it gets an answer of whole lines, and does not disturb
-// the line that follows.
+// Any input gets an answer made of whole lines and does not disturb the next line.
 func FuzzAnyLineIsAnswered(f *testing.F) {
 	for _, seed := range []string{"", "#", "get k", "put k v if absent", "put k \"a\\xff\" if 3", "scan a after b limit 2", `get "k`, `get k"`, "\xff", "get \u2028", "help put", "delete k if x"} {
 		f.Add(seed)

@@ -17,21 +17,21 @@ import (
 	"golang.org/x/term"
 )
 
-// Interactive says whether a Shell with the zero In and Out has a person to talk to.
+// Interactive reports whether a Shell with nil In and Out has a person to talk to.
 func Interactive() bool { return onTerminal(os.Stdin, os.Stdout) }
 
-// onTerminal says whether a person is at both ends. If only one of them is a
-// terminal, a program is at the other, and it gets what programs get.
+// onTerminal reports whether a person is at both ends. If only one end is a terminal, a
+// program is at the other, and the shell behaves as it does on a pipe.
 func onTerminal(in, out any) bool {
 	return in == os.Stdin && out == os.Stdout &&
 		term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 }
 
-// converse is the loop with a person.
+// converse runs the loop for a person.
 //
-// ctrl-C abandons the line that is being typed, or the command that runs, and
-// never the shell. The terminal sends it as a character in the first case and
-// as SIGINT in the second, so between two commands SIGINT has no effect.
+// ctrl-C abandons the line being typed or the running command, but never ends the shell.
+// The terminal sends it as a character in the first case and as SIGINT in the second. A
+// SIGINT between two commands has no effect.
 func (s *session) converse(ctx context.Context, greeting string) {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
@@ -48,15 +48,15 @@ func (s *session) converse(ctx context.Context, greeting string) {
 	t := newTerminal(s.complete)
 	defer t.close()
 	if err := s.loop(ctx, t); err != errExit {
-		fmt.Println() // the cursor is still behind a prompt
+		fmt.Println() // the cursor is still on the line of the prompt
 	}
 }
 
 // patience is how long a person waits for an answer without a word from us.
 const patience = 2 * time.Second
 
-// interruptible returns a context that ctrl-C ends. A person whose request takes
-// long is told about that once.
+// interruptible returns a context that ctrl-C cancels. If the request takes a long time, it
+// prints a hint, once.
 func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 	hint := time.AfterFunc(patience, func() { fmt.Println("still waiting; ctrl-C gives up") })
@@ -66,8 +66,8 @@ func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 	}
 }
 
-// complete returns what a line could become when somebody presses tab. After the verb
-// there is nothing to complete, and a tab stands for itself: pasted text may hold some.
+// complete returns the completions of a line when somebody presses tab. After the verb
+// there is nothing to complete, and the tab counts as input: pasted text may contain tabs.
 func (s *session) complete(line string) (lines []string) {
 	switch _, err := words(line); {
 	case errors.Is(err, errOpenQuote):
@@ -87,18 +87,18 @@ func (s *session) complete(line string) (lines []string) {
 	return lines
 }
 
-// terminal is the source of a person.
+// terminal is the source of lines from a person.
 //
-// Its history is kept in a file, for the shells of all steps together. Errors of
-// the file are ignored: they only cost some history. If several shells are open,
-// the last one to end writes it.
+// Its history is kept in one file, shared by the shells of all steps. File errors are
+// ignored, since they only cost some history. If several shells are open, the last to exit
+// wins.
 type terminal struct {
 	liner   *liner.State
 	history string // a path, or "" for none
 }
 
-// maxRemembered is the length of the longest line that goes into the history,
-// in bytes. The library reads none of more than 4 KiB back.
+// maxRemembered is the length of the longest line that goes into the history, in bytes. The
+// library cannot read back lines longer than 4 KiB.
 const maxRemembered = 1 << 10
 
 func newTerminal(complete liner.Completer) *terminal {
@@ -131,7 +131,7 @@ func (t *terminal) next() (string, error) {
 	return line, err
 }
 
-// close saves the history, and leaves the terminal as it was found.
+// close saves the history and leaves the terminal as it was found.
 func (t *terminal) close() {
 	if os.MkdirAll(filepath.Dir(t.history), 0o700) == nil {
 		if f, err := os.OpenFile(t.history, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600); err == nil {

@@ -12,19 +12,19 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Verb is something that one can ask a shell to do.
+// Verb is something that you can ask a shell to do.
 type Verb struct {
 	Name  string // what to type
 	Usage string // its arguments, such as "KEY [if VERSION]"
-	Help  string // the first line says what it is for, and further lines say more
-	// Run does it and writes the answer to out, in whole lines. An error is
-	// reported by the shell; a UsageError gets the usage appended.
+	Help  string // a one-line summary, optionally followed by lines of detail
+	// Run carries out the verb and writes the answer to out, in whole lines. The shell
+	// reports any error, and appends the usage to a UsageError.
 	Run func(ctx context.Context, args []Word, out io.Writer) error
 }
 
 func (v Verb) usage() string { return strings.TrimSpace(v.Name + " " + v.Usage) }
 
-// errExit is what a verb returns that ends the conversation.
+// errExit is returned by a verb to end the conversation.
 var errExit = errors.New("exit")
 
 // everyVerb lists the verbs that all shells have.
@@ -42,22 +42,22 @@ func (s *session) everyVerb() []Verb {
 }
 
 const (
-	helpGet = `show the value of a key, and its version
-The version is the place in the history of the put that set the value.`
+	helpGet = `show the value and version of a key
+The version is the number of the put that set the value: its place in the history.`
 
 	helpPut = `set a key to a value
 With "if 7", only if the key is at version 7; with "if absent", only if it
 does not exist. Otherwise nothing changes, and the answer says what is there.
-Text with blanks goes in double quotes, written as in Go:
+Text with spaces goes in double quotes, written as in Go:
   put greeting "hello, \"world\"\n"`
 
 	helpDelete = `remove a key
 With "if 7", only if it is at version 7.`
 
 	helpScan = `list keys in ascending order, with their values
-  scan user/                     those that begin with user/
+  scan user/                     keys that begin with user/
   scan user/ limit 10            the first ten of them
-  scan user/ after user/7        those that come after user/7: the next page
+  scan user/ after user/7        the ones after user/7: the next page
 Quote a prefix that is a keyword: scan "limit"`
 )
 
@@ -106,7 +106,7 @@ func (s *session) delete(ctx context.Context, args []Word, out io.Writer) error 
 	return s.do(ctx, c, out)
 }
 
-// do gives the store a command and says what became of it.
+// do sends a command to the store and prints the outcome.
 func (s *session) do(ctx context.Context, c kv.Command, out io.Writer) error {
 	r, err := s.store.Do(ctx, c)
 	if err != nil {
@@ -168,6 +168,6 @@ func (s *session) help(_ context.Context, args []Word, out io.Writer) error {
 		summary, _, _ := strings.Cut(v.Help, "\n")
 		fmt.Fprintf(out, "%-40s  %s\n", v.usage(), summary)
 	}
-	fmt.Fprintln(out, `Put text with blanks in double quotes: put greeting "hello, world"`)
+	fmt.Fprintln(out, `Text with spaces goes in double quotes: put greeting "hello, world"`)
 	return nil
 }

@@ -1,6 +1,6 @@
-// Package store is the recipe of step 01: a map, and a counter that hands out
-// versions. Every step has a package like this one; comparing two of them
-// (make diff-2, make diff-3, …) shows what a step adds.
+// Package store is the recipe of step 01: a map, and a counter that hands out versions.
+// Every step has such a package; comparing two of them (make diff-2, make diff-3, …) shows
+// what a step adds.
 package store
 
 import (
@@ -9,8 +9,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Store is a map with a history that lives in one goroutine's head. It is not
-// safe for two goroutines, and forgets everything when its process ends.
+// Store is a map with a history that lives in one goroutine's head. It is not safe for two
+// goroutines, and it forgets everything when its process ends.
 type Store struct{ m *kv.Map }
 
 // Open returns an empty store.
