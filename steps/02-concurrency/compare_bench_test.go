@@ -17,13 +17,13 @@ import (
 
 var (
 	keyCount  = flag.Int("keys", 1000, "how many keys the comparisons use")
-	valueSize = flag.Int("value", 100, "bytes of a value in the comparisons")
+	valueSize = flag.Int("value", 100, "size of each value in the comparisons, in bytes")
 )
 
 // BenchmarkMappedGet compares a Get from shared memory with a Get from the map with
 // a lock, while nothing is written.
 func BenchmarkMappedGet(b *testing.B) {
-	frames := int64(*keyCount) * int64(*valueSize+128) // more than they take
+	frames := int64(*keyCount) * int64(*valueSize+128) // more than they need
 	file, err := mapped.Open(filepath.Join(b.TempDir(), "log"), mapped.MinSize+frames)
 	require.NoError(b, err)
 	defer file.Close()
@@ -41,8 +41,8 @@ func BenchmarkSharded(b *testing.B) {
 	b.Run("writes", compare(90))
 }
 
-// requests returns a benchmark in which goroutines use s at the same time. Of every
-// 100 requests, writes are puts. Its first run fills s.
+// requests returns a benchmark in which goroutines use s at the same time. The parameter
+// writes is the percentage of requests that are puts. The first run fills s.
 func requests(s kv.Store, goroutines, writes int) func(*testing.B) {
 	var keys []string
 	value := make([]byte, *valueSize)

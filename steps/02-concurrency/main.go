@@ -18,7 +18,7 @@ import (
 const usage = `usage: go run ./steps/02-concurrency [-file PATH] [-size BYTES]
 
 A key-value store in a file of shared memory, with a shell to type commands in.
-Start it in two terminals: both have the same store.
+Start it in two terminals: they share the same store.
 
   go run ./steps/02-concurrency
   go run ./steps/02-concurrency -file /tmp/mine.kv -size 1048576
@@ -30,13 +30,13 @@ func main() {
 		fmt.Fprint(flag.CommandLine.Output(), usage)
 		flag.PrintDefaults()
 	}
-	// The old name was one per user, in a directory for all of them.
+	// The old name includes the user ID, because all users shared its directory.
 	usual, note := place.Default("02.kv", fmt.Sprintf("zeyrho-02-%d.kv", os.Getuid()))
-	file := flag.String("file", usual, "the `path` of the file, which is made if it does not exist")
-	size := flag.Int64("size", mapped.DefaultSize, "the size of the file in `bytes`, if it has to be made")
+	file := flag.String("file", usual, "the `path` of the file, which is created if it does not exist")
+	size := flag.Int64("size", mapped.DefaultSize, "the size of the file in `bytes`, if it has to be created")
 	flag.Parse()
 	if flag.NArg() > 0 {
-		fmt.Fprintf(os.Stderr, "02-concurrency takes no arguments, such as %q\n%s", flag.Arg(0), usage)
+		fmt.Fprintf(os.Stderr, "02-concurrency takes no arguments, but got %q\n%s", flag.Arg(0), usage)
 		os.Exit(2)
 	}
 	if *file != usual {

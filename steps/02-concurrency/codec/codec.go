@@ -8,19 +8,19 @@
 //	0       1      format of this encoding: 1
 //	1       1      op: 1 put, 2 delete
 //	2       1      condition: 0 none, 1 the key must be at the version that follows
-//	3       8      that version (0: the key must be absent); 0 if there is no condition
+//	3       8      that version (0 means absent); 0 if there is no condition
 //	11      4      length of the key, K
 //	15      4      length of the value, V; 0 for a delete
 //	19      K      the key, UTF-8
 //	19+K    V      the value
 //
-// A command has exactly one encoding: whatever Decode takes, Append gives back
-// byte for byte. There is no length of the whole and no checksum. Those are
-// for the code that stores the bytes and can lose some of them.
+// A command has exactly one encoding: if Decode accepts some bytes, Append reproduces them
+// exactly. There is no overall length and no checksum. Those are left to the code that
+// stores the bytes and might lose some of them.
 //
-// Real systems use a schema language here (protocol buffers, for one), which
-// lets old programs read what newer ones wrote. The first byte is all that we
-// have for that: a reader refuses a format that it does not know.
+// Real systems use a schema language here (protocol buffers, for one), which lets old
+// programs read what newer ones wrote. All we have is the first byte: a reader refuses a
+// format that it does not know.
 package codec
 
 import (
@@ -36,16 +36,14 @@ const (
 	header = 19 // bytes before the key
 )
 
-// MaxSize is the greatest number of bytes that a well-formed command takes.
+// MaxSize is the maximum size of a well-formed command, in bytes.
 const MaxSize = header + kv.MaxKey + kv.MaxValue
 
-// ErrMalformed is wrapped by every error of Decode: the bytes are not a
-// command.
+// ErrMalformed is wrapped by every error from Decode: the bytes are not a command.
 var ErrMalformed = errors.New("not a command")
 
-// Append appends the binary form of c to b and returns the longer slice. The
-// command must be one that c.Check accepts: what Append writes of any other, Decode
-// refuses.
+// Append appends the binary form of c to b and returns the extended slice. The command must
+// pass c.Check; otherwise Decode will refuse the result.
 func Append(b []byte, c kv.Command) []byte {
 	condition := byte(0)
 	if c.If.Checked {
@@ -59,9 +57,9 @@ func Append(b []byte, c kv.Command) []byte {
 	return append(b, c.Value...)
 }
 
-// Decode returns the command whose binary form is b: all of it, without a byte
-// left over. It never panics, allocates no more than len(b), and the command
-// shares no memory with b. The value of a put is not nil, even when empty.
+// Decode returns the command whose binary form is b. It must be all of b, with no bytes
+// left over. Decode never panics and allocates no more than len(b) bytes. The command
+// shares no memory with b. The value of a put is never nil, even when empty.
 func Decode(b []byte) (kv.Command, error) {
 	if len(b) < header {
 		return kv.Command{}, malformed("%d bytes are too few", len(b))
@@ -83,13 +81,13 @@ func Decode(b []byte) (kv.Command, error) {
 		return kv.Command{}, malformed("op %d with a value", b[1])
 	}
 	if err := c.Check(); err != nil {
-		return kv.Command{}, malformed("%v", err) // not %w: it is no caller's command that is invalid
+		return kv.Command{}, malformed("%v", err) // not %w: ErrInvalid would blame the caller's own command
 	}
 	return c, nil
 }
 
-// split finds the key and the value. The lengths are compared as 64-bit
-// numbers, so that no two of them can overflow into something plausible.
+// split finds the key and the value. The lengths are compared as 64-bit numbers, so that
+// their sum cannot overflow into something plausible.
 func split(b []byte) (key, value []byte, err error) {
 	k := uint64(binary.LittleEndian.Uint32(b[11:]))
 	v := uint64(binary.LittleEndian.Uint32(b[15:]))

@@ -9,19 +9,21 @@ import (
 	"zeyrho/steps/02-concurrency/locked"
 )
 
-// BenchmarkMapAndShards shows when sharding pays. Run it with one core and
-// with several:
+// BenchmarkMapAndShards shows when sharding pays off. Run it with one core and with
+// several:
 //
 //	go test -run '^$' -bench . -cpu 1,2 ./steps/02-concurrency/locked
 //
-// On one core hardly anybody waits for a lock, and there is nothing to gain.
-// With several, sharding pays where a lock is held for long and by writers of
-// different keys: large values. Small writes hold it so briefly that handing
-// the locks and the one counter from core to core costs as much as it saves;
-// the more cores, the sooner it pays. One hot key has one shard, whatever their
-// number. And a scan takes sixteen locks instead of one.
+// On one core hardly anybody waits for a lock, so there is nothing to gain. With several,
+// sharding pays off when writers of different keys hold the lock for a long time, as they
+// do with large values.
 //
-// Compare the two of a pair, on a machine that does nothing else.
+// Small writes hold it so briefly that passing the locks and the shared counter from core
+// to core costs as much as it saves. The more cores, the sooner it pays off. A single hot
+// key lives in one shard, however many there are. And a scan takes sixteen locks instead of
+// one.
+//
+// Compare the results within each pair, on an otherwise idle machine.
 func BenchmarkMapAndShards(b *testing.B) {
 	for _, w := range []workload{
 		{"reads", 5, 1000, 64, false},
@@ -37,13 +39,13 @@ func BenchmarkMapAndShards(b *testing.B) {
 
 type workload struct {
 	name   string
-	writes int // of 100 requests; the others read
+	writes int // percentage of requests that write; the rest read
 	keys   int
-	size   int  // of a value, in bytes
-	scans  bool // whether reading is a scan of ten keys
+	size   int  // value size, in bytes
+	scans  bool // whether each read is a scan of ten keys
 }
 
-// run is requests from as many goroutines as there are cores.
+// run sends requests from as many goroutines as there are cores.
 func (w workload) run(b *testing.B, s kv.Store) {
 	keys, value := make([]string, w.keys), make([]byte, w.size)
 	for i := range keys {

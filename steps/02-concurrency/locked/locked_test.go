@@ -15,8 +15,8 @@ import (
 	"zeyrho/steps/02-concurrency/locked"
 )
 
-// each runs a test on both stores. Two shards are few enough for keys to meet
-// in one, and many enough for them not to.
+// each runs a test on both stores. With two shards, some keys share a shard and some do
+// not.
 func each(t *testing.T, test func(*testing.T, kv.Store)) {
 	t.Run("Map", func(t *testing.T) { test(t, locked.NewMap()) })
 	t.Run("Sharded", func(t *testing.T) { test(t, locked.NewSharded(2)) })
@@ -98,9 +98,8 @@ func TestAFailedConditionUsesUpAVersion(t *testing.T) {
 	})
 }
 
-// A writer goes round the keys in order and sets each to the number of the
-// round. So at every instant the values, in the order of the keys, are n+1 a
-// few times and then n.
+// A writer goes round the keys in order and sets each to the round number. So at any
+// instant the values, in key order, are a run of n+1 followed by a run of n.
 func TestAPageOfAScanIsOneInstant(t *testing.T) {
 	each(t, func(t *testing.T, s kv.Store) {
 		const keys = 10
@@ -229,8 +228,8 @@ func keysOf(p kv.Page) (keys []string) {
 	return keys
 }
 
-// overtaken is a lock that somebody else gets first: the first goroutine to ask for
-// it has to wait while other runs.
+// overtaken is a lock that somebody else gets first: the first goroutine to ask for it has
+// to wait while the function other runs.
 type overtaken struct {
 	sync.RWMutex
 	other func()
@@ -317,7 +316,7 @@ func Example_lostUpdate() {
 	// Output: two more visits than 10: 11
 }
 
-// With a condition the second one is told, looks again, and counts on.
+// With a condition, the second writer gets a conflict, reads again and counts correctly.
 func Example_noLostUpdate() {
 	ctx, s := context.Background(), locked.NewMap()
 	s.Do(ctx, kv.Put("visits", []byte("10")))

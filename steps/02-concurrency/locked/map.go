@@ -1,10 +1,9 @@
 // Package locked answers: how do many goroutines use one map?
 //
-// With a lock, and with the right thing under it. The race detector sees when
-// the lock is missing. It does not see when a read and the write that depends
-// on it take the lock twice, and another goroutine's write between them is
-// lost: that is what a conditional command is for, which looks and writes
-// under one lock (see kv.Update).
+// With a lock, and with the right thing under it. The race detector notices a missing lock.
+// It does not notice when a read and the write that depends on it take the lock separately,
+// so that another goroutine's write in between is lost. That is what a conditional command
+// is for: it checks and writes without releasing the lock (see kv.Update).
 //
 // Map has one lock. Sharded has many, for many writers at a time.
 package locked
@@ -16,8 +15,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// RWLocker is the lock that a map needs: many readers or one writer. It is a
-// *sync.RWMutex; tests use one that decides which goroutine runs next.
+// RWLocker is the lock that a map needs: many readers or one writer. Normally it is a
+// *sync.RWMutex; tests use a lock that decides which goroutine runs next.
 type RWLocker interface {
 	Lock()
 	Unlock()
@@ -30,11 +29,10 @@ type RWLocker interface {
 // Invariants:
 //   - m is read only with the lock held, and changed only with it held for
 //     writing.
-//   - A command gets its version and is applied under one holding of the lock,
-//     so that the order of versions is the order in which things happened.
-//   - A page of a scan is read under one holding: it shows one instant. The
-//     next page shows a later one, and the two together may show what never
-//     was.
+//   - A command gets its version and is applied in one critical section, so the order of
+//     versions is the order in which things happened.
+//   - A page of a scan is read in one critical section, so it shows one instant. The next
+//     page shows a later instant, and the two together may show a state that never existed.
 type Map struct {
 	lock RWLocker
 	m    *kv.Map

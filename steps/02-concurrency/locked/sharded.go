@@ -10,30 +10,28 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Sharded is a kv.Store in memory, made of several maps with a lock each. A
-// key belongs to one of them, and writers of different shards do not wait for
-// each other. It pays when many cores write many keys, and only then: the
-// benchmarks of this package show where.
+// Sharded is a kv.Store in memory, made of several maps with a lock each. Each key belongs
+// to one shard, and writers to different shards do not wait for each other. It pays off
+// when many cores write many keys, and only then: the benchmarks of this package show
+// where.
 //
 // Invariants:
 //   - A key's shard never changes, so its commands all pass under one lock.
-//   - A command takes its version from the counter while it holds its shard's
-//     lock, and is applied before it lets go. So inside a shard the versions
-//     grow in the order of application, as kv.Map demands. A number that was
-//     taken before the lock could be overtaken on the way.
-//   - The counter gives no number twice, so versions are unique in the whole
-//     store; and a command that begins after another one has ended gets the
-//     greater number.
-//   - With all the locks held, nobody is between a number and its application:
-//     the shards together are the history up to the counter, without a gap.
-//     That is the instant that a page of a scan shows.
+//   - A command takes its version from the counter and is applied while it holds its
+//     shard's lock. So each shard applies its entries in version order, as kv.Map requires.
+//     A command that took its number first could be overtaken on the way to the lock.
+//   - The counter never gives out a number twice, so versions are unique across the store.
+//     A command that begins after another has ended gets a higher number.
+//   - While all the locks are held, every version that was given out has been applied. The
+//     shards together then hold the history up to the counter, without a gap. That is the
+//     instant that a page of a scan shows.
 //
-// One thing is weaker than with a single lock. Version 5 in one shard can be
-// seen a moment before version 4 in another. The two commands run at the same
-// time, and for each key alone the order is right, which is all that the store
-// promises; but two Gets in a row are no substitute for a Scan.
+// One guarantee is weaker than with a single lock. Version 5 in one shard can become
+// visible a moment before version 4 in another. The two commands run at the same time, and
+// each key on its own is in the right order. The store promises no more than that: two Gets
+// in a row are no substitute for a Scan.
 type Sharded struct {
-	last   atomic.Uint64 // the version that was handed out last
+	last   atomic.Uint64 // the last version handed out
 	shards []shard
 }
 
@@ -60,10 +58,9 @@ func NewShardedWith(n int, newLock func() RWLocker) *Sharded {
 	return s
 }
 
-// shard returns the home of a key, by the hash FNV-1a. A client that chooses its
-// keys well can put them all in one shard. Where that matters, use hash/maphash
-// with a random seed; here the same keys always share a lock, so that a run can be
-// repeated.
+// shard returns the shard that holds key, chosen by its FNV-1a hash. A client that chooses
+// its keys well can put them all in one shard. Where that matters, use hash/maphash with a
+// random seed. Here the same keys always share a lock, so that a run can be repeated.
 func (s *Sharded) shard(key string) *shard {
 	h := uint32(2166136261)
 	for i := range len(key) {
@@ -94,9 +91,9 @@ func (s *Sharded) Do(_ context.Context, c kv.Command) (kv.Result, error) {
 	return sh.m.Apply(kv.Entry{Version: kv.Version(s.last.Add(1)), Command: c}), nil
 }
 
-// Scan implements kv.Store. A page is one instant of the whole store, and the
-// price is that all writers wait for it. A store that keeps old versions can
-// read the past while the present goes on (step 08).
+// Scan implements kv.Store. A page is one instant of the whole store, and the price is that
+// all writers wait for it. A store that keeps old versions can read the past while the
+// present moves on (step 08).
 func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
@@ -113,10 +110,10 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	return cut(all, r), nil
 }
 
-// rlockAll takes every lock for reading, always in the same order. Two scans
-// in opposite orders could stop each other for ever, although both only read:
-// a waiting writer lets no further readers in, so each scan would wait for a
-// writer that waits for the other scan.
+// rlockAll takes every lock for reading, always in the same order. Two scans in opposite
+// orders could block each other for ever, even though both only read. A waiting writer
+// keeps new readers out, so each scan would wait for a writer that waits for the other
+// scan.
 func (s *Sharded) rlockAll() {
 	for _, sh := range s.shards {
 		sh.lock.RLock()
@@ -129,9 +126,9 @@ func (s *Sharded) runlockAll() {
 	}
 }
 
-// cut makes one page of the sorted pages of all shards, within the limits that
-// each of them was within. A shard that had more to show has filled a page by
-// itself, so the cut falls before anything that it held back.
+// cut trims the merged, sorted pages of all shards to a single page, with the same limits
+// that applied to each shard. A shard that had more to show has filled a page by itself, so
+// the cut falls before any key that it held back.
 func cut(p kv.Page, r kv.Range) kv.Page {
 	size := 0
 	for i, it := range p.Items {

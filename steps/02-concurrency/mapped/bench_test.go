@@ -35,8 +35,8 @@ func fill(b *testing.B, s kv.Store) kv.Store {
 	return s
 }
 
-// BenchmarkGet is what a reader pays for looking whether another process has
-// written, when none has.
+// BenchmarkGet measures what a reader pays to check whether another process has written,
+// when none has.
 func BenchmarkGet(b *testing.B) {
 	both(b, func(b *testing.B, s kv.Store) {
 		ctx := b.Context()
@@ -49,8 +49,8 @@ func BenchmarkGet(b *testing.B) {
 	})
 }
 
-// BenchmarkPut is what a writer pays for two system calls (the lock), and for
-// writing a command down before it is applied.
+// BenchmarkPut measures what a writer pays for two system calls (the lock) and for writing
+// a command down before it is applied.
 func BenchmarkPut(b *testing.B) {
 	both(b, func(b *testing.B, s kv.Store) {
 		ctx, value := b.Context(), make([]byte, 64)

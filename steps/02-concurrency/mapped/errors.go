@@ -2,19 +2,19 @@ package mapped
 
 import "errors"
 
-// Errors that say what is wrong with a file, and what to do. A command that gets
-// one of them has not happened, unless the error wraps kv.ErrUnknown, too: then it
-// was appended, and could not be read back.
+// These errors say what is wrong with a file and what to do about it. A command that gets
+// one of them has not happened, unless the error also wraps kv.ErrUnknown. In that case the
+// command was appended but could not be read back.
 var (
 	ErrFull     = errors.New("the file is full; nothing frees space in it, so start a new file with a larger size")
-	ErrForeign  = errors.New("this is not a file of step 02; choose another name")
-	ErrFormat   = errors.New("the file was made by another version of this program; use that one, or choose another name")
+	ErrForeign  = errors.New("this is not a step 02 file; choose another name")
+	ErrFormat   = errors.New("the file was made by another version of this program; use that version, or choose another name")
 	ErrCutShort = errors.New("the file has been cut short; restore it from a copy, or remove it and start again")
-	ErrRemoved  = errors.New("the file has been removed; leave this shell, and start it again to get a new one")
+	ErrRemoved  = errors.New("the file has been removed; leave this shell and start it again to get a new one")
 	ErrDamaged  = errors.New("the file is damaged; restore it from a copy, or remove it and start again")
-	ErrReadOnly = errors.New("the file or its directory is not writable, and it has to be, even to read; change the permissions or choose another name")
-	ErrNoRoom   = errors.New("there is no room on the disk for a file of this size; choose a smaller size or another disk")
+	ErrReadOnly = errors.New("the file or its directory is not writable, and even reading needs write access; change the permissions or choose another name")
+	ErrNoRoom   = errors.New("there is no space on the disk for a file of this size; choose a smaller size or another disk")
 	ErrSize     = errors.New("the size of the file is out of range")
-	ErrBusy     = errors.New("another writer has the lock, and may be stopped; nothing has happened")
+	ErrBusy     = errors.New("another writer has the lock and may be stopped; nothing has happened")
 	ErrClosed   = errors.New("the store is closed")
 )

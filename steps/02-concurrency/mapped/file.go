@@ -17,21 +17,21 @@ import (
 	"unsafe"
 )
 
-// The file begins with a header, which is written once and never changes, but
-// for one word. Numbers are little-endian, except that word: it is loaded and
-// stored as the machine does it, since a file is for one machine.
+// The file begins with a header. Apart from one word, the published length, it is written
+// once and never changes. Numbers are little-endian, except for that word: it uses the
+// machine's own byte order, since a file is meant for one machine.
 //
 //	offset  bytes  what
 //	0       8      "zeyrho02"
 //	8       4      version of this format: 1
 //	12      4      zero
 //	16      8      size of the whole file, in bytes
-//	24      4      CRC-32C of the 24 bytes before
+//	24      4      CRC-32C of the first 24 bytes
 //	1024    8      the published length: how many bytes of frames count
 //	4096    …      frames, up to the end of the file
 //
-// The published length has its cache line to itself. Every reader polls it and
-// every writer changes it, and neighbours would suffer.
+// The published length has its cache line to itself. Every reader polls it and every writer
+// changes it, so any neighbours would suffer.
 const (
 	magic       = "zeyrho02"
 	format      = 1
@@ -40,8 +40,8 @@ const (
 	framesAt    = 4096
 )
 
-// Limits on the size of a file, in bytes. Every process keeps a map of its own
-// beside the file, and goes through all of it when it opens.
+// Limits on the size of a file, in bytes. Every process keeps its own map as well, and it
+// reads the whole log when it opens the file.
 const (
 	MinSize     = 8 << 10
 	MaxSize     = 16 << 30
@@ -57,7 +57,7 @@ func header(size int64) []byte {
 	return b
 }
 
-// openFile opens the file at path, and creates it first where there is none.
+// openFile opens the file at path, creating it first if it does not exist.
 func openFile(path string, size int64) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -72,7 +72,7 @@ func openFile(path string, size int64) (*os.File, error) {
 	return f, nil
 }
 
-// explain says what a system error means here.
+// explain translates a system error into one of this package's errors, if one fits.
 func explain(err error) error {
 	switch {
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
@@ -85,15 +85,15 @@ func explain(err error) error {
 	return err
 }
 
-// create makes a new file, complete before it gets its name: nobody ever opens
-// half of one. If several processes create it at the same time, one link
-// succeeds, and the others find that the file is there, which is all they wanted.
-// A process that dies on the way leaves a file *.new behind.
+// create makes a new file and names it only when it is complete, so nobody ever opens half
+// a file. If several processes create it at the same time, one link succeeds. The others
+// find that the file is there, which is all they wanted. A process that dies on the way
+// leaves a *.new file behind.
 //
-// The zeros are really written. A file with holes would be made in no time, but
-// if the disk has no room for a page, that would show when the page is first
-// touched, and as a signal (SIGBUS) instead of an error. On file systems
-// that copy on write or compress (btrfs, ZFS) even this is no promise.
+// The zeros are really written. A file with holes would take no time to create. But a full
+// disk would then show only when a page is first touched, and as a signal (SIGBUS) instead
+// of an error. On file systems that copy on write or compress (btrfs, ZFS), even writing
+// the zeros guarantees nothing.
 func create(path string, size int64) error {
 	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.new")
 	if errors.Is(err, fs.ErrNotExist) {
@@ -148,7 +148,7 @@ func check(f *os.File) (int64, error) {
 	return checkHeader(b, info.Size())
 }
 
-// checkName returns an error if a file that is open has been removed.
+// checkName returns an error if the open file f has been removed.
 func checkName(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {
@@ -165,7 +165,7 @@ func checkHeader(b []byte, actual int64) (int64, error) {
 		return 0, fmt.Errorf("%w: it has version %d and this program knows %d", ErrFormat, v, format)
 	}
 	if crc32.Checksum(b[:sumAt], castagnoli) != binary.LittleEndian.Uint32(b[sumAt:]) {
-		return 0, fmt.Errorf("%w: the checksum of its header does not fit", ErrDamaged)
+		return 0, fmt.Errorf("%w: the checksum of its header does not match", ErrDamaged)
 	}
 	size := int64(binary.LittleEndian.Uint64(b[16:]))
 	switch {
@@ -177,13 +177,13 @@ func checkHeader(b []byte, actual int64) (int64, error) {
 	return size, nil
 }
 
-// mapping is a Memory: the whole file, shared with all who have mapped it.
+// mapping is a Memory: the whole file, shared with every process that has mapped it.
 //
-// The race detector does not look here. It knows the memory that Go handed out,
-// and this came from the kernel; nor could it see the other processes. A clean
-// run says that the rest of the package is in order, and nothing about these
-// bytes. They are kept right by Append's order alone, and tested by stopping it
-// after every store.
+// The race detector does not look here. It watches only memory that Go handed out, and this
+// memory came from the kernel. Nor can it see the other processes. So a clean run vouches
+// for the rest of the package but says nothing about these bytes. Only the order of the
+// stores in Append keeps them right, and the tests check that by stopping it after every
+// store.
 type mapping struct{ b []byte }
 
 func mapFile(f *os.File, size int64) (*mapping, error) {
@@ -196,9 +196,9 @@ func mapFile(f *os.File, size int64) (*mapping, error) {
 
 func (m *mapping) close() error { return os.NewSyscallError("munmap", syscall.Munmap(m.b)) }
 
-// published is the one word through which processes speak. Go's atomic stores
-// and loads are what their name says across processes too: the processor does
-// not ask whose page it is.
+// published returns the one word through which processes talk to each other. Go's atomic
+// stores and loads are atomic across processes too: the processor does not ask whose page
+// it is.
 func (m *mapping) published() *atomic.Uint64 {
 	return (*atomic.Uint64)(unsafe.Pointer(&m.b[publishedAt]))
 }

@@ -74,7 +74,7 @@ func TestASpoiltFileIsRefusedForWhatItIs(t *testing.T) {
 
 			after, err := os.ReadFile(path)
 			require.NoError(t, err)
-			assert.Equal(t, before, after, "what is refused is left as it was")
+			assert.Equal(t, before, after, "a refused file is left as it was")
 		})
 	}
 }
@@ -164,8 +164,8 @@ func TestANewFileIsWhole(t *testing.T) {
 	assert.Len(t, left, 1, "and nothing else is left")
 }
 
-// A hole in the file would become a SIGBUS on a full disk. File systems differ
-// in what they count, so it is compared with a file whose zeros are surely written.
+// A hole in the file would become a SIGBUS on a full disk. File systems count blocks
+// differently, so the test compares it with a file whose zeros were definitely written.
 func TestANewFileHasNoHoles(t *testing.T) {
 	path := someFile(t)
 	open(t, path, 1<<20)

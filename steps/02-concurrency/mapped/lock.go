@@ -9,33 +9,33 @@ import (
 	"syscall"
 )
 
-// writerLock lets one writer in at a time: among the goroutines of one process by a
-// channel, among processes by flock(2) on the file.
+// writerLock lets in one writer at a time. It uses a channel among the goroutines of one
+// process, and flock(2) on the file among processes.
 //
-// Both are needed. A flock belongs to an open file, not to a goroutine: a second
-// goroutine that asks on the same open file is told yes, too.
+// Both are needed. A flock belongs to an open file, not to a goroutine: a second goroutine
+// that asks on the same open file would be granted it, too.
 //
-// The kernel drops the lock of a process that dies, at once and however it
-// died. A lock word in the shared memory would have to be freed by somebody who
-// first makes sure that its holder is dead, and is not just slow. It is not
-// fcntl(2) either: such a lock belongs to the process, and is gone as soon as
-// any part of the process opens and closes the same file.
+// When a process dies, however it dies, the kernel drops its lock at once. A lock word in
+// the shared memory would have to be freed by another process, which would first have to be
+// sure that the holder is dead and not merely slow. An fcntl(2) lock will not do either: it
+// belongs to the process, and it is gone as soon as any part of the process opens and
+// closes the same file.
 //
-// A holder that is stopped (SIGSTOP, a debugger, a laptop that sleeps) keeps the
-// lock, and all writers wait. That is right: nobody can know what it will do next,
-// and to take its lock away would give the file two writers. In step 03 one process
-// writes for all.
+// A holder that is stopped (SIGSTOP, a debugger, a sleeping laptop) keeps the lock, and all
+// writers wait. That is as it should be: nobody knows what the holder will do next, and
+// taking its lock away would give the file two writers. In step 03 one process writes for
+// all.
 type writerLock struct {
 	file *os.File
 	turn chan struct{} // holds one token while somebody has, or waits for, the flock
-	gone chan struct{} // closed when the store is
+	gone chan struct{} // closed when the store is closed
 }
 
 func newWriterLock(f *os.File) *writerLock {
 	return &writerLock{f, make(chan struct{}, 1), make(chan struct{})}
 }
 
-// lock returns nil when the caller has the lock. If ctx has ended, it does not try.
+// lock returns nil once the caller has the lock. If ctx is already done, it does not try.
 func (l *writerLock) lock(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -57,10 +57,10 @@ func (l *writerLock) lock(ctx context.Context) error {
 	return err
 }
 
-// wait waits for the flock in a goroutine of its own, because no system call
-// listens to a context. If the caller gives up, the goroutine keeps the turn until
-// it has got the lock and given it back: otherwise it would unlock the file under
-// the next holder. So an open file has one such goroutine at most.
+// wait waits for the flock in a separate goroutine, because no system call listens to a
+// context. If the caller gives up, the turn stays taken until that goroutine has got the
+// lock and the lock has been released. Otherwise the release could unlock the file under
+// the next holder. So an open file has at most one such goroutine.
 func (l *writerLock) wait(ctx context.Context) error {
 	got := make(chan error, 1)
 	go func() { got <- l.flock(syscall.LOCK_EX) }()
@@ -82,15 +82,15 @@ func (l *writerLock) wait(ctx context.Context) error {
 	return why
 }
 
-// unlock gives the lock back. It cannot fail in a way that matters: if the file
-// is closed by now, the lock is gone with it.
+// unlock releases the lock. It cannot fail in a way that matters: if the file is closed by
+// now, the lock is gone with it.
 func (l *writerLock) unlock() {
 	_ = l.flock(syscall.LOCK_UN)
 	<-l.turn
 }
 
-// flock calls flock(2). It holds on to the descriptor meanwhile, so that Close
-// cannot give its number to another file.
+// flock calls flock(2). It holds on to the descriptor during the call, so that Close cannot
+// free its number for another file.
 func (l *writerLock) flock(how int) error {
 	raw, err := l.file.SyscallConn()
 	if err != nil {

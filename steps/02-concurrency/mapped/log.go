@@ -10,21 +10,20 @@ import (
 	"zeyrho/steps/02-concurrency/codec"
 )
 
-// Memory is the little that a log asks of the memory that it lies in. The real
-// one is a mapped file. Tests use one that stops, or lets another process run,
-// after any store.
+// Memory is all a log needs from the memory it lives in. The real thing is a mapped file.
+// Tests use a Memory that can stop, or let another process run, after any store.
 //
-// Only the published length is atomic. Other stores may become visible in any
-// order, and byte by byte; but a process that loads a published length also sees
-// all that its writer stored before publishing it.
+// Only the published length is atomic. Other stores may become visible in any order, even
+// byte by byte. But a process that loads a published length also sees everything its writer
+// stored before publishing it.
 type Memory interface {
-	// Size is the room for frames, in bytes. It never changes.
+	// Size returns the room for frames, in bytes. It never changes.
 	Size() uint64
 	// Published loads the published length: how many bytes of frames count.
 	Published() uint64
 	// Publish stores the published length.
 	Publish(length uint64)
-	// Read copies bytes from offset at on into b.
+	// Read fills b with the bytes that start at offset at.
 	Read(at uint64, b []byte)
 	// Write copies b to offset at.
 	Write(at uint64, b []byte)
@@ -52,13 +51,13 @@ func frame(payload []byte) []byte {
 	return b
 }
 
-// Append adds a payload to the log. The caller must hold the writers' lock. The
-// error is ErrFull or ErrDamaged, and then nothing has happened.
+// Append adds a payload to the log. The caller must hold the writers' lock. Any error wraps
+// ErrFull or ErrDamaged and means that nothing has happened.
 //
-// Everything hangs on the order of two lines. The frame is written where nobody
-// looks yet; then one atomic store makes it part of the log. A writer that dies
-// before that store has changed nothing, and the next one writes over the
-// remains. After it, the command has happened. There is nothing in between.
+// Everything depends on the order of two lines. The frame is written where nobody looks
+// yet; then one atomic store makes it part of the log. A writer that dies before that store
+// has changed nothing, and the next writer overwrites the remains. After that store, the
+// command has happened. There is nothing in between.
 func Append(m Memory, payload []byte) error {
 	at := m.Published()
 	if at > m.Size() {
@@ -73,30 +72,29 @@ func Append(m Memory, payload []byte) error {
 	return nil
 }
 
-// Reader reads a log from its beginning, and goes on as it grows. It is for one
-// goroutine. Any number of them, in any process, can read the same log.
+// Reader reads a log from the beginning and follows it as it grows. A Reader is not safe
+// for concurrent use, but any number of Readers, in any process, can read the same log.
 //
 // Invariants:
-//   - at is the end of the last frame that was read, and never more than what
-//     was published when it was read.
-//   - last is the number of frames before at. The first frame is version 1, the
-//     second is 2: so all readers agree on versions without a word.
-//   - What is published never changes, so a reader never looks back.
+//   - at is the end of the last frame read. It never passes the published length.
+//   - last is the number of frames before at. The first frame is version 1, the second is
+//     2, so all readers agree on versions without exchanging a word.
+//   - Published bytes never change, so a reader never looks back.
 type Reader struct {
 	mem  Memory
 	at   uint64
 	last kv.Version
-	buf  []byte // for one frame, used again and again
+	buf  []byte // buffer for one frame; reused
 }
 
 // NewReader returns a reader at the beginning of the log in m.
 func NewReader(m Memory) *Reader { return &Reader{mem: m} }
 
-// Behind reports whether the log holds what the reader has not seen.
+// Behind reports whether the log has entries that the reader has not seen.
 func (r *Reader) Behind() bool { return r.mem.Published() != r.at }
 
-// Next returns the next entry of the log, or false at its end. An error wraps
-// ErrDamaged, and the reader stays where it is.
+// Next returns the next entry of the log, or false at its end. Any error wraps ErrDamaged
+// and leaves the reader where it was.
 func (r *Reader) Next() (kv.Entry, bool, error) {
 	end := r.mem.Published()
 	if end == r.at {
@@ -115,9 +113,9 @@ func (r *Reader) Next() (kv.Entry, bool, error) {
 	return kv.Entry{Version: r.last, Command: c}, true, nil
 }
 
-// payload copies the next payload out of the log and checks it. It believes no
-// number before comparing it with what is published, and checks the copy, not
-// the memory: that could change between the check and the use.
+// payload copies the next payload out of the log and checks it. It trusts no length until
+// it has compared it with the published length. And it checks the copy, not the shared
+// memory, which could change between the check and the use.
 func (r *Reader) payload(end uint64) ([]byte, error) {
 	if end < r.at || end > r.mem.Size() {
 		return nil, fmt.Errorf("the published length is %d, which is impossible", end)
@@ -132,12 +130,12 @@ func (r *Reader) payload(end uint64) ([]byte, error) {
 	}
 	payload := r.read(r.at+frameHeader, int(size))
 	if crc32.Checksum(payload, castagnoli) != sum {
-		return nil, fmt.Errorf("its checksum does not fit its %d bytes", size)
+		return nil, fmt.Errorf("its checksum does not match its %d bytes", size)
 	}
 	return payload, nil
 }
 
-// read returns a copy of n bytes, which is good until the next call.
+// read returns a copy of n bytes, which is valid until the next call.
 func (r *Reader) read(at uint64, n int) []byte {
 	r.buf = slices.Grow(r.buf[:0], n)[:n]
 	r.mem.Read(at, r.buf)

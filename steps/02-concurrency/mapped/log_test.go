@@ -14,12 +14,12 @@ import (
 	"zeyrho/steps/02-concurrency/mapped"
 )
 
-// memory is a Memory in which time passes between any two stores. The world
-// outside comes in by the function stored, after each.
+// memory is a Memory in which time passes between any two stores. After each one it calls
+// stored, which plays the outside world.
 type memory struct {
 	bytes     []byte
 	published uint64
-	grain     int // the bytes that one plain store writes
+	grain     int // how many bytes one plain store writes
 	stored    func()
 }
 
@@ -72,8 +72,8 @@ func appendCommand(t *testing.T, m mapped.Memory, c kv.Command) {
 
 type death struct{}
 
-// dieAfter runs Append as a process that is killed after so many stores, and
-// says whether it was.
+// dieAfter runs Append as a process that is killed after the given number of stores. It
+// reports whether the process died.
 func dieAfter(m *memory, stores int, c kv.Command) (died bool) {
 	m.stored = func() {
 		if stores--; stores == 0 {
@@ -94,9 +94,9 @@ func dieAfter(m *memory, stores int, c kv.Command) (died bool) {
 	return false
 }
 
-// This is the promise of the package, looked at from every side: if a writer dies
-// after any single store, others see the history before or the history after, and
-// the next writer can go on.
+// This is the promise of the package, tested from every side. A writer may die after any
+// single store. The others then see the history either with its command or without it, and
+// the next writer can carry on.
 func TestAWriterMayDieAfterAnyStore(t *testing.T) {
 	before := []kv.Entry{entry(1, kv.Put("a", []byte("one"))), entry(2, kv.Delete("b"))}
 	fatal := kv.Put("a", []byte("a value of some length")).IfVersion(1)
@@ -173,7 +173,7 @@ func TestAFullLogStaysAsItIs(t *testing.T) {
 }
 
 func TestALogCanBeFilledToItsLastByte(t *testing.T) {
-	payload := codec.Append(nil, kv.Put("a", make([]byte, 4))) // 24 bytes, and 8 before it
+	payload := codec.Append(nil, kv.Put("a", make([]byte, 4))) // 24 bytes, plus a header of 8
 	m := newMemory(3*32, 8)
 	for range 3 {
 		require.NoError(t, mapped.Append(m, payload))
@@ -182,8 +182,7 @@ func TestALogCanBeFilledToItsLastByte(t *testing.T) {
 	assert.Len(t, history(t, m), 3)
 }
 
-// Any byte of a published frame, but for the zeros that fill it up, can be
-// changed in any way, and the reader notices.
+// The reader notices a change to any byte of a published frame, except for the padding.
 func TestADamagedFrameIsRefused(t *testing.T) {
 	m := newMemory(512, 8)
 	appendCommand(t, m, kv.Put("a", []byte("1")))
@@ -196,7 +195,7 @@ func TestADamagedFrameIsRefused(t *testing.T) {
 			m.bytes[at] ^= 1 << bit
 			entries, err := drain(mapped.NewReader(m))
 			require.ErrorIs(t, err, mapped.ErrDamaged, "bit %d of byte %d", bit, i)
-			require.Len(t, entries, 1, "what comes before can still be read")
+			require.Len(t, entries, 1, "the earlier entry can still be read")
 			m.bytes[at] ^= 1 << bit
 		}
 	}

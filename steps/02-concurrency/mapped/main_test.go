@@ -18,8 +18,8 @@ import (
 	"zeyrho/steps/02-concurrency/mapped"
 )
 
-// The tests of processes start this test binary again, as a child that plays
-// one of the roles in process_test.go.
+// Tests that need several processes start this test binary again, as a child that plays one
+// of the roles in process_test.go.
 const roleVariable = "ZEYRHO_TEST_ROLE"
 
 func TestMain(m *testing.M) {
@@ -68,7 +68,7 @@ func start(t *testing.T, role, path string, args ...string) *child {
 	return &child{t, cmd, in, bufio.NewReader(out)}
 }
 
-// line waits for the next line that the child says.
+// line waits for the next line that the child prints.
 func (c *child) line() string {
 	c.t.Helper()
 	line, err := c.out.ReadString('\n')
@@ -76,7 +76,7 @@ func (c *child) line() string {
 	return strings.TrimSuffix(line, "\n")
 }
 
-// end lets the child go on to its end, and requires a good one.
+// end lets the child run to completion and requires it to succeed.
 func (c *child) end() {
 	c.t.Helper()
 	c.in.Close()
@@ -92,7 +92,7 @@ func (c *child) kill() {
 	c.cmd.Wait()
 }
 
-// stop returns when the child is stopped, wherever it is.
+// stop stops the child, wherever it is, and waits until it has stopped.
 func (c *child) stop() {
 	c.t.Helper()
 	require.NoError(c.t, c.cmd.Process.Signal(syscall.SIGSTOP))
@@ -123,8 +123,8 @@ func open(t *testing.T, path string, size int64) *mapped.Store {
 	return s
 }
 
-// otherLock takes the writers' lock of a file as another process would, and
-// returns what gives it back. It returns nil if somebody has it.
+// otherLock takes the writers' lock of a file as another process would. It returns a
+// function that releases the lock, or nil if the lock is already taken.
 func otherLock(t *testing.T, path string) (free func()) {
 	t.Helper()
 	f, err := os.Open(path)
@@ -138,7 +138,7 @@ func otherLock(t *testing.T, path string) (free func()) {
 	return func() { f.Close() }
 }
 
-// otherLockSoon is otherLock for a lock that somebody is about to give back.
+// otherLockSoon is otherLock for a lock that somebody is about to release.
 func otherLockSoon(t *testing.T, path string) (free func()) {
 	t.Helper()
 	for deadline := time.Now().Add(5 * time.Second); ; runtime.Gosched() {

@@ -76,8 +76,8 @@ func TestCountersOfManyProcessesAddUp(t *testing.T) {
 	}
 }
 
-// sealed returns a value of n bytes that carries its own checksum. Half of one
-// value and half of another do not fit.
+// sealed returns a value of n bytes that carries its own checksum. A mixture of two values
+// will not match it.
 func sealed(n int) []byte {
 	b := make([]byte, n-sha256.Size, n)
 	for i := range b {
@@ -98,8 +98,8 @@ func checkSeal(b []byte) error {
 	return nil
 }
 
-// write puts sealed values of args[0] bytes until the file is full or somebody
-// ends it.
+// write puts sealed values of args[0] bytes until the file is full or the process is
+// killed.
 func write(path string, args []string) error {
 	size, err := strconv.Atoi(args[0])
 	if err != nil {
@@ -122,8 +122,8 @@ func write(path string, args []string) error {
 	return nil
 }
 
-// read looks at the values until it has seen args[0] changes, or the file is
-// full. No value is torn, and no key goes back to an earlier version.
+// read looks at the values until it has seen args[0] changes or the file is nearly full. No
+// value may be torn, and no key may go back to an earlier version.
 func read(path string, args []string) error {
 	changes, err := strconv.Atoi(args[0])
 	if err != nil {
@@ -176,9 +176,9 @@ func TestAValueIsNeverTorn(t *testing.T) {
 	}
 }
 
-// catch starts a writer on a new file, and stops it while it holds the lock and
-// has written some. Where it stops is luck; if the file fills up before, another
-// one is tried.
+// catch starts a writer on a new file, lets it write for a while, and stops it while it
+// holds the lock. Where it stops is a matter of luck; if the file fills up first, catch
+// tries again with another file.
 func catch(t *testing.T) (*mapped.Store, string, *child) {
 	t.Helper()
 	for {
@@ -198,8 +198,8 @@ func catch(t *testing.T) (*mapped.Store, string, *child) {
 	}
 }
 
-// await returns true when so many more bytes have been published, and false if
-// the file is nearly full.
+// await waits until the published length has passed its current value plus more. It returns
+// false if the file nearly fills up first.
 func await(t *testing.T, s *mapped.Store, more uint64) bool {
 	t.Helper()
 	before, _, err := s.Used()
@@ -249,7 +249,7 @@ func TestAStoppedWriterHoldsUpWritersAndNotReaders(t *testing.T) {
 	c.kill()
 }
 
-// create opens a file, which many do at the same time, and writes a key.
+// create opens a file at the same time as several other processes, then writes a key.
 func create(path string, args []string) error {
 	fmt.Println("ready")
 	if _, err := bufio.NewReader(os.Stdin).ReadString('\n'); err != nil {
@@ -308,7 +308,7 @@ func openAsNobody(path string, _ []string) error {
 }
 
 func TestAReadOnlyFileOrDirectoryIsRefused(t *testing.T) {
-	dir, err := os.MkdirTemp("", "") // which nobody may enter, unlike the test's own
+	dir, err := os.MkdirTemp("", "") // unlike t.TempDir, reachable by the user "nobody"
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	path := filepath.Join(dir, "read-only.kv")
@@ -320,7 +320,7 @@ func TestAReadOnlyFileOrDirectoryIsRefused(t *testing.T) {
 	start(t, "nobody", filepath.Join(dir, "new.kv")).end()
 }
 
-// openWithLittleRoom makes a file where only half of it has room.
+// openWithLittleRoom tries to create a file when there is space for only half of it.
 func openWithLittleRoom(path string, _ []string) error {
 	room := syscall.Rlimit{Cur: 1 << 20, Max: 1 << 20}
 	if err := syscall.Setrlimit(syscall.RLIMIT_FSIZE, &room); err != nil {

@@ -3,27 +3,27 @@
 // Package mapped answers: how do several processes share one store, without a
 // server?
 //
-// They share a log. It is in a file that all of them have mapped into their
-// memory: one command after another, and the length up to which they count. Each
-// process applies the commands to a map of its own, in the order of the log. So
-// all maps are the same, as far as each has read.
+// They share a log, in a file that they have all mapped into memory. The file holds one
+// command after another, and a length that says how much of the log counts. Each process
+// applies the commands to a map of its own, in log order. So any two processes that have
+// read equally far have the same map.
 //
-// A writer takes a lock that the kernel frees if it dies, appends a command
-// behind the published length, and publishes it with one atomic store. A reader
-// takes no lock that another process could hold: it loads the published length,
-// applies what is new, and looks into its own map.
+// A writer takes a lock, which the kernel frees if the writer dies. It appends a command
+// past the published length and publishes it with one atomic store. A reader takes no lock
+// that another process could hold: it loads the published length, applies any new commands
+// and looks in its own map.
 //
-// What this does not give:
-//   - Nothing is synced. The file outlives the processes, because the pages are
-//     the kernel's. A power loss takes what was not yet written back, page by
-//     page, in any order. Calling msync here would only look like safety: step
-//     04 is about what it takes.
-//   - The log only grows. A full file takes no more writes, not even deletes.
-//     A command whose condition fails takes its space and its version too.
-//   - Nobody else may touch the file. If it is cut short or removed while it is in
-//     use, the next command says so, and that is all that can be done.
-//   - It is for one machine and a local file system. Over a network, neither
-//     the lock nor the memory is shared in time.
+// Its limits:
+//   - Nothing is synced. The file outlives the processes, because its pages belong to the
+//     kernel. But the kernel writes them back in any order, and a power failure loses the
+//     rest. Calling msync here would only look like safety: step 04 shows what it really
+//     takes.
+//   - The log only grows. A full file takes no more writes, not even deletes. A command
+//     whose condition fails still uses up space and a version.
+//   - Nobody else may touch the file. If it is cut short or removed while it is in use, the
+//     next command says so. Nothing more can be done.
+//   - It needs one machine and a local file system. Over a network, changes to the lock and
+//     the memory would not arrive in time.
 package mapped
 
 import (
@@ -38,19 +38,18 @@ import (
 	"zeyrho/steps/02-concurrency/codec"
 )
 
-// Store is a kv.Store in a file of shared memory, for any number of goroutines
-// and of processes. Writers wait for each other; a reader waits for nobody
-// outside its process.
+// Store is a kv.Store in a file of shared memory, for any number of goroutines and
+// processes. Writers wait for each other; a reader waits for nobody outside its process.
 //
 // Invariants:
-//   - m is the result of applying the log as far as reader has read it, and of
-//     nothing else: this process's own commands come back through the log like all
-//     others.
+//   - m is the result of applying the log as far as reader has read it, and of nothing
+//     else: this process's own commands come back through the log like any other.
 //   - m and reader change only with mu held for writing; mem is touched only
 //     with mu held and closed false.
-//   - Only the goroutine that holds writer, and has read all of the log, adds to it.
-//   - writer is taken before mu, never after: a goroutine that waits for another
-//     process must not keep the others of this one from reading.
+//   - Only the goroutine that holds writer may add to the log, and only after reading all
+//     of it.
+//   - writer is taken before mu, never after: a goroutine that waits for another process
+//     must not keep the other goroutines of this process from reading.
 type Store struct {
 	path   string
 	file   *os.File
@@ -63,9 +62,8 @@ type Store struct {
 	closed bool
 }
 
-// Open opens the store in the file at path. Where there is none, it makes one
-// of size bytes; a size of 0 means DefaultSize. A file that exists keeps the
-// size that it has.
+// Open opens the store in the file at path. If there is no such file, it creates one of
+// size bytes; 0 means DefaultSize. An existing file keeps its size.
 func Open(path string, size int64) (*Store, error) {
 	if path == "" {
 		return nil, errors.New("open: the file needs a name")
@@ -123,8 +121,8 @@ func (s *Store) touch(f func() error) (err error) {
 	return f()
 }
 
-// Get implements kv.Store. It sees every command that was published when it was
-// called, in whatever process.
+// Get implements kv.Store. It sees every command that any process had published before the
+// call.
 func (s *Store) Get(_ context.Context, key string) (it kv.Item, err error) {
 	if err := kv.CheckKey(key); err != nil {
 		return kv.Item{}, err
@@ -133,8 +131,8 @@ func (s *Store) Get(_ context.Context, key string) (it kv.Item, err error) {
 	return it, err
 }
 
-// Scan implements kv.Store. A page is the map at one version, because commands
-// that arrive meanwhile are not applied before it is done.
+// Scan implements kv.Store. A page is the map at one version, because no new commands are
+// applied until the page is complete.
 func (s *Store) Scan(_ context.Context, r kv.Range) (p kv.Page, err error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
@@ -143,7 +141,7 @@ func (s *Store) Scan(_ context.Context, r kv.Range) (p kv.Page, err error) {
 	return p, err
 }
 
-// read calls look when m holds all that was published when read was called.
+// read calls look once m reflects everything that was published before the call.
 func (s *Store) read(look func()) error {
 	err := s.touch(func() error {
 		if s.readNow(look) {
@@ -163,8 +161,8 @@ func (s *Store) read(look func()) error {
 	return nil
 }
 
-// readNow calls look and returns true if there is nothing new in the log. This
-// is the common case, and all that it costs over a locked map is one load.
+// readNow calls look and returns true if there is nothing new in the log. This is the
+// common case, and it costs only one load more than a locked map.
 func (s *Store) readNow(look func()) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -175,14 +173,13 @@ func (s *Store) readNow(look func()) bool {
 	return true
 }
 
-// Do implements kv.Store. The command is appended to the log first, and whether
-// its condition holds is found out when it is applied: here, and in every other
-// process, with the same result.
+// Do implements kv.Store. The command is appended to the log first. Its condition is
+// checked only when it is applied, here and in every other process, with the same result.
 //
-// It waits while another writer, of this process or another, has the lock, and
-// that may be for ever if that one is stopped. If ctx ends meanwhile, the error wraps
-// ErrBusy and the cause; if it had ended before, only the cause. In neither case
-// has the command happened.
+// Do waits while another writer, in any process, has the lock. If that writer is stopped,
+// the wait may last for ever. If ctx ends during the wait, the error wraps both ErrBusy and
+// the cause; if ctx had already ended, it wraps only the cause. Either way, the command has
+// not happened.
 func (s *Store) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err
@@ -221,8 +218,8 @@ func (s *Store) do(ctx context.Context, payload []byte) (kv.Result, error) {
 	return r, nil
 }
 
-// replay applies what is new in the log and returns the last result: that of
-// the caller's own command, if it has just appended one. The caller holds mu.
+// replay applies the new entries in the log and returns the result of the last. If the
+// caller has just appended a command, that is its result. The caller must hold mu.
 func (s *Store) replay() (last kv.Result, err error) {
 	if s.closed {
 		return last, ErrClosed
@@ -236,15 +233,14 @@ func (s *Store) replay() (last kv.Result, err error) {
 	}
 }
 
-// Used returns how much of the file is taken, and how much there is, in bytes of
-// frames.
+// Used returns how many bytes of frames the file holds, and how many it can hold.
 func (s *Store) Used() (used, size uint64, err error) {
 	err = s.read(func() { used, size = s.mem.Published(), s.mem.Size() })
 	return used, size, err
 }
 
-// Close lets go of the file. Commands that still wait for the writers' lock
-// fail. The file stays, and with it all that was written.
+// Close releases the file. Commands that are still waiting for the writers' lock fail. The
+// file remains, with everything written to it.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

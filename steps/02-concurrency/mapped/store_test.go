@@ -18,8 +18,8 @@ import (
 	"zeyrho/steps/02-concurrency/mapped"
 )
 
-// Two stores on one file are to each other what two processes are: each has a
-// map, a mapping and an open file of its own.
+// Two stores on one file behave like two processes: each has a map, a mapping and an open
+// file of its own.
 func two(t *testing.T, size int64) (mine, yours *mapped.Store) {
 	path := someFile(t)
 	return open(t, path, size), open(t, path, size)
@@ -85,8 +85,8 @@ func TestNoUpdateIsLostBetweenGoroutinesAndFiles(t *testing.T) {
 	assert.Equal(t, get(t, mine, "counter"), get(t, yours, "counter"))
 }
 
-// A writer goes round the keys in order and sets each to the number of the
-// round: at every instant the values are n+1 a few times and then n.
+// A writer goes round the keys in order and sets each to the round number. So at any
+// instant the values are a run of n+1 followed by a run of n.
 func TestAPageOfAScanIsOneInstant(t *testing.T) {
 	const keys = 5
 	mine, yours := two(t, 4<<20)
@@ -144,14 +144,14 @@ func TestAWriterWaitsForTheLockAndAReaderDoesNot(t *testing.T) {
 	assert.Equal(t, kv.Version(2), do(t, mine, kv.Put("a", []byte("3"))).Version, "nothing had happened")
 }
 
-// A caller that has given up leaves a goroutine behind that waits for the lock. When
-// it gets the lock, it must give it back, and must not take it from the next caller of
-// the same store, which may be waiting by now.
+// A caller that has given up leaves behind a goroutine that waits for the lock. Once it has
+// the lock, it must release it, but not from under the next caller of the same store, which
+// may be waiting by then.
 func TestALockThatComesTooLateIsGivenBack(t *testing.T) {
 	path := someFile(t)
 	mine, yours := open(t, path, 1<<20), open(t, path, 1<<20)
 	for round := range 40 {
-		free := otherLockSoon(t, path) // the round before may still be giving it back
+		free := otherLockSoon(t, path) // the previous round may still be releasing it
 		for range 3 {
 			impatient, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 			_, err := mine.Do(impatient, kv.Put("impatient", nil))
@@ -159,7 +159,7 @@ func TestALockThatComesTooLateIsGivenBack(t *testing.T) {
 			require.ErrorIs(t, err, context.DeadlineExceeded)
 		}
 
-		if round%2 == 0 { // nobody of mine waits, and yours must not have to
+		if round%2 == 0 { // no caller of mine is waiting, so yours must get the lock
 			free()
 			do(t, yours, kv.Put("yours", nil))
 			continue

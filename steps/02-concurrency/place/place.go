@@ -1,7 +1,7 @@
 // Package place answers: where does a program keep its data if nobody says?
 //
-// Where other programs of this user keep their state, and not in the directory for
-// temporary files: systems empty that at every start, and some of them each night.
+// Where the user's other programs keep their state. The temporary directory will not do:
+// systems empty it at every boot, and some do so every night.
 package place
 
 import (
@@ -11,16 +11,16 @@ import (
 	"runtime"
 )
 
-// Default returns the path for a file or directory with the given name. Earlier
-// editions kept it at old, a name in the directory for temporary files. If it is there
-// and nowhere else, that is still its place, and note says how to move it.
+// Default returns the path for a file or directory with the given name. Earlier editions
+// kept it under the name old in the temporary directory. If it exists only there, Default
+// returns the old path, and note says how to move it.
 func Default(name, old string) (path, note string) {
 	old = filepath.Join(os.TempDir(), old)
 	state, err := stateDir()
 	if err == nil {
 		err = os.MkdirAll(filepath.Join(state, "zeyrho"), 0o700)
 	}
-	if err != nil { // there is no home, or none that can be written
+	if err != nil { // no home directory, or not a writable one
 		return old, fmt.Sprintf("%s may be emptied by the system: %v", filepath.Dir(old), err)
 	}
 	path = filepath.Join(state, "zeyrho", name)
@@ -35,7 +35,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// stateDir follows the XDG Base Directory Specification, and on a Mac the customs there.
+// stateDir follows the XDG Base Directory Specification or, on a Mac, the local custom.
 func stateDir() (string, error) {
 	if dir := os.Getenv("XDG_STATE_HOME"); filepath.IsAbs(dir) {
 		return dir, nil

@@ -21,11 +21,11 @@ func TestDataLieWhereTheSystemLeavesThemAlone(t *testing.T) {
 	old := filepath.Join(temporary, "zeyrho-02.kv")
 	require.NoError(t, os.WriteFile(old, nil, 0o644))
 	found, note := place.Default("02.kv", "zeyrho-02.kv")
-	require.Equal(t, old, found, "what an earlier edition has left is opened")
-	require.Contains(t, note, path, "and it is said how to keep it")
+	require.Equal(t, old, found, "a file left by an earlier edition is opened")
+	require.Contains(t, note, path, "the note says how to keep it")
 
 	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
 	require.NoError(t, os.WriteFile(path, nil, 0o644))
 	found, _ = place.Default("02.kv", "zeyrho-02.kv")
-	require.Equal(t, path, found, "but not beside another one")
+	require.Equal(t, path, found, "the new place wins if both exist")
 }

@@ -9,9 +9,9 @@ import "zeyrho/steps/02-concurrency/mapped"
 // Config says where the store is.
 type Config struct {
 	File string // the file that all processes open
-	Size int64  // its size in bytes if it has to be made; 0 means mapped.DefaultSize
+	Size int64  // its size in bytes if it has to be created; 0 means mapped.DefaultSize
 }
 
-// Open returns the store in the file, which it makes if there is none. All who open
-// the same file, in this process or another, share one store. Close it in the end.
+// Open returns the store in the file, creating the file if necessary. Everybody who opens
+// the same file, in this process or another, shares one store. The caller must close it.
 func Open(c Config) (*mapped.Store, error) { return mapped.Open(c.File, c.Size) }
