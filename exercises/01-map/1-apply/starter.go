@@ -5,11 +5,11 @@ package kv
 // Apply carries out e's command. Every entry uses up its version, whether or not its
 // condition held.
 //
-// Entries must come in the order of their versions, with or without gaps. One that does
-// not, or that has no op, is a bug in the caller, and Apply has to panic.
+// Entries must arrive in version order, but gaps are allowed. An entry that is out of order
+// or has no op is a bug in the caller, and Apply must panic.
 //
-// EXERCISE 1.1: this one does what it is told. It looks at no condition, and it keeps the
-// very bytes that it was handed.
+// EXERCISE 1.1: the starter does as it is told. It ignores conditions, and it keeps the
+// caller's own slice.
 func (m *Map) Apply(e Entry) Result {
 	m.applied = e.Version
 	c := e.Command

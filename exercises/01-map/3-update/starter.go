@@ -4,9 +4,10 @@ package kv
 
 import "context"
 
-// Update changes the value of a key: change gets the old one, or nil for an absent key.
+// Update changes the value of a key. It calls change with the old value, or with nil for an
+// absent key.
 //
-// EXERCISE 1.3: this one does not ask whether anybody else was faster.
+// EXERCISE 1.3: the starter does not check whether anybody else was faster.
 func Update(ctx context.Context, s Store, key string, change func(old []byte) ([]byte, error)) (Result, error) {
 	it, err := s.Get(ctx, key)
 	if err != nil {

@@ -2,10 +2,10 @@
 
 package mapped
 
-// Append adds a payload to the log. Only one at a time may do so: whoever holds the
-// writer's lock. Its error is ErrFull or ErrDamaged, and then nothing has happened.
+// Append adds a payload to the log. The caller must hold the writers' lock. Any error wraps
+// ErrFull or ErrDamaged and means that nothing has happened.
 //
-// EXERCISE 2.1: this one first takes the place that it needs, so that nobody else writes
+// EXERCISE 2.1: the starter first reserves the space it needs, so that nobody else writes
 // there, and then fills it.
 func Append(m Memory, payload []byte) error {
 	at, f := m.Published(), frame(payload)

@@ -12,7 +12,7 @@ import (
 
 // Scan implements kv.Store.
 //
-// EXERCISE 2.2: this one looks at one shard after the other, and writers go on meanwhile.
+// EXERCISE 2.2: the starter looks at one shard after another, while writers carry on.
 func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
@@ -31,5 +31,5 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 // rlockAll takes every lock for reading.
 func (s *Sharded) rlockAll() {}
 
-// runlockAll gives them back.
+// runlockAll releases them.
 func (s *Sharded) runlockAll() {}

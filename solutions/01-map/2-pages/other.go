@@ -18,7 +18,7 @@ func (m *Map) Scan(r Range) Page {
 	return Page{Items: items, More: len(items) < len(keys)}
 }
 
-// first keeps what it has in order, and puts each key where it belongs.
+// first keeps its keys sorted by inserting each new key where it belongs.
 func (m *Map) first(r Range, n int) (keys []string) {
 	for k := range m.items {
 		if !strings.HasPrefix(k, r.Prefix) || k <= r.After {

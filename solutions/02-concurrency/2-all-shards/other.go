@@ -19,7 +19,7 @@ func (s *Sharded) Scan(_ context.Context, r kv.Range) (all kv.Page, err error) {
 		p := s.shards[i].m.Scan(r)
 		all.Items, all.More = append(all.Items, p.Items...), all.More || p.More
 	}
-	s.runlockAll() // nobody else knows the items: they are copies
+	s.runlockAll() // safe: the items are copies, shared with nobody
 	slices.SortFunc(all.Items, func(a, b kv.Item) int { return strings.Compare(a.Key, b.Key) })
 	return cut(all, r), nil
 }
