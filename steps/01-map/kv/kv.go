@@ -16,8 +16,8 @@ import (
 )
 
 // Version is a position in the history of a store. The first command has version 1, and
-// every later command has a higher one; no version is ever used twice. Zero means "no such
-// command": an absent key has version 0.
+// every later command has a higher one; no version is ever used twice. Zero stands for no
+// command at all, so an absent key has version 0.
 type Version uint64
 
 // Limits on the size of keys and values, in bytes.

@@ -92,7 +92,7 @@ func (c *child) kill() {
 	c.cmd.Wait()
 }
 
-// stop stops the child, wherever it is, and waits until it has stopped.
+// stop pauses the child wherever it is. It returns once the child has stopped.
 func (c *child) stop() {
 	c.t.Helper()
 	require.NoError(c.t, c.cmd.Process.Signal(syscall.SIGSTOP))

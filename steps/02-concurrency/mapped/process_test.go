@@ -292,8 +292,8 @@ func TestWhoCreatesAFileTogetherHasOneFile(t *testing.T) {
 	}
 }
 
-// openAsNobody opens a file without the powers of root, to whom no file is
-// read-only.
+// openAsNobody opens a file without root privileges, because root can write even to
+// read-only files.
 func openAsNobody(path string, _ []string) error {
 	if os.Getuid() == 0 {
 		if err := syscall.Setuid(65534); err != nil {

@@ -141,7 +141,7 @@ func (s *Store) Scan(_ context.Context, r kv.Range) (p kv.Page, err error) {
 	return p, err
 }
 
-// read calls look once m reflects everything that was published before the call.
+// read calls look once m reflects every command published before the call.
 func (s *Store) read(look func()) error {
 	err := s.touch(func() error {
 		if s.readNow(look) {
