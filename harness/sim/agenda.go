@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// agenda is what is still to happen, the next at the end: of what happens at the same
-// moment, what was written down first. Most that is added happens soon.
+// agenda holds the events still to come, with the next one last, since most new events are due
+// soon. Events that are due at the same moment happen in the order they were added.
 type agenda []event
 
 type event struct {
@@ -15,13 +15,13 @@ type event struct {
 	do func()
 }
 
-// add writes down that something will happen.
+// add schedules do for the time at.
 func (a *agenda) add(at time.Duration, do func()) {
 	i := sort.Search(len(*a), func(i int) bool { return (*a)[i].at <= at })
 	*a = slices.Insert(*a, i, event{at, do})
 }
 
-// next takes out what happens next.
+// next removes and returns the next event.
 func (a *agenda) next() event {
 	e := (*a)[len(*a)-1]
 	*a = (*a)[:len(*a)-1]

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// query is what a client wants to know.
+// query is a client's read.
 type query struct {
 	Key   string
 	Range *kv.Range // instead of Key
@@ -19,7 +19,7 @@ type query struct {
 	Seen  node.Position
 }
 
-// reply is what a client is told.
+// reply is a node's answer to a client.
 type reply struct {
 	Result kv.Result
 	Opened session.ID
@@ -29,7 +29,7 @@ type reply struct {
 	Err error
 }
 
-// input is a request as a node takes it. The answer comes when the turn has ended.
+// input turns a request into an input for the node. The answer comes when the turn has ended.
 func (h *host) input(r *request) any {
 	life := h.life
 	answer := func(a reply) {
@@ -71,10 +71,10 @@ func (h *host) input(r *request) any {
 			},
 		}
 	}
-	panic(fmt.Sprintf("nobody knows what %T asks for", r.asks))
+	panic(fmt.Sprintf("a request of unknown type %T", r.asks))
 }
 
-// sizeOf is about how many bytes a message has.
+// sizeOf returns the approximate size of a message, in bytes.
 func sizeOf(m node.Message) int {
 	size := 64
 	if a, ok := m.Body.(replication.Append); ok {

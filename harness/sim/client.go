@@ -18,10 +18,9 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// client does one thing after another, and tries each for as long as it makes
-// sense: whoever does not lead sends it to the one who does; a node that does
-// not answer is left for the next one. What may have happened it never tries
-// again, unless it is numbered.
+// client does one operation after another and retries each for as long as that makes sense. A
+// follower sends it on to the leader; if a node does not answer, it tries the next. It never
+// retries a write that may have happened, unless the write is numbered.
 type client struct {
 	w      *world
 	number int
@@ -30,29 +29,29 @@ type client struct {
 	draw   drawer
 	stop   bool
 
-	i        int               // how many operations, or rounds, it has begun with
-	began    time.Duration     // with the last
-	call     *history.Call     // the operation that it waits for; nil: there is none
-	asked    history.Op        // what it asks for; without a kind, a session
-	level    replication.Level // at which it reads
-	cold     int               // who is asked first, whoever leads; 0: nobody
-	then     func()            // what comes when that is over
-	last     history.Op        // what came of the one before
-	reply    reply             // and what the node said, if it was answered
-	at       *host             // who is asked, if nobody else may be
-	moment   *kv.Version       // the one that it reads, as a transaction does; nil: whatever is there
-	need     mvcc.Txn          // what no promise may be in the way of, at that moment
+	i        int               // how many operations, or rounds, it has begun
+	began    time.Duration     // when it began the last of them
+	call     *history.Call     // the operation it is waiting for; nil if there is none
+	asked    history.Op        // the request; one without a kind asks for a session
+	level    replication.Level // the level at which it reads
+	cold     int               // the node to ask first, whoever leads; 0 for none
+	then     func()            // called when the operation is over
+	last     history.Op        // the previous operation, with its outcome
+	reply    reply             // the node's reply to it, if there was one
+	at       *host             // if set, the only node to ask
+	moment   *kv.Version       // the moment that a transaction reads; nil means the present
+	need     mvcc.Txn          // no promise may be in the way of this, at that moment
 	each     []*client         // the same client in the world of each group, if there are several
-	deadline time.Duration     // of the operation
-	request  *request          // that it waits for
-	doubt    bool              // an earlier try may have happened
+	deadline time.Duration     // when it gives up on the operation
+	request  *request          // the request it is waiting for
+	doubt    bool              // an earlier try may have taken effect
 
 	playing bool   // it is in the middle of a round; see Client
 	quit    func() // ends that round
 
-	leader   int // who is thought to lead; an index
+	leader   int // the presumed leader, as an index into the hosts
 	seen     token
-	versions map[string]uint64 // of keys, as it has seen them last
+	versions map[string]uint64 // the last version it saw of each key
 	numbered bool
 	session  session.ID
 	count    uint64 // numbered requests
@@ -63,7 +62,7 @@ const (
 	patience    = 700 * time.Millisecond
 	persistence = 4 * time.Second
 	clientsAKey = 10
-	clientKeys  = 100 // at most
+	clientKeys  = 100 // the most keys that ten clients may share
 )
 
 func newClient(w *world, number int) *client {
@@ -73,8 +72,8 @@ func newClient(w *world, number int) *client {
 	}
 }
 
-// keys returns those that the client and the nine after it use; the first client also
-// returns all that programs have named.
+// keys returns the keys that this client and the next nine use. If the clients run a program, the
+// first client returns every key that any of them has named.
 func (c *client) keys() (keys []string) {
 	if c.draw.program == nil {
 		for k := range c.w.plan.Work.Keys {
@@ -82,7 +81,7 @@ func (c *client) keys() (keys []string) {
 		}
 		return keys
 	}
-	if c.number > 0 || len(c.w.groups) > 1 { // what is in other groups, this world does not know
+	if c.number > 0 || len(c.w.groups) > 1 { // this world does not know the keys of other groups
 		return nil
 	}
 	for _, op := range c.w.rec.History().Ops {
@@ -99,7 +98,7 @@ func (c *client) keys() (keys []string) {
 
 func keyName(client, k int) string { return "k" + strconv.Itoa(client/clientsAKey*clientKeys+k+1) }
 
-// next begins with the next operation, when it is time for it.
+// next begins the next operation when it is due.
 func (c *client) next() {
 	op, ok := c.draw.op(c.i)
 	if c.stop || !ok {
@@ -129,11 +128,11 @@ func (c *client) begin(op Op) {
 	c.ask(history.Op{Kind: history.Kind(op.Do), Key: op.Key, Value: op.Value, If: c.condition(op)}, op.Level, op.Node, c.next)
 }
 
-// ask asks for an operation, or for a session, and goes on with then.
+// ask requests an operation, or a session, and calls then when it is over.
 func (c *client) ask(h history.Op, l replication.Level, cold int, then func()) {
-	l = cmp.Or(l, replication.Leader) // plans need not say it
+	l = cmp.Or(l, replication.Leader) // a plan may leave it out
 	c.asked, c.level, c.cold, c.then = h, l, cold, then
-	if !c.writes() && l != replication.Leader && l != reads.Linearizable { // the freshest has no name, whoever answers
+	if !c.writes() && l != replication.Leader && l != reads.Linearizable { // histories give the freshest level no name, whoever answers
 		h.Level = string(l)
 	}
 	if h.Kind != "" {
@@ -155,7 +154,7 @@ func (c *client) condition(op Op) *uint64 {
 	return &v
 }
 
-// send tries.
+// send makes one try.
 func (c *client) send() {
 	r := &request{client: c, host: c.w.hosts[c.target()], asks: c.input()}
 	if q, ok := r.asks.(query); ok && c.moment != nil {
@@ -173,8 +172,8 @@ func (c *client) send() {
 	})
 }
 
-// target returns who is asked: the leader, or whoever the operation names; and
-// later somebody else.
+// target returns the node to ask: the one named by the operation, or the presumed leader. After a
+// failure it is another node.
 func (c *client) target() int {
 	switch {
 	case c.at != nil:
@@ -213,16 +212,16 @@ func (c *client) input() any {
 	return r
 }
 
-// writes says whether what is asked changes anything.
+// writes reports whether the request changes anything.
 func (c *client) writes() bool { return c.asked.Kind != history.Get && c.asked.Kind != history.Scan }
 
-// safe says whether it may be asked again although it may have happened.
+// safe reports whether the request may be retried even though it may have taken effect.
 func (c *client) safe() bool { return !c.writes() || c.session != "" || c.asked.Kind == "" }
 
-// hear is told what came back.
+// hear handles an answer.
 func (c *client) hear(r *request, a answer) {
 	if c.request != r {
-		return // of a try that was given up
+		return // the answer to an abandoned try
 	}
 	c.request = nil
 	switch {
@@ -237,7 +236,7 @@ func (c *client) hear(r *request, a answer) {
 	}
 }
 
-// uncertain is told that nobody knows what became of the last try.
+// uncertain handles a try whose outcome nobody knows.
 func (c *client) uncertain(why string) {
 	if c.writes() {
 		c.doubt = true
@@ -256,7 +255,7 @@ func (c *client) elsewhere() {
 	c.again(errors.New("nobody answers"))
 }
 
-// again tries again, after a pause.
+// again retries after a pause.
 func (c *client) again(why error) {
 	pause := 5*time.Millisecond + time.Duration(c.rng.Int64N(int64(50*time.Millisecond)))
 	if c.w.now+pause < c.deadline || c.number < 0 && c.w.now < c.deadline+time.Minute {
@@ -270,7 +269,7 @@ func (c *client) again(why error) {
 	c.end(history.Answer{Outcome: o, Error: why.Error()})
 }
 
-// failed is told why the last try failed.
+// failed handles a try that ended in an error.
 func (c *client) failed(err error) {
 	if e, ok := errors.AsType[replication.NotLeader](err); ok {
 		c.cold = 0
@@ -293,14 +292,14 @@ func (c *client) failed(err error) {
 		c.uncertain(err.Error())
 	case errors.Is(err, replication.ErrVanished):
 		c.w.count("clients told that what they saw has vanished", 1)
-		c.seen, c.rec = token{}, c.w.rec.Client() // whoever knows that starts anew
+		c.seen, c.rec = token{}, c.w.rec.Client() // from here on it counts as a new client
 		c.end(history.Answer{Outcome: history.Fail, Error: err.Error()})
 	default:
 		c.again(err)
 	}
 }
 
-// done is told the answer.
+// done handles a successful reply.
 func (c *client) done(r *request, reply reply) {
 	if c.call == nil {
 		c.session, c.count = reply.Opened, 0
@@ -340,11 +339,11 @@ func (c *client) done(r *request, reply reply) {
 	c.end(a)
 }
 
-var errBehind = errors.New("what is shown is not known to include all that this client has seen")
+var errBehind = errors.New("the answer may not include everything this client has seen")
 
 var statuses = map[kv.Status]history.Status{kv.Done: history.Done, kv.Conflict: history.Conflict, kv.NotFound: history.Absent}
 
-// end ends the operation. Whoever asked for a session, and got none, will ask again.
+// end ends the operation. A client that asked for a session and got none will ask again.
 func (c *client) end(a history.Answer) {
 	if c.call != nil {
 		c.last, c.call = c.call.End(a), nil

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// compare compares what the nodes hold when all have applied the same.
+// compare compares the nodes' contents, once they have all applied the same entries.
 func (g *guard) compare() {
 	var first *host
 	for _, h := range g.w.hosts {
@@ -21,14 +21,14 @@ func (g *guard) compare() {
 		default:
 			a, b := first.process.Machine, h.process.Machine
 			if differ := difference(a, b); differ != "" {
-				g.w.fail("agreement", "%v and %v have applied the same entries, and differ: %s", first.id, h.id, differ)
+				g.w.fail("agreement", "%v and %v have applied the same entries but differ: %s", first.id, h.id, differ)
 				return
 			}
 		}
 	}
 }
 
-// next says which key comes next.
+// next describes the first of items.
 func next(items []kv.Item) string {
 	if len(items) == 0 {
 		return "there are no more keys"
@@ -36,7 +36,7 @@ func next(items []kv.Item) string {
 	return fmt.Sprintf("%q is %.40q (version %d)", items[0].Key, items[0].Value, items[0].Version)
 }
 
-// difference says how two machines differ, or "".
+// difference describes how two machines differ. It returns "" if they do not.
 func difference(a, b *machine.Machine) string {
 	x, y := slices.Collect(items(a)), slices.Collect(items(b))
 	i := 0
@@ -52,7 +52,7 @@ func difference(a, b *machine.Machine) string {
 	return ""
 }
 
-// digest stands for all that a machine holds.
+// digest returns a hash of everything a machine holds.
 func digest(m *machine.Machine) (h hash) {
 	for it := range items(m) {
 		h.bytes([]byte(it.Key))

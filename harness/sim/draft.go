@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// draft is a plan while it is being drawn.
+// draft is a plan that is still being drawn.
 type draft struct {
 	*Plan
 	rng   *rand.Rand
-	sober bool // see soberClocks: no clock is worse than that
+	sober bool // the clocks are within bounds already: see soberClocks
 }
 
-// plan is what all scenarios begin with: a small cluster, a few clients, a
-// majority that acknowledges.
+// newDraft returns the plan that all scenarios start from: a small cluster, a few clients, and
+// acknowledgement by a majority.
 func newDraft(name, column string, seed uint64) *draft {
 	d := &draft{&Plan{Scenario: name, Column: column, Seed: seed}, rand.New(rand.NewPCG(seed, forFaults<<32)), false}
 	d.cluster(3+2*d.rng.IntN(2), 0)
@@ -35,7 +35,7 @@ func newDraft(name, column string, seed uint64) *draft {
 	return d
 }
 
-// cluster makes it so many nodes; acks 0 is a majority of them.
+// cluster sets the number of nodes and acks. Zero acks means a majority.
 func (d *draft) cluster(nodes, acks int) {
 	d.Nodes, d.Acks = nodes, acks
 	if acks == 0 {
@@ -43,27 +43,27 @@ func (d *draft) cluster(nodes, acks int) {
 	}
 }
 
-// elects says whether the nodes do by themselves what an operator did.
+// elects reports whether the nodes replace a leader by themselves, without an operator.
 func (d *draft) elects() bool { return systems()[d.Column].elects }
 
-// anyAcks draws how many disks acknowledge.
+// anyAcks draws the number of disks that must acknowledge a write.
 func (d *draft) anyAcks() { d.Acks = 1 + d.rng.IntN(d.Nodes) }
 
 // chance is a kind of fault that a scenario allows, and how bad it may get.
 type chance struct {
 	kind   Kind
-	who    string // one of these names is drawn each time: leader, follower or any
+	who    string // the victim: leader, follower, controller, or "any" to draw one each time
 	most   int    // how often, at most
 	size   [2]int
 	length [2]time.Duration
-	ops    int // it may happen up to so many operations of the disk later; see Fault.Op
+	ops    int // it may strike up to this many disk operations later; see Fault.Op
 }
 
-// swarm draws which of the kinds there are, each with a chance of one half, and
-// how strong they are. What always comes together hides what comes alone.
+// swarm draws faults. Each kind is switched on with a chance of one half, and its strength is drawn
+// too. Faults that always came together would hide bugs that show only when one comes alone.
 func (d *draft) swarm(chances ...[]chance) {
 	all := slices.Concat(chances...)
-	sure := d.rng.IntN(len(all)) // lest there be none
+	sure := d.rng.IntN(len(all)) // so that there is at least one
 	for i, c := range all {
 		on := d.rng.IntN(2) == 0 || i == sure
 		for range 1 + d.rng.IntN(c.most) {
@@ -74,11 +74,11 @@ func (d *draft) swarm(chances ...[]chance) {
 	}
 }
 
-// fault draws one.
+// fault draws one fault.
 func (d *draft) fault(c chance) Fault {
 	f := Fault{Kind: c.kind, At: Span(d.between(0, d.Times.Faults.time())), For: Span(d.between(c.length[0], c.length[1]))}
 	f.Size = c.size[0] + d.rng.IntN(c.size[1]-c.size[0]+1)
-	f.Draw = d.rng.Uint64() >> 12 // so that any JSON has room for it
+	f.Draw = d.rng.Uint64() >> 12 // small enough for any JSON reader
 	f.Node = d.name(c.who)
 	if c.kind == Cut || c.kind == Flap {
 		f.To = d.name("any")
@@ -100,21 +100,21 @@ func (d *draft) name(who string) string {
 	return names[d.rng.IntN(5+d.Nodes)]
 }
 
-// between draws a time, in milliseconds.
+// between draws a time, in whole milliseconds.
 func (d *draft) between(from, to time.Duration) time.Duration {
 	return from + time.Duration(d.rng.Int64N(int64((to-from)/time.Millisecond)+1))*time.Millisecond
 }
 
-// at adds a fault at a time that is known.
+// at adds a fault at a fixed time.
 func (d *draft) at(t time.Duration, f Fault) {
 	f.At = Span(t)
 	f.Draw = d.rng.Uint64() >> 12
 	d.Faults = append(d.Faults, f)
 }
 
-// soberClocks lets no clock be more than ten percent too fast or too slow, however
-// many faults come together: that is what a lease allows for. One that stands still is
-// outside of what it promises, but for that of the control plane: it waits too long.
+// soberClocks keeps every clock within ten percent of the correct rate, however many faults
+// coincide: that is the drift a lease allows for. A lease promises nothing if a clock stops, so
+// only the control plane's clock may stop. That merely makes it wait too long.
 func (d *draft) soberClocks() {
 	if !systems()[d.Column].plane {
 		d.Faults = slices.DeleteFunc(d.Faults, func(f Fault) bool { return f.Kind == Freeze })
@@ -129,7 +129,7 @@ func (d *draft) soberClocks() {
 	}
 }
 
-// done returns the plan, in its order.
+// done returns the finished plan, with its faults in order.
 func (d *draft) done() Plan {
 	if !d.sober && (systems()[d.Column].plane || d.Lease > 0) {
 		d.soberClocks()
@@ -149,8 +149,7 @@ const (
 
 func span(from, to time.Duration) [2]time.Duration { return [2]time.Duration{from, to} }
 
-// What may go wrong with the network, with the clients' links, with processes,
-// with disks and with clocks.
+// The faults of the network, the clients' links, processes, disks and clocks.
 var (
 	badLinks = []chance{
 		{kind: Loss, most: 2, size: [2]int{1, 200}, length: span(sec, 5*sec)},

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// What scenarios draw, where that is more than a line.
+// The plans of those scenarios that need more than a line to draw.
 
-// diskGone lets the disk of the leader be gone, and an operator come.
+// diskGone destroys the leader's disk and calls in an operator.
 func (d *draft) diskGone() {
 	d.cluster(3, 2)
 	at := d.between(sec, 4*sec)
@@ -20,12 +20,12 @@ func (d *draft) diskGone() {
 	d.swarm(badClients, badLinks[:3])
 }
 
-// bitRot lets a bit flip, and an operator come in case it was the leader's.
+// bitRot flips a bit, and calls in an operator in case the bit was the leader's.
 func (d *draft) bitRot() {
 	d.Segment = int64(1+d.rng.IntN(16)) << 10
 	at := d.between(2*sec, 5*sec)
 	f := Fault{Kind: Rot, Node: d.name("any"), For: Span(d.between(50*ms, sec))}
-	if d.rng.IntN(3) == 0 { // in what only n2 has, too: n3 must not be elected
+	if d.rng.IntN(3) == 0 { // the damage hits entries that n3 lacks: n3 must not be elected
 		d.cluster(3, 2)
 		f = Fault{Kind: RotEnd, Node: "n1", For: Span(50 * ms)}
 		d.at(at-400*ms, Fault{Kind: Cut, Node: "n1", To: "n3", For: Span(400 * ms)})
@@ -38,9 +38,9 @@ func (d *draft) bitRot() {
 	d.swarm(badLinks[:3])
 }
 
-// handOver makes others the leader, in the middle of everything, if each of them has
-// whatever was acknowledged. Nothing is lost by that, and nothing done twice. The one
-// who led is asked, too, before anything new is acknowledged: so it is no danger.
+// handOver promotes followers in the middle of everything, provided that every node has every
+// acknowledged write. Nothing is then lost or done twice. The previous leader is no danger, since
+// it too must acknowledge every new write.
 func (d *draft) handOver() {
 	if d.Acks < d.Nodes {
 		return
@@ -50,9 +50,9 @@ func (d *draft) handOver() {
 	}
 }
 
-// wrongDisks are full for long, or of another cluster. A node that can be elected
-// would, with such a disk, rightly lead a cluster of its own: so there are none where
-// nodes elect.
+// wrongDisks returns the chances of a disk that stays full for a long time, or that belongs to
+// another cluster. The second is left out where nodes elect: with such a disk, a node would quite
+// rightly lead a cluster of its own.
 func (d *draft) wrongDisks() []chance {
 	full := chance{kind: DiskFull, who: "any", most: 1, length: span(500*ms, 5*sec)}
 	if d.elects() {
@@ -61,8 +61,8 @@ func (d *draft) wrongDisks() []chance {
 	return []chance{full, {kind: Stranger, who: follower, most: 1, length: span(500*ms, 4*sec)}}
 }
 
-// heldUp fills the disks of both followers for more than a second. Writes wait for them, their
-// clients wait too, and the leader stays.
+// heldUp fills both followers' disks for more than a second. Writes wait for them, clients wait for
+// the writes, and the leader stays.
 func (d *draft) heldUp() {
 	d.cluster(3, 2)
 	d.Work.Patience = Span(3 * sec)
@@ -71,8 +71,8 @@ func (d *draft) heldUp() {
 	}
 }
 
-// grayNode makes one node slow, mostly a follower; or one stands still again and again,
-// for as long as others wait before they elect somebody.
+// grayNode slows down one node, usually a follower. Or it pauses a node again and again, for about
+// as long as an election timeout.
 func (d *draft) grayNode() {
 	if d.rng.IntN(3) == 0 {
 		for at := sec; at < 7*sec; at += d.between(sec, 1200*ms) {
@@ -87,14 +87,14 @@ func (d *draft) grayNode() {
 	f := Fault{Kind: SlowDisk, Node: who, Size: 10 + d.rng.IntN(20), For: Span(6 * sec)}
 	if d.rng.IntN(2) == 0 {
 		f.Kind, f.Size = SlowLink, 100+d.rng.IntN(100)
-		d.at(sec, Fault{Kind: Loss, Size: 5, For: f.For}) // what is under way then needs not be sent twice
+		d.at(sec, Fault{Kind: Loss, Size: 5, For: f.For}) // a loss must not cause everything in flight to be sent twice
 	}
 	d.at(sec, f)
 }
 
-// oneWaySplit lets links fail in one direction. Where no operator is needed, they at
-// times fail only so that the leader, which is n1, reaches everybody, and hears too few,
-// or not the control plane. Others could lead, and soon one must.
+// oneWaySplit breaks links in one direction. Where nodes elect, it sometimes builds a special case:
+// the leader, n1, reaches everybody, but hears too few of them, or does not hear the control plane.
+// Other nodes could lead, and soon one must.
 func (d *draft) oneWaySplit() {
 	d.anyAcks()
 	if !d.elects() || d.rng.IntN(3) > 0 {
@@ -112,8 +112,7 @@ func (d *draft) oneWaySplit() {
 	}
 }
 
-// manyReigns does what it can to leaders. There is little else to do, so that many
-// seeds take little time.
+// manyReigns does its worst to leaders. The clients do little, so that many seeds take little time.
 func (d *draft) manyReigns() {
 	d.cluster(3+2*d.rng.IntN(2), 0)
 	d.Learners = d.rng.IntN(3)
@@ -138,8 +137,8 @@ func (d *draft) manyReigns() {
 	}
 }
 
-// leaderDies lets the leader be gone. Where the nodes elect, nothing else goes wrong
-// that could keep them from it, and it is over within ten of their time-outs.
+// leaderDies removes the leader for good. Where nodes elect, no other fault gets in their way, and
+// they must have a new leader within ten election timeouts.
 func (d *draft) leaderDies() {
 	if d.elects() {
 		d.Gap = Span(5 * sec)
@@ -152,9 +151,9 @@ func (d *draft) leaderDies() {
 	d.swarm(badLinks)
 }
 
-// forgetful starts n2 again, whose promise n1 needs for its lease, and cuts n1 off. By then n3
-// has heard no leader for a while, and stands for election. It lacks nothing, as the disk of n2
-// was full: until then, all writes had to wait.
+// forgetful restarts n2, whose promise n1 needs for its lease, and cuts n1 off. By then n3 has not
+// heard from a leader for a while, and it stands for election. Its log is complete, because n2's
+// disk was full and all writes had to wait.
 func (d *draft) forgetful() {
 	d.cluster(3, 0)
 	d.Work.Keys, d.Work.Writes, d.Work.Numbered = 1, 10, 100
@@ -165,15 +164,17 @@ func (d *draft) forgetful() {
 	d.at(at, Fault{Kind: Kill, Node: "n2", For: Span(10 * ms)})
 }
 
-// leases lets clocks differ as far as is allowed, and the leader be cut off, a few times.
-// It may have asked for its lease just before, and then stand still for a while; or the
-// control plane is started again. Or the leader has no lease, and its clock stands still: to
-// it, no time has passed since others followed it.
+// leases lets the clocks differ by as much as is allowed, and cuts the leader off a few times. Just
+// before a cut, the leader may be paused with a request for its lease in flight, or the control
+// plane may be restarted.
+//
+// In another variant the leader has no lease and its clock stops. As far as it can tell, no time
+// has passed since the others last followed it.
 func (d *draft) leases() {
 	const most = 100_000 // see controlplane.Config
 	d.sober, d.Work.Cold, d.Work.Rate, d.Work.Clients = true, 80, 400, 10
 	d.Lease = Span(400 * ms)
-	if systems()[d.Column].plane { // an answer is often under way
+	if systems()[d.Column].plane { // so that an answer is often in flight
 		d.Lease = 0
 		d.at(0, Fault{Kind: SlowLink, Node: controller, Size: 20, For: d.Times.Faults})
 	} else if kind := d.rng.IntN(4); kind == 0 {
@@ -185,7 +186,7 @@ func (d *draft) leases() {
 		d.forgetful()
 		return
 	}
-	fast := fmt.Sprintf("n%d", 1+d.rng.IntN(d.Nodes)) // the others wait for too short a time, or the control plane does
+	fast := fmt.Sprintf("n%d", 1+d.rng.IntN(d.Nodes)) // this node, or the control plane, does not wait long enough
 	for _, name := range []string{controller, "n1", "n2", "n3", "n4", "n5"} {
 		size := -most
 		if name == controller || name == fast {
@@ -205,15 +206,15 @@ func (d *draft) leases() {
 	}
 }
 
-// rolling lets a leader hand over, a few times, and starts it again a little later, or
-// does not. Or the one that is to lead dies meanwhile.
+// rolling has the leader hand over a few times, and sometimes restarts a follower a little later.
+// Or it kills the chosen successor during the hand-over.
 func (d *draft) rolling() {
 	if d.rng.IntN(3) == 0 {
 		d.cluster(3, 0)
-		d.Work.Writes = 100 // reads would be answered all the same
+		d.Work.Writes = 100 // reads would be answered anyway
 		d.at(sec, Fault{Kind: SlowLink, Node: "n1", Size: 50, For: Span(sec)})
 		d.at(sec, Fault{Kind: Cut, Node: "n1", To: "n3", For: Span(300 * ms)})
-		d.at(1200*ms, Fault{Kind: HandOver, Node: "n1"}) // to n2, which has more
+		d.at(1200*ms, Fault{Kind: HandOver, Node: "n1"}) // it picks n2, whose log is longer
 		d.at(1200*ms+d.between(ms, 30*ms), Fault{Kind: Kill, Node: "n2", For: Span(5 * sec)})
 		return
 	}
@@ -226,8 +227,8 @@ func (d *draft) rolling() {
 	}
 }
 
-// halfLink gives one node a bad link to all the others, for as long as it takes. Of the
-// control plane a leader may be heard all the same.
+// halfLink gives one node bad links to all the others, for a long time. The control plane may still
+// hear a leader whose links are bad.
 func (d *draft) halfLink() {
 	who := []string{leader, follower}[d.rng.IntN(2)]
 	kind := []Kind{Deaf, Mute, Flap, Cut}[d.rng.IntN(4)]
@@ -246,19 +247,19 @@ func (d *draft) halfLink() {
 	}
 }
 
-// wrongPromotion lets the follower that lags take the place of the leader.
+// wrongPromotion replaces the leader with the follower that lags.
 func (d *draft) wrongPromotion() {
 	at := d.successor()
 	d.at(at+d.between(200*ms, sec), Fault{Kind: Promote, Node: laggard})
-	if d.elects() { // those who are left hear each other later than an election takes
+	if d.elects() { // messages between the survivors take longer than an election
 		d.Times.Faults += Span(4 * sec)
 		d.at(at-sec, Fault{Kind: SlowLink, Node: laggard, Size: 500 + d.rng.IntN(1500), For: Span(8 * sec)})
 	}
 	d.swarm(badClients)
 }
 
-// followerReads lets clients read at any node. Where a node can make sure that it
-// shows everything, they ask it to.
+// followerReads has clients read at any node. In the steps where a node can make sure that it is up
+// to date, they ask it to.
 func (d *draft) followerReads() {
 	d.Work.Session, d.Work.Stale = 60, 0
 	if d.elects() {
@@ -267,8 +268,7 @@ func (d *draft) followerReads() {
 	d.swarm(badLinks)
 }
 
-// leaderPaused lets a leader stand still, and get a successor meanwhile, a few
-// times.
+// leaderPaused pauses the leader a few times, and appoints a successor during each pause.
 func (d *draft) leaderPaused() {
 	d.Work.Cold = 60
 	d.swarm(badLinks[:3])
@@ -282,36 +282,35 @@ func (d *draft) leaderPaused() {
 	}
 }
 
-// lateAnswers lets n1, which leads, be heard no longer, while it still hears n3: what that
-// has said longer ago than an election takes.
+// lateAnswers mutes the leader, n1, while it still hears n3. But n3's messages are so late that a
+// whole election fits into the delay.
 func (d *draft) lateAnswers() {
 	d.cluster(3, 0)
 	d.Work.Cold, d.Work.Rate, d.Work.Clients, d.Work.Keys = 80, 400, 10, 2
 	d.Lease = Span(300 * ms)
 	const long = Span(7 * sec)
 	d.at(0, Fault{Kind: Cut, Node: "n2", To: "n1", For: long})
-	for n := range time.Duration(15) { // later and later, lest it miss them for a while
+	for n := range time.Duration(15) { // gradually, so that n1 never notices a gap
 		d.at(n*200*ms, Fault{Kind: SlowLink, Node: "n3", To: "n1", Size: 400, For: long})
 	}
 	d.at(d.between(3*sec, 4*sec), Fault{Kind: Mute, Node: "n1", For: Span(3 * sec)})
 }
 
-// splitOff cuts the leader off, alone or with others, and gives the rest another
-// one.
+// splitOff cuts the leader off, alone or with others, and gives the rest a new leader.
 func (d *draft) splitOff() {
 	if d.elects() && !systems()[d.Column].plane && d.rng.IntN(2) > 0 {
 		d.lateAnswers()
 		return
 	}
-	d.Work.Cold, d.Segment = 60, 512 // so that what the leader has to take back is in more than one file
+	d.Work.Cold, d.Segment = 60, 512 // so that the entries the leader must take back span several files
 	d.swarm(badLinks[:3])
 	at := d.between(500*ms, 2*sec)
 	d.at(at, Fault{Kind: Split, Node: leader, Size: 1 + d.rng.IntN(d.Nodes/2), For: Span(d.between(3*sec, 5*sec))})
 	d.at(at+d.between(700*ms, 1500*ms), Fault{Kind: Appoint, Node: leader})
-	d.at(7500*ms, Fault{Kind: Kill, Node: "n1", For: Span(200 * ms)}) // which led, most likely: can it read what it has kept?
+	d.at(7500*ms, Fault{Kind: Kill, Node: "n1", For: Span(200 * ms)}) // probably the old leader: can it read the log it has kept?
 }
 
-// allOfIt draws from everything, while learners join and, perhaps, one of the others.
+// allOfIt draws from all the faults, while learners join, and perhaps a late voter.
 func (d *draft) allOfIt() {
 	if d.Late = d.rng.IntN(2); d.Column > "05" {
 		d.Learners = d.rng.IntN(3)
@@ -329,8 +328,7 @@ func (d *draft) allOfIt() {
 		[]chance{{kind: DiskGone, who: "any", most: 1, length: span(200*ms, 3*sec)}, {kind: Rot, who: "any", most: 1, length: span(100*ms, sec)}})
 }
 
-// months writes the same few hundred keys again and again, and starts nodes again in
-// the end.
+// months writes the same few hundred keys over and over, and restarts nodes at the end.
 func (d *draft) months() {
 	d.cluster(3, 2)
 	d.Segment, d.Snapshot, d.Keep = 16<<10, 16<<10, 25
@@ -340,16 +338,16 @@ func (d *draft) months() {
 	d.at(59*sec, Fault{Kind: Kill, Node: leader, For: Span(500 * ms)})
 }
 
-// overload asks for more than can be done, and lets little wait.
+// overload asks for more than can be done and keeps the queues short.
 func (d *draft) overload() {
 	d.Work.Clients, d.Work.Keys, d.Work.Size, d.Work.Writes = 100, 3, 2000, 90
 	d.Work.Rate, d.Work.Rush = 250, 6
-	// The shortest queue holds so much that the slowest disk can do what is asked before the rush.
+	// Even the shortest queue is long enough for the slowest disk to keep up before the rush.
 	d.Sync, d.Queue = Span(d.between(10*ms, 30*ms)), (24+d.rng.IntN(40))<<10
 	d.Times = Times{WarmUp: Span(2 * sec), Faults: Span(6 * sec), Settle: Span(2 * sec), Live: Span(3 * sec)}
 }
 
-// careless makes leaders of whom it likes, of those who lag more often than not.
+// careless promotes any node it likes, more often than not one that lags.
 func (d *draft) careless() {
 	d.anyAcks()
 	d.Work.Session, d.Work.Cold = 40, 50
@@ -363,14 +361,14 @@ func (d *draft) careless() {
 	}
 }
 
-// reform lets nodes come and go, one after another, while others die, lose their
-// disks, and do not reach each other.
+// reform has nodes join and leave one after another, while others die, lose their disks or cannot
+// reach each other.
 func (d *draft) reform() {
 	switch d.rng.IntN(6) {
 	case 0:
 		d.twoAtOnce()
 		return
-	case 1: // of three nodes one is gone for good, and somebody removes another
+	case 1: // one of three nodes is gone for good, and somebody removes a second
 		d.cluster(3, 0)
 		d.at(sec, Fault{Kind: DiskGone, Node: "n3"})
 		d.at(3*sec, Fault{Kind: Leave, Node: "n2", Size: 1})
@@ -388,7 +386,7 @@ func (d *draft) reform() {
 	for n := range d.Learners {
 		at := d.between(0, 8*sec)
 		d.at(at, Fault{Kind: Join, Node: fmt.Sprintf("n%d", d.Nodes+n+1), Size: 1})
-		if d.rng.IntN(3) > 0 { // somebody's place is taken
+		if d.rng.IntN(3) > 0 { // the newcomer replaces a member
 			d.at(at+d.between(0, 3*sec), Fault{Kind: Leave, Node: d.name("any"), For: Span(d.between(0, 3*sec))})
 		}
 	}
@@ -398,9 +396,9 @@ func (d *draft) reform() {
 	}
 }
 
-// twoAtOnce lets two nodes come to three. While they are sent what there is, they and
-// the leader, which is n1, are cut off from the others. Those two may elect another one;
-// so the leader must not let both newcomers count, and then do without the others.
+// twoAtOnce adds two nodes to a cluster of three. While they catch up, they and the leader, n1, are
+// cut off from the other two, which may elect a new leader. So n1 must not let both newcomers count
+// and then carry on without the others.
 func (d *draft) twoAtOnce() {
 	d.cluster(3, 0)
 	d.Learners, d.Keep, d.Jobs = 2, 1, Span(200*ms)

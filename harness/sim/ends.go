@@ -15,17 +15,16 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// How a process ends, what of its disk is left then, and how the next one
-// begins.
+// How a process ends, what is left on its disk, and how the next process starts.
 
-// strike is an end that waits for an operation of the disk.
+// strike is a crash that is waiting for a certain disk operation.
 type strike struct {
 	fault *Fault
-	found *simdisk.Disk // as it was just before that
-	where string        // which it was, in words
+	found *simdisk.Disk // the disk just before that operation
+	where string        // the operation, in words
 }
 
-// end ends a process, now or in the middle of what it will do.
+// end ends a process, either now or in the middle of its next disk operations.
 func (w *world) end(h *host, f *Fault) {
 	if h.process == nil || h.strike != nil || f.Kind != Kill && f.Kind != Power && !w.spare(h) {
 		return
@@ -51,10 +50,10 @@ func (w *world) end(h *host, f *Fault) {
 	})
 }
 
-// spare says whether one more disk may be lost: not more than an acknowledgement
-// promises, and so many nodes must be left that there can be acknowledgements.
-// Nor while there is a leader who has been replaced and does not know it yet: an
-// empty disk knows nothing of it either, and would acknowledge what he says.
+// spare reports whether the cluster can spare one more disk. No more disks may be lost than an
+// acknowledgement allows for, and enough nodes must remain to acknowledge writes. Nor may a disk be
+// lost while a replaced leader still believes that it leads: an empty disk would know no better,
+// and would acknowledge that leader's entries.
 func (w *world) spare(h *host) bool {
 	if w.system.elects {
 		return w.leaving == nil && w.guard.spares(h)
@@ -65,8 +64,8 @@ func (w *world) spare(h *host) bool {
 	return replaced == 0 && !w.taking && h.strange.Index == 0 && lost+1 < max(w.plan.Acks, 2) && gone < w.plan.Nodes-w.plan.Acks
 }
 
-// struck ends the process if it has come to the operation at which it was to
-// end. What it did since, nobody has seen.
+// struck ends the process if it has reached the operation at which it was due to crash. Nobody has
+// seen anything it did after that.
 func (h *host) struck() bool {
 	s := h.strike
 	if !s.over() {
@@ -76,7 +75,7 @@ func (h *host) struck() bool {
 	return true
 }
 
-// over says whether the operation has come.
+// over reports whether the operation has been reached.
 func (s *strike) over() bool { return s != nil && s.found != nil }
 
 // crash ends a process. found is the disk at that moment.
@@ -121,7 +120,7 @@ func (w *world) blank(h *host) *simdisk.Disk {
 	return simdisk.New()
 }
 
-// blackout takes the power from all nodes at once.
+// blackout cuts the power to all nodes at once.
 func (w *world) blackout(f *Fault) {
 	rng := rand.New(rand.NewPCG(f.Draw, 0))
 	for _, h := range w.all {
@@ -133,12 +132,12 @@ func (w *world) blackout(f *Fault) {
 	}
 }
 
-// rot lets a bit flip on a disk, in what a process must miss when it starts.
+// rot flips a bit on a disk, in data whose damage a process must notice when it starts.
 func (w *world) rot(h *host, d *simdisk.Disk, f *Fault) string {
 	rng := rand.New(rand.NewPCG(f.Draw, 3))
 	name, size := rottable(d, rng)
 	if size <= 0 {
-		return "its disk is as it was"
+		return "its disk is unchanged"
 	}
 	at, bit := rng.IntN(size), rng.IntN(8)
 	d.Flip(name, int64(at), bit)
@@ -146,10 +145,9 @@ func (w *world) rot(h *host, d *simdisk.Disk, f *Fault) string {
 	return fmt.Sprintf("bit %d of byte %d of %s flips", bit, at, name)
 }
 
-// rottable draws a file of which any of the first bytes can go bad, and how many
-// they are: a snapshot; or a part of the journal that has another one behind it, or
-// else its last, but with a frame behind what goes bad. There it cannot be taken
-// for the end of something that was never completed.
+// rottable draws a file in which any of the first size bytes may go bad. It is a snapshot, or a
+// journal file other than the last. If the journal has only one file, its last frame is spared:
+// damage there could be mistaken for an unfinished write.
 func rottable(d *simdisk.Disk, rng *rand.Rand) (name string, size int) {
 	files := func(suffix string) []string {
 		return slices.DeleteFunc(d.Names(), func(name string) bool { return !strings.HasSuffix(name, suffix) })
@@ -167,7 +165,7 @@ func rottable(d *simdisk.Disk, rng *rand.Rand) (name string, size int) {
 	return name, len(d.Bytes(name))
 }
 
-// restart starts the process again, if none runs.
+// restart starts a process on h, unless one is running.
 func (w *world) restart(h *host) {
 	switch {
 	case h.process != nil || h.gone:
@@ -199,13 +197,13 @@ func (w *world) opened(h *host) {
 	}
 	w.event(history.Event{Kind: "start", Node: h.id.String(), Text: text})
 	if h.rotten {
-		w.fail("refusal", "%v has started on a damaged disk, and has not noticed", h.id)
+		w.fail("refusal", "%v started on a damaged disk without noticing", h.id)
 	}
 	w.guard.opened(h)
 	w.place(h)
 }
 
-// refused is called when a process could not be started on its disk.
+// refused is called when a process could not start on its disk.
 func (w *world) refused(h *host, err error) {
 	hit := h.disk.Hits() > 0
 	h.die(w.afterTrouble(h))
@@ -220,14 +218,14 @@ func (w *world) refused(h *host, err error) {
 		h.disk = w.blank(h)
 		w.after(500*time.Millisecond, func() { w.restart(h) })
 	default:
-		w.fail("recovery", "%v does not start on what is on its disk: %v", h.id, err)
+		w.fail("recovery", "%v cannot start from its disk: %v", h.id, err)
 	}
 }
 
 // ended is called when a process ends because its disk has failed.
 func (w *world) ended(h *host, err error) {
 	if h.disk.Hits() == 0 {
-		w.fail("recovery", "%v has ended, and its disk is good: %v", h.id, err)
+		w.fail("recovery", "%v has ended, although its disk is fine: %v", h.id, err)
 		return
 	}
 	w.count("ended by the disk", 1)
@@ -237,9 +235,8 @@ func (w *world) ended(h *host, err error) {
 	w.after(100*time.Millisecond+time.Duration(h.rng.Int64N(int64(time.Second))), func() { w.restart(h) })
 }
 
-// afterTrouble is the disk that the next process finds when one has ended by an
-// error. If a sync of the directory has failed, the machine is started again, too:
-// see simdisk.Disk.GaveUpNames.
+// afterTrouble returns the disk that the next process finds after one has ended with an error. If a
+// sync of the directory failed, the machine is restarted too: see simdisk.Disk.GaveUpNames.
 func (w *world) afterTrouble(h *host) *simdisk.Disk {
 	if !h.disk.GaveUpNames() {
 		return h.disk.Clone()
@@ -249,7 +246,7 @@ func (w *world) afterTrouble(h *host) *simdisk.Disk {
 	return h.disk.After(fate)
 }
 
-// pause stops a process, without its noticing.
+// pause stops a process without its noticing.
 func (w *world) pause(h *host, f *Fault) {
 	if h.process == nil {
 		return
@@ -268,8 +265,8 @@ func (w *world) pause(h *host, f *Fault) {
 	}, event)
 }
 
-// resume does what has waited while the process was paused: one thing after another, as a
-// process comes to hear them. Clients that wait at its door may come first, or last.
+// resume delivers everything that was held up during a pause, one thing after another, as a real
+// process would learn of it. The clients waiting at the door come either first or last.
 func (h *host) resume() {
 	held := slices.Concat(h.held, h.door)
 	if h.rng.IntN(2) == 0 {

@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// everydayScenarios need no fault: clients are enough. What those do, programs say.
+// everydayScenarios need no faults: clients are enough. Programs say what the clients do.
 func everydayScenarios() []Scenario {
 	return []Scenario{
 		{
@@ -17,12 +17,12 @@ func everydayScenarios() []Scenario {
 			Client: fight, draw: func(d *draft) { d.calm(10, 600) },
 		},
 		{
-			Name: "many-processes", Question: "Many clients use one store at the same moment: do they see the same one?",
+			Name: "many-processes", Question: "Many clients use one store at the same moment: do they all see the same data?",
 			Judges: append(without(), "scan", "counter"), Needs: []string{"conflicts"},
 			Client: fight, draw: func(d *draft) { d.calm(30, 600) },
 		},
 		{
-			Name: "client-paused", Question: "One client stands still between its read and its write: do the others wait for it?",
+			Name: "client-paused", Question: "One client is paused between its read and its write: do the others have to wait for it?",
 			Judges: append(without(), "counter", "gap"), Needs: []string{"conflicts"},
 			Client: hesitate,
 			draw:   func(d *draft) { d.calm(5, 200); d.Times.Faults, d.Gap = Span(3*sec), Span(sec) },
@@ -31,7 +31,7 @@ func everydayScenarios() []Scenario {
 			Name: "multi-key", Question: "Money moves between two keys while others look: is the total always right?",
 			Broken: map[string]string{"05": "bank", "06": "bank", "07-controlplane": "bank", "07-election": "bank"},
 			Fixed:  map[string]string{"05": "08", "06": "08", "07-controlplane": "08", "07-election": "08"},
-			Why:    "Money moves from one key to another by two commands, and whoever looks between the two sees a wrong total.",
+			Why:    "It takes two commands to move money from one key to another, and anybody who looks between the two sees a wrong total.",
 			Judges: append(without(), "bank"),
 			Client: transfer, draw: func(d *draft) {
 				if d.Column == "08" {
@@ -44,13 +44,13 @@ func everydayScenarios() []Scenario {
 	}
 }
 
-// calm lets nothing go wrong, and everybody do much.
+// calm has no faults and keeps every client busy.
 func (d *draft) calm(clients, rounds int) {
 	d.Work.Clients, d.Work.Rate = clients, rounds
 	d.Times = Times{WarmUp: Span(200 * ms), Faults: Span(sec), Live: Span(sec)}
 }
 
-// fight writes keys that nine others write, too: no checker puts more in order.
+// fight writes keys that nine other clients write too. With more, no checker could find the order.
 func fight(c *Client) {
 	seen := c.Get("k" + strconv.Itoa(c.Number/10*10+c.IntN(3)))
 	switch c.IntN(5) {
@@ -69,7 +69,7 @@ func fight(c *Client) {
 	}
 }
 
-// hesitate adds one, and one client once stands still in the middle of that.
+// hesitate adds one to a counter. Once, one client pauses between its read and its write.
 func hesitate(c *Client) {
 	seen := c.Get("counter")
 	if c.Number == 0 && c.Round == 20 {
@@ -78,8 +78,8 @@ func hesitate(c *Client) {
 	c.Replace(seen, plus(seen, 1))
 }
 
-// transfer moves money from one account to the next. All begin with nothing, and may
-// hold less: together they always hold nothing.
+// transfer moves money from one account to the next. All accounts start at zero and may go
+// negative, so their total is always zero.
 func transfer(c *Client) {
 	if c.Number%2 == 0 {
 		c.Scan("acct-")
@@ -94,7 +94,7 @@ func transfer(c *Client) {
 	add(c, "acct-"+strconv.Itoa((from+1)%4), amount)
 }
 
-// add adds n to a number. Whoever is not the fastest tries again.
+// add adds n to a number, and retries if another client was faster.
 func add(c *Client, key string, n int) {
 	for {
 		seen := c.Get(key)
@@ -105,6 +105,6 @@ func add(c *Client, key string, n int) {
 }
 
 func plus(seen history.Op, n int) string {
-	old, _ := strconv.Atoi(seen.Value) // nothing is 0
+	old, _ := strconv.Atoi(seen.Value) // an absent key counts as 0
 	return strconv.Itoa(old + n)
 }

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// strike lets a fault happen, unless there is nobody whom it could happen to.
+// strike injects a fault, unless there is no node for it to hit.
 func (w *world) strike(f *Fault) {
 	h := w.pick(f.Node, f.Draw)
 	if w.healed || f.Node != "" && (h == nil || h.gone) {
@@ -37,8 +37,7 @@ func (w *world) strike(f *Fault) {
 	}
 }
 
-// pick finds a host by its name, or by what it is at the moment; nil if there is
-// none.
+// pick finds a host by its name or its current role. It returns nil if there is none.
 func (w *world) pick(name string, draw uint64) *host {
 	if name == controller {
 		return w.plane
@@ -66,8 +65,8 @@ func (w *world) pick(name string, draw uint64) *host {
 
 func last(h *host) node.Position { return h.process.Log.Last() }
 
-// leader returns who leads in the latest epoch of all those who believe that they
-// lead; nil if nobody does.
+// leader returns the host with the latest epoch among those that believe they lead, or nil if none
+// does.
 func (w *world) leader() (found *host) {
 	var latest node.Epoch
 	for _, h := range w.hosts {
@@ -81,7 +80,7 @@ func (w *world) leader() (found *host) {
 	return found
 }
 
-// fired notes that a fault has happened. Who and to may be empty.
+// fired records that a fault has happened. Both who and to may be empty.
 func (w *world) fired(f *Fault, who, to, format string, args ...any) (event int) {
 	w.count(string(f.Kind), 1)
 	text := fmt.Sprintf(format, args...)
@@ -99,8 +98,8 @@ func sentence(who, to, text string) string {
 	return fmt.Sprintf("%s to %s: %s", who, to, text)
 }
 
-// lasting undoes something when its time is over, or when everything is healed;
-// and notes that then. What is for good is nothing to be mended.
+// lasting calls undo when the fault's time is up or everything is healed, and records the end in
+// events. A fault that lasts forGood is never undone.
 func (w *world) lasting(f *Fault, undo func(), events ...int) {
 	over := false
 	once := func() {
@@ -138,7 +137,7 @@ func (w *world) mend() {
 	}
 }
 
-// spoil lets operations on a disk fail.
+// spoil makes operations on a disk fail.
 func (w *world) spoil(h *host, f *Fault) {
 	if h.process == nil {
 		return
@@ -160,8 +159,7 @@ func (w *world) spoil(h *host, f *Fault) {
 	h.disk.Faults = append(h.disk.Faults, simdisk.Fault{At: h.disk.Ops() + max(f.Op, 1), Times: f.Size, Kind: kinds[f.Kind], Keep: keep})
 }
 
-// fill lets a disk be full for as long as something keeps it so, whatever becomes of
-// the process.
+// fill keeps a disk full for as long as a fault says so, even across restarts.
 func (h *host) fill() {
 	const all = 1 << 40
 	h.disk.Faults = slices.DeleteFunc(h.disk.Faults, func(f simdisk.Fault) bool { return f.Times == all })
@@ -170,7 +168,7 @@ func (h *host) fill() {
 	}
 }
 
-// weaken lets the disk or the clock of a host do worse for a while.
+// weaken makes a host's disk or clock worse for a while.
 func (w *world) weaken(h *host, f *Fault) {
 	var what *int
 	size := f.Size
@@ -188,7 +186,7 @@ func (w *world) weaken(h *host, f *Fault) {
 	w.lasting(f, func() { *what -= size; h.tick() }, event)
 }
 
-// strength says how much, in words.
+// strength describes the size of a fault in words.
 func (f *Fault) strength() string {
 	switch f.Kind {
 	case Freeze, Cut, Split, Bridge, Deaf, Mute, Flap:
@@ -201,7 +199,7 @@ func (f *Fault) strength() string {
 	return fmt.Sprintf(", %d in a thousand", f.Size)
 }
 
-// tick lets the clock of a host go as it should.
+// tick sets a host's clock to the rate that the current faults call for.
 func (h *host) tick() {
 	rate := right + int64(h.drift)
 	if h.frozen > 0 {
@@ -215,7 +213,7 @@ func (h *host) tick() {
 	h.wake()
 }
 
-// worsen lets messages, or the words of clients, do worse for a while.
+// worsen makes the network worse for a while, between nodes or for clients.
 func (w *world) worsen(f *Fault) {
 	w.net.chances[f.Kind] += f.Size
 	event := w.fired(f, "", "", "%s%s", f.Kind, f.strength())

@@ -17,21 +17,21 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// Several groups are worlds that share a course. The nodes, the client of all groups, and what ends a
-// promise are those of the steps. But there is no HTTP here. So what the server of step 08 does when
-// a promise is in the way, the client's way to the group does: it waits as long, and then calls
-// partition.Settle.
+// Each group is a world of its own, and all of them share one course. The nodes, the client of all
+// groups and the code that ends a promise come from the steps. But there is no HTTP here. So when a
+// promise is in the way, the client's way to the group stands in for the server of step 08: it
+// waits just as long, and then calls partition.Settle.
 
 // way is how a client reaches one of several groups, for one transaction. It implements partition.Remote.
 type way struct {
-	kv.Store         // nil: nobody asks for the rest of it
+	kv.Store         // nil, since nobody calls its other methods
 	in       *Client // the same client, in the world of that group
 	owner    *Client
-	all      []*way // to each group
-	id       string // of the transaction
+	all      []*way // the ways to all groups
+	id       string // the transaction's ID
 }
 
-// borders says where groups begin. The accounts are in both.
+// borders gives each group's first key. Both groups hold accounts.
 var borders = partition.Groups{{Name: "a"}, {Name: "b", From: "acct-2"}}
 
 // across returns the step's own client of all groups, for one transaction.
@@ -83,7 +83,7 @@ func (g *way) see(at *kv.Version, need mvcc.Txn, op history.Op) (reply, error) {
 	return reply{}, errors.New(op.Error)
 }
 
-// write adds a change to the log of a group when no promise is in the way of need.
+// write adds a change to a group's log as soon as no promise is in the way of need.
 func (g *way) write(change []byte, need mvcc.Txn) (kv.Version, error) {
 	for {
 		if g.in.client.numbered && g.in.client.session == "" {
@@ -106,8 +106,8 @@ func (g *way) write(change []byte, need mvcc.Txn) (kv.Version, error) {
 	}
 }
 
-// await returns when the promises that are in the way of need have ended. After half a second, it
-// ends them.
+// await returns when the promises in the way of need have ended. After half a second it ends them
+// itself.
 func (g *way) await(need mvcc.Txn) error {
 	var first promise.Promises
 	for pause := ms; pause <= 256*ms; pause *= 2 {
@@ -138,10 +138,10 @@ func (g *way) await(need mvcc.Txn) error {
 	return nil
 }
 
-// nobody is a key that nobody writes. Whoever reads it only wants to know of promises.
+// nobody is a key that nobody writes. Reading it is a way to ask about promises.
 const nobody = "-"
 
-// server is a way to a group that does not end with the client: that of another group's servers.
+// server is the way that a server takes to a group. It still works when the client has died.
 type server struct{ *way }
 
 func (s server) Post(_ context.Context, _ string, what any) (kv.Version, error) {
@@ -153,8 +153,9 @@ func (s server) Post(_ context.Context, _ string, what any) (kv.Version, error) 
 	return s.write(promise.Record(text), *p.Txn)
 }
 
-// Post implements partition.Poster. A client that dies does not hear the answer, and sends nothing
-// more. The step draws a random ID. Here the ID follows from the client and its round, so that a run repeats.
+// Post implements partition.Poster. A client that dies does not hear the answer and sends nothing
+// more. The step draws a random ID; here the ID follows from the client and its round, so that a
+// run can be repeated.
 func (g *way) Post(ctx context.Context, path string, what any) (v kv.Version, err error) {
 	p := what.(promise.Part)
 	p.ID = g.id
@@ -194,7 +195,7 @@ func (m *glimpse) Version() kv.Version { return m.at }
 
 func (m *glimpse) look(need mvcc.Txn, op history.Op) (reply, error) {
 	r, err := m.see(&m.at, need, op)
-	if _, ok := errors.AsType[held](err); ok { // and in this moment it always will
+	if _, ok := errors.AsType[held](err); ok { // and at this moment it will always be held
 		err = cmp.Or(m.await(need), txn.ErrGone)
 	}
 	return r, err
@@ -216,7 +217,7 @@ func (m *glimpse) Commit(_ context.Context, t mvcc.Txn) (kv.Version, error) {
 	return m.write(text, t)
 }
 
-// whole is a moment of all groups, and notes what a transaction was told.
+// whole is a moment of all groups. It records what a transaction was told.
 type whole struct {
 	txn.Moment
 	x *Tx
@@ -243,7 +244,7 @@ func (m whole) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 	return v, err
 }
 
-// heard notes what an error says of the transaction.
+// heard records what an error means for the transaction.
 func (x *Tx) heard(err error) {
 	_, conflict := errors.AsType[*mvcc.Conflict](err)
 	switch {
@@ -257,9 +258,9 @@ func (x *Tx) heard(err error) {
 	}
 }
 
-// blocked notes whether a promise stays open for more than two seconds while nothing is broken, every group
-// has a leader and clients ask for its keys. Since says from when on each promise that was open a moment ago
-// counts.
+// blocked checks that no promise stays open for more than two seconds while nothing is broken,
+// every group has a leader and clients ask for its keys. For each promise that was open at the
+// previous check, since holds the time from which it counts.
 func (w *world) blocked(since map[string]time.Duration) {
 	open := map[string]time.Duration{}
 	if slices.ContainsFunc(w.groups, func(g *world) bool { return g.leader() == nil }) {
@@ -273,7 +274,7 @@ func (w *world) blocked(since map[string]time.Duration) {
 		for _, p := range l.process.Machine.Map.(*promise.Map).Open {
 			open[p.ID] = cmp.Or(since[p.ID], w.now)
 			if w.now > open[p.ID]+2*sec {
-				w.find("blocked", false, "%s%v has held keys for %s for two seconds, and nothing was broken", g.name, l.id, p.ID)
+				w.find("blocked", false, "%s%v has held keys for %s for two seconds, although nothing was broken", g.name, l.id, p.ID)
 				return
 			}
 		}

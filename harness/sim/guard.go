@@ -12,61 +12,61 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// guard watches the nodes from inside, after everything that happens to one. It
-// knows every entry that was ever safe on a disk.
+// guard watches the nodes from the inside, after every event at a node. It knows every entry that
+// was ever safe on a disk.
 //
-// What it looks at are the promises of the protocol, of which no client ever
-// hears. Many of them break long before a client is told something wrong.
+// It checks the promises of the protocol itself, which no client ever hears about. Many of them
+// break long before a client is told something wrong.
 type guard struct {
 	w        *world
-	log      []slot                 // by index; 0 is unused
-	seen     []seen                 // by node
-	most     uint64                 // that was ever committed
-	latest   node.Epoch             // that anybody ever entered
-	marks    map[node.Epoch]uint64  // where each begins
-	reigns   map[node.Epoch]bool    // that somebody has led; only if the nodes elect
-	disks    map[uint64]int         // the place of every disk among the bits of entry.disks, by its number
-	leading  node.Epoch             // the latest that somebody has led; only if the nodes elect
-	promised map[int]node.Epoch     // the latest that each disk knows of, by its place
-	moments  map[node.Position]hash // what was held there by a node that began a snapshot
+	log      []slot                 // one slot per index; 0 is unused
+	seen     []seen                 // one per node
+	most     uint64                 // the highest index ever committed
+	latest   node.Epoch             // the latest epoch that any node has entered
+	marks    map[node.Epoch]uint64  // the index at which each epoch begins
+	reigns   map[node.Epoch]bool    // the epochs that have had a leader; only if the nodes elect
+	disks    map[uint64]int         // each disk's bit in entry.disks, by the disk's number
+	leading  node.Epoch             // the latest epoch that has had a leader; only if the nodes elect
+	promised map[int]node.Epoch     // the latest epoch that each disk knows of, by its bit
+	moments  map[node.Position]hash // the digest of each machine that began a snapshot, by position
 }
 
-// slot is what the guard knows of an index.
+// slot is what the guard knows about an index.
 type slot struct {
 	entries   []entry    // several, if another leader had something else there
-	committed node.Epoch // the epoch of the entry that was committed here last
-	reign     node.Epoch // and that of the leader who said so
+	committed node.Epoch // the epoch of the entry last committed here
+	reign     node.Epoch // the epoch of the leader that committed it
 }
 
 // entry is an entry that is, or was, safe on some disk.
 type entry struct {
 	epoch  node.Epoch
-	before node.Epoch // of the entry before it
-	chain  hash       // of this entry and all before it
-	disks  uint64     // a bit for each that has it, or had: see host.bit
-	who    members    // as the log up to there says
+	before node.Epoch // the epoch of the previous entry
+	chain  hash       // a hash of this entry and all earlier ones
+	disks  uint64     // one bit for each disk that has it, or had it: see host.bit
+	who    members    // the members, according to the log up to here
 }
 
 // seen is what the guard has seen of a node.
 type seen struct {
-	epoch     node.Epoch    // the latest that it has told anybody
-	known     node.Epoch    // the latest that is on its disk
-	safe      node.Position // all up to there is on its disk
+	epoch     node.Epoch    // the latest epoch it has told anybody about
+	known     node.Epoch    // the latest epoch on its disk
+	safe      node.Position // its disk has the log up to here
 	committed uint64
 	applied   uint64
-	heard     node.Epoch    // the latest of which this process was told anything
-	owes      uint64        // what was committed then
-	paid      bool          // it has applied that
-	told      uint64        // where the log of that leader ended, as it was told since
-	first     time.Duration // when it was first told, by its own clock
-	lately    time.Duration // when it was last, by its own clock
-	floor     uint64        // applied must not fall below, in this reign
+	heard     node.Epoch    // the latest epoch whose leader this process has heard from
+	owes      uint64        // the committed index when it first did
+	paid      bool          // it has applied the log up to owes
+	told      uint64        // the furthest end of that leader's log that it has been told of
+	first     time.Duration // when it first heard from that leader, by its own clock
+	lately    time.Duration // when it last did
+	floor     uint64        // applied must not fall below this during the reign
 	reign     node.Epoch
-	entered   uint64     // what was committed when this reign began
-	changed   bool       // it has begun in this turn
-	leads     node.Epoch // 0: none
-	cutting   bool       // the process has ended in a turn in which it cut its log
-	back      uint64     // to there
+	entered   uint64     // the committed index when the reign began
+	changed   bool       // the reign began in this turn
+	leads     node.Epoch // the epoch it leads; 0 if none
+	cutting   bool       // the process ended during a turn in which it cut its log
+	back      uint64     // the index to which it cut
 	torn      bool       // the end of its log has rotted
 }
 
@@ -102,7 +102,7 @@ func (g *guard) opened(h *host) {
 	s, r := g.of(h), h.process
 	e, leads := r.Epoch, r.Leads
 	if e < s.epoch {
-		g.w.fail("epoch", "%v was started again, and knows of no later epoch than %v; before, it has told others of %v", h.id, e, s.epoch)
+		g.w.fail("epoch", "%v was started again, and its latest epoch is %v, but it had already told others of %v", h.id, e, s.epoch)
 		return
 	}
 	switch last := r.Log.Last(); {
@@ -115,11 +115,11 @@ func (g *guard) opened(h *host) {
 		}
 		g.cut(h)
 	default:
-		g.w.fail("persistence", "%v was started again, and its log ends at %v; %v had been safe on its disk", h.id, last, s.safe)
+		g.w.fail("persistence", "%v was started again, and its log ends at %v, but %v had been safe on its disk", h.id, last, s.safe)
 		return
 	}
 	if at := r.Log.At(r.Applied); r.Applied > 0 && g.moments[at] != digest(r.Machine) {
-		g.w.fail("a snapshot is of one moment", "%v was started again from a snapshot of %v, which is not what a node held there", h.id, at)
+		g.w.fail("a snapshot is of one moment", "%v was started again from a snapshot of %v, which differs from what the node held at that position", h.id, at)
 		return
 	}
 	h.leads = leads
@@ -132,33 +132,32 @@ func (g *guard) opened(h *host) {
 	g.progress(h)
 }
 
-// works is called when a node begins long work, which may be to write a snapshot.
+// works is called when a node begins a long job, such as writing a snapshot.
 func (g *guard) works(h *host) {
 	if r := h.process; r.Applied > 0 && !g.stranger(h) {
 		g.moments[r.Log.At(r.Applied)] = digest(r.Machine)
 	}
 }
 
-// holds says whether the log of a node has a position.
+// holds reports whether a node's log has position p.
 func (g *guard) holds(h *host, p node.Position) bool {
 	log := h.process.Log
 	if p.Index+1 < log.First() {
-		return true // it was cut off at the front, which is for those who have it elsewhere
+		return true // cut off at the front, which only a node with a snapshot may do
 	}
 	return log.Has(p)
 }
 
-// interrupted is called when a process ends in the middle of the first half of a
-// turn. If it was about to cut its log, or has, what was safe need not be there when
-// it is started again.
+// interrupted is called when a process ends during the first half of a turn. If it was cutting its
+// log, entries that were safe may be missing after the restart.
 func (g *guard) interrupted(h *host) {
 	if s := g.of(h); !g.stranger(h) && !g.holds(h, s.safe) {
 		s.cutting, s.back = true, g.common(h).Index
 	}
 }
 
-// common returns the last position up to which the log of a node is what was safe
-// on its disk.
+// common returns the last position at which a node's log still agrees with what was safe on its
+// disk.
 func (g *guard) common(h *host) node.Position {
 	log := h.process.Log
 	for index := min(g.of(h).safe.Index, log.Synced()); ; index-- {
@@ -188,7 +187,7 @@ func (g *guard) handled(h *host) {
 	g.leads(h)
 }
 
-// cut looks whether the node has removed what was safe.
+// cut checks whether the node has removed entries that were safe.
 func (g *guard) cut(h *host) {
 	s := g.of(h)
 	if g.holds(h, s.safe) {
@@ -202,7 +201,7 @@ func (g *guard) cut(h *host) {
 	}
 	g.w.tell("%v cuts its log, which was safe up to %v, back to %v", h.id, from, s.safe)
 	if s.floor > s.safe.Index {
-		g.w.fail("applied never falls", "%v had applied %d in epoch %v, and cuts its log back to %v in the same epoch", h.id, s.floor, s.reign, s.safe)
+		g.w.fail("applied never falls", "%v had applied %d in epoch %v, but cuts its log back to %v in the same epoch", h.id, s.floor, s.reign, s.safe)
 	}
 	for i := s.safe.Index + 1; g.w.strict() && i <= from.Index; i++ {
 		if g.slot(i).committed == from.Epoch {
@@ -221,19 +220,19 @@ func (g *guard) synced(h *host, out node.Outbox) {
 	s := g.of(h)
 	if len(out.Messages)+len(out.Replies) > 0 {
 		if dirty := unsynced(h.disk); dirty != "" {
-			g.w.fail("persist before you speak", "%v speaks, and %s is not synced: %s", h.id, dirty, g.words(out))
+			g.w.fail("persist before you speak", "%v speaks before %s is synced: %s", h.id, dirty, g.words(out))
 			return
 		}
 	}
 	if saved := h.process.saved; saved != nil {
 		if at, _ := saved(); at.Index+1 < h.process.Log.First() {
-			g.w.fail("a snapshot has what the log lacks", "the log of %v begins with %d, and its snapshot ends at %v", h.id, h.process.Log.First(), at)
+			g.w.fail("a snapshot has what the log lacks", "the log of %v begins with %d, but its snapshot ends at %v", h.id, h.process.Log.First(), at)
 		}
 	}
 	g.disks[h.process.Disk] = h.bit
 	g.safe(h)
 	if m := h.process.members; m != nil && last(h) == s.safe && len(g.who(h)) > 0 && !slices.Equal(m(), g.who(h)) {
-		g.w.fail("members are in the log", "%v takes %v for the members; its log, up to %v, says %v", h.id, m(), s.safe, g.who(h))
+		g.w.fail("members are in the log", "%v believes the members are %v, but its log, up to %v, says %v", h.id, m(), s.safe, g.who(h))
 	}
 	s.known, h.leads = h.process.Epoch, h.process.Leads
 	g.promised[h.bit] = s.known
@@ -243,8 +242,8 @@ func (g *guard) synced(h *host, out node.Outbox) {
 	}
 }
 
-// unsynced returns a file that matters, and is not safe on the disk; "" if there
-// is none.
+// unsynced returns the name of a file that matters and is not safe on the disk, or "" if there is
+// none.
 func unsynced(d *simdisk.Disk) string {
 	for _, name := range d.Unsynced() {
 		if name == "epoch" || strings.HasSuffix(name, ".journal") {
@@ -261,9 +260,9 @@ func (g *guard) words(out node.Outbox) string {
 	return fmt.Sprintf("%d replies", len(out.Replies))
 }
 
-// safe looks at all entries that are safe on the disk of the node since the last
-// time. Two logs that have the same position are the same up to there; and it
-// was the leader of its epoch who had an entry first.
+// safe checks the entries that have become safe on the node's disk since the last call. Two logs
+// that have the same position must be the same up to there. And the first node to have an entry
+// must be the leader of its epoch.
 func (g *guard) safe(h *host) {
 	s, log := g.of(h), h.process.Log
 	to := log.Synced()
@@ -271,7 +270,7 @@ func (g *guard) safe(h *host) {
 		return
 	}
 	from := s.safe.Index + 1
-	for ; from < log.First(); from++ { // a snapshot stands for these
+	for ; from < log.First(); from++ { // a snapshot covers these
 		s.safe = log.At(from)
 		g.keeps(h, g.slot(from).find(s.safe.Epoch))
 	}
@@ -291,7 +290,7 @@ func (g *guard) entry(h *host, s *seen, e *node.Entry) bool {
 	known, chain, who := g.follow(e, s.safe.Epoch)
 	switch {
 	case known == nil && e.Epoch.Leader() != h.id:
-		g.w.fail("log matching", "%v has entry %v on its disk, and %v, which leads that epoch, never had", h.id, e.Position, e.Epoch.Leader())
+		g.w.fail("log matching", "%v has entry %v on its disk, but %v, which leads that epoch, never had it", h.id, e.Position, e.Epoch.Leader())
 		return false
 	case known == nil:
 		slot.entries = append(slot.entries, entry{epoch: e.Epoch, before: s.safe.Epoch, chain: chain, who: who.after(e)})
@@ -301,13 +300,13 @@ func (g *guard) entry(h *host, s *seen, e *node.Entry) bool {
 		}
 		g.counted(e)
 	case known.chain != chain:
-		g.w.fail("log matching", "the log of %v up to %v is not what it is elsewhere", h.id, e.Position)
+		g.w.fail("log matching", "the log of %v up to %v differs from the same log on other nodes", h.id, e.Position)
 		return false
 	case e.Epoch < s.known && g.marks[s.known] > 0 && e.Index >= g.marks[s.known]:
 		g.w.fail("a replaced leader is not followed", "%v knew of epoch %v, which begins at %d, and then took %v", h.id, s.known, g.marks[s.known], e.Position)
 		return false
 	case e.Epoch < s.safe.Epoch:
-		g.w.fail("log matching", "in the log of %v comes %v after %v", h.id, e.Position, s.safe)
+		g.w.fail("log matching", "in the log of %v, %v comes after %v", h.id, e.Position, s.safe)
 		return false
 	}
 	g.keeps(h, known)
@@ -315,28 +314,28 @@ func (g *guard) entry(h *host, s *seen, e *node.Entry) bool {
 	return true
 }
 
-// keeps notes that the disk of a node has an entry, if that disk counts.
+// keeps records that a node's disk has an entry, if that disk counts.
 func (g *guard) keeps(h *host, known *entry) {
 	if known != nil && (!h.learns() || g.w.system.elects) {
 		known.disks |= 1 << h.bit
 	}
 }
 
-// progress looks at what is committed and applied.
+// progress checks a node's committed and applied indexes.
 func (g *guard) progress(h *host) {
 	s, r := g.of(h), h.process
 	reign, leads := r.Epoch, r.Leads
-	if s.changed && !leads { // what it knows to be committed it may know from an earlier one
+	if s.changed && !leads { // it may have learnt its committed index in an earlier reign
 		reign = 0
 	}
 	s.changed = false
 	committed, applied := r.Committed, r.Applied
 	switch {
 	case applied < s.applied:
-		g.w.fail("applied never falls", "%v had applied %d, and has applied %d now", h.id, s.applied, applied)
+		g.w.fail("applied never falls", "%v had applied %d, but is now back at %d", h.id, s.applied, applied)
 		return
 	case applied > committed || applied > s.safe.Index:
-		g.w.fail("applied is committed and safe", "%v has applied %d; committed is %d, and safe %v", h.id, applied, committed, s.safe)
+		g.w.fail("applied is committed and safe", "%v has applied %d, but its log is committed up to %d and safe up to %v", h.id, applied, committed, s.safe)
 		return
 	}
 	for i := max(s.committed+1, r.Log.First()); i <= committed; i++ {
@@ -355,7 +354,7 @@ func (g *guard) progress(h *host) {
 	g.snapshots(h)
 }
 
-// snapshots counts those that a node makes and is sent.
+// snapshots counts the snapshots that a node makes and receives.
 func (g *guard) snapshots(h *host) {
 	made, fetched := h.process.status.Written, h.process.status.Fetched
 	if made > h.made {
@@ -368,19 +367,19 @@ func (g *guard) snapshots(h *host) {
 	h.made, h.fetched = made, fetched
 }
 
-// commit looks at an entry that a node says is committed.
+// commit checks an entry that a node says is committed.
 func (g *guard) commit(h *host, index uint64, reign node.Epoch, leads bool) bool {
 	e := h.process.Log.At(index).Epoch
 	slot := g.slot(index)
 	known := slot.find(e)
 	switch {
 	case slot.committed != 0 && slot.committed != e && (slot.reign == reign && reign != 0 || g.w.strict()):
-		g.w.fail("committed entries stay", "%v says that %v is committed; entry %d of epoch %v was, in epoch %v", h.id, node.Position{Index: index, Epoch: e}, index, slot.committed, slot.reign)
+		g.w.fail("committed entries stay", "%v says that %v is committed, but entry %d of epoch %v was committed in epoch %v", h.id, node.Position{Index: index, Epoch: e}, index, slot.committed, slot.reign)
 		return false
 	case leads && !g.enough(h, node.Position{Index: index, Epoch: e}, known):
 		return false
 	case !leads && slot.committed == 0:
-		g.w.fail("committed by the leader", "%v says that %v is committed, and nobody who leads has said so", h.id, node.Position{Index: index, Epoch: e})
+		g.w.fail("committed by the leader", "%v says that %v is committed, but no leader has said so", h.id, node.Position{Index: index, Epoch: e})
 		return false
 	}
 	if leads || slot.committed == 0 {
@@ -389,8 +388,7 @@ func (g *guard) commit(h *host, index uint64, reign node.Epoch, leads bool) bool
 	return true
 }
 
-// enough says whether an entry that a leader commits is on as many disks as are
-// promised.
+// enough reports whether an entry that a leader commits is on as many disks as promised.
 func (g *guard) enough(h *host, p node.Position, known *entry) bool {
 	n, need := 0, g.w.plan.Acks
 	if known != nil && g.w.system.elects {

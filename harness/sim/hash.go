@@ -5,8 +5,7 @@ import (
 	"math/bits"
 )
 
-// hash is a number that differs, in all likelihood, when anything that was added
-// to it does.
+// hash is a running checksum. If anything added to it differs, the sum almost certainly does too.
 type hash uint64
 
 func (h *hash) add(x uint64) {
@@ -16,5 +15,5 @@ func (h *hash) add(x uint64) {
 
 var seed = maphash.MakeSeed()
 
-// bytes adds some. The sum is another one in another process: it is only to be compared.
+// bytes adds b. The sum differs from process to process, so it is good only for comparing.
 func (h *hash) bytes(b []byte) { h.add(maphash.Bytes(seed, b)) }

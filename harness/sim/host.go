@@ -16,67 +16,67 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// host is a machine, and the process on it that is a node. It does what
+// host is a machine, together with the node process that runs on it. It does in the simulation what
 // node.Loop does for real.
 //
 // Invariants:
-//   - process is nil while none runs.
-//   - While busy, a turn is under way, and nothing is told to the node.
-//   - What happens to a process that is not the present one, happens to nobody:
-//     every event compares its number with life.
+//   - process is nil while no process runs.
+//   - While busy is set, a turn is under way and the node gets no input.
+//   - An event meant for an earlier process has no effect: every event compares its process's
+//     number with life.
 type host struct {
 	w       *world
 	id      node.ID
 	name    string // id.String()
 	disk    *simdisk.Disk
 	clock   clock
-	drift   int        // of the clock, in millionths
-	frozen  int        // how many faults stop it
-	env     *rand.Rand // what the node draws
-	rng     *rand.Rand // what its disk draws
+	drift   int        // the clock's drift, in millionths
+	frozen  int        // how many faults stop the clock
+	env     *rand.Rand // randomness for the node
+	rng     *rand.Rand // randomness for its disk
 	process *process
 	life    int // counts processes
 	address string
-	book    map[node.ID]string // the addresses that its process knows; others are where they were at first
-	bit     int                // stands for its disk: see entry.disks
+	book    map[node.ID]string // the addresses its process has learnt; other nodes are where they began
+	bit     int                // its disk's bit in entry.disks
 
-	gone     bool          // it has no disk any more, and gets none
-	amnesiac bool          // its disk is a new one, and lacks what was committed
+	gone     bool          // it has lost its disk and will not get another
+	amnesiac bool          // its disk is new and still lacks committed entries
 	rotten   bool          // its disk was damaged
 	leads    bool          // its disk says that it leads
-	absent   bool          // it has not been there yet
+	absent   bool          // it has not joined yet
 	withheld bool          // the operator does not let it start
 	full     int           // how many faults keep its disk full
-	strange  node.Position // where the log of the other cluster ends whose disk it has; 0: it has its own
+	strange  node.Position // if it has another cluster's disk, the end of that log; otherwise zero
 
 	paused int      // how many faults stop the process
-	held   []func() // what it does when it goes on
-	door   []func() // who wants to come in then
+	held   []func() // events held up by the pause
+	door   []func() // clients held up by the pause
 	busy   bool
 	due    bool          // a turn is about to begin
-	timer  time.Duration // when it will be looked whether one is due; 0: not at all
+	timer  time.Duration // when to check whether a turn is due; 0 means never
 
 	queue   *queue.Queue[*request]
 	inbox   []any
-	bytes   int // of messages in inbox
+	bytes   int // the size of the messages in inbox
 	waiting map[uint64]*request
-	slow    int // how many times as long the disk takes; 0 is once
+	slow    int // how many times as long the disk takes; 0 means normal speed
 	strike  *strike
 
-	queued   int // bytes in the queue, ever, at most
-	replayed int // bytes that were read at the last start
+	queued   int // the most bytes its queue has ever held
+	replayed int // bytes read at the last start
 	joining  bool
-	goal     uint64 // what was committed when it joined
-	fed      int    // bytes that were sent to it while it was joining
+	goal     uint64 // the committed index when it joined
+	fed      int    // bytes sent to it while it was joining
 	shipped  int    // bytes of messages with entries that were sent to it, whether they arrived or not
-	fetched  int    // snapshots that this process has been sent
-	made     int    // and made
+	fetched  int    // snapshots this process has received
+	made     int    // snapshots it has made
 
-	placed history.Event // the last that was said of where it is
-	band   int           // the event that began when it ended; 0: none
+	placed history.Event // the last position event recorded for it
+	band   int           // the event that began when the process ended; 0 if none
 }
 
-// What a node.Loop has room for by default, and how much of it it takes at once.
+// The default capacity of a node.Loop, and how much it takes in one turn.
 const (
 	inboxBytes = 32 << 20
 	batchItems = 1000
@@ -90,16 +90,16 @@ func newHost(w *world, id node.ID) *host {
 	}
 }
 
-// learns says whether the node only learns, and is never counted.
+// learns reports whether the node joins as a learner, which does not count.
 func (h *host) learns() bool { return int(h.id) > h.w.plan.Nodes }
 
-// env is what the node may know of the world: it is a node.Env.
+// env is everything the node may know about the world. It implements node.Env.
 type env struct{ h *host }
 
 func (e env) Now() time.Duration { return e.h.clock.at(e.h.w.now) }
 func (e env) Rand() uint64       { return e.h.env.Uint64() }
 
-// Table is told where a member hears others.
+// Table records a member's address.
 func (e env) Table(id node.ID, address string) { e.h.book[id] = address }
 
 // knows reports whether the process knows the address of another node.
@@ -107,8 +107,8 @@ func (h *host) knows(other *host) bool {
 	return cmp.Or(h.book[other.id], other.name) == other.address
 }
 
-// Start lets work take a while. What it finds is as it is at one moment in that
-// time, and the node hears of it at the end.
+// Start makes work take a while. The work itself runs at a single instant within that time, and the
+// node hears of it at the end.
 func (e env) Start(work, done func()) {
 	h := e.h
 	h.w.guard.works(h)
@@ -129,8 +129,8 @@ func (e env) Start(work, done func()) {
 	})
 }
 
-// during lets something happen in the present process, if it still runs then;
-// and if it is paused then, when it goes on.
+// during schedules do for the current process. If that process has ended by then, nothing happens;
+// if it is paused, do waits until it resumes.
 func (h *host) during(d time.Duration, do func()) {
 	life := h.life
 	h.w.after(d, func() {
@@ -145,7 +145,7 @@ func (h *host) during(d time.Duration, do func()) {
 	})
 }
 
-// start starts a process on what is on the disk.
+// start starts a process on the host's disk.
 func (h *host) start(fresh bool) {
 	h.life++
 	h.busy, h.due, h.timer = false, false, 0
@@ -173,7 +173,7 @@ func (h *host) start(fresh bool) {
 	h.refuseLate()
 }
 
-// receive takes a message from another node, if there is room.
+// receive takes a message from another node. It reports whether there was room.
 func (h *host) receive(m node.Message) bool {
 	size := sizeOf(m)
 	if h.bytes > 0 && h.bytes+size > inboxBytes {
@@ -188,8 +188,7 @@ func (h *host) receive(m node.Message) bool {
 	return true
 }
 
-// admit takes a request of a client: a read is answered now if it can be, a
-// write waits in the queue.
+// admit takes a client's request. A read goes straight to the node; a write waits in the queue.
 func (h *host) admit(r *request) {
 	if h.paused > 0 {
 		h.door = append(h.door, func() { h.admit(r) })
@@ -215,7 +214,7 @@ func (h *host) admit(r *request) {
 	h.rouse()
 }
 
-// giveUp is told that nobody waits for the answer to a request any longer.
+// giveUp is called when the client has stopped waiting for the answer to r.
 func (h *host) giveUp(r *request) {
 	if h.process == nil || h.waiting[r.id] != r {
 		return
@@ -226,8 +225,7 @@ func (h *host) giveUp(r *request) {
 	}
 }
 
-// refuseLate refuses writes that have waited for too long, also while a sync
-// takes its time.
+// refuseLate refuses writes that have waited too long, even during a slow sync.
 func (h *host) refuseLate() {
 	h.during(250*time.Millisecond, func() {
 		h.refuse(h.queue.Late(h.w.wall()))
@@ -239,12 +237,12 @@ func (h *host) refuse(late []*request) {
 	for _, r := range late {
 		h.w.count("writes late", 1)
 		delete(h.waiting, r.id)
-		h.w.answer(r, answer{reply: reply{Err: fmt.Errorf("it has waited for too long in the queue: %w", kv.ErrOverloaded)}})
+		h.w.answer(r, answer{reply: reply{Err: fmt.Errorf("it waited too long in the queue: %w", kv.ErrOverloaded)}})
 	}
 }
 
-// rouse lets a turn begin in a moment, if none is under way. Who arrives in that
-// moment comes along.
+// rouse begins a turn in a moment, unless one is under way. Anything that arrives during that
+// moment joins the same turn.
 func (h *host) rouse() {
 	if h.busy || h.due || h.process == nil {
 		return
@@ -260,7 +258,7 @@ func (h *host) turn() {
 	batch := h.batch()
 	h.w.guard.hears(h, batch)
 	dirty := h.process.handle(batch)
-	if h.strike.over() { // what it did since then has never happened, and nobody judges it
+	if h.strike.over() { // whatever it did after the crash never happened, so it is not judged
 		h.w.guard.interrupted(h)
 		h.struck()
 		return
@@ -274,7 +272,7 @@ func (h *host) turn() {
 	h.sync()
 }
 
-// batch takes everything that has arrived. It is valid until anything more does.
+// batch takes everything that has arrived. The slice is valid until more arrives.
 func (h *host) batch() []any {
 	writes, late := h.queue.Take(batchItems, batchBytes, h.w.wall())
 	h.refuse(late)
@@ -325,7 +323,7 @@ func (h *host) sync() {
 	h.wake()
 }
 
-// wake begins a turn when the node wants one, or sees to it that one will begin.
+// wake begins a turn if the node wants one now, or sets a timer for when it will.
 func (h *host) wake() {
 	if h.busy || h.due || h.process == nil {
 		return
@@ -347,7 +345,7 @@ func (h *host) wake() {
 	}
 }
 
-// die ends the process. What comes next finds that disk.
+// die ends the process and leaves disk for the next one.
 func (h *host) die(disk *simdisk.Disk) {
 	h.w.trace.add(h.disk.Hash())
 	h.disk = disk

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// known are the checkers that need to know nothing but the history.
+// known returns the checkers that need nothing but the history.
 func known() map[string]check.Checker {
 	return map[string]check.Checker{
 		"empty":                         check.StartedEmpty,
@@ -31,7 +31,7 @@ func known() map[string]check.Checker {
 	}
 }
 
-// judges has the checkers that can judge a run, by name.
+// judges returns the checkers that can judge a run, by name.
 func (w *world) judges() map[string]check.Checker {
 	all, p := known(), w.plan
 	there := w.many(func(h *host) bool { return !h.gone && !h.absent })
@@ -44,8 +44,8 @@ func (w *world) judges() map[string]check.Checker {
 	return all
 }
 
-// Checkers returns the checkers of a history that was recorded in this world. What
-// needs more than the history was judged when it was recorded, and is read back.
+// Checkers returns the checkers for a history recorded in this world. Promises that need more than
+// the history were judged during the recording, and those verdicts are read back.
 func (s Scenario) Checkers(column string) (checkers []check.Checker) {
 	all := known()
 	for _, name := range s.judges(column) {
@@ -58,11 +58,10 @@ func (s Scenario) Checkers(column string) (checkers []check.Checker) {
 	return append(checkers, check.Witness("coverage"), check.Witness(inside))
 }
 
-// inside is the name of all that is promised inside of a cluster, of which no
-// client ever hears.
+// inside is the name for all the promises made inside a cluster, which no client ever hears about.
 const inside = "inside"
 
-// record adds to the history what the checkers have said.
+// record adds the checkers' findings to the history.
 func (w *world) record(findings []check.Finding) {
 	for _, f := range findings {
 		e := history.Event{Kind: "seen", Node: f.Checker, Text: "as promised"}
@@ -82,8 +81,8 @@ func (w *world) record(findings []check.Finding) {
 	}
 }
 
-// judge lets the checkers of the scenario look at the history, unless the run
-// has ended by a broken promise of its own.
+// judge runs the scenario's checkers on the history, unless a broken promise has already ended the
+// run.
 func (w *world) judge(h *history.History) []check.Finding {
 	if w.failure != nil {
 		return []check.Finding{*w.failure}
@@ -116,7 +115,7 @@ func (w *world) judge(h *history.History) []check.Finding {
 	return findings
 }
 
-// only lets a checker see some of the operations.
+// only shows a checker only the wanted operations.
 func only(wanted func(history.Op) bool, c check.Checker) check.Checker {
 	unwanted := func(op history.Op) bool { return !wanted(op) }
 	return func(h *history.History) check.Finding {
@@ -129,17 +128,17 @@ func only(wanted func(history.Op) bool, c check.Checker) check.Checker {
 	}
 }
 
-// undisturbed are operations that were surely answered before the faults began,
-// or called after they were mended.
+// undisturbed reports whether op was called well before the faults began, or after they began; the
+// checker picks the quiet phases among those.
 func (w *world) undisturbed(op history.Op) bool {
 	long := 100 * time.Millisecond
-	if op.Kind == history.Txn { // which asks for several things, and may sleep between them
+	if op.Kind == history.Txn { // a transaction makes several requests and may sleep between them
 		long = 400 * time.Millisecond
 	}
 	return op.Call < int64(w.begun-long) || op.Call > int64(w.begun)
 }
 
-// fresh are writes, reads at the leader, and transactions.
+// fresh reports whether op is a write, a transaction, or a read that must be up to date.
 func fresh(op history.Op) bool { return op.Level == "" || op.Kind == history.Txn }
 
 func notStale(op history.Op) bool { return op.Level != string(replication.Stale) }

@@ -3,51 +3,51 @@ package sim
 // Kind is what goes wrong, or what an operator does.
 type Kind string
 
-// The kinds of fault. Where nothing else is said, Node is who it happens to, and
-// For is how long it lasts or, if a process ends, when it is started again; 0 is
-// until everything is healed.
+// The kinds of fault. Unless a comment says otherwise, Node is the victim and For is how long the
+// fault lasts; 0 means until everything is healed. If the fault ends a process, For is the time
+// until the restart.
 const (
-	Kill     Kind = "kill"      // the process ends, and the machine runs on
-	Power    Kind = "power"     // the power goes; what was not synced is kept or lost
-	PowerAll Kind = "power-all" // that of all nodes at once; they come back one after another, within For
-	DiskGone Kind = "disk-gone" // the disk is broken; another one, empty, takes its place after For; 0 is never
-	Stranger Kind = "stranger"  // the process is started again, with a disk of another cluster
+	Kill     Kind = "kill"      // the process ends, but the machine keeps running
+	Power    Kind = "power"     // the power fails; unsynced data may be kept or lost
+	PowerAll Kind = "power-all" // the power fails at all nodes at once; they come back one by one, within For
+	DiskGone Kind = "disk-gone" // the disk breaks; an empty disk replaces it after For, or never if For is 0
+	Stranger Kind = "stranger"  // the process is restarted with a disk from another cluster
 	Pause    Kind = "pause"     // the process does nothing
-	Rot      Kind = "rot"       // the process ends, and a bit flips in what was safe on its disk
-	RotEnd   Kind = "rot-end"   // likewise, in the last frame of its journal, which then looks as if it had never been completed
+	Rot      Kind = "rot"       // the process ends, and a bit flips in data that was safe on its disk
+	RotEnd   Kind = "rot-end"   // likewise, in the last frame of its journal, which then looks unfinished
 
-	SlowDisk   Kind = "slow-disk"   // a sync takes Size times as long; to write or read a snapshot takes up to that
+	SlowDisk   Kind = "slow-disk"   // a sync takes Size times as long; writing or reading a snapshot, up to Size times
 	DiskError  Kind = "disk-error"  // Size operations fail, beginning with the Op-th
-	DiskFull   Kind = "disk-full"   // likewise, if they need room; or all that do, for so long
-	ShortWrite Kind = "short-write" // likewise, if they write; some of it is written
-	FailedSync Kind = "failed-sync" // likewise, if they sync; what was to be synced is given up
+	DiskFull   Kind = "disk-full"   // likewise, if they need space; if For is set, all such operations fail for that long
+	ShortWrite Kind = "short-write" // likewise, if they write; part of the data is written
+	FailedSync Kind = "failed-sync" // likewise, if they sync; the unsynced data is given up
 
 	Cut      Kind = "cut"       // nothing gets from Node to To
-	Split    Kind = "split"     // nothing gets from Node, and Size-1 others, to the rest, nor back
-	Bridge   Kind = "bridge"    // two halves cannot reach each other, and Node can reach both
+	Split    Kind = "split"     // Node and Size-1 others are cut off from the rest, in both directions
+	Bridge   Kind = "bridge"    // two halves cannot reach each other, but Node can reach both
 	Deaf     Kind = "deaf"      // nothing gets to Node
 	Mute     Kind = "mute"      // nothing gets from Node
-	Flap     Kind = "flap"      // nothing gets from Node to To, now and then
-	SlowLink Kind = "slow-link" // from Node to To, or to all others and back, everything takes Size times as long
-	Loss     Kind = "loss"      // of a thousand messages, Size are lost
-	Batches  Kind = "batches"   // of a thousand turns, Size lose all that they send to a node
-	Twice    Kind = "twice"     // of a thousand messages, Size come twice
-	Late     Kind = "late"      // of a thousand messages, Size are overtaken by later ones
+	Flap     Kind = "flap"      // the link from Node to To comes and goes
+	SlowLink Kind = "slow-link" // messages from Node to To (without To: to and from all others) take Size times as long
+	Loss     Kind = "loss"      // Size messages in a thousand are lost
+	Batches  Kind = "batches"   // Size turns in a thousand lose everything they send to a node
+	Twice    Kind = "twice"     // Size messages in a thousand arrive twice
+	Late     Kind = "late"      // Size messages in a thousand are overtaken by later ones
 
-	LoseRequest Kind = "lose-request" // of a thousand requests of clients, Size are lost
-	LoseReply   Kind = "lose-reply"   // of a thousand answers to clients, Size are lost
-	LateClients Kind = "late-clients" // of a thousand of both, Size come late
+	LoseRequest Kind = "lose-request" // Size client requests in a thousand are lost
+	LoseReply   Kind = "lose-reply"   // Size replies in a thousand are lost
+	LateClients Kind = "late-clients" // Size requests and replies in a thousand arrive late
 
-	Drift  Kind = "drift"  // the clock of Node goes by Size millionths too fast or, below 0, too slow
-	Freeze Kind = "freeze" // the clock of Node stands still
+	Drift  Kind = "drift"  // Node's clock runs Size millionths fast, or slow if Size is negative
+	Freeze Kind = "freeze" // Node's clock stops
 
-	Promote  Kind = "promote"   // the operator makes Node the leader, and looks at nothing
-	Appoint  Kind = "appoint"   // the operator makes the best of those the leader whom Node cannot reach, and leaves Node alone
-	Takeover Kind = "takeover"  // the operator replaces the leader, as it ought to be done
-	Join     Kind = "join"      // a node that was not there is started; a learner is made known to the leader, and counts if Size is not 0
-	Leave    Kind = "leave"     // a node is made a member no longer, and ended For later; if Size is not 0, nobody looks whether the others can do without it
-	Move     Kind = "move"      // the process ends, and is started again at another address
-	HandOver Kind = "hand-over" // Node is asked to let another one lead
+	Promote  Kind = "promote"   // the operator makes Node the leader without checking anything
+	Appoint  Kind = "appoint"   // the operator promotes the best node that Node cannot reach and leaves Node alone
+	Takeover Kind = "takeover"  // the operator replaces the leader by the book
+	Join     Kind = "join"      // a new node starts; a learner is introduced to the leader, and will count if Size is not 0
+	Leave    Kind = "leave"     // a member is removed, and ended after For; if Size is not 0, nobody checks that it can be spared
+	Move     Kind = "move"      // the process is restarted at another address
+	HandOver Kind = "hand-over" // Node is asked to let another node lead
 )
 
 var kinds = []Kind{
@@ -56,17 +56,17 @@ var kinds = []Kind{
 	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver,
 }
 
-// forGood is how long something lasts that is not healed with all the rest: a thin
-// line is what some have.
+// forGood is the duration of a fault that is not healed with the rest: some people have to live
+// with a thin line.
 const forGood = Span(-1)
 
-// operated are the kinds that are an operator's, where the nodes do not elect.
+// operated are the kinds that an operator carries out where the nodes do not elect.
 var operated = []Kind{Promote, Appoint, Takeover}
 
-// A name says who it happens to: n2, or one of these, as it is at the moment.
+// A fault names its victim either directly, like n2, or by its role at that moment.
 const (
-	leader     = "leader"   // who leads, in the latest epoch
-	follower   = "follower" // any other that runs
+	leader     = "leader"   // the leader of the latest epoch
+	follower   = "follower" // any other running node
 	controller = "plane"    // the control plane
-	laggard    = "laggard"  // of the others, the one whose log is worth least
+	laggard    = "laggard"  // the follower whose log is worth least (earliest last epoch, then shortest)
 )

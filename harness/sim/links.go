@@ -37,7 +37,7 @@ func (w *world) disconnect(h *host, f *Fault) {
 	}
 	by, over := 1, false
 	change(by)
-	var flap func() // joins the links and cuts them again, in turn
+	var flap func() // restores and cuts the links in turn
 	flap = func() {
 		w.after(time.Duration(20+w.net.rng.IntN(200))*time.Millisecond, func() {
 			if !over {
@@ -58,7 +58,7 @@ func (w *world) disconnect(h *host, f *Fault) {
 	}, events...)
 }
 
-// links returns the links that a fault is about.
+// links returns the links that a fault affects.
 func (w *world) links(h, to *host, f *Fault) (links [][2]node.ID) {
 	side := w.side(h, f)
 	for _, a := range w.all {
@@ -86,8 +86,8 @@ func (w *world) links(h, to *host, f *Fault) (links [][2]node.ID) {
 	return links
 }
 
-// side draws who is on the side of h: so many that they are f.Size, or half of
-// the others.
+// side draws the nodes on h's side of a split: f.Size of them including h, or for a Bridge, h and
+// half of the others.
 func (w *world) side(h *host, f *Fault) []bool {
 	size := f.Size
 	if f.Kind == Bridge {
@@ -104,19 +104,18 @@ func (w *world) side(h *host, f *Fault) []bool {
 	return side
 }
 
-// peace asks whether there were more leaders than reasons for another one. Whatever
-// happens to links, a leader may be replaced when it begins, and when it is over.
+// peace checks that there were no more new leaders than reasons for them. Each link fault gives two
+// reasons: one when it begins and one when it ends.
 func (w *world) peace() {
 	reasons := len(slices.DeleteFunc(slices.Clone(w.plan.Faults), func(f Fault) bool {
 		return !slices.Contains([]Kind{Cut, Split, Bridge, Deaf, Mute, Flap}, f.Kind)
 	}))
-	w.find("peace", w.leaders <= 2*reasons, "there were %d new leaders, and %d times something was wrong with links", w.leaders, reasons)
+	w.find("peace", w.leaders <= 2*reasons, "there were %d new leaders, but only %d link faults", w.leaders, reasons)
 }
 
-// seated asks whether the leader was left alone, where nothing was wrong with it but
-// that it did not hear one of the others.
+// seated checks that a healthy leader kept its seat, even if it could not hear one of the others.
 func (w *world) seated() {
 	about := func(f Fault) bool { return f.Node == leader || f.To == leader }
 	w.find("seated", w.leaders == 0 || slices.ContainsFunc(w.plan.Faults, about),
-		"nothing was wrong with the leader, and %d times another node began to lead", w.leaders)
+		"nothing was wrong with the leader, but another node took over %d times", w.leaders)
 }

@@ -6,7 +6,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// event adds an event to the history, as of now, and returns its number.
+// event adds an event to the history at the current time and returns its number.
 func (w *world) event(e history.Event) int {
 	e.At = int64(w.now)
 	if e.Node != "" {
@@ -19,7 +19,8 @@ func (w *world) event(e history.Event) int {
 	return len(w.events) - 1
 }
 
-// sent adds a message to the history, if that is wanted. It returns its number.
+// sent adds a message to a detailed history and returns its number. If the history is not detailed,
+// it returns -1.
 func (w *world) sent(m node.Message) int {
 	if !w.detailed {
 		return -1
@@ -27,14 +28,14 @@ func (w *world) sent(m node.Message) int {
 	return w.event(history.Event{Kind: history.Message, Node: m.From.String(), To: m.To.String(), Text: script.Message(m.Body)})
 }
 
-// arrived notes that a message has arrived.
+// arrived records that a message has arrived.
 func (w *world) arrived(event int) {
 	if event >= 0 {
 		w.events[event].Until = int64(w.now)
 	}
 }
 
-// place adds to the history how far a node is, if that is wanted, and new.
+// place adds a node's position to a detailed history, if the position has changed.
 func (w *world) place(h *host) {
 	if !w.detailed {
 		return
@@ -45,7 +46,7 @@ func (w *world) place(h *host) {
 	}
 }
 
-// position says how far a node is.
+// position returns an event that says how far a node has got.
 func (h *host) position() history.Event {
 	p := h.process
 	return history.Event{

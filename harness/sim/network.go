@@ -9,32 +9,32 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// network brings messages from node to node, and between clients and nodes. It
-// loses them, brings them twice, and lets later ones overtake earlier ones.
+// network carries messages between nodes, and between clients and nodes. It loses some, delivers
+// some twice, and lets some overtake others.
 type network struct {
 	rng     *rand.Rand
 	links   [maxNodes + 2][maxNodes + 2]link // from, to
-	chances map[Kind]int                     // how bad it is, in a thousand
+	chances map[Kind]int                     // the chance of each kind of fault, in thousandths
 }
 
-// link is one way from one node to another.
+// link is one direction of the connection between two nodes.
 type link struct {
 	cut  int           // how many faults cut it
-	slow int           // how many times as long everything takes; 0 is once
-	last time.Duration // when the last message arrives, or has arrived
-	turn time.Duration // in which the last was sent
-	gone bool          // with all that was sent in that turn
+	slow int           // how many times as long messages take; 0 means normal speed
+	last time.Duration // the arrival time of the last message
+	turn time.Duration // the time of the turn that sent the last message
+	gone bool          // all messages of that turn are lost
 }
 
-// Delays of messages: most take about a millisecond, some ten, and those that
-// are late up to half a second.
+// Message delays. Most messages take about a millisecond, a few take ten, and late ones take up to
+// half a second.
 const (
 	fastest  = 200 * time.Microsecond
 	usual    = time.Millisecond
 	lateness = 500 * time.Millisecond
 )
 
-// delay draws one; late is what may make it worse.
+// delay draws a delay. The fault late, if it strikes, makes it longer.
 func (n *network) delay(late Kind) time.Duration {
 	d := fastest + time.Duration(n.rng.Int64N(int64(usual)))
 	if n.rng.IntN(1000) >= 990 {
@@ -48,7 +48,7 @@ func (n *network) delay(late Kind) time.Duration {
 
 func (n *network) happens(k Kind) bool { return n.chances[k] > 0 && n.rng.IntN(1000) < n.chances[k] }
 
-// send brings a message on its way.
+// send puts a message on its way.
 func (w *world) send(m node.Message) {
 	n := &w.net
 	l := &n.links[m.From][m.To]
@@ -79,7 +79,7 @@ func (w *world) send(m node.Message) {
 	}
 }
 
-// deliver lets a message arrive, if it still can.
+// deliver delivers a message, if it can still get through.
 func (w *world) deliver(m node.Message, event int) {
 	to := w.all[m.To-1]
 	if to.paused > 0 {
@@ -97,25 +97,24 @@ func (w *world) deliver(m node.Message, event int) {
 	w.arrived(event)
 }
 
-// request is what a client asks of a node, once.
+// request is one try of a client at one node.
 type request struct {
 	client *client
 	host   *host
-	id     uint64                 // within the node
+	id     uint64                 // unique within the node
 	asks   any                    // a machine.Request or a query
-	place  *queue.Place[*request] // in the queue of the node, if it is a write
+	place  *queue.Place[*request] // its place in the node's queue, if it is a write
 	moment *moment
 }
 
-// answer is what comes back. Without a reply, the node could not be reached, or
-// it died.
+// answer is what comes back to a client. If it has no reply, the node was unreachable or died.
 type answer struct {
 	reply   reply
-	refused bool // nothing has happened
-	broken  bool // who knows
+	refused bool // the request had no effect
+	broken  bool // the request may or may not have taken effect
 }
 
-// ask brings a request on its way to a node.
+// ask sends a request to a node.
 func (w *world) ask(r *request) {
 	if w.net.happens(LoseRequest) {
 		w.count("requests lost", 1)
@@ -130,7 +129,7 @@ func (w *world) ask(r *request) {
 	})
 }
 
-// answer brings an answer on its way to the client.
+// answer sends an answer to the client.
 func (w *world) answer(r *request, a answer) {
 	if !a.refused && w.net.happens(LoseReply) {
 		w.count("replies lost", 1)

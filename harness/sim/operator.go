@@ -9,15 +9,15 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// The operator. He can reach every machine that runs, and knows which do.
+// The operator can reach every running machine and knows which machines are running.
 
-// attention is how often he looks.
+// attention is how often the operator looks at the cluster.
 const attention = 300 * time.Millisecond
 
-// call is an input that lets a node do something.
-func call(f func() error) any { return func() { _ = f() } } // if it cannot, the operator will see
+// call returns an input that makes a node run f.
+func call(f func() error) any { return func() { _ = f() } } // if it fails, the operator will notice
 
-// operate lets the operator do what a plan says.
+// operate has the operator carry out a step of the plan.
 func (w *world) operate(h *host, f *Fault) {
 	switch f.Kind {
 	case Takeover:
@@ -41,7 +41,7 @@ func (w *world) operate(h *host, f *Fault) {
 	case HandOver:
 		if h.process != nil {
 			w.count(string(HandOver), 1)
-			w.does(h, "%v is to let another node lead", h.id)
+			w.does(h, "asks %v to let another node lead", h.id)
 			h.inbox = append(h.inbox, call(h.process.handOver))
 			h.rouse()
 		}
@@ -58,14 +58,14 @@ func (w *world) operate(h *host, f *Fault) {
 	}
 }
 
-// does notes what the operator does.
+// does records an action of the operator.
 func (w *world) does(h *host, format string, args ...any) {
 	w.tell("the operator: "+format, args...)
 	w.event(history.Event{Kind: "note", Node: h.id.String(), Text: w.story[len(w.story)-1].text})
 }
 
-// best returns the host whose log is worth most, of those that run; of those
-// whom except cannot reach, if that is not nil.
+// best returns the running host whose log is worth most (latest last epoch, then longest). If
+// except is not nil, only hosts that it cannot reach are considered.
 func (w *world) best(except *host) (best *host) {
 	for _, h := range w.hosts {
 		if h.process == nil || h.paused > 0 || h.learns() || h.strange.Index > 0 || except != nil && !w.apart(except, h) {
@@ -78,7 +78,7 @@ func (w *world) best(except *host) (best *host) {
 	return best
 }
 
-// apart says whether a does not reach b.
+// apart reports whether a cannot reach b.
 func (w *world) apart(a, b *host) bool {
 	return a != b && (a.paused > 0 || a.process == nil || w.net.links[a.id][b.id].cut > 0)
 }
@@ -86,12 +86,12 @@ func (w *world) apart(a, b *host) bool {
 // appoint makes a node the leader.
 func (w *world) appoint(h *host) {
 	w.count("appointed", 1)
-	w.does(h, "%v is to lead; its log ends at %v", h.id, last(h))
+	w.does(h, "promotes %v, whose log ends at %v", h.id, last(h))
 	h.inbox = append(h.inbox, call(h.process.promote))
 	h.rouse()
 }
 
-// introduce makes a learner known to the leader, until it is.
+// introduce tells the leader about a learner, and repeats that until the learner has entries.
 func (w *world) introduce(h *host) {
 	if !h.learns() || w.over {
 		return
@@ -109,18 +109,17 @@ func (w *world) introduce(h *host) {
 	})
 }
 
-// takeover replaces the leader, as it ought to be done:
+// takeover replaces the leader by the book:
 //
-//  1. Whoever believes that he leads is ended first, and whoever did when he
-//     ended is not started again until it is over: nobody else acknowledges
-//     anything meanwhile.
-//  2. Of so many nodes that one must have everything that was acknowledged, the
-//     one whose log is worth most is made the leader.
-//  3. It is over when so many nodes know the new leader that no other one can
-//     get enough acknowledgements, and what was under way has arrived.
+//  1. Every node that believes it leads is ended first. A node that was leading when it ended stays
+//     down until the takeover is over. So nobody else acknowledges anything in the meantime.
+//  2. The operator compares enough logs that one of them must hold every acknowledged write, and
+//     promotes the node whose log is worth most.
+//  3. The takeover is over when the messages in flight have arrived, and so many nodes know the new
+//     leader that no other leader can get enough acknowledgements.
 //
-// If he is not told whether a node has become the leader, it may have; so he
-// must not go on before he has looked at its log again.
+// If a node does not say whether it has become the leader, it may have. So the operator must look
+// at its log again before going on.
 func (w *world) takeover() {
 	if w.taking || w.system.elects {
 		return
@@ -145,11 +144,11 @@ func (h *host) exit() {
 	h.die(h.disk.Clone())
 }
 
-// needed is how many logs have to be looked at, so that all that was
-// acknowledged is in one of them.
+// needed returns how many logs must be compared to be sure that one of them holds every
+// acknowledged write.
 func (w *world) needed() int { return w.plan.Nodes - w.plan.Acks + 1 }
 
-// choose makes the node the leader whose log is worth most.
+// choose promotes the node whose log is worth most.
 func (w *world) choose() {
 	if l := w.leader(); l != nil {
 		w.tried = nil
@@ -157,7 +156,7 @@ func (w *world) choose() {
 		return
 	}
 	looked := w.many(func(h *host) bool { return h.process != nil && h.paused == 0 && !h.amnesiac && !h.learns() })
-	left := w.many(func(h *host) bool { return !h.gone && !h.amnesiac && !h.learns() }) // else nobody can be sure
+	left := w.many(func(h *host) bool { return !h.gone && !h.amnesiac && !h.learns() }) // with too few left, nobody can be sure
 	best := w.best(nil)
 	t := w.tried
 	if t != nil && t.process == nil && !t.gone && !t.amnesiac || best == nil || looked < w.needed() && left >= w.needed() {
@@ -171,11 +170,11 @@ func (w *world) choose() {
 	}
 	w.tried, best.withheld = best, false
 	w.appoint(best)
-	w.after(200*time.Millisecond, w.choose) // and see whether it worked
+	w.after(200*time.Millisecond, w.choose) // check whether it worked
 }
 
-// relent lets one of those start that were withheld, if without it there are too
-// few to look at: the one that led last, which so goes on to lead.
+// relent lets one withheld node start, if there are too few logs to compare without it. It picks
+// the node that led last, which then carries on leading.
 func (w *world) relent() {
 	n := 0
 	var latest *host
@@ -190,13 +189,13 @@ func (w *world) relent() {
 	}
 	if n < w.needed() && latest != nil && !w.relented {
 		w.relented = true
-		w.does(latest, "%v cannot be done without", latest.id)
+		w.does(latest, "cannot do without %v", latest.id)
 		latest.withheld = false
 	}
 }
 
-// fence waits until those who do not know of the new leader are too few to
-// acknowledge anything without it. A node knows what is on its disk.
+// fence waits until the nodes that do not know of the new leader are too few to acknowledge
+// anything by themselves. A node knows only what is on its disk.
 func (w *world) fence(epoch node.Epoch, until time.Duration) {
 	ignorant := w.many(func(h *host) bool { return !h.gone && !h.learns() && w.guard.of(h).known < epoch })
 	switch {
@@ -213,12 +212,11 @@ func (w *world) fence(epoch node.Epoch, until time.Duration) {
 	}
 }
 
-// attend is what the operator does when everything was healed: he looks whether
-// somebody leads.
+// attend is the operator's round once everything is healed: it checks that somebody leads.
 func (w *world) attend() {
 	if w.plane != nil && w.plane.gone {
 		w.plane.gone = false
-		w.does(w.plane, "there is another control plane")
+		w.does(w.plane, "starts a new control plane")
 		w.restart(w.plane)
 	}
 	if w.leader() == nil && !w.taking {

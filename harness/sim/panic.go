@@ -6,10 +6,9 @@ import (
 	"strings"
 )
 
-// panicked is called when something has happened. If that was a panic, it is the
-// failure of the node that was about to do something: an invariant of its own
-// does not hold, or it has not thought of something. A panic of the world itself
-// is none of its nodes' doing, and goes on.
+// panicked is deferred while events run. A panic in a step's code is a failure of the node that was
+// acting: one of its own invariants is broken, or it has overlooked a case. A panic in the world
+// itself is not the nodes' doing, so it is passed on.
 func (w *world) panicked() {
 	why := recover()
 	if why == nil {
@@ -27,14 +26,14 @@ func (w *world) panicked() {
 	w.fail("panic", "%v panics: %v", w.acting.id, why)
 }
 
-// The packages of this module, and those of its nodes.
+// The import path prefixes of this module and of its nodes.
 const (
 	module = "zeyrho/"
 	steps  = module + "steps/"
 )
 
-// stack returns who has called whom, the last one first, as far as it is this
-// module: in a panic, who is to blame is the first.
+// stack returns the stack frames that belong to this module, innermost first. In a panic, the first
+// frame is the culprit.
 func stack() (own []runtime.Frame) {
 	pcs := make([]uintptr, 100)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// faulty is a module that asks for what a node has when there is none.
+// faulty is a module with a bug that makes it panic.
 type faulty int
 
 func (f *faulty) Handle(any) {}
@@ -24,7 +24,7 @@ func (f *faulty) Tick() {
 
 func panicking(t *testing.T) *world { return with(t, new(faulty)) }
 
-// with returns a world whose nodes share one module more.
+// with returns a world whose nodes share an extra module.
 func with(t *testing.T, m node.Module) *world {
 	t.Helper()
 	s, err := Find("baseline")

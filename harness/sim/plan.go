@@ -11,104 +11,103 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 )
 
-// Plan is a run before it happens. It is data: whoever carries it out gets the
-// same, to the last bit.
+// Plan is a run before it happens. It is data: whoever carries it out gets the same run, to the
+// last bit.
 type Plan struct {
 	Scenario string `json:"scenario"`
-	Column   string `json:"column"` // of the matrix: which step is run
-	Seed     uint64 `json:"seed"`   // of what is drawn while it runs: delays, fates of disks, …
+	Column   string `json:"column"` // the column of the matrix: which step is run
+	Seed     uint64 `json:"seed"`   // seeds everything drawn during the run: delays, fates of disks, …
 
-	Groups   int                `json:"groups,omitempty"` // of so many nodes each; 0: one
+	Groups   int                `json:"groups,omitempty"` // each group has Nodes nodes; 0 means one group
 	Nodes    int                `json:"nodes"`
-	Acks     int                `json:"acks"`               // disks that an acknowledgement means
-	Segment  int64              `json:"segment"`            // bytes in a file of the journal
-	Learners int                `json:"learners,omitempty"` // nodes beside those, which join later, to learn
-	Late     int                `json:"late,omitempty"`     // so many of the nodes, the last ones, are not there at first
+	Acks     int                `json:"acks"`               // how many disks an acknowledgement stands for
+	Segment  int64              `json:"segment"`            // bytes per journal file
+	Learners int                `json:"learners,omitempty"` // extra nodes that join later, as learners
+	Late     int                `json:"late,omitempty"`     // how many of the nodes, the last ones, are absent at first
 	Snapshot int64              `json:"snapshot,omitempty"` // bytes of log that are worth a snapshot
-	Keep     int                `json:"keep,omitempty"`     // entries that are kept though a snapshot has them
-	Sync     Span               `json:"sync,omitempty"`     // that a sync takes, about; 0 is 2 ms
-	Entry    Span               `json:"entry,omitempty"`    // what a disk takes longer for each entry that it writes
-	Jobs     Span               `json:"jobs,omitempty"`     // that long work takes which a node leaves to others, beside some 10 ms
-	Queue    int                `json:"queue,omitempty"`    // bytes of writes that may wait in a node; 0: as many as for real
-	Thin     bool               `json:"thin,omitempty"`     // from one node to another there is one message under way at a time; so none overtakes another
-	Batch    int                `json:"batch,omitempty"`    // bytes of entries that one message brings; 0: as many as for real
+	Keep     int                `json:"keep,omitempty"`     // entries to keep even though a snapshot covers them
+	Sync     Span               `json:"sync,omitempty"`     // roughly how long a sync takes; 0 means 2 ms
+	Entry    Span               `json:"entry,omitempty"`    // the extra time a disk takes for each entry
+	Jobs     Span               `json:"jobs,omitempty"`     // how long a node's background job takes, plus about 10 ms
+	Queue    int                `json:"queue,omitempty"`    // bytes of writes that may wait in a node; 0 means the real limit
+	Thin     bool               `json:"thin,omitempty"`     // a link carries one message at a time, so none overtakes another
+	Batch    int                `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
 	Operator Operator           `json:"operator,omitempty"`
-	Stage    controlplane.Stage `json:"stage,omitempty"`    // of the control plane, if there is one; the last
-	Blocking bool               `json:"blocking,omitempty"` // whoever waits for a promise never asks its home
-	Lease    Span               `json:"lease,omitempty"`    // for which a leader that was elected answers reads without a question
-	Gap      Span               `json:"gap,omitempty"`      // the longest time during the faults in which nobody may get an answer, if that is judged; 0: 2 s
+	Stage    controlplane.Stage `json:"stage,omitempty"`    // the control plane's stage, if there is one; by default the last
+	Blocking bool               `json:"blocking,omitempty"` // a client that waits for a promise never asks its home
+	Lease    Span               `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
+	Gap      Span               `json:"gap,omitempty"`      // the longest allowed time without answers during the faults, if judged; 0 means 2 s
 	Work     Workload           `json:"work"`
 	Times    Times              `json:"times"`
 	Faults   []Fault            `json:"faults,omitempty"`
 }
 
-// Operator is when somebody looks after the cluster, beside what the faults say.
+// Operator says when somebody looks after the cluster, apart from the actions listed as faults.
 type Operator string
 
-// When somebody looks whether there is a leader, and appoints one.
+// When somebody checks that there is a leader, and appoints one if not.
 const (
 	Soon   Operator = ""        // once everything is healed
-	AtLast Operator = "at last" // only when all has been judged that the cluster does by itself
+	AtLast Operator = "at last" // only after everything the cluster does by itself has been judged
 )
 
-// Workload says what the clients do.
+// Workload describes the clients and their operations.
 type Workload struct {
-	Clients  int `json:"clients"`            // each of which does one thing at a time
-	Keys     int `json:"keys"`               // that ten clients share
-	Rate     int `json:"rate"`               // operations in a second that all of them would like to do
-	Writes   int `json:"writes"`             // of a hundred operations
-	Numbered int `json:"numbered"`           // of a hundred clients: they have sessions, and ask again under the same number
-	Session  int `json:"session"`            // of a hundred reads: may be answered by any node, at the level session
-	Stale    int `json:"stale"`              // of a hundred reads: may be answered by any node
-	Anywhere int `json:"anywhere,omitempty"` // of a hundred reads: may be answered by any node, and must show everything
-	Cold     int `json:"cold"`               // of a hundred other reads: by a client who does not know who leads, and asks anybody first
-	Rush     int `json:"rush,omitempty"`     // during the faults, so many times as many operations
-	Size     int `json:"size"`               // bytes of a value, about
+	Clients  int `json:"clients"`            // each does one thing at a time
+	Keys     int `json:"keys"`               // keys shared by each group of ten clients
+	Rate     int `json:"rate"`               // operations per second that the clients attempt, in total
+	Writes   int `json:"writes"`             // percentage of operations that write
+	Numbered int `json:"numbered"`           // percentage of clients that have sessions and retry under the same number
+	Session  int `json:"session"`            // percentage of reads at the level session, which any node may answer
+	Stale    int `json:"stale"`              // percentage of reads at the level stale, which any node may answer
+	Anywhere int `json:"anywhere,omitempty"` // percentage of reads that any node may answer, but must be up to date
+	Cold     int `json:"cold"`               // percentage of other reads that go to a random node first
+	Rush     int `json:"rush,omitempty"`     // multiplies Rate during the faults
+	Size     int `json:"size"`               // approximate size of a value, in bytes
 
-	Patience Span `json:"patience,omitempty"` // for which a client waits for one answer; 0: 700 ms
+	Patience Span `json:"patience,omitempty"` // how long a client waits for one answer; 0 means 700 ms
 
-	// Script is what each client does, if that is not to be drawn.
+	// Script lists what each client does. If it is nil, the operations are drawn.
 	Script [][]Op `json:"script,omitempty"`
 }
 
 // Op is one thing that a client does.
 type Op struct {
-	Pause Span              `json:"pause,omitempty"` // since it began with the one before
-	Do    string            `json:"do"`              // get, put or delete; or a round, of the program of the scenario
-	Round int               `json:"round,omitempty"` // which one
+	Pause Span              `json:"pause,omitempty"` // time since the previous operation began
+	Do    string            `json:"do"`              // get, put, delete, or a round of the scenario's program
+	Round int               `json:"round,omitempty"` // the number of that round
 	Key   string            `json:"key,omitempty"`
 	Value string            `json:"value,omitempty"`
-	If    string            `json:"if,omitempty"`    // absent, or now: as this client has seen the key last
-	Level replication.Level `json:"level,omitempty"` // of a get
-	Node  int               `json:"node,omitempty"`  // of a get that any node may answer: which one is asked
+	If    string            `json:"if,omitempty"`    // absent, or now: the version this client last saw
+	Level replication.Level `json:"level,omitempty"` // the level of a get
+	Node  int               `json:"node,omitempty"`  // the node to ask, for a get that any node may answer
 }
 
-// Times says how long the phases of a run last.
+// Times holds the lengths of the phases of a run.
 type Times struct {
 	WarmUp Span `json:"warm_up"`
 	Faults Span `json:"faults"`
-	Settle Span `json:"settle"` // after everything is healed, and before anybody judges how it goes on
+	Settle Span `json:"settle"` // the time between healing everything and judging the recovery
 	Live   Span `json:"live"`
 }
 
 // Fault is something that goes wrong, or that an operator does.
 type Fault struct {
-	At   Span   `json:"at"` // since the beginning of the faults
+	At   Span   `json:"at"` // time since the faults began
 	Kind Kind   `json:"kind"`
-	Node string `json:"node,omitempty"` // n2; or leader, follower, laggard, as it is then
+	Node string `json:"node,omitempty"` // n2, say; or a role at that moment: leader, follower, laggard
 	To   string `json:"to,omitempty"`   // the other end of a link
 	For  Span   `json:"for,omitempty"`
-	// Size is how much of it, in the unit of the kind.
+	// Size is the strength of the fault. Its unit depends on the kind.
 	Size int `json:"size,omitempty"`
-	// Op lets it happen in the middle of what the node does then: before the
-	// Op-th operation on its disk. 0 is at once; below 0, only those count by which a
-	// file is published.
+	// Op makes the fault strike in the middle of the node's work, before the Op-th operation on its
+	// disk. Zero means at once. If Op is negative, only operations that publish a file count.
 	Op int `json:"op,omitempty"`
-	// Draw is the seed of what the fault draws: what the disk keeps.
+	// Draw seeds the fault's own random choices, such as what the disk keeps.
 	Draw uint64 `json:"draw,omitempty"`
 }
 
-// Span is a time.Duration that is a text in JSON.
+// Span is a time.Duration that is written as a string in JSON.
 type Span time.Duration
 
 // String returns the text, such as 1.5s.
@@ -117,7 +116,7 @@ func (s Span) String() string { return time.Duration(s).String() }
 // MarshalText returns the text.
 func (s Span) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads it.
+// UnmarshalText parses the text.
 func (s *Span) UnmarshalText(b []byte) error {
 	d, err := time.ParseDuration(string(b))
 	*s = Span(d)
@@ -136,7 +135,7 @@ func ReadPlan(text []byte) (p Plan, err error) {
 	return p, p.check()
 }
 
-// maxNodes is how many there may be beside the control plane: see entry.disks.
+// maxNodes is the most nodes there can be, apart from the control plane: see entry.disks.
 const maxNodes = 63
 
 func (p Plan) check() error {
@@ -146,11 +145,11 @@ func (p Plan) check() error {
 	case p.Acks < 1 || p.Acks > p.Nodes:
 		return fmt.Errorf("sim: acknowledgements by %d of %d disks", p.Acks, p.Nodes)
 	case p.Work.Clients < 1 || p.Work.Keys < 1 || p.Work.Keys > clientKeys || p.Work.Rate < 1:
-		return fmt.Errorf("sim: a plan without clients, or without anything for them to do; or with more than %d keys for each", clientKeys)
+		return fmt.Errorf("sim: a plan needs clients, something for them to do, and at most %d keys for each", clientKeys)
 	}
 	for _, op := range slices.Concat(p.Work.Script...) {
 		if !slices.Contains([]string{"get", "put", "delete", round}, op.Do) || op.Do == round && program(p.Scenario) == nil {
-			return fmt.Errorf("sim: a client of %q can do no %q", p.Scenario, op.Do)
+			return fmt.Errorf("sim: a client of %q cannot do %q", p.Scenario, op.Do)
 		}
 	}
 	for _, f := range p.Faults {
@@ -161,7 +160,7 @@ func (p Plan) check() error {
 	return nil
 }
 
-// copy returns a plan that shares nothing that is changed with p.
+// copy returns a deep copy of p.
 func (p Plan) copy() Plan {
 	text, _ := json.Marshal(p) // a plan always has a JSON form
 	p, _ = ReadPlan(text)

@@ -11,22 +11,22 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Client uses the store as a program says, which is a function:
+// Client uses the store as a program tells it to. A program is a function:
 //
 //	func(c *Client) {
 //		seen := c.Get("counter")
 //		c.Replace(seen, plus(seen, 1))
 //	}
 //
-// Every client calls it again and again; each call is a round. A method returns when the
-// store has answered, and the world goes on meanwhile.
+// Every client calls it again and again; each call is a round. A method returns when the store has
+// answered, and the world carries on while it waits.
 //
-// A program draws from the client, and keeps nothing from one round to the next. So a
-// seed always gives the same run, and one that goes wrong can be cut down to the rounds
-// that matter.
+// A program must draw its random numbers from the client and keep nothing from one round to the
+// next. That way a seed always gives the same run, and a run that goes wrong can be cut down to the
+// rounds that matter.
 type Client struct {
 	*rand.Rand
-	Number, Round int // both from 0
+	Number, Round int // both count from 0
 
 	client *client
 	values int
@@ -35,9 +35,9 @@ type Client struct {
 	yield  func(begin func(then func())) bool
 }
 
-// program returns what the clients of a scenario do; nil if that is drawn.
+// program returns a scenario's program, or nil if its operations are drawn.
 func program(scenario string) func(*Client) {
-	s, _ := Find(scenario) // a plan may be of none
+	s, _ := Find(scenario) // a plan need not belong to a scenario
 	return s.Client
 }
 
@@ -66,13 +66,13 @@ func (c *Client) Delete(seen history.Op) history.Op {
 	return c.ask(history.Op{Kind: history.Delete, Key: seen.Key, If: &seen.Version})
 }
 
-// Value makes up a value that nobody else writes. It is not text: its last byte is no UTF-8.
+// Value makes up a value that nobody else writes. It is not text: its last byte is not UTF-8.
 func (c *Client) Value() string {
 	c.values++
 	return fmt.Sprintf("%d-%d-%d\xff", c.Number, c.Round, c.values)
 }
 
-// Sleep lets the client stand still.
+// Sleep pauses the client for d.
 func (c *Client) Sleep(d time.Duration) {
 	c.wait(func(then func()) { c.client.w.after(d, then) })
 }
@@ -85,7 +85,7 @@ func (c *Client) ask(op history.Op) history.Op {
 	return c.client.last
 }
 
-// wait lets the world begin with something, and the round go on when that is over.
+// wait has the world call begin, and resumes the round when begin calls then.
 func (c *Client) wait(begin func(then func())) {
 	if !c.yield(begin) {
 		panic(ended)
@@ -95,10 +95,10 @@ func (c *Client) wait(begin func(then func())) {
 // ended ends a round that is under way when the run ends.
 const ended = "the run has ended"
 
-// round is the operation that is a call of the program.
+// round is the operation that calls the program once.
 const round = "round"
 
-// play plays a round: the program is a coroutine, and runs while nothing else does.
+// play plays a round. The program is a coroutine: while it runs, nothing else does.
 func (c *client) play(n int) {
 	next, stop := iter.Pull(func(yield func(func(func())) bool) {
 		defer func() {

@@ -34,8 +34,8 @@ func TestARunOfProgramsIsCutDownToTheRoundsThatMatter(t *testing.T) {
 	require.Equal(t, said(small), said(run(t, *small.Plan)))
 }
 
-// A run may end while clients still wait. Nothing must be left of them: to cut a plan
-// down takes hundreds of runs.
+// A run may end while clients are still waiting. Their goroutines must not be left behind, because
+// cutting a plan down takes hundreds of runs.
 func TestNothingIsLeftOfProgramsThatWereUnderWay(t *testing.T) {
 	p := draw(t, "multi-key", "05", 1)
 	p.Nodes, p.Acks, p.Work.Clients = 1, 1, 5
@@ -44,8 +44,8 @@ func TestNothingIsLeftOfProgramsThatWereUnderWay(t *testing.T) {
 	before := runtime.NumGoroutine()
 	r := run(t, p)
 	require.Equal(t, check.Violation, r.Verdict)
-	require.Contains(t, r.Reason, "did not come to its end")
-	for range 100_000 { // the one that carried the run out may not be quite gone
+	require.Contains(t, r.Reason, "did not end within")
+	for range 100_000 { // the goroutine that carried out the run may still be exiting
 		if runtime.NumGoroutine() <= before {
 			return
 		}
@@ -57,6 +57,6 @@ func TestNothingIsLeftOfProgramsThatWereUnderWay(t *testing.T) {
 func TestWhatNoClientCanDoIsRefused(t *testing.T) {
 	for _, plan := range []string{`"multi-key", "work": {"script": [[{"do": "got"}]], `, `"baseline", "work": {"script": [[{"do": "round"}]], `} {
 		_, err := sim.ReadPlan([]byte(`{"nodes": 1, "acks": 1, "scenario": ` + plan + `"clients": 1, "keys": 1, "rate": 1}}`))
-		require.ErrorContains(t, err, "can do no")
+		require.ErrorContains(t, err, "cannot do")
 	}
 }

@@ -8,12 +8,12 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Where the nodes elect, an operator still says who they are.
+// Even where the nodes elect their leader, an operator decides who the members are.
 
-// reform asks whoever leads to make a change of the members, until it is one.
+// reform asks the current leader for a change of members, until the change is committed.
 //
-// He removes nobody while the others could not do without it: that would be his
-// mistake, and not theirs.
+// The operator never removes a node that the others cannot do without: that would be the operator's
+// mistake, not theirs.
 func (w *world) reform(c catchup.Change, done func()) {
 	if w.over {
 		return
@@ -38,18 +38,18 @@ func (w *world) reform(c catchup.Change, done func()) {
 	w.after(200*time.Millisecond, func() { w.reform(c, done) })
 }
 
-// dismiss asks whoever leads to remove a node, and does not look whether the others can do
-// without it. The leader has to.
+// dismiss asks the current leader to remove a node, without checking that the others can do without
+// it. The leader has to check.
 func (w *world) dismiss(h *host) {
 	if l := w.leader(); l != nil && l != h {
-		w.does(h, "%v is to be a member no longer, come what may", h.id)
+		w.does(h, "asks to remove %v, come what may", h.id)
 		c := catchup.Change{Member: snapshot.Member{ID: h.id}, Gone: true}
 		l.inbox = append(l.inbox, call(func() error { return l.process.change(c) }))
 		l.rouse()
 	}
 }
 
-// move starts a node again at another address, and tells the others where that is.
+// move restarts a node at another address and tells the others where it is.
 func (w *world) move(h *host, f *Fault) {
 	if h.process == nil {
 		return
@@ -62,7 +62,7 @@ func (w *world) move(h *host, f *Fault) {
 	w.enrol(h, false)
 }
 
-// enrol makes a node a member. One of those that a plan begins with is one already.
+// enrol makes a node a member. The nodes that a plan starts with are members already.
 func (w *world) enrol(h *host, voter bool) {
 	if !h.learns() {
 		return
@@ -71,21 +71,20 @@ func (w *world) enrol(h *host, voter bool) {
 	w.reform(c, func() { w.does(h, "%v is a member now", h.id) })
 }
 
-// leave makes a node a member no longer. It runs on for a while, and knows nothing
-// of it, perhaps.
+// leave removes a member. The node keeps running for a while, perhaps none the wiser.
 func (w *world) leave(h *host, f *Fault) {
 	if f.Size > 0 {
 		w.dismiss(h)
 		return
 	}
 	c := catchup.Change{Member: snapshot.Member{ID: h.id}, Gone: true}
-	if h.absent || w.leaving != nil || w.guard.agreed(c) { // it is none yet, and may be about to be one
+	if h.absent || w.leaving != nil || w.guard.agreed(c) { // it is not a member yet, though it may be about to become one
 		return
 	}
-	w.does(h, "%v is to be a member no longer", h.id)
+	w.does(h, "asks to remove %v", h.id)
 	w.reform(c, func() {
 		w.count(string(Leave), 1)
-		w.does(h, "%v is a member no longer", h.id)
+		w.does(h, "%v is no longer a member", h.id)
 		w.leaving = nil
 		w.after(f.For.time(), func() {
 			h.gone = true
@@ -96,7 +95,7 @@ func (w *world) leave(h *host, f *Fault) {
 	})
 }
 
-// agreed says whether a change has been made, and is committed.
+// agreed reports whether a change has been made and committed.
 func (g *guard) agreed(c catchup.Change) bool {
 	s := g.slot(g.most)
 	e := s.find(s.committed)

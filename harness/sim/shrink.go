@@ -7,18 +7,17 @@ import (
 	"zeyrho/harness/check"
 )
 
-// tries is how many plans Shrink carries out at most.
+// tries is the most plans that Shrink carries out.
 const tries = 500
 
-// shrinker cuts a plan that breaks a promise down to what is needed for that.
+// shrinker cuts a plan that breaks a promise down to the parts that break it.
 type shrinker struct {
-	report *Report // of the smallest plan so far
+	report *Report // the report of the smallest plan so far
 	left   int
 }
 
-// Shrink looks for a smaller plan that breaks the same promise as r does: with
-// fewer faults, then fewer clients, then fewer operations. It returns the report
-// of that.
+// Shrink looks for a smaller plan that breaks the same promise as r does: first with fewer faults,
+// then fewer clients, then fewer operations. It returns that plan's report.
 func Shrink(r *Report) *Report {
 	if r.Verdict != check.Violation || r.Checker == spinning { // each try would leave a node that spins
 		return r
@@ -35,8 +34,7 @@ func Shrink(r *Report) *Report {
 	return s.report
 }
 
-// accept carries out a plan that was changed, and keeps it if it breaks the same
-// promise.
+// accept carries out a changed plan and keeps it if it breaks the same promise.
 func (s *shrinker) accept(change func(*Plan)) bool {
 	if s.left == 0 {
 		return false
@@ -52,7 +50,7 @@ func (s *shrinker) accept(change func(*Plan)) bool {
 	return true
 }
 
-// time lets the faults end soon after the promise was broken.
+// time ends the faults soon after the promise was broken.
 func (s *shrinker) time() {
 	if s.report.shown > 0 {
 		end := max(s.report.shown-s.report.begun, 0)
@@ -63,8 +61,8 @@ func (s *shrinker) time() {
 	})
 }
 
-// remove tries to do without parts of something of which there are n: first
-// without half of it, then without smaller and smaller parts (ddmin).
+// remove tries to do without some of n things: first without half of them, then without smaller and
+// smaller parts (ddmin).
 func (s *shrinker) remove(n func() int, without func(p *Plan, from, to int)) {
 	for size := (n() + 1) / 2; size > 0; size /= 2 {
 		for from := 0; from < n(); {
@@ -81,7 +79,7 @@ func (s *shrinker) faults() {
 	})
 }
 
-// plainer tries a smaller cluster, and faults that need not hit a certain moment.
+// plainer tries a smaller cluster, and faults that need not hit an exact moment.
 func (s *shrinker) plainer() {
 	s.accept(func(p *Plan) { p.Nodes, p.Acks = 3, min(p.Acks, 2) })
 	s.accept(func(p *Plan) { p.Segment = 1 << 20 })
@@ -93,12 +91,11 @@ func (s *shrinker) plainer() {
 	}
 }
 
-// asked are the promises that only mean something while clients ask for as much as
-// they were to ask for.
+// asked are the promises that mean something only under the full planned load.
 var asked = []string{"liveness", "gap", "goodput", "pace", "coverage"}
 
-// scripted writes down what the clients do, so that it can be cut. What nobody
-// does cannot be answered: where that is what is wrong, it stays as it is.
+// scripted writes down what the clients do, so that it can be cut. It leaves the plan alone if the
+// complaint is too few answers: a request that is never made cannot be answered.
 func (s *shrinker) scripted() bool {
 	if slices.Contains(append(asked, "convergence", "cost"), s.report.Checker) {
 		return false
@@ -117,7 +114,7 @@ func (s *shrinker) scripted() bool {
 	})
 }
 
-// clients removes those that do something, all that they do.
+// clients removes all the operations of some clients.
 func (s *shrinker) clients() {
 	busy := func(p *Plan) (all []int) {
 		for i, ops := range p.Work.Script {
@@ -134,8 +131,8 @@ func (s *shrinker) clients() {
 	})
 }
 
-// operations removes them, those of all clients in a row. Those that are left
-// begin when they did.
+// operations removes operations, treating all clients' scripts as one list. The remaining
+// operations keep their start times.
 func (s *shrinker) operations() {
 	n := func() (n int) {
 		for _, ops := range s.report.Plan.Work.Script {

@@ -1,17 +1,18 @@
-// Package sim answers: what does a cluster do when everything goes wrong that
-// may, and would it do the same again?
+// Package sim answers: what does a cluster do when everything that can go wrong does, and would it
+// do the same again?
 //
-// It is a world in one thread. The nodes in it are those of the steps, opened by
-// the function that their programs call; a clock that is a number, the network,
-// the disks, the clients and the operator are the world's. What happens is a
-// function of a plan, which is data: a workload, faults, and the seed of all
-// that is drawn. So what was seen once can be seen again, as often as one likes,
-// and cut down until only that is left which matters.
+// It is a world in one thread. The nodes are the steps' own, opened by the same function that their
+// programs call. The world supplies the rest: the network, the disks, the clients, the operator,
+// and a clock that is only a number.
 //
-// A run has phases: start, and see that the store is empty; warm up; faults;
-// heal; see that it goes on; read everything once more. What clients were told
-// is judged afterwards, by the checkers that judge real clusters too. What
-// happens inside is judged while it happens; see guard.
+// What happens is a function of a plan, which is data: a workload, some faults, and the seed of
+// everything random. So anything seen once can be seen again as often as you like, and cut down
+// until only the part that matters is left.
+//
+// A run has phases: start and check that the store is empty; warm up; inject faults; heal; check
+// that the store carries on; read everything once more. The answers that clients got are judged
+// afterwards, by the same checkers that judge real clusters. The nodes' inner workings are judged
+// as they happen; see guard.
 package sim
 
 import (
@@ -24,7 +25,7 @@ import (
 	"zeyrho/harness/history"
 )
 
-// Report is what came of a run.
+// Report is the result of a run.
 type Report struct {
 	Scenario string          `json:"scenario"`
 	Column   string          `json:"column"`
@@ -34,20 +35,20 @@ type Report struct {
 	Reason   string          `json:"reason,omitempty"`  // how, in a sentence
 	Findings []check.Finding `json:"findings"`
 	Story    string          `json:"story,omitempty"`
-	Hash     string          `json:"hash"`     // of everything that happened
-	Seconds  float64         `json:"seconds"`  // that were simulated
-	Coverage map[string]int  `json:"coverage"` // how often what happened
+	Hash     string          `json:"hash"`     // a hash of everything that happened
+	Seconds  float64         `json:"seconds"`  // simulated time
+	Coverage map[string]int  `json:"coverage"` // how often each kind of event occurred
 	Plan     *Plan           `json:"plan,omitempty"`
 
 	History *history.History `json:"-"`
 
 	begun time.Duration // when the faults began
-	shown time.Duration // when the promise was broken, if that is one moment; 0: it is not
+	shown time.Duration // when the promise was broken; 0 if there is no single such moment
 	done  []int         // how many operations each client has begun
 }
 
-// Run carries out a plan, and judges what came of it. With detailed, the history
-// has every message and every position of a node.
+// Run carries out a plan and judges the result. If detailed is set, the history includes every
+// message and every change in a node's position.
 func Run(p Plan, detailed bool) (*Report, error) {
 	if err := p.check(); err != nil {
 		return nil, err
@@ -66,7 +67,7 @@ func Run(p Plan, detailed bool) (*Report, error) {
 	return r, nil
 }
 
-// finish fills in what is known at the end.
+// finish completes the report at the end of a run.
 func (w *world) finish(r *Report) {
 	for _, g := range w.groups {
 		for _, h := range g.all {
@@ -100,12 +101,14 @@ func (w *world) finish(r *Report) {
 	}
 }
 
-// Seeds draws plans and carries them out, one after another, until one does not
-// come out as the scenario says. It returns the report of that one. If there is
-// none, it is that of the first that breaks the promise which is to be broken, or
-// of the last; with the coverage and the seconds of all. With quick, it runs no
-// more than it takes to see the broken promise or, where none is to be broken, half of
-// what the scenario is about; and none twice, to see whether it comes out the same.
+// Seeds draws n plans and carries them out one after another. If one does not turn out as the
+// scenario says, Seeds stops and returns its report. Otherwise it returns the report of the first
+// run that breaks the expected promise, or of the last run, with the coverage and the seconds of
+// all runs added up.
+//
+// If quick is set, Seeds stops as soon as it has seen the expected broken promise or, if none is
+// expected, half of the scenario's Needs. It also skips running the first plan twice to see whether
+// it comes out the same.
 func Seeds(name, column string, first uint64, n int, quick, detailed bool) (*Report, error) {
 	s, err := Find(name)
 	if err != nil {
@@ -141,30 +144,29 @@ func Seeds(name, column string, first uint64, n int, quick, detailed bool) (*Rep
 	return shows, nil
 }
 
-// again carries out the plan of a report once more. If something else comes of it, a
-// node has done what does not follow from what it was told: it has looked at a clock,
-// or went through a map in the order of the day.
+// again carries out a report's plan once more. If the result differs, a node has done something
+// that does not follow from its inputs: it has looked at a real clock, or gone through a map in the
+// order of the day.
 func (r *Report) again(p Plan) error {
 	second, err := Run(p, false)
 	if err != nil || second.Hash == r.Hash {
 		return err
 	}
 	r.Verdict, r.Checker = check.Violation, "replay"
-	r.Reason = fmt.Sprintf("the same plan was carried out twice, and came out differently: %s, and %s", r.Hash, second.Hash)
+	r.Reason = fmt.Sprintf("the same plan was carried out twice and came out differently: %s and %s", r.Hash, second.Hash)
 	r.Findings = append(r.Findings, check.Finding{Checker: r.Checker, Verdict: r.Verdict, Reason: r.Reason})
 	r.History.Events = append(r.History.Events, history.Event{Kind: "broken", Node: inside, Text: r.Checker + ": " + r.Reason})
 	return nil
 }
 
-// expects says whether a run may come out like that: nothing is broken, but what
-// is to be.
+// expects reports whether a run may turn out like r: no promise is broken but the expected one.
 func (s Scenario) expects(r *Report) bool {
 	return !slices.ContainsFunc(r.Findings, func(f check.Finding) bool {
 		return f.Verdict != check.Pass && (f.Verdict != check.Violation || f.Checker != s.Broken[r.Column])
 	})
 }
 
-// shown says whether n runs have shown what there is to be seen.
+// shown reports whether n runs have shown what the scenario is about.
 func (s Scenario) shown(last *Report, coverage map[string]int, n uint64) bool {
 	if s.Broken[last.Column] != "" {
 		return last.Verdict == check.Violation
@@ -173,17 +175,17 @@ func (s Scenario) shown(last *Report, coverage map[string]int, n uint64) bool {
 	return n >= uint64(s.Quick) && (missing == 0 || n > 1 && missing <= len(s.Needs)/2)
 }
 
-// missing returns what should have come up and has not.
+// missing returns the Needs that have not come up.
 func (s Scenario) missing(coverage map[string]int) []string {
 	return slices.DeleteFunc(slices.Clone(s.Needs), func(what string) bool { return coverage[what] > 0 })
 }
 
-// enough is how many seeds come across everything that a scenario is about. Of
-// fewer, half of it is expected.
+// enough is how many seeds it takes to meet all of a scenario's Needs. Fewer seeds must meet half
+// of them.
 const enough = 30
 
-// doubt makes a pass of n seeds inconclusive if what should have been tried did
-// not come up. One seed alone is somebody's choice.
+// doubt turns a pass of n seeds into an inconclusive verdict if too few of the Needs came up. A
+// single seed is exempt: somebody chose it on purpose.
 func (s Scenario) doubt(r *Report, n int) {
 	if n == 1 {
 		return

@@ -49,7 +49,7 @@ func each(t *testing.T, test func(t *testing.T, s sim.Scenario, column string)) 
 
 func TestTheSameSeedGivesTheSameRun(t *testing.T) {
 	each(t, func(t *testing.T, s sim.Scenario, column string) {
-		if !s.Stress && s.Name != "everything" { // which draws from everything that the others have
+		if !s.Stress && s.Name != "everything" { // that scenario draws from the faults of all the others
 			return
 		}
 		p := draw(t, s.Name, column, 0)
@@ -60,7 +60,7 @@ func TestTheSameSeedGivesTheSameRun(t *testing.T) {
 	})
 }
 
-// said is what a report says, without what is only for the package.
+// said returns the text of a report, without its unexported fields.
 func said(r *sim.Report) string {
 	text, _ := json.Marshal(r)
 	return string(text)
@@ -104,7 +104,7 @@ func TestAPlanThatMakesNoSenseIsRefused(t *testing.T) {
 	for want, change := range map[string]func(*sim.Plan){
 		"0 nodes":                 func(p *sim.Plan) { p.Nodes = 0 },
 		"by 9 of":                 func(p *sim.Plan) { p.Acks = 9 },
-		"without clients":         func(p *sim.Plan) { p.Work.Clients = 0 },
+		"needs clients":           func(p *sim.Plan) { p.Work.Clients = 0 },
 		"nothing is known":        func(p *sim.Plan) { p.Column = "01" },
 		"there is no fault":       func(p *sim.Plan) { p.Faults = []sim.Fault{{Kind: "storm"}} },
 		"unknown":                 nil,
@@ -128,7 +128,7 @@ func TestAPlanThatMakesNoSenseIsRefused(t *testing.T) {
 	}
 }
 
-// The others are cells of the matrix, which runs them with more seeds.
+// The other scenarios are cells of the matrix, which runs them with more seeds.
 func TestScenariosBesideTheMatrixComeOutAsTheySay(t *testing.T) {
 	each(t, func(t *testing.T, s sim.Scenario, column string) {
 		if !s.Stress {
@@ -168,7 +168,7 @@ func TestAPlanIsCutDownToWhatMatters(t *testing.T) {
 	}
 }
 
-// Of the promises, some are about what happens when nothing is asked any more.
+// Some promises would break merely because the clients ask for nothing.
 func TestWhatIsNotBrokenIsNotCutDown(t *testing.T) {
 	r := run(t, draw(t, "baseline", "05", 1))
 	require.Same(t, r, sim.Shrink(r))

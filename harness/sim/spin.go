@@ -16,9 +16,9 @@ const seconds = 10
 // spinning is the promise that every turn of a node ends.
 const spinning = "turns end"
 
-// carry carries the run out. If a node spins, it returns the function of the steps in
-// which it does; "" if the run has ended. It counts seconds one by one, because a laptop that was
-// closed for hours has missed only one.
+// carry carries out the run. It returns "" when the run ends, or the name of a step's function if a
+// node spins in it. It counts the seconds one by one, so that a laptop that was closed for hours
+// has missed only one.
 func (w *world) carry() (spins string) {
 	ended := make(chan struct{})
 	go func() { w.run(); close(ended) }()
@@ -37,15 +37,15 @@ func (w *world) carry() (spins string) {
 	if in := inSteps.FindSubmatch(stacks); in != nil {
 		return string(in[1])
 	}
-	panic(fmt.Sprintf("the world itself stands still:\n%s", stacks))
+	panic(fmt.Sprintf("the world itself hangs:\n%s", stacks))
 }
 
 // inSteps finds the first function of a step in a stack.
 var inSteps = regexp.MustCompile(`(?m)^` + steps + `([^\s{]*)\(`)
 
-// spun fills in a report about a run that will never end. Its world still belongs to the node.
+// spun fills in the report of a run that will never end. The spinning node still owns the world.
 func (r *Report) spun(where string) {
-	f := check.Finding{Checker: spinning, Verdict: check.Violation, Reason: fmt.Sprintf("a node spins in one turn, in %s, and will never come to its end", where)}
+	f := check.Finding{Checker: spinning, Verdict: check.Violation, Reason: fmt.Sprintf("a node spins in %s, and its turn will never end", where)}
 	r.Verdict, r.Checker, r.Reason, r.Findings = f.Verdict, f.Checker, f.Reason, []check.Finding{f}
 	r.History = &history.History{
 		Header: history.Header{Scenario: r.Scenario, Column: r.Column, World: "sim", Seed: r.Seed},

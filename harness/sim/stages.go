@@ -7,7 +7,7 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 )
 
-// What the control plane does before it is right, and what it never can.
+// Scenarios for the control plane's early stages, and for what it can never do.
 
 var (
 	plane  = []string{"07-controlplane"}
@@ -17,32 +17,32 @@ var (
 var stageScenarios = []Scenario{
 	{
 		Name:     "any-successor",
-		Question: "The leader is gone for good, and the control plane takes any server for its successor: is everything still there that was acknowledged?",
+		Question: "The leader is gone for good, and the control plane picks any server as its successor: is every acknowledged write still there?",
 		Broken:   map[string]string{"07-controlplane": "durability"}, Fixed: mended,
-		Why:    "The server that it took lacked what two others had acknowledged. Its next stage takes the one whose log is worth most, and fences the old leader first.",
+		Why:    "The server it picked lacked writes that two others had acknowledged. The next stage fences the old leader first, and picks the server whose log is worth most.",
 		Judges: strings.Fields("empty undisturbed durability liveness replicas convergence"), Needs: []string{"disk-gone", "new leaders"},
 		columns: plane, draw: func(d *draft) { d.Stage = controlplane.Any; d.successor() },
 	},
 	{
 		Name:     "fenced-leader",
-		Question: "A leader has been replaced, and does not know it: does it say what is not true any more?",
+		Question: "A leader has been replaced and does not know it: does it say things that are no longer true?",
 		Broken:   map[string]string{"07-controlplane": "linearizability"}, Fixed: mended,
-		Why:    "It can write nothing any more, but it still answers reads from what it has. With a lease it stops by itself, before there is another.",
+		Why:    "It can no longer write, but it still answers reads from its old data. With a lease it stops by itself, before there is a new leader.",
 		Judges: without("session", "liveness"), Needs: []string{"pause", "new leaders"},
 		columns: plane, draw: func(d *draft) { d.Stage = controlplane.Longest; d.leaderPaused() },
 	},
 	{
 		Name:     "plane-dies",
-		Question: "The control plane is gone for good, and then the leader: are writes taken again?",
+		Question: "The control plane is gone for good, and then so is the leader: are writes accepted again?",
 		Broken:   map[string]string{"07-controlplane": "liveness"}, Fixed: mended,
-		Why:    "Nobody is there who could say who leads next. The nodes can find that out by themselves: an election.",
+		Why:    "Nobody is left to say who leads next. The nodes can work that out by themselves, in an election.",
 		Judges: everything, Needs: []string{"disk-gone"},
 		columns: Columns()[2:], draw: (*draft).planeDies,
 	},
 }
 
-// successor lets one of three nodes lag, and then the leader be gone, and says when. There
-// are many keys, so that not all is written again at once.
+// successor makes one of three nodes lag and then destroys the leader's disk. It returns the time
+// of that loss. There are many keys, so that the lost writes are not all overwritten at once.
 func (d *draft) successor() time.Duration {
 	d.cluster(3, 1)
 	d.Work.Writes, d.Work.Keys, d.Work.Rate, d.Work.Clients = 50, 100, 60, 6
@@ -52,7 +52,7 @@ func (d *draft) successor() time.Duration {
 	return at
 }
 
-// planeDies lets the control plane be gone, if there is one, and then the leader.
+// planeDies destroys the control plane, if there is one, and then the leader.
 func (d *draft) planeDies() {
 	d.Operator = AtLast
 	at := d.between(sec, 3*sec)

@@ -11,11 +11,10 @@ import (
 	"zeyrho/harness/history"
 )
 
-// most is how many lines a story has.
+// most is the greatest number of lines in a story.
 const most = 24
 
-// tale is what happened, in lines: what the world did, and the operations that
-// show what is wrong.
+// tale tells the story of a run: what the world did, and the operations that show what went wrong.
 func (w *world) tale(h *history.History, f check.Finding) string {
 	lines := slices.Clone(w.story)
 	for _, op := range h.Ops {
@@ -38,7 +37,7 @@ func (w *world) tale(h *history.History, f check.Finding) string {
 	return text.String()
 }
 
-// operation says what a client asked for, and what it was told.
+// operation describes a client's request and the answer it got.
 func operation(op history.Op) string {
 	text := fmt.Sprintf("client %d: %s %s", op.Client, op.Kind, op.Key)
 	if op.Kind == history.Put {

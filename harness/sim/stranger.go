@@ -11,16 +11,16 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// estrange starts a node with a disk of another cluster in the place of its own:
-// somebody has mixed up two machines. It gets its own one back when that is over.
+// estrange starts a node with a disk from another cluster: somebody has mixed up two machines. The
+// node gets its own disk back when the fault is over.
 //
-// Meanwhile nothing that is promised inside of a cluster is about this node, except
-// that the two histories stay apart.
+// Until then, the promises made inside a cluster do not apply to this node, except for one: the two
+// histories must stay apart.
 func (w *world) estrange(h *host, f *Fault) {
 	if h.process == nil || h.strike != nil || h.leads || h.strange.Index > 0 {
 		return
 	}
-	event := w.fired(f, h.id.String(), "", "it is started again, with a disk of another cluster")
+	event := w.fired(f, h.id.String(), "", "it is started again, with a disk from another cluster")
 	own := h.disk.Clone()
 	h.die(w.foreign(f))
 	h.strange.Index = 1
@@ -33,8 +33,8 @@ func (w *world) estrange(h *host, f *Fault) {
 	}, event)
 }
 
-// foreign returns a disk of another cluster. The epoch that is on it is the first,
-// which is here too, or one that nobody here has come to.
+// foreign returns a disk from another cluster. Its epoch is either the first, which this cluster
+// has too, or one that no node here has reached.
 func (w *world) foreign(f *Fault) *simdisk.Disk {
 	d := simdisk.New()
 	p, err := w.system.open(1, w.plan, true, &alone{f.Draw}, d)
@@ -45,7 +45,7 @@ func (w *world) foreign(f *Fault) *simdisk.Disk {
 	turn := func(in any) {
 		p.handle([]any{in})
 		if err := p.sync(); err != nil {
-			w.fail("recovery", "a node that is alone ends, and its disk is good: %v", err)
+			w.fail("recovery", "a lone node has ended, although its disk is fine: %v", err)
 		}
 	}
 	for n := range 1 + f.Draw%100 {
@@ -59,15 +59,15 @@ func (w *world) foreign(f *Fault) *simdisk.Disk {
 	return d.Clone()
 }
 
-// alone is what a node knows of the world that is by itself: it is a node.Env.
+// alone is the node.Env of a node that runs all by itself.
 type alone struct{ drawn uint64 }
 
 func (a *alone) Now() time.Duration { return time.Second }
 func (a *alone) Rand() uint64       { a.drawn += 1<<63 + 12345; return a.drawn }
 func (a *alone) Start(_, _ func())  {}
 
-// stranger says whether a node has the disk of another cluster. It looks whether
-// that has taken anything from the others.
+// stranger reports whether a node has another cluster's disk. If so, it checks that the node has
+// accepted no entries from this cluster.
 func (g *guard) stranger(h *host) bool {
 	if h.strange.Index == 0 {
 		return false
@@ -75,7 +75,7 @@ func (g *guard) stranger(h *host) bool {
 	if now := last(h); h.strange.Epoch == 0 {
 		h.strange = now
 	} else if now != h.strange {
-		g.w.fail("histories stay apart", "%v has the disk of another cluster, which ended at %v, and has taken what it was sent here: its log ends at %v", h.id, h.strange, now)
+		g.w.fail("histories stay apart", "%v has another cluster's disk, whose log ended at %v, but it has accepted entries from this cluster: its log now ends at %v", h.id, h.strange, now)
 	}
 	return true
 }

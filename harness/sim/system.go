@@ -19,31 +19,31 @@ import (
 	transactions "zeyrho/steps/08-transactions/store"
 )
 
-// system is a step, as far as the world has to know it.
+// system is as much as the world needs to know about a step.
 type system struct {
-	plane  bool // a control plane says who leads: one more host
-	elects bool // the nodes find out by themselves who leads, and whose disks count
+	plane  bool // a control plane, on one more host, says who leads
+	elects bool // the nodes work out by themselves who leads and whose disks count
 	open   func(id node.ID, p *Plan, fresh bool, env node.Env, d disk.Disk) (*process, error)
 }
 
-// process is a node that runs, and what an operator can do to it.
+// process is a running node, with the things an operator can do to it.
 type process struct {
 	*node.Node
-	replication *replication.Replication   // nil: it is the control plane
-	promote     func() error               // nil: the nodes elect
-	change      func(catchup.Change) error // of the members; only the leader can
+	replication *replication.Replication   // nil for the control plane
+	promote     func() error               // nil if the nodes elect
+	change      func(catchup.Change) error // changes the members; only the leader can
 	handOver    func() error               // lets another node lead, if the nodes elect
 	status      *catchup.Status
-	saved       func() (node.Position, int64) // its snapshot; nil: it makes none
-	members     func() []snapshot.Member      // nil: they are those of the flags
+	saved       func() (node.Position, int64) // its latest snapshot; nil if it makes none
+	members     func() []snapshot.Member      // nil if the flags fix the members
 
-	out   node.Outbox // of the turn that is under way
+	out   node.Outbox // the current turn's output
 	began time.Duration
-	state node.HardState // that is on the disk
-	first uint64         // entry of the log there
+	state node.HardState // the state on the disk
+	first uint64         // the first entry of the log on the disk
 }
 
-// handle is the first half of a turn. It says whether there is anything to sync.
+// handle is the first half of a turn. It reports whether there is anything to sync.
 func (p *process) handle(batch []any) (dirty bool) {
 	p.began = p.Env.Now()
 	p.out = p.Handle(batch)
@@ -65,8 +65,8 @@ func (p *process) wake() time.Duration {
 	return p.began + 10*time.Millisecond
 }
 
-// applied is how far it is, without what it has done in a turn that has not ended: nobody has
-// heard of that.
+// applied returns the node's applied position, leaving out the work of an unfinished turn: nobody
+// has heard of that yet.
 func (p *process) applied() node.Position { return p.Log.At(min(p.Applied, p.Log.Synced())) }
 
 func (p *process) role() string {
@@ -81,10 +81,10 @@ func (p *process) role() string {
 	return "starting"
 }
 
-// Columns are those of the steps that can be run, in order.
+// Columns returns the matrix columns that can be simulated, in order.
 func Columns() []string { return slices.Sorted(maps.Keys(systems())) }
 
-// systems has the steps that can be run, by their columns.
+// systems returns the steps that can be simulated, by column.
 func systems() map[string]system {
 	return map[string]system{
 		"05":              {open: openFive},
@@ -95,7 +95,7 @@ func systems() map[string]system {
 	}
 }
 
-// settings are those of a new history, if the node is to begin one.
+// settings returns the settings of a new history if fresh is set, and nil otherwise.
 func settings(fresh bool) *machine.Settings {
 	if !fresh {
 		return nil
@@ -110,12 +110,12 @@ func openFive(id node.ID, p *Plan, fresh bool, env node.Env, d disk.Disk) (*proc
 	}
 	return &process{
 		Node: &n.Node, replication: n.Replication, promote: n.Replication.Promote,
-		change: func(catchup.Change) error { return errors.New("the members of step 05 are those of its flags") },
+		change: func(catchup.Change) error { return errors.New("in step 05 the flags fix the members") },
 		status: &catchup.Status{},
 	}, nil
 }
 
-// replication is what the plan says of how a node takes part.
+// replication returns a node's replication settings under this plan.
 func (p *Plan) replication(id node.ID, fresh bool) replication.Config {
 	c := replication.Config{New: settings(fresh), Acks: p.Acks}
 	for peer := node.ID(1); int(peer) <= p.Nodes; peer++ {

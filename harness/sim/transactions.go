@@ -14,61 +14,61 @@ func transactionScenarios() []Scenario {
 	eight := []string{"08"}
 	return []Scenario{
 		{
-			Name: "on-call", Question: "Two doctors are on call, and each goes home only if the other one stays: is there always one?",
+			Name: "on-call", Question: "Two doctors are on call, and each goes home only if the other stays: is somebody always on call?",
 			Judges: append(without(), "on-call"), Needs: []string{"conflicts", "new leaders"},
 			columns: eight, Client: func(c *Client) { shift(c, txn.Serializable) }, draw: (*draft).battered,
 		},
 		{
-			Name: "write-skew", Question: "The same two doctors, and the level is snapshot: is there always one?",
+			Name: "write-skew", Question: "The same two doctors, at the level snapshot: is somebody always on call?",
 			Broken: map[string]string{"08": "on-call"}, Fixed: map[string]string{"08": "08"},
-			Why:     "Each has seen that the other one is there, and they write different keys. Whoever chooses the level serializable is told that what they have seen has changed.",
+			Why:     "Each saw that the other was there, and they wrote different keys. At the level serializable, one of them is told that what they saw has changed.",
 			Judges:  append(without(), "on-call"),
 			columns: eight, Client: func(c *Client) { shift(c, txn.Snapshot) }, draw: (*draft).battered,
 		},
 		{
-			Name: "list-append", Question: "Transactions of both levels read and append to the same few lists: is there an order that explains what each has seen?",
+			Name: "list-append", Question: "Transactions at both levels read and append to the same few lists: is there an order that explains what each of them saw?",
 			Judges: append(without("linearizability"), "isolation"), Needs: []string{"conflicts", "new leaders"},
 			columns: eight, Client: lists, draw: (*draft).battered,
 		},
 		{
-			Name: "one-leader", Question: "Six nodes are one cluster, and more is written than one disk can take: does it get done?",
+			Name: "one-leader", Question: "Six nodes form one cluster, and clients write more than one disk can take: does it all get done?",
 			Broken: map[string]string{"08": "capacity"}, Fixed: map[string]string{"08": "08"},
 			Why:     "Every disk takes every write, however many nodes there are. Partitions divide the writes.",
 			Judges:  strings.Fields("empty undisturbed liveness capacity"),
 			columns: eight, Client: fill, draw: func(d *draft) { d.busy(1) },
 		},
 		{
-			Name: "two-leaders", Question: "The same six nodes are two groups, each with half of the keys, and as much is written: does it get done?",
+			Name: "two-leaders", Question: "The same six nodes form two groups, each with half of the keys, and clients write as much as before: does it all get done?",
 			Judges:  strings.Fields("empty undisturbed liveness capacity"),
 			columns: eight, Client: fill, draw: func(d *draft) { d.busy(2) },
 		},
 		{
-			Name: "two-banks", Question: "Money moves between two groups, and both lose their leaders: is the total always right, and does everybody see the same?",
+			Name: "two-banks", Question: "Money moves between two groups, and both lose their leaders: is the total always right, and does everybody see the same data?",
 			Judges: twoGroups, Needs: []string{"conflicts", "new leaders"},
 			columns: eight, Client: banks, draw: (*draft).twice,
 		},
 		{
-			Name: "coordinator-dies", Question: "Clients die in the middle of transactions over two groups: does each happen as a whole or not at all, and does anybody wait for the dead?",
+			Name: "coordinator-dies", Question: "Clients die in the middle of transactions across two groups: does each happen as a whole or not at all, and does anybody wait for the dead?",
 			Judges: twoGroups, Needs: []string{"clients died", "new leaders"},
 			columns: eight, Client: mortals, draw: (*draft).twice,
 		},
 		{
-			Name: "promise-and-kill", Question: "Leaders die between a promise and its end, and the home of the transactions is away for seconds: is the total always right?",
+			Name: "promise-and-kill", Question: "Leaders die while promises are open, and the transactions' home is away for seconds: is the total always right?",
 			Judges: twoGroups, Needs: []string{"promises of the dead", "new leaders", "kill", "power-all"},
 			columns: eight, Client: mortals, draw: (*draft).homeAway,
 		},
 		{
-			Name: "blocking-commit", Question: "Clients die in the middle of transactions, and nobody asks the home what became of these: can others go on?",
+			Name: "blocking-commit", Question: "Clients die in the middle of transactions, and nobody asks the home how those ended: can others carry on?",
 			Broken: map[string]string{"08": "blocked"}, Fixed: map[string]string{"08": "08"},
-			Why:    "A promise holds its keys until somebody ends it, and the only one who would have done so is dead. In our store, whoever needs a key asks the home.",
+			Why:    "A promise holds its keys until somebody ends it, and the only client that would have done so is dead. In our store, whoever needs a key asks the home.",
 			Judges: append(strings.Fields("empty blocked"), "bank in each transaction"), Needs: []string{"clients died"},
 			columns: eight, Client: mortals, draw: func(d *draft) { d.twice(); d.Faults, d.Blocking = nil, true },
 		},
 	}
 }
 
-// busy divides six nodes into groups. The disk of each can take 100 entries a second, and clients
-// want to write half as many more.
+// busy divides six nodes into groups. Each disk can take 100 entries a second, and the clients want
+// to write 150.
 func (d *draft) busy(groups int) {
 	d.cluster(6/groups, 0)
 	d.Groups, d.Entry, d.Snapshot = groups, Span(10*ms), 1<<20
@@ -76,21 +76,22 @@ func (d *draft) busy(groups int) {
 	d.Times.Faults = Span(4 * sec)
 }
 
-// fill writes a key of one of the groups.
+// fill writes a key in one of the groups.
 func fill(c *Client) { c.Txn(txn.Serializable, func(x *Tx) { x.Put(pick(c), c.Value()) }) }
 
-// twoGroups are what several groups promise to clients: that there is one order of all transactions
-// and reads, and that nobody waits for the dead. Versions are not judged, because each group has its own.
+// twoGroups are the promises that several groups make to clients: there is one order of all
+// transactions and reads, and nobody waits for the dead. Versions are not judged, because each
+// group has its own.
 var twoGroups = append(strings.Fields("empty undisturbed liveness isolation blocked"), "bank in each transaction")
 
-// twice makes it two groups, and lets each suffer its share of the faults.
+// twice makes two groups and gives each its share of the faults.
 func (d *draft) twice() {
 	d.battered()
 	d.Groups, d.Work.Rate = 2, 100
 }
 
-// homeAway kills leaders of both groups in the middle of what they do. The first group, which is the
-// home of all transactions over both, also loses its power as a whole.
+// homeAway kills the leaders of both groups in the middle of their work. The first group, which is
+// the home of every transaction that spans both, also loses power at all its nodes.
 func (d *draft) homeAway() {
 	d.Groups, d.Work.Clients, d.Work.Rate, d.Work.Numbered = 2, 7, 100, 50
 	for range 4 + d.rng.IntN(4) {
@@ -100,7 +101,7 @@ func (d *draft) homeAway() {
 	d.Faults[len(d.Faults)-1].Draw &^= 1 << 20 // this bit says which group: see world.faults
 }
 
-// mortals do as banks does, and some of them die in the middle of it.
+// mortals is like banks, but some clients die in the middle of a transaction.
 func mortals(c *Client) {
 	if c.client.w.rush && c.IntN(3) == 0 {
 		c.dies = 1 + c.IntN(5)
@@ -126,17 +127,18 @@ func banks(c *Client) {
 	}
 }
 
-// pick draws a list. Either group has three.
+// pick draws a list. Each group has three.
 func pick(c *Client) string { return []string{"a", "z"}[c.IntN(2)] + strconv.Itoa(c.IntN(3)) }
 
-// battered lets happen to a few clients who fight for a few keys whatever step 07 bears.
+// battered has a few clients fight over a few keys, under the faults that step 07 can survive.
 func (d *draft) battered() {
 	d.Work.Clients, d.Work.Rate, d.Work.Numbered = 7, 200, 50
 	d.swarm(badLinks, badClients, kills, powers, pauses, handOvers, lostDisks)
 }
 
-// shift lets a doctor come or, if the other one is there, go home. There are two wards: in
-// one they look for each other, in the other for whoever is there. The other clients look on.
+// shift has a doctor come on call or, if the other doctor is there, go home. There are two wards.
+// In one, the doctors look each other up by name; in the other, they scan for whoever is there. The
+// remaining clients watch.
 func shift(c *Client, l txn.Level) {
 	wards := []string{"on-call-a-", "on-call-b-"}
 	if c.Number >= 4 {
@@ -175,7 +177,7 @@ func lists(c *Client) {
 	})
 }
 
-// pay moves money as transfer does, and at once.
+// pay moves money as transfer does, but in one transaction.
 func pay(x *Tx) {
 	from, to, amount := x.client.IntN(4), x.client.IntN(4), 1+x.client.IntN(5)
 	holds := x.All("acct-", x.client.IntN(2) == 0)
@@ -185,7 +187,7 @@ func pay(x *Tx) {
 	}
 }
 
-// set lets a key hold more than old, which is nothing or a number. It does not hold 0.
+// set sets key to old plus more. An empty old counts as 0, and a result of 0 deletes the key.
 func (x *Tx) set(key, old string, more int) {
 	n, _ := strconv.Atoi(old)
 	if n += more; n == 0 {
@@ -195,8 +197,8 @@ func (x *Tx) set(key, old string, more int) {
 	x.Put(key, strconv.Itoa(n))
 }
 
-// order moves money by two transactions: the first one writes down what an account will
-// hold, and the second one does as it says. Meanwhile others may have done both.
+// order moves money in two transactions: the first writes down what an account will hold, and the
+// second carries that out. In between, other clients may have done both.
 func order(x *Tx) {
 	if planned := x.Get("order"); planned == "" {
 		x.set("order", x.Get("acct-a"), 1)

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// What is drawn where a node has to be sent more than a few entries.
+// Plans in which a node must be sent more than a few entries.
 
-// lateJoiner lets a node come late: one that was to be there from the beginning or,
-// from step 06 on, a learner.
+// lateJoiner has a node join late. It is one of the original members or, from step 06 on, a
+// learner.
 func (d *draft) lateJoiner() {
 	d.cluster(3, 2)
 	d.Late = 1
@@ -22,23 +22,23 @@ func (d *draft) lateJoiner() {
 	if d.rng.IntN(2) == 0 {
 		slow := Fault{Kind: SlowLink, Node: joins, Size: 20 + d.rng.IntN(200), For: forGood}
 		d.at(at, slow)
-		// A log that is cut before an answer can come from there helps nobody to catch up.
+		// If the log is cut faster than the node's answers can arrive, it can never catch up.
 		d.Snapshot = max(d.Snapshot, d.written(2*time.Duration(slow.Size)*usual))
 	}
 	d.swarm(badLinks[:3])
-	if d.rng.IntN(2) == 0 { // snapshots are due as fast as they can be written, and to send one takes longer
+	if d.rng.IntN(2) == 0 { // snapshots are due as fast as they can be written, and sending one takes longer
 		d.Jobs = Span(d.between(700*ms, 1200*ms))
 		d.Snapshot = d.written(d.Jobs.time())
 	}
 }
 
-// written returns about how many bytes of log are written in a time.
+// written returns roughly how many bytes of log are written in the time t.
 func (d *draft) written(t time.Duration) int64 {
-	const around = 50 // a value
+	const around = 50 // overhead per value
 	return int64(d.Work.Rate*d.Work.Writes/100*(d.Work.Size+around)) * int64(t/ms) / 1000
 }
 
-// brokenTransfer lets a node come that has to be sent much, and lets that go wrong.
+// brokenTransfer adds a node that must be sent a lot of data and makes the transfer go wrong.
 func (d *draft) brokenTransfer() {
 	d.cluster(3, 2)
 	d.Learners, d.Late = d.rng.IntN(2), 0
@@ -61,9 +61,9 @@ func (d *draft) brokenTransfer() {
 	}
 	d.swarm(badLinks, both, both, takeovers, batches)
 	switch d.rng.IntN(6) {
-	case 0, 1: // to write a snapshot, and to read it, takes long
+	case 0, 1: // writing and reading a snapshot are slow
 		d.Jobs = Span(d.between(200*ms, 600*ms))
-	case 2: // an entry is longer than a file of the journal, and than a part of a snapshot
+	case 2: // an entry is longer than a journal file, and longer than a part of a snapshot
 		d.Work.Clients, d.Work.Keys, d.Work.Size, d.Work.Rate = 5, 10, 100_000, 20
 	case 3:
 		d.comesBack()
@@ -74,14 +74,14 @@ func (d *draft) brokenTransfer() {
 	}
 	for i := range d.Faults {
 		if f := &d.Faults[i]; f.Node == joins && f.Kind != Join {
-			f.At = Span(3*sec + f.At.time()/4) // while it is being sent something
+			f.At = Span(3*sec + f.At.time()/4) // during the transfer
 		}
 	}
 }
 
-// comesBack lets a follower be away until nobody waits for it any longer; so it is
-// sent a snapshot. While it reads that, the leader is started again, and finds more of
-// its log on its disk than it had kept in use: the follower gets entries after all.
+// comesBack keeps a follower away until the leader stops waiting for it, so it is sent a snapshot.
+// While it reads the snapshot, the leader is restarted and finds more of the log on its disk than
+// it had kept in use. So the follower gets entries after all.
 func (d *draft) comesBack() {
 	const back = 13 * sec
 	d.Late, d.Learners, d.Faults = 0, 0, nil
@@ -92,8 +92,8 @@ func (d *draft) comesBack() {
 	d.at(back+d.Jobs.time()+d.between(150*ms, 500*ms), Fault{Kind: Kill, Node: leader, For: Span(d.between(10*ms, 100*ms))})
 }
 
-// overtaken gives a follower a slow disk, and cuts it off again and again. So it is sent the
-// leader's snapshot while it still writes an older one of its own.
+// overtaken gives a follower a slow disk and cuts it off again and again. So it is sent the
+// leader's snapshot while it is still writing an older one of its own.
 func (d *draft) overtaken() {
 	d.Late, d.Learners, d.Faults = 0, 0, nil
 	d.Snapshot, d.Keep, d.Segment, d.Jobs = 4<<10, 1, 4<<10, Span(50*ms)

@@ -15,26 +15,25 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// Tx is a transaction of a program. It is also the store that the code of step 08 asks, and
-// the moment that it sees, and notes what these say. When something has gone wrong, nothing
-// more is asked.
+// Tx is a program's transaction. It also serves the code of step 08 as its store and its moment,
+// and records their answers. Once something has gone wrong, it makes no more requests.
 type Tx struct {
 	tx     *txn.Tx
 	client *Client
 	said   history.Answer
 	at     kv.Version        // the moment, once something has been read
-	wrote  map[string]string // what it has written; "" is deleted
+	wrote  map[string]string // its writes; "" means deleted
 }
 
 var background = context.Background()
 
-// Txn carries out a transaction, again and again, until nobody is faster.
+// Txn carries out a transaction and starts it again whenever another client was faster.
 func (c *Client) Txn(l txn.Level, do func(*Tx)) history.Op {
 	rec := c.client.rec
 	defer func() { c.client.rec = rec }()
 	for {
 		call := rec.Begin(history.Op{Kind: history.Txn, Level: map[txn.Level]string{txn.Snapshot: "snapshot"}[l]})
-		c.client.rec = history.NewRecorder(history.Header{}).Client() // what it asks for is no operation of its own
+		c.client.rec = history.NewRecorder(history.Header{}).Client() // its requests are not operations of their own
 		x := &Tx{client: c, said: history.Answer{Outcome: history.OK, Status: history.Done}, wrote: map[string]string{}}
 		x.tx = txn.Begin(x, l)
 		if do(x); x.said.Outcome == history.OK {
@@ -47,7 +46,7 @@ func (c *Client) Txn(l txn.Level, do func(*Tx)) history.Op {
 	}
 }
 
-// Get reads a key. What is absent is empty.
+// Get reads a key. It returns "" if the key is absent.
 func (x *Tx) Get(key string) string {
 	it, _ := x.tx.Get(background, key)
 	return string(it.Value)
@@ -70,7 +69,7 @@ func (x *Tx) All(prefix string, scan bool) map[string]string {
 		switch _, there := all[key]; {
 		case there:
 		case scan:
-			x.shown(kv.Item{Key: key}) // that it is absent is an answer, too
+			x.shown(kv.Item{Key: key}) // absence is an answer too
 		default:
 			if value := x.Get(key); value != "" {
 				all[key] = value
@@ -80,7 +79,7 @@ func (x *Tx) All(prefix string, scan bool) map[string]string {
 	return all
 }
 
-// shown notes what a scan has shown of a key, unless the transaction wrote exactly that.
+// shown records what a scan showed for a key, unless the transaction wrote exactly that.
 func (x *Tx) shown(it kv.Item) {
 	if value, wrote := x.wrote[it.Key]; x.said.Outcome == history.OK && (!wrote || value != string(it.Value)) {
 		x.said.Items = append(x.said.Items, history.Item{Key: it.Key, Value: string(it.Value), Version: uint64(it.Version)})
@@ -120,7 +119,7 @@ func (x past) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	return x.look(history.Op{Kind: history.Scan, Key: r.Prefix, After: r.After, Limit: r.Limit}).Page, nil
 }
 
-// look asks for something as it was at a moment.
+// look reads from the transaction's moment.
 func (x *Tx) look(op history.Op) (r reply) {
 	if x.said.Outcome != history.OK {
 		return r
@@ -139,10 +138,10 @@ func (x *Tx) look(op history.Op) (r reply) {
 	return c.reply
 }
 
-// writes notes what a transaction is about to write.
+// writes records what a transaction is about to write.
 func (x *Tx) writes(t mvcc.Txn) {
 	x.said.Writes = nil
-	slices.Sort(t.Delete) // it comes from a map, and a run must be the same again
+	slices.Sort(t.Delete) // it comes from a map, and a run must be repeatable
 	for key, value := range t.Put {
 		x.said.Writes = append(x.said.Writes, history.Item{Key: key, Value: string(value)})
 	}
@@ -164,21 +163,21 @@ func (x past) Commit(_ context.Context, t mvcc.Txn) (kv.Version, error) {
 	return kv.Version(op.Version), nil
 }
 
-// moment is what a request wants to see, and when: 0 is now, until that is known.
+// moment is a read of the store as it was at a version. If at is 0, the node fills in the present.
 type moment struct {
 	at kv.Version
 	query
 	need mvcc.Txn // see client.need
 }
 
-// held is the error of a read that promises are in the way of.
+// held is the error of a read that is blocked by promises.
 type held struct{ promise.Promises }
 
 func (h held) Error() string { return h.Promises[0].ID + " holds a key" }
 
 func (h held) Unwrap() error { return txn.ErrGone }
 
-// look shows the machine as it was at the moment, as wire.Store does.
+// look reads the machine as it was at the moment, as wire.Store does.
 func (m *moment) look(all *machine.Machine, r *reply) {
 	now := all.Map.(*promise.Map)
 	if m.at == 0 {

@@ -11,13 +11,13 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// What the guard knows of whose disks count, where the nodes agree on that by
-// themselves. It reads it from the log, and asks nobody.
+// Where the nodes agree among themselves on whose disks count, the guard must know that too. It
+// reads it from the log and asks nobody.
 
-// members are those that a log speaks of. Nobody changes what is in it.
+// members lists the members according to a log. It must not be modified.
 type members []snapshot.Member
 
-// after returns who they are after an entry.
+// after returns the members after entry e.
 func (m members) after(e *node.Entry) members {
 	if c, ok := catchup.ReadChange(e.Record); ok {
 		return c.Of(m)
@@ -25,7 +25,7 @@ func (m members) after(e *node.Entry) members {
 	return m
 }
 
-// who returns the members that the safe part of a node's log speaks of.
+// who returns the members according to the safe part of a node's log.
 func (g *guard) who(h *host) members {
 	p := g.of(h).safe
 	if e := g.slot(p.Index).find(p.Epoch); e != nil {
@@ -34,8 +34,8 @@ func (g *guard) who(h *host) members {
 	return nil
 }
 
-// votes counts those of some disks that count in the log of a node, and says how
-// many it takes. Before a log says who counts, it is everybody.
+// votes returns how many of disks count according to a node's log, and how many are needed. Until
+// the log says who counts, everybody does.
 func (g *guard) votes(h *host, disks uint64) (n, need int) {
 	voters := slices.DeleteFunc(slices.Clone(g.who(h)), func(m snapshot.Member) bool { return m.Disk == 0 })
 	if len(voters) == 0 {
@@ -49,8 +49,8 @@ func (g *guard) votes(h *host, disks uint64) (n, need int) {
 	return n, len(voters)/2 + 1
 }
 
-// spares says whether the others can do without the disk of h: in every log, more
-// than half of those that count must be left.
+// spares reports whether the others can do without h's disk: according to every log, more than half
+// of the disks that count must remain.
 func (g *guard) spares(h *host) bool {
 	var left uint64
 	for _, other := range g.w.hosts {
@@ -64,8 +64,8 @@ func (g *guard) spares(h *host) bool {
 	})
 }
 
-// leads looks whether a node has begun to lead. If the nodes elect, it must have
-// everything that was ever committed.
+// leads checks whether a node has begun to lead. If the nodes elect, it must have every entry that
+// was ever committed.
 func (g *guard) leads(h *host) {
 	s := g.of(h)
 	e, leads := h.process.Epoch, h.process.Leads
@@ -82,27 +82,27 @@ func (g *guard) leads(h *host) {
 		g.w.leaders++
 	}
 	g.w.tell("%v leads from now on, in epoch %v", h.id, e)
-	if !g.w.detailed && g.w.now > 0 { // else its positions say so
+	if !g.w.detailed && g.w.now > 0 { // in a detailed history, its positions show this
 		g.w.event(history.Event{Kind: "leads", Node: h.id.String(), Text: fmt.Sprintf("it leads from now on, in epoch %v", e)})
 	}
 	if !g.w.system.elects {
 		return
 	}
 	if g.reigns[e] {
-		g.w.fail("one leader an epoch", "%v begins to lead epoch %v, which was led before", h.id, e)
+		g.w.fail("one leader an epoch", "%v begins to lead epoch %v, which has had a leader before", h.id, e)
 	}
 	g.reigns[e] = true
 	g.leading = max(g.leading, e)
 	if n, need := g.promises(h, e); n < need && !g.w.careless {
-		g.w.fail("promises first", "%v leads epoch %v, and %d disks that count have promised to take nothing from earlier ones; it takes %d", h.id, e, n, need)
+		g.w.fail("promises first", "%v leads epoch %v, but only %d disks that count have promised to accept nothing from earlier epochs; it needs %d", h.id, e, n, need)
 	}
 	if p := (node.Position{Index: g.most, Epoch: g.slot(g.most).committed}); g.w.strict() && g.slot(g.most).reign <= e && !g.holds(h, p) {
-		g.w.fail("leaders have everything", "%v leads epoch %v, its log ends at %v, and it lacks %v, which was committed", h.id, e, last(h), p)
+		g.w.fail("leaders have everything", "%v leads epoch %v, but its log ends at %v and lacks %v, which was committed", h.id, e, last(h), p)
 	}
 }
 
-// follow returns what is known of e and, given the epoch of the entry before it, the hash of
-// the log up to e and the members before e.
+// follow returns what is known about e, the hash of the log up to e, and the members before e. It
+// needs the epoch of the previous entry.
 func (g *guard) follow(e *node.Entry, before node.Epoch) (known *entry, chain hash, who members) {
 	if e.Index > 1 {
 		if b := g.slot(e.Index - 1).find(before); b != nil {
@@ -114,9 +114,8 @@ func (g *guard) follow(e *node.Entry, before node.Epoch) (known *entry, chain ha
 	return g.slot(e.Index).find(e.Epoch), chain, who
 }
 
-// promises counts the disks that know of an epoch, of those that count in the log of
-// its leader, and says how many it takes. A promise counts also if its disk was lost
-// since.
+// promises counts the disks that know of epoch e, among those that count in its leader's log, and
+// returns how many are needed. A promise counts even if its disk has since been lost.
 func (g *guard) promises(h *host, e node.Epoch) (n, need int) {
 	if g.who(h) == nil {
 		return 0, 0 // it begins the history
@@ -130,7 +129,7 @@ func (g *guard) promises(h *host, e node.Epoch) (n, need int) {
 	return g.votes(h, disks)
 }
 
-// counted looks at an entry that lets a disk count: there must be something on it.
+// counted checks an entry that makes a disk count: that disk must not be empty.
 func (g *guard) counted(e *node.Entry) {
 	c, ok := catchup.ReadChange(e.Record)
 	if !ok || c.Gone || c.Disk == 0 || int(c.ID) > len(g.w.hosts) {
@@ -138,6 +137,6 @@ func (g *guard) counted(e *node.Entry) {
 	}
 	h := g.w.hosts[c.ID-1]
 	if bit, known := g.disks[c.Disk]; known && bit == h.bit && g.of(h).safe.Index == 0 {
-		g.w.fail("who counts has something", "with %v the disk of %v counts, which is empty", e.Position, h.id)
+		g.w.fail("who counts has something", "entry %v makes the disk of %v count, but that disk is empty", e.Position, h.id)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"zeyrho/steps/07-failover/reads"
 )
 
-// drawer draws the operations of one client. Each has a source of its own, so
-// that none depends on those before it: any of them can be left out.
+// drawer draws the operations of one client. Each operation has its own random source, so none
+// depends on earlier ones, and any of them can be left out.
 type drawer struct {
 	plan    *Plan
 	client  int
 	pcg     *rand.PCG
 	rng     *rand.Rand
-	program func(*Client) // nil: operations are drawn one by one
+	program func(*Client) // nil if operations are drawn one by one
 }
 
 func newDrawer(p *Plan, client int) drawer {
@@ -26,8 +26,8 @@ func newDrawer(p *Plan, client int) drawer {
 	return drawer{p, client, pcg, rand.New(pcg), program(p.Scenario)}
 }
 
-// pause begins to draw the i-th operation, or round: how long after the one before it
-// the client would like to begin.
+// pause seeds the source for the i-th operation, or round. It returns how long after the previous
+// one the client would like to begin.
 func (d *drawer) pause(i int) Span {
 	d.pcg.Seed(d.plan.Seed, forWork<<48|uint64(d.client)<<32|uint64(i))
 	mean := time.Second * time.Duration(d.plan.Work.Clients) / time.Duration(d.plan.Work.Rate)
@@ -77,7 +77,7 @@ func (d *drawer) op(i int) (op Op, ok bool) {
 		if w.Size > 0 {
 			n = r.IntN(2 * w.Size)
 		}
-		op.Value = strconv.Itoa(d.client) + "-" + strconv.Itoa(i) + strings.Repeat(".", n) // there is no other like it
+		op.Value = strconv.Itoa(d.client) + "-" + strconv.Itoa(i) + strings.Repeat(".", n) // unique in the run
 	}
 	return op, true
 }

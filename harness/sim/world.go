@@ -14,60 +14,59 @@ import (
 	"zeyrho/steps/07-failover/controlplane"
 )
 
-// world is everything: the hosts, the network between them, the clients, the
-// operator, and the one clock by which all of it happens.
+// world is everything: the hosts, the network between them, the clients, the operator, and the one
+// clock that drives it all.
 //
-// It is a function of the plan. There are no goroutines in it and no clock but
-// its own; what is drawn has a source of its own for every purpose and everybody,
-// so that one more draw here shifts nothing there.
+// It is a function of the plan. It has no goroutines, and no clock but its own. There is a separate
+// random source for every purpose and every actor, so that one more draw here shifts nothing there.
 //
-// If there are several groups of nodes, each has a world of its own, with its own network. They share
-// a course. The first one has the clients, and the phases of the run.
+// If there are several groups of nodes, each has its own world and network, and they share a
+// course. The first world has the clients and runs the phases.
 type world struct {
 	*course
 	plan   *Plan
 	system system
 	over   bool
-	groups []*world // all groups, if this is the first; else nil
-	name   string   // what the names of its nodes begin with
+	groups []*world // all groups, in the first world; nil in the others
+	name   string   // the prefix of its nodes' names
 
-	happened atomic.Uint64 // counts events, for whoever looks on: see carry
+	happened atomic.Uint64 // counts events, so that carry can see progress
 
 	hosts    []*host
-	plane    *host   // that of the control plane; nil: there is none
-	all      []*host // hosts, and that
+	plane    *host   // the control plane's host; nil if there is none
+	all      []*host // hosts and plane
 	net      network
 	clients  []*client
-	requests uint64 // counts those that came to a node
+	requests uint64 // counts the requests that have reached a node
 	guard    *guard
-	undo     []func()      // what faults have changed, and has to be changed back
+	undo     []func()      // functions that undo the faults
 	quieted  time.Duration // when the last write was answered
-	bits     int           // that stand for disks, so far
-	leaders  int           // new ones since the faults began, until everything was healed
-	leaving  *host         // who is being made a member no longer
-	taking   bool          // the operator is about to replace the leader
-	relented bool          // and had to start one who had led
-	tried    *host         // whom he has told to lead
-	careless bool          // a leader was made of a node that may have lacked something
+	bits     int           // how many disk bits have been given out
+	leaders  int           // new leaders between the first fault and the healing
+	leaving  *host         // the member that is being removed
+	taking   bool          // the operator is replacing the leader
+	relented bool          // the operator had to start a former leader for that
+	tried    *host         // the node that the operator last told to lead
+	careless bool          // a node was promoted that may have lacked entries
 }
 
-// course is the time, and what has happened in it, to whichever group.
+// course is what all groups share: the time, and everything that has happened so far.
 type course struct {
 	now    time.Duration
 	agenda agenda
-	acting *host         // whose process did something last
+	acting *host         // the host whose process acted last
 	begun  time.Duration // when the faults began
 	rush   bool
 	healed bool
 
 	rec      *history.Recorder
 	events   []history.Event
-	detailed bool // events come by the thousand
+	detailed bool // record messages and positions too, which come by the thousand
 	trace    hash
 	coverage map[string]int
 	story    []line
-	failure  *check.Finding  // a broken promise that was seen while it happened
-	findings []check.Finding // of what the world has looked at itself
+	failure  *check.Finding  // a broken promise that was caught as it happened
+	findings []check.Finding // the results of the world's own checks
 }
 
 // line is something worth telling.
@@ -76,7 +75,7 @@ type line struct {
 	text string
 }
 
-// The purposes for which something is drawn.
+// The purposes of the random sources.
 const (
 	forNetwork = iota + 1
 	forEnv
@@ -93,7 +92,7 @@ func (w *world) rng(purpose, who int) *rand.Rand {
 func newWorld(p *Plan, detailed bool) (*world, error) {
 	s, ok := systems()[p.Column]
 	if !ok {
-		return nil, fmt.Errorf("sim: nothing is known of column %q", p.Column)
+		return nil, fmt.Errorf("sim: nothing is known about column %q", p.Column)
 	}
 	w := &world{course: &course{coverage: map[string]int{}, detailed: detailed}, plan: p}
 	w.rec = history.NewRecorderBy(history.Header{Scenario: p.Scenario, Column: p.Column, World: "sim", Seed: p.Seed}, func() int64 { return int64(w.now) })
@@ -109,7 +108,7 @@ func newWorld(p *Plan, detailed bool) (*world, error) {
 	return w, nil
 }
 
-// found makes the nodes of a group, and what is between them.
+// found creates a group's nodes and the network between them.
 func (w *world) found(s system) {
 	p := w.plan
 	w.system = s
@@ -132,16 +131,16 @@ func (w *world) after(d time.Duration, do func()) { w.agenda.add(w.now+d, do) }
 // wall is the time as package queue wants it.
 func (w *world) wall() time.Time { return time.Unix(0, int64(w.now)) }
 
-// limit is when a run is given up that does not come to its end.
+// limit is the simulated time after which a run is given up.
 const limit = 30 * time.Minute
 
-// run lets everything happen.
+// run runs the events until the run is over.
 func (w *world) run() {
 	w.start()
 	for !w.over && w.failure == nil {
 		e := w.agenda.next()
 		if e.at > limit {
-			w.fail("liveness", "the run did not come to its end in %v", limit)
+			w.fail("liveness", "the run did not end within %v", limit)
 			return
 		}
 		w.now = e.at
@@ -150,8 +149,8 @@ func (w *world) run() {
 	}
 }
 
-// happen lets one thing happen. A node that panics has broken a promise, and the
-// run ends; it is no reason for the others to end.
+// happen runs one event. A node that panics has broken a promise: that ends this run, but not the
+// other runs in the process.
 func (w *world) happen(e event) {
 	defer w.panicked()
 	e.do()
@@ -171,7 +170,7 @@ func (w *world) tell(format string, args ...any) {
 
 func (w *world) count(what string, n int) { w.coverage[what] += n }
 
-// start starts all nodes, and asks whether the store is empty.
+// start starts all nodes and checks that the store is empty.
 func (w *world) start() {
 	for _, g := range w.groups {
 		for _, h := range g.all {
@@ -183,7 +182,7 @@ func (w *world) start() {
 	newClient(w, -1).ask(history.Op{Kind: history.Scan}, replication.Leader, 0, w.warmUp)
 }
 
-// warmUp lets the clients begin.
+// warmUp starts the clients.
 func (w *world) warmUp() {
 	w.rec.Phase("warm-up")
 	for i := range w.plan.Work.Clients {
@@ -194,7 +193,7 @@ func (w *world) warmUp() {
 	w.after(w.plan.Times.WarmUp.time(), w.faults)
 }
 
-// faults lets go wrong what the plan says.
+// faults schedules the plan's faults.
 func (w *world) faults() {
 	w.rec.Phase("faults")
 	w.begun, w.rush = w.now, true
@@ -206,7 +205,7 @@ func (w *world) faults() {
 	w.after(w.plan.Times.Faults.time(), w.heal)
 }
 
-// heal mends everything, and gives the cluster some time.
+// heal undoes the faults and gives the cluster time to settle.
 func (w *world) heal() {
 	w.rec.Phase("heal")
 	w.tell("everything is healed")
@@ -219,7 +218,7 @@ func (w *world) heal() {
 	w.after(w.plan.Times.Settle.time(), w.live)
 }
 
-// live lets the clients go on in a world in which nothing is broken.
+// live lets the clients carry on in a world where nothing is broken.
 func (w *world) live() {
 	w.rec.Phase("liveness")
 	w.after(w.plan.Times.Live.time(), w.drain)
@@ -267,7 +266,7 @@ func (w *world) look(c *client, keys []string) {
 	c.ask(history.Op{Kind: history.Get, Key: keys[0]}, replication.Leader, 0, func() { w.look(c, keys[1:]) })
 }
 
-// agree waits until all nodes have applied the same, and compares them.
+// agree waits until all nodes have applied the same entries, and then compares them.
 func (w *world) agree() {
 	level := !slices.ContainsFunc(w.groups, func(g *world) bool { return !g.level() })
 	if !level && w.now < w.quieted+agreement {
@@ -302,7 +301,7 @@ func (w *world) scan(c *client, hosts []*host) {
 
 const agreement = 5 * time.Second
 
-// level says whether all nodes that there are have applied all there is.
+// level reports whether every remaining node has applied the leader's whole log.
 func (w *world) level() bool {
 	l := w.leader()
 	return l != nil && !slices.ContainsFunc(w.hosts, func(h *host) bool {
@@ -310,7 +309,7 @@ func (w *world) level() bool {
 	})
 }
 
-// many counts hosts.
+// many counts the hosts for which like is true.
 func (w *world) many(like func(*host) bool) (n int) {
 	for _, h := range w.hosts {
 		if like(h) {
@@ -320,8 +319,8 @@ func (w *world) many(like func(*host) bool) (n int) {
 	return n
 }
 
-// strict says whether nothing that was acknowledged may be lost: it takes a
-// majority, and leaders who are chosen with care.
+// strict reports whether every acknowledged write must survive. That takes acknowledgement by a
+// majority, and leaders that are chosen with care.
 func (w *world) strict() bool {
 	return (w.system.elects || 2*w.plan.Acks > w.plan.Nodes) && !w.careless
 }

@@ -19,7 +19,7 @@ import (
 // bare does the same job, so it compares a world without faults, which gets the most done,
 // with a world that has them all. Run it with -cpu 1.
 func BenchmarkWorld(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the driver of simulations does
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the same as the simulation driver
 	for _, column := range []string{"05", "06"} {
 		var base float64 // 0 if -bench leaves the faults out
 		b.Run(column+"/everything", func(b *testing.B) { base = simulatedPerSecond(b, "everything", column) })
