@@ -11,26 +11,26 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// ledger is what is known from outside: who has asked for what, and who was told what.
+// ledger is the view from outside: who asked for what, and who was told what.
 //
-// What a log adds up to is asked of a machine that has no disk. So it misses bugs of package machine,
-// except one: a request that is sent again must get its first answer.
+// To learn what a log adds up to, it asks a machine that has no disk. So it misses bugs in package
+// machine, except one: a request that is sent again must get its first answer.
 //
 // Invariant: safe ≤ acked ≤ len(log).
 type ledger struct {
 	log     []entry
 	acked   int // entries that must survive the end of the process
-	safe    int // entries that must survive a loss of power
+	safe    int // entries that must survive a power failure
 	model   *machine.Machine
 	clients [clients]client
 }
 
-// entry is a request and what comes of it.
+// entry is a request and its result.
 type entry struct {
 	client int
 	machine.Request
 	answer machine.Answer
-	items  []kv.Item // in the store, after it
+	items  []kv.Item // the store's contents afterwards
 }
 
 func (e entry) String() string { return name(e.client) + ": " + short(e.Request.String()) }
@@ -39,15 +39,15 @@ func (e entry) String() string { return name(e.client) + ": " + short(e.Request.
 type client struct {
 	session session.ID
 	number  uint64
-	last    *machine.Request // the last one with a number
-	told    *machine.Answer  // to that; nil if there was none yet
+	last    *machine.Request // its last numbered request
+	told    *machine.Answer  // the answer to last; nil until there is one
 	seen    []kv.Item
 }
 
-// settings are the first entry of every journal here. So version v is that of log[v-2].
+// settings are the first entry of every journal here, so version v belongs to log[v-2].
 var settings = machine.Settings{Sessions: clients + 2, Incarnation: "sim"}
 
-// cut leaves the first n entries. Nobody was told of the others.
+// cut keeps only the first n entries, and forgets any answers to the others.
 func (b *ledger) cut(n int) {
 	b.log, b.model = b.log[:n:n], machine.New(settings, kv.NewMap())
 	for i, e := range b.log {
@@ -101,7 +101,8 @@ func (b *ledger) add(q Request) bool {
 	return true
 }
 
-// check compares the answers to the last entries with what they should be, and tells the clients.
+// check compares the answers to the last entries with the right ones, and passes them to the
+// clients.
 func (b *ledger) check(answers []machine.Answer) error {
 	for i, e := range b.log[len(b.log)-len(answers):] {
 		c, want := &b.clients[e.client], e.answer
@@ -123,20 +124,20 @@ func (b *ledger) check(answers []machine.Answer) error {
 	return nil
 }
 
-// compare says what is wrong with a store that holds items and says that it has n entries, of which at
-// least must have to be there.
+// compare checks a store that holds items and says it has n entries. It must have at least the
+// first must entries.
 func (b *ledger) compare(n, must int, items []kv.Item) error {
 	if n < 0 || n > len(b.log) || !same(items, b.after(n)) {
-		return fmt.Errorf("the store says that it has %d requests, and holds %s: no beginning of the log adds up to that", n, list(items))
+		return fmt.Errorf("the store says it has %d requests and holds %s, but no prefix of the log adds up to that", n, list(items))
 	}
 	if n >= must {
 		return nil
 	}
 	for n < must-1 && same(b.after(n+1), items) {
-		n++ // its loss can be seen
+		n++ // skip to an entry whose loss shows
 	}
 	e := b.log[n]
-	return fmt.Errorf("%v was acknowledged, and is gone: now %s", e, list([]kv.Item{find(items, e.Command.Key)}))
+	return fmt.Errorf("%v was acknowledged but is gone: now %s", e, list([]kv.Item{find(items, e.Command.Key)}))
 }
 
 func find(items []kv.Item, key string) kv.Item {
@@ -162,7 +163,7 @@ func list(items []kv.Item) string {
 	return strings.Join(all, ", ")
 }
 
-// short leaves out what fills a value up.
+// short leaves out a value's padding.
 func short(text string) string {
 	head, tail, long := strings.Cut(text, "....")
 	if !long {

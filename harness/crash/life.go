@@ -13,30 +13,30 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// life is a process of the store, from its start on a disk to its end.
+// life is one process of the store, from its start on a disk to its end.
 type life struct {
 	*trial
-	before *life // whose disk it has found; nil if that was new
+	before *life // the life that left this disk; nil if the disk is new
 	disk   *simdisk.Disk
 	ledger ledger
 	engine *durable.Engine // nil until it has opened
-	over   bool            // the store has said that it can go no further
-	hit    bool            // an operation of its disk has failed
+	over   bool            // the store has said that it cannot carry on
+	hit    bool            // an operation on its disk has failed
 	ops    []operation
-	story  []func() string // each is put into words only if somebody wants to hear it
+	story  []func() string // each line is put into words only if somebody asks
 }
 
-// operation is one of the disk, and how many requests were acknowledged by then.
+// operation is a disk operation, with the number of requests acknowledged by then.
 type operation struct {
 	simdisk.Op
 	acked int
 }
 
-// visitor is called before an operation if something has changed since the last call; and when a life has
-// nothing more to do, with an Op that has no kind.
+// visitor is called before an operation if the disk has changed since the last call. It is called
+// once more when a life has nothing left to do, with an Op that has no kind.
 type visitor func(l *life, next simdisk.Op)
 
-// live starts the store on the disk of l, and calls do if it opens.
+// live starts the store on l's disk, and calls do if it opens.
 func (t *trial) live(l *life, visit visitor, faults []simdisk.Fault, do func()) {
 	outer := t.now
 	t.now, l.trial = l, t
@@ -77,7 +77,7 @@ func (l *life) open() (err error) {
 		return err
 	}
 	if l.before == nil && !l.hit {
-		l.story = nil // a new store is made, as always
+		l.story = nil // creating a new store is the same every time
 	}
 	l.tell("the store is open: %v", l.engine.Found())
 	if l.engine.Found().Torn != nil {
@@ -93,7 +93,7 @@ func (l *life) must(kept bool, checker, format string, args ...any) {
 	}
 }
 
-// carryOut lets the store do what the plan says, batch by batch.
+// carryOut has the store carry out the plan, batch by batch.
 func (l *life) carryOut() {
 	for n, rest := 0, l.plan.Requests; len(rest) > 0; n++ {
 		size := 1 + slices.IndexFunc(rest[1:], func(q Request) bool { return q.Begins })
@@ -105,8 +105,8 @@ func (l *life) carryOut() {
 	}
 }
 
-// commit lets the store carry out a batch, and sync if that is due. After an error somebody reads
-// everything. Whatever that shows has to stay.
+// commit has the store carry out a batch, and sync if that is due. After an error, a client reads
+// everything. Whatever it is shown must stay.
 func (l *life) commit(batch []Request, due bool) {
 	var asked []machine.Request
 	for _, q := range batch {
@@ -128,11 +128,11 @@ func (l *life) commit(batch []Request, due bool) {
 		l.read(l.ledger.acked)
 		return
 	}
-	l.must(!l.over, "fail-stop", "the store had said that it may have lost something, and goes on to acknowledge writes")
+	l.must(!l.over, "fail-stop", "the store said it may have lost something, but still acknowledges writes")
 	if err := l.ledger.check(answers); err != nil {
 		l.must(false, "answers", "%v", err)
 	}
-	l.tell("all are told that it is done")
+	l.tell("all requests are acknowledged")
 	if l.hit {
 		l.Seen[wentOn]++
 	}
@@ -148,8 +148,8 @@ func (l *life) commit(batch []Request, due bool) {
 	l.keep(len(l.ledger.log), true)
 }
 
-// fails notes what the store says when it cannot do something. If it does not know what has happened,
-// that must be its end.
+// fails records an error from the store. If the store does not know what happened, it must stop for
+// good.
 func (l *life) fails(err error) {
 	l.tell("the store says: %v", err)
 	l.must(l.hit, "service", "the store refuses to write, though nothing is wrong with its disk: %v", err)
@@ -159,7 +159,7 @@ func (l *life) fails(err error) {
 	}
 }
 
-// keep says that the first n entries have to be there from now on.
+// keep records that the first n entries must be there from now on.
 func (l *life) keep(n int, synced bool) {
 	l.ledger.acked = n
 	if synced || l.plan.Sync == Batchwise {
@@ -167,21 +167,21 @@ func (l *life) keep(n int, synced bool) {
 	}
 }
 
-// read reads everything, and returns how many entries there are. At least the first must entries have to be.
+// read reads everything and returns the number of entries. The first must entries have to be there.
 func (l *life) read(must int) int {
 	n := int(l.engine.Stats().Last) - 1
 	if err := l.ledger.compare(n, must, l.engine.Scan(kv.Range{}).Items); err != nil {
 		l.must(false, "durability", "%v", err)
 	}
 	for _, e := range l.ledger.log[min(l.ledger.acked, n):n] {
-		l.tell("a reader is shown what nobody had been told of: %v", e)
+		l.tell("a reader is shown a write that was never acknowledged: %v", e)
 	}
 	l.keep(n, false)
 	return n
 }
 
-// end tries the ends that the process may come to just before an operation: a kill, and this many fates
-// of what was not synced. Within says who visits the next life.
+// end tries the ways in which the process can end just before an operation: a kill, and up to most
+// fates of the unsynced data. The function within returns the visitor for the next life.
 func (l *life) end(next simdisk.Op, most int, within func(state int, killed bool) visitor) {
 	fates, _ := l.disk.Fates(most, rand.New(rand.NewPCG(l.plan.Seed, uint64(l.States))))
 	for _, f := range fates {
@@ -194,7 +194,7 @@ func (l *life) end(next simdisk.Op, most int, within func(state int, killed bool
 
 func alone(int, bool) visitor { return nil }
 
-// lose lets the power fail.
+// lose makes the power fail.
 func (l *life) lose(next simdisk.Op, f simdisk.Fate, visit visitor, faults ...simdisk.Fault) *life {
 	if l.disk.LostNames(f) > 0 {
 		l.Seen[lostNames]++
@@ -215,8 +215,8 @@ func when(next simdisk.Op) string {
 	return fmt.Sprintf("before operation %d (%s)", next.N, next.Words())
 }
 
-// again starts the store on what is left. It must hold at least the first must entries. Then clients send
-// again what they sent last, and write something new; and after that the power fails once more.
+// again restarts the store on what is left. It must hold at least the first must entries. Then the
+// clients resend their last requests and write something new, and the power fails once more.
 func (l *life) again(d *simdisk.Disk, must int, why func() string, visit visitor, faults []simdisk.Fault) *life {
 	l.States++
 	told := len(l.story)
@@ -242,7 +242,7 @@ func (l *life) again(d *simdisk.Disk, must int, why func() string, visit visitor
 	return next
 }
 
-// still returns the life as it is now, for whoever wants to end it later.
+// still returns a copy of the life as it is now, so that it can be ended later.
 func (l *life) still() *life {
 	c := *l
 	c.disk, c.story = l.disk.Clone(), slices.Clone(l.story)
@@ -253,7 +253,7 @@ func (l *life) tell(format string, args ...any) {
 	l.story = append(l.story, func() string { return fmt.Sprintf(format, args...) })
 }
 
-// tale returns the story of a life, and of those before it.
+// tale returns the story of a life and of the earlier lives.
 func (l *life) tale() (lines []string) {
 	if l == nil {
 		return nil

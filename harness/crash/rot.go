@@ -10,8 +10,8 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// rot damages what was safely written: every byte, every sector, every file. It does so with small files,
-// and then with a single one, in which most frames have others after them.
+// rot damages data that was safely written: every byte, every sector, every file. It does so first
+// with small files, and then with a single file, in which most frames are followed by others.
 func (t *trial) rot() {
 	for _, t.plan.Segment = range []int64{t.plan.Segment, oneFile} {
 		l := t.run(nil)
@@ -29,19 +29,19 @@ func (t *trial) rot() {
 	}
 }
 
-// damage changes a part of a file while the store is down. The store must say so, and where, and touch
-// nothing. There is one exception: damage at the very end of the last file looks like a commit that was
-// never completed.
+// damage changes part of a file while the store is down. The store must report the damage, say
+// where it is, and touch nothing. There is one exception: damage at the very end of the last file
+// looks like a commit that was never completed.
 func (l *life) damage(file string, from, to int64, where, how string, change func(*simdisk.Disk)) {
 	next := &life{trial: l.trial, before: l, disk: l.disk.Clone(), ledger: l.ledger}
 	change(next.disk)
 	before := next.contents()
 	l.States++
 	l.now = next
-	next.tell("while nobody looks, %s", how)
+	next.tell("while nobody is looking, %s", how)
 	if err := next.open(); err != nil {
 		located := strings.Contains(err.Error(), where) && (where == "entry" || strings.Contains(err.Error(), file))
-		next.must(errors.Is(err, journal.ErrDamaged) && located, "refusal", "%s, and the store does not say that, or not where: %v", how, err)
+		next.must(errors.Is(err, journal.ErrDamaged) && located, "refusal", "%s, but the store does not say so, or does not say where: %v", how, err)
 		next.must(next.contents() == before, "refusal", "%s, and the store refuses to open, but changes something first", how)
 		return
 	}
@@ -54,8 +54,8 @@ func (l *life) damage(file string, from, to int64, where, how string, change fun
 	next.must(err == nil || before == l.contents(), "refusal", "%s, and the store opens as if nothing had happened: %v", how, err)
 }
 
-// excused returns how many requests come before the first frame that was hit, if that is in the last file
-// and no frame after the damage could bear witness; otherwise -1.
+// excused returns how many requests come before the first damaged frame, provided that it is in the
+// last file and no later frame could bear witness. Otherwise it returns -1.
 func (l *life) excused(file string, from, to int64) int {
 	names := l.disk.Names()
 	if file != names[len(names)-1] {

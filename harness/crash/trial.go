@@ -6,14 +6,14 @@ import (
 	"zeyrho/harness/simdisk"
 )
 
-// trial tries what can happen to a plan.
+// trial tries out everything that can happen to a plan.
 type trial struct {
 	*Report
 	plan Plan
-	now  *life // whose turn it is
+	now  *life // the life that is running
 }
 
-// run lets a new store carry out the plan.
+// run has a new store carry out the plan.
 func (t *trial) run(visit visitor, faults ...simdisk.Fault) *life {
 	l := &life{disk: simdisk.New()}
 	l.ledger.cut(0)
@@ -35,8 +35,8 @@ func (t *trial) power() {
 	})
 }
 
-// errors lets every operation fail, in every way that suits it, with crashes soon after. Then it lets
-// restarts meet such errors.
+// errors makes every operation fail, in every way that suits it, with crashes soon after. Then it
+// does the same to the operations of a restart.
 func (t *trial) errors() {
 	type end struct {
 		*life
@@ -69,8 +69,8 @@ func (t *trial) errors() {
 	}
 }
 
-// failures returns the ways in which an operation can fail. What could not be written may be there all the
-// same, and what should take it back may fail, too.
+// failures returns the ways in which an operation can fail. A write that failed may be on the disk
+// all the same, and the attempt to take it back may fail too.
 func failures(op simdisk.Op) (all [][]simdisk.Fault) {
 	for _, kind := range []simdisk.FaultKind{simdisk.EIO, simdisk.NoSpace, simdisk.Short, simdisk.FailedSync} {
 		if kind.Suits(op.Kind) {
@@ -84,7 +84,7 @@ func failures(op simdisk.Op) (all [][]simdisk.Fault) {
 	return all
 }
 
-// lies lets the disk say that it has synced when it has not. No store survives that.
+// lies makes the disk say that it has synced when it has not. No store survives that.
 func (t *trial) lies() {
 	t.run(func(l *life, next simdisk.Op) {
 		if l.engine != nil {

@@ -8,13 +8,12 @@ import (
 	"strings"
 )
 
-// Fate is what a loss of power makes of everything that was not synced: for
-// every question that is open, in a fixed order, which of the answers. The
-// first answer is always that all of it is lost, the last that it survives.
+// Fate is what a power failure does to everything that was not synced. It holds one answer for
+// every open question, in a fixed order. The first possible answer always means “lost”, and the
+// last “survives”.
 type Fate []int
 
-// choose answers a question about a name, a length or a sector, of which there
-// are n possible answers.
+// choose picks one of n possible answers to a question about a name, a length or a sector.
 type choose func(about question, n int) int
 
 type question int
@@ -25,7 +24,7 @@ const (
 	aSector
 )
 
-// decision is a fate in terms of the disk that it is about.
+// decision is a fate, applied to a particular disk.
 type decision struct {
 	files []remains
 	lost  []rename
@@ -39,10 +38,10 @@ type remains struct {
 	name     string
 	node     *inode
 	size     int64
-	versions []string // of the sectors of node that lie below size
+	versions []string // the contents of node's open sectors that lie below size
 }
 
-// decide lets answer answer all questions.
+// decide puts every open question to answer.
 func (d *Disk) decide(answer choose) decision {
 	var out decision
 	c := func(about question, n int) int {
@@ -84,8 +83,8 @@ func (n *inode) decide(name string, c choose) remains {
 	return out
 }
 
-// lengths returns the lengths that the file may have: first the one that is
-// safe, last the one that it has now, between them the others.
+// lengths returns the lengths that the file may have. The safe length comes first and the current
+// length last.
 func (n *inode) lengths() []int64 {
 	safe, now := n.sizes[0], n.sizes[len(n.sizes)-1]
 	if len(n.sizes) == 1 {
@@ -101,8 +100,8 @@ func (n *inode) lengths() []int64 {
 	return append(append([]int64{safe}, between...), now)
 }
 
-// states returns what may be read of a sector's first n bytes. Where a file was not so long,
-// there are zeros.
+// states returns the possible contents of a sector's first n bytes. Bytes past the end of the file
+// are zeros.
 func (s sector) states(n int64) []string {
 	states := make([]string, len(s.versions))
 	for i, content := range s.versions {
@@ -134,16 +133,15 @@ func (d *Disk) Fates(limit int, rng *rand.Rand) (fates []Fate, all bool) {
 	return fates[:min(limit, len(fates))], all
 }
 
-// Draw returns a fate that rng draws, one of the extremes among them as often as
-// any other.
+// Draw draws a fate. Half of the time it is one of the two extremes: everything lost, or everything
+// kept.
 func (d *Disk) Draw(rng *rand.Rand) Fate {
 	answers := []func(n int) int{func(int) int { return 0 }, func(n int) int { return n - 1 }, rng.IntN, rng.IntN}
 	answer := answers[rng.IntN(len(answers))]
 	return d.decide(func(_ question, n int) int { return answer(n) }).fate
 }
 
-// Unsynced returns the names of the files of which anything is open: their bytes,
-// their length or their name.
+// Unsynced returns the names of the files whose bytes, length or name are not yet safe.
 func (d *Disk) Unsynced() (names []string) {
 	if len(d.unsafe) == 0 && len(d.pending) == 0 {
 		return nil
@@ -157,12 +155,11 @@ func (d *Disk) Unsynced() (names []string) {
 	return names
 }
 
-// GaveUpNames reports whether a sync of the directory has failed, and a name that it
-// should have made safe is still open.
+// GaveUpNames reports whether a sync of the directory has failed and left a name unsafe.
 //
-// Bytes that were given up can be written again, and a store has to do that. Names cannot.
-// But no store builds on them in practice: file systems write names down in a journal of
-// their own, and when that fails, they take no more changes until they are mounted again.
+// Bytes that were given up can be written again, and a store must do that. Names cannot. But in
+// practice no store gets to build on them: a file system records names in a journal of its own, and
+// if that fails, it accepts no more changes until it is mounted again.
 func (d *Disk) GaveUpNames() bool {
 	return slices.ContainsFunc(d.pending, func(r rename) bool { return r.stuck })
 }
@@ -171,7 +168,7 @@ func holds(fates []Fate, f Fate) bool {
 	return slices.ContainsFunc(fates, func(g Fate) bool { return slices.Equal(f, g) })
 }
 
-// extremes returns the fates that always have to be tried, each once.
+// extremes returns the fates that must always be tried, without duplicates.
 func (d *Disk) extremes() (fates []Fate) {
 	sectors := 0
 	for _, lost := range []func(question) bool{
@@ -217,8 +214,8 @@ func (d *Disk) enumerate(limit int) (fates []Fate) {
 	}
 }
 
-// After returns the disk as it is found after a loss of power with that fate.
-// Answers that the fate lacks are the first ones.
+// After returns the disk as it is found after a power failure with fate f. Missing answers count as
+// “lost”.
 func (d *Disk) After(f Fate) *Disk {
 	out := New()
 	at := map[*inode]*inode{}
@@ -232,7 +229,7 @@ func (d *Disk) After(f Fate) *Disk {
 	return out
 }
 
-// answer returns the answers of the fate, one after another.
+// answer returns a function that gives the fate's answers one after another.
 func (f Fate) answer() choose {
 	i := -1
 	return func(_ question, n int) int {
@@ -243,7 +240,7 @@ func (f Fate) answer() choose {
 	}
 }
 
-// inode makes a file of what is left of one, all of it safe.
+// inode turns the remains into a file, all of it safe.
 func (r remains) inode() *inode {
 	content := slices.Clip(r.node.content)
 	if r.size != int64(len(content)) || len(r.versions) > 0 {
@@ -256,11 +253,10 @@ func (r remains) inode() *inode {
 	return &inode{name: r.name, content: content, sizes: []int64{int64(len(content))}}
 }
 
-// LostNames counts the changes of names that the fate undoes.
+// LostNames counts the name changes that the fate undoes.
 func (d *Disk) LostNames(f Fate) int { return len(d.decide(f.answer()).lost) }
 
-// Describe says what the fate does to every file that was not synced, a line
-// each.
+// Describe says what the fate does to the files that were not synced, one line each.
 func (d *Disk) Describe(f Fate) (lines []string) {
 	decided := d.decide(f.answer())
 	var gone []*inode
@@ -282,7 +278,7 @@ func (d *Disk) Describe(f Fate) (lines []string) {
 
 func (r rename) words() string {
 	if r.to == "" {
-		return r.from + " is there again: its removal was not synced"
+		return r.from + " is back: its removal was not synced"
 	}
 	return fmt.Sprintf("%s is called %s again: its new name was not synced", r.to, r.from)
 }
@@ -294,13 +290,13 @@ func (r remains) words() string {
 	whole := len(parts) == 0 || some && len(parts) == 1
 	switch {
 	case whole && r.size == now:
-		return r.name + ": all that was written survives"
+		return r.name + ": everything written survives"
 	case r.size == safe && r.size < now && !some:
 		return fmt.Sprintf("%s: only the %d bytes that were synced survive, of %d", r.name, r.size, now)
 	case whole && r.size < now:
 		return fmt.Sprintf("%s: the first %d bytes survive, of %d", r.name, r.size, now)
 	case whole:
-		return fmt.Sprintf("%s: what was cut off is back, it has %d bytes and not %d", r.name, r.size, now)
+		return fmt.Sprintf("%s: what was cut off is back: it has %d bytes, not %d", r.name, r.size, now)
 	}
 	text := fmt.Sprintf("%s: %d bytes long", r.name, r.size)
 	for _, what := range []string{zeros, lost, between, kept} {
@@ -311,7 +307,7 @@ func (r remains) words() string {
 	return text
 }
 
-// What becomes of the bytes of a sector.
+// The possible outcomes for a sector's bytes.
 const (
 	zeros   = "read as zeros"
 	lost    = "are as they were before"
@@ -319,7 +315,7 @@ const (
 	kept    = "survive"
 )
 
-// sectors returns which bytes of those that were open have become what.
+// sectors returns the unsynced byte ranges, grouped by what happened to them.
 func (r remains) sectors() map[string][]string {
 	parts := map[string][]string{}
 	for i, v := range r.versions {
@@ -327,7 +323,7 @@ func (r remains) sectors() map[string][]string {
 		states := s.states(int64(len(v)))
 		safe, last := states[0], states[len(states)-1]
 		if len(states) == 1 {
-			continue // nothing was open here
+			continue // nothing was in doubt here
 		}
 		from := 0
 		for from < len(v) && safe[from] == last[from] {

@@ -12,19 +12,19 @@ import (
 // inode is a file, whatever it is called.
 //
 // Invariants:
-//   - sizes begins with the length that is safe and ends with that of content.
-//   - A sector that is not in sectors is on the disk as content has it.
+//   - sizes begins with the safe length and ends with the length of content.
+//   - A sector that is not in sectors is the same on the disk as in content.
 type inode struct {
-	name    string // its last one
-	content []byte // what is read
+	name    string // its latest name
+	content []byte // what a read returns
 	sizes   []int64
-	sectors []sector // by their index
+	sectors []sector // sorted by index
 }
 
 // sector is a part of a file that may be found in more than one state.
 type sector struct {
 	index    int
-	versions [][]byte // what the file was in each: first the one that is safe, last the one that is read
+	versions [][]byte // the whole file in each state, from the safe one to the current one
 	dirty    bool     // whether a sync will write it
 }
 
@@ -36,11 +36,11 @@ func (n *inode) clone() *inode {
 	return c
 }
 
-// safe says whether nothing about the file is open.
+// safe reports whether the file's bytes and length are all on the disk.
 func (n *inode) safe() bool { return len(n.sectors) == 0 && len(n.sizes) == 1 }
 
-// write gives the file another content. Up to where the shorter of the two ends,
-// they are the same. Nobody changes a byte in any of them.
+// write replaces the file's content. One of the old and the new content must be a prefix of the
+// other, and neither may be modified afterwards.
 func (n *inode) write(content []byte) {
 	from, to := min(len(n.content), len(content)), max(len(n.content), len(content))
 	for i := from / Sector; i*Sector < to; i++ {
@@ -57,21 +57,21 @@ func (n *inode) write(content []byte) {
 	n.content = content
 }
 
-// rewrite makes dirty again what is open from an offset on: the same bytes are written in
-// the same place.
+// rewrite marks the unsafe sectors from an offset on as dirty again, as if the same bytes were
+// written to the same place.
 func (n *inode) rewrite(from int64) {
 	for i, s := range n.sectors {
 		n.sectors[i].dirty = s.dirty || int64(s.index+1)*Sector > from
 	}
 }
 
-// sync makes safe what is dirty. What an earlier sync gave up stays undecided.
+// sync makes the dirty sectors safe. Sectors that an earlier sync gave up stay undecided.
 func (n *inode) sync() {
 	n.sectors = slices.DeleteFunc(n.sectors, func(s sector) bool { return s.dirty || s.index*Sector >= len(n.content) })
 	n.sizes = append(n.sizes[:0], int64(len(n.content)))
 }
 
-// giveUp is a sync that fails: nothing is dirty any more, and nothing is safe.
+// giveUp is a failed sync: the sectors are no longer dirty, but they are not safe either.
 func (n *inode) giveUp() {
 	for i := range n.sectors {
 		n.sectors[i].dirty = false
@@ -128,13 +128,13 @@ func (f *file) Append(b []byte) error {
 	f.d.unhashed = append(f.d.unhashed, b...)
 	content := f.node.content
 	if cap(content)-size < len(b) {
-		content = slices.Grow(content, size+len(b)) // twice as much: most files only grow
+		content = slices.Grow(content, size+len(b)) // double it: most files only grow
 	}
 	f.node.write(append(content, b...))
 	return err
 }
 
-// Truncate implements disk.File. Unlike truncate(2), it makes no file longer.
+// Truncate implements disk.File. Unlike truncate(2), it never makes a file longer.
 func (f *file) Truncate(size int64) error {
 	_, err := f.begin(Op{Kind: Truncate, Off: size})
 	switch {

@@ -5,8 +5,7 @@ import (
 	"hash/crc64"
 )
 
-// Hash is a number that differs, in all likelihood, when anything that was done
-// to the disk does.
+// Hash returns a checksum of everything that was done to the disk.
 func (d *Disk) Hash() uint64 { return crc64.Update(d.hash, table, d.unhashed) }
 
 var table = crc64.MakeTable(crc64.ECMA)

@@ -11,8 +11,8 @@ import (
 // Kind is what an operation does.
 type Kind string
 
-// The kinds of operation. To close a file, to ask for its size and to take the
-// lock are none: nothing can go wrong with them here.
+// The kinds of operation. Closing a file, asking for its size and taking the lock are not
+// operations: nothing can go wrong with them here.
 const (
 	Create   Kind = "create"
 	Open     Kind = "open"
@@ -32,26 +32,26 @@ type Op struct {
 	N     int
 	Kind  Kind
 	Name  string
-	To    string    // of a rename
+	To    string    // the new name, for a rename
 	Off   int64     // where a read, an append or a rewrite begins; the new size for a truncate
 	Size  int       // how many bytes are read, appended or rewritten
-	Fault FaultKind // what hit it
+	Fault FaultKind // the fault that hit it, if any
 }
 
-// Changes says whether an operation of this kind changes anything on the disk,
-// or what may become of it.
+// Changes reports whether an operation of this kind changes the disk, or what a power failure may
+// leave of it.
 func (k Kind) Changes() bool { return k != Open && k != List && k != Read }
 
-// Publishes says whether the operation is one of those by which a new file gets its
-// place: what it is called is changed or made safe, or its first bytes are written.
+// Publishes reports whether the operation helps to put a new file in place: it changes a name,
+// makes names safe, or writes a file's first bytes.
 func (op Op) Publishes() bool {
 	return op.Kind == Rename || op.Kind == Remove || op.Kind == SyncDir || op.Kind == Append && op.Off == 0
 }
 
-// String says what the operation does, with its number before it.
+// String returns the operation's number and its Words.
 func (op Op) String() string { return fmt.Sprintf("%d %s", op.N, op.Words()) }
 
-// Words says what the operation does.
+// Words describes the operation.
 func (op Op) Words() string {
 	text := fmt.Sprintf("%s %s", op.Kind, op.Name)
 	switch op.Kind {
@@ -79,18 +79,18 @@ func (op Op) Words() string {
 // FaultKind is a way in which an operation goes wrong.
 type FaultKind string
 
-// The kinds of fault. The last is outside of the contract of a disk.
+// The kinds of fault. The last breaks the contract of a disk.
 const (
-	// EIO: the operation fails, and nothing has happened; of an append, some
-	// bytes may have been written. What was to be synced still can be.
+	// EIO: the operation fails and has no effect, except that an append may have written some
+	// bytes. A sync can be retried.
 	EIO FaultKind = "eio"
 	// NoSpace: the disk is full. An append writes some of its bytes.
 	NoSpace FaultKind = "no-space"
-	// Short: an append writes some of its bytes, and says so.
+	// Short: an append writes some of its bytes and says so.
 	Short FaultKind = "short-write"
-	// FailedSync: a sync fails, and the operating system gives up what it could
-	// not write: it is read as if it were there, later syncs succeed without
-	// writing it, and the next loss of power decides what is left of it.
+	// FailedSync: a sync fails, and the operating system gives up on the data it could not write.
+	// Reads still return that data, and later syncs succeed without writing it. The next power
+	// failure decides how much of it is left.
 	FailedSync FaultKind = "failed-sync"
 	// Lie: a sync does nothing and says that all is well.
 	Lie FaultKind = "lying-sync"
@@ -100,11 +100,11 @@ var words = map[FaultKind]string{
 	EIO:        "input/output error",
 	NoSpace:    "no space left on the disk",
 	Short:      "short write",
-	FailedSync: "fails, and what it should have written is given up",
-	Lie:        "says that it is done, and does nothing",
+	FailedSync: "fails, and the unwritten data is given up",
+	Lie:        "says it is done, but does nothing",
 }
 
-// Suits says whether the fault can happen to an operation of that kind.
+// Suits reports whether the fault can happen to an operation of kind op.
 func (k FaultKind) Suits(op Kind) bool {
 	switch k {
 	case NoSpace:
@@ -117,20 +117,19 @@ func (k FaultKind) Suits(op Kind) bool {
 	return true
 }
 
-// Fault is something that goes wrong with the operation number At, if it is of
-// a kind that it suits.
+// Fault makes operation number At go wrong, if the fault suits its kind.
 type Fault struct {
 	At    int       `json:"at"`
-	Times int       `json:"times,omitempty"` // for so many operations in a row; 0 is 1
+	Times int       `json:"times,omitempty"` // how many operations in a row it hits; 0 means 1
 	Kind  FaultKind `json:"kind"`
-	Keep  int       `json:"keep,omitempty"` // of a failed append: how many bytes are written nevertheless
+	Keep  int       `json:"keep,omitempty"` // how many bytes a failed append writes anyway
 }
 
 func (f Fault) hits(op Op) bool {
 	return op.N >= f.At && op.N < f.At+max(f.Times, 1) && f.Kind.Suits(op.Kind)
 }
 
-// err is the error that the program gets: none if the disk lies.
+// err returns the error that the program gets, or nil if the disk lies.
 func (f Fault) err(op Op) error {
 	errs := map[FaultKind]error{EIO: syscall.EIO, FailedSync: syscall.EIO, NoSpace: syscall.ENOSPC, Short: io.ErrShortWrite}
 	if f.Kind == Lie {

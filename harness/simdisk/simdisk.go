@@ -1,33 +1,28 @@
-// Package simdisk answers: what may be left on a disk when the power goes, and
-// what does a program make of a disk that fails?
+// Package simdisk answers: what may be left on a disk when the power fails, and what does a program
+// make of a disk that returns errors?
 //
-// A Disk keeps its files in memory, and keeps apart what was written from what
-// was synced. Between the two lies everything that a loss of power may decide:
-// a Fate is one such decision, and After is the disk that somebody finds when
-// the power is back. The contract is that of steps/04-journal/disk, taken at
-// its word and not kinder:
+// A Disk keeps its files in memory, and distinguishes what was written from what was synced. A
+// power failure decides about everything in between. A Fate is one such decision, and After returns
+// the disk as it is found when the power is back. The contract is the one in steps/04-journal/disk,
+// taken at its word and no kinder:
 //
-//   - Bytes that were not synced are kept or lost by sectors of 512 bytes, in
-//     any combination. A sector that was written several times may be found in
-//     any of the states that it had. A file may be as long as it ever was, or
-//     end at a sector's boundary in between, and what is not there of its bytes
-//     reads as zeros.
-//   - Names that were not synced are kept or lost one change at a time. Changes
-//     that build on each other (a file is created, then renamed) survive in
-//     their order. Others, in any combination: a file system with an ordered
-//     journal would lose only the last ones, but POSIX promises no such thing,
-//     and a store that needs it is a store that will meet the other kind. To
-//     sync a file does nothing for its name.
-//   - What was synced stays, and so does its length.
+//   - Unsynced bytes are kept or lost in sectors of 512 bytes, in any combination. A sector that
+//     was written several times may be found in any of its states. A file may have any length it
+//     had since its last sync, or end at a sector boundary in between. Missing bytes read as zeros.
+//   - Unsynced names are kept or lost one change at a time. Changes that build on each other (a
+//     file is created, then renamed) survive in order; others survive in any combination. A file
+//     system with an ordered journal would lose only the last few, but POSIX promises no such
+//     thing, and a store that relies on it will one day meet the other kind. Syncing a file does
+//     nothing for its name.
+//   - Synced data stays, and so does its length.
 //
-// Faults make operations fail. A bit that rots, or a sync that lies, is outside
-// of the contract; both are here too, to see what comes of them.
+// Faults make operations fail. A bit that rots and a sync that lies both break the contract, but
+// they are here too, so that you can see what they do.
 //
-// Nothing here is drawn, and there is no clock: what happens is a function of
-// the calls. A copy of a disk, taken Before an operation, is the disk at that
-// moment, and nothing that the program does from then on can change it. That
-// is how the power is cut in the middle of a program: it runs on, in a world
-// that nobody looks at any more.
+// A Disk has no randomness of its own and no clock: what happens is a function of the calls. A copy
+// taken Before an operation is the disk at that moment, and nothing the program does afterwards can
+// change it. That is how the power is cut in the middle of a program: the program runs on, in a
+// world that nobody is watching.
 package simdisk
 
 import (
@@ -43,38 +38,37 @@ import (
 // Sector is how many bytes a disk writes whole or not at all.
 const Sector = 512
 
-// Disk is a disk.Disk in memory, for one goroutine.
+// Disk is a disk.Disk in memory, for use by one goroutine.
 //
 // Invariants:
-//   - What is read is what was written last, synced or not.
-//   - names is what synced becomes when all of pending survives.
+//   - A read returns what was last written, synced or not.
+//   - names is synced with all of pending applied.
 //   - Two disks never change each other's files, though they may share bytes.
 type Disk struct {
-	// Before, if it is set, is called before every operation. It may copy the
-	// disk, and must not use it.
+	// Before, if set, is called before every operation. It may copy the disk but must not use it.
 	Before func(Op)
 	// Faults hit the operations whose numbers they name.
 	Faults []Fault
 
-	names   map[string]*inode // as a program sees them
-	synced  map[string]*inode // as they were when SyncDir was last called
-	pending []rename          // what was done to names since
+	names   map[string]*inode // the names that a program sees
+	synced  map[string]*inode // the names as of the last SyncDir
+	pending []rename          // name changes since then
 	ops     int               // how many operations there were
 	hits    int               // how many of them a fault has hit
-	read    int               // bytes that were read
+	read    int               // bytes read
 	locked  bool
 
 	unsafe   []*inode // every file that is not safe, and perhaps others
-	hash     uint64   // of everything that was done, up to unhashed
+	hash     uint64   // a hash of everything done, apart from unhashed
 	unhashed []byte
 }
 
-// rename is one change of the directory: a file goes from one name to another.
-// It has no name before it is created, and none when it has been removed.
+// rename is one change to the directory: a file goes from one name to another. An empty from
+// creates the file, and an empty to removes it.
 type rename struct {
 	node     *inode
 	from, to string
-	stuck    bool // a sync of it has failed: no later one will write it
+	stuck    bool // its sync failed, and no later sync will write it
 }
 
 // New returns an empty disk.
@@ -82,9 +76,8 @@ func New() *Disk {
 	return &Disk{names: map[string]*inode{}, synced: map[string]*inode{}}
 }
 
-// Clone returns the same disk, as the next program finds it when this one has
-// been killed: nothing is lost, and nothing more is synced than before. The
-// copy counts its operations from 1.
+// Clone returns the disk as the next program finds it after this one has been killed: nothing is
+// lost, and nothing more is synced. The copy counts its operations from 1.
 func (d *Disk) Clone() *Disk {
 	c := New()
 	copies := map[*inode]*inode{}
@@ -108,7 +101,7 @@ func (d *Disk) Clone() *Disk {
 	return c
 }
 
-// Free returns how much room there is: a program may ask, and not try.
+// Free returns the free space, so that a program can ask before it tries to write.
 func (d *Disk) Free() int64 {
 	for _, f := range d.Faults {
 		if f.Kind == NoSpace && f.hits(Op{N: d.ops + 1, Kind: Append}) {
@@ -118,8 +111,8 @@ func (d *Disk) Free() int64 {
 	return 1 << 40
 }
 
-// begin counts an operation, and says how it is to fail, if it is, and what the program
-// is told then.
+// begin counts an operation. It returns the fault that hits it, if any, and the error that the
+// program gets.
 func (d *Disk) begin(op Op) (fault Fault, err error) {
 	d.ops++
 	op.N = d.ops
@@ -137,13 +130,13 @@ func (d *Disk) begin(op Op) (fault Fault, err error) {
 	return fault, err
 }
 
-// Ops returns how many operations there were so far.
+// Ops returns the number of operations so far.
 func (d *Disk) Ops() int { return d.ops }
 
-// ReadBytes returns how many bytes were read so far.
+// ReadBytes returns the number of bytes read so far.
 func (d *Disk) ReadBytes() int { return d.read }
 
-// Hits returns how many of them a fault has hit.
+// Hits returns how many operations a fault has hit.
 func (d *Disk) Hits() int { return d.hits }
 
 // Create implements disk.Disk.
@@ -211,7 +204,7 @@ func (d *Disk) move(r rename) {
 	}
 }
 
-// apply does to names what r says.
+// apply makes the change r in names.
 func (r rename) apply(names map[string]*inode) {
 	if r.from != "" {
 		delete(names, r.from)
@@ -221,8 +214,8 @@ func (r rename) apply(names map[string]*inode) {
 	}
 }
 
-// fits says whether r makes sense where names are so: the file that it moves is
-// there, and the name of one that it creates is free.
+// fits reports whether r can be applied to names: the file it moves must be there, and the name it
+// creates must be free.
 func (r rename) fits(names map[string]*inode) bool {
 	if r.from == "" {
 		return names[r.to] == nil
@@ -238,10 +231,10 @@ func (d *Disk) List() ([]string, error) {
 	return d.Names(), nil
 }
 
-// Names is List for whoever looks from outside: it is no operation.
+// Names is List for an outside observer: it does not count as an operation.
 func (d *Disk) Names() []string { return slices.Sorted(maps.Keys(d.names)) }
 
-// Bytes returns what is in a file. It is no operation either.
+// Bytes returns a file's content. It does not count as an operation either.
 func (d *Disk) Bytes(name string) []byte {
 	if n := d.names[name]; n != nil {
 		return slices.Clone(n.content)
@@ -249,7 +242,7 @@ func (d *Disk) Bytes(name string) []byte {
 	return nil
 }
 
-// Used returns how many bytes all files hold together. It is no operation either.
+// Used returns the total size of all files. It does not count as an operation either.
 func (d *Disk) Used() (bytes int) {
 	for _, n := range d.names {
 		bytes += len(n.content)
@@ -266,7 +259,7 @@ func (d *Disk) SyncDir() error {
 		}
 		return err
 	}
-	// What is stuck stays as it is, with all that builds on it.
+	// A stuck change stays pending, and so does every change that builds on it.
 	var left []rename
 	for _, r := range d.pending {
 		if r.stuck || !r.fits(d.synced) {

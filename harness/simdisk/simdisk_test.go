@@ -32,7 +32,7 @@ func safe(t *testing.T, d disk.Disk, name, text string) disk.File {
 	return f
 }
 
-// outcomes returns what the disk can look like after a loss of power.
+// outcomes returns what the disk can look like after a power failure.
 func outcomes(t *testing.T, d *simdisk.Disk) []string {
 	fates, all := d.Fates(10_000, nil)
 	require.True(t, all)
@@ -183,7 +183,7 @@ func TestAKillLosesNothingAndSyncsNothing(t *testing.T) {
 	require.NoError(t, f.Append([]byte("b")))
 	require.NoError(t, f.Sync())
 	require.NoError(t, d.SyncDir())
-	assert.Equal(t, "x=a", look(c), "what happens to the one is nothing to the other")
+	assert.Equal(t, "x=a", look(c), "what happens to one disk does not affect the other")
 	assert.Equal(t, []string{"", "x=", "x=0", "x=a"}, outcomes(t, c))
 	assert.Equal(t, []string{"x=ab"}, outcomes(t, d))
 }
@@ -236,7 +236,7 @@ func TestWhatIsOpenIsNamed(t *testing.T) {
 	assert.Empty(t, d.Unsynced())
 	require.NoError(t, f.Append([]byte("b")))
 	assert.Equal(t, []string{"x"}, d.Unsynced(), "its bytes")
-	assert.Equal(t, []string{"x"}, d.Clone().Unsynced(), "also after a kill")
+	assert.Equal(t, []string{"x"}, d.Clone().Unsynced(), "even after a kill")
 	g := create(t, d, "y", "a")
 	require.NoError(t, f.Sync())
 	require.NoError(t, g.Sync())
@@ -256,14 +256,14 @@ func TestBytesThatWereGivenUpAreSafeWhenTheyAreWrittenAgain(t *testing.T) {
 	require.Error(t, f.Sync())
 	assert.Equal(t, 1, d.Hits())
 	require.NoError(t, f.Sync())
-	assert.Equal(t, []string{"x"}, d.Unsynced(), "to ask again helps nothing")
+	assert.Equal(t, []string{"x"}, d.Unsynced(), "syncing again does not help")
 
 	d = d.Clone()
 	f, err := d.Open("x")
 	require.NoError(t, err)
 	require.NoError(t, f.(disk.Rewriter).Rewrite(1100))
 	require.NoError(t, f.Sync())
-	assert.Equal(t, []string{"x"}, d.Unsynced(), "the sectors before")
+	assert.Equal(t, []string{"x"}, d.Unsynced(), "the earlier sectors")
 	require.NoError(t, f.(disk.Rewriter).Rewrite(600))
 	assert.Equal(t, []string{"x"}, d.Unsynced(), "not before a sync")
 	require.NoError(t, f.Sync())
@@ -278,7 +278,7 @@ func TestNamesThatWereGivenUpAreKnown(t *testing.T) {
 	d.Faults = []simdisk.Fault{{At: d.Ops() + 1, Kind: simdisk.FailedSync}}
 	require.Error(t, d.SyncDir())
 	require.NoError(t, d.SyncDir())
-	assert.True(t, d.GaveUpNames(), "to ask again helps nothing")
+	assert.True(t, d.GaveUpNames(), "syncing again does not help")
 }
 
 func TestTheHashTellsOperationsApart(t *testing.T) {
@@ -320,7 +320,7 @@ func TestEveryOperationIsAnnouncedWhileNothingOfItHasHappened(t *testing.T) {
 	assert.Equal(t, []string{"1 create x | ", "2 append 1 bytes to x | x=", "3 sync x | x=a", "4 remove x | x=a"}, seen)
 }
 
-// The simulated disk and a real directory, asked the same, say the same.
+// The simulated disk and a real directory give the same answers to the same calls.
 func TestItBehavesLikeARealDirectory(t *testing.T) {
 	for seed := range uint64(20) {
 		dir, err := disk.OpenDir(t.TempDir())
@@ -336,7 +336,7 @@ func TestItBehavesLikeARealDirectory(t *testing.T) {
 	}
 }
 
-// user uses a disk, and remembers what it has opened.
+// user uses a disk and remembers the files it opened.
 type user struct {
 	d    disk.Disk
 	open map[string]disk.File
