@@ -12,10 +12,9 @@ const answered finder = "answered"
 // The store is not to blame for it.
 const CutShort = "the harness ended the run"
 
-// Answered returns the checker of phases in which nothing is broken: there,
-// every operation is answered, and none is refused. Without it a store that
-// crashes now and then, or turns every tenth request away, could pass all the
-// others: what never happened cannot be wrong.
+// Answered returns the checker for phases in which nothing is broken. In those, every operation
+// must be answered and none refused. Without this checker, a store that crashes now and then, or
+// turns every tenth request away, could pass all the others: what never happened cannot be wrong.
 func Answered(phases ...string) Checker {
 	return func(h *history.History) Finding {
 		for _, op := range h.Ops {

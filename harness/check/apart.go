@@ -6,9 +6,9 @@ import (
 	"zeyrho/harness/history"
 )
 
-// apart returns h with every transaction taken apart: a get of each key that it has read,
-// and a put or delete of each that it has written, at the version that it had read. So
-// checkers that know nothing of transactions see what each did to a single key.
+// apart returns h with every transaction taken apart. Each key it read becomes a get. Each key it
+// wrote becomes a put or a delete, conditional on the version it read. That way, checkers that know
+// nothing about transactions can see what each did to a single key.
 func apart(h *history.History) *history.History {
 	if !slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Txn }) {
 		return h
@@ -36,9 +36,9 @@ func apart(h *history.History) *history.History {
 				one.Kind = history.Delete
 			}
 			switch {
-			case op.Status == history.Conflict: // nothing of it has happened
+			case op.Status == history.Conflict: // none of it happened
 				one.Outcome, one.Status, one.Version = history.Fail, "", 0
-			case op.Status == history.Done && w.Deleted: // perhaps there was nothing
+			case op.Status == history.Done && w.Deleted: // there may have been nothing to delete
 				one.Outcome, one.Status, one.Version = history.Unknown, "", 0
 			}
 			out.Ops = append(out.Ops, one)

@@ -11,10 +11,10 @@ import (
 
 const bank finder = "bank"
 
-// Bank returns the checker of a bank: accounts are the keys that begin with
-// prefix and hold decimal numbers, and transfers move money between them, so
-// that whoever sees all accounts at once sees total. It looks at every page
-// that shows all accounts, in the given phases. (Gets are not one instant.)
+// Bank returns the checker for a bank. Accounts are the keys that begin with prefix, and they hold
+// decimal numbers. Transfers move money between them, so anybody who sees all accounts at once must
+// see total. The checker looks at every page that shows all accounts, in the given phases. (Several
+// gets are not one instant.)
 //
 // It does not see money on the wrong account.
 func Bank(prefix string, total int64, phases ...string) Checker {
@@ -48,17 +48,17 @@ func balance(items []history.Item) (int64, error) {
 	for _, it := range items {
 		n, err := strconv.ParseInt(it.Value, 10, 64)
 		if err != nil {
-			return 0, fmt.Errorf("the account %s holds %s, which is no amount", quote(it.Key), quote(it.Value))
+			return 0, fmt.Errorf("the account %s holds %s, which is not an amount", quote(it.Key), quote(it.Value))
 		}
 		sum += n
 	}
 	return sum, nil
 }
 
-// missingMoney says that a page has the wrong total, since when, and which
-// write in between did not go well, if there is one.
+// missingMoney reports a page with the wrong total. It says when the total was last right, and
+// names the first write since then that did not go well, if there is one.
 func missingMoney(h *history.History, op *history.Op, more, total int64, good *history.Op) Finding {
-	what := fmt.Sprintf("%d was made", more)
+	what := fmt.Sprintf("%d came from nowhere", more)
 	if more < 0 {
 		what = fmt.Sprintf("%d was lost", -more)
 	}

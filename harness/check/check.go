@@ -1,10 +1,9 @@
 // Package check answers: did the store keep its promises in this run?
 //
-// A checker looks at a history and at nothing else. It shares no code with
-// the steps that it judges. Each says in its comment what it promises to see
-// and what it cannot see. None raises a false alarm: what is merely suspicious
-// is not a violation, and what could not be decided is inconclusive, never a
-// pass.
+// A checker looks at a history and nothing else. It shares no code with the steps it judges. Each
+// checker's comment says what it promises to see and what it cannot see. None raises a false alarm:
+// something merely suspicious is not a violation. And a question that could not be decided is
+// inconclusive, never a pass.
 package check
 
 import (
@@ -15,7 +14,7 @@ import (
 	"zeyrho/harness/history"
 )
 
-// Verdict is what a checker, or a whole run, came to.
+// Verdict is the conclusion of a checker, or of a whole run.
 type Verdict string
 
 // The verdicts.
@@ -29,16 +28,15 @@ const (
 type Finding struct {
 	Checker string  `json:"checker"`
 	Verdict Verdict `json:"verdict"`
-	Reason  string  `json:"reason,omitempty"` // in words; empty when it passed
+	Reason  string  `json:"reason,omitempty"` // a sentence; empty when it passed
 	Ops     []int   `json:"ops,omitempty"`    // ids of the operations that show it
 }
 
-// Checker judges a history. It does not change it.
+// Checker judges a history. It must not change it.
 type Checker func(h *history.History) Finding
 
-// Judge lets every checker look at h. A malformed history gets a single,
-// inconclusive finding: it is the harness that is at fault, and nothing that
-// follows from it can be trusted.
+// Judge runs every checker on h. A malformed history gets a single, inconclusive finding: the
+// harness is at fault, and nothing that follows from the history can be trusted.
 func Judge(h *history.History, checkers ...Checker) []Finding {
 	if err := history.Validate(*h); err != nil {
 		return []Finding{{Checker: "history", Verdict: Inconclusive, Reason: err.Error()}}
@@ -50,9 +48,9 @@ func Judge(h *history.History, checkers ...Checker) []Finding {
 	return findings
 }
 
-// All returns the finding that decides a run: the first violation, or else the
-// first that is inconclusive, or else a pass. Where nothing was checked,
-// nothing was shown.
+// All returns the finding that decides a run: the first violation, failing that the first
+// inconclusive finding, and failing that a pass. If nothing was checked, nothing was shown, so the
+// result is inconclusive.
 func All(findings []Finding) Finding {
 	if len(findings) == 0 {
 		return Finding{Checker: "all", Verdict: Inconclusive, Reason: "nothing was checked"}
@@ -68,7 +66,7 @@ func All(findings []Finding) Finding {
 // The phases of a run that checkers ask for by name.
 const (
 	Liveness = "liveness" // after everything is healed
-	Quiet    = "quiet"    // nobody writes any more; everything is read once
+	Quiet    = "quiet"    // the writes have stopped; everything is read once
 )
 
 // inOrder returns ops in the order of their calls. They are large, so checkers pass them

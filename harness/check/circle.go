@@ -7,10 +7,12 @@ import (
 	"zeyrho/harness/history"
 )
 
-// moments says of every moment which ones come after it. Transaction i has three: it reads
-// at 3i, writes at 3i+1, and 3i+2 is when its client has heard of it. Where reading and
-// writing are one moment, it is 3i. The moments of hearing are strung together: what is
-// called later comes after the last of them. So there are few arrows, however long the run.
+// moments lists, for every moment, the moments that come after it. Transaction i has three: it
+// reads at 3i, it writes at 3i+1, and its client hears of it at 3i+2. If it reads and writes at a
+// single moment, that is 3i.
+//
+// The moments of hearing form a chain, and a transaction comes after the last one before its call.
+// So there are few arrows, however long the run.
 type moments [][]int
 
 func (l *lists) moments() moments {
@@ -53,12 +55,12 @@ func (l *lists) moments() moments {
 	return next
 }
 
-// circle returns transactions each of which comes before the next, and the last before
-// the first; or nil. It is a short one, and one of the first.
+// circle returns a cycle of transactions, in which each comes before the next and the last before
+// the first, or nil if there is none. It prefers a short cycle among the early ones.
 func (next moments) circle() (best []int) {
 	const walking, done = 1, 2
 	state := make([]int8, len(next))
-	var on []int // a moment of every circle: where a walk along all arrows comes back to itself
+	var on []int // one moment of every cycle: where a walk along the arrows meets itself
 	var walk func(m int)
 	walk = func(m int) {
 		state[m] = walking

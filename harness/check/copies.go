@@ -15,13 +15,12 @@ const (
 	convergence finder = "convergence"
 )
 
-// Agree returns the checker of copies: when nobody writes any more, so many
-// nodes hold the same keys, with the same values and versions. It looks at
-// scans of everything, at the level "stale", of which it is known who answered
-// them, in the phase Quiet.
+// Agree returns the checker for copies: once the writes have stopped, the given number of nodes
+// must hold the same keys, with the same values and versions. It looks at full scans at the level
+// "stale" in the phase Quiet, if the history says which node answered them.
 //
-// It does not see what is not shown to readers: entries of a log that are not
-// applied, sessions.
+// It does not see anything that readers are not shown, such as sessions, or log entries that have
+// not been applied.
 func Agree(nodes int) Checker {
 	return func(h *history.History) Finding {
 		all := make(map[string]map[string]history.Item)
@@ -31,7 +30,7 @@ func Agree(nodes int) Checker {
 				continue
 			}
 			if op.Outcome != history.OK {
-				return replicas.violation([]int{op.ID}, "asked at %s for everything, %s does not show what it has: %s", at(op.Call), op.Node, op.Error)
+				return replicas.violation([]int{op.ID}, "asked at %s for everything, %s did not show its data: %s", at(op.Call), op.Node, op.Error)
 			}
 			if op.After == "" {
 				all[op.Node] = make(map[string]history.Item)
@@ -47,14 +46,14 @@ func Agree(nodes int) Checker {
 		}
 		for _, name := range names[1:] {
 			if why := differ(names[0], name, all); why != "" {
-				return replicas.violation([]int{seen[names[0]].ID, seen[name].ID}, "when nobody wrote any more, %s", why)
+				return replicas.violation([]int{seen[names[0]].ID, seen[name].ID}, "after the writes had stopped, %s", why)
 			}
 		}
 		return replicas.pass()
 	}
 }
 
-// differ says in which key two nodes differ, or "".
+// differ describes the first key in which two nodes differ. It returns "" if there is none.
 func differ(a, b string, all map[string]map[string]history.Item) string {
 	both := slices.AppendSeq(slices.Collect(maps.Keys(all[a])), maps.Keys(all[b]))
 	slices.Sort(both)
@@ -75,9 +74,9 @@ func holds(key string, it history.Item, there bool) string {
 	return "had " + shown(it.Value, it.Version) + " in " + quote(key)
 }
 
-// Converge returns the checker of copies that get there: within a time of the
-// last beginning of the phase Quiet, so many nodes have written, synced,
-// committed and applied the same entries, in the same epoch.
+// Converge returns the checker for copies that catch up. Within the given time after the phase
+// Quiet last began, the given number of nodes must have written, synced, committed and applied the
+// same entries, in the same epoch.
 func Converge(nodes int, within time.Duration) Checker {
 	return func(h *history.History) Finding {
 		begin := int64(-1)
@@ -99,7 +98,7 @@ func Converge(nodes int, within time.Duration) Checker {
 				if took <= within {
 					return convergence.pass()
 				}
-				return convergence.violation(nil, "the nodes held the same entries only %s after the last write, and the bound is %s", took, within)
+				return convergence.violation(nil, "the nodes held the same entries only %s after the last write, but the bound is %s", took, within)
 			}
 		}
 		if len(latest) < nodes {
@@ -109,7 +108,7 @@ func Converge(nodes int, within time.Duration) Checker {
 	}
 }
 
-// together says whether all nodes stand in one place, with nothing under way.
+// together reports whether all nodes are at the same position, with nothing under way.
 func together(latest map[string]history.Event) bool {
 	var first *history.Event
 	for _, e := range latest {
@@ -124,7 +123,7 @@ func together(latest map[string]history.Event) bool {
 	return true
 }
 
-// standing says where every node stands.
+// standing describes every node's position.
 func standing(latest map[string]history.Event) string {
 	var lines []string
 	for _, name := range slices.Sorted(maps.Keys(latest)) {

@@ -25,22 +25,22 @@ func TestAgree(t *testing.T) {
 			phase quiet
 			1-2 c0 scan "" stale n1 -> a=1@1
 			3-4 c1 scan "" stale n2 -> a=2@1`,
-			`when nobody wrote any more, n1 had "1" (version 1) in "a", and n2 had "2" (version 1) in "a"`},
+			`after the writes had stopped, n1 had "1" (version 1) in "a", and n2 had "2" (version 1) in "a"`},
 		"another version": {`
 			phase quiet
 			1-2 c0 scan "" stale n1 -> a=1@1
 			3-4 c1 scan "" stale n2 -> a=1@2`,
-			`when nobody wrote any more, n1 had "1" (version 1) in "a", and n2 had "1" (version 2) in "a"`},
-		"a key too few": {`
+			`after the writes had stopped, n1 had "1" (version 1) in "a", and n2 had "1" (version 2) in "a"`},
+		"a missing key": {`
 			phase quiet
 			1-2 c0 scan "" stale n1 -> a=1@1 b=1@2
 			3-4 c1 scan "" stale n2 -> a=1@1`,
-			`when nobody wrote any more, n1 had "1" (version 2) in "b", and n2 had nothing in "b"`},
+			`after the writes had stopped, n1 had "1" (version 2) in "b", and n2 had nothing in "b"`},
 		"no answer": {`
 			phase quiet
 			1-2 c0 scan "" stale n1 -> a=1@1
 			3-4 c1 scan "" stale n2 -> fail`,
-			`asked at 0.003s for everything, n2 does not show what it has: no`},
+			`asked at 0.003s for everything, n2 did not show its data: no`},
 	})
 	inconclusive(t, check.Agree(2), `
 		phase quiet
@@ -61,7 +61,7 @@ func TestConverge(t *testing.T) {
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5
 			101 position n2 epoch 1.n1 written 5 synced 4 committed 4 applied 4
 			160 position n2 epoch 1.n1 written 5 synced 5 committed 5 applied 5`,
-			`the nodes held the same entries only 60ms after the last write, and the bound is 50ms`},
+			`the nodes held the same entries only 60ms after the last write, but the bound is 50ms`},
 		"another epoch": {`
 			phase quiet
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5

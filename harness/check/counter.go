@@ -9,21 +9,20 @@ import (
 
 const counters finder = "counter"
 
-// Counter is the checker of a key that holds a decimal number, that starts
-// absent, and to which every put adds one by way of a condition. At the end,
-// as read in the quiet phase, it is at least the number of puts that were
-// acknowledged, and at most that and those of unknown outcome.
+// Counter returns the checker for a key that holds a decimal number. The key starts absent, and
+// every put adds one to it, using a condition. The number read in the quiet phase must be at least
+// the number of acknowledged puts, and at most that plus the puts of unknown outcome.
 //
-// It does not see a lost and a doubled increment that make up for each other.
+// It does not see a lost increment and a doubled one that cancel out.
 func Counter(key string) Checker {
 	return func(h *history.History) Finding {
 		h = apart(h)
 		unknown := 0
-		var puts []*history.Op // that were acknowledged
+		var puts []*history.Op // the acknowledged puts
 		for _, op := range writesByKey(h)[key] {
 			switch {
 			case op.Kind == history.Delete:
-				return counters.inconclusive("%s is deleted by operation %d: it is no counter", quote(key), op.ID)
+				return counters.inconclusive("%s is deleted by operation %d: it is not a counter", quote(key), op.ID)
 			case op.Outcome == history.Unknown:
 				unknown++
 			default:

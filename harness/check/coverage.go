@@ -14,17 +14,17 @@ const (
 	empty    finder = "empty"
 )
 
-// Need is what must have happened in a run for its verdict to mean something.
+// Need lists what must happen in a run for its verdict to mean anything.
 type Need struct {
 	OK        int                  // operations that are ok
 	Unknown   int                  // operations of unknown outcome
 	Conflicts int                  // conditions that did not hold
 	Kinds     map[history.Kind]int // operations that are ok, by kind
-	Faults    []string             // names: each begins the text of some fault event
+	Faults    []string             // fault names; each must begin the text of some fault event
 }
 
-// Coverage returns the checker of the harness itself: a run in which too
-// little happened is inconclusive, whatever the others say.
+// Coverage returns the checker for the harness itself: a run in which too little happened is
+// inconclusive, whatever the other checkers say.
 func Coverage(need Need) Checker {
 	return func(h *history.History) Finding {
 		var missing []string
@@ -57,16 +57,16 @@ func Coverage(need Need) Checker {
 	}
 }
 
-// isFault reports whether e is the fault with that name: its text is the name,
-// or goes on after it with something that is not a letter.
+// isFault reports whether e is the named fault: its text is the name, alone or followed by a space
+// or punctuation.
 func isFault(e history.Event, name string) bool {
 	rest, ok := strings.CutPrefix(e.Text, name)
 	return e.Kind == "fault" && ok && (rest == "" || strings.ContainsAny(rest[:1], " :,;("))
 }
 
-// StartedEmpty is the checker of the harness's first look: the first operation
-// of a run is a scan of everything, and finds nothing. A store that still holds
-// the keys of another run would make every verdict wrong.
+// StartedEmpty checks the harness's first look: the first operation of a run must scan everything
+// and find nothing. A store that still holds the keys of another run would make every verdict
+// wrong.
 func StartedEmpty(h *history.History) Finding {
 	if len(h.Ops) == 0 {
 		return empty.inconclusive("nothing happened")

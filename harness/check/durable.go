@@ -4,22 +4,19 @@ import "zeyrho/harness/history"
 
 const durability finder = "durability"
 
-// Durable is the checker of “acknowledged means kept”: what is read in the
-// quiet phase, after all faults, is for every key the last write that was
-// acknowledged, or a write of unknown outcome, and nothing else. Of several
-// acknowledged writes that overlap, the one with the greatest version is the
-// last.
+// Durable is the checker for “acknowledged means kept”. In the quiet phase, after all faults, every
+// key must show its last acknowledged write or a write of unknown outcome, and nothing else. Among
+// acknowledged writes that overlap, the last is the one with the greatest version.
 //
-// It compares values, so they should be unique. It does not see what was lost
-// and then written over; and a key that was written and not read in the quiet
-// phase makes it inconclusive.
+// It compares values, so they should be unique. It does not see a write that was lost and then
+// overwritten. If a key was written but not read in the quiet phase, the verdict is inconclusive.
 func Durable(h *history.History) Finding {
 	h = apart(h)
 	byKey := writesByKey(h)
 	all := keysOf(h)
 	read := make(map[string]bool)
-	lost := make(map[string]bool) // keys of which something wrong was read
-	var wrong Finding             // the first time
+	lost := make(map[string]bool) // keys that showed something wrong
+	var wrong Finding             // the first such finding
 	for _, op := range inOrder(h.Ops) {
 		if op.Phase != Quiet {
 			continue
@@ -51,7 +48,7 @@ func Durable(h *history.History) Finding {
 	return durability.pass()
 }
 
-// writesByKey returns, a list a key, the writes that happened or may have.
+// writesByKey returns, for each key, the writes that happened or may have.
 func writesByKey(h *history.History) map[string][]*history.Op {
 	m := make(map[string][]*history.Op)
 	for _, op := range inOrder(h.Ops) {
@@ -89,8 +86,8 @@ func leaves(w, get *history.Op) bool {
 	return w.Kind == history.Delete && get.Status == history.Absent || w.Kind == history.Put && get.Status == history.Done && w.Value == get.Value
 }
 
-// lastAcked returns the last of the writes that were acknowledged before get.
-// Those that nothing follows overlap each other; versions tell them apart.
+// lastAcked returns the last write that was acknowledged before get. If several have no write after
+// them, they overlap, and their versions decide.
 func lastAcked(get *history.Op, writes []*history.Op) (last *history.Op, ok bool) {
 	var latest int64 = -1
 	for _, w := range writes {

@@ -46,7 +46,7 @@ func TestDurable(t *testing.T) {
 			phase quiet
 			100-101 c9 get x -> 7@1
 			102-103 c9 get y -> absent`,
-		"versions that began anew, for which others are to blame": `
+		"versions that started over, for which others are to blame": `
 			1-2 c0 put x 7 -> done 50
 			30-40 c0 put x 8 -> done 1
 			phase quiet
@@ -126,7 +126,7 @@ func TestCounter(t *testing.T) {
 	})
 	inconclusive(t, check.Counter("n"), `1-2 c0 put n 1 if absent -> done 1`, `nobody read "n" in the quiet phase`)
 	inconclusive(t, check.Counter("n"), `1-2 c0 put n 1 -> done 1
-		3-4 c0 delete n -> done 2`, `"n" is deleted by operation 1: it is no counter`)
+		3-4 c0 delete n -> done 2`, `"n" is deleted by operation 1: it is not a counter`)
 }
 
 func TestTorn(t *testing.T) {
@@ -230,10 +230,10 @@ func TestBank(t *testing.T) {
 			`client 1 scanned "acct/" at 0.015s: the accounts hold 90, not 100: 10 was lost; client 1 still saw the right total at 0.006s; the first write since then that did not go well: client 0 called its put of "60" to "acct/2" if at version 2 at 0.012s (unknown)`},
 		"money from nowhere": {open + `
 			14-15 c1 scan acct/ -> acct/1=60@3 acct/2=50@2`,
-			`client 1 scanned "acct/" at 0.015s: the accounts hold 110, not 100: 10 was made`},
+			`client 1 scanned "acct/" at 0.015s: the accounts hold 110, not 100: 10 came from nowhere`},
 		"a torn amount": {open + `
 			14-15 c1 scan acct/ -> acct/1=6x@3 acct/2=50@2`,
-			`client 1 scanned "acct/" at 0.015s: the account "acct/1" holds "6x", which is no amount`},
+			`client 1 scanned "acct/" at 0.015s: the account "acct/1" holds "6x", which is not an amount`},
 	})
 	inconclusive(t, check.Bank("acct/", 100, "faults"), open+`
 		14-15 c1 get acct/1 -> 50@1`, `nobody looked at all accounts of "acct/" at once`)

@@ -13,9 +13,9 @@ import (
 	"zeyrho/harness/history"
 )
 
-// explain puts in words why the operations on one key have no order. It finds
-// the first reply that cannot be true: up to the reply before it, there is an
-// order that explains everything that clients had been told by then.
+// explain puts into words why the operations on one key have no order. It finds the first reply
+// that cannot be true: up to the previous reply, some order explains everything that clients had
+// been told.
 func explain(ops, replies []*history.Op, deadline time.Time) Finding {
 	if soon := time.Now().Add(2 * time.Second); deadline.Before(soon) {
 		deadline = soon
@@ -32,7 +32,7 @@ func explain(ops, replies []*history.Op, deadline time.Time) Finding {
 	return blame(ops, replies[:first+1])
 }
 
-// blame says what is wrong with the last of replies.
+// blame explains why the last of replies cannot be true.
 func blame(ops, replies []*history.Op) Finding {
 	bad := replies[len(replies)-1]
 	why, witnesses := because(bad, replies[:len(replies)-1], ops)
@@ -42,8 +42,8 @@ func blame(ops, replies []*history.Op) Finding {
 	return lin.violation(append([]int{bad.ID}, witnesses...), "%s, %s", told(bad), why)
 }
 
-// until returns ops as they were known when the last of replies came in: what
-// was still running had no outcome yet.
+// until returns ops as they were known when the last of replies came in: operations that were still
+// running had no outcome yet.
 func until(ops, replies []*history.Op) []*history.Op {
 	now := replies[len(replies)-1].Return
 	answered := make(map[int]bool)
@@ -64,12 +64,12 @@ func until(ops, replies []*history.Op) []*history.Op {
 	return out
 }
 
-// because looks for operations that alone contradict bad, and returns the
-// clause that says so, or nothing.
+// because looks for operations that are enough to contradict bad. It returns a clause that says so
+// and their IDs, or "" if it finds none.
 func because(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
 	switch {
 	case bad.Status == history.Done && bad.Version == 0:
-		return "but 0 is no version", nil
+		return "but 0 is not a version", nil
 	case bad.Status == history.Conflict && bad.Version == *bad.If:
 		return "although that is what it asked for", nil
 	}
@@ -84,17 +84,17 @@ func because(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
 			return why, []int{op.ID}
 		}
 	}
-	// A version does not come back, so of two writes that were done on it one must have met a conflict.
+	// A version never comes back, so two writes that required the same version cannot both succeed.
 	i := slices.IndexFunc(ops, func(op *history.Op) bool {
 		return bad.Status == history.Done && bad.If != nil && *bad.If != 0 && op.ID != bad.ID && op.Status == history.Done && op.If != nil && *op.If == *bad.If
 	})
 	if i >= 0 {
 		other := ops[i]
 		words := had(other)
-		if other.Return > bad.Return { // which of the two is blamed goes by their versions
+		if other.Return > bad.Return { // their versions decide which of the two is blamed
 			words = strings.Replace(words, "had been told", "was told", 1)
 		}
-		return "but " + words + ", on the same condition: only one of the two can be", []int{other.ID}
+		return "but " + words + ", on the same condition: only one of the two can succeed", []int{other.ID}
 	}
 	return "", nil
 }
@@ -116,7 +116,8 @@ func neverDeleted(bad *history.Op, earlier, ops []*history.Op) *history.Op {
 	return nil
 }
 
-// neverWritten says that nobody wrote what a get returned.
+// neverWritten returns a clause that says nobody wrote the value a get returned, or "" if somebody
+// may have.
 func neverWritten(bad *history.Op, ops []*history.Op) string {
 	if bad.Kind != history.Get || bad.Status != history.Done {
 		return ""
@@ -130,7 +131,7 @@ func neverWritten(bad *history.Op, ops []*history.Op) string {
 		case op.Outcome == history.Fail:
 			excuse = fmt.Sprintf("although client %d had been told at %s that its put of that value failed", op.Client, at(op.Return))
 		case op.Status == history.Conflict:
-			excuse = fmt.Sprintf("although client %d, who alone tried to write that, was told at %s of a conflict", op.Client, at(op.Return))
+			excuse = fmt.Sprintf("although client %d, the only one that tried to write it, was told at %s of a conflict", op.Client, at(op.Return))
 		default:
 			return ""
 		}
@@ -138,9 +139,8 @@ func neverWritten(bad *history.Op, ops []*history.Op) string {
 	return cmp.Or(excuse, "although nobody had written that by then")
 }
 
-// contradicts says how op, which was answered before bad, shows that bad
-// cannot be true. Versions give the order of writes; where they do not tell,
-// it keeps silent.
+// contradicts explains how op, which was answered before bad, shows that bad cannot be true. Versions
+// give the order of writes; if they settle nothing, it returns "".
 func contradicts(bad, op *history.Op) string {
 	before := op.Return < bad.Call
 	write := op.Kind != history.Get && op.Status == history.Done

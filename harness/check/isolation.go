@@ -12,24 +12,24 @@ import (
 
 const isolation finder = "isolation"
 
-// Isolation is the checker of transactions that append to lists. A list is a value:
-// numbers with a space between them. To append is to read it and to write it with more
-// numbers at its end, and each number is appended to a key once in a run. So every list
-// tells its whole past, and that tells which transaction must come before which: one that
-// saw a number comes after the one that appended it, and one that did not see it comes
-// before. What had ended when another began comes before it, too. Where that goes round
-// in a circle, no order explains what clients were told.
+// Isolation is the checker for transactions that append to lists. A list is a value made of numbers
+// separated by spaces. A transaction appends by reading the list and writing it back with more
+// numbers at the end. Each number is appended to a key only once in a run.
 //
-// What is promised is strict. A serializable transaction happens at one moment between
-// its call and its return. One at the level snapshot has two: it reads at the first and
-// writes at the second, and between them nobody else writes to the same lists. Gets and
-// scans at the freshest level are transactions that read. One of unknown outcome has
-// happened if anybody saw what it wrote; so Begin should be told what it will append, in
-// case that its program dies.
+// So every list tells its whole past, and that gives an order. A transaction that saw a number
+// comes after the transaction that appended it; one that did not see it comes before. A transaction
+// that ended before another began comes before it, too. If this goes round in a circle, no order
+// explains what clients were told.
 //
-// It sees phantoms only where the history says which keys a scan did not find. It does not
-// see keys to which no transaction writes, nor what was read by a transaction that did not
-// commit. The method is that of Elle, by Kyle Kingsbury and Peter Alvaro.
+// The promise is strict. A serializable transaction happens at one moment between its call and its
+// return. At the level snapshot there are two moments: it reads at the first and writes at the
+// second, and in between nobody else writes to the same lists. Gets and scans at the freshest level
+// count as transactions that only read. A transaction of unknown outcome has happened if anybody
+// saw what it wrote. So Begin should be told what it will append, in case its program dies.
+//
+// The checker sees phantoms only if the history says which keys a scan did not find. It does not
+// see keys that no transaction writes, or the reads of a transaction that did not commit. The
+// method comes from Elle, by Kyle Kingsbury and Peter Alvaro.
 func Isolation(h *history.History) Finding {
 	l := &lists{inOrder(h.Ops), make(map[entry]int), make(map[string][]string), make([][]look, len(h.Ops))}
 	if f := l.appended(); f.Verdict != Pass {
@@ -37,7 +37,7 @@ func Isolation(h *history.History) Finding {
 	}
 	keys := slices.Sorted(maps.Keys(l.numbers))
 	if len(keys) == 0 {
-		return isolation.inconclusive("no transaction has appended anything")
+		return isolation.inconclusive("no transaction appended anything")
 	}
 	seen := l.seen(keys)
 	for _, key := range keys {
@@ -51,11 +51,11 @@ func Isolation(h *history.History) Finding {
 	return isolation.pass()
 }
 
-// lists is what a history says of lists. Transactions are known by their place in ops.
+// lists is what a history says about lists. A transaction is identified by its index in ops.
 type lists struct {
 	ops     []*history.Op
 	by      map[entry]int       // who appended a number
-	numbers map[string][]string // of each list, in the order in which they were appended
+	numbers map[string][]string // the numbers of each list, in the order they were appended
 	looks   [][]look            // what each transaction saw
 }
 
@@ -68,7 +68,7 @@ type look struct {
 	n   int
 }
 
-// state is a list as a transaction has read or written it.
+// state is a list as a transaction read or wrote it.
 type state struct {
 	list string
 	txn  int
@@ -89,7 +89,7 @@ func (l *lists) appended() Finding {
 			before := read[w.Key]
 			had, all := len(strings.Fields(before)), strings.Fields(w.Value)
 			if len(all) <= had || !strings.HasPrefix(w.Value, before) {
-				return isolation.inconclusive("%s read %s from %s and wrote %s: that is no append to a list", l.name(i), quote(before), quote(w.Key), quote(w.Value))
+				return isolation.inconclusive("%s read %s from %s and wrote %s: that is not an append to a list", l.name(i), quote(before), quote(w.Key), quote(w.Value))
 			}
 			for _, number := range all[had:] {
 				e := entry{w.Key, number}
@@ -106,12 +106,12 @@ func (l *lists) appended() Finding {
 
 func (l *lists) name(i int) string { return fmt.Sprintf("T%d", l.ops[i].ID) }
 
-// refused says that a transaction has not happened.
+// refused reports whether a transaction is known not to have happened.
 func (l *lists) refused(i int) bool {
 	return l.ops[i].Outcome == history.Fail || l.ops[i].Status == history.Conflict
 }
 
-// seen returns, by key, every list that was read or written by what has happened.
+// seen returns, by key, every list that was read or written by an operation that happened.
 func (l *lists) seen(keys []string) map[string][]state {
 	seen := make(map[string][]state)
 	happened := make([]bool, len(l.ops))
@@ -140,8 +140,8 @@ func (l *lists) seen(keys []string) map[string][]state {
 	return seen
 }
 
-// order finds the order of the numbers in a list, and notes who saw how many. Each
-// state of the list must begin with the one before it.
+// order finds the order of the numbers in a list, and records who saw how many. Each state of the
+// list must extend the previous state.
 func (l *lists) order(key string, seen []state) Finding {
 	slices.SortStableFunc(seen, func(a, b state) int { return cmp.Compare(len(a.list), len(b.list)) })
 	var all []string
@@ -152,9 +152,9 @@ func (l *lists) order(key string, seen []state) Finding {
 			i, ok := l.by[entry{key, number}]
 			switch {
 			case !ok:
-				return l.violation([]int{s.txn}, "%s saw a %s in %s, which nobody has appended", l.name(s.txn), number, quote(key))
+				return l.violation([]int{s.txn}, "%s saw a %s in %s, which nobody appended", l.name(s.txn), number, quote(key))
 			case l.refused(i):
-				return l.violation([]int{s.txn, i}, "%s saw the %s that %s appended to %s, although %s was told that nothing of it has happened",
+				return l.violation([]int{s.txn, i}, "%s saw the %s that %s appended to %s, although %s was told that none of it had happened",
 					l.name(s.txn), number, l.name(i), quote(key), l.name(i))
 			case n < len(before) && number != before[n]:
 				other := l.by[entry{key, before[n]}]
@@ -178,7 +178,7 @@ func (l *lists) writer(key string, n int) int {
 	return l.by[entry{key, l.numbers[key][n]}]
 }
 
-// contradiction puts a circle of transactions in words.
+// contradiction puts a circle of transactions into words.
 func (l *lists) contradiction(circle []int) Finding {
 	clauses, kinds := make([]string, len(circle)), ""
 	for n, a := range circle {
@@ -188,17 +188,17 @@ func (l *lists) contradiction(circle []int) Finding {
 		clauses[n] = fmt.Sprintf("%s before %s, because %s", l.name(a), l.name(b), why)
 	}
 	name := map[string]string{"rr": "write skew: ", "rw": "read skew: ", "wr": "read skew: "}[kinds]
-	end := "all of that"
+	end := "all"
 	if len(circle) == 2 {
 		end = "both"
 	}
 	clauses[len(circle)-1] = "and " + clauses[len(circle)-1]
 	text := strings.Replace(strings.Join(clauses, "; "), " before", " must come before", 1)
-	return l.violation(circle, "%s%s: %s cannot be", name, text, end)
+	return l.violation(circle, "%s%s: they cannot %s be true", name, text, end)
 }
 
-// because says why a comes before b: b saw what a wrote (w), a had ended in time (t), or
-// a did not see what b wrote (r).
+// because says why a comes before b: b saw what a wrote (w), a ended before b began (t), or a did
+// not see what b wrote (r).
 func (l *lists) because(a, b int) (kind, why string) {
 	for _, s := range l.looks[b] {
 		if l.writer(s.key, s.n-1) == a {
@@ -212,8 +212,8 @@ func (l *lists) because(a, b int) (kind, why string) {
 	return "r", fmt.Sprintf("it did not see the %s that %s appended to %s", l.numbers[s.key][s.n], l.name(b), quote(s.key))
 }
 
-// violation adds to a sentence whose the transactions are, and when they ended, or began
-// if they have no end.
+// violation appends to a sentence each transaction's client and the time it ended, or began if it
+// has no end.
 func (l *lists) violation(txns []int, format string, args ...any) Finding {
 	f := isolation.violation(nil, format, args...)
 	var who []string

@@ -16,7 +16,7 @@ import (
 
 func TestIsolation(t *testing.T) {
 	run(t, check.Isolation, map[string]string{
-		"one after another, and plain readers beside": `
+		"one after another, and plain readers alongside": `
 			1-2 c0 txn x:+1 y: -> done
 			3-4 c1 txn x:1+2,3 y:+1 -> done
 			5-6 c0 get y -> 1@2
@@ -46,29 +46,29 @@ func TestIsolation(t *testing.T) {
 			1-2 c0 txn x:+1 y:+1 -> done
 			3-6 c1 txn x:1+2 y:1 -> done
 			4-7 c2 txn x:1 y:1+3 -> done`,
-			`write skew: T1 must come before T2, because it did not see the 3 that T2 appended to "y"; and T2 before T1, because it did not see the 2 that T1 appended to "x": both cannot be (T1: client 1, 0.006s; T2: client 2, 0.007s)`},
+			`write skew: T1 must come before T2, because it did not see the 3 that T2 appended to "y"; and T2 before T1, because it did not see the 2 that T1 appended to "x": they cannot both be true (T1: client 1, 0.006s; T2: client 2, 0.007s)`},
 		"read skew": {`
 			1-9 c0 txn x:+1 y:+2 -> done
 			2-8 c1 txn snapshot x:1 y: -> done`,
-			`read skew: T0 must come before T1, because T1 saw the 1 that T0 appended to "x"; and T1 before T0, because it did not see the 2 that T0 appended to "y": both cannot be (T0: client 0, 0.009s; T1: client 1, 0.008s)`},
+			`read skew: T0 must come before T1, because T1 saw the 1 that T0 appended to "x"; and T1 before T0, because it did not see the 2 that T0 appended to "y": they cannot both be true (T0: client 0, 0.009s; T1: client 1, 0.008s)`},
 		"a stale read": {`
 			1-2 c0 txn x:+5 -> done
 			3-4 c1 txn snapshot x: -> done`,
-			`T0 must come before T1, because it had ended when T1 began; and T1 before T0, because it did not see the 5 that T0 appended to "x": both cannot be (T0: client 0, 0.002s; T1: client 1, 0.004s)`},
+			`T0 must come before T1, because it had ended when T1 began; and T1 before T0, because it did not see the 5 that T0 appended to "x": they cannot both be true (T0: client 0, 0.002s; T1: client 1, 0.004s)`},
 		"a stale get": {`
 			1-2 c0 txn x:+5 -> done
 			3-4 c1 get x -> absent`,
-			`T0 must come before T1, because it had ended when T1 began; and T1 before T0, because it did not see the 5 that T0 appended to "x": both cannot be (T0: client 0, 0.002s; T1: client 1, 0.004s)`},
+			`T0 must come before T1, because it had ended when T1 began; and T1 before T0, because it did not see the 5 that T0 appended to "x": they cannot both be true (T0: client 0, 0.002s; T1: client 1, 0.004s)`},
 		"a stale scan": {`
 			1-2 c0 txn x:+5 -> done
 			3-4 c1 scan "" ->`,
-			`T0 must come before T1, because it had ended when T1 began; and T1 before T0, because it did not see the 5 that T0 appended to "x": both cannot be (T0: client 0, 0.002s; T1: client 1, 0.004s)`},
+			`T0 must come before T1, because it had ended when T1 began; and T1 before T0, because it did not see the 5 that T0 appended to "x": they cannot both be true (T0: client 0, 0.002s; T1: client 1, 0.004s)`},
 		"a long fork": {`
 			1-9 c0 txn x:+1 -> done
 			1-9 c1 txn y:+2 -> done
 			1-9 c2 txn snapshot x:1 y: -> done
 			1-9 c3 txn snapshot x: y:2 -> done`,
-			`T0 must come before T2, because T2 saw the 1 that T0 appended to "x"; T2 before T1, because it did not see the 2 that T1 appended to "y"; T1 before T3, because T3 saw the 2 that T1 appended to "y"; and T3 before T0, because it did not see the 1 that T0 appended to "x": all of that cannot be (T0: client 0, 0.009s; T2: client 2, 0.009s; T1: client 1, 0.009s; T3: client 3, 0.009s)`},
+			`T0 must come before T2, because T2 saw the 1 that T0 appended to "x"; T2 before T1, because it did not see the 2 that T1 appended to "y"; T1 before T3, because T3 saw the 2 that T1 appended to "y"; and T3 before T0, because it did not see the 1 that T0 appended to "x": they cannot all be true (T0: client 0, 0.009s; T2: client 2, 0.009s; T1: client 1, 0.009s; T3: client 3, 0.009s)`},
 		"a lost update": {`
 			1-2 c0 txn x:+1 -> done
 			3-6 c1 txn snapshot x:1+2 -> done
@@ -84,49 +84,49 @@ func TestIsolation(t *testing.T) {
 			1-9 c0 txn x:+1 -> conflict
 			3-4 c1 txn x:+2 -> done
 			5-6 c2 txn x:1 -> done`,
-			`T2 saw the 1 that T0 appended to "x", although T0 was told that nothing of it has happened (T2: client 2, 0.006s; T0: client 0, 0.009s)`},
+			`T2 saw the 1 that T0 appended to "x", although T0 was told that none of it had happened (T2: client 2, 0.006s; T0: client 0, 0.009s)`},
 		"a conflict that wrote": {`
 			1-2 c0 txn x:+1 -> conflict
 			3-4 c1 txn x:1+2 -> done`,
-			`T1 saw the 1 that T0 appended to "x", although T0 was told that nothing of it has happened (T1: client 1, 0.004s; T0: client 0, 0.002s)`},
+			`T1 saw the 1 that T0 appended to "x", although T0 was told that none of it had happened (T1: client 1, 0.004s; T0: client 0, 0.002s)`},
 		"half of a transaction": {`
 			1-9 c0 txn x:+1,2 -> done
 			3-4 c1 txn snapshot x:1 -> done`,
-			`read skew: T0 must come before T1, because T1 saw the 1 that T0 appended to "x"; and T1 before T0, because it did not see the 2 that T0 appended to "x": both cannot be (T0: client 0, 0.009s; T1: client 1, 0.004s)`},
+			`read skew: T0 must come before T1, because T1 saw the 1 that T0 appended to "x"; and T1 before T0, because it did not see the 2 that T0 appended to "x": they cannot both be true (T0: client 0, 0.009s; T1: client 1, 0.004s)`},
 		"half of a transaction of unknown outcome": {`
 			1-? c0 txn x:+1 y:+2
 			3-4 c1 txn x:1 -> done
 			5-6 c1 txn y: -> done`,
-			`T0 must come before T1, because T1 saw the 1 that T0 appended to "x"; T1 before T2, because it had ended when T2 began; and T2 before T0, because it did not see the 2 that T0 appended to "y": all of that cannot be (T0: client 0, 0.001s; T1: client 1, 0.004s; T2: client 1, 0.006s)`},
+			`T0 must come before T1, because T1 saw the 1 that T0 appended to "x"; T1 before T2, because it had ended when T2 began; and T2 before T0, because it did not see the 2 that T0 appended to "y": they cannot all be true (T0: client 0, 0.001s; T1: client 1, 0.004s; T2: client 1, 0.006s)`},
 		"a number from nowhere": {`
 			1-2 c0 txn x:+1 -> done
 			3-4 c1 txn x:1,7 -> done`,
-			`T1 saw a 7 in "x", which nobody has appended (T1: client 1, 0.004s)`},
+			`T1 saw a 7 in "x", which nobody appended (T1: client 1, 0.004s)`},
 	})
 }
 
 func TestWhatIsNoListIsNotJudged(t *testing.T) {
-	inconclusive(t, check.Isolation, `1-2 c0 txn x:1 -> done`, `no transaction has appended anything`)
+	inconclusive(t, check.Isolation, `1-2 c0 txn x:1 -> done`, `no transaction appended anything`)
 	inconclusive(t, check.Isolation, `
 		1-2 c0 txn x:+1 -> done
 		3-4 c0 txn x:+1 -> done`, `T0 and T1 both appended 1 to "x": only a number that is appended once tells who did it`)
 	h := script(t, `1-2 c0 txn x:1+2 -> done`)
 	h.Ops[0].Writes[0].Value = "2"
-	require.Equal(t, `T0 read "1" from "x" and wrote "2": that is no append to a list`, check.Isolation(h).Reason)
+	require.Equal(t, `T0 read "1" from "x" and wrote "2": that is not an append to a list`, check.Isolation(h).Reason)
 }
 
-// toy is a database with lists, of a known level of isolation.
+// toy is a database of lists, with a known level of isolation.
 type toy struct {
 	moments   bool // a transaction reads everything as it was when it began
 	reads     bool // it commits only if nobody has changed what it read, unless it asked for less
 	writes    bool // it commits only if nobody has changed what it writes
-	leaks     bool // now and then, what met a conflict is written nevertheless
-	stale     bool // who only reads sees the past
+	leaks     bool // now and then, a transaction that met a conflict is written anyway
+	stale     bool // a transaction that only reads sees the past
 	scattered bool // writes become visible one after another
-	lists     int  // in use at a time; 0 is 8
+	lists     int  // how many are in use at a time; 0 means 8
 
 	now  int64
-	keys map[string][]history.Item // all states of a list; Version is when it came
+	keys map[string][]history.Item // all states of a list; Version is when each was written
 }
 
 func (d *toy) at(key string, when int64) history.Item {
@@ -142,7 +142,7 @@ func (d *toy) put(key, value string, when int64) {
 	d.keys[key] = append(d.keys[key], history.Item{Key: key, Value: value, Version: uint64(when)})
 }
 
-// run lets clients do n transactions with up to four keys each, and then reads all.
+// run has clients do n transactions with up to four keys each, and then reads everything.
 func (d *toy) run(seed uint64, n int, levels ...string) *history.History {
 	r := rand.New(rand.NewPCG(seed, 0))
 	d.now, d.keys = 0, map[string][]history.Item{}
@@ -233,7 +233,7 @@ func TestIsolationTellsTheLevelsApart(t *testing.T) {
 	for name, c := range map[string]struct {
 		toy    toy
 		levels []string
-		want   string // in the reasons of some seeds; "" if it must pass
+		want   string // a phrase in the reasons of some seeds; "" if it must pass
 	}{
 		"serializable":              {serializable, []string{""}, ""},
 		"both levels at once":       {serializable, []string{"", "snapshot"}, ""},
@@ -241,7 +241,7 @@ func TestIsolationTellsTheLevelsApart(t *testing.T) {
 		"snapshot for serializable": {snapshot, []string{""}, "write skew"},
 		"read committed":            {toy{writes: true}, []string{"snapshot"}, "read skew"},
 		"loses updates":             {toy{moments: true}, []string{"snapshot"}, "one of the two updates was lost"},
-		"shows what was refused":    {toy{moments: true, reads: true, writes: true, leaks: true}, []string{"", "snapshot"}, "nothing of it has happened"},
+		"shows what was refused":    {toy{moments: true, reads: true, writes: true, leaks: true}, []string{"", "snapshot"}, "none of it had happened"},
 		"readers in the past":       {toy{moments: true, reads: true, writes: true, stale: true}, []string{""}, "it had ended when"},
 		"writes one after another":  {toy{moments: true, reads: true, writes: true, scattered: true}, []string{"snapshot"}, "read skew"},
 	} {
@@ -262,8 +262,8 @@ func TestIsolationTellsTheLevelsApart(t *testing.T) {
 	}
 }
 
-// isolated is the oracle: it tries every order of the moments of all transactions that
-// time allows, with every choice of those of unknown outcome. It is slow, and simple.
+// isolated is the oracle. It tries every order of the transactions' moments that time allows, with
+// every choice for the transactions of unknown outcome. It is slow and simple.
 func isolated(ops []history.Op) bool {
 	const begun, over = 1, 2
 	stages, lists := make([]int, len(ops)), map[string]string{}
@@ -287,7 +287,7 @@ func isolated(ops []history.Op) bool {
 			if stage == over || op.Status == history.Conflict || tooEarly {
 				continue
 			}
-			var written []history.Item // what must not have changed since it was read
+			var written []history.Item // these must not have changed since they were read
 			for _, it := range op.Items {
 				if slices.ContainsFunc(op.Writes, func(w history.Item) bool { return w.Key == it.Key }) {
 					written = append(written, it)

@@ -22,16 +22,16 @@ const lin finder = "linearizability"
 // number, and hardly with the length of a history.
 const MaxConcurrency = 10
 
-// Linearizable returns the checker of the central promise: every operation on
-// a key takes effect at one instant between its call and its return, and every
-// reply, its version included, is what a single map would have answered in
-// that order. The key starts absent; a write gets a greater version than the
-// one before it on the same key; a write of unknown outcome may take effect at
-// any instant after its call, once, or never.
+// Linearizable returns the checker for the central promise. Every operation on a key takes effect
+// at one instant between its call and its return. And every reply, including its version, is what a
+// single map would have answered in that order.
 //
-// It is exact for what it sees: gets, puts and deletes, key by key. It does
-// not see scans, nor what versions and values say across keys. Where it runs
-// out of time, or a key has too many clients at once, it is inconclusive.
+// The key starts absent. A write gets a greater version than the previous write to the same key. A
+// write of unknown outcome may take effect once, at any instant after its call, or never.
+//
+// The checker is exact for what it sees: gets, puts and deletes, key by key. It does not see scans,
+// or what versions and values say across keys. If it runs out of time, or a key has too many
+// clients at once, the verdict is inconclusive.
 func Linearizable(timeout time.Duration) Checker {
 	return func(h *history.History) Finding {
 		deadline := time.Now().Add(timeout)
@@ -54,8 +54,8 @@ func Linearizable(timeout time.Duration) Checker {
 	}
 }
 
-// byKey returns the operations on single keys, a slice a key, in the order of
-// the keys; the operations of a key are in the order of their calls.
+// byKey returns the operations on single keys, one slice per key, sorted by key. Each slice is in
+// the order of the calls.
 func byKey(h *history.History) [][]*history.Op {
 	m := make(map[string][]*history.Op)
 	for _, op := range inOrder(apart(h).Ops) {
@@ -81,10 +81,10 @@ func linKey(ops []*history.Op, deadline time.Time) Finding {
 	case porcupine.Illegal:
 		return explain(ops, q.replies, deadline)
 	}
-	return lin.inconclusive("the time was not enough to order the %d operations on %s", len(ops), quote(ops[0].Key))
+	return lin.inconclusive("there was not enough time to order the %d operations on %s", len(ops), quote(ops[0].Key))
 }
 
-// concurrency returns how many operations with a known outcome run at a time.
+// concurrency returns the most operations with a known outcome that run at once.
 func concurrency(ops []*history.Op) int {
 	var calls, returns []int64
 	for _, op := range ops {
@@ -114,8 +114,8 @@ func linearizable(ops []regOp, deadline time.Time) porcupine.CheckResult {
 	return porcupine.CheckOperationsTimeout(registerModel(nil), operations(ops), left)
 }
 
-// operations is what porcupine wants. Operations of unknown outcome have no
-// end; one more operation marks the instant after which nobody looks.
+// operations converts ops for porcupine. Operations of unknown outcome have no end, so one extra
+// operation marks the instant after which nobody looks.
 func operations(ops []regOp) []porcupine.Operation {
 	var end int64
 	for _, o := range ops {
@@ -133,8 +133,8 @@ func operations(ops []regOp) []porcupine.Operation {
 	return append(out, porcupine.Operation{Input: &regOp{end: true}, Call: end, Return: end})
 }
 
-// registerModel is register as porcupine knows models; names are the values by
-// their numbers, for descriptions only.
+// registerModel returns register as a porcupine model. The slice names gives each value by its
+// number, and is used only for descriptions.
 func registerModel(names []string) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return register{} },

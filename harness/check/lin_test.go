@@ -36,7 +36,7 @@ func TestLinearizable(t *testing.T) {
 			1-10 c0 put x 7 -> done 2
 			2-5 c1 put x 8 -> done 1
 			11-12 c2 get x -> 7@2`,
-		"a read beside a write sees the old value after another saw the new": `
+		"a read during a write sees the old value after another saw the new": `
 			1-2 c0 put x 7 -> done 1
 			3-9 c0 put x 8 -> done 2
 			4-8 c1 get x -> 8@2
@@ -74,7 +74,7 @@ func TestLinearizable(t *testing.T) {
 			1-2 c0 put x 7 -> done 1
 			3-9 c1 put x 8 if 1 -> done 2
 			4-8 c2 put x 9 if 1 -> done 3`,
-			`client 2 was told at 0.008s that its put of "9" to "x" if at version 1 was done (version 3), but client 1 was told at 0.009s that "8" was written (version 2), on the same condition: only one of the two can be`},
+			`client 2 was told at 0.008s that its put of "9" to "x" if at version 1 was done (version 3), but client 1 was told at 0.009s that "8" was written (version 2), on the same condition: only one of the two can succeed`},
 		"a stale read": {`
 			1000-1001 c0 put x 7 -> done 12
 			1002-1100 c1 put x 8 -> done 13
@@ -106,7 +106,7 @@ func TestLinearizable(t *testing.T) {
 			1-2 c0 put x 6 -> done 1
 			3-4 c0 put x 7 if 5 -> conflict 1
 			5-6 c1 get x -> 7@3`,
-			`client 1 read "7" (version 3) from "x" at 0.006s, although client 0, who alone tried to write that, was told at 0.004s of a conflict`},
+			`client 1 read "7" (version 3) from "x" at 0.006s, although client 0, the only one that tried to write it, was told at 0.004s of a conflict`},
 		"the version of another write": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put x 8 -> done 2
@@ -172,7 +172,7 @@ func TestLinearizable(t *testing.T) {
 			`client 0 found "x" absent at 0.004s, after client 0 had been told at 0.002s that "" was written (version 1), and nobody deleted it`},
 		"version 0": {`
 			1-2 c0 put x 7 -> done 0`,
-			`client 0 was told at 0.002s that its put of "7" to "x" was done (version 0), but 0 is no version`},
+			`client 0 was told at 0.002s that its put of "7" to "x" was done (version 0), but 0 is not a version`},
 	})
 }
 
@@ -202,7 +202,7 @@ func TestTooManyClientsOnAKeyAreNotJudged(t *testing.T) {
 func TestARunOutOfTimeIsInconclusive(t *testing.T) {
 	f := check.Linearizable(0)(script(t, `1-2 c0 put x 7 -> done 1`))
 	require.Equal(t, check.Inconclusive, f.Verdict)
-	require.Equal(t, `the time was not enough to order the 1 operations on "x"`, f.Reason)
+	require.Equal(t, `there was not enough time to order the 1 operations on "x"`, f.Reason)
 }
 
 func TestTheOperationsOnAKeyCanBeSeenOnAPage(t *testing.T) {

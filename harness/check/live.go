@@ -14,11 +14,11 @@ const (
 	gap      finder = "gap"
 )
 
-// Live returns the checker of recovery: in the phase Liveness, within a time
-// of its beginning, so many clients complete at least n operations each.
+// Live returns the checker for recovery: within the given time after the phase Liveness begins, the
+// given number of clients must complete at least n operations each.
 //
-// A client with an unknown outcome goes on under another number, and that one
-// counts from nothing: so ask for as many clients as the run has workers.
+// After an unknown outcome a client carries on under a new number, whose count starts from zero. So
+// ask for as many clients as the run has workers.
 func Live(clients, n int, within time.Duration) Checker {
 	return func(h *history.History) Finding {
 		begin, _, ok := phase(h, Liveness)
@@ -79,8 +79,8 @@ func phase(h *history.History, name string) (begin, end int64, ok bool) {
 	return begin, end, ok
 }
 
-// Gap returns the checker of availability: in a phase, no time longer than
-// bound passes without an operation that is answered and ok, whoever asked.
+// Gap returns the checker for availability: during the named phase, no more than bound may pass
+// without an ok answer to some client.
 func Gap(name string, bound time.Duration) Checker {
 	return func(h *history.History) Finding {
 		begin, end, ok := phase(h, name)
@@ -94,9 +94,9 @@ func Gap(name string, bound time.Duration) Checker {
 			}
 		}
 		slices.SortStableFunc(answered, func(a, b *history.Op) int { return cmp.Compare(a.Return, b.Return) })
-		answered = append(answered, &history.Op{ID: -1, Return: end}) // nobody's
+		answered = append(answered, &history.Op{ID: -1, Return: end}) // a sentinel for the end of the phase
 		from, since, longest := begin, int64(0), int64(-1)
-		var first *history.Op // after the longest time
+		var first *history.Op // the first answer after the longest gap
 		for _, op := range answered {
 			if op.Return-from > longest {
 				longest, since, first = op.Return-from, from, op
@@ -106,7 +106,7 @@ func Gap(name string, bound time.Duration) Checker {
 		if longest <= int64(bound) {
 			return gap.pass()
 		}
-		text := fmt.Sprintf("in the phase %q nobody got an answer for %s from %s on, and the bound is %s",
+		text := fmt.Sprintf("in the phase %q nobody got an answer for %s from %s on, but the bound is %s",
 			name, time.Duration(longest), at(since), bound)
 		if first.ID < 0 {
 			return gap.violation(nil, "%s; it lasted until the phase ended", text)

@@ -54,14 +54,14 @@ func TestGap(t *testing.T) {
 			115-181 c3 get x -> absent
 			phase liveness
 			190-191 c0 get x -> absent`,
-			`in the phase "faults" nobody got an answer for 71ms from 0.110s on, and the bound is 50ms; client 3 was the first to get one again, after waiting for 66ms`},
+			`in the phase "faults" nobody got an answer for 71ms from 0.110s on, but the bound is 50ms; client 3 was the first to get one again, after waiting for 66ms`},
 		"silence to the end": {`
 			phase faults
 			100-110 c0 get x -> absent
 			120-? c1 get x
 			phase liveness
 			190-191 c0 get x -> absent`,
-			`in the phase "faults" nobody got an answer for 80ms from 0.110s on, and the bound is 50ms; it lasted until the phase ended`},
+			`in the phase "faults" nobody got an answer for 80ms from 0.110s on, but the bound is 50ms; it lasted until the phase ended`},
 	})
 	inconclusive(t, check.Gap("faults", time.Second), `1-2 c0 get x -> absent`, `the run has no phase "faults"`)
 }

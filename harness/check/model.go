@@ -12,19 +12,16 @@ import (
 
 const model finder = "model"
 
-// maxWorlds is how many states a key may be in, for all that is known, before
-// Model gives up.
+// maxWorlds is how many possible states of a key Model follows before it gives up.
 const maxWorlds = 4096
 
-// Model is the checker for one client, or several that take turns: every reply
-// must be exactly what a sorted map gives that starts empty, and every write
-// that is done must have a version greater than any that was ever named.
-// Scans are checked item by item, with what they leave out.
+// Model is the checker for one client, or several that take turns. Every reply must be exactly what
+// a sorted map that starts empty would give. Every write that is done must have a greater version
+// than any named before. Scans are checked item by item, and so are the keys they leave out.
 //
-// A write of unknown outcome may happen at any later time, or never. What is
-// not promised is not checked: how short a page may be before its limit.
-// Histories in which known operations overlap are for Linearizable; here they
-// are inconclusive.
+// A write of unknown outcome may happen at any later time, or never. A page may end before its
+// limit, since nothing is promised about that. Histories in which operations of known outcome
+// overlap are for Linearizable; here they are inconclusive.
 func Model(h *history.History) Finding {
 	h = apart(h)
 	m := &sequential{numbers: values{}, keys: make(map[string]*modelKey), all: keysOf(h), taken: make(map[uint64]bool), namer: unsaid.Op}
@@ -52,12 +49,12 @@ func Model(h *history.History) Finding {
 type sequential struct {
 	numbers values
 	keys    map[string]*modelKey
-	all     []string        // keys of the whole history, sorted
+	all     []string        // all keys in the history, sorted
 	taken   map[uint64]bool // versions of the writes that are done
 	namer   *history.Op     // the reply with the greatest version so far
 }
 
-// modelKey is what may be the case with one key.
+// modelKey holds the possible states of one key.
 type modelKey struct {
 	worlds  []world
 	pending []regOp // writes of unknown outcome so far
@@ -66,7 +63,7 @@ type modelKey struct {
 // world is one possible state of a key.
 type world struct {
 	register
-	used uint64 // which of pending have happened in it, a bit each
+	used uint64 // the pending writes that have happened in it, one bit each
 }
 
 func (m *sequential) key(name string) *modelKey {
@@ -91,7 +88,7 @@ func (m *sequential) apply(op *history.Op) Finding {
 		return f
 	}
 	return m.reply(op, func(answers string) Finding {
-		return model.violation([]int{op.ID}, "%s; right would have been %s", told(op), answers)
+		return model.violation([]int{op.ID}, "%s; the right answer was %s", told(op), answers)
 	})
 }
 
@@ -109,12 +106,12 @@ func (m *sequential) unknown(op *history.Op) Finding {
 	return model.pass()
 }
 
-// version checks what a reply says about the whole history: a write has a
-// version that is greater than every one that was named before.
+// version checks what a reply says about the whole history: a write must have a greater version
+// than any named before.
 func (m *sequential) version(op *history.Op) Finding {
 	write := op.Kind != history.Get && op.Status == history.Done
 	if write && op.Version == 0 {
-		return model.violation([]int{op.ID}, "%s, but 0 is no version", told(op))
+		return model.violation([]int{op.ID}, "%s, but 0 is not a version", told(op))
 	}
 	if write && op.Version <= m.namer.Version {
 		return model.violation([]int{op.ID, m.namer.ID}, "%s, after %s: versions must grow", told(op), told(m.namer))
@@ -125,8 +122,8 @@ func (m *sequential) version(op *history.Op) Finding {
 	return model.pass()
 }
 
-// reply keeps the worlds in which op can have had its reply. If there are
-// none, wrong is told which replies would have been right.
+// reply keeps the worlds in which op could have got its reply. If there are none, it calls wrong
+// with the replies that would have been right.
 func (m *sequential) reply(op *history.Op, wrong func(answers string) Finding) Finding {
 	k, o := m.key(op.Key), m.regOp(op)
 	before := k.reachable()
@@ -152,8 +149,8 @@ func (m *sequential) regOp(op *history.Op) regOp {
 	return o
 }
 
-// reachable returns the worlds, and those that writes of unknown outcome can
-// make of them now.
+// reachable returns the key's worlds, and every world that the writes of unknown outcome can turn
+// them into.
 func (k *modelKey) reachable() []world {
 	seen := make(map[world]bool)
 	out := slices.Clone(k.worlds)
@@ -172,7 +169,7 @@ func (k *modelKey) reachable() []world {
 	return out
 }
 
-// answers says what op could have been told in any of the worlds.
+// answers lists the replies that op could have got in any of the worlds.
 func (m *sequential) answers(op *history.Op, worlds []world) string {
 	names := make([]string, len(m.numbers))
 	for v, n := range m.numbers {
@@ -186,7 +183,7 @@ func (m *sequential) answers(op *history.Op, worlds []world) string {
 	return strings.Join(slices.Compact(right), " or ")
 }
 
-// answer says what op should be told of a register that holds value.
+// answer returns the right answer to op for a register that holds value.
 func (r register) answer(op *history.Op, value string) string {
 	fits := op.If == nil || *op.If == 0 && !r.exists || *op.If != 0 && *op.If == r.version
 	switch {
@@ -221,21 +218,21 @@ func (m *sequential) scan(op *history.Op) Finding {
 	return m.more(op)
 }
 
-// misfit says what is wrong with what a page says of a key, which was as in answers.
+// misfit describes how a page is wrong about a key. The key's true state is in answers.
 func misfit(page, get *history.Op, answers string) string {
 	what := "is missing. It was there, as " + answers
 	switch n := len(page.Items); {
 	case answers == "absent":
-		what = "is too much: there was no such key at that time"
+		what = "should not be there: there was no such key at that time"
 	case get.Status == history.Done:
-		what = fmt.Sprintf("is wrong: it was shown as %s, and was %s", shown(get.Value, get.Version), answers)
+		what = fmt.Sprintf("is wrong: it was shown as %s, but was %s", shown(get.Value, get.Version), answers)
 	case n > 0 && get.Key > page.Items[n-1].Key:
 		what += ", so it belongs on this page, or else “more” has to be set"
 	}
 	return quote(get.Key) + " " + what
 }
 
-// names lists the keys of a page, the first of them if there are many.
+// names lists the keys of a page, or the first few if there are many.
 func names(items []history.Item) string {
 	var keys []string
 	for i, it := range items {
@@ -248,7 +245,7 @@ func names(items []history.Item) string {
 	return cmp.Or(strings.Join(keys, ", "), "nothing")
 }
 
-// more checks that a page that says that there is more tells the truth.
+// more checks that a page with More set is telling the truth.
 func (m *sequential) more(op *history.Op) Finding {
 	if !op.More {
 		return model.pass()

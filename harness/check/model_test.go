@@ -50,16 +50,16 @@ func TestModel(t *testing.T) {
 		"a wrong value": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 get x -> 8@1`,
-			`client 0 read "8" (version 1) from "x" at 0.004s; right would have been "7" (version 1)`},
+			`client 0 read "8" (version 1) from "x" at 0.004s; the right answer was "7" (version 1)`},
 		"a wrong version": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 get x -> 7@2`,
-			`client 0 read "7" (version 2) from "x" at 0.004s; right would have been "7" (version 1)`},
+			`client 0 read "7" (version 2) from "x" at 0.004s; the right answer was "7" (version 1)`},
 		"empty taken for absent": {`
 			1-2 c0 put x "" -> done 1
 			3-4 c0 get x -> absent`,
-			`client 0 found "x" absent at 0.004s; right would have been "" (version 1)`},
-		"a version that starts anew after a delete": {`
+			`client 0 found "x" absent at 0.004s; the right answer was "" (version 1)`},
+		"a version that starts over after a delete": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 delete x -> done 2
 			5-6 c0 put x 8 -> done 1`,
@@ -71,10 +71,10 @@ func TestModel(t *testing.T) {
 		"a condition that is ignored": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put x 8 if 9 -> done 2`,
-			`client 0 was told at 0.004s that its put of "8" to "x" if at version 9 was done (version 2); right would have been a conflict, the key being at version 1`},
+			`client 0 was told at 0.004s that its put of "8" to "x" if at version 9 was done (version 2); the right answer was a conflict, the key being at version 1`},
 		"a condition that is refused": {`
 			1-2 c0 put x 7 if absent -> conflict 0`,
-			`client 0 was told at 0.002s that its put of "7" to "x" if absent met a conflict, the key being absent; right would have been done`},
+			`client 0 was told at 0.002s that its put of "7" to "x" if absent met a conflict, the key being absent; the right answer was done`},
 		"a scan that is not sorted": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put y 8 -> done 2
@@ -87,7 +87,7 @@ func TestModel(t *testing.T) {
 		"a scan outside its prefix": {`
 			1-2 c0 put x 7 -> done 1
 			5-6 c0 scan y -> x=7@1`,
-			`client 0 scanned "y" at 0.006s and got "x", which does not begin like that`},
+			`client 0 scanned "y" at 0.006s and got "x", which does not have that prefix`},
 		"a scan that forgets its cursor": {`
 			1-2 c0 put x 7 -> done 1
 			5-6 c0 scan "" after x -> x=7@1`,
@@ -111,30 +111,30 @@ func TestModel(t *testing.T) {
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 put x 8 -> done 2
 			5-6 c0 scan "" -> x=7@1`,
-			`client 0 scanned "" at 0.006s and got "x". "x" is wrong: it was shown as "7" (version 1), and was "8" (version 2)`},
+			`client 0 scanned "" at 0.006s and got "x". "x" is wrong: it was shown as "7" (version 1), but was "8" (version 2)`},
 		"a scan that shows what is gone": {`
 			1-2 c0 put x 7 -> done 1
 			3-4 c0 delete x -> done 2
 			5-6 c0 scan "" -> x=7@1`,
-			`client 0 scanned "" at 0.006s and got "x". "x" is too much: there was no such key at that time`},
+			`client 0 scanned "" at 0.006s and got "x". "x" should not be there: there was no such key at that time`},
 		"more where there is nothing": {`
 			1-2 c0 put x 7 -> done 1
 			5-6 c0 scan "" limit 1 -> x=7@1 more`,
 			`client 0 scanned "" with limit 1 at 0.006s and got a page with “more” set, but no key follows "x"`},
 		"more of nothing": {`
 			5-6 c0 scan "" -> more`,
-			`client 0 scanned "" at 0.006s and got an empty page with “more” set: after which key is it to go on?`},
+			`client 0 scanned "" at 0.006s and got an empty page with “more” set: after which key should it go on?`},
 		"an unknown write that happens twice": {`
 			1-? c0 put x 7
 			3-4 c1 get x -> 7@1
 			5-6 c1 delete x -> done 2
 			7-8 c1 get x -> 7@3`,
-			`client 1 read "7" (version 3) from "x" at 0.008s; right would have been absent`},
+			`client 1 read "7" (version 3) from "x" at 0.008s; the right answer was absent`},
 		"an unknown write with a version from before its call": {`
 			1-2 c0 put y 1 -> done 5
 			3-? c0 put x 7
 			4-5 c1 get x -> 7@4`,
-			`client 1 read "7" (version 4) from "x" at 0.005s; right would have been "7" or absent`},
+			`client 1 read "7" (version 4) from "x" at 0.005s; the right answer was "7" or absent`},
 	})
 	inconclusive(t, check.Model, `
 		1-5 c0 put x 7 -> done 1

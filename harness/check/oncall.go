@@ -9,9 +9,8 @@ import (
 
 const onCall finder = "on-call"
 
-// OnCall is the checker of doctors. Those who are on call are the keys that begin with
-// "on-call-" and the name of a ward. Where somebody has been seen once, nobody who scans
-// the ward later finds it empty.
+// OnCall is the checker for doctors. A doctor on call is a key that begins with "on-call-" and the
+// name of a ward. Once somebody has been seen in a ward, no later scan may find it empty.
 func OnCall(h *history.History) Finding {
 	seen := map[string]*history.Op{}
 	for _, op := range inOrder(h.Ops) {
@@ -28,12 +27,12 @@ func OnCall(h *history.History) Finding {
 		}
 	}
 	if len(seen) == 0 {
-		return onCall.inconclusive("nobody has looked who is on call, or nobody ever was")
+		return onCall.inconclusive("nobody checked who is on call, or nobody ever was")
 	}
 	return onCall.pass()
 }
 
-// left returns the two transactions that were the last to let somebody go from a ward.
+// left returns the last two transactions that sent somebody home from a ward.
 func left(h *history.History, empty *history.Op) (ids []int) {
 	for _, op := range slices.Backward(inOrder(h.Ops)) {
 		if len(ids) < 2 && op.Status == history.Done && op.Call < empty.Return && slices.ContainsFunc(op.Writes, func(w history.Item) bool {

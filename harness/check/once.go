@@ -8,15 +8,13 @@ import (
 
 const sessions finder = "sessions"
 
-// Once is the checker of retries: a put is applied at most once, however often
-// its client library sent it; and one that was refused is not applied at all.
-// A put that is applied again gets another version. So all versions with which
-// one value was seen in one key are counted: there can be no more of them than
-// puts of that value that were done or may have been.
+// Once is the checker for retries: a put is applied at most once, however often its client library
+// sent it, and a refused put is not applied at all. A put that is applied again gets a new version.
+// So Once counts the versions with which a value was seen in a key. There can be no more of them
+// than puts of that value that were done, or may have been.
 //
-// It needs values that are unique, or nearly so, and clients that read. It does
-// not see a second application that was overwritten before anybody looked; for
-// increments, Counter sees that.
+// It needs values that are unique, or nearly so, and clients that read. It does not see a second
+// application that was overwritten before anybody looked; for increments, Counter sees that.
 func Once(h *history.History) Finding {
 	h = apart(h)
 	puts := make(map[keyValue][]*history.Op, len(h.Ops)/2)
@@ -26,7 +24,7 @@ func Once(h *history.History) Finding {
 			puts[w] = append(puts[w], op)
 		}
 	}
-	seen := make(map[keyValue][]*history.Op, len(h.Ops)/2) // one for every version
+	seen := make(map[keyValue][]*history.Op, len(h.Ops)/2) // one operation for each version
 	for _, c := range claims(h) {
 		if !c.exact || c.delete {
 			continue
@@ -43,8 +41,8 @@ func Once(h *history.History) Finding {
 	return sessions.pass()
 }
 
-// applied judges the replies that showed a value, each with another version,
-// given all puts of that value to that key.
+// applied judges the replies that showed a value, each with a different version, given all puts of
+// that value to that key.
 func applied(seen, puts []*history.Op) Finding {
 	last := seen[len(seen)-1]
 	var refused, put *history.Op

@@ -12,9 +12,9 @@ import (
 	"zeyrho/harness/history"
 )
 
-// orderable is the oracle: it tries every order of the operations on one key
-// that time allows, with every choice of what happened to writes of unknown
-// outcome and of the versions they got. It is slow, and simple.
+// orderable is the oracle. It tries every order of the operations on one key that time allows, with
+// every choice of whether each write of unknown outcome happened and which version it got. It is
+// slow and simple.
 func orderable(ops []history.Op) bool {
 	var top uint64
 	var live []history.Op
@@ -85,8 +85,7 @@ func orderable(ops []history.Op) bool {
 	return try(live, false, "", 0, 0)
 }
 
-// mutate breaks a history a little, or not at all: whether it did is for the
-// oracle to say.
+// mutate may break a history a little. Whether it did is for the oracle to say.
 func mutate(r *rand.Rand, ops []history.Op) []history.Op {
 	out := append([]history.Op{}, ops...)
 	i, j := r.IntN(len(out)), r.IntN(len(out))

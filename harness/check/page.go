@@ -10,24 +10,23 @@ import (
 	"zeyrho/harness/history"
 )
 
-// A page of a scan speaks about more than its items: about every key that it
-// could have shown and did not.
+// A page of a scan says something not only about its items, but about every key that it could have
+// shown and did not.
 
-// pageShape says what is wrong with a page whatever the store holds: items out
-// of order or twice, outside the range, too many, or none where there is said
-// to be more. It returns "" for a good page. (A page may be shorter than its
-// limit: a store may also end it by its bytes.)
+// pageShape returns what is wrong with a page, whatever the store holds: items that are out of order,
+// repeated, outside the range or too many, or an empty page with More set. It returns "" for a good
+// page. (A page may be shorter than its limit, since a store may also cap its bytes.)
 func pageShape(op *history.Op) string {
 	if op.Limit > 0 && len(op.Items) > op.Limit {
 		return fmt.Sprintf("got %s", plural(len(op.Items), "key"))
 	}
 	if op.More && len(op.Items) == 0 {
-		return "got an empty page with “more” set: after which key is it to go on?"
+		return "got an empty page with “more” set: after which key should it go on?"
 	}
 	for i, it := range op.Items {
 		switch {
 		case !strings.HasPrefix(it.Key, op.Key):
-			return fmt.Sprintf("got %s, which does not begin like that", quote(it.Key))
+			return fmt.Sprintf("got %s, which does not have that prefix", quote(it.Key))
 		case it.Key <= op.After:
 			return fmt.Sprintf("got %s, which does not come after %s", quote(it.Key), quote(op.After))
 		case i > 0 && it.Key == op.Items[i-1].Key:
@@ -39,7 +38,7 @@ func pageShape(op *history.Op) string {
 	return ""
 }
 
-// covers reports whether a page speaks about key: it is there or it is absent.
+// covers reports whether a page says anything about key, either present or absent.
 func covers(op *history.Op, key string) bool {
 	return strings.HasPrefix(key, op.Key) && key > op.After && (!op.More || key <= op.Items[len(op.Items)-1].Key)
 }
@@ -50,9 +49,8 @@ func shows(op *history.Op, key string) bool {
 	return ok
 }
 
-// reads returns what op says about single keys, as gets: a get as it is, and a
-// scan as a get of every one of keys that it covers, and of every key that it
-// shows.
+// reads returns what op says about single keys, as gets. A get is returned as it is. A scan becomes
+// a get of every key it shows, and of every one of keys that it covers.
 func reads(op *history.Op, keys []string) []*history.Op {
 	if op.Outcome != history.OK {
 		return nil
@@ -79,7 +77,7 @@ func reads(op *history.Op, keys []string) []*history.Op {
 	return gets
 }
 
-// keysOf returns all keys that operations of a history name, sorted.
+// keysOf returns all the keys that a history's operations name, sorted.
 func keysOf(h *history.History) []string {
 	m := make(map[string]bool)
 	for i := range h.Ops {

@@ -7,51 +7,50 @@ import (
 	"zeyrho/harness/history"
 )
 
-// plan is what replies tell about the order of the operations on one key,
-// before any order is tried. It leaves a search with little to find out:
-// mostly, when writes of unknown outcome happened.
+// plan is what the replies reveal about the order of the operations on one key, before any order is
+// tried. It leaves a search with little to find out: mostly, when the writes of unknown outcome
+// happened.
 //
-//   - Versions grow, so a version that somebody named comes after all smaller
-//     ones that were named, and is not left before all who saw it have looked.
-//   - A write of unknown outcome that nobody can notice may as well never have
+//   - Versions grow. So a named version comes after all smaller named versions, and it is not
+//     replaced until everybody who saw it has looked.
+//   - A write of unknown outcome that nobody can notice may as well never have happened.
+//   - Of two such writes that are alike, the first to be called may as well be the first to have
 //     happened.
-//   - Of two that are alike, the one that was called first may as well be the
-//     one that happened first.
 //
-// So there is an order that keeps to the plan if there is one at all. (The
-// tests compare with a search that knows no plan.)
+// So if there is any order at all, there is one that keeps to the plan. (The tests compare the
+// result with a search that has no plan.)
 type plan struct {
 	named    map[uint64]*mark
-	versions []uint64    // of named, sorted
-	deletes  bool        // somebody deleted without naming what
-	absences bool        // somebody saw the key absent, or asked for that
-	guessed  bool        // a condition of unknown outcome names what nobody else names
-	writers  map[int]int // by value: writes of it whose version nobody was told
-	reads    map[int]int // by value: versions with which it was read and that belong to one of them
+	versions []uint64    // the keys of named, sorted
+	deletes  bool        // an unconditional delete was done
+	absences bool        // somebody saw the key absent, or required it to be
+	guessed  bool        // a write of unknown outcome requires a version that nobody else names
+	writers  map[int]int // how many writes of each value have an unknown version
+	reads    map[int]int // how many versions of each value were read that belong to such writes
 }
 
 // mark is what is known about a version.
 type mark struct {
 	done  bool // it belongs to a write that is known to be done
-	read  bool // somebody read it, with this value:
+	read  bool // somebody read it and got value
 	value int
-	looks int // how many look at it
+	looks int // how many operations saw it
 }
 
-// kindred tells apart writes of unknown outcome of which only the number
-// matters, not which of them happened.
+// kindred groups writes of unknown outcome that are interchangeable: it matters how many of them
+// happened, but not which.
 type kindred int
 
 const (
 	single    kindred = iota // like no other
 	deletion                 // unconditional deletes
 	unread                   // unconditional puts of values that nobody read
-	unreadNew                // the same, if absent
+	unreadNew                // the same, but only if the key is absent
 	kinds     = iota
 )
 
-// newPlan makes the plan for ops, which are in the order of their calls, and
-// gives every one its part of it.
+// newPlan makes the plan for ops, which must be in the order of their calls, and gives each
+// operation its part.
 func newPlan(ops []regOp) {
 	p := &plan{named: make(map[uint64]*mark), writers: make(map[int]int), reads: make(map[int]int)}
 	absent := 0
@@ -91,7 +90,7 @@ func (p *plan) mark(v uint64) *mark {
 	return m
 }
 
-// condition enters what o's condition says.
+// condition adds to the plan what o's condition reveals.
 func (p *plan) condition(o *regOp) {
 	known := o.Outcome == history.OK && o.Status == history.Done
 	switch {
@@ -153,16 +152,15 @@ func (p *plan) before(v uint64) uint64 {
 	return p.versions[i-1]
 }
 
-// complete reports whether everybody who looks at r as it is has looked.
+// complete reports whether every operation that sees r's current state has had its turn.
 func (p *plan) complete(r register) bool {
 	m := p.named[r.version]
 	return !r.exists || r.version == 0 || m == nil || r.turn == m.looks
 }
 
-// worthwhile reports whether it makes a difference if o, a write of unknown
-// outcome, happens to r now. A put is noticed by its version, the next that is
-// named, or by a delete that finds something; a delete by those who find
-// nothing.
+// worthwhile reports whether it makes a difference if o, a write of unknown outcome, happens to r
+// now. A put is noticed if its version is the next to be named, or if a delete finds something. A
+// delete is noticed by operations that find nothing.
 func (p *plan) worthwhile(r register, o regOp) bool {
 	switch {
 	case p.guessed:

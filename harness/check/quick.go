@@ -8,15 +8,15 @@ import (
 	"zeyrho/harness/history"
 )
 
-// quick finds, without trying any order, replies on one key that cannot be
-// true: versions tell most of the order, and most violations go against that.
-// It saves the search, which takes longest where there is nothing to find.
+// quick finds replies on one key that cannot be true, without trying any order. Versions reveal
+// most of the order, and most violations contradict them. This saves the search, which takes
+// longest when there is no order to find.
 type quick struct {
-	replies   []*history.Op          // by Return
-	greatest  []uint64               // the greatest version named in replies up to each
-	done      map[uint64]*history.Op // writes, by version: the first of each
-	versions  []uint64               // of done, sorted
-	maybe     map[string]int64       // values of puts of unknown outcome: the first call
+	replies   []*history.Op          // sorted by Return
+	greatest  []uint64               // greatest[i] is the greatest version named in replies[:i+1]
+	done      map[uint64]*history.Op // the first write with each version
+	versions  []uint64               // the keys of done, sorted
+	maybe     map[string]int64       // the first call of a put of unknown outcome, by value
 	deleted   int64                  // the first call of a delete that may have happened
 	firstDone int64                  // the first reply to a put that was done
 }
@@ -54,10 +54,10 @@ func newQuick(ops []*history.Op) *quick {
 	return q
 }
 
-// impossible says whether a reply cannot be true.
+// impossible reports whether a reply cannot be true.
 func (q *quick) impossible(op *history.Op) bool {
 	before := sort.Search(len(q.replies), func(i int) bool { return q.replies[i].Return >= op.Call })
-	var known uint64 // some version at least as great as this was there before op began
+	var known uint64 // the key had reached at least this version before op began
 	if before > 0 {
 		known = q.greatest[before-1]
 	}

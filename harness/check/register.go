@@ -6,24 +6,24 @@ import (
 	"zeyrho/harness/history"
 )
 
-// register is one key of a store as the checkers imagine it: the sequential
-// model of model.go and, with every order of the operations tried, of lin.go.
+// register is one key of a store, as the checkers imagine it. It is the model for model.go, which
+// knows the order of the operations, and for lin.go, which tries every order.
 //
 // Invariants:
-//   - A key that exists has a value; its version is 0 while nobody was told it.
-//   - floor is the least version that the last write can have had. Every write
-//     has a greater version than the one before it.
+//   - A key that exists has a value. Its version is 0 until somebody is told it.
+//   - floor is the least version that the last write can have had. Every write has a greater
+//     version than the previous write.
 //
-// A write of unknown outcome may happen at any time after it was called, or
-// never. “Never” is “after everything else”, when nobody looks: so step need
-// not branch, if whoever orders the operations may put it last.
+// A write of unknown outcome may happen at any time after its call, or never. “Never” is the same
+// as “after everything else”, when nobody looks. So step need not branch, as long as the caller may
+// put such a write last.
 type register struct {
 	exists  bool
 	value   int // see values
 	version uint64
 	floor   uint64
 	unseen  bool       // the last operation was a write of unknown outcome
-	over    bool       // all operations with a known outcome lie behind
+	over    bool       // all operations with a known outcome are past
 	turn    int        // whose turn it is to look
 	used    [kinds]int // how many writes of each kindred have happened
 }
@@ -32,16 +32,16 @@ type register struct {
 type regOp struct {
 	*history.Op
 	value   int    // Op.Value as a number
-	least   uint64 // of a write of unknown outcome: the least version it can have
+	least   uint64 // the least version that a write of unknown outcome can have
 	ifTaken bool   // Op.If is the version of a write whose outcome is known
-	taken   bool   // Op.Version of a get or a conflict likewise
-	end     bool   // not an operation: what follows was never seen by anybody
+	taken   bool   // the same for Op.Version, in a get or a conflict
+	end     bool   // not an operation but a marker: nobody saw anything after it
 
-	// What is known beforehand, so that a search need not find it out: nil for
-	// a register that is not searched.
+	// plan is what is known in advance, so that a search need not find it out. It is nil if there
+	// is no search.
 	plan    *plan
-	turn    int     // its place among those that look at the same version, or at absence; or among its kindred
-	kindred kindred // of a write of unknown outcome
+	turn    int     // its place among the operations that see the same version, or absence; or among its kindred
+	kindred kindred // only for a write of unknown outcome
 }
 
 // values gives every value a number, so that registers are cheap to compare.
@@ -88,9 +88,9 @@ func (r register) step(o regOp) (register, bool) {
 	return r, ok
 }
 
-// look counts those that look at the register as it is, and reports whether
-// it is as o says, there or absent. Their order does not matter as long as
-// nobody writes, so that it may as well be that of their calls.
+// look counts an operation that sees the register's current state, and reports whether the key's
+// existence matches there. Between two writes the order of such operations does not matter, so it
+// may as well be the order of their calls.
 func (r *register) look(o regOp, there bool) bool {
 	if o.plan != nil {
 		if o.turn < r.turn || there && o.turn > r.turn {
@@ -112,8 +112,8 @@ func (r register) done(o regOp) (register, bool) {
 	return r, ok
 }
 
-// maybe is step for a write of unknown outcome. Where it would change nothing
-// it is refused: it may as well come last.
+// maybe is step for a write of unknown outcome. If the write would change nothing, maybe refuses
+// it: it may as well come last.
 func (r register) maybe(o regOp) (register, bool) {
 	if o.plan != nil && !o.plan.worthwhile(r, o) {
 		return r, false
@@ -129,7 +129,7 @@ func (r register) write(o regOp) (register, bool) {
 	ok := true
 	switch {
 	case o.If == nil && r.unseen && (o.Kind == history.Put || o.Outcome == history.Unknown):
-		// The write before it might as well not have happened.
+		// The previous write might as well not have happened.
 		return r, false
 	case o.If != nil && *o.If == 0:
 		ok = !r.exists
@@ -143,8 +143,8 @@ func (r register) write(o regOp) (register, bool) {
 	return r, true
 }
 
-// at returns the register when it is known to be at version v. A version that
-// belongs to a write of known outcome cannot be that of another.
+// at returns the register, given that it is at version v. A version that belongs to a write of
+// known outcome cannot belong to any other write.
 func (r register) at(v uint64, taken bool) (register, bool) {
 	if !r.exists || v == 0 {
 		return r, false
@@ -155,8 +155,8 @@ func (r register) at(v uint64, taken bool) (register, bool) {
 	return r, r.version == v
 }
 
-// regOps prepares the operations on one key, in the order of their calls, for
-// a register: what did not happen, and reads that nobody got, are left out.
+// regOps prepares the operations on one key for a register, in the order of their calls. It leaves
+// out operations that failed and reads that got no answer.
 func regOps(ops []*history.Op, numbers values) []regOp {
 	out := make([]regOp, 0, len(ops))
 	for _, op := range ops {

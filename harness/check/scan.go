@@ -12,17 +12,15 @@ import (
 
 const scans finder = "scan"
 
-// Scans is the checker of pages: a page shows the store at one instant between
-// its call and its return. Versions are positions in one history, so that
-// there must be a version V at which the whole page was true: every item the
-// last write to its key up to V, and every key that the page leaves out absent
-// at V. V is at least every version that was named before the scan was called,
-// and less than that of every write that was called after its return.
+// Scans is the checker for pages: a page must show the store at one instant between its call and
+// its return. Versions are positions in one history, so there must be a version V at which the
+// whole page was true. Every item is the last write to its key up to V, and every key that the page
+// leaves out is absent at V. V is no less than any version named before the scan was called, and
+// less than the version of any write called after it returned.
 //
-// Of a write of unknown outcome it knows only what replies name. It therefore
-// never blames a store for one, and may miss a page that is wrong because of
-// one. It trusts versions: run Versions beside it. It does not compare pages
-// with one another: several pages are several instants.
+// About a write of unknown outcome, Scans knows only what replies name. So it never blames a store
+// for such a write, and may miss a page that is wrong because of one. It trusts versions, so run
+// Versions too. It does not compare pages with one another: several pages are several instants.
 func Scans(h *history.History) Finding {
 	h = apart(h)
 	w := newTimeline(h)
@@ -37,10 +35,10 @@ func Scans(h *history.History) Finding {
 	return scans.pass()
 }
 
-// writes is what replies tell about the history of each key.
+// writes is what the replies reveal about the history of each key.
 type writes struct {
 	sorted []string           // all keys
-	keys   map[string][]claim // by version, one a version
+	keys   map[string][]claim // one claim per version, sorted by version
 	maybe  map[string]bool    // keys with a delete of unknown outcome
 	named  []claim            // all claims, by Return
 }
@@ -68,9 +66,9 @@ func newWrites(h *history.History) *writes {
 type timeline struct {
 	*writes
 	puts     map[keyValue]bool // somebody may have put it
-	greatest []claim           // of named, up to each
+	greatest []claim           // greatest[i] has the greatest version in named[:i+1]
 	coming   []claim           // writes, by Call
-	least    []claim           // of coming, from each on
+	least    []claim           // least[i] has the least version in coming[i:]
 }
 
 type keyValue struct{ key, value string }
@@ -101,7 +99,7 @@ func newTimeline(h *history.History) *timeline {
 	return w
 }
 
-// weight puts the reply to a write before what others say about it.
+// weight ranks the reply to a write above what other replies say about it.
 func (c claim) weight() int {
 	switch {
 	case c.write:
@@ -139,17 +137,17 @@ func (w *writes) split(key string, v uint64) (earlier, later []claim) {
 	return list[:n], list[n:]
 }
 
-// absentAt says whether key may have been absent at version v.
+// absentAt reports whether key may have been absent at version v.
 func (w *writes) absentAt(key string, v uint64) bool {
 	last, known := w.upTo(key, v)
 	return !known || last.delete || w.maybe[key]
 }
 
-// span is the versions at which a page can have been true, from low to just
-// below high, and what makes the borders: items, and what replaced them.
+// span is the range of versions at which a page can have been true, from low to just below high. It
+// also holds the reasons for those bounds: items, and the writes that replaced them.
 type span struct {
 	low, high         uint64
-	lowItem, highItem history.Item // Version 0: the border is another
+	lowItem, highItem history.Item // Version is 0 if the bound does not come from an item
 	lowWhy, highWhy   claim
 }
 
@@ -220,7 +218,7 @@ func (s span) violation(op *history.Op) Finding {
 	}
 	switch {
 	case low.Version != 0 && high.Version != 0:
-		return scans.violation(ids, "%s: the page shows %s as %s beside %s as %s, but the latter had been replaced by version %d before: no instant had both (%s)",
+		return scans.violation(ids, "%s: the page shows %s as %s together with %s as %s, but the latter had already been replaced by version %d: no instant had both (%s)",
 			told(op), quote(low.Key), shown(low.Value, low.Version), quote(high.Key), shown(high.Value, high.Version), s.high, told(s.highWhy.Op))
 	case high.Version != 0:
 		return scans.violation(ids, "%s: the page shows %s as %s, which version %d had replaced, although version %d had been named before the scan was called at %s: %s",

@@ -21,15 +21,14 @@ import (
 //	10-20 c1 delete x -> done 6           or absent
 //	10-20 c1 scan a after b limit 2 -> ba=1@3 bb=2@4 more
 //	10-20 c1 txn x:1,2+5 y: -> done       of lists: reads "1 2" and writes "1 2 5"; y is absent. Or conflict, fail
-//	10-? c1 txn x+5                       of which is known only that it would append 5
+//	10-? c1 txn x+5                       all we know is that it would append 5
 //	15 fault n1 kill -9                   an event
 //	15 sample n1 rss 100
 //	15 position n1 epoch 1.n1 written 5 synced 5 committed 4 applied 4
 //
-// After a transaction may come snapshot.
-// After a read's arguments may come its level and who answered: stale n2. After
-// any, where in the history the answer is, index and epoch: at 12:3.
-// "" is the empty string.
+// A transaction may be followed by snapshot. A read's arguments may be followed by its level and
+// the node that answered: stale n2. Any operation's arguments may be followed by the answer's place
+// in the history, as index and epoch: at 12:3. "" is the empty string.
 func script(t *testing.T, text string) *history.History {
 	t.Helper()
 	h := &history.History{Header: history.Header{Scenario: "test", Column: "01", World: "sim"}}
@@ -182,11 +181,11 @@ func item(t *testing.T, s string) (string, uint64) {
 	return text(value), number(t, version)
 }
 
-// wrong is a history that is wrong in one way, and what must be said about it.
+// wrong is a history that is wrong in one way, and the sentence that must describe it.
 type wrong struct{ script, want string }
 
-// run judges histories: good ones must pass, the others must be violations
-// with the very sentence.
+// run judges histories. The good ones must pass; the others must be violations with exactly the
+// given sentence.
 func run(t *testing.T, checker check.Checker, good map[string]string, bad map[string]wrong) {
 	t.Helper()
 	for name, text := range good {

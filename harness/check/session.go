@@ -10,21 +10,18 @@ import (
 
 const session finder = "session"
 
-// Session is the checker of what a client is promised that reads at any server
-// (the level "session"): it never sees less of the history than it has seen
-// before, be it by reading or by writing. Versions are positions in one
-// history. So after version V was named to a client, every read of its shows,
-// for each key, the last write up to V, or a later one. It may be older than
-// what others have written meanwhile: that is for Linearizable.
+// Session is the checker for clients that read at any server (the level "session"). Such a client
+// never sees less of the history than it has seen before, whether by reading or by writing.
+// Versions are positions in one history. So once version V has been named to a client, each of its
+// reads must show the key's last write up to V, or a later one. The read may still miss newer
+// writes by others: that is for Linearizable.
 //
-// It knows of writes what replies name. Where a delete of unknown outcome may
-// explain that a key is absent, it explains it. Reads at the level "stale"
-// are promised nothing, and are left out. A client whose program was started
-// anew must have a new number.
+// About writes, Session knows only what replies name. If a delete of unknown outcome can explain an
+// absent key, it accepts that explanation. Reads at the level "stale" are promised nothing and are
+// left out. A client whose program was restarted must have a new number.
 //
-// Where replies say at which place in the history they are, a read at the level
-// session must not be at a place before one that the client was told of, whatever
-// its key.
+// If replies give their place in the history, a read at the level session must not come from an
+// earlier place than the client has been told of, whatever its key.
 func Session(h *history.History) Finding {
 	h = apart(h)
 	w := newWrites(h)
@@ -55,11 +52,11 @@ func Session(h *history.History) Finding {
 // sight is what one client has seen.
 type sight struct {
 	latest *history.Op            // the reply that named the greatest version
-	places map[uint64]*history.Op // for each epoch, the reply that named the latest place
-	gone   map[string]*history.Op // what had been in a key that the client found absent since
+	places map[uint64]*history.Op // the reply that named the latest place in each epoch
+	gone   map[string]*history.Op // the last write to each key that the client has since found absent
 }
 
-// learn notes what a reply says of the history, and of single keys.
+// learn records what a reply says about the history and about single keys.
 func (s *sight) learn(op *history.Op, gets []*history.Op) {
 	if op.At.Index > cmp.Or(s.places[op.At.Epoch], unsaid.Op).At.Index {
 		s.places[op.At.Epoch] = op
@@ -74,8 +71,8 @@ func (s *sight) learn(op *history.Op, gets []*history.Op) {
 	}
 }
 
-// back judges where in the history a read is. No later place of an earlier epoch,
-// nor an earlier one of a later epoch, can include what was seen.
+// back judges a read's place in the history. A place with an earlier epoch or a lower index cannot
+// include what the client has seen.
 func (s *sight) back(op *history.Op) Finding {
 	if op.Level != "session" || op.At.Index == 0 {
 		return session.pass()
@@ -107,7 +104,7 @@ func (s *sight) judge(get *history.Op, w *writes) Finding {
 		told(get), s.latest.Version, told(s.latest), had(last.Op))
 }
 
-// shows says whether a read may be of a history that has a write to its key.
+// shows reports whether get can have come from a history that includes last, a write to its key.
 func (w *writes) shows(get *history.Op, last claim) bool {
 	if get.Status == history.Absent {
 		return last.delete || w.deletedAfter(get.Key, last.Version)
@@ -124,7 +121,7 @@ func (w *writes) upTo(key string, v uint64) (claim, bool) {
 	return earlier[len(earlier)-1], true
 }
 
-// deletedAfter says whether key may have been deleted after version v.
+// deletedAfter reports whether key may have been deleted after version v.
 func (w *writes) deletedAfter(key string, v uint64) bool {
 	_, later := w.split(key, v)
 	return w.maybe[key] || slices.ContainsFunc(later, func(c claim) bool { return c.delete })

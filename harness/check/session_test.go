@@ -14,7 +14,7 @@ func TestSession(t *testing.T) {
 			5-6 c1 get x session n2 -> 1@1
 			7-8 c1 get x session n2 -> 2@2
 			9-10 c2 get x session n3 -> absent`,
-		"an old value of a key that nobody had written meanwhile": `
+		"an old value of a key that nobody had written since": `
 			1-2 c0 put x 1 -> done 1
 			3-4 c0 put y 1 -> done 2
 			5-6 c1 get y session n2 -> 1@2
@@ -36,7 +36,7 @@ func TestSession(t *testing.T) {
 			3-4 c0 put x 2 -> done 2
 			5-6 c1 get x session n2 -> 2@2
 			7-8 c1 get x stale n3 -> 1@1`,
-		"another client begins anew": `
+		"another client starts afresh": `
 			1-2 c0 put x 1 -> done 1
 			3-4 c0 put x 2 -> done 2
 			5-6 c1 get x session n2 -> 2@2
@@ -82,7 +82,7 @@ func TestSession(t *testing.T) {
 
 func TestSessionWhereHistoriesFork(t *testing.T) {
 	run(t, check.Session, map[string]string{
-		"who is told that it has vanished begins anew": `
+		"a client that is told it has vanished starts afresh": `
 			1-2 c0 put x 1 at 1:1 -> done 1
 			3-4 c0 put x 2 at 2:1 -> done 2
 			5-6 c0 get x session n2 -> fail

@@ -12,13 +12,13 @@ import (
 	"zeyrho/harness/history"
 )
 
-// world says what kind of history simulate makes.
+// world describes the kind of history that simulate makes.
 type world struct {
 	ops, clients, keys int
 	unknown            float64 // the share of operations whose reply is lost
 	late               int     // about how many instants later a lost write may take effect
 	scans              bool
-	slowScans          bool // wrong: a scan looks at its keys at different instants
+	slowScans          bool // a bug: a scan looks at its keys at different instants
 	quiet              bool // ends with a quiet phase in which everything is read
 }
 
@@ -31,13 +31,13 @@ type simulation struct {
 	last    uint64
 	items   map[string]history.Item
 	out     []history.Op
-	numbers []int         // by place of a client
-	next    int           // client number
-	running map[int]*flow // by place
+	numbers []int         // each client's number, by its place
+	next    int           // the next client number
+	running map[int]*flow // each client's running operation, by its place
 	lost    []int         // writes that may still take effect
 }
 
-// flow is an operation that runs.
+// flow is a running operation.
 type flow struct {
 	id            int
 	applied, lost bool

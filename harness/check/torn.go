@@ -11,13 +11,12 @@ import (
 
 const torn finder = "torn"
 
-// overhead is what a value of MakeValue needs beside its head and filling: the
-// checksum and the dot before it.
+// overhead is what MakeValue adds to a value's head and filling: a dot and the checksum.
 const overhead = 9
 
-// MakeValue returns the n-th value of a client: it says whose it is, has about
-// size bytes (never fewer than its head and checksum need), and no two are
-// alike. A part of it, or a mixture of two, does not pass CheckValue.
+// MakeValue returns the n-th value of a client. The value says whose it is and has about size bytes
+// (never fewer than its head and checksum need), and no two are alike. Neither a part of one nor a
+// mixture of two passes CheckValue.
 func MakeValue(client, n, size int) string {
 	body := fmt.Appendf(nil, "c%d.%d.", client, n)
 	state := uint32(client)*2654435761 + uint32(n)*40503 + 1
@@ -37,7 +36,7 @@ func CheckValue(v string) error {
 		return errors.New("it has no checksum at its end")
 	}
 	if _, err := fmt.Sscanf(v, "c%d.%d.", &client, &n); err != nil {
-		return errors.New("it does not begin with whose it is")
+		return errors.New("it does not begin with its writer's number")
 	}
 	if want := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(v[:body]))); v[body+1:] != want {
 		return fmt.Errorf("it begins like value %d of client %d, but its checksum is wrong", n, client)
@@ -45,9 +44,8 @@ func CheckValue(v string) error {
 	return nil
 }
 
-// Torn returns the checker of values that were made by MakeValue, under keys
-// that begin with prefix: every value that anybody read was written, whole, by
-// somebody, to that key.
+// Torn returns the checker for values made by MakeValue, under keys that begin with prefix. Every
+// value that anybody read must have been written to that key, whole.
 //
 // It does not see whether it was the right value at the time.
 func Torn(prefix string) Checker {

@@ -9,14 +9,13 @@ import (
 
 const versions finder = "versions"
 
-// Versions is the checker of what versions promise across keys: a version is a
-// position in one history. So it belongs to one write only, whatever replies
-// name it; and what is called after a version was named gets a greater one.
+// Versions is the checker for what versions promise across keys: a version is a position in one
+// history. So it belongs to only one write, whichever replies name it. And a write that is called
+// after a version was named gets a greater one.
 //
-// It sees writes that are done, and everything that a reply names. It does not
-// see whether the right version was read: that is for Linearizable and Scans. Where
-// there are transactions, which write several keys at one version, it compares what is
-// said of a version key by key.
+// It sees writes that are done, and everything that a reply names. It does not see whether the
+// right version was read: that is for Linearizable and Scans. A transaction writes several keys at
+// one version, so if there are transactions, it compares the claims about a version key by key.
 func Versions(h *history.History) Finding {
 	plain := apart(h)
 	all := claims(plain)
@@ -26,12 +25,12 @@ func Versions(h *history.History) Finding {
 	return growing(all)
 }
 
-// claim is what a reply says about a version: that it is a write to a key, and
-// perhaps which.
+// claim is what a reply says about a version: that it belongs to a write to a certain key, and
+// perhaps to which write.
 type claim struct {
 	*history.Op
 	write  bool // the reply is to the write itself
-	exact  bool // it says whether it was a put or a delete, and of what
+	exact  bool // it says whether the write was a put or a delete, and with which value
 	delete bool
 }
 
@@ -58,12 +57,12 @@ func claims(h *history.History) []claim {
 	return out
 }
 
-// oneWriteEach checks that claims of one version agree.
+// oneWriteEach checks that all claims about a version agree.
 func oneWriteEach(all []claim, byKey bool) Finding {
 	first := make(map[history.Item]claim, len(all)/2)
 	for _, c := range all {
 		if c.Version == 0 {
-			return versions.violation([]int{c.ID}, "%s, but 0 is no version", told(c.Op))
+			return versions.violation([]int{c.ID}, "%s, but 0 is not a version", told(c.Op))
 		}
 		w := history.Item{Version: c.Version}
 		if byKey {

@@ -56,7 +56,7 @@ func TestVersions(t *testing.T) {
 			`client 2 was told at 0.006s that its put of "8" to "y" was done (version 2), which it called at 0.005s, after version 3 had been named: client 1 read "7" (version 3) from "x" at 0.004s: versions must grow`},
 		"version 0": {`
 			1-2 c0 put x 7 -> done 0`,
-			`client 0 was told at 0.002s that its put of "7" to "x" was done (version 0), but 0 is no version`},
+			`client 0 was told at 0.002s that its put of "7" to "x" was done (version 0), but 0 is not a version`},
 	})
 }
 
@@ -100,7 +100,7 @@ func TestScans(t *testing.T) {
 			5-20 c9 scan "" -> a=1@7 b=2@10
 			6-7 c0 put a 2 -> done 9
 			8-9 c0 put b 2 -> done 10`,
-			`client 9 scanned "" at 0.020s: the page shows "b" as "2" (version 10) beside "a" as "1" (version 7), but the latter had been replaced by version 9 before: no instant had both (client 0 was told at 0.007s that its put of "2" to "a" was done (version 9))`},
+			`client 9 scanned "" at 0.020s: the page shows "b" as "2" (version 10) together with "a" as "1" (version 7), but the latter had already been replaced by version 9: no instant had both (client 0 was told at 0.007s that its put of "2" to "a" was done (version 9))`},
 		"a key that moved past the scan": {`
 			1-2 c0 put a 1 -> done 1
 			5-20 c9 scan "" ->

@@ -5,10 +5,9 @@ import "zeyrho/harness/history"
 // Unseen is what Witness has to say if nobody has looked.
 const Unseen = "the run ended before anybody looked"
 
-// Witness returns the checker of what the harness has seen with its own eyes,
-// beside the operations, and recorded under the given name: an event of kind
-// "seen" is as promised, one of kind "broken" is not. If nobody has looked it is
-// inconclusive.
+// Witness returns the checker for something that the harness saw with its own eyes, apart from the
+// operations, and recorded under the given name. An event of kind "seen" means the promise was
+// kept, and one of kind "broken" that it was not. If nobody looked, the verdict is inconclusive.
 func Witness(name string) Checker {
 	return func(h *history.History) Finding {
 		f := Finding{Checker: name, Verdict: Inconclusive, Reason: Unseen}

@@ -46,7 +46,7 @@ func told(op *history.Op) string {
 	who, key, when := fmt.Sprintf("client %d", op.Client), quote(op.Key), at(op.Return)
 	switch {
 	case op.Outcome != history.OK:
-		return fmt.Sprintf("%s called %s at %s and does not know what became of it", who, wish(op), at(op.Call))
+		return fmt.Sprintf("%s called %s at %s and does not know how it ended", who, wish(op), at(op.Call))
 	case op.Kind == history.Scan:
 		if op.After != "" {
 			key += " after " + quote(op.After)
@@ -69,7 +69,7 @@ func told(op *history.Op) string {
 	return fmt.Sprintf("%s was told at %s that %s was done (version %d)", who, when, wish(op), op.Version)
 }
 
-// wish says what a write asked for: its put of "8" to "x" if at version 12.
+// wish describes a request: its put of "8" to "x" if at version 12.
 func wish(op *history.Op) string {
 	s := fmt.Sprintf("its put of %s to %s", quote(op.Value), quote(op.Key))
 	if op.Kind == history.Delete {
@@ -87,7 +87,7 @@ func wish(op *history.Op) string {
 	return fmt.Sprintf("%s if at version %d", s, *op.If)
 }
 
-// had says of an earlier operation what its client knew from then on:
+// had says what the client of an earlier operation knew from then on:
 // client 1 had been told at 1.100s that "8" was written (version 13).
 func had(op *history.Op) string {
 	who := fmt.Sprintf("client %d", op.Client)

@@ -16,14 +16,14 @@ const (
 	Put    Kind = "put"
 	Delete Kind = "delete"
 	Scan   Kind = "scan"
-	Txn    Kind = "txn" // a transaction, from the first that it reads to the answer to its commit
+	Txn    Kind = "txn" // a transaction, from its first read to the answer to its commit
 )
 
 // Outcome is how an operation ended, as far as its client can tell.
 type Outcome string
 
-// The three outcomes. Only a definite refusal is Fail; whatever may have
-// happened is Unknown, and so is an operation that has no answer at all.
+// The three outcomes. Only a definite refusal is Fail. An operation that may have happened is
+// Unknown, and so is one that has no answer at all.
 const (
 	OK      Outcome = "ok"
 	Fail    Outcome = "fail"
@@ -35,118 +35,116 @@ type Status string
 
 // The statuses of operations that are OK.
 const (
-	Done     Status = "done"     // a write took effect, a read found its key, a scan
+	Done     Status = "done"     // a write took effect, a read found its key, or a scan returned
 	Conflict Status = "conflict" // a condition did not hold
 	Absent   Status = "absent"   // nothing to read, nothing to delete
 )
 
-// Item is a key that a scan returned, or that a transaction has read or written.
+// Item is a key that a scan returned, or that a transaction read or wrote.
 type Item struct {
 	Key     string `json:"key"`
 	Value   string `json:"value"`
-	Version uint64 `json:"version"`           // 0: absent, or written by the transaction itself
+	Version uint64 `json:"version"`           // 0 if absent, or written by the transaction itself
 	Deleted bool   `json:"deleted,omitempty"` // a transaction deletes the key
 }
 
-// Place is a position in a history of which there may be several: leaders may have
-// been replaced by others who lacked some of it.
+// Place is a position in the store's history. It includes the epoch, because that history can fork
+// when a leader is replaced by a node that lacked part of it.
 type Place struct {
 	Index uint64 `json:"index"`
-	Epoch uint64 `json:"epoch"` // later ones are greater
+	Epoch uint64 `json:"epoch"` // later epochs are greater
 }
 
 // Op is one operation of one client.
 type Op struct {
 	ID     int     `json:"id"`     // the order in which operations were called, from 0
 	Client int     `json:"client"` // never two operations at a time; a new number after Unknown
-	Phase  string  `json:"phase"`  // of the run: warm-up, faults, liveness, quiet
+	Phase  string  `json:"phase"`  // the run's phase: warm-up, faults, liveness, quiet
 	Kind   Kind    `json:"kind"`
-	Key    string  `json:"key"`             // for a scan, the prefix
+	Key    string  `json:"key"`             // the key, or a scan's prefix
 	Value  string  `json:"value,omitempty"` // what a put writes; what a get returned
 	If     *uint64 `json:"if,omitempty"`    // the version that a write requires; 0 is "absent"
-	After  string  `json:"after,omitempty"` // scan: only keys greater than it
-	Limit  int     `json:"limit,omitempty"` // scan: at most so many items; 0 is the store's own limit
-	Level  string  `json:"level,omitempty"` // of a read, where that is a choice: how fresh the answer must be; "" is the freshest. Of a transaction, "" is serializable, and there is "snapshot"
+	After  string  `json:"after,omitempty"` // a scan returns only keys greater than this
+	Limit  int     `json:"limit,omitempty"` // the most items a scan may return; 0 means the store's own limit
+	Level  string  `json:"level,omitempty"` // how fresh a read must be ("" is the freshest); for a transaction, "snapshot", or "" for serializable
 	Call   int64   `json:"call"`            // nanoseconds since the run began
-	Return int64   `json:"return"`          // likewise; of no meaning when Unknown
+	Return int64   `json:"return"`          // likewise; meaningless when Unknown
 	Node   string  `json:"node,omitempty"`  // who served it, if that is known
 
 	Outcome Outcome `json:"outcome"`
 	Status  Status  `json:"status,omitempty"`  // when OK
 	Version uint64  `json:"version,omitempty"` // when OK: as in kv.Result and kv.Item
-	Items   []Item  `json:"items,omitempty"`   // scan, when OK; what a transaction has read, whatever became of it
-	Writes  []Item  `json:"writes,omitempty"`  // what a transaction has written, or would have; each key once
-	More    bool    `json:"more,omitempty"`    // scan, when OK
+	Items   []Item  `json:"items,omitempty"`   // a scan's items, when OK; a transaction's reads, whatever its outcome
+	Writes  []Item  `json:"writes,omitempty"`  // what a transaction wrote, or would have; each key once
+	More    bool    `json:"more,omitempty"`    // more keys follow the page of an OK scan
 	Error   string  `json:"error,omitempty"`   // when not OK: what the client was told
 
-	// At is, when OK, up to where the history goes that a read shows, or where in it
-	// a write is; if the client was told.
+	// At is the end of the history that a read shows, or a write's place in it. It is set only when
+	// the outcome is OK and the client was told.
 	At Place `json:"at,omitzero"`
 }
 
-// The kinds of event that say what goes on inside of a cluster. They come by
-// the thousand, and are there to be drawn; checkers do without them.
+// The kinds of event that say what goes on inside a cluster. They come by the thousand and exist
+// for the diagrams; most checkers do without them.
 const (
-	// Message is a message from Node to To, sent At, which arrived at Until, or
-	// never if that is 0. Text says what is in it, and begins with a word for its
-	// kind: "append 12..14 after 11@1.n1, commit 10". What is duplicated is two
-	// events.
+	// Message is a message from Node to To. It was sent at At and arrived at Until, or never if
+	// Until is 0. Text gives its content, beginning with a word for its kind: "append 12..14 after
+	// 11@1.n1, commit 10". A duplicated message is two events.
 	Message = "message"
-	// Position says how far Node has come, and in which role and epoch, from At
-	// on. Text may be empty.
+	// Position says how far Node has got as of At, and in which role and epoch. Text may be empty.
 	Position = "position"
-	// Unseen is the role of a node from when nobody looks at it any more.
+	// Unseen is the role of a node that is no longer being watched.
 	Unseen = "unknown"
 )
 
-// HeldUp is the kind of event that says: the harness, or a program that it had started, did not
-// get a processor for Value seconds. A laptop that is busy, or was closed, breaks no promise.
+// HeldUp is the kind of event that says the harness, or a program it started, did not get a
+// processor for Value seconds. A laptop that is busy, or was closed, breaks no promise.
 const HeldUp = "held up"
 
-// Event is something that the harness did or saw, beside the operations.
+// Event is something that the harness did or saw, apart from the operations.
 type Event struct {
 	At   int64  `json:"at"`   // nanoseconds since the run began
 	Kind string `json:"kind"` // phase, fault, start, exit, note, sample, Message, Position, …
 	Node string `json:"node,omitempty"`
-	// To is the other node, of a message or of a fault that is one of the way from
-	// Node to To. What cuts both ways is two events.
+	// To is the other node of a message, or of a fault on the link from Node to To. A fault that
+	// cuts both directions is two events.
 	To string `json:"to,omitempty"`
-	// Until is when it ended: a fault that lasts, or the way of a message.
+	// Until is when a lasting fault ended, or when a message arrived.
 	Until int64 `json:"until,omitempty"`
-	// Text of a fault begins with the fault's name; of a phase and of a sample
-	// it is the name ("faults", "rss").
+	// Text begins with the fault's name, for a fault. For a phase or a sample, it is the name alone
+	// ("faults", "rss").
 	Text  string  `json:"text,omitempty"`
-	Value float64 `json:"value,omitempty"` // of a sample: what was measured
-	// Late says of what is broken that it took too long, and would be right if it had come in time.
+	Value float64 `json:"value,omitempty"` // a sample's measurement
+	// Late marks a promise that was broken only by taking too long.
 	Late bool `json:"late,omitempty"`
 
-	Positions *Positions `json:"positions,omitempty"` // of a Position, and so are:
+	Positions *Positions `json:"positions,omitempty"` // this and the next two are for a Position
 	Role      string     `json:"role,omitempty"`      // leader, follower, learner, …
 	Epoch     string     `json:"epoch,omitempty"`     // number and leader, such as 2.n3
 }
 
-// Positions says how far a node has come: for each of what can happen to an
-// entry, the index of the last to which it has.
+// Positions says how far a node has got. For each stage in an entry's life, it holds the index of
+// the last entry to have reached it.
 type Positions struct {
 	Written   uint64 `json:"written"`   // in the log, but maybe not on the disk
 	Synced    uint64 `json:"synced"`    // on the disk
-	Committed uint64 `json:"committed"` // known to be acknowledged, as the mode asks
+	Committed uint64 `json:"committed"` // known to be acknowledged, as the mode requires
 	Applied   uint64 `json:"applied"`   // in the map
 }
 
-// Frequent says whether events like e come by the thousand, so that whoever
-// tells a run in words leaves them out.
+// Frequent reports whether events like e come by the thousand. A run that is told in words leaves
+// those out.
 func (e Event) Frequent() bool {
 	return e.Kind == "sample" || e.Kind == Message || e.Kind == Position || e.Kind == HeldUp
 }
 
-// Header says how a run came about.
+// Header identifies a run.
 type Header struct {
 	Scenario string `json:"scenario"`
-	Column   string `json:"column"` // of the matrix: "01", "02", …
+	Column   string `json:"column"` // the column of the matrix: "01", "02", …
 	World    string `json:"world"`  // "real" or "sim"
 	Seed     uint64 `json:"seed"`
-	Shown    uint64 `json:"shown,omitempty"` // the seed of the run that this is, if there were several
+	Shown    uint64 `json:"shown,omitempty"` // if there were several runs, the seed of the one recorded here
 }
 
 // History is what happened in a run.

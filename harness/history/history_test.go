@@ -104,10 +104,10 @@ func TestAMalformedHistoryIsRefused(t *testing.T) {
 		"answer to unknown":     {change(func(o *history.Op) { o.Outcome = history.Unknown }), "and yet an answer"},
 		"negative client":       {change(func(o *history.Op) { o.Client = -1 }), "negative"},
 		"condition of a get":    {change(func(o *history.Op) { o.Kind, o.If = history.Get, &v }), "and yet has a condition"},
-		"level of a put":        {change(func(o *history.Op) { o.Level = "stale" }), "no read"},
-		"cursor without a scan": {change(func(o *history.Op) { o.After = "k" }), "no scan"},
-		"writes of a put":       {change(func(o *history.Op) { o.Writes = []history.Item{{Key: "x"}} }), "no transaction"},
-		"key of a transaction":  {change(func(o *history.Op) { o.Kind = history.Txn }), `of the key "x"`},
+		"level of a put":        {change(func(o *history.Op) { o.Level = "stale" }), "not a read"},
+		"cursor without a scan": {change(func(o *history.Op) { o.After = "k" }), "not a scan"},
+		"writes of a put":       {change(func(o *history.Op) { o.Writes = []history.Item{{Key: "x"}} }), "not a transaction"},
+		"key of a transaction":  {change(func(o *history.Op) { o.Kind = history.Txn }), `has the key "x"`},
 		"strange isolation":     {change(func(o *history.Op) { o.Kind, o.Key, o.Level = history.Txn, "", "stale" }), `the level "stale"`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -118,12 +118,12 @@ func TestAMalformedHistoryIsRefused(t *testing.T) {
 
 func TestAMalformedEventIsRefused(t *testing.T) {
 	for want, e := range map[string]history.Event{
-		"event 0 lacks": {Kind: "note"},
-		"ended before":  {Kind: "fault", Text: "pause", Node: "n1", At: 5, Until: 4},
-		"nobody":        {Kind: history.Message, Text: "ack 1", Node: "n1"},
-		"of no node":    {Kind: history.Position, Positions: &history.Positions{}},
-		"or none":       {Kind: history.Position, Node: "n1"},
-		"from nowhere":  {Kind: "fault", Text: "cut", To: "n1"},
+		"event 0 lacks":    {Kind: "note"},
+		"ended before":     {Kind: "fault", Text: "pause", Node: "n1", At: 5, Until: 4},
+		"nobody":           {Kind: history.Message, Text: "ack 1", Node: "n1"},
+		"lacks its node":   {Kind: history.Position, Positions: &history.Positions{}},
+		"or its positions": {Kind: history.Position, Node: "n1"},
+		"from nowhere":     {Kind: "fault", Text: "cut", To: "n1"},
 	} {
 		require.ErrorContains(t, history.Validate(history.History{Events: []history.Event{e}}), want)
 	}

@@ -22,7 +22,7 @@ type (
 		Type string `json:"type"`
 		*Event
 	}
-	// opLine hides those fields of Op that may hold any bytes.
+	// opLine overrides the fields of Op that may hold arbitrary bytes.
 	opLine struct {
 		Type string `json:"type"`
 		Op
@@ -96,9 +96,8 @@ func Write(w io.Writer, h History) error {
 	return nil
 }
 
-// Read reads what Write has written. It is strict: an unknown type or field,
-// a missing header or a broken line is an error that names the line. Whether
-// the history makes sense is for Validate to say.
+// Read reads what Write wrote. It is strict: an unknown type or field, a missing header or a broken
+// line is an error that names the line. Whether the history makes sense is for Validate to say.
 func Read(r io.Reader) (History, error) {
 	var h History
 	in := bufio.NewReader(r)
@@ -148,12 +147,12 @@ func (h *History) readLine(n int, b []byte) error {
 	return fmt.Errorf("type %q: neither header, op nor event", t.Type)
 }
 
-// MarshalJSON lets keys and values be any bytes.
+// MarshalJSON allows keys and values to hold arbitrary bytes.
 func (it Item) MarshalJSON() ([]byte, error) {
 	return json.Marshal(itemLine{text(it.Key), text(it.Value), it.Version, it.Deleted})
 }
 
-// UnmarshalJSON reads what MarshalJSON has written.
+// UnmarshalJSON reads what MarshalJSON wrote.
 func (it *Item) UnmarshalJSON(b []byte) error {
 	var l itemLine
 	err := strict(b, &l)

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// Counts says how far a run is. A fault plan is keyed to these numbers and not
-// to the clock, so that a slow machine gets the same faults as a fast one.
+// Counts says how far a run has got. A fault plan is keyed to these numbers rather than the clock,
+// so that a slow machine gets the same faults as a fast one.
 type Counts struct {
 	Begun   int // operations called so far
-	Ended   int // operations answered, or given up, so far; of these:
+	Ended   int // operations answered or given up so far, including OK and Unknown
 	OK      int
 	Unknown int
 }
 
-// Answer is how an operation ended. What the fields mean is said at Op.
+// Answer is how an operation ended. See Op for the meaning of the fields.
 type Answer struct {
 	Outcome Outcome
 	Status  Status
@@ -51,20 +51,20 @@ type Recorder struct {
 
 	mu      sync.Mutex
 	phase   string
-	ops     []*Op // by id; Outcome is "" while an operation runs
+	ops     []*Op // indexed by ID; Outcome is "" while an operation runs
 	events  []Event
 	counts  Counts
 	clients int
 }
 
-// NewRecorder begins a run: its clock stands at 0 and its phase is "start".
+// NewRecorder begins a run. Its clock starts at 0 and its phase is "start".
 func NewRecorder(h Header) *Recorder {
 	start := time.Now()
 	return NewRecorderBy(h, func() int64 { return int64(time.Since(start)) })
 }
 
-// NewRecorderBy begins a run that has a clock of its own: it returns the
-// nanoseconds since the run began, and never goes back. A simulation has one.
+// NewRecorderBy begins a run that has its own clock, as a simulation does. The clock must return
+// the nanoseconds since the run began, and must never go back.
 func NewRecorderBy(h Header, clock func() int64) *Recorder {
 	return &Recorder{header: h, clock: clock, phase: "start"}
 }
@@ -73,15 +73,15 @@ func NewRecorderBy(h Header, clock func() int64) *Recorder {
 // back.
 func (r *Recorder) Now() int64 { return r.clock() }
 
-// Counts says how far the run is.
+// Counts returns the run's counts so far.
 func (r *Recorder) Counts() Counts {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.counts
 }
 
-// Take takes over what happened in another run, which has a clock of its own, as
-// if it had been recorded here. Nothing must have been recorded before.
+// Take adopts the history of another run, which has its own clock, as if it had been recorded here.
+// The recorder must still be empty.
 func (r *Recorder) Take(h History) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -104,8 +104,8 @@ func (r *Recorder) Phase(name string) {
 // Event records that something happened now: e.At is filled in.
 func (r *Recorder) Event(e Event) { r.Lasting(e) }
 
-// Lasting records that something began now that goes on until the function that
-// it returns is called. If it never is, Until stays 0.
+// Lasting records an event that begins now and lasts until over is called. If over is never called,
+// Until stays 0.
 func (r *Recorder) Lasting(e Event) (over func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -178,17 +178,16 @@ func (r *Recorder) end(op *Op, at int64, a Answer) Counts {
 	return r.counts
 }
 
-// Client is one caller of the store. It does one thing at a time, and is for
-// one goroutine.
+// Client is one caller of the store. It does one thing at a time and is for use by one goroutine.
 type Client struct {
 	r      *Recorder
-	number int // -1: the next operation gets a fresh one
+	number int // -1 if the next operation gets a fresh number
 	busy   bool
 }
 
-// Begin records that the client is about to ask for op, of which Kind, Key,
-// Value, If, After, Limit, Level and Writes count; the rest is filled in. Ask the
-// store after Begin has returned, and call End when the answer is there.
+// Begin records that the client is about to ask for op. The caller sets Kind, Key, Value, If,
+// After, Limit, Level and Writes; the rest is filled in. Ask the store after Begin has returned,
+// and call End when the answer arrives.
 func (c *Client) Begin(op Op) *Call {
 	if c.busy {
 		panic("history: a client began an operation before its last one ended")
@@ -203,15 +202,15 @@ func (c *Client) Begin(op Op) *Call {
 	return &Call{c, &op}
 }
 
-// Call is an operation that runs.
+// Call is a running operation.
 type Call struct {
 	c  *Client
 	op *Op // only its client changes it, under the lock
 }
 
-// End records the answer and returns the whole operation. After an Unknown the
-// client's next operation has another client number: whatever was asked may
-// still happen later, beside what the client does next.
+// End records the answer and returns the whole operation. After an Unknown, the client's next
+// operation has a new client number: the request may still take effect later, alongside whatever
+// the client does next.
 func (c *Call) End(a Answer) Op {
 	at := c.c.r.Now()
 	if !c.c.busy {

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// Validate returns an error if h cannot be the record of a run, whatever the
-// store did: the harness that wrote it is broken, and no verdict may rest on
-// it. It asks for nothing that only a correct store would deliver.
+// Validate returns an error if h cannot be the record of a run, whatever the store did. The harness
+// that wrote such a history is broken, and no verdict may rest on it. Validate requires nothing
+// that only a correct store would deliver.
 func Validate(h History) error {
 	ids := make(map[int]bool, len(h.Ops))
 	ops := make([]*Op, len(h.Ops))
@@ -40,7 +40,7 @@ func (e Event) problem() string {
 	case e.Kind == Message && (e.Node == "" || e.To == ""):
 		return "is a message that nobody sent, or that was for nobody"
 	case e.Kind == Position && (e.Node == "" || e.Positions == nil):
-		return "is a position of no node, or none"
+		return "is a position event that lacks its node or its positions"
 	case e.To != "" && e.Node == "":
 		return "leads to a node from nowhere"
 	}
@@ -70,13 +70,13 @@ func (op *Op) problem() string {
 	case op.If != nil && !write:
 		return "reads, and yet has a condition"
 	case op.Level != "" && write:
-		return "is no read, and yet has a level"
+		return "is not a read, and yet has a level"
 	case op.Kind != Scan && (op.After != "" || op.Limit != 0 || op.Items != nil && op.Kind != Txn || op.More):
-		return "is no scan, and yet has the fields of one"
+		return "is not a scan, and yet has the fields of one"
 	case op.Kind != Txn && op.Writes != nil:
-		return "is no transaction, and yet has the writes of one"
+		return "is not a transaction, and yet has the writes of one"
 	case op.Kind == Txn && (op.Key != "" || op.Level != "" && op.Level != "snapshot"):
-		return fmt.Sprintf("is a transaction, and yet of the key %q or the level %q", op.Key, op.Level)
+		return fmt.Sprintf("is a transaction, and yet has the key %q or the level %q", op.Key, op.Level)
 	}
 	switch op.Outcome {
 	case OK:
