@@ -132,7 +132,7 @@ func (l *life) commit(batch []Request, due bool) {
 	if err := l.ledger.check(answers); err != nil {
 		l.must(false, "answers", "%v", err)
 	}
-	l.tell("all requests are acknowledged")
+	l.tell("all are told that their requests are done")
 	if l.hit {
 		l.Seen[wentOn]++
 	}
