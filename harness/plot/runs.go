@@ -142,7 +142,7 @@ var abridged = []struct{ pattern, label string }{
 	{`I have nothing`, "$0"},
 	{`would you vote for me`, "$0?"},
 	{`vote for me|I would|you have my vote`, "$0"},
-	{`is to lead`, "promoted"},
+	{`promotes`, "promoted"},
 	{`joins`, "$0"},
 }
 

@@ -42,7 +42,7 @@ const Sector = 512
 //
 // Invariants:
 //   - A read returns what was last written, synced or not.
-//   - names is synced with all of pending applied.
+//   - Applying all of pending to synced gives names.
 //   - Two disks never change each other's files, though they may share bytes.
 type Disk struct {
 	// Before, if set, is called before every operation. It may copy the disk but must not use it.
