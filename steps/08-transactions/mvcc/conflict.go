@@ -6,7 +6,7 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Conflict returns what is not as t has seen it, or nil.
+// Conflict returns what has changed since t saw it, or nil if nothing has.
 func (m *Map) Conflict(t Txn) *Conflict {
 	c := Conflict{Keys: map[string]kv.Version{}}
 	for key, seen := range t.If {
@@ -25,7 +25,7 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	return &c
 }
 
-// find is Get without a copy of the value.
+// find is like Get, but does not copy the value.
 func (m *Map) find(key string) (it kv.Item) {
 	for it = range m.From(key) {
 		break
@@ -36,8 +36,8 @@ func (m *Map) find(key string) (it kv.Item) {
 	return it
 }
 
-// same says whether a range is as it was: it has as many keys, and none of them is later. So
-// each of them was there, and none is missing.
+// same reports whether a range is unchanged since at. If it has as many keys as then, and none is
+// newer, then every key was there before and none is missing.
 func (m *Map) same(r Range, at kv.Version) bool {
 	n := 0
 	for it := range m.From(max(r.Prefix, r.After)) {

@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// log is a map and how far its log has come.
+// log is a map and the last version in its log.
 type log struct {
 	*mvcc.Map
 	last kv.Version
@@ -47,7 +47,7 @@ func TestAllOrNothing(t *testing.T) {
 	require.Equal(t, []kv.Item{{Key: "a", Value: []byte("3"), Version: 4}, {Key: "c", Value: []byte{0xff}, Version: 4}}, l.Scan(kv.Range{}).Items)
 
 	require.Equal(t, kv.Conflict, l.commit(t, text).Status)
-	require.Equal(t, kv.Conflict, l.commit(t, `{"if": {"a": 4, "c": 0}, "put": {"a": "5"}}`).Status, "one that does not hold is enough")
+	require.Equal(t, kv.Conflict, l.commit(t, `{"if": {"a": 4, "c": 0}, "put": {"a": "5"}}`).Status, "one failed condition is enough")
 	require.Equal(t, "3", string(l.Get("a").Value))
 }
 
@@ -61,7 +61,7 @@ func TestAConflictSaysWhatIsThereNow(t *testing.T) {
 	require.EqualError(t, c, `"alice" is absent, "bob" is at version 2, there are other keys that begin with "b", or other values`)
 }
 
-// What has happened to a range since it was seen, and whether that was noticed.
+// Each case changes the store after a range was seen. Is the change noticed?
 func TestPhantoms(t *testing.T) {
 	for what, happens := range map[string]func(*log){
 		"nothing":                      func(l *log) { l.do(kv.Put("x", nil)); l.do(kv.Delete("p5")) },
@@ -91,13 +91,13 @@ func TestAPartOfARange(t *testing.T) {
 	page := fmt.Sprintf(`{"at": %d, "ranges": [{"prefix": "p", "after": "p1", "to": "p2", "count": 1}]}`, l.last)
 	l.do(kv.Put("p1", nil))
 	l.do(kv.Put("p3", nil))
-	require.Equal(t, kv.Done, l.commit(t, page).Status, "what is before and behind it does not matter")
+	require.Equal(t, kv.Done, l.commit(t, page).Status, "keys before and after the page do not matter")
 	l.do(kv.Put("p15", nil))
 	require.Equal(t, kv.Conflict, l.commit(t, page).Status)
 }
 
-// Every node compares while it does nothing else, so it must not go through all keys where one
-// tells the answer: the ratio says how many comparisons there are in one walk through them.
+// A node does nothing else while it compares, so it must not walk through all the keys when one
+// gives the answer. The metric says how many comparisons fit into one full walk.
 func BenchmarkARangeWithMoreKeysThanBefore(b *testing.B) {
 	l := newLog()
 	for i := range 100_000 {
@@ -116,12 +116,12 @@ func BenchmarkARangeWithMoreKeysThanBefore(b *testing.B) {
 
 func TestAMomentStaysAsItIs(t *testing.T) {
 	l := newLog()
-	require.Nil(t, l.At(0), "which is no moment")
+	require.Nil(t, l.At(0), "0 is not a moment")
 	first := l.Keep()
-	require.NotZero(t, first, "also before the first command")
+	require.NotZero(t, first, "even before the first command")
 	l.do(kv.Put("a", []byte("1")))
 	second := l.Keep()
-	require.Equal(t, second, l.Keep(), "nothing has happened meanwhile")
+	require.Equal(t, second, l.Keep(), "nothing has happened in between")
 	l.commit(t, `{"put": {"a": "2", "b": "2"}}`)
 	require.Zero(t, l.At(first).Len(), "there was no key at the first moment")
 	require.Equal(t, "1", string(l.At(second).Get("a").Value))
@@ -129,7 +129,7 @@ func TestAMomentStaysAsItIs(t *testing.T) {
 	require.Nil(t, l.At(l.last), "nobody has asked for it")
 }
 
-// Moments are dropped when somebody writes. So readers alone must not use up the memory.
+// Moments are dropped only when somebody writes, so readers alone must not use up the memory.
 func TestReadersOfOneMomentShareIt(t *testing.T) {
 	l := newLog()
 	l.do(kv.Put("a", nil))
@@ -148,7 +148,7 @@ func TestReadersOfOneMomentShareIt(t *testing.T) {
 	require.NotNil(t, l.At(first))
 }
 
-// Also what writes nothing moves the history on.
+// Even an entry that writes nothing moves the history on.
 func TestMomentsAreDroppedWhenMuchWasWritten(t *testing.T) {
 	for what, write := range map[string]func(l *log){
 		"large values": func(l *log) { l.do(kv.Put("a", make([]byte, kv.MaxValue))) },
@@ -168,8 +168,8 @@ func TestMomentsAreDroppedWhenMuchWasWritten(t *testing.T) {
 	}
 }
 
-// Whatever is committed must be the same on a node that reads the log, and on one that goes
-// on from a snapshot: moments play no part in it.
+// A node that reads the log and a node that starts from a snapshot must commit the same
+// transactions: moments play no part in the decision.
 func TestNodesWithOtherMomentsDecideAlike(t *testing.T) {
 	r := rand.New(rand.NewPCG(8, 8))
 	one, other := newLog(), newLog()
@@ -209,7 +209,7 @@ func TestWhatIsNoTransactionIsRefused(t *testing.T) {
 		`{"put": {}, "put": {}}`:               `names "put" twice`,
 		`{"put": {"a": {"base46": ""}}}`:       "neither a string",
 		`{"put": {"a": {"base64": "?"}}}`:      "neither a string",
-		`{"put": {"a": "1"}} {}`:               "behind it",
+		`{"put": {"a": "1"}} {}`:               "after it",
 		`{"level": "snapshot"}`:                "unknown field",
 		`{"put": {"": "1"}}`:                   "key",
 		`{"if": {"": 1}}`:                      "key",
@@ -218,7 +218,7 @@ func TestWhatIsNoTransactionIsRefused(t *testing.T) {
 		`{"delete": ["a", "a"]}`:               `writes "a" twice`,
 		`{"ranges": [{"count": 1}]}`:           `"at"`,
 		"{\"put\": {\"a\": \"\xff\"}}":         "UTF-8",
-		"{\"put\": {\"a\": \"1\"}}\u00a0":      "behind it",
+		"{\"put\": {\"a\": \"1\"}}\u00a0":      "after it",
 		`{"Put": {"a": "1"}}`:                  `unknown field "Put"`,
 		`{"at": 1, "ranges": [{"prefix": "a", "Prefix": "b", "count": 0}]}`: `unknown field "Prefix"`,
 		`{"at": 1, "ranges": [{"count": 0}, {"COUNT": 0}]}`:                 `unknown field "COUNT"`,
@@ -268,7 +268,8 @@ func TestWhatIsBeyondABoundIsRefused(t *testing.T) {
 	}
 }
 
-// What logs hold, letter by letter: whatever else changes, it has to be read like this.
+// This is what existing logs hold, letter for letter. Whatever else changes, it must still be read
+// this way.
 func TestTheFormOfATransactionInTheLog(t *testing.T) {
 	const text = `{"if":{"a":2,"c":0},"at":3,"ranges":[{"prefix":"a","after":"a","to":"az","count":0}],"put":{"a":"1","b":{"base64":"/w=="}},"delete":["d"]}`
 	txn := mvcc.Txn{
@@ -285,7 +286,7 @@ func TestTheFormOfATransactionInTheLog(t *testing.T) {
 	require.Equal(t, []kv.Item{{Key: "a", Value: []byte("1"), Version: 4}, {Key: "b", Value: []byte{0xff}, Version: 4}}, l.Scan(kv.Range{}).Items)
 }
 
-// A later version may have other bounds, but it must go on reading the log.
+// A later version may have different limits, but it must still read the log.
 func TestTheLogIsReadWhateverTheBounds(t *testing.T) {
 	l := newLog()
 	all := mvcc.Txn{Put: map[string]mvcc.Value{}}
@@ -302,7 +303,7 @@ func TestTheLogIsReadWhateverTheBounds(t *testing.T) {
 	}
 }
 
-// What is accepted is written down, and then every node has to read it.
+// An accepted transaction is logged, and then every node has to be able to read it.
 func FuzzWhatIsAcceptedCanBeApplied(f *testing.F) {
 	f.Add(`{"if": {"a": 0}, "at": 1, "ranges": [{"prefix": "p", "count": 0}], "put": {"a": {"base64": "/w=="}}, "delete": ["b"]} `)
 	f.Add("{\"put\": {\"a\": \"1\"}}\u00a0")

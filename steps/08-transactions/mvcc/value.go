@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 )
 
-// Value is a value. In JSON it is a string or, if it is no text, {"base64": "..."}.
+// Value is the value of a key. In JSON it is a string or, if it is not text, {"base64": "..."}.
 type Value []byte
 
 // MarshalJSON implements json.Marshaler.
@@ -17,7 +17,7 @@ func (v Value) MarshalJSON() ([]byte, error) {
 	if utf8.Valid(v) && len(text) <= len(v)*4/3+16 {
 		return text, err
 	}
-	return append(base64.StdEncoding.AppendEncode([]byte(`{"base64":"`), v), `"}`...), nil // shorter, too, than many escapes
+	return append(base64.StdEncoding.AppendEncode([]byte(`{"base64":"`), v), `"}`...), nil // also shorter than a string full of escapes
 }
 
 // UnmarshalJSON implements json.Unmarshaler. Every node calls it for every value, so the form that
@@ -49,7 +49,7 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// between returns the part of b between prefix and suffix, if that has no escape in it.
+// between returns the part of b between prefix and suffix, provided it contains no escape.
 func between(b []byte, prefix, suffix string) (text []byte, ok bool) {
 	text, opened := bytes.CutPrefix(b, []byte(prefix))
 	text, closed := bytes.CutSuffix(text, []byte(suffix))

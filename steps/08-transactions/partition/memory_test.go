@@ -20,14 +20,14 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// memory is a group without nodes: its log, as what that adds up to. It does what a server does, but
-// has other clocks.
+// memory is a group without nodes: only the state that its log adds up to. It does what a server
+// does, but counts tries instead of time.
 type memory struct {
-	kv.Store // nobody asks for it
+	kv.Store // never called
 	mu       sync.Mutex
 	m        *promise.Map
 	homes    map[string]*memory
-	settled  int // promises that others have ended
+	settled  int // number of promises that others have ended
 }
 
 // write adds an entry. If it was put off, write returns the promise that is in the way.
@@ -50,7 +50,7 @@ func (g *memory) promised(id string) bool {
 	return g.m.Open.Has(id)
 }
 
-// await calls try until that returns no promise, and ends those that are in the way for too long.
+// await calls try until it returns no promise. It settles promises that stay in the way too long.
 func (g *memory) await(ctx context.Context, try func() (*promise.Part, error)) error {
 	for tries := 0; ; tries++ {
 		p, err := try()
@@ -88,7 +88,7 @@ func (g *memory) Post(ctx context.Context, _ string, what any) (v kv.Version, er
 
 func (g *memory) Moment() txn.Moment { return &past{g, 0} }
 
-// past is a moment of a group, once it has been read.
+// past is a moment of a group, fixed at its first read.
 type past struct {
 	*memory
 	at kv.Version
@@ -137,7 +137,7 @@ func (p *past) Commit(ctx context.Context, t mvcc.Txn) (v kv.Version, err error)
 	return v, err
 }
 
-// all are groups, and a client of them.
+// all is a set of groups and a client for them.
 type all struct {
 	*partition.Client
 	groups partition.Groups
@@ -155,7 +155,7 @@ func open(t *testing.T, borders ...string) *all {
 	return s
 }
 
-// through returns another client, which reaches the groups in a way of its own.
+// through returns another client, which reaches each group through way.
 func (s *all) through(t *testing.T, way func(*memory) partition.Remote) *partition.Client {
 	c, err := partition.NewClient(s.groups, func(g partition.Group) (partition.Remote, error) { return way(s.each[0].homes[g.Name]), nil })
 	require.NoError(t, err)
@@ -181,7 +181,7 @@ func move(ctx context.Context, from, to string, amount int) func(kv.Store) error
 	}
 }
 
-// give lets each key have 100.
+// give sets each key to 100.
 func give(t *testing.T, s txn.Store, keys ...string) {
 	_, err := txn.Run(t.Context(), s, txn.Serializable, func(tx kv.Store) (err error) {
 		for _, key := range keys {
@@ -192,7 +192,7 @@ func give(t *testing.T, s txn.Store, keys ...string) {
 	require.NoError(t, err)
 }
 
-// values returns what some keys have, in a transaction.
+// values reads the values of keys in one transaction.
 func values(t *testing.T, s txn.Store, keys ...string) (all []int) {
 	_, err := txn.Run(t.Context(), s, txn.Serializable, func(tx kv.Store) error {
 		all = nil

@@ -19,7 +19,7 @@ import (
 	"zeyrho/steps/08-transactions/store"
 )
 
-// open opens a directory as a step does; settings, if there are any, begin a history there.
+// open opens a directory as the given step would. If settings is not nil, it begins a history.
 func open(step string, d disk.Disk, settings *machine.Settings) (n *node.Node, err error) {
 	c, env := replication.Config{New: settings}, node.NewLoop()
 	switch step {
@@ -44,7 +44,7 @@ func open(step string, d disk.Disk, settings *machine.Settings) (n *node.Node, e
 	return &f.Node, nil
 }
 
-// write lets a step begin a store in an empty directory.
+// write has a step create a store in an empty directory.
 func write(t *testing.T, step string, d disk.Disk) {
 	if step == "04" {
 		s, err := journal.Open(d, journal.Config{})
@@ -83,7 +83,7 @@ func TestADirectoryOfAnotherStepIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 	}
 }
 
-// contents returns what is in the files of a directory.
+// contents returns the contents of the files in a directory.
 func contents(t *testing.T, dir string) map[string]string {
 	entries, err := os.ReadDir(dir)
 	require.NoError(t, err)

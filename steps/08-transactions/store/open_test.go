@@ -47,9 +47,9 @@ func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 	check()
 }
 
-// The directory was written by the program as it was at commit 90cdcb1. The snapshot, at 40, has a
-// promise to T1, and that T2 was cancelled. The log after it has a promise to T3, and one to T4 that
-// was kept:
+// The directory was written by the program as it was at commit 90cdcb1. The snapshot, at 40, holds
+// a promise to T1 and a note that T2 was cancelled. The log after it holds a promise to T3, and a
+// promise to T4 that was kept:
 //
 //	part {"id": "T3", "do": "promise", "home": "a", "txn": {"delete": ["yan"]}}
 func TestAPromiseThatAnEarlierVersionHasStoredIsKept(t *testing.T) {

@@ -17,11 +17,11 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-var update = flag.Bool("update", false, "write what the shells answer to testdata")
+var update = flag.Bool("update", false, "write the shells' answers to testdata")
 
-// The files in testdata are conversations of two people with one store, to be read in their
-// order. Behind "1>" and "2>" stands what they type. Each is played at both levels; where
-// the answers differ, it says which is whose.
+// The files in testdata are conversations between two people and one store; read them in order.
+// What each person types follows "1>" or "2>". Every file is played at both levels, and answers
+// that differ are labelled with their level.
 func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	require.NoError(t, err)
@@ -46,11 +46,10 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 	}
 }
 
-// play returns the lines that are no answers, and between them the answers that they get
-// now.
+// play returns the lines of text that are not answers, each followed by the answer it gets now.
 func play(t *testing.T, text, begin string) (heard []string) {
 	store := newMemory()
-	store.last = 7 // as on nodes, whose first entries are no commands
+	store.last = 7 // as on real nodes, whose first entries are not commands
 	desks := map[string]*txn.Desk{}
 	for line := range strings.Lines(text) {
 		who, typed, isRequest := strings.Cut(line, "> ")
@@ -74,7 +73,7 @@ func play(t *testing.T, text, begin string) (heard []string) {
 	return heard
 }
 
-// plain is the store for those who have begun no transaction.
+// plain is the store as seen from outside a transaction.
 type plain struct{ *memory }
 
 func (s plain) Get(ctx context.Context, key string) (kv.Item, error) {

@@ -22,14 +22,14 @@ type memory struct {
 	mu   sync.Mutex
 	m    *mvcc.Map
 	last kv.Version
-	lose error // what the next commit is answered with, though it happens
+	lose error // error for the next commit to return, although it happens
 }
 
 func newMemory() *memory { return &memory{m: mvcc.Over(tree.New()), last: 1} }
 
 func (s *memory) Moment() txn.Moment { return &past{s, 0} }
 
-// past is a moment of a memory, once it has been read.
+// past is a moment of a memory, fixed at its first read.
 type past struct {
 	*memory
 	at kv.Version
@@ -92,7 +92,7 @@ func (p *past) Commit(_ context.Context, t mvcc.Txn) (kv.Version, error) {
 	return r.Version, errors.Join(err, lost)
 }
 
-// user does in a transaction what a test says, and fails it if that does not work.
+// user runs operations in a transaction and fails the test on any error.
 type user struct {
 	t *testing.T
 	*txn.Tx
@@ -140,7 +140,7 @@ func (u user) commits() bool {
 	return err == nil
 }
 
-// begin puts some keys into a store, and begins two transactions.
+// begin puts some keys into a store and begins two transactions.
 func begin(t *testing.T, l txn.Level, keys ...string) (s *memory, a, b user) {
 	s = newMemory()
 	before := user{t, txn.Begin(s, l)}
@@ -151,8 +151,8 @@ func begin(t *testing.T, l txn.Level, keys ...string) (s *memory, a, b user) {
 	return s, user{t, txn.Begin(s, l)}, user{t, txn.Begin(s, l)}
 }
 
-// What two transactions can do to each other, and whether the second one commits at each
-// level, when the first has. (In the spirit of Hermitage.)
+// Each case shows what two transactions can do to each other, and whether at each level the second
+// can commit after the first. (In the spirit of Hermitage.)
 func TestAnomalies(t *testing.T) {
 	for _, c := range []struct {
 		name                   string
@@ -165,9 +165,9 @@ func TestAnomalies(t *testing.T) {
 		}, false, false},
 		{"both write the same, and have read nothing", func(a, b user) {
 			a.put("x", "a")
-			b.get("y") // its moment
+			b.get("y") // fixes its moment
 			b.put("x", "b")
-		}, true, false}, // the second is as if it came later; but a snapshot's first committer wins
+		}, true, false}, // serializable: as if b came later; snapshot: the first committer wins
 		{"each reads both, and writes one", func(a, b user) {
 			a.get("x")
 			a.put("y", a.get("y"))
@@ -179,7 +179,7 @@ func TestAnomalies(t *testing.T) {
 			a.put("on/a", "")
 			b.scan(kv.Range{Prefix: "on/"})
 			b.put("off", "")
-		}, false, false}, // at the level snapshot because of the key that was created, see conditions
+		}, false, false}, // refused even at the snapshot level, because b creates a key: see Conditions
 		{"one reads what the other writes, and writes nothing", func(a, b user) {
 			a.put("x", "a")
 			b.get("x")
@@ -217,7 +217,7 @@ func TestATransactionSeesOneMomentAndItsOwnWrites(t *testing.T) {
 	require.Equal(t, "a", a.get("k25"))
 	require.Equal(t, "k2 k25 k3 k4 ", a.scan(kv.Range{Prefix: "k"}))
 	require.Equal(t, "k2 …", a.scan(kv.Range{Prefix: "k", Limit: 2}), "a page may have fewer, but says that there are more")
-	require.Equal(t, "k2 …", a.scan(kv.Range{Prefix: "k", Limit: 1}), "what is on the page is deleted here")
+	require.Equal(t, "k2 …", a.scan(kv.Range{Prefix: "k", Limit: 1}), "the transaction has deleted the whole first page")
 	require.Equal(t, "k25 k3 …", a.scan(kv.Range{Prefix: "k", After: "k2", Limit: 2}))
 	a.delete("k3")
 	a.delete("k4")
@@ -231,8 +231,8 @@ func TestATransactionSeesOneMomentAndItsOwnWrites(t *testing.T) {
 	require.Equal(t, kv.Done, r.Status)
 }
 
-// At the level snapshot only what is written is compared. A key that comes and goes would
-// pass for one that nobody has touched.
+// At the snapshot level, only the written keys are compared. A key that comes and goes would pass
+// for a key that nobody has touched.
 func TestAKeyThatCameAndWentIsNoticed(t *testing.T) {
 	s, a, b := begin(t, txn.Snapshot, "x")
 	require.Equal(t, "0", a.get("x"))
@@ -291,7 +291,7 @@ func TestRunDoesNotTryAgainWhatMayHaveHappened(t *testing.T) {
 	require.Equal(t, 1, runs)
 }
 
-// A program that does not look at errors must not write what it has made of nothing.
+// A program that ignores errors must not write values that are based on nothing.
 func TestRunBeginsAgainWhenTheMomentIsGone(t *testing.T) {
 	s, writer, _ := begin(t, txn.Serializable, "a")
 	runs := 0
@@ -315,7 +315,8 @@ func TestRunBeginsAgainWhenTheMomentIsGone(t *testing.T) {
 	require.Equal(t, "5!", string(s.m.Get("a").Value))
 }
 
-// A transaction is sent as JSON, which has no half characters: the range would be another one.
+// A transaction is sent as JSON, which cannot hold half a character: a different range would
+// arrive.
 func TestARangeOfHalfACharacterIsRefused(t *testing.T) {
 	_, a, _ := begin(t, txn.Serializable)
 	for _, r := range []kv.Range{{Prefix: "caf\xc3"}, {After: "\xff"}} {
@@ -324,7 +325,7 @@ func TestARangeOfHalfACharacterIsRefused(t *testing.T) {
 	}
 }
 
-// What it has seen lies ahead of a store that was restored from a backup.
+// The transaction has seen a later version than a store restored from a backup has reached.
 func TestATransactionDoesNotOutliveTheStoreThatItHasSeen(t *testing.T) {
 	s, a, _ := begin(t, txn.Serializable, "x", "y")
 	require.Equal(t, "x y ", a.scan(kv.Range{}))
