@@ -8,9 +8,9 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Conflict returns what is not as t has seen it, or nil.
+// Conflict returns what has changed since t saw it, or nil if nothing has.
 //
-// EXERCISE 8.2: this one looks only whether two want to write the same key.
+// EXERCISE 8.2: this version checks only whether two transactions write the same key.
 func (m *Map) Conflict(t Txn) *Conflict {
 	c := Conflict{Keys: map[string]kv.Version{}}
 	for _, w := range t.commands() {
@@ -30,9 +30,9 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	return &c
 }
 
-// same says whether a range is as it was.
+// same reports whether a range is unchanged since at.
 //
-// EXERCISE 8.2: this one counts, and is content if there are as many keys as before.
+// EXERCISE 8.2: this version is content if there are as many keys as before.
 func (m *Map) same(r Range, at kv.Version) bool {
 	n := 0
 	for it := range m.From(r.Prefix) {

@@ -10,7 +10,7 @@ import (
 
 // Settle ends the promise that a group has made to a transaction.
 //
-// EXERCISE 8.3: this one lets go of the keys, and asks nobody.
+// EXERCISE 8.3: this version releases the keys without asking anybody.
 func Settle(ctx context.Context, home, promised Poster, id string) error {
 	_, err := promised.Post(ctx, "/part", promise.Part{ID: id, Do: promise.Forget})
 	return err

@@ -18,7 +18,7 @@ func (m *Map) Keep() kv.Version {
 	return now
 }
 
-// At searches by halves: the moments are in order.
+// At uses a binary search, since the moments are in order.
 func (m *Map) At(v kv.Version) *tree.Frozen {
 	i, found := slices.BinarySearchFunc(m.moments, v, func(then moment, v kv.Version) int {
 		return cmp.Compare(version(then.Applied()), v)

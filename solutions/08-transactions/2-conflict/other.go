@@ -28,8 +28,8 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	return &Conflict{Keys: keys, Ranges: slices.Compact(ranges)}
 }
 
-// same counts the keys that were there already: if all are, and there is no other, nothing
-// has changed.
+// same counts the keys that were already there. If all of them are left and there are no others,
+// nothing has changed.
 func (m *Map) same(r Range, at kv.Version) bool {
 	old, all := 0, 0
 	for it := range m.From(max(r.Prefix, r.After)) {

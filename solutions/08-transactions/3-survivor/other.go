@@ -18,7 +18,7 @@ func Settle(ctx context.Context, home, promised Poster, id string) error {
 	case late:
 		part.Do = promise.Keep
 	case err != nil:
-		return err // so nobody knows, and the promise stays
+		return err // the outcome is unknown, so the promise stays
 	default:
 		part.Do = promise.Forget
 	}

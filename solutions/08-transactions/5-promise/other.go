@@ -35,7 +35,7 @@ func (m *Map) part(v kv.Version, p Part, text []byte) kv.Result {
 	return r
 }
 
-// over ends a promise, or a note. A promise that is not there was kept already.
+// over ends a promise or drops a note. A promise that is missing has been kept already.
 func (m *Map) over(v kv.Version, p Part, open int, note string) kv.Result {
 	if p.Do == Keep && open < 0 {
 		return m.Try(v, mvcc.Txn{})
