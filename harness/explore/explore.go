@@ -1,20 +1,18 @@
-// Package explore answers: does this code work in every order in which its
-// goroutines can take turns, and not only in those that the machine happened
-// to choose today?
+// Package explore answers: does this code work in every order in which its goroutines can take
+// turns, and not only in the orders that the machine happened to choose today?
 //
-// A task stands for a goroutine, or for a process. It runs as a coroutine
-// (iter.Pull), so exactly one runs at a time, and it can lose its turn only at
-// a yield point: before a lock is taken, after one is released, before a load
-// or a store of the shared Memory, and wherever the task says so itself. A
-// schedule is the list of who went next at each of them. Nothing else decides
-// what happens, so a schedule can be replayed, and all of them can be tried:
-// depth first, each by running the program again from its beginning.
+// A task stands for a goroutine or a process. It runs as a coroutine (iter.Pull), so exactly one
+// task runs at a time. It can lose its turn only at a yield point: before it takes a lock, after it
+// releases one, before a load or a store of the shared Memory, and wherever it calls Yield.
 //
-// What it does not see: two plain accesses with no yield point between them
-// are one step here and may be two in a real run (the race detector watches
-// those), and loads and stores happen in the order of the program, which is
-// true of Go's atomics and of nothing else. Spinning instead of waiting on a
-// lock looks like a program that never ends.
+// A schedule lists which task went next at each yield point. Nothing else decides what happens, so
+// a schedule can be replayed and all schedules can be tried. The search is depth first, and it runs
+// the program from the beginning for each schedule.
+//
+// It has blind spots. Two plain accesses with no yield point between them are one step here, but
+// may be two in a real run (the race detector watches those). Loads and stores happen in program
+// order, which is true of Go's atomics and of nothing else. And a task that spins instead of
+// waiting on a lock looks like a program that never ends.
 package explore
 
 import (
@@ -22,28 +20,26 @@ import (
 	"strings"
 )
 
-// Setup builds the program that is to be explored: the shared state, which it
-// makes anew each time, and the tasks, with Process. The function that
-// it returns looks at the state when all tasks have ended, and may be nil.
+// Setup builds the program to explore. On every call it creates fresh shared state and adds the
+// tasks with Process. The function it returns checks the state after all tasks have ended; it may
+// be nil.
 type Setup func(w *World) (check func() error)
 
-// Bounds limit what is explored. The zero Bounds have no limit but that no
-// task dies.
+// Bounds limits the exploration. The zero value allows any number of preemptions and no deaths.
 type Bounds struct {
-	Preempt     bool // whether Preemptions counts at all
-	Preemptions int  // how often a schedule takes the turn from a task that could go on
-	Deaths      int  // how many processes a schedule kills
+	Preempt     bool // whether the limit in Preemptions applies
+	Preemptions int  // how often a schedule may take the turn from a task that could go on
+	Deaths      int  // how many processes a schedule may kill
 }
 
-// Choice is one decision of a schedule: a task takes a step, or, having just
-// taken one, is killed.
+// Choice is one decision in a schedule: a task takes a step, or is killed right after taking one.
 type Choice struct {
 	Task int
 	Die  bool
 }
 
-// Schedule is a list of choices. As a string it has a letter a step, A for the
-// first task, and an exclamation mark after the task that is killed: "AAB!A".
+// Schedule is a list of choices. As a string it has one letter per step, A for the first task, and
+// an exclamation mark after a task that is killed: "AAB!A".
 type Schedule []Choice
 
 func (s Schedule) String() string {
@@ -68,23 +64,23 @@ func ParseSchedule(text string) (Schedule, error) {
 		case text[i] == '!' && len(s) > 0:
 			s = append(s, Choice{Task: s[len(s)-1].Task, Die: true})
 		default:
-			return nil, fmt.Errorf("schedule %q: no meaning in byte %d", text, i)
+			return nil, fmt.Errorf("schedule %q: byte %d makes no sense", text, i)
 		}
 	}
 	return s, nil
 }
 
-// Report is what exploring came to.
+// Report is the result of an exploration.
 type Report struct {
-	Schedules int  // tried: all within the bounds
-	Failed    int  // of these
-	First     *Run // of the failed ones the simplest, nil if none failed; or the one that was replayed
+	Schedules int  // schedules tried: every one within the bounds
+	Failed    int  // schedules that failed
+	First     *Run // the simplest failure, or nil if none; after Replay, the replayed run
 }
 
-// Exhaustive tries every schedule within the bounds. The error is about the
-// program as something to explore: run twice, it did not do the same.
+// Exhaustive tries every schedule within the bounds. Failures go into the report. An error means
+// that the program cannot be explored, because it behaved differently when it was run again.
 func Exhaustive(setup Setup, b Bounds) (r Report, err error) {
-	var next Schedule // what it does not say is always the first option
+	var next Schedule // beyond its end, the first option is always taken
 	for {
 		run := execute(setup, b, false, next)
 		if run.lost {
@@ -108,21 +104,21 @@ func Exhaustive(setup Setup, b Bounds) (r Report, err error) {
 	}
 }
 
-// tell runs the first failure again, and keeps the trace.
+// tell replays the simplest failure to record its trace.
 func (r *Report) tell(setup Setup) error {
 	if r.First == nil {
 		return nil
 	}
 	again, err := Replay(setup, r.First.Schedule)
 	if err == nil && again.Failed == 0 {
-		err = fmt.Errorf("%s failed once (%w) and then not", r.First.Schedule, r.First.Err)
+		err = fmt.Errorf("%s failed once (%w) but not when replayed", r.First.Schedule, r.First.Err)
 	}
 	r.First = again.First
 	return err
 }
 
-// Replay runs a single schedule. Where it ends before the program does, the
-// running task goes on as long as it can, then the first one that can.
+// Replay runs a single schedule. If the schedule ends before the program does, the running task
+// continues as long as it can, followed by the first task that can run.
 func Replay(setup Setup, s Schedule) (Report, error) {
 	run := execute(setup, Bounds{Deaths: len(s)}, true, s)
 	r := Report{Schedules: 1, First: &run}

@@ -23,7 +23,7 @@ func want(got, want uint64) error {
 	return nil
 }
 
-// increments is n tasks that add one to a counter, with a lock or without.
+// increments is a program of n tasks that each add one to a counter, with or without a lock.
 func increments(n int, locked bool) explore.Setup {
 	return func(w *explore.World) func() error {
 		mem, lock := w.NewMemory("counter", 8), w.NewRWMutex("lock")
@@ -42,15 +42,15 @@ func increments(n int, locked bool) explore.Setup {
 
 func TestALostUpdateIsFoundInEveryScheduleThatHasOne(t *testing.T) {
 	r := exhaustive(t, increments(2, false), explore.Bounds{})
-	require.Equal(t, 6, r.Schedules, "two of a load and a store each: 4 over 2")
-	require.Equal(t, 4, r.Failed, "all but one after the other")
+	require.Equal(t, 6, r.Schedules, "two tasks, each with a load and a store: 4 choose 2")
+	require.Equal(t, 4, r.Failed, "all but the two serial orders")
 	require.Equal(t, 1, r.First.Preemptions)
 	require.Equal(t, "ABBA", r.First.Schedule.String())
 	require.EqualError(t, r.First.Err, "it is 1 and should be 2")
 
 	r = exhaustive(t, increments(3, false), explore.Bounds{})
 	require.Equal(t, 90, r.Schedules, "6! / (2!)³")
-	require.Equal(t, 84, r.Failed, "all but the 3! orders one after the other")
+	require.Equal(t, 84, r.Failed, "all but the 3! serial orders")
 }
 
 func TestALockedUpdateIsNeverLost(t *testing.T) {
@@ -72,8 +72,7 @@ store counter = 1 |
 `, r.First.Story())
 }
 
-// withdraw checks the balance and takes what it saw; in one or in two holdings
-// of the lock.
+// withdraw checks the balance and then withdraws from it, taking the lock either once or twice.
 func withdraw(twice bool) explore.Setup {
 	return func(w *explore.World) func() error {
 		lock, balance := w.NewRWMutex("balance"), 1
@@ -97,8 +96,8 @@ func withdraw(twice bool) explore.Setup {
 
 func TestCheckThenActIsFoundAlthoughEveryAccessIsLocked(t *testing.T) {
 	r := exhaustive(t, withdraw(true), explore.Bounds{})
-	require.Equal(t, 70, r.Schedules, "8 over 4")
-	require.Equal(t, 60, r.Failed, "all but the 2·5 in which one has taken before the other looks")
+	require.Equal(t, 70, r.Schedules, "8 choose 4")
+	require.Equal(t, 60, r.Failed, "all but the 2·5 in which one task withdraws before the other looks")
 	require.Equal(t, 1, r.First.Preemptions)
 
 	r = exhaustive(t, withdraw(false), explore.Bounds{})
@@ -106,7 +105,7 @@ func TestCheckThenActIsFoundAlthoughEveryAccessIsLocked(t *testing.T) {
 	require.Zero(t, r.Failed)
 }
 
-// transfer locks two accounts each, in the same order or in opposite ones.
+// transfer has two tasks lock two accounts, in the same order or in opposite orders.
 func transfer(opposite bool) explore.Setup {
 	return func(w *explore.World) func() error {
 		x, y, moved := w.NewRWMutex("x"), w.NewRWMutex("y"), 0
@@ -158,7 +157,7 @@ func TestAReaderWhoReadsTwiceIsStoppedByAWriterInBetween(t *testing.T) {
 		w.Process("reader", func(*explore.Task) {
 			lock.RLock()
 			defer lock.RUnlock()
-			lock.RLock() // what sync.RWMutex forbids
+			lock.RLock() // sync.RWMutex forbids this
 			defer lock.RUnlock()
 		})
 		w.Process("writer", func(*explore.Task) {
@@ -171,8 +170,8 @@ func TestAReaderWhoReadsTwiceIsStoppedByAWriterInBetween(t *testing.T) {
 	require.EqualError(t, r.First.Err, "deadlock: reader waits for lock (reader reads it, writer is next), writer waits for lock (reader reads it)")
 }
 
-// publish writes two words of text and a flag, in the right order or not; the
-// reader looks at the text if the flag is up.
+// publish writes two words of text and a flag, in the right order or the wrong one. The reader
+// looks at the text if the flag is set.
 func publish(flagFirst bool) explore.Setup {
 	return func(w *explore.World) func() error {
 		mem := w.NewMemory("page", 24)
@@ -199,8 +198,8 @@ func publish(flagFirst bool) explore.Setup {
 
 func TestWhatIsPublishedBeforeItIsWrittenIsSeenHalfWritten(t *testing.T) {
 	r := exhaustive(t, publish(true), explore.Bounds{})
-	require.Equal(t, 21, r.Schedules, "the reader comes first, or 6 over 3")
-	require.Equal(t, 6, r.Failed, "of these 14 find each word in its place in time")
+	require.Equal(t, 21, r.Schedules, "the reader comes first, or 6 choose 3")
+	require.Equal(t, 6, r.Failed, "of those 20, 14 find each word in its place in time")
 
 	r = exhaustive(t, publish(false), explore.Bounds{})
 	require.Zero(t, r.Failed)

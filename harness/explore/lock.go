@@ -6,19 +6,18 @@ import (
 	"strings"
 )
 
-// RWMutex behaves like a sync.RWMutex, and whoever waits for it waits as a
-// task. A writer who waits lets no further readers in; when a writer goes, the
-// readers who waited come before the next writer.
+// RWMutex is a sync.RWMutex for tasks. A waiting writer keeps new readers out. When a writer
+// leaves, the waiting readers go before the next writer.
 //
 // Invariants:
-//   - If there are readers, the writer, if any, still waits for them to go.
+//   - While there are readers, the writer, if any, is still waiting for them to leave.
 //   - waiting is empty unless there is a writer.
 type RWMutex struct {
 	w       *World
 	name    string
 	writer  *Task
 	readers []*Task
-	waiting []*Task // for reading
+	waiting []*Task // tasks waiting to read
 }
 
 // NewRWMutex returns a free lock.
@@ -53,8 +52,8 @@ func (m *RWMutex) RLock() {
 	t.Logf("locks %s to read", m.name)
 }
 
-// Unlock unlocks m, which the running task has locked for writing. Unlike a
-// sync.RWMutex it panics if another task has.
+// Unlock unlocks m, which the running task must have locked for writing. Unlike sync.RWMutex, it
+// panics if another task holds the lock.
 func (m *RWMutex) Unlock() {
 	t := m.w.running
 	if t.dead {
@@ -68,7 +67,7 @@ func (m *RWMutex) Unlock() {
 	m.w.step()
 }
 
-// RUnlock unlocks m, which the running task has locked for reading.
+// RUnlock unlocks m, which the running task must have locked for reading.
 func (m *RWMutex) RUnlock() {
 	t := m.w.running
 	if t.dead {
@@ -89,7 +88,7 @@ func (m *RWMutex) release() {
 	m.waiting = nil
 }
 
-// free takes every trace of t out of the lock, as the kernel does.
+// free removes every trace of t from the lock, as the kernel does when a process dies.
 func (m *RWMutex) free(t *Task) {
 	is := func(o *Task) bool { return o == t }
 	m.readers = slices.DeleteFunc(m.readers, is)
@@ -99,7 +98,7 @@ func (m *RWMutex) free(t *Task) {
 	}
 }
 
-// until lets others take their turns until ready; at once if it is.
+// until lets other tasks run until ready returns true. If it is true already, nobody else runs.
 func (m *RWMutex) until(ready func() bool) {
 	if t := m.w.running; !ready() {
 		t.Logf("waits for %s", m.name)
@@ -107,7 +106,7 @@ func (m *RWMutex) until(ready func() bool) {
 	}
 }
 
-// state says why t waits for m.
+// state describes why t waits for m.
 func (m *RWMutex) state(t *Task) string {
 	var parts []string
 	for _, r := range m.readers {

@@ -7,13 +7,12 @@ import (
 	"strconv"
 )
 
-// Word is how many bytes of a Memory one load or one store moves.
+// Word is the number of bytes that one load or store moves.
 const Word = 8
 
-// Memory stands for memory that processes share. Before every single load and
-// store, of at most a Word that does not cross a multiple of Word, others take
-// their turns; so what is larger can be seen half written. Outside of the
-// tasks nobody has a turn to take.
+// Memory stands for memory that processes share. A single load or store moves at most one aligned
+// Word, and other tasks may run before each. So anything larger can be seen half written. An access
+// from outside the tasks does not yield.
 type Memory struct {
 	w     *World
 	name  string
@@ -60,7 +59,7 @@ func (m *Memory) Store(off int, v uint64) {
 	m.Write(off, binary.LittleEndian.AppendUint64(nil, v))
 }
 
-// log adds a line to the story, with bytes as text where they are text and as a number
+// log adds a line to the story. It shows the bytes as text if they are printable and as a number
 // otherwise. A memory of one word needs no offset.
 func (m *Memory) log(what string, off int, p []byte) {
 	if !m.w.telling {

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// Story tells a run: a column a task, a line an event, from top to bottom in
-// the order in which it happened.
+// Story describes a run, with one column per task and one line per event, in the order in which the
+// events happened.
 func (r *Run) Story() string {
 	widths := make([]int, len(r.Tasks))
 	for i, name := range r.Tasks {

@@ -14,18 +14,18 @@ const maxSteps = 10_000
 // World is one execution of a program under one schedule.
 //
 // Invariants:
-//   - At most one task runs at any time; running says which, and is outside
-//     while Setup builds and while its check looks.
-//   - What happens is a function of the choices made.
+//   - At most one task runs at a time, and running points to it. During Setup and during the final
+//     check, running == outside.
+//   - The choices alone determine what happens.
 type World struct {
 	tasks   []*Task
 	locks   []*RWMutex
 	running *Task
-	outside *Task // stands for whoever is none of the tasks
-	last    *Task // who took the last step; nil before the first
-	telling bool  // whether to keep a trace, which takes longer than the run
+	outside *Task // stands for code that runs in none of the tasks
+	last    *Task // the task that took the last step; nil before the first
+	telling bool  // whether to keep a trace, which costs more than the run itself
 	trace   []Event
-	err     error // of the first task that panicked
+	err     error // the first panic in a task
 }
 
 // Event is one line of the story: what a task did.
@@ -34,27 +34,25 @@ type Event struct {
 	Text string
 }
 
-// Task is a goroutine or a process of the program. Its methods are for its
-// own body.
+// Task is a goroutine or a process of the program. Only its own body may call its methods.
 type Task struct {
 	Name   string
 	w      *World
 	id     int
 	dead   bool
 	ended  bool
-	locks  int         // how often it has locked something for writing
-	rlocks int         // and for reading
-	ready  func() bool // nil unless it waits
+	locks  int         // write locks taken so far
+	rlocks int         // read locks taken so far
+	ready  func() bool // nil unless the task is waiting
 	why    func() string
 	next   func() (struct{}, bool)
 	stop   func()
 	yield  func(struct{}) bool
 }
 
-// Process adds a task. It runs up to its first yield point before the schedule
-// begins, so it must not touch anything shared before that. A schedule may kill
-// it at any yield point, if the bounds allow it. The kernel then frees its
-// locks. Nothing else is undone.
+// Process adds a task. The task runs up to its first yield point before the schedule begins, so it
+// must not touch anything shared until then. If the bounds allow, a schedule may kill it at any
+// yield point. The kernel then frees its locks, but nothing else is undone.
 func (w *World) Process(name string, body func(*Task)) {
 	t := &Task{Name: name, w: w, id: len(w.tasks)}
 	w.tasks = append(w.tasks, t)
@@ -65,7 +63,7 @@ func (w *World) Process(name string, body func(*Task)) {
 	})
 }
 
-// abandoned unwinds the stack of a task that is killed.
+// abandoned is the panic that unwinds the stack of a killed task.
 type abandoned struct{}
 
 func (t *Task) end() {
@@ -77,11 +75,10 @@ func (t *Task) end() {
 	}
 }
 
-// Locks returns how often the task has locked something, for writing and for
-// reading.
+// Locks returns how many write locks and read locks the task has taken.
 func (t *Task) Locks() (writing, reading int) { return t.locks, t.rlocks }
 
-// Yield is a point at which others may take their turns.
+// Yield lets other tasks take their turns.
 func (t *Task) Yield() { t.w.step() }
 
 // Logf adds a line to the task's column of the story.
@@ -91,11 +88,11 @@ func (t *Task) Logf(format string, args ...any) {
 	}
 }
 
-// step lets others take their turns. Outside of the tasks there are no others.
+// step lets other tasks take their turns. Outside the tasks, it does nothing.
 func (w *World) step() { w.wait(nil, nil) }
 
-// wait lets others take their turns until ready says that the running task can
-// go on; why is for the story of a deadlock.
+// wait lets other tasks take their turns until ready reports that the running task can go on. If
+// there is a deadlock, why explains it.
 func (w *World) wait(ready func() bool, why func() string) {
 	t := w.running
 	switch {
@@ -120,7 +117,7 @@ func (w *World) resume(t *Task) {
 	w.running = w.outside
 }
 
-// kill ends t where it stands. Its deferred calls run, and can do nothing.
+// kill ends t where it stands. Its deferred calls run, but they have no effect on the world.
 func (w *World) kill(t *Task) {
 	t.dead, w.running = true, t
 	t.stop()
@@ -146,37 +143,35 @@ func (w *World) options(preemptive, deaths bool) []Choice {
 			all = append(all, Choice{Task: t.id})
 		}
 	}
-	// Killing a task later, while others run, shows them nothing that killing
-	// it at once does not: what it holds is freed either way. And where nobody
-	// can go on, no death comes to the rescue.
+	// Killing a task later, while others run, shows them nothing that killing it at once does not:
+	// its locks are freed either way. And when no task can go on, no death comes to the rescue.
 	if deaths && len(all) > 0 && w.last != nil && !w.last.ended {
 		all = append(all, Choice{w.last.id, true})
 	}
 	return all
 }
 
-// Run is one schedule and what came of it.
+// Run is one schedule and its result.
 type Run struct {
 	Schedule    Schedule
 	Preemptions int
 	Deaths      int
 	Err         error // nil if all went well
 	Tasks       []string
-	Trace       []Event // kept by Replay, and in Report.First
+	Trace       []Event // set by Replay, and in Report.First
 
-	others [][]Choice // that could have been made in the place of each, and come later
-	lost   bool       // a choice that was asked for did not exist
+	others [][]Choice // for each choice, the alternatives still to be tried
+	lost   bool       // the schedule asked for a choice that did not exist
 }
 
-// simpler compares failures: fewer preemptions, then fewer deaths, then fewer
-// steps.
+// simpler reports whether r is the simpler failure: fewer preemptions, then fewer deaths, then
+// fewer steps.
 func (r *Run) simpler(than *Run) bool {
 	return slices.Compare([]int{r.Preemptions, r.Deaths, len(r.Schedule)},
 		[]int{than.Preemptions, than.Deaths, len(than.Schedule)}) < 0
 }
 
-// execute runs the program once, by a schedule. When that is at its end, the first option
-// is taken.
+// execute runs the program once, following s. After the end of s, it always takes the first option.
 func execute(setup Setup, b Bounds, telling bool, s Schedule) (r Run) {
 	w := &World{telling: telling}
 	w.outside = &Task{Name: "the program", w: w}
@@ -223,7 +218,7 @@ func (w *World) take(c Choice, r *Run) {
 	w.resume(t)
 }
 
-// outcome says what is wrong at the end, and ends the tasks that are left.
+// outcome ends the remaining tasks and returns what went wrong, if anything.
 func (w *World) outcome(check func() error) (err error) {
 	err = cmp.Or(w.err, w.stuck())
 	for _, t := range w.tasks {

@@ -12,7 +12,7 @@ func cluster(nodes int) ([]*script.Memory, error) {
 	if err := w.StartAll(); err != nil {
 		return nil, err
 	}
-	for range 10 * nodes { // until all of them count
+	for range 10 * nodes { // until all of them are voters
 		w.Settle()
 	}
 	var disks []*script.Memory
@@ -22,7 +22,8 @@ func cluster(nodes int) ([]*script.Memory, error) {
 	return disks, nil
 }
 
-// open returns a world in which n1 leads, and what has happened before has happened.
+// open returns an explorer and the state to start from: n1 was elected, and then the steps in
+// w.before happened.
 func open(w World) (*explorer, state, error) {
 	x, s, err := newExplorer(w.Nodes, w.Bounds)
 	if err == nil {
@@ -63,7 +64,7 @@ func newExplorer(nodes int, b Bounds) (*explorer, state, error) {
 	return x, s, nil
 }
 
-// settle lets steps happen one after another, and everything arrive that is sent.
+// settle takes the steps one after another and delivers every message that they cause.
 func (x *explorer) settle(s state, steps ...step) (state, error) {
 	for _, t := range steps {
 		queue := []int32(nil)
@@ -80,6 +81,6 @@ func (x *explorer) settle(s state, steps ...step) (state, error) {
 			queue = append(queue[1:], more...)
 		}
 	}
-	s.sent = 0 // what is still under way never comes
+	s.sent = 0 // messages still in flight never arrive
 	return s, nil
 }

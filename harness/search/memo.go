@@ -10,17 +10,17 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// local is a state of one node: what came of an input to the state before.
+// local is a state of one node: the result of giving an input to the previous state.
 type local struct {
 	id     node.ID
-	before int32 // -1: it was just started, on the disk that it has at first
+	before int32 // the previous state; -1 if the node has just started on its initial disk
 	by     input
 	view   view
 	next   map[input]outcome
-	alive  *actor // a node that is in this state; nil: it has gone on
+	alive  *actor // a running node in this state; nil if it has moved on
 }
 
-// outcome is what comes of an input.
+// outcome is the result of an input.
 type outcome struct {
 	to      int32
 	sent    []int32 // messages
@@ -28,33 +28,32 @@ type outcome struct {
 	err     error
 }
 
-// memo remembers what nodes do. A node is told things and answers, and what it does
-// follows from that alone. So it needs to be run only for what has not happened yet
-// to a node in its state, whatever the others have done meanwhile: a million states
-// of a cluster are made of some thousand states of its nodes.
+// memo remembers what nodes do. A node's behaviour follows from its inputs alone. So it has to run
+// only for an input that is new to its current state, whatever the other nodes have done. That pays
+// off: a million states of a cluster are made of a few thousand states of its nodes.
 //
-// A node cannot be copied. To have one in an earlier state, another is started, and
-// told everything again.
+// A node cannot be copied. To get a node in an earlier state, memo starts a new one and replays the
+// inputs.
 type memo struct {
 	disks    []*script.Memory
 	locals   []local
-	known    map[[2]uint64]int32 // by node and print
+	known    map[[2]uint64]int32 // states by node ID and fingerprint
 	messages numbers[node.Message]
-	alive    []int32 // locals that have a node that runs, the oldest first
-	most     int     // of them
+	alive    []int32 // states that have a running node, oldest first
+	most     int     // limit on len(alive)
 	ages     bool    // see actor
-	Turns    int     // that nodes have had
-	Runs     int     // how often one was started
+	Turns    int     // turns that nodes have taken
+	Runs     int     // nodes started
 }
 
-// maxAlive bounds how many nodes are kept to go on with.
+// maxAlive limits how many running nodes are kept for reuse.
 const maxAlive = 2000
 
 func newMemo(disks []*script.Memory) *memo {
 	return &memo{disks: disks, most: maxAlive, known: map[[2]uint64]int32{}, messages: numbers[node.Message]{of: map[string]int32{}}}
 }
 
-// first returns the state of a node that was just started.
+// first returns the state of a node that has just started.
 func (m *memo) first(id node.ID) (int32, error) {
 	a, err := m.start(id)
 	if err != nil {
@@ -74,7 +73,7 @@ func (m *memo) start(id node.ID) (*actor, error) {
 	return a, nil
 }
 
-// keep notes that a is in a state, and returns the number of that state.
+// keep records the state that a is in and returns its number.
 func (m *memo) keep(l local, a *actor) int32 {
 	key := [2]uint64{uint64(l.id), a.print()}
 	n, ok := m.known[key]
@@ -95,14 +94,14 @@ func (m *memo) keep(l local, a *actor) int32 {
 	return n
 }
 
-// wake returns a node that is in a state.
+// wake returns a running node in state n.
 func (m *memo) wake(n int32) (*actor, error) {
 	if a := m.locals[n].alive; a != nil {
 		m.locals[n].alive = nil
 		return a, nil
 	}
 	a, err := m.start(m.locals[n].id)
-	var past []input // the last one first
+	var past []input // newest first
 	for ; m.locals[n].before >= 0; n = m.locals[n].before {
 		past = append(past, m.locals[n].by)
 	}
@@ -115,7 +114,7 @@ func (m *memo) wake(n int32) (*actor, error) {
 	return a, err
 }
 
-// tellNode lets an input happen to a node, which may panic.
+// tellNode gives an input to a node. If the node panics, it returns an error.
 func (m *memo) tellNode(a *actor, in input) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -131,7 +130,7 @@ func (m *memo) tellNode(a *actor, in input) (err error) {
 	return a.take(in, msg)
 }
 
-// step returns what comes of an input to a node that is in a state.
+// step returns the outcome of giving an input to a node in state n.
 func (m *memo) step(n int32, in input) outcome {
 	if o, ok := m.locals[n].next[in]; ok {
 		return o
@@ -153,11 +152,11 @@ func (m *memo) step(n int32, in input) outcome {
 	return o
 }
 
-// number returns the number of a message. Two that say the same are one.
+// number returns the number of a message. Messages with the same content share a number.
 func (m *memo) number(msg node.Message) int32 {
 	text, err := cbor.Marshal(msg.Body)
 	if err != nil {
-		panic(err) // numbers and texts always have a form
+		panic(err) // numbers and strings can always be encoded
 	}
 	return m.messages.number(fmt.Sprintf("%v%v%T%s", msg.From, msg.To, msg.Body, text), msg)
 }

@@ -7,14 +7,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A state of a node stands for all nodes that look the same from inside. If it left
-// out something that matters, one of them would do something else than was remembered.
+// A state stands for all nodes that look the same from inside. If it left out something that
+// matters, one of those nodes would behave differently from what memo remembers.
 func TestNodesDoWhatIsRemembered(t *testing.T) {
 	for seed := range uint64(60) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		x, s, err := newExplorer(3, Bounds{Elections: 4, Restarts: 2, Writes: 2, Reads: 1, Removals: 1, Fills: 1})
 		require.NoError(t, err)
-		x.most = 0 // every state is made anew from its past
+		x.most = 0 // rebuild every state from its past
 		real := make([]*actor, 3)
 		for i := range real {
 			real[i], err = x.start(x.locals[s.nodes[i]].id)

@@ -21,16 +21,16 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// Nothing takes any time to speak of here, unless it is said. When time passes, then so little
-// or so much that it does not matter when it passed before: a search has far fewer signs of life
-// than there are in a silence.
+// Here nothing takes any time to speak of, unless an input says so. When time does pass, it is
+// either so little or so much that earlier amounts do not matter: a search has far fewer heartbeats
+// than fit into one silence.
 const (
 	heartbeat = 51 * time.Millisecond
 	silence   = time.Hour
-	patience  = silence * 9 / 10 // that a node has beyond that; see chance
+	patience  = silence * 9 / 10 // how much longer than silence a node waits; see chance
 )
 
-// chance is what is random to a node: never the same, and always as patient.
+// chance is a node's source of randomness. Its numbers vary, but always yield the same patience.
 type chance struct{ rand.Source }
 
 // Uint64 implements rand.Source.
@@ -39,13 +39,13 @@ func (c chance) Uint64() uint64 {
 	return n - n%uint64(silence) + uint64(patience)
 }
 
-// actor is one node that runs, alone in a world of its own, with a clock of its
-// own. What it sends is taken out of that world, and what others send put into it.
+// actor is one running node, alone in a world of its own, with its own clock. The search takes the
+// node's messages out of that world and puts other nodes' messages in.
 type actor struct {
 	*script.Member
 	parts   *store.Node
-	asked   []time.Duration // when reads came to it
-	ages    bool            // it matters how long ago followers were heard
+	asked   []time.Duration // the times at which reads arrived
+	ages    bool            // whether it matters how long ago followers were heard
 	answers []answer
 }
 
@@ -59,7 +59,7 @@ func newActor(nodes int, id node.ID, d *script.Memory) *actor {
 	return a
 }
 
-// recipe opens nodes of step 07, and says what the last one is made of.
+// recipe opens nodes of step 07 and stores the most recent in *parts.
 func recipe(parts **store.Node) script.Recipe {
 	return script.Recipe{Open: func(m *script.Member, first bool) (*script.Node, error) {
 		c := store.Config{Self: m.ID, SegmentSize: 1 << 20, Peers: m.Others(), Timeout: silence}
@@ -76,17 +76,17 @@ func recipe(parts **store.Node) script.Recipe {
 	}}
 }
 
-// A message may say when it was sent, and the answer says so, too: by that, a leader knows that it
-// was followed after a read had come. In a search, the time is how many reads had come by then.
-// Else no state would be like another one.
+// A message may carry the time it was sent, and the reply echoes that time. This tells a leader
+// that it was still followed after a read arrived. A search replaces the time with the number of
+// reads that had arrived by then. Otherwise no two states would be alike.
 
-// rank returns how many reads had come to the node at a time.
+// rank returns how many reads had arrived at the node by time t.
 func (a *actor) rank(t time.Duration) time.Duration {
 	n, _ := slices.BinarySearch(a.asked, t+1)
 	return time.Duration(n)
 }
 
-// when returns the last moment of that rank, up to now.
+// when returns the latest time that has the given rank, up to now.
 func (a *actor) when(rank time.Duration) time.Duration {
 	if int(rank) < len(a.asked) {
 		return a.asked[rank] - 1
@@ -94,7 +94,7 @@ func (a *actor) when(rank time.Duration) time.Duration {
 	return a.World.Now
 }
 
-// leaves returns what is under way of a message that the node has sent.
+// leaves turns the time in an outgoing message into a rank.
 func (a *actor) leaves(m node.Message) node.Message {
 	switch b := m.Body.(type) {
 	case replication.Append:
@@ -107,7 +107,7 @@ func (a *actor) leaves(m node.Message) node.Message {
 	return m
 }
 
-// reaches returns what the node gets of a message that is under way.
+// reaches turns the rank in an incoming reply back into a time.
 func (a *actor) reaches(m node.Message) node.Message {
 	switch b := m.Body.(type) {
 	case replication.Ack:
@@ -120,7 +120,7 @@ func (a *actor) reaches(m node.Message) node.Message {
 	return m
 }
 
-// An input is all that can happen to a node.
+// An input is something that can happen to a node.
 type input struct {
 	kind kind
 	arg  int32 // which message, which operation, or which node
@@ -130,22 +130,22 @@ type kind uint8
 
 const (
 	arrives  kind = iota // a message
-	beats                // a leader gives a sign of life
-	expires              // it has heard nobody for too long; a leader steps down then
-	restarts             // its power fails, and comes back
+	beats                // a leader sends a heartbeat
+	expires              // it has heard nobody for too long; a leader steps down
+	restarts             // its power fails and comes back
 	writes               // a client writes something small
 	fills                // a client writes something that fills a message
-	asks                 // a client reads, and wants to be shown everything
+	asks                 // a client asks for a linearizable read
 	removes              // an operator removes a node
 )
 
-// talks says whether a node has something to say then.
+// talks reports whether a node sends messages after this kind of input.
 func (k kind) talks() bool { return k != restarts }
 
-// large is so much that a leader puts nothing else into the same message.
+// large is a size at which a leader puts nothing else into the same message.
 const large = 4 << 10
 
-// can says whether an input makes sense. It looks at the node as it was before.
+// can reports whether an input of kind k makes sense for a node that looks like v.
 func (v *view) can(k kind) bool {
 	switch k {
 	case beats, writes, fills, removes:
@@ -156,19 +156,19 @@ func (v *view) can(k kind) bool {
 	return true
 }
 
-// due returns when the node stands for election.
+// due returns the time at which the node will stand for election.
 func (a *actor) due() time.Duration {
 	_, due := a.parts.Election.Next()
 	return due
 }
 
-// take lets an input happen. Time passes only where the input says so, and then
-// as much as is needed. So a node that is asked for a vote has not heard a leader
-// for just as long as it may: if it had, it would say no, and that is the same as if it had not
-// been reached.
+// take gives an input to the node. Time passes only if the input needs it, and only as much as it
+// needs. So before a vote request arrives, the clock moves on until the node has not heard from a
+// leader for long enough. Otherwise it would say no, which is the same as if the request had never
+// reached it.
 func (a *actor) take(in input, m node.Message) error {
 	w := a.World
-	w.Now += time.Microsecond // two turns are never at the same time
+	w.Now += time.Microsecond // no two turns happen at the same time
 	if a.Node == nil && in.kind != restarts {
 		return fmt.Errorf("%v has come to its end: %w", a.ID, a.Failed)
 	}
@@ -185,7 +185,7 @@ func (a *actor) take(in input, m node.Message) error {
 		if a.Leads {
 			w.Now += 2 * silence
 			w.Turn(a.Member)
-			w.InFlight = nil // its last signs of life are lost
+			w.InFlight = nil // its last heartbeats are lost
 		}
 		w.Now = max(w.Now, a.due())
 		w.Turn(a.Member)
@@ -228,7 +228,8 @@ func (a *actor) hear(read int, at node.Position, err error) {
 	}
 }
 
-// said takes what the node has sent and answered. How fast a disk is plays no part here.
+// said takes the messages and answers that the node has produced. It drops Pace messages, because
+// disk speed plays no part here.
 func (a *actor) said() (messages []node.Message, answers []answer) {
 	for _, m := range a.World.InFlight {
 		if _, pace := m.Body.(election.Pace); !pace {
@@ -240,10 +241,10 @@ func (a *actor) said() (messages []node.Message, answers []answer) {
 	return messages, answers
 }
 
-// answer is what a client is told: of a write, where it is, and of a read, as of
-// when it is.
+// answer is what a client is told: the position of its write, or the position that its read
+// reflects.
 type answer struct {
-	read int // 0: it is a write
+	read int // the number of the read; 0 for a write
 	at   node.Position
 }
 
@@ -251,12 +252,12 @@ type answer struct {
 type view struct {
 	epoch     node.Epoch
 	leads     bool
-	votes     bool // it counts, and may stand for election
+	votes     bool // whether it is a voter and may stand for election
 	committed uint64
-	log       []entry // all of it, from entry 1 on
+	log       []entry // the whole log, from entry 1
 }
 
-// entry is an entry of a log, and a checksum of all up to there.
+// entry is a log entry's epoch, with a checksum of the log up to that entry.
 type entry struct {
 	epoch node.Epoch
 	sum   uint64

@@ -8,14 +8,14 @@ import (
 	"zeyrho/harness/check"
 )
 
-// meeting is two transactions over two groups, a and b, with a key of the same name in each.
-// Both have read both keys before either writes, so at most one of them may happen.
+// meeting is two transactions across two groups, a and b. Each group holds one key, named after the
+// group. Both transactions read both keys before either writes, so at most one of them may happen.
 type meeting struct {
-	who     string    // what each of them is
-	before  string    // what the story begins with
-	has     int       // the value of each key at first
+	who     string    // what the story calls each transaction
+	before  string    // the opening of the story
+	has     int       // the initial value of each key
 	adds    [2][2]int // what each transaction adds to a and to b
-	promise string    // that is broken if the keys are neither as they were nor as one transaction leaves them
+	promise string    // broken unless the keys end up unchanged or as one transaction leaves them
 }
 
 // The promises of every meeting.
@@ -36,21 +36,21 @@ func meetings() []meeting {
 	}}
 }
 
-// arrived says whose requests each group has got, in their order. What comes of them depends on
-// nothing else: so orders that only differ in which group was faster are looked at once.
+// arrived lists, for each group, the senders of its requests in order of arrival. The outcome
+// depends on nothing else, so orders that differ only in which group was faster are tried once.
 type arrived struct {
 	*meeting
 	at [2]string
 }
 
-// order is an order of requests. After the last one, all who have sent them are dead.
+// order is an order of requests. After the last request, all the senders die.
 type order struct {
 	arrived
-	turns []int // whose request it is, one after another
+	turns []int // the sender of each request
 	ways  int   // how many orders it stands for
 }
 
-// tryOrders looks at all orders, the shortest first.
+// tryOrders tries all orders, shortest first.
 func tryOrders(w World) *Report {
 	r := &Report{World: w.Name, Verdict: check.Pass}
 	var level []*order

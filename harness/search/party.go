@@ -16,28 +16,28 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// party is a meeting that takes place. Its clients and the maps of its groups are those of step 08.
+// party is a meeting in progress. Its clients and its groups' maps are the real code of step 08.
 type party struct {
 	*meeting
 	groups [2]*promise.Map
 	next   [3]int            // the group that each client asks next, or -1
-	told   [2]string         // what became of each transaction, as far as its client has heard
-	names  map[string]string // of transactions, by their IDs
-	dead   bool              // the clients are
+	told   [2]string         // the outcome of each transaction, as its client heard it
+	names  map[string]string // names of transactions, by ID
+	dead   bool              // whether the clients have died
 	story  strings.Builder
 	lines  int
 }
 
 var borders = partition.Groups{{Name: "a"}, {Name: "b", From: "b"}}
 
-// What a client is told of its transaction.
+// The outcomes that a client can be told.
 const (
 	done    = "has happened"
 	refused = "has not happened"
 )
 
-// take lets requests arrive in an order. Then the clients die, and somebody else ends the promises
-// that are left.
+// take delivers the requests in this order. Then the clients die, and somebody else settles the
+// remaining promises.
 func (o *order) take() *party {
 	p := &party{meeting: o.meeting, names: map[string]string{}}
 	for i, g := range borders {
@@ -57,7 +57,7 @@ func (o *order) take() *party {
 		})
 		defer stop()
 	}
-	for _, who := range append([]int{0, 1, 2}, o.turns...) { // at first, each comes to its first request
+	for _, who := range append([]int{0, 1, 2}, o.turns...) { // first run each client up to its first request
 		group, more := next[who]()
 		if p.next[who] = group; !more {
 			p.next[who] = -1
@@ -73,7 +73,7 @@ func (o *order) take() *party {
 	return p
 }
 
-// transact is a client with a transaction. Before each request it waits for its turn, which never
+// transact runs a client with a transaction. Before each request it waits for its turn, which never
 // comes if it is dead.
 func (p *party) transact(who int, turn func(group int) bool) {
 	all, err := partition.NewClient(borders, func(g partition.Group) (partition.Remote, error) {
@@ -99,13 +99,13 @@ func (p *party) transact(who int, turn func(group int) bool) {
 	}
 }
 
-// hurry is a client that needs b, and takes for dead whoever has a promise there.
+// hurry runs a client that needs b and presumes that anybody with a promise there is dead.
 func (p *party) hurry(turn func(group int) bool) {
 	for range 2 {
 		if !turn(1) {
 			return
 		}
-		p.tell("somebody else needs b, and has no patience.")
+		p.tell("somebody else needs b and has no patience.")
 		if open := p.groups[1].Open; len(open) > 0 {
 			p.settle(open[0].ID, turn)
 		}
@@ -149,14 +149,15 @@ func (p *party) tell(text string) {
 
 // way is how a client reaches a group.
 type way struct {
-	partition.Remote // nil: nobody asks for the rest of it
+	partition.Remote // nil; its other methods are never called
 	p                *party
 	group            int
 	who              string
 	turn             func(group int) bool
 }
 
-// wants says what a request is, and what comes before the name of another's transaction.
+// wants holds, for each request, its wording and the word that goes before the name of another
+// client's transaction.
 var wants = map[promise.Do][2]string{
 	promise.Promise: {"asks %s for a promise", ""},
 	promise.Decide:  {"asks %s to decide", ""},
@@ -204,9 +205,9 @@ func (w way) tell(part promise.Part, answer kv.Status) {
 // Moment implements txn.Store.
 func (w way) Moment() txn.Moment { return moment{m: w.p.groups[w.group]} }
 
-// moment is a group as it is. Everything is read before anything is written.
+// moment is a group as it is now. That is enough, because all reads come before any write.
 type moment struct {
-	txn.Moment // nil, too
+	txn.Moment // also nil
 	m          *promise.Map
 }
 

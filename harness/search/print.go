@@ -15,10 +15,10 @@ import (
 
 var seed = maphash.MakeSeed()
 
-// print returns a number that two nodes share if they will do the same from now
-// on, as far as one can see by looking at every field of every module. Left out is
-// what only counts, and what follows from the log: the map, the sessions, the
-// journal's files. Of most times it only matters whether they are set; see actor.take.
+// print returns a fingerprint. Two nodes share it if they will behave the same from now on, as far
+// as the fields of their modules show. It leaves out counters and whatever follows from the log:
+// the map, the sessions, the journal's files. For most times, all that matters is whether they are
+// set; see actor.take.
 func (a *actor) print() uint64 {
 	p := printer{actor: a, seen: map[uintptr]bool{}}
 	p.SetSeed(seed)
@@ -37,7 +37,7 @@ type printer struct {
 
 func (p *printer) number(n uint64) { maphash.WriteComparable(&p.Hash, n) }
 
-// opaque are types that are not looked into.
+// opaque lists the types that the fingerprint does not look into.
 var opaque = map[reflect.Type]bool{
 	reflect.TypeFor[script.Member]():    true,
 	reflect.TypeFor[script.Memory]():    true,
@@ -46,8 +46,8 @@ var opaque = map[reflect.Type]bool{
 	reflect.TypeFor[machine.Machine]():  true,
 }
 
-// passed are fields that are passed over: what only counts, what was configured, what follows
-// from the log, and what only matters to reads of what may be old.
+// passed lists the fields that the fingerprint skips: counters, configuration, anything that
+// follows from the log, and anything that matters only to stale reads.
 var passed = map[string][]string{
 	"node.Replica":            {"config", "saved", "Bytes", "Rebuilt"},
 	"node.Log":                {"bytes"},
@@ -59,8 +59,8 @@ var passed = map[string][]string{
 	"election.Election":       {"heard", "latest", "pace"},
 }
 
-// passes says whether a field is passed over. What a leader knew of its followers means
-// nothing when it leads no longer, and votes nothing when it does not stand.
+// passes reports whether a field is skipped. A leader's knowledge of its followers means nothing
+// once it no longer leads, and votes mean nothing to a node that is not a candidate.
 func (p *printer) passes(v reflect.Value, field string) bool {
 	switch {
 	case slices.Contains(passed[v.Type().String()], field):
@@ -73,8 +73,8 @@ func (p *printer) passes(v reflect.Value, field string) bool {
 	return false
 }
 
-// time adds a time. Those by which a leader knows whether it was followed since a read had come
-// are compared with that.
+// time adds a time to the fingerprint. Some times tell a leader whether it has been followed since
+// a read arrived; those are added as their rank.
 func (p *printer) time(t time.Duration, field string) {
 	switch {
 	case t == 0:
@@ -84,7 +84,7 @@ func (p *printer) time(t time.Duration, field string) {
 	default:
 		p.number(2)
 	}
-	if field == "asked" && t > 0 || field == "contact" && p.ages { // a question, or a change of the members, may be due
+	if field == "asked" && t > 0 || field == "contact" && p.ages { // a question or a membership change may be due
 		p.number(uint64(min(max(0, p.World.Now-t)/heartbeat, 3)))
 	}
 }
@@ -99,14 +99,14 @@ func (p *printer) value(v reflect.Value) {
 		p.seen[v.Pointer()] = true
 		p.value(v.Elem())
 	case reflect.Interface:
-		p.value(v.Elem()) // of nil, that is nothing
+		p.value(v.Elem()) // adds nothing for nil
 	case reflect.Struct:
 		if opaque[v.Type()] {
 			return
 		}
-		contact, sent := v.FieldByName("contact"), v.FieldByName("sent") // of a replication.Follower
+		contact, sent := v.FieldByName("contact"), v.FieldByName("sent") // fields of a replication.Follower
 		if contact.IsValid() && sent.IsValid() && contact.Int() >= sent.Int() {
-			p.number(1) // it has answered the last that it was sent
+			p.number(1) // it has answered the last message it was sent
 		}
 		for i := range v.NumField() {
 			switch f := v.Type().Field(i); {

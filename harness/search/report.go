@@ -11,20 +11,20 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Report says what came of a search. Its JSON form is stable.
+// Report is the result of a search. Its JSON form is stable.
 type Report struct {
 	World    string        `json:"world"`
 	Verdict  check.Verdict `json:"verdict"`
-	Promise  string        `json:"promise,omitempty"` // that was broken
+	Promise  string        `json:"promise,omitempty"` // the promise that was broken
 	Reason   string        `json:"reason,omitempty"`
-	Steps    int           `json:"steps,omitempty"` // that lead to it; there is no shorter way
+	Steps    int           `json:"steps,omitempty"` // length of the shortest way to break it
 	Story    string        `json:"story,omitempty"`
-	Depth    int           `json:"depth"`            // everything was tried that takes so many steps
-	States   int           `json:"states"`           // of the cluster
-	Nodes    int           `json:"nodes"`            // states of single nodes, of which those are made
-	Messages int           `json:"messages"`         // that were sent
-	Turns    int           `json:"turns"`            // that nodes have had for that
-	Orders   int           `json:"orders,omitempty"` // of the requests, if that is what was tried
+	Depth    int           `json:"depth"`            // every sequence of this many steps was tried
+	States   int           `json:"states"`           // states of the cluster
+	Nodes    int           `json:"nodes"`            // states of single nodes, which make up those states
+	Messages int           `json:"messages"`         // distinct messages sent
+	Turns    int           `json:"turns"`            // turns that the nodes took
+	Orders   int           `json:"orders,omitempty"` // orders of requests tried, in a world without nodes
 }
 
 // Run searches a world.
@@ -55,7 +55,7 @@ func Run(w World) (*Report, error) {
 	return r, err
 }
 
-// Summary says in a line what was covered.
+// Summary returns one line that says what the search covered.
 func (r *Report) Summary() string {
 	covered := fmt.Sprintf("%d states of the cluster, made of %d states of its nodes", r.States, r.Nodes)
 	if r.Nodes == 0 {
@@ -67,14 +67,14 @@ func (r *Report) Summary() string {
 	case r.Steps == 1:
 		return fmt.Sprintf("%s: a single step is enough (%s).", r.World, covered)
 	case r.Verdict == check.Pass:
-		return fmt.Sprintf("%s: nothing goes wrong within %d steps (%s). That is no proof: see the bounds.", r.World, r.Depth, covered)
+		return fmt.Sprintf("%s: nothing goes wrong within %d steps (%s). That is not a proof: see the bounds.", r.World, r.Depth, covered)
 	}
 	return fmt.Sprintf("%s: %d steps are enough, and fewer are not (%s).", r.World, r.Steps, covered)
 }
 
-// tellStory does again what leads to a broken promise, with nodes that have lived
-// through nothing else, and writes down what they say. The search has put it together
-// from what nodes did at other times: what they do not do again was never true.
+// tellStory replays the steps that break a promise and writes down what the nodes say. It uses
+// nodes that have lived through nothing else. The search pieced the steps together from what nodes
+// did at other times, so a result that they do not repeat was never real.
 func (x *explorer) tellStory(s state, trace []step, b *Broken) (string, error) {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n", x.status(&s))
@@ -86,13 +86,13 @@ func (x *explorer) tellStory(s state, trace []step, b *Broken) (string, error) {
 		}
 	}
 	x.told = func(i int, in input, o outcome) {
-		x.tellNode(alive[i], in) // if it ends, so did the other, and that is what was found
+		x.tellNode(alive[i], in) // if it fails, so did the original, and that is the finding
 		for line := range strings.Lines(alive[i].World.Text.String()) {
 			fmt.Fprintf(&text, "   %s", line)
 		}
 		alive[i].said()
 		if o.err == nil && !reflect.DeepEqual(alive[i].view(), x.locals[o.to].view) {
-			err = fmt.Errorf("%w; but when it is done again, n%d does something else", b, i+1)
+			err = fmt.Errorf("%w; but on replay, n%d does something else", b, i+1)
 		}
 	}
 	defer func() { x.told = nil }()
@@ -104,7 +104,7 @@ func (x *explorer) tellStory(s state, trace []step, b *Broken) (string, error) {
 	return text.String(), err
 }
 
-// status says how the nodes are.
+// status describes the state of each node.
 func (x *explorer) status(s *state) string {
 	var all []string
 	for i := range x.nodes {
@@ -119,30 +119,30 @@ func (x *explorer) status(s *state) string {
 	return strings.Join(all, "\n")
 }
 
-// words says what a step is.
+// words describes a step.
 func (x *explorer) words(t step) string {
 	id := t.node + 1
 	var text string
 	switch t.kind {
 	case arrives:
 		m := x.messages.all[t.arg]
-		text = fmt.Sprintf("What %v has sent to %v arrives: “%s”", m.From, m.To, script.Message(m.Body))
+		text = fmt.Sprintf("A message from %v to %v arrives: “%s”", m.From, m.To, script.Message(m.Body))
 		if t.reach != 0 {
 			text += ", and so does the answer"
 		}
 		return text + "."
 	case beats:
-		text = fmt.Sprintf("n%d gives a sign of life", id)
+		text = fmt.Sprintf("n%d sends a heartbeat", id)
 	case expires:
-		text = fmt.Sprintf("n%d has heard nobody for too long, and stands for election", id)
+		text = fmt.Sprintf("n%d has heard nobody for too long and stands for election", id)
 	case restarts:
-		return fmt.Sprintf("n%d loses its power, and starts again.", id)
+		return fmt.Sprintf("n%d loses power and restarts.", id)
 	case writes, fills:
 		text = fmt.Sprintf("A client writes at n%d", id)
 	case asks:
 		text = fmt.Sprintf("A client reads at n%d", id)
 	case removes:
-		text = fmt.Sprintf("An operator lets n%d remove n%d", id, t.arg)
+		text = fmt.Sprintf("An operator tells n%d to remove n%d", id, t.arg)
 	}
 	var heard []string
 	for i := range x.nodes {

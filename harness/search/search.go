@@ -1,16 +1,16 @@
 // Package search answers: is there any order of events in which a cluster of step 07
 // breaks a promise?
 //
-// It looks at all states that a few nodes can come to, the nearest first, and so finds
-// the shortest way to a broken promise. The nodes are those of the step, as they are:
-// see memo. States that are the same are looked at once.
+// It visits every state that a few nodes can reach, nearest first, and so finds the shortest way to
+// a broken promise. The nodes are the step's real nodes, unchanged: see memo. Identical states are
+// visited once.
 //
-// It is a hunt for bugs, and no proof. What it leaves out: more than Bounds allows; a
-// message that would change nothing at some moment, and comes later; several messages
-// in one turn; the end of a node within a turn; snapshots; disks that are lost.
+// It is a hunt for bugs, not a proof. It leaves out anything beyond Bounds, snapshots, lost disks,
+// several messages in one turn, and a node that dies in the middle of a turn. It also drops a
+// message as soon as it would change nothing, although it might matter if it arrived later.
 //
-// In one world there are no nodes but the groups and clients of step 08, and the question is
-// the same for the order of their requests: see meeting.
+// One world has no nodes, only the groups and clients of step 08. It asks the same question about
+// the order of their requests: see meeting.
 package search
 
 import (
@@ -20,21 +20,21 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Bounds say how far a search goes. What is 0 does not happen at all.
+// Bounds limits how far a search goes. Zero means that the event never happens.
 type Bounds struct {
 	Depth     int // steps
 	Elections int // how often a node hears nobody for too long
-	Restarts  int // losses of power
+	Restarts  int // power failures
 	Writes    int
 	Fills     int // writes that fill a message
 	Reads     int
 	Removals  int
 }
 
-// maxNodes is how many there may be.
+// maxNodes is the size of the largest cluster that can be searched.
 const maxNodes = 5
 
-// state is a state of the whole cluster. It can be compared.
+// state is a state of the whole cluster. It is comparable.
 type state struct {
 	nodes [maxNodes]int32
 	sent  int32 // a set of messages
@@ -42,36 +42,37 @@ type state struct {
 	used  spent
 }
 
-// spent says what of the bounds is used up.
+// spent records how much of the bounds has been used.
 type spent struct{ elections, restarts, writes, reads, removals uint8 }
 
-// Step is something that happens to a node.
+// step is something that happens to a node.
 //
-// With reach, it is a round trip: what the node sends to those arrives at once, and so
-// does what they answer. After a message has arrived, that is only its answer.
+// If reach is set, the step is a round trip: the node's messages to those nodes arrive at once, and
+// so do their replies. If the step is itself the arrival of a message, only the reply to it is
+// delivered.
 type step struct {
-	node  int8  // from 0 on
-	reach uint8 // nodes, a bit each
+	node  int8  // index, from 0
+	reach uint8 // a set of nodes, one bit each
 	input
 }
 
-// explorer has what states are made of.
+// explorer holds the parts that states are made of.
 type explorer struct {
 	*memo
 	nodes   int
 	bounds  Bounds
 	sets    numbers[[]int32]
 	watches numbers[watch]
-	told    func(i int, in input, o outcome) // is told everything that happens to a node; for tests
+	told    func(i int, in input, o outcome) // if set, called with everything that happens to a node
 }
 
-// numbers gives every thing a number, so that states are cheap to compare.
+// numbers gives each value a number, so that states are cheap to compare.
 type numbers[T any] struct {
 	all []T
 	of  map[string]int32
 }
 
-// number returns the number of a thing. Two that have the same key are one.
+// number returns the number of a value. Values with the same key share a number.
 func (n *numbers[T]) number(key string, one T) int32 {
 	i, ok := n.of[key]
 	if !ok {
@@ -90,7 +91,7 @@ func (x *explorer) set(sorted []int32) int32 {
 	return x.sets.number(string(key), sorted)
 }
 
-// add returns a set with one message more.
+// add returns the set with message added.
 func (x *explorer) add(set, message int32) int32 {
 	at, has := slices.BinarySearch(x.sets.all[set], message)
 	if has {
@@ -101,7 +102,7 @@ func (x *explorer) add(set, message int32) int32 {
 
 func (x *explorer) watch(w watch) int32 { return x.watches.number(w.key(), w) }
 
-// tell lets an input happen to a node, and returns what it sends.
+// tell gives an input to a node and returns the messages it sends.
 func (x *explorer) tell(s *state, i int, in input) (sent []int32, err error) {
 	o := x.step(s.nodes[i], in)
 	if o.err != nil {
@@ -127,7 +128,7 @@ func (x *explorer) tell(s *state, i int, in input) (sent []int32, err error) {
 	return o.sent, err
 }
 
-// look looks at a node that has changed, and at the others if there is news.
+// look checks a node that has changed and, if the watch has learnt something, the other nodes too.
 func (x *explorer) look(s *state, i int) error {
 	for j := range x.nodes {
 		a, b := &x.locals[s.nodes[i]].view, &x.locals[s.nodes[j]].view
@@ -149,7 +150,7 @@ func (x *explorer) see(s *state, i int) error {
 	return err
 }
 
-// take returns the state after a step, and what was sent that nobody has got yet.
+// take returns the state after a step, and the messages that were sent but not yet delivered.
 func (x *explorer) take(s state, t step) (state, []int32, error) {
 	i, before := int(t.node), s
 	if t.kind == asks {
@@ -161,7 +162,7 @@ func (x *explorer) take(s state, t step) (state, []int32, error) {
 	if t.kind == expires && err == nil {
 		sent, err = x.trial(&s, i, sent)
 		if led := x.locals[before.nodes[i]].view.leads; len(sent) == 0 && err == nil && !led {
-			return before, nil, nil // nobody wants it: it is as if nothing had happened
+			return before, nil, nil // nobody would vote for it, so it is as if nothing had happened
 		}
 	}
 	for _, m := range sent {
@@ -177,8 +178,8 @@ func (x *explorer) take(s state, t step) (state, []int32, error) {
 	return s, answers, err
 }
 
-// deliver lets those of some messages arrive that are for certain nodes, and returns
-// what is sent then.
+// deliver delivers those messages that are addressed to the nodes in to, and returns the messages
+// sent in response.
 func (x *explorer) deliver(s *state, messages []int32, to uint8) (sent []int32, err error) {
 	for _, m := range messages {
 		if i := int(x.messages.all[m].To) - 1; to&(1<<i) != 0 && err == nil {
@@ -193,9 +194,8 @@ func (x *explorer) deliver(s *state, messages []int32, to uint8) (sent []int32, 
 	return sent, err
 }
 
-// trial lets a node ask the others whether they would vote for it, and hear what they
-// say, at once: it changes nothing. If it learns that there is a later epoch than it
-// knew, it tries again.
+// trial has a node ask the others whether they would vote for it. The replies arrive at once,
+// because a trial changes nothing. If the node learns of a later epoch, it tries again.
 func (x *explorer) trial(s *state, i int, questions []int32) (sent []int32, err error) {
 	for range 2 {
 		for _, q := range questions {
@@ -246,7 +246,7 @@ func (x *explorer) steps(s *state, f func(step, spent) bool) bool {
 	return true
 }
 
-// option is something that may happen to any node, and what is used up then.
+// option is something that may happen to any node, with the bounds used up afterwards.
 type option struct {
 	input
 	then spent
@@ -282,15 +282,15 @@ type search struct {
 	states []state
 	from   []int32
 	by     []step
-	index  map[state][]int32 // by all but what was sent: the sets of messages
-	Depth  int               // all states were looked at that are so many steps away
+	index  map[state][]int32 // the sets of messages seen with each state, keyed by the rest of it
+	Depth  int               // every state this many steps away has been visited
 	found  error
-	last   step // that led to it
+	last   step // the step that led to found
 	at     int32
 }
 
-// run looks at all states within the bounds, the nearest first, and stops at the
-// first step that breaks a promise.
+// run visits all states within the bounds, nearest first, and stops at the first step that breaks a
+// promise.
 func (x *search) run(begin state) {
 	x.index = map[state][]int32{}
 	x.fresh(begin)
@@ -331,8 +331,8 @@ func (x *search) expand(n int32) bool {
 	})
 }
 
-// fresh says whether a state is worth a look: it is not if there was one like it, no
-// further away, in which the same messages were under way, or more.
+// fresh reports whether a state is worth visiting. It is not if the same state was reached before,
+// no further away, with at least the same messages in flight.
 func (x *search) fresh(s state) bool {
 	set := s.sent
 	s.sent = 0
@@ -346,7 +346,7 @@ func (x *search) fresh(s state) bool {
 	return true
 }
 
-// subset says whether all of a is in b, which is sorted.
+// subset reports whether every element of a is in b, which must be sorted.
 func subset(a, b []int32) bool {
 	return len(a) <= len(b) && !slices.ContainsFunc(a, func(n int32) bool {
 		_, both := slices.BinarySearch(b, n)
@@ -354,7 +354,7 @@ func subset(a, b []int32) bool {
 	})
 }
 
-// forget loses the messages that would change nothing if they arrived now.
+// forget drops the messages that would change nothing if they arrived now.
 func (x *search) forget(s *state) {
 	var left []int32
 	for _, m := range x.sets.all[s.sent] {
@@ -367,7 +367,7 @@ func (x *search) forget(s *state) {
 	}
 }
 
-// matters says whether a message would change a node, or an answer to it would.
+// matters reports whether a message, or a reply to it, would change a node.
 func (x *search) matters(s *state, m int32, hops int) bool {
 	i := x.messages.all[m].To - 1
 	o := x.step(s.nodes[i], input{arrives, m})
@@ -377,7 +377,7 @@ func (x *search) matters(s *state, m int32, hops int) bool {
 	return slices.ContainsFunc(o.sent, func(m int32) bool { return x.matters(s, m, hops-1) })
 }
 
-// trace returns the steps that lead to what was found.
+// trace returns the steps that lead to the broken promise.
 func (x *search) trace() []step {
 	all := []step{x.last}
 	for n := x.at; n > 0; n = x.from[n] {

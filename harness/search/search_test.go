@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/search"
 )
 
-// One step less than the command goes, so that it takes seconds.
+// The test goes one step less deep than the command, so that it takes only seconds.
 func TestNothingGoesWrong(t *testing.T) {
 	for _, w := range search.Worlds() {
 		t.Run(w.Name, func(t *testing.T) {

@@ -31,15 +31,15 @@ const (
 	lives        = "a node goes on"
 )
 
-// watch is what an onlooker remembers of the past: it is part of the state, since
-// what is right now depends on it.
+// watch is what an onlooker remembers of the past. It is part of the state, because whether the
+// present is correct depends on it.
 type watch struct {
-	committed []slot // by index, less one
-	acked     uint64 // the last entry of which a client was told
-	floor     uint64 // and what it was when a client began to read
+	committed []slot // committed[i] is entry i+1
+	acked     uint64 // the last entry acknowledged to a client
+	floor     uint64 // the value of acked when a client began to read
 }
 
-// slot is an entry that was committed, and the epoch in which that was said first.
+// slot is a committed entry and the epoch in which it was first declared committed.
 type slot struct {
 	entry
 	reign node.Epoch
@@ -55,7 +55,7 @@ func (w watch) key() string {
 	return string(b)
 }
 
-// see looks at a node, and returns what is to be remembered.
+// see checks a node and returns the updated watch.
 func (w watch) see(id node.ID, v *view) (watch, error) {
 	for i := range min(v.committed, uint64(len(v.log))) {
 		e := v.log[i]
@@ -80,7 +80,7 @@ func (w watch) see(id node.ID, v *view) (watch, error) {
 	return w, nil
 }
 
-// hear looks at an answer of a node.
+// hear checks a node's answer to a client.
 func (w watch) hear(id node.ID, a answer) (watch, error) {
 	i := a.at.Index
 	switch {
@@ -94,7 +94,8 @@ func (w watch) hear(id node.ID, a answer) (watch, error) {
 	return w, nil
 }
 
-// match says whether two logs that have the same entry are the same up to there.
+// match reports whether two logs are identical up to the last entry that both have. It also returns
+// that entry's index.
 func match(a, b *view) (at int, ok bool) {
 	for i := min(len(a.log), len(b.log)) - 1; i >= 0; i-- {
 		if a.log[i].epoch == b.log[i].epoch {
