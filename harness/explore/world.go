@@ -160,7 +160,7 @@ type Run struct {
 	Tasks       []string
 	Trace       []Event // set by Replay, and in Report.First
 
-	others [][]Choice // for each choice, the alternatives still to be tried
+	others [][]Choice // the untried alternatives to each choice
 	lost   bool       // the schedule asked for a choice that did not exist
 }
 

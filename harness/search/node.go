@@ -123,7 +123,7 @@ func (a *actor) reaches(m node.Message) node.Message {
 // An input is something that can happen to a node.
 type input struct {
 	kind kind
-	arg  int32 // which message, which operation, or which node
+	arg  int32 // number of the message, operation or node
 }
 
 type kind uint8

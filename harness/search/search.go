@@ -113,7 +113,7 @@ func (x *explorer) tell(s *state, i int, in input) (sent []int32, err error) {
 	}
 	if o.to != s.nodes[i] {
 		if was, is := &x.locals[s.nodes[i]].view, &x.locals[o.to].view; is.leads && is.epoch < was.epoch {
-			return nil, broken(onward, "n%d has promised %v, and leads %v", i+1, was.epoch, is.epoch)
+			return nil, broken(onward, "n%d has promised %v but leads %v", i+1, was.epoch, is.epoch)
 		}
 		s.nodes[i] = o.to
 		err = x.look(s, i)
@@ -133,7 +133,7 @@ func (x *explorer) look(s *state, i int) error {
 	for j := range x.nodes {
 		a, b := &x.locals[s.nodes[i]].view, &x.locals[s.nodes[j]].view
 		if at, ok := match(a, b); !ok {
-			return broken(matching, "n%d and n%d both have %d@%v, and are not the same up to there", i+1, j+1, at, a.log[at-1].epoch)
+			return broken(matching, "n%d and n%d both have %d@%v, but their logs differ up to there", i+1, j+1, at, a.log[at-1].epoch)
 		}
 	}
 	before := s.watch

@@ -9,7 +9,7 @@ import (
 
 // Broken is a promise that does not hold.
 type Broken struct {
-	Promise string // which one, in a few words
+	Promise string // the promise, in a few words
 	Reason  string // what is wrong
 }
 
@@ -74,7 +74,7 @@ func (w watch) see(id node.ID, v *view) (watch, error) {
 	}
 	for i, s := range w.committed {
 		if s.reign < v.epoch && (i >= len(v.log) || v.log[i].sum != s.sum) {
-			return w, broken(completeness, "%v leads epoch %v, and does not have %d@%v, which was committed in epoch %v", id, v.epoch, i+1, s.epoch, s.reign)
+			return w, broken(completeness, "%v leads epoch %v but does not have %d@%v, which was committed in epoch %v", id, v.epoch, i+1, s.epoch, s.reign)
 		}
 	}
 	return w, nil

@@ -53,7 +53,7 @@ func Worlds() []World {
 			Nodes: 3, Bounds: Bounds{Depth: 5, Elections: 2},
 			before: []step{happens(1, fills, 1), stands(3, 2)},
 		}, {
-			Name: "members", Question: "n1 has removed n2, and nobody knows; n3 was elected without it, and may remove another: do they find two majorities?",
+			Name: "members", Question: "n1 has removed n2, and nobody knows; n3 was elected without it and may remove another node: do they find two majorities?",
 			Nodes: 4, Bounds: Bounds{Depth: 3, Elections: 1, Removals: 1},
 			before: []step{happens(1, removes, 2), stands(3, 2, 4), happens(3, beats, 0, 2)},
 		}, {

@@ -7,7 +7,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// Keep keeps the map as it is now, for a while, and returns the version to pass to At.
+// Keep keeps the current map for a while and returns the version to pass to At.
 //
 // EXERCISE 8.1: this version keeps only the last moment that anybody asked for.
 func (m *Map) Keep() kv.Version {

@@ -64,12 +64,12 @@ func TestAConflictSaysWhatIsThereNow(t *testing.T) {
 // Each case changes the store after a range was seen. Is the change noticed?
 func TestPhantoms(t *testing.T) {
 	for what, happens := range map[string]func(*log){
-		"nothing":                      func(l *log) { l.do(kv.Put("x", nil)); l.do(kv.Delete("p5")) },
-		"a new key":                    func(l *log) { l.do(kv.Put("p9", nil)) },
-		"another value":                func(l *log) { l.do(kv.Put("p1", nil)) },
-		"a key is gone":                func(l *log) { l.do(kv.Delete("p2")) },
-		"one is gone, and one is new":  func(l *log) { l.do(kv.Delete("p2")); l.do(kv.Put("p3", nil)) },
-		"one is gone, and comes again": func(l *log) { l.do(kv.Delete("p2")); l.do(kv.Put("p2", nil)) },
+		"nothing":                     func(l *log) { l.do(kv.Put("x", nil)); l.do(kv.Delete("p5")) },
+		"a new key":                   func(l *log) { l.do(kv.Put("p9", nil)) },
+		"another value":               func(l *log) { l.do(kv.Put("p1", nil)) },
+		"a key is gone":               func(l *log) { l.do(kv.Delete("p2")) },
+		"one is gone, and one is new": func(l *log) { l.do(kv.Delete("p2")); l.do(kv.Put("p3", nil)) },
+		"one goes and comes back":     func(l *log) { l.do(kv.Delete("p2")); l.do(kv.Put("p2", nil)) },
 	} {
 		t.Run(what, func(t *testing.T) {
 			l := newLog()

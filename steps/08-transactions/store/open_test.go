@@ -30,7 +30,7 @@ func TestATransactionThatAnEarlierVersionHasStoredIsApplied(t *testing.T) {
 	require.Equal(t, []any{"2.n2", "73@2.n2"}, []any{n.Epoch.String(), n.Log.Last().String()})
 	require.Len(t, n.Members.Voters(), 3)
 
-	n.Commit(73) // as its leader will say
+	n.Commit(73) // what its leader would tell it
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
 	check := func() {

@@ -49,7 +49,7 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 // play returns the lines of text that are not answers, each followed by the answer it gets now.
 func play(t *testing.T, text, begin string) (heard []string) {
 	store := newMemory()
-	store.last = 7 // as on real nodes, whose first entries are not commands
+	store.last = 7 // a real node's first entries are not commands
 	desks := map[string]*txn.Desk{}
 	for line := range strings.Lines(text) {
 		who, typed, isRequest := strings.Cut(line, "> ")

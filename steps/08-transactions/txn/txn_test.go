@@ -159,28 +159,28 @@ func TestAnomalies(t *testing.T) {
 		run                    func(a, b user)
 		serializable, snapshot bool
 	}{
-		{"both write the same, and have read it", func(a, b user) {
+		{"both read and write the same key", func(a, b user) {
 			a.put("x", a.get("x")+"a")
 			b.put("x", b.get("x")+"b")
 		}, false, false},
-		{"both write the same, and have read nothing", func(a, b user) {
+		{"both write the same key without reading it", func(a, b user) {
 			a.put("x", "a")
 			b.get("y") // fixes its moment
 			b.put("x", "b")
 		}, true, false}, // serializable: as if b came later; snapshot: the first committer wins
-		{"each reads both, and writes one", func(a, b user) {
+		{"each reads both and writes one", func(a, b user) {
 			a.get("x")
 			a.put("y", a.get("y"))
 			b.get("y")
 			b.put("x", b.get("x"))
 		}, false, true},
-		{"each scans, and adds one", func(a, b user) {
+		{"each scans and adds a key", func(a, b user) {
 			a.scan(kv.Range{Prefix: "on/"})
 			a.put("on/a", "")
 			b.scan(kv.Range{Prefix: "on/"})
 			b.put("off", "")
 		}, false, false}, // refused even at the snapshot level, because b creates a key: see Conditions
-		{"one reads what the other writes, and writes nothing", func(a, b user) {
+		{"one reads what the other writes and writes nothing", func(a, b user) {
 			a.put("x", "a")
 			b.get("x")
 		}, true, true},
