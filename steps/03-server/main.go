@@ -1,4 +1,4 @@
-// Command 03-server serves a store over HTTP, and opens a shell on it.
+// Command 03-server serves a store over HTTP and opens a shell on it.
 package main
 
 import (
@@ -12,8 +12,8 @@ import (
 
 const usage = `usage: go run ./steps/03-server [flags]
 
-A key-value store behind HTTP. Without flags: a server and a shell that talks
-to it; the server ends with the shell. In two terminals:
+A key-value store served over HTTP. Without flags, it starts a server and a
+shell that talks to it; the server stops when the shell does. In two terminals:
 
   go run ./steps/03-server -serve
   go run ./steps/03-server -connect http://127.0.0.1:7003

@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// changes serves a path that answers with err, and notes under which numbers it was asked.
+// changes serves a path that answers with err, and records the numbers of the requests.
 func changes(t *testing.T, n *network, err error) (asked *[]uint64) {
 	asked = new([]uint64)
 	serve(t, n, newStore(10), server.Config{Changes: map[string]server.Change{
@@ -59,7 +59,7 @@ func TestAConflictSettlesWhatBecameOfAChange(t *testing.T) {
 	})
 }
 
-// Any other refusal is about the last try alone.
+// Any other refusal covers only the last try.
 func TestARefusedChangeMayHaveHappenedBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()

@@ -205,8 +205,7 @@ func TestAConnectionThatWasClosedMeanwhileDoesNotMatter(t *testing.T) {
 	})
 }
 
-// A firewall that has forgotten connections lets nothing through on them, and says so to
-// nobody.
+// A firewall that has forgotten a connection lets nothing through on it and tells nobody.
 func TestWhenOldConnectionsAreSilentANewOneIsOpenedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()
@@ -242,8 +241,8 @@ func TestStatusIsWhatTheServerSays(t *testing.T) {
 	})
 }
 
-// redirect is a way to the server that sends requests to another path, and
-// answers one by itself.
+// redirect is a RoundTripper that sends requests to another path and answers one request
+// itself.
 type redirect struct{ transport http.RoundTripper }
 
 func (r redirect) RoundTrip(req *http.Request) (*http.Response, error) {

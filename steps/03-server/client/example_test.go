@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/03-server/store"
 )
 
-// A server and a client of it, in one process for once.
+// A server and its client, in the same process for once.
 func Example() {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -30,7 +30,7 @@ func Example() {
 		fmt.Println(err)
 		return
 	}
-	c.Do(ctx, kv.Put("../etc", []byte("a key like others")))
+	c.Do(ctx, kv.Put("../etc", []byte("a key like any other")))
 	it, _ := c.Get(ctx, "../etc")
 	fmt.Printf("%q, version %d\n", it.Value, it.Version)
 
@@ -40,7 +40,7 @@ func Example() {
 	_, err = c.Do(context.Background(), kv.Put("k", nil))
 	fmt.Println("may it have happened?", errors.Is(err, kv.ErrUnknown))
 	// Output:
-	// "a key like others", version 1
+	// "a key like any other", version 1
 	// drained: <nil>
 	// may it have happened? false
 }

@@ -23,16 +23,16 @@ import (
 
 const address = "http://in-memory:1"
 
-// network is where a server listens and clients dial, without a real network
-// underneath: a connection is a net.Pipe. So both sides can live in the virtual
-// time of testing/synctest. It is unreliable where a test wants it to be.
+// network lets a server listen and clients dial without a real network: each connection is
+// a net.Pipe. So both sides can live in the virtual time of testing/synctest. It is
+// unreliable wherever a test wants it to be.
 type network struct {
 	incoming chan net.Conn
 	closed   chan struct{}
 	once     sync.Once
 	dials    atomic.Int32
-	// lose says whether to drop the reply to the request that begins like
-	// this, and its connection with it. The server has done the work by then.
+	// lose is called with the start of a request. It reports whether to drop the reply, and
+	// the connection with it. The server has done the work by then.
 	lose func(request []byte) bool
 }
 
@@ -78,7 +78,7 @@ type conn struct {
 	net.Conn
 	network *network
 	mu      sync.Mutex
-	request []byte // the beginning of the one that was sent last
+	request []byte // the start of the last request sent
 }
 
 func (c *conn) Write(p []byte) (int, error) {
@@ -101,7 +101,7 @@ func (c *conn) Read(p []byte) (int, error) {
 
 func isPut(request []byte) bool { return bytes.HasPrefix(request, []byte("PUT ")) }
 
-// first returns a lose that is true for the first n requests that match.
+// first returns a lose function that is true for the first n requests that match.
 func first(n int32, match func([]byte) bool) func([]byte) bool {
 	var seen atomic.Int32
 	return func(request []byte) bool { return match(request) && seen.Add(1) <= n }
@@ -111,7 +111,7 @@ func newStore(sessions int) *session.Store {
 	return session.NewStore(locked.NewMap(), session.NewTable(session.NewIncarnation(), sessions))
 }
 
-// serve runs a server on n until the end of the test, or until stop.
+// serve runs a server on n until the end of the test, or until stop is called.
 func serve(t *testing.T, n *network, store server.Store, c server.Config) (stop func()) {
 	c.Log = slog.New(slog.DiscardHandler)
 	ctx, cancel := context.WithCancel(context.Background())

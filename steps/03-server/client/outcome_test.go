@@ -57,7 +57,7 @@ func TestALaterRefusalDoesNotSettleAnEarlierSilence(t *testing.T) {
 		c := dial(t, n, client.Config{})
 		n.lose = func(request []byte) bool {
 			if isPut(request) {
-				go stop() // and from then on nobody listens
+				go stop() // after this, nobody listens
 				return true
 			}
 			return false
@@ -89,7 +89,7 @@ func TestAServerThatComesBackIsFound(t *testing.T) {
 			serve(t, n, newStore(10), server.Config{})
 		}()
 		r, err := c.Do(t.Context(), put("k", "v"))
-		synctest.Wait() // serve may still be noting how the server is stopped
+		synctest.Wait() // serve may still be recording how to stop the server
 		require.NoError(t, err)
 		require.EqualValues(t, 1, r.Version)
 	})
@@ -108,7 +108,7 @@ func TestAForgottenSessionIsReplacedIfNothingCanHaveHappened(t *testing.T) {
 	})
 }
 
-// Two copies of a program, of which each believes that the session is its own.
+// Two copies of a program each believe that the session is theirs.
 func TestANumberThatSomebodyElseHasUsedIsNotTakenForAYes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork()

@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/03-server/program"
 )
 
-// connected returns what a shell on the server at url answers to lines.
+// connected types lines into a shell on the server at url and returns the output.
 func connected(t *testing.T, url, lines string) string {
 	in, out := filepath.Join(t.TempDir(), "in"), filepath.Join(t.TempDir(), "out")
 	require.NoError(t, os.WriteFile(in, []byte(lines), 0o644))

@@ -17,8 +17,7 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// bare is what the promises cost nothing in: the least that HTTP over a map
-// can be.
+// bare is the least that HTTP over a map can be. It makes no promises and pays for none.
 func bare(m *locked.Map) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		key := strings.TrimPrefix(r.URL.Path, "/kv/")

@@ -20,7 +20,7 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// closedAfter waits until the server closes the connection, and says when.
+// closedAfter waits until the server closes the connection and returns how long that took.
 func closedAfter(w *wire) time.Duration {
 	began := time.Now()
 	io.Copy(io.Discard, w.in)
@@ -117,7 +117,7 @@ func TestALargeBodyIsRefused(t *testing.T) {
 		w = r.connect()
 		w.send("PUT /kv/k HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
 		sent := make(chan int)
-		go func() { // chunks without an end
+		go func() { // endless chunks
 			chunk := fmt.Sprintf("%x\r\n%s\r\n", 1<<16, strings.Repeat("x", 1<<16))
 			for n := 0; ; n++ {
 				if _, err := io.WriteString(w, chunk); err != nil {
@@ -202,7 +202,7 @@ func TestBeyondTheLimitRequestsAreShedAtOnce(t *testing.T) {
 		began := time.Now()
 		for _, head := range []string{
 			"GET /kv/k HTTP/1.1\r\nHost: x\r\n\r\n",
-			"PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n", // and no body
+			"PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n", // the body never comes
 		} {
 			w := r.connect()
 			w.send(head)
@@ -211,7 +211,7 @@ func TestBeyondTheLimitRequestsAreShedAtOnce(t *testing.T) {
 			require.Equal(t, server.CodeOverloaded, a.code())
 			require.Equal(t, "1", a.Header.Get("Retry-After"))
 		}
-		require.Equal(t, 200, r.do("GET", "/status", "").StatusCode, "which one wants to see just then")
+		require.Equal(t, 200, r.do("GET", "/status", "").StatusCode, "the status matters most when the server is busy")
 		require.Zero(t, time.Since(began))
 		close(g.release)
 		require.Equal(t, 200, first.mustRead().StatusCode)
@@ -237,7 +237,7 @@ func TestLargeBodiesOnTheirWayAreBounded(t *testing.T) {
 	})
 }
 
-// scanning is a store whose Scan is a function of the test.
+// scanning is a store whose Scan is supplied by the test.
 type scanning struct {
 	server.Store
 	scan func() (kv.Page, error)

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// A later step adds a path, and what it takes has the bounds of a put.
+// A later step adds a path, whose requests have the same bounds as a put.
 func TestAChangeIsAnsweredLikeAPut(t *testing.T) {
 	var id session.Identity
 	r := startOnLoopback(t, newStore(), server.Config{Changes: map[string]server.Change{

@@ -8,37 +8,36 @@ import (
 	"sync"
 )
 
-// conns keeps the number of connections within its limit. At the limit a new
-// connection is accepted all the same, and the one that has kept us waiting for
-// longest is closed. To refuse the new one would be simpler, but then a thousand
-// clients that connect and say nothing would lock everybody out.
+// conns keeps the number of connections within its limit. At the limit, a new connection is
+// still accepted, and the connection that has kept us waiting longest is closed. Refusing
+// the newcomer would be simpler, but then a thousand clients that connect and say nothing
+// would lock everybody out.
 //
 // Invariants:
 //   - There are at most limit connections.
-//   - line holds each of them once. Those that wait for their client (to
-//     complete a request, or to take an answer) are in the order in which the
-//     waiting began.
-//   - A connection whose request the store is working on is not closed to make
-//     room.
+//   - line holds each connection once. Connections that are waiting for their client (to
+//     complete a request or to take an answer) are in the order in which they began to
+//     wait.
+//   - A connection is never closed to make room while the store is working on its request.
 type conns struct {
 	limit   int
 	mu      sync.Mutex
 	members map[net.Conn]*list.Element
-	line    *list.List // of *member
+	line    *list.List // holds *member
 }
 
 type member struct {
 	conn    net.Conn
-	serving int  // requests that the store works on; Config.Wrap can turn one into several
-	quiet   bool // no complete request header has arrived
+	serving int  // its requests in the store; Config.Wrap can turn one into several
+	quiet   bool // true while no complete request header has arrived
 }
 
 func newConns(limit int) *conns {
 	return &conns{limit: limit, members: make(map[net.Conn]*list.Element), line: list.New()}
 }
 
-// changed is a hook of net/http. New and idle connections are those that have
-// not sent the whole header of a request, even if it is trickling in.
+// changed is net/http's ConnState hook. A connection counts as new or idle until the whole
+// header of a request has arrived, even while one is trickling in.
 func (cs *conns) changed(c net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
@@ -52,15 +51,15 @@ func (cs *conns) changed(c net.Conn, state http.ConnState) {
 	}
 }
 
-// serving says that the client has done its part, and the store is at work.
+// serving notes that the client has done its part and the store is at work.
 func (cs *conns) serving(c net.Conn) { cs.note(c, func(m *member) { m.serving++ }) }
 
-// served says that the store is done. If that was the last request of the connection that
-// it worked on, we wait for the client again, which has to take the answer.
+// served notes that the store is done with a request. If c has no other request in the
+// store, we are now waiting for the client again, which has to take the answer.
 func (cs *conns) served(c net.Conn) { cs.note(c, func(m *member) { m.serving-- }) }
 
-// note applies a change to c, if it has not been closed meanwhile, and moves it to
-// the end of the line: what we wait for now is something new.
+// note applies change to c, unless c has been closed. It also moves c to the end of the
+// line, because a new wait begins.
 func (cs *conns) note(c net.Conn, change func(*member)) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -70,7 +69,7 @@ func (cs *conns) note(c net.Conn, change func(*member)) {
 	}
 }
 
-// admit adds c, and closes another connection if the limit is reached.
+// admit adds c. At the limit, it first closes another connection.
 func (cs *conns) admit(c net.Conn) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -80,8 +79,8 @@ func (cs *conns) admit(c net.Conn) {
 	cs.members[c] = cs.line.PushBack(&member{conn: c, quiet: true})
 }
 
-// makeRoom closes the connection that has kept us waiting for longest. There is
-// always one, since there are fewer requests in flight than connections.
+// makeRoom closes the connection that has kept us waiting longest. There always is one,
+// since there are fewer requests in flight than connections.
 func (cs *conns) makeRoom() {
 	for at := cs.line.Front(); at != nil; at = at.Next() {
 		if m := at.Value.(*member); m.serving == 0 {
@@ -135,7 +134,7 @@ func (cs *conns) unanswered() (n int) {
 
 type connKey struct{}
 
-// withConn is a hook of net/http: it lets a handler find its connection.
+// withConn is net/http's ConnContext hook. It lets a handler find its connection.
 func withConn(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, connKey{}, c)
 }

@@ -16,8 +16,8 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// deriving is a store that does with its context what stores do: it derives
-// another one, waits for either, and looks at it after its call has ended.
+// deriving is a store that treats its context as real stores do: it derives a second
+// context, waits on either, and looks at it after the call has ended.
 type deriving struct{ *locked.Map }
 
 func (s deriving) Get(ctx context.Context, key string) (kv.Item, error) {
@@ -70,7 +70,7 @@ func TestAnImpatientClientLearnsWhatBecameOfItsWrite(t *testing.T) {
 	})
 }
 
-// stubborn is a store whose Do does not listen to its context.
+// stubborn is a store whose Do ignores its context.
 type stubborn struct {
 	*locked.Map
 	takes time.Duration

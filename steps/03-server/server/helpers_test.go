@@ -57,7 +57,7 @@ func (m memory) dial() (net.Conn, error) {
 	}
 }
 
-// gated is a store whose Get does not end before the test lets it.
+// gated is a store whose Get blocks until the test lets it go.
 type gated struct {
 	server.Store
 	entered chan struct{}
@@ -78,7 +78,7 @@ func newStore() *session.Store {
 	return session.NewStore(locked.NewMap(), session.NewTable("inc", 100))
 }
 
-// running is a server that runs.
+// running is a server that has been started.
 type running struct {
 	t     *testing.T
 	dial  func() (net.Conn, error)
@@ -86,7 +86,7 @@ type running struct {
 	ended chan error
 }
 
-// start runs a server until the end of the test, at the latest.
+// start runs a server until the end of the test at the latest.
 func start(t *testing.T, store server.Store, c server.Config, l net.Listener, dial func() (net.Conn, error)) *running {
 	c.Log = slog.New(slog.DiscardHandler)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -163,8 +163,8 @@ func (a answer) code() server.Code {
 	return p.Code
 }
 
-// do sends one request on a connection of its own. Headers are lines without
-// their ends.
+// do sends one request on a connection of its own. Each header is a line without its line
+// ending.
 func (r *running) do(method, path, body string, headers ...string) answer {
 	r.t.Helper()
 	w := r.connect()

@@ -13,7 +13,7 @@ import (
 )
 
 // keyOf reads the key from what follows "/kv/" in an escaped path. Nothing is
-// cleaned away: a//b, .. and %2F are keys like others.
+// cleaned away: a//b, .. and %2F are keys like any other.
 func keyOf(r *http.Request, escaped string) (string, error) {
 	if r.URL.RawQuery != "" || r.URL.ForceQuery {
 		return "", invalid("a key takes no query; if the ? belongs to the key, write it as %%3F")
@@ -54,20 +54,20 @@ func commandOf(r *http.Request, c kv.Command) (kv.Command, error) {
 	return c.IfVersion(v), nil
 }
 
-// wanted reports whether the If-Match of a read, if there is one, allows version
-// v. Reads take all that RFC 9110 allows, lists of tags included, because any program
-// that knows HTTP may send them.
+// wanted reports whether a read's If-Match, if it has one, allows version v. Reads accept
+// every form in RFC 9110, including lists of tags, because any program that speaks HTTP may
+// send them.
 func wanted(h http.Header, v kv.Version) bool {
 	return h["If-Match"] == nil || anyTag(h["If-Match"], func(tag string) bool { return tag == ETag(v) })
 }
 
-// known reports whether the client has version v already, by its If-None-Match.
+// known reports whether If-None-Match says that the client already has version v.
 func known(h http.Header, v kv.Version) bool {
 	return anyTag(h["If-None-Match"], func(tag string) bool { return strings.TrimPrefix(tag, "W/") == ETag(v) })
 }
 
-// anyTag reports whether one of the tags in the lines of a header is sought, or is
-// *, which stands for all.
+// anyTag reports whether the lines of a header contain a tag for which sought returns true,
+// or *, which stands for any tag.
 func anyTag(lines []string, sought func(tag string) bool) bool {
 	for _, line := range lines {
 		for _, tag := range tags.FindAllString(line, -1) {
@@ -85,9 +85,9 @@ var tags = regexp.MustCompile(`\*|(W/)?"[^"]*"`)
 // ETag returns a version as an entity tag, "17" with the quotes.
 func ETag(v kv.Version) string { return `"` + strconv.FormatUint(uint64(v), 10) + `"` }
 
-// ParseETag reads one entity tag with a version in it. It takes exactly what
-// ETag returns. A weak tag (W/"17") would mean that something similar is good
-// enough, and for a condition it is not.
+// ParseETag reads one entity tag that holds a version. It accepts exactly what ETag
+// returns. A weak tag (W/"17") would mean that something similar is good enough, and for a
+// condition it is not.
 func ParseETag(s string) (kv.Version, error) {
 	n, err := strconv.ParseUint(strings.Trim(s, `"`), 10, 64)
 	if v := kv.Version(n); err == nil && ETag(v) == s {
@@ -96,7 +96,7 @@ func ParseETag(s string) (kv.Version, error) {
 	return 0, fmt.Errorf(`%.80q: it must be one version in quotes, such as "17"`, s)
 }
 
-// checkWhole refuses a body that is not the plain value, by its own headers: the rest of a
+// checkWhole refuses a body whose headers say that it is not the plain value: the rest of a
 // resumed upload, or something compressed.
 func checkWhole(h http.Header) error {
 	if h["Content-Range"] != nil {
@@ -117,11 +117,11 @@ func identityOf(r *http.Request) (id session.Identity, ok bool, err error) {
 		return id, false, err
 	}
 	if n := len(text); n > 1 && text[0] == '"' && text[n-1] == '"' {
-		text = text[1 : n-1] // as the draft of the header's RFC has it
+		text = text[1 : n-1] // the draft standard puts the key in quotes
 	}
 	id, err = session.ParseIdentity(text)
 	if err != nil {
-		return id, false, invalid("Idempotency-Key: %v, and the session is one from POST /sessions", err)
+		return id, false, invalid("Idempotency-Key: %v; get a session from POST /sessions", err)
 	}
 	return id, true, nil
 }
@@ -158,7 +158,7 @@ func rangeOf(r *http.Request) (kv.Range, error) {
 				return rg, err
 			}
 		default:
-			return rg, invalid("query: there is no %.80q; there are prefix, after and limit", name)
+			return rg, invalid("query: there is no %.80q; the parameters are prefix, after and limit", name)
 		}
 	}
 	return rg, nil

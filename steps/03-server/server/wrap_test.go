@@ -69,7 +69,7 @@ func TestAProblemMayAskForMorePatienceThanOurs(t *testing.T) {
 
 type noteKey struct{}
 
-// noting is a store that says in a note, if there is one, what it found.
+// noting is a store that writes the key it looked for into the note, if the context has one.
 type noting struct{ *session.Store }
 
 func (n noting) Get(ctx context.Context, key string) (kv.Item, error) {
@@ -79,8 +79,8 @@ func (n noting) Get(ctx context.Context, key string) (kv.Item, error) {
 	return n.Store.Get(ctx, key)
 }
 
-// note is a wrap that hands the header of the answer to the store, takes away a
-// query that the server does not know, and has an answer of its own.
+// note is a wrap that does three things. It hands the answer's header to the store, removes
+// a query that the server does not know, and answers one request itself.
 func note(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == "POST" && r.URL.Path == "/hello" {
@@ -108,8 +108,8 @@ func TestAWrapTellsTheStoreMoreAndAnswersMore(t *testing.T) {
 	require.Equal(t, server.CodeNoSuchPath, r.do("GET", "/hello", "").code())
 }
 
-// The limit on connections cuts those that keep us waiting, and spares those
-// whose request the store has; it has to tell them apart through a wrap, too.
+// The limit on connections closes those that keep us waiting and spares those whose request
+// is in the store. It must tell them apart through a wrap, too.
 func TestBehindAWrapTheStoreIsAtWorkUndisturbed(t *testing.T) {
 	g := newGated()
 	r := startOnLoopback(t, g, server.Config{Connections: 2, Wrap: note})

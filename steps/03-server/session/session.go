@@ -1,20 +1,19 @@
 // Package session answers: a request came twice; was it asked twice?
 //
-// A client that gets no answer can only ask again, and the server cannot tell
-// the second copy from a second wish. So clients say who they are, and number
-// their requests. A session is a client's name, issued by the server. It has one
-// slot, which holds the number of its last request, and the answer to it. A
-// request that comes again is answered from the slot, and not applied again. The
-// slot has a checksum, too, so that another request under the same number is
-// refused, and not taken for a copy.
+// A client that gets no answer can only retry, and the server cannot tell a second copy
+// from a new request. So clients say who they are and number their requests.
 //
-// Memory is bounded: the table has room for so many sessions, and forgets the
-// one whose last request is the oldest. A request from a forgotten session is
-// refused with "it may have happened", because nobody knows; it is never applied
-// again.
+// A session is a client's name, issued by the server. It has one slot, which holds the
+// number of its last request and the answer. A request that comes again is answered from
+// the slot instead of being applied again. The slot also holds a checksum, so that a
+// different request with the same number is refused rather than taken for a copy.
 //
-// Table is the bookkeeping and nothing else. Store puts it in front of a
-// kv.Store, for many goroutines.
+// Memory is bounded. When the table is full, it forgets the session whose last request is
+// the oldest. A request from a forgotten session is never applied. It is refused with "it
+// may have happened", because nobody knows.
+//
+// Table is the bookkeeping and nothing else. Store puts it in front of a kv.Store and makes
+// it safe for many goroutines.
 package session
 
 import (
@@ -29,27 +28,27 @@ import (
 	"zeyrho/steps/02-concurrency/codec"
 )
 
-// ID is the name of a session, <incarnation>-<tag>; the tag is a number, in base
-// 36. The incarnation is drawn when a store is created, so a new store never
-// issues a name that an earlier one has issued.
+// ID is the name of a session, <incarnation>-<tag>, where the tag is a number in base 36.
+// The incarnation is drawn at random when a store is created, so a new store never repeats
+// a name that an earlier store issued.
 type ID string
 
-// NewIncarnation draws 60 random bits, as text.
+// NewIncarnation returns 60 random bits as text.
 func NewIncarnation() string { return rand.Text()[:12] }
 
-// Identity says which request this is: its session and its number. A client
-// gives every new command a greater number, and repeats a number only for the
-// same command. The checksum tells if it does not.
+// Identity identifies a request by its session and its number. A client must give every new
+// command a higher number, and may repeat a number only for the same command. The checksum
+// exposes a client that breaks this rule.
 type Identity struct {
 	Session ID
-	Number  uint64 // from 1
-	Sum     uint32 // the checksum of the command; 0 if that is not known
+	Number  uint64 // starts at 1
+	Sum     uint32 // the checksum of the command; 0 if unknown
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Of returns id with the checksum of c. That will do against mistakes: of four
-// billion other commands, one has the same.
+// Of returns id with the checksum of c. That is enough to catch mistakes: only one in four
+// billion other commands has the same checksum.
 func (id Identity) Of(c kv.Command) Identity {
 	value := c.Value
 	c.Value = nil
@@ -62,7 +61,7 @@ func (id Identity) String() string {
 	return string(id.Session) + "/" + strconv.FormatUint(id.Number, 10)
 }
 
-// maxID is the length of the longest name that a session can have, in bytes.
+// maxID is the maximum length of a session's name, in bytes.
 const maxID = 64
 
 // ParseIdentity reads SESSION/NUMBER. Its errors wrap kv.ErrInvalid.
@@ -75,29 +74,28 @@ func ParseIdentity(s string) (Identity, error) {
 	return Identity{Session: ID(name), Number: number}, nil
 }
 
-// Both errors mean that the request may have been applied, long ago; and that
-// it will not be applied now.
+// Both errors mean that the request may have been applied long ago, and that it will not be
+// applied now.
 var (
 	// ErrForgotten is wrapped when the table does not know the session: it was
 	// forgotten to make room, or an earlier store issued it.
 	ErrForgotten = fmt.Errorf("its session is forgotten: %w", kv.ErrUnknown)
-	// ErrSuperseded is wrapped when the session has gone on to greater numbers.
+	// ErrSuperseded is wrapped when the session has moved on to higher numbers.
 	ErrSuperseded = fmt.Errorf("superseded by a later request of its session: %w", kv.ErrUnknown)
 )
 
-// ErrReused is wrapped when the number has been used for another command. So this
-// one has not been applied under it, and never will be.
+// ErrReused is wrapped when the number has been used for a different command. The refused
+// command has not been applied under that number and never will be.
 var ErrReused = errors.New("its number was used for another request, and a new request needs a new number; nothing has happened")
 
-// ErrInProgress is wrapped when a copy of the request is still being applied
-// and the caller did not wait for its end. Asking again will tell. It wraps
-// kv.ErrUnknown: the request may have happened, or may still happen.
+// ErrInProgress is wrapped when a copy of the request is still being applied and the caller
+// did not wait for it to finish. A retry will reveal the outcome. It wraps kv.ErrUnknown:
+// the request may have happened, or may still happen.
 var ErrInProgress = fmt.Errorf("a copy of it is under way: %w", kv.ErrUnknown)
 
-// errNoAnswer is the answer that is kept for a request whose outcome the store
-// itself does not know.
-var errNoAnswer = fmt.Errorf("the store does not know what became of it: %w", kv.ErrUnknown)
+// errNoAnswer is the answer to a request whose outcome even the store does not know.
+var errNoAnswer = fmt.Errorf("the store does not know its outcome: %w", kv.ErrUnknown)
 
-// recordable says whether the outcome of a request must be kept: it was applied,
-// or it may have been. Otherwise it did not happen, and may be tried again.
+// recordable reports whether a request that ended with err must be recorded, because it was
+// applied or may have been. Any other request did not happen and may be tried again.
 func recordable(err error) bool { return err == nil || errors.Is(err, kv.ErrUnknown) }

@@ -8,20 +8,20 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// State is everything that a table knows, as data: to be written down, or to be
-// sent to another place, where another table goes on from there.
+// State is everything a table knows, as plain data. It can be written down or sent
+// elsewhere, so that another table can carry on from there.
 type State struct {
 	Incarnation string
 	Limit       int
-	Slots       []Slot // in the order in which they will be forgotten
+	Slots       []Slot // the next to be forgotten comes first
 }
 
-// Slot is what a table knows of one session.
+// Slot is what a table knows about one session.
 type Slot struct {
 	ID     ID
-	Number uint64    // of its last request; 0: none yet
-	Sum    uint32    // the checksum of that request; 0 if it is not known
-	Result kv.Result // of that request; the zero Result: nobody knows
+	Number uint64    // the number of the last request; 0 if there has been none
+	Sum    uint32    // the checksum of that request; 0 if unknown
+	Result kv.Result // the result of that request; zero if nobody knows it
 }
 
 // Export returns the state of t. It shares no memory with t.
@@ -34,8 +34,8 @@ func (t *Table) Export() State {
 	return s
 }
 
-// Import returns a table in state s. From now on it answers and forgets just as the
-// exported one would. It refuses a state that no table can be in.
+// Import returns a table in state s, which answers and forgets exactly as the exported
+// table would. It refuses a state that no table can be in.
 func Import(s State) (*Table, error) {
 	if s.Limit < 1 || len(s.Slots) > s.Limit {
 		return nil, fmt.Errorf("%d sessions in a table with room for %d", len(s.Slots), s.Limit)
@@ -43,20 +43,20 @@ func Import(s State) (*Table, error) {
 	t := NewTable(s.Incarnation, s.Limit)
 	for _, had := range s.Slots {
 		if !s.names(had.ID) {
-			return nil, fmt.Errorf("session %.80q cannot be of a table of %s", had.ID, s.Incarnation)
+			return nil, fmt.Errorf("session %.80q cannot belong to a table of incarnation %s", had.ID, s.Incarnation)
 		}
 		if t.slots[had.ID] != nil {
 			return nil, fmt.Errorf("session %s is in the table twice", had.ID)
 		}
 		if had.Number == 0 && had.Result != (kv.Result{}) {
-			return nil, fmt.Errorf("session %s has the answer to a request that it has not made", had.ID)
+			return nil, fmt.Errorf("session %s has an answer but has made no request", had.ID)
 		}
 		t.slots[had.ID] = t.order.PushBack(&slot{had.ID, had.Number, had.Sum, had.Result})
 	}
 	return t, nil
 }
 
-// names reports whether id is a name that a table in state s can give.
+// names reports whether id is a name that a table in state s can issue.
 func (s State) names(id ID) bool {
 	text, ok := strings.CutPrefix(string(id), s.Incarnation+"-")
 	tag, err := strconv.ParseUint(text, 36, 64)

@@ -27,7 +27,7 @@ func TestTheStateOfATableIsInTheOrderOfForgetting(t *testing.T) {
 	}}, table.Export())
 }
 
-// use makes a call that changes the table, or not, and returns what was said.
+// use makes a call that may or may not change the table. It returns the table's answer.
 func use(table *session.Table, r *rand.Rand, ids []session.ID) string {
 	id := session.Identity{Session: ids[r.IntN(len(ids))], Number: 1 + r.Uint64N(6)}
 	switch r.IntN(4) {

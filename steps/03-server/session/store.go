@@ -8,21 +8,21 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Store is a kv.Store that applies a numbered command once, however often it
-// comes. It is safe for any number of goroutines. Reads, and commands without an
-// identity, go straight to the inner store.
+// Store is a kv.Store that applies a numbered command once, however often it arrives. It is
+// safe for any number of goroutines. Reads, and commands without an identity, go straight
+// to the inner store.
 //
 // Invariants:
-//   - The table is touched only under mu, and mu is never held while the inner
-//     store is at work: a slow command holds up its own session only.
-//   - A session has at most one command under way. Others of the same session
-//     wait for it, and look at the table again.
-//   - A command leaves busy only after its outcome is in the table.
+//   - The table is touched only under mu, and mu is never held while the inner store works.
+//     So a slow command holds up only its own session.
+//   - A session has at most one command under way. Its other commands wait, then look at
+//     the table again.
+//   - A command is removed from busy only after its outcome is in the table.
 type Store struct {
 	kv.Store
 	mu    sync.Mutex
 	table *Table
-	count uint64 // of the sessions that were opened
+	count uint64 // how many sessions have been opened
 	busy  map[ID]*flight
 }
 
@@ -32,15 +32,15 @@ type flight struct {
 	landed chan struct{} // closed when its outcome is in the table
 }
 
-// NewStore puts table in front of inner, and owns both from now on: a command
-// that reaches inner in another way is not remembered.
+// NewStore puts table in front of inner and takes ownership of both. A command that reaches
+// inner by any other route is not remembered.
 func NewStore(inner kv.Store, table *Table) *Store {
 	return &Store{Store: inner, table: table, busy: make(map[ID]*flight)}
 }
 
-// OpenSession issues a session. It may push out an old one: see Table.Open.
-// Counting is good enough for its tag, because the incarnation is that of this
-// process: the count and the names that it made end together.
+// OpenSession issues a session, which may push out an old one; see Table.Open. A counter is
+// good enough for the tag, because the incarnation belongs to this process: the counter and
+// the names it produced die together.
 func (s *Store) OpenSession(context.Context) (ID, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -55,14 +55,14 @@ func (s *Store) Sessions() int {
 	return s.table.Len()
 }
 
-// DoOnce carries out c if the request id is fresh, and otherwise returns the
-// answer that the request got the first time. A copy that arrives while the
-// first is still being applied waits for it. Cancelling ctx ends the wait, but
-// not a command that has begun: that has until ctx's deadline.
+// DoOnce carries out c if the request id is fresh. Otherwise it returns the answer that the
+// request got the first time. A copy that arrives while the first is still being applied
+// waits for it. Cancelling ctx ends that wait, but it does not stop a command that has
+// begun; only ctx's deadline does.
 //
-// An error that wraps kv.ErrUnknown (ErrForgotten and ErrSuperseded do) means
-// that the request may have been applied, by this call or by an earlier one.
-// After any other error, except ErrReused, the request is still fresh.
+// An error that wraps kv.ErrUnknown (as ErrForgotten and ErrSuperseded do) means that the
+// request may have been applied, by this call or an earlier one. After any other error
+// except ErrReused, the request is still fresh.
 func (s *Store) DoOnce(ctx context.Context, id Identity, c kv.Command) (kv.Result, error) {
 	id = id.Of(c)
 	for {
@@ -81,8 +81,8 @@ func (s *Store) DoOnce(ctx context.Context, id Identity, c kv.Command) (kv.Resul
 	}
 }
 
-// begin looks the request up, and says how to go on: with the answer, with a new
-// flight (mine), or by waiting for the one under way (other).
+// begin looks up the request. It returns one of three things: the answer, a new flight for
+// the caller to carry out (mine), or a flight under way to wait for (other).
 func (s *Store) begin(id Identity) (r kv.Result, mine, other *flight, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -98,11 +98,11 @@ func (s *Store) begin(id Identity) (r kv.Result, mine, other *flight, err error)
 	return r, f, nil, nil
 }
 
-// apply carries out a fresh command and keeps its outcome. Until the inner store
-// says otherwise, that is "nobody knows", and so it stays if the store panics.
+// apply carries out a fresh command and records its outcome. The outcome is "nobody knows"
+// until the inner store says otherwise, and it stays that way if the store panics.
 //
-// Only the deadline stops the command, and not a caller that goes away: it will
-// ask again, and want to hear what became of it.
+// Only the deadline stops the command. A caller that goes away does not, because it will
+// retry and want to hear the outcome.
 func (s *Store) apply(ctx context.Context, id Identity, f *flight, c kv.Command) (r kv.Result, err error) {
 	err = errNoAnswer
 	defer func() { s.end(id, f, r, err) }()
@@ -128,9 +128,9 @@ func (s *Store) end(id Identity, f *flight, r kv.Result, err error) {
 	close(f.landed)
 }
 
-// waitedInVain is the error of a call whose time is up while another command of
-// its session is under way. If that is a copy of the same request, nobody knows
-// yet what becomes of it. Otherwise its turn never came, and it did not happen.
+// waitedInVain returns the error for a call that runs out of time while another command of
+// its session is under way. If that command is a copy of the same request, nobody knows the
+// outcome yet. Otherwise the call's turn never came, so it did not happen.
 func waitedInVain(ctx context.Context, id Identity, other *flight) error {
 	if id == other.id {
 		return fmt.Errorf("request %s: %w (%w)", id, ErrInProgress, ctx.Err())

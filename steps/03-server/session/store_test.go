@@ -16,7 +16,7 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// scripted is a kv.Store whose Do is a function of the test.
+// scripted is a kv.Store whose Do is supplied by the test.
 type scripted struct {
 	kv.Store
 	do func(context.Context, kv.Command) (kv.Result, error)

@@ -8,32 +8,31 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Table remembers, for every session, its last request and the answer.
+// Table remembers each session's last request and the answer to it.
 //
-// It has no lock and no clock, and nothing in it is random: it is a function of
-// the calls of Open and Record, in their order. Two tables that see the same
-// calls agree on everything, and also on which session to forget.
+// It has no lock, no clock and nothing random in it. Its state depends only on the sequence
+// of calls to Open and Record. Two tables that see the same calls agree on everything,
+// including which session to forget.
 //
 // Invariants:
 //   - There are at most limit sessions.
-//   - The number in a slot never falls, so a request that was recorded is
-//     never fresh again: it is answered from its slot, or it is superseded, or
-//     its session is forgotten.
-//   - order holds every session once, by the place of its last Open or Record
-//     in the history. The first in it is the next to be forgotten. Answer does
-//     not move a session: asking leaves no trace.
+//   - The number in a slot never falls, so a recorded request is never fresh again: it is
+//     answered from its slot, or it has been superseded, or its session has been forgotten.
+//   - order holds every session once, sorted by its last Open or Record. The session at the
+//     front is the next to be forgotten. Answer does not move a session: asking leaves no
+//     trace.
 type Table struct {
 	incarnation string
 	limit       int
 	slots       map[ID]*list.Element
-	order       *list.List // of *slot, the next to be forgotten first
+	order       *list.List // holds *slot; the next to be forgotten comes first
 }
 
 type slot struct {
 	id     ID
-	number uint64    // of the last request; 0: none yet
-	sum    uint32    // the checksum of that request; 0 if it is not known
-	result kv.Result // of that request; the zero Result: nobody knows
+	number uint64    // the number of the last request; 0 if there has been none
+	sum    uint32    // the checksum of that request; 0 if unknown
+	result kv.Result // the result of that request; zero if nobody knows it
 }
 
 // NewTable returns an empty table with room for limit sessions (at least 1).
@@ -49,16 +48,16 @@ func NewTable(incarnation string, limit int) *Table {
 // Len returns the number of sessions.
 func (t *Table) Len() int { return len(t.slots) }
 
-// Limit returns how many sessions there is room for.
+// Limit returns the maximum number of sessions.
 func (t *Table) Limit() int { return t.limit }
 
-// Open opens the session of a tag, which becomes part of its name. Two sessions
-// must not have the same tag: the caller counts, or draws a random one. If there
-// is a session of this tag already, Open returns it, and changes nothing.
+// Open opens a session with the given tag, which becomes part of its name. Tags must be
+// unique, so the caller either counts or draws them at random. If a session with this tag
+// already exists, Open returns it and changes nothing.
 //
-// When the table is full, it forgets the session whose last request lies
-// furthest back in the history. The clock has no say: a client that sleeps for a
-// year keeps its session if nobody needs the room.
+// If the table is full, Open forgets the session whose last request lies furthest back in
+// the history. The clock has no say: a client that sleeps for a year keeps its session if
+// nobody needs the room.
 func (t *Table) Open(tag uint64) ID {
 	id := ID(t.incarnation + "-" + strconv.FormatUint(tag, 36))
 	if t.slots[id] != nil {
@@ -72,9 +71,8 @@ func (t *Table) Open(tag uint64) ID {
 	return id
 }
 
-// Answer looks a request up. It is fresh if it has to be applied, and then
-// recorded. Otherwise the result and the error are its answer, and the error, if
-// there is one, wraps kv.ErrUnknown or ErrReused.
+// Answer looks up a request. If it is fresh, the caller must apply it and then call Record.
+// Otherwise r and err are its answer, and a non-nil err wraps kv.ErrUnknown or ErrReused.
 func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
 	at, ok := t.slots[id.Session]
 	if !ok {
@@ -94,9 +92,9 @@ func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
 	return s.result, false, nil
 }
 
-// Record keeps the result of a fresh request; the zero Result means that nobody
-// knows it. If the request is not fresh any more, because its session was
-// forgotten while it was being applied, the table stays as it is.
+// Record keeps the result of a fresh request; the zero Result means that nobody knows the
+// outcome. If the request is no longer fresh, because its session was forgotten while it
+// was being applied, Record does nothing.
 func (t *Table) Record(id Identity, r kv.Result) {
 	if _, fresh, err := t.Answer(id); !fresh || err != nil {
 		return

@@ -35,7 +35,7 @@ func TestARecordedRequestIsNeverFreshAgain(t *testing.T) {
 		require.ErrorIs(t, err, kv.ErrUnknown)
 		require.False(t, fresh)
 	}
-	table.Record(first, done(9)) // too late, and without effect
+	table.Record(first, done(9)) // too late, so it has no effect
 	r, _, err = table.Answer(third)
 	require.NoError(t, err)
 	require.Equal(t, done(8), r)
@@ -101,15 +101,15 @@ func TestAnIdentityIsReadAsItIsWritten(t *testing.T) {
 	}
 }
 
-// naive is a Table as one would write it without a thought for speed: the list
-// of everything that was ever recorded, and a search through it.
+// naive is a Table written without a thought for speed: it lists every event so far and
+// searches the list.
 type naive struct {
 	limit   int
-	history []event // in order
+	history []event // oldest first
 }
 
 type event struct {
-	id     session.Identity // Number 0: the session was opened
+	id     session.Identity // a Number of 0 means that the session was opened
 	result kv.Result
 }
 
@@ -212,7 +212,7 @@ func TestANumberIsForOneRequest(t *testing.T) {
 		} {
 			got, fresh, err := table.Answer(id.Of(other))
 			require.ErrorIs(t, err, session.ErrReused, what)
-			require.NotErrorIs(t, err, kv.ErrUnknown, "it is certain that it has not happened")
+			require.NotErrorIs(t, err, kv.ErrUnknown, "it certainly did not happen")
 			require.Zero(t, got)
 			require.False(t, fresh)
 		}
