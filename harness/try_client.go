@@ -20,13 +20,14 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// runClient is a shell for a store that somebody else has written, as step 03 has one for
-// its own server. The users of try are such shells, each in a process that can be paused.
+// runClient runs a shell for a store that somebody else has written, like step 03's shell
+// for its own server. The clients in try are such shells, each in a process that can be
+// paused.
 func runClient(ctx context.Context, args []string) (int, error) {
 	fs := flags("client", "A shell for a store of your own; try starts it.")
 	connect := fs.String("connect", "http://127.0.0.1:7000", "the nodes, `URL[,URL...]`")
-	timeout := fs.Duration("timeout", 2*time.Second, "for a request with all its tries")
-	plain := fs.Bool("plain", false, "do without sessions, and never send a write twice")
+	timeout := fs.Duration("timeout", 2*time.Second, "time allowed for a request, with all its tries")
+	plain := fs.Bool("plain", false, "use no sessions and never send a write twice")
 	if err := parse(fs, args); err != nil {
 		return exitUsage, err
 	}
@@ -34,7 +35,7 @@ func runClient(ctx context.Context, args []string) (int, error) {
 	s, err := client.New(nodes[0], client.Config{
 		Timeout: *timeout, TryTimeout: min(3*time.Second, *timeout/2), MaxBackoff: 200 * time.Millisecond, Attempts: 1000,
 		Wrap: func(wire http.RoundTripper) http.RoundTripper {
-			wire.(*http.Transport).IdleConnTimeout = time.Second // many servers hang up on whoever says nothing for some seconds
+			wire.(*http.Transport).IdleConnTimeout = time.Second // many servers hang up after a few seconds of silence
 			return &translator{wire: wire, nodes: nodes, plain: *plain}
 		},
 	})
@@ -46,21 +47,21 @@ func runClient(ctx context.Context, args []string) (int, error) {
 	return exitOK, nil
 }
 
-// translator stands between the client of step 03 and a store that knows the statuses and
-// ETags of the protocol, but none of the problems that our servers add. It is for one
-// request at a time.
+// translator stands between step 03's client and a store that knows the protocol's statuses
+// and ETags, but not the Problem bodies that our servers add. It handles one request at a
+// time.
 //
-// Invariant: while plain is true, no write is sent twice, nor one with an identity.
+// Invariant: while plain is true, no write is sent twice or with an identity.
 type translator struct {
 	wire  http.RoundTripper
 	nodes []string
-	at    int  // which of them is asked; whoever says 503, or nothing, is left for the next
-	plain bool // the store has no sessions, or nobody is to use them
+	at    int  // the node to ask; moves on to the next after a 503 or no answer
+	plain bool // the store has no sessions, or they must not be used
 }
 
 const sessions = "/sessions"
 
-// codes are what the statuses of the protocol are called by step 03's server.
+// codes maps the protocol's statuses to the codes that step 03's server uses.
 var codes = map[int]server.Code{
 	http.StatusNotFound:           server.CodeNotFound,
 	http.StatusConflict:           server.CodeSuperseded,
@@ -69,10 +70,10 @@ var codes = map[int]server.Code{
 	http.StatusServiceUnavailable: server.CodeOverloaded,
 }
 
-// meanings are what a status says if the body says nothing.
+// meanings explains a status when the answer has no body.
 var meanings = map[int]string{
 	http.StatusGone:     "the session is forgotten",
-	http.StatusConflict: "a later request of the session was here before",
+	http.StatusConflict: "a later request of the session has already arrived",
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -97,13 +98,13 @@ func (t *translator) RoundTrip(r *http.Request) (*http.Response, error) {
 		t.await(r)
 		return answer(r, http.StatusInternalServerError, map[string]any{"code": server.CodeUnknown, "detail": "no answer came: " + err.Error()}), nil
 	}
-	if err == nil && resp.StatusCode == http.StatusOK && r.Method != http.MethodGet { // what most frameworks say by themselves
+	if err == nil && resp.StatusCode == http.StatusOK && r.Method != http.MethodGet { // most frameworks answer 200 by default
 		resp.StatusCode = http.StatusNoContent
 	}
 	return resp, err
 }
 
-// translate adds to an answer that is not a success what step 03's client wants to know.
+// translate gives an unsuccessful answer the Problem body that step 03's client expects.
 func (t *translator) translate(r *http.Request, resp *http.Response, once bool) (*http.Response, error) {
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
@@ -116,9 +117,9 @@ func (t *translator) translate(r *http.Request, resp *http.Response, once bool) 
 		return t.RoundTrip(r)
 	}
 	var p server.Problem
-	_ = json.Unmarshal(body, &p) // if it is none, the code stays empty
+	_ = json.Unmarshal(body, &p) // if the body is not a Problem, the code stays empty
 	switch {
-	case status < 400: // it knows who leads; we ask the next node
+	case status < 400: // a redirect to the leader; we try the next node instead
 		status, p.Code = http.StatusServiceUnavailable, server.CodeOverloaded
 	case p.Code != "":
 	case once && codes[status] == "" && status >= 500:
@@ -129,14 +130,14 @@ func (t *translator) translate(r *http.Request, resp *http.Response, once bool) 
 	if v, err := server.ParseETag(resp.Header.Get("ETag")); err == nil {
 		p.Version = &v
 	}
-	p.Detail = cmp.Or(p.Detail, strings.TrimSpace(string(body)), meanings[status], "nothing more")
+	p.Detail = cmp.Or(p.Detail, strings.TrimSpace(string(body)), meanings[status], "no details")
 	out := answer(r, status, map[string]any{"code": p.Code, "detail": p.Detail, "version": cmp.Or(p.Version, new(kv.Version))})
 	out.Header = resp.Header
 	return out, nil
 }
 
-// await waits until the store answers again, or nobody waits any longer: a user whose write
-// is open does not ask for the next thing at once.
+// await waits until the store answers again or r's context ends. That way, a client whose
+// write has an unknown outcome does not rush on to its next request.
 func (t *translator) await(r *http.Request) {
 	for i := 0; r.Context().Err() == nil; i++ {
 		q, err := http.NewRequestWithContext(r.Context(), http.MethodGet, t.nodes[(t.at+i)%len(t.nodes)]+"/kv?limit=1", nil)
@@ -153,7 +154,7 @@ func (t *translator) await(r *http.Request) {
 	}
 }
 
-// answer is one that step 03's server might give.
+// answer builds a response such as step 03's server might give.
 func answer(r *http.Request, status int, body map[string]any) *http.Response {
 	text, _ := json.Marshal(body)
 	return &http.Response{

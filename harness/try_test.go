@@ -30,13 +30,13 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// patient is a store that asks to try again whenever its disk refuses a write.
+// patient is a store that asks its client to retry whenever its disk refuses a write.
 type patient struct{ server.Store }
 
 func (p patient) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	r, err := p.Store.Do(ctx, c)
 	if err != nil {
-		err = kv.ErrOverloaded // which is a 503
+		err = kv.ErrOverloaded // becomes a 503
 	}
 	return r, err
 }
@@ -66,8 +66,8 @@ func TestAFullStoreMayAskToTryAgain(t *testing.T) {
 	assert.Contains(t, said, "✓")
 }
 
-// What steps would look like if somebody else had written them: programs that are told
-// everything by their environment.
+// strangers makes our steps look as if somebody else had written them: programs that get
+// all their settings from the environment.
 var strangers = map[string]string{
 	"03-server":       `exec "$0" -serve -listen "127.0.0.1:$PORT"`,
 	"04-journal":      `exec "$0" -serve -listen "127.0.0.1:$PORT" -dir "$DIR/data"`,
@@ -76,7 +76,7 @@ var strangers = map[string]string{
 		exec "$0" -serve -listen "127.0.0.1:$PORT" -peer-listen "127.0.0.1:$PEER_PORT" -id "$ID" -peers "$PEERS" -dir "$DIR/data" $new`,
 }
 
-// Each question for a reader's own store is one that a step can answer.
+// Every question put to a reader's own store can be answered by one of our steps.
 func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 	root, err := real.Root(".")
 	require.NoError(t, err)
@@ -109,7 +109,7 @@ func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 	}
 }
 
-// try runs the verb, and returns what it prints.
+// try runs the verb and returns what it prints.
 func try(t *testing.T, args ...string) (status int, said string) {
 	r, w, err := os.Pipe()
 	require.NoError(t, err)
@@ -143,11 +143,11 @@ func TestAProgramThatDoesNotStartIsHeardToTheEnd(t *testing.T) {
 
 func TestTryRefusesWhatMakesNoSense(t *testing.T) {
 	for want, args := range map[string][]string{
-		"which program":            {},
-		`no program "pyhton3"`:     {"--", "pyhton3", "store.py"},
-		"-level 9: there are 5":    {"-level", "9", "--", "true"},
-		`-scenario "kil": there`:   {"-scenario", "kil", "--", "true"},
-		`-lang "cobol": there are`: {"-lang", "cobol", "--", "true"},
+		"which program":              {},
+		`no program "pyhton3"`:       {"--", "pyhton3", "store.py"},
+		"-level 9: there are 5":      {"-level", "9", "--", "true"},
+		`-scenario "kil": choose`:    {"-scenario", "kil", "--", "true"},
+		`-lang "cobol": choose from`: {"-lang", "cobol", "--", "true"},
 	} {
 		status, said := try(t, args...)
 		assert.Equal(t, exitUsage, status, want)

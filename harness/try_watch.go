@@ -12,8 +12,9 @@ import (
 	"time"
 )
 
-// watching runs something, and again whenever a file has changed that is here, or beside one that
-// the command names, until ctx ends.
+// watching calls run, and calls it again whenever a file changes, until ctx ends. It
+// watches the current folder and the folder of any file that command names by a path
+// starting with "..".
 func watching(ctx context.Context, command []string, run func() (int, error)) (int, error) {
 	folders := []string{"."}
 	for _, word := range command {
@@ -26,7 +27,7 @@ func watching(ctx context.Context, command []string, run func() (int, error)) (i
 		if status, err := run(); err != nil {
 			return status, err
 		}
-		fmt.Printf("Waiting until a file changes in %s. Ctrl-C ends it.\n\n", strings.Join(folders, " or "))
+		fmt.Printf("Waiting for a file to change in %s. Press ctrl-C to stop.\n\n", strings.Join(folders, " or "))
 		for sources(folders) == before {
 			select {
 			case <-ctx.Done():
@@ -37,7 +38,8 @@ func watching(ctx context.Context, command []string, run func() (int, error)) (i
 	}
 }
 
-// sources sums up the contents of all files in some folders, but for those that builds leave behind.
+// sources returns a checksum of the files in folders. It skips build output, hidden folders
+// and files of 1 MiB or more.
 func sources(folders []string) uint64 {
 	sum := fnv.New64a()
 	for _, folder := range folders {

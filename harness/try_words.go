@@ -15,21 +15,21 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// syncs are what languages call the function that waits until a file is on the disk.
+// syncs holds each language's name for the function that waits until a file is on the disk.
 var syncs = map[string]string{
 	"python": "os.fsync", "javascript": "fs.fsyncSync", "rust": "File::sync_all", "java": "FileChannel.force", "go": "File.Sync",
 }
 
 func languages() []string { return slices.Sorted(maps.Keys(syncs)) }
 
-// signs are the programs and the endings of files that give a language away.
+// signs are the programs and the file extensions that give a language away.
 var signs = map[string]string{
 	"python": "python", "python3": "python", ".py": "python", "node": "javascript", "npm": "javascript", "npx": "javascript", "deno": "javascript", "bun": "javascript",
 	".js": "javascript", ".mjs": "javascript", ".ts": "javascript", "cargo": "rust", ".rs": "rust", "java": "java", ".java": "java", ".jar": "java", "mvn": "java", "gradle": "java",
 	"go": "go", ".go": "go",
 }
 
-// guess returns the language of a program, by its name or that of a file, or "".
+// guess returns the language that a command's program or file names suggest, or "".
 func guess(command []string) string {
 	for _, word := range command {
 		if lang := cmp.Or(signs[filepath.Base(word)], signs[filepath.Ext(word)]); lang != "" {
@@ -42,13 +42,13 @@ func guess(command []string) string {
 	return ""
 }
 
-// hints say what is behind most violations that a checker sees: first those of one
-// scenario, then those of any.
+// hints gives the usual cause of a violation. A key is SCENARIO/CHECKER or, as a fallback
+// for any scenario, CHECKER alone.
 var hints = map[string]string{
-	"kill/durability":                 "Before the answer goes out, the write has to be in a file below DIR. If it is written there, it may still be in a buffer of your program: flush it.",
+	"kill/durability":                 "The write must be in a file under DIR before the answer goes out. If you do write it there, it may still be sitting in one of your program's buffers: flush it.",
 	"disk-full/durability":            halfAnEntry,
-	"ghost/versions":                  "After a restart, versions go on from the greatest that was ever given out. The greatest that is left in the map is not enough.",
-	"ghost/durability":                "Values are bytes, and need not be text. What comes back from your files has to be what was put, byte by byte.",
+	"ghost/versions":                  "After a restart, versions must continue from the highest ever handed out. The highest one left in the map is not enough.",
+	"ghost/durability":                "Values are bytes and need not be text. A value must come back from your files exactly as it was put, byte for byte.",
 	"forgotten-vote/versions":         vote,
 	"forgotten-vote/durability":       vote,
 	"forgotten-vote/linearizability":  vote,
@@ -58,8 +58,8 @@ var hints = map[string]string{
 	"leader-dies/durability":          majority,
 	"all-die/linearizability":         majority,
 	"all-die/durability":              majority,
-	"kill-restart/linearizability":    "What was acknowledged before the kill has to be there after it, deletes and versions included.",
-	"on-the-disk/synced":              "To write to a file is not enough: call SYNC before you answer, after a delete as after a put.",
+	"kill-restart/linearizability":    "Everything acknowledged before the kill must still be there after it, including deletes and versions.",
+	"on-the-disk/synced":              "Writing to a file is not enough: call SYNC before you answer, for deletes as well as puts.",
 	"lost-reply/linearizability":      twice,
 	"lost-reply/counter":              twice,
 	"lost-reply/sessions":             twice,
@@ -69,27 +69,27 @@ var hints = map[string]string{
 	"multi-key/bank":                  "A transaction is one change: nobody may see half of it. Check all conditions, write everything, and only then let the next request in.",
 	"contention/linearizability":      together,
 	"contention/counter":              together,
-	"rolling-restart/linearizability": "Read your files before you listen: whoever connects then must see everything.",
-	"rolling-restart/drain":           "After SIGTERM, take no new connections, answer whoever has begun, and end.",
+	"rolling-restart/linearizability": "Read your files before you listen: the very first client must see everything.",
+	"rolling-restart/drain":           "After SIGTERM, accept no new connections, answer every request that has begun, and exit.",
 	"client-paused/gap":               "One client sends slowly, and the others wait for it: serve each connection in a thread of its own, and hold no lock while you read a request.",
 	"versions":                        "There is one counter for the whole store, and every put and every delete takes the next number.",
 }
 
-// phrases are hints for words in what a checker says; they come before the others.
+// phrases are hints triggered by words in a checker's reason. They take precedence over hints.
 var phrases = []struct{ words, hint string }{
 	{"did not start again", halfAnEntry},
-	{"a node leads", "Each node was asked for PUT /kv/nobody with If-Match: \"1\", which changes nothing. Who leads says 412, and the others 503."},
-	{"must be empty", "Each start for another question gets another DIR, which is empty. Keep everything below it, and nothing elsewhere."},
+	{"a node leads", "Each node was sent PUT /kv/nobody with If-Match: \"1\", which changes nothing. The leader must answer 412, and the others 503."},
+	{"must be empty", "Each question starts your store with a new, empty DIR. Keep everything in there and nothing anywhere else."},
 }
 
 const (
-	vote        = "A node that has voted must remember it, and for whom, before it answers: write the term and the vote to a file, and call SYNC."
-	majority    = "A write is done when a majority has it on its disk: the client must not hear of it before. And nobody may come to lead who lacks it."
-	deposed     = "A leader that others have replaced does not know it. So before it answers a read, it has to hear from a majority that it still leads."
-	halfAnEntry = "A write was cut short, so a file may end with half an entry. Nobody was told that it is there: leave it out when you read the file, and cut it off before you write on. (Does your language write less than you gave it, and only return how much? Then look at that.)"
-	twice       = "The same Idempotency-Key came twice. The second time, give the answer of the first, and change nothing."
-	twiceAcross = "The same Idempotency-Key came before the kill and after it. The last answer to each session has to be in your files, too."
-	together    = "Two requests came at the same moment. Looking at the condition, taking a version and writing have to be one step, under one lock."
+	vote        = "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."
+	majority    = "A write is done when a majority of the nodes have it on disk. The client must not be told any sooner, and a node that lacks the write must never become leader."
+	deposed     = "A leader that has been replaced may not know it. So before it answers a read, it must hear from a majority that it still leads."
+	halfAnEntry = "A write was cut short, so a file may end with half an entry. That entry was never acknowledged: skip it when you read the file, and cut it off before you write more. (Can a write call in your language write only part of the data and return a count? Then check the count.)"
+	twice       = "The same Idempotency-Key came twice. The second time, repeat the first answer and change nothing."
+	twiceAcross = "The same Idempotency-Key came both before and after the kill. Each session's last answer must be in your files, too."
+	together    = "Two requests came at the same moment. Checking the condition, taking a version and writing must be one step, under one lock."
 )
 
 func (t *trial) hint(s scenario.Scenario, f check.Finding) string {
@@ -104,7 +104,7 @@ func (t *trial) hint(s scenario.Scenario, f check.Finding) string {
 	return strings.ReplaceAll(hint, "SYNC", cmp.Or(syncs[t.lang], "fsync ("+all+")"))
 }
 
-// deciding is the finding to begin with: a store that has come to its end explains most others.
+// deciding returns the finding to report. A crash comes first, because it explains most others.
 func deciding(all []check.Finding) check.Finding {
 	decides := check.All(all)
 	for _, f := range all {
@@ -115,8 +115,8 @@ func deciding(all []check.Finding) check.Finding {
 	return decides
 }
 
-// sentence is what a checker saw, for somebody who knows statuses and not our words. What
-// follows in further lines is quoted.
+// sentence puts a finding into words for somebody who knows HTTP statuses but not our
+// terms. Any lines after the first are shown verbatim.
 func sentence(f check.Finding, out scenario.Outcome) string {
 	text := strings.NewReplacer("a conflict", "a conflict (412)", "the server says: no answer came", "no answer came").Replace(f.Reason)
 	switch f.Checker {
@@ -132,7 +132,7 @@ func sentence(f check.Finding, out scenario.Outcome) string {
 	return f.Checker + ": " + text
 }
 
-// explain says what a checker saw, what is behind that most of the time, and how to go on.
+// explain describes what a checker saw, the usual cause, and what to do next.
 func (t *trial) explain(s scenario.Scenario, f check.Finding, out scenario.Outcome, file string) string {
 	told, quoted, _ := strings.Cut(sentence(f, out), "\n")
 	lines := append([]string{""}, report.Wrap(told, 74)...)
@@ -149,7 +149,7 @@ func (t *trial) explain(s scenario.Scenario, f check.Finding, out scenario.Outco
 	return strings.ReplaceAll(strings.Join(lines, "\n        ")+"\n", "\n        \n", "\n\n")
 }
 
-// near returns a path as one would type it here.
+// near returns path as you would type it in the current directory.
 func near(path string) string {
 	here, err := filepath.Abs(".")
 	if short, wrong := filepath.Rel(here, path); err == nil && wrong == nil {
@@ -158,7 +158,7 @@ func near(path string) string {
 	return path
 }
 
-// harness is how this program was started.
+// harness returns the command that started this program.
 func harness() string {
 	if strings.Contains(os.Args[0], "go-build") {
 		return "go run ./harness"
@@ -166,7 +166,7 @@ func harness() string {
 	return os.Args[0]
 }
 
-// again is the command that asks one question again.
+// again returns the command that repeats one scenario.
 func (t *trial) again(s scenario.Scenario) string {
 	words := []string{harness() + " try"}
 	if t.cluster {

@@ -1,17 +1,17 @@
-// An empty store, to begin with. By hand: PORT=7000 java Store.java
+// An empty store to start from. To run it by hand: PORT=7000 java Store.java
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;
 
 class Store {
     public static void main(String[] args) throws Exception {
-        System.setProperty("sun.net.httpserver.nodelay", "true"); // or else each value takes 40 ms
+        System.setProperty("sun.net.httpserver.nodelay", "true"); // otherwise each value takes 40 ms
         int port = Integer.parseInt(System.getenv("PORT"));
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         server.createContext("/", exchange -> { // getRequestURI() is /kv/seats
-            byte[] value = exchange.getRequestBody().readAllBytes(); // of a PUT
+            byte[] value = exchange.getRequestBody().readAllBytes(); // the body of a PUT
             boolean get = exchange.getRequestMethod().equals("GET");
-            exchange.sendResponseHeaders(get ? 404 : 501, -1); // -1: no body
+            exchange.sendResponseHeaders(get ? 404 : 501, -1); // -1 means no body
             exchange.close();
         });
         server.setExecutor(Executors.newCachedThreadPool());

@@ -1,10 +1,10 @@
-// An empty store, to begin with. By hand: PORT=7000 node store.js
+// An empty store to start from. To run it by hand: PORT=7000 node store.js
 const http = require("http");
 
 http.createServer((req, res) => {
   const chunks = [];
   req.on("data", (chunk) => chunks.push(chunk)).on("end", () => {
-    const value = Buffer.concat(chunks); // of a PUT
+    const value = Buffer.concat(chunks); // the body of a PUT
     if (req.method === "GET") { // req.url is /kv/seats
       res.writeHead(404).end();
     } else {

@@ -1,11 +1,11 @@
-"""An empty store, to begin with. By hand: PORT=7000 python3 store.py"""
+"""An empty store to start from. To run it by hand: PORT=7000 python3 store.py"""
 import os
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 
 class Store(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"   # connections stay open
-    disable_nagle_algorithm = True  # or else each value takes 40 ms
+    disable_nagle_algorithm = True  # otherwise each value takes 40 ms
 
     def do_GET(self):  # self.path is /kv/seats
         self.answer(404)
@@ -24,7 +24,7 @@ class Store(BaseHTTPRequestHandler):
         self.wfile.write(value)
 
     def log_message(self, *args):
-        pass  # a line for each request would hide what goes wrong
+        pass  # a line per request would bury the errors
 
 
 ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Store).serve_forever()

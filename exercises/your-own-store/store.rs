@@ -1,9 +1,9 @@
-// An empty store, to begin with. By hand: rustc -O store.rs && PORT=7000 ./store
+// An empty store to start from. To run it by hand: rustc -O store.rs && PORT=7000 ./store
 #![allow(unused_variables)] // until you use them
 use std::io::{BufRead, BufReader, Read, Result, Write};
 use std::net::{TcpListener, TcpStream};
 
-type Answer = (u16, Option<u64>, Vec<u8>); // status, version if there is one, and value
+type Answer = (u16, Option<u64>, Vec<u8>); // status, version (if any), value
 
 fn answer(method: &str, path: &str, headers: &[(String, String)], value: &[u8]) -> Answer {
     match method {
@@ -24,7 +24,7 @@ fn serve(mut conn: TcpStream) -> Result<()> {
         if name == "content-length" {
             length = text.parse().unwrap_or(0);
         }
-        headers.push((name, text)); // names are in small letters
+        headers.push((name, text)); // names are in lower case
     }
     let mut value = vec![0; length];
     input.read_exact(&mut value)?;

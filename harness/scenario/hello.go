@@ -27,14 +27,14 @@ func hello() Scenario {
 	}
 }
 
-// ask is a request as one would type it.
+// ask is a request as you would type it for curl.
 type ask struct {
 	method, path string
 	body         string
-	header       string // one more
+	header       string // one extra header, or ""
 }
 
-// String is the command that asks for it, where the store listens at port 7000.
+// String returns the curl command for q, assuming that the store listens on port 7000.
 func (q ask) String() string {
 	line := "curl -i"
 	if q.method != http.MethodGet {
@@ -50,7 +50,7 @@ func (q ask) String() string {
 	return line
 }
 
-// Quoted is Word, but returns only the beginning of a long one.
+// Quoted is like Word, but shortens a long word to its beginning.
 func Quoted(word string) string {
 	if len(word) > 200 {
 		return Word(word[:40]+"…") + fmt.Sprintf(" (%d bytes)", len(word))
@@ -58,7 +58,7 @@ func Quoted(word string) string {
 	return Word(word)
 }
 
-// Word returns a word as a shell wants it.
+// Word quotes word for a shell, if it needs quoting.
 func Word(word string) string {
 	if !utf8.ValidString(word) {
 		return "$'" + strings.Trim(strconv.Quote(word), `"`) + "'"
@@ -69,7 +69,7 @@ func Word(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// plainly are the characters that mean nothing to a shell.
+// plainly holds the characters that have no special meaning in a shell.
 const plainly = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,+@%"
 
 // reply is what came back: an answer, or an error that says why there is none.
@@ -82,7 +82,7 @@ type reply struct {
 // ok reports whether the server did what it was asked.
 func (a reply) ok() bool { return a.err == nil && a.StatusCode < 300 }
 
-// String tells a reply in a line.
+// String describes the reply in one line.
 func (a reply) String() string {
 	if a.err != nil {
 		return "nothing: " + a.err.Error()
@@ -118,12 +118,12 @@ func (r *Run) send(limit time.Duration, q ask, addr string) reply {
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if errors.Is(err, context.DeadlineExceeded) && resp.ContentLength < 0 && resp.TransferEncoding == nil {
-		err = fmt.Errorf("%s came, and no end of it; an answer needs a Content-Length, or the server has to close the connection after it", resp.Status)
+		err = fmt.Errorf("the answer began with %s but never ended; it needs a Content-Length, or the server must close the connection after it", resp.Status)
 	}
 	return reply{resp, string(body), err}
 }
 
-// inWords says what an error of the HTTP client means for somebody who writes a server.
+// inWords rewords an error from the HTTP client for somebody who is writing a server.
 func inWords(err error) error {
 	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err
@@ -132,19 +132,21 @@ func inWords(err error) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded)
 	case errors.Is(err, io.EOF), strings.Contains(err.Error(), "connection reset"), strings.Contains(err.Error(), "closed idle"):
-		return errors.New("the connection was closed before an answer came (who means to close it says Connection: close in the answer before)")
+		return errors.New("the connection was closed before an answer came (a server that means to close it must say Connection: close in the previous answer)")
 	}
 	return err
 }
 
-// greeting is a question, and what is wrong with an answer: what it has to be, or nothing.
+// greeting is a question and a check of its answer. wrong returns the expected answer, or ""
+// if the actual one is right.
 type greeting struct {
 	ask
 	wrong func(reply) string
 }
 
-// polite asks one thing after the other, as somebody might with curl, and ends with the first
-// answer that is wrong. It reports whether there was none.
+// polite asks one question after another, as somebody might with curl, and stops at the
+// first wrong answer. Between sets of questions it kills and restarts the store. It reports
+// whether all the answers were right.
 func (r *Run) polite(checker string, questions ...func(*guest) []greeting) (ok bool) {
 	g := &guest{}
 	for i, some := range questions {
@@ -162,13 +164,13 @@ func (r *Run) polite(checker string, questions ...func(*guest) []greeting) (ok b
 	return true
 }
 
-// question asks one, and reports whether the answer is right.
+// question asks q and reports whether the answer is right.
 func (r *Run) question(checker string, g *guest, q greeting) bool {
 	s := r.theServer()
 	known := strings.NewReplacer("OLD", g.old, "LAST", g.last, "NOW", strings.Trim(g.last, `"`), "SESSION", g.session)
 	q.header, q.body = known.Replace(q.header), known.Replace(q.body)
 	var a reply
-	r.within(patience, "", func() bool { // 503 means that it has not happened: a store may need a moment after it has started
+	r.within(patience, "", func() bool { // a store may need a moment after starting, and a 503 is safe to retry
 		a = r.curl(q.ask, s.addr)
 		return a.err != nil || a.StatusCode != http.StatusServiceUnavailable
 	})
@@ -179,16 +181,16 @@ func (r *Run) question(checker string, g *guest, q greeting) bool {
 	if wrong == "" {
 		return true
 	}
-	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nhas to be:  %s", q.ask, a, wrong)
+	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.ask, a, wrong)
 	if a.err != nil {
-		r.idle(200 * time.Millisecond) // it may be about to say why, or to end
+		r.idle(200 * time.Millisecond) // it may be about to say why, or to exit
 		text += lastWords(s.server)
 	}
 	r.saw(history.Event{Node: checker, Late: errors.Is(a.err, context.DeadlineExceeded)}, false, "%s", text)
 	return false
 }
 
-// guest remembers the last two versions that it was told, with their quotes, and its session.
+// guest remembers the last two versions it was given, with their quotes, and its session.
 type guest struct{ old, last, session string }
 
 func (g *guest) questions() []greeting {
@@ -199,7 +201,7 @@ func (g *guest) questions() []greeting {
 			if a.StatusCode == 404 {
 				return ""
 			}
-			return "404 Not Found: nobody has written anything, and DIR is another one each time, and empty"
+			return "404 Not Found: nobody has written anything, and each run gets a new, empty DIR"
 		}},
 		{ask{"PUT", seats, "40", ""}, g.done},
 		{ask{"GET", seats, "", ""}, g.holds("40")},
@@ -224,7 +226,7 @@ func (g *guest) questions() []greeting {
 	}
 }
 
-// is wants one of some statuses; the first is what the protocol says.
+// is accepts any of the statuses in want. The first is the one in the protocol.
 func is(want ...int) func(reply) string {
 	return func(a reply) string {
 		if slices.Contains(want, a.StatusCode) {
@@ -236,7 +238,7 @@ func is(want ...int) func(reply) string {
 
 var etag = regexp.MustCompile(`^"[1-9][0-9]*"$`)
 
-// done wants a write to have the next version.
+// done expects a successful write with a higher version than the last.
 func (g *guest) done(a reply) string {
 	const asked = "204 No Content, and the version in quotes, such as ETag: "
 	tag := a.Header.Get("ETag")
@@ -246,36 +248,36 @@ func (g *guest) done(a reply) string {
 	case is(204, 200, 201)(a) != "" || !etag.MatchString(tag):
 		return fmt.Sprintf(`%s"%d"`, asked, before+1)
 	case now <= before:
-		return fmt.Sprintf(`%s"%d", because the change before this one had version %d. There is one counter for the whole store`, asked, before+1, before)
+		return fmt.Sprintf(`%s"%d", because the previous change had version %d. There is one counter for the whole store`, asked, before+1, before)
 	}
 	g.old, g.last = g.last, tag
 	return ""
 }
 
-// holds wants a value, at the last version.
+// holds expects value, at the last version.
 func (g *guest) holds(value string) func(reply) string {
 	return func(a reply) string {
 		if a.StatusCode == 200 && a.body == value && a.Header.Get("ETag") == g.last {
 			return ""
 		}
-		text := fmt.Sprintf("200 OK, ETag: %s, as the PUT was told, and the body %s", g.last, brief(value))
+		text := fmt.Sprintf("200 OK, ETag: %s, as in the answer to the PUT, and the body %s", g.last, brief(value))
 		if len(a.body) != len(value) {
-			text += fmt.Sprintf("; that is %d bytes, and not %d", len(value), len(a.body))
+			text += fmt.Sprintf("; that is %d bytes, not %d", len(value), len(a.body))
 		}
 		return text
 	}
 }
 
-// conflict wants the condition to be refused.
+// conflict expects a refusal because the condition does not hold.
 func (g *guest) conflict(a reply) string {
 	v := strings.Trim(g.last, `"`)
 	if a.StatusCode == 412 && (a.Header.Get("ETag") == g.last || strings.Contains(a.body, `"version":`+v)) {
 		return ""
 	}
-	return fmt.Sprintf("412 Precondition Failed, ETag: %s, which is where the key is now; and nothing may change", g.last)
+	return fmt.Sprintf("412 Precondition Failed, ETag: %s, which is the key's current version; and nothing may change", g.last)
 }
 
-// lists wants a page of one item.
+// lists expects a page with one item.
 func (g *guest) lists(key, value string, more bool) func(reply) string {
 	return func(a reply) string {
 		want := fmt.Sprintf(`{"items":[{"key":"%s","value":"%s","version":%s}],"more":%v}`, key, value, strings.Trim(g.last, `"`), more)

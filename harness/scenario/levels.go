@@ -13,21 +13,21 @@ import (
 	"zeyrho/harness/real"
 )
 
-// The columns of a reader's own store, which are not in the matrix: one server, and three
-// nodes. They stand beside the steps that promise the same.
+// The columns for a reader's own store: one server, and three nodes. They are not in the
+// matrix. Each takes its number from the step that makes the same promises.
 const (
 	YourServer = "04-yours"
 	YourNodes  = "07-yours"
 )
 
-// Level is what a store may promise that somebody else has written. Each of its scenarios has
+// Level is a set of promises that somebody else's store may keep. Each of its scenarios has
 // one cell.
 type Level struct {
 	Name      string
 	Scenarios []Scenario
 }
 
-// Levels returns the levels of one server, or those of three nodes, the easiest first.
+// Levels returns the levels for one server or, with cluster, for three nodes, easiest first.
 func Levels(cluster bool) []Level {
 	if cluster {
 		return []Level{
@@ -39,14 +39,14 @@ func Levels(cluster bool) []Level {
 	kill.Name = "kill"
 	return []Level{
 		{"a map", plain(on(YourServer, hello(), wordless(baseline()), from(contention(), "03")))},
-		{"it keeps what it says", plain(on(YourServer, kill, from(killRestart(), "04"), ghost(), onTheDisk(), diskFull()))},
+		{"it keeps its word", plain(on(YourServer, kill, from(killRestart(), "04"), ghost(), onTheDisk(), diskFull()))},
 		{"it does nothing twice", on(YourServer, ifThereIs("/sessions", begins("numbers", from(lostReply(), "03"), (*guest).numbered)), ifThereIs("/sessions", from(lostReplyAndKill(), "04")))},
 		{"several keys at once", on(YourServer, ifThereIs("/txn", begins("txns", transfersAtOnce(), (*guest).transacted, (*guest).kept)))},
 		{"it has manners", on(YourServer, from(clientPaused(), "03"), from(rollingRestart(), "04"))},
 	}
 }
 
-// on puts the cells of scenarios into a column, where all have to pass.
+// on puts the cells of scenarios into a column, where all of them must pass.
 func on(column string, all ...Scenario) []Scenario {
 	for _, s := range all {
 		c := s.Cells[0]
@@ -55,7 +55,7 @@ func on(column string, all ...Scenario) []Scenario {
 	return all
 }
 
-// plain lets nobody ask twice, so that what is wrong with retries shows at a level of its own.
+// plain turns off retries of writes, so that mistakes with retries show up at their own level.
 func plain(all []Scenario) []Scenario {
 	for _, s := range all {
 		s.Cells[0].Plain = true
@@ -63,21 +63,22 @@ func plain(all []Scenario) []Scenario {
 	return all
 }
 
-// from returns a scenario with the one cell that asks what it asks of a step.
+// from returns s with only one cell: the real-world cell of the given column.
 func from(s Scenario, column string) Scenario {
 	c, _ := s.Cell(column, Real)
 	s.Cells = []Cell{c}
 	return s
 }
 
-// wordless asks for no key with a slash: many frameworks take %2F for one, or refuse it.
+// wordless avoids keys with a slash: many frameworks take %2F for a slash, or refuse it.
 func wordless(baseline Scenario) Scenario {
 	s := from(baseline, "03")
 	s.Cells[0].Run = func(r *Run) { alone(r, "kä&6") }
 	return s
 }
 
-// WithLevels adds the cells of the levels to scenarios, and scenarios that have no others.
+// WithLevels adds the levels' cells to the scenarios in all, and appends the scenarios that
+// exist only in the levels.
 func WithLevels(all []Scenario) []Scenario {
 	for _, l := range slices.Concat(Levels(false), Levels(true)) {
 		for _, s := range l.Scenarios {
@@ -96,11 +97,11 @@ func Lacks(status int) bool {
 	return status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
 }
 
-// Absent is the kind of the event that says what a store does not have, so that nothing was
-// asked of it.
+// Absent is the kind of event that names a feature the store lacks. The scenario was
+// skipped.
 const Absent = "absent"
 
-// ifThereIs asks a store only what it has a path for.
+// ifThereIs makes s run only if the store has something at path.
 func ifThereIs(path string, s Scenario) Scenario {
 	run := s.Cells[0].Run
 	s.Cells[0].Run = func(r *Run) {
@@ -114,8 +115,8 @@ func ifThereIs(path string, s Scenario) Scenario {
 	return s
 }
 
-// transfersAtOnce moves money with POST /txn, on the condition that both accounts are as they
-// were seen.
+// transfersAtOnce moves money with POST /txn, on condition that neither account has changed
+// since it was read.
 func transfersAtOnce() Scenario {
 	s := from(multiKey(), "03")
 	s.Cells[0].Checkers = with([]check.Checker{check.Witness("txn")}, s.Cells[0].Checkers...)
@@ -143,7 +144,7 @@ func (w *worker) atOnce(from, to string, amount int) {
 		said.Status = history.Done
 	case got.StatusCode != http.StatusPreconditionFailed:
 		said.Outcome, said.Status, said.Error = history.Unknown, "", got.String()
-		w.r.expect("txn", false, "asked:      %s\nanswered:   %s\nhas to be:  200 OK, and the body {\"version\":%d}; or 412 if a key is at another version", q, got, max(a.Version, b.Version)+1)
+		w.r.expect("txn", false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
 	}
 	if said.Status != history.Done {
 		said.Version = 0
@@ -151,11 +152,12 @@ func (w *worker) atOnce(from, to string, amount int) {
 	call.End(said)
 }
 
-// ghost kills the store when the last thing that happened was a delete: its version is in no
-// value that is left, and must not be given out again. One value is no text.
+// ghost kills the store right after a delete. No remaining value carries the delete's
+// version, yet that version must not be handed out again. One of the values is not valid
+// text.
 func ghost() Scenario {
 	return Scenario{
-		Name: "ghost", Question: "The last change before kill -9 was a delete: does the next write get a version that nobody had before?",
+		Name: "ghost", Question: "The last change before kill -9 was a delete: does the next write get a version that has never been used?",
 		Cells: []Cell{{Checkers: []check.Checker{undisturbed, check.Durable, check.Versions, check.Coverage(check.Need{OK: 15, Faults: []string{"kill -9"}})}, Run: func(r *Run) {
 			for i := range 3 {
 				r.load("warm-up", 1, func(w *worker) {
@@ -172,14 +174,15 @@ func ghost() Scenario {
 	}
 }
 
-// onTheDisk looks into DIR while nobody writes: what was acknowledged must not be in the
-// memory of the operating system alone. A kill cannot show that, for it outlives the process.
+// onTheDisk looks into DIR while nobody is writing: an acknowledged write must not live
+// only in the operating system's memory. A kill cannot show that, because the operating
+// system outlives the process.
 func onTheDisk() Scenario {
 	return Scenario{
 		Name: "on-the-disk", Question: "The power may fail right after an answer: is the change on the disk by then?",
 		Cells: []Cell{{Checkers: []check.Checker{undisturbed, check.Witness("synced")}, Run: func(r *Run) {
 			if !real.TellsDirty(r.theServer().dir) {
-				r.must(errors.New("this system does not say what is on its disk: that takes Linux 6.5, and files that are on a disk and not in memory"))
+				r.must(errors.New("this system cannot tell what is on its disk: that needs Linux 6.5 or later, and files on a real disk rather than in memory"))
 			}
 			r.load("warm-up", 1, func(w *worker) {
 				for range 5 {
@@ -192,11 +195,11 @@ func onTheDisk() Scenario {
 	}
 }
 
-// synced makes a change, and looks whether one of the files that it has changed is on the disk
-// as a whole.
+// synced makes a change and checks whether one of the changed files is entirely on the
+// disk.
 func (w *worker) synced(op history.Op) {
 	dir := w.r.theServer().dir
-	w.r.idle(30 * time.Millisecond) // the clock of a file system is coarse
+	w.r.idle(30 * time.Millisecond) // a file system's clock is coarse
 	before := time.Now()
 	if w.do(op).Outcome != history.OK {
 		return
@@ -206,17 +209,17 @@ func (w *worker) synced(op history.Op) {
 	case len(clean) > 0:
 		w.r.expect("synced", true, "as promised")
 	case len(dirty) > 0:
-		w.r.expect("synced", false, "a %s was acknowledged, and what it changed in %s is not on the disk yet: if the power fails now, it is gone", op.Kind, strings.Join(dirty, ", "))
+		w.r.expect("synced", false, "a %s was acknowledged, but what it changed in %s is not on the disk yet: if the power fails now, it is gone", op.Kind, strings.Join(dirty, ", "))
 	default:
-		w.r.expect("synced", false, "a %s was acknowledged, and no file in DIR has changed", op.Kind)
+		w.r.expect("synced", false, "a %s was acknowledged, but no file in DIR has changed", op.Kind)
 	}
 }
 
-// diskFull lets the disk be full in the middle of a write, which leaves half of it there. The
-// store may end over that. With more room it has to start again.
+// diskFull fills the disk in the middle of a write, leaving half of the write behind. The
+// store may exit because of that, but it must start again once there is space.
 func diskFull() Scenario {
 	return Scenario{
-		Name: "disk-full", Question: "The disk is full in the middle of a write: does the store start again, and keep what it is told then?",
+		Name: "disk-full", Question: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
 		Cells: []Cell{{Run: fullDisk, Checkers: []check.Checker{
 			undisturbed, check.Durable, check.Versions, living(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
 		}}},

@@ -23,24 +23,24 @@ import (
 	"zeyrho/harness/real"
 )
 
-// yours is the maker of a store that somebody else has written, in any language. Its program
-// is told by its environment where to listen (PORT) and where to keep things (DIR), and speaks
-// the protocol of docs/your-own-store.md.
+// yours is the maker of a store that somebody else has written, in any language. The
+// program learns from its environment where to listen (PORT) and where to keep its files
+// (DIR). It speaks the protocol of docs/your-own-store.md.
 type yours struct {
 	Yours
 	first sync.Once
-	apart bool // nodes hear each other at a port of their own
+	apart bool // true if the nodes listen for each other on a separate port
 
 	mu    sync.Mutex
-	start time.Duration // that it takes to start, by all starts so far, the last ones above all; 0: there was none
+	start time.Duration // how long a start takes, as a moving average; 0 until the first start
 }
 
-// Yours says how a store is judged that somebody else has written.
+// Yours describes how to run and judge a store that somebody else has written.
 type Yours struct {
-	Command []string     // starts it
+	Command []string     // starts the store
 	Client  []string     // starts a shell for it
-	Dir     string       // for its files; those of a run that breaks a promise stay there
-	Tell    func(string) // is told what takes long, and "" when it is over
+	Dir     string       // holds its files, which are kept if a run does not pass
+	Tell    func(string) // called with a message during a long wait, and with "" afterwards
 }
 
 // NewLab returns a lab for the store. Close it when done.
@@ -48,8 +48,8 @@ func (y Yours) NewLab() *Lab {
 	return &Lab{maker: &yours{Yours: y}, size: Thorough, dir: y.Dir, cpu: new(atomic.Int64)}
 }
 
-// server starts it at another port each time: nobody has to know how to take over one of
-// which the system still remembers something.
+// server uses a new port for every start, so that the store need not know how to reuse a
+// port that the system still remembers.
 func (y *yours) server(s *oneServer, _ string, _ []string) real.Spec {
 	s.r.must(os.MkdirAll(s.dir, 0o755))
 	s.addr = s.r.freePort()
@@ -61,8 +61,8 @@ func (y *yours) server(s *oneServer, _ string, _ []string) real.Spec {
 	return real.Spec{Name: s.name, Path: y.Command[0], Args: y.Command[1:], Env: append(env, s.place...)}
 }
 
-// freePort returns an address on loopback where nobody listens, with a port that the system
-// does not give to connections by itself.
+// freePort returns a loopback address where nobody listens. Its port is outside the range
+// that the system hands out to outgoing connections.
 func (r *Run) freePort() string {
 	for {
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000)))
@@ -81,7 +81,7 @@ const longest = 10 * time.Minute
 
 func (y *yours) ready(s *oneServer) {
 	took := y.listens(s)
-	if y.slack() == 0 && took > 3*time.Second { // perhaps it was compiled; the others go by the second start
+	if y.slack() == 0 && took > 3*time.Second { // perhaps it was being compiled, so time a second start instead
 		s.kill()
 		s.begin("")
 		took = y.listens(s)
@@ -93,15 +93,15 @@ func (y *yours) ready(s *oneServer) {
 	if s.place != nil {
 		y.door(s)
 	}
-	go func(p *real.Process) { // nobody waits for a store that has ended
+	go func(p *real.Process) { // do not keep waiting for a store that has exited
 		if _, err := p.Wait(s.r.ctx); err == nil && y.crashed(s.r, p) != "" {
 			s.r.giveUp(errLost)
 		}
 	}(s.server)
 }
 
-// door finds out where a node hears the others: at its PEER_PORT, if the first one that ever
-// started has listened there soon, or else at its PORT.
+// door finds out where a node listens for the others. If the very first node opened its
+// PEER_PORT soon after starting, it is PEER_PORT; otherwise it is PORT.
 func (y *yours) door(s *oneServer) {
 	opens := func(limit time.Duration) bool {
 		return s.r.within(limit, "", func() bool { return accepts(s.peers) }) == nil
@@ -112,11 +112,12 @@ func (y *yours) door(s *oneServer) {
 	}
 }
 
-// started is the name of the sample that says how many seconds a start has taken.
+// started is the name of the sample that records how many seconds a start took.
 const started = "start"
 
-// listens waits until the store takes connections, and returns how long that took. One that
-// ends before, or never does, has broken a promise: most often it cannot read what it has written.
+// listens waits until the store accepts connections and returns how long that took. A store
+// that exits first, or never listens, has broken a promise. Most often it cannot read its
+// own files.
 func (y *yours) listens(s *oneServer) time.Duration {
 	limit, what := longest, "starting your store…"
 	if y.slack() > 0 {
@@ -124,7 +125,7 @@ func (y *yours) listens(s *oneServer) time.Duration {
 	}
 	telling := time.AfterFunc(time.Second, func() { y.Tell(what) })
 	asking := time.AfterFunc(10*time.Second, func() {
-		y.Tell(Unheard + portOf(s.addr) + " yet. Does your program listen at the PORT in its environment?")
+		y.Tell(Unheard + portOf(s.addr) + " yet. Does your program listen on the PORT in its environment?")
 	})
 	defer func() {
 		telling.Stop()
@@ -141,26 +142,27 @@ func (y *yours) listens(s *oneServer) time.Duration {
 	case s.server.Ended():
 		s.r.lost(s, "did not start%s: it %v%s", again, s.server.Exit(), lastWords(s.server))
 	case err != nil:
-		s.r.lost(s, "did not start%s: nobody listens at 127.0.0.1:%s, which is its PORT, after %v%s", again, portOf(s.addr), limit.Round(time.Second), lastWords(s.server))
+		s.r.lost(s, "did not start%s: nobody is listening at 127.0.0.1:%s, which is its PORT, after %v%s", again, portOf(s.addr), limit.Round(time.Second), lastWords(s.server))
 	}
 	return time.Since(s.began)
 }
 
-// lost ends the run, because there is no store any more.
+// lost ends the run because the store is gone.
 func (r *Run) lost(s *oneServer, format string, args ...any) {
-	s.server.MayEnd = true // it is said here
+	s.server.MayEnd = true // the exit is reported here, not a second time
 	r.rec.Event(history.Event{Kind: "crash", Node: s.name, Text: fmt.Sprintf(format, args...)})
 	r.giveUp(errLost)
 	runtime.Goexit()
 }
 
-var errLost = errors.New("there is no store any more")
+var errLost = errors.New("the store is gone")
 
-// Unheard is how Yours.Tell is told that a store does not listen.
-const Unheard = "Nobody listens at 127.0.0.1:"
+// Unheard begins the message that Yours.Tell gets when a store is not listening.
+const Unheard = "Nobody is listening at 127.0.0.1:"
 
-// greets reports whether somebody takes connections at an address. It asks for something, and
-// somebody waits for the answer: some servers take it badly if nobody says anything, or hangs up.
+// greets reports whether anything accepts connections at addr. It also sends a request and
+// reads the answer in the background, because some servers take it badly if a client says
+// nothing or hangs up.
 func greets(addr string) bool {
 	c, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -181,12 +183,12 @@ func (y *yours) crashed(_ *Run, p *real.Process) string {
 	if p.Asked() || p.MayEnd || isClient(p) {
 		return ""
 	}
-	return fmt.Sprintf("%v, and nobody had told it to%s", p.Exit(), lastWords(p))
+	return fmt.Sprintf("%v, although nobody had told it to%s", p.Exit(), lastWords(p))
 }
 
 func isClient(p *real.Process) bool { return strings.HasPrefix(p.Name, "client ") }
 
-// fault blames the store for what does not happen in time.
+// fault blames the store for anything that does not happen in time.
 func (y *yours) fault(err error) string {
 	switch {
 	case errors.Is(err, errLost): // the crash is what counts
@@ -199,11 +201,11 @@ func (y *yours) fault(err error) string {
 	return "trouble"
 }
 
-// lastWords are the last lines that a program wrote, for the end of a sentence.
+// lastWords returns the last lines a program wrote, formatted to end a sentence.
 func lastWords(p *real.Process) string {
 	said := cmp.Or(strings.TrimSpace(p.Stderr()), strings.TrimSpace(p.Stdout()))
 	lines := slices.DeleteFunc(strings.Split(said, "\n"), func(line string) bool {
-		return line == "" || strings.Contains(line, " HTTP/1.") // many servers list their requests
+		return line == "" || strings.Contains(line, " HTTP/1.") // many servers log their requests
 	})
 	if len(lines) == 0 {
 		return ""
@@ -211,13 +213,13 @@ func lastWords(p *real.Process) string {
 	return "; its last words:\n" + strings.Join(lines[max(0, len(lines)-10):], "\n")
 }
 
-// stopped does not ask how the program ended: some parents, and Java, have their own ideas.
+// stopped ignores the exit status: some launchers, and Java, have their own ideas about it.
 func (y *yours) stopped(s *oneServer) {
 	_, err := s.r.ended(s.server)
-	s.r.inTime("drain", err == nil, "your store was asked to stop, and everybody had an answer; then it has to end%s", orNothing(err))
+	s.r.inTime("drain", err == nil, "your store was asked to stop, and every request has been answered, so it must exit%s", orNothing(err))
 }
 
-// shell lets a client that knows several nodes know all of them, for none has to say who leads.
+// shell gives a client with several addresses all of them, since no node has to say who leads.
 func (y *yours) shell(w *worker, address string, _ ...string) real.Spec {
 	if c, ok := w.r.sys.(*cluster); ok && strings.Contains(address, ",") {
 		for _, p := range c.fronts {
@@ -231,7 +233,7 @@ func (y *yours) shell(w *worker, address string, _ ...string) real.Spec {
 	return real.Spec{Name: w.name(), Path: y.Client[0], Args: args}
 }
 
-// leave keeps the files of a store that has broken a promise, and what it said.
+// leave keeps the store's files and its output, unless the run passed.
 func (y *yours) leave(r *Run) (said string) {
 	if check.All(r.judged).Verdict == check.Pass {
 		os.RemoveAll(r.dir)
@@ -256,10 +258,10 @@ func (y *yours) budget() time.Duration {
 	return time.Minute + 20*y.slack()
 }
 
-// done has what most frameworks say if nobody says anything, too.
+// done also accepts the statuses that most frameworks send by default.
 func (y *yours) done() []int { return []int{http.StatusNoContent, http.StatusOK, http.StatusCreated} }
 
-// slack is twice what a start takes: the next one may take longer.
+// slack is twice the usual time for a start, since the next start may take longer.
 func (y *yours) slack() time.Duration {
 	y.mu.Lock()
 	defer y.mu.Unlock()
@@ -274,8 +276,8 @@ func (y *yours) place(c *cluster, i int) []string {
 	return []string{fmt.Sprintf("ID=%d", i), "PEERS=" + strings.Join(peers, ",")}
 }
 
-// reign asks a node for a change that cannot happen, since its condition never holds: who
-// leads says 412, and the others 503, or where to go.
+// reign asks a node for a change that cannot happen, since its condition never holds. The
+// leader answers 412; the others answer 503 or redirect.
 func (y *yours) reign(c *cluster, i int) int {
 	a := c.r.curl(ask{method: http.MethodPut, path: "/kv/nobody", body: "x", header: `If-Match: "1"`}, c.node(i).addr)
 	if a.err == nil && a.StatusCode == http.StatusPreconditionFailed {
@@ -284,7 +286,7 @@ func (y *yours) reign(c *cluster, i int) int {
 	return 0
 }
 
-// counts has nobody to ask.
+// counts assumes that all nodes count, since there is no way to ask.
 func (y *yours) counts(*cluster, int) int { return nodes }
 
 func (y *yours) settle(c *cluster) { c.find() }
