@@ -8,11 +8,10 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Answer looks a request up. It is fresh if it has to be applied, and then recorded.
-// Otherwise the result and the error are the answer to it, and the error, if there is one,
-// wraps kv.ErrUnknown or ErrReused.
+// Answer looks up a request. If it is fresh, the caller must apply it and then call Record.
+// Otherwise r and err are its answer, and a non-nil err wraps kv.ErrUnknown or ErrReused.
 //
-// EXERCISE 3.1: this one looks who is asking, and takes whatever they ask for a new wish.
+// EXERCISE 3.1: this version checks who is asking, but takes every request for a new one.
 func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
 	if t.slots[id.Session] == nil {
 		return kv.Result{}, false, fmt.Errorf("request %s: %w", id, ErrForgotten)
@@ -20,11 +19,11 @@ func (t *Table) Answer(id Identity) (r kv.Result, fresh bool, err error) {
 	return kv.Result{}, true, nil
 }
 
-// Record keeps the result of a fresh request; the zero Result says that nobody knows it. A
-// request that is not fresh (its session was forgotten while it was being applied) leaves
-// the table as it is.
+// Record keeps the result of a fresh request; the zero Result means that nobody knows the
+// outcome. If the request is no longer fresh, because its session was forgotten while it
+// was being applied, Record does nothing.
 //
-// This one keeps nothing. It only notes that the session was not still.
+// This version keeps nothing. It only notes that the session was active.
 func (t *Table) Record(id Identity, r kv.Result) {
 	if at := t.slots[id.Session]; at != nil {
 		t.order.MoveToBack(at)

@@ -6,8 +6,8 @@ import "context"
 
 // try sends the command once, in a session.
 //
-// EXERCISE 3.2: this one knows a yes and a no. When it hears nothing, and the tries are used
-// up, the caller is told that nothing has happened.
+// EXERCISE 3.2: this version knows only yes and no. If it hears nothing and the tries run
+// out, the caller is told that nothing has happened.
 func (w *write) try(ctx context.Context) error {
 	if err := w.identify(ctx); err != nil {
 		return err

@@ -25,7 +25,7 @@ func (w *write) try(ctx context.Context) error {
 	}
 	forgotten := a.problem.Code == server.CodeForgotten
 	if a.sends < 2 && (forgotten || !mayHaveHappened(a.problem.Code)) {
-		w.maybe = before // the only copy of this try was refused
+		w.maybe = before // this try sent one copy, which was refused
 	}
 	if w.maybe || !forgotten {
 		return a.refusal()
