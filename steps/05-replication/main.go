@@ -14,11 +14,11 @@ import (
 const usage = `usage: go run ./steps/05-replication [flags]
 
 A key-value store on several disks: one node leads, the others copy its log.
-Without -serve and -connect: three nodes on this machine, and a shell that talks
-to them and can kill, pause and promote them. What they keep is in -dir, and is
-there again the next time.
+Without -serve or -connect, it starts three nodes on this machine and a shell
+that talks to them and can kill, pause and promote them. They keep their data
+in -dir, so it is still there next time.
 
-One node, in a terminal of its own, and a shell in another one:
+To run one node in one terminal and a shell in another:
 
   go run ./steps/05-replication -serve -new
   go run ./steps/05-replication -connect http://127.0.0.1:7005

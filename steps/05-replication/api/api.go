@@ -1,19 +1,19 @@
-// Package api answers: how do people use a store that is several servers, when they may talk to
-// any of them?
+// Package api answers: how do people use a store that is several servers, when they may talk to any
+// of them?
 //
-// It is what package server of step 03 serves, on a node: every request becomes an input of the
-// node, and what the node says becomes an answer of HTTP. What is new to clients is this:
+// It puts step 03's package server on top of a node: every request becomes an input of the node,
+// and the node's reply becomes an HTTP response. Four responses are new to clients:
 //
-//	307 not-leader       another server has to be asked, which Location names
-//	503 no-leader        no node leads, as far as this server knows; come again
-//	503 not-yet          this server is behind what was asked for; come again
-//	409 history-changed  what this client has seen is not part of the history any more
+//	307 not-leader       ask another server; Location says which
+//	503 no-leader        no node leads, as far as this server knows; retry
+//	503 not-yet          this server is too far behind to answer; retry
+//	409 history-changed  what this client has seen is no longer part of the history
 //
-// A read takes a level: GET /kv/k?read=LEVEL. With "leader", which is the default, it sees every
-// write that was acknowledged before. With "session" it is answered by any server, and sees at
-// least what the client has seen: every answer has a header Position, which the client gives back
-// as &seen=POSITION. With "stale" it sees whatever the server has, and a header Lag says how old
-// that may be.
+// A read takes a level: GET /kv/k?read=LEVEL.
+//   - "leader", the default, sees every write that was acknowledged before the read began.
+//   - "session" is answered by any server and sees at least what the client has seen. Every
+//     response has a Position header, which the client sends back as &seen=POSITION.
+//   - "stale" sees whatever the server has. A Lag header says how old that may be.
 package api
 
 import (
@@ -33,7 +33,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// The codes of problems, beside those of package server.
+// The problem codes that this package adds to package server's.
 const (
 	CodeNotLeader server.Code = "not-leader"
 	CodeNoLeader  server.Code = "no-leader"
@@ -44,15 +44,15 @@ const (
 // Store is a server.Store on a node.
 type Store struct {
 	Loop      *node.Loop
-	ClientURL func(node.ID) string // where clients reach another node, or ""
-	Levels    []replication.Level  // of reading, beside those that package replication knows
+	ClientURL func(node.ID) string // returns the URL at which clients reach a node, or ""
+	Levels    []replication.Level  // read levels in addition to replication.Levels
 }
 
-// patience is how long a read waits for the node to catch up. Its client may come again.
+// patience is how long a read waits for the node to catch up. After that, its client may retry.
 const patience = 2 * time.Second
 
-// Look answers a read with what look finds in the machine. When it returns, look has ended, or is
-// never called: a client may leave before its turn comes.
+// Look answers a read with whatever look finds in the machine. By the time Look returns, look has
+// either finished or will never be called: a client may leave before its turn comes.
 func (s *Store) Look(ctx context.Context, look func(*machine.Machine)) error {
 	asks, once := exchangeOf(ctx), new(sync.Once)
 	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
@@ -66,7 +66,7 @@ func (s *Store) Look(ctx context.Context, look func(*machine.Machine)) error {
 	if err = errors.Join(err, shown.Err); err == nil {
 		asks.tell(shown)
 	}
-	if errors.Is(err, kv.ErrUnknown) { // a read leaves no doubt behind
+	if errors.Is(err, kv.ErrUnknown) { // a read changes nothing, so a retry is safe
 		err = fmt.Errorf("%w: %v", replication.ErrNotYet, err)
 	}
 	return s.Problem(err)
@@ -90,7 +90,7 @@ func (s *Store) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
 	return p, err
 }
 
-// Write carries out a request that is well formed; once, if it is numbered.
+// Write carries out q, which must be well formed. A numbered request takes effect at most once.
 func (s *Store) Write(ctx context.Context, q machine.Request) (machine.Answer, error) {
 	r, err := node.Submit(ctx, s.Loop, q.Size(), func(reply func(replication.Result)) any {
 		return replication.Write{Request: q, Reply: reply}
@@ -100,7 +100,7 @@ func (s *Store) Write(ctx context.Context, q machine.Request) (machine.Answer, e
 	}
 	forgotten := errors.Is(err, session.ErrForgotten) || errors.Is(err, session.ErrSuperseded)
 	if errors.Is(err, kv.ErrUnknown) && !forgotten && (q.OpenSession || q.Identity.Number > 0) {
-		err = fmt.Errorf("%w: %v", session.ErrInProgress, err) // it may be asked again without harm, and whichever node leads then knows
+		err = fmt.Errorf("%w: %v", session.ErrInProgress, err) // a retry is harmless, and whichever node leads by then knows the outcome
 	}
 	return r.Answer, s.Problem(err)
 }
@@ -125,8 +125,8 @@ func (s *Store) OpenSession(ctx context.Context) (session.ID, error) {
 	return a.Session, err
 }
 
-// Problem puts what a node says into the words of HTTP. What it does not know, package server
-// does.
+// Problem translates a node's error into an HTTP problem. It leaves the errors it does not know to
+// package server.
 func (s *Store) Problem(err error) error {
 	leader, elsewhere := errors.AsType[replication.NotLeader](err)
 	switch {
@@ -140,7 +140,7 @@ func (s *Store) Problem(err error) error {
 		if leader != 0 {
 			p.Detail += ", and where clients reach that is not known here yet"
 		}
-		p.Header = http.Header{"Retry-After": {"0"}} // there may be one at any moment
+		p.Header = http.Header{"Retry-After": {"0"}} // a leader may appear at any moment
 		return p
 	case errors.Is(err, replication.ErrVanished):
 		return server.NewProblem(http.StatusConflict, CodeVanished, "%v", err)

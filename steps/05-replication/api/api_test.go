@@ -30,12 +30,12 @@ import (
 	"zeyrho/steps/05-replication/store"
 )
 
-// pair is two nodes, of which the first leads, and what is served at them.
+// pair is two nodes and their servers. The first node leads.
 type pair struct {
 	nodes  [2]*store.Node
 	stores [2]*api.Store
-	urls   [2]string   // nobody knows one if it is ""
-	cut    atomic.Bool // no message arrives
+	urls   [2]string   // "" if a node's URL is unknown
+	cut    atomic.Bool // if set, no message arrives
 }
 
 func start(t *testing.T) *pair {
@@ -77,7 +77,7 @@ func start(t *testing.T) *pair {
 	return p
 }
 
-// serve lets clients come, over the loopback.
+// serve starts serving clients on the loopback interface.
 func (p *pair) serve(t *testing.T) {
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error)
@@ -96,7 +96,7 @@ func (p *pair) serve(t *testing.T) {
 	})
 }
 
-// get asks a node, and follows nobody elsewhere.
+// get asks one node and follows no redirects.
 func (p *pair) get(t *testing.T, at int, path string) (*http.Response, string) {
 	c := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	r, err := c.Get(p.urls[at] + path)
@@ -154,7 +154,7 @@ func TestABadQuerySaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// A client that says "Expect: 100-continue" is told where to go before it has sent its body.
+// A client that says "Expect: 100-continue" is redirected before it has sent its body.
 func TestAClientIsSentElsewhereBeforeItsBody(t *testing.T) {
 	p := start(t)
 	p.serve(t)
@@ -169,7 +169,7 @@ func TestAClientIsSentElsewhereBeforeItsBody(t *testing.T) {
 	}
 }
 
-// problem is what a client is told.
+// problem returns the problem that a client would get for err.
 func problem(t *testing.T, err error) *server.Problem {
 	p, ok := errors.AsType[*server.Problem](err)
 	require.True(t, ok, "%v", err)
@@ -199,7 +199,7 @@ func TestANodeThatIsBehindWaitsAndThenAsksTheClientToComeAgain(t *testing.T) {
 	})
 }
 
-// Copies of a numbered request are carried out once, whichever node leads, and whatever became of
+// Copies of a numbered request are carried out once, whichever node leads and whatever happened to
 // the first answer.
 func TestACopyIsAnsweredAndNotCarriedOutAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -229,7 +229,8 @@ func TestACopyIsAnsweredAndNotCarriedOutAgain(t *testing.T) {
 	})
 }
 
-// The leader may have written it, and only the next one knows: whoever numbers requests asks again.
+// The write may be in the log, and only the next leader knows. A client that numbers its requests
+// retries.
 func TestAWriteThatLosesItsLeaderMayBeAskedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := start(t)
@@ -246,7 +247,7 @@ func TestAWriteThatLosesItsLeaderMayBeAskedAgain(t *testing.T) {
 			_, err := p.stores[0].Do(t.Context(), kv.Put("k", nil))
 			plain <- err
 		}()
-		synctest.Wait() // both are in the log, and on one disk alone
+		synctest.Wait() // both are in the log, but on only one disk
 		require.NoError(t, host.Do(t.Context(), p.stores[1].Loop, &p.nodes[1].Node, p.nodes[1].Replication.Promote))
 		p.cut.Store(false)
 

@@ -15,11 +15,11 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// exchange is what a request says beside what those of step 03 do, and where its answer does.
+// exchange holds what this step adds to a request, and the place for what it adds to the response.
 type exchange struct {
 	level  replication.Level
 	seen   node.Position
-	header http.Header // of the answer
+	header http.Header // the response's header
 }
 
 type exchangeKey struct{}
@@ -31,7 +31,7 @@ func exchangeOf(ctx context.Context) exchange {
 	return exchange{level: replication.Leader, header: http.Header{}}
 }
 
-// tell says in the answer what it was read from.
+// tell records in the response's header which state the answer came from.
 func (x exchange) tell(s replication.Shown) {
 	x.header["Position"] = []string{s.At.String()}
 	if x.level == replication.Stale {
@@ -39,15 +39,15 @@ func (x exchange) tell(s replication.Shown) {
 	}
 }
 
-// Wrap goes around the handler of a server: see server.Config. It lets reads say how fresh the
-// answer must be, and sends a client elsewhere before it has sent a long body.
+// Wrap wraps a server's handler; see server.Config. It lets a read say how fresh the answer must
+// be, and it redirects a client before the client has sent a long body.
 func (s *Store) Wrap(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		x, err := exchange{level: replication.Leader, header: w.Header()}, error(nil)
 		reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 		if reads && r.URL.RawQuery != "" {
 			r, err = s.parse(r, &x)
-		} else if r.Header.Get("Expect") != "" { // it waits for our word: what cannot be read here cannot be written either
+		} else if r.Header.Get("Expect") != "" { // the client holds back its body; a node that cannot read cannot write either
 			err = s.Look(r.Context(), func(*machine.Machine) {})
 		}
 		if err != nil {
@@ -62,12 +62,12 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 	})
 }
 
-// parse reads ?read= and &seen=, and returns the request without them. What else there is in the
-// query is for others.
+// parse reads ?read= and &seen= into x and returns the request without them. It leaves the rest of
+// the query to other handlers.
 func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	switch {
-	case err != nil: // it may be what we look for that cannot be read
+	case err != nil: // the unreadable part may be read or seen
 		return r, fmt.Errorf("%w query: %v; escape & as %%26, ; as %%3B and %% as %%25", kv.ErrInvalid, err)
 	case len(q["read"]) > 1 || len(q["seen"]) > 1:
 		return r, fmt.Errorf("%w query: read or seen came more than once; send it once", kv.ErrInvalid)
@@ -82,7 +82,7 @@ func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
 		if x.seen, err = node.ParsePosition(text); err != nil {
 			err = fmt.Errorf("%w seen: %w", kv.ErrInvalid, err)
 		} else if x.level != replication.Session {
-			err = fmt.Errorf("%w query: seen goes with read=session; at other levels nobody would look at it", kv.ErrInvalid)
+			err = fmt.Errorf("%w query: seen goes with read=session; the other levels would ignore it", kv.ErrInvalid)
 		}
 	}
 	q.Del("read")

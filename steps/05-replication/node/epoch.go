@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// ID names a node within its cluster. Zero is nobody.
+// ID names a node within its cluster. Zero means no node.
 type ID uint16
 
 // String returns the name of the node, such as n1.
 func (id ID) String() string { return "n" + strconv.Itoa(int(id)) }
 
-// ParseID reads the number of a node, with or without the n before it.
+// ParseID parses a node's number, with or without the leading n.
 func ParseID(text string) (ID, error) {
 	n, err := strconv.ParseUint(strings.TrimPrefix(text, "n"), 10, 16)
 	if err != nil || n == 0 {
@@ -21,10 +21,10 @@ func ParseID(text string) (ID, error) {
 	return ID(n), nil
 }
 
-// Epoch is a time in which one node leads. Later epochs are greater.
+// Epoch is the reign of one leader. Later epochs are greater.
 //
-// The leader is part of the number, so two nodes can never lead the same epoch: if both
-// are made leader of a second one, one of the two is later than the other. (Raft calls it
+// The leader is part of the number, so two nodes can never lead the same epoch. If n2 and n3 are
+// both promoted after epoch 1, they get 2.n2 and 2.n3, and 2.n3 is the later. (Raft calls an epoch
 // a term, leaves the leader out, and lets a vote decide who gets it.)
 type Epoch uint64
 
@@ -34,7 +34,7 @@ func (e Epoch) Leader() ID { return ID(e) }
 // Next returns the epoch after e that is led by leader.
 func (e Epoch) Next(leader ID) Epoch { return (e>>16+1)<<16 | Epoch(leader) }
 
-// String returns number and leader, such as 2.n3.
+// String returns the number and the leader, such as 2.n3.
 func (e Epoch) String() string {
 	if e == 0 {
 		return "0"
@@ -42,17 +42,17 @@ func (e Epoch) String() string {
 	return strconv.FormatUint(uint64(e>>16), 10) + "." + e.Leader().String()
 }
 
-// Position is a place in the log, and the epoch in which it was written. Two logs that have
-// the same position are the same up to there.
+// Position is a place in the log: an entry's index and the epoch in which it was written. Two logs
+// that share a position are identical up to it.
 type Position struct {
 	Index uint64
 	Epoch Epoch
 }
 
-// String returns index and epoch, such as 41@2.n3.
+// String returns the index and the epoch, such as 41@2.n3.
 func (p Position) String() string { return strconv.FormatUint(p.Index, 10) + "@" + p.Epoch.String() }
 
-// ParsePosition reads what String returns.
+// ParsePosition is the inverse of Position.String.
 func ParsePosition(text string) (p Position, err error) {
 	var number, leader uint64
 	fmt.Sscanf(text, "%d@%d.n%d", &p.Index, &number, &leader)
@@ -63,7 +63,8 @@ func ParsePosition(text string) (p Position, err error) {
 	return p, nil
 }
 
-// Before says whether a log that ends at p is worth less than one that ends at q.
+// Before reports whether a log that ends at p is worth less than one that ends at q. The later last
+// epoch is worth more; within an epoch, the longer log is.
 func (p Position) Before(q Position) bool {
 	return p.Epoch < q.Epoch || p.Epoch == q.Epoch && p.Index < q.Index
 }

@@ -11,25 +11,24 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// HardState is what a node must not forget, beside its log. The latest epoch that it has
-// heard of is a promise to take nothing from earlier ones.
+// HardState is what a node must not forget, apart from its log. The latest epoch it has heard of is
+// a promise to accept nothing from earlier epochs.
 //
-// It is in a file of its own, because a log can lose its end: 32 bytes, which are
-// "zeyrho05", the number of the disk, the epoch, 1 if this node leads it, the step, 1 if the log is
-// torn, a zero, and CRC-32C.
+// HardState has a file of its own, because a log can lose its end. The file's 32 bytes are:
+// "zeyrho05", Disk, Epoch, Leads (0 or 1), Step, Torn (0 or 1), a zero, and a CRC-32C.
 type HardState struct {
-	Disk  uint64 // drawn when the disk was first used: others see by it that a node has lost all it had
+	Disk  uint64 // a random number, drawn at first use; a new one tells others that the node lost its data
 	Epoch Epoch
-	Leads bool // this node leads that epoch
-	Step  Step // to which this node belongs; 0 in files that earlier editions wrote
-	Torn  bool // the end of the log was cut off, and this node has not had everything since
+	Leads bool // whether this node leads Epoch
+	Step  Step // the step this node belongs to; 0 in files written by earlier editions
+	Torn  bool // whether the end of the log was cut off and the node has not caught up since
 }
 
-// Step is the number of a step. Later ones keep more on the disk of a node, which earlier ones would
-// not miss.
+// Step is the number of a step. Later steps keep more on a node's disk, and an earlier step would
+// overlook it.
 type Step uint8
 
-// WrongStep is the error about a directory in which a node of another step keeps its data.
+// WrongStep returns the error for a directory that holds the data of a node of step s.
 func WrongStep(s Step) error {
 	return fmt.Errorf("this directory belongs to step %02d: use that step to open it, or choose another directory", s)
 }
@@ -39,7 +38,7 @@ const (
 	magic     = "zeyrho05"
 )
 
-// AfterDamage says what is left to do when something on the disk of a node is damaged.
+// AfterDamage tells the operator what to do when something on a node's disk is damaged.
 const AfterDamage = `Other nodes count on what this one has acknowledged: start it with an empty directory, and a leader that is whole sends it everything. ` +
 	`Whoever restores or cuts anything instead must remove the file "epoch" as well; then it is a new disk to the others`
 
@@ -51,7 +50,7 @@ func (s HardState) bytes() []byte {
 	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// loadHardState reads the file. If there is none, nothing was ever promised.
+// loadHardState reads the file. If there is none, the node has never promised anything.
 func loadHardState(d disk.Disk) (s HardState, err error) {
 	f, err := d.Open(epochFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -73,14 +72,13 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	return s, nil
 }
 
-// Create makes a file, instead of the one that may have been left there.
+// Create creates a file, replacing any leftover file of that name.
 func Create(d disk.Disk, name string) (disk.File, error) {
 	d.Remove(name) // if that fails, the next line does, too
 	return d.Create(name)
 }
 
-// save puts a new file in the place of the old one. When it returns, that survives a loss
-// of power.
+// save replaces the file. Once save has returned, the new state survives a power failure.
 func (s HardState) save(d disk.Disk) error {
 	const temporary = epochFile + ".new"
 	f, err := Create(d, temporary)

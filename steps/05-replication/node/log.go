@@ -14,36 +14,36 @@ import (
 // Entry is one entry of the log. An empty record marks the beginning of an epoch.
 type Entry struct {
 	Position
-	Record []byte // see package machine; nobody changes it
+	Record []byte // see package machine; must not be modified
 }
 
-// Log is the history as one node has it, on a journal. It is changed in memory. After sync,
-// the journal says the same.
+// Log is one node's copy of the history, kept in a journal. Changes are made in memory, and sync
+// brings the journal up to date.
 //
 // Invariants:
-//   - There is an entry for every index from First to Last, and their epochs never fall.
-//   - epochs has the first entry of every epoch, also of those that end before First. So the
-//     log can tell of any position whether it is part of the history.
-//   - recent has the last entries, and all that the journal does not have yet.
+//   - There is an entry for every index from First to Last, and their epochs never decrease.
+//   - epochs holds the first position of every epoch, even of epochs that end before First. So the
+//     log can tell for any position whether it is part of the history.
+//   - recent holds the latest entries, including all that are not yet in the journal.
 type Log struct {
-	Found     journal.Recovery // what was there when the log was opened
-	ClusterID string           // drawn when the history began: logs with different ones have nothing in common
+	Found     journal.Recovery // what the journal found when it was opened
+	ClusterID string           // drawn when the history began; logs with different IDs have nothing in common
 
 	journal *journal.Journal
 	last    uint64
-	written uint64 // up to there the journal has the same
+	written uint64 // the journal matches the log up to this index
 	epochs  []Position
 	recent  []Entry
-	bytes   int // approximate size of recent
+	bytes   int // approximate size of recent, in bytes
 
 	// For step 06 (see base.go); 0 and false until then.
 	base  uint64 // a snapshot covers the entries up to this index
-	stale bool   // nothing in the journal is still of use
+	stale bool   // whether the journal's contents are all obsolete
 }
 
 const (
-	recentBytes = 8 << 20 // of the log that stay in memory
-	frameBytes  = 4 << 20 // that are written in one piece
+	recentBytes = 8 << 20 // how much of the log stays in memory
+	frameBytes  = 4 << 20 // how much of the log is written in one frame
 )
 
 func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
@@ -55,7 +55,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 			return fmt.Errorf("entry %d: %d bytes are too few to hold an epoch", e.Index, len(e.Data))
 		}
 		if e.Index == 1 {
-			if _, err := machine.ReadSettings(e.Data); err == nil { // without an epoch before them
+			if _, err := machine.ReadSettings(e.Data); err == nil { // settings with no epoch in front
 				return WrongStep(4)
 			}
 		}
@@ -79,7 +79,7 @@ func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
 	return l, nil
 }
 
-// First returns the index of the first entry that is there, or that it will have.
+// First returns the index of the first entry or, if the log is empty, the index it will have.
 func (l *Log) First() uint64 { return l.base + 1 }
 
 // Last returns the position of the last entry.
@@ -88,11 +88,11 @@ func (l *Log) Last() Position { return l.At(l.last) }
 // Synced returns the index of the last entry that is on the disk.
 func (l *Log) Synced() uint64 { return l.written }
 
-// Syncs returns how often anything was synced.
+// Syncs returns how many times the journal has synced.
 func (l *Log) Syncs() int { return l.journal.Syncs() }
 
-// At returns the position at index, also before First. If the log does not come so far, it
-// is the zero Position.
+// At returns the position at index, even before First. Past the end of the log, it returns the zero
+// Position.
 func (l *Log) At(index uint64) Position {
 	for _, e := range slices.Backward(l.epochs) {
 		if e.Index <= index && index <= l.last {
@@ -102,13 +102,13 @@ func (l *Log) At(index uint64) Position {
 	return Position{}
 }
 
-// Has says whether p is part of the history, as far as this log knows it.
+// Has reports whether p is part of the history, as far as this log knows.
 func (l *Log) Has(p Position) bool { return l.At(p.Index) == p }
 
-// UpTo returns the last position that is neither above p nor of a later epoch: behind it, a
-// log that has p cannot be the same as this one.
+// UpTo returns the last position whose index and epoch are both at most p's. Beyond that position,
+// this log cannot match a log that ends at p.
 func (l *Log) UpTo(p Position) Position {
-	next := l.last + 1 // where the epoch after this one begins
+	next := l.last + 1 // where the epoch after e begins
 	for _, e := range slices.Backward(l.epochs) {
 		if e.Index <= p.Index && e.Epoch <= p.Epoch {
 			return Position{min(p.Index, next-1), e.Epoch}
@@ -118,8 +118,8 @@ func (l *Log) UpTo(p Position) Position {
 	return Position{}
 }
 
-// From returns entries from index on: about limit bytes of them, and at least one if there
-// is any. Old ones are read from the journal.
+// From returns about limit bytes of entries, starting at index: at least one entry, if there is
+// any. It reads old entries from the journal.
 func (l *Log) From(index uint64, limit int) (some []Entry, err error) {
 	if n := len(l.recent) - int(l.last+1-index); n >= 0 {
 		some = l.recent[n:]
@@ -152,7 +152,7 @@ func (l *Log) add(e Entry) {
 		l.epochs = append(l.epochs, e.Position)
 	}
 	if e.Index == 1 {
-		s, _ := machine.ReadSettings(e.Record) // if it is none, it will not be applied
+		s, _ := machine.ReadSettings(e.Record) // if these are not settings, applying the entry will fail
 		l.ClusterID = s.Incarnation
 	}
 	l.last, l.recent, l.bytes = e.Index, append(l.recent, e), l.bytes+len(e.Record)+64
@@ -160,13 +160,13 @@ func (l *Log) add(e Entry) {
 	for ; l.bytes > recentBytes && l.recent[drop].Index <= l.written; drop++ {
 		l.bytes -= len(l.recent[drop].Record) + 64
 	}
-	l.recent = l.recent[drop:] // messages may still have the others
+	l.recent = l.recent[drop:] // no clearing: a message may still refer to the dropped entries
 }
 
-// cutBack removes the entries above last.
+// cutBack removes the entries after last.
 func (l *Log) cutBack(last uint64) {
 	keep := max(0, len(l.recent)-int(l.last-last))
-	l.recent, l.bytes = slices.Clone(l.recent[:keep]), 0 // a message may still have the others
+	l.recent, l.bytes = slices.Clone(l.recent[:keep]), 0 // a copy: a message may still refer to the removed entries
 	for _, e := range l.recent {
 		l.bytes += len(e.Record) + 64
 	}
@@ -174,7 +174,7 @@ func (l *Log) cutBack(last uint64) {
 	l.epochs = slices.DeleteFunc(slices.Clone(l.epochs), func(p Position) bool { return p.Index > last })
 }
 
-// sync makes the journal say what the log does, on the disk.
+// sync makes the journal match the log, and syncs it.
 func (l *Log) sync() error {
 	if err := l.trim(); err != nil {
 		return err

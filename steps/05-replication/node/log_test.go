@@ -10,17 +10,17 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// The log answers like a slice, whatever was cut off it, and however little of it is in memory.
+// The log behaves like a slice, whatever was cut off and however little of it is in memory.
 func TestTheLogIsASlice(t *testing.T) {
 	for seed := range uint64(100) {
 		rng, unit := rand.New(rand.NewPCG(seed, 0)), 10
 		if seed < 3 {
-			unit = 1 << 20 // then the first entries are in the journal alone
+			unit = 1 << 20 // so that the first entries are only in the journal
 		}
 		d := script.NewMemory()
 		r, err := open(d)
 		require.NoError(t, err)
-		model := []node.Entry{{}} // what is before the first
+		model := []node.Entry{{}} // the zero entry comes before the first
 		for range 40 {
 			switch rng.IntN(6) {
 			case 0:

@@ -13,42 +13,43 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Loop drives a node for real: it has the goroutine, the clock and the queue that the node has
-// not. Whatever arrives during a sync is the next batch.
+// Loop drives a node in the real world. It has the goroutine, the clock and the queue that the node
+// lacks. Whatever arrives during a sync becomes the next batch.
 type Loop struct {
-	Room int           // bytes of requests that may wait for their turn
-	Wait time.Duration // that one may wait for it
+	Room int           // how many bytes of requests may wait in the queue
+	Wait time.Duration // how long a request may wait there
 
 	began  time.Time
 	inbox  chan *arrival
-	queued atomic.Int64 // bytes of requests in it
+	queued atomic.Int64 // total size of the requests in inbox
 	jobs   sync.WaitGroup
-	ended  chan struct{} // closed when nothing is told to the node any more
-	err    error         // and why
+	ended  chan struct{} // closed when Run has stopped taking inputs
+	err    error         // why it stopped
 }
 
-// arrival is an input that waits for its turn.
+// arrival is an input waiting for its turn.
 type arrival struct {
 	input   any
 	size    int         // in bytes
-	request bool        // of a client, and not a message
-	urgent  bool        // anything but a write, which can wait for others to share its sync
-	taken   atomic.Bool // by the node; or back, by the client that has brought it
+	request bool        // true for a client's request, false for a message
+	urgent  bool        // false for a write, which can wait for others to share its sync
+	taken   atomic.Bool // set when the node takes the input or the client withdraws it
 }
 
 const (
 	maxInbox  = 16 << 10
-	turnBytes = 512 << 10             // of inputs in a turn, about: nobody is heard while it lasts
-	tick      = 10 * time.Millisecond // between two turns, if nothing arrives
+	turnBytes = 512 << 10             // roughly the most input per turn: the node is deaf while a turn lasts
+	tick      = 10 * time.Millisecond // the time between turns when nothing arrives
 )
 
-// NewLoop returns a loop without a node. It is an Env.
+// NewLoop returns a loop that has no node yet. A Loop is an Env.
 func NewLoop() *Loop {
 	return &Loop{Room: 8 << 20, Wait: time.Second, began: time.Now(), inbox: make(chan *arrival, maxInbox), ended: make(chan struct{})}
 }
 
-// Now implements Env. It begins with the time of day: what others answer to an earlier process must
-// not seem to be about a time that is yet to come.
+// Now implements Env. The clock starts at the time of day rather than at zero. Replies repeat the
+// time of the message they answer, and a reply to an earlier process must not seem to come from the
+// future.
 func (l *Loop) Now() time.Duration {
 	return time.Duration(l.began.UnixNano()) + time.Since(l.began)
 }
@@ -67,7 +68,8 @@ func (l *Loop) Start(work, done func()) {
 	})
 }
 
-// Run drives n until ctx ends, or its disk fails. It returns when nobody uses the disk.
+// Run drives n until ctx ends or the disk fails. Before it returns, it waits for the jobs that may
+// still be using the disk.
 func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer l.jobs.Wait()
 	defer close(l.ended)
@@ -95,16 +97,16 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 			case <-ctx.Done():
 			}
 		}
-		runtime.Gosched() // requests that are about to arrive come along, and share the sync
+		runtime.Gosched() // let requests that are about to arrive share this sync
 		for !first && len(l.inbox) > 0 && size < turnBytes { // in its first turn, a node only sets itself up
 			take(<-l.inbox)
 		}
 		if out.Busy && !urgent && size < turnBytes {
-			continue // until others have answered, or the next tick
+			continue // gather writes until a follower answers or the next tick comes
 		}
 		out = n.Handle(batch)
 		if l.err = n.Sync(); l.err != nil {
-			return l.err // nobody is told anything any more
+			return l.err // no reply and no message may leave now
 		}
 		for _, reply := range out.Replies {
 			reply()
@@ -112,7 +114,7 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 		for _, m := range out.Messages {
 			send(m)
 		}
-		batch, size, urgent = nil, 0, n.Applied < n.Committed // then there is more to apply
+		batch, size, urgent = nil, 0, n.Applied < n.Committed // urgent if there is more to apply
 	}
 	l.err = errors.New("the node is closed")
 	return nil
@@ -132,11 +134,13 @@ func (l *Loop) enter(a *arrival) bool {
 	}
 }
 
-// Queued returns how many inputs wait for their turn, and their bytes.
+// Queued returns the number of waiting inputs and the total size of the requests among them.
 func (l *Loop) Queued() (inputs int, bytes int64) { return len(l.inbox), l.queued.Load() }
 
-// Ask gives the node an input that has a place for the answer, and waits for that answer. An
-// error that wraps kv.ErrUnknown means that the outcome is unknown. After any other error, the
+// Ask gives the node an input and waits for the answer. The function input builds the input around
+// the reply function that delivers the answer.
+//
+// An error that wraps kv.ErrUnknown means that the outcome is unknown. After any other error, the
 // node has never heard of the input.
 func Ask[T any](ctx context.Context, l *Loop, input func(reply func(T)) any) (T, error) {
 	return await(ctx, l, &arrival{request: true, urgent: true}, input)
@@ -150,7 +154,7 @@ func Submit[T any](ctx context.Context, l *Loop, size int, input func(reply func
 func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply func(T)) any) (answer T, err error) {
 	answers := make(chan T, 1)
 	a.input = input(func(t T) { answers <- t })
-	full := l.queued.Add(int64(a.size)) > int64(max(l.Room, a.size)) // a single write may be larger
+	full := l.queued.Add(int64(a.size)) > int64(max(l.Room, a.size)) // a write that is alone may exceed Room
 	if full || !l.enter(a) {
 		l.queued.Add(-int64(a.size))
 		return answer, fmt.Errorf("the queue is full: %w", kv.ErrOverloaded)
@@ -165,7 +169,7 @@ func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply fun
 			if a.taken.CompareAndSwap(false, true) {
 				return answer, fmt.Errorf("it has waited for %v in the queue: %w", l.Wait, kv.ErrOverloaded)
 			}
-			continue // its turn has come
+			continue // too late to withdraw it: the node has taken it
 		case <-ctx.Done():
 			err = context.Cause(ctx)
 		case <-l.ended:
@@ -175,7 +179,7 @@ func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply fun
 			return answer, fmt.Errorf("while it waited in the queue: %w", err)
 		}
 		select {
-		case answer = <-answers: // just now
+		case answer = <-answers: // it arrived at the last moment
 			return answer, nil
 		default:
 			return answer, fmt.Errorf("%w: %w", kv.ErrUnknown, err)

@@ -20,19 +20,19 @@ import (
 	"zeyrho/steps/05-replication/store"
 )
 
-// running is a node in its loop, whose disk the test can hold.
+// running is a node in its loop, with a disk that the test can hold up.
 type running struct {
 	*node.Loop
 	t     *testing.T
 	node  *store.Node
-	gate  chan error   // each sync takes what is to become of it
-	held  atomic.Bool  // or else it is done at once
-	sent  atomic.Int64 // messages
+	gate  chan error   // each sync takes its outcome from here
+	held  atomic.Bool  // if not set, a sync succeeds at once
+	sent  atomic.Int64 // the number of messages sent
 	stop  func()
 	ended chan error
 }
 
-// gated is the disk of a node that is running.
+// gated is the disk of a running node.
 type gated struct {
 	disk.Disk
 	*running
@@ -62,7 +62,7 @@ func (f gatedFile) Sync() error {
 	return f.File.Sync()
 }
 
-// run runs the first node of two, in a bubble. One disk is enough.
+// run runs the first of two nodes, in a synctest bubble. One disk is enough to commit.
 func run(t *testing.T) *running {
 	r := &running{Loop: node.NewLoop(), t: t, gate: make(chan error), ended: make(chan error, 1)}
 	var err error
@@ -77,7 +77,7 @@ func run(t *testing.T) *running {
 	return r
 }
 
-// put writes, and the test waits for the answer when it likes.
+// put starts a write. The test can wait for the answer when it likes.
 func (r *running) put(ctx context.Context, key, value string) chan error {
 	answer := make(chan error, 1)
 	q := machine.Request{Command: kv.Put(key, []byte(value))}
@@ -91,7 +91,7 @@ func (r *running) put(ctx context.Context, key, value string) chan error {
 	return answer
 }
 
-// hold lets a turn begin, and stops it in its sync.
+// hold lets a turn begin and stops it in its sync.
 func (r *running) hold() chan error {
 	r.held.Store(true)
 	return r.put(r.t.Context(), "held", "")
@@ -103,7 +103,7 @@ func (r *running) release(fate error) {
 	synctest.Wait()
 }
 
-// close ends the loop, and returns which keys were written.
+// close ends the loop and returns the keys that were written.
 func (r *running) close() map[string]bool {
 	r.stop()
 	require.NoError(r.t, <-r.ended)
@@ -189,8 +189,8 @@ func TestMessagesTakeNoRoomFromRequests(t *testing.T) {
 	})
 }
 
-// What waits in the queue can be taken back, by the clock or by its client: then it never happens.
-// What the node has taken cannot.
+// A request in the queue can be withdrawn, by the clock or by its client, and then it never
+// happens. Once the node has taken it, it cannot.
 func TestWhatIsTakenBackNeverHappens(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := run(t)
@@ -220,7 +220,7 @@ func TestClosingWaitsForWorkAndAnswersEverybody(t *testing.T) {
 			r.Start(func() { time.Sleep(time.Second); done = true }, func() { t.Error("the node is told after its end") })
 			return nil
 		}))
-		r.node.Replication.Acks = 2 // from now on, n2 is waited for in vain
+		r.node.Replication.Acks = 2 // from now on, writes wait for n2 in vain
 		waits := r.put(t.Context(), "waits for n2", "")
 		require.Empty(t, waits)
 		r.close()
@@ -238,7 +238,7 @@ func TestTheTimeOfANodeGoesOnWhenItIsStartedAgain(t *testing.T) {
 	})
 }
 
-// busy is a module that always waits for others, and says how many inputs each turn has.
+// busy is a module that is always waiting for others. It reports how many inputs each turn has.
 type busy struct {
 	*node.Outbox
 	turns chan int
@@ -252,7 +252,8 @@ func (b *busy) Tick() {
 	b.Busy, b.n = true, 0
 }
 
-// What is written while others are at work shares a sync. What can be answered at once is.
+// Writes that arrive while the followers are at work share a sync. Anything that can be answered at
+// once does not wait.
 func TestWritesGatherWhileOthersAreAtWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, others := node.NewLoop(), &busy{new(node.Outbox), make(chan int, 9), 0}

@@ -1,60 +1,62 @@
-// Package node answers: what is a server that is one of several, when one wants to be able to
-// reason about it?
+// Package node answers: what should one server among several look like, if you want to reason about
+// it?
 //
-// It is a struct that is told things. It has no goroutines, no locks, no clock and no
-// sockets. So a reader sees the protocol and nothing else, and a simulation can run the very
-// same code as often as it likes. A node lives in turns:
+// Like a struct that is told things. It has no goroutines, no locks, no clock and no sockets. So a
+// reader sees the protocol and nothing else, and a simulation can run the very same code as often
+// as it likes. A node lives in turns:
 //
-//	out := n.Handle(batch)   it is told what has arrived, and says what it has to say
-//	err := n.Sync()          what it wrote is made safe, once for all of it
+//	out := n.Handle(batch)   the node is told what has arrived and prepares its answers
+//	err := n.Sync()          one sync makes everything it wrote safe
 //
-// and only then out may leave. So "write it down before you say so" is a property of this one
-// place. Whatever the node did in memory meanwhile, nobody has heard of it: it may write,
-// commit and answer in one breath. And what arrives during a sync shares the next one: group
+// Only then may out leave. So "write it down before you say so" is enforced in a single place.
+// Until the sync, no other node or client can know what the node did in memory, so it may write,
+// commit and answer in one breath. And inputs that arrive during a sync share the next sync: group
 // commit (step 04) comes for free.
 //
-// Loop does all that for real.
+// Loop runs these turns in the real world.
 package node
 
 import "time"
 
-// Env is all that a node may know of the world, beside what it is told.
+// Env is everything a node may know about the world, apart from what it is told.
 type Env interface {
-	Now() time.Duration // since some moment; more than 0, and it never goes back, also not when the node is started again
+	// Now returns the time since some fixed moment. It is greater than 0 and never goes back, even
+	// across a restart.
+	Now() time.Duration
 	Rand() uint64
-	// Start lets work run elsewhere, because it takes longer than a turn may. It touches
-	// nothing that belongs to the node. When it has ended, done is called in a turn.
+	// Start runs work in the background, because it takes longer than a turn may. When work has
+	// finished, done is called in a turn. work must not touch anything that belongs to the node.
 	Start(work, done func())
 }
 
-// Message is what one node tells another. It may be lost, be late, or come twice.
+// Message is what one node tells another. It may be lost, delayed or duplicated.
 type Message struct {
 	From, To ID
-	Body     any // of a type that its module knows
+	Body     any // a value of one of the modules' message types
 }
 
-// Outbox is what a node has to say when it has synced.
+// Outbox holds what a node will say once it has synced.
 type Outbox struct {
 	Messages []Message
 	Replies  []func()
-	Busy     bool // nothing more can leave before others have answered: what is written may as well gather
+	Busy     bool // whether the node must hear from others before it can send more; if so, writes may as well gather
 }
 
-// Module is a part of a protocol. Modules share the replica and the outbox of their node.
+// Module is one part of a protocol. The modules of a node share its replica and its outbox.
 type Module interface {
-	Handle(input any) // a Message, or what a client wants; each module takes its own
-	Tick()            // once in every turn, after all inputs
+	Handle(input any) // is called with every Message and client request; a module ignores those meant for others
+	Tick()            // is called once per turn, after all inputs
 }
 
-// Node is a node.
+// Node is a replica and the modules that act on it.
 type Node struct {
 	*Replica
 	Out     *Outbox
 	Modules []Module
 }
 
-// Handle tells the modules what has arrived, and that time may have passed. An input that is
-// a func() is called: it is something that has to be done between all the rest.
+// Handle tells the modules what has arrived and that time may have passed. An input of type func()
+// is called instead: that is how outside code gets to run inside a turn.
 func (n *Node) Handle(batch []any) Outbox {
 	n.Now = max(n.Now+1, n.Env.Now())
 	for _, in := range batch {

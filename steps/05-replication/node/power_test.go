@@ -26,7 +26,7 @@ type state struct {
 	disk  uint64
 	epoch node.Epoch
 	leads bool
-	torn  bool // its log
+	torn  bool // whether its log is torn
 	log   []node.Entry
 }
 
@@ -37,8 +37,8 @@ func stateOf(t *testing.T, r *node.Replica) state {
 	return state{r.Disk, r.Epoch, r.Leads, r.Torn, slices.Clone(log)}
 }
 
-// life is what a node does in its turns: it leads, is replaced, cuts what the new leader does not
-// have, leads again, and cuts more than one file.
+// life is what a node does in its turns: it leads, is replaced, cuts off the entries that the new
+// leader lacks, leads again, and cuts off more than one file.
 var life = []func(r *node.Replica){
 	func(r *node.Replica) { lead(r, 1); write(r, 3) },
 	func(r *node.Replica) { write(r, 4) },
@@ -56,8 +56,8 @@ func write(r *node.Replica, n int) {
 	}
 }
 
-// Whenever the power goes, and whatever that leaves of what was not synced, the next start finds
-// what the last sync made safe, or a part of what came after it.
+// Whenever the power fails, and whatever is left of the unsynced writes, the next start finds what
+// the last sync made safe, or a part of what came after it.
 func TestThePowerMayGoAtAnyMoment(t *testing.T) {
 	for name, fate := range map[string]script.Fate{"lost": script.Lost, "kept": script.Kept, "torn": script.Torn} {
 		for at, survived := 1, false; !survived; at++ {
@@ -91,9 +91,9 @@ func TestThePowerMayGoAtAnyMoment(t *testing.T) {
 	}
 }
 
-// requireBetween requires that found is what lies between two states: the epoch is the old or the
-// new one, and the new one if the log has anything of it; the log is a part of one of the two,
-// and has all that they share.
+// requireBetween requires that found lies between two states. Its epoch is the old or the new, and
+// it must be the new if the log has any entry from it. Its log is a prefix of one of the two logs
+// and includes everything they share.
 func requireBetween(t *testing.T, safe, next, found state, what string) {
 	t.Helper()
 	if safe.disk != 0 {
@@ -137,7 +137,7 @@ func TestANodeThatDoesNotKnowItsPromisesDoesNotStart(t *testing.T) {
 		require.ErrorContains(t, err, "damaged", name)
 		require.ErrorContains(t, err, "empty directory", name)
 
-		require.NoError(t, d.Remove("epoch")) // which is what the message says, for those who know better
+		require.NoError(t, d.Remove("epoch")) // as the message advises those who know better
 		r, err = open(d)
 		require.NoError(t, err, name)
 		require.False(t, r.Leads)

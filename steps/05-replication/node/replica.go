@@ -11,23 +11,23 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// Replica is one copy of the store: a log, how much of it is committed, and what that adds up
-// to. It decides nothing: the modules of a node do, which share it.
+// Replica is one copy of the store: a log, how much of it is committed, and the machine that it
+// adds up to. A replica decides nothing; the modules that share it do.
 //
 // Invariants:
 //   - Applied ≤ Committed ≤ Log.Last.
-//   - Machine has all entries up to Applied, in their order, and nothing else.
+//   - Machine has applied the entries up to Applied, in order, and no others.
 type Replica struct {
 	HardState
 	Env       Env
-	Now       time.Duration // of this turn; the next one has a later time, even if the clock stands still
+	Now       time.Duration // the time of this turn; every turn's is later, even if the clock has not moved
 	Self      ID
 	Log       *Log
 	Machine   *machine.Machine // nil before the first entry
 	Committed uint64
 	Applied   uint64
-	Bytes     int64 // of log that were ever applied here, about
-	Rebuilt   int   // how often the machine had to begin again
+	Bytes     int64 // approximate size of all the entries applied since Open
+	Rebuilt   int   // how many times the machine had to be rebuilt
 
 	config Config
 	disk   disk.Disk
@@ -41,16 +41,16 @@ type Replica struct {
 type Config struct {
 	Journal journal.Config
 	NewMap  func() machine.Map
-	Step    Step // whose node this is
-	From    Step // the first whose directories it can go on with
-	// Snapshot is what the log goes on from, if it does not have its first entries
-	// (step 06). Other is shown the records that package machine does not know, and says
-	// whether it does. Both may be nil.
+	Step    Step // the step this node belongs to
+	From    Step // the earliest step whose directories it can open
+	// Snapshot is what the log continues from if it no longer has its first entries (step 06).
+	// Other is called with an entry before package machine sees it, and reports whether it has
+	// dealt with the entry itself. Both may be nil.
 	Snapshot Snapshot
 	Other    func(Entry) bool
 }
 
-// Open opens the replica that is on d, or makes an empty one.
+// Open opens the replica on d, or creates an empty one.
 func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
 	c.Journal.ID = env.Rand() | 1
 	r := &Replica{Env: env, Now: env.Now(), Self: self, config: c, disk: d}
@@ -86,13 +86,13 @@ func (r *Replica) load() (err error) {
 	r.config.Journal.Guard = r
 	r.Log, err = openLog(r.disk, r.config.Journal, b)
 	r.saved, r.Committed = r.HardState, b.Index
-	r.Leads = r.Leads && r.Log.last > 0 // else there is nothing to lead
+	r.Leads = r.Leads && r.Log.last > 0 // with an empty log there is nothing to lead
 	return err
 }
 
-// BeforeCut implements journal.Guard. A torn end looks as if it had never been completed.
-// But it may also have been acknowledged, and have rotted since: then other nodes have it, and this
-// one must not lead on, or it would give the same positions to other entries.
+// BeforeCut implements journal.Guard. A torn end looks like a write that was never completed, but
+// it may have been acknowledged and have rotted since. In that case other nodes have those entries.
+// So this node must stop leading, or it would give the same positions to different entries.
 func (r *Replica) BeforeCut() error {
 	r.Leads, r.Torn = false, true
 	return r.save(r.disk)
@@ -108,8 +108,8 @@ func (r *Replica) resetMachine() (b Base, err error) {
 	return b, err
 }
 
-// Rewind removes the entries above last. A machine cannot go back: if some of them had been
-// applied, it begins again; and if some are in the snapshot, nothing is left.
+// Rewind removes the entries after last. A machine cannot go back, so if any of them were applied,
+// it is rebuilt. If any of them are in the snapshot, the replica is left empty.
 func (r *Replica) Rewind(last uint64) {
 	r.Log.cutBack(last)
 	r.Committed = min(r.Committed, last)
@@ -124,26 +124,26 @@ func (r *Replica) Rewind(last uint64) {
 	}
 }
 
-// Fail ends the node, if err is not nil: it is about its disk.
+// Fail records a disk error, which ends the node at the next Sync. It does nothing if err is nil.
 func (r *Replica) Fail(err error) { r.failed = errors.Join(r.failed, err) }
 
-// From returns entries of the log: see Log.From.
+// From is Log.From, except that an error ends the node.
 func (r *Replica) From(index uint64, limit int) []Entry {
 	some, err := r.Log.From(index, limit)
 	r.Fail(err)
 	return some
 }
 
-// Commit says that the entries up to index are committed.
+// Commit marks the entries up to index as committed.
 func (r *Replica) Commit(index uint64) {
 	r.Committed = max(r.Committed, min(index, r.Log.last))
 }
 
-// applyBytes bounds what is applied in a turn: a node that has much to catch up with must not
-// be deaf meanwhile.
+// applyBytes limits how much is applied in one turn, so that a node does not go deaf while it
+// catches up.
 const applyBytes = 1 << 20
 
-// Apply applies what is committed, and shows each answer.
+// Apply applies committed entries, about applyBytes at most, and calls each with every answer.
 func (r *Replica) Apply(each func(Position, machine.Answer)) {
 	if r.Applied == r.Committed {
 		return
@@ -182,18 +182,18 @@ func (r *Replica) apply(e Entry) (a machine.Answer, err error) {
 	return a, nil
 }
 
-// reserve is room on the disk that stays free for the epoch, and for what one turn writes.
+// reserve is the disk space kept free for the epoch file and for one turn's writes.
 const reserve = 4 << 20
 
-// Full says whether there is too little room on the disk for so many bytes more. It is asked
-// before, because a write that fails ends the node.
+// Full reports whether writing more bytes would leave too little space on the disk. Ask before you
+// write: a write that fails ends the node.
 func (r *Replica) Full(more int64) bool {
 	d, ok := r.disk.(interface{ Free() int64 })
 	return ok && d.Free() < reserve+more
 }
 
-// Sync makes safe what was written in this turn, the epoch first. An error is the end of the
-// node: nobody knows what is on its disk, but the next start will see.
+// Sync makes this turn's writes safe, the epoch first. An error ends the node: the state of its
+// disk is unknown until the next start reads it.
 func (r *Replica) Sync() error {
 	if r.failed == nil && r.HardState != r.saved {
 		if err := r.save(r.disk); err != nil {
@@ -210,7 +210,7 @@ func (r *Replica) Sync() error {
 	return r.failed
 }
 
-// Close closes the replica. It syncs nothing.
+// Close closes the replica without syncing.
 func (r *Replica) Close() error {
 	var err error
 	if r.Log != nil && r.Log.journal != nil {

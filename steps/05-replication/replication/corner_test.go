@@ -28,8 +28,8 @@ func take(t *testing.T, w *script.World, from, to node.ID) node.Message {
 	return m
 }
 
-// n2 hears of a later epoch in the same turn in which it has taken an entry of the earlier one, and
-// cuts that off again. It must not acknowledge it.
+// In a single turn, n2 takes an entry of one epoch, hears of a later epoch, and cuts the entry off
+// again. It must not acknowledge the entry.
 func TestWhatIsCutInTheSameTurnIsNotAcknowledged(t *testing.T) {
 	w := started(t, 3, 2)
 	n1, n2, n3 := w.Members[0], w.Members[1], w.Members[2]
@@ -41,7 +41,7 @@ func TestWhatIsCutInTheSameTurnIsNotAcknowledged(t *testing.T) {
 	require.False(t, ok, "n1 would count a disk that does not have it")
 }
 
-// What was on a disk that was replaced does not count any more, whatever its node has said.
+// Entries on a disk that was replaced no longer count, whatever its node said.
 func TestAnEmptyDiskTakesBackWhatWasAcknowledged(t *testing.T) {
 	w := started(t, 3, 2)
 	n1, n2 := w.Members[0], w.Members[1]
@@ -58,7 +58,8 @@ func TestAnEmptyDiskTakesBackWhatWasAcknowledged(t *testing.T) {
 }
 
 // A leader that may be replaced without hearing of it (step 07) has to be sure that it still leads.
-// When a read comes, it asks the others at once, and answers when enough of them have followed it since.
+// When a read arrives, it asks the others at once and answers when enough of them have confirmed
+// it.
 func TestALeaderWhoseLeaseIsOverAsksTheOthersFirst(t *testing.T) {
 	w := started(t, 3, 2)
 	n1, answered := w.Members[0], false
@@ -73,8 +74,8 @@ func TestALeaderWhoseLeaseIsOverAsksTheOthersFirst(t *testing.T) {
 	require.True(t, answered)
 }
 
-// A node whose log has lost its end must not lead, and must not vote (step 07), before it has again
-// what the leader had when the two met.
+// A node whose log has lost its end must not lead, or vote (step 07), until it has everything the
+// leader had when the two met.
 func TestALogThatHasLostItsEndIsTornUntilItHasCaughtUp(t *testing.T) {
 	w := started(t, 2, 2)
 	n1, n2 := w.Members[0], w.Members[1]
@@ -89,7 +90,7 @@ func TestALogThatHasLostItsEndIsTornUntilItHasCaughtUp(t *testing.T) {
 	w.Turn(n1, script.Fill(2, 1)...)
 	w.Arrive(take(t, w, 1, 2)) // it does not fit
 	w.Arrive(take(t, w, 2, 1))
-	w.Arrive(take(t, w, 1, 2)) // the first of three that it lacks
+	w.Arrive(take(t, w, 1, 2)) // the first of the three it lacks
 	require.EqualValues(t, 4, n2.Log.Last().Index)
 	require.True(t, n2.Torn)
 	w.Settle()

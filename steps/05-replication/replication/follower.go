@@ -7,12 +7,12 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// following is what a node remembers of the leader of its epoch.
+// following is what a node remembers about the leader of its epoch.
 type following struct {
-	agrees    uint64 // up to there this log is known to be that leader's
-	leaderHas uint64 // where that one's ends
-	had       uint64 // where it ended when this node first heard that leader
-	owed      uint64 // and what of it was committed
+	agrees    uint64 // this log is known to match the leader's up to this index
+	leaderHas uint64 // the leader's last index
+	had       uint64 // the leader's last index when this node first heard from it
+	owed      uint64 // the highest index that the leader has reported as committed
 }
 
 func (r *Replication) receiveAppend(m Append) Ack {
@@ -21,20 +21,20 @@ func (r *Replication) receiveAppend(m Append) Ack {
 		return r.Ack(m.Sent, false, node.Position{})
 	}
 	r.ObserveEpoch(m.Epoch)
-	if m.Epoch != r.Epoch || r.Leads { // that leader has been replaced, and learns it now
+	if m.Epoch != r.Epoch || r.Leads { // the sender has been replaced, and our reply tells it so
 		return r.Ack(m.Sent, false, node.Position{})
 	}
 	ok, at := r.follow(m)
 	return r.Ack(m.Sent, ok, at)
 }
 
-// Ack answers a leader: see the fields.
+// Ack builds a reply to a leader. The parameters are the fields of the same names.
 func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
-// follow makes the log what the leader's is, as far as the message shows it. It returns the last
-// position where the two agree; if the message does not fit, the last where they might.
+// follow makes the log match the leader's, as far as m shows it. It returns the last position at
+// which the two logs agree or, if m does not fit, the last at which they might.
 func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	if r.heard == 0 {
 		r.had = m.Last
@@ -50,24 +50,25 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	}
 	for _, e := range m.Entries {
 		if r.Log.Has(e.Position) {
-			continue // it came before
+			continue // we have it already
 		}
 		if e.Index <= r.Log.Last().Index {
-			r.DiscardAfter(e.Index - 1) // only now is it sure that the rest is not the leader's
+			r.DiscardAfter(e.Index - 1) // a real conflict: the rest cannot be the leader's
 		}
 		if last := r.Log.Last(); last.Index+1 != e.Index {
-			return false, last // nothing is left: see node.Replica.Rewind
+			return false, last // the log was emptied: see node.Replica.Rewind
 		}
 		r.Log.Append(e.Epoch, e.Record)
 	}
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
 	r.agrees = max(r.agrees, at.Index)
 	r.Torn = r.Torn && r.agrees < r.had
-	r.Commit(min(m.Committed, at.Index)) // what lies beyond may be anything
+	r.Commit(min(m.Committed, at.Index)) // entries beyond at may not be the leader's
 	return true, at
 }
 
-// DiscardAfter removes the entries above last. What was committed of it was acknowledged, and is lost.
+// DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes
+// are lost, and Alarm says so.
 func (r *Replication) DiscardAfter(last uint64) {
 	if r.Committed > last {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())

@@ -8,31 +8,31 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Follower is what a leader knows of another node. It is sent what comes. Until it has answered,
-// the next entries gather for a moment and go together: see Replication.Gather. If something is
-// lost on the way it refuses what comes next, and says from where on it needs everything again.
+// Follower is what a leader knows about another node. The leader sends it entries as they come.
+// While an answer is outstanding, new entries gather for a moment and go together; see
+// Replication.Gather. If a message is lost, the follower refuses the next and says where to resume.
 type Follower struct {
 	ID      node.ID
-	Match   uint64 // its disk has everything up to there
-	Disk    uint64 // the number of that disk; 0: it has not answered yet
-	Full    bool   // there is no room on it
-	Foreign bool   // it has another history
+	Match   uint64 // its disk has the leader's log up to this index
+	Disk    uint64 // the number of that disk; 0 until it has answered
+	Full    bool   // whether that disk is full
+	Foreign bool   // whether that disk holds a different history
 
-	next    uint64        // what it is to be sent next
-	flight  int           // bytes that it was sent since it had answered all; 0: it has
-	again   time.Duration // when it was last sent something again: it had refused what came before
+	next    uint64        // the index of the next entry to send
+	flight  int           // bytes sent since it last acknowledged everything; 0 if nothing is outstanding
+	again   time.Duration // when next was last reset because it refused a message
 	sent    time.Duration // when it was last sent anything
-	contact time.Duration // it has followed this leader after that moment
+	contact time.Duration // when the latest message that it answered was sent
 }
 
 const heartbeat = 50 * time.Millisecond // the longest silence of a leader
 
-// Contact returns the last moment after which the follower has followed this leader; 0: it has
-// not.
+// Contact returns the latest moment at which f is known to have still followed this leader, or 0 if
+// it has not answered yet.
 func (f *Follower) Contact() time.Duration { return f.contact }
 
-// SetFollowers says to which nodes everything is sent. What is known of those that stay is
-// kept.
+// SetFollowers sets the nodes to which the log is sent. It keeps what is known about those that
+// stay.
 func (r *Replication) SetFollowers(ids []node.ID) {
 	var all []*Follower
 	for _, id := range ids {
@@ -45,13 +45,16 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 	r.Followers = all
 }
 
-// leading is what a node remembers of its own reign.
+// leading is what a node remembers about its own reign.
 type leading struct {
-	began uint64 // the entry with which it began: when that is applied, so is everything that was ever acknowledged and is not lost
+	// began is the index of the reign's first entry. Once that entry is applied, so is every write
+	// that was ever acknowledged and not lost.
+	began uint64
 }
 
-// BecomeLeader makes this node lead an epoch, which must be its own. It begins with an entry, also
-// if that has nothing to say: so the log differs from one with a longer end of the epoch before.
+// BecomeLeader makes this node the leader of e, which must be one of its own epochs. It appends
+// first even if that is empty, so that the log conflicts with any log that has a longer tail from
+// the previous epoch.
 func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.ObserveEpoch(e)
 	r.Leads, r.Torn = true, false
@@ -77,9 +80,9 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 	f := r.Followers[i]
 	if a.Disk != f.Disk {
 		if a.Sent < f.contact {
-			return // it is late, and from the disk before
+			return // a late answer, from the previous disk
 		}
-		f.Disk, f.Match = a.Disk, 0 // what was on the other one is gone
+		f.Disk, f.Match = a.Disk, 0 // whatever was on the previous disk is gone
 	}
 	f.Full, f.contact = a.Full, max(f.contact, a.Sent)
 	switch {
@@ -90,14 +93,14 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 		}
 	case a.Sent >= f.again:
 		f.next, f.flight, f.again = r.Log.UpTo(a.At).Index+1, 0, r.Now
-		f.Match = min(f.Match, a.At.Index) // it had more, if the end of its log has rotted
+		f.Match = min(f.Match, a.At.Index) // Match goes back if the end of its log has rotted
 	}
 	if f.next < r.Log.First() && !f.Full { // only in step 06, which cuts the front of the log
 		r.Behind(f)
 	}
 }
 
-// ship sends every follower what it lacks, or a sign of life.
+// ship sends every follower the entries it lacks, or a heartbeat.
 func (r *Replication) ship() {
 	for _, f := range r.Followers {
 		m := Append{
@@ -115,18 +118,18 @@ func (r *Replication) ship() {
 			f.sent, f.next = r.Now, f.next+uint64(len(m.Entries))
 		}
 	}
-	r.Out.Busy = len(r.pending) > 8 && !slices.ContainsFunc(r.Followers, r.ready) // a few writers would only lose time
+	r.Out.Busy = len(r.pending) > 8 && !slices.ContainsFunc(r.Followers, r.ready) // with only a few writers, waiting would waste time
 }
 
-// ready says whether a follower is to be sent more, if there is more.
+// ready reports whether f may be sent more entries now.
 func (r *Replication) ready(f *Follower) bool {
 	return f.flight == 0 || f.flight < r.Batch && (r.Now >= f.sent+r.Gather || !r.Counts(f))
 }
 
-// commit commits what enough disks have. This one counts, too: when anybody hears of it, it
-// has synced. Only an entry of the leader's own epoch is counted, and with it all before: an
-// older one may be on many disks, and still be cut by a leader whose log is worth more (Raft,
-// section 5.4.2).
+// commit commits the entries that enough disks have. The leader's own disk counts: it will have
+// synced before anything leaves the outbox. Only an entry of the leader's own epoch is committed by
+// counting, and it takes all earlier entries with it. An older entry may be on many disks and still
+// be cut off by a leader whose log is worth more (Raft, section 5.4.2).
 func (r *Replication) commit() {
 	index := reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match })
 	if r.Log.At(index).Epoch == r.Epoch {
@@ -134,8 +137,8 @@ func (r *Replication) commit() {
 	}
 }
 
-// FollowedAt returns a moment after which as many nodes have followed this leader as must acknowledge
-// a write. If that is a majority, no other node can have committed anything before that moment.
+// FollowedAt returns the latest moment at which enough nodes to acknowledge a write still followed
+// this leader. If "enough" is a majority, no later leader can have committed anything before then.
 func (r *Replication) FollowedAt() time.Duration {
 	return reached(r, r.Now, func(f *Follower) time.Duration { return f.contact })
 }

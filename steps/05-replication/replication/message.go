@@ -11,36 +11,36 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Append is what a leader tells a follower. Without entries it is a sign of life.
+// Append is what a leader sends to a follower. Without entries it is a heartbeat.
 type Append struct {
 	Epoch     node.Epoch
 	ClusterID string
-	Prev      node.Position // the entry before the first of Entries
+	Prev      node.Position // the position just before Entries
 	Committed uint64
-	Last      uint64        // where the leader's log ends
-	Sent      time.Duration // by the leader's clock, which the answer repeats
+	Last      uint64        // the leader's last index
+	Sent      time.Duration // the time on the leader's clock; the Ack repeats it
 	Entries   []node.Entry
 }
 
-// Ack is the answer.
+// Ack is a follower's reply to an Append.
 type Ack struct {
-	Epoch     node.Epoch    // the latest that the follower knows
+	Epoch     node.Epoch    // the latest epoch the follower knows
 	Disk      uint64        // the number of its disk
-	ClusterID string        // on it; "": it is empty
-	Sent      time.Duration // of the message that is answered
-	OK        bool          // the disk has everything up to At, as the leader has it
-	At        node.Position // if not OK: behind it, the two logs are not the same
-	Full      bool          // there is no room for more on the disk
+	ClusterID string        // the history on that disk; "" if the disk is empty
+	Sent      time.Duration // copied from the Append
+	OK        bool          // whether the disk has the leader's log up to At
+	At        node.Position // if not OK, the last position at which the two logs might agree
+	Full      bool          // whether the disk is full
 }
 
-// Kinds has the types of the messages of this package.
+// Kinds lists this package's message types.
 var Kinds = []reflect.Type{reflect.TypeFor[Append](), reflect.TypeFor[Ack]()}
 
-// Write is what a client wants to be written.
+// Write is a client's request to write.
 type Write struct {
 	Request machine.Request
 	Reply   func(Result)
-	index   uint64 // of its entry
+	index   uint64 // the index of its entry
 }
 
 // Result is the outcome of a write.
@@ -52,44 +52,44 @@ type Result struct {
 // Level says how fresh the answer to a read must be.
 type Level string
 
-// The levels of reading.
+// The read levels.
 const (
-	Leader  Level = "leader"  // everything that was acknowledged before; only the leader answers
+	Leader  Level = "leader"  // every write acknowledged so far; only the leader answers
 	Session Level = "session" // at least what this client has seen
 	Stale   Level = "stale"   // whatever this node has
 )
 
-// Levels has them all.
+// Levels lists the read levels that this package handles.
 var Levels = []Level{Leader, Session, Stale}
 
-// Read is what a client wants to know.
+// Read is a client's request to read.
 type Read struct {
 	Level Level
-	Seen  node.Position          // Session only: what the client has seen
-	Until time.Duration          // by Env.Now: it waits no longer
+	Seen  node.Position          // Session only: the latest position the client has seen
+	Until time.Duration          // the deadline, by Env.Now
 	Look  func(*machine.Machine) // called before Reply, unless there is an error
 	Reply func(Shown)
-	Came  time.Duration // when its turn came
+	Came  time.Duration // when the node took it
 }
 
-// Shown says what a read was answered from, or why it was not.
+// Shown describes the state that a read was answered from, or says why it failed.
 type Shown struct {
-	At     node.Position // the last entry in it
-	Behind uint64        // entries that the leader has beside those, as far as this node knows
-	Age    time.Duration // since that was all that there was
+	At     node.Position // the last entry applied
+	Behind uint64        // how many more entries the leader has, as far as this node knows
+	Age    time.Duration // the time since this state was last known to be up to date
 	Err    error
 }
 
-// Errors that a client gets. After ErrDeposed, nobody knows whether its write will happen: the node
-// that took it no longer leads.
+// Errors that a client may get. After ErrDeposed, the outcome of a write is unknown: the node that
+// accepted it no longer leads.
 var (
 	ErrDeposed  = fmt.Errorf("this node has ceased to lead: %w", kv.ErrUnknown)
 	ErrNotYet   = errors.New("this node could not answer in time: it is behind or, if it leads, too few others follow it")
 	ErrVanished = errors.New("what this client has seen is no longer part of the history")
 )
 
-// NotLeader is the error of a node that does not lead. It says which one does; 0: nobody
-// knows.
+// NotLeader is the error of a node that does not lead. Its value is the node that does, or 0 if the
+// leader is unknown.
 type NotLeader node.ID
 
 func (l NotLeader) Error() string {

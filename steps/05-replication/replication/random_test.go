@@ -16,15 +16,15 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// chaos is three nodes to which anything may happen, and what must be true of them all the same.
+// chaos is three nodes to which anything may happen, and what must still be true of them.
 type chaos struct {
 	*script.World
 	t       *testing.T
 	rng     *rand.Rand
 	acks    int
-	careful bool // the operator promotes only a node that has all that was acknowledged
+	careful bool // the operator promotes only a node that has every acknowledged write
 
-	entries   map[node.Position]content // each, and what is before it
+	entries   map[node.Position]content // every entry seen so far, with its predecessor
 	held      map[node.Position][3]bool
 	committed map[uint64]node.Position
 	acked     node.Position // the last of them
@@ -79,14 +79,14 @@ func (c *chaos) event(m *script.Member) {
 	case what < 92:
 		m.Disk.Fill(c.rng.IntN(2) == 0)
 	case what < 94:
-		c.Cuts = [][2]node.ID{{m.ID, node.ID(1 + c.rng.IntN(3))}} // its own: none is
+		c.Cuts = [][2]node.ID{{m.ID, node.ID(1 + c.rng.IntN(3))}} // a link to itself means no cut
 	case what < 100 && !c.careful:
 		c.Turn(m, c.Promote(m))
 	case what < 96:
 		c.replaceLeader()
 	}
 	for _, m := range c.Members {
-		if m.Failed != nil { // the power went during a turn
+		if m.Failed != nil { // the power failed during a turn
 			c.Stop(m, []script.Fate{script.Lost, script.Kept, script.Torn}[c.rng.IntN(3)])
 			m.Failed = nil
 		}
@@ -141,8 +141,8 @@ func (c *chaos) read(m *script.Member) {
 	})
 }
 
-// replaceLeader is what a careful operator does: the leader, if there is one, is stopped, and of the
-// others, which are all there, the one whose log is worth most leads.
+// replaceLeader does what a careful operator does. It stops the leader, if there is one. Of the
+// other nodes, which must all be up, it promotes the node whose log is worth most.
 func (c *chaos) replaceLeader() {
 	var old *script.Member
 	var others []*script.Member
@@ -157,7 +157,7 @@ func (c *chaos) replaceLeader() {
 		}
 	}
 	if len(others) == 1 {
-		return // one that was replaced does not know it yet
+		return // a leader that was replaced does not know it yet
 	}
 	if old != nil {
 		c.Stop(old, script.Lost)
@@ -166,7 +166,7 @@ func (c *chaos) replaceLeader() {
 	c.promoteLongest(others)
 }
 
-// promoteLongest makes the node lead whose log is worth most.
+// promoteLongest promotes the node whose log is worth most.
 func (c *chaos) promoteLongest(some []*script.Member) {
 	best := some[0]
 	for _, m := range some {
@@ -178,7 +178,7 @@ func (c *chaos) promoteLongest(some []*script.Member) {
 	c.Settle()
 }
 
-// check requires what the nodes say of themselves: see Replica, and Log.
+// check checks the invariants of Replica and Log.
 func (c *chaos) check() {
 	for i, m := range c.Members {
 		if m.Node == nil {
@@ -227,7 +227,7 @@ func replay(t *testing.T, log []node.Entry) *machine.Machine {
 	return m
 }
 
-// calm ends all faults. Then every node comes to have what the leader has, and a write is done.
+// calm ends all faults. Every node must then catch up with the leader, and a write must succeed.
 func (c *chaos) calm() {
 	c.Cuts = nil
 	for _, m := range c.Members {
@@ -239,7 +239,7 @@ func (c *chaos) calm() {
 	}
 	c.Settle()
 	if !slices.ContainsFunc(c.Members, func(m *script.Member) bool { return m.Leads }) {
-		c.promoteLongest(c.Members) // the one that led has lost the end of its log
+		c.promoteLongest(c.Members) // the leader has lost the end of its log
 	}
 	leader := c.Members[c.Members[0].Epoch.Leader()-1]
 	c.Turn(leader, c.write())
@@ -251,7 +251,7 @@ func (c *chaos) calm() {
 	}
 }
 
-// content is what a log holds at a position, and which position comes before it.
+// content is the record at a position, and the position before it.
 type content struct {
 	record string
 	after  node.Position

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// reading is what a node must know of itself, so that reads do not see time run backwards.
+// reading is what a node must know about itself so that reads never see time run backwards.
 type reading struct {
-	caughtUp bool          // it has applied all that was committed when it was started, once
-	fresh    time.Duration // when what it shows was last all that there was
+	caughtUp bool          // whether it has reapplied the committed log since it started or rebuilt its machine
+	fresh    time.Duration // when the machine was last known to be up to date
 }
 
-// current says whether the machine has all that there is: a leader has applied whatever was
-// acknowledged before its time, and the log of a follower is its leader's.
+// current reports whether the machine is up to date. A leader must have applied everything that was
+// acknowledged before its reign; a follower's whole log must be known to match its leader's.
 func (r *Replication) current() bool {
 	if !r.caughtUp || r.Applied < r.Committed {
 		return false
@@ -20,8 +20,8 @@ func (r *Replication) current() bool {
 	return r.Leads && r.Applied >= r.began || r.heard > 0 && r.agrees >= r.Log.Last().Index
 }
 
-// doubts says whether a read has come since a moment that waits until this leader is known to
-// lead still.
+// doubts reports whether a read that arrived after since is waiting for proof that this node still
+// leads.
 func (r *Replication) doubts(since time.Duration) bool {
 	return len(r.reads) > 0 && r.reads[len(r.reads)-1].Came > since && r.FollowedAt()+r.Lease < r.Now
 }
@@ -29,7 +29,7 @@ func (r *Replication) doubts(since time.Duration) bool {
 // answerReads answers the reads that can be answered now. The others wait.
 func (r *Replication) answerReads() {
 	if r.fresh == 0 {
-		r.fresh = r.Now // it has just started
+		r.fresh = r.Now // the node has only now started
 	}
 	asLeader, asFollower := r.Leads && r.Applied >= r.began, r.heard > 0 && r.Applied >= r.owed
 	if r.Applied > 0 && (asLeader || asFollower) {
@@ -56,7 +56,7 @@ func (r *Replication) answerReads() {
 	r.reads = waiting
 }
 
-// Shown says what this node has to show now.
+// Shown describes the state that this node would answer a read from now.
 func (r *Replication) Shown(err error) Shown {
 	return Shown{r.Log.At(r.Applied), max(r.leaderHas, r.Applied) - r.Applied, max(0, r.Env.Now()-r.fresh), err}
 }
@@ -65,8 +65,8 @@ func (r *Replication) mayRead(q Read) error {
 	switch current := r.current(); {
 	case q.Level == Leader && !r.Leads:
 		return NotLeader(r.Leader())
-	case q.Level == Leader && current && r.FollowedAt()+r.Lease >= q.Came, // else another one may lead
-		q.Level == Stale && r.caughtUp && r.Applied == r.Committed: // else much is being applied again
+	case q.Level == Leader && current && r.FollowedAt()+r.Lease >= q.Came, // otherwise another node may lead
+		q.Level == Stale && r.caughtUp && r.Applied == r.Committed: // otherwise it is still reapplying its log
 		return nil
 	case q.Level != Session || !current:
 		return ErrNotYet

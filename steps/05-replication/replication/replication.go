@@ -1,17 +1,17 @@
-// Package replication answers: how does a second disk come to hold the same as the first?
+// Package replication answers: how does a second disk end up with the same data as the first?
 //
-// One node leads. It alone takes writes, and puts them into an order: its log. It sends the
-// entries to the others, which append them if what they have before is the same; otherwise
-// they say where they had better begin. What enough disks have is committed. Only then it is
-// applied, and answered.
+// One node leads. It alone accepts writes, and it puts them in order: its log. It sends the entries
+// to the others. A follower appends them if its log matches the leader's up to that point;
+// otherwise it says where the leader should start. An entry that enough disks have is committed.
+// Only then is it applied, and the client answered.
 //
-// How many disks are enough is a choice, and a trade. One: nobody is waited for, and what the
-// leader has answered dies with its disk. All: nothing dies, but a single node that is away
-// stops the writes. Between them, a majority.
+// How many disks are enough? That is a trade-off. With one, the leader waits for no other node, but
+// acknowledged writes can die with its disk. With all, nothing dies, but a single absent node stops
+// the writes. A majority lies in between.
 //
-// An operator says which node leads. The later epoch wins, and a node that hears of it obeys.
-// So a leader that has been replaced is no danger once it hears of that. Until then it is:
-// step 07.
+// An operator says which node leads. The later epoch wins, and a node that hears of it obeys. So a
+// leader that has been replaced is harmless once it hears the news. Until then it is not: see step
+// 07.
 package replication
 
 import (
@@ -30,46 +30,46 @@ import (
 // Config says how a node takes part.
 type Config struct {
 	Peers []node.ID         // the other nodes
-	New   *machine.Settings // of a history that this node is to begin; nil: it begins none
-	Acks  int               // disks that must have an entry before it counts, the leader's among them, or All; 0 is a majority
+	New   *machine.Settings // the settings of a new history for this node to begin; nil means none
+	Acks  int               // how many disks must have an entry, the leader's included, or All; 0 means a majority
 }
 
-// All is the number of disks of all nodes that count, however many these are.
+// All, as Config.Acks, means every disk that counts, however many there are.
 const All = -1
 
-// Replication is the module.
+// Replication is the node.Module that copies the log.
 //
-// While this node leads, pending has the writes that are not answered, in the order of their
-// entries.
+// While this node leads, pending holds the unanswered writes, in the order of their entries.
 type Replication struct {
 	*node.Replica
 	Out       *node.Outbox
 	Followers []*Follower
 	Acks      int
-	Batch     int           // bytes of entries that a follower is sent before it has answered, about
-	Gather    time.Duration // for how long the next entries wait for that: few large messages cost less than many small ones (Nagle's algorithm)
-	Refuse    error         // if it is set, no write is taken
+	Batch     int           // roughly how many bytes of entries a follower may leave unanswered
+	Gather    time.Duration // how long new entries wait for that answer: a few large messages cost less than many small ones (Nagle's algorithm)
+	Refuse    error         // if not nil, every write is refused with this error
 
 	// Later steps set these three. In step 05 every disk counts, no follower is behind the
 	// beginning of the log, and a lease never ends.
 	Counts func(*Follower) bool // step 06: reports whether a follower's disk counts; a learner's does not
 	Behind func(*Follower)      // step 06: is called with a follower that needs entries from before the log begins
-	Lease  time.Duration        // step 07: how long a leader that was followed answers reads without asking again
+	Lease  time.Duration        // step 07: how long after FollowedAt a leader answers reads without asking again
 
 	pending []Write
-	backlog int // bytes of pending
+	backlog int // total size of pending, in bytes
 	reads   []Read
-	full    bool          // there is no room on this disk
-	heard   time.Duration // when the leader of this epoch was last heard; 0: not yet
-	foreign node.ID       // leads another history than the one on this disk
-	lost    string        // says what was committed, and is not there any more
+	full    bool          // whether this node's disk is full
+	heard   time.Duration // when this epoch's leader was last heard from; 0 if never
+	foreign node.ID       // a node that leads a different history from this disk's; 0 if none
+	lost    string        // the alarm about committed entries that were cut off, or ""
 
 	leading
 	following
 	reading
 }
 
-// New makes the module. A node that led when it was stopped leads on, unless its log was torn.
+// New returns the module. A node that was leading when it stopped resumes leading, unless its log
+// was torn.
 func New(r *node.Replica, out *node.Outbox, c Config) (*Replication, error) {
 	m := &Replication{Replica: r, Out: out, Acks: c.Acks, Batch: 1 << 20, Gather: 5 * time.Millisecond, Lease: 1 << 62}
 	m.Counts, m.Behind = func(*Follower) bool { return true }, func(*Follower) {}
@@ -83,10 +83,10 @@ func New(r *node.Replica, out *node.Outbox, c Config) (*Replication, error) {
 	return m, nil
 }
 
-// newHistory begins a new history, which this node leads. Its first entry is the settings.
+// newHistory begins a new history, led by this node. Its first entry holds the settings.
 func (r *Replication) newHistory(s machine.Settings) error {
 	if r.Log.Last().Index > 0 {
-		return errors.New("a new history needs an empty disk; this one has one already, so leave -new away")
+		return errors.New("a new history needs an empty disk; this disk already holds one, so start without -new")
 	}
 	name := binary.LittleEndian.AppendUint64(nil, r.Env.Rand())
 	s.Incarnation = base32.StdEncoding.EncodeToString(binary.LittleEndian.AppendUint64(name, r.Env.Rand()))[:12]
@@ -95,8 +95,8 @@ func (r *Replication) newHistory(s machine.Settings) error {
 	return err
 }
 
-// Promote makes this node lead, in an epoch later than all that it has heard of. What its log
-// does not have is lost.
+// Promote makes this node the leader, in an epoch later than any it has heard of. Entries that its
+// log lacks are lost.
 func (r *Replication) Promote() error {
 	switch {
 	case r.Leads:
@@ -108,9 +108,9 @@ func (r *Replication) Promote() error {
 	return nil
 }
 
-// ObserveEpoch is told every epoch that comes by. A node that hears of a later one follows it.
-// What it was about to say in the earlier one is not said: when the turn ends it may not be
-// true any more.
+// ObserveEpoch must be called with every epoch that the node hears of. If e is later than its own,
+// the node follows e. It also drops the messages it was about to send in the earlier epoch: by the
+// end of the turn they may no longer be true.
 func (r *Replication) ObserveEpoch(e node.Epoch) {
 	if e > r.Epoch {
 		r.StepDown()
@@ -118,8 +118,8 @@ func (r *Replication) ObserveEpoch(e node.Epoch) {
 	}
 }
 
-// StepDown ends the reign of this node, if there was one. Nobody knows what becomes of the
-// writes that wait: the next leader may have them in its log.
+// StepDown ends this node's reign, if it leads. The outcome of the pending writes is unknown: the
+// next leader may have them in its log.
 func (r *Replication) StepDown() {
 	for _, w := range r.pending {
 		r.answer(w, Result{Answer: machine.Answer{Err: ErrDeposed}})
@@ -134,7 +134,7 @@ func (r *Replication) Handle(input any) {
 	case Write:
 		r.write(in)
 	case Read:
-		if slices.Contains(Levels, in.Level) { // else another module knows what it is
+		if slices.Contains(Levels, in.Level) { // other levels belong to other modules
 			in.Came = r.Now
 			r.reads = append(r.reads, in)
 		}
@@ -153,7 +153,7 @@ func (r *Replication) Send(to node.ID, body any) {
 	r.Out.Messages = append(r.Out.Messages, node.Message{From: r.Self, To: to, Body: body})
 }
 
-// maxBacklog is how many bytes of writes may wait for the disks of others.
+// maxBacklog is how many bytes of writes may be waiting for the followers' disks.
 const maxBacklog = 8 << 20
 
 func (r *Replication) write(w Write) {
@@ -164,7 +164,7 @@ func (r *Replication) write(w Write) {
 	case r.full:
 		err = errors.New("there is no room left on the disk of this node")
 	case r.backlog > 0 && r.backlog+size > maxBacklog:
-		err = fmt.Errorf("%w: the disks of others are awaited", kv.ErrOverloaded)
+		err = fmt.Errorf("%w: too many writes are waiting for the followers' disks", kv.ErrOverloaded)
 	}
 	if err != nil {
 		r.answer(w, Result{Answer: machine.Answer{Err: err}})
@@ -178,8 +178,8 @@ func (r *Replication) answer(w Write, a Result) {
 	r.Out.Replies = append(r.Out.Replies, func() { w.Reply(a) })
 }
 
-// Tick implements node.Module: what enough disks have is committed, applied and answered, and
-// the followers are sent what they lack.
+// Tick implements node.Module. It commits the entries that enough disks have, applies them and
+// answers their clients. Then it sends the followers the entries they lack.
 func (r *Replication) Tick() {
 	r.full = r.Full(0)
 	if r.Leads {
@@ -206,13 +206,13 @@ func (r *Replication) Leader() node.ID {
 	return r.Epoch.Leader()
 }
 
-// Pending returns how many writes wait for other disks.
+// Pending returns the number of writes waiting for other disks.
 func (r *Replication) Pending() int { return len(r.pending) }
 
-// Heard returns when the leader of this epoch was last heard, or 0.
+// Heard returns when this epoch's leader was last heard from, or 0.
 func (r *Replication) Heard() time.Duration { return r.heard }
 
-// Quorum returns how many of so many disks must have an entry.
+// Quorum returns how many disks must have an entry, given the number of disks that count.
 func (r *Replication) Quorum(disks int) int {
 	switch r.Acks {
 	case All:
@@ -223,7 +223,7 @@ func (r *Replication) Quorum(disks int) int {
 	return r.Acks
 }
 
-// Alarm says what an operator must know, or "".
+// Alarm returns a warning for the operator, or "" if all is well.
 func (r *Replication) Alarm() string {
 	const mixed = "one of the two is not of this cluster"
 	for _, f := range r.Followers {

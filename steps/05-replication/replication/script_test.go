@@ -10,9 +10,9 @@ import (
 	"zeyrho/steps/05-replication/store"
 )
 
-// The scripts in testdata are conversations between nodes: what is done stands above the line,
-// what comes of it below. Time stands still, and no message arrives, unless the script says so.
-// The verbs are those of script.Line.
+// The scripts in testdata are conversations between nodes: an action above the line, its effects
+// below. No time passes and no message arrives unless the script says so. See script.Line for the
+// verbs.
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
 		return newCluster(d.Number("nodes"), d.Number("acks"))

@@ -1,5 +1,5 @@
-// Package store is the recipe of step 05: several nodes, each with the journal and the machine
-// of step 04, and a leader among them whose log the others copy.
+// Package store is the recipe of step 05: several nodes, each with the journal and the machine of
+// step 04. One of them leads, and the others copy its log.
 package store
 
 import (
@@ -13,14 +13,14 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Config says how a node is kept, and what its part is.
+// Config says how a node is stored and what part it plays.
 type Config struct {
 	Self        node.ID
-	SegmentSize int64 // bytes in a file of the journal; 0 is 64 MiB
+	SegmentSize int64 // the size of a journal file, in bytes; 0 means 64 MiB
 	Replication replication.Config
 }
 
-// Node is a node of this step, and the one module that it has.
+// Node is a node of this step, with its only module.
 type Node struct {
 	node.Node
 	Replication *replication.Replication

@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/05-replication/store"
 )
 
-// turn has a whole turn of a node that is alone.
+// turn runs one whole turn of a node that is alone.
 func turn(t *testing.T, n *store.Node, in ...any) {
 	out := n.Handle(in)
 	require.NoError(t, n.Sync())
@@ -24,12 +24,12 @@ func turn(t *testing.T, n *store.Node, in ...any) {
 	}
 }
 
-// testdata/deb6f12 is the disk of node 2 of three, which commit deb6f12 wrote: n1 led, and
-// then n2 was promoted.
+// testdata/deb6f12 is the disk of node 2 of three, as written by commit deb6f12. n1 led, and then
+// n2 was promoted.
 func TestWhatTheFirstReleaseStoredOpensWhole(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/deb6f12")))
-	for range 2 { // the second time after what this edition has written
+	for range 2 { // the second time, it includes this edition's writes
 		d, err := disk.OpenDir(dir)
 		require.NoError(t, err)
 		n, err := store.Open(store.Config{Self: 2, SegmentSize: 1 << 10}, node.NewLoop(), d)
@@ -70,8 +70,8 @@ func TestAHistoryIsBegunOnlyOnAnEmptyDisk(t *testing.T) {
 	require.NoError(t, err)
 	turn(t, n)
 	require.NoError(t, n.Close())
-	for range 2 { // the first has let go of the disk
+	for range 2 { // the first attempt must have released the disk
 		_, err = store.Open(c, node.NewLoop(), d)
-		require.ErrorContains(t, err, "leave -new away")
+		require.ErrorContains(t, err, "start without -new")
 	}
 }

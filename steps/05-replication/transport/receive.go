@@ -16,8 +16,8 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// frame is a post, and its checksum. TCP has one, too, but that is made anew by every box that takes
-// the stream apart.
+// frame is a post and its checksum. TCP has a checksum too, but every box that takes the stream
+// apart computes a new one.
 type frame struct {
 	Sum  uint32
 	Post []byte
@@ -29,7 +29,7 @@ type post struct {
 	Messages []any
 }
 
-// Serve hears other nodes at l, until that is closed.
+// Serve accepts connections from other nodes on l, until l is closed.
 func (t *Transport) Serve(l net.Listener) {
 	for {
 		switch conn, err := l.Accept(); {
@@ -37,7 +37,7 @@ func (t *Transport) Serve(l net.Listener) {
 			go t.hear(conn)
 		case errors.Is(err, net.ErrClosed):
 			return
-		default: // too many files are open
+		default: // too many open files
 			time.Sleep(10 * time.Millisecond)
 		}
 	}
@@ -47,11 +47,11 @@ func (t *Transport) hear(conn net.Conn) {
 	defer conn.Close()
 	defer context.AfterFunc(t.ctx, func() { conn.Close() })()
 	in := &io.LimitedReader{R: conn}
-	for frames, wait := cbor.NewDecoder(in), patience; ; wait = 2 * time.Minute { // a node has something to say when it calls
+	for frames, wait := cbor.NewDecoder(in), patience; ; wait = 2 * time.Minute { // a node that connects has something to say at once
 		conn.SetDeadline(time.Now().Add(wait))
-		in.N = 16 << 20 // no frame is so long
+		in.N = 16 << 20 // longer than any frame
 		var f frame
-		if frames.Decode(&f) != nil { // most likely it speaks HTTP
+		if frames.Decode(&f) != nil { // most likely an HTTP client
 			fmt.Fprint(conn, "HTTP/1.1 404 Not Found\r\n\r\nthis port is for the other nodes of the cluster; clients have another one\n")
 			return
 		}
@@ -63,14 +63,14 @@ func (t *Transport) hear(conn net.Conn) {
 	}
 }
 
-// receive takes the messages of a post, or returns what is wrong with it.
+// receive hands the messages of a post to the node, or returns what is wrong with the post.
 func (t *Transport) receive(f frame) (refusal string) {
 	var in post
 	err := t.decoder.Unmarshal(f.Post, &in)
 	switch {
 	case err != nil || in.Self == 0 || len(in.URL)+len(in.Address) > 4<<10 || f.Sum != crc32.ChecksumIEEE(f.Post):
 		t.note(in.Self, func(p *peer) { p.Corrupt++ })
-		return "this is not what a node has sent; if it happens again, look for a bad line or box"
+		return "this is not what a node has sent; if it happens again, look for a faulty link or network device"
 	case in.Cluster != t.Cluster:
 		return fmt.Sprintf("this is a node of cluster %q and %v is one of %.80q: correct the address of %v at %[2]v, or the name of its cluster", t.Cluster, in.Self, in.Cluster, in.To)
 	case in.To != t.Self:
@@ -82,7 +82,7 @@ func (t *Transport) receive(f frame) (refusal string) {
 	taken := 0
 	for _, body := range in.Messages {
 		if slices.Contains(t.Kinds, reflect.TypeOf(body)) && t.Receive(node.Message{From: in.Self, To: t.Self, Body: body}, len(f.Post)/len(in.Messages)) {
-			taken++ // another edition may know more kinds
+			taken++ // unknown kinds are dropped: another edition may know more
 		}
 	}
 	t.note(in.Self, func(p *peer) { p.Received, p.Dropped = p.Received+taken, p.Dropped+len(in.Messages)-taken })

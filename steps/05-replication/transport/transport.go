@@ -1,15 +1,15 @@
-// Package transport answers: how does a node get a message to another one, without being held up
-// by it?
+// Package transport answers: how does a node send a message to a peer without being held up by it?
 //
-// By never waiting. Send puts a message into a queue, of which there is one a peer. One goroutine
-// a peer posts what has gathered there, and waits for the answer; what is sent meanwhile goes
-// next. What finds no room, or is lost on the way, is lost: the protocol above asks again, and
-// knows better what is still worth sending.
+// By never waiting. Send puts a message into a queue; there is one per peer. Each peer also has a
+// goroutine, which sends everything in the queue as one post and waits for the answer. Messages
+// queued in the meantime go in the next post. A message that finds no room, or gets lost on the
+// way, is gone: the protocol above retries, and it knows better what is still worth sending.
 //
-// A connection carries posts one way, in CBOR, and the other way a text for each: why it was refused,
-// or nothing. A message in a post has a tag, which is the checksum of the name of its type.
+// A connection carries posts one way, in CBOR. The other way it carries one string per post: the
+// reason for refusing it, or "". Each message in a post is tagged with the checksum of its type's
+// name.
 //
-// There are no secrets in it: whoever can reach the port can say that they are any node. Real
+// Nothing is encrypted or authenticated: whoever can reach the port can claim to be any node. Real
 // systems use TLS, with a certificate at both ends.
 package transport
 
@@ -37,16 +37,16 @@ import (
 type Config struct {
 	Sender
 	Kinds   []reflect.Type
-	Receive func(m node.Message, size int) bool // must not wait; false: there is no room
+	Receive func(m node.Message, size int) bool // must not block; returns false if there is no room
 	Log     *slog.Logger
 }
 
-// Sender is what a node says of itself.
+// Sender is what a node says about itself.
 type Sender struct {
-	Cluster string // nodes that name another one are refused
+	Cluster string // the cluster's name; nodes that give a different name are refused
 	Self    node.ID
 	URL     string // where clients reach it
-	Address string // where other nodes do, HOST:PORT; "": as they were told
+	Address string // where other nodes reach it, as HOST:PORT; "" means the address they were given
 }
 
 // Transport carries messages between nodes.
@@ -56,7 +56,7 @@ type Transport struct {
 	encoder cbor.EncMode
 	decoder cbor.DecMode
 
-	mu    sync.Mutex // guards what follows, and all peers
+	mu    sync.Mutex // guards peers and every peer in it
 	peers map[node.ID]*peer
 }
 
@@ -67,24 +67,24 @@ type peer struct {
 	conn  net.Conn // only run uses it
 }
 
-// Status is what is known about a peer. The figures count messages.
+// Status is what is known about a peer. The counters count messages, except for Corrupt.
 type Status struct {
 	ID        string    `json:"id"`
 	Address   string    `json:"address"`
-	URL       string    `json:"url"`      // where clients reach it, as it has said
-	Sent      int       `json:"sent"`     // and the peer has answered
-	Lost      int       `json:"lost"`     // perhaps: sent, and it has not answered
-	Dropped   int       `json:"dropped"`  // no room, here or at the peer's end
-	Received  int       `json:"received"` // and our node has taken them
-	Corrupt   int       `json:"corrupt"`  // posts from it that were changed on the way
-	Buffered  int       `json:"buffered"` // that wait
+	URL       string    `json:"url"`      // where it says that clients reach it
+	Sent      int       `json:"sent"`     // sent and answered
+	Lost      int       `json:"lost"`     // sent but not answered, so perhaps lost
+	Dropped   int       `json:"dropped"`  // dropped here: no room in the peer's queue or our node's, or an unknown kind
+	Received  int       `json:"received"` // received and taken by our node
+	Corrupt   int       `json:"corrupt"`  // posts from the peer that were damaged on the way
+	Buffered  int       `json:"buffered"` // waiting in the queue
 	LastError string    `json:"last_error"`
 	LastHeard time.Time `json:"last_heard"`
 }
 
 const (
 	maxQueue = 1 << 10
-	maxPeers = 64 // whoever reaches the port can say that they are any node
+	maxPeers = 64 // a limit, since whoever reaches the port can claim to be any node
 	patience = 3 * time.Second
 )
 
@@ -95,7 +95,7 @@ func New(ctx context.Context, c Config) *Transport {
 	for _, kind := range c.Kinds {
 		name := crc32.ChecksumIEEE([]byte(kind.String()))
 		if err := tags.Add(cbor.TagOptions{EncTag: cbor.EncTagRequired, DecTag: cbor.DecTagRequired}, kind, uint64(name)); err != nil {
-			panic(err) // two kinds have the same name, or tag: one of them would never arrive
+			panic(err) // two kinds share a name or a tag, so one of them would never arrive
 		}
 	}
 	t.encoder, _ = cbor.EncOptions{}.EncModeWithTags(tags)
@@ -103,11 +103,12 @@ func New(ctx context.Context, c Config) *Transport {
 	return t
 }
 
-// Set says where a peer hears others; "" is no news. If it says itself that it is elsewhere, it has
-// moved there.
+// Set records the address at which a peer listens; "" changes nothing. If the peer later announces
+// a different address, that address wins.
 func (t *Transport) Set(id node.ID, address string) { t.meet(id, address, math.MaxInt) }
 
-// meet does the same, unless the node is a stranger, and so many others are known.
+// meet does what Set does, but turns a new node away, and returns false, if that many others are
+// known already.
 func (t *Transport) meet(id node.ID, address string, others int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -118,7 +119,7 @@ func (t *Transport) meet(id node.ID, address string, others int) bool {
 	case id == t.Self || address == "":
 		return true
 	case p == nil:
-		p = &peer{Status{ID: id.String()}, make(chan node.Message, maxQueue), new(net.TCPConn)} // a dead one
+		p = &peer{Status{ID: id.String()}, make(chan node.Message, maxQueue), new(net.TCPConn)} // a dead connection, so that deliver dials
 		t.peers[id] = p
 		go t.run(id, p)
 	case p.Address != address:
@@ -128,7 +129,7 @@ func (t *Transport) meet(id node.ID, address string, others int) bool {
 	return true
 }
 
-// note changes what is known about a peer, if it is one.
+// note calls change on the peer id, under the lock, if that peer is known.
 func (t *Transport) note(id node.ID, change func(*peer)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -137,7 +138,7 @@ func (t *Transport) note(id node.ID, change func(*peer)) {
 	}
 }
 
-// Send puts a message on its way, and never waits.
+// Send queues m for its peer and never waits.
 func (t *Transport) Send(m node.Message) {
 	t.note(m.To, func(p *peer) {
 		select {
@@ -148,7 +149,7 @@ func (t *Transport) Send(m node.Message) {
 	})
 }
 
-// run posts what gathers in the queue of a peer.
+// run posts the messages that gather in a peer's queue.
 func (t *Transport) run(to node.ID, p *peer) {
 	for {
 		out := post{Sender: t.Sender, To: to}
@@ -165,7 +166,7 @@ func (t *Transport) run(to node.ID, p *peer) {
 		t.count(out, err)
 		if err != nil {
 			time.Sleep(50 * time.Millisecond)
-			for len(p.queue) > 0 { // nobody wants to hear old news
+			for len(p.queue) > 0 { // old news is not worth sending
 				<-p.queue
 			}
 		}
@@ -189,9 +190,9 @@ func (t *Transport) count(out post, err error) {
 	})
 }
 
-// deliver sends a post on the connection that there is; or on a new one, if that has died.
+// deliver sends a post on the existing connection or, if that has died, on a new one.
 func (t *Transport) deliver(p *peer, out post) error {
-	text, _ := t.encoder.Marshal(out) // numbers and texts always have a form
+	text, _ := t.encoder.Marshal(out) // numbers and strings can always be encoded
 	if p.ask(text) == nil {
 		return nil
 	}
@@ -203,10 +204,10 @@ func (t *Transport) deliver(p *peer, out post) error {
 	return p.ask(text)
 }
 
-// ask sends a post, and waits for the answer. It does both itself: an http.Client has two more
-// goroutines for that, and to wake them costs more than most messages.
+// ask sends a post and waits for the answer. It does both itself: an http.Client would use two more
+// goroutines, and waking them costs more than most messages do.
 func (p *peer) ask(text []byte) (err error) {
-	p.conn.SetDeadline(time.Now().Add(patience + time.Duration(len(text))*8*time.Microsecond)) // a line of 128 KiB a second will do
+	p.conn.SetDeadline(time.Now().Add(patience + time.Duration(len(text))*8*time.Microsecond)) // allows for a link as slow as 128 KiB/s
 	refusal := ""
 	sent := cbor.NewEncoder(p.conn).Encode(frame{crc32.ChecksumIEEE(text), text})
 	answered := cbor.NewDecoder(p.conn).Decode(&refusal) // a peer may refuse before it has read everything
@@ -215,12 +216,12 @@ func (p *peer) ask(text []byte) (err error) {
 		err = errors.New(refusal)
 	}
 	if err != nil {
-		p.conn.Close() // else the next answer could be to this post
+		p.conn.Close() // otherwise a late answer to this post could pass for the next answer
 	}
 	return err
 }
 
-// Status returns what is known about all peers, in the order of their names.
+// Status returns what is known about every peer, in the order of their IDs.
 func (t *Transport) Status() []Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -232,7 +233,7 @@ func (t *Transport) Status() []Status {
 	return all
 }
 
-// Peer returns what is known about one, or nothing.
+// Peer returns what is known about one peer, or the zero Status.
 func (t *Transport) Peer(id node.ID) (s Status) {
 	t.note(id, func(p *peer) { s = p.Status })
 	return s

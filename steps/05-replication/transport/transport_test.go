@@ -19,10 +19,10 @@ import (
 	"zeyrho/steps/05-replication/transport"
 )
 
-// peer is a node that only hears.
+// peer is a node that only listens.
 type peer struct {
 	*transport.Transport
-	heard chan node.Message // nothing else fits if it is full
+	heard chan node.Message // when this is full, messages are dropped
 }
 
 func start(t *testing.T, by transport.Sender) *peer {
@@ -65,7 +65,7 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 	b.Send(answer)
 	require.Equal(t, answer, <-a.heard)
 	require.Eventually(t, func() bool { s := a.Status()[0]; return s.Sent == 1 && s.Received == 1 && s.Lost == 0 }, 5*time.Second, time.Millisecond)
-	a.Set(2, "") // which is no news
+	a.Set(2, "") // changes nothing
 	a.Send(message)
 	require.Equal(t, message, <-b.heard)
 }
@@ -82,16 +82,16 @@ func TestWhatIsNotForThisNodeIsRefused(t *testing.T) {
 	same := func(text []byte) []byte { return text }
 	for name, c := range map[string]struct {
 		post
-		damage func(text []byte) []byte // on the way
+		damage func(text []byte) []byte // applied in transit
 		says   string
 	}{
 		"nothing wrong":      {post{n1, 2, nil}, same, ""},
 		"another cluster":    {post{transport.Sender{Cluster: "y", Self: 1}, 2, nil}, same, `this is a node of cluster "x" and n1 is one of "y"`},
 		"another node":       {post{n1, 3, nil}, same, "this is n2 and not n3"},
-		"nobody":             {post{transport.Sender{Cluster: "x"}, 2, nil}, same, "a bad line"},
-		"a bit of a message": {post{n1, 2, []any{"text"}}, func(text []byte) []byte { text[len(text)-1] ^= 4; return text }, "a bad line"},
-		"a bit of a name":    {post{n1, 2, nil}, func(text []byte) []byte { text[bytes.IndexByte(text, 'x')] ^= 1; return text }, "a bad line"},
-		"half of it":         {post{n1, 2, nil}, func(text []byte) []byte { return text[:len(text)/2] }, "a bad line"},
+		"nobody":             {post{transport.Sender{Cluster: "x"}, 2, nil}, same, "a faulty link"},
+		"a bit of a message": {post{n1, 2, []any{"text"}}, func(text []byte) []byte { text[len(text)-1] ^= 4; return text }, "a faulty link"},
+		"a bit of a name":    {post{n1, 2, nil}, func(text []byte) []byte { text[bytes.IndexByte(text, 'x')] ^= 1; return text }, "a faulty link"},
+		"half of it":         {post{n1, 2, nil}, func(text []byte) []byte { return text[:len(text)/2] }, "a faulty link"},
 	} {
 		conn, err := net.Dial("tcp", b.Address)
 		require.NoError(t, err)
@@ -110,7 +110,7 @@ func TestWhatIsNotForThisNodeIsRefused(t *testing.T) {
 	require.Equal(t, 2, b.Peer(1).Corrupt)
 }
 
-// A client may take the port of the nodes for its own; and what says that it is endless must not
+// A client may mistake the nodes' port for its own. And a frame that claims to be endless must not
 // fill the memory.
 func TestOthersAreToldThatThisPortIsForNodes(t *testing.T) {
 	b := start(t, transport.Sender{Self: 2})
@@ -123,7 +123,7 @@ func TestOthersAreToldThatThisPortIsForNodes(t *testing.T) {
 	conn, err := net.Dial("tcp", b.Address)
 	require.NoError(t, err)
 	defer conn.Close()
-	_, err = conn.Write([]byte{0x5b, 0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}) // a text of 2^63 bytes begins
+	_, err = conn.Write([]byte{0x5b, 0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}) // the start of a string of 2^63 bytes
 	require.NoError(t, err)
 	sent, err := io.CopyN(conn, zeros{}, 1<<30)
 	require.Error(t, err)
@@ -134,7 +134,7 @@ type zeros struct{}
 
 func (zeros) Read(b []byte) (int, error) { return len(b), nil }
 
-// A connection that has died is found out, and nothing is lost with it.
+// A dead connection is noticed, and no message is lost with it.
 func TestANewConnectionIsMadeWhenTheOldOneHasDied(t *testing.T) {
 	a, b := start(t, transport.Sender{Self: 1}), start(t, transport.Sender{Self: 2})
 	through, err := net.Listen("tcp", "127.0.0.1:0")
@@ -168,7 +168,7 @@ func TestAPeerThatHasMovedIsFollowedAlthoughItsOldPlaceAnswers(t *testing.T) {
 	require.Equal(t, message, <-moved.heard)
 }
 
-// An answer that is late must not be taken for that to the next post.
+// A late answer must not be mistaken for the answer to the next post.
 func TestAConnectionEndsWithAPostThatIsNotAnswered(t *testing.T) {
 	t.Parallel()
 	a := start(t, transport.Sender{Self: 1})
@@ -186,7 +186,7 @@ func TestAConnectionEndsWithAPostThatIsNotAnswered(t *testing.T) {
 	require.Contains(t, a.Peer(2).LastError, "where n2 should hear other nodes")
 }
 
-// A message of a kind that this edition does not know is left out, and not what comes with it.
+// A message of a kind that this edition does not know is dropped, but the rest of its post is not.
 func TestAnUnknownKindIsLeftOut(t *testing.T) {
 	type news struct{ Text string }
 	a, b := start(t, transport.Sender{Self: 1}), start(t, transport.Sender{Self: 2})
@@ -199,7 +199,7 @@ func TestAnUnknownKindIsLeftOut(t *testing.T) {
 
 func TestAPeerThatHangsHoldsUpNobody(t *testing.T) {
 	a, b := start(t, transport.Sender{Self: 1}), start(t, transport.Sender{Self: 2})
-	hangs, err := net.Listen("tcp", "127.0.0.1:0") // which accepts nothing
+	hangs, err := net.Listen("tcp", "127.0.0.1:0") // never accepts
 	require.NoError(t, err)
 	defer hangs.Close()
 	a.Set(2, b.Address)
@@ -212,7 +212,7 @@ func TestAPeerThatHangsHoldsUpNobody(t *testing.T) {
 	require.Positive(t, a.Status()[1].Dropped, "the queue has an end")
 }
 
-// Anybody who reaches the port can say that they are any node.
+// Anybody who reaches the port can claim to be any node.
 func TestStrangersAreBounded(t *testing.T) {
 	b := start(t, transport.Sender{Self: 100})
 	for id := range node.ID(70) {
