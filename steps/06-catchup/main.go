@@ -15,10 +15,10 @@ import (
 
 const usage = `usage: go run ./steps/06-catchup [flags]
 
-The store of step 05, whose log does not grow for ever, and which a node can join
-while it is at work. Without -serve and -connect: three nodes on this machine, and
-a shell that talks to them, can kill them, and add a fourth ("add"). What they
-keep is in -dir, and is there again the next time.
+The store of step 05, but its log does not grow for ever, and a node can join
+while it runs. Without -serve or -connect, it starts three nodes on this machine
+and a shell that talks to them, can kill them, and can add a fourth ("add").
+They keep their data in -dir, so it is still there next time.
 
 flags:
 `
@@ -30,7 +30,7 @@ func main() {
 		Flags: func(fs *flag.FlagSet, f *host.Flags) {
 			f.RegisterAcks(fs)
 			host.SnapshotFlags(fs, &c)
-			fs.BoolVar(&c.Join, "join", false, "this node joins a cluster that is there: it is a learner")
+			fs.BoolVar(&c.Join, "join", false, "join an existing cluster as a learner")
 		},
 		Open: func(f *host.Flags, w host.World) (host.Part, error) { return open(f, c, w) },
 	}.Program().Run(os.Args[1:]))
@@ -39,7 +39,7 @@ func main() {
 // open opens the node that the flags describe.
 func open(f *host.Flags, c catchup.Config, w host.World) (host.Part, error) {
 	if f.New && c.Join {
-		return host.Part{}, errors.New("-new and -join: a node begins a history, or joins one")
+		return host.Part{}, errors.New("-new and -join: a node either begins a history or joins one")
 	}
 	c.Table = w.Table
 	n, err := store.Open(store.Config{

@@ -14,8 +14,8 @@ import (
 	"zeyrho/steps/06-catchup/store"
 )
 
-// n1 has a long log that nobody needs any more, and is sent a snapshot of another history. The
-// power goes at every call in turn.
+// n1 has a long log that is no longer needed, and it receives a snapshot of another history. The
+// power fails at each call in turn.
 func TestALossOfPowerLeavesTheLogOrTheSnapshot(t *testing.T) {
 	for n, done := 1, false; !done; n++ {
 		for _, fate := range []script.Fate{script.Lost, script.Torn, script.Kept} {
@@ -46,7 +46,7 @@ func TestALossOfPowerLeavesTheLogOrTheSnapshot(t *testing.T) {
 	}
 }
 
-// room is a disk of so many bytes.
+// room is a disk of limited size.
 type room struct {
 	*script.Memory
 	size int64
@@ -64,7 +64,8 @@ func (r *room) Free() int64 {
 	return free
 }
 
-// While it is written it would take the room that the log needs, and a write that fails ends a node.
+// Otherwise the half-written snapshot would take the space that the log needs, and a failed write
+// ends a node.
 func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
 	m := newCluster(1, store.Config{}).Members[0]
 	m.Hold = true
@@ -79,7 +80,7 @@ func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
 	require.Len(t, m.Work, 1)
 }
 
-// The store takes a quarter of the disk, and is written again and again.
+// The store takes a quarter of the disk and is overwritten again and again.
 func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
 	m := newCluster(1, store.Config{}).Members[0]
 	n, err := store.Open(store.Config{
@@ -99,7 +100,7 @@ func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
 	require.EqualValues(t, 201, n.Log.Last().Index)
 }
 
-// To read a snapshot takes as much memory as the store does.
+// Reading a snapshot takes as much memory as the store does.
 func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	c := store.Config{}
 	c.Catchup.Every = 1000

@@ -17,17 +17,17 @@ import (
 	"zeyrho/steps/06-catchup/store"
 )
 
-// The scripts in testdata are conversations between nodes, as those of step 05 are, with the
-// verbs of script.Line. The verb "cluster" takes every=, which is after how many bytes of log a
-// snapshot is made, and keep=: see catchup.Config. There are these verbs more:
+// The scripts in testdata are conversations between nodes, as in step 05, with the verbs of
+// script.Line. The verb "cluster" also takes every= (bytes of log between snapshots) and keep=; see
+// catchup.Config. These verbs are new:
 //
-//	join n4                         one node more is started, which is a learner
-//	add n1 n4 HOST:PORT             an operator tells n1 of it
-//	table n1                        where n1 thinks that others hear it
+//	join n4                         one more node starts, as a learner
+//	add n1 n4 HOST:PORT             an operator tells n1 about it
+//	table n1                        the peer addresses that n1 knows
 //	damage n1                       a byte of its snapshot changes on the disk
 //	files n1                        what is on its disk
-//	hold n1, work n1                a snapshot that n1 makes waits; it is made. With "begun", n1 is told that
-//	                                only by the next "work n1"
+//	hold n1, work n1                n1's work on a snapshot waits; it is done. With "begun", n1 hears
+//	                                that it is done only at the next "work n1"
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
 		c := store.Config{SegmentSize: 512}
@@ -40,20 +40,20 @@ func TestConversations(t *testing.T) {
 // cluster is a world of nodes of this step.
 type cluster struct {
 	*script.World
-	config store.Config // of all; see open for what differs
-	voters int          // the first of them; the others join
+	config store.Config // shared by all nodes; see open for what differs
+	voters int          // how many nodes count; the others join
 	parts  map[node.ID]*part
 }
 
-// part is what a test wants to see of a node.
+// part is what a test wants to know about a node.
 type part struct {
 	*catchup.Catchup
-	table map[node.ID]string // where it thinks that others hear it
+	table map[node.ID]string // the peer addresses that it knows
 	shown catchup.Status
-	first uint64 // entry of the log, when it was shown
+	first uint64 // the log's first index, when it was last shown
 }
 
-// newCluster returns n nodes that have not been started. What c says is true of all.
+// newCluster returns n nodes that have not been started. All of them use c.
 func newCluster(n int, c store.Config) *cluster {
 	w := &cluster{config: c, voters: n, parts: map[node.ID]*part{}}
 	w.World = script.New(n, script.Recipe{Open: w.open, Changed: w.changed, Status: w.status, Verbs: map[string]func(script.Line, *script.Member) error{
@@ -79,7 +79,7 @@ func (w *cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Catchup.Promote}, nil
 }
 
-// changed says what has become of a node's snapshots in a turn.
+// changed reports what happened to a node's snapshots in a turn.
 func (w *cluster) changed(m *script.Member) {
 	p := w.parts[m.ID]
 	had, has := p.shown, p.Status
@@ -99,7 +99,7 @@ func (w *cluster) changed(m *script.Member) {
 	p.shown, p.first = has, m.Log.First()
 }
 
-// untrue says what a snapshot holds too much, or lacks, for one of the entries up to index.
+// untrue describes how a snapshot differs from what the entries up to index add up to.
 func untrue(m *script.Member, index uint64) string {
 	s, _, err := snapshot.Read(m.Disk, snapshot.Name(index))
 	if err != nil {
@@ -116,7 +116,7 @@ func untrue(m *script.Member, index uint64) string {
 	return ""
 }
 
-// status is what the verb of that name says beside the rest.
+// status returns what this step adds to the output of the verb "status".
 func (w *cluster) status(m *script.Member) string {
 	p := w.parts[m.ID]
 	text := []string{fmt.Sprintf("log from %d", m.Log.First())}

@@ -2,8 +2,9 @@ package catchup
 
 import "zeyrho/steps/05-replication/replication"
 
-// compact cuts off what the snapshot stands for; but not what a follower still reads, if
-// that is behind the snapshot before this one.
+// compact removes the entries that the snapshot covers, except the last Keep and those that a live
+// follower still needs. For a follower, it keeps nothing that the previous snapshot covered; before
+// is that snapshot's last index.
 func (c *Catchup) compact(before uint64) {
 	cut := c.at.Index - min(c.at.Index, c.Keep)
 	for _, f := range c.Followers {

@@ -11,14 +11,14 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Change is a record of who is a member from now on, or that a node is none any more.
+// Change records that a node is a member from now on or, if Gone is set, that it no longer is.
 type Change struct {
 	snapshot.Member
 	Gone bool `json:",omitempty"`
 }
 
-// The record of a change is this byte, which no record of package machine begins with, and
-// JSON: there are few of them, and one can read it.
+// The record of a change is this byte, followed by JSON: changes are rare, and JSON is easy to
+// read. No record of package machine begins with this byte.
 const memberRecord = 16
 
 // Record returns the record of c.
@@ -30,13 +30,13 @@ func (c Change) Record() []byte {
 	return append([]byte{memberRecord}, text...)
 }
 
-// ReadChange reads what Record returns. If record is about something else, ok is false.
+// ReadChange is the inverse of Record. If record is not a change, ok is false.
 func ReadChange(record []byte) (c Change, ok bool) {
 	ok = len(record) > 0 && record[0] == memberRecord && json.Unmarshal(record[1:], &c) == nil
 	return c, ok
 }
 
-// Of returns the members after the change, in the order in which they came.
+// Of returns the members after the change, in the order in which they were last changed.
 func (c Change) Of(members []snapshot.Member) []snapshot.Member {
 	others := slices.DeleteFunc(slices.Clone(members), func(m snapshot.Member) bool { return m.ID == c.ID })
 	if c.Gone {
@@ -59,7 +59,7 @@ func (s *Stored) isMember(id node.ID) bool {
 	return slices.ContainsFunc(s.Members, func(m snapshot.Member) bool { return m.ID == id })
 }
 
-// introduce lets the rest of the node know the members: they are learners.
+// introduce tells the rest of the node about the members, all of which are learners.
 func (c *Catchup) introduce() {
 	var ids []node.ID
 	for _, f := range c.Followers {
@@ -74,8 +74,8 @@ func (c *Catchup) introduce() {
 	c.SetFollowers(ids)
 }
 
-// Add makes a node a learner of this cluster or, if it is one, says where it hears others from
-// now on. It must be called in a turn of the leader.
+// Add makes a node a learner of this cluster or, if it is one already, changes its peer address. It
+// must be called in one of the leader's turns.
 func (c *Catchup) Add(m snapshot.Member) error {
 	switch counts := slices.ContainsFunc(c.Followers, func(f *replication.Follower) bool { return f.ID == m.ID && c.Counts(f) }); {
 	case !c.Leads:
@@ -83,7 +83,7 @@ func (c *Catchup) Add(m snapshot.Member) error {
 	case m.ID == c.Self || counts:
 		return fmt.Errorf("%v is in the cluster already", m.ID)
 	case m.ID == 0 || m.Peer == "":
-		return errors.New("a node has a number, and an address at which it hears others")
+		return errors.New("a node needs a number and a peer address")
 	}
 	c.Log.Append(c.Epoch, Change{Member: m}.Record())
 	return nil

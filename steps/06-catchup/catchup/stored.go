@@ -13,11 +13,11 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// Stored is the snapshot on the disk of a node, if there is one, and what the log says of
-// members. It is a node.Snapshot.
+// Stored is the snapshot on a node's disk, if there is one, and the members that the log has
+// announced. It is a node.Snapshot.
 type Stored struct {
 	Config
-	Members []snapshot.Member // that the applied entries speak of
+	Members []snapshot.Member // the members, as of the last applied entry
 	Changed func()            // called when they change
 
 	disk  disk.Disk
@@ -38,7 +38,7 @@ func NewStored(d disk.Disk, c Config) *Stored {
 	return &Stored{Config: c, disk: d}
 }
 
-// NewMap returns an empty map, for a log that is applied from its first entry on.
+// NewMap returns an empty map, for a log that is applied from its first entry.
 func (s *Stored) NewMap() machine.Map {
 	s.Members = nil
 	return s.Map(tree.New())

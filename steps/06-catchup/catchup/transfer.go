@@ -16,22 +16,22 @@ type Offer struct {
 	Size  int64
 }
 
-// Want asks for the bytes of it from Offset on.
+// Want asks for the offered snapshot's bytes, starting at Offset.
 type Want struct {
 	Offer
 	Offset int64
 }
 
-// Piece is the answer.
+// Piece is the reply to a Want.
 type Piece struct {
 	Want
 	Data []byte
 }
 
-// Kinds has the types of these messages.
+// Kinds lists this package's message types.
 var Kinds = []reflect.Type{reflect.TypeFor[Offer](), reflect.TypeFor[Want](), reflect.TypeFor[Piece]()}
 
-// offer is what this node has for those that need what its log does not have any more.
+// offer describes this node's snapshot, for followers that need entries the log no longer has.
 func (c *Catchup) offer() Offer { return Offer{c.Epoch, c.at, c.size} }
 
 // Handle implements node.Module.
@@ -41,9 +41,9 @@ func (c *Catchup) Handle(input any) {
 	case Offer:
 		switch {
 		case in.Epoch != c.Epoch || c.Leads || c.checking:
-		case c.Log.Has(in.At): // it has come so far by now
+		case c.Log.Has(in.At): // this node has got that far by now
 			c.Send(m.From, c.Ack(0, true, in.At))
-		case in.At.Index < c.Log.First()-1: // what this log goes on from is not in the leader's
+		case in.At.Index < c.Log.First()-1: // this node's own snapshot is not from the leader's history
 			c.DiscardAfter(0)
 		case c.Full(in.Size - c.Coming.Offset):
 			c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", in.Size, m.From)
@@ -62,8 +62,8 @@ func (c *Catchup) Handle(input any) {
 	}
 }
 
-// take writes down a piece of the snapshot that this node is being sent, and asks for the next one. Pieces
-// may come twice, too late, or from a node that led before.
+// take writes down a piece of the incoming snapshot and asks for the next. Pieces may arrive twice,
+// late, or from a previous leader.
 func (c *Catchup) take(from node.ID, p Piece) {
 	if c.into != nil && p.Want == c.Coming {
 		c.Fail(c.into.Append(p.Data))
@@ -72,8 +72,8 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	}
 }
 
-// send sends a piece. With the first one, all of the snapshot is read: if it is damaged, this
-// node must end, because what it stands for is nowhere else on its disk.
+// send sends a piece. With the first piece, it also checks the whole snapshot. If that is damaged,
+// the node must end, because the entries it stands for are nowhere else on the disk.
 func (c *Catchup) send(to node.ID, w Want) {
 	name := snapshot.Name(w.At.Index)
 	f, err := c.disk.Open(name)
@@ -85,7 +85,7 @@ func (c *Catchup) send(to node.ID, w Want) {
 	if n, _ := f.ReadAt(data, w.Offset); n == len(data) {
 		c.Send(to, Piece{w, data})
 	}
-	if w.Offset == 0 && !c.checking { // it may be asked again before that has ended
+	if w.Offset == 0 && !c.checking { // the Want may be repeated while the check runs
 		c.checking = true
 		c.Env.Start(func() { _, _, err = snapshot.Read(c.disk, name) }, func() {
 			c.checking = false
@@ -122,7 +122,7 @@ func (c *Catchup) ask(from node.ID) {
 	c.Send(from, c.Coming)
 }
 
-// install checks the snapshot that has come, and lets the node go on from it.
+// install checks the snapshot that has arrived and makes the node continue from it.
 func (c *Catchup) install() {
 	var s snapshot.State
 	var err error
@@ -135,7 +135,7 @@ func (c *Catchup) install() {
 		c.checking, c.Coming = false, Want{}
 		c.Status.Failed = err
 		if err != nil || c.Epoch != came.Epoch || c.Log.Has(s.Position) {
-			return // it is damaged; or another node leads, which may have another history
+			return // damaged, no longer needed, or from a previous leader, whose history may differ
 		}
 		c.publish(snapshot.Received, s.Position, came.Size)
 		m, err := c.restore(s)
@@ -146,11 +146,11 @@ func (c *Catchup) install() {
 	})
 }
 
-// publish lets a snapshot that is on the disk take the place of the one before.
+// publish replaces the previous snapshot with file, which must be on the disk.
 func (c *Catchup) publish(file string, at node.Position, size int64) {
 	c.Fail(snapshot.Publish(c.disk, file, at.Index))
 	c.at, c.size = at, size
 }
 
-// Saved returns the snapshot on the disk, and its size; 0 if there is none.
+// Saved returns the position and size of the snapshot on the disk, or zeros if there is none.
 func (c *Catchup) Saved() (at node.Position, size int64) { return c.at, c.size }

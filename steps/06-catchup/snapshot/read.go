@@ -17,8 +17,8 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// Read reads the snapshot in a file, which has so many bytes. If it returns without an error,
-// all of it was as it was written.
+// Read reads the snapshot in the named file and returns it with the file's size. A nil error means
+// that the whole file is as it was written.
 func Read(d disk.Disk, name string) (s State, size int64, err error) {
 	f, err := d.Open(name)
 	if err != nil {
@@ -37,15 +37,15 @@ func Read(d disk.Disk, name string) (s State, size int64, err error) {
 	return s, size, nil
 }
 
-// reader reads blocks. Once err is set, there is nothing in them.
+// reader reads blocks. Once err is set, every block is empty.
 type reader struct {
 	in  *bufio.Reader
 	at  int64
-	sum uint32 // of all that was read
+	sum uint32 // checksum of everything read so far
 	err error
 
 	kind byte
-	rest []byte // of the payload
+	rest []byte // the unread part of the payload
 }
 
 func (r *reader) fail(err error) {
@@ -54,7 +54,7 @@ func (r *reader) fail(err error) {
 	}
 }
 
-// read reads n bytes. Behind the end of the file they are zero, and the next checksum does not fit.
+// read reads n bytes. Past the end of the file they are zero, so the next checksum fails.
 func (r *reader) read(n int) []byte {
 	b := make([]byte, n)
 	if _, err := io.ReadFull(r.in, b); err != io.EOF && err != io.ErrUnexpectedEOF {
@@ -64,7 +64,7 @@ func (r *reader) read(n int) []byte {
 	return b
 }
 
-// check reads a checksum, which must be that of all that came before.
+// check reads a checksum and compares it with the checksum of everything before it.
 func (r *reader) check() {
 	sum := r.sum
 	if binary.LittleEndian.Uint32(r.read(4)) != sum {
@@ -76,7 +76,7 @@ func (r *reader) check() {
 // next reads the next block.
 func (r *reader) next() {
 	head := r.read(5)
-	size := min(binary.LittleEndian.Uint32(head[1:]), maxPayload) // if there is more, that is damage, too
+	size := min(binary.LittleEndian.Uint32(head[1:]), maxPayload) // a greater length is damage, too
 	r.kind, r.rest = head[0], r.read(int(size))
 	r.check()
 	if r.err != nil {
@@ -97,13 +97,13 @@ func (r *reader) take(n uint64) []byte {
 
 func (r *reader) number() uint64 {
 	n, width := binary.Uvarint(r.rest)
-	r.take(uint64(cmp.Or(width, -1))) // if there is no number, that is more than there is
+	r.take(uint64(cmp.Or(width, -1))) // without a number, this asks for too much and fails
 	return n
 }
 
 func (r *reader) text() []byte { return r.take(r.number()) }
 
-// more says whether there is another record of a kind. It goes on to the next block if need be.
+// more reports whether another record of this kind follows. It moves to the next block if need be.
 func (r *reader) more(kind byte) bool {
 	for r.kind == kind && len(r.rest) == 0 {
 		r.next()
@@ -111,7 +111,7 @@ func (r *reader) more(kind byte) bool {
 	return r.kind == kind
 }
 
-// state reads what writer.state writes. All that there is to check is the checksums.
+// state reads what writer.state writes. Only the checksums need checking.
 func (r *reader) state() (s State) {
 	head := r.read(len(magic))
 	r.check()

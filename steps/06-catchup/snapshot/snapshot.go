@@ -1,12 +1,12 @@
-// Package snapshot answers: what can one throw the log away for?
+// Package snapshot answers: what can take the place of the log?
 //
-// For what it adds up to: the machine as it is after an entry, on the disk. So a snapshot
-// holds all that the next entries depend on: the map; which request each session has made
-// last; who is in the cluster; and which entries were written in which epoch, because that
-// tells one history from another. What was left out would be forgotten with the log.
+// The state that the log adds up to: the machine after some entry, written to the disk. So a
+// snapshot holds everything that later entries depend on: the map, each session's last request, the
+// members of the cluster, and which entries were written in which epoch, since that tells one
+// history from another. Anything left out would be forgotten with the log.
 //
-// A snapshot comes from a frozen map (see package tree), and so is that of one moment,
-// though it takes seconds to write. It is a file that is there as a whole or not at all.
+// A snapshot comes from a frozen map (see package tree), so it shows one moment even though it
+// takes seconds to write. Its file is there as a whole or not at all.
 package snapshot
 
 import (
@@ -21,7 +21,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// State is what is in a snapshot.
+// State is the contents of a snapshot.
 type State struct {
 	node.Base
 	Members  []Member
@@ -32,25 +32,25 @@ type State struct {
 // Member is a node of the cluster.
 type Member struct {
 	ID    node.ID
-	Peer  string // where it hears others; "": where the flags say
-	Voter bool   // it is to count when disks are counted; a learner is not
-	Disk  uint64 // the one that counts; 0: it has not had everything yet
+	Peer  string // where it listens for other nodes; "" means the address in the flags
+	Voter bool   // whether its disk should count; false for a learner
+	Disk  uint64 // the number of the disk that counts; 0 until the node has caught up
 }
 
-// ErrDamaged is wrapped by the error about a snapshot that is not as it was written.
+// ErrDamaged is wrapped by the error for a snapshot that has changed since it was written.
 var ErrDamaged = errors.New("the snapshot is damaged")
 
-// A snapshot is named by the index of its last entry. Before it counts, it has another name.
+// A snapshot is named after the index of its last entry. Until it counts, it has a temporary name.
 const (
 	suffix   = ".snapshot"
-	Written  = "snapshot.new"  // by this node
-	Received = "snapshot.part" // from another one
+	Written  = "snapshot.new"  // made by this node
+	Received = "snapshot.part" // sent by another node
 )
 
 // Name returns the name of the snapshot that ends with the entry at index.
 func Name(index uint64) string { return fmt.Sprintf("%020d%s", index, suffix) }
 
-// Publish makes a file, which is whole and on the disk, the snapshot that counts.
+// Publish makes file the snapshot that counts. The file must be complete and synced.
 func Publish(d disk.Disk, file string, index uint64) error {
 	if err := d.Rename(file, Name(index)); err != nil {
 		return err
@@ -58,8 +58,8 @@ func Publish(d disk.Disk, file string, index uint64) error {
 	return keepOnly(d, Name(index))
 }
 
-// keepOnly removes all files of snapshots but one. That one must have its name on the disk
-// first: a process that was killed may have left it in memory only.
+// keepOnly removes every snapshot file except keep. First it makes sure that keep's name is on the
+// disk: a process that was killed may have left it only in memory.
 func keepOnly(d disk.Disk, keep string) error {
 	if err := d.SyncDir(); err != nil {
 		return err
@@ -73,10 +73,12 @@ func keepOnly(d disk.Disk, keep string) error {
 	return errors.Join(err, d.SyncDir())
 }
 
-// Find returns the index of the snapshot that counts, or 0, and clears away what was being
-// written when the last process ended. Of two, the later one counts: the power went before
-// the other could be removed. If it is damaged, that is no reason to take the other, for the
-// log may have been cut.
+// Find returns the index of the snapshot that counts, or 0. It also removes any file that was half
+// written when the last process ended.
+//
+// If there are two snapshots, the power failed before the earlier could be removed, and the later
+// counts. The earlier is no substitute even if the later is damaged, because the log may have been
+// cut.
 func Find(d disk.Disk) (index uint64, err error) {
 	names, err := d.List()
 	for _, name := range names {

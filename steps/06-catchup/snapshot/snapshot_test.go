@@ -21,7 +21,7 @@ import (
 
 var epoch = node.Epoch(0).Next(1)
 
-// world is a machine, and what is written of it.
+// world is a machine and the state that its snapshots record.
 type world struct {
 	*machine.Machine
 	index uint64
@@ -84,7 +84,7 @@ func TestASnapshotIsReadAsItWasWritten(t *testing.T) {
 	}
 }
 
-// The bytes are those that the comment in write.go describes.
+// The bytes are as the comment in write.go describes them.
 func TestTheFormat(t *testing.T) {
 	w := newWorld()
 	id := session.Identity{Session: w.Apply(2, machine.Request{OpenSession: true, Tag: 7}).Session, Number: 1}
@@ -105,8 +105,8 @@ func TestTheFormat(t *testing.T) {
 	require.Len(t, f.bytes, int(size))
 }
 
-// Nobody knows which request an old snapshot has answered. So whatever comes under that number
-// is taken for a copy, as it was when the snapshot was written.
+// An old snapshot does not say which request a session last made, only its number. So any request
+// with that number is taken for a copy, as it was when the snapshot was written.
 func TestASnapshotOfTheFormatBeforeIsRead(t *testing.T) {
 	var f file
 	f.sum([]byte("zeyrho06\x02\x00\x00\x00"))
@@ -132,7 +132,7 @@ const (
 	settings = "\x01\x03\x00\x00\x00\x00\x00\x00\x00inc"
 )
 
-// file is a snapshot that is written by hand.
+// file is a snapshot written by hand.
 type file struct{ bytes, summed []byte }
 
 func (f *file) sum(b []byte) {
@@ -162,7 +162,7 @@ func (f *file) block(kind byte, payload ...any) {
 	f.sum(append(binary.LittleEndian.AppendUint32([]byte{kind}, uint32(len(b))), b...))
 }
 
-// The checksums are right, and what they are of is not.
+// The checksums are right, but the contents are not.
 func TestCountsThatAreTooLargeAreRefusedAtOnce(t *testing.T) {
 	for name, write := range map[string]func(*file){
 		"epochs":  func(f *file) { f.block(1, 4, 1, 3, settings, 1<<62) },
@@ -200,8 +200,8 @@ func TestEveryByteThatIsNotAsItWasWrittenIsNoticed(t *testing.T) {
 	damaged("one more", func(b []byte) []byte { return append(b, 0) })
 }
 
-// The second of two snapshots is written, and the power goes at every call in turn. What is found
-// then is one of the two, whole; and the second, if it was published.
+// The second of two snapshots is written, and the power fails at each call in turn. The next start
+// finds one of the two, whole: the second, if it was published.
 func TestALossOfPowerLeavesOneSnapshotOrTheOther(t *testing.T) {
 	w := newWorld().goOn(20, 10)
 	first := w.state()
@@ -232,7 +232,7 @@ func TestALossOfPowerLeavesOneSnapshotOrTheOther(t *testing.T) {
 	}
 }
 
-// What a process that was killed has left may be in memory only.
+// The files that a killed process left behind may be only in memory.
 func TestALossOfPowerDuringTheNextStartLeavesASnapshot(t *testing.T) {
 	w := newWorld().goOn(20, 10)
 	first := w.state()

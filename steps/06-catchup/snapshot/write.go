@@ -11,15 +11,15 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// A snapshot is a file of blocks behind a head: "zeyrho06", the version of this format (3) in
-// 4 bytes, and a checksum. A block is
+// A snapshot file is a header followed by blocks. The header is "zeyrho06", the version of this
+// format (3) in 4 bytes, and a checksum. A block is
 //
 //	0       1      kind
 //	1       4      length of the payload, N
 //	5       N      payload
 //	5+N     4      checksum
 //
-// and the payload, in which every number is a uvarint and every text has its length before it:
+// In a payload, every number is a uvarint and every text is preceded by its length. The kinds are:
 //
 //	1  label     index and epoch of the last entry that is in it; version of the last command
 //	             that is; the settings, as a text: their record (see package machine); number of
@@ -30,16 +30,16 @@ import (
 //	3  items     for each: key, version, value; in ascending order of the keys
 //	4  the end   number of sessions, number of items
 //
-// A checksum has 4 bytes: CRC-32C of everything in the file before it, other checksums left
-// out. So a block that is taken from elsewhere does not pass, nor one that is left out.
+// A checksum has 4 bytes: the CRC-32C of everything before it in the file, except other checksums.
+// So a block that comes from elsewhere is noticed, and so is a missing block.
 //
 // In version 2 a session had no checksum of its request. Such snapshots are still read.
 const (
 	magic      = "zeyrho06\x03\x00\x00\x00"
 	magic2     = "zeyrho06\x02\x00\x00\x00"
-	blockBytes = 64 << 10                                  // a payload that has reached it ends
-	maxPayload = blockBytes + kv.MaxKey + kv.MaxValue + 32 // an item more than that
-	syncBytes  = 8 << 20                                   // that a sync has to bring to the disk: commands wait for it, too
+	blockBytes = 64 << 10                                  // a block ends once its payload reaches this size
+	maxPayload = blockBytes + kv.MaxKey + kv.MaxValue + 32 // a full block plus one item
+	syncBytes  = 8 << 20                                   // the most that one sync has to flush: commands wait for it, too
 )
 
 const (
@@ -51,7 +51,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Write writes a snapshot into a new file. When it returns the size of that, all is on the disk.
+// Write writes a snapshot to a new file, syncs it and returns its size.
 func Write(d disk.Disk, name string, s State) (size int64, err error) {
 	f, err := node.Create(d, name)
 	if err != nil {
@@ -64,16 +64,16 @@ func Write(d disk.Disk, name string, s State) (size int64, err error) {
 	return size, errors.Join(w.err, err, f.Sync(), f.Close())
 }
 
-// writer writes blocks. Once err is set, nothing is written any more.
+// writer writes blocks. Once err is set, it writes nothing more.
 type writer struct {
 	file     disk.File
-	block    []byte // the payload of the next one
+	block    []byte // the payload of the next block
 	sum      uint32
 	unsynced int
 	err      error
 }
 
-// add adds bytes to the file, and the checksum of all that came before.
+// add appends b to the file, followed by the checksum of everything so far.
 func (w *writer) add(b []byte) {
 	if w.err != nil {
 		return
@@ -86,7 +86,7 @@ func (w *writer) add(b []byte) {
 	}
 }
 
-// end ends the block, if it has at least so many bytes.
+// end writes the block out, unless its payload has fewer than least bytes.
 func (w *writer) end(kind byte, least int) {
 	if len(w.block) >= least {
 		head := binary.LittleEndian.AppendUint32([]byte{kind}, uint32(len(w.block)))

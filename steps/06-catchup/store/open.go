@@ -1,5 +1,5 @@
-// Package store is the recipe of step 06: the nodes of step 05, whose map is a tree that can be
-// frozen, and which make snapshots and send them to each other.
+// Package store is the recipe of step 06: the nodes of step 05, with a tree that can be frozen as
+// their map. They make snapshots and send them to each other.
 package store
 
 import (
@@ -13,15 +13,15 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 )
 
-// Config says how a node is kept, and what its part is.
+// Config says how a node is stored and what part it plays.
 type Config struct {
 	Self        node.ID
-	SegmentSize int64 // bytes in a file of the journal; 0 is 4 MiB, because the log is cut by whole files
+	SegmentSize int64 // the size of a journal file, in bytes; 0 means 4 MiB, because the log is cut by whole files
 	Replication replication.Config
 	Catchup     catchup.Config
 }
 
-// Node is a node of this step, and its modules.
+// Node is a node of this step, with its modules.
 type Node struct {
 	node.Node
 	Catchup *catchup.Catchup

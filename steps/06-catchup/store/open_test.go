@@ -30,8 +30,8 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 	saved, _ := n.Catchup.Saved()
 	require.Equal(t, "48@2.n2", saved.String())
 
-	// Two requests come again: one is known from the snapshot, which does not say what it was,
-	// and one from the log.
+	// Two requests are retried. One is known from the snapshot, which does not say what the request
+	// was, and the other from the log.
 	var answers []replication.Result
 	write := func(id session.ID, key, value string) any {
 		q := machine.Request{Identity: session.Identity{Session: id, Number: 1}, Command: kv.Put(key, []byte(value)).IfAbsent()}

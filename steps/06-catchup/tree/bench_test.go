@@ -10,8 +10,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// What does the order cost, and what does it give? The tree beside the map of
-// step 01:
+// What does the order cost, and what does it buy? Compare the tree with the map of step 01:
 //
 //	go test -bench . -benchmem ./steps/06-catchup/tree
 
@@ -29,7 +28,7 @@ type filled interface {
 	Applied() kv.Version
 }
 
-// fill puts n keys into a map, in no order.
+// fill puts n keys into a map, in no particular order.
 func fill[M filled](m M, n int) M {
 	for _, i := range rand.New(rand.NewPCG(1, 1)).Perm(n) {
 		put(m, i)
@@ -41,7 +40,7 @@ func put(m filled, i int) {
 	m.Apply(kv.Entry{Version: m.Applied() + 1, Command: kv.Put(key(i), value)})
 }
 
-// sink keeps the compiler from leaving out what nobody looks at.
+// sink keeps the compiler from optimising away unused results.
 var sink any
 
 func both(b *testing.B, work func(b *testing.B, m filled)) {
@@ -78,7 +77,7 @@ func BenchmarkGet(b *testing.B) {
 	})
 }
 
-// A page of a hundred items, in a million.
+// A page of a hundred items, out of a million.
 func BenchmarkScan(b *testing.B) {
 	both(b, func(b *testing.B, m filled) {
 		r := rand.New(rand.NewPCG(1, 4))
@@ -100,8 +99,8 @@ func BenchmarkFreeze(b *testing.B) {
 	}
 }
 
-// What a freeze costs those who write: the first of them in a node copies it.
-// Here somebody freezes before every so many puts.
+// What a freeze costs the writers: the first to touch a node copies it. Here the map is frozen at
+// regular intervals between the puts.
 func BenchmarkPutAfterFreeze(b *testing.B) {
 	for _, every := range []int{1, 1000, 100_000} {
 		b.Run(fmt.Sprint("every-", every), func(b *testing.B) {

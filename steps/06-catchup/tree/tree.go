@@ -1,18 +1,15 @@
-// Package tree answers: how can one copy a map of a million keys in a
-// microsecond?
+// Package tree answers: how do you copy a map of a million keys in a microsecond?
 //
-// By not copying it. The keys are in a tree of small nodes, and a node that two
-// maps share is changed by neither: who wants to change something copies the
-// nodes from the root down to it, a few kilobytes, and leaves the rest where it
-// is (copy on write). So a copy is a second root. What it costs is paid later,
-// by those who write, a node at a time and once for each node.
+// By not copying it. The keys are in a tree of small nodes, and a node that two maps share is
+// changed by neither. A writer copies the nodes from the root down to its key, a few kilobytes, and
+// leaves the rest where it is (copy on write). So a copy is only a second root. The writers pay for
+// it later, a node at a time and once for each node.
 //
-// A snapshot of a store needs that: to write down a million keys takes a second,
-// in which the store must not stand still, and what is written down must be the
-// map at one moment and not a mixture of many.
+// A snapshot needs exactly that. Writing down a million keys takes a second, and the store must not
+// hang for that long. Yet the file must show the map at one moment, not a mixture of many.
 //
-// The tree is ordered too, so that a page of a scan costs what the page is long.
-// It is github.com/tidwall/btree; how a B-tree is balanced is not our subject.
+// The tree is ordered too, so the cost of a scan depends on the length of its page. The tree comes
+// from github.com/tidwall/btree; how a B-tree is balanced is not our subject.
 package tree
 
 import (
@@ -25,23 +22,22 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Map is a kv.Map that can be frozen. Apply, Get, Scan, Len and Applied do what
-// they do there.
+// Map is a kv.Map that can be frozen. Apply, Get, Scan, Len and Applied work as they do there.
 //
-// Invariants, beside those of kv.Map:
+// Invariants, in addition to kv.Map's:
 //   - The keys are in ascending byte order.
-//   - A value is never changed where it is: it is replaced.
-//   - What a Frozen shares with the map is changed by neither.
-//   - No slice inside is known to anybody outside, but for those that All lends.
+//   - A value is never changed in place, only replaced.
+//   - Neither a Frozen nor the map changes anything that they share.
+//   - No internal slice is known outside, except the values that All and From lend.
 //
-// A Map is for one goroutine; each Frozen of it may be with another.
+// A Map is for one goroutine; other goroutines may use its Frozens.
 type Map struct{ view }
 
-// Frozen is a map as it was at one moment. It never changes, and any number of
-// goroutines may look at it, whatever becomes of the map meanwhile.
+// Frozen is a map as it was at one moment. It never changes, and any number of goroutines may read
+// it, whatever happens to the map.
 type Frozen struct{ view }
 
-// view is what one can do with a map without changing it.
+// view has the methods that read a map without changing it.
 type view struct {
 	items   btree.Map[string, item]
 	applied kv.Version
@@ -55,8 +51,8 @@ type item struct {
 // New returns an empty map at version 0.
 func New() *Map { return &Map{} }
 
-// Restore returns what was frozen: the map at version applied, which had these
-// items, in ascending order of their keys. It copies the values.
+// Restore rebuilds a frozen map at version applied from its items, which must be in ascending order
+// of their keys. It copies the values.
 func Restore(applied kv.Version, items iter.Seq[kv.Item]) *Frozen {
 	f := &Frozen{view{applied: applied}}
 	for it := range items {
@@ -65,11 +61,10 @@ func Restore(applied kv.Version, items iter.Seq[kv.Item]) *Frozen {
 	return f
 }
 
-// Freeze returns the map as it is now. That takes no longer for many keys than
-// for few.
+// Freeze returns the map as it is now. It takes the same time however many keys there are.
 func (m *Map) Freeze() *Frozen { return &Frozen{view{*m.items.Copy(), m.applied}} }
 
-// Thaw returns a map that goes on from there. One goroutine at a time may do that.
+// Thaw returns a map that continues from f. Only one goroutine at a time may call it.
 func (f *Frozen) Thaw() *Map { return &Map{view{*f.items.Copy(), f.applied}} }
 
 // Apply carries out e's command, as kv.Map.Apply does.
@@ -84,7 +79,7 @@ func (m *Map) Apply(e kv.Entry) kv.Result {
 	return r
 }
 
-// Change carries out all commands of one entry, and looks at no conditions.
+// Change carries out all the commands of one entry, ignoring their conditions.
 func (m *Map) Change(v kv.Version, all ...kv.Command) {
 	if v <= m.applied {
 		panic(fmt.Sprintf("tree: entry %d applied after entry %d", v, m.applied))
@@ -121,9 +116,8 @@ func own(key string, it item) kv.Item {
 	return kv.Item{Key: key, Value: append([]byte{}, it.value...), Version: it.version}
 }
 
-// Scan returns the items of a range, sorted by key. It goes down the tree to
-// the first of them, and looks at no key that is not on the page, but the one
-// behind it.
+// Scan returns the items of a range, sorted by key. It goes down the tree to the first of them and
+// looks only at the keys on the page, and at most one on either side.
 func (v *view) Scan(r kv.Range) kv.Page {
 	var p kv.Page
 	size := 0
@@ -144,12 +138,11 @@ func (v *view) Scan(r kv.Range) kv.Page {
 	return p
 }
 
-// All returns the items, sorted by key. The values are lent: they are to be
-// read, and stay as they are. While it goes on, a Map must not change; that of a
-// Frozen never does.
+// All returns the items, sorted by key. The values are lent: the caller must not modify them. A Map
+// must not change during the iteration; a Frozen never does.
 func (v *view) All() iter.Seq[kv.Item] { return v.From("") }
 
-// From is All, from key on.
+// From is like All but starts at key.
 func (v *view) From(key string) iter.Seq[kv.Item] {
 	return func(yield func(kv.Item) bool) {
 		v.items.Ascend(key, func(key string, it item) bool {

@@ -30,7 +30,7 @@ func randomEntry(r *rand.Rand, last kv.Version, keys int) kv.Entry {
 	switch r.IntN(4) {
 	case 0:
 		c = c.IfAbsent()
-	case 1: // often right: a version of the recent past
+	case 1: // often right: a recent version
 		c = c.IfVersion(last - min(last, kv.Version(r.IntN(8))))
 	}
 	return kv.Entry{Version: last + 1 + kv.Version(r.IntN(2)), Command: c}
@@ -127,7 +127,7 @@ func TestAnEmptyValueIsNotAnAbsentOne(t *testing.T) {
 	require.Equal(t, kv.Item{Key: "absent"}, m.Get("absent"))
 }
 
-// copied returns the items, with values of their own.
+// copied returns the items with copies of their values.
 func copied(items iter.Seq[kv.Item]) (list []kv.Item) {
 	for it := range items {
 		it.Value = slices.Clone(it.Value)
@@ -160,7 +160,7 @@ func TestAFrozenMapDoesNotChange(t *testing.T) {
 	}
 }
 
-// With -race, this says that nobody looks at what another changes.
+// With -race, this shows that no goroutine reads what another changes.
 func TestAFrozenMapIsWalkedWhileTheMapGoesOn(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 2))
 	m := tree.New()
@@ -211,9 +211,9 @@ func TestARestoredMapIsTheMap(t *testing.T) {
 		require.Equal(t, m.Applied(), restored.Applied())
 		require.Equal(t, m.Len(), restored.Len())
 		for _, it := range items {
-			clear(it.Value) // it has values of its own
+			clear(it.Value) // the restored map has its own copies
 		}
-		for range 2000 { // and goes on as the map does
+		for range 2000 { // from here on it must behave like the original
 			e := randomEntry(r, m.Applied(), 4000)
 			require.Equal(t, m.Apply(e), restored.Apply(e))
 		}
