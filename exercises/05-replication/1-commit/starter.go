@@ -4,16 +4,16 @@ package replication
 
 import "cmp"
 
-// commit commits what enough disks have.
+// commit commits the entries that enough disks have.
 //
-// EXERCISE 5.1: this one believes that whatever is on enough disks is safe.
+// EXERCISE 5.1: this version believes that whatever is on enough disks is safe.
 func (r *Replication) commit() {
 	r.Commit(reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match }))
 }
 
 // reached returns the furthest point that enough nodes have reached, this one included.
 //
-// EXERCISE 5.1: this one counts to one. What is on the leader's own disk is enough.
+// EXERCISE 5.1: this version counts to one. The leader's own disk is enough.
 func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) (far T) {
 	return own
 }

@@ -4,10 +4,10 @@ package replication
 
 import "zeyrho/steps/05-replication/node"
 
-// follow takes the entries of a message, and returns up to where the two logs are the same; or false, and
-// where the leader should begin.
+// follow takes the entries of a message. It returns the last position at which the two logs agree
+// or, with false, the last at which they might.
 //
-// EXERCISE 5.2: between the lines, this one makes its log look like the message.
+// EXERCISE 5.2: between the two marks, this version makes its log look like the message.
 func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	if r.heard == 0 {
 		r.had = m.Last
@@ -16,7 +16,7 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	r.leaderHas = max(r.leaderHas, m.Last)
 	r.owed = max(r.owed, m.Committed)
 	if r.full {
-		m.Entries = nil // there is no room for them
+		m.Entries = nil // there is no space for them
 	}
 
 	// ---- from here on

@@ -4,7 +4,7 @@ package replication
 
 // mayRead returns nil if a read can be answered now.
 //
-// EXERCISE 5.3: this one answers everybody at once, from what it has.
+// EXERCISE 5.3: this version answers everybody at once, from what it has.
 func (r *Replication) mayRead(q Read) error {
 	switch {
 	case q.Level == Leader && !r.Leads:

@@ -8,28 +8,28 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// So far, this leader is content with its own disk, and tells nobody.
+// So far, this leader is content with its own disk and tells nobody.
 
-// Follower is what a leader knows of another node. Add what you have to remember.
+// Follower is what a leader knows about another node. Add whatever you have to remember.
 type Follower struct {
 	ID      node.ID
-	Match   uint64 // its disk has everything up to there
-	Disk    uint64 // the number of that disk; 0: it has not answered yet
-	Full    bool   // there is no room on it
-	Foreign bool   // it has another history
+	Match   uint64 // its disk has the leader's log up to this index
+	Disk    uint64 // the number of that disk; 0 until it has answered
+	Full    bool   // whether that disk is full
+	Foreign bool   // whether that disk holds a different history
 }
 
-// leading is what a node remembers of its own reign.
+// leading is what a node remembers about its own reign.
 type leading struct{}
 
 const heartbeat = 50 * time.Millisecond // the longest silence of a leader
 
-// Contact returns the last moment after which the follower has followed this leader; 0: it has
-// not.
+// Contact returns the latest moment at which f is known to have still followed this leader, or 0 if
+// it has not answered yet.
 func (f *Follower) Contact() time.Duration { return 0 }
 
-// SetFollowers says to which nodes everything is sent. What is known of those that stay is
-// kept.
+// SetFollowers sets the nodes to which the log is sent. It keeps what is known about those that
+// stay.
 func (r *Replication) SetFollowers(ids []node.ID) {
 	r.Followers = nil
 	for _, id := range ids {
@@ -37,25 +37,26 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 	}
 }
 
-// BecomeLeader makes this node lead an epoch, which must be its own. It knows nothing of its
-// followers yet. It begins with an entry, even if first is empty.
+// BecomeLeader makes this node the leader of e, which must be one of its own epochs. A new leader
+// knows nothing about its followers yet. It begins with an entry, even if first is empty.
 func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.ObserveEpoch(e)
 	r.Leads, r.Torn = true, false
 	r.Log.Append(r.Epoch, first)
 }
 
-// ship sends every follower what it lacks, or a heartbeat. It is called in every turn of a leader.
+// ship sends every follower the entries it lacks, or a heartbeat. It is called in every turn of a
+// leader.
 func (r *Replication) ship() {}
 
 // receiveAck learns from an answer what a follower has.
 func (r *Replication) receiveAck(from node.ID, a Ack) {}
 
-// commit commits what enough disks have. It is called in every turn of a leader.
+// commit commits the entries that enough disks have. It is called in every turn of a leader.
 func (r *Replication) commit() {
 	r.Commit(r.Log.Last().Index)
 }
 
-// FollowedAt returns a moment after which as many nodes have followed this leader as must acknowledge
-// a write.
+// FollowedAt returns the latest moment at which enough nodes to acknowledge a write still followed
+// this leader.
 func (r *Replication) FollowedAt() time.Duration { return r.Now }

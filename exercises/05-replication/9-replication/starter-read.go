@@ -4,7 +4,7 @@ package replication
 
 // So far, this node answers at once, with whatever it has.
 
-// reading is what a node must know of itself, so that reads do not see time run backwards.
+// reading is what a node must know about itself so that reads never see time run backwards.
 type reading struct{}
 
 // answerReads answers the reads that can be answered now. The others wait. It is called at the end
@@ -25,7 +25,7 @@ func (r *Replication) answerReads() {
 	r.reads = nil
 }
 
-// Shown says what this node has to show now.
+// Shown describes the state that this node would answer a read from now.
 func (r *Replication) Shown(err error) Shown {
 	return Shown{At: r.Log.At(r.Applied), Err: err}
 }

@@ -4,9 +4,9 @@ package catchup
 
 import "zeyrho/steps/06-catchup/snapshot"
 
-// save makes a snapshot of what has been applied. To write it down is done elsewhere.
+// save makes a snapshot of the applied state. Writing it down happens in the background.
 //
-// EXERCISE 6.1: this one writes the label first, and takes the picture when there is time.
+// EXERCISE 6.1: this version writes the label first and takes the picture when there is time.
 func (c *Catchup) save() {
 	began := c.Env.Now()
 	s := snapshot.State{Base: c.Log.BaseAt(c.Log.Last().Index), Members: c.Members}
@@ -19,11 +19,11 @@ func (c *Catchup) save() {
 	}, func() {
 		c.writing, c.Status.Took, c.Status.Failed = false, c.Env.Now()-began, err
 		if err != nil {
-			c.disk.Remove(snapshot.Written) // it may be what fills the disk
+			c.disk.Remove(snapshot.Written) // it may be what filled the disk
 			return
 		}
 		if !c.Log.Has(s.Position) || s.Index <= c.at.Index {
-			return // it was cut off meanwhile, or the leader has sent a later one
+			return // its last entry has been cut off, or the leader has sent a later snapshot
 		}
 		before := c.at.Index
 		c.publish(snapshot.Written, s.Position, size)

@@ -4,9 +4,9 @@ package catchup
 
 import "zeyrho/steps/05-replication/node"
 
-// take writes down a piece of the snapshot that this node is being sent, and asks for the next one.
+// take writes down a piece of the incoming snapshot and asks for the next.
 //
-// EXERCISE 6.3: this one takes whatever comes.
+// EXERCISE 6.3: this version takes whatever comes.
 func (c *Catchup) take(from node.ID, p Piece) {
 	if c.into == nil {
 		return

@@ -2,7 +2,7 @@
 
 package replication
 
-// commit tries what each disk has, and counts those that have as much.
+// commit tries each disk's last index and counts the disks that have got at least that far.
 func (r *Replication) commit() {
 	var disks []uint64
 	for _, f := range r.Followers {

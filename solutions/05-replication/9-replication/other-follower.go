@@ -10,11 +10,11 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// following is what a node remembers of the leader of its epoch.
+// following is what a node remembers about the leader of its epoch.
 type following struct {
-	said  Append // the most that the leader has said of its log
-	began uint64 // where that log ended when this node first heard of it
-	same  uint64 // up to there, the two logs are the same
+	said  Append // the highest Last and Committed that the leader has sent
+	began uint64 // the leader's last index when this node first heard from it
+	same  uint64 // the two logs agree up to this index
 }
 
 func (r *Replication) receiveAppend(m Append) Ack {
@@ -46,8 +46,9 @@ func (r *Replication) receiveAppend(m Append) Ack {
 	return r.Ack(m.Sent, true, at)
 }
 
-// take makes the log go on with some entries. It finds the first that is new. If the log has another
-// one there, that has to go, and so has everything after it. It returns false if more than that went.
+// take adds entries to the log, starting with the first that is new. If the log has a different
+// entry at that index, it has to go, and so does everything after it. take returns false if even
+// more was removed.
 func (r *Replication) take(entries []node.Entry) bool {
 	fresh := slices.IndexFunc(entries, func(e node.Entry) bool { return !r.Log.Has(e.Position) })
 	if fresh < 0 {
@@ -66,12 +67,13 @@ func (r *Replication) take(entries []node.Entry) bool {
 	return true
 }
 
-// Ack answers a leader: see the fields.
+// Ack builds a reply to a leader. The parameters are the fields of the same names.
 func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
 }
 
-// DiscardAfter removes the entries above last. What was committed of it was acknowledged, and is lost.
+// DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes
+// are lost.
 func (r *Replication) DiscardAfter(last uint64) {
 	if last < r.Committed {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())

@@ -9,25 +9,25 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Follower is what a leader knows of another node. What it was sent and has not acknowledged is in
-// flight: a list of messages, where the first is the oldest.
+// Follower is what a leader knows about another node. flight lists the messages that the node has
+// not acknowledged yet, oldest first.
 type Follower struct {
 	ID      node.ID
-	Match   uint64 // its disk has everything up to there
-	Disk    uint64 // the number of that disk; 0: it has not answered yet
-	Full    bool   // there is no room on it
-	Foreign bool   // it has another history
+	Match   uint64 // its disk has the leader's log up to this index
+	Disk    uint64 // the number of that disk; 0 until it has answered
+	Full    bool   // whether that disk is full
+	Foreign bool   // whether that disk holds a different history
 
-	known   uint64 // it had everything up to there when it last answered, or so we suppose
+	known   uint64 // how far its log went when it last answered, or so we assume
 	flight  []sent
 	spoke   time.Duration // when it was last sent anything
 	rewound time.Duration // when it last had to be sent something again
-	contact time.Duration // it has followed this leader after that moment
+	contact time.Duration // when the latest message that it answered was sent
 }
 
 // sent is a message with entries.
 type sent struct {
-	last  uint64 // of its entries
+	last  uint64 // the index of its last entry
 	bytes int
 }
 
@@ -37,7 +37,7 @@ type leading struct {
 
 const heartbeat = 50 * time.Millisecond
 
-// Contact returns the last moment after which the follower has followed this leader.
+// Contact returns the latest moment at which f is known to have still followed this leader.
 func (f *Follower) Contact() time.Duration { return f.contact }
 
 // upTo returns the last entry that the follower has or is being sent.
@@ -48,7 +48,7 @@ func (f *Follower) upTo() uint64 {
 	return f.known
 }
 
-// room returns how many bytes more the follower may be sent.
+// room returns how many more bytes the follower may be sent.
 func (f *Follower) room(r *Replication) int {
 	if f.Full || f.Foreign || len(f.flight) > 0 && r.Counts(f) && r.Now < f.spoke+r.Gather {
 		return 0
@@ -60,7 +60,7 @@ func (f *Follower) room(r *Replication) int {
 	return room
 }
 
-// SetFollowers says to which nodes everything is sent.
+// SetFollowers sets the nodes to which the log is sent.
 func (r *Replication) SetFollowers(ids []node.ID) {
 	before := r.Followers
 	r.Followers = nil
@@ -129,7 +129,7 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 	}
 }
 
-// learn takes in what a follower says of its log.
+// learn takes in what a follower says about its log.
 func (r *Replication) learn(f *Follower, a Ack) {
 	if a.Disk != f.Disk {
 		f.Disk, f.Match = a.Disk, 0
@@ -150,7 +150,7 @@ func (r *Replication) learn(f *Follower, a Ack) {
 	}
 }
 
-// commit tries the entries of this epoch, the last one first.
+// commit tries the entries of this epoch, newest first.
 func (r *Replication) commit() {
 	for index := r.Log.Last().Index; index > r.Committed && r.Log.At(index).Epoch == r.Epoch; index-- {
 		if r.enough(func(f *Follower) bool { return f.Match >= index }) {
@@ -160,7 +160,7 @@ func (r *Replication) commit() {
 	}
 }
 
-// enough reports whether this node and the followers that have something are enough.
+// enough reports whether this node and the followers that satisfy have make a quorum.
 func (r *Replication) enough(have func(*Follower) bool) bool {
 	disks, n := 1, 1
 	for _, f := range r.Followers {
@@ -174,7 +174,7 @@ func (r *Replication) enough(have func(*Follower) bool) bool {
 	return n >= r.Quorum(disks)
 }
 
-// FollowedAt returns the latest moment after which enough nodes have followed this leader.
+// FollowedAt returns the latest moment at which enough nodes still followed this leader.
 func (r *Replication) FollowedAt() (latest time.Duration) {
 	if r.enough(func(*Follower) bool { return false }) {
 		return r.Now

@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// reading is what a node must know of itself.
+// reading is what a node must know about itself.
 type reading struct {
-	whole bool          // since it was started, it has applied all that was committed by then
-	fresh time.Duration // when what it shows was last all that there was
+	whole bool          // whether it has reapplied the committed log since it started
+	fresh time.Duration // when the machine was last known to be up to date
 }
 
-// settled reports whether everything that this node was ever told to be committed is applied.
+// settled reports whether this node has applied everything that it has ever heard is committed.
 func (r *Replication) settled() bool {
 	if r.Leads {
 		return r.Applied >= r.mark
@@ -22,8 +22,8 @@ func (r *Replication) settled() bool {
 	return r.heard > 0 && r.Applied >= r.said.Committed
 }
 
-// complete reports whether the machine has all that is committed, as far as this node can know, and
-// the log nothing that its leader's does not have.
+// complete reports whether the machine has every committed entry, as far as this node can know, and
+// the log has nothing that the leader's lacks.
 func (r *Replication) complete() bool {
 	return r.whole && r.Applied == r.Committed && (r.Leads && r.settled() || r.heard > 0 && r.same >= r.Log.Last().Index)
 }
@@ -77,7 +77,7 @@ func (r *Replication) ready(q Read) (bool, error) {
 	return false, nil
 }
 
-// Shown says what this node has to show now.
+// Shown describes the state that this node would answer a read from now.
 func (r *Replication) Shown(err error) Shown {
 	s := Shown{At: r.Log.At(r.Applied), Age: max(0, r.Env.Now()-r.fresh), Err: err}
 	if r.said.Last > r.Applied {

@@ -21,7 +21,7 @@ func (c *Catchup) save() {
 	})
 }
 
-// photograph returns all that belongs to one moment. It must be called in a turn.
+// photograph returns everything that must come from one moment. It must be called in a turn.
 func (c *Catchup) photograph() (s snapshot.State) {
 	s.Map = c.Machine.Map.(Map).Freeze()
 	s.Sessions = c.Machine.Export()
