@@ -11,7 +11,7 @@ func (r *Replication) commit() {
 	r.Commit(reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match }))
 }
 
-// reached returns the furthest point that enough nodes have reached, this one included.
+// reached returns the furthest point that enough nodes have reached, counting the leader.
 //
 // EXERCISE 5.1: this version counts to one. The leader's own disk is enough.
 func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) (far T) {

@@ -14,7 +14,7 @@ type reading struct {
 	fresh time.Duration // when the machine was last known to be up to date
 }
 
-// settled reports whether this node has applied everything that it has ever heard is committed.
+// settled reports whether this node has applied every entry that it knows to be committed.
 func (r *Replication) settled() bool {
 	if r.Leads {
 		return r.Applied >= r.mark

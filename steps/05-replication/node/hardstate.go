@@ -67,7 +67,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	}
 	s = HardState{binary.LittleEndian.Uint64(b[8:]), Epoch(binary.LittleEndian.Uint64(b[16:])), b[24] == 1, Step(b[25]), b[26] == 1}
 	if string(b[:n]) != string(s.bytes()) {
-		return s, fmt.Errorf("the file %q is damaged: a node that does not know what it has promised must not go on. %s", epochFile, AfterDamage)
+		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its promises must not go on. %s", epochFile, AfterDamage)
 	}
 	return s, nil
 }

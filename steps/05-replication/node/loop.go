@@ -98,7 +98,9 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 			}
 		}
 		runtime.Gosched() // let requests that are about to arrive share this sync
-		for !first && len(l.inbox) > 0 && size < turnBytes { // in its first turn, a node only sets itself up
+
+		// In its first turn, a node only sets itself up.
+		for !first && len(l.inbox) > 0 && size < turnBytes {
 			take(<-l.inbox)
 		}
 		if out.Busy && !urgent && size < turnBytes {

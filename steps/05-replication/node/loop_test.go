@@ -278,7 +278,7 @@ func TestWritesGatherWhileOthersAreAtWork(t *testing.T) {
 		require.Equal(t, 10*time.Millisecond, time.Since(began), "but not for ever")
 		write()
 		go node.Ask(ctx, l, input)
-		require.Equal(t, 2, <-others.turns, "a read does not wait, and takes the write along")
+		require.Equal(t, 2, <-others.turns, "a read does not wait and takes the write along")
 		require.Equal(t, 10*time.Millisecond, time.Since(began))
 		stop()
 		require.NoError(t, <-ended)

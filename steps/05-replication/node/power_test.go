@@ -74,7 +74,7 @@ func TestThePowerMayGoAtAnyMoment(t *testing.T) {
 			}
 			survived = err == nil
 
-			what := fmt.Sprintf("the power went at operation %d, and what was not synced is %s", at, name)
+			what := fmt.Sprintf("the power failed at operation %d; unsynced data is %s", at, name)
 			d = d.After(fate)
 			r, err = open(d)
 			require.NoError(t, err, what)

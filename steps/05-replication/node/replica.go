@@ -37,7 +37,7 @@ type Replica struct {
 	failed error
 }
 
-// Config says how a replica is kept.
+// Config configures a replica.
 type Config struct {
 	Journal journal.Config
 	NewMap  func() machine.Map

@@ -143,7 +143,7 @@ func (r *Replication) FollowedAt() time.Duration {
 	return reached(r, r.Now, func(f *Follower) time.Duration { return f.contact })
 }
 
-// reached returns the furthest point that enough nodes have reached, this one included.
+// reached returns the furthest point that enough nodes have reached, counting the leader.
 func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) (far T) {
 	all := []T{own}
 	for _, f := range r.Followers {

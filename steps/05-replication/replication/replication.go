@@ -27,7 +27,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Config says how a node takes part.
+// Config describes a node's part in the cluster.
 type Config struct {
 	Peers []node.ID         // the other nodes
 	New   *machine.Settings // the settings of a new history for this node to begin; nil means none
@@ -198,7 +198,7 @@ func (r *Replication) Tick() {
 	r.answerReads()
 }
 
-// Leader returns the node that leads, as far as this one knows, or 0.
+// Leader returns the leader, as far as this node knows, or 0.
 func (r *Replication) Leader() node.ID {
 	if !r.Leads && r.heard == 0 {
 		return 0

@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Config says how a node is stored and what part it plays.
+// Config describes a node's storage and its part in the cluster.
 type Config struct {
 	Self        node.ID
 	SegmentSize int64 // the size of a journal file, in bytes; 0 means 64 MiB

@@ -52,7 +52,7 @@ func (t *Transport) hear(conn net.Conn) {
 		in.N = 16 << 20 // longer than any frame
 		var f frame
 		if frames.Decode(&f) != nil { // most likely an HTTP client
-			fmt.Fprint(conn, "HTTP/1.1 404 Not Found\r\n\r\nthis port is for the other nodes of the cluster; clients have another one\n")
+			fmt.Fprint(conn, "HTTP/1.1 404 Not Found\r\n\r\nthis port is for the other nodes of the cluster; clients use a different port\n")
 			return
 		}
 		refusal := t.receive(f)

@@ -33,7 +33,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Config says who a node is among its peers.
+// Config identifies a node to its peers and connects it to its transport.
 type Config struct {
 	Sender
 	Kinds   []reflect.Type
@@ -107,8 +107,8 @@ func New(ctx context.Context, c Config) *Transport {
 // a different address, that address wins.
 func (t *Transport) Set(id node.ID, address string) { t.meet(id, address, math.MaxInt) }
 
-// meet does what Set does, but turns a new node away, and returns false, if that many others are
-// known already.
+// meet is Set with a limit: if that many others are known already, it turns a new node away and
+// returns false.
 func (t *Transport) meet(id node.ID, address string, others int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -225,7 +225,7 @@ func (p *peer) ask(text []byte) (err error) {
 func (t *Transport) Status() []Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	all := []Status{} // in JSON, [] and not null
+	all := []Status{} // so that the JSON is [] rather than null
 	for _, id := range slices.Sorted(maps.Keys(t.peers)) {
 		t.peers[id].Buffered = len(t.peers[id].queue)
 		all = append(all, t.peers[id].Status)

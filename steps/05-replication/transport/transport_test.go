@@ -58,7 +58,7 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 	a.Send(message)
 	require.Equal(t, message, <-b.heard)
 
-	require.Equal(t, "http://a", b.Peer(1).URL, "b was told nothing of a, and has met it")
+	require.Equal(t, "http://a", b.Peer(1).URL, "b has met a without being told about it")
 	answer := node.Message{From: 2, To: 1, Body: replication.Ack{
 		Epoch: 7, Disk: 1 << 63, ClusterID: "C", Sent: time.Second, OK: true, At: node.Position{Index: 8, Epoch: 6}, Full: true,
 	}}
@@ -119,7 +119,7 @@ func TestOthersAreToldThatThisPortIsForNodes(t *testing.T) {
 	defer r.Body.Close()
 	body, err := io.ReadAll(r.Body)
 	require.NoError(t, err)
-	require.Equal(t, "404 this port is for the other nodes of the cluster; clients have another one\n", fmt.Sprint(r.StatusCode, " ", string(body)))
+	require.Equal(t, "404 this port is for the other nodes of the cluster; clients use a different port\n", fmt.Sprint(r.StatusCode, " ", string(body)))
 	conn, err := net.Dial("tcp", b.Address)
 	require.NoError(t, err)
 	defer conn.Close()

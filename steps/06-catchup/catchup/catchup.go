@@ -6,7 +6,7 @@
 // its disk, and has to read when it starts, then depends on the size of the store and not on its
 // age.
 //
-// The node that needs a snapshot asks for it piece by piece, and asks again if no answer comes.
+// The node that needs a snapshot asks for it piece by piece and asks again if no answer comes.
 // Once it has all the pieces and the checksums are right, it continues from the snapshot. The
 // sender keeps no record of the transfer. But while a follower needs the current snapshot, the
 // sender puts off making the next.

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Offer says which snapshot a leader has for a follower that needs one.
+// Offer announces the leader's snapshot to a follower that needs it.
 type Offer struct {
 	Epoch node.Epoch
 	At    node.Position

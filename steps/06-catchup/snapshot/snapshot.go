@@ -77,7 +77,7 @@ func keepOnly(d disk.Disk, keep string) error {
 // written when the last process ended.
 //
 // If there are two snapshots, the power failed before the earlier could be removed, and the later
-// counts. The earlier is no substitute even if the later is damaged, because the log may have been
+// counts. The earlier cannot stand in even if the later is damaged, because the log may have been
 // cut.
 func Find(d disk.Disk) (index uint64, err error) {
 	names, err := d.List()
