@@ -23,7 +23,7 @@ func badInput() Scenario {
 	checkers := []check.Checker{undisturbed, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
 	return Scenario{
 		Name:     "bad-input",
-		Question: "Somebody sends nonsense of every kind: does each get a clear error, and is nothing lost?",
+		Question: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
 		Cells: append([]Cell{
 			{Column: "01", World: Real, Expect: Pass, Run: nonsense(), Checkers: with(checkers, check.Witness("page"))},
 			{Column: "02", World: Real, Expect: Pass, Run: nonsense((*Run).badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers},
@@ -36,8 +36,8 @@ func badInput() Scenario {
 	}
 }
 
-// nonsense writes good data, sends bad lines and flags and what else only this step can
-// be sent, and reads the data again.
+// nonsense writes good data, sends bad lines and bad flags, and reads the data back. The functions
+// in more send nonsense that is particular to one step.
 func nonsense(more ...func(*Run)) func(*Run) {
 	return func(r *Run) {
 		odd := []string{"a/b", "a//b", "..", ".", "%2F", "a?b#c", "ä ö", "line\nbreak", `quo"te`, strings.Repeat("k", 1024)}
@@ -71,8 +71,8 @@ func nonsense(more ...func(*Run)) func(*Run) {
 	}
 }
 
-// pages asks for more than a page may hold: in bytes, and in keys. The maps of later steps
-// have tests that compare them with this one.
+// pages asks for more than a page may hold, first in bytes and then in keys. The maps of later
+// steps have tests that compare them with step 01's.
 func (r *Run) pages(w *worker) {
 	for i := range 5 {
 		w.put(fmt.Sprintf("large%d", i), strings.Repeat("x", 1<<20), nil)
@@ -80,20 +80,19 @@ func (r *Run) pages(w *worker) {
 	one := w.scan("large", "", 0)
 	rest := w.scan("large", "large3", 0)
 	r.expect("page", len(one.Items) == 4 && one.More && len(rest.Items) == 1 && !rest.More,
-		"of five values of 1 MiB, a page shows %d, and the next one %d; a page ends after 4 MiB", len(one.Items), len(rest.Items))
+		"of five values of 1 MiB, the first page shows %d and the second %d; a page ends after 4 MiB", len(one.Items), len(rest.Items))
 	for i := range 1001 {
 		w.put(fmt.Sprintf("many%04d", i), "", nil)
 	}
 	most := w.scan("many", "", 5000)
 	rest = w.scan("many", "many0999", 0)
 	r.expect("page", len(most.Items) == 1000 && most.More && len(rest.Items) == 1 && !rest.More,
-		"of 1001 keys, a page shows %d, and the next one %d; a page ends after 1000 keys", len(most.Items), len(rest.Items))
+		"of 1001 keys, the first page shows %d and the second %d; a page ends after 1000 keys", len(most.Items), len(rest.Items))
 }
 
-// badLines asks the shell for what it has to refuse, and expects one line that
-// says why.
+// badLines sends the shell lines that it must refuse. For each, it expects one line that says why.
 func (r *Run) badLines(w *worker) {
-	lines := map[string]string{ // line, and a word that the answer must hold
+	lines := map[string]string{ // each line, and a word that its answer must contain
 		`frobnicate x`:     "help",
 		`put`:              "usage",
 		`put onlykey`:      "usage",
@@ -114,7 +113,7 @@ func (r *Run) badLines(w *worker) {
 		`delete k if`:       "version",
 		"put k\u2060 v":     "invisible",
 	}
-	if r.cell.Column == "01" { // the shell of later steps is the same
+	if r.cell.Column == "01" { // later steps have the same shell
 		lines[`put toolong `+strings.Repeat("v", 5<<20)] = "longer"
 	}
 	if r.cell.Column == "08" {
@@ -126,11 +125,11 @@ func (r *Run) badLines(w *worker) {
 		cancel()
 		r.must(err)
 		ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
-		r.expect("refusal", ok, "the line %s is refused with a word about %q: %s %s", brief(line), word, op.Outcome, brief(op.Error))
+		r.expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", brief(line), word, op.Outcome, brief(op.Error))
 	}
 }
 
-// brief cuts a text that is too long to be read.
+// brief quotes s, shortened if it is too long to read.
 func brief(s string) string {
 	if len(s) > 160 {
 		return fmt.Sprintf("%q… (%d bytes)", s[:60], len(s))
@@ -138,24 +137,24 @@ func brief(s string) string {
 	return fmt.Sprintf("%q", s)
 }
 
-// refusesToStart starts the step's program and expects it to end at once with a
-// status and a sentence that holds a word.
+// refusesToStart starts the step's program and expects it to exit at once, with the given status
+// and a message that contains word.
 func (r *Run) refusesToStart(status int, word string, args ...string) {
 	r.refused("refusal", status, word, args...)
 }
 
-// refused does that on behalf of any checker.
+// refused is like refusesToStart, but records the result under any checker.
 func (r *Run) refused(checker string, status int, word string, args ...string) {
 	p := r.launch(real.Spec{Name: "bad start", Path: r.program(), Args: args})
 	exit, err := r.ended(p)
 	said := p.Stderr()
 	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
 	first, _, _ := strings.Cut(said, "\n")
-	r.expecting(err)(checker, ok, "started with %q it %v with a word about %q: %s", args, exit, word, brief(first))
+	r.expecting(err)(checker, ok, "started with %q, it %v; its message must mention %q: %s", args, exit, word, brief(first))
 	p.Kill()
 }
 
-// badFiles starts step 02 on files that it has to refuse.
+// badFiles starts step 02 on files that it must refuse.
 func (r *Run) badFiles() {
 	good, err := os.ReadFile(r.file())
 	r.must(err)
@@ -185,11 +184,11 @@ func (r *Run) badFiles() {
 	r.refusesToStart(1, "directory", "-file", r.dir)
 }
 
-// badRequests sends step 03 requests that make no sense, and expects a status
-// in the 400s and then a server that still lives.
+// badRequests sends the server requests that make no sense. It expects a status in the 400s for
+// each, and a server that is still alive afterwards.
 func (r *Run) badRequests() {
 	if c, ok := r.sys.(*cluster); ok {
-		c.find() // a busy machine may have changed its leader
+		c.find() // on a busy machine, the leader may have changed
 	}
 	addr := r.theServer().addr
 	r.refusesRequests([]badRequest{
@@ -220,7 +219,7 @@ func (r *Run) badRequests() {
 	r.refusesToStart(1, "in use", "-serve", "-listen", addr)
 }
 
-// badRequest is a request as it is sent, and the status that the answer must have.
+// badRequest is the raw text of a request and the status that its answer must have.
 type badRequest struct {
 	text   string
 	status int
@@ -229,11 +228,11 @@ type badRequest struct {
 func (r *Run) refusesRequests(all []badRequest, addr string) {
 	for _, q := range all {
 		status, err := r.rawRequest(addr, q.text)
-		r.expecting(err)("refusal", err == nil && status == q.status, "%s is answered with %d, and not with %d (%v)", brief(q.text), status, q.status, err)
+		r.expecting(err)("refusal", err == nil && status == q.status, "%s got status %d; expected %d (%v)", brief(q.text), status, q.status, err)
 	}
 }
 
-// dial connects for as long as anybody waits for an answer.
+// dial connects to addr. Both the attempt and the connection time out after patience.
 func (r *Run) dial(addr string) (net.Conn, error) {
 	c, err := (&net.Dialer{Timeout: patience}).DialContext(r.ctx, "tcp", addr)
 	if err != nil {
@@ -260,8 +259,7 @@ func (r *Run) rawRequest(addr, text string) (int, error) {
 	return resp.StatusCode, nil
 }
 
-// endlessBody sends a chunked body of 256 MiB; the server has to stop reading
-// long before its end.
+// endlessBody sends a chunked body of 256 MiB. The server must stop reading long before the end.
 func (r *Run) endlessBody(addr string) {
 	c, err := r.dial(addr)
 	r.must(err)
@@ -280,6 +278,6 @@ func (r *Run) endlessBody(addr string) {
 		status = resp.StatusCode
 		resp.Body.Close()
 	}
-	// The answer itself may be lost with the connection, which is TCP's way.
+	// The answer itself may be lost with the connection: that is how TCP works.
 	r.expect("refusal", sent < 64<<20 && (status == 413 || status == 0), "an endless body is cut off after %d MiB (status %d)", sent>>20, status)
 }

@@ -16,9 +16,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// badJournals starts step 04 with flags and on directories that it has to
-// refuse, and then once more on the good one, in which there is a file that is
-// none of its business.
+// badJournals starts step 04 with flags and directories that it must refuse. Then it restarts the
+// server on the good directory, which now holds a file that is none of its business.
 func (r *Run) badJournals() {
 	s := r.theServer()
 	notes := filepath.Join(s.dir, "notes.txt")
@@ -28,12 +27,12 @@ func (r *Run) badJournals() {
 	r.damagedJournals()
 	r.bounce()
 	b, err := os.ReadFile(notes)
-	r.expect("refusal", err == nil && string(b) == "buy milk", "a file in the directory that is not the store's is left alone: %q%s", b, orNothing(err))
+	r.expect("refusal", err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, orNothing(err))
 }
 
-// badStoreFlags tries values that the flags of step 04 must not have.
+// badStoreFlags tries invalid values for the flags of step 04.
 func (r *Run) badStoreFlags() {
-	r.refusesFlags([][3]string{ // name, value, and a word that the answer must hold
+	r.refusesFlags([][3]string{ // name, value, and a word that the answer must contain
 		{"-queue-bytes", "-1", "-queue-bytes"},
 		{"-queue-wait", "-1s", "-queue-wait"},
 		{"-sessions", "-1", "-sessions"},
@@ -54,8 +53,8 @@ func (r *Run) refusesFlags(flags [][3]string) {
 	}
 }
 
-// badDirectories tries paths at which there can be no store, and to give
-// another number of sessions to a store that has one.
+// badDirectories tries paths where no store can be. It also tries to change the number of sessions
+// of an existing store.
 func (r *Run) badDirectories() {
 	s := r.theServer()
 	file := filepath.Join(r.dir, "a-file")
@@ -63,13 +62,13 @@ func (r *Run) badDirectories() {
 	r.must(errors.Join(os.WriteFile(file, []byte("dear diary"), 0o644), os.Mkdir(locked, 0o555)))
 	r.refusesToStart(1, "is a file", s.args("127.0.0.1:0", file)...)
 	r.refusesToStart(1, "not a directory", s.args("127.0.0.1:0", filepath.Join(file, "below"))...)
-	if os.Getuid() != 0 { // who may do everything is not refused
+	if os.Getuid() != 0 { // root is never refused
 		r.refusesToStart(1, "permission", s.args("127.0.0.1:0", locked)...)
 	}
 	r.refusesToStart(1, "sessions", append(s.args("127.0.0.1:0", r.copyJournal("another", nil)), "-sessions", "77")...)
 }
 
-// journal is the files of a journal, by name.
+// journal holds the files of a journal, by name.
 type journal map[string][]byte
 
 func (r *Run) readJournal(dir string) journal {
@@ -86,12 +85,12 @@ func (r *Run) readJournal(dir string) journal {
 // name returns the name of the n-th file.
 func (j journal) name(n int) string { return slices.Sorted(maps.Keys(j))[n] }
 
-// copyJournal copies the server's journal into another directory, with a change.
-// Nobody writes while it does so.
+// copyJournal copies the server's journal into another directory, applying change if it is not nil.
+// Nobody may write during the copy.
 func (r *Run) copyJournal(name string, change func(journal)) (dir string) {
 	j := r.readJournal(r.theServer().dir)
 	if len(j) < 3 {
-		r.must(fmt.Errorf("the journal has %d files: too few to damage them", len(j)))
+		r.must(fmt.Errorf("the journal has %d files: too few for this test", len(j)))
 	}
 	if change != nil {
 		change(j)
@@ -104,8 +103,8 @@ func (r *Run) copyJournal(name string, change func(journal)) (dir string) {
 	return dir
 }
 
-// damagedJournals starts step 04 on journals that are not as it wrote them. It
-// has to say what is wrong, and to change nothing.
+// damagedJournals starts step 04 on journals that have been tampered with. It must say what is
+// wrong and change nothing.
 func (r *Run) damagedJournals() {
 	stranger := r.otherJournal()
 	for name, d := range map[string]struct {
@@ -129,17 +128,17 @@ func (r *Run) damagedJournals() {
 		dir := r.copyJournal(name, d.change)
 		before := r.readJournal(dir)
 		r.refusesToStart(1, d.word, r.theServer().args("127.0.0.1:0", dir)...)
-		r.expect("refusal", maps.EqualFunc(before, r.readJournal(dir), bytes.Equal), "the damaged journal (%s) is as it was when the program has refused it", name)
+		r.expect("refusal", maps.EqualFunc(before, r.readJournal(dir), bytes.Equal), "the damaged journal (%s) is unchanged after the program refused it", name)
 	}
 }
 
-// newerFormat makes a file say that a later version of the program wrote it.
+// newerFormat makes a file claim that a later version of the program wrote it.
 func newerFormat(file []byte) {
 	binary.LittleEndian.PutUint32(file[8:], 2)
 	binary.LittleEndian.PutUint32(file[28:], crc32.Checksum(file[:28], crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// otherJournal returns the first file of a journal of another store.
+// otherJournal returns the first file of another store's journal.
 func (r *Run) otherJournal() []byte {
 	dir := filepath.Join(r.dir, "other-store")
 	p := r.launch(real.Spec{Name: "another server", Path: r.program(), Args: r.theServer().args("127.0.0.1:0", dir)})
@@ -150,8 +149,9 @@ func (r *Run) otherJournal() []byte {
 	return j[j.name(0)]
 }
 
-// cutInUse cuts the last file of the journal short while the server runs. The server must not
-// acknowledge the next write, and must end. Then the file is put back for the next one.
+// cutInUse truncates the last file of the journal while the server runs. The server must not
+// acknowledge the next write, and it must exit. Then cutInUse restores the file and restarts the
+// server.
 func (r *Run) cutInUse() {
 	s := r.theServer()
 	j := r.readJournal(s.dir)
@@ -169,8 +169,8 @@ func (r *Run) cutInUse() {
 	s.restart()
 }
 
-// tornInPipe cuts a byte off a copy of the journal, and opens a shell on it that is not on a
-// terminal. It has to say on standard error that the end was cut off.
+// tornInPipe cuts one byte off a copy of the journal and opens a shell on it, without a terminal.
+// The shell must say on standard error that the end was cut off.
 func (r *Run) tornInPipe() {
 	dir := r.copyJournal("torn", func(j journal) {
 		last := j.name(len(j) - 1)

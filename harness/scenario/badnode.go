@@ -8,7 +8,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// badStarts starts nodes that cannot be. Later steps take the same flags.
+// badStarts starts nodes with impossible settings. Later steps take the same flags.
 func (c *cluster) badStarts() {
 	r, leader := c.r, c.node(c.leader)
 	r.refusesFlags([][3]string{
@@ -26,8 +26,9 @@ func (c *cluster) badStarts() {
 	r.refusesToStart(2, "stale", "-connect", "http://"+leader.addr, "-read", "tomorrow")
 }
 
-// post sends one node what another one might, of a cluster by its name, and returns why it was
-// refused. Some bits of it are changed after its checksum was made.
+// post sends one node a message in the name of another, claiming to belong to the given cluster. It
+// returns the reason for the refusal, if any. The bits in flipped are changed after the checksum
+// has been computed.
 func (c *cluster) post(cluster string, from, to int, flipped byte) (refusal string, err error) {
 	conn, err := c.r.dial(c.node(to).peers)
 	if err != nil {
@@ -51,8 +52,8 @@ func (c *cluster) post(cluster string, from, to int, flipped byte) (refusal stri
 	return refusal, err
 }
 
-// badNodes sends the nodes of a cluster requests that make no sense, at their
-// ports for clients and for each other, and starts nodes that cannot be.
+// badNodes sends nonsense to the nodes of a cluster, on both their client ports and their peer
+// ports. It also starts nodes with impossible settings.
 func (r *Run) badNodes() {
 	c := r.sys.(*cluster)
 	c.find()
@@ -61,7 +62,7 @@ func (r *Run) badNodes() {
 	leader, follower, name := c.node(c.leader), c.node(other), StepName(r.cell.Column)
 	r.refusesRequests([]badRequest{
 		{"GET /promote HTTP/1.1\r\nHost: h\r\n\r\n", 405},
-		{"POST /promote HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n", 409}, // it leads already
+		{"POST /promote HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n", 409}, // it already leads
 		{"GET /kv/k?read=tomorrow HTTP/1.1\r\nHost: h\r\n\r\n", 400},
 		{"GET /kv/k?read=session&seen=much HTTP/1.1\r\nHost: h\r\n\r\n", 400},
 	}, leader.addr)
@@ -78,17 +79,17 @@ func (r *Run) badNodes() {
 		flipped byte
 		says    string
 	}{
-		{name, 0, ""}, // of a kind that nobody knows, so that nothing comes of it
+		{name, 0, ""}, // a message of an unknown kind, so it has no effect
 		{name, 1, "a bad line"},
 		{"another", 0, "this is a node of cluster"},
 	} {
 		refusal, err := c.post(p.cluster, c.leader, other, p.flipped)
 		fits := strings.Contains(refusal, p.says) && (refusal == "") == (p.says == "")
-		r.expect("refusal", err == nil && fits, "a post of the cluster %q, of which the bits %b are wrong, is refused with %q (%v)", p.cluster, p.flipped, refusal, err)
+		r.expect("refusal", err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q (%v)", p.cluster, p.flipped, refusal, err)
 	}
 	for i, n := range c.nodes {
 		if n.server.Ended() {
-			r.expect("refusal", false, "after this n%d %v", i+1, n.server.Exit())
+			r.expect("refusal", false, "after this, n%d %v", i+1, n.server.Exit())
 		}
 	}
 	if r.cell.Column == "05" {

@@ -10,12 +10,12 @@ import (
 	"zeyrho/harness/real"
 )
 
-// The scenarios of this file disturb the ways between nodes.
+// The scenarios in this file disturb the links between nodes.
 
 func badNetwork() Scenario {
 	return Scenario{
 		Name:     "bad-network",
-		Question: "Between the nodes messages are late, lost, cut short and changed, and followers restart: do all come to hold the same?",
+		Question: "Messages between nodes are delayed, lost, cut short and corrupted, and followers restart: do all nodes end up with the same data?",
 		Cells: each(clustered, Cell{
 			World: Real, Expect: Pass, Run: disturbWays,
 			Checkers: with(with(kept(4), replicated...), check.Coverage(check.Need{
@@ -25,11 +25,11 @@ func badNetwork() Scenario {
 	}
 }
 
-// disturbance is what can happen to the ways between the leader and a follower.
+// disturbance is something that can go wrong on the ways between the leader and a follower.
 type disturbance struct {
 	what string
 	do   func(*real.Proxy)
-	met  func(real.Counts) int // how often it has met something; nil: nobody can tell
+	met  func(real.Counts) int // how often it has hit a message; nil if that cannot be counted
 }
 
 var disturbances = []disturbance{
@@ -43,10 +43,10 @@ var disturbances = []disturbance{
 	{"nothing arrives", freeze, nil},
 }
 
-// disturbWays does all of them, in some order, each to one follower; a follower
-// restarts meanwhile, and connections flap. The other follower is left alone, so
-// that there is a majority. In the end old connections are dead, and nobody mends that:
-// who opens new ones can go on.
+// disturbWays applies every disturbance in random order, each to one follower. Along the way, a
+// follower restarts and connections flap. The other follower is left alone, so there is always a
+// majority. In the end the old connections go dead for good: only those who open new ones can carry
+// on.
 func disturbWays(r *Run) {
 	const workers = 4
 	c, each := r.sys.(*cluster), r.scaled(100)
@@ -62,7 +62,7 @@ func disturbWays(r *Run) {
 			mend()
 			mend = c.disturb(d.what, []way{{1, f}, {f, 1}}, d.do)
 			if p := c.ways[way{1, f}]; d.met != nil {
-				r.await("the disturbance meets a message", func() bool { return d.met(p.Counts()) > 0 })
+				r.await("the disturbance hits a message", func() bool { return d.met(p.Counts()) > 0 })
 			}
 		})
 		switch len(faults) {
@@ -91,12 +91,12 @@ func disturbWays(r *Run) {
 	r.recovers(workers, append(keys(3), "counter")...)
 }
 
-// forget lets the connections of clients, and those between a follower and the others,
-// go dead for good.
+// forget makes connections go dead for good: all the clients' connections, and those between one
+// follower and the other nodes.
 func (c *cluster) forget() {
 	c.find()
-	f := 1 + (c.leader+1)%nodes // not whom clients ask next, who have little patience
-	c.r.happens(nodeName(f), "old connections are dead, and stay so: its own, and those of clients")
+	f := 1 + (c.leader+1)%nodes // not the node that clients try next: they have little patience
+	c.r.happens(nodeName(f), "old connections are dead for good: its own and the clients'")
 	old := slices.Clone(c.fronts)
 	for _, w := range c.waysOf(f) {
 		old = append(old, c.ways[w])
@@ -110,20 +110,20 @@ func (c *cluster) forget() {
 func followerReads() Scenario {
 	return Scenario{
 		Name:     "follower-reads",
-		Question: "One writes at the leader and reads at a follower, which hears of it later: is what is read the newest? Does it ever go back in time?",
+		Question: "You write to the leader and read from a follower that lags behind: do you get the newest value? Do you ever go back in time?",
 		Cells: each(clustered, Cell{
 			World: Real, Expect: Fails, FixedBy: "07", Checker: "linearizability", Run: readBehind,
 			Checkers: with([]check.Checker{
 				check.Answered("start", "warm-up", "faults", check.Liveness, check.Quiet), lin, check.Session, check.Durable, check.Versions, check.Once, living(4),
 				check.Coverage(check.Need{OK: 150, Faults: []string{"slow"}}),
 			}, replicated...),
-			Why: "A follower answers with what it has. A client never sees less than it has seen, but it may see less than others have been told.",
+			Why: "A follower answers from its own copy. A client never goes back in time, but it may miss a write that others already know about.",
 		}),
 	}
 }
 
-// readBehind lets two users read at a follower, which is behind, and write
-// through it, while two others use the leader.
+// readBehind has two users read from a lagging follower and write through it, while two others use
+// the leader.
 func readBehind(r *Run) {
 	const workers = 4
 	c := r.sys.(*cluster)
@@ -146,7 +146,7 @@ func readBehind(r *Run) {
 	r.recovers(workers, keys(3)...)
 }
 
-// readALot reads keys and pages, and now and then writes.
+// readALot reads keys and pages, with an occasional write.
 func (w *worker) readALot(n int, names []string) {
 	for i := range n {
 		name := names[w.rng.IntN(len(names))]
@@ -163,7 +163,7 @@ func (w *worker) readALot(n int, names []string) {
 	}
 }
 
-// anywhere is the level of reads that any node answers, and that promise most.
+// anywhere returns the strongest read level that every node can serve.
 func (r *Run) anywhere() string {
 	if survives(r.cell.Column) {
 		return "linearizable"

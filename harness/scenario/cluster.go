@@ -12,27 +12,27 @@ import (
 	"zeyrho/harness/real"
 )
 
-// cluster is a step from 05 on: several nodes. Every way from one to another
-// leads through a proxy of its own, so that each can be broken by itself. So
-// does the way from clients to each node: it is what the node advertises, and a
-// client that is sent from one node to another stays among proxies.
+// cluster is the system of step 05 and later: several nodes. Every way from one node to another
+// leads through a proxy of its own, so each can be broken separately. Clients reach each node
+// through a proxy, too. The node advertises that proxy's address, so even a redirected client never
+// bypasses the proxies.
 //
-// Nodes go by their numbers, from 1. They are started and stopped by one
-// goroutine at a time, that which carries out faults or that of the run.
+// Nodes are numbered from 1. Only one goroutine at a time starts and stops them: either the run's
+// own, or the goroutine that carries out the faults.
 type cluster struct {
 	r      *Run
-	group  string // what the names of its nodes begin with, if there are several groups: "a."
+	group  string // prefix of the nodes' names if there are several groups, such as "a."
 	nodes  []*oneServer
 	fronts []*real.Proxy
 	ways   map[way]*real.Proxy
-	leader int // who was last made the leader, or found to be it
-	number int // of the epoch in which that was; see find
+	leader int // the node that was last made leader, or last seen leading
+	number int // the number of that leader's epoch; see find
 }
 
-// way is that of messages from one node to another.
+// way is the route that messages take from one node to another.
 type way struct{ from, to int }
 
-// nodes is how many nodes a cluster has.
+// nodes is the number of nodes in a cluster.
 const nodes = 3
 
 func newCluster(r *Run) *cluster {
@@ -50,8 +50,7 @@ func (c *cluster) open() {
 	c.begin()
 }
 
-// begin starts the nodes, the first of them as the leader, and waits until they
-// know each other.
+// begin starts the nodes, the first as the leader. It returns once they know each other.
 func (c *cluster) begin() {
 	if c.planned() {
 		c.startPlane()
@@ -69,18 +68,17 @@ func (c *cluster) begin() {
 	c.whole()
 }
 
-// survives says whether the nodes themselves see to it that one of them leads.
+// survives reports whether the cluster replaces a lost leader by itself.
 func (c *cluster) survives() bool { return survives(c.r.cell.Column) }
 
-// whole waits until all disks count that are there: before that, the loss of another
-// one may be too much.
+// whole waits until the disks of all nodes count. Until then, losing a single disk may be too much.
 func (c *cluster) whole() {
 	if !c.survives() {
 		return
 	}
 	c.find()
-	// A change counts as soon as it is in a log. So all logs must have it: otherwise, if the
-	// leader is lost now, the others count without it.
+	// A change takes effect as soon as it is in a log, so every log must have it. Otherwise, if the
+	// leader were lost now, the others would count without it.
 	c.r.await("all disks count", func() bool {
 		for i, one := range c.nodes {
 			if !one.server.Ended() && c.r.maker.counts(c, i+1) != nodes {
@@ -91,10 +89,11 @@ func (c *cluster) whole() {
 	})
 }
 
-// find finds out who leads, if nobody has said it, other than some.
+// find waits until a node leads, ignoring the nodes in but, and sets c.leader. Before step 07 it
+// does nothing: there, the harness chose the leader.
 func (c *cluster) find(but ...int) { c.r.must(c.leads(but...)) }
 
-// leads does that, too. Its error says that nobody does.
+// leads is like find, but returns an error if no node leads.
 func (c *cluster) leads(but ...int) error {
 	if !c.survives() {
 		return nil
@@ -113,10 +112,10 @@ func (c *cluster) leads(but ...int) error {
 	})
 }
 
-// replaced waits until another node leads, after something has happened to the leader.
+// replaced waits until some node other than c.leader leads.
 func (c *cluster) replaced() { c.find(c.leader) }
 
-// add makes room for a node, and the ways to it and from it.
+// add sets up node i and the ways to and from it, without starting it.
 func (c *cluster) add(i int) {
 	for other := 1; other < i; other++ {
 		c.ways[way{i, other}], c.ways[way{other, i}] = c.r.proxy(), c.r.proxy()
@@ -128,8 +127,8 @@ func (c *cluster) add(i int) {
 	c.nodes = append(c.nodes, c.r.newServer(c.group+nodeName(i), slices.Concat([]string{"-id", fmt.Sprint(i), "-peer-listen", "127.0.0.1:0"}, c.eager(), c.r.cell.Flags)...))
 }
 
-// eager lets nodes of step 06 make snapshots, and cut their logs, so often that
-// it happens in a run. What the cell says has the last word.
+// eager returns flags that make nodes, from step 06 on, take snapshots and cut their logs often
+// enough for it to happen during a run. The cell's own flags override them.
 func (c *cluster) eager() []string {
 	if c.r.cell.Column < "06" || c.r.cell.Lazy {
 		return nil
@@ -137,8 +136,8 @@ func (c *cluster) eager() []string {
 	return []string{"-snapshot-every", "8192", "-keep", "20", "-segment", "4096"}
 }
 
-// calm keeps the leader where nodes would replace one that a busy machine holds up: who leads is
-// not the question.
+// calm lengthens the election timeout, so that the nodes do not replace a leader that is merely
+// held up by a busy machine. It is for cells that do not care who leads.
 func calm(cells []Cell) []Cell {
 	for i, c := range cells {
 		if survives(c.Column) {
@@ -148,7 +147,7 @@ func calm(cells []Cell) []Cell {
 	return cells
 }
 
-// ready waits until a node listens, and leads the ways to it there.
+// ready waits until node i listens, then points its proxies at it.
 func (c *cluster) ready(i int) {
 	n := c.node(i)
 	n.ready()
@@ -156,7 +155,7 @@ func (c *cluster) ready(i int) {
 	c.hears(i, n.peers)
 }
 
-// hears leads the ways to a node to where it hears the others.
+// hears points the ways to node i at peers, the address where it listens for other nodes.
 func (c *cluster) hears(i int, peers string) {
 	for w, p := range c.ways {
 		if w.to == i {
@@ -165,8 +164,8 @@ func (c *cluster) hears(i int, peers string) {
 	}
 }
 
-// spec lets a worker know all nodes, another one first each, or those that it is
-// to know.
+// spec gives a worker's shell the nodes in w.among. If that is nil, the shell gets all nodes, and
+// the workers take turns as to which comes first.
 func (c *cluster) spec(w *worker) real.Spec {
 	among, more := w.among, []string(nil)
 	for i := range nodes {
@@ -180,7 +179,7 @@ func (c *cluster) spec(w *worker) real.Spec {
 	return c.r.maker.shell(w, c.addresses(among...), more...)
 }
 
-// addresses returns where clients reach some nodes.
+// addresses returns the URLs at which clients reach the given nodes, separated by commas.
 func (c *cluster) addresses(among ...int) string {
 	var urls []string
 	for _, i := range among {
@@ -192,31 +191,31 @@ func (c *cluster) addresses(among ...int) string {
 // kill ends the leader.
 func (c *cluster) kill() { c.node(c.leader).kill() }
 
-// restart brings it back, as the leader. In step 07 another one may lead by then.
+// restart brings the leader back. From step 07 on, another node may have taken over by then.
 func (c *cluster) restart() {
 	c.start(c.leader)
 	c.find()
 }
 
-// start starts a node again, with what is left on its disk.
+// start restarts node i with whatever is left on its disk.
 func (c *cluster) start(i int) {
 	n := c.node(i)
 	n.begin(n.addr)
 	c.ready(i)
 }
 
-// bounce kills a node, and starts it again.
+// bounce kills node i and starts it again.
 func (c *cluster) bounce(i int) {
 	c.node(i).kill()
 	c.start(i)
 }
 
-// unasked reports whether p is a node: it has no reason to end by itself.
+// unasked reports whether p is a node. A node has no reason to exit unless it is asked to.
 func (c *cluster) unasked(p *real.Process) bool {
 	return slices.ContainsFunc(c.nodes, func(n *oneServer) bool { return n.name == p.Name })
 }
 
-// ask reads the JSON that a node has at a path.
+// ask gets path from node i and decodes the JSON.
 func (c *cluster) ask(i int, path string, into any) error {
 	a := c.r.send(time.Second, ask{method: http.MethodGet, path: path}, c.node(i).addr)
 	if !a.ok() {
@@ -225,7 +224,7 @@ func (c *cluster) ask(i int, path string, into any) error {
 	return json.Unmarshal([]byte(a.body), into)
 }
 
-// disturb does something to ways, and returns what mends them.
+// disturb applies do to the proxies of ways. It returns a function that repairs them.
 func (c *cluster) disturb(what string, ways []way, do func(*real.Proxy)) (mend func()) {
 	var over []func()
 	for _, w := range ways {
@@ -240,7 +239,7 @@ func (c *cluster) disturb(what string, ways []way, do func(*real.Proxy)) (mend f
 	}
 }
 
-// waysFrom returns the ways from a node to each other one.
+// waysFrom returns the ways from node i to every other node.
 func (c *cluster) waysFrom(i int) (all []way) {
 	for other := 1; other <= len(c.nodes); other++ {
 		if other != i {
@@ -250,7 +249,7 @@ func (c *cluster) waysFrom(i int) (all []way) {
 	return all
 }
 
-// waysTo returns the ways to a node from each other one.
+// waysTo returns the ways to node i from every other node.
 func (c *cluster) waysTo(i int) (all []way) {
 	for _, w := range c.waysFrom(i) {
 		all = append(all, way{w.to, w.from})
@@ -258,20 +257,20 @@ func (c *cluster) waysTo(i int) (all []way) {
 	return all
 }
 
-// waysOf returns the ways from a node and to it.
+// waysOf returns the ways to and from node i.
 func (c *cluster) waysOf(i int) []way { return append(c.waysFrom(i), c.waysTo(i)...) }
 
-// freeze lets nothing arrive.
+// freeze stops all traffic through p.
 func freeze(p *real.Proxy) { p.Freeze() }
 
-// settle waits until all nodes that run hold the same, but not for ever.
+// settle waits, for a limited time, until all running nodes have the same data.
 func (c *cluster) settle() { c.r.maker.settle(c) }
 
-// plane is the number of the control plane, in columns that have one. It is none of
-// the nodes, and the ways to it are like those between them.
+// plane is the control plane's number, in columns that have one. It is not among the nodes, but the
+// ways to it work like the ways between them.
 const plane = 9
 
-// planned says whether a control plane says who leads.
+// planned reports whether a control plane decides who leads.
 func (c *cluster) planned() bool { return c.r.cell.Column == "07-controlplane" }
 
 // startPlane starts the control plane.

@@ -9,14 +9,14 @@ import (
 	"zeyrho/harness/real"
 )
 
-// The scenarios of this file take the leader away from nodes that somebody else has written, dead or
-// alive.
+// The scenarios in this file take the leader away, dead or alive, from a cluster that the reader
+// wrote.
 
 func leaderDies() Scenario {
 	const soon = 10 * time.Second
 	return Scenario{
 		Name:     "leader-dies",
-		Question: "The leader dies, and nobody does anything: are writes possible again, soon?",
+		Question: "The leader dies, and nobody steps in: does the cluster soon accept writes again?",
 		Cells: []Cell{{
 			Patience: 500 * time.Millisecond, Run: func(r *Run) { r.loseLeader(soon) },
 			Checkers: []check.Checker{
@@ -27,8 +27,8 @@ func leaderDies() Scenario {
 	}
 }
 
-// loseLeader kills the leader. Workers try on for as long as it may take, or
-// until they are served again. In the end it is brought back.
+// loseLeader kills the leader. Workers keep trying until they are served again, or until resume has
+// passed. In the end the old leader is restarted.
 func (r *Run) loseLeader(resume time.Duration) {
 	const workers = 3
 	var died atomic.Int64
@@ -54,7 +54,7 @@ func (r *Run) loseLeader(resume time.Duration) {
 func leaderPaused() Scenario {
 	return Scenario{
 		Name:     "leader-paused",
-		Question: "The leader stands still, another takes its place, and it goes on: does it know that it has been replaced?",
+		Question: "The leader is paused, another node takes over, and the old leader wakes up: does it know that it has been replaced?",
 		Cells:    []Cell{deposing(pauses)},
 	}
 }
@@ -77,16 +77,16 @@ func deposing(how isolation) Cell {
 	}
 }
 
-// isolation is how a leader is out of the way of others for a while.
+// isolation is a way to keep a leader apart from the other nodes for a while.
 type isolation struct {
-	begins string                      // what happens
-	begin  func(*cluster) (end func()) // it is out of the way, until the end
-	asks   string                      // what happens when a client has come to it
-	ask    func(*real.Process) error   // now it answers, though the others cannot reach it yet
+	begins string                      // describes begin, for the history
+	begin  func(*cluster) (end func()) // isolates the leader until end is called
+	asks   string                      // describes ask, for the history
+	ask    func(*real.Process) error   // lets it answer clients, though the other nodes cannot reach it yet
 }
 
-// pauses stops the leader's process. What the others send it meanwhile is late:
-// it comes only some time after it goes on.
+// pauses stops the leader's process. Messages from the other nodes are held back until some time
+// after it resumes.
 var pauses = isolation{
 	begins: "the leader stands still (SIGSTOP), and another is promoted",
 	begin: func(c *cluster) (end func()) {
@@ -98,8 +98,8 @@ var pauses = isolation{
 	ask:  (*real.Process).Continue,
 }
 
-// splits cuts the leader off from the others: connections break, or nothing
-// arrives any more.
+// splits cuts the leader off from the others: either connections break, or they stay open and carry
+// nothing.
 var splits = isolation{
 	begins: "the leader is cut off from the others, and another is promoted",
 	begin: func(c *cluster) (end func()) {
@@ -112,8 +112,9 @@ var splits = isolation{
 	ask:  func(*real.Process) error { return nil },
 }
 
-// depose isolates the leader, and promotes another node. Three users go on with
-// the others. One asks the old leader, who does not know yet; then it hears.
+// depose isolates the leader and waits for another node to take over. Three users carry on with the
+// other nodes. A fourth asks the old leader, which has not heard the news yet. Then the isolation
+// ends.
 func (r *Run) depose(how isolation) {
 	const workers = 3
 	c, names := r.sys.(*cluster), keys(4)
@@ -148,15 +149,14 @@ func (r *Run) depose(how isolation) {
 	r.healed(workers, names...)
 }
 
-// healed waits until the nodes know of each other again, and then wants n users
-// to be served: these have little patience.
+// healed waits until the nodes are in touch again, because these users have little patience. Then
+// it expects n of them to be served.
 func (r *Run) healed(n int, keys ...string) {
 	r.sys.(*cluster).settle()
 	r.recovers(n, keys...)
 }
 
-// askOldLeader reads some keys, and writes one. What it is told of the write is
-// for the checkers.
+// askOldLeader reads some keys and writes one. Judging the answers is left to the checkers.
 func (w *worker) askOldLeader(names []string) {
 	told := 0
 	for _, k := range names {
@@ -165,5 +165,5 @@ func (w *worker) askOldLeader(names []string) {
 		}
 	}
 	op := w.put(names[0], w.value(), nil)
-	w.r.expect("old leader", true, "it answered %d of %d reads, and of a write it said: %s %s", told, len(names), op.Outcome, op.Error)
+	w.r.expect("old leader", true, "it answered %d of %d reads, and its answer to a write was: %s %s", told, len(names), op.Outcome, op.Error)
 }

@@ -15,8 +15,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// groups are two clusters of step 08, a and b. Each has half of the accounts and half of the lists: see
-// the driver. Transactions over both are decided by a.
+// groups is two clusters of step 08, a and b. Each has half of the accounts and half of the lists;
+// see the driver. Group a decides the transactions that span both.
 type groups struct {
 	*cluster
 	b    *cluster
@@ -46,7 +46,7 @@ func (g *groups) unasked(p *real.Process) bool { return g.cluster.unasked(p) || 
 func promiseAndKill() Scenario {
 	return Scenario{
 		Name:     "promise-and-kill",
-		Question: "Money moves between two groups. Clients die half way, and so do the leaders of both groups, and then one group is away: is the total always right, and does anybody wait for the dead?",
+		Question: "Money moves between two groups. Clients die halfway, so do both leaders, and then a whole group goes down: is the total always right? Is anybody left waiting for the dead?",
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: promiseAndDie,
 			Checkers: []check.Checker{
@@ -68,8 +68,9 @@ func listsOnly(c check.Checker) check.Checker {
 	}
 }
 
-// promiseAndDie kills the leader of a when it has decided something and nobody has heard of it. Then
-// a falls silent, and the leader of b is killed, which has promised; and then all nodes of a.
+// promiseAndDie kills a's leader after it has decided something, but before anybody has heard the
+// decision. Then a falls silent. Next to die is b's leader, which has made a promise, and finally
+// every node of a.
 func promiseAndDie(r *Run) {
 	g := r.sys.(*groups)
 	a, b := g.cluster, g.b
@@ -100,8 +101,8 @@ func promiseAndDie(r *Run) {
 	b.blocked()
 }
 
-// blocked lets the cluster promise something, and goes away. Then somebody needs that key, and all others
-// that the cluster has.
+// blocked gets the cluster to make a promise and then abandons it. Next, a transaction needs the
+// promised key, along with all the cluster's other keys.
 func (c *cluster) blocked() {
 	answers := func(path, body string) func() bool {
 		return func() bool {
@@ -111,14 +112,14 @@ func (c *cluster) blocked() {
 	}
 	c.r.await("b makes a promise", answers("/part", `{"id": "T", "do": "promise", "home": "a", "txn": {"put": {"zoe": "1"}}}`))
 	began := time.Now()
-	err := c.r.until("it ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
+	err := c.r.until("the promise ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
 	c.r.proceed()
-	c.r.inTime("blocked", err == nil, "a promise of the dead was in the way, for %v%s", time.Since(began).Round(time.Millisecond), orNothing(err))
+	c.r.inTime("blocked", err == nil, "a dead client's promise was in the way for %v%s", time.Since(began).Round(time.Millisecond), orNothing(err))
 }
 
-// promises returns how many the leader has made and not ended.
+// promises returns the number of promises that the leader still has open.
 func (c *cluster) promises() int {
 	var s struct{ Promises int }
-	_ = c.ask(c.leader, "/status", &s) // who says nothing knows of none
+	_ = c.ask(c.leader, "/status", &s) // no answer counts as no promises
 	return s.Promises
 }

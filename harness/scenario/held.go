@@ -13,8 +13,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// watch notes when the harness does not get to run though it wants to, and when the programs that
-// it has started do not.
+// watch records the times when the harness, or a program that it started, was ready to run but got
+// no processor.
 func (r *Run) watch() (stop func()) {
 	const pulse, late, window = 10 * time.Millisecond, 100 * time.Millisecond, 250 * time.Millisecond
 	over, ended := make(chan struct{}), make(chan struct{})
@@ -47,9 +47,9 @@ func (r *Run) watch() (stop func()) {
 	}
 }
 
-// starved reports whether one of the programs wanted to run for most of the last d, and could not,
-// because of others: those of this run had less than half of the processors. before has how long each
-// has run and waited, ever.
+// starved reports whether other work on the machine kept one of the programs waiting for most of
+// the last d. It blames other work only if this run's programs used less than half of the
+// processors. before holds each program's running totals, which starved updates.
 func (r *Run) starved(before map[*real.Process]real.Turns, d time.Duration) bool {
 	r.mu.Lock()
 	programs := slices.Clone(r.procs)
@@ -65,19 +65,20 @@ func (r *Run) starved(before map[*real.Process]real.Turns, d time.Duration) bool
 	return waited > d*3/4 && ran < d*time.Duration(runtime.NumCPU())/2
 }
 
-// clocked are the checkers whose verdict depends on how fast things went.
+// clocked lists the checkers whose verdict depends on timing.
 var clocked = []string{"gap", "liveness", "answered", "convergence", "reign", "shed", "paused"}
 
-// much is for how many seconds somebody has to be held up before that can explain anything: every
-// bound is a second or more.
+// much is the shortest hold-up, in seconds, that can explain anything: every bound is a second or
+// more.
 const much = 0.25
 
-// excuse takes back what was judged by the clock while somebody was held up. What is wrong on any
-// machine stays a violation: a refusal comes of no delay.
+// excuse turns a violation into inconclusive if it depends on the clock and somebody was held up.
+// Anything that would be wrong on any machine stays a violation: no delay explains a refusal.
 //
-// Programs have to have been held up for most of the run: on any machine that does two things at
-// a time they wait now and then. And what must go wrong, as expected says, is excused only if the
-// harness itself did not run: a store that stands still may make others wait.
+// The programs' hold-ups count only if they cover most of the run, because programs wait now and
+// then on any machine that does two things at once. The planned violation, by the checker named in
+// expected, is excused only if the harness itself did not run: a store that hangs may well make
+// others wait.
 func excuse(h *history.History, findings []check.Finding, expected string) {
 	var held, programs, length float64
 	for _, e := range h.Events {
@@ -101,13 +102,13 @@ func excuse(h *history.History, findings []check.Finding, expected string) {
 		}
 		if d > much && f.Verdict == check.Violation && (slices.Contains(clocked, f.Checker) && !refused(h, f.Ops) || late(h, f)) {
 			f.Verdict = check.Inconclusive
-			f.Reason = fmt.Sprintf("this machine was too busy to tell: the harness, or what it had started, did not run for %.1f s. Else it would be a violation: %s", d, f.Reason)
+			f.Reason = fmt.Sprintf("this machine was too busy to tell: the harness, or what it had started, did not run for %.1f s. Otherwise this would be a violation: %s", d, f.Reason)
 		}
 	}
 }
 
-// late reports whether a finding says only that something did not come in time: an operation, or
-// what the harness was waiting for.
+// late reports whether a finding's only complaint is lateness, either of an operation or of
+// something the harness was waiting for.
 func late(h *history.History, f *check.Finding) bool {
 	var broken, late int
 	for _, e := range h.Events {
@@ -133,7 +134,7 @@ func tookTooLong(op history.Op) bool {
 	return strings.Contains(op.Error, context.DeadlineExceeded.Error())
 }
 
-// refused says whether one of the operations was answered with a no, and not too late.
+// refused reports whether one of the operations got a real refusal, as opposed to a timeout.
 func refused(h *history.History, ops []int) bool {
 	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {
 		return slices.Contains(ops, op.ID) && op.Outcome == history.Fail && !tookTooLong(op)

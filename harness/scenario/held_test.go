@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// A machine that has other things to do breaks no promise; a wrong answer breaks one on any machine.
+// A busy machine breaks no promise, but a wrong answer breaks one on any machine.
 func TestOnlyWhatWasLateIsExcused(t *testing.T) {
 	harness := history.Event{Kind: history.HeldUp, Text: "did not run", Value: 1}
 	program := history.Event{Kind: history.HeldUp, Node: "a program", Text: "did not run", Value: 1}
@@ -18,7 +18,7 @@ func TestOnlyWhatWasLateIsExcused(t *testing.T) {
 	late := history.Event{Kind: "broken", Node: "refusal", Text: "it is not answered", Late: true}
 	for name, c := range map[string]struct {
 		events []history.Event
-		must   string // the checker that has to see a violation
+		must   string // the checker that must see a violation
 		want   check.Verdict
 	}{
 		"late on a quiet machine":                 {[]history.Event{late}, "", check.Violation},

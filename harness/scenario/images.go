@@ -11,8 +11,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// catchHolder stops a process of step 02 while it holds the writer's lock, and
-// returns its worker.
+// catchHolder stops a process of step 02 while it holds the writers' lock. It returns that
+// process's worker.
 func (r *Run) catchHolder() *worker {
 	for range 40 {
 		w := r.someWorker()
@@ -28,9 +28,9 @@ func (r *Run) catchHolder() *worker {
 	return nil
 }
 
-// scrambled takes the power from step 02. Its file was filled with zeros when
-// it was made, and nothing was synced since. So after a power loss each of its
-// pages may be in any state that it ever had.
+// scrambled cuts step 02's power. Its file was filled with zeros when it was created, and nothing
+// has been synced since. So after a power loss, each page may be in any state that it has ever been
+// in.
 func scrambled(r *Run) {
 	const workers = 3
 	var film real.Film
@@ -54,8 +54,8 @@ func filling(n int) func(*worker) {
 	}
 }
 
-// develop starts the store on images of the file that the contract allows, and
-// counts what becomes of what was acknowledged.
+// develop starts the store on images of the file that a power loss could leave behind. It counts
+// how many are refused, how many have lost acknowledged writes, and how many are intact.
 func (r *Run) develop(film *real.Film) {
 	const images = 12
 	acked, file := r.rec.History(), filepath.Join(r.dir, "image.kv")
@@ -72,7 +72,7 @@ func (r *Run) develop(film *real.Film) {
 		switch f.Verdict {
 		case check.Violation:
 			lost++
-			example = "For one, opened again: " + f.Reason
+			example = "One example: " + f.Reason
 		case check.Pass:
 			whole++
 		default:
@@ -80,24 +80,23 @@ func (r *Run) develop(film *real.Film) {
 		}
 	}
 	r.expect("durability", whole == images,
-		"of %d states that the file may be in, %d are refused as damaged, %d open without writes that were acknowledged, %d are whole. %s",
+		"of %d possible states of the file, %d are refused as damaged, %d open with acknowledged writes missing, and %d are intact. %s",
 		images, refused, lost, whole, example)
 }
 
-// readImage starts the store on an image and reads everything. It returns the
-// history of the load with these reads at its end, or nil if the store refuses
-// to open and says that the file is damaged.
+// readImage starts the store on an image and reads everything. It returns the history of the load
+// with these reads appended, or nil if the store refuses the file as damaged.
 func (r *Run) readImage(file string, acked history.History) *history.History {
 	c := r.launchClient(real.Spec{Name: "after the power loss", Path: r.program(), Args: []string{"-file", file}})
 	defer c.Kill()
 	acked.Ops = slices.Clone(acked.Ops)
-	last := r.rec.Now() // of everything that went before
+	last := r.rec.Now() // later than every operation so far
 	for i, key := range keys(8) {
 		a, err := c.Do(r.ctx, history.Op{Kind: history.Get, Key: key})
 		r.must(err)
 		if a.Outcome != history.OK {
 			exit, err := r.ended(c.Process)
-			if said := c.Stderr(); err != nil || exit.Code != 1 || !strings.Contains(said, "damaged") { // which is no proof of anything
+			if said := c.Stderr(); err != nil || exit.Code != 1 || !strings.Contains(said, "damaged") { // any other failure proves nothing
 				r.must(fmt.Errorf("open an image: the program %v and said %q", exit, said))
 			}
 			return nil

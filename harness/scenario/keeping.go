@@ -11,13 +11,12 @@ import (
 	"zeyrho/harness/history"
 )
 
-// The scenarios of this file are about a server that keeps what it was told, in
-// a directory: step 04 and those after it.
+// The scenarios in this file are about a server that keeps its data in a directory: step 04 and
+// later.
 
-// killKept lets workers write while the server is killed and brought back, each
-// time with another policy of syncing, if it has any. What a process has written is in the
-// memory of the operating system, which outlives it: so none of the policies
-// may lose anything here. (A loss of power is another matter.)
+// killKept has workers write while the server is killed and restarted, each time with the cell's
+// next sync policy, if there are any. Written data sits in the operating system's memory, which
+// outlives the process. So no policy may lose anything here. (A power loss is another matter.)
 func killKept(r *Run) {
 	const workers = 6
 	times, each := 6, r.scaled(40)
@@ -39,9 +38,9 @@ func killKept(r *Run) {
 	r.contest(workers, 3, each, keys(4), faults...)
 }
 
-// contest lets every n-th worker add to a counter, whose total shows what was
-// lost or applied twice, and the others fight over keys, while the faults
-// happen. Then everybody has to be served again.
+// contest runs a load during the faults. Every n-th worker increments a counter, whose total shows
+// whether anything was lost or applied twice. The others fight over keys. Afterwards, everybody
+// must be served again.
 func (r *Run) contest(workers, n, each int, keys []string, faults ...Fault) {
 	fight, count := mixed(each, keys), increments(each, "counter")
 	r.load("faults", workers, func(w *worker) {
@@ -55,14 +54,13 @@ func (r *Run) contest(workers, n, each int, keys []string, faults ...Fault) {
 	r.quiet(append(keys, "counter")...)
 }
 
-// kept is what a server must pass that loses nothing and applies nothing twice.
+// kept returns the checkers for a server that loses nothing and applies nothing twice.
 func kept(workers int) []check.Checker {
 	return []check.Checker{undisturbed, check.Durable, lin, check.Versions, check.Scans, check.Once, check.Counter("counter"), living(workers)}
 }
 
-// dropAndKillKept loses the replies to a client's write until the server has
-// been killed. The client asks again, and it is another process that has to
-// know the answer.
+// dropAndKillKept loses the replies to a client's write until the server has been killed. The
+// client retries, and a new process must know the answer.
 func dropAndKillKept(r *Run) {
 	const workers = 4
 	each := r.scaled(30)
@@ -79,16 +77,16 @@ func (r *Run) dropUntilKilled() {
 	r.must(link.Pass())
 }
 
-// restarting notes for how long a server is being restarted.
+// restarting calls restart and records when it began and ended.
 func (r *Run) restarting(restart func()) {
 	from := r.rec.Now()
 	restart()
 	r.restarts = append(r.restarts, window{from, r.rec.Now()})
 }
 
-// retried looks at the writes that were under way when the server was killed.
-// They were asked again of another process, and that must know their sessions.
-// A client that has lost patience before is no proof of anything.
+// retried checks the writes that were under way when the server was killed. They were retried with
+// the new process, which must know their sessions. A client that gave up before then proves
+// nothing.
 func (r *Run) retried() {
 	told := 0
 	for _, op := range r.rec.History().Ops {
@@ -102,24 +100,23 @@ func (r *Run) retried() {
 		}
 	}
 	if told > 0 {
-		r.expect("retried", true, "%d writes were sent before the server was killed and sent again after its restart, and their clients were told what became of them", told)
+		r.expect("retried", true, "%d writes were sent before the server was killed and retried after its restart, and their clients learnt the outcome", told)
 	}
 }
 
 func diskGone() Scenario {
 	return Scenario{
 		Name:     "disk-gone",
-		Question: "The machine burns, and its disk with it: is everything still somewhere that was acknowledged?",
+		Question: "The machine burns, and its disk with it: does every acknowledged write survive somewhere?",
 		Cells: []Cell{{
 			Column: "04", World: Real, Expect: Fails, FixedBy: "05", Checker: "durability", Run: burn,
 			Checkers: []check.Checker{undisturbed, check.Durable, living(4), check.Coverage(check.Need{OK: 120, Faults: []string{"the server is killed"}})},
-			Why:      "There is one copy, on one disk. When the disk is gone, everything is.",
+			Why:      "There is one copy, on one disk. When the disk is gone, so is everything else.",
 		}},
 	}
 }
 
-// burn kills the server and takes its directory away, for good. A new one is
-// put in its place.
+// burn kills the server and removes its directory for good. A new server takes its place.
 func burn(r *Run) {
 	r.struck(4, 1, 100, Fault{Node: "server", Text: "the server is killed, and its directory is gone; a new one starts", Do: func() {
 		s := r.theServer()
@@ -129,9 +126,9 @@ func burn(r *Run) {
 	}})
 }
 
-// fullDisk lets workers write until the server's files may not grow any more: a
-// limit of the operating system, which is to the server as if its disk were full.
-// Then it is killed, and started again where there is room.
+// fullDisk has workers write until the server's files reach a size limit set by the operating
+// system. To the server, that looks like a full disk. Then it is killed and restarted without the
+// limit.
 func fullDisk(r *Run) {
 	const workers = 3
 	r.load("warm-up", workers, mixed(20, keys(4)))
@@ -148,12 +145,12 @@ func fullDisk(r *Run) {
 	again(0)
 	r.load("room again", 1, func(w *worker) { w.put("next", w.value(), nil) })
 	r.alive(workers)
-	again(0) // the file may have ended with half an entry, and the next one may have been written behind it
+	again(0) // the file may have ended in half an entry, with the next entry written after it
 	r.quiet(append(keys(4), "next")...)
 }
 
-// large is mixed with values of 4 KiB, which soon fill a disk. A server may end over that.
-// Or it answers 503, and each write is tried again for long: then there are only reads.
+// large is like mixed, with 4 KiB values that soon fill a disk. A server may then exit. Or it may
+// answer 503, so that every write is retried for a long time; in that case large switches to reads.
 func large(n int) func(*worker) {
 	return func(w *worker) {
 		w.pad = 4 << 10
@@ -171,9 +168,9 @@ func large(n int) func(*worker) {
 	}
 }
 
-// refusals looks at what clients of a full store were told: of a write, that it
-// was done or that it failed, and reads were answered. What is open is for other
-// checkers. The store itself has to live on.
+// refusals checks what a full store told its clients. Some writes must have been refused for lack
+// of space, and nothing may have been refused for any other reason. Unknown outcomes are left to
+// other checkers. The store itself must stay alive.
 func (r *Run) refusals() {
 	if s := r.theServer().server; s.Ended() {
 		r.expect("full", false, "its file was full, and the server %v", s.Exit())
@@ -194,8 +191,8 @@ func (r *Run) refusals() {
 	r.expect("full", refused > 0 && other == 0, "%d writes were refused because the file is full, and %d operations for another reason%s", refused, other, example)
 }
 
-// writeForMonths uses the store as a library, because that is faster, and then
-// looks at what is on the disk.
+// writeForMonths uses the store as a library, because that is faster. Then it checks how much is on
+// the disk.
 func writeForMonths(r *Run) {
 	ops := 100_000
 	if r.lab.size == Full {
@@ -207,18 +204,18 @@ func writeForMonths(r *Run) {
 		Live                  int64
 	}
 	broken := r.ask(&got, "fill", "-dir", dir, "-ops", fmt.Sprint(ops), "-clients", "250")
-	r.expect("kept", broken == "", "%d writes to %d keys, and all of the last ones are there when the store is opened again %s", got.Writes, got.Keys, broken)
+	r.expect("kept", broken == "", "%d writes to %d keys, and each key has its last value when the store is reopened %s", got.Writes, got.Keys, broken)
 	if broken != "" {
 		return
 	}
 	used := r.sizeOf(dir)
 	r.rec.Sample("disk", "bytes", float64(used))
 	r.expect("bounds", used <= 10*got.Live+4<<20 && got.Entries <= 20*got.Keys,
-		"after %d writes to %d keys there are %d KiB on the disk for %d KiB that are stored, and a restart reads %d entries: %.0f for each key. At most 10 times the bytes, and 4 MiB, and 20 entries a key are asked",
+		"after %d writes to %d keys the disk holds %d KiB for %d KiB of data, and a restart reads %d entries: %.0f per key. The limits are 10 times the data plus 4 MiB, and 20 entries per key",
 		got.Writes, got.Keys, used>>10, got.Live>>10, got.Entries, float64(got.Entries)/float64(got.Keys))
 }
 
-// sizeOf adds up the files in a directory.
+// sizeOf returns the total size of the files in dir.
 func (r *Run) sizeOf(dir string) (bytes int64) {
 	files, err := os.ReadDir(dir)
 	r.must(err)
@@ -230,8 +227,8 @@ func (r *Run) sizeOf(dir string) (bytes int64) {
 	return bytes
 }
 
-// look lets the driver look at the store while its disk is held up, and records each finding
-// under the name of its checker.
+// look has the driver examine the store while its disk is held up. It records each finding under
+// its checker's name.
 func (r *Run) look(what string) {
 	var findings []struct {
 		Checker, Text string

@@ -17,15 +17,15 @@ func manyKeys() Scenario {
 		}
 		cells = append(cells, each([]string{column}, Cell{
 			World: Real, Expect: Fails, FixedBy: "06", Checker: "pages", Checkers: []check.Checker{check.Witness("pages"), check.Witness("crash")},
-			Why: "The map has no order: for each page of the list, all keys are looked at.",
+			Why: "The map has no order: listing a single page means looking at every key.",
 			Run: func(r *Run) { r.list(kind) },
 		})...)
 	}
-	return Scenario{Name: "many-keys", Question: "Ten times as many keys are in the store: does a page of their list take longer?", Cells: cells}
+	return Scenario{Name: "many-keys", Question: "The store holds ten times as many keys: does it take longer to list one page of them?", Cells: cells}
 }
 
-// list uses the step's map as a library: to write so many keys by requests would take
-// longer than anything else in the grid.
+// list uses the step's map as a library. Writing this many keys through requests would take longer
+// than anything else in the grid.
 func (r *Run) list(kind string) {
 	const keys = 10_000
 	var took [2]time.Duration

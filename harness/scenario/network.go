@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/real"
 )
 
-// The scenarios of this file disturb the link between clients and a server.
+// The scenarios in this file disturb the link between clients and a server.
 
 // theServer returns the system of steps 03 and 04, or the leader of a cluster.
 func (r *Run) theServer() *oneServer {
@@ -19,9 +19,9 @@ func (r *Run) theServer() *oneServer {
 	return r.sys.(*oneServer)
 }
 
-// someWorker draws one of the workers that are at work. It does not draw the
-// same one twice, if there is another: misfortunes that all hit one client are
-// as good as a single long one, which it need not bear.
+// someWorker picks a busy worker at random. It avoids picking the same worker twice in a row:
+// misfortunes that all hit one client add up to a single long one, which the client need not
+// survive.
 func (r *Run) someWorker() *worker {
 	r.mu.Lock()
 	var others []*worker
@@ -46,15 +46,15 @@ func (r *Run) someWorker() *worker {
 	return w
 }
 
-// dropReply loses the next n replies to writes of some worker, and waits until
-// that has happened. It returns the worker's link.
+// dropReply loses the next n replies to some worker's writes; see drop. It returns the worker's
+// link.
 func (r *Run) dropReply(n int) *real.Proxy {
 	p := r.theServer().proxy(r.someWorker().n)
 	r.drop(p, n, "PUT", "DELETE")
 	return p
 }
 
-// drop loses the next n replies on a link, and waits until that has happened to some.
+// drop loses the next n replies on a link. It returns once two have been lost, or one if n is 1.
 func (r *Run) drop(p *real.Proxy, n int, methods ...string) {
 	before := p.Counts().Dropped
 	p.DropReply(n, methods...)
@@ -72,13 +72,13 @@ func lostReply() Scenario {
 	}
 }
 
-// loseReplies loses single replies, and in the end all of them for so long that
-// a client gives up.
+// loseReplies loses a few replies at a time. In the end it loses all of them, for so long that a
+// client gives up.
 func loseReplies(r *Run) {
 	const workers = 4
 	each := r.scaled(30)
 	faults := r.spread(4, workers*each, Fault{Node: "link", Text: "the reply to a write is lost", Do: func() {
-		r.dropReply(2) // net/http may send once more by itself; then it is our client's turn
+		r.dropReply(2) // net/http may retry once by itself; then it is our client's turn
 	}})
 	late := workers * each * 9 / 10
 	r.contest(workers, 2, each, keys(3), append(faults,
@@ -86,22 +86,21 @@ func loseReplies(r *Run) {
 		Fault{At: late, Node: "server", Text: "replies to a client's writes are lost, and its session is forgotten", Do: r.forget})...)
 }
 
-// silence loses every reply to the writes of one worker until it has given up
-// on one.
+// silence loses every reply to one worker's writes until the worker gives up on a write.
 func (r *Run) silence() {
 	p := r.theServer().proxy(r.someWorker().n)
 	before := r.rec.Counts().Unknown
-	r.expect("retried", before == 0, "the replies that were lost one at a time left %d operations unknown: to ask again should have told", before)
+	r.expect("retried", before == 0, "the replies that were lost one at a time left %d operations unknown: a retry should have settled them", before)
 	p.DropReply(1<<20, "PUT", "DELETE")
 	defer p.DropReply(0)
 	r.await("a client gives up", func() bool { return r.rec.Counts().Unknown > before })
 }
 
-// fewSessions is how many sessions the server remembers, enough for the workers.
+// fewSessions is the number of sessions that the server remembers: enough for the workers.
 const fewSessions = 8
 
-// forget loses replies to the writes of one worker, and has the server forget
-// its session before it can ask again.
+// forget loses the replies to one worker's writes and makes the server forget the worker's session
+// before a retry gets through.
 func (r *Run) forget() {
 	p := r.dropReply(1 << 20)
 	defer p.DropReply(0)
@@ -113,9 +112,9 @@ func (r *Run) forget() {
 	}
 }
 
-// stopMidRequest stops a worker's process when half of a request has gone out.
-// The buffers of the system may hold the other half, and would deliver it while
-// the client stands still, so its link freezes with it. Pass ends that.
+// stopMidRequest stops a worker's process when half of a request has gone out. The system's buffers
+// may hold the other half and would deliver it while the client is paused, so the link is frozen,
+// too. Call Pass on the returned link to thaw it.
 func (r *Run) stopMidRequest(w *worker) *real.Proxy {
 	p := r.theServer().proxy(w.n)
 	p.Trickle(real.ToServer, 400<<10) // so that a large put takes longer than what follows
@@ -126,6 +125,6 @@ func (r *Run) stopMidRequest(w *worker) *real.Proxy {
 	}
 	p.Freeze(real.ToServer)
 	r.must(c.Stop())
-	r.expect("paused", true, "client %d stands still in the middle of a large put", w.n)
+	r.expect("paused", true, "client %d is paused in the middle of a large put", w.n)
 	return p
 }

@@ -10,10 +10,10 @@ import (
 	"zeyrho/harness/check"
 )
 
-// The scenarios of this file kill, stop and damage the nodes of a cluster.
+// The scenarios in this file kill, stop and damage the nodes of a cluster.
 
-// killNodes lets workers write while nodes are killed and brought back: the
-// leader, a follower, and all of them, in some order.
+// killNodes has workers write while nodes are killed and restarted: the leader, then a follower,
+// then all of them in random order.
 func killNodes(r *Run) {
 	const workers, times = 6, 6
 	c, each := r.sys.(*cluster), r.scaled(60)
@@ -34,7 +34,7 @@ func killNodes(r *Run) {
 	r.contest(workers, 3, each, keys(4), faults...)
 }
 
-// names says who some nodes are.
+// names returns the names of the given nodes, separated by commas.
 func names(who []int) string {
 	var all []string
 	for _, n := range who {
@@ -54,7 +54,7 @@ func (c *cluster) dieUnheard() {
 	c.r.must(link.Pass())
 }
 
-// succeed kills the leader, waits until another node leads, and starts the old leader again.
+// succeed kills the leader and, once another node leads, restarts it.
 func (c *cluster) succeed() {
 	old := c.leader
 	c.kill()
@@ -62,8 +62,7 @@ func (c *cluster) succeed() {
 	c.start(old)
 }
 
-// rollNodes asks one node after the other to stop, and restarts it: first the
-// followers, then the leader.
+// rollNodes asks each node in turn to stop, then restarts it: first the followers, then the leader.
 func rollNodes(r *Run) {
 	const workers = 4
 	c, each := r.sys.(*cluster), r.scaled(60)
@@ -73,7 +72,7 @@ func rollNodes(r *Run) {
 		if i == nodes-1 {
 			n, want = 1, []int{http.StatusNoContent}
 		}
-		if c.survives() { // who leads by then, and whether it has handed over yet, is not for us to say
+		if c.survives() { // we cannot know who leads by then, or whether it has handed over yet
 			want = []int{http.StatusNoContent, http.StatusTemporaryRedirect}
 		}
 		faults = append(faults, Fault{At: at, Node: nodeName(n), Text: "SIGTERM in the middle of requests, and restart", Do: func() {
@@ -88,7 +87,7 @@ func rollNodes(r *Run) {
 func hastyPromotion() Scenario {
 	return Scenario{
 		Name:     "hasty-promotion",
-		Question: "An operator has the longest log promoted, while the leader still writes: is anything lost?",
+		Question: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
 		Cells: each(clustered[:2], Cell{
 			World: Real, Expect: Pass, Run: promoteInHaste,
 			Checkers: with(with(kept(4), replicated...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
@@ -96,8 +95,8 @@ func hastyPromotion() Scenario {
 	}
 }
 
-// promoteInHaste lets somebody who reaches only the followers type what the status of
-// step 05 advises when nobody leads.
+// promoteInHaste plays an operator who can reach only the followers. The operator types what step
+// 05's status command advises when nobody leads.
 func promoteInHaste(r *Run) {
 	const workers = 4
 	c, each := r.sys.(*cluster), r.scaled(60)

@@ -9,11 +9,11 @@ import (
 	"zeyrho/harness/check"
 )
 
-// What hello is for level 1, the questions of this file are for levels 3 and 4. They leave no key
-// behind, so that the scenario can go on as if nobody had asked.
+// The questions in this file do for levels 3 and 4 what hello does for level 1. They leave no key
+// behind, so the scenario can carry on as if nobody had asked.
 
-// begins lets a scenario begin with questions, and end there if an answer is wrong. Between two
-// rounds of them, the store is killed and started again.
+// begins makes a scenario begin with questions and end there if an answer is wrong. Between rounds
+// of questions, the store is killed and restarted.
 func begins(checker string, s Scenario, questions ...func(*guest) []greeting) Scenario {
 	run := s.Cells[0].Run
 	s.Cells[0].Checkers = with([]check.Checker{check.Witness(checker)}, s.Cells[0].Checkers...)
@@ -25,7 +25,7 @@ func begins(checker string, s Scenario, questions ...func(*guest) []greeting) Sc
 	return s
 }
 
-// numbered asks what becomes of a request that comes again, or too late.
+// numbered asks what happens to a request that arrives twice, or too late.
 func (g *guest) numbered() []greeting {
 	const seats = "/kv/seats"
 	return []greeting{
@@ -40,7 +40,7 @@ func (g *guest) numbered() []greeting {
 	}
 }
 
-// opened wants a session.
+// opened expects a new session.
 func (g *guest) opened(a reply) string {
 	var got struct{ Session string }
 	if is(201, 200)(a) != "" || json.Unmarshal([]byte(a.body), &got) != nil || got.Session == "" {
@@ -50,7 +50,7 @@ func (g *guest) opened(a reply) string {
 	return ""
 }
 
-// again wants the answer that the last write got.
+// again expects the same answer that the last write got.
 func (g *guest) again(a reply) string {
 	if is(204, 200, 201)(a) == "" && a.Header.Get("ETag") == g.last {
 		return ""
@@ -58,7 +58,7 @@ func (g *guest) again(a reply) string {
 	return fmt.Sprintf("204 No Content, ETag: %s: the answer that this request got the first time", g.last)
 }
 
-// transacted asks for transactions that must be done, and for one that must not.
+// transacted sends one transaction that must commit and one that must not.
 func (g *guest) transacted() []greeting {
 	return []greeting{
 		{ask{"PUT", "/kv/alice", "100", ""}, g.done},
@@ -70,7 +70,7 @@ func (g *guest) transacted() []greeting {
 	}
 }
 
-// kept asks what is left of them after a restart.
+// kept asks what is left of those transactions after a restart.
 func (g *guest) kept() []greeting {
 	return []greeting{
 		{ask{"GET", "/kv/bob", "", ""}, g.holds("90")},
@@ -79,7 +79,7 @@ func (g *guest) kept() []greeting {
 	}
 }
 
-// committed wants a transaction to have the next version.
+// committed expects a transaction to commit with a higher version.
 func (g *guest) committed(a reply) string {
 	before, _ := strconv.ParseUint(strings.Trim(g.last, `"`), 10, 64)
 	var got struct{ Version uint64 }

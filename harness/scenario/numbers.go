@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// reusedNumber sends other requests under the number of one that was answered. Only
-// that one may be sent again.
+// reusedNumber sends different requests under the number of a request that has been answered. Only
+// the original request may be sent again.
 func (r *Run) reusedNumber(addr string) {
 	var opened struct{ Session string }
 	a := r.send(patience, ask{method: "POST", path: "/sessions"}, addr)

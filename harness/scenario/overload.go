@@ -15,7 +15,7 @@ func overload() Scenario {
 	checkers := []check.Checker{check.Witness("bounds"), check.Witness("goodput"), check.Witness("shed")}
 	return Scenario{
 		Name:     "overload",
-		Question: "Far more clients come than the server can serve: does it stay in bounds, and recover?",
+		Question: "Far more clients arrive than the server can serve: does it stay within its limits, and does it recover?",
 		Cells: append([]Cell{
 			{Column: "03", World: Real, Expect: Pass, Run: flood, Checkers: checkers},
 			{
@@ -26,18 +26,17 @@ func overload() Scenario {
 	}
 }
 
-// demand is who comes to a server, and what they put.
+// demand describes the clients that come to a server, and what they put.
 type demand struct {
-	few   int           // clients, as many as the server can serve
-	put   func() int    // the status of the answer, or 0 if there was none
-	pause time.Duration // of a client that was refused
-	what  string        // is put
+	few   int           // the number of clients that the server can serve
+	put   func() int    // does one put; returns the status, or 0 if there was no answer
+	pause time.Duration // how long a client waits after a refusal
+	what  string        // describes the puts, for the history
 }
 
-// The server takes sixteen large bodies at a time. A client needs a while to
-// send one, so sixteen clients are what it can serve, and eighty are five times
-// too many. The time is the clients', not the machine's: a slow machine sees
-// the same proportions.
+// The server takes sixteen large bodies at a time, and a client needs a while to send one. So it
+// can serve sixteen clients, and eighty are five times too many. The clients set the pace, not the
+// machine, so a slow machine sees the same proportions.
 const (
 	enough      = 16
 	floodValue  = 256 << 10
@@ -50,8 +49,8 @@ func flood(r *Run) {
 	r.flood(demand{few: enough, put: r.slowPut, pause: sendTime / 2, what: "puts of 256 KiB"})
 }
 
-// floodCluster does that while a follower stands still. The leader neither waits for
-// it nor keeps for it whatever it misses.
+// floodCluster floods the leader while a follower is paused. The leader must neither wait for the
+// follower nor pile up in memory everything that it misses.
 func floodCluster(r *Run) {
 	still := r.sys.(*cluster).node(3).server
 	r.happens("n3", "a follower stands still (SIGSTOP)")
@@ -61,25 +60,23 @@ func floodCluster(r *Run) {
 	r.compare()
 }
 
-// floodQueue asks for more writes than the disk can take. The server is told to
-// sync each of them by itself, and to let only a few wait: so that three clients
-// are what it can serve on any disk, and fifteen are too many. So few cannot fill
-// its memory: how much the queue holds is judged by the looks, and in the
-// simulation.
+// floodQueue asks for more writes than the disk can take. The server is told to sync each write
+// separately and to let only a few wait. So on any disk it can serve three clients, and fifteen are
+// too many. That few clients cannot fill its memory: the size of the queue is judged by the
+// driver's looks and in the simulation.
 func floodQueue(r *Run) {
 	r.look("overload")
 	put := func() int { return r.put("small", flooding[:512]) }
 	r.flood(demand{few: 3, put: put, pause: 5 * time.Millisecond, what: "puts of 512 bytes"})
 }
 
-// flood measures the goodput of as many clients as can be served, of five times
-// as many, and of the first number again.
+// flood measures goodput three times: with as many clients as the server can serve, with five times
+// as many, and with the first number again.
 //
-// Goodput is counted in windows of time, and a busy machine can spoil any of
-// them. A store that collapses under load does not come back in the next one:
-// so half of what was served before has to be reached in one window of five,
-// during the overload and after it. Nothing is forgiven of all else: no request
-// may end but in success or in a 503, and memory is looked at after each window.
+// Goodput is counted in windows of time, and a busy machine can spoil any window. But a store that
+// collapses under load does not recover in the next window. So it is enough if one window in five
+// reaches half of the earlier goodput, both during the overload and after it. Nothing else is
+// forgiven: every request must end in success or a 503, and memory is checked after each window.
 func (r *Run) flood(d demand) {
 	length := time.Duration(r.scaled(700)) * time.Millisecond
 	var all crowd
@@ -103,29 +100,28 @@ func (r *Run) flood(d demand) {
 		for n := 0; n < 5 && 2*most < before; n++ {
 			most = max(most, window(clients))
 		}
-		r.expect("goodput", 2*most >= before, "%d clients: %d puts in a window, before the overload it was %d; at least half is asked", clients, most, before)
+		r.expect("goodput", 2*most >= before, "%d clients: %d puts in a window, against %d before the overload; at least half is required", clients, most, before)
 	}
 	r.rec.Phase("faults")
 	goodput(5 * d.few)
 	r.rec.Phase(check.Liveness)
 	goodput(d.few)
 	c, clustered := r.sys.(*cluster)
-	for clustered && all.done*floodValue < floodMemory*5/4 && r.ctx.Err() == nil { // else all of it could be in memory
+	for clustered && all.done*floodValue < floodMemory*5/4 && r.ctx.Err() == nil { // otherwise it could all fit in memory
 		window(d.few)
 	}
 	if clustered && c.survives() && c.number > 1 {
-		r.expect("shed", all.shed > 0 && c.number <= 3, "%d requests were refused with 503 and Retry-After, %d failed in other ways, and the leader of epoch %d leads in the end: who waits when a leader steps down is not told what becomes of his request",
+		r.expect("shed", all.shed > 0 && c.number <= 3, "%d requests were refused with 503 and Retry-After, %d failed in other ways, and the leader of epoch %d leads in the end: a client that is waiting when a leader steps down never learns the outcome of its request",
 			all.shed, all.failed, c.number)
 		return
 	}
 	r.expect("shed", all.shed > 0 && all.failed == 0, "%d requests were refused with 503 and Retry-After, %d failed in other ways", all.shed, all.failed)
 }
 
-// crowd is what came of many clients.
+// crowd counts the outcomes of many clients' requests.
 type crowd struct{ done, shed, failed int64 }
 
-// crowd lets n clients put values for a while. Who is refused waits, and tries
-// again.
+// crowd has n clients put values for a while. A client that is refused waits, then retries.
 func (r *Run) crowd(n int, length time.Duration, d demand) crowd {
 	var done, shed, failed atomic.Int64
 	end := time.Now().Add(length)
@@ -152,8 +148,8 @@ func (r *Run) crowd(n int, length time.Duration, d demand) crowd {
 // flooding is a large value.
 var flooding = strings.Repeat("v", floodValue)
 
-// slowPut sends a body in two halves with a pause between, and returns the
-// status of the answer, or 0 if there is none.
+// slowPut sends a body in two halves with a pause in between. It returns the status of the answer,
+// or 0 if there is none.
 func (r *Run) slowPut() int {
 	h, refused, err := r.halfPut(r.theServer().addr, flooding)
 	if err != nil || refused != 0 {

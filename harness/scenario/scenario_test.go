@@ -12,8 +12,8 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// The cells that the course promises, one letter a column: + pass, ~ safe, a
-// digit d fails and step 0d mends it, . does not apply.
+// The cells that the course promises, one character per column: + means pass, ~ safe, and . does
+// not apply. A digit d means that the cell fails and step 0d fixes it.
 const promised = `
 baseline            +++++++++
 bad-input           +++++++++
@@ -142,8 +142,8 @@ func TestWhatIsAsExpected(t *testing.T) {
 		{"the planned failure", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Pass)}, true},
 		{"the planned failure did not show", fails, []check.Finding{finding("durability", check.Pass)}, false},
 		{"another failure in its place", fails, []check.Finding{finding("model", check.Violation)}, false},
-		{"another failure beside it", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Violation)}, false},
-		{"undecided beside it", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Inconclusive)}, false},
+		{"another failure as well", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Violation)}, false},
+		{"undecided as well", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Inconclusive)}, false},
 	} {
 		assert.Equal(t, x.want, x.cell.AsExpected(x.findings), x.what)
 	}

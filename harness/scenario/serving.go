@@ -17,13 +17,13 @@ import (
 	"zeyrho/harness/history"
 )
 
-// The scenarios of this file look at a server under load, and while it goes.
+// The scenarios in this file watch a server under load, and while it shuts down.
 
 func rollingRestart() Scenario {
 	checkers := []check.Checker{undisturbed, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, living(4)}
 	return Scenario{
 		Name:     "rolling-restart",
-		Question: "The server is asked to stop (SIGTERM) under load, and restarted: is every request that it accepted answered?",
+		Question: "A busy server is asked to stop (SIGTERM) and is then restarted: does it answer every request it accepted?",
 		Cells: append([]Cell{
 			{Column: "03", World: Real, Expect: Pass, Run: roll, Checkers: checkers},
 			{Column: "04", World: Real, Expect: Pass, Run: roll, Checkers: with(checkers, check.Durable, lin, check.Versions)},
@@ -31,8 +31,8 @@ func rollingRestart() Scenario {
 	}
 }
 
-// restartGap judges how long nobody was served while a server was restarted. Some stores take
-// longer to start than ours; the history says how long.
+// restartGap judges how long nobody was served during a restart. Some stores take longer to start
+// than ours; the history says how long.
 func restartGap(h *history.History) check.Finding {
 	longest := 0.0
 	for _, e := range h.Events {
@@ -43,10 +43,9 @@ func restartGap(h *history.History) check.Finding {
 	return check.Gap("faults", 2*time.Second+time.Duration(longest*float64(time.Second)))(h)
 }
 
-// roll stops and restarts the server three times under load. Each
-// time, requests that are half sent when the signal comes have to be answered.
-// What step 03 keeps in memory is gone after each restart; that is asked
-// elsewhere. Step 04 must have kept it.
+// roll stops and restarts the server three times under load. Each time, the requests that are half
+// sent when the signal arrives must be answered. Step 03 loses its data with every restart, but
+// that is another scenario's question. Step 04 must keep it.
 func roll(r *Run) {
 	const workers = 4
 	each := r.scaled(30)
@@ -59,11 +58,10 @@ func roll(r *Run) {
 	r.openQuestions(workers)
 }
 
-// openQuestions looks at the operations that were left unknown. A connection
-// that rests may be closed at the very moment when a request is on its way
-// (RFC 9112, section 9.5), and nobody can tell that from a request that was
-// accepted. So each client may have one such operation for each restart, while
-// that goes on, and none at any other time.
+// openQuestions checks the operations that were left unknown. An idle connection may be closed at
+// the very moment when a request is on its way (RFC 9112, section 9.5), and nobody can tell that
+// apart from a request that was accepted. So each client may have one unknown operation during each
+// restart, and none at any other time.
 func (r *Run) openQuestions(workers int) {
 	inside, outside := 0, 0
 	for _, op := range r.rec.History().Ops {
@@ -76,14 +74,14 @@ func (r *Run) openQuestions(workers int) {
 		}
 	}
 	ok := outside == 0 && inside <= workers*len(r.restarts)
-	r.expect("drain", ok, "operations left unknown: %d that met a restart on their way, %d others", inside, outside)
+	r.expect("drain", ok, "operations left unknown: %d during a restart, %d at other times", inside, outside)
 }
 
-// window is a time, in nanoseconds of the run.
+// window is a span of time, in nanoseconds since the run began.
 type window struct{ from, to int64 }
 
-// restartGently sends a server halves of requests, tells it to stop, sends the
-// other halves, and wants the answers.
+// restartGently sends a server the first halves of some requests, tells it to stop, and sends the
+// second halves. It expects each answer to have one of the statuses in want.
 func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 	const requests = 5
 	var halves []*half
@@ -99,7 +97,7 @@ func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 			r.idle(20 * time.Millisecond)
 			h, refused, err = r.halfPut(s.addr, op.Value)
 		}
-		if slices.Contains(want, refused) { // by a node that does not lead, before it has read the rest
+		if slices.Contains(want, refused) { // a follower answered without reading the rest
 			call.End(answerOf(refused, ""))
 			continue
 		}
@@ -112,7 +110,7 @@ func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 	r.restarting(func() {
 		r.must(s.server.Terminate())
 		err := r.until("the server refuses newcomers", func() bool { return !accepts(s.addr) })
-		r.inTime("drain", err == nil, "the server was told to stop (SIGTERM), and takes no new connections%s", orNothing(err))
+		r.inTime("drain", err == nil, "the server was told to stop (SIGTERM) and accepts no new connections%s", orNothing(err))
 		for _, h := range halves {
 			status, err := h.finish()
 			if slices.Contains(r.maker.done(), status) {
@@ -127,7 +125,7 @@ func (r *Run) restartGently(s *oneServer, restart func(), want ...int) {
 	})
 }
 
-// accepts reports whether somebody takes connections at addr.
+// accepts reports whether anything accepts connections at addr.
 func accepts(addr string) bool {
 	c, err := net.DialTimeout("tcp", addr, time.Second)
 	if err == nil {
@@ -136,7 +134,7 @@ func accepts(addr string) bool {
 	return err == nil
 }
 
-// orNothing appends an error to a sentence, if there is one.
+// orNothing formats err for the end of a sentence. It returns "" if err is nil.
 func orNothing(err error) string {
 	if err == nil {
 		return ""
@@ -144,18 +142,18 @@ func orNothing(err error) string {
 	return ": " + err.Error()
 }
 
-// half is a put of which half has been sent.
+// half is a put that has been half sent.
 type half struct {
 	conn net.Conn
 	in   *bufio.Reader
 	rest string
-	etag string        // of the answer
-	call *history.Call // if it is recorded
+	etag string        // the answer's ETag
+	call *history.Call // nil unless the put is recorded
 }
 
-// halfPut asks for leave to send a large value (Expect: 100-continue), as a
-// polite client does. If the server refuses, it returns the status of the
-// refusal; if not, the server knows of the request, and half of it is sent.
+// halfPut asks for permission to send a large value (Expect: 100-continue), as a polite client
+// does. If the server refuses, halfPut returns the status of the refusal. Otherwise the server now
+// knows about the request, and halfPut sends half of the value.
 func (r *Run) halfPut(addr, value string) (h *half, refused int, err error) {
 	c, err := r.dial(addr)
 	if err != nil {
@@ -165,7 +163,7 @@ func (r *Run) halfPut(addr, value string) (h *half, refused int, err error) {
 	fmt.Fprintf(c, "PUT /kv/half HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", addr, len(value))
 	c.SetReadDeadline(time.Now().Add(r.maker.slack() + time.Second))
 	status, err := h.status()
-	if errors.Is(err, os.ErrDeadlineExceeded) { // it need not give leave: who has asked may go on after a while
+	if errors.Is(err, os.ErrDeadlineExceeded) { // the server need not reply: after a while, the client may go ahead
 		status, err = http.StatusContinue, nil
 	}
 	c.SetDeadline(time.Now().Add(patience + r.maker.slack()))
@@ -187,7 +185,7 @@ func (h *half) finish() (int, error) {
 	return h.status()
 }
 
-// status reads an answer. A 503 has to say when to come again.
+// status reads an answer. A 503 must say when to retry.
 func (h *half) status() (int, error) {
 	resp, err := http.ReadResponse(h.in, nil)
 	if err != nil {
@@ -200,8 +198,8 @@ func (h *half) status() (int, error) {
 	return resp.StatusCode, resp.Body.Close()
 }
 
-// put writes to the server and returns the status of the answer, or 0 if there is none.
-// A 503 has to say when to come again.
+// put writes to the server and returns the status of the answer. It returns 0 if there is no
+// answer, or if a 503 does not say when to retry.
 func (r *Run) put(key, value string) int {
 	a := r.send(patience, ask{method: http.MethodPut, path: "/kv/" + key, body: value}, r.theServer().addr)
 	if a.err != nil || a.StatusCode == http.StatusServiceUnavailable && a.Header.Get("Retry-After") == "" {
@@ -210,7 +208,7 @@ func (r *Run) put(key, value string) int {
 	return a.StatusCode
 }
 
-// answerOf says what the answer to a put means.
+// answerOf translates the response to a put into an answer for the history.
 func answerOf(status int, etag string) history.Answer {
 	version, err := strconv.ParseUint(strings.Trim(etag, `"`), 10, 64)
 	switch {

@@ -12,7 +12,7 @@ import (
 func sharedMessages() Scenario {
 	return Scenario{
 		Name:     "shared-messages",
-		Question: "Clients share their messages to a leader that stands still now and then: does each get its own answer, and is none told that nothing happened when something did?",
+		Question: "Clients' requests travel in shared messages to a leader that is paused now and then: does each client get its own answer? Is any told that nothing happened when something did?",
 		Cells: each(clustered[2:], Cell{
 			World: Real, Expect: Pass, Run: shareMessages,
 			Checkers: []check.Checker{
@@ -23,9 +23,9 @@ func sharedMessages() Scenario {
 	}
 }
 
-// shareMessages lets many clients of one process ask, who give up soon. A leader that
-// stands still for a moment answers some of those with whom they travelled. If it is
-// replaced, what was under way may have happened or not.
+// shareMessages runs many impatient clients in one process. A leader that is paused briefly still
+// answers some of the requests in a message, after their fellow travellers have given up. If it is
+// replaced, the requests under way may or may not have happened.
 func shareMessages(r *Run) {
 	c := r.sys.(*cluster)
 	still := func(text string, until func()) {
@@ -47,8 +47,8 @@ func shareMessages(r *Run) {
 	}, "clients", "-clients", "24", "-for", "4s", "-ops", "250")
 }
 
-// driven lets clients in the driver ask the cluster, while something happens to it. Their
-// history becomes that of the run.
+// driven has the driver's clients use the cluster while happens runs. Their history becomes the
+// run's history.
 func (c *cluster) driven(happens func(), verb string, args ...string) {
 	r, began := c.r, c.r.rec.Now()
 	var clients sync.WaitGroup
@@ -57,7 +57,7 @@ func (c *cluster) driven(happens func(), verb string, args ...string) {
 		if exit != "" {
 			r.fail(fmt.Errorf("driver %s: %s", verb, exit))
 		}
-		for i := range h.Ops { // the clock of that process began later
+		for i := range h.Ops { // the driver's clock started later
 			h.Ops[i].Call += began
 			h.Ops[i].Return += began
 		}

@@ -15,8 +15,8 @@ import (
 	"zeyrho/harness/sim"
 )
 
-// withSimulated adds the simulated cells of clusters to scenarios, and scenarios
-// that have only such cells.
+// withSimulated adds the simulated cluster cells to the scenarios in all. It also adds the
+// scenarios that have no other cells.
 func withSimulated(all []Scenario) []Scenario {
 	for i := range all {
 		all[i].Cells = append(all[i].Cells, simulated(all[i].Name)...)
@@ -29,7 +29,7 @@ func withSimulated(all []Scenario) []Scenario {
 	return all
 }
 
-// beside returns a scenario that is not part of the matrix, but for whoever has
+// beside returns a stress scenario: it is not part of the matrix, but is there for whoever has
 // time.
 func beside(name string) (Scenario, bool) {
 	s, err := sim.Find(name)
@@ -41,9 +41,9 @@ func beside(name string) (Scenario, bool) {
 	return one, true
 }
 
-// simulated returns the cells of a scenario in which the nodes of a cluster run
-// in a simulated world: see package sim, which also says what must come out. The
-// driver carries it out, for it is built anew with every bug that is planted.
+// simulated returns a scenario's cells that run a cluster in a simulated world. Package sim
+// provides that world and says what the result must be. The driver runs these cells, because it is
+// rebuilt with every planted bug.
 func simulated(name string) []Cell {
 	s, err := sim.Find(name)
 	if err != nil {
@@ -63,8 +63,8 @@ func simulated(name string) []Cell {
 	return cells
 }
 
-// seeds is how many runs a cell consists of, at the most: the quick size ends as soon
-// as it has seen enough.
+// seeds returns the maximum number of runs in a cell. The quick size stops as soon as it has seen
+// enough.
 func (r *Run) seeds(scenario string) int {
 	n := cmp.Or(map[string]int{"months-of-writes": 1, "late-joiner": 3, "overload": 2}[scenario], 8)
 	if r.lab.size == Full {
@@ -73,12 +73,12 @@ func (r *Run) seeds(scenario string) int {
 	return n
 }
 
-// mostSeeds is how many simulated runs a seed of the harness stands for. A larger size
-// begins with the runs of a smaller one, so that whatever that has seen is seen again.
+// mostSeeds is the number of simulated runs that one seed of the harness stands for. A larger size
+// begins with the runs of a smaller one, so it sees everything that the smaller size saw.
 const mostSeeds = 800
 
-// simulate carries a scenario out, with one seed after another. The history is
-// that of the run which shows what there is to be seen.
+// simulate runs a scenario with one seed after another. It keeps the history of the most telling
+// run.
 func (r *Run) simulate(name string) {
 	n := r.seeds(name)
 	r.must(os.MkdirAll(r.dir, 0o755))
@@ -93,8 +93,8 @@ func (r *Run) simulate(name string) {
 	h, err := recorded(file)
 	r.must(err)
 	r.rec.Take(h)
-	if got.Verdict != check.Pass { // else it is the last of many
-		r.note("", "this is seed %d; cut down: go run ./harness shrink -scenario %s -steps %s -seed %d",
+	if got.Verdict != check.Pass { // after a pass, the seed is merely the last of many
+		r.note("", "this is seed %d; to cut it down: go run ./harness shrink -scenario %s -steps %s -seed %d",
 			got.Seed, got.Scenario, strings.TrimLeft(got.Column, "0"), got.Seed)
 	}
 	if got.Verdict == check.Inconclusive {
@@ -108,20 +108,20 @@ func (l *Lab) simulate(ctx context.Context, args ...string) (got sim.Report, err
 	return got, err
 }
 
-// Search lets the driver search a world: see package search. The driver does it,
-// because it is built anew with every bug that is planted.
+// Search has the driver search a world; see package search. The driver does it because it is
+// rebuilt with every planted bug.
 func (l *Lab) Search(ctx context.Context, world string) (got search.Report, err error) {
 	_, err = l.ask(ctx, &got, "search", "-what", world)
 	return got, err
 }
 
-// ShrinkCluster tries seeds of a simulated cluster until one breaks a promise, and
-// cuts its plan down to what is needed. If none does, it returns the last run.
+// ShrinkCluster tries seeds of a simulated cluster until one breaks a promise, then cuts its plan
+// down to the essentials. If none does, it returns the last run.
 func (l *Lab) ShrinkCluster(ctx context.Context, scenario, column string, seed uint64, seeds int) (sim.Report, error) {
 	return l.simulate(ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")
 }
 
-// SimulatePlan carries out the plan in a file, to the letter, and returns all that
+// SimulatePlan carries out the plan in file to the letter. It returns a history of everything that
 // happened.
 func (l *Lab) SimulatePlan(ctx context.Context, file string) (got sim.Report, h history.History, err error) {
 	out := filepath.Join(l.dir, "cluster.jsonl")

@@ -22,7 +22,7 @@ import (
 func slowClients() Scenario {
 	return Scenario{
 		Name:     "slow-clients",
-		Question: "Hundreds of clients say nothing, or very slowly, or ask for much and read nothing: is an honest one still served, in bounded memory?",
+		Question: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is an honest client still served, in bounded memory?",
 		Cells: calm(each(append([]string{"03", "04"}, clustered...), Cell{
 			World: Real, Expect: Pass, Run: crawl, Flags: []string{"-timeout", "1s", "-connections", fmt.Sprint(crawlers)},
 			Checkers: []check.Checker{undisturbed, lin, check.Gap("faults", time.Second), living(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},
@@ -30,9 +30,9 @@ func slowClients() Scenario {
 	}
 }
 
-// crawl connects many clients that are silent, or send a header or a body byte by byte,
-// or ask for much and read nothing, while two honest ones work. The server has to get rid
-// of them.
+// crawl connects many bad clients while two honest ones work. The bad clients stay silent, send a
+// header or a body byte by byte, or ask for a lot and read nothing. The server must get rid of
+// them.
 func crawl(r *Run) {
 	addr, server := r.theServer().addr, r.theServer().server
 	idle, _ := server.Files()
@@ -46,7 +46,7 @@ func crawl(r *Run) {
 		c, err := (&net.Dialer{Control: tiny}).DialContext(r.ctx, "tcp", addr)
 		r.must(err)
 		defer c.Close()
-		io.WriteString(c, strings.Repeat(askLarge(0), 50)) // who is refused is there again at once
+		io.WriteString(c, strings.Repeat(askLarge(0), 50)) // after a refusal, the next request is already waiting
 	}
 	refused := r.large(http.StatusServiceUnavailable)
 	r.inTime("bounds", refused == nil, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", places, orNothing(refused))
@@ -58,7 +58,7 @@ func crawl(r *Run) {
 		mixed(r.scaled(40), keys(3))(w)
 		r.sockets(server, idle) // while the honest clients are there
 	})
-	r.inTime("patience", s.stay() == 0 && len(s.conns) > crawlers*3/2, "after %v, %d of %d slow clients are connected still, and the server's time-out is 1 s", time.Since(s.start).Round(time.Second), s.stay(), len(s.conns))
+	r.inTime("patience", s.stay() == 0 && len(s.conns) > crawlers*3/2, "after %v, %d of %d slow clients are still connected; the server's timeout is 1 s", time.Since(s.start).Round(time.Second), s.stay(), len(s.conns))
 	r.bound(server, 128<<20)
 	r.alive(2)
 	served := r.large(http.StatusOK)
@@ -66,18 +66,17 @@ func crawl(r *Run) {
 	r.sockets(server, idle)
 }
 
-// places is how many large answers may be on their way at a time.
+// places is the number of large answers that may be on their way at once.
 const places = 16
 
-// tiny leaves a connection hardly any room for what comes. The system takes 1.6 MiB for it
-// all the same.
+// tiny gives a connection a tiny receive buffer. Even so, the system accepts 1.6 MiB for it.
 func tiny(_, _ string, c syscall.RawConn) error {
 	return c.Control(func(fd uintptr) { unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUF, 1024) })
 }
 
 func askLarge(i int) string { return fmt.Sprintf("GET /kv/large%d HTTP/1.1\r\nHost: h\r\n\r\n", i) }
 
-// large asks for a large value until it gets such an answer.
+// large asks for a large value until the answer has the status want.
 func (r *Run) large(want int) error {
 	last := "none"
 	err := r.within(slowBound, fmt.Sprintf("a large value is answered with %d", want), func() bool {
@@ -92,15 +91,15 @@ func (r *Run) large(want int) error {
 	return nil
 }
 
-// readTogether writes some large values, and has all of them on their way at the same
-// moment, several times over. A buffer that is used again too early shows in the bytes.
+// readTogether writes some large values and then reads them all at the same time, several times
+// over. If the server reuses a buffer too early, it shows in the bytes.
 func (r *Run) readTogether() {
 	addr := r.theServer().addr
 	var values [3]string
 	for i := range values {
 		values[i] = check.MakeValue(i, 0, 1<<20)
 		put := fmt.Sprintf("PUT /kv/large%d HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", i, len(values[i]), values[i])
-		r.must(r.within(slowBound, "a large value is taken", func() bool { // a busy machine may change its leader
+		r.must(r.within(slowBound, "a large value is taken", func() bool { // on a busy machine, the leader may change
 			status, err := r.rawRequest(addr, put)
 			return err == nil && status == http.StatusNoContent
 		}))
@@ -125,7 +124,7 @@ func (r *Run) readTogether() {
 				bodies[i] = resp.Body
 			}
 			if _, err := io.ReadFull(bodies[i], piece); err != nil || string(piece) != values[i][from:from+len(piece)] {
-				r.expect("bytes", false, "large values are read at the same moment, and behind byte %d one of them is not what was written%s", from, orNothing(err))
+				r.expect("bytes", false, "large values are read at the same moment, and after byte %d one of them differs from what was written%s", from, orNothing(err))
 				return
 			}
 		}
@@ -133,8 +132,8 @@ func (r *Run) readTogether() {
 	r.expect("bytes", true, "%d large values are read at the same moment, %d times: every byte is as it was written", len(values), times)
 }
 
-// crowded looks at a server that has more clients than it takes, before any of
-// its time-outs has come: it keeps to its number, and a newcomer is served.
+// crowded checks a server that has more clients than it allows, before any timeout has expired. The
+// server must keep to its limit and still serve a newcomer.
 func (r *Run) crowded(s *slow) {
 	for s.stay() > crawlers && time.Since(s.start) < 700*time.Millisecond {
 		r.idle(5 * time.Millisecond)
@@ -142,24 +141,24 @@ func (r *Run) crowded(s *slow) {
 	stay := s.stay()
 	status, err := r.rawRequest(r.theServer().addr, "GET /status HTTP/1.1\r\nHost: new\r\n\r\n")
 	if early := time.Since(s.start) < 900*time.Millisecond; !early {
-		r.fail(errors.New("the machine is too slow: nobody can tell who was put out by the crowd, and who by a time-out"))
+		r.fail(errors.New("the machine is too slow: there is no telling which clients were crowded out and which timed out"))
 		return
 	}
-	r.inTime("bounds", stay <= crawlers, "%d of %d slow clients may stay; the server keeps %d connections", stay, len(s.conns), crawlers)
+	r.inTime("bounds", stay <= crawlers, "%d of %d slow clients are still connected; the server's limit is %d", stay, len(s.conns), crawlers)
 	r.inTime("patience", err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, orNothing(err))
 }
 
 // crawlers is the number of connections that the server may keep.
 const crawlers = 100
 
-// sockets expects that a server has not many more files open than before.
+// sockets checks that a server does not have many more files open than before.
 func (r *Run) sockets(server *real.Process, before int) {
 	if files, ok := server.Files(); ok {
-		r.expect("bounds", files < before+64, "the server has %d files and sockets open, after %d before the slow clients came", files, before)
+		r.expect("bounds", files < before+64, "the server has %d files and sockets open, against %d before the slow clients came", files, before)
 	}
 }
 
-// bound notes a process's memory, and whether it is below a bound in bytes.
+// bound records a process's memory use, and whether it is within limit bytes.
 func (r *Run) bound(p *real.Process, limit int64) {
 	if rss, ok := p.RSS(); ok {
 		r.rec.Sample(p.Name, "rss", float64(rss))
@@ -167,19 +166,18 @@ func (r *Run) bound(p *real.Process, limit int64) {
 	}
 }
 
-// slowBound is how long a server may take to get rid of a slow client, however busy the
-// machine is.
+// slowBound is how long a server may take to get rid of a slow client, however busy the machine is.
 const slowBound = 6 * time.Second
 
 // slow is a crowd of clients that take their time.
 type slow struct {
 	conns []net.Conn
 	start time.Time
-	gone  atomic.Int64 // on how many the server has hung up
+	gone  atomic.Int64 // how many of them the server has hung up on
 }
 
-// newSlow connects n clients: a third says nothing, a third sends a header and
-// a third a body, a byte at a time.
+// newSlow connects n clients. A third of them say nothing, a third send a header one byte at a
+// time, and a third do the same with a body.
 func newSlow(ctx context.Context, addr string, n int) *slow {
 	s := &slow{start: time.Now()}
 	for i := range n {
@@ -202,14 +200,14 @@ func newSlow(ctx context.Context, addr string, n int) *slow {
 	return s
 }
 
-// dribble sends head at once, and then byte by byte, until the connection is closed.
+// dribble sends head at once, then one byte after another until the connection is closed.
 func dribble(c net.Conn, head string) {
 	for _, err := io.WriteString(c, head); err == nil; _, err = io.WriteString(c, "y") {
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-// stay returns how many are connected still.
+// stay returns how many clients are still connected.
 func (s *slow) stay() int { return len(s.conns) - int(s.gone.Load()) }
 
 func (s *slow) close() {

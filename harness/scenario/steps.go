@@ -14,7 +14,7 @@ import (
 	"zeyrho/harness/real"
 )
 
-// steps are the programs of the course.
+// steps is the maker for the course's own programs.
 type steps struct{}
 
 func (steps) server(s *oneServer, listen string, more []string) real.Spec {
@@ -32,10 +32,10 @@ func (steps) ready(s *oneServer) {
 	}
 }
 
-// peersAt is how a node says where it hears the others.
+// peersAt matches the log line in which a node gives its address for other nodes.
 var peersAt = regexp.MustCompile(`msg=opened .*peers=(\S+)`)
 
-// args returns the arguments of a server, without its place in a cluster.
+// args returns a server's arguments, except those for its place in a cluster.
 func (s *oneServer) args(listen, dir string) []string {
 	args := []string{"-serve", "-listen", listen}
 	if dir != "" {
@@ -57,15 +57,15 @@ func (steps) shell(w *worker, address string, more ...string) real.Spec {
 	return real.Spec{Name: w.name(), Path: w.r.program(), Args: args}
 }
 
-// crashed knows how Go programs end that panic or run into a fatal error. A node of a cluster
-// must not give up, either, unless it has reason to.
+// crashed recognises the last words of a Go program that panicked or hit a fatal error. A node of a
+// cluster must not give up by itself, either.
 func (steps) crashed(r *Run, p *real.Process) string {
 	if p.Exit().Code == 0 {
 		return ""
 	}
 	if c, ok := r.sys.(interface{ unasked(*real.Process) bool }); ok && p.Exit().Code == 1 && c.unasked(p) {
 		lines := strings.Split(strings.TrimSpace(p.Stderr()), "\n")
-		return "came to its end by itself: " + lines[len(lines)-1]
+		return "exited by itself: " + lines[len(lines)-1]
 	}
 	for line := range strings.Lines(p.Stderr()) {
 		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
@@ -88,7 +88,7 @@ func (steps) slack() time.Duration { return 0 }
 
 func (steps) done() []int { return []int{http.StatusNoContent} }
 
-// place returns the flags that say what the place of node i in the cluster is.
+// place returns the flags that give node i its place in the cluster.
 func (steps) place(c *cluster, i int) []string {
 	var place, peers []string
 	ways := c.waysFrom(i)
@@ -107,7 +107,7 @@ func (steps) place(c *cluster, i int) []string {
 	return append(place, "-peers", strings.Join(peers, ","))
 }
 
-// counts returns how many disks count, by the log of a node; 0 if it does not say.
+// counts returns how many disks count, according to node i's log, or 0 if the node does not answer.
 func (steps) counts(c *cluster, i int) (n int) {
 	var all []struct{ Voter, Counts bool }
 	if c.ask(i, "/members", &all) != nil {
@@ -130,8 +130,8 @@ func (steps) reign(c *cluster, i int) (number int) {
 
 func (steps) tells() bool { return true }
 
-// settle waits until all nodes that run hold the same, but not for ever. How far
-// they get is noted; Converge judges it.
+// settle waits, for a limited time, until all running nodes have the same data. It records how far
+// they get, and Converge judges that.
 func (steps) settle(c *cluster) {
 	noted := map[int]history.Event{}
 	for end := time.Now().Add(2 * patience); time.Now().Before(end) && c.r.ctx.Err() == nil && !c.settled(noted); {
@@ -144,7 +144,8 @@ func (steps) settle(c *cluster) {
 	c.r.proceed()
 }
 
-// settled looks at all nodes, once, and notes what is new since it was noted.
+// settled asks each running node once and records any change since noted. It reports whether they
+// have all caught up and agree.
 func (c *cluster) settled(noted map[int]history.Event) bool {
 	all := map[standing]bool{}
 	for i, n := range c.nodes {
@@ -169,7 +170,7 @@ func (c *cluster) settled(noted map[int]history.Event) bool {
 	return len(all) == 1 && !all[standing{}]
 }
 
-// standing is what a node says of itself.
+// standing is a node's own report of its status.
 type standing struct {
 	Role, Epoch                      string
 	Last, Synced, Committed, Applied uint64

@@ -11,13 +11,13 @@ import (
 	"zeyrho/harness/history"
 )
 
-// The scenarios of this file change several keys at a time, and look at several. Their
-// clients are in the driver, which is built with the bugs that are planted.
+// The scenarios in this file read and change several keys at a time. Their clients live in the
+// driver, which is built with the planted bugs.
 
 func longReader() Scenario {
 	return Scenario{
 		Name:     "long-reader",
-		Question: "One client reads slowly what the store was like in one moment, while others write ten times as much: does it see one moment, or hear that it must begin again, and does the server keep no more than it can?",
+		Question: "One client slowly reads the store as of one moment, while others write ten times as much: does it see that moment, or get told to begin again? Does the server's memory stay bounded?",
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Run: readSlowly,
 			Lazy: true, Flags: []string{"-election-timeout", "3s"}, // who leads is not the question
@@ -39,19 +39,19 @@ func readSlowly(r *Run) {
 func listAppend() Scenario {
 	return Scenario{
 		Name:     "list-append",
-		Question: "Transactions append to some lists and read others, while leaders die: is there an order that explains all that they have seen?",
+		Question: "Transactions append to some lists and read others, while leaders die: is there an order that explains everything they saw?",
 		Cells:    []Cell{transacted("lists", check.Isolation)},
 	}
 }
 
-// transacted is a cell in which clients get so many transactions done, while leaders are
-// killed whose answers got lost.
+// transacted returns a cell in which clients complete a fixed number of transactions, while leaders
+// have their replies lost and are then killed.
 func transacted(what string, checker check.Checker) Cell {
 	run := func(r *Run) {
 		c := r.sys.(*cluster)
 		c.driven(func() {
 			for range r.scaled(2) {
-				c.fronts[c.leader-1].DropReply(5, "POST") // and who asks again soon is told what has happened
+				c.fronts[c.leader-1].DropReply(5, "POST") // a client that retries soon learns the outcome
 				c.grow(50)
 				r.happens(nodeName(c.leader), "its replies are lost; then kill -9, and another node leads")
 				c.dieUnheard()
@@ -64,7 +64,7 @@ func transacted(what string, checker check.Checker) Cell {
 	}}
 }
 
-// grow waits until the log has so many entries more.
+// grow waits until the leader's log has n more entries.
 func (c *cluster) grow(n uint64) {
 	from, err := c.status(c.leader)
 	c.r.must(err)
@@ -74,8 +74,8 @@ func (c *cluster) grow(n uint64) {
 	})
 }
 
-// badTransactions sends the leader transactions that make no sense, and asks for moments
-// that it does not have.
+// badTransactions sends the leader transactions that make no sense. It also asks for moments that
+// the leader does not have.
 func (r *Run) badTransactions() {
 	keys := `"k0":0`
 	for i := range 1000 {
@@ -110,6 +110,6 @@ func (r *Run) badTransactions() {
 			err = json.Unmarshal([]byte(a.body), &problem)
 			problem.Code = fmt.Sprint(a.StatusCode, " ", problem.Code)
 		}
-		r.expecting(err)("refusal", err == nil && problem.Code == q.want, "%s %s is answered with %s, as %s is asked%s", q.request, brief(q.body), problem.Code, q.want, orNothing(err))
+		r.expecting(err)("refusal", err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, brief(q.body), problem.Code, q.want, orNothing(err))
 	}
 }

@@ -7,27 +7,27 @@ import (
 	"zeyrho/harness/real"
 )
 
-// The scenarios of this file kill nodes that somebody else has written.
+// The scenarios in this file kill nodes that the reader wrote.
 
 func allDie() Scenario {
 	return Scenario{
-		Name: "all-die", Question: "Nodes are killed, alone and all at once: do they come back, with everything?",
+		Name: "all-die", Question: "Nodes are killed, one at a time and all at once: do they come back with all their data?",
 		Cells: []Cell{{Run: killNodes, Patience: patience, Checkers: with(kept(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}}))}},
 	}
 }
 
 func forgottenVote() Scenario {
 	return Scenario{
-		Name: "forgotten-vote", Question: "A node is killed as soon as it has voted: does it vote again for another one?",
+		Name: "forgotten-vote", Question: "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
 		Cells: []Cell{{Run: forgetVote, Checkers: []check.Checker{
 			undisturbed, check.Durable, lin, check.Versions, living(3), check.Coverage(check.Need{OK: 60, Faults: []string{"the voter is killed"}}),
 		}}},
 	}
 }
 
-// forgetVote does it twice, for there are two reasons to vote: the leader is dead, or one of the
-// others does not hear it. The second spares us two candidates at a time; but some nodes vote
-// for nobody while they hear a leader.
+// forgetVote runs voteTwice for each of the two reasons to vote: a follower cannot hear the leader,
+// or the leader is dead. The first spares us two candidates at once, but some nodes vote for nobody
+// while they still hear a leader.
 func forgetVote(r *Run) {
 	c, names := r.sys.(*cluster), keys(4)
 	r.load("warm-up", 3, mixed(20, names))
@@ -41,11 +41,13 @@ func forgetVote(r *Run) {
 	r.healed(3, names...)
 }
 
-// voteTwice takes the leader away, from one of the others at least. That stands for election, and
-// the third votes for it. Before it hears more of the winner, the voter is killed and restarted.
-// Now the old leader starts anew, and reaches only the voter, as the winner does not. If the two
-// elect somebody in the very same term, there are two leaders, whose logs look alike and are not.
-// Clients write with the second leader, and then they ask the first.
+// voteTwice takes the leader away from at least one follower. That follower stands for election,
+// and the third node votes for it. Before the voter hears from the winner again, it is killed and
+// restarted.
+//
+// Now the old leader restarts, too. It can reach only the voter, and the winner can reach nobody.
+// If those two elect somebody in the very same term, there are two leaders, whose logs look alike
+// but differ. Clients write through the second leader and then ask the first.
 func (c *cluster) voteTwice(names []string, what string, take func(follower int) (end func())) {
 	c.find()
 	r, old := c.r, c.leader
@@ -56,7 +58,7 @@ func (c *cluster) voteTwice(names []string, what string, take func(follower int)
 	r.happens(nodeName(old), what)
 	end := take(a)
 	first, voter := c.vote(a, b)
-	r.happens(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first)+", and restarted; it does not reach that any more")
+	r.happens(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first)+", and restarted; the two can no longer reach each other")
 	end()
 	mend := c.isolate(first)
 	c.node(voter).kill()
@@ -84,18 +86,18 @@ func (c *cluster) voteTwice(names []string, what string, take func(follower int)
 	mend()
 }
 
-// isolate cuts a node off from the others, until it is mended.
+// isolate cuts node i off from the others. It returns a function that reconnects it.
 func (c *cluster) isolate(i int) (mend func()) {
 	return c.disturb("nothing arrives", c.waysOf(i), freeze)
 }
 
-// vote waits until one of two nodes has asked the other for something, and was answered. When
-// nobody leads, that is a vote.
+// vote waits until one of two nodes has sent the other a request and got an answer. When nobody
+// leads, that is a vote.
 func (c *cluster) vote(a, b int) (candidate, voter int) {
 	asked := func(from, to int) int64 { return c.ways[way{from, to}].Carried(real.ToServer) }
 	told := func(from, to int) int64 { return asked(from, to) + c.ways[way{to, from}].Carried(real.ToClient) }
 	asks, tells := [2]int64{asked(a, b), asked(b, a)}, [2]int64{told(a, b), told(b, a)}
-	c.r.must(c.r.until("a node stands for election, and another one answers", func() bool {
+	c.r.must(c.r.until("a node stands for election, and another node answers", func() bool {
 		switch {
 		case candidate > 0:
 		case asked(a, b) > asks[0]:
