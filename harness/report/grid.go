@@ -12,11 +12,11 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// place is where a square of the grid is.
+// place identifies a square of the grid.
 type place struct{ scenario, column string }
 
-// grid returns the squares of the grid, each with the worst cell if there are several. Where
-// there is none, the question is not asked in this world.
+// grid returns the squares of the grid. A square with several cells shows the worst. A square with
+// none is a question that is not asked in this world.
 func (m *Matrix) grid() (scenarios, columns []string, squares map[place]Cell) {
 	squares = map[place]Cell{}
 	for _, c := range m.Cells {
@@ -40,11 +40,11 @@ func (m *Matrix) grid() (scenarios, columns []string, squares map[place]Cell) {
 	return scenarios, columns, squares
 }
 
-// both is the world of a square that was judged in either.
+// both is the world of a square that was judged in both worlds.
 const both = "both"
 
-// square is what a square of the grid says: the mark and, if it was not by real
-// processes alone, where that was found out.
+// square returns the text of a square: its mark and, unless only real processes were used, its
+// world.
 func (c Cell) square() string {
 	if (c.Look() == Good || c.Look() == Planned) && c.World != scenario.Real {
 		return c.Mark() + " " + c.World
@@ -52,8 +52,8 @@ func (c Cell) square() string {
 	return c.Mark()
 }
 
-// Paint colours s as a square with that look would be. color.NoColor is set where the
-// output is no terminal.
+// Paint gives s the colour of look l. If the output is not a terminal, color.NoColor is set and s
+// stays plain.
 func Paint(l Look, s string) string { return color.New(looks[l].colour...).Sprint(s) }
 
 // pad fills s with spaces to a width in characters.
@@ -95,7 +95,7 @@ func (m *Matrix) WriteGrid(w io.Writer) {
 	}
 }
 
-// WriteLegend prints what the marks mean, those that occur, and how often.
+// WriteLegend prints the marks that occur in the grid, each with its meaning and its count.
 func (m *Matrix) WriteLegend(w io.Writer) {
 	scenarios, columns, squares := m.grid()
 	n := map[Look]int{}
@@ -110,12 +110,12 @@ func (m *Matrix) WriteLegend(w io.Writer) {
 		}
 	}
 	if slices.ContainsFunc(m.Cells, func(c Cell) bool { return c.World == scenario.Sim && c.Look() != Blank }) {
-		fmt.Fprintf(w, "  %s  in a simulated world; else by real processes\n", pad("sim", 12))
+		fmt.Fprintf(w, "  %s  in a simulated world; the others with real processes\n", pad("sim", 12))
 	}
 }
 
-// WriteReasons prints a paragraph for every square that is not plainly good:
-// first what was planned, then what was not.
+// WriteReasons prints a paragraph for every square that is not plainly good: first the planned
+// failures, then the surprises.
 func (m *Matrix) WriteReasons(w io.Writer) {
 	m.section(w, "Red as planned, and what each means:", Planned)
 	m.section(w, "Not as expected:", Unexpected, LostTeeth, Inconclusive)
@@ -129,7 +129,7 @@ func (m *Matrix) WriteReasons(w io.Writer) {
 }
 
 func (m *Matrix) section(w io.Writer, title string, looks ...Look) {
-	told := map[string]bool{} // a planned failure is told once, however many seeds showed it
+	told := map[string]bool{} // print a planned failure once, however many seeds showed it
 	for _, c := range m.Cells {
 		if !slices.Contains(looks, c.Look()) {
 			continue
@@ -154,13 +154,13 @@ func (m *Matrix) section(w io.Writer, title string, looks ...Look) {
 	}
 }
 
-// sentence says what the square means, or what went wrong.
+// sentence explains what the square means, or what went wrong.
 func (c Cell) sentence() string {
 	switch c.Look() {
 	case Planned:
 		return scenario.Planned(c.Column, c.Why, c.FixedBy)
 	case LostTeeth:
-		return "should have broken, and did not: nothing was found wrong."
+		return "should have broken but did not: the checkers found nothing wrong."
 	}
 	return fmt.Sprintf("%s: %s", c.Checker, c.Reason)
 }

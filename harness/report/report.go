@@ -1,7 +1,7 @@
-// Package report answers: what came out, and was it what we expected?
+// Package report answers: what was the result, and was it what we expected?
 //
-// It knows the five things that a square of the matrix can say, and how to
-// print them: as a grid for people, as JSON for programs, as an SVG for pages.
+// It knows the six things that a square of the matrix can say, and how to print them: as a grid for
+// people, as JSON for programs, as an SVG for pages.
 package report
 
 import (
@@ -22,20 +22,21 @@ type Cell struct {
 	Expected string  `json:"expected"` // pass, safe, fails, n/a
 	FixedBy  string  `json:"fixed_by"`
 	Verdict  string  `json:"verdict"` // pass, violation, inconclusive, n/a
-	Checker  string  `json:"checker"` // whose verdict it is; "" for a pass, which is that of all
+	Checker  string  `json:"checker"` // the checker that gave the verdict; "" for a pass, which is unanimous
 	Seed     uint64  `json:"seed"`
 	Seconds  float64 `json:"seconds"`
-	CPU      float64 `json:"cpu"` // seconds that the programs of the run have used
+	CPU      float64 `json:"cpu"` // processor time used by the run's programs, in seconds
 	Reason   string  `json:"reason"`
 
-	OK      bool   `json:"ok"`                // as expected
+	OK      bool   `json:"ok"`                // whether it came out as expected
 	Why     string `json:"why,omitempty"`     // what a planned failure means
 	History string `json:"history,omitempty"` // a file, if the history was kept
-	// Undecided says why a first try could not be judged. This is then the second.
+	// Undecided, if set, says why the first try could not be judged. The cell then holds the second
+	// try.
 	Undecided string `json:"undecided,omitempty"`
 }
 
-// Matrix is the result of many.
+// Matrix is the result of many cells.
 type Matrix struct {
 	Cells []Cell `json:"cells"`
 	OK    bool   `json:"ok"` // every cell came out as expected
@@ -57,8 +58,7 @@ func NewCell(s scenario.Scenario, c scenario.Cell, seed uint64, findings []check
 	return out
 }
 
-// Plan returns the matrix of some scenarios as it ought to come out. Nothing is
-// run for it.
+// Plan returns the matrix of some scenarios as it ought to come out, without running anything.
 func Plan(scenarios []scenario.Scenario) *Matrix {
 	m := &Matrix{}
 	for _, s := range scenarios {
@@ -73,8 +73,8 @@ func Plan(scenarios []scenario.Scenario) *Matrix {
 	return m
 }
 
-// telling picks the finding that says most: the one that was not expected, then
-// the violation that was, then any.
+// telling picks the most telling finding: an unexpected result if there is one, then the planned
+// violation, then any finding.
 func telling(c scenario.Cell, findings []check.Finding) check.Finding {
 	var best check.Finding
 	rank := -1
@@ -85,7 +85,7 @@ func telling(c scenario.Cell, findings []check.Finding) check.Finding {
 		case f.Verdict == check.Violation && !planned:
 			r = 4
 		case f.Verdict == check.Inconclusive && f.Checker == "harness":
-			r = 3 // why the others could not decide, most likely
+			r = 3 // most likely the reason why the others could not decide
 		case f.Verdict == check.Inconclusive:
 			r = 2
 		case planned:
@@ -129,22 +129,22 @@ const (
 	Blank        Look = iota // the question makes no sense here
 	Good                     // passed, as it must
 	Planned                  // failed, as it must
-	Unexpected               // failed, and must not
-	LostTeeth                // passed, and must not: the harness has gone blind
+	Unexpected               // failed, but must not
+	LostTeeth                // passed, but must not: the harness has gone blind
 	Inconclusive             // did too little, or could not decide
 )
 
-// looks are how each is shown, and what it means.
+// looks holds the appearance and the meaning of each Look.
 var looks = [...]struct {
 	mark, meaning string
 	tile          string // its class in the picture
 	colour        []color.Attribute
 }{
 	Blank:        {"–", "the question makes no sense for this step", "tile", []color.Attribute{color.Faint}},
-	Good:         {"✓ pass, safe", "the step kept its promise; safe: it may refuse, and never lies or loses", "good", []color.Attribute{color.FgGreen}},
-	Planned:      {"✗ fails→NN", "the step broke, as planned: the harness saw it, and step NN mends it", "planned", []color.Attribute{color.FgRed}},
-	Unexpected:   {"‼ FAILED", "broke, and must not", "odd", []color.Attribute{color.BgRed, color.FgWhite, color.Bold}},
-	LostTeeth:    {"⚠ LOST TEETH", "did not break, and must: the harness has gone blind", "odd", []color.Attribute{color.BgYellow, color.FgBlack}},
+	Good:         {"✓ pass, safe", "the step kept its promise; safe: it may refuse, but never lies or loses", "good", []color.Attribute{color.FgGreen}},
+	Planned:      {"✗ fails→NN", "the step broke, as planned: the harness saw it, and step NN fixes it", "planned", []color.Attribute{color.FgRed}},
+	Unexpected:   {"‼ FAILED", "broke, but should not have", "odd", []color.Attribute{color.BgRed, color.FgWhite, color.Bold}},
+	LostTeeth:    {"⚠ LOST TEETH", "should have broken but did not: the harness has gone blind", "odd", []color.Attribute{color.BgYellow, color.FgBlack}},
 	Inconclusive: {"? UNDECIDED", "the run did too little, or could not be judged", "odd", []color.Attribute{color.FgMagenta, color.Bold}},
 }
 
@@ -152,7 +152,7 @@ var looks = [...]struct {
 func (c Cell) Look() Look {
 	fails := c.Expected == string(scenario.Fails)
 	switch {
-	case c.Expected == string(scenario.NA), c == Cell{}: // there is none
+	case c.Expected == string(scenario.NA), c == Cell{}: // no cell in this square
 		return Blank
 	case c.OK && fails:
 		return Planned
@@ -166,8 +166,7 @@ func (c Cell) Look() Look {
 	return Unexpected
 }
 
-// Mark is what the square shows: a symbol and a word, so that it can be read
-// without colour.
+// Mark returns what the square shows: a symbol and a word, so that it can be read without colour.
 func (c Cell) Mark() string {
 	switch c.Look() {
 	case Good:

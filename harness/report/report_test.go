@@ -22,7 +22,7 @@ var durability = scenario.Cell{
 	Why: "The server kept everything in memory.",
 }
 
-// cells shows every look that a square can have.
+// cells returns one cell for every look that a square can have.
 func cells() []report.Cell {
 	found := func(checker string, v check.Verdict, reason string) []check.Finding {
 		return []check.Finding{{Checker: checker, Verdict: v, Reason: reason}}
@@ -128,7 +128,7 @@ func TestTheLegendCountsTheSquares(t *testing.T) {
 	var grid, legend bytes.Buffer
 	m.WriteGrid(&grid)
 	m.WriteLegend(&legend)
-	for mark, line := range map[string]string{"–": "for this step (1)", "✗ fails→04": "mends it (1)", "✓ pass": "loses (1)"} {
+	for mark, line := range map[string]string{"–": "for this step (1)", "✗ fails→04": "fixes it (1)", "✓ pass": "loses (1)"} {
 		assert.Contains(t, legend.String(), line)
 		assert.Equal(t, strings.Count(grid.String(), mark), int(line[len(line)-2]-'0'), mark)
 	}
@@ -179,5 +179,5 @@ func TestThePictureInTheDocumentsIsThatOfThePlan(t *testing.T) {
 	}
 	got, err := os.ReadFile(file)
 	require.NoError(t, err)
-	assert.True(t, bytes.Equal(out.Bytes(), got), "draw it anew: go run ./harness list -svg docs/assets/matrix.svg")
+	assert.True(t, bytes.Equal(out.Bytes(), got), "redraw it: go run ./harness list -svg docs/assets/matrix.svg")
 }

@@ -12,8 +12,7 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// WriteStory prints the events of a run, and how many operations ended how in
-// each phase.
+// WriteStory prints the events of a run and, for each phase, a tally of the operations' outcomes.
 func WriteStory(w io.Writer, h history.History) {
 	tally := map[string]map[history.Outcome]int{}
 	for _, op := range h.Ops {
@@ -24,7 +23,7 @@ func WriteStory(w io.Writer, h history.History) {
 	}
 	for _, e := range h.Events {
 		switch {
-		case e.Frequent(), e.Kind == "broken", e.Kind == "seen" && e.Text == "as promised": // it is among the findings
+		case e.Frequent(), e.Kind == "broken", e.Kind == "seen" && e.Text == "as promised": // shown with the findings
 		case e.Kind == "phase":
 			fmt.Fprintf(w, "  %s  %s%s\n", clock(e.At), e.Text, tallied(tally[e.Text]))
 		default:
@@ -33,7 +32,7 @@ func WriteStory(w io.Writer, h history.History) {
 	}
 }
 
-// where says which node an event was at, or on which way.
+// where returns a prefix that names the event's node, or its link.
 func where(e history.Event) string {
 	switch {
 	case e.To != "":
@@ -44,7 +43,7 @@ func where(e history.Event) string {
 	return ""
 }
 
-// tallied says how many operations of a phase ended how; nothing if it had none.
+// tallied formats a phase's tally of outcomes. It returns "" if the phase had no operations.
 func tallied(t map[history.Outcome]int) string {
 	text := ""
 	for _, o := range []struct {
@@ -61,8 +60,8 @@ func tallied(t map[history.Outcome]int) string {
 // clock prints an instant of a run.
 func clock(ns int64) string { return fmt.Sprintf("%7.3fs", time.Duration(ns).Seconds()) }
 
-// WriteFindings prints what every checker says. If a promise is broken, it leaves out those
-// that nobody has looked at any more.
+// WriteFindings prints every checker's verdict. If a promise was broken, it leaves out the checkers
+// that never got their turn.
 func WriteFindings(w io.Writer, c scenario.Cell, findings []check.Finding) {
 	broken := check.All(findings).Verdict == check.Violation
 	for i, f := range findings {
@@ -85,9 +84,8 @@ func WriteFindings(w io.Writer, c scenario.Cell, findings []check.Finding) {
 	}
 }
 
-// saidElsewhere reports whether finding i is a plain pass of a checker that has
-// passed before, or has more to say elsewhere: several may have looked under one
-// name.
+// saidElsewhere reports whether finding i is a plain pass from a checker that has already passed,
+// or that has more to say elsewhere. Several checks may share one name.
 func saidElsewhere(findings []check.Finding, i int) bool {
 	plain := func(f check.Finding) bool { return f.Verdict == check.Pass && f.Reason == "" }
 	for j, f := range findings {
@@ -98,8 +96,8 @@ func saidElsewhere(findings []check.Finding, i int) bool {
 	return false
 }
 
-// Wrap cuts text into lines of at most width characters, where it has blanks.
-// The rows of a table stay as they are.
+// Wrap breaks text at spaces into lines of at most width characters. The rows of a table stay as
+// they are.
 func Wrap(text string, width int) (lines []string) {
 	for prose := range strings.SplitSeq(text, "\n") {
 		if strings.Contains(prose, " |") || strings.Contains(prose, "-+-") {
