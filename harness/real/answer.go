@@ -8,9 +8,8 @@ import (
 	"zeyrho/harness/history"
 )
 
-// Unexpected is the error for an answer that is not in the shell's protocol.
-// It is a fault of the program that was asked, not a fate that an operation
-// may have.
+// Unexpected is the error for an answer that is not in the shell's protocol. It means a bug in the
+// program, and is not one of an operation's possible outcomes.
 type Unexpected struct {
 	Asked string // the request, perhaps shortened
 	Line  string // the first line that makes no sense, perhaps shortened
@@ -41,15 +40,14 @@ func request(op history.Op) string {
 	return line
 }
 
-// reply reads what a shell says to one request, line by line.
+// reply parses a shell's answer to one request, line by line.
 type reply struct {
-	op     history.Op // with an empty kind, any line will do
+	op     history.Op // if its Kind is empty, any line will do
 	asked  string
 	answer history.Answer
 }
 
-// feed takes one line. It says whether the answer is complete; the error is an
-// *Unexpected.
+// feed takes one line and reports whether the answer is complete. Any error is an *Unexpected.
 func (r *reply) feed(line string) (complete bool, err error) {
 	if text, ok := strings.CutPrefix(line, "error: "); ok {
 		r.answer = history.Answer{Outcome: history.Fail, Error: text}
@@ -118,9 +116,9 @@ func (r *reply) conflict(text string) (why string) {
 	case !ok || !at && rest != " is absent":
 		return `not "key" is at version N, nor is absent`
 	case key != r.op.Key:
-		return "a conflict of another key"
+		return "a conflict on another key"
 	case r.op.If == nil:
-		return "a conflict, and there was no condition"
+		return "a conflict, but there was no condition"
 	}
 	r.answer.Status, r.answer.Version = history.Conflict, version
 	return ""
@@ -161,7 +159,7 @@ func (r *reply) endScan(line string) (why string) {
 	return ""
 }
 
-// quoted reads a word at the beginning of s that was printed by strconv.Quote.
+// quoted reads a word from the beginning of s, in the form that strconv.Quote prints.
 func quoted(s string) (word, rest string, ok bool) {
 	q, err := strconv.QuotedPrefix(s)
 	if err != nil || q[0] != '"' {
@@ -171,7 +169,7 @@ func quoted(s string) (word, rest string, ok bool) {
 	return word, s[len(q):], err == nil && strconv.Quote(word) == q
 }
 
-// number reads prefix and then a decimal number, and nothing else.
+// number parses s, which must be prefix followed by a decimal number and nothing else.
 func number(s, prefix string) (uint64, bool) {
 	digits, ok := strings.CutPrefix(s, prefix)
 	n, err := strconv.ParseUint(digits, 10, 64)

@@ -17,13 +17,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Builder makes the programs that run in the real world, with the go command.
+// Builder builds the programs that run in the real world, using the go command.
 type Builder struct {
-	Root string // of the repository: see Root
+	Root string // the root of the repository; see Root
 	Dir  string // where the programs go; "" means CacheDir
-	Tags string // for go build; programs with other tags go elsewhere
-	// Overlay, if there is one, fills a directory with what is to be built in the
-	// place of the sources, and returns the JSON file for go build -overlay.
+	Tags string // build tags; each set of tags has its own CacheDir
+	// Overlay, if not nil, fills a directory with files to build in place of the sources. It
+	// returns the JSON file for go build -overlay.
 	Overlay func(root, dir string) (string, error)
 }
 
@@ -40,13 +40,13 @@ func Root(dir string) (string, error) {
 		}
 		if at == filepath.Dir(at) {
 			at, _ = filepath.Abs(dir)
-			return "", fmt.Errorf("the steps have to be built for this, and %s is not within a copy of the repository: go there first", at)
+			return "", fmt.Errorf("this needs to build the steps, but %s is not within a copy of the repository: go there first", at)
 		}
 	}
 }
 
-// CacheDir returns where programs go if nobody says: a directory in the user's
-// cache for each repository, with and without an overlay.
+// CacheDir returns the default place for programs: a directory in the user's cache. Each repository
+// has its own, with and without an overlay.
 func (b Builder) CacheDir() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -56,9 +56,9 @@ func (b Builder) CacheDir() (string, error) {
 	return filepath.Join(cache, "zeyrho", hex.EncodeToString(sum[:6])), nil
 }
 
-// Build builds main packages, named by their paths in the repository
-// ("steps/01-map", "harness/driver"), two at a time. It returns the path of
-// each program by the same names. Programs that are up to date are left alone.
+// Build builds main packages, two at a time. They are named by their paths in the repository
+// ("steps/01-map", "harness/driver"), and the result maps each name to its program. Programs that
+// are up to date are left alone.
 func (b Builder) Build(ctx context.Context, packages ...string) (map[string]string, error) {
 	dir := b.Dir
 	if dir == "" {
@@ -106,8 +106,8 @@ func (b Builder) build(ctx context.Context, pkg, program, overlay string) error 
 	return nil
 }
 
-// lockDir makes dir and keeps other harnesses from building into it, so that
-// none of them starts a program that another has half written.
+// lockDir creates dir and keeps other harnesses from building into it, so that no harness starts a
+// program that another has half written.
 func lockDir(dir string, how int) (unlock func(), err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
@@ -123,8 +123,8 @@ func lockDir(dir string, how int) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
-// Claim returns the first of the directories 1, 2, 3 and so on below parent that no other
-// harness uses. It is another's when this process ends, or leave is called.
+// Claim returns the first of the directories 1, 2, 3 and so on under parent that no other harness
+// is using. The claim lasts until leave is called or this process ends.
 func Claim(parent string) (dir string, leave func(), err error) {
 	for n := 1; ; n++ {
 		dir = filepath.Join(parent, strconv.Itoa(n))

@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/real"
 )
 
-// module writes a repository of its own, with programs by their sources.
+// module writes a small repository that contains programs with the given sources.
 func module(t *testing.T, sources map[string]string) string {
 	root := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(root, "go.mod"), []byte("module zeyrho\n\ngo 1.26\n"), 0o644))

@@ -9,25 +9,22 @@ import (
 	"zeyrho/harness/history"
 )
 
-// Client is a shell at the end of a pipe: the store as one user sees it. Every
-// step has the same shell, so a client is all that a scenario needs to know of
-// a step.
+// Client is a shell at the end of a pipe: the store as one user sees it. Every step has the same
+// shell, so a client is all a scenario needs to know about a step.
 //
 // Invariants:
-//   - At most one question is open. The next is asked only when the answer to
-//     the last is complete, however late it came, so no answer is ever taken
-//     for that of another question.
-//   - An operation is OK or Fail only if the shell said so, or if it was never
-//     asked (Fail). All else is Unknown.
+//   - At most one question is open. The next is asked only after the last answer is complete,
+//     however late that is. So no answer is ever matched with the wrong question.
+//   - An operation is OK or Fail only if the shell said so, or if it was never asked (Fail).
+//     Everything else is Unknown.
 //
-// The embedded Process may be used by anybody; the operations are for one
-// goroutine at a time.
+// Any goroutine may use the embedded Process, but only one at a time may carry out operations.
 type Client struct {
 	*Process
 	stdin io.WriteCloser
 	lines queue
-	open  *reply // asked, and not completely answered
-	lost  error  // the answers cannot be told apart any more
+	open  *reply // the question whose answer is not complete yet
+	lost  error  // set once answers can no longer be matched with questions
 }
 
 // StartClient starts a program that speaks the shell's line protocol on its
@@ -46,20 +43,18 @@ func (w *World) StartClient(spec Spec) (*Client, error) {
 	return c, nil
 }
 
-// Do carries out an operation, of which Kind, Key, Value, If, After and Limit
-// count. Everything that may happen to an operation is in the answer; the error
-// is an *Unexpected.
+// Do carries out op, using its Kind, Key, Value, If, After and Limit. Every possible outcome is in
+// the answer; any error is an *Unexpected.
 //
-// If ctx ends first, the outcome is Unknown, and the next operation begins by
-// waiting for the answer that is still owed. If that does not come before the
-// end of its own context, it is not asked at all, and fails.
+// If ctx ends first, the outcome is Unknown, and the next operation begins by waiting for the
+// answer that is still owed. If that answer does not arrive before the next operation's own context
+// ends, that operation fails without being sent.
 func (c *Client) Do(ctx context.Context, op history.Op) (history.Answer, error) {
 	return c.ask(ctx, request(op), op)
 }
 
-// Ask sends any line and returns the one line that answers it, in Value if it
-// is neither an error nor unknown. A line that has no answer, or several, must
-// not be asked.
+// Ask sends any line and returns the single line that answers it. The answer is in Value, unless it
+// is an error or unknown. The caller must not send a line that gets no answer, or several.
 func (c *Client) Ask(ctx context.Context, line string) (history.Answer, error) {
 	return c.ask(ctx, line, history.Op{})
 }
@@ -70,8 +65,8 @@ func (c *Client) ask(ctx context.Context, line string, op history.Op) (history.A
 	}
 	r := &reply{op: op, asked: line}
 	c.open = r
-	// The write may block, if the process is stopped and the line is long. It
-	// is complete when the answer is, and ends with the process at the latest.
+	// The write may block if the process is stopped and the line is long. It has finished by the
+	// time the answer is complete, or at the latest when the process ends.
 	go c.stdin.Write([]byte(line + "\n"))
 	if err := c.await(ctx); err != nil {
 		return history.Answer{Outcome: history.Unknown, Error: err.Error()}, asUnexpected(err)
@@ -79,8 +74,8 @@ func (c *Client) ask(ctx context.Context, line string, op history.Op) (history.A
 	return r.answer, nil
 }
 
-// Ready waits until the client can be asked: until the answer that it owes
-// after a deadline has come. The error says why it cannot.
+// Ready waits until the client can take a question, that is, until any answer it still owes has
+// arrived. If the client cannot, the error says why.
 func (c *Client) Ready(ctx context.Context) error {
 	if c.lost != nil {
 		return c.lost
@@ -103,7 +98,7 @@ func (c *Client) Ready(ctx context.Context) error {
 // await reads lines until the open question is answered.
 func (c *Client) await(ctx context.Context) error {
 	for {
-		over := c.Ended() // looked at before the lines: then none is missed
+		over := c.Ended() // checked before reading the lines, so that none is missed
 		for line, ok := c.lines.pop(); ok; line, ok = c.lines.pop() {
 			complete, err := c.open.feed(line)
 			if complete {

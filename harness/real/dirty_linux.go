@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// dirty returns how many pages of a file are in memory only. ok is false if the system does
-// not say: Linux does from 6.5 on, to everybody who may write the file.
+// dirty returns how many pages of a file exist only in memory. ok is false if the system does not
+// say. Linux does from 6.5 on, for anybody who may write to the file.
 func dirty(name string) (pages uint64, ok bool) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -22,8 +22,8 @@ func dirty(name string) (pages uint64, ok bool) {
 	return got.Dirty + got.Writeback, err == nil
 }
 
-// TellsDirty reports whether Changed can tell what is on the disk. Of files that live in
-// memory, nothing ever is.
+// TellsDirty reports whether Changed can tell which files in dir are on the disk. It cannot on a
+// file system that lives in memory.
 func TellsDirty(dir string) bool {
 	f, err := os.CreateTemp(dir, "dirty")
 	if err != nil {
@@ -38,15 +38,15 @@ func TellsDirty(dir string) bool {
 	return ok && before > 0 && after == 0
 }
 
-// Changed returns the files below dir that have changed since some time: those that are not
-// on the disk yet, and those that are, as a whole.
+// Changed returns the files under dir that have changed since the given time, in two lists: those
+// not yet on the disk, and those that are on it completely.
 func Changed(dir string, since time.Time) (inMemory, onDisk []string) {
 	filepath.WalkDir(dir, func(name string, d os.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return nil
 		}
 		info, err := d.Info()
-		if err != nil || info.ModTime().Before(since.Add(-10*time.Millisecond)) { // the clock of a file system is coarse
+		if err != nil || info.ModTime().Before(since.Add(-10*time.Millisecond)) { // a file system's clock is coarse
 			return nil
 		}
 		if pages, _ := dirty(name); pages > 0 {

@@ -6,16 +6,16 @@ import (
 	"zeyrho/harness/history"
 )
 
-// Open returns the number of connections that stand.
+// Open returns the number of open connections.
 func (p *Proxy) Open() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.links)
 }
 
-// Close ends the shell as a user would, with the end of its input, and waits.
+// Close ends the shell as a user would, by closing its input. It waits for the exit.
 func (c *Client) Close(ctx context.Context) (Exit, error) {
-	c.stdin.Close() // the only error is that it is closed
+	c.stdin.Close() // fails only if it is already closed
 	return c.Wait(ctx)
 }
 
@@ -24,8 +24,7 @@ func (c *Client) Get(ctx context.Context, key string) (history.Answer, error) {
 	return c.Do(ctx, history.Op{Kind: history.Get, Key: key})
 }
 
-// Put sets a key; cond is the version that it must have (0: absent), nil for
-// any.
+// Put sets a key. cond is the version that the key must have: 0 means absent, and nil means any.
 func (c *Client) Put(ctx context.Context, key, value string, cond *uint64) (history.Answer, error) {
 	return c.Do(ctx, history.Op{Kind: history.Put, Key: key, Value: value, If: cond})
 }
@@ -35,9 +34,8 @@ func (c *Client) Delete(ctx context.Context, key string, cond *uint64) (history.
 	return c.Do(ctx, history.Op{Kind: history.Delete, Key: key, If: cond})
 }
 
-// Scan asks for one page: the keys with a prefix that are greater than after
-// (empty: from the first), at most limit of them (0: as many as the store
-// gives).
+// Scan asks for one page: at most limit keys that have the prefix and are greater than after. An
+// empty after starts at the first key, and a limit of 0 leaves the size to the store.
 func (c *Client) Scan(ctx context.Context, prefix, after string, limit int) (history.Answer, error) {
 	return c.Do(ctx, history.Op{Kind: history.Scan, Key: prefix, After: after, Limit: limit})
 }

@@ -6,23 +6,22 @@ import (
 	"os"
 )
 
-// pageSize is the unit in which a system writes mapped memory to the disk, on
-// its own time and in any order.
+// pageSize is the unit in which the system writes mapped memory to the disk, in its own time and in
+// any order.
 const pageSize = 4 << 10
 
-// Film remembers the states that the pages of a file went through, and develops
-// images of what a power loss could leave behind if nothing was ever synced: each
-// page by itself in any of the states that it had.
+// Film remembers the states that the pages of a file went through. From them it develops images of
+// what a power loss could leave behind if nothing was ever synced: each page, independently, in any
+// state that it has been in.
 //
-// That is the contract of a mapped file, and not a bit more than what a disk
-// may do. A page that is read while somebody writes to it may be caught half
-// written; so may a disk catch it.
+// That is the contract of a mapped file, and no worse than what a disk may do. A page that is read
+// during a write may be caught half written, but a disk may catch it that way, too.
 //
-// The name of the file is taken to be safe, which is generous: without an
-// fsync of the directory it may have vanished as a whole.
+// The file's name is assumed to be safe, which is generous: without an fsync of the directory, the
+// whole file may vanish.
 type Film struct {
-	pages [][][]byte // the states of each, by time; none is like the one before it
-	size  int        // at the last shot
+	pages [][][]byte // each page's states, oldest first; neighbours always differ
+	size  int        // the file's size at the last shot
 }
 
 // Shoot adds the present state of the file.
@@ -31,7 +30,7 @@ func (f *Film) Shoot(path string) error {
 	if err != nil {
 		return err
 	}
-	var before [][]byte // of a page that is new
+	var before [][]byte // the earlier states of a new page
 	if f.pages != nil {
 		before = [][]byte{make([]byte, pageSize)} // the file has grown: until then it was a hole
 	}
@@ -58,8 +57,8 @@ func (f *Film) Develop(rng *rand.Rand, path string) error {
 	return os.WriteFile(path, image[:f.size], 0o644)
 }
 
-// Changed returns the number of pages that had more than one state: between
-// what so many pages can be, a power loss may choose.
+// Changed returns the number of pages that have had more than one state. These are the pages where
+// a power loss has a choice.
 func (f *Film) Changed() (n int) {
 	for _, states := range f.pages {
 		if len(states) > 1 {

@@ -18,17 +18,17 @@ const (
 	ToClient
 )
 
-// way is what happens to bytes in one direction.
+// way describes what happens to bytes in one direction.
 type way struct {
 	frozen bool
 	delay  time.Duration
-	rate   int // bytes a second, 0: no bound
-	flip   int // every n-th byte, 0: none
-	fuse   int // bytes that may still pass before a connection is broken, 0: as many as there are
+	rate   int // bytes per second; 0 means no limit
+	flip   int // flip a bit in every n-th byte; 0 means never
+	fuse   int // bytes that may still pass before a connection breaks; 0 means no limit
 }
 
-// look returns how things stand for a direction, and a channel that is closed
-// when that may have changed.
+// look returns the current settings for direction d, and a channel that is closed when they may
+// have changed.
 func (k *link) look(d Direction) (way, <-chan struct{}) {
 	k.p.mu.Lock()
 	defer k.p.mu.Unlock()
@@ -45,15 +45,15 @@ type link struct {
 	ctx    context.Context // ends when the link breaks
 	cancel context.CancelFunc
 
-	forgotten bool // nothing arrives any more; guarded by Proxy.mu
+	forgotten bool // nothing gets through, ever again; guarded by Proxy.mu
 
 	mu      sync.Mutex
 	server  *net.TCPConn // nil until dialled
-	request string       // how the last request of the client began
+	request string       // the first bytes of the client's last request
 	replied bool         // whether the server has said anything since
 }
 
-// chunk is some bytes on their way; none at all are the end of the stream.
+// chunk is some bytes on their way. An empty chunk marks the end of the stream.
 type chunk struct {
 	bytes []byte
 	read  time.Time
@@ -81,7 +81,7 @@ func (k *link) run() {
 	both.Wait()
 }
 
-// dial connects to the backend. Through a frozen link it does not get there.
+// dial connects to the backend. If the link is frozen, it first waits for the thaw.
 func (k *link) dial() bool {
 	if !k.thaw(ToServer) {
 		return false
@@ -107,8 +107,8 @@ func (k *link) dial() bool {
 	return k.ctx.Err() == nil
 }
 
-// drop breaks both connections, with a reset so that nobody takes it for the
-// polite end of a stream.
+// drop breaks both connections. It uses a reset, so that nobody mistakes it for the polite end of a
+// stream.
 func (k *link) drop() {
 	k.cancel()
 	k.reset(k.client)
@@ -153,7 +153,8 @@ func (k *link) read(d Direction, from *net.TCPConn, queue chan<- chunk) {
 	}
 }
 
-// outlast keeps what one end has done from the other, if the link is forgotten.
+// outlast blocks until a forgotten link is broken, so that one end never learns that the other has
+// hung up.
 func (k *link) outlast() {
 	k.p.mu.Lock()
 	forgotten := k.forgotten
@@ -172,16 +173,15 @@ func (k *link) put(queue chan<- chunk, c chunk) bool {
 	}
 }
 
-// saw notes how a request begins and says whether a reply is to be lost. It
-// takes the client's first bytes after the server's last ones for a request's
-// beginning, which is right as long as clients wait for replies, as those of
-// HTTP/1.1 do.
+// saw notes how a request begins and reports whether b is a reply that must be lost. It assumes
+// that the client's first bytes after the server's last begin a new request. That holds as long as
+// clients wait for replies, as HTTP/1.1 clients do.
 func (k *link) saw(d Direction, b []byte) (lose bool) {
 	k.mu.Lock()
 	if d == ToServer && (k.request == "" || k.replied) {
 		k.request, k.replied = string(b[:min(len(b), 16)]), false
 	}
-	begins := d == ToClient && !k.replied // a reply, and not the rest of one
+	begins := d == ToClient && !k.replied // the start of a reply, not the rest of one
 	if begins {
 		k.replied = true
 	}
@@ -190,8 +190,8 @@ func (k *link) saw(d Direction, b []byte) (lose bool) {
 	return begins && k.p.takeReply(request)
 }
 
-// write delivers chunks as the proxy's orders say, and reports whether it came
-// to the end of the stream.
+// write delivers chunks according to the proxy's orders. It reports whether it reached the end of
+// the stream.
 func (k *link) write(d Direction, to *net.TCPConn, queue <-chan chunk) bool {
 	written := 0
 	for c := range queue {
@@ -212,8 +212,8 @@ func (k *link) write(d Direction, to *net.TCPConn, queue <-chan chunk) bool {
 	return false
 }
 
-// piece writes as much at once as a trickle allows, and waits as long as that
-// much takes. written is the number of bytes before these.
+// piece writes as much of b as a trickle allows at once, then waits for as long as those bytes
+// should take. written is the number of bytes that went before b.
 func (k *link) piece(d Direction, to *net.TCPConn, b []byte, written int) (int, bool) {
 	if !k.thaw(d) {
 		return 0, false
@@ -239,14 +239,13 @@ func (k *link) piece(d Direction, to *net.TCPConn, b []byte, written int) (int, 
 	})
 }
 
-// thaw waits until a direction is not frozen; false if the link breaks first.
+// thaw waits until direction d is not frozen. It returns false if the link breaks first.
 func (k *link) thaw(d Direction) bool {
 	return k.until(d, time.Time{}, func(way) time.Duration { return 0 })
 }
 
-// until waits until so much time has passed since start, and the direction is not
-// frozen, and asks again how much that is whenever the proxy's orders change. It
-// returns false if the link breaks.
+// until waits until howLong has passed since start and direction d is not frozen. It calls howLong
+// again whenever the proxy's orders change. It returns false if the link breaks.
 func (k *link) until(d Direction, start time.Time, howLong func(way) time.Duration) bool {
 	for {
 		w, changed := k.look(d)

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// flock is flock(2), again and again while signals interrupt it.
+// flock calls flock(2), retrying if a signal interrupts it.
 func flock(f *os.File, how int) error {
 	for {
 		err := unix.Flock(int(f.Fd()), how)
@@ -20,14 +20,14 @@ func flock(f *os.File, how int) error {
 	}
 }
 
-// locked reports whether anybody has a flock on the file at path. It takes the
-// lock itself for an instant if it is free.
+// locked reports whether anybody holds a flock on the file at path. If the lock is free, locked
+// takes it for an instant.
 func locked(path string) (bool, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return false, err
 	}
-	defer f.Close() // which unlocks
+	defer f.Close() // closing unlocks
 	err = flock(f, unix.LOCK_EX|unix.LOCK_NB)
 	if errors.Is(err, unix.EWOULDBLOCK) {
 		return true, nil
@@ -35,13 +35,12 @@ func locked(path string) (bool, error) {
 	return false, err
 }
 
-// StopHolding stops the process at its worst moment: while it holds the flock
-// on the file at path. It stops the process, looks who has the lock, lets the
-// process go on if somebody else has, or nobody, and tries again. The process
-// must be kept busy with writes meanwhile.
+// StopHolding stops the process at the worst moment: while it holds the flock on the file at path.
+// It stops the process and checks who has the lock. If the process does not, StopHolding resumes it
+// and tries again. The caller must keep the process busy with writes.
 //
-// It returns true with the process stopped, or false, after so many tries, with
-// the process running.
+// It returns true with the process stopped or, once tries are used up, false with the process
+// running.
 func (p *Process) StopHolding(ctx context.Context, path string, tries int) (bool, error) {
 	for try := range tries {
 		if err := p.Stop(); err != nil {
@@ -57,14 +56,14 @@ func (p *Process) StopHolding(ctx context.Context, path string, tries int) (bool
 		if err != nil {
 			return false, fmt.Errorf("stop %s while it holds %s: %w", p.Name, path, err)
 		}
-		time.Sleep(time.Duration(try%16) * 50 * time.Microsecond) // never in step with what it does
+		time.Sleep(time.Duration(try%16) * 50 * time.Microsecond) // vary the wait, to stay out of step with the process
 	}
 	return false, nil
 }
 
-// holds reports whether the process, which stands still, has the flock. Where
-// the system does not say whose a lock is, it looks again for a while: a lock
-// that another one holds is free sooner or later.
+// holds reports whether the process, which is stopped, holds the flock. If the system does not say
+// who owns a lock, holds keeps checking for a while: a lock held by a running process comes free
+// sooner or later.
 func (p *Process) holds(ctx context.Context, path string) (bool, error) {
 	const looks = 100
 	for range looks {

@@ -21,7 +21,7 @@ func TestAProcessIsStoppedWhileItHoldsTheLock(t *testing.T) {
 	require.NoError(t, err)
 	other := start(t, w, helper("server"))
 
-	if runtime.GOOS == "linux" { // elsewhere nobody knows whose a lock is
+	if runtime.GOOS == "linux" { // other systems do not say who owns a lock
 		caught, err := other.StopHolding(within(t, 10*time.Second), file, 3)
 		require.NoError(t, err)
 		require.False(t, caught, "the lock is held, but by another process")
@@ -32,7 +32,7 @@ func TestAProcessIsStoppedWhileItHoldsTheLock(t *testing.T) {
 	holder.Kill()
 	caught, err = other.StopHolding(within(t, 10*time.Second), file, 3)
 	require.NoError(t, err)
-	require.False(t, caught, "the lock of the dead is free")
+	require.False(t, caught, "a dead process's lock is free")
 }
 
 func TestAWriterOfStep02IsStoppedWhileItHoldsTheLock(t *testing.T) {

@@ -48,7 +48,7 @@ var programs = map[string]func(args []string){
 		}
 		in.ReadString('\n')
 	},
-	// a harness that starts a server, says so, and waits to be killed
+	// a harness that starts a server, prints its pid and waits to be killed
 	"harness": func([]string) {
 		p, err := real.NewWorld(context.Background()).Start(helper("server"))
 		if err != nil {

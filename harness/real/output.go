@@ -8,7 +8,7 @@ import (
 // keep is how much of a stream is remembered, in bytes.
 const keep = 64 << 10
 
-// output is where one stream of a process goes. It keeps the end of it.
+// output receives one stream of a process and keeps its last bytes.
 type output struct {
 	mu  sync.Mutex
 	end []byte
@@ -30,18 +30,18 @@ func (o *output) String() string {
 	return string(o.end)
 }
 
-// most is how much may wait to be read. The longest answer of a shell is a page of a scan:
-// 4 MiB, and every byte may be escaped.
+// most is the limit on unread output, in bytes. A shell's longest answer is a page of a scan: 4
+// MiB, in which every byte may be escaped.
 const most = 32 << 20
 
-// queue holds the lines that came and were not read.
+// queue holds the lines that have arrived but have not been read.
 type queue struct {
 	mu   sync.Mutex
 	text []byte
-	more chan struct{} // has something in it if a line came since the last look
+	more chan struct{} // holds a token if a line has arrived since the last look
 }
 
-// Write implements io.Writer. Nobody reads what a program says that says too much.
+// Write implements io.Writer. If a program says too much, the excess is dropped.
 func (q *queue) Write(b []byte) (int, error) {
 	q.mu.Lock()
 	if len(q.text) < most {

@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// attributes of a child: it has a process group of its own, so that a ctrl-C
-// in the terminal is the harness's business alone.
+// attributes gives a child a process group of its own, so that a ctrl-C in the terminal is the
+// harness's business alone.
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true}
 }
 
-// waitStopped waits until a child stands still, or has ended. There is no call
-// that waits for the one without taking the other away, so it asks ps.
+// waitStopped waits until a child has stopped or ended. No system call waits for a stop without
+// also consuming an exit, so it asks ps.
 func waitStopped(pid int) error {
 	for {
 		state, err := ps(pid, "stat=")
@@ -42,8 +42,7 @@ func (p *Process) RSS() (bytes int64, ok bool) {
 	return kib << 10, err == nil && kib > 0
 }
 
-// Turns would return what became of the threads of the process when they wanted to run; macOS does
-// not say.
+// Turns would return how long the process's threads have run and waited; macOS does not say.
 func (p *Process) Turns() Turns { return Turns{} }
 
 // Files would return the number of files and sockets that the process has

@@ -11,14 +11,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// attributes of a child: it dies with the harness, and has a process group of
-// its own, so that a ctrl-C in the terminal is the harness's business alone.
+// attributes makes a child die with the harness. It also gives the child a process group of its
+// own, so that a ctrl-C in the terminal is the harness's business alone.
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-// waitStopped waits until every thread of a child stands still, or the child
-// has ended. It takes nothing away from whoever waits for the child's end.
+// waitStopped waits until every thread of a child has stopped, or the child has ended. It leaves
+// the exit status for whoever is waiting for it.
 func waitStopped(pid int) error {
 	for {
 		err := unix.Waitid(unix.P_PID, pid, nil, unix.WSTOPPED|unix.WEXITED|unix.WNOWAIT, nil)
@@ -46,7 +46,7 @@ func (p *Process) RSS() (bytes int64, ok bool) {
 	return resident * int64(os.Getpagesize()), resident > 0
 }
 
-// Turns returns what became of the threads of the process when they wanted to run.
+// Turns returns how long the process's threads have run, and how long they have waited to run.
 func (p *Process) Turns() (all Turns) {
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", p.Pid()))
 	for _, name := range threads {
@@ -65,9 +65,8 @@ func (p *Process) Files() (n int, ok bool) {
 	return len(files), err == nil && !p.Ended()
 }
 
-// lockedBy reports whether a process has a flock on the file at path. Only its
-// inode is compared: some file systems give /proc/locks another device number
-// than stat.
+// lockedBy reports whether a process has a flock on the file at path. It compares only the inode:
+// on some file systems, /proc/locks and stat disagree about the device number.
 func lockedBy(pid int, path string) (mine, known bool) {
 	var stat unix.Stat_t
 	text, err := os.ReadFile("/proc/locks")
@@ -78,7 +77,7 @@ func lockedBy(pid int, path string) (mine, known bool) {
 		// 1: FLOCK  ADVISORY  WRITE 25431 fe:00:9978487 0 EOF
 		f := strings.Fields(line)
 		if len(f) < 6 || f[1] != "FLOCK" || !strings.HasSuffix(f[5], fmt.Sprintf(":%d", stat.Ino)) {
-			continue // waiters have an arrow in the second place
+			continue // waiters have an arrow in the second field
 		}
 		return f[4] == fmt.Sprint(pid), true
 	}

@@ -98,7 +98,7 @@ func TestWhatAProcessUsesIsKnown(t *testing.T) {
 	}
 	p.Kill()
 	_, ok = p.RSS()
-	require.False(t, ok, "of the dead nothing is known")
+	require.False(t, ok, "nothing is known about the dead")
 	_, ok = p.Files()
 	require.False(t, ok)
 }
@@ -109,7 +109,7 @@ func TestNothingOutlivesItsWorld(t *testing.T) {
 	p := start(t, w, helper("deaf"))
 	stopped := start(t, w, helper("server"))
 	require.NoError(t, stopped.Stop())
-	cancel() // as ctrl-C does
+	cancel() // like ctrl-C
 	for _, p := range []*real.Process{p, stopped} {
 		exit, err := p.Wait(within(t, 10*time.Second))
 		require.NoError(t, err)

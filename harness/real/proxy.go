@@ -11,17 +11,15 @@ import (
 	"time"
 )
 
-// Proxy is a link between clients and a server that the harness can break. It
-// listens on a loopback address of its own, which never changes, and carries
-// bytes to and from its backend, which may.
+// Proxy is a link between clients and a server that the harness can break. It listens on a loopback
+// address of its own and carries bytes to and from its backend. Its own address never changes; the
+// backend's may.
 //
 // Invariants:
-//   - Bytes arrive in order, whole and once, or the connection has been broken, or
-//     Flip was asked for.
-//   - What was told to the proxy holds for old connections and, but for Forget, for
-//     new ones, from the moment that the call returns. (A chunk whose writing has
-//     begun is still written.)
-//   - When Close has returned, no goroutine and no connection is left.
+//   - Bytes arrive in order, whole and once, unless the connection is broken or Flip was called.
+//   - An order to the proxy holds from the moment the call returns, for old connections and, except
+//     for Forget, for new ones. (A chunk that is already being written still goes out.)
+//   - Once Close has returned, no goroutine and no connection is left.
 //
 // A Proxy is safe for use by several goroutines.
 type Proxy struct {
@@ -39,7 +37,7 @@ type Proxy struct {
 	closed   bool
 }
 
-// Counts says what has happened on a link so far.
+// Counts records what has happened on a link so far.
 type Counts struct {
 	Dropped int      // replies that DropReply has lost
 	Broken  int      // connections that BreakAfter has broken
@@ -47,14 +45,14 @@ type Counts struct {
 	Carried [2]int64 // bytes that were delivered, in each direction
 }
 
-// drop says which replies are to be lost.
+// drop describes which replies to lose.
 type drop struct {
 	left    int
 	methods []string
 }
 
-// Proxy opens a proxy in front of backend, a host:port on loopback. It may be
-// empty until SetBackend is called; connections are broken at once until then.
+// Proxy opens a proxy in front of backend, a host:port on loopback. If backend is empty, the proxy
+// breaks every connection at once until SetBackend is called.
 func (w *World) Proxy(backend string) (*Proxy, error) {
 	p := &Proxy{links: make(map[*link]bool), changed: make(chan struct{})}
 	if err := p.SetBackend(backend); err != nil {
@@ -73,7 +71,7 @@ func (w *World) Proxy(backend string) (*Proxy, error) {
 	return p, nil
 }
 
-// listen is called with mu held, or before anybody knows p.
+// listen is called with mu held, or before p is shared.
 func (p *Proxy) listen(addr string) error {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
@@ -107,11 +105,11 @@ func (p *Proxy) accept(l net.Listener) {
 // Addr returns the host:port that clients connect to.
 func (p *Proxy) Addr() string { return p.addr }
 
-// URL returns the address as a URL, without a slash at its end.
+// URL returns the address as a URL, without a trailing slash.
 func (p *Proxy) URL() string { return "http://" + p.addr }
 
-// SetBackend says where new connections go: a server has restarted on another
-// port. Connections that stand keep their backend.
+// SetBackend sets where new connections go, for when a server has restarted on another port. Open
+// connections keep their backend.
 func (p *Proxy) SetBackend(addr string) error {
 	host, _, err := net.SplitHostPort(addr)
 	if addr != "" && (err != nil || !net.ParseIP(host).IsLoopback()) {
@@ -121,7 +119,7 @@ func (p *Proxy) SetBackend(addr string) error {
 	return nil
 }
 
-// change changes something and wakes whoever waits for a change.
+// change calls what with mu held, then wakes whoever is waiting for a change.
 func (p *Proxy) change(what func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -135,8 +133,8 @@ func (p *Proxy) wake() {
 	p.changed = make(chan struct{})
 }
 
-// Pass ends every disturbance. After a Cut it may fail, if somebody else has
-// taken the port meanwhile.
+// Pass ends every disturbance. After a Cut it may fail, because another program may have taken the
+// port.
 func (p *Proxy) Pass() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -146,7 +144,7 @@ func (p *Proxy) Pass() error {
 		return nil
 	}
 	if err := p.listen(p.addr); err != nil {
-		return fmt.Errorf("mend a link that was cut: %w", err)
+		return fmt.Errorf("restore a link that was cut: %w", err)
 	}
 	return nil
 }
@@ -172,9 +170,9 @@ func (p *Proxy) Break() {
 	}
 }
 
-// Forget lets the connections that stand go dead for good, as a firewall does that has
-// lost its table: nothing arrives any more, and neither end hears that the other has hung
-// up. New ones are welcome. It returns how many have gone.
+// Forget makes the open connections go dead for good, like a firewall that has lost its table.
+// Nothing gets through, and neither end hears that the other has hung up. New connections are
+// welcome. Forget returns the number of connections affected.
 func (p *Proxy) Forget() (gone int) {
 	p.change(func() {
 		for k := range p.links {
@@ -185,32 +183,30 @@ func (p *Proxy) Forget() (gone int) {
 	return gone
 }
 
-// Freeze stops the bytes in the directions named, both if none is: connections
-// are accepted and stay open, and nothing arrives until Pass. With one
-// direction it is a one-way cut as TCP shows it.
+// Freeze stops the bytes in the given directions, or in both if none is given. Connections are
+// accepted and stay open, but nothing arrives until Pass. With one direction, this is how a one-way
+// cut looks over TCP.
 func (p *Proxy) Freeze(directions ...Direction) {
 	p.each(directions, func(w *way) { w.frozen = true })
 }
 
-// Delay makes every byte in a direction arrive so much later.
+// Delay delays every byte in direction d by the given time.
 func (p *Proxy) Delay(d Direction, by time.Duration) {
 	p.each([]Direction{d}, func(w *way) { w.delay = by })
 }
 
-// Trickle carries so many bytes a second in a direction; 0 means all of them.
+// Trickle limits direction d to the given bytes per second. Zero means no limit.
 func (p *Proxy) Trickle(d Direction, bytes int) {
 	p.each([]Direction{d}, func(w *way) { w.rate = bytes })
 }
 
-// Flip flips one bit in every n-th byte of each connection in a direction; 0
-// means none.
+// Flip flips one bit in every n-th byte of each connection in direction d. Zero means none.
 func (p *Proxy) Flip(d Direction, n int) {
 	p.each([]Direction{d}, func(w *way) { w.flip = n })
 }
 
-// BreakAfter breaks the connection that carries the n-th byte from now on in a
-// direction, when that has been delivered: a message that is cut short. That
-// happens once. Zero n calls it off.
+// BreakAfter delivers n more bytes in direction d, then breaks the connection that carried the last
+// of them: a message is cut short. This happens once. Zero calls it off.
 func (p *Proxy) BreakAfter(d Direction, n int) {
 	p.each([]Direction{d}, func(w *way) { w.fuse = n })
 }
@@ -225,8 +221,9 @@ func (p *Proxy) Counts() Counts {
 // Carried returns how many bytes have been delivered in a direction.
 func (p *Proxy) Carried(d Direction) int64 { return p.Counts().Carried[d] }
 
-// pass returns those of some bytes that arrive in a direction, as they do, and whether the
-// connection breaks behind them. So many went before them on the connection.
+// pass returns the part of b that arrives in direction d, with any bits flipped, and whether the
+// connection breaks after it. before is the number of bytes that the connection has already
+// carried.
 func (p *Proxy) pass(d Direction, b []byte, before int) (rest []byte, breaks bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -244,7 +241,7 @@ func (p *Proxy) pass(d Direction, b []byte, before int) (rest []byte, breaks boo
 			p.counts.Flipped++
 		}
 	}
-	p.counts.Carried[d] += int64(len(b)) // before whoever gets them can ask how many they were
+	p.counts.Carried[d] += int64(len(b)) // count them now, before the receiver can ask for the count
 	return b, breaks
 }
 
@@ -259,16 +256,15 @@ func (p *Proxy) each(directions []Direction, do func(*way)) {
 	})
 }
 
-// DropReply loses the next n replies: each is waited for, so that the server
-// has done what it was asked, and then thrown away, and its connection broken
-// with a reset. If methods are given ("PUT", "DELETE"), replies to requests
-// that begin otherwise pass and do not count. Zero n calls it off.
+// DropReply loses the next n replies. The proxy waits for each reply, so the server has done the
+// work. Then it throws the reply away and breaks the connection with a reset. If methods are given
+// ("PUT", "DELETE"), replies to other requests pass and do not count. An n of zero calls it off.
 func (p *Proxy) DropReply(n int, methods ...string) {
 	p.change(func() { p.drop = drop{left: n, methods: methods} })
 }
 
-// takeReply decides whether the reply to a request that began like this gets
-// lost, and counts it.
+// takeReply reports whether to lose the reply to a request that began with the given text. If so,
+// it counts the loss.
 func (p *Proxy) takeReply(request string) bool {
 	matches := func(method string) bool { return strings.HasPrefix(request, method+" ") }
 	p.mu.Lock()

@@ -22,8 +22,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// web is a server behind a proxy. It counts connections and requests, and
-// answers with the body of the request.
+// web is a server behind a proxy. It counts connections and requests, and echoes each request's
+// body.
 type web struct {
 	*real.Proxy
 	server *httptest.Server
@@ -59,7 +59,7 @@ func (w *web) ask(ctx context.Context, method, body string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	r.GetBody = nil // or net/http would repeat what may have happened
+	r.GetBody = nil // otherwise net/http would repeat a request that may have happened
 	r.Body = io.NopCloser(r.Body)
 	resp, err := w.client.Do(r)
 	if err != nil {
@@ -94,7 +94,7 @@ func TestACutLinkRefuses(t *testing.T) {
 	w.works(t)
 	w.Cut()
 	_, err := w.ask(within(t, 10*time.Second), "PUT", "x")
-	require.Error(t, err, "the connection that stood")
+	require.Error(t, err, "the open connection")
 	_, err = w.ask(within(t, 10*time.Second), "PUT", "x")
 	require.ErrorIs(t, err, syscall.ECONNREFUSED, "a new one")
 	addr := w.Addr()

@@ -1,12 +1,11 @@
-// Package real answers: how does one break a store that runs as real
-// processes, and leave nothing behind?
+// Package real answers: how do you break a store that runs as real processes, and leave nothing
+// behind?
 //
-// A World owns processes and proxies on the loopback interface. A Process is
-// one program with its output kept; a Client is a step's shell at the end of a
-// pipe, asked one operation at a time; a Proxy is a link that can be cut,
-// frozen, slowed or made to lose a reply. Builder makes the programs, and Film
-// makes the disk that a power loss could leave behind. Nothing in here knows a
-// scenario or judges a history.
+// A World owns processes and proxies on the loopback interface. A Process is one program, with its
+// output kept. A Client is a step's shell at the end of a pipe, which takes one operation at a
+// time. A Proxy is a link that can be cut, frozen, slowed or made to lose a reply. Builder builds
+// the programs, and Film makes the disk images that a power loss could leave behind. Nothing here
+// knows about scenarios or judges a history.
 package real
 
 import (
@@ -23,15 +22,13 @@ var ErrClosed = errors.New("the world is closed")
 // World owns every process and every proxy of a run.
 //
 // Invariants:
-//   - What was started in a world is dead, and has been waited for, when Close
-//     returns.
+//   - When Close returns, everything started in the world is dead and has been waited for.
 //   - Nothing is started once it is closed.
 //
-// On Linux the kernel also kills the processes if the harness itself dies, but not what they
-// have started. On
-// macOS it cannot be asked to: there, a harness that is killed with SIGKILL or
-// by a panic outside the goroutine that defers Close leaves servers behind
-// (clients end with their pipe).
+// On Linux, if the harness itself dies, the kernel kills its processes too, though not their
+// children. macOS has no such feature. There, a harness leaves its servers behind if it is killed
+// with SIGKILL, or if it panics outside the goroutine that defers Close. (Clients end with their
+// pipe.)
 //
 // A World is safe for use by several goroutines.
 type World struct {
@@ -43,14 +40,14 @@ type World struct {
 	ended  func() bool // stops watching the context
 }
 
-// closer is what a world owns: kill asks it to end, end waits until it has.
+// closer is something that a world owns: kill tells it to end, and end waits until it has.
 type closer interface {
 	kill()
 	end()
 }
 
-// NewWorld returns an empty world, which closes itself when ctx ends. Whoever
-// made it defers Close, so that a panic leaves no process behind either.
+// NewWorld returns an empty world, which closes itself when ctx ends. The caller must defer Close,
+// so that a panic leaves no process behind either.
 func NewWorld(ctx context.Context) *World {
 	w := &World{starts: make(chan func())}
 	go w.starter()
@@ -60,10 +57,9 @@ func NewWorld(ctx context.Context) *World {
 	return w
 }
 
-// starter starts processes, all from one thread: on Linux a child is killed
-// when the thread that started it ends (not only when the process does), so
-// that thread must live as long as the world. It is not unlocked on purpose: it
-// ends with this goroutine.
+// starter starts all processes from one thread. On Linux, a child is killed as soon as the thread
+// that started it ends, even if the process lives on. So that thread must live as long as the
+// world. It stays locked on purpose: it ends with this goroutine.
 func (w *World) starter() {
 	runtime.LockOSThread()
 	for start := range w.starts {
@@ -71,7 +67,7 @@ func (w *World) starter() {
 	}
 }
 
-// own runs start, in the starter's thread, and adds what it made to the world.
+// own runs start in the starter's thread and adds the result to the world.
 func (w *World) own(start func() (closer, error)) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -92,7 +88,7 @@ func (w *World) own(start func() (closer, error)) error {
 	return err
 }
 
-// disown forgets what has ended by itself.
+// disown forgets something that has ended by itself.
 func (w *World) disown(c closer) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
