@@ -10,12 +10,11 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// ask lets a store carry out op, and says what came of it. Values are made pad
-// bytes longer on their way to the store.
+// ask has a store carry out op and returns the answer. Values get pad extra bytes on their way to
+// the store.
 //
-// Like a caller who reuses his buffers, it scribbles over every slice that it
-// has handed over or been given: a store that keeps one of them will be found
-// out later.
+// Like a caller that reuses its buffers, ask scribbles over every slice that it hands over or gets
+// back. A store that holds on to one of them will be found out later.
 func ask(ctx context.Context, s kv.Store, op history.Op, pad int) history.Answer {
 	a := history.Answer{Outcome: history.OK, Status: history.Done}
 	switch op.Kind {
@@ -49,8 +48,8 @@ func ask(ctx context.Context, s kv.Store, op history.Op, pad int) history.Answer
 	return a
 }
 
-// padded returns value made longer by pad bytes that follow from it. Copying a
-// long value takes time, in which others can come in between.
+// padded returns value followed by pad predictable bytes. Copying a long value takes time, which
+// gives other goroutines a chance to interfere.
 func padded(value string, pad int) []byte {
 	b := append(make([]byte, 0, len(value)+pad), value...)
 	for i := range pad {
@@ -59,8 +58,8 @@ func padded(value string, pad int) []byte {
 	return b
 }
 
-// stripped is the reverse of padded. A value that is not whole stays as it is,
-// and no checker will take it for one that was written.
+// stripped is the reverse of padded. A torn value stays as it is, so no checker will mistake it for
+// a value that was written.
 func stripped(b []byte, pad int) string {
 	value := string(b[:max(0, len(b)-pad)])
 	if !bytes.Equal(padded(value, pad), b) {
@@ -69,7 +68,7 @@ func stripped(b []byte, pad int) string {
 	return value
 }
 
-// command returns what op asks for, with a value of its own.
+// command returns the command for op, with its own copy of the value.
 func command(op history.Op, pad int) kv.Command {
 	c := kv.Delete(op.Key)
 	if op.Kind == history.Put {
@@ -96,7 +95,7 @@ func answerResult(r kv.Result, err error) history.Answer {
 	return history.Answer{Outcome: history.OK, Status: status[r.Status], Version: uint64(r.Version)}
 }
 
-// scribble overwrites b, and what lies behind it in the same array.
+// scribble overwrites b, all the way to its capacity.
 func scribble(b []byte) {
 	b = b[:cap(b)]
 	copy(b, bytes.Repeat([]byte("?"), len(b)))
@@ -105,7 +104,7 @@ func scribble(b []byte) {
 // asker is a way to get an operation done: in this process or in another.
 type asker func(context.Context, history.Op) history.Answer
 
-// local asks a store in this process; for pad see ask.
+// local returns an asker for a store in this process. For pad, see ask.
 func local(s kv.Store, pad int) asker {
 	return func(ctx context.Context, op history.Op) history.Answer { return ask(ctx, s, op, pad) }
 }
@@ -113,7 +112,8 @@ func local(s kv.Store, pad int) asker {
 // recorded does an operation and writes it down.
 type recorded func(context.Context, history.Op) history.Op
 
-// record lets client write down what ask does; for one goroutine.
+// record wraps ask so that client records every operation. The result is not safe for concurrent
+// use.
 func record(ask asker, client *history.Client) recorded {
 	return func(ctx context.Context, op history.Op) history.Op {
 		call := client.Begin(op)
@@ -121,7 +121,7 @@ func record(ask asker, client *history.Client) recorded {
 	}
 }
 
-// failure returns an error if a store has not done what it was asked.
+// failure returns an error if the store did not carry out op.
 func failure(op history.Op) error {
 	if op.Outcome == history.OK {
 		return nil
@@ -129,8 +129,8 @@ func failure(op history.Op) error {
 	return errors.New(op.Error)
 }
 
-// increment adds one to the number in a key, as kv.Update would: it tries again until nobody
-// has come between.
+// increment adds one to the number in key, as kv.Update would: it retries until no other write gets
+// in between.
 func increment(do recorded, key string) error {
 	for {
 		old := do(context.Background(), get(key))
@@ -144,7 +144,7 @@ func increment(do recorded, key string) error {
 	}
 }
 
-// oneMore returns the number after one in digits. What is absent counts as 0.
+// oneMore adds one to a decimal number. An empty value counts as 0.
 func oneMore(value string) string {
 	n, _ := strconv.Atoi(value)
 	return strconv.Itoa(n + 1)

@@ -18,9 +18,9 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// runClients lets clients in this process ask a cluster of step 07 for a while, or for
-// longer if they have got less than -ops answers by then: a busy machine takes its time.
-// They share their messages to it, and give up soon. In the end one of them looks at
+// runClients has clients in this process use a cluster of step 07 for a while. They carry on for
+// longer if they have had fewer than -ops answers by then: a busy machine takes its time. Their
+// requests travel in shared messages, and they give up quickly. In the end, one client reads
 // everything.
 func runClients(c config, out io.Writer) error {
 	rec := history.NewRecorder(c.header("clients", "07"))
@@ -50,7 +50,7 @@ func runClients(c config, out io.Writer) error {
 					op.Kind, op.Value = history.Put, fmt.Sprintf("%d-%d", n, i)
 				}
 				ask(context.Background(), op)
-				time.Sleep(time.Duration(rnd.IntN(100)) * time.Millisecond) // few are enough, when they wait for a leader together
+				time.Sleep(time.Duration(rnd.IntN(100)) * time.Millisecond) // a few requests are enough, if they wait for a leader together
 			}
 		})
 	}

@@ -206,7 +206,7 @@ func TestALongRunIsNotStuckAndASilentOneIs(t *testing.T) {
 		begun := time.Now()
 		go func() {
 			for range 10 {
-				time.Sleep(patience * 3 / 4) // in the time of the test, which takes none
+				time.Sleep(patience * 3 / 4) // synctest's fake time, so this is instant
 				rec.Client().Begin(get("a"))
 			}
 		}()

@@ -25,35 +25,32 @@ type report struct {
 	Schedules int    `json:"schedules"`
 	Failed    int    `json:"failed"`
 	Reason    string `json:"reason,omitempty"`   // what is wrong with the simplest schedule that fails
-	Schedule  string `json:"schedule,omitempty"` // that schedule, for -schedule
-	Story     string `json:"story,omitempty"`    // and what happens in it
+	Schedule  string `json:"schedule,omitempty"` // the same schedule, in the form that -schedule takes
+	Story     string `json:"story,omitempty"`    // what happens in it
 }
 
 // program is a handful of operations by a few tasks on one store.
 type program struct {
 	name   string
-	before []history.Op // done when the tasks begin
+	before []history.Op // operations done before the tasks begin
 	tasks  []func(recorded)
 	bounds explore.Bounds
-	count  string // what the counter n must be in the end; "" if there is none
+	count  string // the value that the counter n must have in the end; "" if there is no counter
 }
 
-// system is what a program runs on: code of a step, with locks and memory of the
-// explorer's.
+// system is what a program runs on: a step's code, with the explorer's locks and memory.
 type system struct {
-	// make makes the store. The view that it returns gives every task its way
-	// to the store.
+	// make creates the store. Each task calls the returned view to get its own access to the store.
 	make func(w *explore.World) (view func() kv.Store)
-	// guarded says that the store is a plain map behind a lock. The map has no
-	// yield points, so that to use it without the lock shows no harm here; it is
-	// a fault all the same.
+	// guarded means that the store is a plain map behind a lock. The map has no yield points, so
+	// using it without the lock does no visible harm here. It is a bug all the same.
 	guarded bool
 }
 
-// runExplore runs all programs for -what under all schedules within bounds, or one of them
-// under the schedule that -schedule names.
+// runExplore runs all the programs for -what under every schedule within their bounds. With
+// -schedule, it runs one program under that schedule only.
 func runExplore(c config, out io.Writer) error {
-	debug.SetGCPercent(1000) // little is alive at any time, and very much is made
+	debug.SetGCPercent(1000) // many allocations, few of them alive at any time
 	sys, programs, err := exploration(c.what)
 	if err != nil {
 		return err
@@ -91,7 +88,8 @@ func runExplore(c config, out io.Writer) error {
 	return r.write(c, out)
 }
 
-// add adds what came of a program. The first that goes wrong is told.
+// add adds one program's results to the report. Only the first program that goes wrong gets its
+// story told.
 func (r *report) add(program string, got explore.Report) {
 	r.Schedules += got.Schedules
 	r.Failed += got.Failed
@@ -120,9 +118,9 @@ func (r *report) write(c config, out io.Writer) error {
 	return err
 }
 
-// setup makes the program something to explore.
+// setup turns the program into something that the explorer can run.
 func (p program) setup(sys system) explore.Setup {
-	var good []history.Op // what the schedule before has come to: mostly, the next one comes to the same
+	var good []history.Op // the last history that passed; the next schedule usually produces the same
 	return func(w *explore.World) func() error {
 		view, ctx := sys.make(w), context.Background()
 		clock := time.Duration(0)
@@ -157,8 +155,8 @@ func (p program) setup(sys system) explore.Setup {
 	}
 }
 
-// judge returns an error if the answers of a store are not those of a single map, or if it
-// refused to do something without a reason.
+// judge returns an error if no single map could have given the store's answers, or if the store
+// refused something for no reason.
 func judge(h history.History) error {
 	for _, op := range h.Ops {
 		if op.Outcome == history.Fail {
@@ -172,15 +170,15 @@ func judge(h history.History) error {
 	return nil
 }
 
-// ledger is a recorder whose clock counts milliseconds: one for each time that it is asked.
+// ledger is a recorder whose clock advances by a millisecond each time it is read.
 type ledger struct {
 	*history.Recorder
 	guarded  bool  // see system
-	careless error // the first operation that did not take the lock that it needs
+	careless error // the first operation that did not take the lock it needs
 }
 
-// record returns a way to ask s and have it written down, in the story of t too
-// if there is one. It looks whether t takes a lock for that.
+// record returns a function that asks s and records the operation, in t's story too if t is not
+// nil. It also checks that t takes a lock for each operation.
 func (l *ledger) record(t *explore.Task, s kv.Store) recorded {
 	do := record(local(s, 0), l.Client())
 	if t == nil {

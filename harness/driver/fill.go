@@ -23,15 +23,15 @@ const (
 type filling struct {
 	Writes  int    `json:"writes"`
 	Keys    int    `json:"keys"`
-	Live    int    `json:"live"`    // bytes of keys and values that are there in the end
-	Entries uint64 `json:"entries"` // that had to be read to open the store again
+	Live    int    `json:"live"`    // bytes of keys and values in the store at the end
+	Entries uint64 `json:"entries"` // entries read when the store was reopened
 }
 
-// runFill writes to a thousand keys, -ops times in all, and opens the store
-// again. What is there then must be the last write to each key.
+// runFill writes to a thousand keys, -ops times in all, then reopens the store. Each key must then
+// hold its last write.
 func runFill(c config, out io.Writer) error {
 	if c.dir == "" || fillKeys%c.clients != 0 || c.ops < fillKeys {
-		return fmt.Errorf("driver fill: it needs a -dir, a number of -clients by which %d can be divided, and as many -ops at least", fillKeys)
+		return fmt.Errorf("driver fill: it needs a -dir, a number of -clients that divides %d, and at least that many -ops", fillKeys)
 	}
 	d, err := disk.OpenDir(c.dir)
 	if err != nil {
@@ -52,15 +52,14 @@ func runFill(c config, out io.Writer) error {
 		it, err := s.Get(context.Background(), fillKey(key))
 		last := (c.ops-1-key)/fillKeys*fillKeys + key
 		if want := fillValue(last); err != nil || string(it.Value) != want {
-			return violated("%s is %.40q when the store is opened again, and %.40q was the last value that was acknowledged (%v)", fillKey(key), it.Value, want, err)
+			return violated("%s is %.40q after the store is reopened, but the last acknowledged value was %.40q (%v)", fillKey(key), it.Value, want, err)
 		}
 		f.Live += len(it.Key) + len(it.Value)
 	}
 	return errors.Join(refusal(s.Close()), json.NewEncoder(out).Encode(f))
 }
 
-// fill lets each client write to keys of its own, so that everybody knows which
-// write is the last.
+// fill gives each client keys of its own, so that it is clear which write came last.
 func fill(s kv.Store, c config) error {
 	var clients errgroup.Group
 	for n := range c.clients {

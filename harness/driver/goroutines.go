@@ -29,15 +29,15 @@ func (c config) open() (kv.Store, error) {
 	return nil, fmt.Errorf("driver: no store %q; there are map, locked, sharded and mapped", c.store)
 }
 
-// mappedFile is in a directory that whoever has started this process removes.
+// mappedFile returns the store's path. Whoever started this process removes the directory.
 func (c config) mappedFile() string { return filepath.Join(c.dir, "store.kv") }
 
-// pad is how much longer values are made. While a store copies one, others
-// come in between: what is not guarded by a lock shows it sooner.
+// pad is the number of bytes added to each value. While a store copies a long value, other
+// goroutines get in between, so a missing lock shows sooner.
 const pad = 16 << 10
 
-// mappedSize is enough for the commands of a run, those of increments that had
-// to try again included.
+// mappedSize returns a file size that holds all the commands of a run, including retried
+// increments.
 func (c config) mappedSize() int64 { return 1<<20 + 6*int64(c.ops)*(pad+1<<10) }
 
 // runGoroutines lets goroutines loose on a store.
@@ -49,8 +49,7 @@ func runGoroutines(c config, out io.Writer) error {
 	return boxed(c, out, c.header("goroutines "+c.store, column), "in-goroutines")
 }
 
-// inGoroutines is what runs in the other process. It crashes if the store makes
-// it crash.
+// inGoroutines runs in the child process, which the store may well crash.
 func inGoroutines(c config, out io.Writer) error {
 	s, err := c.open()
 	if err != nil {
@@ -77,7 +76,7 @@ func inGoroutines(c config, out io.Writer) error {
 	return err
 }
 
-// refusal is for an error of a store that had no reason to give one.
+// refusal turns an error into a violation: the store had no reason to return one.
 func refusal(err error) error {
 	if err == nil {
 		return nil

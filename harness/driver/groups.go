@@ -14,14 +14,14 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// groups are several groups as one store. Whoever uses it may die in the middle of each transaction.
+// groups presents several groups as one store. Its user may die in the middle of any transaction.
 type groups struct {
 	*partition.Client
 	life *life
 }
 
-// life is that of a client: so many requests for parts of transactions. It does not hear the answer to
-// the last one, and sends nothing more.
+// life is a client's lifespan, counted in requests for parts of transactions. The client never
+// hears the answer to its last request and sends nothing after it.
 type life struct {
 	left int
 	draw func() int
@@ -44,7 +44,7 @@ func dialGroups(file string, patience time.Duration, rng *rand.Rand, mortal bool
 	return groups{c, l}, err
 }
 
-// Moment implements txn.Store. It is where a transaction begins, and with it another life.
+// Moment implements txn.Store. Here a transaction begins, and with it a new life.
 func (g groups) Moment() txn.Moment {
 	g.life.left = g.life.draw()
 	return g.Client.Moment()

@@ -20,17 +20,17 @@ import (
 // rounds is how often the second handle is opened and closed in a run.
 const rounds = 8
 
-// runHandles lets two processes write to one mapped file. One of them keeps it
-// open, and opens and closes it once more beside that, over and over. A lock
-// that belongs to the process and the file (fcntl) does not keep the two
-// handles apart, and is gone when one of them is closed.
+// runHandles has two processes write to one mapped file. One of them, while keeping the file open,
+// opens and closes a second handle over and over. A lock that belongs to the process and the file
+// (fcntl) fails here twice: it does not keep the two handles apart, and closing either handle
+// releases it.
 func runHandles(c config, out io.Writer) error {
 	c.store = "mapped"
 	return boxed(c, out, c.header("handles", "02"), "in-handles")
 }
 
-// inHandles is what runs in the first process. It starts the second, and asks
-// it through a pipe, so that one clock stands behind the whole history.
+// inHandles runs in the first process. It starts the second and talks to it through a pipe, so that
+// the whole history is timed by one clock.
 func inHandles(c config, out io.Writer) error {
 	rec := boxRecorder(out)
 	first, err := c.open()
@@ -53,8 +53,8 @@ func inHandles(c config, out io.Writer) error {
 	return errors.Join(err, here, there, other.end(), first.(io.Closer).Close())
 }
 
-// reopen opens the file, lets two users write, and closes it under the hands of
-// the second; and again.
+// reopen repeatedly opens the file, lets two users write, and closes it while the second may still
+// be writing.
 func reopen(c config, rec *history.Recorder) error {
 	a, b := newUser(c, 3, nil), newUser(c, 4, nil)
 	first, second := rec.Client(), rec.Client()
@@ -96,8 +96,8 @@ func startServant(dir string) (*servant, error) {
 	return &servant{cmd, in, json.NewEncoder(in), json.NewDecoder(out)}, cmd.Start()
 }
 
-// ask is an asker; for one goroutine. If there is no answer, the operation may
-// have happened.
+// ask is an asker, not safe for concurrent use. If there is no answer, the operation may have
+// happened.
 func (s *servant) ask(_ context.Context, op history.Op) history.Answer {
 	var a history.Answer
 	if err := errors.Join(s.to.Encode(op), s.out.Decode(&a)); err != nil {
@@ -106,7 +106,7 @@ func (s *servant) ask(_ context.Context, op history.Op) history.Answer {
 	return a
 }
 
-// end lets the servant go. If he died before, the code under test did that.
+// end dismisses the servant. If it has already died, the code under test is to blame.
 func (s *servant) end() error {
 	s.in.Close()
 	if err := s.cmd.Wait(); err != nil {
@@ -115,7 +115,7 @@ func (s *servant) end() error {
 	return nil
 }
 
-// runServant is what runs in the second process.
+// runServant runs in the second process.
 func runServant(c config, out io.Writer) error {
 	s, err := mapped.Open(c.mappedFile(), 0)
 	if err != nil {

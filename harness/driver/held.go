@@ -18,13 +18,13 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// look is something that a store of step 04, or a node of step 05, has to do while its disk
-// stands still. If the store does not, it panics with a violation: see need.
+// look checks one promise that a store of step 04, or a node of step 05, must keep while its disk
+// hangs. If the promise is broken, the look panics with a violation; see need.
 //
-// The steps have tests of the same promises. The looks are here too because hunts and exercises
-// need a cell that tells what went wrong, and a hunter must not run those tests.
+// The steps have their own tests for these promises. The looks exist as well because hunts and
+// exercises need a cell that explains what went wrong, and a hunter must not run those tests.
 type look struct {
-	group   string // for -what
+	group   string // the value of -what that selects it
 	checker string
 	promise string
 	do      func()
@@ -33,24 +33,24 @@ type look struct {
 func looks() []look {
 	return append(clusterLooks, []look{
 		{"errors", "acknowledged", "nothing is acknowledged or shown before its own sync is over", safeFirst},
-		{"errors", "told", "when a sync fails, everybody in the batch is told, and nobody is served any more", allTold},
-		{"overload", "abandoned", "a client that gives up in the queue is not served, and is told that nothing has happened", notServed},
-		{"overload", "late", "a client that has waited for too long in the queue is refused and not served", refusedLate},
-		{"overload", "bounds", "what does not fit into the queue is refused at once", refusedAtOnce},
-		{"sharing", "shared", "writes that come while the disk syncs share the next sync", sharedSync},
+		{"errors", "told", "when a sync fails, everybody in the batch is told, and nobody is served afterwards", allTold},
+		{"overload", "abandoned", "a client that gives up in the queue is told that nothing happened, and its write is dropped", notServed},
+		{"overload", "late", "a client that has waited too long in the queue is refused, and its write is dropped", refusedLate},
+		{"overload", "bounds", "a write that does not fit into the queue is refused at once", refusedAtOnce},
+		{"sharing", "shared", "writes that arrive while the disk syncs share the next sync", sharedSync},
 		{"sharing", "closed", "writes that are in the queue when the store closes are carried out", servedAtTheEnd},
 	}...)
 }
 
-// finding is what came of a look.
+// finding is the result of a look.
 type finding struct {
 	Checker string `json:"checker"`
 	OK      bool   `json:"ok"`
 	Text    string `json:"text"`
 }
 
-// runHeld looks at a store whose disk stands still, at a gate. The first promise that is
-// broken ends it: what goes wrong after that may be a consequence.
+// runHeld examines a store whose disk is held up at a gate. It stops at the first broken promise,
+// because later failures may be mere consequences.
 func runHeld(c config, out io.Writer) (broken error) {
 	var findings []finding
 	for _, l := range looks() {
@@ -75,28 +75,28 @@ func (l look) kept() (err error) {
 	return nil
 }
 
-// need ends a look if the store has not done what it had to.
+// need ends a look with a violation unless ok is true.
 func need(ok bool, format string, args ...any) {
 	if !ok {
 		panic(violated(format, args...))
 	}
 }
 
-// held is a store on a disk whose syncs of files stop at a gate, once that is shut. So one
-// can look at it at the very moment when nothing is safe yet.
+// held is a store on a disk with a gate. Once the gate is shut, every sync of a file stops there.
+// That lets us examine the store at the very moment when nothing is safe yet.
 type held struct {
 	*durable.Store
 	disk    *simdisk.Disk
 	session session.ID
 	shut    atomic.Bool
-	arrived chan struct{} // a sync has come to the gate
-	pass    chan struct{} // and is let through
+	arrived chan struct{} // signals that a sync has reached the gate
+	pass    chan struct{} // lets that sync through
 }
 
-// patient is a store whose queue lets everybody wait for as long as the test does.
+// patient configures a store whose queue lets clients wait for the whole test.
 var patient = durable.StoreConfig{Queue: queue.Config{Wait: time.Minute}}
 
-// newGate returns the disk, with its gate, and no store on it.
+// newGate returns a disk with a gate, but no store on it yet.
 func newGate() *held {
 	h := &held{disk: simdisk.New(), arrived: make(chan struct{}), pass: make(chan struct{})}
 	h.disk.Before = func(op simdisk.Op) {
@@ -119,8 +119,8 @@ func newHeld(c durable.StoreConfig) *held {
 	return h
 }
 
-// hold makes a store, asks for a first write, and waits until that is at the gate: whoever
-// comes now has to wait in the queue.
+// hold creates a store, starts a first write and returns once that write is at the gate. Any later
+// write has to wait in the queue.
 func hold(c durable.StoreConfig) (h *held, first <-chan error) {
 	h = newHeld(c)
 	first = h.put("first", 1)
@@ -128,13 +128,13 @@ func hold(c durable.StoreConfig) (h *held, first <-chan error) {
 	return h, first
 }
 
-// release lets everything through that waits, or will.
+// release opens the gate for the waiting sync and all later ones.
 func (h *held) release() {
 	h.shut.Store(false)
 	h.pass <- struct{}{}
 }
 
-// put asks for a write, and returns where the answer will come.
+// put starts a write and returns the channel for its answer.
 func (h *held) put(key string, size int) <-chan error {
 	return h.putAs(context.Background(), key, size)
 }
@@ -146,7 +146,7 @@ func (h *held) putAs(ctx context.Context, key string, size int) <-chan error {
 	})
 }
 
-// crowd lets n writers come, and waits until they are in the queue.
+// crowd starts n writes and returns once they are all in the queue.
 func (h *held) crowd(ctx context.Context, n int) (answers []<-chan error) {
 	for i := range n {
 		answers = append(answers, h.putAs(ctx, fmt.Sprintf("crowd-%d", i), 1))
@@ -161,7 +161,7 @@ func later(ask func() error) <-chan error {
 	return answer
 }
 
-// vain is how long a look waits for what has to come at once.
+// vain is how long a look waits for something that should happen at once.
 const vain = 5 * time.Second
 
 // sync waits for a sync to arrive at the gate.
@@ -169,20 +169,20 @@ func (h *held) sync() {
 	select {
 	case <-h.arrived:
 	case <-time.After(vain):
-		need(false, "no sync came for %v, although writes wait for one", vain)
+		need(false, "no sync came for %v, although writes are waiting for one", vain)
 	}
 }
 
-// queued waits until so many are in the queue.
+// queued waits until the queue holds n requests.
 func (h *held) queued(n int) {
 	items, _ := h.Queued()
 	for began := time.Now(); items != n && time.Since(began) < vain; items, _ = h.Queued() {
 		time.Sleep(time.Millisecond)
 	}
-	need(items == n, "%d are in the queue, where %d ought to be", items, n)
+	need(items == n, "the queue holds %d requests, but should hold %d", items, n)
 }
 
-// What clients were told, beside the errors of the store.
+// What a client may be told, apart from the store's own errors.
 var (
 	errDone   = errors.New("it is done")
 	errSilent = fmt.Errorf("nothing, for %v", vain)
@@ -202,19 +202,19 @@ func answered(answer <-chan error) error {
 func served(answers ...<-chan error) {
 	for _, a := range answers {
 		err := answered(a)
-		need(err == errDone, "a write ought to be carried out, and its client was told: %v", err)
+		need(err == errDone, "a write should have been carried out, but its client was told: %v", err)
 	}
 }
 
-// overloaded expects an answer that says that there is too much to do.
+// overloaded expects the answer kv.ErrOverloaded.
 func overloaded(client string, answer <-chan error) {
 	err := answered(answer)
-	need(errors.Is(err, kv.ErrOverloaded), "%s ought to be refused, and was told: %v", client, err)
+	need(errors.Is(err, kv.ErrOverloaded), "%s should have been refused, but was told: %v", client, err)
 }
 
-// early looks which requests are answered, or have a key that can be read, although no sync
-// has made them safe. It gives them some time: what is not there by then may be missed, and
-// is never blamed.
+// early checks that no request is answered, and none of their keys is readable, before a sync has
+// made them safe. It waits only briefly, so it may miss a violation, but it never reports a false
+// one.
 func (h *held) early(sync string, names []string, answers []<-chan error) {
 	time.Sleep(20 * time.Millisecond)
 	var known []string
@@ -227,7 +227,7 @@ func (h *held) early(sync string, names []string, answers []<-chan error) {
 1. A client asks to put "first". The store writes it down, and the disk begins to sync.
 2. During that sync, others ask: put "second", put "numbered", open a session.
 3. %s
-4. Yet these are answered already, or can be read: %s`, sync, strings.Join(known, ", "))
+4. Yet these have already been answered, or can be read: %s`, sync, strings.Join(known, ", "))
 }
 
 // has reports whether the store shows a key.
@@ -236,13 +236,12 @@ func (h *held) has(key string) bool {
 	return err == nil && it.Exists()
 }
 
-// found expects that keys which were acknowledged are there when the power has gone and come
-// back.
+// found checks that the acknowledged keys survive a power failure.
 func (h *held) found(keys ...string) {
 	e, err := durable.OpenEngine(h.disk.After(nil), durable.Config{})
 	need(err == nil, "the store does not open again: %v", err)
 	for _, key := range keys {
-		need(e.Get(key).Exists(), "%q was acknowledged, and is not there when the power has come back", key)
+		need(e.Get(key).Exists(), "%q was acknowledged, but is gone after a power failure", key)
 	}
 }
 

@@ -13,9 +13,8 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// safeFirst lets several writers of every kind come. Each of them must hear
-// nothing, and nobody see anything of it, before a sync that began after it was
-// written is over.
+// safeFirst starts writes of every kind. None may be answered, or become visible, until the end of
+// a sync that began after it was written.
 func safeFirst() {
 	h, first := hold(patient)
 	ctx := context.Background()
@@ -32,7 +31,7 @@ func safeFirst() {
 	h.queued(3)
 	h.early("The sync has not ended yet, so nothing is safe.", names, answers)
 	h.pass <- struct{}{}
-	const one = `That sync ends, and no other one. So "first" is safe. The others were written after it had begun, and are not.`
+	const one = `Only that sync ends. So "first" is safe. The others are not: they were written after it began.`
 	h.early(one, names[1:], answers[1:])
 	h.sync()
 	h.early(one, names[1:], answers[1:])
@@ -42,33 +41,32 @@ func safeFirst() {
 	h.close()
 }
 
-// allTold lets a sync fail for which many wait.
+// allTold fails a sync that many writes are waiting for.
 func allTold() {
 	h, first := hold(patient)
 	answers := h.crowd(context.Background(), 6)
 	h.disk.Faults = []simdisk.Fault{{At: h.disk.Ops() + 1, Times: 1000, Kind: simdisk.FailedSync}}
 	h.pass <- struct{}{}
 	h.sync()
-	h.disk.Faults = nil // whoever syncs again is told that all is well
+	h.disk.Faults = nil // a second sync would claim that all is well
 	h.release()
 	for _, a := range answers {
 		err := answered(a)
-		need(errors.Is(err, kv.ErrUnknown), "%d writes shared a sync, and the disk said that it had failed. So each of them may have happened or not, and its client has to be told. One of them was told: %v", len(answers), err)
+		need(errors.Is(err, kv.ErrUnknown), "%d writes shared a sync, and the disk said that it failed. So each of them may or may not have happened, and its client must be told so. One of them was told: %v", len(answers), err)
 	}
 	select {
 	case <-h.Ended():
 	case <-time.After(vain):
-		need(false, "a sync has failed, and the store does not say that it has come to its end")
+		need(false, "a sync has failed, but the store does not say that it has ended")
 	}
 	err := answered(h.put("after", 1))
-	need(err != errDone && err != errSilent, "a sync has failed, so nobody may be served any more. The client of the next write was told: %v", err)
+	need(err != errDone && err != errSilent, "a sync has failed, so the store must stop serving. The client of the next write was told: %v", err)
 	_, err = h.Get(context.Background(), "first")
-	need(err != nil, "a sync has failed, and reads are still answered: they may show what is not safe")
+	need(err != nil, "a sync has failed, but reads are still answered: they may show data that is not safe")
 	served(first)
 }
 
-// notServed lets clients give up, in the queue and while their write is under
-// way.
+// notServed has clients give up, both in the queue and while their write is under way.
 func notServed() {
 	h := newHeld(patient)
 	ctx, giveUp := context.WithCancel(context.Background())
@@ -82,11 +80,11 @@ func notServed() {
 		need(err != errDone && err != errSilent && !errors.Is(err, kv.ErrUnknown), "client %d gave up while its write was in the queue, so nothing has happened. It was told: %v", i+1, err)
 	}
 	err := answered(written)
-	need(errors.Is(err, kv.ErrUnknown), "a client gave up while the disk synced its write, which may have happened or not. It was told: %v", err)
+	need(errors.Is(err, kv.ErrUnknown), "a client gave up while the disk synced its write, which may or may not have happened. It was told: %v", err)
 	h.release()
 	served(h.put("last", 1))
 	last := h.Stats().Last
-	need(!h.has("crowd-0") && last == 4, "the journal has %d entries, and it should have 4: requests were carried out although their clients had given up in the queue", last)
+	need(!h.has("crowd-0") && last == 4, "the journal has %d entries but should have 4: requests were carried out although their clients had given up in the queue", last)
 	h.close()
 }
 
@@ -97,10 +95,10 @@ func refusedLate() {
 	late := h.put("late", 1)
 	h.queued(1)
 	time.Sleep(2 * wait)
-	overloaded("the queue lets nobody in while the first in it has waited for too long. A client that came then", h.put("newcomer", 1))
-	overloaded("a client whose write had been in the queue for too long", late) // the disk still stands still
+	overloaded("the queue must let nobody in while its oldest request is overdue. A client that arrived then", h.put("newcomer", 1))
+	overloaded("a client whose write had been in the queue for too long", late) // the disk still hangs
 	h.release()
-	need(!h.has("late"), "a write was refused because it had waited for too long, and carried out all the same")
+	need(!h.has("late"), "a write was refused because it had waited too long, but was carried out all the same")
 	served(first)
 	h.close()
 }
@@ -110,7 +108,7 @@ func refusedAtOnce() {
 	const bound = 10 << 10
 	h, first := hold(durable.StoreConfig{Queue: queue.Config{Bytes: bound, Wait: time.Minute}})
 	let := []<-chan error{first}
-	for i := range 9 { // and each takes a little more than its value
+	for i := range 9 { // each takes a little more room than its value
 		let = append(let, h.put(fmt.Sprintf("large-%d", i), 1<<10))
 	}
 	h.queued(9)
@@ -122,7 +120,7 @@ func refusedAtOnce() {
 	h.close()
 }
 
-// sharedSync counts the syncs of writes that came while the disk was at work.
+// sharedSync counts the syncs needed for writes that arrived while the disk was busy.
 func sharedSync() {
 	for _, c := range []struct{ batch, syncs int }{{1000, 1}, {10, 5}} {
 		h, first := hold(durable.StoreConfig{Batch: c.batch, Queue: patient.Queue})
@@ -131,19 +129,19 @@ func sharedSync() {
 		h.release()
 		served(append(crowd, first)...)
 		n := h.Stats().Syncs - before
-		need(n == 1+c.syncs, "50 writes came while the disk synced another one. All of them took %d syncs; in batches of %d it should be %d", n, c.batch, 1+c.syncs)
+		need(n == 1+c.syncs, "50 writes arrived while the disk was syncing an earlier write. Together they took %d syncs; in batches of %d it should be %d", n, c.batch, 1+c.syncs)
 		h.close()
 	}
 }
 
-// servedAtTheEnd closes a store while some are in its queue, several times: what
-// happens first is a matter of chance.
+// servedAtTheEnd closes a store while writes are in its queue. It does so several times, because
+// the order of events is a matter of chance.
 func servedAtTheEnd() {
 	for range 20 {
 		h, first := hold(patient)
 		crowd := h.crowd(context.Background(), 5)
 		closed := later(h.Close)
-		time.Sleep(time.Millisecond) // so that Close has come, most likely
+		time.Sleep(time.Millisecond) // most likely long enough for Close to have begun
 		h.release()
 		served(append(crowd, first, closed)...)
 		h.found("first", "crowd-0", "crowd-4")

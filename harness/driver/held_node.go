@@ -16,8 +16,8 @@ import (
 
 var clusterLooks = []look{{"loop", "acknowledged", "a node of a cluster tells nobody of a write before the sync is over", quietNode}}
 
-// quietNode writes to a node that runs in its real loop. Nobody may hear of that before the sync
-// is over: neither the client nor another node.
+// quietNode writes to a node that runs in its real loop. Nobody may hear of the write before the
+// sync is over: neither the client nor another node.
 func quietNode() {
 	h, loop := newGate(), node.NewLoop()
 	n, err := store.Open(store.Config{
@@ -42,7 +42,7 @@ func quietNode() {
 	second := put("second")
 	h.sync()
 	time.Sleep(20 * time.Millisecond)
-	need(len(second) == 0, "a client asked to put \"second\", and was told that it was done while the disk still synced it")
+	need(len(second) == 0, "a client asked to put \"second\" and was told that it was done while the disk was still syncing it")
 	h.release()
 	served(second)
 	stop()

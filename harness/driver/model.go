@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/01-map/store"
 )
 
-// runModel asks step 01 for everything that it can do, from one goroutine.
+// runModel tries every operation of step 01, from one goroutine.
 func runModel(c config, out io.Writer) error {
 	rec := history.NewRecorder(c.header("model", "01"))
 	rec.Phase("warm-up")

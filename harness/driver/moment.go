@@ -17,9 +17,9 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// runMoment lists the keys of a cluster of step 08 as they were in one moment, one a page,
-// while somebody writes a mebibyte to each of them in turn, so many in all. Until it has seen a
-// list it is quick. Then it is so slow that more is written than can be kept.
+// runMoment lists the keys of a cluster of step 08 as of one moment, one key per page. Meanwhile a
+// writer puts a mebibyte into each key in turn, -ops times in all. The reader is quick until it has
+// seen one whole list. After that it is so slow that more is written than the store can keep.
 func runMoment(c config, out io.Writer) error {
 	const keys = 8
 	var got struct{ Whole, Gone int }
@@ -33,7 +33,7 @@ func runMoment(c config, out io.Writer) error {
 			copy(value, fmt.Sprintf("%08d", written))
 			_, err = s.Do(ctx, kv.Put(fmt.Sprint("k", written%keys), value))
 			written++
-			_, err2 := s.Moment().Get(ctx, "-") // somebody begins a transaction, and is not heard of again
+			_, err2 := s.Moment().Get(ctx, "-") // somebody begins a transaction and is never heard from again
 			err = errors.Join(err, err2)
 		}
 		return err
@@ -59,7 +59,7 @@ func runMoment(c config, out io.Writer) error {
 		case errors.Is(err, txn.ErrGone):
 			got.Gone, err = got.Gone+1, nil
 		case err == nil && slices.Max(seen)-slices.Min(seen) != keys-1:
-			return violated("somebody writes to %d keys in turn, and a list of one moment shows the writes %v", keys, seen)
+			return violated("somebody writes to %d keys in turn, but a list of one moment shows the writes %v", keys, seen)
 		case err == nil:
 			got.Whole, pace = got.Whole+1, 5
 		}

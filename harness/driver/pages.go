@@ -10,14 +10,14 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 )
 
-// keeper is a map of a step, as far as a list of its keys goes.
+// keeper is the part of a step's map that is needed to fill it and list its keys.
 type keeper interface {
 	Apply(e kv.Entry) kv.Result
 	Scan(r kv.Range) kv.Page
 }
 
-// runPages measures how long a page of the list takes in a small map and in one that has
-// ten times as many keys. The two take turns, and of each the quickest counts.
+// runPages measures how long it takes to list one page, in a small map and in a map with ten times
+// as many keys. The two take turns, and each map's best time counts.
 func runPages(c config, out io.Writer) (err error) {
 	defer witness(&err)
 	maps := [2]keeper{kv.NewMap(), kv.NewMap()}

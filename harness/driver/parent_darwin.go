@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// tie would make the process that cmd will start end when this one does; macOS
-// has nothing for that. See followParent.
+// tie would make cmd's process end together with its parent, but macOS has no way to do that. See
+// followParent.
 func tie(*exec.Cmd) {}
 
-// followParent ends this process soon after its parent. It has a price: a
-// goroutine that wakes up now and then hides from Go that all others wait for
-// each other, so that a deadlock is found by its silence only.
+// followParent ends this process soon after its parent. That has a price: a goroutine that wakes up
+// now and then keeps Go from noticing that all the others are blocked. So a deadlock shows only as
+// silence.
 func followParent() {
 	parent := os.Getppid()
 	go func() {

@@ -6,9 +6,8 @@ import (
 	"syscall"
 )
 
-// tie makes the process that cmd will start end when this one does, however
-// that happens. The kernel goes by the thread that starts it, so the caller's
-// goroutine keeps its thread for good.
+// tie makes cmd's process end together with its parent, however the parent ends. The kernel watches
+// the thread that starts the process, so the calling goroutine keeps its thread for good.
 func tie(cmd *exec.Cmd) {
 	runtime.LockOSThread()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -42,8 +42,8 @@ func sharded(w *explore.World) func() kv.Store {
 	return func() kv.Store { return s }
 }
 
-// processes share a log, as package mapped lays it out, in memory of the
-// explorer's. Each has a reader and a map of its own.
+// processes share a log, laid out as in package mapped, in the explorer's memory. Each has a reader
+// and a map of its own.
 func processes(w *explore.World) func() kv.Store {
 	mem := sharedMemory{w.NewMemory("published", explore.Word), w.NewMemory("frames", 512)}
 	flock := w.NewRWMutex("the file")
@@ -59,8 +59,8 @@ func (m sharedMemory) Publish(length uint64)     { m.published.Store(0, length) 
 func (m sharedMemory) Read(at uint64, b []byte)  { m.frames.Read(int(at), b) }
 func (m sharedMemory) Write(at uint64, b []byte) { m.frames.Write(int(at), b) }
 
-// process does what mapped.Store does, with the same Append and the same
-// Reader; what is left out is what needs a real file.
+// process does what mapped.Store does, with the same Append and the same Reader. It leaves out only
+// the parts that need a real file.
 type process struct {
 	flock  *explore.RWMutex
 	mem    mapped.Memory
@@ -110,7 +110,7 @@ func when(op history.Op, version uint64) history.Op {
 	return op
 }
 
-// script is a task that does one operation after the other.
+// script returns a task that does ops in order.
 func script(ops ...history.Op) func(recorded) {
 	return func(do recorded) {
 		for _, op := range ops {
@@ -121,16 +121,15 @@ func script(ops ...history.Op) func(recorded) {
 
 // addOne is a task that adds one to the counter n.
 func addOne(do recorded) {
-	_ = increment(do, "n") // an error is in the ledger
+	_ = increment(do, "n") // the ledger records any error
 }
 
 func within(preemptions, deaths int) explore.Bounds {
 	return explore.Bounds{Preempt: true, Preemptions: preemptions, Deaths: deaths}
 }
 
-// goroutines are the programs for goroutines that share a store. Each is tried
-// in every order, but for the last, whose orders are too many: there, nobody is
-// interrupted more than so often.
+// goroutines returns the programs for goroutines that share a store. Each is tried in every order,
+// except the last, which has too many: there, the number of interruptions is limited.
 func goroutines() []program {
 	return []program{
 		{name: "increments", tasks: []func(recorded){addOne, addOne}, count: "2"},
@@ -148,9 +147,9 @@ func goroutines() []program {
 	}
 }
 
-// mortals are the programs for processes that share a file. They take too many
-// steps for all orders: nobody is interrupted more than so often, and at most
-// one of them is killed, at any step.
+// mortals returns the programs for processes that share a file. They take too many steps to try
+// every order, so the number of interruptions is limited. At most one process is killed, at any
+// step.
 func mortals() []program {
 	writersAndReader := []func(recorded){script(put("a", "1")), script(put("a", "2")), script(scan(""))}
 	return []program{
@@ -166,9 +165,9 @@ func mortals() []program {
 	}
 }
 
-// lostUpdate is the mistake that a lock does not cure: the value is read under
-// one holding of the lock and written under another. The store does nothing
-// wrong, so only the count shows it. (A condition on the put does cure it.)
+// lostUpdate is the mistake that a lock does not cure: the lock is released between reading the
+// value and writing it. The store does nothing wrong, so only the count shows it. (A condition on
+// the put does cure it.)
 func lostUpdate() program {
 	careless := func(do recorded) {
 		old := do(context.Background(), get("n"))

@@ -20,8 +20,8 @@ var simVerbs = map[string]verb{
 	"sim": {"let a cluster of steps 05 to 08 live in a simulated world (-scenario)", runSim},
 }
 
-// runSim lets a cluster live in a simulated world. The history goes to -out; on
-// standard output there is a report.
+// runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
+// output.
 func runSim(c config, out io.Writer) error {
 	debug.SetGCPercent(200)
 	r, err := simulate(c)
@@ -66,7 +66,7 @@ func simulate(c config) (r *sim.Report, err error) {
 	return r, nil
 }
 
-// writeSim tells a report to people.
+// writeSim prints a report for people to read.
 func writeSim(out io.Writer, r *sim.Report) {
 	if r.Verdict != check.Pass {
 		fmt.Fprint(out, r.Story)

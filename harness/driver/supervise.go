@@ -20,11 +20,11 @@ import (
 	"zeyrho/harness/history"
 )
 
-// patience is for how long a run may do nothing at all. How long it takes as a
-// whole is the machine's affair.
+// patience is how long a run may do nothing at all. Its total time depends on the machine and is
+// not limited.
 const patience = 20 * time.Second
 
-// myself returns a command that runs this program with other arguments. It ends when this
+// myself returns a command that runs this program with other arguments. The child ends when this
 // process does.
 func myself(args ...string) *exec.Cmd {
 	self, err := os.Executable()
@@ -34,14 +34,13 @@ func myself(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// supervise runs this program with other arguments, and watches the box that it
-// fills. If it crashes or gets stuck the error is a violation: the code under
-// test did that.
+// supervise runs this program with other arguments and watches the box that it fills. If the child
+// crashes or gets stuck, the error is a violation: the code under test is to blame.
 func supervise(box *os.File, args ...string) error {
 	var diag bytes.Buffer
 	cmd := myself(args...)
 	cmd.Stderr = &diag
-	cmd.WaitDelay = patience // for its own child, which has this stderr too
+	cmd.WaitDelay = patience // its own child shares this stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
@@ -59,9 +58,9 @@ func supervise(box *os.File, args ...string) error {
 	return lastWords(exit, diag.String())
 }
 
-// idle returns true when the box has not grown for as long as patience lasts,
-// and false when ctx has ended. It counts its own looks, not the time: if the
-// whole machine is stopped for a while, that is nobody's fault.
+// idle returns true once the box has not grown for the length of patience, or false when ctx ends.
+// It counts its own checks instead of reading the clock: if the whole machine is stopped for a
+// while, that is nobody's fault.
 func idle(ctx context.Context, box *os.File) bool {
 	const looks = 40
 	tick := time.NewTicker(patience / looks)
@@ -85,8 +84,8 @@ func size(box *os.File) int64 {
 	return n
 }
 
-// lastWords finds out what a process died of. A panic of the driver's own begins
-// with its name, and is not the store's fault.
+// lastWords finds out what a process died of. The driver's own panics begin with its name; they are
+// not the store's fault.
 func lastWords(exit error, stderr string) error {
 	if exit == nil {
 		return nil
@@ -109,9 +108,8 @@ func lastWords(exit error, stderr string) error {
 	return fmt.Errorf("driver: %w: %s", exit, strings.TrimSpace(stderr))
 }
 
-// boxed runs another verb in a process of its own, which records operations in
-// a box, and writes the history of what is known when it has ended, well or
-// not.
+// boxed runs another verb in a separate process, which records its operations in a box. When that
+// process ends, well or badly, boxed writes a history of everything that is known.
 func boxed(c config, out io.Writer, header history.Header, verb string) error {
 	dir, err := os.MkdirTemp(c.dir, "zeyrho-driver-")
 	if err != nil {
@@ -139,10 +137,10 @@ func boxed(c config, out io.Writer, header history.Header, verb string) error {
 	return errors.Join(exit, history.Write(out, h))
 }
 
-// boxRecorder returns a recorder that adds a line to the file box for every operation that
-// begins or ends. It is the flight recorder of a process that may crash: the kernel keeps
-// what is in a file. Each line has a place of its own, so that nobody waits for somebody
-// else's: the goroutines are to meet in the store, and not on the way to it.
+// boxRecorder returns a recorder that adds a line to the file box whenever an operation begins or
+// ends. It is the flight recorder of a process that may crash: the kernel keeps what was written to
+// a file. Each line gets an offset of its own, so no goroutine waits for another. They should meet
+// in the store, not on the way to it.
 func boxRecorder(box io.Writer) *history.Recorder {
 	var end atomic.Int64
 	put := func(op history.Op) {
@@ -166,9 +164,8 @@ func boxRecorder(box io.Writer) *history.Recorder {
 	return rec
 }
 
-// readBox returns the operations in a box in the order of their ids, each as
-// it was known last. A line that was not written any more when the process died
-// is a hole in the file.
+// readBox returns the operations in a box, ordered by ID, each in its last known state. If the
+// process died before writing a line, that line is a hole in the file.
 func readBox(file string) ([]history.Op, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {

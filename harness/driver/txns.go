@@ -24,9 +24,10 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// runTxns lets clients of a cluster of step 08, or of several groups, get so many transactions
-// done, whatever happens to the nodes meanwhile. They give up soon on each, and do not always know
-// what became of it. Half of them also look at everything; in the end, so does one alone.
+// runTxns has clients complete -ops transactions on a cluster of step 08, or on several groups,
+// whatever happens to the nodes. The clients give up quickly on each transaction, so they do not
+// always learn its outcome. Half of them also read everything. In the end, one client reads
+// everything alone.
 func runTxns(c config, out io.Writer) error {
 	work, look := (*customer).append, (*customer).readLists
 	switch c.what {
@@ -76,7 +77,7 @@ func runTxns(c config, out io.Writer) error {
 	return errors.Join(err, history.Write(out, rec.History()))
 }
 
-// customer is a client that has everything written down that it does.
+// customer is a client that records everything it does.
 type customer struct {
 	transactional
 	diary *history.Client
@@ -102,13 +103,13 @@ func (u *customer) lookAtBoth(ctx context.Context) {
 	record(local(u, 0), u.diary)(ctx, get(list(u.rng.IntN(lists))))
 }
 
-// scanAccounts asks as a client of step 03 does, which knows of no transactions.
+// scanAccounts scans like a client of step 03, which knows nothing of transactions.
 func (u *customer) scanAccounts(ctx context.Context) {
 	record(local(u, 0), u.diary)(ctx, scan("acct-"))
 }
 
-// transfer moves money from one account to another. All begin with nothing, and may hold
-// less: together they always hold nothing.
+// transfer moves money from one account to another. Every account starts at zero and may go
+// negative, so the total is always zero.
 func (u *customer) transfer(ctx context.Context) history.Op {
 	from, amount := u.rng.IntN(4), 1+u.rng.IntN(5)
 	to := (from + 1 + u.rng.IntN(3)) % 4
@@ -136,11 +137,11 @@ func (u *customer) readLists(ctx context.Context) {
 	})
 }
 
-// append appends to some lists, and reads others.
+// append appends to some lists and reads others.
 func (u *customer) append(ctx context.Context) history.Op {
 	who := u.rng.Perm(lists)[:1+u.rng.IntN(4)]
 	return u.transact(ctx, func(tx *noted) {
-		number := fmt.Sprint(" ", u.rng.Uint32()) // another one each time, so that one can tell who was seen
+		number := fmt.Sprint(" ", u.rng.Uint32()) // different each time, so that a read shows whose write it saw
 		for i, n := range who {
 			key := list(n)
 			if old := tx.read(key); i%2 == 0 {
@@ -150,8 +151,8 @@ func (u *customer) append(ctx context.Context) history.Op {
 	})
 }
 
-// transact does f in a transaction, at either level. Each time that it has to begin again is
-// written down: nothing may have happened until then.
+// transact runs f in a transaction, at a random level. Every attempt that has to begin again is
+// recorded as a conflict: it must have had no effect.
 func (u *customer) transact(ctx context.Context, f func(*noted)) history.Op {
 	var tx *noted
 	var call *history.Call
@@ -172,8 +173,8 @@ func (u *customer) transact(ctx context.Context, f func(*noted)) history.Op {
 	return end(kv.Result{Status: kv.Done, Version: v}, err)
 }
 
-// noted is a transaction that notes what it reads and writes, each key once, and its first
-// error.
+// noted is a transaction that notes its reads, its writes and its first error. The caller must read
+// and write each key at most once.
 type noted struct {
 	kv.Store
 	ctx           context.Context

@@ -9,29 +9,28 @@ import (
 	"zeyrho/harness/history"
 )
 
-// userKeys are few, so that keys come back after they were deleted, and not all plain.
+// userKeys are few, so that keys come back after a delete. Some of them are odd on purpose.
 var userKeys = []string{"a", "ab", "abc", "b", "b/../a", "b b", "ü", "\x00", "z\nz"}
 
 const counter = "counter"
 
-// user is one goroutine of a workload. It asks at random, for everything that a store can do.
+// user is one goroutine of a workload. It picks at random from everything a store can do.
 type user struct {
 	rnd   *rand.Rand
 	n     int
 	store recorded
-	seen  map[string][]uint64 // the versions of a key that this user heard of
-	queue []history.Op        // what to ask first
+	seen  map[string][]uint64 // the versions of each key that this user has seen
+	queue []history.Op        // operations to do before any random ones
 	asks  int
-	odd   bool // some values are empty, or no text, and not the only ones of their kind
+	odd   bool // also write values that are empty or not text, and so not unique
 }
 
 func newUser(c config, n int, s recorded) *user {
 	return &user{rnd: rand.New(rand.NewPCG(c.seed, uint64(n))), n: n, store: s, seen: make(map[string][]uint64)}
 }
 
-// run asks for ops things; an increment counts as one of them, however often
-// it has to try. It ends early, with an error, if the store does not do what it
-// is asked.
+// run does ops operations. An increment counts as one, however many tries it takes. If the store
+// fails an operation, run stops with an error.
 func (u *user) run(ops int) error {
 	for range ops {
 		var err error
@@ -55,8 +54,8 @@ func (u *user) ask(op history.Op) error {
 	return failure(op)
 }
 
-// next makes up an operation. Now and then it deletes everything: an empty map
-// that has a past is not a new one.
+// next makes up an operation. Now and then it deletes everything, because an empty map with a past
+// is not the same as a new one.
 func (u *user) next() history.Op {
 	if u.rnd.IntN(100) == 0 {
 		for _, key := range userKeys {
@@ -94,8 +93,8 @@ func (u *user) value() string {
 	return fmt.Sprintf("%d-%d %s", u.n, u.asks, strings.Repeat("+", u.rnd.IntN(20)))
 }
 
-// condition is often none, else a version that the key had, be it now or long
-// ago, or that it is absent.
+// condition picks a condition for a write. Half the time there is none. Otherwise it is a version
+// that the key has had, recently or long ago, or 0 for absent.
 func (u *user) condition(key string) *uint64 {
 	seen := u.seen[key]
 	v := uint64(0)
@@ -120,7 +119,7 @@ func (u *user) look() error {
 	return u.ask(scan(""))
 }
 
-// wish says what an operation asks for.
+// wish describes what op asks for.
 func wish(op history.Op) string {
 	text := string(op.Kind)
 	if op.Key != "" {
@@ -137,7 +136,7 @@ func wish(op history.Op) string {
 	return text
 }
 
-// answer says what its client was told.
+// answer describes the answer that op got.
 func answer(op history.Op) string {
 	switch {
 	case op.Outcome == history.Unknown:
