@@ -182,7 +182,7 @@ func (h *held) queued(n int) {
 	need(items == n, "the queue holds %d requests, but should hold %d", items, n)
 }
 
-// What a client may be told, apart from the store's own errors.
+// Answers that a client may get, apart from the store's own errors.
 var (
 	errDone   = errors.New("it is done")
 	errSilent = fmt.Errorf("nothing, for %v", vain)

@@ -109,7 +109,7 @@ func lastWords(exit error, stderr string) error {
 }
 
 // boxed runs another verb in a separate process, which records its operations in a box. When that
-// process ends, well or badly, boxed writes a history of everything that is known.
+// process ends, well or badly, boxed writes the history as far as it is known.
 func boxed(c config, out io.Writer, header history.Header, verb string) error {
 	dir, err := os.MkdirTemp(c.dir, "zeyrho-driver-")
 	if err != nil {

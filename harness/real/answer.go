@@ -9,7 +9,7 @@ import (
 )
 
 // Unexpected is the error for an answer that is not in the shell's protocol. It means a bug in the
-// program, and is not one of an operation's possible outcomes.
+// program, not one of an operation's possible outcomes.
 type Unexpected struct {
 	Asked string // the request, perhaps shortened
 	Line  string // the first line that makes no sense, perhaps shortened

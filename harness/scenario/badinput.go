@@ -188,7 +188,7 @@ func (r *Run) badFiles() {
 // each, and a server that is still alive afterwards.
 func (r *Run) badRequests() {
 	if c, ok := r.sys.(*cluster); ok {
-		c.find() // on a busy machine, the leader may have changed
+		c.find() // a busy machine may have caused an election
 	}
 	addr := r.theServer().addr
 	r.refusesRequests([]badRequest{

@@ -83,7 +83,7 @@ func disturbWays(r *Run) {
 			increments(each, "counter")(w)
 			return
 		}
-		w.pad = 200 // so that there is something to damage
+		w.pad = 200 // longer messages are easier to damage
 		mixed(each, keys(3))(w)
 	}, faults...)
 	mend()

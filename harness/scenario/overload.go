@@ -53,7 +53,7 @@ func flood(r *Run) {
 // follower nor pile up in memory everything that it misses.
 func floodCluster(r *Run) {
 	still := r.sys.(*cluster).node(3).server
-	r.happens("n3", "a follower stands still (SIGSTOP)")
+	r.happens("n3", "a follower is paused (SIGSTOP)")
 	r.must(still.Stop())
 	flood(r)
 	r.must(still.Continue())

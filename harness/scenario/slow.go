@@ -99,7 +99,7 @@ func (r *Run) readTogether() {
 	for i := range values {
 		values[i] = check.MakeValue(i, 0, 1<<20)
 		put := fmt.Sprintf("PUT /kv/large%d HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", i, len(values[i]), values[i])
-		r.must(r.within(slowBound, "a large value is taken", func() bool { // on a busy machine, the leader may change
+		r.must(r.within(slowBound, "a large value is taken", func() bool { // a busy machine may cause an election
 			status, err := r.rawRequest(addr, put)
 			return err == nil && status == http.StatusNoContent
 		}))

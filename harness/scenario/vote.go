@@ -52,7 +52,7 @@ func (c *cluster) voteTwice(names []string, what string, take func(follower int)
 	c.find()
 	r, old := c.r, c.leader
 	a, b := 1+old%nodes, 1+(old+1)%nodes
-	for _, w := range []way{{a, b}, {b, a}} { // so that there is time after the vote
+	for _, w := range []way{{a, b}, {b, a}} { // leaves time to kill the voter
 		c.ways[w].Delay(real.ToServer, 150*time.Millisecond)
 	}
 	r.happens(nodeName(old), what)
