@@ -86,7 +86,7 @@ func New(r *node.Replica, out *node.Outbox, c Config) (*Replication, error) {
 // newHistory begins a new history, led by this node. Its first entry holds the settings.
 func (r *Replication) newHistory(s machine.Settings) error {
 	if r.Log.Last().Index > 0 {
-		return errors.New("a new history needs an empty disk; this disk already holds one, so start without -new")
+		return errors.New("a new history needs an empty disk; this disk has one already, so start without -new")
 	}
 	name := binary.LittleEndian.AppendUint64(nil, r.Env.Rand())
 	s.Incarnation = base32.StdEncoding.EncodeToString(binary.LittleEndian.AppendUint64(name, r.Env.Rand()))[:12]

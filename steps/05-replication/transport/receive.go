@@ -70,7 +70,7 @@ func (t *Transport) receive(f frame) (refusal string) {
 	switch {
 	case err != nil || in.Self == 0 || len(in.URL)+len(in.Address) > 4<<10 || f.Sum != crc32.ChecksumIEEE(f.Post):
 		t.note(in.Self, func(p *peer) { p.Corrupt++ })
-		return "this is not what a node has sent; if it happens again, look for a faulty link or network device"
+		return "this is not what a node has sent; if it happens again, look for a bad line or network device"
 	case in.Cluster != t.Cluster:
 		return fmt.Sprintf("this is a node of cluster %q and %v is one of %.80q: correct the address of %v at %[2]v, or the name of its cluster", t.Cluster, in.Self, in.Cluster, in.To)
 	case in.To != t.Self:

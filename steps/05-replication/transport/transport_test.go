@@ -88,10 +88,10 @@ func TestWhatIsNotForThisNodeIsRefused(t *testing.T) {
 		"nothing wrong":      {post{n1, 2, nil}, same, ""},
 		"another cluster":    {post{transport.Sender{Cluster: "y", Self: 1}, 2, nil}, same, `this is a node of cluster "x" and n1 is one of "y"`},
 		"another node":       {post{n1, 3, nil}, same, "this is n2 and not n3"},
-		"nobody":             {post{transport.Sender{Cluster: "x"}, 2, nil}, same, "a faulty link"},
-		"a bit of a message": {post{n1, 2, []any{"text"}}, func(text []byte) []byte { text[len(text)-1] ^= 4; return text }, "a faulty link"},
-		"a bit of a name":    {post{n1, 2, nil}, func(text []byte) []byte { text[bytes.IndexByte(text, 'x')] ^= 1; return text }, "a faulty link"},
-		"half of it":         {post{n1, 2, nil}, func(text []byte) []byte { return text[:len(text)/2] }, "a faulty link"},
+		"nobody":             {post{transport.Sender{Cluster: "x"}, 2, nil}, same, "a bad line"},
+		"a bit of a message": {post{n1, 2, []any{"text"}}, func(text []byte) []byte { text[len(text)-1] ^= 4; return text }, "a bad line"},
+		"a bit of a name":    {post{n1, 2, nil}, func(text []byte) []byte { text[bytes.IndexByte(text, 'x')] ^= 1; return text }, "a bad line"},
+		"half of it":         {post{n1, 2, nil}, func(text []byte) []byte { return text[:len(text)/2] }, "a bad line"},
 	} {
 		conn, err := net.Dial("tcp", b.Address)
 		require.NoError(t, err)
