@@ -1,4 +1,4 @@
-// Command 07-failover starts three nodes and a shell to talk to them, or one node that serves.
+// Command 07-failover starts three nodes and a shell to talk to them, or runs a single node as a server.
 package main
 
 import (
@@ -10,13 +10,13 @@ import (
 
 const usage = `usage: go run ./steps/07-failover [flags]
 
-The store of step 06, whose nodes find a new leader by themselves when theirs is
-gone. Without -serve and -connect: three nodes on this machine, and a shell that
-talks to them and can kill, pause, cut off and replace them. What they keep is in
--dir, and is there again the next time.
+The store of step 06, but the nodes find a new leader by themselves when theirs is
+gone. Without -serve or -connect, it starts three nodes on this machine and a shell
+that talks to them and can kill, pause, cut off and replace them. They keep their
+data in -dir, so it is still there next time.
 
 With -failover controlplane there is a fourth process, n4, which watches the others
-and says who leads. It can be killed, too.
+and decides who leads. You can kill it, too.
 
 flags:
 `

@@ -10,61 +10,64 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Report says what a server has. That it knows an epoch is its promise to take nothing from
-// earlier ones, and Last is what it had when it said so, or more.
+// Report tells the plane the state of a server. By reporting an epoch, the server promises to
+// accept nothing from earlier ones. Last is where its log ended when it made that promise, or
+// later.
 type Report struct {
-	Epoch     node.Epoch // the latest that the server has promised
-	Leads     bool       // and whether it leads it
-	Followed  bool       // by a majority, which has answered it lately
-	Over      bool       // it was to lead that epoch, and never will again
+	Epoch     node.Epoch // the latest epoch promised by the server
+	Leads     bool       // whether the server leads Epoch
+	Followed  bool       // whether it leads and a majority has answered it lately
+	Over      bool       // Epoch is the server's own, but it may no longer lead it
 	Last      node.Position
 	Disk      uint64
 	ClusterID string
-	Voters    []members.Voter // those that count, by its log
-	Heard     time.Duration   // what the plane's clock said in its last answer
+	Voters    []members.Voter // the disks that count, according to its log
+	Heard     time.Duration   // the plane's clock, as of the last Order
 }
 
-// Order says what a server is to do: to promise an epoch, or to lead the one that it has
-// promised. It is for one disk: with another one, the server is another.
+// Order tells a server to promise an epoch, or to lead an epoch it has already promised. An order
+// is addressed to one disk: a server with a new disk is a different server.
 type Order struct {
 	Disk  uint64
 	Epoch node.Epoch
 	Lead  bool
-	Now   time.Duration // by the plane's clock
+	Now   time.Duration // the plane's clock
 }
 
-// Kinds has the types of these messages.
+// Kinds lists the types of these messages.
 var Kinds = []reflect.Type{reflect.TypeFor[Report](), reflect.TypeFor[Order]()}
 
-// Agent is the module of a server that tells the plane of it, and does what the plane says.
+// Agent is the module that reports a server's state to the plane and carries out the plane's
+// orders.
 type Agent struct {
 	*members.Members
 	config Config
 
-	told    Report // the last that the plane was told
+	told    Report // the last report sent to the plane
 	sent    time.Duration
-	heard   time.Duration // what the plane's clock said in its last answer
-	led     time.Duration // when it began to lead
-	past    node.Epoch    // that was there when the process began, or that it has led: it leads none up to there any more
-	leaving time.Duration // until then, it takes no writes, because another node is to lead; 0: it does
+	heard   time.Duration // the plane's clock, as of the last Order
+	led     time.Duration // when this server began to lead
+	past    node.Epoch    // the epoch found at start-up or last led; only a later epoch may be begun
+	leaving time.Duration // the deadline of a handover, during which writes are refused; 0 if none
 	done    []func()
-	whole   time.Duration // until then, the plane hears only of logs that are whole: see NewAgent
+	whole   time.Duration // a server with a torn log keeps silent until this time: see NewAgent
 }
 
-// NewAgent makes the module. If the end of the log was torn, the server may lack what it had
-// acknowledged: a frame that has rotted looks just like one that was never completed. So the plane
-// first hears only of servers whose logs are whole, and chooses among them if they are enough.
+// NewAgent makes the module. If the end of the log was torn, the server may lack entries it had
+// acknowledged: a frame that has rotted looks exactly like a frame that was never finished. So such
+// a server keeps silent for a while. The plane first hears from the servers whose logs are whole,
+// and chooses among them if there are enough.
 func NewAgent(m *members.Members, c Config) *Agent {
 	a := &Agent{Members: m, config: c.WithDefaults(), past: m.Epoch}
 	a.whole = m.Now + 8*a.config.Timeout
-	if a.config.Stage == Leases { // else a leader believes for ever that it leads, as in step 05
+	if a.config.Stage == Leases { // otherwise a leader believes for ever that it leads, as in step 05
 		m.Lease = 0
 	}
 	return a
 }
 
-// Tick implements node.Module: the plane is told when there is news, and if not, from time to
-// time.
+// Tick implements node.Module. It reports to the plane at once if there is news, and otherwise at
+// regular intervals.
 func (a *Agent) Tick() {
 	a.leave()
 	a.Refuse = nil
@@ -101,12 +104,12 @@ func (a *Agent) Handle(input any) {
 	}
 }
 
-// Promote is for nodes that decide themselves which one leads.
-func (a *Agent) Promote() error { return errors.New("it is the control plane that says who leads") }
+// Promote always fails: here the plane chooses the leader, not the nodes.
+func (a *Agent) Promote() error { return errors.New("the control plane decides who leads") }
 
-// Transfer lets another node lead instead of this one; the plane says which. The leader takes no
-// more writes, and steps down when all that it took are answered. It must be called in a turn, and
-// does not wait for what comes of it.
+// Transfer hands over to another node, which the plane chooses. The leader accepts no more writes
+// and steps down once it has answered those it accepted. Transfer must be called in a turn. It does
+// not wait for the outcome.
 func (a *Agent) Transfer(to ...node.ID) error {
 	switch {
 	case !a.Leads:
@@ -114,20 +117,20 @@ func (a *Agent) Transfer(to ...node.ID) error {
 	case len(to) > 0:
 		return a.Promote()
 	case a.Alone() || !a.hasMajority():
-		return errors.New("there is no node that could lead instead")
+		return errors.New("no other node could take over")
 	}
 	a.leaving = a.Now + 2*a.config.Timeout
 	return nil
 }
 
-// Retire is for a node that is to be stopped: if it leads, it hands over. It must be called in a
-// turn. When another node leads, or there is none that could, done is called, in a turn.
+// Retire prepares this node to be stopped: if it leads, it hands over. Once another node leads, or
+// the handover has failed, done is called in a turn. Retire itself must be called in a turn.
 func (a *Agent) Retire(done func()) {
 	a.done = append(a.done, done)
-	a.Transfer() // if that cannot be, there is nothing to wait for
+	a.Transfer() // if this fails, there is nothing to wait for
 }
 
-// leave does what is next when another node is to lead.
+// leave takes the next step of a handover.
 func (a *Agent) leave() {
 	if a.leaving > 0 && a.Leads && a.Applied == a.Log.Last().Index {
 		a.StepDown()

@@ -1,24 +1,23 @@
 // Package controlplane answers: can a program do what the operator did, and decide which node
 // leads?
 //
-// The plane is a process beside the servers. An agent on every server tells it, many times a
-// second, what its server has; the plane answers. It never speaks first. If the leader is silent
-// for a while, the answers name another one. There are three ways to choose, and the first two
-// are wrong: see Stage.
+// The plane is a process of its own. An agent on every server reports to it many times a second,
+// and the plane replies. It never speaks first. If the leader stays silent for a while, the replies
+// name a new leader. There are three ways to choose, and the first two are wrong: see Stage.
 //
-// What makes it safe is not that the plane is clever, but what the servers promise. A new leader
-// gets a new epoch, and before it may lead, more than half of the disks that count have promised
-// to take nothing from earlier ones. So the leader before, if it is only slow, or cut off, finds
-// no majority any more that would acknowledge a write. That is called fencing. And what was
-// acknowledged before is on a disk among those that promised: the new leader's log must be worth
-// no less than any of theirs.
+// Safety comes from the servers' promises, not from the plane's cleverness. A new leader gets a new
+// epoch. Before it may lead, more than half of the disks that count must promise to accept nothing
+// from earlier epochs. So the previous leader, if it is merely slow or cut off, can no longer find
+// a majority to acknowledge a write. This is called fencing. And every write acknowledged earlier
+// is on at least one of the disks that promised. So the new leader's log must be worth no less than
+// any of theirs (later last epoch, then longer).
 //
-// The plane writes an epoch down before it says it. One that has lost its disk takes no node for
-// the leader before a majority says so.
+// The plane writes an epoch down before announcing it. If it loses its disk, it recognises no
+// leader until a majority confirms one.
 //
-// What the plane cannot do is be lost: then nobody replaces a leader. One could have several
-// planes, and let them agree on which of them decides. But then the servers can do that
-// themselves: see package election.
+// The plane's weak spot is the plane: while it is down, nobody replaces a leader. You could run
+// several planes and let them agree on which of them decides. But then the servers might as well
+// agree among themselves: see package election.
 package controlplane
 
 import (
@@ -33,50 +32,50 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Stage is how the plane chooses a leader, and how sure a leader must be of itself.
+// Stage says how the plane chooses a leader, and how sure a leader must be that it still leads.
 type Stage string
 
-// The stages. Each mends what the one before it breaks.
+// The stages. Each fixes a flaw of the previous stage.
 const (
-	// Any takes any server that answers. What that one lacks is lost.
+	// Any picks any server that answers. Entries missing from its log are lost.
 	Any Stage = "any"
-	// Longest fences the old leader, and takes a log that has all that was acknowledged. The old
-	// leader still answers reads, if it has not heard of it.
+	// Longest fences the old leader and picks a log that holds every acknowledged write. But the
+	// old leader goes on answering reads until it hears that it was replaced.
 	Longest Stage = "longest"
-	// Leases has a leader answer a read only when a majority has followed it since that came. (It
-	// has its name from another way to do that: the plane lets a leader lead for a while, and names
-	// no other one before that is over. Then it is the clocks that must be right.)
+	// Leases lets a leader answer a read only if a majority has followed it since the read arrived.
+	// (The name comes from another way to solve the problem: the plane lets a leader lead for a
+	// fixed time and names no other before that time is up. But that relies on the clocks.)
 	Leases Stage = "leases"
 )
 
-// Config is the same for the plane and all agents. A zero means the default.
+// Config is the same for the plane and all agents. A zero field means the default.
 type Config struct {
-	ID      node.ID       // of the plane; no server has it
-	Stage   Stage         // Leases
-	Timeout time.Duration // how long a leader may be silent; 500 ms
+	ID      node.ID       // the plane's ID, which no server may have
+	Stage   Stage         // default Leases
+	Timeout time.Duration // how long a leader may be silent; default 500 ms
 }
 
-// WithDefaults returns c with the defaults where it has zeros.
+// WithDefaults returns c with its zero fields set to the defaults.
 func (c Config) WithDefaults() Config {
 	c.Stage, c.Timeout = cmp.Or(c.Stage, Leases), cmp.Or(c.Timeout, 500*time.Millisecond)
 	return c
 }
 
-// Plane is the module of the control plane. The epoch of its replica is the latest that it has
-// said; the leader of that one leads, or is to. Its log stays empty.
+// Plane is the module of the control plane. Its replica's epoch is the latest epoch it has
+// announced; the node named in that epoch leads, or is about to. The replica's log stays empty.
 type Plane struct {
 	*node.Replica
 	out     *node.Outbox
 	config  Config
-	servers []*server     // by ID
-	missed  time.Duration // since when no node leads, though one could
+	servers []*server     // sorted by ID
+	missed  time.Duration // the start of the time without a leader, although a server could lead
 }
 
-// server is what a server has told last.
+// server holds a server's latest report.
 type server struct {
 	id node.ID
 	Report
-	named node.Epoch // the last that it was to lead
+	named node.Epoch // the last epoch for which it was named leader
 }
 
 // NewPlane makes the module of the plane.
@@ -84,10 +83,10 @@ func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
 	return &Plane{Replica: r, out: out, config: c.WithDefaults(), missed: r.Now}
 }
 
-// Tick implements node.Module: it is the servers that wake the plane.
+// Tick implements node.Module. It does nothing: the servers' reports wake the plane.
 func (p *Plane) Tick() {}
 
-// Handle implements node.Module. The plane has no data: a client that asks it for some is told
+// Handle implements node.Module. The plane holds no data, so a client that asks for some is told
 // which node leads.
 func (p *Plane) Handle(input any) {
 	var leader node.ID
@@ -115,7 +114,7 @@ func (p *Plane) find(id node.ID) *server {
 	return p.servers[i]
 }
 
-// answer says to a server which epoch it is, and whether it leads.
+// answer tells a server the current epoch, and whether it should begin to lead.
 func (p *Plane) answer(id node.ID, r Report) Order {
 	s := p.find(id)
 	if s == nil {
@@ -133,30 +132,29 @@ func (p *Plane) answer(id node.ID, r Report) Order {
 	return o
 }
 
-// hears says whether a server has lately told something, and heard what the plane said not long
-// before. If a link works in one direction only, it does not work.
+// hears reports whether the plane has a recent report from s, and s had heard from the plane
+// shortly before sending it. A link that works in only one direction does not work.
 func (p *Plane) hears(s *server) bool {
 	ago := p.Env.Now() - s.Heard
 	return s.Heard > 0 && ago >= 0 && ago < p.config.Timeout/2
 }
 
-// leads says whether a server does what a leader is for.
+// leads reports whether s leads the current epoch, has a majority and can be heard.
 func (p *Plane) leads(s *server) bool {
 	return s.Epoch == p.Epoch && s.Leads && s.Followed && p.hears(s)
 }
 
-// recognise takes a server for the leader that the plane has not named: it has begun a history,
-// or the plane has lost its disk. A majority must say that it knows no later epoch: then there is
-// none in which any node leads.
+// recognise accepts a leader that the plane did not name. That happens when the server has begun a
+// history, or when the plane has lost its disk. A majority must report that it knows of no later
+// epoch: then no node can be leading a later one.
 func (p *Plane) recognise(s *server) {
 	if s.Epoch > p.Epoch && s.Leads && p.elects(s, func(o *server) bool { return p.hears(o) && o.Epoch == s.Epoch }) {
 		s.named, p.Epoch = s.Epoch, s.Epoch
 	}
 }
 
-// watch replaces the leader, if it is time. If the plane does not hear so many servers that they
-// could go on without that leader, it is perhaps the plane that is cut off, and the time does
-// not count.
+// watch replaces the leader when it is time. If the plane hears too few servers to carry on without
+// that leader, the plane itself may be cut off, so that time does not count.
 func (p *Plane) watch() {
 	now, leader, next := p.Env.Now(), p.find(p.Epoch.Leader()), p.choose()
 	switch {
@@ -173,8 +171,8 @@ func (p *Plane) watch() {
 	}
 }
 
-// choose returns the server that could lead instead, or nil. Of those with a log that will do, it
-// takes one that was not named lately: there may be a reason why that was in vain.
+// choose returns a server that could take over, or nil. Among those whose logs will do, it prefers
+// the server named longest ago: if naming a server was in vain last time, there may be a reason.
 func (p *Plane) choose() *server {
 	able := slices.DeleteFunc(slices.Clone(p.servers), func(s *server) bool { return !p.hears(s) || !p.elects(s, p.hears) })
 	switch {
@@ -188,9 +186,9 @@ func (p *Plane) choose() *server {
 	})
 }
 
-// elects says whether a server would win an election in which those vote of whom may is true: a
-// majority of those that count by its own log, with logs that are worth no more. The first stage
-// asks nobody.
+// elects reports whether s would win an election. Only servers for which may returns true can vote,
+// and each votes for s unless its own log is worth more. To win, s needs a majority of the disks
+// that count according to its own log. At stage Any it needs no votes.
 func (p *Plane) elects(s *server, may func(*server) bool) bool {
 	votes := 0
 	for _, v := range s.Voters {
@@ -202,9 +200,9 @@ func (p *Plane) elects(s *server, may func(*server) bool) bool {
 	return counts && (p.config.Stage == Any || 2*votes > len(s.Voters))
 }
 
-// agrees says whether o, which is v to s, has nothing against it that s leads. If its disk does
-// not count yet, that of s is the only one that does, and has everything. So the log of o does
-// not matter, unless that is of another history.
+// agrees reports whether o has no objection to s leading; v is o's entry in s.Voters. If o's disk
+// does not count yet, then s has the only disk that does, and so s has everything. In that case o's
+// log does not matter, unless it belongs to another history.
 func agrees(o *server, v members.Voter, s *server) bool {
 	if v.Disk == 0 {
 		return o.ClusterID == "" || o.ClusterID == s.ClusterID

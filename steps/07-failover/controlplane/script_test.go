@@ -16,11 +16,11 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// The scripts in testdata are conversations between servers, as those of steps 05 and 06 are, with
-// the verbs of script.Line; the last node is the control plane. "cluster" takes stage=, one of
-// controlplane.Stage. "promote n1" lets n1 hand over. There is one verb more:
+// The scripts in testdata are conversations between servers, as in steps 05 and 06, with the verbs
+// of script.Line. The last node is the control plane. "cluster" takes stage=, a controlplane.Stage.
+// "promote n1" makes n1 hand over. There is one more verb:
 //
-//	wait        time passes, and messages arrive, until the plane names another leader
+//	wait        time passes and messages arrive until the plane names another leader
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
 		c := controlplane.Config{Stage: controlplane.Stage(d.Value("stage"))}
@@ -28,7 +28,7 @@ func TestConversations(t *testing.T) {
 	})
 }
 
-// cluster is a world of servers of this step, and of the plane, which comes last.
+// cluster is a world of this step's servers and the plane, which comes last.
 type cluster struct {
 	*script.World
 	config controlplane.Config
@@ -72,7 +72,7 @@ func (w *cluster) status(m *script.Member) string {
 	return strings.Join(voters, ", ") + " count"
 }
 
-// wait is the verb. It shows the end of it.
+// wait implements the verb "wait". It shows only the last message and its effects.
 func (w *cluster) wait(script.Line, *script.Member) error {
 	before, began := w.plane.Epoch, w.Now
 	for range 100 {

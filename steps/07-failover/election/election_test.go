@@ -18,7 +18,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// started returns a cluster in which all nodes count, and n1 leads.
+// started returns a cluster in which all nodes count and n1 leads.
 func started(t *testing.T, n int) *cluster {
 	t.Helper()
 	w := newCluster(n, store.Config{})
@@ -30,14 +30,14 @@ func started(t *testing.T, n int) *cluster {
 	return w
 }
 
-// let lets time pass, and messages arrive.
+// let lets time pass and messages arrive.
 func (w *cluster) let(d time.Duration) {
 	for end := w.Now + d; w.Now < end; w.Pass(10 * time.Millisecond) {
 		w.Stabilize()
 	}
 }
 
-// n2 asks n3 for its vote, when n1 is gone.
+// n1 is gone, and n2 asks n3 for its vote.
 func TestReasonsToRefuseAVote(t *testing.T) {
 	w := started(t, 3)
 	w.Stop(w.Members[0], script.Kept)
@@ -46,22 +46,22 @@ func TestReasonsToRefuseAVote(t *testing.T) {
 	next, restarted := epoch.Next(2), node.Epoch(1)
 	for _, c := range []struct {
 		n3     string
-		heard  node.Epoch // n3 has just heard the leader of that one
+		heard  node.Epoch // n3 has just heard from the leader of this epoch
 		change func(*election.VoteRequest)
 		yes    bool
 	}{
-		{"has heard no leader for two seconds", 0, func(*election.VoteRequest) {}, true},
-		{"has promised that epoch already", 0, func(a *election.VoteRequest) { a.Epoch = epoch }, false},
+		{"has not heard from a leader for two seconds", 0, func(*election.VoteRequest) {}, true},
+		{"has already promised that epoch", 0, func(a *election.VoteRequest) { a.Epoch = epoch }, false},
 		{"has another history", 0, func(a *election.VoteRequest) { a.ClusterID = "another" }, false},
 		{"has a longer log", 0, func(a *election.VoteRequest) { a.Last.Index-- }, false},
 		{"has a shorter log that ends in a later epoch", 0, func(a *election.VoteRequest) { a.Last = node.Position{Index: last.Index + 9} }, false},
 		{"hears a leader", epoch, func(*election.VoteRequest) {}, false},
 		{"hears a leader who hands over to n2", epoch, func(a *election.VoteRequest) { a.Transfer = epoch }, true},
-		{"hears a leader, and has not heard yet of the next one, who hands over to n2", epoch, func(a *election.VoteRequest) { a.Epoch, a.Transfer = next.Next(2), next }, true},
-		{"has heard no leader, and now it is no longer a trial", 0, func(a *election.VoteRequest) { a.PreVote = false }, true},
+		{"hears a leader but has not yet heard of its successor, who hands over to n2", epoch, func(a *election.VoteRequest) { a.Epoch, a.Transfer = next.Next(2), next }, true},
+		{"has not heard from a leader, and this time the vote is real", 0, func(a *election.VoteRequest) { a.PreVote = false }, true},
 		{"has just given its vote in that epoch", 0, func(a *election.VoteRequest) { a.PreVote = false }, false},
-		{"was just started, and may have followed a leader before", restarted, func(a *election.VoteRequest) { a.Epoch = next.Next(2) }, false},
-		{"hears a leader who has replaced the one that hands over to n2", next, func(a *election.VoteRequest) { a.Epoch, a.Transfer = next.Next(2), epoch }, false},
+		{"has just started and may have followed a leader before that", restarted, func(a *election.VoteRequest) { a.Epoch = next.Next(2) }, false},
+		{"hears a leader who has replaced the leader that hands over to n2", next, func(a *election.VoteRequest) { a.Epoch, a.Transfer = next.Next(2), epoch }, false},
 	} {
 		w.Now += 2 * time.Second
 		if c.heard == restarted {
@@ -85,7 +85,7 @@ func TestReasonsToRefuseAVote(t *testing.T) {
 	}
 }
 
-// n2 has promised itself an epoch, and needs one vote more.
+// n2 has promised itself an epoch and needs one more vote.
 func TestVotesThatDoNotCount(t *testing.T) {
 	for _, c := range []struct {
 		vote   string
@@ -94,7 +94,7 @@ func TestVotesThatDoNotCount(t *testing.T) {
 	}{
 		{"says yes", func(*cluster, *election.Vote) {}, true},
 		{"says no", func(_ *cluster, v *election.Vote) { v.Yes = false }, false},
-		{"answers the trial before", func(_ *cluster, v *election.Vote) { v.PreVote = true }, false},
+		{"answers the earlier pre-vote", func(_ *cluster, v *election.Vote) { v.PreVote = true }, false},
 		{"is for a disk that n2 has lost", func(_ *cluster, v *election.Vote) { v.VoteRequest.Disk++ }, false},
 		{"comes from a disk that does not count", func(_ *cluster, v *election.Vote) { v.Disk++ }, false},
 		{"comes after n2 has promised a later epoch", func(w *cluster, v *election.Vote) {
@@ -140,7 +140,7 @@ func TestAVoteThatComesTwiceCountsOnce(t *testing.T) {
 		arrive(id, 2)
 	}
 	epoch := w.nodes[2].Election.Standing()
-	require.Equal(t, node.ID(2), epoch.Leader(), "n2 has asked for votes, so Standing() must return the epoch that it asked for")
+	require.Equal(t, node.ID(2), epoch.Leader(), "n2 has asked for votes, so Standing() must return the epoch it asked for")
 	arrive(2, 3)
 	w.Arrive(arrive(3, 2))
 	require.False(t, n2.Leads, "n2 has its own vote and n3's, which came twice. It needs three of five")
@@ -150,8 +150,8 @@ func TestAVoteThatComesTwiceCountsOnce(t *testing.T) {
 	require.Zero(t, w.nodes[2].Election.Standing())
 }
 
-// n1 steps down in favour of n2, if it was n1 who said so. Everybody hears a leader, so n2 need not wait
-// for a timeout.
+// A TimeoutNow means that n1 steps down in favour of n2, provided it really comes from n1. Every
+// node still hears a leader, but n2 need not wait for a timeout.
 func TestWhoMayTellANodeToStandAtOnce(t *testing.T) {
 	for _, c := range []struct {
 		message string
@@ -163,7 +163,7 @@ func TestWhoMayTellANodeToStandAtOnce(t *testing.T) {
 		{"is about an epoch that n2 does not know", func(_ *cluster, m *node.Message) {
 			m.Body = election.TimeoutNow{Epoch: m.Body.(election.TimeoutNow).Epoch.Next(1)}
 		}, false},
-		{"finds the disk of n2 full", func(w *cluster, _ *node.Message) { w.Members[1].Disk.Fill(true) }, false},
+		{"finds n2's disk full", func(w *cluster, _ *node.Message) { w.Members[1].Disk.Fill(true) }, false},
 	} {
 		w := started(t, 3)
 		epoch := w.Members[1].Epoch
@@ -183,12 +183,12 @@ func TestAWishThatComesLateIsNotGranted(t *testing.T) {
 	}{{epoch - 1<<16, 1}, {epoch, 2}} {
 		w.Arrive(node.Message{From: 2, To: 1, Body: election.Wish{Epoch: c.epoch}})
 		w.let(time.Second)
-		require.True(t, w.Members[c.leader-1].Leads, "n2 wants to lead after epoch %v, and it is epoch %v", c.epoch, epoch)
+		require.True(t, w.Members[c.leader-1].Leads, "n2 wants to lead after epoch %v, and the current epoch is %v", c.epoch, epoch)
 	}
 }
 
-// What a node has applied it learns again when it starts: here, that it was removed, and came back.
-// It must not count itself among those that follow it.
+// When a node starts, it goes through its log again: here it learns that it was removed and came
+// back. It must not count itself among its own followers.
 func TestANodeDoesNotFollowItself(t *testing.T) {
 	w := started(t, 3)
 	n3 := catchup.Change{Member: snapshot.Member{ID: 3, Peer: "host3:1", Voter: true}}
@@ -205,8 +205,8 @@ func TestANodeDoesNotFollowItself(t *testing.T) {
 	}
 }
 
-// With two disks of three full, there may be a node that has room, and could commit nothing. So the
-// leader that there is goes on, and answers reads, until a majority has room.
+// With two of three disks full, the third node has space but could commit nothing. So the present
+// leader stays and answers reads until a majority has space.
 func TestALeaderWhoseDiskIsFullYieldsToAMajority(t *testing.T) {
 	w := started(t, 3)
 	w.Members[1].Disk.Fill(true)
@@ -241,18 +241,18 @@ func TestALeaderWhoseDiskIsSlowHandsOver(t *testing.T) {
 	for range 400 {
 		write(5 * time.Millisecond)
 	}
-	require.Equal(t, n1, w.leader(), "that is as fast as others")
+	require.Equal(t, n1, w.leader(), "5 ms is not slow enough to hand over")
 	for range 100 {
 		if w.leader() != n1 {
 			return
 		}
 		write(40 * time.Millisecond)
 	}
-	t.Fatal("it leads on")
+	t.Fatal("n1 still leads")
 }
 
-// n2 has a new disk, which counts, and n3 is gone. What n2 had said with its old disk arrives now. If
-// the leader thought that this is the disk of n2, it would wait for n3.
+// n2 has a new disk, which counts, and n3 is gone. Now an ack arrives that n2 sent from its old
+// disk. If the leader took that for n2's current disk, it would wait for n3.
 func TestALateWordOfAnOldDiskStopsNobody(t *testing.T) {
 	w := started(t, 3)
 	n1, n2 := w.Members[0], w.Members[1]
@@ -268,7 +268,8 @@ func TestALateWordOfAnOldDiskStopsNobody(t *testing.T) {
 	require.Len(t, w.nodes[1].Members.Voters(), 3)
 }
 
-// Entries gather for a node that has not answered. But one that is removed is sent nothing later.
+// Entries are held back for a node that has not answered. But a node that is being removed will get
+// nothing later, so it must get them now.
 func TestANodeThatIsRemovedIsToldAtOnce(t *testing.T) {
 	w := newCluster(3, store.Config{})
 	w.Gather = time.Minute

@@ -12,17 +12,17 @@ type VoteRequest struct {
 	Epoch     node.Epoch    // the epoch that the candidate would lead
 	PreVote   bool          `json:",omitempty"` // only asks whether the candidate would be elected
 	Transfer  node.Epoch    `json:",omitempty"` // the epoch whose leader hands over to the candidate, or 0
-	Disk      uint64        // the candidate's: a vote for its old disk does not count for a new one
+	Disk      uint64        // the candidate's disk: a vote for an old disk does not count for a new one
 	Last      node.Position // the end of the candidate's log
 	ClusterID string
 }
 
-// Vote is the answer, and repeats the question.
+// Vote answers a VoteRequest and repeats it.
 type Vote struct {
-	VoteRequest `json:"Request"` // apart, since both have a Disk
+	VoteRequest `json:"Request"` // nested, because both structs have a Disk
 	Yes         bool
-	Disk        uint64     // the voter's
-	Known       node.Epoch // the latest epoch that the voter had promised before
+	Disk        uint64     // the voter's disk
+	Known       node.Epoch // the latest epoch the voter had promised when the request arrived
 }
 
 // Wish asks the leader of an epoch to hand over to the sender.
@@ -32,10 +32,10 @@ type Wish struct{ Epoch node.Epoch }
 // down in its favour.
 type TimeoutNow struct{ Epoch node.Epoch }
 
-// Pace says how long a node's disk takes to make a turn safe.
+// Pace says how long a node's disk takes to sync a turn.
 type Pace struct{ Sync time.Duration }
 
-// Kinds has the types of the messages of this package.
+// Kinds lists the types of this package's messages.
 var Kinds = []reflect.Type{
 	reflect.TypeFor[VoteRequest](), reflect.TypeFor[Vote](), reflect.TypeFor[Wish](), reflect.TypeFor[TimeoutNow](), reflect.TypeFor[Pace](),
 }

@@ -19,17 +19,17 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// The scripts in testdata are conversations between nodes, as those of steps 05 and 06 are, with
-// the verbs of script.Line. The verb "cluster" takes lease=400ms: see store.Config; and "promote"
-// is a wish: see election.Promote. There are these verbs more:
+// The scripts in testdata are conversations between nodes, as in steps 05 and 06, with the verbs
+// of script.Line. "cluster" takes lease=400ms (see store.Config), and "promote" is only a wish
+// (see election.Promote). There are some more verbs:
 //
-//	join n4                     one node more is started, which nobody knows
-//	add n1 n4                   an operator lets n1 add it, as one that will count
-//	learn n1 n4                 or as a learner, or makes it one
-//	remove n1 n4                or remove it
-//	retire n1                   it is to be stopped, and lets another node lead
-//	elect n1                    it stands until it is elected; only its questions and the votes arrive
-//	wait 2s                     time passes and messages arrive, until another node leads; signs of life
+//	join n4                     starts another node, which nobody knows yet
+//	add n1 n4                   an operator asks n1 to add n4 as a voter
+//	learn n1 n4                 or to add it as a learner, or turn it into one
+//	remove n1 n4                or to remove it
+//	retire n1                   n1 prepares to be stopped and hands over
+//	elect n1                    n1 stands until it is elected; only its requests and the votes arrive
+//	wait 2s                     time passes and messages arrive until another node leads; heartbeats
 //	                            and their answers are left out
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
@@ -38,12 +38,12 @@ func TestConversations(t *testing.T) {
 	})
 }
 
-// cluster is a world of nodes of this step.
+// cluster is a world of this step's nodes.
 type cluster struct {
 	*script.World
-	config store.Config // of all; see open for what differs
+	config store.Config // shared by all nodes; open fills in the rest
 	nodes  map[node.ID]*store.Node
-	said   map[node.ID]string // what was said of the members, as a node knows them
+	said   map[node.ID]string // the list of members last printed for each node
 }
 
 func newCluster(n int, c store.Config) *cluster {
@@ -62,9 +62,9 @@ func isPace(m node.Message) bool {
 	return is
 }
 
-// patience is the source of a node's random numbers: it waits for the same time before every
-// election, however often it draws. So n3 stands first, and then n2. But no number comes twice,
-// since disks are told apart by them.
+// patience is a node's source of random numbers. However often the node draws, it waits the same
+// time before every election, so n3 stands first and then n2. But no number comes twice, because
+// disks are told apart by these numbers.
 type patience struct{ drawn, timeout, more uint64 }
 
 func (p *patience) Uint64() uint64 {
@@ -89,7 +89,7 @@ func (w *cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
 }
 
-// changed says who counts now, if that is new to a node.
+// changed prints who counts now, if that is news to m.
 func (w *cluster) changed(m *script.Member) {
 	if now := w.who(m); now != w.said[m.ID] {
 		w.said[m.ID] = now
@@ -97,7 +97,7 @@ func (w *cluster) changed(m *script.Member) {
 	}
 }
 
-// who says who the members are, as a node knows them.
+// who describes the members as m knows them.
 func (w *cluster) who(m *script.Member) string {
 	var count, others []string
 	for _, member := range w.nodes[m.ID].Members.All() {
@@ -141,7 +141,7 @@ func (w *cluster) elect(_ script.Line, m *script.Member) error {
 		if m.Leads {
 			return nil
 		}
-		w.Now += 500 * time.Millisecond // no node hears a leader any more
+		w.Now += 500 * time.Millisecond // long enough for every node to give up on the leader
 		w.Turn(m, func() { w.nodes[m.ID].Election.Promote() })
 		for i := 0; i < len(w.InFlight); {
 			msg := w.InFlight[i]

@@ -12,20 +12,20 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// transfer is how one leader follows another in good order: it takes no more writes, lets the
-// heir have everything, steps down and tells it so. Clients that are refused meanwhile ask
-// again. Nothing is lost, and nobody is left in doubt.
+// transfer is the state of an orderly handover. The leader stops accepting writes, waits until its
+// heir has the whole log, steps down and tells the heir to stand. Clients that are refused in the
+// meantime retry. Nothing is lost, and no client is left in doubt.
 //
-// The leader steps down before it says so. So it answers no read any more that it would answer
-// because of a lease, although the heir need not wait until that is over.
+// The order matters: the leader steps down before it tells the heir. From then on it answers no
+// reads under its lease, so the heir need not wait for the lease to run out.
 type transfer struct {
-	heir  node.ID // 0: none is under way
+	heir  node.ID // the next leader; 0 if no transfer is under way
 	until time.Duration
 	done  []func()
 }
 
-// Transfer lets another node lead instead of this one: one of those that are named or, if none
-// is, the one that has most. It must be called in a turn, and does not wait for what comes of it.
+// Transfer hands over to the follower that has the most of the log. If to names any nodes, it
+// chooses among those. It must be called in a turn and does not wait for the outcome.
 func (e *Election) Transfer(to ...node.ID) error {
 	switch {
 	case !e.Leads:
@@ -40,28 +40,28 @@ func (e *Election) Transfer(to ...node.ID) error {
 		}
 	}
 	if best == nil {
-		return errors.New("there is no node that could lead instead")
+		return errors.New("no other node could take over")
 	}
 	e.transfer.heir, e.transfer.until = best.ID, e.Now+e.timeout
 	e.Refuse = replication.NotLeader(0)
 	return nil
 }
 
-// able says whether a follower could do what a leader is for.
+// able reports whether f could do a leader's job.
 func (e *Election) able(f *replication.Follower) bool {
 	return e.Counts(f.ID, f.Disk) && !f.Full && e.Now-f.Contact() < e.timeout
 }
 
-// Retire is for a node that is to be stopped: if it leads, it hands over, and it does not stand
-// for election any more. It must be called in a turn. When another node leads, or there is none
-// that could, done is called, in a turn.
+// Retire prepares this node to be stopped. If it leads, it hands over, and it will not stand for
+// election again. Once another node leads, or the handover has failed, done is called in a turn.
+// Retire itself must be called in a turn.
 func (e *Election) Retire(done func()) {
 	e.retired = true
 	e.transfer.done = append(e.transfer.done, done)
-	e.Transfer() // if that cannot be, there is nothing to wait for
+	e.Transfer() // if this fails, there is nothing to wait for
 }
 
-// handOver does what is next in a transfer.
+// handOver takes the next step of a transfer.
 func (e *Election) handOver() {
 	t := &e.transfer
 	i := slices.IndexFunc(e.Followers, func(f *replication.Follower) bool { return f.ID == t.heir })
@@ -85,18 +85,18 @@ func (e *Election) handOver() {
 	t.done = nil
 }
 
-// pace is how fast the disks are. A leader whose disk has become slow lets another node lead:
-// then every write is faster.
+// pace tracks how fast the disks are. A leader whose disk has become slow hands over, which makes
+// every write faster.
 type pace struct {
-	began  time.Duration // the last turn in which something was written; 0: nothing was, in the last one
-	own    time.Duration // the quickest of late, up to the next turn
-	since  time.Duration // when it was last told, or compared
+	began  time.Duration // when the last turn began; 0 if it wrote nothing
+	own    time.Duration // this node's quickest recent sync, timed from one turn to the next
+	since  time.Duration // when own was last reported or compared
 	others map[node.ID]time.Duration
-	slow   int // how often it was found to be slow, one time after another
+	slow   int // how many comparisons in a row found this disk slow
 }
 
-// A disk is slow if another one is so many times as fast, and it takes a noticeable part of a
-// time-out.
+// A disk is slow if a sync takes more than timesSlower times as long as on another disk, and more
+// than timeout/noticeable.
 const (
 	timesSlower = 4
 	noticeable  = 25
@@ -149,7 +149,7 @@ func (e *Election) measure() (took time.Duration) {
 	return took
 }
 
-// yield lets another node lead if the disk of this one is full, or much slower than others for some time.
+// yield hands over if this node's disk is full, or has been much slower than another for a while.
 func (e *Election) yield(own time.Duration) {
 	p := &e.pace
 	p.slow++
@@ -165,7 +165,7 @@ func (e *Election) yield(own time.Duration) {
 	}
 	switch {
 	case e.Full(0):
-		if e.Majority(able) { // else the next leader could not even begin, and answer reads
+		if e.Majority(able) { // otherwise the next leader could not commit its mark, or even answer reads
 			e.Transfer()
 		}
 	case len(faster) == 0:

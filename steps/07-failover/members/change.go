@@ -11,18 +11,19 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// lately is when a node must have been heard to be alive, and how long one may take that is to
-// count to get what was committed: then the next writes wait for no longer.
+// lately has two uses. A follower is alive if it was heard within this time. And a future voter
+// must catch up with the committed entries within this time, so that writes wait no longer than
+// that once it counts.
 const lately = 500 * time.Millisecond
 
-// ErrTooEarly is wrapped by the error of a change that may be tried again in a moment.
+// ErrTooEarly, wrapped in another error, means that a change may be retried in a moment.
 var ErrTooEarly = errors.New("not yet")
 
 // Handle implements node.Module.
 func (m *Members) Handle(any) {}
 
-// Tick implements node.Module. A leader sees to it that those disks count that should, as one by
-// one they get everything, or are gone.
+// Tick implements node.Module. The leader keeps the list of disks that count up to date, one change
+// at a time: it adds a disk that has caught up and drops a disk that is gone.
 func (m *Members) Tick() {
 	if !m.Leads {
 		return
@@ -45,8 +46,8 @@ func (m *Members) Tick() {
 		next := m.now[i]
 		switch {
 		case next.Disk != 0:
-			next.Disk = 0 // it has another one than the one that counts
-		case f.Match >= m.goal && m.Log.At(m.goal).Epoch == m.Epoch && !f.Full: // a moment later it may lack something again: others write (Ongaro's thesis, section 4.2.1)
+			next.Disk = 0 // the disk that counted has been replaced
+		case f.Match >= m.goal && m.Log.At(m.goal).Epoch == m.Epoch && !f.Full: // goal, not the end of the log: clients keep writing (Ongaro's thesis, section 4.2.1)
 			next.Disk = f.Disk
 		default:
 			continue
@@ -60,8 +61,8 @@ func (m *Members) alive(f *replication.Follower, d time.Duration) bool {
 	return f.Contact() > 0 && m.Now-f.Contact() < d
 }
 
-// writeFirst writes down the first members of a history: this node, which counts, and those that
-// will when they have everything.
+// writeFirst writes down the first members of a history: this node, which counts at once, and the
+// others, which will count when they have caught up.
 func (m *Members) writeFirst() {
 	m.write(catchup.Change{Member: snapshot.Member{ID: m.Self, Voter: true, Disk: m.Disk}})
 	for _, id := range m.first {
@@ -71,7 +72,7 @@ func (m *Members) writeFirst() {
 
 func (m *Members) write(c catchup.Change) { m.Log.Append(m.Epoch, c.Record()) }
 
-// Ready returns why no change can be begun now, or nil.
+// Ready returns nil if a change may begin now, and otherwise the reason why not.
 func (m *Members) Ready() error {
 	m.refresh()
 	switch {
@@ -85,9 +86,9 @@ func (m *Members) Ready() error {
 	return nil
 }
 
-// Change changes who is a member: it adds a learner or, if Voter is set, one that counts as soon
-// as it has everything; it turns one into the other; or the member is Gone. Disk is not for the
-// caller to say. It must be called in a turn of the leader.
+// Change adds, alters or removes a member. With Voter set, the member counts as soon as it has
+// caught up; without it, the member is a learner. With Gone set, it is removed. The caller's Disk
+// is ignored. Change must be called in a turn, on the leader.
 func (m *Members) Change(c catchup.Change) error {
 	if err := m.Ready(); err != nil {
 		return err
@@ -95,13 +96,13 @@ func (m *Members) Change(c catchup.Change) error {
 	i, self := slices.IndexFunc(m.now, func(one snapshot.Member) bool { return one.ID == c.ID }), c.ID == m.Self
 	switch {
 	case c.ID == 0:
-		return errors.New("a node has a number")
+		return errors.New("a node needs a number")
 	case c.Gone && i < 0:
-		return nil // a client that asks again may not have heard the answer
+		return nil // perhaps a retry, after the first answer was lost
 	case self && (c.Gone || !c.Voter):
 		return fmt.Errorf("%v leads: let another node lead first", c.ID)
 	case i < 0 && c.Peer == "":
-		return errors.New("a node that is new has an address at which it hears others")
+		return errors.New("a new node needs an address at which the others can reach it")
 	}
 	c.Disk = 0
 	if i >= 0 {
@@ -116,8 +117,8 @@ func (m *Members) Change(c catchup.Change) error {
 			return nil
 		}
 	}
-	// The change itself must be committed by those that are left, and nothing else can be
-	// changed before. A disk that was lost a moment ago may seem to be alive.
+	// The members that remain must commit this change, and until they do, nothing else can be
+	// changed. So be strict about who is alive: a disk lost a moment ago may still seem to be.
 	alive := []Voter{{m.Self, m.Disk}}
 	for _, f := range m.Followers {
 		if m.alive(f, lately/4) {
@@ -131,5 +132,5 @@ func (m *Members) Change(c catchup.Change) error {
 	return nil
 }
 
-// Alone says whether no other node counts.
+// Alone reports whether at most one disk counts.
 func (m *Members) Alone() bool { return len(m.Voters()) <= 1 }

@@ -1,20 +1,19 @@
-// Package members answers: whose disks count, when nodes come and go, and lose what they had?
+// Package members answers: whose disks count, when nodes come, go and lose their data?
 //
-// The members are in the log, one change an entry. So all nodes agree on them as they agree on
-// everything else. But a change counts from the moment in which it is in a log, and not when it
-// is committed: a node that waited for that would count by the old members whether the new ones
-// may count. (Raft, section 6; Ongaro's thesis, chapter 4.)
+// The members are in the log, one change per entry, so the nodes agree on them as they agree on
+// everything else. But a node obeys a change as soon as it is in its log, without waiting for the
+// commit. If it waited, the old members would be deciding whether the new ones count. (Raft,
+// section 6; Ongaro's thesis, chapter 4.)
 //
-// One change is made at a time. Then any majority before it and any majority after it have a
-// node in common, and no two leaders can each find one that the other does not ask. For that,
-// the change before must be committed, and so must an entry of the leader's own epoch: an
-// earlier leader may have begun a change that nobody here knows of. (The second half was
-// forgotten at first, and found in 2015.)
+// Only one change is made at a time. Then any majority before the change and any majority after it
+// have a node in common, so two leaders cannot each find a majority of their own. For that, the
+// previous change must be committed. So must an entry of the leader's own epoch, because an earlier
+// leader may have begun a change that this leader knows nothing about. (This second condition was
+// overlooked at first and discovered in 2015.)
 //
-// What counts is a disk, not a node. A node that comes back with another disk has forgotten
-// what it had acknowledged, and to whom it had promised its vote. The leader sees that, and
-// counts it no longer; when it has everything again, it counts again. A new cluster begins in
-// the same way: with one disk that counts, and others that are added when they have everything.
+// Disks count, not nodes. A node that comes back with a new disk has forgotten its acknowledgements
+// and its votes. The leader notices and stops counting it until it has caught up again. A new
+// cluster begins in the same way: one disk counts, and the others are added as they catch up.
 package members
 
 import (
@@ -27,7 +26,7 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// Voter is a node whose disk counts. If Disk is 0, it is whichever it has.
+// Voter is a node whose disk counts. A Disk of 0 means whichever disk the node has.
 type Voter struct {
 	ID   node.ID
 	Disk uint64
@@ -36,29 +35,29 @@ type Voter struct {
 // Members is the module.
 //
 // Invariants:
-//   - now is what the applied entries say, and the changes in the log behind them, up to seen.
-//   - While a change is not applied, no other one is begun.
-//   - A node that leads counts.
+//   - now is the result of the applied entries and of the changes that follow them, up to seen.
+//   - No change may begin before the previous one has been applied.
+//   - A leader's disk counts.
 type Members struct {
 	*catchup.Catchup
-	first []node.ID // of a new history
+	first []node.ID // the other first members of a new history
 
 	seen    node.Position
-	applied uint64 // when now was found out
+	applied uint64 // the value of Applied when now was worked out
 	early   []entry
 	now     []snapshot.Member
-	goal    uint64        // that must be on a disk which is to count
-	since   time.Duration // when that was committed
+	goal    uint64        // a disk counts once it has the log up to this index
+	since   time.Duration // when goal was set
 }
 
-// entry is a change that is in the log, and not applied yet.
+// entry is a change that is in the log but not yet applied.
 type entry struct {
 	index uint64
 	catchup.Change
 }
 
-// New makes the module. If this node begins a history, these are its first members, this one
-// aside.
+// New makes the module. If this node begins a history, first lists the other members it begins
+// with.
 func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
 	c.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
@@ -67,7 +66,7 @@ func New(c *catchup.Catchup, first []node.ID) *Members {
 	return m
 }
 
-// All returns the members. Nobody may change them.
+// All returns the members. The caller must not modify the slice.
 func (m *Members) All() []snapshot.Member {
 	m.refresh()
 	return m.now
@@ -83,7 +82,7 @@ func (m *Members) refresh() {
 	for _, e := range m.early {
 		now = e.Of(now)
 		if e.Gone && e.ID != m.Self {
-			gone = append(gone, e.ID) // it is sent everything until that is applied, so it usually learns that it is out
+			gone = append(gone, e.ID) // it gets entries until its removal is applied, so it usually learns that it is out
 		}
 	}
 	m.tell(now, gone)
@@ -113,7 +112,7 @@ func (m *Members) readChanges() {
 // tell tells the rest of the node who the members are.
 func (m *Members) tell(now []snapshot.Member, gone []node.ID) {
 	if len(now) == 0 {
-		return // nobody knows yet: it is as the flags say
+		return // the log names no members yet, so the flags apply
 	}
 	ids := gone
 	for _, one := range now {
@@ -128,7 +127,7 @@ func (m *Members) tell(now []snapshot.Member, gone []node.ID) {
 	m.Acks = len(enough(now))/2 + 1
 }
 
-// Voters returns those that count. Before the log says which ones do, there is none.
+// Voters returns the disks that count. There are none until the log names them.
 func (m *Members) Voters() []Voter { return votersOf(m.All()) }
 
 func votersOf(members []snapshot.Member) []Voter {
@@ -141,18 +140,19 @@ func votersOf(members []snapshot.Member) []Voter {
 	return all
 }
 
-// Enough returns those of whose disks more than half must have an entry.
+// Enough returns the disks that decide a commit: more than half of them must have the entry.
 func (m *Members) Enough() []Voter { return enough(m.All()) }
 
-// enough returns the voters. But when a history has just begun that is one disk, and if others
-// are to count from the beginning, one is not enough: what this node began may not be theirs.
+// enough returns the voters, with one exception. A new history has a single voter: the node that
+// began it. One disk would then be a majority, and that node could commit alone, in a history that
+// the others may not share. So the nodes that the flags name are counted from the start.
 func enough(members []snapshot.Member) []Voter {
 	all := votersOf(members)
 	if len(all) != 1 {
 		return all
 	}
 	for _, one := range members {
-		if one.Voter && one.Disk == 0 && one.Peer == "" { // the flags have named it
+		if one.Voter && one.Disk == 0 && one.Peer == "" { // named by the flags
 			all = append(all, Voter{ID: one.ID})
 		}
 	}
@@ -163,10 +163,10 @@ func has(voters []Voter, id node.ID, disk uint64) bool {
 	return slices.ContainsFunc(voters, func(v Voter) bool { return v.ID == id && (v.Disk == 0 || v.Disk == disk) })
 }
 
-// Counts says whether the disk of a node counts.
+// Counts reports whether the given disk of node id counts.
 func (m *Members) Counts(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
 
-// Majority says whether some disks are more than half of those that count.
+// Majority reports whether some includes more than half of the disks that count.
 func (m *Members) Majority(some []Voter) bool { return majority(m.Voters(), some) }
 
 func majority(voters, some []Voter) bool {

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// three returns the members of a cluster of three nodes, as the first one knows them.
+// three returns the members of a cluster of three nodes, as n1 knows them.
 func three(t *testing.T) *members.Members {
 	var first *members.Members
 	w := script.New(3, script.Recipe{Open: func(m *script.Member, begins bool) (*script.Node, error) {
@@ -45,9 +45,9 @@ func TestAMajorityIsOfTheDisksThatCount(t *testing.T) {
 		{"one of three", all[:1], false},
 		{"two of three", all[:2], true},
 		{"all", all, true},
-		{"one, and one that has lost its disk", []members.Voter{all[0], wiped}, false},
-		{"one, and one that does not count", []members.Voter{all[0], stranger}, false},
-		{"two, and one that does not count", []members.Voter{all[0], all[2], stranger}, true},
+		{"a voter and a node that has lost its disk", []members.Voter{all[0], wiped}, false},
+		{"a voter and a stranger", []members.Voter{all[0], stranger}, false},
+		{"two voters and a stranger", []members.Voter{all[0], all[2], stranger}, true},
 	} {
 		require.Equal(t, test.want, m.Majority(test.yes), test.what)
 	}

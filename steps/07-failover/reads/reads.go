@@ -1,9 +1,9 @@
 // Package reads answers: can a node that does not lead show everything that was acknowledged?
 //
-// It asks the leader how far that is, and waits until it has come there itself. The leader
-// answers as it answers a client that reads: when it knows that no other node leads. For that it
-// need not write anything: it is enough that a majority has followed it since the read had come.
-// (Raft, section 8; “ReadIndex” in Ongaro's thesis, section 6.4.)
+// The node asks the leader how far the acknowledged entries go, then waits until it has got that
+// far itself. The leader treats the question like a client's read: it answers once it knows that no
+// other node leads. It need not write anything for that. It is enough that a majority has followed
+// it since the question arrived. (Raft, section 8; “ReadIndex” in Ongaro's thesis, section 6.4.)
 package reads
 
 import (
@@ -15,32 +15,32 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Linearizable is a level of reading beside those of step 05: any node answers, and shows every
-// write that was acknowledged before.
+// Linearizable is the read level that this step adds. Any node may answer, and the answer reflects
+// every write acknowledged before the read arrived.
 const Linearizable replication.Level = "linearizable"
 
-// ReadIndex asks the leader how far it is.
-type ReadIndex struct{ Sent time.Duration } // by the clock of the node that asks
+// ReadIndex asks the leader how far it has got.
+type ReadIndex struct{ Sent time.Duration } // Sent is read from the sender's clock
 
-// At is the answer.
+// At answers a ReadIndex.
 type At struct {
-	Sent time.Duration // of the question
+	Sent time.Duration // copied from the question
 	At   node.Position
 }
 
-// Kinds has the types of these messages.
+// Kinds lists the types of these messages.
 var Kinds = []reflect.Type{reflect.TypeFor[ReadIndex](), reflect.TypeFor[At]()}
 
 // Reads is the module.
 type Reads struct {
 	*replication.Replication
-	waiting []replication.Read // in the order in which they came
-	asked   time.Duration      // when the leader was last asked; 0: it has answered
+	waiting []replication.Read // oldest first
+	asked   time.Duration      // when the leader was last asked; 0 once it has answered
 }
 
 const (
-	again    = 100 * time.Millisecond // an answer is overdue
-	patience = time.Second            // of a leader that does not know yet that it leads
+	again    = 100 * time.Millisecond // how long to wait for an answer before retrying
+	patience = time.Second            // how long a leader may take to make sure that it leads
 )
 
 // New makes the module.
@@ -78,7 +78,7 @@ func (r *Reads) Tick() {
 	}
 }
 
-// pass lets the first of those that wait be answered as reads of another level.
+// pass takes reads from the front of the queue while ready holds, and passes them on at level.
 func (r *Reads) pass(ready func(replication.Read) bool, level replication.Level, seen node.Position) {
 	for len(r.waiting) > 0 && ready(r.waiting[0]) {
 		q := r.waiting[0]

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// The scripts in testdata are conversations between nodes, as those of package election are.
+// The scripts in testdata are conversations between nodes, as in package election.
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
 		return script.New(d.Number("nodes"), script.Recipe{Open: open, Hide: isPace})

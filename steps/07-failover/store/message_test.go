@@ -17,8 +17,8 @@ import (
 	"zeyrho/steps/07-failover/reads"
 )
 
-// A struct in another one hides fields of the same name when package transport sends them, and
-// nobody would be told.
+// When package transport sends a struct that embeds another, fields of the same name hide each
+// other, and no error says so.
 func TestMessagesAreTheSameWhenTheyArrive(t *testing.T) {
 	r := rand.New(rand.NewSource(7))
 	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds) {

@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Failover is who says which node leads.
+// Failover says who chooses the leader.
 type Failover string
 
 // The two designs.
@@ -21,40 +21,40 @@ const (
 	ByControlPlane Failover = "controlplane"
 )
 
-// Config says how a node is kept, and what its part is. A zero means the default.
+// Config says how a node stores its data and what part it plays. A zero field means the default.
 type Config struct {
 	Self        node.ID
-	Step        node.Step         // 7, or a later one that builds on this
-	SegmentSize int64             // bytes in a file of the journal; 4 MiB
-	New         *machine.Settings // of a history that this node is to begin; nil: it begins none
-	Peers       []node.ID         // the other nodes that a history begins with
+	Step        node.Step         // default 7; a later step that builds on this package passes its own
+	SegmentSize int64             // the size of a journal file, in bytes; default 4 MiB
+	New         *machine.Settings // if not nil, this node begins a history with these settings
+	Peers       []node.ID         // the other first members of a new history
 	Catchup     catchup.Config
-	Failover    Failover            // ByElection
-	Timeout     time.Duration       // how long a leader may be silent; 500 ms
-	Lease       time.Duration       // for which an elected leader answers reads without asking whether it leads still
-	Plane       controlplane.Config // for ByControlPlane
+	Failover    Failover            // default ByElection
+	Timeout     time.Duration       // how long a leader may be silent; default 500 ms
+	Lease       time.Duration       // how long an elected leader answers reads without checking that it still leads
+	Plane       controlplane.Config // used only with ByControlPlane
 }
 
-// Node is a node of this step, and its modules.
+// Node is a node of this step with its modules.
 type Node struct {
 	node.Node
 	Catchup    *catchup.Catchup
 	Members    *members.Members
 	Election   *election.Election  // nil if the control plane decides
-	Agent      *controlplane.Agent // nil if the nodes do
-	Succession Succession          // the one of the two that is there
+	Agent      *controlplane.Agent // nil if the nodes decide
+	Succession Succession          // whichever of the two is not nil
 }
 
-// Succession is the module that sees to it that a node leads. All of it must be called in a turn,
-// and does not wait for what comes of it.
+// Succession is the module that makes sure there is a leader. Its methods must be called in a turn,
+// and do not wait for the outcome.
 type Succession interface {
 	node.Module
-	Promote() error               // lets this node lead, if it can
-	Transfer(to ...node.ID) error // lets another node lead instead
-	Retire(done func())           // transfers, if need be, and calls done when this node may be stopped
+	Promote() error               // makes this node the leader, if possible
+	Transfer(to ...node.ID) error // hands over to another node
+	Retire(done func())           // hands over if need be, and calls done once this node may be stopped
 }
 
-// OpenPlane opens the control plane whose disk is d. All that it must not forget is the epoch.
+// OpenPlane opens the control plane whose disk is d. The epoch is all it has to remember.
 func OpenPlane(c controlplane.Config, env node.Env, d disk.Disk) (*node.Node, error) {
 	replica, err := node.Open(env, c.ID, d, node.Config{Step: 7, From: 7})
 	if err != nil {

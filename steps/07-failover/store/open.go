@@ -1,5 +1,5 @@
-// Package store is the recipe of step 07: the nodes of step 06, which agree on who they are, and
-// either on which of them leads, or on a control plane that says so.
+// Package store is the recipe of step 07. It takes the nodes of step 06 and makes them agree on who
+// the members are. They either elect their leader or let a control plane name it.
 package store
 
 import (
@@ -23,7 +23,7 @@ import (
 func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond)
 	if c.Lease < 0 || c.Lease >= c.Timeout || c.Lease > 0 && c.Failover == ByControlPlane {
-		return nil, fmt.Errorf("a lease of %v for reads: the nodes must elect their leader, and another one may be elected after %v: it must be shorter, by more than the clocks may differ", c.Lease, c.Timeout)
+		return nil, fmt.Errorf("cannot use a read lease of %v: a lease needs elections, and must be shorter than the election timeout of %v by more than the clocks may drift apart", c.Lease, c.Timeout)
 	}
 	stored := catchup.NewStored(d, c.Catchup)
 	replica, err := node.Open(env, c.Self, d, node.Config{
@@ -34,7 +34,7 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	replica.Leads = false // others may have gone on without it
+	replica.Leads = false // the others may have moved on without it
 	n := &Node{Node: node.Node{Replica: replica, Out: new(node.Outbox)}}
 	r, err := replication.New(replica, n.Out, replication.Config{Peers: c.Peers, New: c.New})
 	if err != nil {

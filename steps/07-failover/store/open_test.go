@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// stored returns a disk with what was written by the program as it was at commit deb6f12.
+// stored returns a disk with files written by the program at commit deb6f12.
 func stored(t *testing.T, what string) disk.Disk {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/deb6f12-"+what)))
@@ -39,7 +39,7 @@ func TestWhatAnEarlierVersionHasStoredOpensWhole(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []any{"2.n2", false, c.name, "72@2.n2"}, []any{n.Epoch.String(), n.Leads, n.Log.ClusterID, n.Log.Last().String()})
 		require.Len(t, n.Members.Voters(), 3)
-		require.True(t, n.Members.Counts(c.self, n.Disk), "its disk is the one that counts")
+		require.True(t, n.Members.Counts(c.self, n.Disk), "its disk must still count")
 
 		n.Commit(72) // as its leader will say
 		n.Handle(nil)
