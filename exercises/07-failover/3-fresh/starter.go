@@ -9,7 +9,7 @@ import (
 
 // Handle implements node.Module.
 //
-// EXERCISE 7.3: this one shows what it has, and leaves the leader alone.
+// EXERCISE 7.3: this version shows what it has and leaves the leader alone.
 func (r *Reads) Handle(input any) {
 	if in, ok := input.(replication.Read); ok && in.Level == Linearizable {
 		r.waiting = append(r.waiting, in)

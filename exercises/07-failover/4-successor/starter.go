@@ -2,7 +2,7 @@
 
 package controlplane
 
-// elects reports whether a server would win an election in which those vote for whom may is true.
+// elects reports whether s would win an election. Only servers for which may returns true can vote.
 //
-// EXERCISE 7.4: this one takes anybody who answers.
+// EXERCISE 7.4: this version picks anybody who answers.
 func (p *Plane) elects(s *server, may func(*server) bool) bool { return may(s) }

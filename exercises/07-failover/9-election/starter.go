@@ -2,7 +2,7 @@
 
 // Package election answers: who leads next, when nobody is there to say so?
 //
-// Nobody does, so far: these nodes never stand for election, and never vote.
+// So far, nobody: these nodes neither stand for election nor vote.
 package election
 
 import (
@@ -20,8 +20,8 @@ type Election struct {
 	timeout time.Duration // how long a leader may be silent
 
 	// transfer.go uses these, too.
-	heard    time.Duration // when there was last known to be a leader
-	retired  bool          // this node will be stopped, and must not stand for election any longer
+	heard    time.Duration // when this node last knew of a leader
+	retired  bool          // this node is about to be stopped and must no longer stand for election
 	transfer transfer
 	pace     pace
 }
@@ -31,14 +31,14 @@ func New(m *members.Members, timeout time.Duration) *Election {
 	return &Election{Members: m, timeout: timeout}
 }
 
-// wait puts off this node's next candidacy: by the timeout, and by a random part of another timeout,
-// e.Env.Rand()%uint64(e.timeout). So the nodes do not all stand at once. transfer.go calls it when
-// this node has stepped down.
+// wait puts off this node's next candidacy by the timeout plus a random part of another timeout,
+// e.Env.Rand()%uint64(e.timeout), so that the nodes do not all stand at once. transfer.go calls it
+// when this node has stepped down.
 func (e *Election) wait() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
-	e.watchDisk() // in transfer.go, as is handOver: one belongs at the beginning, the other at the end
+	e.watchDisk() // keep this call first and handOver last; both are in transfer.go
 	e.handOver()
 }
 
@@ -48,14 +48,14 @@ func (e *Election) Handle(input any) {
 	switch in := m.Body.(type) {
 	case VoteRequest: // another node asks for a vote
 	case Vote: // another node answers
-	case Wish: // another node wants to lead instead of this one
-	case TimeoutNow: // the leader has stepped down, and wants this node to stand at once
+	case Wish: // another node wants to take over from this leader
+	case TimeoutNow: // the leader has stepped down and wants this node to stand at once
 	case Pace:
 		e.pace.of(m.From, in)
 	}
 }
 
-// Next returns the epoch for which this node will stand, and when, unless it hears a leader first.
+// Next returns the epoch for which this node will stand, and when, unless a leader speaks up first.
 func (e *Election) Next() (node.Epoch, time.Duration) { return e.Epoch.Next(e.Self), 0 }
 
 // Standing returns the epoch that this node would lead if it were elected now, or 0.
@@ -68,7 +68,7 @@ func (e *Election) Promote() error {
 	case e.Leads:
 		return fmt.Errorf("%v leads already, in epoch %v", e.Self, e.Epoch)
 	case !e.Counts(e.Self, e.Disk):
-		return fmt.Errorf("%v does not count, and so it cannot lead", e.Self)
+		return fmt.Errorf("%v does not count, so it cannot lead", e.Self)
 	}
 	return errors.New("nobody has written that yet")
 }

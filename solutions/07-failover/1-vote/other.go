@@ -11,18 +11,18 @@ func (e *Election) vote(a VoteRequest) Vote {
 	return v
 }
 
-// wouldVote changes nothing.
+// wouldVote reports whether the candidate deserves the vote. It changes nothing.
 func (e *Election) wouldVote(a VoteRequest) bool {
 	if a.ClusterID != e.Log.ClusterID {
-		return false // it is not from here
+		return false // the candidate belongs to another history
 	}
 	if a.Epoch <= e.Epoch {
-		return false // that, or a later one, has been promised
+		return false // this node has already promised that epoch or a later one
 	}
 	if a.Last.Before(e.Log.Last()) {
-		return false // it may lack what was acknowledged
+		return false // the candidate may lack an acknowledged entry
 	}
-	if a.Transfer == 0 || a.Transfer < e.Epoch { // no node that leads wants it so
+	if a.Transfer == 0 || a.Transfer < e.Epoch { // the present leader is not handing over
 		return !e.hasLeader()
 	}
 	return true

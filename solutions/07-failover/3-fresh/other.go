@@ -24,7 +24,7 @@ func (r *Reads) Handle(input any) {
 	}
 }
 
-// answer tells another node how far this one is, when it is sure that it leads.
+// answer tells another node how far this node has got, once this node is sure that it leads.
 func (r *Reads) answer(to node.ID, q ReadIndex) {
 	r.Replication.Handle(replication.Read{
 		Level: replication.Leader, Until: r.Env.Now() + patience,

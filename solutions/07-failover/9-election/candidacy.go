@@ -2,9 +2,9 @@
 
 // Package election answers: who leads next, when nobody is there to say so?
 //
-// In this answer, a candidacy is a value. It holds what is true only while a node stands for election,
-// and is dropped when that is over. And a node does not set an alarm: it remembers since when it has
-// been waiting, and how patient it is.
+// In this solution, a candidacy is a value. It holds the state that matters only while a node
+// stands for election, and it is dropped afterwards. And a node sets no alarm: it remembers when it
+// began to wait, and how patient it is.
 package election
 
 import (
@@ -20,7 +20,7 @@ import (
 type Election struct {
 	*members.Members
 	timeout  time.Duration
-	heard    time.Duration // when there was last known to be a leader, apart from what Heard says
+	heard    time.Duration // when this node last knew of a leader, apart from Heard
 	retired  bool
 	transfer transfer
 	pace     pace
@@ -28,11 +28,11 @@ type Election struct {
 	started  time.Duration
 	since    time.Duration // when this node began to wait for a leader
 	patience time.Duration // how long it will wait
-	latest   node.Epoch    // the latest epoch of which any voter has told
-	run      *candidacy    // nil if this node does not stand
+	latest   node.Epoch    // the latest epoch reported by any voter
+	run      *candidacy    // nil if this node is not standing
 }
 
-// candidacy is a question and those who have said yes to it.
+// candidacy is a question and the voters that have said yes to it.
 type candidacy struct {
 	question VoteRequest
 	yes      map[node.ID]members.Voter
@@ -59,7 +59,7 @@ func (e *Election) Next() (node.Epoch, time.Duration) {
 	return max(e.Epoch, e.latest).Next(e.Self), at
 }
 
-// torn reports whether this node may have lost the end of its log, and others may still do without it.
+// torn reports whether this node may have lost the end of its log and should still leave it to others.
 func (e *Election) torn() bool {
 	return e.Torn && e.Now < e.started+8*e.timeout && !e.Alone()
 }
@@ -80,7 +80,7 @@ func (e *Election) Tick() {
 	e.handOver()
 }
 
-// doubt makes a leader step down that a majority no longer follows.
+// doubt makes a leader step down if a majority no longer follows it.
 func (e *Election) doubt() {
 	if followed := max(e.heard, e.FollowedAt()); e.Alone() || e.Now-followed <= e.timeout {
 		return
@@ -156,7 +156,7 @@ func (e *Election) Handle(input any) {
 	}
 }
 
-// stillWants reports whether a yes to q is still of use.
+// stillWants reports whether a yes to q is still useful.
 func (e *Election) stillWants(q VoteRequest) bool {
 	if q.PreVote {
 		return !e.content()
@@ -164,17 +164,17 @@ func (e *Election) stillWants(q VoteRequest) bool {
 	return q.Epoch == e.Epoch
 }
 
-// objection returns the reason why the sender of q does not get this node's vote.
+// objection returns the reason to refuse q, or nil if there is none.
 func (e *Election) objection(q VoteRequest) error {
 	switch {
 	case q.ClusterID != e.Log.ClusterID:
 		return errors.New("it has another history")
 	case q.Epoch <= e.Epoch:
-		return errors.New("that epoch, or a later one, is promised")
+		return errors.New("that epoch, or a later one, is already promised")
 	case q.Last.Before(e.Log.Last()):
 		return errors.New("it may lack an acknowledged entry")
 	case q.Transfer != 0 && q.Transfer >= e.Epoch:
-		return nil // the leader wants it so
+		return nil // the leader is handing over
 	case e.content():
 		return errors.New("there is no need for an election")
 	}
@@ -195,7 +195,7 @@ func (e *Election) Promote() error {
 	case e.Leads:
 		return fmt.Errorf("%v leads already, in epoch %v", e.Self, e.Epoch)
 	case !e.Counts(e.Self, e.Disk):
-		return fmt.Errorf("%v does not count, and so it cannot lead", e.Self)
+		return fmt.Errorf("%v does not count, so it cannot lead", e.Self)
 	case !e.content():
 		e.begin(VoteRequest{PreVote: true})
 		return nil
