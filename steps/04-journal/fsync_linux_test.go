@@ -16,10 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The tests of this file watch the system calls of the program itself. Between
-// the flag -sync and fsync(2) there is a recipe, a flag and a file of the
-// operating system, and whether they fit together is what no simulated disk can
-// see. They need strace, and are skipped where there is none.
+// The tests in this file watch the system calls of the program itself. Between -sync and
+// fsync(2) lie a flag, a recipe and a real file, and no simulated disk can see whether they
+// fit together. The tests need strace and are skipped without it.
 
 func strace(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
@@ -41,8 +40,7 @@ func build(t *testing.T) string {
 
 var listening = regexp.MustCompile(`(http://\S+) \(pid (\d+)\)`)
 
-// start starts the program, perhaps under strace, and returns its address and
-// its process id.
+// start starts the program, perhaps under strace, and returns its address and process id.
 func start(t *testing.T, c *exec.Cmd) (url string, pid string) {
 	t.Helper()
 	pipe, err := c.StdoutPipe()
@@ -57,8 +55,8 @@ func start(t *testing.T, c *exec.Cmd) (url string, pid string) {
 	return m[1], m[2]
 }
 
-// traced starts the program under strace and returns its address, and its calls
-// so far, each with the name of the file.
+// traced starts the program under strace. It returns the address and a function that lists
+// the system calls so far, each with its file name.
 func traced(t *testing.T, bin string, flags ...string) (url string, calls func() string) {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "calls")
@@ -102,9 +100,9 @@ func TestTheProgramSyncsTheNamesOfItsFiles(t *testing.T) {
 	for range 5 {
 		put(t, url, strings.Repeat("v", 3000))
 	}
-	// Of the lines of other calls, and those that say that a call has ended, some may be between.
+	// Lines about other calls, or about the end of a call, may come in between.
 	call := regexp.MustCompile(`(?m)^\d+ +(rename|fsync\(\d+<` + regexp.QuoteMeta(dir) + `>)`)
-	require.Eventually(t, func() bool { // the last renaming may have happened just now
+	require.Eventually(t, func() bool { // the last rename may have only just happened
 		var order strings.Builder
 		for _, m := range call.FindAllStringSubmatch(calls(), -1) {
 			order.WriteByte(m[1][0])

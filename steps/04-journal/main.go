@@ -1,5 +1,5 @@
-// Command 04-journal serves a store that keeps its word after a power failure,
-// and opens a shell on it.
+// Command 04-journal serves a store that keeps its word after a power failure. It also
+// opens a shell on that store.
 package main
 
 import (
@@ -24,14 +24,14 @@ import (
 const usage = `usage: go run ./steps/04-journal [flags]
        go run ./steps/04-journal dump [-dir DIR]
 
-A key-value store behind HTTP that writes everything down before it says that
-it is done. Without flags: a server and a shell that talks to it. In two
-terminals:
+A key-value store behind HTTP that writes every command down before it says
+"done". Without flags, it starts a server and a shell that talks to it. To run
+them in two terminals:
 
   go run ./steps/04-journal -serve -dir /tmp/mine
   go run ./steps/04-journal -connect http://127.0.0.1:7004
 
-dump prints the journal in a directory, frame by frame, and changes nothing.
+dump prints the journal in a directory, frame by frame. It changes nothing.
 
 flags:
 `
@@ -46,7 +46,7 @@ func main() {
 	p := program.Program{
 		Name: "04-journal", Usage: usage, Listen: "127.0.0.1:7004", InFlight: 256,
 		Flags: func(f *flag.FlagSet) {
-			f.StringVar(&dir, "dir", usual, "keep the data in the directory `DIR`, which is made if it does not exist")
+			f.StringVar(&dir, "dir", usual, "keep the data in the directory `DIR`, creating it if necessary")
 			addFlags(f, &config)
 		},
 		Open: func(log *slog.Logger) (program.Opened, error) {
@@ -60,16 +60,16 @@ func main() {
 }
 
 func addFlags(f *flag.FlagSet, c *store.Config) {
-	f.Var((*syncPolicy)(&c.SyncEvery), "sync", "`WHEN` the disk is asked to make writes safe:\n"+
+	f.Var((*syncPolicy)(&c.SyncEvery), "sync", "`WHEN` to sync writes to the disk:\n"+
 		"batch: before they are acknowledged; no acknowledged write is ever lost\n"+
-		"100ms, or another time: that long after they are; a loss of power may take the last 100ms of them\n"+
-		"never: when the operating system likes to; a loss of power may take the last half minute, or more\n"+
-		"(kill -9 takes no write, whatever WHEN is)")
+		"100ms, or any other time: that long afterwards; a power failure may lose the last 100ms of writes\n"+
+		"never: leave it to the operating system; a power failure may lose the last half minute or more\n"+
+		"(kill -9 loses no writes, whatever WHEN is)")
 	program.Positive(f, &c.Batch, "batch", 1000, "let at most `N` writes share a sync; 1 shows what sharing is good for")
-	program.Positive(f, &c.Queue.Bytes, "queue-bytes", 8<<20, "refuse writes when `N` bytes of them wait for the disk")
-	program.Positive(f, &c.Queue.Wait, "queue-wait", time.Second, "refuse writes that have waited for the disk for this `TIME`")
-	program.Positive(f, &c.Sessions, "sessions", 0, "remember `N` sessions; this cannot be changed once the store is made (default 10000)")
-	program.Positive(f, &c.SegmentSize, "segment", 64<<20, "begin a new file of the journal after this many `BYTES`")
+	program.Positive(f, &c.Queue.Bytes, "queue-bytes", 8<<20, "refuse new writes when `N` bytes are already waiting for the disk")
+	program.Positive(f, &c.Queue.Wait, "queue-wait", time.Second, "refuse writes that have waited longer than `TIME` for the disk")
+	program.Positive(f, &c.Sessions, "sessions", 0, "remember `N` sessions; this cannot be changed once the store exists (default 10000)")
+	program.Positive(f, &c.SegmentSize, "segment", 64<<20, "start a new journal file after this many `BYTES`")
 }
 
 // syncPolicy is the flag -sync: see durable.StoreConfig.SyncEvery.
@@ -103,7 +103,7 @@ func (p *syncPolicy) Set(text string) error {
 	return nil
 }
 
-// open opens the store, and says what was found.
+// open opens the store and logs what it found in the journal.
 func open(dir, note string, config store.Config, log *slog.Logger) (program.Opened, error) {
 	d, err := disk.OpenDir(dir)
 	if err != nil {
@@ -114,7 +114,7 @@ func open(dir, note string, config store.Config, log *slog.Logger) (program.Open
 		return program.Opened{}, fmt.Errorf("-dir %s: %w", dir, err)
 	}
 	log.Info("opened", "dir", d, "found", s.Found())
-	if t := s.Found().Torn; t != nil && !shell.Interactive() { // there, the greeting says so
+	if t := s.Found().Torn; t != nil && !shell.Interactive() { // in a terminal, the greeting says so
 		log.Warn("the end of the journal was cut off", "file", t.File, "offset", t.At, "bytes", t.Bytes, "why", t.Why)
 	}
 	note = strings.TrimSpace(d.Warning() + "\n" + note)
@@ -144,13 +144,13 @@ func status(s *durable.Store) map[string]any {
 func show(args []string) int {
 	f := flag.NewFlagSet("04-journal dump", flag.ExitOnError)
 	usual, _ := defaultDir()
-	dir := f.String("dir", usual, "the `DIR` that the journal is in")
+	dir := f.String("dir", usual, "the directory `DIR` that holds the journal")
 	_ = f.Parse(args) // exits on an error
 	if f.NArg() > 0 {
 		fmt.Fprintf(os.Stderr, "04-journal dump: unexpected argument %q: there are only flags (see -h)\n", f.Arg(0))
 		return 2
 	}
-	_, err := os.Stat(*dir) // OpenDir would make it
+	_, err := os.Stat(*dir) // OpenDir would create it
 	var d *disk.Dir
 	if err == nil {
 		d, err = disk.OpenDir(*dir)

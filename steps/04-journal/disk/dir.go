@@ -13,11 +13,11 @@ import (
 	"syscall"
 )
 
-// Dir is a directory of the operating system. It is a Disk.
+// Dir is a real directory. It implements Disk.
 type Dir struct{ path string }
 
-// OpenDir opens the directory at path. It makes those that are missing, and
-// returns when their names are on the disk.
+// OpenDir opens the directory at path. It creates any missing directories and returns once
+// their names are on the disk.
 func OpenDir(path string) (*Dir, error) {
 	if path == "" {
 		return nil, errors.New("a directory must have a name")
@@ -32,11 +32,12 @@ func OpenDir(path string) (*Dir, error) {
 	return &Dir{path}, nil
 }
 
-// makeDir makes a directory if need be, and syncs the one above it, because a
-// directory is a name in another one. If the directory exists, it does that all
-// the same, if it may: the process that made it may have been killed before it
-// could. If a volume is mounted there, its name is not in the directory above, and
-// that need not work.
+// makeDir creates a directory if necessary. It then syncs the parent, because that is where
+// a directory's name is kept.
+//
+// It syncs the parent even if the directory already exists: the process that created it may
+// have been killed before it could. In that case two failures are harmless. We may lack the
+// permission; or a volume is mounted at path, and a volume needs nothing from the parent.
 func makeDir(path string) error {
 	above := filepath.Dir(path)
 	info, err := os.Stat(path)
@@ -52,7 +53,7 @@ func makeDir(path string) error {
 	case err != nil:
 		return err
 	case !info.IsDir():
-		return fmt.Errorf("%s is a file, and a directory is needed", path)
+		return fmt.Errorf("%s is a file, not a directory", path)
 	}
 	if err := syncDir(above); !errors.Is(err, os.ErrPermission) && !mounted(path, above) {
 		return err
@@ -60,18 +61,19 @@ func makeDir(path string) error {
 	return nil
 }
 
-// mounted reports whether path is on another file system than the directory above it.
+// mounted reports whether path is on a different file system from its parent, above.
 func mounted(path, above string) bool {
 	var a, b syscall.Stat_t
 	return syscall.Stat(path, &a) == nil && syscall.Stat(above, &b) == nil && a.Dev != b.Dev
 }
 
-// Warning returns what people should know before they keep data in the directory, or "".
+// Warning returns a warning for anyone about to keep data in the directory, or "" if all is
+// well.
 func (d *Dir) Warning() string {
 	if !inMemory(d.path) {
 		return ""
 	}
-	return "This directory is in memory, not on a disk: a loss of power takes everything. Choose another one with -dir."
+	return "This directory is in memory, not on a disk: a power failure loses everything. Choose a different directory with -dir."
 }
 
 func (d *Dir) at(name string) string { return filepath.Join(d.path, name) }
@@ -122,9 +124,11 @@ func syncDir(path string) error {
 
 const lockName = "lock"
 
-// Lock implements Disk, with flock(2). The kernel drops such a lock when its holder
-// dies. It takes two: one on the directory itself, which also keeps systemd from emptying
-// it (see tmpfiles.d(5)), and one on a file, the only one that earlier editions know.
+// Lock implements Disk with flock(2). The kernel drops such a lock when its holder dies.
+//
+// Lock takes two locks. The first is on the directory itself, which also keeps systemd from
+// emptying it (see tmpfiles.d(5)). The second is on a file, because earlier editions of
+// this program check only that lock.
 func (d *Dir) Lock() (io.Closer, error) {
 	dir, err := lock(d.path, os.O_RDONLY)
 	if err != nil {
@@ -172,9 +176,9 @@ func flock(f *os.File) error {
 	}
 }
 
-// file is a file of the operating system. With O_APPEND every write goes to its
-// end. Sync is fsync(2); on macOS Go uses F_FULLFSYNC, because fsync there reaches
-// only the memory of the drive.
+// file is a real file, opened with O_APPEND so that every write goes to its end. Sync is
+// fsync(2). On macOS, Go uses F_FULLFSYNC, because fsync there only reaches the drive's
+// cache.
 type file struct{ *os.File }
 
 func open(path string, flags int) (File, error) {
@@ -185,8 +189,8 @@ func open(path string, flags int) (File, error) {
 	return file{f}, nil
 }
 
-// Sync implements File. It also fails if somebody has removed the file: then nobody will
-// ever find what is written to it.
+// Sync implements File. It also fails if the file has been removed, because nobody would
+// ever find the data again.
 func (f file) Sync() error {
 	if err := f.File.Sync(); err != nil {
 		return err
@@ -207,7 +211,7 @@ func (f file) Append(b []byte) error {
 	return err
 }
 
-// Rewrite implements Rewriter. It needs another descriptor: with O_APPEND, Linux writes at
+// Rewrite implements Rewriter. It needs a second descriptor: with O_APPEND, Linux writes at
 // the end, whatever the offset.
 func (f file) Rewrite(from int64) error {
 	b, err := io.ReadAll(io.NewSectionReader(f, from, math.MaxInt64-from))
@@ -223,5 +227,5 @@ func (f file) Rewrite(from int64) error {
 	return errors.Join(err, again.Close())
 }
 
-// Size implements File. Nobody else uses the position in the file.
+// Size implements File. Seeking is harmless, because nothing else uses the file's position.
 func (f file) Size() (int64, error) { return f.Seek(0, io.SeekEnd) }

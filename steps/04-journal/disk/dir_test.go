@@ -73,7 +73,7 @@ func TestAFileInThePlaceOfADirectoryIsAClearError(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(path, nil, 0o644))
 	_, err := disk.OpenDir(path)
-	require.ErrorContains(t, err, path+" is a file, and a directory is needed")
+	require.ErrorContains(t, err, path+" is a file, not a directory")
 	_, err = disk.OpenDir(filepath.Join(path, "below", "it"))
 	require.ErrorContains(t, err, path)
 	require.ErrorContains(t, err, "not a directory")
@@ -206,7 +206,7 @@ func TestAFileThatSomebodyHasRemovedCannotBeSynced(t *testing.T) {
 	require.ErrorIs(t, f.Sync(), disk.ErrRemoved)
 }
 
-// That is what keeps systemd from emptying it.
+// This lock is what keeps systemd from emptying the directory.
 func TestTheDirectoryItselfIsLocked(t *testing.T) {
 	d := openDir(t)
 	lock, err := d.Lock()
@@ -288,7 +288,8 @@ func TestRewriteChangesNothing(t *testing.T) {
 	require.Equal(t, "0123456789a", read(t, d, "x"), "the next bytes come at the end")
 }
 
-// Some directories cannot be synced, such as those of sysfs, and in a container perhaps the root.
+// Some directories cannot be synced: those in sysfs, for example, and perhaps a container's
+// root.
 func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 	const volume = "/sys/fs/cgroup"
 	above, err := os.Open(filepath.Dir(volume))

@@ -1,15 +1,15 @@
 // Package disk answers: what can a store rely on when it writes files?
 //
-// Less than one would think. What is written is first in the memory of the
-// operating system, where every process sees it, and where it outlives the
-// process that wrote it. It is on the disk only when Sync has returned. Until
-// then, a loss of power may leave any part of it: all, nothing, the end without
-// the beginning, the length of a file without its bytes. The same holds for names:
-// a new file is a change of its directory, which has a sync of its own.
+// Less than you would think. A write first goes to the memory of the operating system.
+// There every process can see it, and it outlives the process that wrote it. But it is not
+// known to be on the disk until Sync has returned. Until then, a power failure may leave
+// any part of it: all, nothing, the end without the beginning, a file's length without its
+// bytes. The same goes for names. Creating a file changes its directory, which needs a sync
+// of its own.
 //
-// Disk and File are the few operations that a store needs, each with what it
-// promises. OpenDir returns a real disk. A test can use one that forgets, tears
-// and fails wherever the promise allows it.
+// Disk and File have the few operations that a store needs, each with its promise. OpenDir
+// returns a real disk. A test can use a disk that forgets, tears and fails wherever the
+// promises allow.
 package disk
 
 import (
@@ -18,70 +18,68 @@ import (
 )
 
 // Disk is one directory and the files in it. Names are plain, without a slash.
-// Any number of goroutines may use a Disk; each File is for one.
+// Any number of goroutines may use a Disk, but only one at a time may use each File.
 type Disk interface {
-	// Create makes a new, empty file. Its name is not safe before SyncDir: a
-	// loss of power may take the file away, synced bytes and all. A file that
-	// exists is an error that wraps fs.ErrExist.
+	// Create creates an empty file. Its name is not safe until SyncDir: a power failure may
+	// take the file away, synced bytes and all. If the file already exists, the error wraps
+	// fs.ErrExist.
 	Create(name string) (File, error)
-	// Open opens a file to read it and to append to it. One that does not
-	// exist is an error that wraps fs.ErrNotExist.
+	// Open opens a file for reading and appending. If the file does not exist, the error
+	// wraps fs.ErrNotExist.
 	Open(name string) (File, error)
-	// Rename gives a file another name, and takes that name from the file that
-	// had it, in one step: after a loss of power the new name stands for one file
-	// or the other, never for a mixture. Until SyncDir, it may be either. To write to the file
-	// under its new name, open it again.
+	// Rename renames a file and replaces any file that already has the new name, in one
+	// step. After a power failure, the new name refers to one file or the other, never to a
+	// mixture. Until SyncDir, it may be either. To write to the file under its new name,
+	// open it again.
 	Rename(from, to string) error
 	// Remove removes a file. Until SyncDir, it may come back.
 	Remove(name string) error
 	// List returns the names of the files, sorted.
 	List() ([]string, error)
-	// SyncDir makes all names survive a loss of power as they are now: those of
-	// files that were created, renamed or removed. It does nothing for their bytes.
+	// SyncDir makes the names safe: every Create, Rename and Remove so far will survive a
+	// power failure. It does nothing for the bytes in the files.
 	SyncDir() error
-	// Lock makes sure that no other process uses the directory until the lock
-	// is closed or this process ends, however it ends. If one does, the error
-	// wraps ErrLocked.
+	// Lock keeps other processes out of the directory until the lock is closed or this
+	// process ends, however it ends. If another process holds the lock, the error wraps
+	// ErrLocked.
 	Lock() (io.Closer, error)
 }
 
 // File is a file that grows at its end.
 type File interface {
-	// ReadAt reads what was written, synced or not; see io.ReaderAt.
+	// ReadAt sees everything written so far, synced or not; see io.ReaderAt.
 	io.ReaderAt
-	// Append writes b at the end. Until Sync, a loss of power may undo all of it or
-	// any part, in any order: its end may survive without its beginning, and what
-	// is missing may be read as zeros. If Append fails, any part of b may have been
-	// written.
+	// Append writes b at the end. Until Sync, a power failure may undo all or any part of
+	// it: the end may survive without the beginning, and the missing bytes may read as
+	// zeros. If Append fails, any part of b may have been written.
 	Append(b []byte) error
-	// Truncate cuts the file down to size. Until Sync, what was cut may come
-	// back.
+	// Truncate cuts the file down to size. Until Sync, the bytes may come back.
 	Truncate(size int64) error
-	// Size returns how many bytes there are to read.
+	// Size returns the length of the file in bytes.
 	Size() (int64, error)
-	// Sync returns when everything that was written to the file is on the disk, and
-	// the length of the file, too. If it fails, nothing is known about what was
-	// written since the last Sync that succeeded. Calling it again does not help,
-	// because the operating system may have dropped what it could not write.
+	// Sync returns once the file's bytes and its length are on the disk. If it fails,
+	// nothing is known about the writes since the last successful Sync. Calling it again
+	// does not help, because the operating system may have dropped the data that it could
+	// not write.
 	Sync() error
 	// Close closes the file. It syncs nothing.
 	Close() error
 }
 
-// Rewriter is a File that can write again what it holds. The files of OpenDir can.
+// Rewriter is a File that can write its own bytes again. The files of a Dir are Rewriters.
 //
-// After a failed Sync, even one of an earlier process, the operating system may take for
-// written what it could not write. It shows these bytes to everybody, and no later Sync
-// writes them, until somebody else does.
+// After a failed Sync, even in an earlier process, the operating system may treat bytes as
+// written although it could not write them. Everybody can read those bytes, but no later
+// Sync takes them to the disk unless they are written again.
 type Rewriter interface {
-	// Rewrite writes the bytes from offset from to the end once more, each in its place.
-	// So a loss of power does no harm to those that are on the disk, and the next Sync
-	// makes all of them safe.
+	// Rewrite writes the bytes from offset from to the end again, in place. A power failure
+	// cannot harm the bytes that are already on the disk, and the next Sync makes all of
+	// them safe.
 	Rewrite(from int64) error
 }
 
-// ErrRemoved is wrapped by Sync when the file does not have a name any more.
+// ErrRemoved is wrapped by Sync when the file no longer has a name.
 var ErrRemoved = errors.New("somebody has removed the file, or the directory that it was in, while it was in use")
 
-// ErrLocked is wrapped by Lock when another process uses the directory.
+// ErrLocked is wrapped by Lock when another process is using the directory.
 var ErrLocked = errors.New("another process uses this directory; stop it first, or choose another directory")

@@ -14,8 +14,8 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// The tests of locks start this test binary again, as another process that
-// locks a directory and holds it.
+// The lock tests run this test binary again, as a second process that locks a directory and
+// holds the lock.
 const directoryVariable = "ZEYRHO_TEST_LOCK"
 
 func TestMain(m *testing.M) {
@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// endWithParent ends a child whose test was killed, and so could not do it.
+// endWithParent ends a child whose test was killed before it could clean up.
 func endWithParent(parent int) {
 	for range time.Tick(100 * time.Millisecond) {
 		if os.Getppid() != parent {
@@ -49,11 +49,11 @@ func lockAndWait(dir string) error {
 		return err
 	}
 	fmt.Println("locked")
-	io.Copy(io.Discard, os.Stdin) // until the test lets it end
+	io.Copy(io.Discard, os.Stdin) // blocks until the test lets it end
 	return l.Close()
 }
 
-// child is a process that locks a directory, or says why it cannot.
+// child is a process that locks a directory or says why it cannot.
 type child struct {
 	cmd *exec.Cmd
 	in  io.Closer

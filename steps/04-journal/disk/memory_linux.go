@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inMemory reports whether a directory is in memory, as the one for temporary files often is.
-// No sync helps there. The same holds for an overlay whose upper layer is in memory, as on a
-// system that was started from a CD.
+// inMemory reports whether a directory is in memory, as /tmp often is. No sync helps there.
+// The same goes for an overlay whose upper layer is in memory, as on a system booted from a
+// CD.
 func inMemory(path string) bool {
 	var s unix.Statfs_t
 	err := unix.Statfs(path, &s)
@@ -19,20 +19,20 @@ func inMemory(path string) bool {
 }
 
 // nowhere reports whether the upper layer of an overlay cannot say where on the disk its files
-// are. ZFS cannot, either, but its blocks are larger than a page.
+// are. Nor can ZFS, but its blocks are larger than a page.
 func nowhere(path string) bool {
 	f, err := os.OpenFile(path, os.O_RDWR|unix.O_TMPFILE, 0o600) // a file without a name
 	if err != nil {
 		return false
 	}
 	defer f.Close()
-	ask := [4]uint64{1: math.MaxUint64}                                                         // struct fiemap: all of the file, and only how many pieces
+	ask := [4]uint64{1: math.MaxUint64}                                                         // struct fiemap: the whole file; only count its extents
 	_, _, err = unix.Syscall(unix.SYS_IOCTL, f.Fd(), 0xc020660b, uintptr(unsafe.Pointer(&ask))) // FS_IOC_FIEMAP
 	return err == unix.EOPNOTSUPP
 }
 
-// forget drops the pages of a file that Linux has in memory, except those that it still has
-// to write. After a failed write, ext4 knows such a page's place on the disk, but not that the
-// place still counts as empty. Writing the page again would not change that, and after a loss
-// of power it would read as zeros.
+// forget makes Linux drop a file's pages from memory, except for those that it still has to
+// write. After a failed write, ext4 remembers where the page belongs on the disk, but not
+// that the place is still marked as empty. Writing the same page again would leave that
+// mark, and after a power failure the page would read as zeros.
 func forget(file uintptr) { unix.Fadvise(int(file), 0, 0, unix.FADV_DONTNEED) }

@@ -14,8 +14,8 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// overlaysVariable names the directory with the overlays, when this test binary is started
-// again by a process that may mount something.
+// overlaysVariable names the directory with the overlays. It is set when this test binary
+// is run again with permission to mount.
 const overlaysVariable = "ZEYRHO_TEST_OVERLAYS"
 
 func TestAnOverlayIsWhereItsUpperLayerIs(t *testing.T) {
@@ -48,7 +48,7 @@ exec "$@"`
 	require.NoError(t, err, "%s", out)
 }
 
-// readFromDisk returns how many bytes this process has made the disks read.
+// readFromDisk returns how many bytes this process has read from disks.
 func readFromDisk(t *testing.T) (n int) {
 	t.Helper()
 	b, err := os.ReadFile("/proc/self/io")

@@ -2,8 +2,8 @@
 
 package disk
 
-// inMemory is for Linux: elsewhere nobody puts data into memory by accident.
+// inMemory matters only on Linux: elsewhere, nobody keeps data in memory by accident.
 func inMemory(string) bool { return false }
 
-// forget is for Linux, too.
+// forget, too, matters only on Linux.
 func forget(uintptr) {}

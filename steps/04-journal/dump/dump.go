@@ -1,7 +1,7 @@
 // Package dump answers: what is really in the files of a journal?
 //
-// It shares no code with package journal, so it also shows what a journal has written
-// wrongly. The two headers below are the format of the files, as a Go program sees it.
+// It shares no code with package journal, so it also shows when that package writes
+// something wrong. The two header types below are the file format, spelt out in Go.
 package dump
 
 import (
@@ -22,7 +22,7 @@ var (
 	ErrBad  = errors.New("some of it is bad: see BAD")
 )
 
-// fileHeader is what a file begins with.
+// fileHeader is the start of a file.
 type fileHeader struct {
 	Magic     [8]byte // "zeyrho04"
 	Format    uint32
@@ -30,20 +30,21 @@ type fileHeader struct {
 	Sum       uint32
 }
 
-// frameHeader is what a frame begins with.
+// frameHeader is the start of a frame.
 type frameHeader struct {
 	Magic           [4]byte // "FRAM"
-	Length          uint32  // of the payload
+	Length          uint32  // length of the payload
 	First, Synced   uint64
 	PayloadSum, Sum uint32
 }
 
-const headerSize = 32 // of both
+const headerSize = 32 // bytes in either header
 
-// Journal prints the journal on d for people, frame by frame, and changes nothing.
-// describe puts an entry into words. A bad frame is marked, and so is the witness against
-// it, if there is one; then comes the next file, and in the end an error that wraps ErrBad.
-// Journal holds one file in memory at a time.
+// Journal prints the journal on d for people to read, frame by frame. It changes nothing
+// and holds one file in memory at a time. describe puts an entry into words.
+//
+// At a bad frame, Journal marks the frame and its witness, if it has one, then moves on to
+// the next file. In that case it returns an error that wraps ErrBad.
 func Journal(w io.Writer, d disk.Disk, describe func(index uint64, data []byte) string) error {
 	names, err := d.List()
 	if err != nil {
@@ -82,7 +83,7 @@ func file(w io.Writer, name string, b []byte, next uint64, describe func(index u
 	for at := headerSize; at < len(b); {
 		h, payload, err := frame(b[at:], seed)
 		if err == nil && h.First != next {
-			err = fmt.Errorf("a frame with entry %d, where entry %d was to be", h.First, next)
+			err = fmt.Errorf("a frame with entry %d, where entry %d should be", h.First, next)
 		}
 		if err != nil {
 			fmt.Fprintf(w, "  offset %d: BAD: %v\n", at, err)
@@ -104,20 +105,20 @@ func file(w io.Writer, name string, b []byte, next uint64, describe func(index u
 	return nil
 }
 
-// frame returns the header and the payload of the frame that b begins with. If only its
-// payload is bad, the header is good.
+// frame returns the header and the payload of the frame at the start of b. If only the
+// payload is bad, the header is still valid.
 func frame(b []byte, seed uint32) (h frameHeader, payload []byte, err error) {
 	if !bytes.HasPrefix(b, []byte("FRAM")) || len(b) < headerSize || binary.LittleEndian.Uint32(b[28:]) != checksum(seed, b[:28]) {
 		return h, nil, errors.New("no frame begins here, or its header is bad")
 	}
 	binary.Decode(b, binary.LittleEndian, &h)
 	if end := headerSize + int(h.Length); end > len(b) || h.PayloadSum != checksum(seed, b[headerSize:end]) {
-		return h, nil, errors.New("the checksum of a frame does not fit")
+		return h, nil, errors.New("the checksum of a frame does not match")
 	}
 	return h, b[headerSize:][:h.Length], nil
 }
 
-// witness looks for a later frame that was written when the bad one was safe.
+// witness prints the first later frame that was written after the bad one was safe, if any.
 func witness(w io.Writer, b []byte, bad int, seed uint32, entry uint64) {
 	for at := bad; at < len(b); at++ {
 		if h, _, _ := frame(b[at:], seed); h.Synced >= entry {

@@ -76,7 +76,7 @@ func TestADumpShowsTheWitnessAgainstABadFrame(t *testing.T) {
 	path := filepath.Join(dir, "00000000000000000001.journal")
 	b, err := os.ReadFile(path)
 	require.NoError(t, err)
-	b[65] ^= 1 // in the first frame; the next two were written when it was synced
+	b[65] ^= 1 // in the first frame; the next two were written after it was synced
 	require.NoError(t, os.WriteFile(path, b, 0o644))
 	text, err := show(t, dir)
 	require.ErrorIs(t, err, dump.ErrBad)
@@ -89,7 +89,7 @@ func TestADumpOfNothingSaysSo(t *testing.T) {
 	require.Empty(t, text)
 }
 
-// broken is a disk whose files, or whose list of them, cannot be read.
+// broken is a disk whose files cannot be read, or cannot be listed.
 type broken struct {
 	disk.Disk
 	list, open error

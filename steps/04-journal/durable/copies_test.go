@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// A copy that is refused says nothing of the first one, which is under way.
+// Refusing a copy says nothing about the original, which is still under way.
 func TestARefusedCopyDoesNotDenyTheFirst(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		d := newMemory()
@@ -41,7 +41,7 @@ func TestARefusedCopyDoesNotDenyTheFirst(t *testing.T) {
 	})
 }
 
-// After the end, too: the first one may be there in the next life.
+// The same holds after the store has failed: the original may be there after a restart.
 func TestACopyAfterTheEndDoesNotDenyTheFirst(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		d := newMemory()

@@ -13,26 +13,25 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// Config says how a store is kept. A zero means the default.
+// Config says how a store is kept. A zero field means the default.
 type Config struct {
-	Sessions    int    // how many a new store has room for; 10,000
-	Incarnation string // part of the names of sessions, in a new store; random
-	// Lazy leaves it to the caller to call Sync: Commit only writes. A loss of power
-	// may take what was acknowledged since the last Sync, the newest first.
+	Sessions    int    // how many sessions a new store remembers; default 10,000
+	Incarnation string // part of every session's name in a new store; random by default
+	// Lazy makes Commit write without syncing, so the caller must call Sync. A power
+	// failure may lose writes that were acknowledged since the last Sync, newest first.
 	Lazy    bool
 	Journal journal.Config
 }
 
-// Engine is a store without a goroutine of its own: it is told what to commit.
-// Commit and Sync are for one goroutine; Get, Scan, Answer and Stats are for any
-// number, at any time.
+// Engine is a store without a goroutine of its own: the caller hands it the batches to
+// commit. Only one goroutine may call Commit and Sync. Any number may call Get, Scan,
+// Answer and Stats, at any time.
 //
 // Invariants:
-//   - A request is written down, then applied, then answered. So nobody sees
-//     what is not in the journal, and unless Config.Lazy is set, nobody sees
-//     what a loss of power could take away.
-//   - machine has applied all entries of the journal, in order, up to the last
-//     that was committed.
+//   - A request is written down, then applied, then answered. So readers see only what is
+//     in the journal. Unless Config.Lazy is set, they see nothing that a power failure
+//     could take away.
+//   - machine has applied all committed entries of the journal, in order.
 //   - Nothing is committed once failed is set.
 type Engine struct {
 	config  Config
@@ -40,17 +39,17 @@ type Engine struct {
 	journal *journal.Journal
 	found   journal.Recovery
 	failed  error
-	records [][]byte // of the batch, and the bytes that they consist of; both are
-	buffer  []byte   // used again
+	records [][]byte // the current batch, as slices of buffer
+	buffer  []byte   // the bytes of records; both are reused for every batch
 
-	mu      sync.RWMutex // guards what follows
+	mu      sync.RWMutex // guards the fields below
 	machine *machine.Machine
 	stats   Stats
 }
 
-// OpenEngine opens the store on d, or makes a new one. It holds what the journal
-// says; see journal.Open for what is done after a crash, and about damage. The
-// error wraps disk.ErrLocked if another process has the store open.
+// OpenEngine opens the store on d, or creates one, and replays its journal. See
+// journal.Open for what happens after a crash, or if there is damage. If another process
+// has the store open, the error wraps disk.ErrLocked.
 func OpenEngine(d disk.Disk, c Config) (*Engine, error) {
 	lock, err := d.Lock()
 	if err != nil {
@@ -92,11 +91,11 @@ func (e *Engine) replay(entry journal.Entry) error {
 }
 
 func beginsLate(first uint64) error {
-	return fmt.Errorf("%w: it begins with entry %d, so the files before are missing", journal.ErrDamaged, first)
+	return fmt.Errorf("%w: it begins with entry %d, so the earlier files are missing", journal.ErrDamaged, first)
 }
 
-// settle writes down the settings of a new store. If the store exists, it checks
-// that its settings are what the caller wants.
+// settle writes down the settings of a new store. For an existing store, it checks that the
+// settings match the caller's.
 func (e *Engine) settle() error {
 	want := machine.Settings{Sessions: e.config.Sessions, Incarnation: e.config.Incarnation}
 	if e.machine != nil {
@@ -119,16 +118,16 @@ func (e *Engine) settle() error {
 	return e.journal.Sync()
 }
 
-// Found says what was found when the store was opened.
+// Found returns what OpenEngine found in the journal.
 func (e *Engine) Found() journal.Recovery { return e.found }
 
-// Commit carries out a batch of requests, and returns their answers in the same
-// order. The whole batch is one write, and one sync.
+// Commit carries out a batch of requests and returns their answers in the same order. The
+// whole batch takes one write and one sync.
 //
-// If it fails, no request gets an answer. If the error wraps kv.ErrUnknown, the
-// batch may be in the journal or not, and the engine has failed for good, so every
-// later call fails, too. Any other error means that nothing has happened: the disk
-// may be full, and the next batch may do better.
+// If Commit fails, no request gets an answer. If the error wraps kv.ErrUnknown, the batch
+// may or may not be in the journal. The engine has then failed for good, and every later
+// call fails, too. Any other error means that nothing happened: the disk may be full, and
+// the next batch may do better.
 func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
 	if e.failed != nil {
 		return nil, e.over()
@@ -158,8 +157,8 @@ func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
 	return answers, nil
 }
 
-// Sync returns when everything that was committed survives a loss of power. After
-// an error the engine has failed for good; see Commit.
+// Sync returns once everything committed so far would survive a power failure. After an
+// error, the engine has failed for good; see Commit.
 func (e *Engine) Sync() error {
 	if e.failed != nil {
 		return e.over()
@@ -173,7 +172,7 @@ func (e *Engine) Sync() error {
 	return nil
 }
 
-// fail handles an error of the journal. If the journal has failed for good, so has the
+// fail handles an error from the journal. If the journal has failed for good, so has the
 // engine.
 func (e *Engine) fail(err error) error {
 	if errors.Is(err, journal.ErrFailed) {
@@ -183,8 +182,8 @@ func (e *Engine) fail(err error) error {
 	return err
 }
 
-// over is the error of a call after the engine has failed. It does not wrap
-// kv.ErrUnknown: it is certain that this call has done nothing.
+// over returns the error for a call that comes after the engine has failed. It does not
+// wrap kv.ErrUnknown, because such a call has certainly done nothing.
 func (e *Engine) over() error { return fmt.Errorf("the store has failed: %v", e.failed) }
 
 // Get returns what the store holds for key.
@@ -201,23 +200,23 @@ func (e *Engine) Scan(r kv.Range) kv.Page {
 	return e.machine.Scan(r)
 }
 
-// Answer looks a numbered request up: if it is not fresh, its answer is known. See
-// session.Table.
+// Answer looks up a numbered request. If the request is not fresh, Answer returns its
+// answer; see session.Table.
 func (e *Engine) Answer(id session.Identity) (r kv.Result, fresh bool, err error) {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	return e.machine.Answer(id)
 }
 
-// Stats are figures about an engine.
+// Stats holds figures about an engine.
 type Stats struct {
 	Keys, Sessions int
-	Last           kv.Version // of the last entry
-	Synced         kv.Version // of the last entry that is known to survive a loss of power
-	Syncs          int        // how often the disk was asked to make entries safe
+	Last           kv.Version // version of the last entry
+	Synced         kv.Version // version of the last entry known to be safe
+	Syncs          int        // number of syncs that made entries safe
 }
 
-// count brings the figures up to date. It is called with mu held.
+// count brings the figures up to date. The caller must hold mu.
 func (e *Engine) count() {
 	j := e.journal
 	e.stats = Stats{e.machine.Len(), e.machine.Sessions(), kv.Version(j.Last()), kv.Version(j.Synced()), j.Syncs()}

@@ -102,7 +102,7 @@ func TestTheSettingsOfAStoreStay(t *testing.T) {
 	}
 }
 
-// A store with such a number could be made, and never be opened again.
+// Otherwise a store could be created with such a number and never be opened again.
 func TestANumberOfSessionsThatNoStoreCanHaveIsRefused(t *testing.T) {
 	d := newMemory()
 	for _, n := range []int{-1, 1 << 31} {
@@ -127,7 +127,7 @@ func TestANewStoreHasRoomForManySessionsAndNamesOfItsOwn(t *testing.T) {
 	require.Len(t, names, 2)
 }
 
-// A store that was killed while it was made has a journal, and no settings yet.
+// A store that was killed while it was being created has a journal but no settings yet.
 func TestAStoreThatWasNotCompletedIsMadeAnew(t *testing.T) {
 	d := newMemory()
 	j, _, err := journal.Open(d, journal.Config{}, nil)
@@ -229,7 +229,7 @@ func TestCommitsLeaveNoMemoryBehind(t *testing.T) {
 	require.NoError(t, err)
 	defer e.Close()
 	large := make([]byte, kv.MaxValue)
-	for small := range 60 { // the large one is the next in its batch every time
+	for small := range 60 { // each time, the large request comes one place later in its batch
 		var batch []machine.Request
 		for range small {
 			batch = append(batch, command(kv.Delete("absent")))

@@ -45,7 +45,7 @@ func TestAFailedSyncIsTheEnd(t *testing.T) {
 		require.ErrorIs(t, s.Err(), syscall.EIO)
 		err := (<-queued).err
 		require.Error(t, err)
-		require.NotErrorIs(t, err, kv.ErrUnknown, "this one was not written down")
+		require.NotErrorIs(t, err, kv.ErrUnknown, "this request was not written down")
 
 		syncs, appends := d.count("sync"), d.count("append")
 		requireOver(t, s, id)
@@ -57,7 +57,7 @@ func TestAFailedSyncIsTheEnd(t *testing.T) {
 	})
 }
 
-// requireOver checks that nobody is told anything any more.
+// requireOver checks that the store no longer answers anybody.
 func requireOver(t *testing.T, s *durable.Store, id session.Identity) {
 	t.Helper()
 	select {
@@ -149,9 +149,9 @@ func TestWhenTheDiskIsFullNothingHasHappenedUntilThereIsRoom(t *testing.T) {
 	requireKeys(t, open(t, d.powerless(), durable.StoreConfig{}), "after", "before", "once")
 }
 
-// Every call of an engine's life fails once. What it acknowledged is there
-// afterwards, what it refused is not, and the batch of which nobody knows is
-// there as a whole or not at all.
+// Each disk call in an engine's life is made to fail once. Afterwards, acknowledged batches
+// are there and refused batches are not. A batch with an unknown outcome is there in full
+// or not at all.
 func TestWhicheverCallFailsTheEngineKeepsItsWord(t *testing.T) {
 	ended := 0
 	for n := 1; ; n++ {
@@ -175,8 +175,8 @@ func TestWhicheverCallFailsTheEngineKeepsItsWord(t *testing.T) {
 	require.Greater(t, ended, 10)
 }
 
-// live lets an engine commit batches until it ends or has done them all, beside
-// another one that never fails. It returns what the next engine may answer.
+// live lets an engine commit batches until it fails or has done them all, alongside a
+// second engine that never fails. It returns the answers that the next engine may give.
 func live(t *testing.T, e *durable.Engine) (may [][]string) {
 	t.Helper()
 	shadow := openEngine(t, newMemory(), durable.Config{Sessions: 4, Incarnation: "inc"})

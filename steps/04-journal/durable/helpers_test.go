@@ -24,7 +24,7 @@ func openEngine(t testing.TB, d disk.Disk, c durable.Config) *durable.Engine {
 	return e
 }
 
-// open opens a store on d, and closes it when the test ends.
+// open opens a store on d and closes it when the test ends.
 func open(t testing.TB, d disk.Disk, c durable.StoreConfig) *durable.Store {
 	t.Helper()
 	e, err := durable.OpenEngine(d, durable.Config{
@@ -41,8 +41,8 @@ func open(t testing.TB, d disk.Disk, c durable.StoreConfig) *durable.Store {
 	return s
 }
 
-// bubble is synctest.Test, but ends if somebody waits for a lock for ever. Otherwise it would
-// not, as the time in it stands still meanwhile.
+// bubble is synctest.Test, but gives up if a goroutine waits for a lock for ever.
+// synctest.Test alone would hang, because its clock does not advance during such a wait.
 func bubble(t *testing.T, test func(*testing.T)) {
 	defer watchLock()()
 	synctest.Test(t, test)
@@ -60,7 +60,7 @@ type outcome struct {
 	err error
 }
 
-// later makes a call that may take long.
+// later makes a call in the background, because it may take a long time.
 func later(call func() (kv.Result, error)) <-chan outcome {
 	out := make(chan outcome, 1)
 	go func() {
@@ -70,7 +70,7 @@ func later(call func() (kv.Result, error)) <-chan outcome {
 	return out
 }
 
-// laterPut puts a value under a key, and the test waits for it when it likes.
+// laterPut puts a value under key in the background; the test waits for it when it likes.
 func laterPut(ctx context.Context, s kv.Store, key string) <-chan outcome {
 	return later(func() (kv.Result, error) { return s.Do(ctx, kv.Put(key, []byte("v"))) })
 }
@@ -90,7 +90,7 @@ func get(t testing.TB, s kv.Store, key string) string {
 	return string(it.Value)
 }
 
-// requireKeys checks which keys there are.
+// requireKeys checks that the store holds exactly the keys in want.
 func requireKeys(t testing.TB, s kv.Store, want ...string) {
 	t.Helper()
 	p, err := s.Scan(t.Context(), kv.Range{})

@@ -14,8 +14,8 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// memory is a disk.Disk in memory. Its calls can be held up and made to fail,
-// and it knows which bytes were synced.
+// memory is a disk.Disk in memory. It knows which bytes were synced, and its calls can be
+// held up or made to fail.
 type memory struct {
 	mu     sync.Mutex
 	files  map[string]*content
@@ -28,8 +28,8 @@ type content struct{ bytes, synced []byte }
 
 func newMemory() *memory { return &memory{files: map[string]*content{}, calls: map[string]int{}} }
 
-// called is the beginning of every method. If there is no error, it returns
-// with mu held.
+// called is the first thing that every method does. If there is no error, it returns with
+// mu held.
 func (m *memory) called(op string) error {
 	m.mu.Lock()
 	before := m.before
@@ -44,18 +44,19 @@ func (m *memory) called(op string) error {
 	return nil
 }
 
-// do lets before be called before every call from now on.
+// do arranges for before to run ahead of every call from now on.
 func (m *memory) do(before func(op string) error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.before = before
 }
 
-// hold holds up every call of op, until the test says by fate what becomes of it, or ends.
+// hold holds up every call of op until the test decides its outcome by calling fate, or
+// ends.
 //
-// A store may make more such calls than the test expects, or fewer. Then one would wait for the
-// other for ever, and synctest would not notice, since the store has a ticker. So each of them
-// gives up after a minute, which in a bubble is no time at all.
+// A store may make more such calls than the test expects, or fewer. Then one side would
+// wait for the other for ever, and synctest would not notice, since the store has a ticker.
+// So each side gives up after a minute, which in a bubble is no time at all.
 func (m *memory) hold(t *testing.T, op string) (fate func(error)) {
 	const patience = time.Minute
 	fates := make(chan error)
@@ -82,7 +83,7 @@ func (m *memory) hold(t *testing.T, op string) (fate func(error)) {
 	}
 }
 
-// fail lets every call of op fail.
+// fail makes every call of op fail.
 func (m *memory) fail(op string, err error) {
 	m.do(func(called string) error {
 		if called != op {
@@ -92,7 +93,7 @@ func (m *memory) fail(op string, err error) {
 	})
 }
 
-// failAt lets the n-th call from now on fail, and counts them all.
+// failAt makes the n-th call from now on fail. It counts all calls.
 func (m *memory) failAt(n int, err error) (calls *int) {
 	calls = new(int)
 	m.do(func(string) error {
@@ -104,7 +105,7 @@ func (m *memory) failAt(n int, err error) (calls *int) {
 	return calls
 }
 
-// count says how often op was called, and did not fail.
+// count returns the number of successful calls of op.
 func (m *memory) count(op string) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -116,8 +117,8 @@ func (m *memory) killed() *memory {
 	return m.left(func(c *content) []byte { return c.bytes })
 }
 
-// powerless returns the disk as it may be after a loss of power: all bytes are
-// lost that could be.
+// powerless returns the disk after the worst power failure: every byte that could be lost
+// is lost.
 func (m *memory) powerless() *memory {
 	return m.left(func(c *content) []byte { return c.synced })
 }

@@ -10,10 +10,12 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// DoOnce carries out c if the request id is fresh, and otherwise returns the
-// answer that the request got the first time. A copy that arrives while the first
-// is under way is written down, too, and recognised when it is applied. If the
-// copy is refused, that says nothing about the first.
+// DoOnce carries out c if the request id is fresh. Otherwise it returns the answer that the
+// request got the first time.
+//
+// A copy that arrives while the original is under way is written down, too, and recognised
+// when it is applied. If the copy is refused, the original may still succeed, so the error
+// then wraps session.ErrInProgress.
 func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (kv.Result, error) {
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err
@@ -29,13 +31,13 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 	if s.isOpen(id) {
 		return kv.Result{}, fmt.Errorf("%w: this one was refused: %w", session.ErrInProgress, err)
 	}
-	if r, fresh, late := s.engine.Answer(id); !fresh { // it has just been applied
+	if r, fresh, late := s.engine.Answer(id); !fresh { // the original has just been applied
 		return r, errors.Join(s.over(), late)
 	}
 	return kv.Result{}, err
 }
 
-// count adds to the number of open copies of a request.
+// count changes the number of open copies of j's request, if the request is numbered.
 func (s *Store) count(j *job, by int) {
 	id := j.request.Identity
 	if id == (session.Identity{}) {

@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// The records, written anew from their description.
+// These helpers build the records independently, from their description.
 func settingsRecord(sessions uint64, incarnation string) []byte {
 	return append(binary.LittleEndian.AppendUint64([]byte{1}, sessions), incarnation...)
 }
@@ -29,7 +29,7 @@ func commandRecord(c kv.Command) []byte { return codec.Append([]byte{2}, c) }
 
 var openRecord = append([]byte{4}, 1, 2, 0, 0, 0, 0, 0, 0xff) // the tag is 0xff00…0201
 
-// written is a disk with a journal of these entries.
+// written returns a disk with a journal of these entries.
 func written(t testing.TB, entries ...[]byte) *memory {
 	t.Helper()
 	d := newMemory()
@@ -89,9 +89,9 @@ func TestAnEntryThatIsNoRecordIsRefused(t *testing.T) {
 	}
 }
 
-// FuzzRecord opens a store with an entry in it that nobody wrote. It is refused
-// by its index, or it is a request, and then the store can be used and says the
-// same when it is opened again.
+// FuzzRecord opens a store that holds an arbitrary entry. Either the store refuses the
+// entry and names its index, or the entry is a request. In that case the store must work,
+// and must give the same answers when it is reopened.
 func FuzzRecord(f *testing.F) {
 	id := session.Identity{Session: "inc-1", Number: 2}
 	for _, b := range [][]byte{

@@ -67,7 +67,8 @@ func TestACopyThatComesWhileTheFirstIsSyncedIsAppliedOnce(t *testing.T) {
 	})
 }
 
-// Another request under the same number comes while the first is written, and after it.
+// A different request with the same number arrives while the first is being written, and
+// again afterwards.
 func TestAnotherRequestUnderTheSameNumberIsRefusedWheneverItComes(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		d := newMemory()
@@ -178,7 +179,7 @@ func TestAForgottenSessionIsRefusedWithoutTroublingTheDisk(t *testing.T) {
 	require.Empty(t, get(t, s, "k"))
 }
 
-// someRequests draws requests, few enough of each kind for them to meet.
+// someRequests draws random requests, from so few of each kind that they collide.
 func someRequests(r *rand.Rand, n int) (batch []machine.Request) {
 	for range n {
 		key := fmt.Sprint("k", r.IntN(4))
@@ -201,7 +202,7 @@ func someRequests(r *rand.Rand, n int) (batch []machine.Request) {
 // name returns the name of the session with a tag.
 func name(tag uint64) session.ID { return session.ID("inc-" + strconv.FormatUint(tag, 36)) }
 
-// answers asks an engine everything that can be asked of it.
+// answers asks an engine every question that it can answer.
 func answers(e *durable.Engine) []string {
 	stats := e.Stats()
 	all := []string{fmt.Sprint(e.Scan(kv.Range{}), stats.Keys, stats.Sessions, stats.Last)}
@@ -215,8 +216,8 @@ func answers(e *durable.Engine) []string {
 	return all
 }
 
-// That includes which sessions the table has forgotten, and what is in the slots of the
-// others.
+// That includes which sessions the table has forgotten and what the other sessions' slots
+// hold.
 func TestReplayGivesTheSameStore(t *testing.T) {
 	for seed := range uint64(30) {
 		r := rand.New(rand.NewPCG(seed, 4))

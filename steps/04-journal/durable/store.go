@@ -1,16 +1,16 @@
 // Package durable answers: when may a store say that something is done?
 //
-// When a loss of power could not undo it any more. So a command is written down
-// first (package journal), then synced, then applied to the map, and only then
-// acknowledged. Readers see only what is safe.
+// When a power failure can no longer undo it. So a command is first written down (package
+// journal), then synced, then applied to the map, and only then acknowledged. Readers see
+// only what is safe.
 //
-// A sync takes as long for one command as for a hundred. So while one is under
-// way, new requests gather in a queue, and the next sync serves them all: this is
-// group commit. The busier the store is, the more of them share a sync.
+// A sync takes as long for one command as for a hundred. So while one sync is under way,
+// new requests gather in a queue, and the next sync serves them all. This is group commit.
+// The busier the store, the more requests share a sync.
 //
-// Engine is the store without goroutines, and its Commit is a plain function, so
-// it can be tested on a disk that tears and fails. Store is the thin part around
-// it: a queue and one goroutine.
+// Engine is the store without goroutines. Its Commit is a plain function, so it can be
+// tested on a disk that tears and fails. Store is the thin layer around it: a queue, and
+// one goroutine that commits.
 package durable
 
 import (
@@ -30,38 +30,38 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// Store is a kv.Store on an Engine, for any number of goroutines. It recognises
-// retries.
+// Store is a kv.Store built on an Engine. It recognises retries and is safe for any number
+// of goroutines.
 //
 // Invariants:
-//   - Only the goroutine of run calls Commit and Sync.
-//   - A request that entered the queue is answered, or its caller has left.
-//   - The first error that ends the engine is kept, and then ended is closed.
-//   - A numbered request counts in open from when it enters the queue until it
-//     leaves, is refused or is applied; for ever, if nobody knows which.
+//   - Only run's goroutine calls Commit and Sync.
+//   - Every request that enters the queue is answered, unless its caller leaves first.
+//   - why holds the first error that ended the engine; once it is set, ended is closed.
+//   - A numbered request is counted in open from the moment it enters the queue until it
+//     leaves, is refused or is applied. If its outcome is unknown, it is counted for ever.
 type Store struct {
 	engine *Engine
 	config StoreConfig
 	queue  *queue.Queue[*job]
 
 	stop     func()          // asks run to finish
-	stopping <-chan struct{} // closed when it has been asked
+	stopping <-chan struct{} // closed when stop is called
 	done     chan struct{}   // closed when run has returned
 	ended    chan struct{}   // closed when the engine has failed
 	mu       sync.Mutex
-	why      error                    // the engine has failed
-	open     map[session.Identity]int // copies of a numbered request whose outcome is open
+	why      error                    // why the engine failed; nil until it does
+	open     map[session.Identity]int // number of undecided copies of each numbered request
 }
 
-// StoreConfig says how a Store works. A zero means the default.
+// StoreConfig says how a Store works. A zero field means the default.
 type StoreConfig struct {
-	// SyncEvery is the longest time from an acknowledgement to the sync that makes
-	// it safe. Zero: the sync comes first, and nothing that was acknowledged is ever
-	// lost. Below zero: there is a sync only at Close and at the end of a segment;
-	// otherwise the operating system writes when it likes.
+	// SyncEvery is the longest time from an acknowledgement to the sync that makes the
+	// write safe. Zero means that the sync comes first, so no acknowledged write is ever
+	// lost. If it is negative, the store syncs only at Close and at the end of a segment;
+	// in between, the operating system writes when it likes.
 	SyncEvery time.Duration
-	Batch     int          // the most requests in one commit; 1,000
-	Queue     queue.Config // 8 MiB, 1 s
+	Batch     int          // most requests in one commit; default 1,000
+	Queue     queue.Config // default 8 MiB and 1 s
 }
 
 func (c StoreConfig) withDefaults() StoreConfig {
@@ -70,15 +70,15 @@ func (c StoreConfig) withDefaults() StoreConfig {
 	return c
 }
 
-// batchBytes bounds the bytes of a commit.
+// batchBytes limits the size of a commit.
 const batchBytes = 4 << 20
 
-// job is a request in the queue, or under way.
+// job is a request that is in the queue or being committed.
 type job struct {
 	request machine.Request
 	answer  machine.Answer
 	err     error
-	done    chan struct{} // closed when the answer is there
+	done    chan struct{} // closed once answer and err are set
 }
 
 func (j *job) finish(a machine.Answer, err error) {
@@ -86,8 +86,8 @@ func (j *job) finish(a machine.Answer, err error) {
 	close(j.done)
 }
 
-// NewStore starts a store on an engine, and owns the engine from now on. That must
-// be lazy if SyncEvery is not zero. Close the store in the end.
+// NewStore starts a store on e and takes ownership of e. If SyncEvery is not zero, e must
+// be lazy. The caller must close the store.
 func NewStore(e *Engine, c StoreConfig) *Store {
 	c = c.withDefaults()
 	ctx, stop := context.WithCancel(context.Background())
@@ -101,8 +101,8 @@ func NewStore(e *Engine, c StoreConfig) *Store {
 	return s
 }
 
-// refuseLate refuses requests that have waited for too long in the queue. It does so
-// even while the disk hangs, and run with it.
+// refuseLate refuses requests that have waited too long in the queue. It has a goroutine of
+// its own, so it keeps working while run is stuck on a disk that hangs.
 func (s *Store) refuseLate() {
 	often := time.NewTicker(max(s.config.Queue.Wait/4, time.Millisecond))
 	defer often.Stop()
@@ -123,17 +123,18 @@ func (s *Store) refuse(late []*job) {
 	}
 }
 
-// run commits what is in the queue, batch by batch, and syncs lazy commits in time.
+// run commits the queued requests, batch by batch. With SyncEvery, it also syncs when a
+// sync is due.
 func (s *Store) run(ctx context.Context) {
 	defer close(s.done)
-	var due <-chan time.Time // of the next sync; nil: nothing waits for one
+	var due <-chan time.Time // fires when the next sync is due; nil if none is pending
 	sync := func() {
 		due = nil
 		s.check(s.engine.Sync())
 	}
 	for {
 		select {
-		case <-due: // first, because the select below chooses at random
+		case <-due: // checked first, because the select below chooses at random
 			sync()
 		default:
 		}
@@ -153,8 +154,8 @@ func (s *Store) run(ctx context.Context) {
 	}
 }
 
-// commitNext commits what has gathered in the queue, as one batch, and reports
-// whether there was anything.
+// commitNext commits the requests that have gathered in the queue as one batch. It reports
+// whether there were any.
 func (s *Store) commitNext() bool {
 	runtime.Gosched() // lets requests that are about to enter the queue join the batch
 	jobs, late := s.queue.Take(s.config.Batch, batchBytes, time.Now())
@@ -184,7 +185,7 @@ func (s *Store) commit(jobs []*job) {
 	}
 }
 
-// check keeps the error that ends the engine.
+// check ends the store if err means that the engine has failed for good.
 func (s *Store) check(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -194,20 +195,20 @@ func (s *Store) check(err error) {
 	}
 }
 
-// Ended is closed when the disk has failed and the store cannot go on. It must not
-// answer anybody any more, so the process should end: Err says why. The next Open
-// finds what is on the disk.
+// Ended returns a channel that is closed when the disk has failed and the store cannot go
+// on. The store must not answer anybody after that, so the process should exit. Err gives
+// the reason. The next Open finds out what is on the disk.
 func (s *Store) Ended() <-chan struct{} { return s.ended }
 
-// Err returns what ended the store, or nil.
+// Err returns the error that ended the store, or nil.
 func (s *Store) Err() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.why
 }
 
-// ask queues a request for the engine and waits for the answer. If ctx ends while
-// the request is in the queue, it leaves, and nothing has happened.
+// ask queues a request for the engine and waits for the answer. If ctx ends while the
+// request is still in the queue, the request is withdrawn and has no effect.
 func (s *Store) ask(ctx context.Context, r machine.Request) (machine.Answer, error) {
 	if err := ctx.Err(); err != nil {
 		return machine.Answer{}, err
@@ -238,7 +239,7 @@ func (s *Store) ask(ctx context.Context, r machine.Request) (machine.Answer, err
 		return machine.Answer{}, fmt.Errorf("while it waited in the queue: %w", why)
 	}
 	select {
-	case <-j.done: // just now
+	case <-j.done: // it finished at the last moment
 		return j.answer, j.err
 	default:
 		return machine.Answer{}, fmt.Errorf("while it was written: %w: %w", kv.ErrUnknown, why)
@@ -263,8 +264,8 @@ func (s *Store) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	return s.engine.Scan(r), s.over()
 }
 
-// over is the error of a read after the engine has failed: the map may hold more
-// than the next Open will find.
+// over returns the error for a read after the engine has failed, and nil until then. The
+// map may hold more than the next Open will find.
 func (s *Store) over() error {
 	if err := s.Err(); err != nil {
 		return fmt.Errorf("the store has failed: %w", err)
@@ -272,8 +273,8 @@ func (s *Store) over() error {
 	return nil
 }
 
-// Do implements kv.Store. An error that wraps kv.ErrOverloaded means that there is
-// too much work, and that nothing has happened.
+// Do implements kv.Store. If the error wraps kv.ErrOverloaded, the store had too much work
+// and nothing happened.
 func (s *Store) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	if err := c.Check(); err != nil {
 		return kv.Result{}, err
@@ -282,23 +283,23 @@ func (s *Store) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	return a.Result, err
 }
 
-// OpenSession issues a session. Its tag is random: with SyncEvery, a loss of power
-// may take the newest sessions, and a counter would give their names to others.
+// OpenSession issues a session. Its tag is random because, with SyncEvery, a power failure
+// may lose the newest sessions. A counter would then give their names to other clients.
 func (s *Store) OpenSession(ctx context.Context) (session.ID, error) {
 	a, err := s.ask(ctx, machine.Request{OpenSession: true, Tag: rand.Uint64()})
 	return a.Session, err
 }
 
-// Found says what was found when the store was opened.
+// Found returns what was found in the journal when the store was opened.
 func (s *Store) Found() journal.Recovery { return s.engine.Found() }
 
 // Stats returns figures about the engine.
 func (s *Store) Stats() Stats { return s.engine.Stats() }
 
-// Queued returns how many requests are in the queue, and their size in bytes.
+// Queued returns the number of requests in the queue and their size in bytes.
 func (s *Store) Queued() (items, bytes int) { return s.queue.Len() }
 
-// Close commits what is in the queue, syncs and closes the engine.
+// Close commits the queued requests, syncs them and closes the engine.
 func (s *Store) Close() error {
 	s.stop()
 	<-s.done

@@ -43,8 +43,8 @@ func TestNothingIsAcknowledgedOrShownBeforeItIsSynced(t *testing.T) {
 	})
 }
 
-// The first request has a sync of its own. Those that arrive while it is under way
-// share the next one.
+// The first request has a sync of its own. Requests that arrive during that sync share the
+// next.
 func TestThoseWhoComeDuringASyncShareTheNext(t *testing.T) {
 	for _, c := range []struct{ batch, syncs int }{{0, 1}, {10, 5}, {1, 50}} {
 		bubble(t, func(t *testing.T) {
@@ -189,7 +189,7 @@ func TestWhoHasWaitedTooLongIsRefusedAndNotServed(t *testing.T) {
 		intime := laterPut(t.Context(), s, "in time")
 		time.Sleep(200 * time.Millisecond)
 		_, err := s.Do(t.Context(), kv.Put("last", nil))
-		require.ErrorIs(t, err, kv.ErrOverloaded, "the first in the queue has waited for too long, so no other is let in")
+		require.ErrorIs(t, err, kv.ErrOverloaded, "the first in the queue has waited too long, so nobody else is let in")
 		fate(nil)
 		fate(nil)
 		require.NoError(t, (<-first).err)
@@ -227,7 +227,7 @@ func TestCloseServesThoseInTheQueueAndNobodyAfterwards(t *testing.T) {
 			require.ErrorContains(t, err, "closed")
 			require.NotErrorIs(t, err, kv.ErrUnknown)
 			d.do(nil)
-			s.Close() // again, which helps nothing and harms nothing
+			s.Close() // a second Close does no harm
 			requireKeys(t, open(t, d.powerless(), durable.StoreConfig{}), "a", "b", "c")
 		})
 	}
@@ -259,7 +259,7 @@ func TestALazyStoreSyncsInTime(t *testing.T) {
 	})
 }
 
-// busy keeps a store busy: a commit takes 10 ms, and somebody always waits.
+// busy keeps a store busy: a commit takes 10 ms, and somebody is always waiting.
 func busy(t *testing.T, d *memory, s *durable.Store) (stop func()) {
 	t.Helper()
 	d.do(func(op string) error {
@@ -348,8 +348,7 @@ func TestWhatIsLargestIsServed(t *testing.T) {
 	require.Equal(t, value, get(t, open(t, d, durable.StoreConfig{}), key))
 }
 
-// On the real thing: nobody's increment is lost, and all of them are there in
-// the next life.
+// On a real disk, nobody's increment is lost, and all of them are there after a restart.
 func TestNoUpdateIsLost(t *testing.T) {
 	const goroutines, times = 16, 15
 	dir := t.TempDir()

@@ -11,8 +11,8 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// After a sync that failed, the bytes are in the memory of the operating system alone, which may
-// drop them at any moment: even between the reading of an entry and the end of Open.
+// After a failed sync, the bytes exist only in the memory of the operating system. It may
+// drop them at any moment, even after Open has read an entry and before it returns.
 func TestWhatIsGoneBeforeOpenReturnsIsNotBuiltOn(t *testing.T) {
 	dir := t.TempDir()
 	d, err := disk.OpenDir(dir)
@@ -39,9 +39,9 @@ func TestWhatIsGoneBeforeOpenReturnsIsNotBuiltOn(t *testing.T) {
 		return err
 	}
 	_, _, err = journal.Open(d, journal.Config{}, drop)
-	require.ErrorContains(t, err, filepath.Base(file), "the end was changed while Open gave out what it had read: what it writes again, it must read again")
+	require.ErrorContains(t, err, filepath.Base(file), "the end changed while Open was replaying it: Open must reread whatever it rewrites")
 	j, found, err := journal.Open(d, journal.Config{}, nil)
 	require.NoError(t, err)
-	require.EqualValues(t, 2, found.Entries, "that one was never acknowledged")
+	require.EqualValues(t, 2, found.Entries, "the lost entry was never acknowledged")
 	require.NoError(t, j.Close())
 }

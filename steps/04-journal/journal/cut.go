@@ -4,22 +4,22 @@ import (
 	"fmt"
 )
 
-// CutFront removes entries below the index before, from the front. It removes whole
-// files only, so some of these entries may stay, and the last file always stays.
-// Call it when what the entries say is kept in another place.
+// CutFront removes the entries below the index before. It removes only whole files, so some
+// of those entries may stay, and the last file always does. Call it once the effect of the
+// entries is stored somewhere else.
 //
-// It removes a few files at a time, and reports whether there are more: then call
-// it again. A file of 4 MiB takes about 5 ms, most of which is the removal and not
-// the sync. A gigabyte of them would take more than a second, in which nothing else
-// would be served.
+// CutFront removes a few files at a time and reports whether there are more; if so, call it
+// again. Removing a file of 4 MiB takes about 5 ms, and the sync is the smaller part of
+// that. A gigabyte at once would take more than a second, during which nothing else would
+// be served.
 //
-// Files go one by one, the oldest first, and each is gone for good before the next
-// goes: a loss of power never leaves a gap.
+// The files go one by one, oldest first, and each is gone for good before the next goes. So
+// a power failure never leaves a gap.
 func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	if j.failed != nil {
 		return false, j.failed
 	}
-	for range 2 + len(j.segments)/128 { // more if there are many: new ones may come faster than two a call
+	for range 2 + len(j.segments)/128 { // more if there are many: over two may be added between calls
 		if !j.idle(before) {
 			break
 		}
@@ -35,23 +35,23 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	return j.idle(before), nil
 }
 
-// idle says whether the oldest file can go: all its entries are below before, and
-// it is not the last file.
+// idle reports whether the oldest file can go: all its entries are below before, and it is
+// not the last file.
 func (j *Journal) idle(before uint64) bool {
 	return len(j.segments) > 1 && j.segments[1].first <= before
 }
 
-// CutBack removes the entries above the index last, for good: they do not come
-// back after a loss of power. The others stay safe at every moment. If CutBack
-// fails, its error wraps ErrFailed, and some of the entries may be gone.
+// CutBack removes the entries above the index last, for good: they do not come back after a
+// power failure. The other entries stay safe throughout. If CutBack fails, its error wraps
+// ErrFailed, and some of the entries may be gone.
 //
-// The file in which the cut falls is written anew without them, and replaces the
-// old one, because a frame cannot be shortened in place. The cost grows with the
-// length of the file, but this happens rarely.
+// A frame cannot be shortened in place. So CutBack writes a new copy of the file in which
+// the cut falls, without those entries, and replaces the old file with it. The cost grows
+// with the length of the file, but cuts are rare.
 //
-// If the bytes of this very file had been stored as a value, with the frames that
-// are cut now, they could later make a torn commit look like damage: Open would
-// refuse, and lose nothing.
+// One oddity remains. Suppose a client stores the old bytes of this very file as a value,
+// including the frames that were cut. They could later make a torn commit look like damage.
+// Open would then refuse, but nothing would be lost.
 func (j *Journal) CutBack(last uint64) error {
 	switch {
 	case j.failed != nil:
@@ -99,7 +99,7 @@ func (j *Journal) cutBack(last uint64) error {
 	return nil
 }
 
-// frames returns the entries of the last segment in frames of one entry each.
+// frames returns the entries of the last segment, one frame per entry.
 func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 	for e, err := range j.Read(s.first) {
 		if err != nil {
@@ -111,12 +111,12 @@ func (j *Journal) frames(s segment) (frames []byte, marks marks, err error) {
 	return frames, marks, nil
 }
 
-// Restart removes all entries, and gives the next one the index first. Call it when
-// what comes before that, perhaps of another history, is kept in another place. If it
-// fails, its error wraps ErrFailed.
+// Restart removes all entries and gives the next entry the index first. Call it once the
+// state before first, which may come from a different history, is stored somewhere else. If
+// Restart fails, its error wraps ErrFailed.
 //
-// Files go one by one, the newest first: a loss of power leaves a beginning of the old
-// journal, or an empty one that begins at first, or none at all.
+// The files go one by one, newest first. So a power failure leaves a prefix of the old
+// journal, or an empty journal that begins at first, or no journal at all.
 func (j *Journal) Restart(first uint64) error {
 	if j.failed != nil {
 		return j.failed

@@ -11,7 +11,7 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// inside returns what the open journal says that it holds.
+// inside returns the entries that the open journal says it holds.
 func inside(t *testing.T, j *journal.Journal) []string {
 	t.Helper()
 	got := []string{}
@@ -100,7 +100,7 @@ func TestCutBackBelowTheFirstIsRefused(t *testing.T) {
 	require.Contains(t, got[0], fmt.Sprint(first, ":"))
 }
 
-// Damage in what was cut and written anew is still told from a torn end.
+// In a file that CutBack has rewritten, damage can still be told from a torn end.
 func TestWhatIsLeftAfterCutBackBearsWitness(t *testing.T) {
 	m, _ := several(t)
 	j, _, _ := open(t, m, small)
@@ -136,7 +136,7 @@ func TestCutFrontTakesWholeSegmentsOnly(t *testing.T) {
 	}
 }
 
-// The oldest goes first, and its name is gone for good before the next goes.
+// The oldest file goes first, and its name is gone for good before the next file goes.
 func TestCutFrontLeavesNoGapWhereverItStops(t *testing.T) {
 	whole, all := several(t)
 	segments := len(whole.files)
@@ -153,8 +153,8 @@ func TestCutFrontLeavesNoGapWhereverItStops(t *testing.T) {
 	}
 }
 
-// So others are held up for a few files only. And if the files are so small that many are
-// added at once, they are removed as fast.
+// That way, other work waits for only a few files. And if the files are so small that many
+// are added at once, they are removed equally fast.
 func TestCutFrontRemovesAFewFilesAtATime(t *testing.T) {
 	t.Parallel()
 	m := newMemory()

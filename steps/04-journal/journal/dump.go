@@ -13,7 +13,7 @@ var (
 	ErrBad       = dump.ErrBad
 )
 
-// Dump prints the journal on d for people: see dump.Journal.
+// Dump prints the journal on d for people to read; see dump.Journal.
 func Dump(w io.Writer, d disk.Disk, describe func(Entry) string) error {
 	return dump.Journal(w, d, func(index uint64, data []byte) string { return describe(Entry{index, data}) })
 }

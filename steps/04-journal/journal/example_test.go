@@ -8,7 +8,7 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// What was synced is there when the journal is opened again.
+// Synced entries are still there when the journal is reopened.
 func Example() {
 	dir, _ := os.MkdirTemp("", "example")
 	defer os.RemoveAll(dir)

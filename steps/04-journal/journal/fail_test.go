@@ -14,8 +14,8 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// requireFailed checks that a journal has come to its end: nothing is written
-// any more, and the disk is not even asked.
+// requireFailed checks that a journal has failed for good: it writes nothing more and does
+// not even call the disk.
 func requireFailed(t *testing.T, m *memory, j *journal.Journal) {
 	t.Helper()
 	m.calls, m.fail = nil, nil
@@ -88,7 +88,7 @@ func TestAFailedSyncIsTheEndAndNobodyAsksAgain(t *testing.T) {
 	require.Equal(t, want, got, "this disk has lost nothing")
 }
 
-// filled is a journal whose next append begins a new segment.
+// filled returns a journal whose next append starts a new segment.
 func filled(t *testing.T) (m *memory, j *journal.Journal, entries []string) {
 	t.Helper()
 	m = newMemory()
@@ -115,8 +115,8 @@ func TestASegmentThatCannotBeBegunYetIsBegunLater(t *testing.T) {
 	}
 }
 
-// After the rename nobody knows which of two names is on the disk. To go on in
-// the old segment could make two ends.
+// After the rename, nobody knows which of the two names is on the disk. Carrying on in the
+// old segment could give the journal two ends.
 func TestASegmentThatMayHaveBegunIsTheEnd(t *testing.T) {
 	for _, op := range []string{"sync", "rename", "syncdir", "open"} {
 		m, j, want := filled(t)
@@ -131,15 +131,16 @@ func TestASegmentThatMayHaveBegunIsTheEnd(t *testing.T) {
 	}
 }
 
-// model is a journal beside the list of what it should hold.
+// model pairs a journal with the list of entries that it should hold.
 type model struct {
 	*journal.Journal
-	entries []string // from entry 1 on, also those that were cut from the front
-	synced  int      // of those, how many are safe
+	entries []string // from entry 1 on, including any that were cut from the front
+	synced  int      // how many of the entries are safe
 	maybe   []string // what may be there if the journal has failed
 }
 
-// step does one thing to both. If the journal fails, it reports that.
+// step does one thing to both the journal and the list. It returns the journal's error, if
+// any.
 func (m *model) step(i int) error {
 	switch last := int(m.Last()); {
 	case i%11 == 10:
@@ -183,9 +184,9 @@ func (m *model) append(i int) error {
 	return err
 }
 
-// Every call that a journal makes in a long life is failed once. Then either
-// nothing has happened and the life goes on, or it has ended; and what is found
-// afterwards is what the journal had said.
+// Each disk call in a journal's long life is made to fail once. Then either nothing has
+// happened and the journal carries on, or it has failed for good. Either way, the next Open
+// finds what the journal promised.
 func TestWhicheverCallFailsTheJournalKeepsItsWord(t *testing.T) {
 	const steps = 60
 	ends, goesOn := 0, 0

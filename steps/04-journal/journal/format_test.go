@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// field is a part of a header, as the table of the format has it.
+// field is a part of a header, as listed in the table of the format.
 type field struct {
 	bytes int
 	name  string
@@ -31,7 +31,7 @@ var (
 	}
 )
 
-// requireFile requires that the first file has these bytes, and names the field that is wrong.
+// requireFile checks that the first file has these bytes. If not, it names the wrong field.
 func requireFile(t *testing.T, m *memory, want []byte) {
 	t.Helper()
 	if m.files[name(1)] == nil {

@@ -10,24 +10,24 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// A frame is what one Append writes: all entries of a commit.
-// Numbers are little-endian.
+// A frame is what one Append writes: all the entries of a commit. Numbers are
+// little-endian.
 //
 //	offset  bytes  what
 //	0       4      "FRAM"
 //	4       4      length of the payload, N
 //	8       8      index of its first entry
-//	16      8      the last entry that was known to be synced when this was written
+//	16      8      last entry known to be synced when this frame was written
 //	24      4      checksum of the payload
-//	28      4      checksum of the 28 bytes before
+//	28      4      checksum of the preceding 28 bytes
 //	32      N      the entries, each as its length (a uvarint) and its bytes
 //
-// The checksums are CRC-32C, and begin with the identity of the journal and of the
-// segment (see seed). So what is left over from another file does not pass, and
-// neither does a value that was made to look like a frame.
+// The checksums are CRC-32C, seeded with the identity of the journal and the segment (see
+// seed). So leftovers from another file do not pass, and neither does a value that was made
+// to look like a frame.
 //
-// Why two? If only the payload is torn, the header can still be trusted. It says
-// what was synced at the time, and that tells a torn commit from damage.
+// Why two checksums? If only the payload is torn, the header can still be trusted. It says
+// how far the journal was synced at the time, which tells a torn commit from damage.
 const (
 	frameMagic  = "FRAM"
 	frameHeader = 32
@@ -35,7 +35,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// seed is where the checksums of a segment begin.
+// seed is the starting value of a segment's checksums.
 type seed uint32
 
 func newSeed(id, first uint64) seed {
@@ -46,12 +46,12 @@ func newSeed(id, first uint64) seed {
 
 func (s seed) sum(b []byte) uint32 { return crc32.Update(uint32(s), castagnoli, b) }
 
-// header is the head of a frame.
+// header is the header of a frame.
 type header struct {
-	length int    // of the payload
+	length int    // length of the payload
 	first  uint64 // index of the first entry
-	synced uint64 // the last entry that was known to be synced
-	sum    uint32 // of the payload
+	synced uint64 // last entry known to be synced
+	sum    uint32 // checksum of the payload
 }
 
 // appendFrame appends a frame to b.
@@ -73,13 +73,13 @@ func appendFrame(b []byte, s seed, first, synced uint64, entries [][]byte) []byt
 	return b
 }
 
-// readHeader reads the head of a frame. It fails with a *badFrame.
+// readHeader reads the header of a frame. Any error is a *badFrame.
 func readHeader(b []byte, s seed) (header, error) {
 	switch {
 	case string(b[:4]) != frameMagic:
 		return header{}, bad("no frame begins here")
 	case s.sum(b[:28]) != binary.LittleEndian.Uint32(b[28:]):
-		return header{}, bad("the checksum of a frame's header does not fit")
+		return header{}, bad("the checksum of a frame's header does not match")
 	}
 	h := header{
 		length: int(binary.LittleEndian.Uint32(b[4:])),
@@ -93,7 +93,7 @@ func readHeader(b []byte, s seed) (header, error) {
 	return h, nil
 }
 
-// entries calls each for the entries of a payload whose checksum fits.
+// entries calls each for every entry in payload, whose checksum must have been verified.
 func (h header) entries(payload []byte, each func(Entry) error) (next uint64, err error) {
 	next = h.first
 	for len(payload) > 0 {
@@ -111,10 +111,10 @@ func (h header) entries(payload []byte, each func(Entry) error) (next uint64, er
 	return next, nil
 }
 
-// badFrame says why bytes are not a frame, or not the one that should come next.
+// badFrame says why some bytes are not a frame, or not the frame that should come next.
 type badFrame struct {
 	why   string
-	sound bool // the checksums fit, so no loss of power did this
+	sound bool // the checksums match, so no power failure did this
 }
 
 func (b *badFrame) Error() string { return b.why }
@@ -127,15 +127,14 @@ func sound(format string, args ...any) error {
 	return &badFrame{why: fmt.Sprintf(format, args...), sound: true}
 }
 
-// scanner reads the frames of a segment one after another. It holds one of them
-// in memory at a time.
+// scanner reads the frames of a segment in order. It holds one frame in memory at a time.
 type scanner struct {
 	segment segment
-	seed    seed  // of the segment
-	size    int64 // of the file
+	seed    seed  // the segment's seed
+	size    int64 // size of the file
 	at      int64 // where the next frame begins
 	next    uint64
-	synced  uint64 // the last entry that a frame has said was synced
+	synced  uint64 // how far the journal was synced, according to the last frame read
 	in      *bufio.Reader
 	header  [frameHeader]byte
 	payload []byte
@@ -152,9 +151,9 @@ func newScanner(s segment, f disk.File, from mark) (*scanner, error) {
 	return &scanner{segment: s, seed: s.seed(), size: size, at: at, next: from.entry, synced: from.entry - 1, in: bufio.NewReaderSize(in, int(min(256<<10, size-at)))}, nil
 }
 
-// frame reads the next frame and calls each for its entries. At the end of the file
-// its error is io.EOF. If a frame is bad, the error is a *badFrame, s.at is where that
-// frame begins, and each is not called for its entries.
+// frame reads the next frame and calls each for every entry in it. At the end of the file
+// it returns io.EOF. If the frame is bad, it returns a *badFrame and leaves s.at at the
+// start of that frame. each never sees an entry from a frame whose checksums do not match.
 func (s *scanner) frame(each func(Entry) error) error {
 	h, err := s.read()
 	if err != nil {
@@ -168,8 +167,8 @@ func (s *scanner) frame(each func(Entry) error) error {
 	return nil
 }
 
-// stopped wraps the error of a function that was called for an entry. That may be any
-// error, even io.EOF, and must not be taken for one of the scanner's own.
+// stopped wraps an error from the function that was called for an entry. That may be any
+// error, even io.EOF, and must not be mistaken for one of the scanner's own.
 type stopped struct{ error }
 
 func (s *stopped) Unwrap() error { return s.error }
@@ -191,9 +190,9 @@ func (s *scanner) read() (header, error) {
 	case err != nil:
 		return h, err
 	case h.first != s.next:
-		return h, sound("a frame with entry %d, where entry %d was to be", h.first, s.next)
+		return h, sound("a frame with entry %d, where entry %d should be", h.first, s.next)
 	case int64(h.length) > left-frameHeader:
-		return h, bad("a frame of %d bytes, and the file ends before", h.length)
+		return h, bad("a frame of %d bytes, but the file ends sooner", h.length)
 	}
 	if cap(s.payload) < h.length {
 		s.payload = make([]byte, h.length)
@@ -203,7 +202,7 @@ func (s *scanner) read() (header, error) {
 		return h, err
 	}
 	if s.seed.sum(s.payload) != h.sum {
-		return h, bad("the checksum of a frame does not fit")
+		return h, bad("the checksum of a frame does not match")
 	}
 	return h, nil
 }

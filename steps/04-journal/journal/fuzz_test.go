@@ -9,18 +9,17 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// What the fuzzer may do with its bytes.
+// The ways in which the fuzzer's bytes are used.
 const (
 	asFile   = iota // they are the only segment
 	asTail          // they are appended to a good journal
 	asDamage        // they are written over a part of it
-	asFrame         // they are the header and the payload of a frame whose checksums fit
+	asFrame         // they are the header and the payload of a frame whose checksums match
 	ways
 )
 
-// FuzzOpen opens what nobody wrote. Whatever it is, Open says so or finds a
-// beginning of what was appended, and takes no more memory than the file is
-// long.
+// FuzzOpen opens arbitrary bytes. Whatever they are, Open must either refuse them or find a
+// prefix of what was appended. It must not use more memory than the length of the file.
 func FuzzOpen(f *testing.F) {
 	good, want := several(f)
 	for _, name := range good.names() {
@@ -82,8 +81,8 @@ func prepare(m *memory, way byte, at uint, b []byte) {
 	}
 }
 
-// requireGoesOn checks that a journal which was opened is found as it was, and
-// can be used.
+// requireGoesOn checks that a journal which has been opened once is found unchanged and can
+// be used.
 func requireGoesOn(t *testing.T, m *memory, want []string) {
 	t.Helper()
 	j, r, got := open(t, m, small)

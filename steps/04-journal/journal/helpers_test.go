@@ -13,14 +13,13 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// small is a journal whose segments are soon full, with an identity that is the
-// same every time.
+// small configures a journal with a fixed identity and segments that fill quickly.
 var small = journal.Config{SegmentSize: 300, ID: 0x5eed}
 
 // name returns the name of the segment that begins with an entry.
 func name(first int) string { return fmt.Sprintf("%020d.journal", first) }
 
-// open opens the journal on d, and returns it with what it replayed.
+// open opens the journal on d and returns it with the entries that it replayed.
 func open(t testing.TB, d disk.Disk, c journal.Config) (*journal.Journal, journal.Recovery, []string) {
 	t.Helper()
 	got := []string{}
@@ -47,7 +46,7 @@ func keep(list *[]string) func(journal.Entry) error {
 	}
 }
 
-// appendEntries appends entries as one frame, and returns them in words.
+// appendEntries appends entries as one frame and returns them in words.
 func appendEntries(t testing.TB, j *journal.Journal, texts ...string) (entries []string) {
 	t.Helper()
 	entries, err := tryAppend(j, texts...)
@@ -86,8 +85,7 @@ func severalWith(t testing.TB, c journal.Config) (m *memory, entries []string) {
 	return m, entries
 }
 
-// frames returns the offsets of the frames of a segment, by what the headers
-// say.
+// frames returns the offsets of a segment's frames, according to their headers.
 func frames(b []byte) (offsets []int) {
 	for at := headerSize; at < len(b); at += headerSize + int(binary.LittleEndian.Uint32(b[at+4:])) {
 		offsets = append(offsets, at)
@@ -95,10 +93,10 @@ func frames(b []byte) (offsets []int) {
 	return offsets
 }
 
-// What follows writes the format anew, from its description: so the tests can
-// write what no Journal would, and the description is checked.
+// The code below writes the format independently, from its description. That checks the
+// description, and it lets the tests write things that no Journal would.
 
-const headerSize = 32 // of a segment, and of a frame
+const headerSize = 32 // bytes in a segment's header, and in a frame's
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -127,7 +125,7 @@ func (f frame) bytes() []byte {
 	return append(b, f.payload...)
 }
 
-// oneSegment is a disk with one segment of small in it.
+// oneSegment returns a disk that holds one segment of small.
 func oneSegment(parts ...[]byte) *memory {
 	m := newMemory()
 	m.files[name(1)] = &content{slices.Concat(parts...)}

@@ -13,50 +13,47 @@ import (
 // Journal is an open journal.
 //
 // Invariants:
-//   - segments are in order and without gaps: each begins with the entry after
-//     the last of the one before.
+//   - segments are in order and have no gaps: each begins where the previous segment ends.
 //   - Every segment but the last is synced, and so is every name.
-//   - The file of the last segment has size bytes, the last of which ends the
-//     frame of entry next-1, unless failed is set.
-//   - All entries up to synced are on the disk. Every frame says what synced
-//     was when the frame was written.
-//   - Once failed is set, nothing is written any more.
+//   - Unless failed is set, the last segment's file has size bytes and ends with the frame
+//     of entry next-1.
+//   - All entries up to synced are on the disk. Every frame records the value that synced
+//     had when the frame was written.
+//   - Once failed is set, nothing more is written.
 type Journal struct {
 	disk     disk.Disk
 	config   Config
 	segments []segment
 	tail     disk.File // the last segment
-	size     int64     // of tail, in bytes
+	size     int64     // size of tail, in bytes
 	next     uint64    // index of the next entry
-	synced   uint64    // the last entry that is known to be on the disk
+	synced   uint64    // last entry known to be on the disk
 	syncs    int
 	failed   error
 	buffer   []byte
-	marks    marks         // of frames in segments
-	cuts     atomic.Uint64 // how often CutBack was begun
+	marks    marks         // where some of the frames begin
+	cuts     atomic.Uint64 // number of times that CutBack or Restart began to cut
 }
 
-// First returns the index of the oldest entry that is still there. If there is
-// none, it returns the index that the next one will get.
+// First returns the index of the oldest entry. If the journal is empty, it returns the
+// index that the next entry will get.
 func (j *Journal) First() uint64 { return j.segments[0].first }
 
 // Last returns the index of the last entry, or First-1 if there is none.
 func (j *Journal) Last() uint64 { return j.next - 1 }
 
-// Synced returns the index of the last entry that is known to survive a loss of
-// power.
+// Synced returns the index of the last entry known to survive a power failure.
 func (j *Journal) Synced() uint64 { return j.synced }
 
 // Syncs returns how often the journal has synced a file to make entries safe.
 func (j *Journal) Syncs() int { return j.syncs }
 
-// Append writes entries at the end, as one frame: after a crash, all of them are
-// there or none. They are safe after the next Sync. Their indexes follow Last.
+// Append writes entries at the end, as one frame: after a crash, either all of them are
+// there or none is. Their indexes follow Last. They are safe after the next Sync.
 //
-// If Append fails, none of them is there, now or after a crash, and the journal
-// goes on: perhaps the disk is full, and will not be for ever. If Append cannot
-// make sure of that, its error wraps ErrFailed, and the journal has failed for
-// good.
+// If Append fails, none of the entries is there, now or after a crash, and the journal
+// carries on: perhaps the disk is full, and will not be for ever. If Append cannot
+// guarantee that, its error wraps ErrFailed, and the journal has failed for good.
 func (j *Journal) Append(entries ...[]byte) error {
 	if j.failed != nil {
 		return j.failed
@@ -64,7 +61,7 @@ func (j *Journal) Append(entries ...[]byte) error {
 	if len(entries) == 0 {
 		return nil
 	}
-	if err := j.untouched(); err != nil { // a write would spoil what somebody may have restored
+	if err := j.untouched(); err != nil { // writing might spoil a backup that somebody has restored
 		return err
 	}
 	if j.size > segmentHeader && j.size+frameSize(entries) > j.config.SegmentSize {
@@ -85,7 +82,7 @@ func (j *Journal) Append(entries ...[]byte) error {
 	return nil
 }
 
-// frameSize is at least the size of the frame of entries.
+// frameSize returns an upper bound on the size of a frame that holds entries.
 func frameSize(entries [][]byte) int64 {
 	size := frameHeader + len(entries)*binary.MaxVarintLen32
 	for _, e := range entries {
@@ -96,9 +93,9 @@ func frameSize(entries [][]byte) int64 {
 
 func (j *Journal) last() segment { return j.segments[len(j.segments)-1] }
 
-// undo removes what a failed append may have written. The cut has to be synced,
-// too: otherwise the frame could come back after a crash, although somebody has
-// been told that it did not happen.
+// undo removes whatever a failed append may have written. The cut must be synced, too.
+// Otherwise the frame could come back after a crash, although a client has been told that
+// its write did not happen.
 func (j *Journal) undo(why error) error {
 	err := j.tail.Truncate(j.size)
 	if err == nil {
@@ -116,11 +113,13 @@ func (j *Journal) fail(why error) error {
 	return j.failed
 }
 
-// Sync returns when everything that was appended survives a loss of power. If it
-// fails, its error wraps ErrFailed, and the journal has failed for good: the
-// operating system may have dropped what it could not write, and report no error
-// the next time. So Sync never asks a second time. It also fails if somebody has removed
-// the last file, cut it short, or copied another one over it.
+// Sync returns once everything appended so far would survive a power failure. If it fails,
+// its error wraps ErrFailed, and the journal has failed for good. Sync never retries: the
+// operating system may have dropped the data that it could not write, and would then report
+// no error the second time.
+//
+// Sync also fails if somebody has removed the last file, cut it short, or copied another
+// file over it.
 func (j *Journal) Sync() error {
 	if j.failed != nil || j.synced == j.Last() {
 		return j.failed
@@ -138,8 +137,9 @@ func (j *Journal) Sync() error {
 
 var errChanged = errors.New("somebody has changed the file while it was in use")
 
-// untouched checks that the last file is as long as this journal has made it. If not, somebody
-// has cut it short, or copied another file over it, and entries that were safe are gone.
+// untouched checks that the last file still has the length that the journal gave it. If
+// not, somebody has cut it short or copied another file over it, and entries that were safe
+// are gone.
 func (j *Journal) untouched() error {
 	if size, err := j.tail.Size(); err != nil || size != j.size {
 		return j.fail(fmt.Errorf("%s has %d bytes, and should have %d: %w", j.last().name(), size, j.size, cmp.Or(err, errChanged)))
@@ -147,8 +147,8 @@ func (j *Journal) untouched() error {
 	return nil
 }
 
-// rotate begins a new segment. The old one is synced first, so that only the
-// last can ever have a torn end.
+// rotate starts a new segment. It syncs the old segment first, so that only the last
+// segment can ever have a torn end.
 func (j *Journal) rotate() error {
 	if err := j.Sync(); err != nil {
 		return err
@@ -158,7 +158,7 @@ func (j *Journal) rotate() error {
 		return err
 	}
 	if err := s.publish(j.disk); err != nil {
-		return j.fail(err) // the new one may be there: if we went on in the old one, there would be two ends
+		return j.fail(err) // the new file may exist: appending to the old one would give us two ends
 	}
 	f, err := j.disk.Open(s.name())
 	if err != nil {

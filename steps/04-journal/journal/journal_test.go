@@ -71,8 +71,8 @@ func TestAFrameIsWrittenInOneCall(t *testing.T) {
 	require.Zero(t, m.count("sync"), "several may share one")
 }
 
-// A new segment gets its name when its header is safe, and its first frame when
-// its name is; and only the last has anything that is not synced.
+// A new segment gets its name once its header is safe, and its first frame once its name is
+// safe. Only the last segment holds anything that is not synced.
 func TestANewSegmentBeginsInTheRightOrder(t *testing.T) {
 	m := newMemory()
 	j, _, _ := open(t, m, small)
@@ -135,7 +135,7 @@ func TestAFrameBeyondTheLimitIsRefusedAndNothingHasHappened(t *testing.T) {
 	require.NoError(t, j.Sync())
 	got, _, err := replay(m)
 	require.NoError(t, err)
-	require.True(t, slices.Equal(want, got), "the greatest frame is there")
+	require.True(t, slices.Equal(want, got), "the largest frame is there")
 }
 
 func TestReadBeginsAtEveryIndex(t *testing.T) {
@@ -284,7 +284,7 @@ func failOpenAtEveryCall(t *testing.T, m *memory, want []string) {
 			require.Greater(t, n, 8)
 			return
 		}
-		if d.calls[n-1].op != "close" { // which may fail for a file that was only read
+		if d.calls[n-1].op != "close" { // closing a file that was only read may fail harmlessly
 			require.ErrorIs(t, err, fs.ErrInvalid, "call %d of Open, %v", n, d.calls[n-1])
 		}
 		d.fail = nil

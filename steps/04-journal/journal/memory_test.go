@@ -16,12 +16,12 @@ import (
 type memory struct {
 	files map[string]*content
 	calls []call
-	fail  func(call) error // asked before every call; nil: none fails
-	read  int              // bytes, in all
+	fail  func(call) error // runs before every call; nil means that no call fails
+	read  int              // total bytes read
 
-	rewritten []int64 // bytes, by each Rewrite
+	rewritten []int64 // bytes written by each Rewrite
 
-	// What a loss of power leaves, if a test wants to know: see power_test.go.
+	// The state that a power failure would leave, for tests that ask; see power_test.go.
 	safeNames map[string]*content
 	safeBytes map[*content][]byte
 }
@@ -59,7 +59,7 @@ func (m *memory) names() []string { return slices.Sorted(maps.Keys(m.files)) }
 // last returns the name of the last file.
 func (m *memory) last() string { return slices.Max(m.names()) }
 
-// count says how often op was called.
+// count returns how often op was called.
 func (m *memory) count(op string) (n int) {
 	for _, c := range m.calls {
 		if c.op == op {
@@ -179,7 +179,7 @@ func (f *file) Sync() error {
 	return err
 }
 
-// failAt fails the n-th call from now on, and counts them all.
+// failAt makes the n-th call from now on fail. It counts all calls.
 func (m *memory) failAt(n int, err error) (count *int) {
 	count = new(int)
 	m.fail = func(call) error {
@@ -191,7 +191,7 @@ func (m *memory) failAt(n int, err error) (count *int) {
 	return count
 }
 
-// failOn fails every call of one of the operations.
+// failOn makes every call of these operations fail.
 func (m *memory) failOn(err error, ops ...string) {
 	m.fail = func(c call) error {
 		if slices.Contains(ops, c.op) {

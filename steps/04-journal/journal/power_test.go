@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// fate is what a loss of power does to everything that was not synced.
+// fate is what a power failure does to everything that was not synced.
 type fate struct{ names, bytes string }
 
 var fates = []fate{
@@ -23,7 +23,7 @@ var fates = []fate{
 	{"kept, but the newest file that was removed is back", "kept"},
 }
 
-// after returns the disk that is found when the power is back.
+// after returns the disk as it is found when the power comes back.
 func (m *memory) after(f fate) *memory {
 	names := maps.Clone(m.files)
 	removed := slices.DeleteFunc(slices.Sorted(maps.Keys(m.safeNames)), func(name string) bool {
@@ -44,7 +44,7 @@ func (m *memory) after(f fate) *memory {
 		switch {
 		case f.bytes == "lost":
 			b = bytes.Clone(safe)
-		case f.bytes == "torn" && len(b) > len(safe): // the end is there, and the beginning is not
+		case f.bytes == "torn" && len(b) > len(safe): // the end survives without the beginning
 			clear(b[len(safe) : (len(safe)+len(b)+1)/2])
 		}
 		found.files[name] = &content{b}
@@ -52,8 +52,8 @@ func (m *memory) after(f fate) *memory {
 	return found
 }
 
-// watch cuts the power before every operation of a disk from now on: check gets the disks that
-// may be found then. It returns the number of operations.
+// watch cuts the power before every disk operation from now on, and calls check with each
+// disk that might be found afterwards. It returns the number of operations.
 func (m *memory) watch(check func(found *memory, what string)) (operations *int) {
 	operations = new(int)
 	m.fail = func(c call) error {
@@ -73,8 +73,8 @@ func newFragile() *memory {
 	return m
 }
 
-// requireSurvives makes steps, and requires at every moment that a loss of power leaves all
-// entries that were synced, and perhaps some of those that came later.
+// requireSurvives runs the steps. It checks that a power failure at any moment leaves all
+// synced entries, and perhaps some later ones.
 func requireSurvives(t *testing.T, c journal.Config, steps int, step func(m *model, i int) error) {
 	t.Helper()
 	d, m := newFragile(), &model{}

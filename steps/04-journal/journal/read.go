@@ -13,15 +13,14 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Read returns the entries from index from on, which must not be below First, up to
-// the last that is there now. The bytes of an entry are valid until the caller asks
-// for the next one. An error comes last; it wraps ErrDamaged if the files have
-// changed since Open.
+// Read returns the entries from index from up to the current Last. from must not be below
+// First. An entry's bytes are valid until the caller asks for the next entry. An error ends
+// the sequence; it wraps ErrDamaged if the files have changed since Open.
 //
-// Like all methods, Read must be called by the journal's goroutine. But any other may
-// range over what it returns, while the journal goes on. If the journal is cut
-// meanwhile: after CutBack no more entries are returned, and the error wraps ErrCut;
-// after CutFront a file may be gone, and the error is that of the disk.
+// Like every method, Read must be called from the journal's goroutine. But any goroutine
+// may range over the result while the journal carries on. If CutBack or Restart is called
+// in the meantime, the sequence ends with an error that wraps ErrCut. After CutFront, a
+// file may be gone, and the sequence ends with the disk's error.
 func (j *Journal) Read(from uint64) iter.Seq2[Entry, error] {
 	if first := j.First(); from < first {
 		return func(yield func(Entry, error) bool) {
@@ -43,11 +42,11 @@ func (j *Journal) Read(from uint64) iter.Seq2[Entry, error] {
 // reader is a Read under way. It shares only cuts with the journal.
 type reader struct {
 	disk      disk.Disk
-	segments  []segment // with the entries, in order
-	start     mark      // in the first of them, not beyond from
-	from, end uint64    // the first entry, and the one after the last
+	segments  []segment // the segments that hold the entries, in order
+	start     mark      // a place in the first segment, at or before from
+	from, end uint64    // the entries to read: from ≤ index < end
 	cuts      *atomic.Uint64
-	cut       uint64 // what cuts was in the beginning
+	cut       uint64 // the value of cuts when Read was called
 }
 
 func (r *reader) all(yield func(Entry, error) bool) {
@@ -71,7 +70,7 @@ func (r *reader) all(yield func(Entry, error) bool) {
 
 var errEnough = errors.New("enough")
 
-// read goes through a segment from start on, and yields the entries below end.
+// read goes through a segment, beginning at start, and yields the entries below end.
 func (r *reader) read(s segment, start mark, end uint64, yield func(Entry, error) bool) error {
 	f, err := r.disk.Open(s.name())
 	if err != nil {
@@ -105,8 +104,8 @@ func (r *reader) read(s segment, start mark, end uint64, yield func(Entry, error
 	return err
 }
 
-// wasCut returns ErrCut if CutBack was called since the Read: then the bytes may be
-// anything. CutBack counts itself before it begins.
+// wasCut returns ErrCut if CutBack or Restart has been called since Read, because the bytes
+// may then be anything. Both increment cuts before they touch a file.
 func (r *reader) wasCut() error {
 	if r.cuts.Load() == r.cut {
 		return nil
@@ -116,28 +115,27 @@ func (r *reader) wasCut() error {
 
 // A mark says where in its segment a frame begins.
 type mark struct {
-	entry uint64 // the first in the frame
+	entry uint64 // index of the frame's first entry
 	at    int64
 }
 
-// start is the mark of the first frame.
+// start returns the mark of the segment's first frame.
 func (s segment) start() mark { return mark{s.first, segmentHeader} }
 
-// marks are the places of some frames of a journal, so that a reader can begin near
-// the entry that it wants. They are in memory only, and take 16 bytes for 64 KiB of
-// journal. For a journal of 100 GB they would belong on the disk.
+// marks records where some of a journal's frames begin, so that a reader can start near the
+// entry it wants. Marks are kept only in memory, at 16 bytes per 64 KiB of journal. For a
+// journal of 100 GB they would belong on the disk.
 //
 // Invariants:
-//   - They are in order, and every frame that is marked is there.
-//   - The first frame of a segment is never marked. So it is clear which segment a
-//     mark belongs to: the last one that begins before it.
+//   - Marks are in order, and every marked frame exists.
+//   - The first frame of a segment is never marked. So a mark always belongs to the last
+//     segment that begins before it.
 type marks []mark
 
-// spacing is the least number of bytes from one mark to the next.
+// spacing is the minimum number of bytes between two marks.
 const spacing = 64 << 10
 
-// add appends a mark of a frame at the end of the last segment, unless another mark
-// is near.
+// add marks a frame at the end of the last segment, unless the previous mark is too close.
 func (m marks) add(last segment, here mark) marks {
 	before := m.near(last, here.entry)
 	if here.at < before.at+spacing {
@@ -146,7 +144,7 @@ func (m marks) add(last segment, here mark) marks {
 	return append(m, here)
 }
 
-// near returns the last mark in segment s that is not beyond entry.
+// near returns the last mark in segment s that is at or before entry.
 func (m marks) near(s segment, entry uint64) mark {
 	if n := m.count(entry); n > 0 && m[n-1].entry > s.first {
 		return m[n-1]
@@ -154,7 +152,7 @@ func (m marks) near(s segment, entry uint64) mark {
 	return s.start()
 }
 
-// count returns how many marks are not beyond entry.
+// count returns the number of marks at or before entry.
 func (m marks) count(entry uint64) int {
 	return sort.Search(len(m), func(i int) bool { return m[i].entry > entry })
 }

@@ -18,11 +18,11 @@ import (
 	"zeyrho/steps/04-journal/journal"
 )
 
-// large is a journal with much in every segment.
+// large configures a journal with big segments.
 var large = journal.Config{SegmentSize: 512 << 10, ID: small.ID}
 
-// appendSome appends frames of very different sizes, of about so many bytes in
-// all, and returns their entries in words.
+// appendSome appends frames of very different sizes, about size bytes in all, and returns
+// their entries in words.
 func appendSome(t testing.TB, j *journal.Journal, r *rand.Rand, size int) (entries []string) {
 	t.Helper()
 	for size > 0 {
@@ -37,7 +37,7 @@ func appendSome(t testing.TB, j *journal.Journal, r *rand.Rand, size int) (entri
 	return entries
 }
 
-// list returns what is read up to the first error.
+// list returns the entries up to the first error.
 func list(read iter.Seq2[journal.Entry, error]) (got []string, err error) {
 	got = []string{}
 	for e, err := range read {
@@ -49,7 +49,7 @@ func list(read iter.Seq2[journal.Entry, error]) (got []string, err error) {
 	return got, nil
 }
 
-// requireReads begins to read at some entries, and at the first and last.
+// requireReads starts reading at the first entry and at a few random ones.
 func requireReads(t *testing.T, j *journal.Journal, r *rand.Rand, want []string) {
 	t.Helper()
 	for i := range 5 {
@@ -89,7 +89,7 @@ func TestReadFindsItsPlaceWhateverHasBeenCut(t *testing.T) {
 	}
 }
 
-// inPieces reads everything as a follower is sent it, a MiB or so at a time.
+// inPieces reads everything the way it is sent to a follower: about a MiB at a time.
 func inPieces(t *testing.T, j *journal.Journal) []string {
 	t.Helper()
 	got := []string{}
@@ -106,8 +106,7 @@ func inPieces(t *testing.T, j *journal.Journal) []string {
 	return got
 }
 
-// If every piece were looked for from the beginning of its segment, much more
-// would be read.
+// Searching for every piece from the start of its segment would read far more.
 func TestAJournalThatIsReadInPiecesIsReadAboutOnce(t *testing.T) {
 	t.Parallel()
 	m := newMemory()
@@ -149,7 +148,7 @@ func TestReadEndsWithWhatWasThereWhenItWasCalled(t *testing.T) {
 	m, want := several(t)
 	j, _, _ := open(t, m, small)
 	read, nothing := j.Read(1), j.Read(j.Last()+1)
-	for range 5 { // in this segment, and in others
+	for range 5 { // some go into this segment, some into later ones
 		appendEntries(t, j, strings.Repeat("x", 100))
 	}
 	for range 2 {
@@ -217,7 +216,7 @@ func TestReadSaysThatAFileWasShortened(t *testing.T) {
 	require.ErrorContains(t, err, m.last())
 }
 
-// What the race detector has to say is a part of this.
+// This test relies partly on the race detector.
 func TestWhatReadReturnsIsReadInOtherGoroutines(t *testing.T) {
 	d, err := disk.OpenDir(t.TempDir())
 	require.NoError(t, err)

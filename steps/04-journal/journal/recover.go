@@ -11,13 +11,13 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Open opens the journal on d, or begins one. It calls replay for every entry from
-// the first on, unless replay is nil. The bytes of an entry are valid until replay
-// returns, and an error of replay ends Open.
+// Open opens the journal on d, or creates one. Unless replay is nil, Open calls it for
+// every entry, in order. An entry's bytes are valid until replay returns. If replay returns
+// an error, Open fails.
 //
-// When Open returns, everything that it has found is on the disk, and will be found
-// again. Before that, some of it may have been only in the memory of the operating
-// system, left there by a process that was killed, or that ended because a sync failed.
+// When Open returns, everything it found is on the disk and will be found again. Until
+// then, some of it may exist only in the memory of the operating system, left there by a
+// process that was killed or whose sync failed.
 func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, error) {
 	if replay == nil {
 		replay = func(Entry) error { return nil }
@@ -49,11 +49,11 @@ func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, 
 	return j, r, nil
 }
 
-// find returns the first indexes of the segments, in order, and the names of
-// those that were not completed.
+// find returns the first index of each segment, in order, and the names of any unfinished
+// segments.
 func (j *Journal) find() (firsts []uint64, leftovers []string, err error) {
 	names, err := j.disk.List()
-	for _, name := range names { // sorted, and so are the numbers in them
+	for _, name := range names { // sorted by name, and therefore by number
 		if first, ok := parseName(name); ok {
 			firsts = append(firsts, first)
 		}
@@ -64,7 +64,8 @@ func (j *Journal) find() (firsts []uint64, leftovers []string, err error) {
 	return firsts, leftovers, err
 }
 
-// recover reads a segment, and cuts off a torn end if it is the last.
+// recover reads a segment. If it is the last segment and has a torn end, recover cuts that
+// off.
 func (j *Journal) recover(first uint64, last bool, replay func(Entry) error, r *Recovery) error {
 	f, err := j.disk.Open(segmentName(first))
 	if err != nil {
@@ -95,7 +96,7 @@ func (j *Journal) recover(first uint64, last bool, replay func(Entry) error, r *
 	return f.Close()
 }
 
-// join makes the segment in f the last one of j, if it belongs there.
+// join appends the segment in f to j.segments, if it belongs there.
 func (j *Journal) join(f disk.File, first uint64) (segment, error) {
 	s, err := checkSegment(f, first)
 	if err == nil && len(j.segments) > 0 {
@@ -116,8 +117,8 @@ func (j *Journal) join(f disk.File, first uint64) (segment, error) {
 	return s, nil
 }
 
-// torn decides what a bad frame is: a commit that a loss of power has torn, which is
-// then cut off, or damage.
+// torn decides what a bad frame is. If it is a commit that a power failure tore, torn cuts
+// it off. Otherwise torn reports damage.
 func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recovery) error {
 	bad, ok := errors.AsType[*badFrame](why)
 	switch {
@@ -138,7 +139,7 @@ func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recove
 	return j.cutTorn(f, sc.at)
 }
 
-// cutTorn cuts a torn end off, unless somebody objects.
+// cutTorn cuts off a torn end, unless the Guard objects.
 func (j *Journal) cutTorn(f disk.File, at int64) error {
 	if j.config.Guard != nil {
 		if err := j.config.Guard.BeforeCut(); err != nil {
@@ -148,9 +149,9 @@ func (j *Journal) cutTorn(f disk.File, at int64) error {
 	return f.Truncate(at)
 }
 
-// findWitness looks behind a bad frame for the header of a later one which says that
-// the bad one was safe, and returns 0 if there is none. It looks at every byte,
-// because the length of the bad frame may be what is wrong.
+// findWitness searches past a bad frame for a later header which says that the bad frame
+// was safe. It returns the offset 0 if there is none. It tries every offset, because the
+// bad frame's length may be the very thing that is wrong.
 func findWitness(f disk.File, sc *scanner) (at int64, witness header, err error) {
 	const step = 1 << 20
 	b := make([]byte, min(step+frameHeader, sc.size-sc.at))
@@ -174,13 +175,13 @@ func findWitness(f disk.File, sc *scanner) (at int64, witness header, err error)
 	return 0, header{}, nil
 }
 
-// secure makes everything that was found survive a loss of power: the end of the last
-// segment, the cut if there was one, and all names. It removes files that were not
-// completed.
+// secure makes everything that Open found survive a power failure: the end of the last
+// segment, the cut if there was one, and all names. It also removes unfinished files.
 //
-// The last process may have ended because a sync had failed. Then its last entries can be
-// read, but a sync alone would not write them: see disk.Rewriter. So the end of the journal is
-// written again, from the last mark before the first entry that no frame calls synced.
+// The previous process may have ended because a sync failed. Its last entries can then be
+// read, but a sync alone would not write them; see disk.Rewriter. So secure writes the end
+// of the journal again. It starts at the nearest mark before the first entry without a
+// witness.
 func (j *Journal) secure(leftovers []string) error {
 	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.Last() {
 		from := j.marks.near(j.last(), j.synced+1)
@@ -193,15 +194,15 @@ func (j *Journal) secure(leftovers []string) error {
 	}
 	j.synced = j.Last()
 	for _, name := range leftovers {
-		if err := discard(j.disk, name); err != nil { // it may have been used meanwhile
+		if err := discard(j.disk, name); err != nil { // creating the first segment may have used it up
 			return err
 		}
 	}
 	return j.disk.SyncDir()
 }
 
-// verify reads the last segment again from a mark on. What could be read a moment ago may have been
-// in the memory of the operating system alone, and be gone.
+// verify rereads the last segment, beginning at a mark. Bytes that were readable a moment
+// ago may have existed only in the memory of the operating system, and may be gone now.
 func (j *Journal) verify(from mark) error {
 	sc, err := newScanner(j.last(), j.tail, from)
 	for err == nil {
@@ -210,7 +211,7 @@ func (j *Journal) verify(from mark) error {
 	if err == io.EOF && sc.next == j.next {
 		return nil
 	}
-	return fmt.Errorf("%s has changed while it was read: start again, to see what the disk has: %w", j.last().name(), err)
+	return fmt.Errorf("%s changed while it was being read; start again to see what is on the disk: %w", j.last().name(), err)
 }
 
 // damaged returns the error for damage at an offset of a segment.

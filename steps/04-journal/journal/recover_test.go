@@ -31,8 +31,8 @@ func requireDamaged(t *testing.T, m *memory, file, what string) {
 	require.Equal(t, before, m.bytes(), what)
 }
 
-// requireTorn checks that a journal is cut off at an offset, and holds want.
-// Then it must go on, and be found whole.
+// requireTorn checks that a journal is cut off at offset at and holds want. The journal
+// must then carry on, and be whole when it is reopened.
 func requireTorn(t *testing.T, m *memory, want []string, at, size int, what string) {
 	t.Helper()
 	last := m.last()
@@ -45,7 +45,7 @@ func requireTorn(t *testing.T, m *memory, want []string, at, size int, what stri
 
 	j, r, got := open(t, m, small)
 	require.Equal(t, want, got, what)
-	require.Nil(t, r.Torn, "%s: this was cut off before, and is there again", what)
+	require.Nil(t, r.Torn, "%s: this was cut off earlier but is back", what)
 	want = append(want[:len(want):len(want)], appendEntries(t, j, "after the cut")...)
 	got, r, err = replay(m)
 	require.NoError(t, err, what)
@@ -83,7 +83,7 @@ func TestAFileThatHasGrownButHoldsZerosIsCutOff(t *testing.T) {
 	}
 }
 
-// Every frame but the last has a later one, which says that it was safe.
+// Every frame but the last has a witness: a later frame which says that it was safe.
 func TestEveryBitThatFlipsIsFound(t *testing.T) {
 	m, want := several(t)
 	last := m.files[m.last()].bytes
@@ -118,7 +118,7 @@ func TestASegmentThatIsNotTheLastMayNotBeShorter(t *testing.T) {
 			d.files[name].bytes = b[:size:size]
 			file := name
 			for _, at := range offsets {
-				if size == at { // it ends as a file may end, but the next does not follow
+				if size == at { // a valid end for this file, but it leaves a gap before the next
 					file = names[i+1]
 				}
 			}
@@ -139,8 +139,7 @@ func TestTheLastSegmentMayNotEndWithinItsHeader(t *testing.T) {
 	}
 }
 
-// unsynced makes a journal of one segment: two frames that were synced, and five
-// that were not.
+// unsynced makes a journal of one segment, with two synced frames and five unsynced.
 func unsynced(t *testing.T) (m *memory, entries []string, offsets []int) {
 	t.Helper()
 	m = newMemory()
@@ -193,8 +192,8 @@ func TestTheSameLossIsDamageWhenALaterFrameSaysThatItWasSafe(t *testing.T) {
 	require.EqualValues(t, 7, damage.Entry)
 }
 
-// The witness is looked for in pieces of the file. It is found wherever it lies
-// between them.
+// Open searches for the witness one piece of the file at a time. It must find the witness
+// even across the boundary between two pieces.
 func TestAWitnessIsFoundAtAnyDistance(t *testing.T) {
 	const piece = 1 << 20
 	for d := -headerSize - 2; d <= 2; d++ {
@@ -211,7 +210,7 @@ func TestAWitnessIsFoundAtAnyDistance(t *testing.T) {
 	}
 }
 
-// What a header says counts, even if its own frame is torn.
+// A header counts even if its own frame is torn.
 func TestATornFrameCanBeAWitness(t *testing.T) {
 	m, entries, offsets := unsynced(t)
 	j, _, _ := open(t, m, journal.Config{ID: small.ID})
@@ -230,8 +229,8 @@ func TestATornFrameCanBeAWitness(t *testing.T) {
 	}
 }
 
-// A process that was killed may have left what is found in the memory of the
-// operating system only, and a loss of power may still take it.
+// A killed process may have left entries that exist only in the memory of the operating
+// system, where a power failure can still take them.
 func TestWhatOpenHasFoundOrCutOffIsSafe(t *testing.T) {
 	m, _ := several(t)
 	torn := m.clone()
@@ -254,7 +253,7 @@ func TestWhatOpenHasFoundOrCutOffIsSafe(t *testing.T) {
 	}
 }
 
-// A value may be anything, also a copy of what is in the journal already.
+// A value may be anything, even a copy of what is already in the journal.
 func TestAFrameWithinAValueIsNotTakenForOne(t *testing.T) {
 	m, entries, offsets := unsynced(t)
 	whole := m.files[name(1)].bytes
@@ -344,8 +343,8 @@ func TestASegmentThatWasNotCompletedIsRemoved(t *testing.T) {
 	require.True(t, r.Created, "the first segment was not completed, so there never was a journal")
 }
 
-// Frames whose checksums are right, and which no Journal writes: no loss of
-// power did that, so they are not cut off.
+// These frames have correct checksums, but no Journal would write them. No power failure
+// did that, so they are not cut off.
 func TestASoundFrameThatMakesNoSenseIsDamage(t *testing.T) {
 	good := frame{2, 1, 0, []byte("\x01a")}.bytes()
 	for what, f := range map[string]frame{
@@ -366,7 +365,7 @@ func TestASoundFrameThatMakesNoSenseIsDamage(t *testing.T) {
 func TestALengthIsNotBelievedBeforeThereAreThatManyBytes(t *testing.T) {
 	long := frame{journal.MaxFrame, 1, 0, []byte("\x01a")}.bytes()
 	wild := frame{2, 1, 0, []byte("\x01a")}.bytes()
-	binary.LittleEndian.PutUint32(wild[4:], 1<<32-1) // and the checksum does not fit
+	binary.LittleEndian.PutUint32(wild[4:], 1<<32-1) // and the checksum does not match
 	huge := frame{1<<32 - 1, 1, 0, []byte("\x01a")}.bytes()
 	for _, b := range [][]byte{long, wild, huge} {
 		m := oneSegment(segmentBytes(1, small.ID, 1), b)
@@ -383,7 +382,7 @@ func allocated(f func()) int {
 	return int(after.TotalAlloc - before.TotalAlloc)
 }
 
-// Recovery holds a frame in memory, however long the journal is.
+// Recovery holds one frame in memory, however long the journal is.
 func TestMemoryInRecoveryDoesNotGrowWithTheJournal(t *testing.T) {
 	m := newMemory()
 	j, _, _ := open(t, m, journal.Config{ID: small.ID})
@@ -399,7 +398,7 @@ func TestMemoryInRecoveryDoesNotGrowWithTheJournal(t *testing.T) {
 	require.NoError(t, err, "nothing of it was synced")
 }
 
-// What a damaged journal says that can be done, can be done.
+// The advice in the error for a damaged journal really works.
 func TestTheAdviceHelps(t *testing.T) {
 	m, want := several(t)
 	for _, name := range m.names() {
@@ -432,8 +431,8 @@ func TestTheAdviceHelpsWhenAHeaderIsDamagedOrAFileIsMissing(t *testing.T) {
 }
 
 var (
-	adviceToRemove = regexp.MustCompile(`(\d{20}\.journal), offset 0, .* remove this file and all after it$`)
-	adviceToCut    = regexp.MustCompile(`(\d{20}\.journal), offset \d+, .* remove all files after this one and cut this one to (\d+) bytes$`)
+	adviceToRemove = regexp.MustCompile(`(\d{20}\.journal), offset 0, .* remove this file and all later files$`)
+	adviceToCut    = regexp.MustCompile(`(\d{20}\.journal), offset \d+, .* remove all later files and cut this file to (\d+) bytes$`)
 )
 
 func followAdvice(t *testing.T, m *memory, want []string) {
@@ -472,11 +471,12 @@ func TestAnyErrorOfReplayEndsOpen(t *testing.T) {
 	}
 }
 
-// After a failed sync, only what is written again is written at all: see disk.Rewriter.
+// After a failed sync, bytes reach the disk only if they are written again; see
+// disk.Rewriter.
 func TestAStartWritesAgainWhatNoFrameSaysWasSynced(t *testing.T) {
 	m := newMemory()
 	j, _, _ := open(t, m, journal.Config{})
-	require.Empty(t, m.rewritten, "of a new journal, everything was synced just now")
+	require.Empty(t, m.rewritten, "everything in a new journal has only just been synced")
 	const size, unsynced = 1000, 200
 	for range 500 {
 		appendEntries(t, j, strings.Repeat("x", size))
@@ -487,7 +487,7 @@ func TestAStartWritesAgainWhatNoFrameSaysWasSynced(t *testing.T) {
 		appendEntries(t, j, strings.Repeat("x", size))
 	}
 	open(t, m, journal.Config{})
-	require.Len(t, m.rewritten, 2, "Open must write again what no frame says was synced: see disk.Rewriter")
+	require.Len(t, m.rewritten, 2, "Open must rewrite the entries that no frame says were synced: see disk.Rewriter")
 	for i, frames := range []int64{1, unsynced} {
 		require.GreaterOrEqual(t, m.rewritten[i], frames*size)
 		require.Less(t, m.rewritten[i], frames*(size+40)+64<<10+size+40, "little more than that")

@@ -2,22 +2,22 @@ package journal
 
 import "fmt"
 
-// Recovery is what Open found, and did.
+// Recovery describes what Open found and did.
 type Recovery struct {
-	Entries  uint64 // that are there
+	Entries  uint64 // number of entries in the journal
 	Segments int
 	Bytes    int64
-	Created  bool  // there was no journal before
-	Torn     *Torn // a commit that was not completed, and was cut off; nil if there was none
+	Created  bool  // true if Open found no journal and created one
+	Torn     *Torn // the unfinished commit that was cut off, or nil
 }
 
-// Torn is what was cut off the end of a journal. Nobody had been told that it was
-// safe, unless it has rotted since.
+// Torn describes the bytes that were cut off the end of a journal. Nobody was told that
+// they were safe, unless they were synced and rotted afterwards.
 type Torn struct {
-	File  string // if one is missing, the file after it
+	File  string // name of the file that was cut
 	At    int64  // offset of the first byte that is gone
-	Bytes int64  // how many
-	Why   string // what was wrong with the first of them
+	Bytes int64  // number of bytes cut off
+	Why   string // what was wrong with the first frame among them
 }
 
 // String returns the recovery as a sentence.
@@ -40,24 +40,24 @@ func counted(n uint64, one, many string) string {
 	return fmt.Sprint(n, " ", many)
 }
 
-// Damage is the error of a journal that is damaged. It wraps ErrDamaged.
+// Damage is the error for a damaged journal. It wraps ErrDamaged.
 type Damage struct {
-	File  string
-	At    int64  // offset of the first frame that is bad; 0 if the whole file is
-	Entry uint64 // index of the first entry that is lost
+	File  string // the damaged file; if a file is missing, the file after the gap
+	At    int64  // offset of the first bad frame; 0 if the whole file is bad
+	Entry uint64 // index of the first lost entry
 	Why   error
 }
 
-// Error says where the damage is, and what can be done.
+// Error says where the damage is and what can be done.
 func (d *Damage) Error() string {
-	cut := fmt.Sprintf("remove all files after this one and cut this one to %d bytes", d.At)
+	cut := fmt.Sprintf("remove all later files and cut this file to %d bytes", d.At)
 	if d.At == 0 {
-		cut = "remove this file and all after it"
+		cut = "remove this file and all later files"
 	}
 	return fmt.Sprintf("%v: %s, offset %d, entry %d: %v. Nothing has been changed. "+
 		"Restore the directory from a copy; or, to give up entry %d and everything after it, %s",
 		ErrDamaged, d.File, d.At, d.Entry, d.Why, d.Entry, cut)
 }
 
-// Unwrap implements errors.Is.
+// Unwrap returns ErrDamaged and the cause, for errors.Is.
 func (d *Damage) Unwrap() []error { return []error{ErrDamaged, d.Why} }

@@ -10,51 +10,51 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// A segment is a file of frames. It is named by the index of its first entry,
-// and begins with a header that never changes:
+// A segment is a file of frames, named after the index of its first entry. It begins with a
+// header that never changes:
 //
 //	offset  bytes  what
 //	0       8      "zeyrho04"
 //	8       4      version of this format: 1
-//	12      8      identity of the journal, drawn when it was made
+//	12      8      identity of the journal, drawn when it was created
 //	20      8      index of the first entry
-//	28      4      CRC-32C of the 28 bytes before
+//	28      4      CRC-32C of the preceding 28 bytes
 //	32      …      frames, up to the end of the file
 //
-// A segment gets its name when its header is on the disk, and its first frame when
-// its name is on the disk. By then the segment before it has been synced to its end.
-// So if anything is wrong in a header, or in a segment that is not the last, that is
-// not the work of a loss of power.
+// A segment gets its name only once its header is on the disk. It gets its first frame only
+// once its name is on the disk. By then the previous segment has been synced to its end. So
+// a power failure cannot explain a bad header, or anything wrong in a segment other than
+// the last.
 const (
 	segmentMagic  = "zeyrho04"
 	format        = 1
 	segmentHeader = 32
 
 	suffix    = ".journal"
-	temporary = ".new" // after the suffix, until the header is on the disk
+	temporary = ".new" // follows the suffix until the header is on the disk
 )
 
 func segmentName(first uint64) string { return fmt.Sprintf("%020d%s", first, suffix) }
 
-// parseName returns the first index of the segment with that name, if it is the name
-// of a segment.
+// parseName returns the first index of the segment called name. It reports whether name is
+// a segment's name at all.
 func parseName(name string) (first uint64, ok bool) {
 	digits, ok := strings.CutSuffix(name, suffix)
 	first, err := strconv.ParseUint(digits, 10, 64)
 	return first, ok && err == nil && segmentName(first) == name
 }
 
-// segment is a segment on the disk, by its header.
+// segment identifies a segment on the disk by the fields of its header.
 type segment struct {
-	id    uint64 // of the journal
+	id    uint64 // identity of the journal
 	first uint64 // index of its first entry
 }
 
 func (s segment) name() string { return segmentName(s.first) }
 func (s segment) seed() seed   { return newSeed(s.id, s.first) }
 
-// write writes a new segment with frames in it, under a temporary name. When it
-// returns, its bytes survive a loss of power, but nothing reads them yet.
+// write writes a new segment that holds frames, under a temporary name. When write returns,
+// the bytes would survive a power failure, but nothing reads them yet.
 func (s segment) write(d disk.Disk, frames []byte) error {
 	name := s.name() + temporary
 	if err := discard(d, name); err != nil {
@@ -74,9 +74,9 @@ func (s segment) write(d disk.Disk, frames []byte) error {
 	return err
 }
 
-// publish gives the segment its name, and replaces the file that had the name, if
-// there was one. When publish returns, that survives a loss of power. If it fails,
-// nobody knows which of the two is there.
+// publish gives the segment its real name, replacing any file that had it. When publish
+// returns, the name would survive a power failure. If it fails, nobody knows which of the
+// two files has the name.
 func (s segment) publish(d disk.Disk) error {
 	if err := d.Rename(s.name()+temporary, s.name()); err != nil {
 		return err
@@ -92,7 +92,7 @@ func (s segment) create(d disk.Disk, frames []byte) error {
 	return s.publish(d)
 }
 
-// discard removes a file if it is there.
+// discard removes a file if it exists.
 func discard(d disk.Disk, name string) error {
 	names, err := d.List()
 	if err != nil {
@@ -112,8 +112,8 @@ func (s segment) header() []byte {
 	return binary.LittleEndian.AppendUint32(b, seed(0).sum(b))
 }
 
-// checkSegment reads the header of the file, and compares it with its name. It
-// fails with a *badFrame, with ErrFormat, or if it cannot read.
+// checkSegment reads a file's header and checks it against the file's name. Its error is a
+// *badFrame, ErrFormat or a read error.
 func checkSegment(f disk.File, first uint64) (segment, error) {
 	b := make([]byte, segmentHeader)
 	size, err := f.Size()
@@ -131,7 +131,7 @@ func checkSegment(f disk.File, first uint64) (segment, error) {
 	case string(b[:8]) != segmentMagic:
 		return s, bad("it does not begin with %q", segmentMagic)
 	case seed(0).sum(b[:28]) != binary.LittleEndian.Uint32(b[28:]):
-		return s, bad("the checksum of the file's header does not fit")
+		return s, bad("the checksum of the file's header does not match")
 	case v != format:
 		return s, fmt.Errorf("%s: %w (its format is %d, and this program knows %d)", segmentName(first), ErrFormat, v, format)
 	case s.first != first:

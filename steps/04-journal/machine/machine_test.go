@@ -27,7 +27,7 @@ func TestACopyIsAnsweredAndNotApplied(t *testing.T) {
 	once := machine.Request{Identity: id, Command: kv.Put("k", nil).IfAbsent()}
 	want := machine.Answer{Result: kv.Result{Status: kv.Done, Version: 3}}
 	require.Equal(t, want, m.Apply(3, once))
-	require.Equal(t, want, m.Apply(4, once), "a copy gets the answer that the first one got")
+	require.Equal(t, want, m.Apply(4, once), "a copy gets the same answer as the original")
 	require.EqualValues(t, 3, m.Get("k").Version)
 	r, fresh, err := m.Answer(id)
 	require.NoError(t, err)
@@ -62,8 +62,8 @@ func TestARequestOfAForgottenSessionIsNotApplied(t *testing.T) {
 	require.Zero(t, m.Len())
 }
 
-// A log may lose its end, with entries that opened sessions, and go on in another
-// way: on another disk, or on the same one after the power has gone.
+// A log may lose its end, including entries that opened sessions, and then continue
+// differently: on another disk, or on the same disk after a power failure.
 func TestHistoriesThatPartGiveTheirSessionsNamesOfTheirOwn(t *testing.T) {
 	lost, kept := newMachine(), newMachine()
 	a := lost.Apply(2, machine.Request{OpenSession: true, Tag: 1111})
@@ -73,7 +73,7 @@ func TestHistoriesThatPartGiveTheirSessionsNamesOfTheirOwn(t *testing.T) {
 	require.ErrorIs(t, kept.Apply(3, late).Err, session.ErrForgotten, "a is not taken for b")
 }
 
-// A later step has maps that know more.
+// A later step has maps that understand more kinds of change.
 func TestAChangeIsForAMapThatKnowsIt(t *testing.T) {
 	a := newMachine().Apply(2, machine.Request{Change: []byte("x")})
 	require.ErrorIs(t, a.Err, machine.ErrRecord)
@@ -86,8 +86,8 @@ func TestTheVersionOfACommandIsItsIndex(t *testing.T) {
 	require.Equal(t, kv.Item{Key: "k", Value: []byte("v"), Version: 7}, m.Get("k"))
 }
 
-// someRequest draws one: sessions that are known, forgotten or never were,
-// numbers that are fresh, kept or late.
+// someRequest draws a random request. Its session may be known, forgotten or made up, and
+// its number fresh, remembered or late.
 func someRequest(r *rand.Rand) machine.Request {
 	if r.IntN(8) == 0 {
 		return machine.Request{OpenSession: true, Tag: r.Uint64N(8)}

@@ -10,23 +10,24 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// A record is the content of an entry of the log: its kind, in one byte, and
+// A record is the content of a log entry. Its first byte gives its kind, and the kind
+// determines the rest:
 //
-//	1  settings         the first entry: how many sessions there is room for (8
-//	                    bytes), and the incarnation that is in their names
+//	1  settings         the first entry: the maximum number of sessions (8 bytes),
+//	                    then the incarnation, which is part of their names
 //	2  command          the command; see package codec
 //	3  numbered command length of the session's name (a uvarint), the name,
 //	                    the number (8 bytes), the command
-//	4  open a session   its tag (8 bytes), which is in its name
-//	5  change           as 3, but with a change that the map can read instead of the
-//	                    command; the name is empty if it is not numbered
+//	4  open a session   its tag (8 bytes), which is part of its name
+//	5  change           like 3, but with a change for a Changer instead of the
+//	                    command; the name is empty if the change is not numbered
 //
-// A tag is drawn when the record is written, and not when it is applied, so that the
-// session gets the same name wherever and whenever that happens. And it is random, not
-// counted: an entry may be lost, and a counter would give its name a second time.
+// A tag is drawn when the record is written, not when it is applied, so that the session
+// gets the same name in every replay and on every node. It is random because an entry may
+// be lost, and a counter would then give out the same name twice.
 //
-// Settings are in the log because they decide what the table of sessions forgets: the
-// same entries must give the same table, whatever the flags say next time.
+// The settings are in the log because they decide what the session table forgets. The same
+// entries must give the same table, whatever the flags say next time.
 const (
 	kindSettings = iota + 1
 	kindCommand
@@ -35,7 +36,7 @@ const (
 	kindChange
 )
 
-// ErrRecord is wrapped when an entry, though whole, is not a record.
+// ErrRecord is wrapped when an entry is intact but is not a valid record.
 var ErrRecord = errors.New("not a record that this program knows; a later version may have written it")
 
 // AppendRequest appends the record of r.
@@ -94,7 +95,7 @@ func readIdentity(b []byte) (id session.Identity, rest []byte, err error) {
 	return session.Identity{Session: session.ID(name), Number: binary.LittleEndian.Uint64(rest)}, rest[8:], nil
 }
 
-// Describe puts the entry at index of a log into words.
+// Describe puts the log entry at index into words.
 func Describe(index uint64, record []byte) string {
 	if index == 1 {
 		s, err := ReadSettings(record)

@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// The records, written anew from their description.
+// These helpers build the records independently, from their description.
 func settingsRecord(sessions uint64, incarnation string) []byte {
 	return append(binary.LittleEndian.AppendUint64([]byte{1}, sessions), incarnation...)
 }

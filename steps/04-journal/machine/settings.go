@@ -7,17 +7,17 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// Settings are chosen when a store is made. They are the first entry of its log, and
+// Settings are chosen when a store is created. They are the first entry of its log and
 // never change.
 type Settings struct {
-	Sessions    int    // how many there is room for
-	Incarnation string // part of the names of sessions
+	Sessions    int    // maximum number of sessions
+	Incarnation string // part of every session's name
 }
 
-// maxSessions is more than anybody needs, and fits into an int everywhere.
+// maxSessions is more than anybody needs, yet fits in an int on every platform.
 const maxSessions = 1<<31 - 1
 
-// Complete replaces every zero by its default: room for 10,000 sessions, and a random
+// Complete replaces each zero field with its default: room for 10,000 sessions and a random
 // incarnation. It refuses settings that ReadSettings would refuse.
 func (s Settings) Complete() (Settings, error) {
 	if s.Sessions == 0 {

@@ -11,8 +11,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// replayed returns a map after the same commands, of a machine that was told
-// what m was told.
+// replayed returns the map of a new machine that has applied the requests in told.
 func replayed(told []machine.Request) *kv.Map {
 	m := kv.NewMap()
 	replay := machine.New(machine.Settings{Sessions: 3, Incarnation: "inc"}, m)

@@ -1,13 +1,13 @@
 // Package queue answers: what does a store do when it gets more work than it can do?
 //
-// It says no, early, and to the latest requests. A queue that takes everything does not
-// get more done: it only makes everybody wait. Clients that have waited for too long
-// give up and ask again. Then the store works on requests that nobody wants any more,
-// while the queue grows, and it does not recover even when the load falls.
+// It says no early, and to the newest requests. A queue that accepts everything gets no
+// more done; it only makes everybody wait. Clients that wait too long give up and retry.
+// Then the store works on requests that nobody is waiting for while the queue keeps
+// growing. It does not recover even when the load falls.
 //
-// So this queue is bounded twice. In bytes: what does not fit is refused at once. In
-// time: while the first request in the queue has waited for too long, no new one is let
-// in, and a request that has waited for too long is refused and not served. A client
+// So this queue has two bounds. The first is in bytes: a request that does not fit is
+// refused at once. The second is in time: a request that has waited too long is refused
+// instead of served, and no new request is let in while the oldest is overdue. A client
 // that gives up leaves the queue, and its work is not done.
 package queue
 
@@ -19,35 +19,34 @@ import (
 	"time"
 )
 
-// ErrFull is the error of work that is not let in.
+// ErrFull is returned for work that is not let in.
 var ErrFull = errors.New("the queue is full")
 
 // Config holds the bounds of a queue.
 type Config struct {
-	Bytes int           // of all work in the queue
-	Wait  time.Duration // the longest that work may wait in it
+	Bytes int           // limit on the total size of the queued work
+	Wait  time.Duration // limit on how long work may wait
 }
 
-// WithDefaults returns c with 8 MiB, and 1 s, where it has a zero.
+// WithDefaults returns c with each zero field replaced by its default: 8 MiB and 1 s.
 func (c Config) WithDefaults() Config {
 	return Config{cmp.Or(c.Bytes, 8<<20), cmp.Or(c.Wait, time.Second)}
 }
 
-// Queue holds work in the order in which it arrived. It has no clock: the caller says
-// what time it is. It is safe for any number of goroutines.
+// Queue holds work in order of arrival. It has no clock: the caller passes in the time. It
+// is safe for any number of goroutines.
 //
 // Invariants:
-//   - line is in the order of arrival; bytes is the sum of its sizes.
-//   - bytes is at most Config.Bytes, unless there is only one place in line, which may
-//     be larger.
-//   - Every place that was given out is in line, or was taken, or has left: exactly one
-//     of the three.
+//   - line is in order of arrival, and bytes is the sum of the sizes in it.
+//   - bytes ≤ Config.Bytes, unless line holds a single place, which may be larger.
+//   - Every place that was given out is in exactly one of three states: it is in line, it
+//     was taken, or it has left.
 type Queue[T any] struct {
 	config Config
 	ready  chan struct{}
 
 	mu    sync.Mutex
-	line  *list.List // of *Place[T]
+	line  *list.List // holds *Place[T]
 	bytes int
 }
 
@@ -56,7 +55,7 @@ type Place[T any] struct {
 	work  T
 	size  int
 	since time.Time
-	at    *list.Element // nil: it is not in the queue any more
+	at    *list.Element // nil once it is out of the queue
 }
 
 // New returns an empty queue.
@@ -81,8 +80,8 @@ func (q *Queue[T]) Enter(work T, size int, now time.Time) (*Place[T], error) {
 	return p, nil
 }
 
-// Leave gives up a place. It reports whether that was in time: if not, the work has been
-// taken, and will be done.
+// Leave gives up a place and reports whether it was still in the queue. If it was not, the
+// work has already been taken, to be done or to be refused as late.
 func (q *Queue[T]) Leave(p *Place[T]) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -100,13 +99,13 @@ func (q *Queue[T]) Ready() <-chan struct{} { return q.ready }
 func (q *Queue[T]) signal() {
 	select {
 	case q.ready <- struct{}{}:
-	default: // there is a value already
+	default: // already signalled
 	}
 }
 
-// Take takes work from the head of the queue: at most so many items and bytes, but at
-// least one item if there is any. Work that has waited for too long is returned as late:
-// the caller must refuse it.
+// Take removes work from the head of the queue, up to the limits items and bytes. If any
+// work is waiting, it takes at least one item, however large. Work that has waited too long
+// is returned separately, as late, and the caller must refuse it.
 func (q *Queue[T]) Take(items, bytes int, now time.Time) (work, late []T) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -130,8 +129,8 @@ func (q *Queue[T]) Take(items, bytes int, now time.Time) (work, late []T) {
 	return work, late
 }
 
-// Late takes only the work that has waited for too long, which the caller must refuse. It
-// is for times when Take cannot be called.
+// Late removes only the work that has waited too long, which the caller must refuse. Use it
+// while you cannot call Take.
 func (q *Queue[T]) Late(now time.Time) []T {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -157,7 +156,7 @@ func (q *Queue[T]) remove(p *Place[T]) {
 	q.bytes -= p.size
 }
 
-// Len returns how many items are in the queue, and the sum of their bytes.
+// Len returns the number of items in the queue and their total size in bytes.
 func (q *Queue[T]) Len() (items, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

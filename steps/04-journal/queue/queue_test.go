@@ -13,10 +13,10 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// at is a moment, some seconds after the beginning.
+// at returns the time this many seconds after the start.
 func at(seconds int) time.Time { return time.Unix(1_000_000+int64(seconds), 0) }
 
-// fill makes a queue with work 0 to n-1, of 10 bytes each, which came together.
+// fill makes a queue that holds work 0 to n-1, each of 10 bytes, all arriving together.
 func fill(t *testing.T, n int, c queue.Config) (*queue.Queue[int], []*queue.Place[int]) {
 	t.Helper()
 	q := queue.New[int](c)
@@ -100,7 +100,7 @@ func TestWhoHasWaitedTooLongIsRefusedAndNotServed(t *testing.T) {
 	_, err := q.Enter(4, 10, at(5))
 	require.NoError(t, err)
 	work, late := q.Take(1, 1000, at(11))
-	require.Equal(t, []int{4}, work, "the late do not count among the items")
+	require.Equal(t, []int{4}, work, "late work does not count towards the items")
 	require.Equal(t, []int{0, 1, 2, 3}, late)
 	requireLen(t, q, 0, 0)
 }
@@ -164,7 +164,7 @@ func TestReadyTellsOfWhoeverIsInLine(t *testing.T) {
 		require.NoError(t, err)
 	}
 	<-q.Ready()
-	require.Empty(t, q.Ready(), "one value is enough for all that is there")
+	require.Empty(t, q.Ready(), "one signal is enough for all the queued work")
 	_, err := q.Enter(3, 10, at(0))
 	require.NoError(t, err)
 	<-q.Ready()
@@ -178,8 +178,8 @@ func TestReadyTellsOfWhoeverIsInLine(t *testing.T) {
 	require.Empty(t, q.Ready())
 }
 
-// Many come, and some of them leave while others are taken. Each is served,
-// refused, or has left in time, and only one of the three.
+// Many arrive, and some leave while others are being taken. Exactly one thing happens to
+// each: it is served, it is refused, or it leaves in time.
 func TestNobodyIsBothTakenAndGone(t *testing.T) {
 	const people, times = 8, 500
 	q := queue.New[int](queue.Config{Bytes: 40, Wait: time.Hour})

@@ -112,7 +112,7 @@ func writePlain(b *testing.B) (path string) {
 	var text []byte
 	for _, put := range onePutPerKey() {
 		key, value, start := put.Command.Key, put.Command.Value, len(text)
-		text = append(text, 0, 0, 0, 0) // for the checksum
+		text = append(text, 0, 0, 0, 0) // leave room for the checksum
 		text = binary.LittleEndian.AppendUint32(text, uint32(len(key)))
 		text = binary.LittleEndian.AppendUint32(text, uint32(len(value)))
 		text = append(append(text, key...), value...)

@@ -1,6 +1,6 @@
-// Package store is the recipe of step 04: the map and the session table of step
-// 03 hold what a journal says, and nothing is acknowledged before it is in the
-// journal. The server and the client are those of step 03.
+// Package store is the recipe of step 04. The map and the session table are built from a
+// journal, and nothing is acknowledged until it is in that journal. The server and the
+// client come from step 03.
 package store
 
 import (
@@ -12,17 +12,17 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// Config says how a store is kept, and how it works. A zero means the default.
+// Config says how a store is kept and how it works. A zero field means the default.
 type Config struct {
-	Sessions    int           // how many a new store has room for; 10,000
+	Sessions    int           // how many sessions a new store remembers; default 10,000
 	SyncEvery   time.Duration // see durable.StoreConfig; 0 means before every acknowledgement
-	SegmentSize int64         // bytes in a file of the journal; 64 MiB
-	Batch       int           // requests that share a sync at most; 1,000
-	Queue       queue.Config  // of what waits to be written; 8 MiB, 1 s
+	SegmentSize int64         // bytes per journal file; default 64 MiB
+	Batch       int           // most requests that share a sync; default 1,000
+	Queue       queue.Config  // bounds on the writes that wait; default 8 MiB and 1 s
 }
 
-// Open opens the store on d, or makes a new one. It returns when everything that
-// the journal says has been applied.
+// Open opens the store on d, or creates one. It returns once the whole journal has been
+// applied.
 func Open(d disk.Disk, c Config) (*durable.Store, error) {
 	e, err := durable.OpenEngine(d, durable.Config{
 		Sessions: c.Sessions,

@@ -135,7 +135,7 @@ func TestASecondStoreIsRefused(t *testing.T) {
 	require.ErrorIs(t, err, disk.ErrLocked)
 }
 
-// What is acknowledged is there in the next life, and so is the session.
+// An acknowledged write is still there after a restart, and so is the session.
 func Example() {
 	ctx := context.Background()
 	dir, _ := os.MkdirTemp("", "example")
