@@ -6,7 +6,7 @@ import "time"
 
 // Enter puts work of size bytes at the end of the queue.
 //
-// EXERCISE 4.4: this one has room for everybody.
+// EXERCISE 4.4: this version has room for everybody.
 func (q *Queue[T]) Enter(work T, size int, now time.Time) (*Place[T], error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -17,7 +17,7 @@ func (q *Queue[T]) Enter(work T, size int, now time.Time) (*Place[T], error) {
 	return p, nil
 }
 
-// late removes the work that has waited for too long, and returns it.
+// late removes and returns the work that has waited too long.
 //
 // EXERCISE 4.4: nobody is ever too late.
 func (q *Queue[T]) late(now time.Time) []T { return nil }

@@ -17,7 +17,7 @@ func (q *Queue[T]) Enter(work T, size int, now time.Time) (*Place[T], error) {
 	return p, nil
 }
 
-// stuck reports whether the first in line has waited for too long.
+// stuck reports whether the first in line has waited too long.
 func (q *Queue[T]) stuck(now time.Time) bool {
 	first := q.line.Front()
 	return first != nil && now.Sub(first.Value.(*Place[T]).since) > q.config.Wait

@@ -10,10 +10,10 @@ import (
 	"sort"
 )
 
-// Read returns the entries from an index on. Other goroutines may go through them.
+// Read returns the entries, beginning at index from. Other goroutines may range over them.
 func (j *Journal) Read(from uint64) iter.Seq2[Entry, error] {
 	first, last, cuts := j.First(), j.last, j.cuts.Load()
-	var segments []segment // copies, so that j can go on
+	var segments []segment // copies, so that j can carry on
 	for _, s := range j.segments {
 		segments = append(segments, *s)
 	}
@@ -50,7 +50,7 @@ func (j *Journal) Read(from uint64) iter.Seq2[Entry, error] {
 	}
 }
 
-// read reads the frames of a file, beginning with the one that has an entry.
+// read reads the frames of a file, beginning with the frame that holds entry from.
 func (j *Journal) read(s *segment, from uint64, each func(Entry) error) error {
 	f, err := j.disk.Open(s.name())
 	if err != nil {
@@ -80,8 +80,8 @@ func (j *Journal) read(s *segment, from uint64, each func(Entry) error) error {
 	return nil
 }
 
-// CutFront removes files from the front whose entries are all below an index: a few at a
-// time. It reports whether there are more.
+// CutFront removes the oldest files whose entries are all below before, a few at a time. It
+// reports whether there are more.
 func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	idle := func() bool { return len(j.segments) > 1 && j.segments[1].first <= before }
 	for n := 2 + len(j.segments)/128; n > 0 && j.failed == nil && idle(); n-- {
@@ -96,7 +96,7 @@ func (j *Journal) CutFront(before uint64) (more bool, err error) {
 	return j.failed == nil && idle(), j.failed
 }
 
-// CutBack removes the entries above an index.
+// CutBack removes the entries above the index last.
 func (j *Journal) CutBack(last uint64) error {
 	if j.failed != nil || last >= j.last {
 		return j.failed
@@ -120,7 +120,7 @@ func (j *Journal) cutBack(last uint64) error {
 	old := j.end()
 	s := &segment{id: old.id, first: old.first}
 	var frames []byte
-	var rest [][]byte // of the frame in which the cut falls
+	var rest [][]byte // the entries to keep from the current frame
 	keep := func(e Entry) error {
 		if e.Index <= last {
 			rest = append(rest, slices.Clone(e.Data))
@@ -146,7 +146,7 @@ func (j *Journal) cutBack(last uint64) error {
 	return j.begin(s, int64(headerSize+len(frames)))
 }
 
-// drop removes files from the end, for as long as the condition holds.
+// drop removes files from the end for as long as condition holds.
 func (j *Journal) drop(condition func() bool) error {
 	for condition() {
 		if err := j.disk.Remove(j.end().name()); err != nil {
@@ -160,7 +160,7 @@ func (j *Journal) drop(condition func() bool) error {
 	return nil
 }
 
-// Restart removes all entries, and gives the next one an index.
+// Restart removes all entries and gives the next entry the index first.
 func (j *Journal) Restart(first uint64) error {
 	if j.failed != nil {
 		return j.failed

@@ -9,7 +9,7 @@ import (
 	"io"
 )
 
-// headerSize is the size of a file's header, and of a frame's.
+// headerSize is the size of both a file's header and a frame's.
 const headerSize = 32
 
 var (
@@ -17,14 +17,14 @@ var (
 	castagnoli = crc32.MakeTable(crc32.Castagnoli)
 )
 
-// segment is a file of the journal, with the places of all its frames: 16 bytes of memory
-// for each. They make Read, CutBack and the end of Open simple.
+// segment is a journal file, with the places of all its frames. They cost 16 bytes of
+// memory each, but they make Read, CutBack and the end of Open simple.
 type segment struct {
 	id, first uint64
 	frames    []place
 }
 
-// place is where a frame begins, and with which entry.
+// place holds a frame's first entry and its offset.
 type place struct {
 	entry uint64
 	at    int64
@@ -59,12 +59,13 @@ func (s *segment) frame(first, synced uint64, entries [][]byte) []byte {
 	return append(b, payload...)
 }
 
-// torn says why there is no whole frame. A loss of power can be the reason.
+// torn says why a frame is not whole. A power failure may be to blame.
 type torn string
 
 func (t torn) Error() string { return string(t) }
 
-// wrong says why something is wrong whose checksums fit. No loss of power does that.
+// wrong says why a frame makes no sense although its checksums match. No power failure does
+// that.
 type wrong string
 
 func (w wrong) Error() string { return string(w) }
@@ -76,7 +77,7 @@ type head struct {
 	sum           uint32
 }
 
-// head reads the header of a frame, and reports whether it is one.
+// head reads the header of a frame and reports whether it is valid.
 func (s *segment) head(b []byte) (h head, ok bool) {
 	if string(b[:4]) != "FRAM" || s.sum(b[:28]) != numbers.Uint32(b[28:]) {
 		return h, false
@@ -111,12 +112,12 @@ func (s *segment) read(f io.ReaderAt, at, size int64, next uint64, buffer *[]byt
 		return h, nil, err
 	}
 	if s.sum(payload) != h.sum {
-		return h, nil, torn("the checksum of the entries does not fit")
+		return h, nil, torn("the checksum of the entries does not match")
 	}
 	return h, payload, nil
 }
 
-// split calls each for the entries of a payload, and returns the index that comes next.
+// split calls each for every entry of a payload and returns the index that comes next.
 func split(next uint64, payload []byte, each func(Entry) error) (uint64, error) {
 	for ; len(payload) > 0; next++ {
 		n, width := binary.Uvarint(payload)

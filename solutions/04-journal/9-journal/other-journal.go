@@ -17,7 +17,7 @@ type Journal struct {
 	config   Config
 	segments []*segment // oldest first
 	tail     disk.File  // the last of them
-	size     int64      // of tail
+	size     int64      // size of tail
 	last     uint64
 	synced   uint64
 	syncs    int
@@ -25,13 +25,13 @@ type Journal struct {
 	cuts     atomic.Uint64 // number of calls that took entries away from the end
 }
 
-// First returns the index of the oldest entry, or of the next one if there is none.
+// First returns the index of the oldest entry or, if there is none, of the next entry.
 func (j *Journal) First() uint64 { return j.segments[0].first }
 
 // Last returns the index of the last entry, or First-1.
 func (j *Journal) Last() uint64 { return j.last }
 
-// Synced returns the index of the last entry that survives a loss of power.
+// Synced returns the index of the last entry known to survive a power failure.
 func (j *Journal) Synced() uint64 { return j.synced }
 
 // Syncs returns how often entries were synced.
@@ -39,7 +39,7 @@ func (j *Journal) Syncs() int { return j.syncs }
 
 func (j *Journal) end() *segment { return j.segments[len(j.segments)-1] }
 
-// fail is the end of the journal.
+// fail makes the journal fail for good.
 func (j *Journal) fail(doing string, why error) error {
 	j.failed = fmt.Errorf("%w: %s: %w", ErrFailed, doing, why)
 	return j.failed
@@ -61,7 +61,7 @@ func (j *Journal) Append(entries ...[]byte) error {
 		if err := j.rotate(); err != nil {
 			return err
 		}
-		b = j.end().frame(j.last+1, j.synced, entries) // in another file, with other checksums
+		b = j.end().frame(j.last+1, j.synced, entries) // a new file has a new seed for its checksums
 	}
 	if err := j.tail.Append(b); err != nil {
 		return j.takeBack(err)
@@ -73,7 +73,7 @@ func (j *Journal) Append(entries ...[]byte) error {
 	return nil
 }
 
-// takeBack removes what an Append has left that failed.
+// takeBack removes whatever a failed Append left behind.
 func (j *Journal) takeBack(why error) error {
 	why = fmt.Errorf("append to %s: %w", j.end().name(), why)
 	if err := j.tail.Truncate(j.size); err != nil {
@@ -86,7 +86,7 @@ func (j *Journal) takeBack(why error) error {
 	return why
 }
 
-// Sync returns when all entries survive a loss of power.
+// Sync returns once all entries would survive a power failure.
 func (j *Journal) Sync() error {
 	if j.failed != nil || j.synced == j.last {
 		return j.failed
@@ -102,7 +102,7 @@ func (j *Journal) Sync() error {
 	return nil
 }
 
-// check fails if the last file is not as long as we have left it.
+// check fails if the last file no longer has the length we gave it.
 func (j *Journal) check() error {
 	size, err := j.tail.Size()
 	if err == nil && size != j.size {
@@ -114,7 +114,7 @@ func (j *Journal) check() error {
 	return nil
 }
 
-// rotate goes on in a new file.
+// rotate starts a new file.
 func (j *Journal) rotate() error {
 	if err := j.Sync(); err != nil {
 		return err
@@ -147,7 +147,7 @@ func (j *Journal) write(s *segment, frames []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// begin gives a file that was written its name, and makes it the last one. If that fails,
+// begin gives a newly written file its real name and makes it the last file. If that fails,
 // nobody knows which names are on the disk.
 func (j *Journal) begin(s *segment, size int64) error {
 	err := j.disk.Rename(s.name()+".new", s.name())
@@ -169,5 +169,5 @@ func (j *Journal) begin(s *segment, size int64) error {
 	return nil
 }
 
-// Close closes the journal, and syncs nothing.
+// Close closes the journal. It does not sync.
 func (j *Journal) Close() error { return j.tail.Close() }

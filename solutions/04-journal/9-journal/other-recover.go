@@ -14,7 +14,7 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Open opens the journal on d, or begins one, and calls replay for every entry.
+// Open opens or creates the journal on d and calls replay for every entry.
 func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, error) {
 	j := &Journal{disk: d, config: c.withDefaults()}
 	r, err := j.open(replay)
@@ -60,13 +60,13 @@ func (j *Journal) open(replay func(Entry) error) (r Recovery, err error) {
 	return r, j.settle(unfinished)
 }
 
-// begins returns the first entry of the file with that name, if the journal has made it.
+// begins returns the first entry of the file called name, if that is a journal file.
 func begins(name string) (first uint64, ok bool) {
 	_, err := fmt.Sscanf(name, "%d.journal", &first)
 	return first, err == nil && name == (&segment{first: first}).name()
 }
 
-// replay reads a file, and makes it the last one.
+// replay reads a file and makes it the last file.
 func (j *Journal) replay(first uint64, last bool, replay func(Entry) error, r *Recovery) error {
 	s := &segment{first: first}
 	f, err := j.disk.Open(s.name())
@@ -102,7 +102,7 @@ func (j *Journal) replay(first uint64, last bool, replay func(Entry) error, r *R
 	return why
 }
 
-// join checks the header of a file, and whether it continues the journal.
+// join checks a file's header and makes sure that the file continues the journal.
 func (j *Journal) join(s *segment) error {
 	b := make([]byte, headerSize)
 	if j.size >= headerSize {
@@ -122,13 +122,13 @@ func (j *Journal) join(s *segment) error {
 	if len(j.segments) > 0 && (s.id != j.end().id || s.first != j.last+1) {
 		return &Damage{s.name(), 0, j.last + 1, errors.New("it does not continue the file before it")}
 	}
-	j.last, j.synced = s.first-1, s.first-1 // a file is begun when the one before it is synced
+	j.last, j.synced = s.first-1, s.first-1 // the previous file was synced before this was begun
 	j.segments = append(j.segments, s)
 	return nil
 }
 
-// scan reads the last file from the frame at an offset on. It returns where it stopped, and
-// why, unless that is the end.
+// scan reads the last file, beginning with the frame at offset at. It returns where it
+// stopped and why; the error is nil at the end of the file.
 func (j *Journal) scan(s *segment, at int64, each func(Entry) error) (int64, error) {
 	if each == nil {
 		each = func(Entry) error { return nil }
@@ -150,8 +150,8 @@ func (j *Journal) scan(s *segment, at int64, each func(Entry) error) (int64, err
 	return at, nil
 }
 
-// witness reports whether there is a later frame that was written when the next entry, whose
-// frame is bad, had been synced.
+// witness reports whether a later frame says that the bad frame at offset at had been
+// synced.
 func (j *Journal) witness(s *segment, at int64) (bool, error) {
 	const piece = 1 << 20
 	b := make([]byte, min(piece, j.size-at))
@@ -182,7 +182,7 @@ func (j *Journal) cutOff(at int64) error {
 	return j.tail.Truncate(at)
 }
 
-// settle makes sure that everything that was found is on the disk.
+// settle makes sure that everything Open found is on the disk.
 func (j *Journal) settle(unfinished []string) error {
 	s := j.end()
 	if f, ok := j.tail.(disk.Rewriter); ok && j.synced < j.last {
