@@ -14,15 +14,17 @@ func TestPicturesNameWhatIsThere(t *testing.T) {
 	const root = "../.."
 	pictures, err := filepath.Glob(root + "/docs/assets/*.svg")
 	require.NoError(t, err)
-	named := 0
+	named := map[string]int{}
 	for _, path := range pictures {
 		picture, err := os.ReadFile(path)
 		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`data-code="([^"]*)"`).FindAllStringSubmatch(string(picture), -1) {
 			_, err := code(root, m[1])
 			require.NoError(t, err, path)
-			named++
+			named[filepath.Base(path)]++
 		}
 	}
-	require.Positive(t, named, "no picture names anything")
+	for _, picture := range []string{"04-put.svg", "05-put.svg"} {
+		require.Positive(t, named[picture], "%s names no function", picture)
+	}
 }
