@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 )
 
-// Config says how a store is kept. A zero field means the default.
+// Config configures an Engine. A zero field means the default.
 type Config struct {
 	Sessions    int    // how many sessions a new store remembers; default 10,000
 	Incarnation string // part of every session's name in a new store; random by default

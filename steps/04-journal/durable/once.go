@@ -29,7 +29,7 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 		return a.Result, err
 	}
 	if s.isOpen(id) {
-		return kv.Result{}, fmt.Errorf("%w: this one was refused: %w", session.ErrInProgress, err)
+		return kv.Result{}, fmt.Errorf("%w: this copy was refused: %w", session.ErrInProgress, err)
 	}
 	if r, fresh, late := s.engine.Answer(id); !fresh { // the original has just been applied
 		return r, errors.Join(s.over(), late)

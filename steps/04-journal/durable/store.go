@@ -53,7 +53,7 @@ type Store struct {
 	open     map[session.Identity]int // number of undecided copies of each numbered request
 }
 
-// StoreConfig says how a Store works. A zero field means the default.
+// StoreConfig configures a Store. A zero field means the default.
 type StoreConfig struct {
 	// SyncEvery is the longest time from an acknowledgement to the sync that makes the
 	// write safe. Zero means that the sync comes first, so no acknowledged write is ever

@@ -53,7 +53,7 @@ var (
 // trusted.
 const MaxFrame = 16 << 20
 
-// Config says how a journal is kept. A zero field means the default.
+// Config configures a Journal. A zero field means the default.
 type Config struct {
 	SegmentSize int64  // bytes per file; default 64 MiB
 	ID          uint64 // identity of a new journal; random by default

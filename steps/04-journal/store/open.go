@@ -12,7 +12,7 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
-// Config says how a store is kept and how it works. A zero field means the default.
+// Config configures a store. A zero field means the default.
 type Config struct {
 	Sessions    int           // how many sessions a new store remembers; default 10,000
 	SyncEvery   time.Duration // see durable.StoreConfig; 0 means before every acknowledgement
