@@ -22,45 +22,44 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Config says what a cluster is. A zero means the default.
+// Config describes a cluster. A zero field means the default.
 type Config struct {
-	Program string       // the file of the program that is a node
-	Args    []string     // its flags, beside those that say who and where a node is; none
-	Dir     string       // what the cluster keeps is in here
-	Nodes   int          // to begin with; 3. There are more if some were added
-	Port    int          // of n1 for its clients, if it is free: n2 is at the next one, and so on; any
-	Known   bool         // others know these ports: to find one taken is an error
-	Load    string       // what the keys begin with that "load" writes
+	Program string       // path of the program that each node runs
+	Args    []string     // its flags, apart from those that say who and where a node is
+	Dir     string       // the directory that holds the cluster's data
+	Nodes   int          // initial number of nodes, not counting any added later; default 3
+	Port    int          // n1's client port, if it is free; n2 gets the next, and so on; 0 means any
+	Known   bool         // if set, others rely on these ports, so finding one taken is an error
+	Load    string       // prefix of the keys that "load" writes
 	Level   Level        // what an operator can do
-	Log     *slog.Logger // told of nodes that end by themselves; slog.Default
+	Log     *slog.Logger // reports nodes that end by themselves; default slog.Default
 }
 
-// Cluster is a number of nodes, each of which runs, is paused, or is down. Any
-// number of goroutines may use it; what they want is done one after another.
+// Cluster is a set of nodes, each of which is running, paused or down. It is safe for concurrent
+// use: calls are carried out one after another.
 //
 //	DIR/n1, DIR/n2, ...          the nodes' data
 //	DIR/n1.log, DIR/n2.log, ...  what they print
-//	DIR/n2.removed               n2 was removed, and is not to be started
-//	DIR/running                  where the nodes are, and whose; true while somebody locks DIR
+//	DIR/n2.removed               n2 was removed and must not be started
+//	DIR/running                  where the nodes are and who owns them; valid while DIR is locked
 //
-// A node's standard input is a pipe whose other end only this process has. When
-// this process ends, however it does, the pipe does too, and with it, because of
-// -with-parent, the node.
+// A node's standard input is a pipe, and only this process holds the other end. However this
+// process ends, the pipe closes, and -with-parent makes the node end too.
 //
 // Invariants:
 //   - The nodes are n1, n2, and so on, without a gap, and keep their addresses.
 //   - A history is begun (-new) at most once, by n1, before any node has data.
 type Cluster struct {
 	config Config
-	fresh  bool // there was no data
+	fresh  bool // whether the directory held no data at the start
 	dir    *disk.Dir
 	lock   io.Closer
 	mu     sync.Mutex
 	nodes  []*node
 }
 
-// Start starts the nodes, and returns when all of them listen. If ctx ends before, none
-// is left. If a cluster runs in the directory already the error wraps disk.ErrLocked.
+// Start starts the nodes and returns when all of them are listening. If ctx ends first, no node is
+// left running. If a cluster is already running in the directory, the error wraps disk.ErrLocked.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
 	config.Nodes, config.Log = cmp.Or(config.Nodes, 3), cmp.Or(config.Log, slog.Default())
 	d, err := disk.OpenDir(config.Dir)
@@ -76,13 +75,13 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	err = c.tell() // that they are about to start
+	err = c.tell() // tells other shells that the nodes are about to start
 	for port, attempt := config.Port, 1; err == nil; attempt++ {
 		if err = c.startAll(ctx, port); err == nil {
 			return c, c.tell()
 		}
 		if errors.Is(err, errClash) && attempt < 5 && !c.config.Known {
-			port, err = 0, nil // all nodes are told where the others are, so all begin again
+			port, err = 0, nil // every node is given the others' ports, so all must start again
 		}
 	}
 	return nil, errors.Join(fmt.Errorf("cluster in %s: %w", config.Dir, err), c.lock.Close())
@@ -93,7 +92,7 @@ func (c *Cluster) startAll(ctx context.Context, port int) error {
 	count := c.config.Nodes
 	kept, err := fs.Glob(os.DirFS(c.config.Dir), "n*")
 	for _, name := range kept {
-		if id, err := strconv.Atoi(name[1:]); err == nil { // and no n1.log
+		if id, err := strconv.Atoi(name[1:]); err == nil { // skips n1.log
 			count, c.fresh = max(count, id), false
 		}
 	}
@@ -115,14 +114,15 @@ func (c *Cluster) startAll(ctx context.Context, port int) error {
 		err = errors.Join(err, c.stopAll())
 	}
 	for _, n := range c.nodes {
-		if err != nil && c.fresh { // a history that was begun has no reader yet
+		if err != nil && c.fresh { // nobody has read the new history yet
 			err = errors.Join(err, os.RemoveAll(c.file(n.name(), "")))
 		}
 	}
 	return err
 }
 
-// place adds nodes, with ports from one on if they are free, as they were the last time.
+// place adds count nodes. Their ports start at port if those are free, so that they are the same as
+// last time.
 func (c *Cluster) place(port, count int) error {
 	port, err := c.config.room(port, count)
 	for i := range count {
@@ -131,15 +131,17 @@ func (c *Cluster) place(port, count int) error {
 	return err
 }
 
-// file returns the name of a file of a node. Without a suffix it is its directory.
+// file returns the path of one of a node's files or, without a suffix, of its directory.
 func (c *Cluster) file(node, suffix string) string { return filepath.Join(c.config.Dir, node) + suffix }
 
-// added says whether the others do not know a node from their flags, nor from their log.
+// added reports whether the other nodes know n neither from their flags nor from their log.
 func (c *Cluster) added(n *node) bool { return n.id > c.config.Nodes && c.config.Level < Elects }
 
-// args returns the arguments that make a process the node n. With first, it begins a new
-// history. Nodes that find their leader by themselves know from their log who counts, and
-// are told where everybody is; others count all that they are told of.
+// args returns the arguments that make a process the node n. If first is set, it begins a new
+// history.
+//
+// Nodes that elect their leader know from their log who counts, so they can be given every address.
+// Nodes of earlier steps count every peer that their flags name.
 func (c *Cluster) args(n *node, first bool) []string {
 	var table []string
 	for _, other := range c.nodes {
@@ -182,20 +184,19 @@ func (c *Cluster) stopAll() error {
 	return all.Wait()
 }
 
-// errClash says that somebody else has taken a port that was free.
+// errClash means that another process has taken a port that was free.
 var errClash = errors.New("has lost its port")
 
-// The ports to choose from are below those that systems use for the near end of
-// connections: from 32768 on Linux, from 49152 on macOS. Otherwise, while a node
-// is down, some connection could take its port, and be it the one by which
-// another node tries to reach it.
+// We choose ports below the range that systems use for the local end of a connection, which starts
+// at 32768 on Linux and at 49152 on macOS. Otherwise, while a node is down, any connection could
+// take its port, even the very connection by which another node tries to reach it.
 const lowestPort, highestPort = 10_000, 32_000
 
-// at returns the address of a port of this machine.
+// at returns the address of a port on this machine.
 func at(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
-// room returns the first of n ports on which nobody listens, nor 100 above: the one that is
-// asked for or, if one of these is taken, any.
+// room returns the first of n consecutive ports that are free, along with the ports 100 above them.
+// It prefers to start at port; if any of those is taken, it picks others at random.
 func (c Config) room(port, n int) (int, error) {
 	for range 1000 {
 		taken := port == 0
@@ -206,14 +207,14 @@ func (c Config) room(port, n int) (int, error) {
 		case !taken:
 			return port, nil
 		case c.Known:
-			return 0, fmt.Errorf("of the ports %d to %d, and those 100 above, one is taken: end what listens there", port, port+n-1)
+			return 0, fmt.Errorf("one of the ports %d to %d, or of those 100 above, is taken: stop the program that listens there", port, port+n-1)
 		}
 		port = lowestPort + rand.N(highestPort-lowestPort)
 	}
-	return 0, fmt.Errorf("there are no %d ports free between %d and %d", n, lowestPort, highestPort)
+	return 0, fmt.Errorf("cannot find %d free ports between %d and %d", n, lowestPort, highestPort)
 }
 
-// free says whether nobody listens at a port.
+// free reports whether nobody is listening on a port.
 func free(port int) bool {
 	l, err := net.Listen("tcp", at(port))
 	return err == nil && l.Close() == nil

@@ -37,13 +37,12 @@ func TestEveryNodeKnowsTheOthersAndOneBeginsTheHistory(t *testing.T) {
 	}
 
 	d = start(t, lab.Config{}, dir)
-	require.Len(t, d.urls(), 4, "those that are there are not left out")
+	require.Len(t, d.urls(), 4, "existing nodes are not left out")
 	require.Equal(t, "false", get(t, d.urls()[0]+"/new"))
-	require.Contains(t, d.Greeting, "They go on with what was there. To begin anew: another -dir")
+	require.Contains(t, d.Greeting, "They carry on with the data they had. To start afresh: another -dir")
 }
 
-// An empty node that began a history of its own would be followed by others,
-// and they would throw theirs away.
+// If an empty node began a history of its own, the others would follow it and throw theirs away.
 func TestANodeWhoseDataIsGoneNeverBeginsAHistory(t *testing.T) {
 	dir := t.TempDir()
 	d := start(t, lab.Config{}, dir)
@@ -61,14 +60,14 @@ func TestAPersonCausesTheAccidents(t *testing.T) {
 	require.Error(t, err)
 	require.Eventually(t, func() bool { return strings.Contains(d.says("status"), "exit status 3") }, 10*time.Second, time.Millisecond)
 	require.Equal(t, `n1 is paused
-error: n1 is paused already
+error: n1 is already paused
 error: n1 is paused; resume it, or kill it first
 n2 is down
 node  url                     role  epoch  last  synced  committed  applied  lag  keys  note
 n1    http://127.0.0.1:_____  -     -      -     -       -          -        -    -     paused
 n2    http://127.0.0.1:_____  -     -      -     -       -          -        -    -     down
 n3    http://127.0.0.1:_____  -     -      -     -       -          -        -    -     down: exit status 3 (see "log 3")
-nobody leads: no node answers; more than half of them must run, at the addresses that were given
+nobody leads: no node answers; more than half of them must be running at the addresses you gave
 error: n1 does not answer: paused
 n1 is running
 error: n1 is not paused
@@ -77,7 +76,7 @@ error: n1 is running; kill it first
 error: n2 is down; start it first
 n2 has an empty disk
 n2 is running
-error: n2 is running already
+error: n2 is already running
 n2 is down
 ended in good order
 this is the end
@@ -87,11 +86,11 @@ error: which node?; usage: kill N | leader
 error: there is no n9; there are n1 to n3
 `, d.says("pause 1", "pause 1", "start 1", "kill 2", "status", "promote 1", "resume 1", "resume n1", "promote 1", "wipe 1",
 		"kill leader", "wipe 2", "start 2", "start 2", "stop leader", "log 2 1", "log 3 1", "log 2 0", "kill", "kill 1 2", "kill 9"))
-	require.Equal(t, 2, strings.Count(d.says("log 2"), "$ "), "every start is in there")
+	require.Equal(t, 2, strings.Count(d.says("log 2"), "$ "), "every start is in the log")
 	require.Contains(t, d.says("help kill"), `"leader" is whichever node leads now`)
 }
 
-// What it does then, package host tests.
+// Package host tests what a node does once it has been told.
 func TestBothEndsAreToldThatALinkIsCut(t *testing.T) {
 	d := start(t, lab.Config{Level: lab.Elects}, t.TempDir(), "-say", `{"id":"ID","role":"leader","epoch":"4.ID","members":[{"id":"ID"}]}`)
 	require.Equal(t, `n1 is cut off from n2
@@ -126,12 +125,12 @@ func TestAClusterThatCannotStartLeavesNothing(t *testing.T) {
 	require.NoError(t, d.Close())
 	_, err = sit(t.Context(), t, lab.Config{}, dir, "-broken", "2")
 	require.Error(t, err)
-	require.FileExists(t, filepath.Join(dir, "n1", "history"), "now it may have")
+	require.FileExists(t, filepath.Join(dir, "n1", "history"), "now its history may have had a reader")
 
 	ctx, cancel := context.WithCancel(t.Context())
 	dir = t.TempDir()
 	go func() {
-		defer cancel() // when it runs, and says nothing
+		defer cancel() // once n3 is running, though silent
 		assert.Eventually(t, func() bool { _, err := os.Stat(filepath.Join(dir, "n3")); return err == nil }, 10*time.Second, time.Millisecond)
 	}()
 	_, err = sit(ctx, t, lab.Config{}, dir, "-mute", "3")
@@ -146,7 +145,7 @@ func TestPortsThatAreTakenAreExchanged(t *testing.T) {
 	defer thief.Close()
 	d := start(t, lab.Config{Port: 32_400}, t.TempDir())
 	require.NotContains(t, d.Address, "32400")
-	require.Contains(t, d.Greeting, "32400 is taken, or a port near it; n1 is at "+d.urls()[0])
+	require.Contains(t, d.Greeting, "32400 or a port near it is taken; n1 is at "+d.urls()[0])
 
 	_, err = sit(t.Context(), t, lab.Config{Port: 32_400, Known: true}, t.TempDir())
 	require.ErrorContains(t, err, "of the ports 32400 to 32402", "others would look for it there")
@@ -168,15 +167,15 @@ func TestASecondShellFindsTheNodesOfTheFirst(t *testing.T) {
 	require.Contains(t, second.Greeting, "n3 leads.")
 	require.Contains(t, second.says("kill 1"), `there is no command "kill"`)
 	require.NoError(t, second.Close())
-	require.Contains(t, second.says("promote 2"), "n2 leads", "they run still")
+	require.Contains(t, second.says("promote 2"), "n2 leads", "they are still running")
 	_, err := sit(t.Context(), t, lab.Config{}, dir, "-mute", "7")
-	require.ErrorContains(t, err, "runs the cluster in "+dir+", and without -mute=7", "not what was asked for")
+	require.ErrorContains(t, err, "is running the cluster in "+dir+" without -mute=7", "not what was asked for")
 	require.NoError(t, first.Close())
 	third := start(t, lab.Config{}, dir)
 	require.Contains(t, third.says("kill 1"), "n1 is down", "now it has nodes of its own")
 }
 
-// In another process, because what is tested is its end.
+// The shell runs in another process, because the test is about how that process ends.
 func TestTheNodesEndWithTheShell(t *testing.T) {
 	for name, end := range map[string]func(*exec.Cmd, io.Closer) error{
 		"end of input": func(_ *exec.Cmd, in io.Closer) error { return in.Close() },
@@ -200,7 +199,7 @@ func TestTheNodesEndWithTheShell(t *testing.T) {
 			require.NoError(t, end(c, in))
 			c.Wait()
 			for _, u := range urls {
-				require.Eventually(t, func() bool { return silent(u) }, 10*time.Second, 5*time.Millisecond, "a node that is paused, too")
+				require.Eventually(t, func() bool { return silent(u) }, 10*time.Second, 5*time.Millisecond, "even a paused node ends")
 			}
 		})
 	}

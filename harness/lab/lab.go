@@ -1,13 +1,13 @@
-// Package lab can be skipped: no reader needs it to understand a store. It answers: how does
-// one try out several nodes on one machine?
+// Package lab answers: how do you try out several nodes on one machine? You can skip it: nobody
+// needs it to understand a store.
 //
-// Each node is a process of its own, on 127.0.0.1, with a directory of its own, so that one
-// can be killed, paused or robbed of its disk while the others go on. A Cluster starts them
-// all, and the verbs of a shell do the rest: a person is the operator of the cluster, and the
-// cause of its accidents. A real cluster has a supervisor on every machine, and a network
-// between them that can break by itself.
+// Each node is a separate process on 127.0.0.1 with its own directory, so you can kill it, pause it
+// or rob it of its disk while the others carry on. A Cluster starts them all, and the shell's verbs
+// do the rest: you are the operator of the cluster and the cause of its accidents. A real cluster
+// has a supervisor on every machine and a network that breaks without your help.
 //
-// It talks to nodes as anybody can, with flags, signals and HTTP, and knows none of their code.
+// The package talks to nodes as anybody could, through flags, signals and HTTP. It knows none of
+// their code.
 package lab
 
 import (
@@ -30,33 +30,33 @@ import (
 	"zeyrho/steps/04-journal/disk"
 )
 
-// Level is what an operator can do about the nodes, and what they do by themselves.
+// Level is the division of labour between the operator and the nodes.
 type Level int
 
-// The levels, of which each has the verbs of the one before.
+// The levels. Each includes the verbs of the previous level.
 const (
 	Promotes Level = iota // the operator says who leads
-	Adds                  // and can start more nodes, which are learners
-	Elects                // they find a leader by themselves, which knows who counts
+	Adds                  // the operator can also start more nodes, which are learners
+	Elects                // the nodes find a leader by themselves, and it knows who counts
 )
 
-// Step is what a step says of itself.
+// Step describes a step to the lab.
 type Step struct {
-	// Config says what its clusters are. Program, Args, Dir and Log follow from the flags.
+	// Config describes the step's clusters. Program, Args, Dir and Log follow from the flags.
 	Config
 	// Dial returns a client of the nodes at an address, URL[,URL...].
 	Dial func(address string, c client.Config) (*client.Client, error)
-	// Parsed is called when the flags have been read, and says what else follows from them. Until
-	// then Dir is the name of the directory for a cluster if nobody says. It may be nil.
+	// Parsed, if not nil, is called after the flags have been read and adjusts c to match them. At
+	// that point, Dir is the name of the cluster's default directory.
 	Parsed func(c *Config) error
 }
 
-// Shell gives a program what is done without -serve: a shell on a cluster of its own, on the
-// one that runs already in its directory, or after -connect.
+// Shell sets up what p does without -serve. It opens a shell on a new cluster, on the cluster that
+// is already running in its directory, or on the nodes named by -connect.
 //
-// The name of the program begins with the number of the step. It must have the flags -id,
-// -dir, -new, -advertise, -peers and -with-parent and, at the level Adds, -join. Nodes are
-// given all others that were set, by what their Value.String returns.
+// The program's name must begin with the number of the step, and it must have the flags -id, -dir,
+// -new, -advertise, -peers and -with-parent. Any other flag that was set, except those in p.Beside,
+// is passed on to the nodes as its Value.String.
 func (s Step) Shell(p *program.Program) {
 	var flags *flag.FlagSet
 	o, register := operator{level: s.Level}, p.Flags
@@ -75,7 +75,7 @@ func (s Step) Shell(p *program.Program) {
 		}
 		c.Advice = func() string { return lacking(o.look(context.Background())) }
 		if o.nodes != nil && s.Level < Elects {
-			c.Attempts = 12 // for about 2 s: nobody but this shell could say who leads next
+			c.Attempts = 12 // about 2 s; only this shell can name the next leader, so waiting is pointless
 		}
 		talk, err := s.Dial(address, c)
 		l := load{prefix: s.Load, dial: func() (*client.Client, error) { return s.Dial(address, c) }}
@@ -83,7 +83,7 @@ func (s Step) Shell(p *program.Program) {
 	}
 }
 
-// start starts a cluster, or finds the one that runs already.
+// start starts a cluster, or finds the cluster that is already running.
 func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Program, o *operator) (program.Started, error) {
 	s.Dir = p.Name[:2]
 	if s.Parsed != nil {
@@ -118,24 +118,25 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 		s.Log.Warn("the cluster is not complete", "error", err)
 	}
 	o.nodes = c
-	said := []string{"The nodes are running; what they keep is in " + s.Dir + "."}
+	said := []string{"The nodes are running; their data is in " + s.Dir + "."}
 	if !c.fresh {
-		said = append(said, "They go on with what was there. To begin anew: "+anew)
+		said = append(said, "They carry on with the data they had. To start afresh: "+anew)
 	}
 	if n1 := c.nodes[0]; n1.port != s.Port {
-		said = append(said, fmt.Sprintf("%d is taken, or a port near it; n1 is at %s.", s.Port, n1.url()))
+		said = append(said, fmt.Sprintf("%d or a port near it is taken; n1 is at %s.", s.Port, n1.url()))
 	}
 	said = slices.DeleteFunc(append(said, c.dir.Warning(), note, o.news(ctx)), func(line string) bool { return line == "" })
 	return program.Started{Address: strings.Join(c.URLs(), ","), Greeting: strings.Join(said, "\n"), Close: c.Close}, nil
 }
 
-// news says who leads, and where to learn more.
+// news returns a line that names the leader and points to "status".
 func (o *operator) news(ctx context.Context) string {
 	all := o.look(ctx)
 	return cmp.Or(lacking(all), leads(all)+" leads") + `. "status" shows more.`
 }
 
-// second finds the cluster that runs already. Locked is the error that says so.
+// second joins the cluster that is already running. It returns locked if that cluster's nodes do
+// not appear in time.
 func (s *Step) second(ctx context.Context, o *operator, locked error) (program.Started, error) {
 	wait, cancel := context.WithTimeoutCause(ctx, patience, locked)
 	defer cancel()
@@ -145,24 +146,24 @@ func (s *Step) second(ctx context.Context, o *operator, locked error) (program.S
 		return len(r.URLs) > 0, nil
 	})
 	if i := slices.IndexFunc(s.Args, func(a string) bool { return !slices.Contains(r.Args, a) }); err == nil && i >= 0 {
-		err = fmt.Errorf("process %d runs the cluster in %s, and without %s: end it first, or choose another directory", r.PID, s.Dir, s.Args[i])
+		err = fmt.Errorf("process %d is running the cluster in %s without %s: end it first, or choose another directory", r.PID, s.Dir, s.Args[i])
 	}
 	o.urls = func() []string { return s.running().URLs }
-	greeting := fmt.Sprintf("This is a second shell on the nodes in %s. They end with the first, process %d,\nand only there can they be killed and paused. ", s.Dir, r.PID)
+	greeting := fmt.Sprintf("This is a second shell on the nodes in %s. They end with the first, process %d,\nand only that shell can kill or pause them. ", s.Dir, r.PID)
 	return program.Started{Address: strings.Join(r.URLs, ","), Greeting: greeting + o.news(ctx), Close: func() error { return nil }}, err
 }
 
-// running is what is written down of a cluster while it runs, for other shells of its
-// user. It is true as long as the directory is locked.
+// running is the record that a running cluster leaves for its user's other shells. It is valid as
+// long as the directory is locked.
 type running struct {
 	PID  int
 	Args []string
-	URLs []string // none yet: it is about to start
+	URLs []string // empty while the cluster is starting
 }
 
 func (c *Config) running() (r running) {
 	text, _ := os.ReadFile(filepath.Join(c.Dir, "running"))
-	_ = json.Unmarshal(text, &r) // it may be about to be written
+	_ = json.Unmarshal(text, &r) // the file may not be complete yet
 	return r
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// links says from which others a node is cut off, or "".
+// links returns a phrase that names the nodes n is cut off from, or "" if there are none.
 func (n *node) links() string {
 	var others []string
 	for id, cut := range n.cut {
@@ -24,15 +24,15 @@ func (n *node) links() string {
 	return "is cut off from " + strings.Join(others, ", ")
 }
 
-// tell tells a node the same: it is the node that carries nothing then. See package host.
+// tell sends the node that same line. The node itself then drops the messages; see package host.
 func (n *node) tell() {
 	if n.up() {
 		fmt.Fprintln(n.in, n.links())
 	}
 }
 
-// link returns what cuts the network between a node and some others or, if none are named,
-// all others; or heals it. Clients reach all nodes as before.
+// link returns a verb that cuts or heals the links between a node and the other nodes named, or all
+// others if none are named. Clients can still reach every node.
 func (c *Cluster) link(cut bool) does {
 	return func(_ context.Context, id int, others []int, out io.Writer) error {
 		return c.with(id, func(n *node) error {

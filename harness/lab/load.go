@@ -17,20 +17,20 @@ import (
 	"zeyrho/steps/03-server/client"
 )
 
-// load is clients that write in the background, each to a key of its own. One goroutine at a
-// time may use it.
+// load is a set of clients that write in the background, each to its own key. It is not safe for
+// concurrent use.
 type load struct {
 	dial    func() (*client.Client, error)
-	prefix  string             // of the keys
-	stop    context.CancelFunc // nil: nobody writes
+	prefix  string             // prefix of every key
+	stop    context.CancelFunc // nil unless the clients are writing
 	writers sync.WaitGroup
 
 	mu          sync.Mutex            // guards what follows
-	has         map[string]kv.Version // what a key has, by the last answer
-	lost        map[string]bool       // whether something is gone that was acknowledged
-	total       int                   // how many writes were
-	began, last time.Time             // and when the last one was
-	gap         time.Duration         // the longest time without
+	has         map[string]kv.Version // each key's version, according to the latest answer
+	lost        map[string]bool       // keys that have lost an acknowledged write
+	total       int                   // number of acknowledged writes
+	began, last time.Time             // when the load began, and when the last write was acknowledged
+	gap         time.Duration         // the longest time without an acknowledgement
 }
 
 func (l *load) run(ctx context.Context, args []shell.Word, out io.Writer) error {
@@ -40,16 +40,16 @@ func (l *load) run(ctx context.Context, args []shell.Word, out io.Writer) error 
 	case len(args) > 1:
 		return shell.UsageError("load takes one argument")
 	case l.stop == nil && word == "off":
-		return shell.UsageError("nobody writes")
+		return shell.UsageError("nobody is writing")
 	case l.stop == nil && (err != nil || n < 1 || n > 1000):
-		return shell.UsageError(fmt.Sprintf("%q is not a number from 1 to 1000, nor off", word))
+		return shell.UsageError(fmt.Sprintf("%q is not a number from 1 to 1000, or off", word))
 	case l.stop == nil:
 		return l.begin(n, out)
 	case word != "" && word != "off":
-		return shell.UsageError(`they write already; "load off" stops them`)
+		return shell.UsageError(`they are already writing; "load off" stops them`)
 	}
 	l.mu.Lock()
-	fmt.Fprintf(out, "%d writes were acknowledged in %.1f s; at the worst there were none for %.2f s\n",
+	fmt.Fprintf(out, "%d writes were acknowledged in %.1f s; the longest gap was %.2f s\n",
 		l.total, l.last.Sub(l.began).Seconds(), max(l.gap, time.Since(l.last)).Seconds())
 	l.mu.Unlock()
 	if word == "" {
@@ -66,7 +66,7 @@ func (l *load) begin(n int, out io.Writer) error {
 	l.began, l.last, l.has, l.lost, l.total, l.gap = time.Now(), time.Now(), map[string]kv.Version{}, map[string]bool{}, 0, 0
 	for i := range n {
 		c, err := l.dial()
-		if err != nil { // of the first: all have the same address
+		if err != nil { // only the first can fail: all use the same address
 			stop()
 			return err
 		}
@@ -76,18 +76,18 @@ func (l *load) begin(n int, out io.Writer) error {
 		})
 	}
 	l.stop = stop
-	fmt.Fprintf(out, "%d clients write; \"load off\" stops them\n", n)
+	fmt.Fprintf(out, "%d clients are writing; \"load off\" stops them\n", n)
 	return nil
 }
 
-// write writes one number after the other, each on the condition that the key is as this
-// client has left it. If it is at a later version, a write was done of which nobody knew.
+// write writes one number after another, each on condition that the key is as this client left it.
+// If the key is at a later version, an earlier write succeeded and its answer was lost.
 func (l *load) write(ctx context.Context, c *client.Client, key string) {
 	has := kv.Version(0)
 	for n := 1; ctx.Err() == nil; n++ {
 		r, err := c.Do(ctx, kv.Put(key, []byte(strconv.Itoa(n))).IfVersion(has))
 		if err != nil {
-			time.Sleep(50 * time.Millisecond) // lest it ask all the time who refuses
+			time.Sleep(50 * time.Millisecond) // do not hammer a node that refuses
 			continue
 		}
 		has = r.Version
@@ -101,13 +101,13 @@ func (l *load) write(ctx context.Context, c *client.Client, key string) {
 	}
 }
 
-// note notes the version of a key. If it was a later one before, something is gone.
+// note records a key's version. If the key had a later version before, a write has been lost.
 func (l *load) note(key string, now kv.Version) {
 	l.lost[key] = l.lost[key] || now < l.has[key]
 	l.has[key] = now
 }
 
-// check looks at all keys once more, and says what is lost.
+// check reads all keys once more and says which have lost a write.
 func (l *load) check(ctx context.Context, out io.Writer) error {
 	c, err := l.dial()
 	if err != nil {
@@ -118,7 +118,7 @@ func (l *load) check(ctx context.Context, out io.Writer) error {
 	for _, key := range slices.Sorted(maps.Keys(l.has)) {
 		it, err := c.Get(ctx, key)
 		if err != nil {
-			return fmt.Errorf("whether they are there cannot be said: %w", err)
+			return fmt.Errorf("cannot tell whether the writes are still there: %w", err)
 		}
 		if l.note(key, it.Version); l.lost[key] {
 			lost = append(lost, key)
@@ -128,6 +128,6 @@ func (l *load) check(ctx context.Context, out io.Writer) error {
 		fmt.Fprintln(out, "nothing that was acknowledged is lost")
 		return nil
 	}
-	fmt.Fprintf(out, "LOST, although it was acknowledged: something of %s\n", strings.Join(lost, ", "))
+	fmt.Fprintf(out, "LOST, although it was acknowledged: a write to %s\n", strings.Join(lost, ", "))
 	return nil
 }

@@ -16,8 +16,8 @@ import (
 	"zeyrho/steps/03-server/store"
 )
 
-// loaded returns a desk at a server, and how many puts have come there. Those after the first
-// few it acknowledges, and does nothing.
+// loaded returns a desk at a server, and a counter of the puts that reach it. After the first few
+// puts, the server acknowledges them but does nothing.
 func loaded(t *testing.T, few int64) (desk, *atomic.Int64) {
 	var puts atomic.Int64
 	s := server.New(store.Open(store.Config{}), server.Config{Log: slog.New(slog.DiscardHandler), Wrap: func(inner http.Handler) http.Handler {
@@ -40,17 +40,17 @@ func loaded(t *testing.T, few int64) (desk, *atomic.Int64) {
 
 func TestWhatIsWrittenInTheBackgroundIsCountedAndLookedFor(t *testing.T) {
 	d, _ := loaded(t, 1<<40)
-	require.Contains(t, d.says("load off"), "nobody writes")
+	require.Contains(t, d.says("load off"), "nobody is writing")
 	require.Contains(t, d.says("load 0"), `"0" is not a number from 1 to 1000`)
-	require.Equal(t, "3 clients write; \"load off\" stops them\n", d.says("load 3"))
-	require.Contains(t, d.says("load 4"), "they write already")
+	require.Equal(t, "3 clients are writing; \"load off\" stops them\n", d.says("load 3"))
+	require.Contains(t, d.says("load 4"), "they are already writing")
 	require.Eventually(t, func() bool { return !strings.HasPrefix(d.says("load"), "0 writes") }, 10*time.Second, time.Millisecond)
-	require.Regexp(t, `^\d+ writes were acknowledged in \d+\.\d s; at the worst there were none for \d+\.\d\d s\nnothing that was acknowledged is lost\n$`, d.says("load off"))
+	require.Regexp(t, `^\d+ writes were acknowledged in \d+\.\d s; the longest gap was \d+\.\d\d s\nnothing that was acknowledged is lost\n$`, d.says("load off"))
 }
 
 func TestWhatIsLostOfThatIsFound(t *testing.T) {
 	d, puts := loaded(t, 10)
 	d.says("load 1")
 	require.Eventually(t, func() bool { return puts.Load() > 20 }, 10*time.Second, time.Millisecond)
-	require.Contains(t, d.says("load off"), "LOST, although it was acknowledged: something of load-1\n")
+	require.Contains(t, d.says("load off"), "LOST, although it was acknowledged: a write to load-1\n")
 }

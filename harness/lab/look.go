@@ -23,25 +23,25 @@ import (
 	"zeyrho/steps/03-server/server"
 )
 
-// view is what can be seen of a node: where it is, how its process does and, if it
-// answers, what it says of itself.
+// view is what we can see of a node: where it is, the state of its process and, if it answers, what
+// it says about itself.
 type view struct {
 	name, url string
 	trouble   string // why it does not answer, such as "paused"
-	links     string // what is the matter with them; "": nothing
+	links     string // a phrase that names its cut links; "" if none
 	report
 }
 
-// report is what is used of the answer to GET /status. What a node leaves out is "".
+// report holds the fields of GET /status that we use. A field that the node omits stays zero.
 type report struct {
 	ID, Role, Epoch, Note, Alarm string
-	Leader, Leaderless           string // who that is; and what it takes that there is one, if an operator need not say it
+	Leader, Leaderless           string // the leader's name; what it takes to get a leader, unless the operator picks one
 
 	Acks, Last, Synced, Committed, Applied, Lag, Keys json.Number
-	Promises                                          int // that are open, from step 08 on
+	Promises                                          int // number of open promises, from step 08 on
 
 	LastEpoch   string  `json:"last_epoch"`
-	LeaderHeard *int64  `json:"leader_heard_ms"` // for how long a follower has not heard it
+	LeaderHeard *int64  `json:"leader_heard_ms"` // time since a follower last heard from its leader
 	LagSeconds  float64 `json:"lag_seconds"`
 	Snapshot    struct {
 		Receiving *struct{ Bytes, Size float64 }
@@ -55,21 +55,21 @@ type member struct {
 	Voter, Counts bool
 }
 
-// number returns a number of a report, or 0 if it is not there.
+// number returns a report's number, or 0 if it is missing.
 func number(n json.Number) int64 {
 	i, _ := n.Int64()
 	return i
 }
 
-// epoch returns a number that is greater for later epochs. They are written 2.n3: the
-// second, in which n3 leads.
+// epoch returns a number that is greater for later epochs. An epoch is written like 2.n3: the
+// second epoch, led by n3.
 func epoch(text string) (e uint64) {
 	var leader uint64
-	fmt.Sscanf(text, "%d.n%d", &e, &leader) // 0 if it is none
+	fmt.Sscanf(text, "%d.n%d", &e, &leader) // 0 if text is not an epoch
 	return e<<16 | leader
 }
 
-// views returns where the nodes are, and how their processes do if they are ours.
+// views returns where the nodes are and, if we started them, the state of their processes.
 func (o *operator) views() (all []view) {
 	if o.nodes == nil {
 		for _, url := range o.urls() {
@@ -85,7 +85,7 @@ func (o *operator) views() (all []view) {
 	return all
 }
 
-// look asks all nodes at once how they do.
+// look asks all nodes for their status at the same time.
 func (o *operator) look(ctx context.Context) []view {
 	all := o.views()
 	var asked sync.WaitGroup
@@ -120,8 +120,8 @@ func (v *view) ask(ctx context.Context) {
 // once keeps no connections: its requests are few, and servers come and go.
 var once = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
-// call sends a request to a node, follows where it leads, and reads the answer into out,
-// if that is not nil. If the answer is no success, the error wraps a server.Problem.
+// call sends a request to a node, follows redirects and decodes the answer into out, unless out is
+// nil. If the node reports a failure, the error wraps a server.Problem.
 func call(ctx context.Context, method, url, in string, out any) error {
 	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(in))
 	if err != nil {
@@ -135,17 +135,16 @@ func call(ctx context.Context, method, url, in string, out any) error {
 	answer := json.NewDecoder(io.LimitReader(resp.Body, 1<<20))
 	if resp.StatusCode >= 300 {
 		p := server.NewProblem(resp.StatusCode, "", "the answer is %s", resp.Status)
-		_ = answer.Decode(p) // what is none of ours says less
+		_ = answer.Decode(p) // a foreign server's answer leaves p as it is
 		return p
 	}
 	if out != nil && answer.Decode(out) != nil {
-		return server.NewProblem(resp.StatusCode, "", "what it answers is not what a node would say")
+		return server.NewProblem(resp.StatusCode, "", "it does not answer like a node")
 	}
 	return nil
 }
 
-// leaderOf returns the node that leads, or nil. If several think that they do, it is the
-// one with the latest epoch.
+// leaderOf returns the leader, or nil. If several nodes think they lead, the latest epoch wins.
 func leaderOf(all []view) (leader *view) {
 	for i := range all {
 		if v := &all[i]; v.Role == "leader" && (leader == nil || epoch(leader.Epoch) < epoch(v.Epoch)) {
@@ -155,7 +154,7 @@ func leaderOf(all []view) (leader *view) {
 	return leader
 }
 
-// leads returns the name of the node that leads or, if none does, of the one that did last.
+// leads returns the name of the leader or, if there is none, of the most recent leader.
 func leads(all []view) string {
 	if l := leaderOf(all); l != nil {
 		return l.name
@@ -163,11 +162,11 @@ func leads(all []view) string {
 	return slices.MaxFunc(append(all, view{}), func(a, b view) int { return cmp.Compare(epoch(a.Epoch), epoch(b.Epoch)) }).Leader
 }
 
-// silence is how many milliseconds a leader says nothing before it counts as gone: ten times
-// as long as it ever does.
+// silence is how many milliseconds a leader may be silent before it counts as gone. That is ten
+// times as long as a healthy leader ever is.
 const silence = 500
 
-// lacking says what it takes that writes are acknowledged, or "" if they are.
+// lacking returns the reason why writes cannot be acknowledged, or "" if they can.
 func lacking(all []view) string {
 	if leader := leaderOf(all); leader != nil {
 		there := len(all)
@@ -181,16 +180,16 @@ func lacking(all []view) string {
 		}
 		return ""
 	}
-	advice := "no node answers; more than half of them must run, at the addresses that were given"
+	advice := "no node answers; more than half of them must be running at the addresses you gave"
 	for _, v := range all {
 		known := slices.ContainsFunc(all, func(o view) bool { return o.name == v.Leader })
 		switch {
-		case !known && v.LeaderHeard != nil && *v.LeaderHeard < silence: // to be ended before it is replaced: it may acknowledge what its successor will never have
-			return v.Leader + " leads, by what the others say, and is not among the nodes that were asked"
+		case !known && v.LeaderHeard != nil && *v.LeaderHeard < silence: // end it before replacing it: it may acknowledge writes that its successor will never have
+			return v.Leader + " leads, according to the others, but is not among the nodes that were asked"
 		case v.Leaderless != "":
 			return "nobody leads: " + v.Leaderless
 		case v.trouble == "":
-			advice = `type "promote longest", and the node with the best log leads`
+			advice = `type "promote longest", and the node with the best log will lead`
 		}
 	}
 	return "nobody leads: " + advice
@@ -199,7 +198,7 @@ func lacking(all []view) string {
 // patience is how long nodes may take to agree on something, such as who leads.
 const patience = 10 * time.Second
 
-// leader waits until somebody leads; but not for an operator who has to say so.
+// leader waits until a node leads. If only an operator can appoint one, it does not wait.
 func (o *operator) leader(ctx context.Context) (l *view, err error) {
 	wait, cancel := context.WithTimeoutCause(ctx, patience, errors.New(`nobody leads; "status" says more`))
 	defer cancel()
@@ -213,13 +212,13 @@ func (o *operator) leader(ctx context.Context) (l *view, err error) {
 	return l, err
 }
 
-// line returns what the table says of a node.
+// line returns a node's row of the table.
 func (v *view) line(leader *view) string {
-	last, lag := v.Last, v.Lag // a node knows how much it has heard of
+	last, lag := v.Last, v.Lag // without a leader, use the lag that the node itself reports
 	if leader != nil && leader.Last != "" && last != "" {
 		lag = json.Number(fmt.Sprint(max(0, number(leader.Last)-number(last))))
 	}
-	if last != "" && v.LastEpoch != "" { // it says more of what a log is worth than the index
+	if last != "" && v.LastEpoch != "" { // the epoch says more about a log's worth than the index does
 		last += json.Number("@" + v.LastEpoch)
 	}
 	text := ""
@@ -229,7 +228,7 @@ func (v *view) line(leader *view) string {
 	return text + color.YellowString(v.note(leader))
 }
 
-// note says what is the matter with a node, if anything is.
+// note returns the table's remark about a node, or "" if all is well.
 func (v *view) note(leader *view) string {
 	switch {
 	case strings.HasPrefix(v.trouble, "down:"):
@@ -243,14 +242,14 @@ func (v *view) note(leader *view) string {
 	case v.Snapshot.Receiving != nil:
 		return fmt.Sprintf("behind, receiving a snapshot: %.0f %%", 100*v.Snapshot.Receiving.Bytes/v.Snapshot.Receiving.Size)
 	case v.LagSeconds >= 1:
-		return fmt.Sprintf("has not heard its leader for %.0f s", v.LagSeconds)
+		return fmt.Sprintf("has not heard from its leader for %.0f s", v.LagSeconds)
 	case v.Promises > 0:
 		return fmt.Sprintf("open promises: %d", v.Promises)
 	}
 	return v.Note
 }
 
-// render returns all nodes as a table, and what else there is to say, in whole lines.
+// render returns a table of all nodes, followed by any advice and alarms, as whole lines.
 func render(all []view) string {
 	leader, text := leaderOf(all), new(strings.Builder)
 	table := tabwriter.NewWriter(text, 0, 0, 2, ' ', 0)
@@ -283,13 +282,15 @@ func (o *operator) status(ctx context.Context, args []shell.Word, out io.Writer)
 	if len(args) == 1 && shell.Interactive() {
 		o.live(ctx, out)
 	}
-	fmt.Fprint(out, render(o.look(ctx))) // the last one is for keeps
+	fmt.Fprint(out, render(o.look(ctx))) // this table stays on the screen
 	return nil
 }
 
-// live draws the status until a key is pressed, with sequences of ECMA-48 and xterm: on a screen
-// of its own, where lines that are too long are cut. In raw mode ctrl-C is a key like others. As a
-// signal it would reach make, too, if that has started us.
+// live redraws the status until a key is pressed. It uses ECMA-48 and xterm sequences to switch to
+// a separate screen on which long lines are cut off.
+//
+// In raw mode, ctrl-C is a key like any other. As a signal it would also reach make, if make
+// started us.
 func (o *operator) live(ctx context.Context, out io.Writer) {
 	if mode, err := term.MakeRaw(0); err == nil {
 		defer term.Restore(0, mode)
@@ -303,18 +304,18 @@ func (o *operator) live(ctx context.Context, out io.Writer) {
 	defer show(out, "\x1b[?7h\x1b[?1049l")
 	for ctx.Err() == nil {
 		text := render(o.look(ctx)) + "\nctrl-C ends this\n"
-		show(out, "\x1b[H"+strings.ReplaceAll(text, "\n", clearLine+"\r\n")+"\x1b[J") // from the top, and nothing below
+		show(out, "\x1b[H"+strings.ReplaceAll(text, "\n", clearLine+"\r\n")+"\x1b[J") // draw from the top and clear the rest
 		time.Sleep(time.Second / 4)
 	}
 }
 
-// clearLine empties the line of a terminal from the cursor on.
+// clearLine clears a terminal's line from the cursor on.
 const clearLine = "\x1b[K"
 
-// show writes what is to be seen at once.
+// show writes text and flushes it, so that it appears at once.
 func show(out io.Writer, text string) {
 	fmt.Fprint(out, text)
 	if f, ok := out.(interface{ Flush() error }); ok {
-		_ = f.Flush() // if nobody looks there is nothing to show
+		_ = f.Flush() // an error means that nobody is looking
 	}
 }

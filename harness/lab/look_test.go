@@ -14,7 +14,7 @@ import (
 	"zeyrho/harness/lab"
 )
 
-// node is a server that says of itself what a test likes.
+// node starts a server that gives whatever answer the test likes.
 func node(t *testing.T, status int, body string) string {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(status)
@@ -47,10 +47,10 @@ node  url                     role      epoch  last        synced  committed  ap
 n1    http://127.0.0.1:_____  leader    1.n1   90@1.n1     90      90         90       12255  17    has not heard that it was replaced
 n2    http://127.0.0.1:_____  leader    2.n2   12345@2.n2  12344   12340      12339    0      17    open promises: 2
 n3    http://127.0.0.1:_____  follower  2.n2   12345       12340   12340      12340    0      17
-n4    http://127.0.0.1:_____  follower  2.n2   12000       12000   12000      12000    345    9     has not heard its leader for 62 s
+n4    http://127.0.0.1:_____  follower  2.n2   12000       12000   12000      12000    345    9     has not heard from its leader for 62 s
 n5    http://127.0.0.1:_____  learner   2.n2   0           -       -          -        12345  -     behind, receiving a snapshot: 40 %
 n6    http://127.0.0.1:_____  starting  -      -           -       -          -        -      3
--     http://127.0.0.1:_____  -         -      -           -       -          -        -      -     what it answers is not what a node would say
+-     http://127.0.0.1:_____  -         -      -           -       -          -        -      -     it does not answer like a node
 -     http://127.0.0.1:_____  -         -      -           -       -          -        -      -     the server is about to stop
 -     http://127.0.0.1:_____  -         -      -           -       -          -        -      -     the answer is 404 Not Found
 -     http://127.0.0.1:_____  -         -      -           -       -          -        -      -     does not answer
@@ -79,7 +79,7 @@ func TestPromoteLongestChoosesTheLogThatIsWorthMost(t *testing.T) {
 		require.Equal(t, want+" leads, in epoch 4."+want+"\n", at(t, lab.Promotes, urls...).says("promote longest"))
 	}
 	learner := node(t, 200, `{"id":"n1","role":"learner","last":1}`)
-	require.Equal(t, "error: no node answers that could lead\n", at(t, lab.Adds, learner).says("promote longest"))
+	require.Equal(t, "error: no node that could lead is answering\n", at(t, lab.Adds, learner).says("promote longest"))
 }
 
 func TestPromoteLongestFencesBeforeItCompares(t *testing.T) {
@@ -90,9 +90,9 @@ func TestPromoteLongestFencesBeforeItCompares(t *testing.T) {
 	}))
 	defer s.Close()
 	d := at(t, lab.Promotes, s.URL, node(t, 503, ""))
-	require.Contains(t, d.says("status"), "n1 leads, by what the others say, and is not among the nodes that were asked")
+	require.Contains(t, d.says("status"), "n1 leads, according to the others, but is not among the nodes that were asked")
 	asked = nil
-	require.Equal(t, "only 1 of 2 nodes answered: what the others alone have is lost\nn2 leads, in epoch 2.n1\n", d.says("promote longest"))
+	require.Equal(t, "only 1 of 2 nodes answered: anything that only the others have is lost\nn2 leads, in epoch 2.n1\n", d.says("promote longest"))
 	require.Subset(t, asked, []string{"POST /fence", "POST /promote"})
 	require.Less(t, slices.Index(asked, "POST /fence"), slices.Index(asked, "POST /promote"))
 }
@@ -101,18 +101,18 @@ func TestPromoteLongestLeavesALeaderThatIsAsGood(t *testing.T) {
 	leader := node(t, 200, `{"id":"n1","role":"leader","epoch":"2.n1","last":8,"last_epoch":"2.n1"}`)
 	same := node(t, 200, `{"id":"n2","role":"follower","epoch":"2.n1","last":9,"last_epoch":"2.n1"}`) // asked a little later
 	later := node(t, 200, `{"id":"n3","role":"follower","epoch":"3.n2","last":7,"last_epoch":"3.n2"}`)
-	require.Equal(t, "n1 leads already, and no log is worth more than its own\n", at(t, lab.Promotes, leader, same).says("promote longest"))
+	require.Equal(t, "n1 already leads, and no log is worth more than its own\n", at(t, lab.Promotes, leader, same).says("promote longest"))
 	require.Equal(t, "n3 leads, in epoch 3.n2\n", at(t, lab.Promotes, leader, same, later).says("promote longest"), "n1 was replaced, and its successor is gone")
 }
 
 func TestWhoeverHasNoLeaderIsToldWhatItTakes(t *testing.T) {
 	follower := node(t, 200, `{"id":"n2","role":"follower"}`)
 	for want, urls := range map[string][]string{
-		`nobody leads: type "promote longest", and the node with the best log leads`: {follower},
+		`nobody leads: type "promote longest", and the node with the best log will lead`: {follower},
 		"nobody leads: wait": {follower, node(t, 200, `{"id":"n3","role":"candidate","leaderless":"wait"}`)},
-		"nobody leads: no node answers; more than half of them must run, at the addresses that were given": {node(t, 503, "")},
+		"nobody leads: no node answers; more than half of them must be running at the addresses you gave": {node(t, 503, "")},
 	} {
 		require.Contains(t, at(t, lab.Promotes, urls...).says("status"), want+"\n")
 	}
-	require.Equal(t, "error: nobody leads: type \"promote longest\", and the node with the best log leads\n", at(t, lab.Promotes, follower).says("promote leader"))
+	require.Equal(t, "error: nobody leads: type \"promote longest\", and the node with the best log will lead\n", at(t, lab.Promotes, follower).says("promote leader"))
 }

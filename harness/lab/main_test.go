@@ -27,8 +27,8 @@ import (
 	"zeyrho/steps/03-server/program"
 )
 
-// The nodes of most tests are this test binary, started again. They know nothing of
-// replication: what is tested is how processes are looked after.
+// In most tests the nodes are this test binary, started again. They know nothing of replication:
+// the tests are about looking after processes.
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "-serve":
@@ -44,13 +44,13 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// fakeFlags are those of a node, and some that say how this one behaves.
+// fakeFlags are a node's flags, plus some that say how the fake behaves.
 type fakeFlags struct {
 	id                            int
 	dir, listen, peers, advertise string
 	first, withParent, join       bool
 	say                           string
-	broken, mute                  int // 0: none is
+	broken, mute                  int // node IDs; 0 means none
 }
 
 func (o *fakeFlags) register(f *flag.FlagSet) {
@@ -145,13 +145,13 @@ func newProgram(c lab.Config) *program.Program {
 	return &p
 }
 
-// desk is where somebody has a shell.
+// desk is a place where somebody has a shell open.
 type desk struct {
 	program.Started
 	verbs []shell.Verb
 }
 
-// sit starts a cluster in a directory, with further flags, or joins the one that is there.
+// sit starts a cluster in dir, with further flags, or joins the cluster that is running there.
 func sit(ctx context.Context, t *testing.T, c lab.Config, dir string, args ...string) (desk, error) {
 	t.Helper()
 	p, f := newProgram(c), flag.NewFlagSet("", flag.ContinueOnError)
@@ -182,7 +182,7 @@ func at(t *testing.T, level lab.Level, urls ...string) desk {
 	return desk{verbs: verbs}
 }
 
-// says types lines, and returns the answers, with the ports masked.
+// says types lines and returns the answers, with the ports masked.
 func (d desk) says(lines ...string) string {
 	var out bytes.Buffer
 	shell.Shell{Verbs: d.verbs, In: strings.NewReader(strings.Join(lines, "\n")), Out: &out}.Run(context.Background())
@@ -199,7 +199,7 @@ func get(t *testing.T, url string) string {
 	return string(body)
 }
 
-// silent says whether nobody listens at a URL.
+// silent reports whether nobody is listening at url.
 func silent(url string) bool {
 	c, err := net.Dial("tcp", strings.TrimPrefix(url, "http://"))
 	if err == nil {

@@ -13,7 +13,8 @@ import (
 	"zeyrho/steps/01-map/shell"
 )
 
-// tell tells the leader of a node, where it is if it is ours, and more, as in JSON.
+// tell tells the leader about a node, including its address if we started it. more holds further
+// JSON fields, each preceded by a comma.
 func (o *operator) tell(ctx context.Context, id int, more string) error {
 	if o.nodes != nil {
 		if err := o.nodes.with(id, func(n *node) error { more += fmt.Sprintf(`, "peer": %q`, n.peer()); return nil }); err != nil {
@@ -27,7 +28,7 @@ func (o *operator) tell(ctx context.Context, id int, more string) error {
 	return err
 }
 
-// await waits until all disks count that are to, and says which nodes' they are.
+// await waits until every voter's disk counts, then prints the names of those nodes.
 func (o *operator) await(ctx context.Context, out io.Writer) error {
 	return until(ctx, func() (bool, error) {
 		l, err := o.leader(ctx)
@@ -46,7 +47,7 @@ func (o *operator) await(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// voter lets a node count, and waits until it does.
+// voter makes a node a voter and waits until its disk counts.
 func (o *operator) voter(ctx context.Context, id int, _ []int, out io.Writer) error {
 	err := o.tell(ctx, id, `, "voter": true`)
 	if err == nil {
@@ -69,7 +70,7 @@ func (o *operator) remove(ctx context.Context, id int, _ []int, out io.Writer) e
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "n%d is a member no longer\n", id)
+	fmt.Fprintf(out, "n%d is no longer a member\n", id)
 	return o.await(ctx, out)
 }
 
@@ -87,7 +88,7 @@ func (o *operator) replace(ctx context.Context, id int, _ []int, out io.Writer) 
 	return err
 }
 
-// add starts a node, and waits until it has what its leader had then.
+// add starts a node and waits until it has everything the leader had at that moment.
 func (o *operator) add(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if len(args) > 0 {
 		return shell.UsageError("add takes no arguments")
@@ -105,12 +106,12 @@ func (o *operator) add(ctx context.Context, args []shell.Word, out io.Writer) er
 	}
 	began, clear := time.Now(), ""
 	if shell.Interactive() {
-		clear = "\r" + clearLine // what is logged in the meantime takes the place of what is shown
+		clear = "\r" + clearLine // anything logged in the meantime overwrites the progress line
 	}
 	err = until(ctx, func() (bool, error) {
 		v := o.look(ctx)[n.id-1]
 		if strings.HasPrefix(v.trouble, "down") {
-			return false, fmt.Errorf("n%d has ended before it had caught up: %s", n.id, v.trouble)
+			return false, fmt.Errorf("n%d ended before it had caught up: %s", n.id, v.trouble)
 		}
 		if note := v.note(nil); clear != "" && note != "" {
 			show(out, clear+v.name+": "+note)
@@ -118,15 +119,15 @@ func (o *operator) add(ctx context.Context, args []shell.Word, out io.Writer) er
 		return number(v.Applied) >= number(l.Last), nil
 	})
 	if err != nil {
-		return fmt.Errorf("%sn%d goes on, if it can; \"status\" shows how far it is: %w", clear, n.id, err)
+		return fmt.Errorf("%sn%d carries on if it can; \"status\" shows how far it has got: %w", clear, n.id, err)
 	}
 	fmt.Fprintf(out, "%sn%d has caught up with entry %s, after %.1f s\n", clear, n.id, l.Last, time.Since(began).Seconds())
 	return nil
 }
 
-// Settle brings a cluster that was just started to where it can lose a node: its leader
-// knows where those are now that were added before, and every disk counts that is to.
-// Those of a new cluster do so one after another.
+// Settle waits until a newly started cluster can afford to lose a node: the leader knows the
+// current addresses of the nodes that were added earlier, and every voter's disk counts. In a new
+// cluster, the disks start to count one after another.
 func (c *Cluster) Settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, patience, errors.New("not all disks count yet"))
 	defer cancel()

@@ -15,12 +15,12 @@ import (
 	"time"
 )
 
-// node is a node, and the process that it is or was last.
+// node is a node together with its current or most recent process.
 type node struct {
 	id, port int
-	state    string // "" if it runs; or else paused, removed, down or, if it has ended by itself, down: HOW
+	state    string // "" if running; otherwise paused, removed, down, or "down: HOW" if it ended by itself
 	cmd      *exec.Cmd
-	ended    chan struct{} // closed when the process has
+	ended    chan struct{} // closed when the process has ended
 	in       io.Writer     // its standard input
 	cut      map[int]bool  // the nodes that it is cut off from
 }
@@ -31,13 +31,13 @@ func (n *node) name() string { return name(n.id) }
 
 func (n *node) url() string { return "http://" + at(n.port) }
 
-// peer is where other nodes reach it.
+// peer returns the address at which other nodes reach n.
 func (n *node) peer() string { return at(n.port + 100) }
 
-// up says whether there is a process.
+// up reports whether n has a process, running or paused.
 func (n *node) up() bool { return n.cmd != nil && (n.state == "" || n.state == "paused") }
 
-// named says of which node an error is.
+// named puts the node's name in front of err.
 func (n *node) named(err error) error {
 	if err != nil {
 		return fmt.Errorf("n%d %w", n.id, err)
@@ -45,16 +45,16 @@ func (n *node) named(err error) error {
 	return nil
 }
 
-// start starts the process of a node, and waits until it says that it listens. What it prints
-// is added to a file, and does not come to us, so that it can go on if we cannot.
+// start starts a node's process and waits until it says that it is listening. Its output is
+// appended to a file rather than piped to us, so that it can carry on when we cannot.
 //
-// It is in a process group of its own: ctrl-C at the terminal is for the shell.
+// The process gets its own process group, because ctrl-C at the terminal is meant for the shell.
 func (c *Cluster) start(ctx context.Context, n *node, first bool) error {
 	log, err := os.OpenFile(c.file(n.name(), ".log"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
-	defer log.Close() // the process has it
+	defer log.Close() // the process has its own copy
 	cmd, ended := exec.Command(c.config.Program, c.args(n, first)...), make(chan struct{})
 	fmt.Fprintf(log, "$ %s %s\n", filepath.Base(cmd.Path), strings.Join(cmd.Args[1:], " "))
 	began, _ := log.Seek(0, io.SeekEnd)
@@ -69,7 +69,7 @@ func (c *Cluster) start(ctx context.Context, n *node, first bool) error {
 	go c.watch(n, cmd, ended)
 	n.tell()
 	err = until(ctx, func() (bool, error) {
-		over := cmd.Process.Signal(syscall.Signal(0)) != nil // before its last words are read
+		over := cmd.Process.Signal(syscall.Signal(0)) != nil // checked first, so that we read its last words
 		said, err := io.ReadAll(io.NewSectionReader(log, began, 1<<20))
 		if err == nil && over {
 			<-ended
@@ -88,19 +88,19 @@ func (c *Cluster) start(ctx context.Context, n *node, first bool) error {
 	return err
 }
 
-// watch waits until a process ends, and says so if nobody wanted that.
+// watch waits for a process to end and logs a warning if nobody asked for that.
 func (c *Cluster) watch(n *node, cmd *exec.Cmd, ended chan struct{}) {
-	_ = cmd.Wait() // what it says is in the ProcessState
+	_ = cmd.Wait() // the outcome is in ProcessState
 	close(ended)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if n.ended == ended && n.up() {
 		n.state = "down: " + cmd.ProcessState.String()
-		c.config.Log.Warn("a node has ended, and not by a command of this shell", "node", n.name(), "how", cmd.ProcessState, "log", c.file(n.name(), ".log"))
+		c.config.Log.Warn("a node has ended without a command from this shell", "node", n.name(), "how", cmd.ProcessState, "log", c.file(n.name(), ".log"))
 	}
 }
 
-// until calls f again and again, until it is done, has failed, or ctx ends.
+// until calls f repeatedly until f is done, f fails or ctx ends.
 func until(ctx context.Context, f func() (done bool, err error)) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -116,11 +116,11 @@ func until(ctx context.Context, f func() (done bool, err error)) error {
 	}
 }
 
-// end ends the process with a signal or, if it does not hear that, with SIGKILL.
+// end ends the process with the signal by or, if the process ignores that, with SIGKILL.
 func (n *node) end(by syscall.Signal) error {
 	n.state = "down"
 	n.cmd.Process.Signal(by)
-	n.cmd.Process.Signal(syscall.SIGCONT) // or one that is paused would not hear of it
+	n.cmd.Process.Signal(syscall.SIGCONT) // otherwise a paused process would not get the signal
 	select {
 	case <-n.ended:
 		return nil
@@ -129,8 +129,8 @@ func (n *node) end(by syscall.Signal) error {
 	}
 }
 
-// pause stops the process in the middle of whatever it does, and returns when it stands still. If
-// we ended before it does, the system would not see, when we die, that it has to hang up on it.
+// pause stops the process in the middle of whatever it is doing and returns once it has stopped.
+// The wait matters: when we die, the system hangs up on the process only if it has stopped by then.
 func (n *node) pause() error {
 	n.state = "paused"
 	n.cmd.Process.Signal(syscall.SIGSTOP)
@@ -140,7 +140,7 @@ func (n *node) pause() error {
 	})
 }
 
-// with calls f for a node, while nobody else does anything.
+// with calls f for a node while holding the cluster's lock.
 func (c *Cluster) with(id int, f func(n *node) error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -150,7 +150,7 @@ func (c *Cluster) with(id int, f func(n *node) error) error {
 	return c.nodes[id-1].named(f(c.nodes[id-1]))
 }
 
-// signal returns what ends a node, pauses it, or lets it go on.
+// signal returns a function that ends, pauses or resumes a node.
 func (c *Cluster) signal(s syscall.Signal) func(context.Context, int) error {
 	do := func(n *node) error {
 		paused := n.state == "paused"
@@ -158,7 +158,7 @@ func (c *Cluster) signal(s syscall.Signal) func(context.Context, int) error {
 		case !n.up():
 			return errors.New("is down; start it first")
 		case s == syscall.SIGSTOP && paused:
-			return errors.New("is paused already")
+			return errors.New("is already paused")
 		case s == syscall.SIGSTOP:
 			return n.pause()
 		case s == syscall.SIGCONT && !paused:
@@ -175,21 +175,21 @@ func (c *Cluster) signal(s syscall.Signal) func(context.Context, int) error {
 // Kill ends a node as kill -9 does, paused or not.
 func (c *Cluster) Kill(id int) error { return c.signal(syscall.SIGKILL)(context.Background(), id) }
 
-// Start starts a node again, and returns when it listens. It never begins a new
-// history: if its data is gone, it waits to be given the others'.
+// Start starts a node again and returns when it is listening. The node never begins a new history:
+// if its data is gone, it waits for the others to send theirs.
 func (c *Cluster) Start(ctx context.Context, id int) error {
 	return c.with(id, func(n *node) error {
 		switch {
 		case n.state == "paused":
 			return errors.New("is paused; resume it, or kill it first")
 		case n.up():
-			return errors.New("is running already")
+			return errors.New("is already running")
 		}
 		return c.start(ctx, n, false)
 	})
 }
 
-// add starts one node more, with an empty disk. That the others hear of it is the caller's affair.
+// add starts one more node, with an empty disk. The caller must tell the others about it.
 func (c *Cluster) add(ctx context.Context, out io.Writer) (*node, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -206,8 +206,8 @@ func (c *Cluster) add(ctx context.Context, out io.Writer) (*node, error) {
 	return n, c.tell()
 }
 
-// remove ends a node that the others know no longer, and which may be down already. It
-// is not started with the cluster any more, but Start starts it again.
+// remove ends a node that is no longer a member; it may be down already. From now on it does not
+// start with the cluster, but the method Start can bring it back.
 func (c *Cluster) remove(id int) error {
 	return c.with(id, func(n *node) (err error) {
 		if n.up() {
@@ -218,7 +218,7 @@ func (c *Cluster) remove(id int) error {
 	})
 }
 
-// wipe deletes all that a node has kept, as if its disk were lost. It must be down.
+// wipe deletes all of a node's data, as if its disk were lost. The node must be down.
 func (c *Cluster) wipe(_ context.Context, id int) error {
 	return c.with(id, func(n *node) error {
 		if n.up() {
@@ -228,7 +228,7 @@ func (c *Cluster) wipe(_ context.Context, id int) error {
 	})
 }
 
-// tail shows the last lines that a node has printed.
+// tail shows the last lines that a node printed.
 func (c *Cluster) tail(_ context.Context, id int, most []int, out io.Writer) error {
 	return c.with(id, func(n *node) error {
 		text, err := os.ReadFile(c.file(n.name(), ".log"))

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// What people type into the programs of the steps, in one sitting each, and what they are told.
-// What differs from run to run is masked.
+// What people type into the steps' programs, in one sitting per step, and the answers they get.
+// Anything that differs from run to run is masked.
 func TestConversationsWithTheSteps(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds and runs three steps: FULL=1")
@@ -51,13 +51,13 @@ n4 is running
 > promote 2
 n2 leads, in epoch _
 > load 2
-2 clients write; "load off" stops them
+2 clients are writing; "load off" stops them
 > replace leader
 error: n2 leads; let another node lead first, with "promote N"
 > replace 1
 n4 is running, at _
 n1, n2, n3, n4 count: a write needs 3 of their disks
-n1 is a member no longer
+n1 is no longer a member
 n2, n3, n4 count: a write needs 2 of their disks
 > add
 n5 is running, at _
@@ -65,14 +65,14 @@ n5 has caught up with _, after _
 > voter 5
 n2, n3, n4, n5 count: a write needs 3 of their disks
 > remove 5
-n5 is a member no longer
+n5 is no longer a member
 n2, n3, n4 count: a write needs 2 of their disks
 > load off
-_ were acknowledged in _; at the worst there were none for _
+_ were acknowledged in _; the longest gap was _
 nothing that was acknowledged is lost
 > cut 2 3
 n2 is cut off from n3
-n2 leads still: more than half of the nodes that count follow it
+n2 still leads: more than half of the nodes that count follow it
 > cut leader
 n2 is cut off from n1, n3, n4, n5
 n2 led; _, in epoch _, after _
@@ -89,17 +89,17 @@ n2 led; _, in epoch _, after _
 				}
 			}
 			args := []string{"-dir", filepath.Join(t.TempDir(), step)}
-			if step >= "07" { // a busy machine can keep a leader from all others for the usual half second
+			if step >= "07" { // a busy machine can silence a leader for the usual half second
 				args = append(args, "-election-timeout", "1500ms")
 			}
-			if step < "06" { // else either of the followers may have less than the other
+			if step < "06" { // otherwise either follower may have less than the other
 				args = append(args, "-acks", "all")
 			}
 			c := exec.Command(bin+step, args...)
 			c.Stdin = strings.NewReader(strings.Join(typed, "\n"))
 			var log bytes.Buffer
 			c.Stderr = &log
-			out, _ := c.Output() // 1 if a line got an error
+			out, _ := c.Output() // the exit status is 1 if any line got an error
 			lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 			for i := range lines {
 				lines[i] = masks.ReplaceAllString(lines[i], "_")

@@ -17,19 +17,19 @@ import (
 	"zeyrho/steps/01-map/shell"
 )
 
-// operator is who looks after nodes.
+// operator looks after the nodes.
 type operator struct {
 	level Level
-	nodes *Cluster        // nil: their processes are somebody else's
-	urls  func() []string // then this is where they are
+	nodes *Cluster        // nil if somebody else started the nodes
+	urls  func() []string // where the nodes are, if nodes is nil
 }
 
-// help says of each verb how it is used, and what it is for.
+// help gives each verb's usage and purpose.
 //
 //go:embed help.txt
 var help string
 
-// verb returns the verb that is used in a way.
+// verb returns the verb with the given usage line and its text from help.txt.
 func verb(usage string, run func(context.Context, []shell.Word, io.Writer) error) shell.Verb {
 	_, text, _ := strings.Cut("\n\n"+help, "\n\n"+usage+"\n")
 	text, _, _ = strings.Cut(text, "\n\n")
@@ -37,7 +37,7 @@ func verb(usage string, run func(context.Context, []shell.Word, io.Writer) error
 	return shell.Verb{Name: name, Usage: usage, Help: strings.TrimSpace(text), Run: run}
 }
 
-// does is what a verb does to a node. More are the numbers that follow.
+// does is what a verb does to the node id. more holds the numbers that follow id.
 type does func(ctx context.Context, id int, more []int, out io.Writer) error
 
 // about returns a verb whose first argument is a node.
@@ -58,8 +58,8 @@ func (o *operator) about(usage string, run does) shell.Verb {
 	})
 }
 
-// id returns the number of the node that is meant by 2, n2, or leader: the one that leads
-// or, if none does, the one that did last.
+// id returns the number of the node meant by 2, n2 or leader. If nobody leads, "leader" means the
+// most recent leader.
 func (o *operator) id(ctx context.Context, text string) (int, error) {
 	if text == "leader" {
 		all := o.look(ctx)
@@ -74,7 +74,8 @@ func (o *operator) id(ctx context.Context, text string) (int, error) {
 	return id, nil
 }
 
-// verbs returns what a shell can ask the nodes and, if they are its own, do to them.
+// verbs returns the verbs that query the nodes and, if this shell started them, those that act on
+// their processes.
 func (o *operator) verbs() []shell.Verb {
 	all := []shell.Verb{verb("status [live]", o.status)}
 	if o.level < Elects {
@@ -105,7 +106,7 @@ func (o *operator) verbs() []shell.Verb {
 	return all
 }
 
-// done returns what does something to a node of ours, and says how that is then.
+// done returns a verb that acts on one of our nodes and then prints the node's new state.
 func done(do func(context.Context, int) error, is string) does {
 	return func(ctx context.Context, id int, _ []int, out io.Writer) error {
 		err := do(ctx, id)
@@ -116,7 +117,7 @@ func done(do func(context.Context, int) error, is string) does {
 	}
 }
 
-// promoteAny makes a node lead, or that whose log is worth most.
+// promoteAny promotes the node that is named or, for "longest", the node whose log is worth most.
 func (o *operator) promoteAny(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if len(args) == 1 && args[0].Text == "longest" {
 		return o.promoteLongest(ctx, out)
@@ -142,15 +143,16 @@ func (o *operator) promote(ctx context.Context, id int, _ []int, out io.Writer) 
 	return nil
 }
 
-// promoteLongest makes the node lead whose log is worth most. A leader of whose
-// successor nobody has heard has that log, and everybody's trust: it stays.
+// promoteLongest promotes the node whose log is worth most (later last epoch, then longer). If
+// there is a leader and nobody has heard of a successor, that leader stays: it has the best log and
+// everybody's trust.
 //
-// Before the logs are compared, each node promises to take nothing more from earlier leaders. So
-// an old one, even if nobody here reaches it, can have nothing acknowledged meanwhile.
+// Before the logs are compared, each node promises to accept nothing more from earlier leaders. So
+// in the meantime an old leader cannot get a write acknowledged, even if we cannot reach it.
 func (o *operator) promoteLongest(ctx context.Context, out io.Writer) error {
 	all := o.look(ctx)
 	if l := leaderOf(all); l != nil && !slices.ContainsFunc(all, func(v view) bool { return epoch(v.Epoch) > epoch(l.Epoch) }) {
-		fmt.Fprintf(out, "%s leads already, and no log is worth more than its own\n", l.name)
+		fmt.Fprintf(out, "%s already leads, and no log is worth more than its own\n", l.name)
 		return nil
 	}
 	known := len(all)
@@ -163,19 +165,19 @@ func (o *operator) promoteLongest(ctx context.Context, out io.Writer) error {
 		}
 	}
 	if len(all) == 0 {
-		return errors.New("no node answers that could lead")
+		return errors.New("no node that could lead is answering")
 	}
 	best := slices.MaxFunc(all, func(a, b view) int {
 		return cmp.Or(cmp.Compare(epoch(a.LastEpoch), epoch(b.LastEpoch)), cmp.Compare(number(a.Last), number(b.Last)))
 	})
 	if 2*len(all) <= known {
-		fmt.Fprintf(out, "only %d of %d nodes answered: what the others alone have is lost\n", len(all), known)
+		fmt.Fprintf(out, "only %d of %d nodes answered: anything that only the others have is lost\n", len(all), known)
 	}
 	id, _ := o.id(ctx, best.name)
 	return o.promote(ctx, id, nil, out)
 }
 
-// watched returns what also says, if the node led, what comes of it.
+// watched wraps do. If the node was the leader, the verb also says who leads afterwards.
 func (o *operator) watched(do does) does {
 	if o.level < Elects {
 		return do
@@ -195,8 +197,8 @@ func (o *operator) watched(do does) does {
 			case next.Epoch != was.Epoch:
 				fmt.Fprintf(out, "%s led; %s leads now, in epoch %s, after %.1f s\n", was.name, next.name, next.Epoch, took.Seconds())
 				return nil
-			case took > 2*time.Second: // by then a leader has stepped down that nobody follows
-				fmt.Fprintf(out, "%s leads still: more than half of the nodes that count follow it\n", was.name)
+			case took > 2*time.Second: // by now a leader without followers would have stepped down
+				fmt.Fprintf(out, "%s still leads: more than half of the nodes that count follow it\n", was.name)
 				return nil
 			}
 		}

@@ -20,25 +20,25 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// patience is how long a wish may take to be fulfilled: another change may have to come first, or
-// an election.
+// patience is how long an operator's request may take. Another change, or an election, may have to
+// finish first.
 const patience = 5 * time.Second
 
-// wish is what an operator can ask for. The answer is JSON; nil: it was accepted.
+// wish handles an operator's request. The answer is sent as JSON; nil means 202 Accepted.
 type wish func(*http.Request) (answer any, err error)
 
-// admin answers an operator, and leaves the rest to inner:
+// admin answers an operator's requests and leaves the rest to inner:
 //
 //	POST /promote         200, JSON: this node leads from now on
-//	POST /fence           200, JSON as of GET /status: this node takes nothing more from any leader
-//	                      of before (steps 05 and 06)
+//	POST /fence           200, JSON as for GET /status: this node accepts nothing more from any
+//	                      earlier leader (steps 05 and 06)
 //	POST /members         the body is {"id": 4, "peer": "HOST:PORT", "voter": true}. In step 06: 202, and
-//	                      the node is a learner. From step 07 on: 200, JSON, the members. What is left out
+//	                      the node is a learner. From step 07 on: 200, JSON, the members. An omitted field
 //	                      stays as it is; without voter a new member is a learner
 //	GET /members          200, and the same
 //	DELETE /members/4     200, and the same
 //
-// What cannot be done is 409, with the code "refused"; detail says why.
+// A request that cannot be carried out gets 409 with the code "refused", and detail says why.
 func (h *host) admin(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		takes := h.takes(r.URL.EscapedPath())
@@ -66,7 +66,7 @@ func (h *host) admin(inner http.Handler) http.Handler {
 	})
 }
 
-// takes returns what can be asked for at a path, by method; or nil.
+// takes returns the handlers for a path, by method, or nil if the path is not an operator's.
 func (h *host) takes(path string) map[string]wish {
 	switch {
 	case path == "/promote":
@@ -98,7 +98,7 @@ func (h *host) refusal(err error) *server.Problem {
 	return server.NewProblem(http.StatusConflict, "refused", "%v", err)
 }
 
-// until calls f in turns of the node until it does not say that it is too early.
+// until calls f in the node's turns until f stops returning ErrTooEarly or ctx ends.
 func (h *host) until(ctx context.Context, f func() error) error {
 	for {
 		err := h.do(ctx, f)
@@ -109,7 +109,7 @@ func (h *host) until(ctx context.Context, f func() error) error {
 	}
 }
 
-// promote sees to it that this node leads, and answers when it does.
+// promote makes this node the leader and answers once it leads.
 func (h *host) promote(r *http.Request) (any, error) {
 	var by interface{ Promote() error } = h.Replication
 	switch {
@@ -118,12 +118,12 @@ func (h *host) promote(r *http.Request) (any, error) {
 	case h.Catchup != nil:
 		by = h.Catchup
 	case h.Replication == nil:
-		return nil, errors.New("it is the control plane, and has no data")
+		return nil, errors.New("it is the control plane and has no data")
 	}
 	var epoch string
 	var asked time.Time
 	err := h.until(r.Context(), func() error {
-		if asked.IsZero() || !h.Node.Leads && time.Since(asked) > patience/5 { // it may have been lost
+		if asked.IsZero() || !h.Node.Leads && time.Since(asked) > patience/5 { // the request may have been lost
 			if err := by.Promote(); err != nil {
 				return err
 			}
@@ -132,12 +132,12 @@ func (h *host) promote(r *http.Request) (any, error) {
 		if epoch = h.Node.Epoch.String(); h.Node.Leads {
 			return nil
 		}
-		return fmt.Errorf("%w: %v has asked for it, and does not lead yet", members.ErrTooEarly, h.Node.Self)
+		return fmt.Errorf("%w: %v has asked to lead but does not lead yet", members.ErrTooEarly, h.Node.Self)
 	})
 	return map[string]string{"epoch": epoch}, err
 }
 
-// fence lets this node promise an epoch that no node leads.
+// fence makes this node promise an epoch that no node leads.
 func (h *host) fence(r *http.Request) (answer any, err error) {
 	err = h.do(r.Context(), func() error {
 		h.Replication.ObserveEpoch(h.Node.Epoch.Next(h.Node.Self))
@@ -153,7 +153,7 @@ func (h *host) add(r *http.Request) (any, error) {
 		Peer  string  `json:"peer"`
 		Voter *bool   `json:"voter"`
 	}
-	var fields map[string]json.RawMessage // package json takes "Peer" for "peer"
+	var fields map[string]json.RawMessage // checked by name, since package json accepts "Peer" for "peer"
 	text, err := io.ReadAll(io.LimitReader(r.Body, 1<<10))
 	if err = errors.Join(err, json.Unmarshal(text, &fields)); err == nil {
 		err = json.Unmarshal(text, &m)
@@ -164,7 +164,7 @@ func (h *host) add(r *http.Request) (any, error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf(`%w: the body must be such as {"id": 4, "peer": "HOST:PORT"}: %v`, kv.ErrInvalid, err)
+		return nil, fmt.Errorf(`%w: the body must look like {"id": 4, "peer": "HOST:PORT"}: %v`, kv.ErrInvalid, err)
 	}
 	if err := h.checkPeer(r.Context(), m.ID, m.Peer); err != nil {
 		return nil, err
@@ -182,14 +182,14 @@ func (h *host) add(r *http.Request) (any, error) {
 	})
 }
 
-// checkPeer returns what is wrong with the address at which a node is to hear others. If it is left
-// out, it stays as it is.
+// checkPeer checks the address at which a node will listen for its peers. An empty address is valid
+// and means no change.
 func (h *host) checkPeer(ctx context.Context, id node.ID, address string) error {
 	switch {
 	case address == "":
 		return nil
 	case !isPlace(address):
-		return fmt.Errorf("%w peer %.80q: it must be the HOST:PORT at which %v hears other nodes", kv.ErrInvalid, address, id)
+		return fmt.Errorf("%w peer %.80q: it must be the HOST:PORT at which %v listens for other nodes", kv.ErrInvalid, address, id)
 	}
 	return h.do(ctx, func() error {
 		taken := map[string]node.ID{h.flags.Peers[h.flags.ID]: h.flags.ID, h.flags.PeerListen: h.flags.ID}
@@ -197,7 +197,7 @@ func (h *host) checkPeer(ctx context.Context, id node.ID, address string) error 
 			taken[h.transport.Peer(f.ID).Address] = f.ID
 		}
 		if other := taken[address]; other != 0 && other != id {
-			return fmt.Errorf("%v hears other nodes at %s already", other, address)
+			return fmt.Errorf("%v already listens for other nodes at %s", other, address)
 		}
 		return nil
 	})
@@ -220,14 +220,14 @@ func (h *host) remove(r *http.Request) (any, error) {
 	return h.change(r, func() catchup.Change { return catchup.Change{Member: snapshot.Member{ID: id}, Gone: true} })
 }
 
-// change changes who is a member, and answers when that is so for good. Once it is in the log,
-// nobody can say any more that it has not happened.
+// change changes the membership and answers once the change is committed. As soon as it is in the
+// log, an error can no longer mean that nothing has happened.
 func (h *host) change(r *http.Request, what func() catchup.Change) (any, error) {
 	if err := h.until(r.Context(), func() error { return h.Failover.Members.Change(what()) }); err != nil {
 		return nil, err
 	}
 	if err := h.until(r.Context(), h.Failover.Members.Ready); err != nil {
-		return nil, fmt.Errorf("%w: the change is in the log of this node, and may not be committed: %v", kv.ErrUnknown, err)
+		return nil, fmt.Errorf("%w: the change is in this node's log but may not be committed: %v", kv.ErrUnknown, err)
 	}
 	return h.list(r)
 }

@@ -20,14 +20,14 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Flags say who a node is, and where the others are.
+// Flags say who a node is and where the others are.
 type Flags struct {
 	ID         node.ID
 	Dir        string
 	Cluster    string
 	PeerListen string
 	Advertise  string
-	Peers      map[node.ID]string // where nodes hear each other: HOST:PORT
+	Peers      map[node.ID]string // where each node listens for its peers, as HOST:PORT
 	Acks       int                // see replication.Config
 	New        bool
 	Sessions   int
@@ -37,26 +37,25 @@ type Flags struct {
 	WithParent bool
 }
 
-// register adds the flags to fs. The name of the step and the size of a segment are for
-// defaults.
+// register adds the flags to fs. The step's name and the segment size serve as defaults.
 func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	f.ID = 1
 	fs.Var(idFlag(&f.ID), "id", "this is node `N`")
-	fs.StringVar(&f.Dir, "dir", "", "keep the data in the directory `DIR`, which is made if there is none; by default one of its own for each node")
+	fs.StringVar(&f.Dir, "dir", "", "keep the data in the directory `DIR`, which is created if necessary; by default each node has its own")
 	fs.StringVar(&f.Cluster, "cluster", step, "talk only to nodes of the cluster `NAME`")
-	fs.StringVar(&f.PeerListen, "peer-listen", "", "hear other nodes at `HOST:PORT`; by default where -peers says, or at any port that is free")
-	fs.StringVar(&f.Advertise, "advertise", "", "tell others that clients reach this node at `URL`; by default it is what -listen says")
-	fs.Var(&word{"", f.setPeers}, "peers", "the nodes, and where they hear others, `1=HOST:PORT,2=HOST:PORT,...`; what is said of this one it tells the others")
+	fs.StringVar(&f.PeerListen, "peer-listen", "", "listen for other nodes at `HOST:PORT`; by default where -peers says, or on any free port")
+	fs.StringVar(&f.Advertise, "advertise", "", "tell others that clients reach this node at `URL`; by default the address in -listen")
+	fs.Var(&word{"", f.setPeers}, "peers", "where the nodes listen for each other, `1=HOST:PORT,2=HOST:PORT,...`; this node passes its own entry on to the others")
 	fs.BoolVar(&f.New, "new", false, "begin a new history and lead it; only for the first start of the first node")
 	program.Positive(fs, &f.Sessions, "sessions", 10_000, "with -new: remember `N` sessions")
-	program.Positive(fs, &f.Segment, "segment", segment, "begin a new file of the journal after so many `BYTES`")
-	program.Positive(fs, &f.QueueBytes, "queue-bytes", 8<<20, "refuse writes when `N` bytes of them wait for the disk")
-	program.Positive(fs, &f.QueueWait, "queue-wait", time.Second, "refuse writes that have waited for the disk for so much `TIME`")
-	fs.BoolVar(&f.WithParent, "with-parent", false, "end when the standard input does: with the process that holds its other end")
+	program.Positive(fs, &f.Segment, "segment", segment, "begin a new journal file after this many `BYTES`")
+	program.Positive(fs, &f.QueueBytes, "queue-bytes", 8<<20, "refuse writes when `N` bytes of them are waiting for the disk")
+	program.Positive(fs, &f.QueueWait, "queue-wait", time.Second, "refuse writes that have waited this much `TIME` for the disk")
+	fs.BoolVar(&f.WithParent, "with-parent", false, "exit when standard input closes, that is, with the process that holds its other end")
 }
 
-// RegisterAcks adds the flag -acks to fs: for steps in which it is a choice. Without it, it is a
-// majority.
+// RegisterAcks adds the flag -acks to fs, for steps that offer the choice. Without the flag, a
+// write needs a majority.
 func (f *Flags) RegisterAcks(fs *flag.FlagSet) {
 	words := map[string]int{"majority": 0, "async": 1, "all": replication.All}
 	fs.Var(&word{"majority", func(text string) error {
@@ -68,10 +67,10 @@ func (f *Flags) RegisterAcks(fs *flag.FlagSet) {
 			return errors.New("it must be async, a number of disks, majority, or all")
 		}
 		return nil
-	}}, "acks", "acknowledge a write when it is on `DISKS`: async (the leader's), a number, majority, or all.\nAll nodes should be given the same")
+	}}, "acks", "acknowledge a write when it is on `DISKS`: async (the leader's), a number, majority, or all.\nGive all nodes the same value")
 }
 
-// Settings are those of a new history, if one is to be begun; else nil.
+// Settings returns the settings of the new history, or nil without -new.
 func (f *Flags) Settings() *machine.Settings {
 	if !f.New {
 		return nil
@@ -79,14 +78,14 @@ func (f *Flags) Settings() *machine.Settings {
 	return &machine.Settings{Sessions: f.Sessions}
 }
 
-// complete fills in what follows from other flags. Listen is where clients are served.
+// complete fills in the values that follow from other flags. listen is the address for clients.
 func (f *Flags) complete(listen string) error {
 	f.PeerListen = cmp.Or(f.PeerListen, f.Peers[f.ID], "127.0.0.1:0")
 	if err := f.checkPeers(); err != nil {
 		return fmt.Errorf("-peers: %w", err)
 	}
 	if n := len(f.Others()) + 1; f.Acks > n {
-		return fmt.Errorf("-acks %d: there are %d disks: ask for fewer, or start more nodes, and name them with -peers", f.Acks, n)
+		return fmt.Errorf("-acks %d: there are %d disks: ask for fewer, or start more nodes and name them with -peers", f.Acks, n)
 	}
 	abroad := slices.ContainsFunc(f.Others(), func(id node.ID) bool { return !isLocal(f.Peers[id]) })
 	if f.Advertise == "" && len(f.Others()) > 0 && (!isPlace(listen) || isLocal(listen) && abroad) {
@@ -102,36 +101,37 @@ func (f *Flags) complete(listen string) error {
 	return nil
 }
 
-// checkPeers returns what is wrong with where the other nodes are.
+// checkPeers checks the addresses of the other nodes.
 func (f *Flags) checkPeers() error {
 	at := map[string]node.ID{f.Peers[f.ID]: f.ID}
 	for _, id := range f.Others() {
 		address := f.Peers[id]
 		if !isPlace(address) {
-			return fmt.Errorf("%v hears others at HOST:PORT, and %.80q is not one to which others can connect", id, address)
+			return fmt.Errorf("%v needs a HOST:PORT that others can connect to, and %.80q is not one", id, address)
 		}
 		if other, taken := at[address]; taken {
-			return fmt.Errorf("%v and %v cannot both hear others at %s", other, id, address)
+			return fmt.Errorf("%v and %v cannot both listen at %s", other, id, address)
 		}
 		at[address] = id
 	}
 	return nil
 }
 
-// isPlace says whether address, where one may listen, is one that others can connect to.
+// isPlace reports whether others can connect to a listening address: it must name a host and a
+// port.
 func isPlace(address string) bool {
 	at, port, err := net.SplitHostPort(address)
 	number, wrong := strconv.ParseUint(port, 10, 16)
 	return err == nil && wrong == nil && at != "" && !net.ParseIP(at).IsUnspecified() && number != 0
 }
 
-// isLocal says whether only this machine reaches an address.
+// isLocal reports whether only this machine can reach address.
 func isLocal(address string) bool {
 	at, _, _ := net.SplitHostPort(address)
 	return at == "localhost" || net.ParseIP(at).IsLoopback()
 }
 
-// Others returns the nodes in the table but this one, in order.
+// Others returns the IDs of all other nodes in Peers, in order.
 func (f *Flags) Others() []node.ID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(f.Peers)), func(id node.ID) bool { return id == f.ID })
 }
@@ -142,7 +142,7 @@ func (f *Flags) setPeers(text string) error {
 		number, address, ok := strings.Cut(part, "=")
 		id, err := node.ParseID(number)
 		if !ok || err != nil || address == "" {
-			return fmt.Errorf("%q: it must be N=HOST:PORT, several of them with commas between", part)
+			return fmt.Errorf("%q: it must be N=HOST:PORT, or several of those separated by commas", part)
 		}
 		if f.Peers[id] != "" {
 			return fmt.Errorf("%v is named twice", id)
@@ -152,7 +152,7 @@ func (f *Flags) setPeers(text string) error {
 	return nil
 }
 
-// word is a flag whose text a function understands.
+// word is a flag whose text is parsed by a function.
 type word struct {
 	text string
 	set  func(text string) error

@@ -1,6 +1,6 @@
-// Package host runs a node of steps 05 to 08 as a process: a directory, a port for its peers,
-// what is served to clients beside the store, and flags that say who it is and where the others
-// are. Nobody need read it who wants to understand the steps.
+// Package host runs a node of steps 05 to 08 as a process. It provides a directory, a port for the
+// node's peers, the HTTP endpoints that are not the store's, and the flags that say who the node is
+// and where the others are. You do not need to read it to understand the steps.
 package host
 
 import (
@@ -43,16 +43,16 @@ import (
 // Part is the node that a step has opened.
 type Part struct {
 	Node        *node.Node
-	Replication *replication.Replication // nil: it is the control plane
-	Catchup     *catchup.Catchup         // from step 06 on
-	Failover    *store.Node              // from step 07 on
+	Replication *replication.Replication // nil for the control plane
+	Catchup     *catchup.Catchup         // nil before step 06
+	Failover    *store.Node              // nil before step 07
 }
 
 // World is what a node finds around it.
 type World struct {
 	node.Env
 	Disk  disk.Disk
-	Table func(node.ID, string) // is told where members hear others
+	Table func(node.ID, string) // is called with each member's peer address
 }
 
 // host is a node with everything around it.
@@ -62,34 +62,38 @@ type host struct {
 	loop      *node.Loop
 	transport *transport.Transport
 	store     *api.Store
-	transfers map[node.ID]transfer // by the node that is sent one; 0: this one is
+	transfers map[node.ID]transfer // keyed by the receiving node; 0 means this node
 	ended     chan struct{}
 	failed    error
-	cut       atomic.Value // what links says
+	cut       atomic.Value // the parent's latest line, which names the nodes we are cut off from
 }
 
-// little is so little data that a node may let garbage grow to four times as much, and not just to as
-// much, before Go collects it.
+// little is the amount of live data below which a node lets garbage grow to four times that data
+// before Go collects it. Normally garbage may only equal the live data.
 const little = 8 << 20
 
-// paceGarbage sets how much garbage there may be until the next collection, in percent of what is in use,
-// unless that is as before. It is called again after each collection. Go collects garbage when the heap has doubled. While a node has little data, that is hundreds
-// of times a second, and a leader with many clients spends a quarter of its time on it. So the heap of
-// a node of steps 05 to 08 may grow fivefold, which costs up to 30 MiB of memory, until it holds 8 MiB
-// that are in use. With more, all is as usual. debug.SetMemoryLimit would not do: a node with more data
-// than that allows would do little but collect.
+// paceGarbage sets how much garbage may pile up before the next collection, as a percentage of the
+// live data. before is the previous percentage. It runs again after each collection.
+//
+// Go collects garbage when the heap has doubled. While a node has little data, that happens
+// hundreds of times a second, and a leader with many clients spends a quarter of its time on it. So
+// we let the heap grow fivefold until it holds 8 MiB of live data, which costs up to 30 MiB of
+// memory. Above that, Go's default applies.
+//
+// debug.SetMemoryLimit would not do: a node with more data than the limit would do little but
+// collect.
 func paceGarbage(before int) {
 	percent, live := 100, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	if metrics.Read(live); live[0].Value.Uint64() < little {
 		percent = 400
 	}
-	if percent != before { // because it stops the world
+	if percent != before { // setting it stops the world
 		debug.SetGCPercent(percent)
 	}
 	runtime.AddCleanup(new(*byte), paceGarbage, percent)
 }
 
-// directory opens the directory of a node, and says what there is to know about it.
+// directory opens a node's directory and logs any warnings about it.
 func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	note := ""
 	if f.Dir == "" {
@@ -107,8 +111,8 @@ func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 	return d, nil
 }
 
-// open opens the node of a step, and everything around it. What is served to clients is in the
-// Opened; the peers' port is served already.
+// open opens a step's node and everything around it. The peer port is already being served when it
+// returns; the result holds what the caller should serve to clients.
 func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
 	paceGarbage(0)
 	d, err := s.directory(f, log)
@@ -117,7 +121,7 @@ func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
 	}
 	listener, err := net.Listen("tcp", f.PeerListen)
 	if err != nil {
-		return program.Opened{}, fmt.Errorf("-peer-listen %s: it must be a HOST:PORT of this machine that is free; tell the others with their -peers: %w", f.PeerListen, err)
+		return program.Opened{}, fmt.Errorf("-peer-listen %s: it must be a free HOST:PORT on this machine, and the others' -peers must name it: %w", f.PeerListen, err)
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	h := &host{flags: f, loop: node.NewLoop(), transfers: map[node.ID]transfer{}, ended: make(chan struct{})}
@@ -135,7 +139,7 @@ func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
 		stop()
 		return program.Opened{}, errors.Join(fmt.Errorf("-dir %s: %w", d, err), listener.Close())
 	}
-	for id, address := range f.Peers { // it is newer than what the node found on its disk
+	for id, address := range f.Peers { // the flag is newer than what the node found on its disk
 		h.transport.Set(id, address)
 	}
 	go h.transport.Serve(listener)
@@ -161,10 +165,10 @@ func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
 	}, nil
 }
 
-// do calls f in a turn of the node, and returns its error when what it wrote is safe.
+// do calls f in a turn of the node and returns f's error once its writes are safe on disk.
 func (h *host) do(ctx context.Context, f func() error) error { return Do(ctx, h.loop, h.Node, f) }
 
-// Do does it for any node.
+// Do calls f in a turn of n and returns f's error once its writes are safe on disk.
 func Do(ctx context.Context, l *node.Loop, n *node.Node, f func() error) error {
 	err, lost := node.Ask(ctx, l, func(reply func(error)) any {
 		return func() {
@@ -175,8 +179,8 @@ func Do(ctx context.Context, l *node.Loop, n *node.Node, f func() error) error {
 	return errors.Join(lost, err)
 }
 
-// follow does as the process says that has started this one. A line names the nodes that this one
-// is cut off from, such as "n2, n3"; when there are no more lines, that process has ended.
+// follow obeys the parent process. Each line names the nodes that this node is cut off from, such
+// as "n2, n3". When the input ends, the parent has ended, and follow calls end.
 func (h *host) follow(parent io.Reader, end func()) {
 	for lines := bufio.NewScanner(parent); lines.Scan(); {
 		h.cut.Store(" " + lines.Text() + ",")
@@ -184,13 +188,13 @@ func (h *host) follow(parent io.Reader, end func()) {
 	end()
 }
 
-// reaches says whether this node is not cut off from another one.
+// reaches reports whether the link between this node and id is intact.
 func (h *host) reaches(id node.ID) bool {
 	cut, _ := h.cut.Load().(string)
 	return !strings.Contains(cut, " "+id.String()+",")
 }
 
-// leave lets another node lead, if there is one that could, before this one ends.
+// leave hands over the lead, if another node can take it, before this node ends.
 func (h *host) leave() {
 	if h.Failover == nil {
 		return
@@ -215,20 +219,21 @@ func (h *host) wrap(inner http.Handler) http.Handler {
 	return pipeline.Handler(inner)
 }
 
-// dir is a directory that can say how much room there is: see node.Replica.Full.
+// dir is a directory that knows how much space is left; see node.Replica.Full.
 type dir struct {
 	*disk.Dir
 	free  int64
 	asked time.Time
 }
 
-// Free returns how many bytes can still be written, about. If nobody knows, there is room.
+// Free returns roughly how many bytes can still be written. If the system does not say, it assumes
+// that there is space.
 func (d *dir) Free() int64 {
 	var s unix.Statfs_t
 	var limit unix.Rlimit
-	if time.Since(d.asked) > 10*time.Millisecond { // to ask in every turn costs a hundredth of the CPU time
+	if time.Since(d.asked) > 10*time.Millisecond { // asking in every turn costs 1 % of the CPU time
 		if d.asked, d.free = time.Now(), 1<<62; unix.Statfs(d.String(), &s) == nil && unix.Getrlimit(unix.RLIMIT_FSIZE, &limit) == nil {
-			d.free = int64(min(s.Bavail*uint64(s.Bsize), uint64(limit.Cur), 1<<62)) //nolint:unconvert // they are other types on other systems
+			d.free = int64(min(s.Bavail*uint64(s.Bsize), uint64(limit.Cur), 1<<62)) //nolint:unconvert // the types differ between systems
 		}
 	}
 	return d.free

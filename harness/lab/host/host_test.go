@@ -41,11 +41,11 @@ func TestANodeReachesThoseThatItsParentHasNotCutOff(t *testing.T) {
 			}
 		}
 		require.Equal(t, want, reached, line)
-		require.True(t, ended, "with the process that has started it")
+		require.True(t, ended, "it ends with its parent")
 	}
 }
 
-// The next leader may have all entries that are missing, and send no snapshot.
+// The next leader may have all the missing entries and send no snapshot.
 func TestATransferEndsWithItsLeader(t *testing.T) {
 	m := script.New(1, script.Recipe{}).Members[0]
 	n, err := store.Open(store.Config{Self: 1}, m, m.Disk)
@@ -60,7 +60,7 @@ func TestATransferEndsWithItsLeader(t *testing.T) {
 	require.NotContains(t, h.snapshots(), "receiving")
 }
 
-// lines are what is written to a log.
+// lines receives whatever is written to a log.
 type lines chan string
 
 func (l lines) Write(p []byte) (int, error) {
@@ -68,7 +68,8 @@ func (l lines) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// A kind that the program forgets would never arrive, and other tests do without sockets.
+// If the program forgot to register a kind, it would never arrive. The other tests use no sockets
+// and would not notice.
 func TestOneMessageOfEachKindArrivesOverASocket(t *testing.T) {
 	kinds := slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds)
 	log := make(lines, 100)

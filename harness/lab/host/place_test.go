@@ -15,9 +15,9 @@ func TestAnAddressIsCheckedWhenItIsGiven(t *testing.T) {
 	for args, want := range map[string]string{
 		"-peers 1=127.0.0.1:7101,2=127.0.0.1:7102":                                  "",
 		"-peers 1=:7101,2=db2:7102 -advertise http://db1:7001":                      "",
-		"-peers 1=127.0.0.1:7101,2=127.0.0.1":                                       "n2 hears others at HOST:PORT",
-		"-peers 1=127.0.0.1:7101,2=nonsense:x":                                      "n2 hears others at HOST:PORT",
-		"-peers 1=127.0.0.1:7101,2=0.0.0.0:7102":                                    "n2 hears others at HOST:PORT",
+		"-peers 1=127.0.0.1:7101,2=127.0.0.1":                                       "n2 needs a HOST:PORT",
+		"-peers 1=127.0.0.1:7101,2=nonsense:x":                                      "n2 needs a HOST:PORT",
+		"-peers 1=127.0.0.1:7101,2=0.0.0.0:7102":                                    "n2 needs a HOST:PORT",
 		"-peers 1=127.0.0.1:7101,2=127.0.0.1:7101":                                  "n1 and n2",
 		"-peers 1=127.0.0.1:7101,2=127.0.0.1:7102 -advertise http://0.0.0.0:7001":   "-advertise",
 		"-peers 1=127.0.0.1:7101,2=127.0.0.1:7102 -advertise http://[::]:7001":      "-advertise",

@@ -22,19 +22,19 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// Step is what a step brings.
+// Step describes a step whose nodes this package runs.
 type Step struct {
 	Name    string // such as 05-replication
 	Usage   string
 	Cluster lab.Config
-	Segment int64                       // bytes in a file of the journal, if nobody says
-	Levels  []replication.Level         // of reading, beside those that all have
-	Flags   func(*flag.FlagSet, *Flags) // adds the step's own
+	Segment int64                       // default size of a journal file, in bytes
+	Levels  []replication.Level         // read levels in addition to those that every step has
+	Flags   func(*flag.FlagSet, *Flags) // adds the step's own flags
 	Parsed  func(*lab.Config) error     // see lab.Step
 	Open    func(*Flags, World) (Part, error)
 }
 
-// Program returns the program of a step: one node that serves, or a cluster and a shell.
+// Program returns the step's program, which runs either one serving node or a cluster with a shell.
 func (s Step) Program() program.Program {
 	f, level := new(Flags), replication.Leader
 	var listen *flag.Flag
@@ -64,7 +64,8 @@ func (s Step) Program() program.Program {
 // replicas is how many nodes of a cluster hold the data.
 const replicas = 3
 
-// Failover returns a step whose nodes find their leader by themselves. They are opened with open.
+// Failover returns a step whose nodes find their leader by themselves. It opens each node with
+// open.
 func Failover(name, usage string, port int, open func(store.Config, node.Env, disk.Disk) (*store.Node, error)) Step {
 	c := store.Config{Failover: store.ByElection, Plane: controlplane.Config{Stage: controlplane.Leases, ID: replicas + 1}}
 	return Step{
@@ -75,7 +76,7 @@ func Failover(name, usage string, port int, open func(store.Config, node.Env, di
 				cluster.Nodes = int(c.Plane.ID)
 				cluster.Dir += "-controlplane"
 				if c.Plane.ID <= replicas {
-					return fmt.Errorf("-plane %d: the nodes up to %d hold the data here; the control plane is another one", c.Plane.ID, replicas)
+					return fmt.Errorf("-plane %d: nodes 1 to %d hold the data here; the control plane needs a higher number", c.Plane.ID, replicas)
 				}
 			}
 			return nil
@@ -101,16 +102,16 @@ func Failover(name, usage string, port int, open func(store.Config, node.Env, di
 
 // failoverFlags adds the flags that are new in step 07. They are the same for all nodes.
 func failoverFlags(fs *flag.FlagSet, c *store.Config) {
-	fs.Var(choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "who decides that another node leads, `WHO`: the nodes, by election, or a process of its own, the controlplane")
-	fs.Var(choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases), "stage", "how the control plane does that, `HOW`: any, longest or leases; the first two are wrong")
+	fs.Var(choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
+	fs.Var(choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases), "stage", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
 	fs.Var(idFlag(&c.Plane.ID), "plane", "node `N` is the control plane, which holds no data")
-	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for so much `TIME`, or up to twice that")
-	fs.DurationVar(&c.Lease, "read-lease", 0, "an elected leader that has asked whether it leads answers reads for so much `TIME` without asking again; that is right if the clocks of two machines differ by less, in that time, than is missing to -election-timeout (default 0: it always asks)")
+	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for this much `TIME`, or up to twice that")
+	fs.DurationVar(&c.Lease, "read-lease", 0, "once an elected leader has confirmed that it leads, it answers reads for this much `TIME` without asking again. That is safe if, in that time, two machines' clocks drift apart by less than -election-timeout minus this lease (default 0: it always asks)")
 	SnapshotFlags(fs, &c.Catchup)
 }
 
 // SnapshotFlags adds the flags that say when snapshots are made.
 func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
-	program.Positive(fs, &c.Every, "snapshot-every", 8<<20, "make a snapshot after so many `BYTES` of log, or as many as the last one has")
-	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot has, for followers that are a little behind")
+	program.Positive(fs, &c.Every, "snapshot-every", 8<<20, "make a snapshot after this many `BYTES` of log, or after the size of the last snapshot if that is more")
+	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot covers, for followers that are a little behind")
 }

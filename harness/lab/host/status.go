@@ -11,11 +11,11 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
-// fields are an object of JSON.
+// fields is a JSON object.
 type fields = map[string]any
 
-// status returns what GET /status says beside the server's own members. It is how things
-// are at the end of a turn: of a node whose disk stands still, nobody hears anything.
+// status returns the fields that the node adds to GET /status. They describe the end of a turn, so
+// a node whose disk hangs can report only an alarm.
 func (h *host) status() fields {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -35,7 +35,7 @@ func (h *host) say() fields {
 	if r == nil {
 		return fields{"id": n.Self.String(), "epoch": n.Epoch.String(), "role": "plane", "note": "says who leads", "leaderless": withPlane}
 	}
-	last, counting, followers := n.Log.Last(), 1, []fields{} // in JSON, [] and not null
+	last, counting, followers := n.Log.Last(), 1, []fields{} // so that JSON shows [] rather than null
 	for _, f := range r.Followers {
 		if r.Counts(f) {
 			counting++
@@ -54,7 +54,7 @@ func (h *host) say() fields {
 	}
 	if n.Machine != nil {
 		s["keys"], s["sessions"] = n.Machine.Len(), n.Machine.Sessions()
-		if m, ok := n.Machine.Map.(interface{ Status() fields }); ok { // it has more to say
+		if m, ok := n.Machine.Map.(interface{ Status() fields }); ok { // the map has fields of its own
 			maps.Copy(s, m.Status())
 		}
 	}
@@ -97,7 +97,7 @@ func (h *host) snapshots() fields {
 	if c.Status.Failed != nil {
 		s["failed"] = c.Status.Failed.Error()
 	}
-	if in := h.transfers[0]; in.Epoch == c.Epoch && !c.Log.Has(in.At) { // else another node leads, and begins again
+	if in := h.transfers[0]; in.Epoch == c.Epoch && !c.Log.Has(in.At) { // a new leader starts the transfer over
 		s["receiving"], s["percent"] = progress(in), 100*float64(in.Offset)/float64(in.Size)
 	}
 	sending := []fields{}
@@ -112,15 +112,15 @@ func (h *host) snapshots() fields {
 	return s
 }
 
-// transfer is a snapshot on its way, as the messages of a node show it: the node keeps no account
-// of that.
+// transfer is a snapshot on its way. It is pieced together from the node's messages, because the
+// node itself keeps no record of it.
 type transfer struct {
 	catchup.Want
 	began time.Duration
 }
 
-// send sends a message, and notes what it says of a snapshot. What this node asks for is on its
-// way to nobody.
+// send sends a message and records what it reveals about a snapshot transfer. A snapshot that this
+// node is fetching is recorded under node 0.
 func (h *host) send(m node.Message) {
 	to, w := m.To, catchup.Want{}
 	switch in := m.Body.(type) {
@@ -141,10 +141,10 @@ func (h *host) send(m node.Message) {
 	}
 }
 
-// What it takes that a node leads.
+// The conditions for having a leader.
 const (
-	withVotes = "more than half of the nodes that count must run, and reach each other"
-	withPlane = "the control plane must run, and more than half of the nodes that count, and reach each other"
+	withVotes = "more than half of the nodes that count must be running and able to reach each other"
+	withPlane = "the control plane and more than half of the nodes that count must be running and able to reach each other"
 )
 
 func (h *host) sayOfMembers(s fields) {
@@ -160,7 +160,7 @@ func (h *host) sayOfMembers(s fields) {
 	case self:
 		s["role"], s["note"] = "candidate", "wants to lead epoch "+standing.String()
 	case !isMember(known, n.Self):
-		s["role"], s["note"] = "learner", "is no member"
+		s["role"], s["note"] = "learner", "is not a member"
 	case slices.ContainsFunc(known, func(m snapshot.Member) bool { return m.ID == n.Self && m.Voter }):
 		s["role"], s["note"] = "learner", "will count when it has everything"
 	default:
@@ -172,9 +172,9 @@ func isMember(all []snapshot.Member, id node.ID) bool {
 	return slices.ContainsFunc(all, func(m snapshot.Member) bool { return m.ID == id })
 }
 
-// members returns who is a member, as far as a node knows. A disk counts from when that is in a
-// log. But an operator is told so when it is committed, and not before: if the leader died with
-// the only log that has it, the disk would count for nobody.
+// members lists the members as far as this node knows them. A disk counts as soon as a log says so,
+// but an operator is told only once that entry is committed. Until then the leader could die with
+// the only copy, and the disk would count for nobody.
 func (h *host) members(known []snapshot.Member) []fields {
 	all := []fields{}
 	for _, m := range known {

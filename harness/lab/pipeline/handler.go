@@ -1,21 +1,21 @@
 // Package pipeline answers: if a sync can be shared by many writes, can a message be
 // shared by many requests?
 //
-//	POST /pipeline        200; the body is requests for /kv/{key} or /txn, one after the
+//	POST /pipeline        200; the body holds requests for /kv/{key} or /txn, one after the
 //	                      other, as they would be sent alone (RFC 9112, section 10.2:
-//	                      application/http), and that of the answer their answers
+//	                      application/http), and the response's body holds their answers
 //
 // To try it:
 //
 //	printf 'GET /kv/a HTTP/1.1\r\nHost: x\r\n\r\nGET /kv/b HTTP/1.1\r\nHost: x\r\n\r\n' |
 //	  curl --data-binary @- http://127.0.0.1:7007/pipeline
 //
-// The answers come in the order of the requests. But the requests are carried out at the
-// same time: a GET behind a PUT need not see it. And requests that travel together arrive
-// together: a quick answer waits for the slowest of its message.
+// The answers come in the order of the requests. But the requests are carried out at the same time,
+// so a GET that follows a PUT need not see it. And requests that travel together arrive together: a
+// quick answer waits for the slowest in its message.
 //
-// This is the server's half. The clients that share their messages are those of the
-// benchmark: see harness/bench/pipeline.
+// This is the server's half. The only clients that share their messages are the benchmark's; see
+// harness/bench/pipeline.
 package pipeline
 
 import (
@@ -33,20 +33,20 @@ import (
 )
 
 const (
-	// Bounds of a message, and of a body in it.
+	// Limits for a message and for each body in it.
 	maxRequests = 128
 	maxBytes    = 256 << 10
 	maxBody     = 64 << 10
 
-	// atATime is how many messages a server answers at a time. Each may hold the answers to
-	// all its requests, of up to 64 KiB. Others wait, but not until clients that read nothing
-	// are cut off: their requests can travel alone.
+	// atATime is how many messages a server answers at once. Each may hold the answers to all its
+	// requests, of up to 64 KiB. Further messages wait briefly and are then refused, since their
+	// requests can travel alone. They do not wait for a client that reads nothing to be cut off.
 	atATime = 32
 )
 
-// Handler answers messages, and leaves all else to inner, which also answers the requests
-// in them: side by side, as if they had come alone. inner must answer as a server.Server
-// does, with one call of WriteHeader, and Content-Length if there is a body.
+// Handler answers messages and leaves everything else to inner. It also passes the requests in a
+// message to inner, side by side, as if each had come alone. inner must answer as a server.Server
+// does: with one call of WriteHeader, and with Content-Length if there is a body.
 func Handler(inner http.Handler) http.Handler {
 	places := make(chan struct{}, atATime)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -83,8 +83,7 @@ func Takes(r *http.Request) bool {
 	return slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodDelete}, r.Method)
 }
 
-// read returns the requests in a message. With an error, those before the one that it is
-// about.
+// read returns the requests in a message. On an error, it returns those before the bad request.
 func read(r *http.Request, in *bufio.Reader) (requests []*http.Request, err error) {
 	for {
 		if _, err := in.Peek(1); err == io.EOF {
@@ -99,7 +98,7 @@ func read(r *http.Request, in *bufio.Reader) (requests []*http.Request, err erro
 		case q.ContentLength < 0 || q.ContentLength > maxBody:
 			return requests, fmt.Errorf("its Content-Length is %d", q.ContentLength)
 		case !Takes(q):
-			return requests, fmt.Errorf("%s %.80q has to travel by itself: here are GET, PUT and DELETE of /kv/{key}, and POST /txn", q.Method, q.URL.EscapedPath())
+			return requests, fmt.Errorf("%s %.80q has to travel by itself: a message takes only GET, PUT and DELETE of /kv/{key}, and POST /txn", q.Method, q.URL.EscapedPath())
 		}
 		body := make([]byte, q.ContentLength)
 		if _, err := io.ReadFull(q.Body, body); err != nil {
@@ -110,7 +109,7 @@ func read(r *http.Request, in *bufio.Reader) (requests []*http.Request, err erro
 	}
 }
 
-// answer has all requests answered at the same time, and sends the answers in their order.
+// answer runs all requests at the same time and sends the answers in order.
 func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
 	out := bufio.NewWriterSize(w, 16<<10)
 	turn := make(chan struct{})
@@ -123,7 +122,7 @@ func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
 			defer close(done)
 			defer func() {
 				v := recover()
-				if <-p.turn; v != nil { // the answers behind this one would be taken for it
+				if <-p.turn; v != nil { // a later answer would be mistaken for the missing answer
 					failed = fmt.Sprintf("%v\n%s", v, debug.Stack())
 					out.Reset(io.Discard)
 				}
@@ -134,16 +133,16 @@ func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
 	}
 	<-turn
 	if failed != nil {
-		panic(failed) // here net/http sees to it, as to that of any request
+		panic(failed) // on this goroutine net/http recovers it, as for any request
 	}
-	out.Flush() // if that fails the client has gone, or is cut
+	out.Flush() // if this fails, the client has gone or been cut off
 }
 
-// spare takes work to a goroutine that has done some, and waits for more.
+// spare hands work to an idle goroutine that has run before.
 var spare = make(chan func())
 
-// start calls f in a goroutine. That of a request has to make its stack larger, several
-// times, which costs as much as a tenth of a read. So it is kept for a while.
+// start calls f in a goroutine. A new goroutine has to grow its stack several times to serve a
+// request, which costs as much as a tenth of a read. So goroutines are kept for a while and reused.
 func start(f func()) {
 	select {
 	case spare <- f:
@@ -161,8 +160,7 @@ func start(f func()) {
 	}
 }
 
-// place is the place of one answer in a message. It can be written when those before it
-// have been.
+// place is one answer's place in a message. It can be written once all earlier answers have been.
 type place struct {
 	out    *bufio.Writer
 	header http.Header

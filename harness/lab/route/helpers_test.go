@@ -18,7 +18,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// fake is a server that does as a test says, and writes down what it is asked.
+// fake is a server that answers as the test says and records the requests.
 type fake struct {
 	*httptest.Server
 	mu     sync.Mutex
@@ -42,8 +42,8 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer(w, r)
 }
 
-// takes returns what f has been asked since the last time, and changes what it
-// answers from now on, unless that is nil.
+// takes returns the requests that f has received since the last call. If answer is not nil, f uses
+// it from now on.
 func (f *fake) takes(answer http.HandlerFunc) (asked []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -54,10 +54,10 @@ func (f *fake) takes(answer http.HandlerFunc) (asked []string) {
 	return asked
 }
 
-// leads is the answer of a server that does what it is asked for.
+// leads answers like a server that carries out every request.
 func leads(w http.ResponseWriter, r *http.Request) { at("")(w, r) }
 
-// at does what it is asked for, and says what it shows.
+// at carries out every request and reports position in its answer.
 func at(position string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if position != "" {
@@ -79,7 +79,7 @@ func at(position string) http.HandlerFunc {
 	}
 }
 
-// to is the answer of a server that does not lead.
+// to answers like a server that does not lead.
 func to(leader *fake) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Location", leader.URL+r.RequestURI)
@@ -94,7 +94,7 @@ func refuse(status int, code string) http.HandlerFunc {
 	}
 }
 
-// cut is the answer of a server whose answers do not arrive.
+// cut answers like a server whose answers never arrive.
 func cut(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 
 func dial(t *testing.T, level replication.Level, servers ...*fake) *client.Client {

@@ -1,22 +1,23 @@
 // Package route answers: which of several servers does a client talk to?
 //
-// All of them have the same data, or will have it, and one of them leads. A
-// route stands between a client and its wire, sends each request to one of the
-// servers, and learns from the answers:
+// All of them have the same data, or soon will, and one of them leads. A route sits between a
+// client and its transport. It sends each request to one of the servers and learns from the
+// answers:
 //
 //   - Writes go to the leader. A node that does not lead answers 307, with the leader's
 //     address; the next request goes there.
 //   - A server that cannot be reached, does not answer in time or says that it
-//     cannot serve is left for the next one of the list.
-//   - Reads go to the leader, too, or at the levels session and stale to one
-//     server that may be any: the first of the list, as long as it answers.
+//     cannot serve is abandoned for the next on the list.
+//   - Reads go to the leader too. At the levels session and stale any server will do,
+//     so they go to the first on the list for as long as it answers.
 //
-// A route never sends a request twice. To be sent elsewhere is an answer like
-// "I am busy": nothing has happened, ask again. So the client has one set of
-// rules for when to ask again, how often, and what it knows afterwards; those
-// of package client, for which one server and several are the same. And the
-// numbers of its requests hold everywhere: which have been applied is part of
-// what the servers copy from each other.
+// A route never sends a request twice. A redirect is an answer like "I am busy": nothing has
+// happened, so retry. That leaves the client with a single set of rules for when to retry, how
+// often, and what it knows afterwards. They are the rules of package client, which cannot tell one
+// server from several.
+//
+// The client's request numbers are valid at every server, because the record of which requests have
+// been applied is part of what the servers copy from each other.
 package route
 
 import (
@@ -41,8 +42,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Dial returns a client of the servers at an address, URL[,URL...], which reads
-// at the given level.
+// Dial returns a client for the servers at address, URL[,URL...]. It reads at the given level.
 func Dial(address string, level replication.Level, c client.Config) (*client.Client, error) {
 	r := &route{level: level}
 	for text := range strings.SplitSeq(address, ",") {
@@ -51,13 +51,13 @@ func Dial(address string, level replication.Level, c client.Config) (*client.Cli
 		}
 		u, _ := url.Parse(text)
 		if slices.Contains(r.servers, u.Host) {
-			return nil, fmt.Errorf("%w list of servers: http://%s comes twice", kv.ErrInvalid, u.Host)
+			return nil, fmt.Errorf("%w list of servers: http://%s appears twice", kv.ErrInvalid, u.Host)
 		}
 		r.servers = append(r.servers, u.Host)
 	}
 	r.leader, r.reader = r.servers[0], r.servers[0]
-	// While nobody leads, many tries are in vain, and soon one may not be: so it is the
-	// time-out that ends them, and the pauses stay short.
+	// While nobody leads, many attempts fail, yet the next may succeed. So the timeout ends the
+	// attempts, not their number, and the pauses stay short.
 	c.Attempts, c.MaxBackoff = cmp.Or(c.Attempts, 1000), cmp.Or(c.MaxBackoff, 250*time.Millisecond)
 	inner := c.Wrap
 	c.Wrap = func(t http.RoundTripper) http.RoundTripper {
@@ -69,20 +69,20 @@ func Dial(address string, level replication.Level, c client.Config) (*client.Cli
 	return client.New("http://"+r.servers[0], c)
 }
 
-// route knows the servers, and what one client has seen of them.
+// route knows the servers and what one client has seen of them.
 //
 // Invariants:
 //   - A request is sent at most once.
-//   - leader and reader change only by an answer of the server that they name, or
-//     its silence: of many requests that fail at one server, the first moves on.
+//   - leader and reader change only when the server that they name answers or stays
+//     silent. If many requests fail at one server, only the first moves on.
 type route struct {
 	transport http.RoundTripper
 	servers   []string
 	level     replication.Level
 	mu        sync.Mutex
-	leader    string // who is thought to lead
-	reader    string // whom reads go to that any server may answer
-	seen      seen   // at the level session
+	leader    string // the server that we think leads
+	reader    string // the server for reads that any server may answer
+	seen      seen   // used at the level session
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -108,7 +108,7 @@ func (r *route) RoundTrip(req *http.Request) (*http.Response, error) {
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	next := r.servers[(slices.Index(r.servers, at)+1)%len(r.servers)] // the first if we were sent there
+	next := r.servers[(slices.Index(r.servers, at)+1)%len(r.servers)] // the first, if a redirect took us off the list
 	switch {
 	case err != nil && req.Context().Err() == context.Canceled:
 		return nil, err // it is not the server's fault
@@ -118,24 +118,24 @@ func (r *route) RoundTrip(req *http.Request) (*http.Response, error) {
 		if leader, err := resp.Location(); err == nil && leader.Scheme == "http" && leader.Host != at {
 			next = leader.Host
 		}
-		resp.StatusCode = http.StatusServiceUnavailable // nothing has happened, ask again
+		resp.StatusCode = http.StatusServiceUnavailable // nothing has happened, so the client may retry
 	case p.Code == api.CodeVanished && len(need) > 0:
-		r.seen.drop(need[0]) // so that the client can go on; that it has to is the error that it gets
+		r.seen.drop(need[0]) // the client gets the error once and can then carry on
 		return resp, nil
 	case resp.StatusCode != http.StatusServiceUnavailable, p.Code == server.CodeOverloaded, p.Code == server.CodeInProgress:
 		return r.learn(resp, at, place, need)
 	}
-	if *place == at { // of many requests that fail at one server, the first moves on
+	if *place == at { // if many requests fail at one server, only the first moves on
 		*place = next
 	}
 	return resp, err
 }
 
-// CloseIdleConnections is there for http.Client, as the method of a transport is.
+// CloseIdleConnections passes http.Client's call on to the underlying transport.
 func (r *route) CloseIdleConnections() { (&http.Client{Transport: r.transport}).CloseIdleConnections() }
 
-// learn notes what an answer shows. If that is not all that the client has seen, there is an
-// error in its place, and another try will have better luck.
+// learn records the position that an answer shows. If the answer shows less than the client has
+// seen, learn returns an error instead, and a retry may have better luck.
 func (r *route) learn(resp *http.Response, from string, place *string, need []node.Position) (*http.Response, error) {
 	at, err := node.ParsePosition(resp.Header.Get("Position"))
 	switch {
@@ -149,8 +149,8 @@ func (r *route) learn(resp *http.Response, from string, place *string, need []no
 	return resp, nil
 }
 
-// problemIn reads the problem in an answer, and leaves it there. What is none of
-// ours has no code.
+// problemIn decodes the problem in a response and leaves the body readable. A foreign server's
+// answer yields a problem without a code.
 func problemIn(resp *http.Response) (p server.Problem, err error) {
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 	resp.Body.Close()

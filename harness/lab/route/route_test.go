@@ -25,12 +25,12 @@ func TestARequestFindsTheLeaderAndTheNextOnesGoThere(t *testing.T) {
 	require.Equal(t, []string{"POST /sessions", "PUT /kv/k"}, leader.takes(nil))
 	require.NoError(t, get(t, c))
 	require.NoError(t, scan(t, c, "a&b"))
-	require.Equal(t, []string{"GET /kv/k", "GET /kv?prefix=a%26b"}, leader.takes(nil), "reads of that level say nothing of it")
+	require.Equal(t, []string{"GET /kv/k", "GET /kv?prefix=a%26b"}, leader.takes(nil), "reads at that level do not name it")
 
 	leader.takes(to(three))
 	require.NoError(t, put(t, c))
 	require.Equal(t, []string{"PUT /kv/k"}, leader.takes(nil))
-	require.Equal(t, []string{"PUT /kv/k"}, three.takes(nil), "there was somebody else promoted")
+	require.Equal(t, []string{"PUT /kv/k"}, three.takes(nil), "another node was promoted")
 	require.Empty(t, one.takes(nil))
 }
 
@@ -41,7 +41,7 @@ func TestALeaderThatIsNotOnTheListIsFound(t *testing.T) {
 	require.NoError(t, put(t, c))
 	leader.Close()
 	one.takes(leads)
-	require.NoError(t, put(t, c), "and left for the list when it has gone")
+	require.NoError(t, put(t, c), "when it has gone, the client returns to the list")
 }
 
 func TestARedirectSaysThatNothingHasHappened(t *testing.T) {
@@ -119,7 +119,7 @@ func TestOfManyThatFailAtOneServerTheFirstMovesOn(t *testing.T) {
 	const readers = 8
 	var all sync.WaitGroup
 	all.Add(readers)
-	// None is refused before all are there.
+	// No request is refused until all have arrived.
 	one := newFake(t, func(w http.ResponseWriter, r *http.Request) {
 		all.Done()
 		all.Wait()
@@ -154,7 +154,7 @@ func TestReadsThatAnyServerMayAnswerStayWithOne(t *testing.T) {
 	require.NoError(t, get(t, c))
 	require.NoError(t, scan(t, c, "x"))
 	_, err := c.Status(t.Context())
-	require.Error(t, err) // it is no JSON, but it is whom the client asks that matters
+	require.Error(t, err) // the answer is not JSON, but all that matters is whom the client asks
 	require.Equal(t, []string{"POST /sessions", "GET /kv/k?read=stale", "GET /kv?prefix=x&read=stale"}, follower.takes(nil))
 	require.Equal(t, []string{"POST /sessions", "PUT /kv/k", "GET /status"}, leader.takes(nil))
 }
@@ -177,7 +177,7 @@ func TestAnAddressThatIsNoneIsRefused(t *testing.T) {
 		"a:1":                    `"a:1"`,
 		"https://a:1":            `"https://a:1"`,
 		"http://a:1/kv":          `"http://a:1/kv"`,
-		"http://a:1,http://a:1/": "http://a:1 comes twice",
+		"http://a:1,http://a:1/": "http://a:1 appears twice",
 	} {
 		_, err := route.Dial(bad, replication.Leader, client.Config{})
 		require.ErrorIs(t, err, kv.ErrInvalid, bad)
@@ -188,7 +188,8 @@ func TestAnAddressThatIsNoneIsRefused(t *testing.T) {
 	c.Close()
 }
 
-// It is about whom it has asked, and not about whom others have found meanwhile.
+// A failure concerns the server that was asked, not the server that other requests have found
+// since.
 func TestALateFailureMovesNobody(t *testing.T) {
 	goOn := make(chan struct{})
 	one, two, three := newFake(t, nil), newFake(t, leads), newFake(t, leads)
@@ -216,7 +217,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 func TestWhoLeadsNextIsAskedSoon(t *testing.T) {
-	for range 20 { // the pauses are drawn
+	for range 20 { // the pauses are random
 		synctest.Test(t, func(t *testing.T) {
 			began, vacant := time.Now(), 3*time.Second
 			answers := func(http.RoundTripper) http.RoundTripper {

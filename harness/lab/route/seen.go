@@ -7,27 +7,26 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// seen is how much of the history a client has seen: what it has read, and what
-// it has written. A later read must not show less.
+// seen records how much of the history a client has seen, by reading or by writing. A later read
+// must not show less.
 //
-// In one epoch one node writes the history, so of its positions the greatest
-// includes the others. Between epochs that is not so: the next leader may lack
-// what the last one had acknowledged, and use its indexes again. The history
-// with 110 of epoch 2 includes 100 of epoch 1, or it does not; who knows both
-// positions knows nothing of that.
+// Within an epoch, one node writes the history, so the greatest position includes the others.
+// Between epochs that is not so: the next leader may lack entries that the previous leader
+// acknowledged, and reuse their indexes. A history with entry 110 of epoch 2 may or may not include
+// entry 100 of epoch 1. The two positions alone do not tell.
 //
-// A read tells, because it carries a position, and a server that lacks it says
-// so. Most clients only ever have one position to carry. They get a second when
-// a write, which carries none, is answered from another epoch. Then reads carry
-// the older one until a server shows that its history includes both.
+// A read can find out, because it carries a position, and a server that lacks the position says so.
+// Most clients only ever have one position to carry. They get a second when a write, which carries
+// none, is answered from another epoch. Reads then carry the older position until a server shows
+// that its history includes both.
 //
 // Invariants:
-//   - The positions are of different epochs, the oldest first.
-//   - A position goes only if a history that includes it includes another one
-//     here, or if the client has been told that it has vanished.
+//   - The positions belong to different epochs, oldest first.
+//   - A position is dropped only if another position here is known to include it,
+//     or if the client has been told that it has vanished.
 type seen []node.Position
 
-// add notes a position of which it is not known what its history includes.
+// add records a position without assuming that it includes positions from other epochs.
 func (s *seen) add(p node.Position) {
 	i, there := slices.BinarySearchFunc(*s, p, func(a, b node.Position) int { return cmp.Compare(a.Epoch, b.Epoch) })
 	switch {
@@ -45,11 +44,10 @@ func (s *seen) drop(p node.Position) {
 	}
 }
 
-// shown notes that an answer shows the history up to p, and that it includes the
-// first of need, for which the server was asked. It says whether it is known to
-// include the others, too.
+// shown records that an answer shows the history up to p. That history includes need[0], which the
+// read carried. shown reports whether it is known to include the rest of need too.
 func (s *seen) shown(need []node.Position, p node.Position) (all bool) {
-	if len(need) > 0 && need[0].Index <= p.Index { // as it should be
+	if len(need) > 0 && need[0].Index <= p.Index { // true unless the server misbehaves
 		s.drop(need[0]) // p stands for it
 		need = need[1:]
 	}

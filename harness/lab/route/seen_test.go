@@ -8,12 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A conversation is a list of turns; each says what the client does, how the
-// server answers, and what it must have been asked.
+// A conversation is a list of turns. Each says what the client does, how the server answers and
+// which requests the server must have received.
 type turn struct {
 	do     string   // "put", "get" or "scan"
 	answer string   // the position in the answer; "gone" is 409 history-changed
-	asked  []string // in the end, after all tries
+	asked  []string // the requests received, including all retries
 	fails  string   // what the error says
 }
 
@@ -93,7 +93,7 @@ func TestAfterAWriteInAnotherEpochAReadAsksForTheOldestFirst(t *testing.T) {
 	play(t,
 		turn{"put", "5@1.n1", []string{put7}, ""},
 		turn{"put", "9@2.n2", []string{put7}, ""},
-		turn{"get", "9@2.n2", []string{read("5%401.n1")}, ""}, // and it shows the second, too
+		turn{"get", "9@2.n2", []string{read("5%401.n1")}, ""}, // this answer shows the second position too
 		turn{"get", "9@2.n2", []string{read("9%402.n2")}, ""},
 	)
 	// A server that knows of both, but does not show the second yet.
@@ -103,7 +103,7 @@ func TestAfterAWriteInAnotherEpochAReadAsksForTheOldestFirst(t *testing.T) {
 		turn{"get", "8@2.n2", []string{
 			read("5%401.n1"),
 			read("9%402.n2"), read("9%402.n2"), read("9%402.n2"), read("9%402.n2"), read("9%402.n2"),
-		}, "8@2.n2"}, // which this one never will
+		}, "8@2.n2"}, // this server never will
 		turn{"get", "9@2.n2", []string{read("9%402.n2")}, ""},
 	)
 	// A server that has not heard of the second epoch: both remain to be shown.
@@ -124,15 +124,15 @@ func TestWhoHasSeenWhatIsGoneIsToldOnceAndGoesOn(t *testing.T) {
 		turn{"get", "31@2.n2", []string{read("")}, ""},
 		turn{"get", "31@2.n2", []string{read("31%402.n2")}, ""},
 	)
-	// The write is of the new history, at a smaller index. It does not hide that
-	// the old one is gone, and is not forgotten with it.
+	// The write belongs to the new history, at a smaller index. It does not hide the loss of the
+	// old history, nor is it forgotten along with it.
 	play(t,
 		turn{"put", "50@1.n1", []string{put7}, ""},
 		turn{"put", "30@2.n2", []string{put7}, ""},
 		turn{"get", "gone", []string{read("50%401.n1")}, "because of history-changed"},
 		turn{"get", "31@2.n2", []string{read("30%402.n2")}, ""},
 	)
-	// Nor does a greater one.
+	// Nor does a write at a greater index hide the loss.
 	play(t,
 		turn{"put", "50@1.n1", []string{put7}, ""},
 		turn{"put", "60@2.n2", []string{put7}, ""},

@@ -9,49 +9,49 @@ import (
 	"zeyrho/harness/simdisk"
 )
 
-// Memory is a disk in memory that knows what of it is safe.
+// Memory is an in-memory disk that knows which of its bytes are synced.
 type Memory struct {
 	*simdisk.Disk
 	full bool
 }
 
-// ErrPower is what a disk says that has none.
+// ErrPower is the error of a disk that has lost its power.
 const ErrPower = syscall.EIO
 
 // NewMemory returns an empty disk.
 func NewMemory() *Memory { return &Memory{Disk: simdisk.New()} }
 
-// A Fate is what the end of a process leaves of a disk.
+// A Fate decides what is left on a disk when its process ends.
 type Fate func(*simdisk.Disk) *simdisk.Disk
 
-// Lost is the fate in which the power goes, and nothing is left that was not synced.
+// Lost is the fate in which the power fails and everything unsynced is lost.
 func Lost(d *simdisk.Disk) *simdisk.Disk { return d.After(nil) }
 
-// Kept is the fate in which all is left: only the process has ended.
+// Kept is the fate in which everything survives: only the process has ended.
 func Kept(d *simdisk.Disk) *simdisk.Disk { return d.Clone() }
 
-// Torn is the fate in which the power goes, and some of what was not synced is left.
+// Torn is the fate in which the power fails and part of the unsynced data survives.
 func Torn(d *simdisk.Disk) *simdisk.Disk { return d.After(d.Draw(rand.New(rand.NewPCG(5, 5)))) }
 
-// After returns what is there after a fate, to the next process.
+// After returns the disk as the next process finds it after the fate f.
 func (m *Memory) After(f Fate) *Memory { return &Memory{Disk: f(m.Disk)} }
 
-// DieAt fails the n-th operation from now on, and all after it.
+// DieAt makes the n-th operation from now fail, and all later operations too.
 func (m *Memory) DieAt(n int) {
 	m.Faults = []simdisk.Fault{{At: m.Ops() + n, Times: 1 << 30, Kind: simdisk.EIO}}
 }
 
-// rotEnd changes the last byte of the journal, in a frame that was safe.
+// rotEnd changes the last byte of the journal, in a frame that was synced.
 func (m *Memory) rotEnd() {
 	names := slices.DeleteFunc(m.Names(), func(name string) bool { return !strings.HasSuffix(name, ".journal") })
 	last := names[len(names)-1]
 	m.Flip(last, int64(len(m.Bytes(last))-1), 0)
 }
 
-// Fill says that there is no room for more, or that there is again.
+// Fill sets whether the disk is full.
 func (m *Memory) Fill(full bool) { m.full = full }
 
-// Free returns how much room there is: a node asks, and does not try.
+// Free returns how much space is left. A node asks before it writes.
 func (m *Memory) Free() int64 {
 	if m.full {
 		return 0

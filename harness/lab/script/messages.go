@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/07-failover/reads"
 )
 
-// Message says in a line what one node tells another.
+// Message describes in one line what one node tells another.
 func Message(body any) string {
 	switch m := body.(type) {
 	case replication.Append:

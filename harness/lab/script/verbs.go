@@ -19,34 +19,34 @@ import (
 // Line is a command of a script. The verbs are:
 //
 //	cluster nodes=3 acks=2          start three nodes, of which n1 leads a new history; cold: show how they meet
-//	write n1 put k v                a client writes; several, if they stand in the lines below
-//	fill n1 8 size=1000             somebody writes k1 to k8, with so many bytes each, and does not wait for an answer
+//	write n1 put k v                a client writes; several writes can follow on the lines below
+//	fill n1 8 size=1000             somebody writes k1 to k8, 1000 bytes each, without waiting for an answer
 //	open n1 s                       a client opens a session, which the script calls s
-//	write n1 put k v as=s/1         it writes, and that is its first request
-//	write n1 put k v if=7           it writes, if the key's version is 7
+//	write n1 put k v as=s/1         it writes, as the first request of session s
+//	write n1 put k v if=7           it writes if the key's version is 7
 //	read n2 k level=stale           a client reads; level=session seen=4@1.n1
 //	promote n2                      an operator makes n2 the leader
-//	deliver n1 n2                   the oldest message from n1 to n2 arrives, or the last; once, or twice,
-//	                                or as a copy while the message itself is still under way
-//	drop n1 n2                      it is lost; or all of them
-//	stabilize                       messages arrive, until none is under way; quietly: only tell how many
+//	deliver n1 n2                   the oldest message from n1 to n2 arrives; last: the newest instead;
+//	                                twice: it arrives twice; copy: the original stays under way
+//	drop n1 n2                      it is lost; all: every message from n1 to n2 is
+//	stabilize                       messages arrive until none is under way; quietly: print only how many
 //	pass 50ms                       time passes
-//	settle                          messages arrive and time passes, until nobody has any news; then status
+//	settle                          messages arrive and time passes until nobody has any news; then status
 //	cut n1 n2, cut n1, heal         a link loses what is sent, or all links of a node do
-//	crash n1, power-loss n1         its process ends; with power-loss, what was not synced is gone
+//	crash n1, power-loss n1         its process ends; with power-loss, unsynced data is gone
 //	restart n1                      it starts again; new: with a new history
 //	rot n1                          its process ends, and the last byte of its journal changes
-//	wipe n1                         its process ends, and its disk is a new one
-//	disk n1 full, disk n1 free      there is no room on it, or there is again
+//	wipe n1                         its process ends, and it gets an empty disk
+//	disk n1 full, disk n1 free      its disk runs out of space, or has space again
 //	sync n1                         ends a turn that was begun with "unsynced": write n1 put k v unsynced
-//	status, log n1                  what there is to see
+//	status, log n1                  show all nodes, or the log of n1
 type Line struct {
 	*World
-	Words []string // the verb is the first
+	Words []string // the verb, then its arguments
 	Input string   // the lines below
 }
 
-// Word returns the word at a place, or "". The verb is at 0.
+// Word returns the word at the given index, or "". The verb is at 0.
 func (s Line) Word(at int) string {
 	if at < len(s.Words) {
 		return s.Words[at]
@@ -54,10 +54,10 @@ func (s Line) Word(at int) string {
 	return ""
 }
 
-// Has says whether a word is there.
+// Has reports whether the line contains word.
 func (s Line) Has(word string) bool { return slices.Contains(s.Words, word) }
 
-// Value returns what stands behind NAME=, or "".
+// Value returns the text after name=, or "".
 func (s Line) Value(name string) string {
 	for _, word := range s.Words {
 		if value, ok := strings.CutPrefix(word, name+"="); ok {
@@ -67,13 +67,13 @@ func (s Line) Value(name string) string {
 	return ""
 }
 
-// Number returns the number that stands there, or 0. A word is 0, too.
+// Number returns the number after name=, or 0 if it is missing or not a number.
 func (s Line) Number(name string) int {
 	n, _ := strconv.Atoi(s.Value(name))
 	return n
 }
 
-// Member returns the node that is named by the word at a place, or nil.
+// Member returns the node named by the word at the given index, or nil.
 func (s Line) Member(at int) *Member {
 	id, err := node.ParseID(s.Word(at))
 	if err != nil || int(id) > len(s.Members) {
@@ -82,7 +82,7 @@ func (s Line) Member(at int) *Member {
 	return s.Members[id-1]
 }
 
-// Do does what a line says.
+// Do carries out a line.
 func (w *World) Do(s Line) (err error) {
 	s.World = w
 	m := s.Member(1)
@@ -121,7 +121,7 @@ func (w *World) Do(s Line) (err error) {
 	return err
 }
 
-// about does what is about one node.
+// about carries out a verb that concerns one node.
 func (s Line) about(m *Member) (err error) {
 	if up := []string{"log", "promote", "read", "sync"}; m.Node == nil && slices.Contains(up, s.Word(0)) {
 		return fmt.Errorf("%v is down", m.ID)
@@ -167,7 +167,7 @@ func (s Line) about(m *Member) (err error) {
 		return s.restart(m)
 	case "disk":
 		if m.Disk.Fill(s.Has("full")); m.Node != nil {
-			s.Turn(m) // it notices
+			s.Turn(m) // so that the node notices
 		}
 	case "log":
 		var entries []node.Entry
@@ -191,7 +191,7 @@ func (s Line) restart(m *Member) error {
 	return nil
 }
 
-// Begin has a turn with inputs, or only the first half of one.
+// Begin runs a turn with the given inputs, or only its first half if the line says "unsynced".
 func (s Line) Begin(m *Member, in ...any) error {
 	if m.Node == nil {
 		return fmt.Errorf("%v is down", m.ID)
@@ -232,7 +232,7 @@ func (s Line) write(m *Member) error {
 	return s.Begin(m, in...)
 }
 
-// Fill makes the inputs of n writes whose answers nobody cares for.
+// Fill returns the inputs for n writes whose answers are ignored.
 func Fill(n, size int) (in []any) {
 	for i := range n {
 		c := kv.Put(fmt.Sprint("k", i+1), []byte(strings.Repeat("x", size)))
@@ -271,7 +271,7 @@ func (s Line) open(m *Member) error {
 	return s.Begin(m, w)
 }
 
-// take takes the message off the network that the line is about.
+// take removes the message that the line refers to from the network.
 func (s Line) take(from *Member) (m node.Message, err error) {
 	to, ok := s.Member(2), false
 	if to != nil {

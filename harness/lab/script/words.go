@@ -12,10 +12,10 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 )
 
-// Say writes a line down.
+// Say adds a line to the conversation.
 func (w *World) Say(format string, args ...any) { fmt.Fprintf(&w.Text, format+"\n", args...) }
 
-// Describe says what an entry of a log is.
+// Describe describes a log entry in words.
 func Describe(e node.Entry) string {
 	_, members := catchup.ReadChange(e.Record)
 	switch {
@@ -24,12 +24,12 @@ func Describe(e node.Entry) string {
 	case len(e.Record) == 0:
 		return "the epoch begins"
 	case members:
-		return string(e.Record[1:]) // which is JSON
+		return string(e.Record[1:]) // the rest of the record is JSON
 	}
 	return machine.Describe(e.Index, e.Record)
 }
 
-// shown is what was last said of a node.
+// shown is a node's state as last reported.
 type shown struct {
 	epoch              node.Epoch
 	leads              bool
@@ -38,7 +38,7 @@ type shown struct {
 	rebuilt            int
 }
 
-// changes says what has become of a node in a turn.
+// changes reports how a node changed during a turn.
 func (w *World) changes(m *Member) {
 	had, now := m.shown, shown{m.Epoch, m.Leads, m.Log.Last(), m.Committed, m.Applied, m.Rebuilt}
 	m.shown = now
@@ -66,7 +66,7 @@ func (w *World) changes(m *Member) {
 func orDone(err error) string {
 	switch {
 	case errors.Is(err, kv.ErrUnknown):
-		return err.Error() // which says so
+		return err.Error() // the text already says that the outcome is unknown
 	case err != nil:
 		return "did not happen: " + err.Error()
 	}

@@ -1,14 +1,15 @@
-// Package script answers: how does one write down a conversation between nodes, so that a reader
-// can follow it and a test can check it?
+// Package script answers: how do you write down a conversation between nodes so that a reader can
+// follow it and a test can check it?
 //
-// A World is a few nodes, the messages between them and a clock that stands still, all in one
-// goroutine: nothing arrives and no time passes unless somebody says so. It writes down what
-// happens, in words. A Line is a command, and a script is a file of them with what comes of each
-// below it: see package scripttest. Tests that need more than that, loops or chance, drive a World
-// themselves.
+// A World is a few nodes, the messages between them and a stopped clock, all in one goroutine.
+// Nothing arrives and no time passes until somebody says so. The World writes down what happens, in
+// words.
 //
-// It also runs in a web page, and so it imports nothing large. A step says how it opens a node, and
-// adds verbs of its own.
+// A Line is a command. A script is a file of commands, each followed by its output; see package
+// scripttest. Tests that need more, such as loops or randomness, drive a World themselves.
+//
+// The package also runs in a web page, so it imports nothing large. Each step says how to open its
+// nodes and adds verbs of its own.
 package script
 
 import (
@@ -24,53 +25,53 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// Recipe is how a step opens a node, and what there is to say of it. Only Open must be there.
+// Recipe holds a step's functions for opening and describing a node. Only Open is required.
 type Recipe struct {
-	// Open opens the node of a member, with the member as its Env. The first of all begins a
+	// Open opens a member's node, with the member as its Env. If first is set, the node begins a
 	// new history.
 	Open    func(m *Member, first bool) (*Node, error)
-	Changed func(*Member)                        // says what else has become of a node in a turn
-	Hide    func(node.Message) bool              // whether a message is not worth a line; it arrives all the same
-	Status  func(*Member) string                 // adds a line to those of the verb "status"
-	Verbs   map[string]func(Line, *Member) error // are more of them
+	Changed func(*Member)                        // reports any other changes to a node during a turn
+	Hide    func(node.Message) bool              // reports whether to omit a message from the text; it still arrives
+	Status  func(*Member) string                 // returns an extra line for the verb "status"
+	Verbs   map[string]func(Line, *Member) error // the step's own verbs
 }
 
 // Node is a node that was opened.
 type Node struct {
 	*node.Node
-	Replication *replication.Replication // nil: it is no server, and Recipe.Status says what it is
+	Replication *replication.Replication // nil if the node is not a server; Recipe.Status then describes it
 	Promote     func() error
 }
 
-// World is a few nodes, and all that is between them.
+// World is a few nodes and the network between them.
 type World struct {
 	Members  []*Member // n1 is the first
 	InFlight []node.Message
-	Cuts     [][2]node.ID // links that lose everything; a zero is any node
+	Cuts     [][2]node.ID // links that lose everything; 0 stands for any node
 	Now      time.Duration
-	Gather   time.Duration   // see replication.Replication; 0: every entry is seen to travel
+	Gather   time.Duration   // see replication.Replication; with 0, every entry is seen to travel
 	Text     strings.Builder // what has happened
 
 	recipe   Recipe
-	sessions map[string]session.ID // by their name in a script
+	sessions map[string]session.ID // keyed by their names in the script
 }
 
-// Member is a node, and what it has of the world. It is the node's Env.
+// Member is a node and its share of the world. It serves as the node's Env.
 type Member struct {
 	ID     node.ID
 	Random *rand.Rand
 	World  *World
 	Disk   *Memory
-	*Node        // nil: it is down
-	Failed error // what has ended the node
-	Hold   bool  // the work that it starts waits
+	*Node        // nil while the node is down
+	Failed error // the error that ended the node
+	Hold   bool  // if set, the work that the node starts waits in Work
 	Work   []Work
 
 	out   node.Outbox
 	shown shown
 }
 
-// Work is what a node has started to be done elsewhere: see node.Env.
+// Work is a job that a node has started outside its turns; see node.Env.
 type Work struct{ Do, Done func() }
 
 // New returns a world of n nodes that have not been started.
@@ -99,7 +100,7 @@ func (m *Member) Rand() uint64 { return m.Random.Uint64() }
 // Start implements node.Env. The work is done after the turn, unless it is held.
 func (m *Member) Start(work, done func()) { m.Work = append(m.Work, Work{work, done}) }
 
-// Others returns all nodes but this one.
+// Others returns the IDs of all other nodes.
 func (m *Member) Others() (ids []node.ID) {
 	for _, other := range m.World.Members {
 		if other != m {
@@ -133,7 +134,7 @@ func (w *World) Start(m *Member, first bool) (err error) {
 // Stop ends the process of a node. The fate says what is left on its disk.
 func (w *World) Stop(m *Member, f Fate) { m.Node, m.Disk = nil, m.Disk.After(f) }
 
-// Turn is a whole turn, and another one if the node has started work.
+// Turn runs a whole turn, plus one more for each job that the node has started.
 func (w *World) Turn(m *Member, in ...any) {
 	w.Handle(m, in...)
 	w.Sync(m)
@@ -179,8 +180,8 @@ func (w *World) send(m node.Message) {
 	}
 }
 
-// Take takes a message off the network: the oldest from one node to another, or the latest. If
-// there is none, ok is false.
+// Take removes a message from the network: the oldest from one node to another or, if latest is
+// set, the newest. If there is none, ok is false.
 func (w *World) Take(from, to node.ID, latest bool) (m node.Message, ok bool) {
 	at := -1
 	for i, m := range w.InFlight {
@@ -196,7 +197,7 @@ func (w *World) Take(from, to node.ID, latest bool) (m node.Message, ok bool) {
 	return m, true
 }
 
-// Arrive lets messages arrive, all of which are for the same node.
+// Arrive delivers messages, which must all be for the same node.
 func (w *World) Arrive(messages ...node.Message) {
 	to := w.Members[messages[0].To-1]
 	if to.Node == nil {
@@ -210,8 +211,8 @@ func (w *World) Arrive(messages ...node.Message) {
 	w.Turn(to, in...)
 }
 
-// Stabilize delivers messages in the order in which they were sent until there are none, and
-// returns how many. It panics if there is no end to that.
+// Stabilize delivers messages in the order they were sent until none are left, and returns how many
+// it delivered. It panics if they never stop.
 func (w *World) Stabilize() (n int) {
 	for ; len(w.InFlight) > 0; n++ {
 		if n > 10000 {
@@ -234,7 +235,7 @@ func (w *World) Pass(d time.Duration) {
 	}
 }
 
-// Settle lets messages arrive and signs of life pass, until there is no news.
+// Settle delivers messages and lets a few heartbeats pass, until there is no news.
 func (w *World) Settle() {
 	for range 3 {
 		w.Stabilize()
@@ -243,12 +244,12 @@ func (w *World) Settle() {
 	w.Stabilize()
 }
 
-// Write makes the input of a write, whose answer is written down.
+// Write returns the input for a write. Its answer is written down.
 func (w *World) Write(m *Member, r machine.Request) replication.Write {
 	return replication.Write{Request: r, Reply: func(a replication.Result) { w.Say("%v: %v: %s", m.ID, r, written(a)) }}
 }
 
-// Call makes the input of what an operator does.
+// Call returns the input for an operator's action.
 func (w *World) Call(m *Member, what string, f func() error) func() {
 	return func() {
 		err := f()
@@ -256,5 +257,5 @@ func (w *World) Call(m *Member, what string, f func() error) func() {
 	}
 }
 
-// Promote makes the input that promotes a node.
+// Promote returns the input that promotes a node.
 func (w *World) Promote(m *Member) func() { return w.Call(m, "promote", m.Node.Promote) }

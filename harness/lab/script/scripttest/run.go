@@ -1,5 +1,5 @@
-// Package scripttest checks conversations that are files: what is done stands above a line, what
-// comes of it below.
+// Package scripttest checks conversations that are kept in files. Each command stands above a line
+// of dashes, and its output below.
 package scripttest
 
 import (
@@ -19,9 +19,9 @@ import (
 	"zeyrho/harness/lab/script"
 )
 
-// Run runs the scripts in a directory. Begin makes the world that the verb "cluster" of a script
-// asks for. The first answer that differs ends a script, which is then told as a play. To write the
-// answers again, after a change, and then to read what has changed:
+// Run runs the scripts in dir. begin creates the world that a script's "cluster" verb asks for. The
+// first answer that differs ends the script, which is then retold as a play. After a change,
+// rewrite the answers with this command and read the diff:
 //
 //	go test ./steps/NN-name/package -run Conversations -rewrite
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
@@ -46,9 +46,9 @@ func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 	})
 }
 
-var place = regexp.MustCompile(`steps/[^_\s]+\.go:\d+`) // in a stack, except for tests
+var place = regexp.MustCompile(`steps/[^_\s]+\.go:\d+`) // a line of a stack trace, outside test files
 
-// do returns what comes of a line, and why the script cannot go on.
+// do runs a line and returns its output. An error means that the script cannot continue.
 func do(w *script.World, line script.Line) (came string, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -60,8 +60,8 @@ func do(w *script.World, line script.Line) (came string, err error) {
 	return cmp.Or(w.Text.String(), "(nothing)\n"), err
 }
 
-// Play tells a conversation up to the command at a place, FILE:LINE, whose answer differs: what was
-// right, in short, and then the first line that was not.
+// Play retells a conversation up to the command whose answer differs, which is at FILE:LINE. It
+// lists the commands that went right, then shows the first line that went wrong.
 func Play(text, at, want, came string, err error) string {
 	file, number, _ := strings.Cut(filepath.Base(at), ":")
 	n, _ := strconv.Atoi(number)
