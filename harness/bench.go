@@ -14,10 +14,10 @@ import (
 	"zeyrho/harness/bench"
 )
 
-const benchText = `Measures the steps beside the barest thing that does the same duty, and prints
+const benchText = `Measures each step against the barest thing that does the same job, and prints
 the ratios. The two sides take turns, round by round, in one run on one machine,
-so that what disturbs one disturbs the other. A ratio is the median over the
-rounds; the smallest and the largest stand beside it. All other numbers are
+so whatever disturbs one disturbs the other. A ratio is the median over the
+rounds; the smallest and the largest are shown next to it. All other numbers are
 medians too.
 
   kv-*, mapped-*, sharded-*  Go benchmarks of the steps: nanoseconds (less is
@@ -25,30 +25,30 @@ medians too.
   http-*                     step 03 and a bare net/http server, each a process of
                              its own on the loopback interface, under the same
                              clients: requests a second (more is better), and the
-                             latency that half of the requests stay below, and 99 %
+                             median and 99th-percentile latency
   durable-*                  the same with step 04, whose writes wait for a disk: 64
-                             clients beside the bare server, which has no disk, and
-                             beside Redis, where it is installed; and one client
+                             clients against the bare server, which has no disk, and
+                             against Redis, where it is installed; and one client
   recover-*                  step 04 reads its journal, on one CPU: records a second,
                              and the peak of memory with a journal ten times as long
   sim-*                      the simulated world, on one CPU: simulated seconds a second
-  etcd-*                     three nodes of step 07 beside three of etcd, where that is
-                             installed: writes, and linearizable reads
-  replicated-*               three nodes of step 05 beside step 04, by what an
+  etcd-*                     three nodes of step 07 against three of etcd, if it can be
+                             built: writes, and linearizable reads
+  replicated-*               three nodes of step 05 against step 04, by what an
                              acknowledgement means, with 1 and with 64 clients; and
                              reads, at the leader and at a follower
-  freeze-*, snapshot-*       what a snapshot of step 06 keeps waiting, and for how long
-  restart-*, join-*          step 06 beside step 05, after 10,000 to a million writes:
-                             a start on what is on the disk, and a new node
+  freeze-*, snapshot-*       what a snapshot of step 06 holds up, and for how long
+  restart-*, join-*          step 06 against step 05, after 10,000 to a million writes:
+                             a restart from the disk, and a new node joining
 
-With -failover nothing is compared either: leaders of step 07 are killed, one after
-the other, and every way to find the next one is measured. go run ./harness/plot draws
+With -failover nothing is compared: leaders of step 07 are killed, one after
+the other, and each way of finding the next is measured. go run ./harness/plot draws
 what -json has written.
 
-With -curve nothing is compared, but measured with more and more clients, or after
+With -curve the steps are measured with more and more clients, or after
 more and more writes. go run ./harness/plot draws it.
 
-An aim that is missed gives exit status 1. That is no test: a busy machine can
+A missed aim gives exit status 1. That is not a test: a busy machine can
 cause it. Run it again before you believe it.`
 
 func runBench(ctx context.Context, args []string) (int, error) {
@@ -56,15 +56,15 @@ func runBench(ctx context.Context, args []string) (int, error) {
 	var o bench.Options
 	fs.BoolVar(&o.Full, "full", false, "three times as many rounds, twice as long")
 	fs.StringVar(&o.Only, "only", "", "only comparisons whose `name` begins with this, such as http or kv-get")
-	fs.IntVar(&o.Value, "value", 100, "`bytes` of a value")
+	fs.IntVar(&o.Value, "value", 100, "size of a value, in `bytes`")
 	fs.IntVar(&o.Keys, "keys", 1000, "how many keys there are")
 	fs.IntVar(&o.Connections, "connections", 16, "connections to step 03, with one request at a time on each")
-	fs.StringVar(&o.Dir, "dir", "", "put files below the `directory`, on the disk that is to be measured (default: that for\ntemporary files, or that for caches if the first is in memory)")
+	fs.StringVar(&o.Dir, "dir", "", "put files below the `directory`, on the disk to be measured (default: the\ntemporary directory, or the cache directory if the former is in memory)")
 	jsonTo := fs.String("json", "", "write the results as JSON to this `file` (- for standard output)")
-	curve := fs.String("curve", "", "measure what can be drawn, and nothing else, into this `file`")
+	curve := fs.String("curve", "", "measure only a curve, and write it to this `file`")
 	of := fs.String("of", "group-commit", "with -curve, `what`: group-commit (step 04, 1 to 128 clients), acks (step 05, what an acknowledgement means,\n1 to 64 clients) or growth (steps 05 and 06, after up to a million writes)")
-	profileTo := fs.String("cpuprofile", "", "write to this `file` where the time of the harness and of the Go benchmarks goes; go tool pprof reads it")
-	failover := fs.Bool("failover", false, "kill leaders of step 07, and nothing else: 20 for each way to find the next, with -full 100")
+	profileTo := fs.String("cpuprofile", "", "write a CPU profile of the harness and the Go benchmarks to this `file`, for go tool pprof")
+	failover := fs.Bool("failover", false, "only kill leaders of step 07: 20 for each way of finding the next, or 100 with -full")
 	page := fs.String("markdown", "", "also refresh the table in this `file`, such as docs/bench.md")
 	if err := parse(fs, args); err != nil {
 		return exitUsage, err

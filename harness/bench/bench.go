@@ -1,18 +1,18 @@
-// Package bench answers: what does a step cost, beside the barest thing that
-// does the same duty?
+// Package bench answers: what does a step cost, compared with the barest thing that does the same
+// job?
 //
-// A number of nanoseconds says more about a machine than about a program. So
-// nothing is measured alone. Two sides take turns in one run, round by round:
-// first one, then the other, and in the next round the other way about. What
-// disturbs the machine for a while disturbs both. Each round gives a ratio, and
-// the median of those is the result. It is not moved by a few bad rounds; the
+// A number of nanoseconds says more about a machine than about a program, so nothing is measured
+// alone. Two sides take turns in one run, round by round, and swap places after each round.
+// Whatever disturbs the machine for a while disturbs both.
+//
+// Each round gives a ratio, and the result is their median. A few bad rounds do not move it; the
 // smallest and the largest ratio show how bad they were.
 //
 // Code that runs within one process is measured by Go benchmarks in its own package;
 // see suite. Servers are measured by one load generator, clients.Take.
 //
-// Some comparisons have an aim. It is never a test: on a busy machine a good
-// program can miss it.
+// Some comparisons have an aim. An aim is never a test: on a busy machine a good program can miss
+// it.
 package bench
 
 import (
@@ -30,16 +30,16 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Options says what to measure, and how long.
+// Options selects what to measure and for how long.
 type Options struct {
 	Full        bool   // longer rounds, and more of them
 	Only        string // only comparisons whose names begin with this
-	Value       int    // bytes of a value
+	Value       int    // size of a value, in bytes
 	Keys        int
-	Connections int    // to step 03, one request at a time on each
+	Connections int    // connections to step 03, each with one request at a time
 	Dir         string // where files go; "" means a directory for temporary files
 	Profiles    string // if set, each run of a Go benchmark writes a CPU profile to Profiles/*/cpu
-	// Progress is told how far the run has got with something.
+	// Progress is called to report how far the named measurement has got.
 	Progress func(done, total int, name string)
 }
 
@@ -51,31 +51,30 @@ func (o Options) check() error {
 	}{
 		{"value", o.Value, kv.MaxValue},
 		{"keys", o.Keys, 1_000_000},
-		{"connections", o.Connections, 64}, // step 03 works on so many at a time. It would refuse more, and a refusal is quick
+		{"connections", o.Connections, 64}, // step 03 serves 64 at a time and refuses the rest, and a refusal is quick
 	} {
 		if f.value < 1 || f.value > f.top {
 			return fmt.Errorf("%s: %d is not between 1 and %d", f.name, f.value, f.top)
 		}
 	}
 	if o.Keys*o.Value > 1<<30 {
-		return fmt.Errorf("%d keys with %d bytes each would take %d MiB, and more than once", o.Keys, o.Value, o.Keys*o.Value>>20)
+		return fmt.Errorf("%d keys with %d bytes each would take %d MiB, several times over", o.Keys, o.Value, o.Keys*o.Value>>20)
 	}
 	return nil
 }
 
-// comparison is two sides and what one hopes for.
+// comparison is two sides and an aim.
 type comparison struct {
 	name       string
-	what       string // in a line
+	what       string // a one-line description
 	unit       unit   // what is counted
 	aim        Aim
-	cpus       int // that this process may use, and each that it starts; 0: all
+	cpus       int // CPUs for this process and for each that it starts; 0 means all
 	ours, bare source
 }
 
-// source prepares a side, and tells b.after how to clean up behind it. An error
-// that wraps errSkipped, here or of a take, means that this machine has not what
-// it takes.
+// source prepares a side and registers its clean-up with b.after. An error that wraps errSkipped,
+// here or in a take, means that this machine lacks something the side needs.
 type source func(ctx context.Context, b *bench) side
 
 // errSkipped is wrapped when something cannot be compared here.
@@ -104,7 +103,7 @@ type bench struct {
 	value    []byte
 	world    *real.World
 	scratch  string // where the files of the run are; "" until it is needed
-	doing    string // what is measured now
+	doing    string // what is being measured now
 	ends     []func()
 	tests    map[string]string // the test programs built so far, by package
 }
@@ -119,7 +118,7 @@ func newBench(ctx context.Context, o Options) (*bench, error) {
 	}, nil
 }
 
-// after has end called when a comparison is over: the last one first.
+// after registers end to be called when the comparison is over. The last registered runs first.
 func (b *bench) after(end func()) { b.ends = append(b.ends, end) }
 
 func (b *bench) cleanUp() {
@@ -131,26 +130,26 @@ func (b *bench) cleanUp() {
 
 func (b *bench) close() {
 	b.cleanUp()
-	b.world.Close()         // before the files go that its processes use
-	os.RemoveAll(b.scratch) // "" is nothing
+	b.world.Close()         // first, since its processes use the files
+	os.RemoveAll(b.scratch) // does nothing if scratch is ""
 }
 
-// limitCPUs has this process, and each that it starts, use n CPUs until the comparison is
-// over. By default each process would believe that all CPUs are its own, and have threads
-// for them that look for work, and take the CPUs from the others.
+// limitCPUs limits this process, and each process that it starts, to n CPUs until the comparison is
+// over. By default, each process believes that all CPUs are its own. Its idle threads then look for
+// work and take CPU time from the others.
 func (b *bench) limitCPUs(n int) {
 	const name = "GOMAXPROCS"
 	here, there := runtime.GOMAXPROCS(n), os.Getenv(name)
 	os.Setenv(name, strconv.Itoa(n))
 	b.after(func() {
 		runtime.GOMAXPROCS(here)
-		os.Setenv(name, there) // an empty one is none
+		os.Setenv(name, there) // empty counts as unset
 	})
 }
 
-// Run measures. It builds the servers with the go command, in the repository
-// that the working directory belongs to, and leaves no process and no file
-// behind. An error means that something could not be measured at all.
+// Run runs the comparisons. It builds the servers with the go command, in the repository that
+// contains the working directory, and leaves no process or file behind. An error means that
+// something could not be measured at all.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	b, err := newBench(ctx, o)
 	if err != nil {
@@ -184,7 +183,7 @@ func (b *bench) compare(ctx context.Context, c comparison) (Result, error) {
 	return c.result(sides, samples, err), nil
 }
 
-// sample opens and measures both sides, ours first in what it returns.
+// sample opens and measures both sides. Ours comes first in the results.
 func (b *bench) sample(ctx context.Context, c comparison) (sides []side, samples [][]Numbers, err error) {
 	defer catch(&err)
 	if c.cpus > 0 {

@@ -19,7 +19,7 @@ import (
 	"zeyrho/harness/report"
 )
 
-// small is a bench that is opened and tried, and never timed.
+// small returns a bench for trying things out, not for timing them.
 func small(t *testing.T) *bench {
 	b, err := newBench(t.Context(), Options{Keys: 10, Value: 20, Connections: 3, Progress: func(int, int, string) {}})
 	require.NoError(t, err)
@@ -71,7 +71,7 @@ func TestTheSidesTakeTurnsInGoingFirst(t *testing.T) {
 	samples := small(t).takeTurns(t.Context(), pace{rounds: 2, length: time.Second}, []side{named("ours"), named("bare")})
 	assert.Equal(t, strings.Repeat("ours bare bare ours ", 3), strings.Join(order, " ")+" ")
 	warm := float64(2 * warmUps)
-	assert.Equal(t, [][]Numbers{{{NsPerOp: warm + 1}, {NsPerOp: warm + 4}}, {{NsPerOp: warm + 2}, {NsPerOp: warm + 3}}}, samples, "without those of the warming up")
+	assert.Equal(t, [][]Numbers{{{NsPerOp: warm + 1}, {NsPerOp: warm + 4}}, {{NsPerOp: warm + 2}, {NsPerOp: warm + 3}}}, samples, "without the warm-up rounds")
 }
 
 func TestWhatCannotBeMeasuredIsAnError(t *testing.T) {
@@ -116,8 +116,8 @@ func TestOptionsThatMakeNoSenseAreRefused(t *testing.T) {
 	}
 }
 
-// took is the result of a comparison whose sides took so long in each round, once as a time
-// and once as a rate.
+// took returns the result of a comparison whose sides took the given nanoseconds in each round. The
+// samples hold them both as times and as rates.
 func took(c comparison, ours, bare []float64) Result {
 	samples := make([][]Numbers, 2)
 	for i, side := range [][]float64{ours, bare} {
@@ -155,14 +155,14 @@ func TestAnAimIsMetOrMissed(t *testing.T) {
 		{Aim{RecordsPerSecond: 1e7}, records, 101, Missed},
 		{Aim{SecondsPerSecond: 1e7}, seconds, 100, Met},
 		{Aim{SecondsPerSecond: 1e7}, seconds, 101, Missed},
-		{Aim{WritesPerSync: 16}, requests, 100, Missed}, // none is known
+		{Aim{WritesPerSync: 16}, requests, 100, Missed}, // the number of writes per sync is unknown
 	} {
 		r := took(comparison{aim: c.aim, unit: c.unit}, []float64{c.ours}, []float64{100})
 		assert.Equal(t, c.want, r.Verdict, "%+v", c)
 	}
 }
 
-// example is a report with everything in it that a report can have.
+// example returns a report that has everything a report can have.
 func example() *Report {
 	r := &Report{
 		Machine:  Machine{Go: "go1.26", OS: "linux", Arch: "amd64", CPUs: 2, GOMAXPROCS: 2},
@@ -190,12 +190,12 @@ one    30 ns, 1 alloc           20 ns, 2 allocs          1.50 (1.50–1.50)  ≤
 two    25.0k/s, 0.60 / 5.00 ms  50.0k/s, 0.40 / 2.00 ms  0.50 (0.50–0.50)  ≥ 0.8         missed
 three  30 ns, 1 alloc           20 ns, 2 allocs          1.50 (1.50–1.50)  –             shown
 
-one: this beside that; in a loop
-two: him beside her; over HTTP
-three: x beside y; no aim
+one: this against that; in a loop
+two: him against her; over HTTP
+three: x against y; no aim
 
-1 of 2 aims missed. A busy machine can cause that: everything that runs beside
-this shares its CPUs. Run it again, with -full for more and longer rounds, before
+1 of 2 aims missed. A busy machine can cause that: everything else that runs
+here shares the CPUs. Run it again, with -full for more and longer rounds, before
 you believe it.
 `, out.String())
 }
@@ -277,7 +277,7 @@ func TestAPageGetsItsTableBetweenTheMarks(t *testing.T) {
 	}
 	write("before\n" + begin + "old\n" + end + "after\n")
 	require.NoError(t, Refresh(page, "bench", nil))
-	for range 2 { // and again
+	for range 2 { // a second refresh changes nothing
 		require.NoError(t, Refresh(page, "bench", example().Markdown))
 	}
 	got, err := os.ReadFile(page)
@@ -288,7 +288,7 @@ func TestAPageGetsItsTableBetweenTheMarks(t *testing.T) {
 	require.ErrorIs(t, Refresh(page+"x", "bench", nil), os.ErrNotExist)
 }
 
-// The pages in the documents must be such that the commands can refresh them.
+// The commands must be able to refresh the pages in docs.
 func TestThePagesOfTheDocumentsHaveTheirMarks(t *testing.T) {
 	root, err := real.Root(".")
 	require.NoError(t, err)

@@ -9,7 +9,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// crowd is how many clients there are when there are many.
+// crowd is the number of clients that counts as many.
 const crowd = 64
 
 // The packages whose Go benchmarks are compared.
@@ -71,7 +71,7 @@ func ofDisks() []comparison {
 		opening = "opening a journal of small records, on one CPU; the bare side reads a file of the same records, each with a checksum, into a Go map"
 	)
 	return []comparison{{
-		name: "durable-put", what: crowded + ", and nothing of the bare server is on a disk", unit: requests, aim: Aim{AtLeast: 0.6, WritesPerSync: 16},
+		name: "durable-put", what: crowded + "; the bare server uses no disk", unit: requests, aim: Aim{AtLeast: 0.6, WritesPerSync: 16},
 		ours: step04(syncing).with(crowd), bare: bareServer(wired(put)).with(crowd),
 	}, {
 		name: "durable-put-100ms", what: crowded + ", ours with a sync every 100 ms (what waiting for the disk costs)", unit: requests,
@@ -94,9 +94,9 @@ func ofDisks() []comparison {
 	}}
 }
 
-// ofSimulations lists those of the simulated world. There is nothing bare that does its
-// duty: what is compared is a world in which nothing goes wrong, and which therefore gets
-// the most done, with one in which everything does.
+// ofSimulations lists the comparisons of the simulated world. Nothing bare does the same job. So we
+// compare a world in which nothing goes wrong, and which therefore gets the most done, with a world
+// in which everything does.
 func ofSimulations() (list []comparison) {
 	for _, column := range []string{"05", "06"} {
 		list = append(list, comparison{
@@ -108,15 +108,15 @@ func ofSimulations() (list []comparison) {
 	return list
 }
 
-// modes are what an acknowledgement of step 05 can mean, of three disks.
+// modes are the meanings that an acknowledgement can have in step 05, with three disks.
 var modes = []string{"async", "majority", "all"}
 
 func three(mode string, users users) server {
 	return server{"step 05, three nodes, -acks " + mode, cluster("05-replication", "-acks", mode), users}
 }
 
-// elected is three nodes of a step that elect their leader. On a busy machine one may be
-// silent for a while, and here it is to stay.
+// elected returns three nodes of a step that elect their leader. The election timeout is long
+// because a busy machine may silence the leader for a while, and we want it to stay.
 func elected(step string, users users) server {
 	return server{"step " + step[:2] + ", three nodes", cluster(step, "-election-timeout", "5s"), users}
 }
@@ -126,7 +126,7 @@ func ofClusters() (list []comparison) {
 		for _, mode := range modes {
 			list = append(list, comparison{
 				name: fmt.Sprintf("replicated-put-%s-%d", mode, clients), unit: shared,
-				what: fmt.Sprintf("PUT in sessions by the client of step 05, of which there are %d%s", clients, answers),
+				what: fmt.Sprintf("PUT in sessions, with step 05's client; clients: %d%s", clients, answers),
 				ours: three(mode, writers).with(clients), bare: step04(writers).with(clients),
 			})
 		}
@@ -153,8 +153,8 @@ func ofClusters() (list []comparison) {
 		for i, clients := range []int{1, crowd, 256} {
 			list = append(list, comparison{
 				name: fmt.Sprintf("etcd-%s-%d", c.name, clients), unit: clusters, aim: Aim{AtLeast: c.aims[i]},
-				what: fmt.Sprintf("%s, by clients of the leader, of which there are %d%s", c.what, clients, answers),
-				cpus: max(1, runtime.NumCPU()/4), // for three nodes, and their clients
+				what: fmt.Sprintf("%s, sent to the leader; clients: %d%s", c.what, clients, answers),
+				cpus: max(1, runtime.NumCPU()/4), // shared among three nodes and their clients
 				ours: elected(c.step, sharing(c.name)).with(clients), bare: etcd(c.name, clients),
 			})
 		}
@@ -162,8 +162,8 @@ func ofClusters() (list []comparison) {
 	return list
 }
 
-// ofSnapshots lists what a snapshot of step 06 keeps writes waiting for, and what it
-// saves: step 05 has all that was ever written in its log.
+// ofSnapshots lists the comparisons that show how long step 06's snapshots hold up writes, and what
+// they save: step 05 keeps every write in its log for ever.
 func ofSnapshots() (list []comparison) {
 	const frozen = "the map as it is at one moment, to be written down while it changes"
 	const copied = "a Go map that is copied, without its values"
@@ -182,7 +182,7 @@ func ofSnapshots() (list []comparison) {
 		name: "freeze-sessions", what: frozen + ", and who asked for what last; keys: 100000", unit: pauses,
 		ours: tree06.side("a tree that is frozen, with 10000 sessions", "FreezeOrCopy/sessions/ours"), bare: tree06.side(copied, "FreezeOrCopy/sessions/bare"),
 	}, comparison{
-		name: "freeze-put", what: "a put to one of 100,000 keys, each after a freeze (the worst that can be), beside those after none", unit: pauses,
+		name: "freeze-put", what: "a put to one of 100,000 keys, each after a freeze (the worst case), against puts without a freeze", unit: pauses,
 		ours: tree06.side("a put after a freeze", "FirstPut/ours"), bare: tree06.side("a put", "FirstPut/bare"),
 	}, comparison{
 		name: "snapshot-put", what: "PUT by 64 clients to a single node, ours with one snapshot after the other, and theirs with none" + answers, unit: shared,
@@ -193,7 +193,7 @@ func ofSnapshots() (list []comparison) {
 		unit       unit
 		measure    measure
 	}{
-		{"restart", "from the start of a process until it has applied all that is on its disk, and the bytes on its disk", restarts, (*grower).restarted},
+		{"restart", "from the start of a process until it has applied everything on its disk, and the bytes on its disk", restarts, (*grower).restarted},
 		{"join", "from the start of a process on an empty disk until it holds what its leader does, and the bytes that it was sent", joins, (*grower).joined},
 	} {
 		for _, n := range []int{10_000, 100_000, 1_000_000} {
@@ -206,7 +206,7 @@ func ofSnapshots() (list []comparison) {
 	return list
 }
 
-// short writes a round number: 10k.
+// short abbreviates a round number, as in 10k.
 func short(n int) string {
 	return strings.Replace(fmt.Sprintf("%dk", n/1000), "000k", "m", 1)
 }

@@ -6,22 +6,21 @@ import (
 	"time"
 )
 
-// diarist is a client that writes 1, 2, 3 and so on to a key of its own. If a server
-// fails it, it asks the next one, and looks first what has become of what it had
-// written.
+// diarist is a client that writes 1, 2, 3 and so on to its own key. If a server fails, it moves to
+// the next and first checks how much of its diary has survived.
 type diarist struct {
 	servers []string
-	at      int // which of them it asks
+	at      int // index of the server that it asks
 	key     string
-	conn    *connection // nil if it has to look first
-	last    int         // number that is there
-	notes   []note      // of every write that was acknowledged
-	lost    int         // of these
+	conn    *connection // nil if it must connect and check its diary first
+	last    int         // the number now stored under key
+	notes   []note      // one for each acknowledged write
+	lost    int         // how many acknowledged writes were lost
 }
 
 type note struct{ sent, acknowledged time.Time }
 
-// write writes the next number, wherever that is possible.
+// write writes the next number, at whichever server accepts it.
 func (d *diarist) write(ctx context.Context) error {
 	for ctx.Err() == nil {
 		if err := d.try(ctx); err == nil {
@@ -29,7 +28,7 @@ func (d *diarist) write(ctx context.Context) error {
 		}
 		d.close()
 		d.at = (d.at + 1) % len(d.servers)
-		time.Sleep(2 * time.Millisecond) // all are asked all the time, as long as nobody leads
+		time.Sleep(2 * time.Millisecond) // while nobody leads, we keep going round all the servers
 	}
 	return ctx.Err()
 }
@@ -61,7 +60,7 @@ func (d *diarist) try(ctx context.Context) (err error) {
 	return nil
 }
 
-// look reads the diary. There may be more in it than was acknowledged, but not less.
+// look reads the diary. It may hold more than was acknowledged; if it holds less, writes were lost.
 func (d *diarist) look() error {
 	d.conn.conn.SetDeadline(time.Now().Add(time.Second))
 	text, err := d.conn.ask("GET", "/kv/"+d.key, "", nil)

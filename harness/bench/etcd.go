@@ -18,13 +18,13 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// sharing returns users of the leader of step 07 or 08 that share their messages. Their
-// writes have no numbers, as those of etcd have none: whoever repeats one may do it twice.
+// sharing returns users that share their messages to the leader of step 07 or 08. Like etcd's,
+// their writes carry no request numbers, so a retry may be applied twice.
 func sharing(what string) users {
 	return filled(func(_ context.Context, b *bench, urls string, n int) take {
 		leader, _, _ := strings.Cut(urls, ",")
 		wire := pipeline.New()
-		versions := make([]kv.Version, n) // of the two keys that each client has for its transactions
+		versions := make([]kv.Version, n) // the version of each client's two transaction keys
 		return b.load(n, map[string]clients.Ask{
 			"put": func(ctx context.Context, _ int, key string) error {
 				_, err := exchange(ctx, wire, http.MethodPut, leader+"/kv/"+key, b.value)
@@ -54,8 +54,7 @@ func sharing(what string) users {
 	})
 }
 
-// etcd returns a side of three nodes of etcd, and of clients that are in a process of their
-// own.
+// etcd returns a side made of three etcd nodes and a separate process for their clients.
 func etcd(what string, n int) source {
 	return func(ctx context.Context, b *bench) side {
 		users, server := buildEtcd(ctx)
@@ -71,10 +70,10 @@ func etcd(what string, n int) source {
 	}
 }
 
-// startEtcd starts three nodes, and returns where clients reach them. They sync, and make
-// snapshots, as they always do.
+// startEtcd starts three nodes and returns their client URLs. They sync and make snapshots with
+// etcd's default settings.
 func (b *bench) startEtcd(path string) (endpoints string) {
-	free := freeAddresses(6) // of each node for its clients, and then for its peers
+	free := freeAddresses(6) // three for clients, then three for peers
 	for i := range free {
 		free[i] = "http://" + free[i]
 	}
@@ -91,8 +90,8 @@ func (b *bench) startEtcd(path string) (endpoints string) {
 	return strings.Join(ours, ",")
 }
 
-// buildEtcd builds etcd, and the program with its own client. Their module is not that of this
-// repository. The first time, it has to be downloaded, and building takes a minute or more.
+// buildEtcd builds etcd and the program that uses etcd's own client. They live in a separate
+// module. The first build has to download it and takes a minute or more.
 func buildEtcd(ctx context.Context) (users, server string) {
 	root := got(real.Root("."))
 	dir := filepath.Join(root, ".build", "etcd")

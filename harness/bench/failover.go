@@ -11,11 +11,11 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// designs are the ways of step 07 to find another leader.
+// designs are step 07's ways of finding a new leader.
 var designs = []struct {
 	name  string
 	args  []string
-	nodes int // the control plane among them
+	nodes int // including the control plane
 }{
 	{"election", nil, 3},
 	{"control plane, any", []string{"-failover", "controlplane", "-stage", "any"}, 4},
@@ -23,8 +23,8 @@ var designs = []struct {
 	{"control plane, leases", []string{"-failover", "controlplane", "-stage", "leases"}, 4},
 }
 
-// RunFailover kills leaders of step 07, one after the other, while clients write: 20 for
-// each design, or 100. All designs take turns.
+// RunFailover kills one leader of step 07 after another while clients write: 20 for each design, or
+// 100 with o.Full. The designs take turns.
 func RunFailover(ctx context.Context, o Options) (s *Scoreboard, err error) {
 	b, err := newBench(ctx, o)
 	if err != nil {
@@ -57,10 +57,10 @@ func RunFailover(ctx context.Context, o Options) (s *Scoreboard, err error) {
 // victims are nodes whose leaders die.
 type victims struct {
 	nodes   *lab.Cluster
-	servers []string // URLs of those that hold data
+	servers []string // URLs of the nodes that hold data
 }
 
-// victims starts a cluster, and lets the diary of every client begin.
+// victims starts a cluster and begins every client's diary.
 func (b *bench) victims(ctx context.Context, count int, args []string) *victims {
 	nodes := b.nodes(ctx, "07-failover", lab.Config{Nodes: count, Args: args, Level: lab.Elects})
 	v := &victims{nodes, nodes.URLs()[:3]}
@@ -77,15 +77,15 @@ func (b *bench) victims(ctx context.Context, count int, args []string) *victims 
 // done is how much the servers have done so far.
 type done struct{ writes, messages, syncs float64 }
 
-// look returns which of the servers leads, from 0, and what they have done. What the control
-// plane says, and hears, they know.
+// look returns the index of the leading server and how much the servers have done. The control
+// plane's messages are counted at the servers, which see both directions.
 func (v *victims) look(ctx context.Context) (leader int, all done) {
 	var latest node.Epoch
 	plane := node.ID(len(v.servers) + 1).String()
 	for i, server := range v.servers {
 		var s struct {
 			Role, Epoch string
-			Last        float64 // entry of its log
+			Last        float64 // index of the last entry in its log
 			Syncs       float64
 			Links       []struct {
 				ID             string
@@ -109,7 +109,7 @@ func (v *victims) look(ctx context.Context) (leader int, all done) {
 	return leader, all
 }
 
-// cost lets clients write for a second, and counts what the nodes do meanwhile.
+// cost lets n clients write for a second and counts the messages and syncs per write.
 func (v *victims) cost(ctx context.Context, b *bench, n int) Cost {
 	leader, before := v.look(ctx)
 	wired(put)(ctx, b, v.servers[leader], n)(ctx, time.Second)
@@ -123,8 +123,8 @@ const diarists = 16
 
 func diary(client int) string { return fmt.Sprintf("diary-%d", client) }
 
-// death kills the leader while clients write, waits until each of them knows what has become
-// of what it had written, and starts it.
+// death kills the leader while clients write, waits until each client knows whether its writes
+// survived, and restarts the dead node.
 func (v *victims) death(ctx context.Context, d *Design) (err error) {
 	defer catch(&err)
 	must(v.nodes.Settle(ctx))

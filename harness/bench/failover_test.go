@@ -25,11 +25,11 @@ func TestALeaderDiesAndTheOthersGoOn(t *testing.T) {
 	require.Greater(t, d.One.Messages, 1.0)
 }
 
-// forgetful is a server that has one key, and has lost some of what was written.
+// forgetful is a server with one key that has lost some of the writes.
 type forgetful struct {
 	mu    sync.Mutex
 	value string
-	gone  int // writes are refused when there have been so many; 0: never
+	gone  int // puts after this many are refused; 0 means never
 	puts  int
 }
 

@@ -16,11 +16,11 @@ import (
 // suite is a package that has Go benchmarks.
 type suite struct {
 	pkg   string
-	flags []string // which of -keys and -value its tests accept
+	flags []string // the flags its tests accept: -keys, -value, both or neither
 }
 
-// side returns a side that runs one benchmark of s, such as "Get/ours". Every sample is a
-// process of its own, because go test -count would not let the sides take turns.
+// side returns a side that runs one benchmark of s, such as "Get/ours". Every sample gets its own
+// process, because go test -count would not let the sides take turns.
 func (s suite) side(name, benchmark string) source {
 	return func(ctx context.Context, b *bench) side {
 		program := b.buildTests(ctx, s.pkg)
@@ -40,7 +40,7 @@ func (s suite) side(name, benchmark string) source {
 	}
 }
 
-// buildTests builds the tests of a package, once in a run, and returns the program.
+// buildTests returns the path of a package's test binary, which it builds once per run.
 func (b *bench) buildTests(ctx context.Context, pkg string) string {
 	if b.tests[pkg] == "" {
 		program := filepath.Join(b.files(), "tests")

@@ -40,7 +40,7 @@ func acrossGroups() comparison {
 		}
 	}
 	return comparison{
-		name: "groups-txn", unit: waits, aim: Aim{AtMost: 3}, cpus: max(1, runtime.NumCPU()/8), // for six nodes, and their client
+		name: "groups-txn", unit: waits, aim: Aim{AtMost: 3}, cpus: max(1, runtime.NumCPU()/8), // shared among six nodes and their client
 		what: "one client, whose transactions read and write two keys, one in each of two groups of three nodes, or both in one; p50 / p99 latency",
 		ours: moves("step 08, over two groups", "a1", "z1"), bare: moves("step 08, within a group", "a1", "a2"),
 	}
@@ -55,8 +55,8 @@ func again(ctx context.Context, tx kv.Store, key string, value []byte) error {
 	return err
 }
 
-// groups starts two groups, and returns a client of both. Each has to know where the other one is
-// before it starts, so somebody may have taken a port by then: that is an error.
+// groups starts two groups and returns a client for both. Each group must know the other's ports
+// before it starts. If another process has taken one by then, that is an error.
 func (b *bench) groups(ctx context.Context) *partition.Client {
 	port := 12_000 + 20*rand.N(900)
 	all := partition.Groups{{Name: "a", At: threeFrom(port)}, {Name: "b", From: "m", At: threeFrom(port + 10)}}

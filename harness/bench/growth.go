@@ -21,8 +21,8 @@ import (
 	store06 "zeyrho/steps/06-catchup/store"
 )
 
-// opened is a side that starts step 04 on a journal with writes records for each key. It
-// looks at the server's memory when it listens: by then it has read them all.
+// opened returns a side that starts step 04 on a journal with the given number of writes per key.
+// It checks the server's memory once the server is listening, by which time it has read them all.
 func opened(writes int) source {
 	return func(ctx context.Context, b *bench) side {
 		path, dir, n := build(ctx, "steps/04-journal"), b.files(), writes*len(b.keys)
@@ -65,7 +65,7 @@ var (
 type grower struct {
 	growing
 	*bench
-	program string // of the step
+	program string // path of the step's program
 	dir     string
 }
 
@@ -73,7 +73,7 @@ func (b *bench) grower(ctx context.Context, step growing) *grower {
 	return &grower{step, b, build(ctx, step.pkg), b.files()}
 }
 
-// grow adds n puts to the directory, to the keys in turn. A thousand of them share a sync.
+// grow adds n puts to the directory, cycling through the keys. A thousand puts share a sync.
 func (g *grower) grow(ctx context.Context, n int) {
 	d := got(disk.OpenDir(g.dir))
 	var r replication.Config
@@ -111,10 +111,10 @@ func (g *grower) write(ctx context.Context, loop *node.Loop, n int) error {
 	return group.Wait()
 }
 
-// measure returns a take of the directory of a grower.
+// measure returns a take that measures a grower's directory.
 type measure func(g *grower, ctx context.Context) take
 
-// grown is a side that measures a node that has taken n writes.
+// grown returns a side that measures a node after n writes.
 func grown(step growing, n int, measure measure) source {
 	return func(ctx context.Context, b *bench) side {
 		g := b.grower(ctx, step)
@@ -123,7 +123,7 @@ func grown(step growing, n int, measure measure) source {
 	}
 }
 
-// start starts a process of the node with a number, on a directory.
+// start starts a process for the node id on dir.
 func (g *grower) start(ctx context.Context, id int, dir string, more ...string) (*real.Process, string) {
 	return g.serve(ctx, real.Spec{Name: fmt.Sprintf("%s, n%d", g.name, id), Path: g.program, Args: append([]string{
 		"-serve", "-id", strconv.Itoa(id), "-dir", dir, "-listen", "127.0.0.1:0",
@@ -131,7 +131,7 @@ func (g *grower) start(ctx context.Context, id int, dir string, more ...string) 
 	}, more...)})
 }
 
-// restarted starts a process on the directory, and ends it.
+// restarted returns a take that starts a process on the directory, times it and ends it.
 func (g *grower) restarted(context.Context) take {
 	size := 0.0
 	for _, f := range got(os.ReadDir(g.dir)) {
@@ -146,8 +146,8 @@ func (g *grower) restarted(context.Context) take {
 	}
 }
 
-// joined starts a leader on the directory, and returns what starts a second node
-// with an empty disk beside it, over and over. A proxy on the way counts the bytes.
+// joined starts a leader on the directory. The take that it returns starts a second node with an
+// empty disk each time. A proxy between the two counts the bytes.
 func (g *grower) joined(ctx context.Context) take {
 	free := freeAddresses(2)
 	first, second := free[0], free[1]
@@ -164,8 +164,8 @@ func (g *grower) joined(ctx context.Context) take {
 	}
 }
 
-// awaitApplied asks a node again and again until it has applied all of its log,
-// and that goes up to an entry at least. It returns the last one.
+// awaitApplied polls a node until its log reaches the index least and is fully applied. It returns
+// the last index.
 func awaitApplied(ctx context.Context, address string, least uint64) (last uint64) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

@@ -16,8 +16,8 @@ import (
 	"zeyrho/harness/bench/clients"
 )
 
-// load returns a take in which so many clients ask at the same time. Each sends its next
-// request when the last one is answered: so a server that is slow is also asked less, as by
+// load returns a take in which n clients ask at the same time. Each sends its next request when the
+// previous one has been answered. So a slow server also gets fewer requests, as it would from
 // people who wait.
 func (b *bench) load(n int, ask clients.Ask) take {
 	return func(ctx context.Context, length time.Duration) Numbers {
@@ -25,7 +25,7 @@ func (b *bench) load(n int, ask clients.Ask) take {
 	}
 }
 
-// summary sums up what all requests took, and all of them together.
+// summary turns the requests' times into a rate and two percentiles.
 func summary(a clients.Answer) Numbers {
 	n := len(a.Latencies)
 	if n == 0 {
@@ -41,18 +41,18 @@ func summary(a clients.Answer) Numbers {
 
 func milliseconds(d time.Duration) float64 { return d.Seconds() * 1000 }
 
-// connection is one client's connection to a server. The clients share the CPUs with the
-// server. So they write the bytes of their requests themselves, which takes less than an
-// http.Client would, and leaves more of what is measured to the server.
+// connection is one client's connection to a server. The clients share the CPUs with the server, so
+// they write the bytes of their requests themselves. That costs less than an http.Client and leaves
+// more of the measured time to the server.
 type connection struct {
 	conn    net.Conn
 	in      *bufio.Reader
 	out     bytes.Buffer // the next request
 	session string
-	number  uint64 // of the last request in the session
+	number  uint64 // number of the last request in the session
 }
 
-// dial connects to the first of some servers, URL[,URL...].
+// dial connects to the first server in urls, URL[,URL...].
 func dial(ctx context.Context, urls string) (*connection, error) {
 	first, _, _ := strings.Cut(strings.TrimPrefix(urls, "http://"), ",")
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", first)
@@ -62,7 +62,7 @@ func dial(ctx context.Context, urls string) (*connection, error) {
 	return &connection{conn: conn, in: bufio.NewReader(conn)}, nil
 }
 
-// ask sends a request, whose header may be empty, and returns the body of the answer.
+// ask sends a request and returns the body of the answer. header may be empty.
 func (c *connection) ask(method, path, header string, body []byte) ([]byte, error) {
 	fmt.Fprintf(&c.out, "%s %s HTTP/1.1\r\nHost: bench\r\nContent-Length: %d\r\n%s\r\n", method, path, len(body), header)
 	c.out.Write(body)
@@ -76,8 +76,7 @@ func (c *connection) ask(method, path, header string, body []byte) ([]byte, erro
 	return read(answer)
 }
 
-// read returns the body of an answer, and an error if that is a refusal: one is quick, and
-// must not count.
+// read returns the body of an answer. A refusal is an error: refusals are quick and must not count.
 func read(answer *http.Response) ([]byte, error) {
 	defer answer.Body.Close()
 	body, err := io.ReadAll(answer.Body)
@@ -95,7 +94,7 @@ func get(c *connection, key string, value []byte) error {
 	return expect(body, value, err)
 }
 
-// expect says whether a value has the right length.
+// expect returns err, or an error if got has the wrong length.
 func expect(got, want []byte, err error) error {
 	if err == nil && len(got) != len(want) {
 		err = fmt.Errorf("the server answered %d bytes and not %d", len(got), len(want))
@@ -108,7 +107,7 @@ func put(c *connection, key string, value []byte) error {
 	return err
 }
 
-// putOnce is a put that can be repeated safely, in the session of its client.
+// putOnce is a put within the client's session, so it is safe to retry.
 func putOnce(c *connection, key string, value []byte) error {
 	if c.session == "" {
 		var opened struct{ Session string }
@@ -126,8 +125,8 @@ func putOnce(c *connection, key string, value []byte) error {
 	return err
 }
 
-// set is a PUT in the protocol of Redis: a list of strings, each after its
-// length. The answer is a line, "+OK" if it was done.
+// set is a PUT in Redis's protocol: a list of strings, each preceded by its length. The answer is
+// one line, "+OK" on success.
 func set(c *connection, key string, value []byte) error {
 	fmt.Fprintf(&c.out, "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n", len(key), key, len(value))
 	c.out.Write(value)
@@ -142,7 +141,7 @@ func set(c *connection, key string, value []byte) error {
 	return err
 }
 
-// users connects a number of clients to the first of some servers.
+// users connects n clients to the first server in urls.
 type users func(ctx context.Context, b *bench, urls string, n int) take
 
 // wired returns users that write their requests themselves.
@@ -166,7 +165,7 @@ func wired(ask request) users {
 	}
 }
 
-// filled returns users of servers that have every key.
+// filled wraps users so that every key is written before they start.
 func filled(users users) users {
 	return func(ctx context.Context, b *bench, urls string, n int) take {
 		c := got(dial(ctx, urls))
@@ -178,7 +177,7 @@ func filled(users users) users {
 	}
 }
 
-// syncing returns users that write to step 04, and count the writes that share a sync.
+// syncing connects users that write to step 04 and counts how many writes share a sync.
 func syncing(ctx context.Context, b *bench, urls string, n int) take {
 	load := wired(put)(ctx, b, urls, n)
 	return func(ctx context.Context, length time.Duration) Numbers {
@@ -194,7 +193,7 @@ func syncing(ctx context.Context, b *bench, urls string, n int) take {
 	}
 }
 
-// exchange sends a request, and returns the body of the answer.
+// exchange sends a request and returns the body of the answer.
 func exchange(ctx context.Context, wire http.RoundTripper, method, url string, body []byte) ([]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
 	if err != nil {
@@ -207,7 +206,7 @@ func exchange(ctx context.Context, wire http.RoundTripper, method, url string, b
 	return read(answer)
 }
 
-// getJSON asks for something that is JSON.
+// getJSON fetches url and decodes the JSON answer.
 func getJSON(ctx context.Context, url string, into any) error {
 	text, err := exchange(ctx, http.DefaultTransport, http.MethodGet, url, nil)
 	if err == nil {

@@ -6,12 +6,12 @@ import (
 	"runtime"
 )
 
-// Machine is where it was measured.
+// Machine describes the machine on which a measurement ran.
 type Machine struct {
 	Go         string `json:"go"`
 	OS         string `json:"os"`
 	Arch       string `json:"arch"`
-	CPU        string `json:"cpu"` // its name, or "" where the system does not tell
+	CPU        string `json:"cpu"` // the model's name, or "" if the system does not say
 	CPUs       int    `json:"cpus"`
 	GOMAXPROCS int    `json:"gomaxprocs"`
 }
@@ -23,7 +23,7 @@ func thisMachine() Machine {
 	}
 }
 
-// String returns the machine in a line.
+// String describes the machine in one line.
 func (m Machine) String() string {
 	return fmt.Sprintf("%s, %d CPUs, GOMAXPROCS %d, %s %s/%s", cmp.Or(m.CPU, "unknown CPU"), m.CPUs, m.GOMAXPROCS, m.Go, m.OS, m.Arch)
 }

@@ -24,7 +24,7 @@ func fileSystem(path string) string {
 	return unix.ByteSliceToString(s.Fstypename[:])
 }
 
-// peakMemory would return the most memory that a process has had so far.
+// peakMemory would return a process's peak memory so far, but macOS does not report it.
 func peakMemory(int) (float64, error) {
-	return 0, fmt.Errorf("%w: macOS does not tell the peak of a process that still runs", errSkipped)
+	return 0, fmt.Errorf("%w: macOS does not report the peak memory of a running process", errSkipped)
 }

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// find returns what a pattern finds in a file of the kernel.
+// find returns the first submatch of pattern in one of the kernel's files, or "".
 func find(path, pattern string) string {
 	text, _ := os.ReadFile(path)
 	found := regexp.MustCompile(pattern).FindSubmatch(text)
@@ -19,11 +19,11 @@ func find(path, pattern string) string {
 	return string(found[1])
 }
 
-// cpuName returns what the kernel calls the CPU. On ARM it has no name for it.
+// cpuName returns the kernel's name for the CPU. On ARM there is none.
 func cpuName() string { return find("/proc/cpuinfo", `model name\s*: (.*)`) }
 
-// fileSystem returns what kind of file system path is on, as far as it is one
-// of the usual kinds. The number of ext4 is also that of ext2 and ext3.
+// fileSystem returns the kind of file system that path is on, by name if it is a common one. ext2
+// and ext3 share ext4's number.
 func fileSystem(path string) string {
 	var s unix.Statfs_t
 	if err := unix.Statfs(path, &s); err != nil {
@@ -41,11 +41,11 @@ func fileSystem(path string) string {
 	return fmt.Sprintf("a file system of type %#x", s.Type)
 }
 
-// peakMemory returns the most memory that a process has had so far, in bytes.
+// peakMemory returns a process's peak memory so far, in bytes.
 func peakMemory(pid int) (float64, error) {
 	kib, err := strconv.ParseFloat(find(fmt.Sprintf("/proc/%d/status", pid), `VmHWM:\s*(\d+) kB`), 64)
 	if err != nil {
-		return 0, fmt.Errorf("%w: the system does not tell the peak of a process", errSkipped)
+		return 0, fmt.Errorf("%w: the system does not report a process's peak memory", errSkipped)
 	}
 	return kib * 1024, nil
 }

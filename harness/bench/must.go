@@ -3,21 +3,21 @@ package bench
 // trouble is what must panics with.
 type trouble struct{ error }
 
-// must ends the measurement if there is an error. It is for the goroutine that measures,
-// and not for the clients, which have their own.
+// must ends the measurement if err is not nil. Only the measuring goroutine may call it, not the
+// clients' goroutines.
 func must(err error) {
 	if err != nil {
 		panic(trouble{err})
 	}
 }
 
-// got is must for what comes with an error.
+// got is must for a function that also returns a value.
 func got[T any](value T, err error) T {
 	must(err)
 	return value
 }
 
-// catch, when it is deferred, returns the error with which the measurement has ended.
+// catch, when deferred, stores in *err the error that ended the measurement.
 func catch(err *error) {
 	switch p := recover().(type) {
 	case nil:

@@ -17,17 +17,17 @@ type Report struct {
 	OK          bool     `json:"ok"` // no aim was missed
 }
 
-// Settings is how it was measured.
+// Settings describes how a measurement was made.
 type Settings struct {
 	Full        bool    `json:"full"`
 	ValueBytes  int     `json:"value_bytes"`
 	Keys        int     `json:"keys"`
 	Connections int     `json:"connections"`
-	FileSystem  string  `json:"file_system,omitempty"` // in words, if anything was on a disk
-	SyncMS      float64 `json:"sync_ms,omitempty"`     // a bare append with its fsync, the median
+	FileSystem  string  `json:"file_system,omitempty"` // the file system's name; "" if nothing was on a disk
+	SyncMS      float64 `json:"sync_ms,omitempty"`     // median time of a bare append with its fsync
 }
 
-// String says how it was measured.
+// String describes the settings in one line.
 func (s Settings) String() string {
 	text := fmt.Sprintf("values of %d bytes, %d keys, %d connections", s.ValueBytes, s.Keys, s.Connections)
 	if s.Full {
@@ -39,17 +39,17 @@ func (s Settings) String() string {
 	return text
 }
 
-// Result is what one comparison found. All numbers but Min and Max of the ratio
-// are medians over its rounds.
+// Result is what one comparison found. All numbers are medians over its rounds, except the ratio's
+// Min and Max.
 type Result struct {
 	Name    string  `json:"name"`
-	What    string  `json:"what"` // is compared, in a line
+	What    string  `json:"what"` // a one-line description
 	Ours    Side    `json:"ours"`
 	Bare    Side    `json:"bare"`
 	Ratio   Ratio   `json:"ratio"`
 	Aim     *Aim    `json:"aim,omitempty"`
 	Verdict Verdict `json:"verdict"`
-	Why     string  `json:"why,omitempty"` // it was skipped
+	Why     string  `json:"why,omitempty"` // the reason, if it was skipped
 }
 
 // Side is what one side did.
@@ -58,8 +58,8 @@ type Side struct {
 	Numbers
 }
 
-// Ratio is ours divided by bare: of times or memory, where less is better, or
-// of how much is done in a second, where more is better.
+// Ratio is ours divided by bare. For time, latency and memory, less is better; for throughput, more
+// is better.
 type Ratio struct {
 	Of     string  `json:"of"` // "time", "latency", "memory" or "throughput"
 	Median float64 `json:"median"`
@@ -68,7 +68,7 @@ type Ratio struct {
 	Rounds int     `json:"rounds"`
 }
 
-// Verdict is what came of an aim.
+// Verdict is the outcome of an aim.
 type Verdict string
 
 // The verdicts.
@@ -76,18 +76,18 @@ const (
 	Met     Verdict = "ok"
 	Missed  Verdict = "missed"
 	Shown   Verdict = "shown"   // there is no aim
-	Skipped Verdict = "skipped" // this machine has not what it takes
+	Skipped Verdict = "skipped" // this machine lacks something the comparison needs
 )
 
-// Aim is what one hopes for, of a ratio or of our side. The zero Aim is none.
+// Aim is what we hope for, from a ratio or from our side. The zero Aim means no aim.
 type Aim struct {
 	AtMost  float64 `json:"at_most,omitempty"`
 	AtLeast float64 `json:"at_least,omitempty"`
-	// Of our side alone:
-	Allocs           float64 `json:"allocs_per_op,omitempty"`      // at most
-	WritesPerSync    float64 `json:"writes_per_sync,omitempty"`    // at least
-	RecordsPerSecond float64 `json:"records_per_second,omitempty"` // at least
-	SecondsPerSecond float64 `json:"seconds_per_second,omitempty"` // at least
+	// Limits for our side alone. Allocs is a maximum; the others are minimums.
+	Allocs           float64 `json:"allocs_per_op,omitempty"`
+	WritesPerSync    float64 `json:"writes_per_sync,omitempty"`
+	RecordsPerSecond float64 `json:"records_per_second,omitempty"`
+	SecondsPerSecond float64 `json:"seconds_per_second,omitempty"`
 }
 
 func (a Aim) judge(r Result) Verdict {
@@ -130,10 +130,10 @@ func (r *Report) add(one Result) {
 	r.OK = r.OK && one.Verdict != Missed
 }
 
-// list is what is said of some numbers.
+// list collects descriptions of numbers.
 type list []string
 
-// add adds what is said of a number, if there is one. %v is its place.
+// add appends the formatted text if number was measured, that is, if it is above 0.
 func (l *list) add(number float64, format string, args ...any) {
 	if number > 0 {
 		*l = append(*l, fmt.Sprintf(format, args...))
@@ -149,7 +149,7 @@ func allocations(n float64) string {
 	return fmt.Sprintf("%g allocs", n)
 }
 
-// String returns the aim as one writes it into a table.
+// String formats the aim for a table.
 func (a *Aim) String() string {
 	if a == nil {
 		return "–"
@@ -164,7 +164,7 @@ func (a *Aim) String() string {
 	return l.String()
 }
 
-// String returns the numbers as one writes them into a table.
+// String formats the numbers for a table.
 func (n Numbers) String() string {
 	var l list
 	l.add(n.NsPerOp, "%s", inUnits(n.NsPerOp))
@@ -180,7 +180,7 @@ func (n Numbers) String() string {
 	return l.String()
 }
 
-// inUnits writes nanoseconds with a unit that suits them.
+// inUnits formats nanoseconds in a suitable unit.
 func inUnits(ns float64) string {
 	switch {
 	case ns < 10e3:
@@ -195,12 +195,12 @@ func inUnits(ns float64) string {
 	return fmt.Sprintf("%.2f s", ns/1e9)
 }
 
-// String returns the numbers as one writes them into a table.
+// String formats the ratio for a table.
 func (r Ratio) String() string {
 	return fmt.Sprintf("%s (%s–%s)", times(r.Median), times(r.Min), times(r.Max))
 }
 
-// times writes a ratio. One that is very small is told from nothing.
+// times formats a ratio. A very small ratio becomes a fraction, so that it does not look like zero.
 func times(ratio float64) string {
 	if ratio < 0.01 {
 		return fmt.Sprintf("1/%.0f", 1/ratio)
@@ -208,7 +208,7 @@ func times(ratio float64) string {
 	return fmt.Sprintf("%.2f", ratio)
 }
 
-// table is rows of cells, of which the first has the heads.
+// table is rows of cells. The first row holds the headings.
 type table [][]string
 
 // write writes the table for people.
@@ -217,10 +217,10 @@ func (t table) write(w io.Writer) {
 	for _, cells := range t {
 		fmt.Fprintln(aligned, strings.Join(cells, "\t"))
 	}
-	aligned.Flush() // an error of w comes back at the next write, and is told there
+	aligned.Flush() // an error from w recurs at the next write and is reported there
 }
 
-// markdown returns the table as a piece of a Markdown page, below a line.
+// markdown returns the table in Markdown, with line as a caption above it.
 func (t table) markdown(line string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s.\n\n", line)
@@ -254,7 +254,7 @@ func (r *Report) WriteTable(w io.Writer) {
 		if one.Verdict == Skipped {
 			fmt.Fprintf(w, "%s: %s; %s\n", one.Name, one.Why, one.What)
 		} else {
-			fmt.Fprintf(w, "%s: %s beside %s; %s\n", one.Name, one.Ours.Name, one.Bare.Name, one.What)
+			fmt.Fprintf(w, "%s: %s against %s; %s\n", one.Name, one.Ours.Name, one.Bare.Name, one.What)
 		}
 	}
 	fmt.Fprintf(w, "\n%s\n", r.Summary())
@@ -282,12 +282,12 @@ func (r *Report) Summary() string {
 	case missed == 0:
 		return "Every aim is met."
 	}
-	return fmt.Sprintf("%d of %d aims missed. A busy machine can cause that: everything that runs beside\n"+
-		"this shares its CPUs. Run it again, with -full for more and longer rounds, before\nyou believe it.", missed, aims)
+	return fmt.Sprintf("%d of %d aims missed. A busy machine can cause that: everything else that runs\n"+
+		"here shares the CPUs. Run it again, with -full for more and longer rounds, before\nyou believe it.", missed, aims)
 }
 
-// Refresh puts a piece into the Markdown page at path, between the two marks of that
-// name. With a nil piece it only looks whether there are any.
+// Refresh puts piece's text into the Markdown page at path, between the two marks with the given
+// name. If piece is nil, it only checks that the marks are there.
 func Refresh(path, name string, piece func() string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {

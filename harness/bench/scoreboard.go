@@ -6,28 +6,28 @@ import (
 	"slices"
 )
 
-// Scoreboard is how the designs of step 07 do when leaders die.
+// Scoreboard shows how step 07's designs cope when leaders die.
 type Scoreboard struct {
 	Machine  Machine  `json:"machine"`
 	Settings Settings `json:"settings"`
-	Deaths   int      `json:"deaths"` // of leaders, for each design
+	Deaths   int      `json:"deaths"` // leaders killed per design
 	Designs  []Design `json:"designs"`
 }
 
-// Design is a way to find another leader, and what came of it.
+// Design is one way of finding a new leader, with its results.
 type Design struct {
 	Name         string    `json:"name"`
 	Pauses       []float64 `json:"pauses"` // seconds from every death until a write was acknowledged again
 	Acknowledged int       `json:"acknowledged"`
-	Lost         int       `json:"lost"` // writes that had been acknowledged
-	One          Cost      `json:"one"`  // with one client
-	Many         Cost      `json:"many"` // with 64
+	Lost         int       `json:"lost"` // acknowledged writes that were lost
+	One          Cost      `json:"one"`  // cost with one client
+	Many         Cost      `json:"many"` // cost with 64 clients
 }
 
-// Cost is what a write costs while nothing happens, signs of life and all.
+// Cost is what a write costs while nothing goes wrong, heartbeats included.
 type Cost struct {
 	Messages float64 `json:"messages"` // between processes
-	Syncs    float64 `json:"syncs"`    // of disks
+	Syncs    float64 `json:"syncs"`    // fsyncs, summed over all nodes
 }
 
 func (s *Scoreboard) table() table {
@@ -44,7 +44,7 @@ func (s *Scoreboard) table() table {
 	return t
 }
 
-// String says how it was measured.
+// String describes how the measurement was made.
 func (s *Scoreboard) String() string {
 	return fmt.Sprintf("%s; three nodes on %s, where an append with its fsync takes %.2f ms; %d leaders killed for each design, under %d clients; messages and fsyncs with 1 and with %d clients",
 		s.Machine, s.Settings.FileSystem, s.Settings.SyncMS, s.Deaths, diarists, crowd)

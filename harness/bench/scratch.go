@@ -11,11 +11,11 @@ import (
 	"zeyrho/harness/bench/clients"
 )
 
-// inMemory are file systems on which an fsync costs nothing, and means nothing.
+// inMemory lists the file systems on which an fsync costs nothing and means nothing.
 var inMemory = []string{"tmpfs", "ramfs"}
 
-// files returns a new directory for files. The first time, it finds out what
-// kind of disk that is.
+// files returns a new directory for files. The first call also finds out what kind of disk it is
+// on.
 func (b *bench) files() string {
 	if b.scratch == "" {
 		parent := got(filepath.Abs(cmp.Or(b.Dir, usualDir()))) // some programs start elsewhere
@@ -29,8 +29,7 @@ func (b *bench) files() string {
 	return got(os.MkdirTemp(b.scratch, ""))
 }
 
-// usualDir is the directory for temporary files, or that for caches if the
-// first is in memory and the other is not.
+// usualDir returns the temporary directory, or the cache directory if only the former is in memory.
 func usualDir() string {
 	cache, err := os.UserCacheDir()
 	if err != nil || !slices.Contains(inMemory, fileSystem(os.TempDir())) || slices.Contains(inMemory, fileSystem(cache)) {

@@ -7,23 +7,25 @@ import (
 	"strconv"
 )
 
-// Series is what several programs do where something gets more and more.
+// Series shows how several programs behave as some quantity grows.
 type Series struct {
 	Machine  Machine  `json:"machine"`
 	Settings Settings `json:"settings"`
-	Of       string   `json:"of"` // what there is more and more of
+	Of       string   `json:"of"` // the quantity that grows
 	Places   []Place  `json:"places"`
 }
 
-// Place is where there is so much of it. All places have the same sides.
+// Place is one point of a series. All places have the same sides.
 type Place struct {
 	At    int    `json:"at"`
 	Sides []Side `json:"sides"`
 }
 
-// RunSeries measures a series. "group-commit" is step 04, with and without that, and "acks"
-// is step 04 and step 05 with every meaning of an acknowledgement, both under more and more
-// clients who write; "growth" is step 05 and step 06 after more and more writes. See Run.
+// RunSeries measures the named series; see also Run.
+//
+// "group-commit" is step 04 with and without group commit. "acks" is step 04, and step 05 with each
+// meaning of an acknowledgement. Both run under more and more writing clients. "growth" is steps 05
+// and 06 after more and more writes.
 func RunSeries(ctx context.Context, o Options, name string) (s *Series, err error) {
 	b, err := newBench(ctx, o)
 	if err != nil {
@@ -34,8 +36,8 @@ func RunSeries(ctx context.Context, o Options, name string) (s *Series, err erro
 	s = &Series{Machine: thisMachine(), Of: "clients"}
 	switch name {
 	case "group-commit":
-		// The queue is patient: on a slow disk the last of many would be refused. So
-		// is the server, with the clients whose turn it is not.
+		// The queue is patient, because on a slow disk the last of many writes would be refused.
+		// The server is patient too, because clients sit idle until it is their turn.
 		group, alone := step04(syncing, "-queue-wait", "1m", "-timeout", "1m"), step04(syncing, "-queue-wait", "1m", "-timeout", "1m", "-batch", "1")
 		group.name, alone.name = "group commit", "one sync a write"
 		s.Places = b.moreClients(ctx, shared.pace, 128, group, alone)
@@ -55,8 +57,8 @@ func RunSeries(ctx context.Context, o Options, name string) (s *Series, err erro
 	return s, nil
 }
 
-// moreClients measures servers under 1, 2, 4 clients and so on. All places take turns, so
-// that what disturbs the machine for a while makes no dent in the picture.
+// moreClients measures servers under 1, 2, 4 clients and so on. All places take turns, so that a
+// passing disturbance makes no dent in the picture.
 func (b *bench) moreClients(ctx context.Context, p pace, most int, servers ...server) (places []Place) {
 	var sides []side
 	urls := make([]string, len(servers))
@@ -77,8 +79,8 @@ func (b *bench) moreClients(ctx context.Context, p pace, most int, servers ...se
 	return places
 }
 
-// moreWrites writes more and more to a node of step 05 and to one of step 06, and
-// looks at both after every so many writes.
+// moreWrites grows a node of step 05 and a node of step 06 in the given number of steps. Each step
+// adds the given number of writes and then measures both.
 func (b *bench) moreWrites(ctx context.Context, steps, writes int) (places []Place) {
 	growers := []*grower{b.grower(ctx, step05), b.grower(ctx, step06)}
 	for i := range steps {

@@ -22,21 +22,21 @@ import (
 	"zeyrho/steps/05-replication/replication"
 )
 
-// server is one, or several, and those that can ask it.
+// server is a server or a cluster, together with its users.
 type server struct {
 	name  string
 	start func(ctx context.Context, b *bench) (urls string)
 	users users
 }
 
-// with returns a side of so many users; 0 is what the options say.
+// with returns a side with n users; 0 means Options.Connections.
 func (s server) with(n int) source {
 	return func(ctx context.Context, b *bench) side {
 		return side{s.name, s.users(ctx, b, s.start(ctx, b), cmp.Or(n, b.Connections))}
 	}
 }
 
-// serving are the flags of a step that serves on an empty directory.
+// serving holds the flags that make a step serve on an empty directory.
 var serving = []string{"-serve", "-listen", "127.0.0.1:0", "-dir", "data"}
 
 func bareServer(users users) server {
@@ -59,7 +59,7 @@ func program(pkg string, args ...string) func(context.Context, *bench) string {
 	}
 }
 
-// build builds a program of this repository, and returns where it is.
+// build builds a program of this repository and returns its path.
 func build(ctx context.Context, pkg string) (path string) {
 	return got(real.Builder{Root: got(real.Root("."))}.Build(ctx, pkg))[pkg]
 }
@@ -72,7 +72,7 @@ func (b *bench) run(s real.Spec) *real.Process {
 	return p
 }
 
-// serve starts a program, and returns when it listens.
+// serve starts a program and returns when it is listening.
 func (b *bench) serve(ctx context.Context, s real.Spec) (p *real.Process, address string) {
 	p = b.run(s)
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
@@ -90,9 +90,9 @@ func cluster(step string, args ...string) func(context.Context, *bench) string {
 // nodes starts nodes of a step on empty directories.
 func (b *bench) nodes(ctx context.Context, step string, c lab.Config) *lab.Cluster {
 	c.Program, c.Dir = build(ctx, "steps/"+step), b.files()
-	c.Log = slog.New(slog.NewTextHandler(io.Discard, nil)) // a load says so when nobody answers
+	c.Log = slog.New(slog.NewTextHandler(io.Discard, nil)) // the load reports it if nobody answers
 	nodes := got(lab.Start(ctx, c))
-	b.after(func() { nodes.Close() }) // with SIGKILL at the latest
+	b.after(func() { nodes.Close() }) // Close resorts to SIGKILL if need be
 	return nodes
 }
 
@@ -121,7 +121,7 @@ func readers(level replication.Level) users {
 	}
 }
 
-// follower has them read from a follower, which has all that they have seen.
+// follower connects users that read from a follower, at the level session.
 func follower(ctx context.Context, b *bench, urls string, n int) take {
 	_, followers, _ := strings.Cut(urls, ",")
 	return readers(replication.Session)(ctx, b, followers, n)
@@ -137,7 +137,7 @@ func (b *bench) routed(urls string, n int, level replication.Level, ask func(con
 	return b.load(n, func(ctx context.Context, client int, key string) error { return ask(ctx, all[client], key) })
 }
 
-// appended returns users that append each value to a file, and sync that, before they put it.
+// appended connects users that append each value to a file and sync it before they put it.
 func appended(ctx context.Context, b *bench, urls string, n int) take {
 	f := got(os.Create(filepath.Join(b.files(), "file")))
 	b.after(func() { f.Close() })
@@ -149,8 +149,8 @@ func appended(ctx context.Context, b *bench, urls string, n int) take {
 	})(ctx, b, urls, n)
 }
 
-// redis is a side that syncs before it answers, and that never writes its log anew or a
-// snapshot, since neither does step 04.
+// redis is a side that syncs before it answers. It never rewrites its log or takes a snapshot,
+// since step 04 does neither.
 func redis(ctx context.Context, b *bench) side {
 	path, err := exec.LookPath("redis-server")
 	if err != nil {
@@ -168,18 +168,18 @@ func redis(ctx context.Context, b *bench) side {
 	return side{"Redis " + version(ctx, path) + ", appendfsync always", wired(set)(ctx, b, address, crowd)}
 }
 
-// freeAddresses returns n that nobody uses. Somebody else may take one before the
-// program does that it is for; then that says so and ends.
+// freeAddresses returns n unused addresses. Another process may take one before our program does;
+// the program then says so and ends.
 func freeAddresses(n int) (free []string) {
 	for range n {
 		l := got(net.Listen("tcp", "127.0.0.1:0"))
-		defer l.Close() // not before all are chosen, so that they differ
+		defer l.Close() // only once all are chosen, so that they differ
 		free = append(free, l.Addr().String())
 	}
 	return free
 }
 
-// version returns what a program says is its version.
+// version returns the version that a program reports.
 func version(ctx context.Context, path string) string {
 	text, _ := exec.CommandContext(ctx, path, "--version").Output()
 	return cmp.Or(regexp.MustCompile(`\d+(\.\d+)+`).FindString(string(text)), "of an unknown version")

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Numbers are what a side did in a round, or the medians of all its rounds. Those that
-// were not measured are 0.
+// Numbers are a side's results in one round, or the medians over all its rounds. A number that was
+// not measured is 0.
 type Numbers struct {
 	NsPerOp          float64 `json:"ns_per_op,omitempty"`
 	AllocsPerOp      float64 `json:"allocs_per_op,omitempty"`
@@ -21,8 +21,8 @@ type Numbers struct {
 	PeakBytes        float64 `json:"peak_bytes,omitempty"`
 	DiskBytes        float64 `json:"disk_bytes,omitempty"`
 	SentBytes        float64 `json:"sent_bytes,omitempty"`
-	SecondsPerSecond float64 `json:"seconds_per_second,omitempty"` // simulated ones
-	OpsPerSecond     float64 `json:"ops_per_second,omitempty"`     // done in a simulated second
+	SecondsPerSecond float64 `json:"seconds_per_second,omitempty"` // simulated seconds per real second
+	OpsPerSecond     float64 `json:"ops_per_second,omitempty"`     // operations per simulated second
 }
 
 // side is one of the programs that are compared.
@@ -31,10 +31,10 @@ type side struct {
 	take take
 }
 
-// take measures for about so long.
+// take measures for about the given length of time.
 type take func(ctx context.Context, length time.Duration) Numbers
 
-// sample measures once, and says which side an error is of.
+// sample measures once. An error names the side.
 func (s side) sample(ctx context.Context, length time.Duration) (n Numbers, err error) {
 	defer func() {
 		if err != nil {
@@ -45,28 +45,29 @@ func (s side) sample(ctx context.Context, length time.Duration) (n Numbers, err 
 	return s.take(ctx, length), ctx.Err()
 }
 
-// unit is what a comparison counts: what the ratio is of, and how it is measured.
+// unit is what a comparison counts: the quantity in its ratio, and how that is measured.
 type unit struct {
-	of   string // in reports
+	of   string // its name in reports
 	size func(Numbers) float64
 	pace
 }
 
-// pace is how many rounds a comparison has, and how long each side of a round
-// is. Many short rounds are better than a few long ones: the two sides of a
-// round are closer together, and more rounds pass undisturbed. Servers need
-// longer ones than loops, so that each of many clients gets its turn.
+// pace is the number of rounds in a comparison and the time each side runs per round.
+//
+// Many short rounds are better than a few long ones: the two sides of a round are closer together,
+// and more rounds pass undisturbed. Servers need longer rounds than loops do, so that each of their
+// many clients gets its turn.
 type pace struct {
 	rounds int
-	length time.Duration // or about that, if a side does one thing, however long it takes
-	cold   bool          // each side of a round is a program that has just been started, so no round is thrown away
+	length time.Duration // only an estimate if a side does one thing, however long it takes
+	cold   bool          // if set, every sample starts a new program, so there are no warm-up rounds
 }
 
 var (
 	operations = unit{"time", nsPerOp, pace{rounds: 21, length: 50 * time.Millisecond, cold: true}}
 	pauses     = unit{"time", nsPerOp, pace{rounds: 5, length: 100 * time.Millisecond, cold: true}} // each round first builds a large map
 	requests   = unit{"throughput", perSecond, pace{rounds: 41, length: 100 * time.Millisecond}}
-	shared     = unit{"throughput", perSecond, pace{rounds: 21, length: 100 * time.Millisecond}} // by several processes; there are many comparisons of them
+	shared     = unit{"throughput", perSecond, pace{rounds: 21, length: 100 * time.Millisecond}} // involves several processes; there are many such comparisons
 	clusters   = unit{"throughput", perSecond, pace{rounds: 11, length: time.Second}}            // each takes a while to get going again
 	waits      = unit{"latency", func(n Numbers) float64 { return n.P50 }, requests.pace}
 	records    = unit{"throughput", func(n Numbers) float64 { return n.RecordsPerSecond }, pace{rounds: 7, length: 300 * time.Millisecond, cold: true}}
@@ -82,13 +83,13 @@ func perSecond(n Numbers) float64 { return n.PerSecond }
 const (
 	// warmUps is how many rounds are thrown away at the beginning.
 	warmUps = 4
-	// fewest is how many rounds there are at least, if time runs out.
+	// fewest is the minimum number of rounds if time runs out.
 	fewest = 11
 )
 
-// takeTurns measures all sides in rounds, and returns the samples of each. Every round
-// begins with another one, so that being second costs all the same. On a machine that is so
-// busy that a round takes much longer than it should, there are fewer rounds.
+// takeTurns measures all sides in rounds and returns each side's samples. Every round begins with a
+// different side, so that going second costs them all the same. If the machine is so busy that
+// rounds take much longer than planned, there are fewer rounds.
 func (b *bench) takeTurns(ctx context.Context, p pace, sides []side) [][]Numbers {
 	if b.Full {
 		p.rounds, p.length = 3*p.rounds, 2*p.length
@@ -129,7 +130,7 @@ func medians(all []Numbers) (m Numbers) {
 	return m
 }
 
-// median returns the one in the middle, or between the two that are.
+// median returns the middle value, or the mean of the two middle values.
 func median(values []float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2

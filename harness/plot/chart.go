@@ -12,33 +12,33 @@ import (
 
 // picture is some panels, one below the other, over the same x axis.
 type picture struct {
-	title  string // for those who cannot see it
+	title  string // alternative text, for those who cannot see the picture
 	panels []panel
 	x      axis
 	band   *band
 }
 
-// panel is a diagram with lines.
+// panel is a line chart.
 type panel struct {
 	title string // what y is, and its unit
 	y     axis
 	lines []line
 }
 
-// axis maps values to a length. The first and the last tick are its ends.
+// axis maps values to a length. The first and last ticks are its ends.
 type axis struct {
 	label string
 	log   bool
 	ticks []float64
 }
 
-// line is drawn through its points, and has its name at its end or, if over is
-// set, above the point with that index.
+// line is drawn through its points. Its name appears at its end or, if over is set, above the point
+// with that index.
 type line struct {
 	name   string
 	class  string // a, b or c: see style
 	dashed bool
-	dots   bool // at the points, where each was measured
+	dots   bool // if set, a dot marks each measured point
 	over   int
 	points []point
 }
@@ -50,11 +50,11 @@ type band struct{ from, to float64 }
 
 // Lengths in a picture.
 const (
-	left, right  = 52, 156 // for the ticks of y, and for the names of lines
+	left, right  = 52, 156 // margins for the y ticks and for the names of lines
 	width        = 640
-	above        = 34 // each panel, for its title
+	above        = 34 // space above each panel, for its title
 	height       = 170
-	below        = 24 // each panel, for the ticks of x
+	below        = 24 // space below each panel, for the x ticks
 	lineHeight   = 15
 	plotWidth    = width - left - right
 	footerHeight = 20
@@ -102,8 +102,7 @@ func text(b *strings.Builder, class string, x, y float64, anchor, s string) {
 	fmt.Fprintf(b, `<text class="%s" x="%.1f" y="%.1f" text-anchor="%s">%s</text>`+"\n", class, x, y, anchor, html.EscapeString(s))
 }
 
-// at returns where v is, from 0 to 1. What is outside of the axis is moved to
-// its end.
+// at returns v's place on the axis, from 0 to 1. A value beyond the axis is moved to its end.
 func (a axis) at(v float64) float64 {
 	from, to := a.ticks[0], a.ticks[len(a.ticks)-1]
 	v = min(max(v, from), to)
@@ -153,8 +152,7 @@ func (l line) draw(b *strings.Builder, x, y func(float64) float64) {
 	}
 }
 
-// names writes the names of lines beside their ends, far enough from each other
-// to be read.
+// names writes each line's name next to its end, far enough from the others to be read.
 func names(b *strings.Builder, lines []line, x, y func(float64) float64) {
 	height := func(l line) float64 { return y(l.points[len(l.points)-1].y) }
 	var beside []line
@@ -172,8 +170,8 @@ func names(b *strings.Builder, lines []line, x, y func(float64) float64) {
 	}
 }
 
-// apart returns heights for sorted lines, a line of text apart from each other.
-// Those that are too near are moved by the same way up and down.
+// apart returns heights for the names of sorted lines, at least one line of text apart. Names that
+// are too close move up and down by the same distance.
 func apart(lines []line, height func(line) float64) []float64 {
 	at := make([]float64, len(lines))
 	for i, l := range lines {
@@ -201,7 +199,7 @@ func extent(lines []line) (low, high float64) {
 	return low, high
 }
 
-// number writes a tick: thousands with a k, millions with an M.
+// number formats a tick: thousands with a k, millions with an M.
 func number(v float64) string {
 	if v >= 1e6 {
 		return fmt.Sprintf("%gM", v/1e6)
@@ -212,7 +210,7 @@ func number(v float64) string {
 	return fmt.Sprintf("%.6g", v) // 3 times 0.2 is 0.6000000000000001
 }
 
-// fromZero returns ticks from 0 on that reach top: few of them, and round.
+// fromZero returns a few round ticks that start at 0 and reach top.
 func fromZero(top float64) []float64 {
 	step := math.Pow(10, math.Floor(math.Log10(top)))
 	for _, f := range []float64{0.5, 1, 2, 5} {
@@ -228,8 +226,7 @@ func fromZero(top float64) []float64 {
 	return ticks
 }
 
-// powers returns the powers of base that enclose all that lies between from and
-// to.
+// powers returns the powers of base that enclose the interval [from, to].
 func powers(base, from, to float64) []float64 {
 	low := math.Floor(math.Log(from) / math.Log(base))
 	ticks := []float64{math.Pow(base, low)}

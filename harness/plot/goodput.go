@@ -2,22 +2,23 @@ package main
 
 import "fmt"
 
-// overload is what a simulated disk, and clients that ask again, did with the queue of step 04: for the first
-// seconds there were as many clients as it can serve, then several times as many, and then as few again.
+// overload records how step 04's queue fared with a simulated disk and clients that retry. For the
+// first seconds there were as many clients as it can serve, then several times as many, and then
+// the original number again.
 type overload struct {
-	Rush               float64 // so many times as many
+	Rush               float64 // the factor by which the number of clients rose
 	From, To, End      float64 // seconds
 	Bounded, Unbounded []second
 }
 
-// second is what happened in one second, of which At is the middle.
+// second is what happened in one second. At is the middle of that second.
 type second struct {
 	At, Came, Served float64
-	Queued           float64 // the most MiB in the queue
+	Queued           float64 // the queue's peak size, in MiB
 }
 
-// goodput draws what a store does for its clients before, in and after a rush, with a bounded queue and
-// without.
+// goodput draws what a store does for its clients before, during and after a rush, with and without
+// a bounded queue.
 func goodput(o overload) (picture, error) {
 	over := func(all []second, y func(second) float64) (points []point) {
 		for _, s := range all {
@@ -37,7 +38,7 @@ func goodput(o overload) (picture, error) {
 	}
 	_, most := extent(queues)
 	return picture{
-		title: "Clients that are served while they wait, and the bytes in the queue, before, in and after an overload",
+		title: "Clients that are served while they wait, and the bytes in the queue, before, during and after an overload",
 		panels: []panel{
 			upTo("Clients in a second", clients),
 			{title: "MiB in the queue", y: axis{log: true, ticks: powers(10, 0.1, most)}, lines: queues},

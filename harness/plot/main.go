@@ -1,4 +1,4 @@
-// Plot answers: how do measurements look, and runs?
+// Plot answers: what do measurements and runs look like?
 //
 //	go run ./harness/plot group-commit docs/assets/04-group-commit.json
 //	go run ./harness/plot acks docs/assets/05-acks.json
@@ -7,14 +7,14 @@
 //	go run ./harness/plot goodput docs/assets/04-goodput.json
 //	go run ./harness/plot 05-write
 //
-// Each prints a picture as SVG, in the colours of the documents, to be read on
-// light and on dark pages. The first three draw what go run ./harness bench -curve
-// has measured, failover what -failover has, and goodput what a simulation has shown.
-// The name of a scene, such as 05-write, gives a sequence diagram of a short run of a
-// simulated cluster: runs.go lists the scenes, rows.go picks their events, and
-// sequence.go draws them.
+// Each command prints an SVG picture in the colours of the documents, readable on both light and
+// dark pages. The first three draw the results of go run ./harness bench -curve, failover draws the
+// results of -failover, and goodput a simulation's results.
 //
-// Same data, same picture, to the letter: so the documents can be checked.
+// The name of a scene, such as 05-write, gives a sequence diagram of a short run of a simulated
+// cluster: runs.go lists the scenes, rows.go picks their events, and sequence.go draws them.
+//
+// The same data gives the same picture, to the letter, so the documents can be checked.
 package main
 
 import (
@@ -32,12 +32,12 @@ func main() {
 	}
 }
 
-// measured has the pictures of what is in a file, by name.
+// measured holds the pictures that are drawn from a data file, by name.
 var measured = map[string]func(text []byte) (picture, error){
 	"group-commit": drawn(groupCommit), "acks": drawn(acks), "growth": drawn(growth), "failover": drawn(failover), "goodput": drawn(goodput),
 }
 
-// drawn draws the JSON form of something.
+// drawn adapts draw so that it takes its data as JSON.
 func drawn[T any](draw func(T) (picture, error)) func([]byte) (picture, error) {
 	return func(text []byte) (picture, error) {
 		var data T

@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/bench"
 )
 
-// lineOf returns the line of a side, by its place among the others.
+// lineOf returns the line for the side with the given index.
 func lineOf(s bench.Series, side int, l line, y func(bench.Side) float64) line {
 	l.dots = true
 	for _, p := range s.Places {
@@ -18,7 +18,8 @@ func lineOf(s bench.Series, side int, l line, y func(bench.Side) float64) line {
 	return l
 }
 
-// checkSeries says whether there are as many sides as a picture has lines.
+// checkSeries checks that s is a series of the right quantity, with one side for each of the
+// picture's lines.
 func checkSeries(s bench.Series, of string, sides int) error {
 	if s.Of != of || len(s.Places) == 0 {
 		return errors.New("it has no points, or they are of something else")
@@ -31,14 +32,14 @@ func checkSeries(s bench.Series, of string, sides int) error {
 	return nil
 }
 
-// groupCommit draws what it is worth that writes share a sync.
+// groupCommit draws how much writes gain by sharing a sync.
 func groupCommit(s bench.Series) (picture, error) {
 	return moreClients(s, "Throughput and latency of durable writes against the number of clients, with group commit and with a sync for every write",
 		line{name: "group commit", class: "a"},
 		line{name: "one sync a write", class: "b"})
 }
 
-// acks draws what an acknowledgement that means more costs.
+// acks draws what a stronger acknowledgement costs.
 func acks(s bench.Series) (picture, error) {
 	return moreClients(s, "Throughput and latency of writes to step 04 and to three nodes of step 05, against the number of clients, by what an acknowledgement means",
 		line{name: "step 04, one server", class: "c"},
@@ -67,18 +68,18 @@ func moreClients(s bench.Series, title string, styles ...line) (picture, error) 
 	}, nil
 }
 
-// upTo returns a panel that begins at zero, and has room for all lines.
+// upTo returns a panel that begins at zero and has room for all lines.
 func upTo(title string, lines []line) panel {
 	_, top := extent(lines)
 	return panel{title: title, y: axis{ticks: fromZero(top)}, lines: lines}
 }
 
-// growth draws what becomes of a store as more and more is written to it.
+// growth draws how a store changes as more and more is written to it.
 func growth(s bench.Series) (picture, error) {
 	if err := checkSeries(s, "writes", 4); err != nil {
 		return picture{}, err
 	}
-	// both draws step 05 and step 06, whose sides begin at the first.
+	// both draws steps 05 and 06, whose sides are at the indexes first and first+1.
 	both := func(title string, first int, y func(bench.Side) float64) panel {
 		return upTo(title, []line{
 			lineOf(s, first, line{name: "step 05", class: "b"}, y),
@@ -87,7 +88,7 @@ func growth(s bench.Series) (picture, error) {
 	}
 	seconds := func(one bench.Side) float64 { return one.NsPerOp / 1e9 }
 	return picture{
-		title: "Bytes on the disk, the time of a restart and that of a new node's joining, after more and more writes to the same thousand keys, for steps 05 and 06",
+		title: "Bytes on the disk, the time to restart and the time for a new node to join, after more and more writes to the same thousand keys, for steps 05 and 06",
 		panels: []panel{
 			both("MiB on the disk", 0, func(one bench.Side) float64 { return one.DiskBytes / (1 << 20) }),
 			both("Seconds until a node that starts again has applied everything", 0, seconds),
@@ -97,7 +98,7 @@ func growth(s bench.Series) (picture, error) {
 	}, nil
 }
 
-// failover draws how long nobody could write after the deaths of leaders.
+// failover draws how long nobody could write after a leader died.
 func failover(s bench.Scoreboard) (picture, error) {
 	styles := []line{{class: "a"}, {class: "b", dashed: true}, {class: "b"}, {class: "c"}}
 	if len(s.Designs) != len(styles) {
@@ -120,13 +121,13 @@ func failover(s bench.Scoreboard) (picture, error) {
 		l.points = resumed(d.Pauses, x.ticks[len(x.ticks)-1])
 	}
 	return picture{
-		title:  "After how many of the deaths of a leader writes were acknowledged again, against the time, for an election and for the three stages of the control plane",
+		title:  "The share of leader deaths after which writes had resumed, against time, for an election and for the three stages of the control plane",
 		panels: []panel{{title: "Deaths after which writes go on again, in percent", y: axis{ticks: fromZero(100)}, lines: styles}},
 		x:      x,
 	}, nil
 }
 
-// resumed returns the steps in which the share of the pauses that are over grows, up
+// resumed returns a staircase that shows what percentage of the pauses is over at each moment, up
 // to end.
 func resumed(pauses []float64, end float64) []point {
 	points := []point{{0, 0}}

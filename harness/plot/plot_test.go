@@ -34,7 +34,7 @@ func TestThePicturesOfTheDocumentsAreUpToDate(t *testing.T) {
 		require.NoError(t, err)
 		var got bytes.Buffer
 		require.NoError(t, run(args, &got))
-		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s > docs/assets/%s draws it anew", args, picture)
+		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s > docs/assets/%s redraws it", args, picture)
 	}
 }
 

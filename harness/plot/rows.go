@@ -90,8 +90,8 @@ func (s *sequence) addMessage(m history.Event) {
 	s.rows = append(s.rows, r)
 }
 
-// addNode adds what happens inside a node: the operator's orders, its roles, and
-// the changes to its log. The role that it has before from heads its lane.
+// addNode adds what happens inside a node: the operator's orders, its roles and the changes to its
+// log. The lane's heading shows the role that the node had before the time from.
 func (s *sequence) addNode(name string, events []history.Event, from int64, positions bool) {
 	var before history.Event
 	for _, e := range events {

@@ -16,7 +16,7 @@ import (
 // scene is a picture of a run in the simulated world. The run follows the plan in
 // docs/runs/NAME.plan.json, so everything in the picture has happened.
 type scene struct {
-	title     string   // for those who cannot see the picture
+	title     string   // alternative text, for those who cannot see the picture
 	lanes     []string // clients and nodes, from left to right
 	positions bool     // if set, notes say what each node has written, synced and applied
 	// from and until pick the first and the last event. If the first is a fault, it

@@ -10,8 +10,8 @@ import (
 // sequence is a sequence diagram: a lane for each client and node, and time
 // running downwards. Every event has a row to itself, so no two labels can collide.
 type sequence struct {
-	title string // for those who cannot see it
-	lanes []lane // from left to right; at least two
+	title string // alternative text, for those who cannot see the picture
+	lanes []lane // left to right; at least two
 	rows  []row  // sorted by time; the first is at 0 ms
 	spans []span // later ones are drawn over earlier ones
 }
@@ -127,7 +127,7 @@ func (s sequence) drawSpan(b *strings.Builder, sp span) {
 	switch {
 	case sp.lane == "": // around its first and last rows
 		x, w, top, bottom = 0, sequenceWidth, top-rowHeight/2, bottom+rowHeight/2
-	case strings.HasPrefix(sp.lane, "client"): // as far as its arrows
+	case strings.HasPrefix(sp.lane, "client"): // extend it as far as its arrows
 		bottom += rowHeight / 3
 	}
 	fmt.Fprintf(b, `<rect class="%s" x="%.1f" y="%.1f" width="%d" height="%.1f"/>`+"\n", sp.class, x, top, w, bottom-top)

@@ -24,7 +24,7 @@ func TestThePicturesOfSeriesAreUpToDate(t *testing.T) {
 		require.NoError(t, err)
 		var got bytes.Buffer
 		require.NoError(t, run([]string{name, path + ".json"}, &got))
-		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s docs/assets/%s.json > docs/assets/%s.svg draws it anew", name, picture, picture)
+		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s docs/assets/%s.json > docs/assets/%s.svg redraws it", name, picture, picture)
 	}
 }
 

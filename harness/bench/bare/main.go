@@ -1,10 +1,9 @@
-// Bare is the least that a key-value server over HTTP can be: net/http and a
-// map with a lock. It has no versions, conditions, sessions or scans, no
-// time-outs and no limits, and it believes whatever it is sent. Package bench
-// measures step 03 beside it, which shows what all those cost. It is not an
-// example to follow: one client that sends a huge body takes all its memory.
+// Bare is the least that a key-value server over HTTP can be: net/http and a map with a lock. It
+// has no versions, conditions, sessions or scans, no timeouts and no limits, and it believes
+// whatever it is sent. Package bench measures step 03 against it to show what all of those cost. It
+// is not an example to follow: one client that sends a huge body takes all its memory.
 //
-// It listens on any free port of the loopback interface, and says on which.
+// It listens on a free port of the loopback interface and prints the address.
 package main
 
 import (
@@ -59,7 +58,7 @@ func (s *store) get(w http.ResponseWriter, key string) {
 	h := w.Header()
 	h["Content-Type"] = []string{"application/octet-stream"}
 	h["Content-Length"] = []string{strconv.Itoa(len(value))}
-	w.Write(value) // if that fails the client has gone
+	w.Write(value) // if this fails, the client has gone
 }
 
 func (s *store) put(w http.ResponseWriter, r *http.Request, key string) {

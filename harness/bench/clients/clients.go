@@ -1,7 +1,6 @@
-// Package clients answers: how are the clients of two stores given the same to do?
+// Package clients answers: how do we give the clients of two stores the same work?
 //
-// The benchmark's own clients and those of etcd, which are a program of their own,
-// share it.
+// It is shared by the benchmark's own clients and by etcd's, which are a separate program.
 package clients
 
 import (
@@ -14,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Keys returns the keys that they ask for, of which there are n.
+// Keys returns the n keys that the clients ask for.
 func Keys(n int) (keys []string) {
 	for i := range n {
 		keys = append(keys, fmt.Sprintf("key-%04d", i))
@@ -27,20 +26,20 @@ func Pair(client int) (a, b string) {
 	return fmt.Sprintf("pair-%d-a", client), fmt.Sprintf("pair-%d-b", client)
 }
 
-// Ask has a client ask for one thing, and wait for the answer.
+// Ask makes a client send one request and wait for the answer.
 type Ask func(ctx context.Context, client int, key string) error
 
-// Answer is what the requests of a while took, and all of them together.
+// Answer holds how long a measurement took in total and how long each request took.
 type Answer struct {
 	Took      time.Duration
 	Latencies []time.Duration
 }
 
-// Patience is how long a request may take that has begun in time.
+// Patience is how long a request may run on after the measurement's time is up.
 const Patience = 10 * time.Second
 
-// Take lets clients ask for any of the keys until length has passed, and each at least once.
-// What is under way then is still answered, and counts.
+// Take lets the clients ask for random keys until length has passed. Each asks at least once.
+// Requests that are still under way at the end are answered and counted.
 func Take(ctx context.Context, keys []string, ask Ask, clients int, length time.Duration) (Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, length+Patience)
 	defer cancel()

@@ -1,7 +1,7 @@
-// Command etcd is clients of an etcd, which package bench measures step 07 beside. It has a
-// module of its own, so that nothing else here needs what etcd's client does.
+// Command etcd runs clients of an etcd cluster, against which package bench measures step 07. It is
+// a separate module, so that nothing else here depends on what etcd's client needs.
 //
-//	GET /?for=100ms    the clients ask for so long; the answer says what each request took
+//	GET /?for=100ms    the clients ask for that long; the answer says how long each request took
 package main
 
 import (
@@ -24,9 +24,9 @@ import (
 
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "the servers, `URL[,URL...]`")
-	keys := flag.Int("keys", 1000, "`N` of them there are")
-	value := flag.Int("value", 100, "`bytes` of a value")
-	users := flag.Int("clients", 64, "`N` of them there are")
+	keys := flag.Int("keys", 1000, "use `N` keys")
+	value := flag.Int("value", 100, "size of a value, in `bytes`")
+	users := flag.Int("clients", 64, "run `N` clients")
 	what := flag.String("ask", "put", "what they ask for: put, get (linearizable) or txn (each writes two keys\nof its own, if both are as it left them)")
 	flag.Parse()
 	if err := serve(strings.Split(*endpoints, ","), *keys, *value, *users, *what); err != nil {
@@ -64,9 +64,8 @@ func serve(endpoints []string, keys, value, users int, what string) error {
 	}))
 }
 
-// connections is how many the clients share. Any number of goroutines can ask on
-// one; with a few of them etcd answers most requests a second, and with one for
-// each client the fewest.
+// connections is how many connections the clients share. Any number of goroutines can use one. etcd
+// answers the most requests per second with a few connections, and the fewest with one per client.
 const connections = 4
 
 // load is several clients of one etcd.
@@ -74,11 +73,10 @@ type load struct {
 	connections []*clientv3.Client
 	keys        []string
 	value       string
-	versions    []int64 // of the two keys that each client has for its transactions
+	versions    []int64 // the version of each client's two transaction keys
 }
 
-// open connects to the leader, which saves the others the way to it, and writes
-// every key.
+// open connects to the leader, which saves the followers from forwarding, and writes every key.
 func (l *load) open(endpoints []string) error {
 	leader, err := find(endpoints)
 	if err != nil {
@@ -103,7 +101,7 @@ func dial(endpoints ...string) (*clientv3.Client, error) {
 	return clientv3.New(clientv3.Config{Endpoints: endpoints, DialTimeout: 10 * time.Second, Logger: zap.NewNop()})
 }
 
-// find returns the server that leads, when there is one.
+// find waits until a server leads and returns it.
 func find(endpoints []string) (leader string, err error) {
 	c, err := dial(endpoints...)
 	if err != nil {
@@ -124,7 +122,7 @@ func find(endpoints []string) (leader string, err error) {
 	return "", errors.New("nobody leads")
 }
 
-// of returns the connection that a client asks on.
+// of returns the connection that a client uses.
 func (l *load) of(client int) *clientv3.Client { return l.connections[client%len(l.connections)] }
 
 func (l *load) put(ctx context.Context, client int, key string) error {
@@ -150,7 +148,7 @@ func (l *load) txn(ctx context.Context, client int, _ string) error {
 func (l *load) get(ctx context.Context, client int, key string) error {
 	r, err := l.of(client).Get(ctx, key)
 	if err == nil && (len(r.Kvs) != 1 || len(r.Kvs[0].Value) != len(l.value)) {
-		err = fmt.Errorf("the value of %s is not the one that was written", key)
+		err = fmt.Errorf("%s does not have the value that was written", key)
 	}
 	return err
 }

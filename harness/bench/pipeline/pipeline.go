@@ -1,13 +1,15 @@
 // Package pipeline answers: if a sync can be shared by many writes, can a message be
 // shared by many requests?
 //
-// With HTTP/1.1, as Go's client speaks it, every request needs a connection to itself
-// until it is answered, and costs each end a system call to read and one to write. Of a
-// small read, that is half of the leader's work. So the clients of one process can share a
-// Pipeline. It does on the wire what package queue does on the disk: while a few messages
-// are under way, requests wait, and the next message takes all that wait.
+// With HTTP/1.1, as Go's client speaks it, every request needs a connection to itself until it is
+// answered. It costs each end one system call to read and one to write. For a small read, that is
+// half of the leader's work.
 //
-// harness/lab/pipeline is the server's half, and says what a message is.
+// So the clients of one process can share a Pipeline. It does on the wire what package queue does
+// on the disk: while a few messages are under way, requests wait, and the next message takes all
+// the waiting requests.
+//
+// harness/lab/pipeline is the server's half and defines the message format.
 package pipeline
 
 import (
@@ -26,7 +28,7 @@ import (
 
 const (
 	most  = 128     // requests in a message
-	small = 1 << 10 // bytes of a body; with a larger one, a request travels by itself
+	small = 1 << 10 // largest body, in bytes; a request with a larger body travels alone
 	lanes = 2       // messages under way at a time: one can be filled while another is answered
 )
 
@@ -35,7 +37,7 @@ const (
 type Pipeline struct {
 	wire   *http.Transport
 	mu     sync.Mutex
-	queues map[string]chan call // by method and server: reads do not wait for disks
+	queues map[string]chan call // keyed by method and server, so reads do not wait for disks
 }
 
 // New returns a pipeline that has no connection yet.
@@ -49,7 +51,7 @@ func New() *Pipeline {
 // call is a request that travels with others.
 type call struct {
 	*http.Request
-	end chan result // has room for it
+	end chan result // buffered, so sending the result never blocks
 }
 
 type result struct {
@@ -57,8 +59,8 @@ type result struct {
 	err    error
 }
 
-// RoundTrip implements http.RoundTripper. Of a httptrace.ClientTrace, only GotConn is called for
-// a request that travels with others: when it can have been sent.
+// RoundTrip implements http.RoundTripper. For a request that travels with others, it calls only the
+// GotConn hook of an httptrace.ClientTrace, as soon as the request may have been sent.
 func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !pipeline.Takes(r) || r.ContentLength > small {
 		return p.wire.RoundTrip(r)
@@ -80,7 +82,7 @@ func (p *Pipeline) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// queue returns where requests wait for a lane.
+// queue returns the channel on which requests wait for a lane.
 func (p *Pipeline) queue(method, server string) chan call {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -95,7 +97,7 @@ func (p *Pipeline) queue(method, server string) chan call {
 	return q
 }
 
-// carry is a lane: it sends all that wait, again and again.
+// carry is a lane: it sends all waiting requests, again and again.
 func (p *Pipeline) carry(q chan call) {
 	for first := range q {
 		runtime.Gosched() // clients that were answered, or are about to ask, may come along
@@ -115,8 +117,8 @@ func (p *Pipeline) carry(q chan call) {
 	}
 }
 
-// post sends a message, and ends its calls with their answers. With an error, it returns the
-// calls that have none.
+// post sends a message and hands each call its answer. On an error, it returns the calls that are
+// still unanswered.
 func (p *Pipeline) post(calls []call) (left []call, err error) {
 	var body bytes.Buffer
 	for _, c := range calls {
@@ -142,13 +144,13 @@ func (p *Pipeline) post(calls []call) (left []call, err error) {
 		if err != nil {
 			return calls, fmt.Errorf("the answer broke off: %w", err)
 		}
-		text, err := io.ReadAll(answer.Body) // so that the answer behind it can be read
+		text, err := io.ReadAll(answer.Body) // so that the next answer can be read
 		if err != nil {
 			return calls, fmt.Errorf("the answer broke off: %w", err)
 		}
 		answer.Body = io.NopCloser(bytes.NewReader(text))
 		calls[0].end <- result{answer: answer}
 	}
-	in.Peek(1) // to the end, so that the connection can be used again
+	in.Peek(1) // read to the end, so that the connection can be reused
 	return nil, nil
 }

@@ -20,7 +20,7 @@ import (
 	lab "zeyrho/harness/lab/pipeline"
 )
 
-// ask sends a request, and says how often the client was told that it can have been sent.
+// ask sends a request and counts how often the client was told that it may have been sent.
 func ask(ctx context.Context, p *pipeline.Pipeline, method, url, body string) (text string, sends int, err error) {
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sends++ }}
 	r, err := http.NewRequestWithContext(httptrace.WithClientTrace(ctx, trace), method, url, strings.NewReader(body))
@@ -36,7 +36,7 @@ func ask(ctx context.Context, p *pipeline.Pipeline, method, url, body string) (t
 	return string(got), sends, err
 }
 
-// serve starts a server, and returns its address. together answers the messages.
+// serve starts a server and returns its address. together answers the messages.
 func serve(t *testing.T, inner http.HandlerFunc, together http.Handler) string {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/pipeline" {
