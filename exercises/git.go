@@ -16,15 +16,14 @@ import (
 	"zeyrho/harness/exercise"
 )
 
-// Branches are all the state that there is, so git push takes it along. The branch of an
-// exercise begins with a commit "begun: 4.2", which says where it came from, and has one
-// "solved: 4.2" in the end.
+// Branches hold all the state, so git push takes it along. An exercise's branch begins with a
+// commit "begun: 4.2", which says where it came from, and ends up with a commit "solved: 4.2".
 const branches = "exercise/"
 
-// sh runs what you could type yourself, and returns what it prints.
+// sh runs a script that you could type yourself and returns its output.
 func sh(script string, args ...string) (string, error) {
 	cmd := exec.Command("sh", append([]string{"-ec", script, "sh"}, args...)...)
-	cmd.Env = append(os.Environ(), "EMAIL=exercise@localhost") // if git does not know yours
+	cmd.Env = append(os.Environ(), "EMAIL=exercise@localhost") // in case git does not know yours
 	var said strings.Builder
 	cmd.Stderr = &said
 	out, err := cmd.Output()
@@ -34,7 +33,7 @@ func sh(script string, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// remember keeps a note about an exercise, which git forgets with its branch. A note that is lost
+// remember keeps a note about an exercise; git deletes it along with the branch. Losing a note
 // costs a hint at worst.
 func remember(e exercise.Exercise, name string, value any) {
 	_, _ = sh(`git config "branch.$1.$2" "$3"`, branches+e.ID, name, fmt.Sprint(value))
@@ -46,7 +45,7 @@ func recall(e exercise.Exercise, name string) string {
 	return value
 }
 
-// checkedOut returns the branch that is, if one can leave it without losing anything.
+// checkedOut returns the current branch, or an error if leaving it could lose something.
 func checkedOut() (string, error) {
 	if _, err := sh(`above=$(git rev-parse --show-prefix); test -z "$above"; git rev-parse --verify HEAD`); err != nil {
 		return "", fmt.Errorf(`exercises keep your work on git branches, and this folder is not a git repository.
@@ -65,7 +64,7 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 	return branch, err
 }
 
-// enter goes to the branch of an exercise, and makes it if there is none.
+// enter switches to an exercise's branch, creating it if necessary.
 func enter(e exercise.Exercise, from string) (err error) {
 	branch, home := branches+e.ID, from
 	if other, ok := strings.CutPrefix(from, branches); ok && from != branch {
@@ -79,10 +78,10 @@ func enter(e exercise.Exercise, from string) (err error) {
 	}
 	if _, missing := sh(`git rev-parse --verify "refs/heads/$1"`, branch); missing != nil {
 		if err = create(e, branch, home); err == nil && home == from {
-			_, _ = harness() // here, where most of it has been compiled before
+			_, _ = harness() // build it here, where most of it is already compiled
 		}
 	} else {
-		fmt.Println("You have begun this one before: here is your work.")
+		fmt.Println("You have begun this exercise before: here is your work.")
 	}
 	if err == nil {
 		err = goTo(branch)
@@ -90,7 +89,7 @@ func enter(e exercise.Exercise, from string) (err error) {
 	return err
 }
 
-// create makes the branch of an exercise, in a working tree of its own: nothing of yours is
+// create creates an exercise's branch in a separate working tree, so that nothing of yours is
 // touched, whatever goes wrong.
 func create(e exercise.Exercise, branch, home string) error {
 	dir, err := os.MkdirTemp("", "exercise-")
@@ -104,7 +103,7 @@ func create(e exercise.Exercise, branch, home string) error {
 	if err != nil {
 		return err
 	}
-	// Without a parent, neither git blame nor an editor shows which line is the youngest.
+	// A hunt's commit has no parent, so neither git blame nor an editor shows which line is newest.
 	_, err = sh(`cd "$5"
 		base=$(git rev-parse HEAD)
 		if $4; then parent=; else parent="-p $base"; fi
@@ -119,7 +118,7 @@ func create(e exercise.Exercise, branch, home string) error {
 func goTo(branch string) error {
 	_, err := sh(`git switch --no-overwrite-ignore "$1"`, branch)
 	if err != nil {
-		return fmt.Errorf("%w\nNothing is lost. If that branch is gone, go to another one with git switch", err)
+		return fmt.Errorf("%w\nNothing is lost. If that branch is gone, pick another with git switch", err)
 	}
 	fmt.Printf("You are on the branch %s.\n", branch)
 	if _, none := sh(`git stash list --format=%gs | grep -Ei "^(wip )?on $1: "`, branch); none == nil {
@@ -128,9 +127,9 @@ func goTo(branch string) error {
 	return nil
 }
 
-// origin returns the branch that an exercise came from, and the commit to compare it with:
-// the one where it began, or what was merged from that branch since. (If the exercise was
-// merged into the branch, they have all in common, and that says nothing.)
+// origin returns the branch that an exercise came from and the commit to compare it with. That is
+// the commit where it began, or the latest commit merged from that branch since. (If the exercise
+// was merged into the branch, the two have everything in common, which tells us nothing.)
 func origin(id string) (home, base string) {
 	var begun string
 	first, _ := sh(`git log -1 --format="%H %b" --grep="^begun: $1$"`, id)
@@ -143,8 +142,8 @@ func origin(id string) (home, base string) {
 
 var function = regexp.MustCompile(`(?ms)^func .*?^}`)
 
-// changedTests returns the files of tests in which something is not as it was at base. New
-// tests are welcome.
+// changedTests returns the test files in which a test has changed or vanished since base. New tests
+// are welcome.
 func changedTests(e exercise.Exercise, base string) string {
 	files, _ := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, "steps"))
 	return strings.Join(slices.DeleteFunc(strings.Fields(files), func(file string) bool {
@@ -165,8 +164,7 @@ func words(code string) (all []string) {
 	return all
 }
 
-// unlike returns the packages of the steps in which the code is not what it was at base. Comments
-// do not count.
+// unlike returns the steps' packages whose code has changed since base. Comments do not count.
 func unlike(base string) (packages []string) {
 	files, _ := sh(`git diff --name-only --no-renames "$1" -- "steps/*.go" ":!*_test.go"; git ls-files --others -- "steps/*.go" ":!*_test.go"`, base)
 	for _, file := range strings.Fields(files) {
@@ -190,8 +188,8 @@ func progress() map[string]string {
 	return marks
 }
 
-// save commits all changes, new files too, and says which. If there are none, it only
-// commits what always has to be there.
+// save commits all changes, including new files, and lists them. If there are none, it commits only
+// if always is set.
 func save(title string, always bool) error {
 	files, err := sh(`git add --all
 		git diff --cached --name-only
@@ -199,7 +197,7 @@ func save(title string, always bool) error {
 			git commit --quiet --allow-empty --no-verify --no-gpg-sign -m "$1"
 		fi`, title, fmt.Sprint(always))
 	if err == nil && files != "" {
-		fmt.Printf("Saved on the branch of the exercise: %s\n", strings.ReplaceAll(files, "\n", ", "))
+		fmt.Printf("Saved on the exercise's branch: %s\n", strings.ReplaceAll(files, "\n", ", "))
 	}
 	return err
 }

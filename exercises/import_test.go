@@ -28,7 +28,7 @@ func TestOurStoreRunsInAProgramOfYourOwn(t *testing.T) {
 			require.NoError(t, err)
 
 			t.Setenv("GOFLAGS", "")
-			t.Setenv("GOSUMDB", "off") // what is there was checked when it came, and a test needs no network
+			t.Setenv("GOSUMDB", "off") // the cached modules were checked on download, and a test needs no network
 			place := t.TempDir()
 			require.NoError(t, os.Symlink(root, filepath.Join(place, "zeyrho")))
 			d := desk{T: t}

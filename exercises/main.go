@@ -1,7 +1,7 @@
-// Exercises puts the starter of an exercise where a step has the answer, on a git
-// branch of its own, and judges what you make of it.
+// Exercises replaces a step's answer with an exercise's starter, on a separate git branch, and
+// judges what you make of it.
 //
-// It imports no step: what somebody has broken there must not break the tool.
+// It imports no step, so that breaking a step cannot break the tool.
 package main
 
 import (
@@ -21,11 +21,11 @@ import (
 )
 
 const usage = `usage: go run ./exercises [4.2 | hunt-1.17 | try | watch | hint | solution | leave]
-Without an argument it lists what there is to do; exercises/README.md says how it goes`
+Without an argument it lists the exercises; exercises/README.md explains how they work`
 
 func main() {
 	err := run(os.Args[1:])
-	if _, said := errors.AsType[*exec.ExitError](err); err != nil && !said { // by the harness, whose last words are the best
+	if _, said := errors.AsType[*exec.ExitError](err); err != nil && !said { // the harness has already explained, and said it best
 		fmt.Fprintln(os.Stderr, err)
 	}
 	if err != nil {
@@ -54,11 +54,11 @@ func run(args []string) error {
 		do = func(e exercise.Exercise) error { return begin(e, branch) }
 	}
 	if !here {
-		return fmt.Errorf("there is no exercise on the branch %s, where you are. make exercises lists them, and make exercise-4.2 begins one or goes on with it", branch)
+		return fmt.Errorf("you are on the branch %s, which is not an exercise. make exercises lists them, and make exercise-4.2 begins or continues one", branch)
 	}
 	e, err := exercise.Find(".", id)
 	if err != nil {
-		return fmt.Errorf("%w\nThese are the numbers of hunts:\n%s", err, hunts())
+		return fmt.Errorf("%w\nThe hunts have these numbers:\n%s", err, hunts())
 	}
 	return do(e)
 }
@@ -72,7 +72,7 @@ func list() error {
 		}
 	}
 	fmt.Printf(`
-… begun   ✓ solved   make exercise-4.2 begins one, or goes on with it.
+… begun   ✓ solved   make exercise-4.2 begins or continues one.
 
 Hunts: a store has a bug that nobody names, and a run shows it. Try make hunt-1.17 first.
 These are the numbers:
@@ -81,7 +81,7 @@ These are the numbers:
 	return err
 }
 
-// hunts returns their numbers, and nothing else: a title would be the answer.
+// hunts returns the hunts' numbers and nothing else: a title would give the answer away.
 func hunts() (ranges string) {
 	all, _ := exercise.All(".")
 	ids := fmt.Sprint(all)
@@ -107,19 +107,20 @@ func begin(e exercise.Exercise, from string) error {
 	for _, file := range e.Writes {
 		fmt.Printf("  write  %s/%s, all of it\n", e.Package, file)
 	}
-	// The comment may be gone by now; the commit in which it was begun has it.
+	// The comment may be gone by now, but the exercise's first commit has it.
 	functions, _ := sh(`git grep -h -A99 "EXERCISE $1:" "HEAD^{/^begun: $1}" -- "$2" |
 		sed -nE '/EXERCISE/,/^func/ s/^(func (\([^)]*\) )?[^(]*\().*/\1/p' |
 		while read -r function; do git grep -nF "$function" -- "$2"; done | sed 's/ {.*//'`, e.ID, e.Package)
 	for function := range strings.Lines(functions) {
 		fmt.Printf("  write  %s\n", strings.TrimSpace(function))
 	}
-	fmt.Println("  type   make try, which shows what is wrong; there are also make watch, hint, solution and leave")
+	fmt.Println("  type   make try, which shows what is wrong; see also make watch, hint, solution and leave")
 	return nil
 }
 
-// try judges the work by the tests, and once they pass by the harness, which tells what becomes
-// of a store with it. It does so the first time in any case, as that is what the exercise is about.
+// try judges the work by the tests and, once they pass, by the harness, which shows what the code
+// does to a store. The first time, the harness runs even if the tests fail, since its story is the
+// point of the exercise.
 func try(e exercise.Exercise) error {
 	first := untouched(e)
 	_, base := origin(e.ID)
@@ -129,9 +130,9 @@ func try(e exercise.Exercise) error {
 		if first && !played && e.Climb == nil && !errors.Is(wrong, errBuild) {
 			_ = play(e.Cell)
 		}
-	} else if theirs := unlike(base); theirs != nil { // or else nothing is left of the bug
+	} else if theirs := unlike(base); theirs != nil { // otherwise nothing is left of the bug
 		wrong = play(e.Cell)
-		if wrong == nil && show("go", append([]string{"test", "-vet=off", "-short"}, theirs...)...) != nil { // a repair that breaks something else is none
+		if wrong == nil && show("go", append([]string{"test", "-vet=off", "-short"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
 			wrong = errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test -short " + strings.Join(theirs, " "))
 		}
 	}
@@ -139,17 +140,17 @@ func try(e exercise.Exercise) error {
 		return wrong
 	}
 	if changed := changedTests(e, base); changed != "" {
-		return fmt.Errorf("\nnot yet: in these files, tests are gone or not what they were: %s\nMove what you have added to another file, and get ours back:  git restore --source=%.12s -- %[1]s", changed, base)
+		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", changed, base)
 	}
 	if now, _ := sh("git branch --show-current"); now != branches+e.ID {
-		return fmt.Errorf("\nyou have gone to the branch %s meanwhile: nothing was saved there. Go back with make exercise-%s, and try again", now, e.ID)
+		return fmt.Errorf("\nyou switched to the branch %s in the meantime, so nothing was saved. Go back with make exercise-%s and try again", now, e.ID)
 	}
 	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
 	return save("solved: "+e.ID, true)
 }
 
-// tests runs those of the exercise, up to the first that fails, and then all others of its package.
-// These say little that is new, so what comes next need not wait for them.
+// tests runs the exercise's tests up to the first failure, and then the rest of its package's
+// tests. Those say little that is new, so next runs at the same time.
 func tests(e exercise.Exercise, next func() error) error {
 	had, _ := strconv.Atoi(recall(e, "passed"))
 	passed, err := climb(".", e, had)
@@ -157,7 +158,7 @@ func tests(e exercise.Exercise, next func() error) error {
 	if e.Climb != nil {
 		standing = fmt.Sprintf("%d of %[1]d: all milestones are reached. This is one of the package's other tests.\n", passed)
 	}
-	remember(e, "passed", max(had, passed)) // the most so far
+	remember(e, "passed", max(had, passed)) // the best result so far
 	if !errors.Is(err, errBuild) {
 		remember(e, "passes", passed)
 	}
@@ -176,7 +177,7 @@ func tests(e exercise.Exercise, next func() error) error {
 	return err
 }
 
-// play runs a cell in the harness that we have, with the steps that you have.
+// play runs a cell with our harness and your steps.
 func play(c zoo.Cell) error {
 	if c.Scenario == "" {
 		return nil
@@ -191,8 +192,9 @@ func play(c zoo.Cell) error {
 	return err
 }
 
-// harness returns the program that judges. It is built once, and not again with every change of a
-// step: it builds the stores that it starts, and the steps that it has itself judge nothing.
+// harness returns the path of the judging program. It is built once, not after every change to a
+// step. It builds the stores that it starts, and the steps compiled into it play no part in
+// judging.
 func harness() (string, error) {
 	program, _ := sh(`echo .build/judge-$(git rev-parse HEAD:harness | cut -c 1-12)`)
 	if _, missing := os.Stat(program); missing == nil {
@@ -206,7 +208,7 @@ func harness() (string, error) {
 // watch judges the work by its tests whenever a file of their package has changed.
 func watch(e exercise.Exercise) error {
 	if e.Bug != nil {
-		return errors.New("a hunt has no tests to be watched: type make try")
+		return errors.New("a hunt has no tests to watch: type make try")
 	}
 	for before := ""; ; time.Sleep(300 * time.Millisecond) {
 		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
@@ -217,7 +219,7 @@ func watch(e exercise.Exercise) error {
 	}
 }
 
-// untouched reports whether this is the first thing done about an exercise. It is true only once.
+// untouched reports whether this is the first action on an exercise. It returns true only once.
 func untouched(e exercise.Exercise) bool {
 	first := recall(e, "hints") == ""
 	if first {
@@ -226,9 +228,9 @@ func untouched(e exercise.Exercise) bool {
 	return first
 }
 
-// hint prints the mistakes that are known to fail the test that failed last. If there are none,
-// or they were shown already, it prints a hint from the page: the next one or, in a long
-// exercise, the one for the milestone at hand.
+// hint prints the mistakes that are known to fail the most recent failing test. If there are none,
+// or they have been shown already, it prints a hint from the page: the next hint or, in a long
+// exercise, the hint for the current milestone.
 func hint(e exercise.Exercise) error {
 	test := recall(e, "failed")
 	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
@@ -256,7 +258,7 @@ func hint(e exercise.Exercise) error {
 	return nil
 }
 
-// solution shows what the step has, as a change of what is there now.
+// solution shows the step's own answer as a diff against your code.
 func solution(e exercise.Exercise) error {
 	if untouched(e) {
 		fmt.Println("This shows the answer, and you have not tried yet: make try and make hint come first. To see it all the same, type make solution again.")
@@ -285,7 +287,7 @@ func leave(e exercise.Exercise) error {
 	return goTo(home)
 }
 
-// show runs a command before your eyes. Ctrl-C ends that one, which may have to clean up,
+// show runs a command before your eyes. Ctrl-C first ends the command, which may have to clean up,
 // and then the tool.
 func show(name string, args ...string) error {
 	fmt.Printf("\n$ %s %s\n", name, strings.Join(args, " "))
@@ -296,7 +298,7 @@ func show(name string, args ...string) error {
 	err := cmd.Run()
 	if signal.Stop(interrupts); len(interrupts) > 0 {
 		fmt.Fprintln(os.Stderr, "\ninterrupted: your work is as it was")
-		_ = syscall.Kill(os.Getpid(), syscall.SIGINT) // which nobody catches any more
+		_ = syscall.Kill(os.Getpid(), syscall.SIGINT) // nobody catches it now
 		select {}
 	}
 	return err

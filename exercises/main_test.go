@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/exercise"
 )
 
-// TestMain lets the program of the tests be the tool, too, which saves building that.
+// TestMain lets the test binary double as the tool, which saves building it.
 func TestMain(m *testing.M) {
 	if os.Getenv("BE_THE_TOOL") != "" {
 		main()
@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// desk is a small repository of its own, with the tool and an exercise.
+// desk is a small, separate repository with the tool and one exercise.
 type desk struct {
 	*testing.T
 	tool string
@@ -65,7 +65,7 @@ func (d desk) run(name string, args ...string) string {
 
 func (d desk) do(verb string) string { d.Helper(); return d.run(d.tool, verb) }
 
-// refuses checks that a verb fails, says why, and changes nothing.
+// refuses checks that a verb fails, says why and changes nothing.
 func (d desk) refuses(verb, why string) string {
 	d.Helper()
 	before := d.run("sh", "-c", "git status 2>&1; git branch -a 2>&1; true")
@@ -91,7 +91,7 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	require.Contains(t, d.do("1.1"), "write  "+greet+":")
 	require.Equal(t, "exercise/1.1\n", d.run("git", "branch", "--show-current"))
 	require.Equal(t, "package greet\n\nimport (\n\t\"errors\"\n\t\"strings\"\n)\n\n// Word is silent.\n//\n// EXERCISE 1.1: it says nothing.\nfunc Word() string { return errors.New(silence).Error() }\n\nconst silence = \"\"\n\nfunc loud() string { return strings.ToUpper(Word()) }\n", d.run("cat", greet))
-	require.Contains(t, d.refuses("try", "not yet: TestWord fails\nAgain:  go test ./steps/01-a/greet -run '^TestWord$'\n"), "-scenario baseline -steps 01 -world real -seeds 1", "the first time, it also shows what becomes of a store")
+	require.Contains(t, d.refuses("try", "not yet: TestWord fails\nAgain:  go test ./steps/01-a/greet -run '^TestWord$'\n"), "-scenario baseline -steps 01 -world real -seeds 1", "the first time, it also shows what happens to a store")
 	require.NotContains(t, d.refuses("try", "not yet: TestWord fails"), "-scenario")
 	require.Contains(t, d.do("hint"), "Be polite.")
 
@@ -160,17 +160,17 @@ func TestALongExerciseIsClimbed(t *testing.T) {
 	}
 	require.Contains(t, d.refuses("try", "silence"), "0 of 3. Milestone 1 of 2: Speak.\nnot yet: TestAloud fails\nAgain:  go test ./steps/01-a/greet -run '^TestAloud$'")
 	d.do("hint")
-	require.Contains(t, d.do("hint"), "milestone 1: Speak\n\nOpen your mouth.", "hints follow the milestones, and are not counted")
+	require.Contains(t, d.do("hint"), "milestone 1: Speak\n\nOpen your mouth.", "hints follow the milestones and are not counted")
 	word("panic(`oh`)")
 	require.Regexp(t, `panic: oh(.*\n)*.*greet.go:3\n`, d.refuses("try", "0 of 3. Milestone 1"))
 	word("return `hi`")
-	require.Contains(t, d.refuses("try", "the rest"), "other tests.\nnot yet: TestMore/04_rest fails", "the milestones are not all")
+	require.Contains(t, d.refuses("try", "the rest"), "other tests.\nnot yet: TestMore/04_rest fails", "the milestones are not everything")
 	require.Contains(t, d.do("hint"), "Smile.")
 	word("for { }")
-	d.refuses("try", "You had 3: what you wrote last has broken this one.\nnot yet: no test comes to its end.")
+	d.refuses("try", "You had 3: your latest change broke this test.\nnot yet: no test finishes.")
 	d.write(greet, ours)
 	d.write("steps/01-a/greet/more_test.go", strings.Replace(moreTest, "03_", "05_", 1))
-	d.refuses("try", "tests are gone or not what they were: steps/01-a/greet/more_test.go")
+	d.refuses("try", "tests are missing or have changed: steps/01-a/greet/more_test.go")
 	d.write("steps/01-a/greet/more_test.go", moreTest)
 	require.Contains(t, d.do("try"), "Solved")
 
@@ -224,7 +224,7 @@ func TestCtrlCEndsTheTestsAndThenTheTool(t *testing.T) {
 	d.do("1.1")
 	d.write(greet, ours)
 	cmd := exec.Command(d.tool, "try")
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // which is what a terminal interrupts
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a terminal interrupts a whole process group
 	out, err := cmd.CombinedOutput()
 	require.EqualError(t, err, "signal: interrupt")
 	require.Contains(t, string(out), "cleaned up\n\ninterrupted")
@@ -245,7 +245,7 @@ func TestWhatSomebodyHasWrittenIsNeverLost(t *testing.T) {
 	d.write("steps/01-a/greet/new.go", "package greet")
 	d.refuses("1.1", "git stash -u")
 	d.commit()
-	d.run("git", "branch", "exercise") // so there can be none below it
+	d.run("git", "branch", "exercise") // now no branch can be named exercise/…
 	d.refuses("1.1", "exercise")
 	require.FileExists(t, "steps/01-a/greet/new.go")
 	require.Empty(t, d.run("git", "status", "--short"))
@@ -310,7 +310,7 @@ func TestTheWorkOfAClassIsJudgedByOurTests(t *testing.T) {
 
 func TestTheStoresOfAClassClimbAsFarAsTheyCan(t *testing.T) {
 	d := newDesk(t)
-	// A harness that prints what the store prints, and ends as that does.
+	// A harness that prints what the store prints and exits with the store's status.
 	d.write("harness/main.go", `package main
 
 import (

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// freePort returns a port on loopback that nobody listens at.
+// freePort returns a free port on loopback.
 func freePort(t *testing.T) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -41,7 +41,7 @@ func TestTheStartersOfYourOwnStoreAnswerTheFirstRequest(t *testing.T) {
 			port := freePort(t)
 			cmd := exec.Command("sh", "-c", c.start, filepath.Join("your-own-store", file), t.TempDir())
 			cmd.Env = append(os.Environ(), "PORT="+port)
-			cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // which holds what it starts, too
+			cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // the group includes its children
 			var said strings.Builder
 			cmd.Stdout, cmd.Stderr = &said, &said
 			require.NoError(t, cmd.Start())

@@ -13,8 +13,8 @@ import (
 
 var errBuild = errors.New("not yet: it does not compile")
 
-// testProgram holds the tests of the exercise. Each verb has its own, since make watch and make
-// try may run at the same time.
+// testProgram returns the path of the exercise's test binary. Each verb has its own, since make
+// watch and make try may run at the same time.
 func testProgram() string {
 	path, _ := filepath.Abs(".build/" + os.Args[1] + ".test")
 	return path
@@ -23,13 +23,13 @@ func testProgram() string {
 // failure is the error of a test that fails.
 type failure struct {
 	error
-	test string // its full name; empty if it did not come to an end
+	test string // the test's full name; empty if it never finished
 }
 
-// climb builds the tests of the package, and runs those of the milestones, the easiest first, up
-// to the first that fails. It counts those that pass; so many had passed before.
+// climb builds the package's tests and runs the milestones' tests, easiest first, up to the first
+// failure. It returns how many passed; had is the best count so far.
 func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
-	// If somebody has removed all tests, they all pass; changedTests misses them later.
+	// If somebody has removed all tests, they all pass; changedTests notices that later.
 	if _, err = sh(`rm -f "$2"; cd "$1"; go test -c -vet=off -ldflags "-s -w" -o "$2" .; test -x "$2" || install /dev/null "$2"`, root+"/"+e.Package, testProgram()); err != nil {
 		return 0, fmt.Errorf("%w\n\n%w", err, errBuild)
 	}
@@ -37,7 +37,7 @@ func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 		for _, name := range m.Tests {
 			standing := fmt.Sprintf("%d of %d. Milestone %d of %d: %s.\n", passed, strings.Count(e.Tests, "|")+1, i+1, len(e.Climb), m.Title)
 			if passed < had {
-				standing += fmt.Sprintf("You had %d: what you wrote last has broken this one.\n", had)
+				standing += fmt.Sprintf("You had %d: your latest change broke this test.\n", had)
 			}
 			if err := test(root, e, 5, standing, "run", exercise.Pattern(name)); err != nil {
 				return passed, err
@@ -50,16 +50,16 @@ func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 
 var failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
 
-// test runs tests that were built, or skips them and runs the others. They have a process of
-// their own, in which an endless loop or a panic hurts nobody else, and may compute for so many
-// seconds.
+// test runs the built tests that match pattern or, if choose is "skip", all the others. They get
+// their own process, where an endless loop or a panic hurts nobody else, and at most the given
+// seconds of CPU time.
 func test(root string, e exercise.Exercise, seconds int, standing, choose, pattern string) error {
 	_, err := sh(`cd "$1"; ulimit -t $2; GOGC=400 exec "$5" -test.short -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
 		root+"/"+e.Package, fmt.Sprint(seconds), choose, pattern, testProgram())
 	if err == nil {
 		return nil
 	}
-	name, why := "", "no test comes to its end. Is there an endless loop?"
+	name, why := "", "no test finishes. Is there an endless loop?"
 	for _, m := range failed.FindAllStringSubmatch(err.Error(), -1) {
 		if name == "" || strings.HasPrefix(m[1], name+"/") {
 			name, why = m[1], m[1]+" fails"

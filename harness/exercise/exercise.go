@@ -1,36 +1,36 @@
 // Package exercise answers: what is there to write, and what to find?
 //
-// An exercise is a function of a step that somebody else writes. It has a page,
-// exercises/04-journal/2-torn-end/README.md, whose head says all that is known of it:
+// An exercise is a function of a step for a learner to write. It has a page, such as
+// exercises/04-journal/2-torn-end/README.md, whose head says everything the tools know about it:
 //
 //	# 4.2 What the power cut in two
 //
 //	- Minutes: 25
-//	- Tests: `Torn|CutOff` (of the function's package; without the line, all of them)
+//	- Tests: `Torn|CutOff` (in the function's package; without this line, all its tests)
 //	- Caught by: power-loss × 04 (sim): durability, 1 seed
 //
-// Beside the page is starter.go: functions of that step, which do what comes to mind
-// first, and are caught. In solutions/, at the same path, are other right answers. The
-// first function of such a file takes the place of ours; the others, too, if the step
-// has them, or else they are added.
+// Next to the page is starter.go. It holds versions of the step's functions that do the first thing
+// that comes to mind, and get caught. Other correct answers are in solutions/, at the same path.
+// The first function in such a file replaces ours. Each further function replaces ours if the step
+// has it, and is added otherwise.
 //
 // A long exercise replaces whole files instead. Its head has a line that names them:
 //
 //   - Writes: `journal.go`, `recover.go`
 //
-// Then starter-journal.go takes the place of journal.go, and other-journal.go is a part of
-// another answer, the one called other. A file that an answer does not have
-// stays empty, but it must have the first. If
-// there is only one file to write, they are called starter.go and other.go. Its page also has
-// a table of milestones, the easiest first, with their tests:
+// Then starter-journal.go replaces journal.go, and other-journal.go is part of another answer,
+// called other. An answer must have the first file; any other file that it lacks stays empty. If
+// there is only one file to write, the names are starter.go and other.go.
+//
+// The page also has a table of milestones, easiest first, with their tests:
 //
 //	| 2 | Promise, count, lead | `TestConversations/02b` `TestCountsVotes` | Raft 5.2 |
 //
-// A test is named in full; for the last subtest, its beginning is enough. The page has one hint
-// for each milestone.
+// A test is named in full, except that a prefix is enough for the last subtest. The page has one
+// hint for each milestone.
 //
-// A hunt is a bug of the zoo that nobody names. Its number stands in the bug's file.
-// Some hunts have a page, too, with a line such as “- Hunt: 4.30” and no starter.
+// A hunt is a bug from the zoo that nobody names. Its number is in the bug's file. Some hunts also
+// have a page, with a line such as “- Hunt: 4.30” and no starter.
 package exercise
 
 import (
@@ -47,18 +47,18 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// Exercise is a part of a step that somebody writes or mends.
+// Exercise is a part of a step that a learner writes or fixes.
 type Exercise struct {
 	ID      string // 4.2, or hunt-4.11 if it has no page
 	Title   string
-	Dir     string // in exercises/ and in solutions/; "" if it has no page
+	Dir     string // its directory in exercises/ and solutions/; "" if it has no page
 	Minutes int
-	Package string   // that the function is in, by its path in the repository
-	Tests   string   // of that package: a regular expression
+	Package string   // the function's package, by its path in the repository
+	Tests   string   // a regular expression that selects tests of that package
 	Writes  []string // the files of that package to be written as a whole, if any
 	Climb   []Milestone
 	Cell    zoo.Cell // zero if the harness cannot see what this is about, and the tests alone judge
-	Bug     *zoo.Bug // that is hunted; nil if there is a starter
+	Bug     *zoo.Bug // the bug to hunt; nil if there is a starter
 }
 
 // Milestone is a part of a long exercise: it is reached when its tests pass.
@@ -78,7 +78,7 @@ func (e Exercise) Reached(n int) int {
 	return len(e.Climb)
 }
 
-// Pattern chooses a test by its name as it stands in a milestone: it is for go test -run.
+// Pattern turns a test's name, as a milestone gives it, into a pattern for go test -run.
 func Pattern(name string) string {
 	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^")
 	if !strings.Contains(name, "/") {
@@ -87,8 +87,7 @@ func Pattern(name string) string {
 	return pattern
 }
 
-// All returns the exercises of the repository at root: those that have a page, and then
-// the hunts that have none.
+// All returns the exercises of the repository at root: first those with a page, then the hunts.
 func All(root string) (all []Exercise, err error) {
 	bugs, err := zoo.Bugs()
 	if err != nil {
@@ -168,7 +167,7 @@ func Find(root, id string) (Exercise, error) {
 }
 
 func find(all []Exercise, id string) (Exercise, error) {
-	paged := strings.TrimPrefix(id, "hunt-") // some hunts have a page, and its number
+	paged := strings.TrimPrefix(id, "hunt-") // a hunt with a page goes by the page's number
 	if i := slices.IndexFunc(all, func(e Exercise) bool { return e.ID == id || e.ID == paged }); i >= 0 {
 		return all[i], nil
 	}

@@ -16,8 +16,8 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// That all starters and answers fit and compile is what package zoo tests, and the verb
-// mutants shows that the harness catches the starters. Those of whole files are tested here.
+// Package zoo tests that all starters and answers fit and compile, and the verb mutants shows that
+// the harness catches the starters. Those that replace whole files are compiled here.
 func TestEveryStarterFailsATestAndEveryOtherAnswerPassesAll(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a minute: FULL=1")

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Hints returns those of an exercise, the smallest first: what is folded on its page,
-// or else what the zoo knows about the bug.
+// Hints returns an exercise's hints, smallest first. They come from the folds on its page or,
+// without a page, from what the zoo knows about the bug.
 func (e Exercise) Hints(root string) (hints []string, err error) {
 	if e.Dir == "" {
 		pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")

@@ -19,8 +19,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// Write writes what an exercise begins with into the sources, as if it had always been
-// there.
+// Write writes an exercise's starting code into the sources, as if it had always been there.
 func (e Exercise) Write(root string) (err error) {
 	var edits []zoo.Edit
 	if e.Bug != nil {
@@ -28,7 +27,7 @@ func (e Exercise) Write(root string) (err error) {
 	} else if edits, err = e.edits(root, path.Join("exercises", e.Dir, "starter")); err != nil {
 		return err
 	}
-	added := map[string]string{} // to packages
+	added := map[string]string{} // code to add, by package
 	for _, edit := range edits {
 		added[edit.In] = edit.New
 	}
@@ -63,11 +62,11 @@ var (
 	imports    = regexp.MustCompile(`(?s)^\s*import (\(.*?\)|[^(].*?)\n`)
 	quoted     = regexp.MustCompile(`"[^"]+"`)
 	constraint = regexp.MustCompile(`^//go:build .*\n\n?`)
-	scar       = regexp.MustCompile(`\n[\t ]+\n`) // where lines were taken out: others are empty
+	scar       = regexp.MustCompile(`\n[\t ]+\n`) // marks where lines were removed; other blank lines have no indentation
 )
 
-// put writes a text in the place of a function, and into the same file what was added to
-// the package. It returns the imports of that, which the next file may need, too.
+// put replaces the function f with fresh and adds the code in added to the same file. It returns
+// that code's imports, which the next file may need too.
 func put(f zoo.Function, fresh, added string) (needs string, err error) {
 	needs = imports.FindString(added)
 	text := f.Text[:start(f.Decl)] + fresh + "\n\n" + added[len(needs):] + f.Text[f.Decl.End()-1:]
@@ -76,14 +75,14 @@ func put(f zoo.Function, fresh, added string) (needs string, err error) {
 			text = strings.Replace(text, "import (", "import (\n"+name, 1)
 		}
 	}
-	out, err := goimports.Process(f.File, []byte(text), nil) // which leaves out what is of no use any more
+	out, err := goimports.Process(f.File, []byte(text), nil) // also drops unused imports
 	if err != nil {
 		return "", err
 	}
 	return needs, os.WriteFile(f.File, out, 0o644)
 }
 
-// start is the offset where a function begins, with its comment.
+// start returns the offset at which a function begins, including its comment.
 func start(f *ast.FuncDecl) int {
 	if f.Doc != nil {
 		return int(f.Doc.Pos()) - 1
@@ -91,7 +90,7 @@ func start(f *ast.FuncDecl) int {
 	return int(f.Pos()) - 1
 }
 
-// parts returns the names of the files of an answer: one, or one for each file to write.
+// parts returns the names of an answer's files: a single name, or one for each file to write.
 func (e Exercise) parts(answer string) (names []string) {
 	if len(e.Writes) < 2 {
 		return []string{answer + ".go"}
@@ -102,8 +101,8 @@ func (e Exercise) parts(answer string) (names []string) {
 	return names
 }
 
-// edits returns what an answer, such as exercises/04-journal/1-commit/starter, changes in the
-// package of the exercise.
+// edits returns the changes that an answer, such as exercises/04-journal/1-commit/starter, makes to
+// the exercise's package.
 func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 	if e.Writes == nil {
 		return e.functions(root, answer+".go")
@@ -118,7 +117,7 @@ func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 	return edits, nil
 }
 
-// functions returns what a file with functions changes.
+// functions returns the changes that a file of functions makes.
 func (e Exercise) functions(root, name string) (edits []zoo.Edit, err error) {
 	text, err := os.ReadFile(filepath.Join(root, name))
 	if err != nil {
@@ -138,14 +137,14 @@ func (e Exercise) functions(root, name string) (edits []zoo.Edit, err error) {
 			}
 		}
 	}
-	if err != nil { // of the first function: others may be new
+	if err != nil { // the first function must exist; the others may be new
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return append([]zoo.Edit{{In: e.Package, New: rest[file.Name.End()-1:]}}, edits...), nil
 }
 
-// Bugs returns the bugs of the zoo, and as such also the starters and the other answers, so
-// that one program can have all of them. The starters have a cell: it must catch them.
+// Bugs returns the zoo's bugs, along with the starters and the other answers dressed up as bugs, so
+// that one program can contain them all. A starter's cell must catch it.
 func Bugs(root string) ([]zoo.Bug, error) {
 	bugs, err := zoo.Bugs()
 	answers, bad := answers(root, false)
