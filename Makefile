@@ -3,7 +3,7 @@
 
 scripts := harness/scripts
 
-# One that lies above this folder is for something else.
+# A go.work file above this folder belongs to another project.
 export GOWORK := off
 run := sh $(scripts)/run.sh
 
@@ -15,7 +15,7 @@ help:
 	@echo
 	@sed -n 's/^## /  make /p' Makefile
 	@echo
-	@echo 'FULL=1 behind test, matrix, step-N or refresh leaves nothing out, for hours.'
+	@echo 'Add FULL=1 to test, matrix, step-N or refresh to leave nothing out. That takes hours.'
 	@echo 'New here? Try make doctor, then make matrix. README.md says what you will see.'
 
 go:
@@ -25,11 +25,11 @@ go:
 matrix: go
 	@$(run) ./harness matrix $${FULL:+-full}
 
-## test      the tests, and the checks of formatting, layout and documents
+## test      run the tests and check formatting, layout and documents
 test: go
 	@sh $(scripts)/test.sh
 
-## step-N    the tests of step N, and its column of the matrix
+## step-N    run the tests of step N and its column of the matrix
 step-%: go
 	@sh $(scripts)/test.sh $*
 
@@ -39,38 +39,38 @@ GROUP =
 run-%: go
 	@dir=$$(sh $(scripts)/step.sh $*) && $(run) ./$$dir $(if $(GROUP),-group '$(GROUP)')
 
-## fresh-N   the same, but forget first what step N has kept
+## fresh-N   the same, but first delete the data that step N has kept
 fresh-%: go
 	@GROUP='$(GROUP)' sh $(scripts)/fresh.sh $*
 	@$(MAKE) --no-print-directory run-$*
 
-## diff-N    what step N changed in the recipe, and which packages it added
+## diff-N    show what step N changed in the recipe and which packages it added
 diff-%: go
 	@sh $(scripts)/diff.sh $*
 
-## exercises list what there is to write yourself, and bugs to hunt
+## exercises list the code you can write yourself and the bugs you can hunt
 exercises: go
 	@$(run) ./exercises
 
-## exercise-4.2  begin that exercise, or go on with it; hunt-1.17 is a hunt
+## exercise-4.2  begin or continue that exercise; hunt-1.17 is a hunt
 exercise-%: go
 	@$(run) ./exercises $*
 hunt-%: go
 	@$(run) ./exercises hunt-$*
 
-## try       judge what you wrote; there are also watch, hint, solution and leave
+## try       judge what you wrote; see also watch, hint, solution and leave
 try watch hint solution leave: go
 	@$(run) ./exercises $@
 
-## stick     put all that a class needs without internet into .build/stick
+## stick     put everything a class needs to work offline into .build/stick
 stick: go
 	@sh $(scripts)/stick.sh
 
-## doctor    does this machine have what is needed?
+## doctor    check that this machine has everything it needs
 doctor:
 	@sh $(scripts)/doctor.sh
 
-## play      open a page in which you can kill nodes, and watch what breaks
+## play      open a page in which you can kill nodes and watch what breaks
 play: go
 	@$(run) ./harness play -open
 
@@ -87,7 +87,7 @@ serve: go
 refresh: go
 	@$(run) ./harness/listings -refresh $${FULL:+-full}
 
-## bench     measure the steps side by side with something bare
+## bench     measure the steps side by side with bare alternatives
 bench: go
 	@$(run) ./harness bench
 

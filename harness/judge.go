@@ -14,11 +14,11 @@ import (
 	"zeyrho/harness/report"
 )
 
-// drawing says what judge draws: the operations on a key, as a page.
+// drawing names the key whose operations judge draws, and the page to draw them on.
 type drawing struct{ page, key string }
 
 func runJudge(_ context.Context, args []string) (int, error) {
-	fs := flags("judge", "Reads histories (JSON lines, as run keeps them) and judges them again:\n\n  go run ./harness judge .build/runs/kill-restart-01-real-1.jsonl\n\nNothing is run. The verdict depends on the history alone, and the exit status is\nthat which run had.")
+	fs := flags("judge", "Reads histories (JSON lines, as run keeps them) and judges them again:\n\n  go run ./harness judge .build/runs/kill-restart-01-real-1.jsonl\n\nNothing is run. The verdict depends on the history alone, and the exit status is\nthe same as run's.")
 	var d drawing
 	fs.StringVar(&d.page, "html", "", "also draw the operations on -key to this HTML `file`")
 	fs.StringVar(&d.key, "key", "", "the key to draw")
@@ -67,7 +67,7 @@ func judge(file string, d drawing) (int, error) {
 	return status(&m), nil
 }
 
-// draw writes the page, when there is one to write.
+// draw writes the page, if one was asked for.
 func (d drawing) draw(h history.History) error {
 	keys := keysOf(h)
 	switch {
@@ -79,7 +79,7 @@ func (d drawing) draw(h history.History) error {
 	return draw(d.page, func(w io.Writer) error { return check.WriteLinHTML(w, &h, d.key, 20*time.Second) })
 }
 
-// enumerate lists keys, which may be any text, but no more than one wants to read.
+// enumerate lists keys, which may be any text, but no more than anybody wants to read.
 func enumerate(keys []string) string {
 	const most = 30
 	var out []string

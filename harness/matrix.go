@@ -19,7 +19,7 @@ import (
 )
 
 func runMatrix(ctx context.Context, args []string) (int, error) {
-	fs := flags("matrix", "Runs every scenario that applies against every step and prints the grid.\nSome cells must fail: the harness has to see the violation, and the step that\nmends it is named.")
+	fs := flags("matrix", "Runs every scenario that applies against every step and prints the grid.\nSome cells must fail: the harness has to see the violation, and the step that\nfixes it is named.")
 	var sel selection
 	sel.register(fs)
 	svg := fs.String("svg", "", "also draw the grid to this `file`")
@@ -79,7 +79,7 @@ func (s *selection) run(ctx context.Context) (*report.Matrix, time.Duration, err
 		if err == nil && c.Look() == report.Inconclusive {
 			p.show(runs, fmt.Sprintf("%s × %s once more, alone", c.Scenario, c.Column))
 			again := *s
-			again.again += "-again" // the first history stays
+			again.again += "-again" // so that the first history is not overwritten
 			cells[i], err = again.runJob(ctx, lab, jobs[i])
 			cells[i].Undecided = fmt.Sprintf("%s: %s (%s)", c.Checker, c.Reason, c.History)
 		}
@@ -136,7 +136,7 @@ func writeHistory(file string, h history.History) error {
 	return writeTo(file, func(w io.Writer) error { return history.Write(w, h) })
 }
 
-// writeTo creates a file, with its directory, if all that goes into it is there.
+// writeTo creates a file and its directory, but only once fill has produced the whole content.
 func writeTo(name string, fill func(io.Writer) error) error {
 	var text bytes.Buffer
 	if err := fill(&text); err != nil {
@@ -148,8 +148,7 @@ func writeTo(name string, fill func(io.Writer) error) error {
 	return os.WriteFile(name, text.Bytes(), 0o644)
 }
 
-// writeJSON writes to a file, to standard output if its name is "-", and nowhere if it
-// has none.
+// writeJSON writes v to the named file. "-" means standard output, and "" means nowhere.
 func writeJSON(name string, v any) error {
 	switch name {
 	case "":

@@ -22,18 +22,18 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// mutant is what became of a bug. Its JSON form is stable.
+// mutant is the result of hunting one bug. Its JSON form is stable.
 type mutant struct {
 	ID       string  `json:"id"`
 	Column   string  `json:"column"`
 	Caught   bool    `json:"caught"`
 	Scenario string  `json:"scenario"`
 	Checker  string  `json:"checker"`
-	Seeds    int     `json:"seeds"` // that were run
+	Seeds    int     `json:"seeds"` // number of seeds that were run
 	Seconds  float64 `json:"seconds"`
 	World    string  `json:"world"`
 	Title    string  `json:"title"`
-	Reason   string  `json:"reason"` // what the checker said, or what the others did
+	Reason   string  `json:"reason"` // what the named checker found or, failing that, what the others found
 }
 
 // mutants is the result of a hunt.
@@ -71,13 +71,13 @@ func runMutants(ctx context.Context, args []string) (int, error) {
 	return status, writeJSON(h.json, m)
 }
 
-// target is a bug, and a cell that is to catch it.
+// target is a bug and a cell that must catch it.
 type target struct {
 	zoo.Bug
 	zoo.Cell
 }
 
-// chosen returns what the flags ask for.
+// chosen returns the targets that the flags select.
 func chosen(steps, id string) (targets []target, err error) {
 	columns, err := parseSteps(steps)
 	if err != nil {
@@ -95,12 +95,12 @@ func chosen(steps, id string) (targets []target, err error) {
 		}
 	}
 	if len(targets) == 0 {
-		return nil, fmt.Errorf("there is no bug %q among those of the steps; docs/zoo.md lists them", id)
+		return nil, fmt.Errorf("there is no bug %q in these steps; docs/zoo.md lists them", id)
 	}
 	return targets, nil
 }
 
-// findBug returns a bug, and the first cell that catches it.
+// findBug returns a bug and the first cell that catches it.
 func findBug(id string) (target, error) {
 	targets, err := chosen("", id)
 	if err != nil {
@@ -109,8 +109,8 @@ func findBug(id string) (target, error) {
 	return targets[0], nil
 }
 
-// openZoo builds the programs with all bugs in them. None shows until the lab that
-// is used has it planted. Those that do not fit the sources any more are stale.
+// openZoo builds the programs with all bugs in them. A bug stays dormant until it is planted in the
+// lab. Bugs that no longer fit the sources are returned in stale.
 func openZoo(ctx context.Context, o scenario.Options) (lab *scenario.Lab, stale map[string]error, err error) {
 	bugs, err := exercise.Bugs(".")
 	if err != nil {
@@ -128,8 +128,8 @@ func openZoo(ctx context.Context, o scenario.Options) (lab *scenario.Lab, stale 
 // planted returns the lab with a bug in its programs.
 func planted(lab *scenario.Lab, bug string) *scenario.Lab { return lab.With(zoo.Variable + "=" + bug) }
 
-// openLab builds the programs, with a bug in them if one is named. Call leave
-// when done.
+// openLab builds the programs, with a bug in them if one is named. The caller must call leave when
+// done.
 func openLab(ctx context.Context, bug string, o scenario.Options) (lab *scenario.Lab, leave func(), err error) {
 	if bug == "" {
 		lab, err = scenario.NewLab(ctx, o)
@@ -161,10 +161,10 @@ type hunt struct {
 	done  atomic.Int64
 }
 
-// run looks for as many bugs at a time as there are processors. One that has escaped
-// has another chance alone, as the others may have been in the way.
+// run hunts as many bugs at a time as there are processors. A bug that escapes is hunted again
+// alone, since the other runs may have got in the way.
 func (h *hunt) run(ctx context.Context) (*mutants, error) {
-	columns := []string{} // for what a search finds, the driver is enough
+	columns := []string{} // a search needs only the driver
 	for _, t := range h.targets {
 		if t.World != zoo.Search {
 			columns = append(columns, t.Column)
@@ -200,8 +200,8 @@ func (h *hunt) run(ctx context.Context) (*mutants, error) {
 	return m, nil
 }
 
-// chase runs a cell with a bug until its checker sees it, and says so. If it does
-// not, that is only worth a line if this was the last try.
+// chase runs a cell with a bug until its checker sees the bug, and prints a line. An escape gets a
+// line only if this was the last try.
 func (h *hunt) chase(ctx context.Context, t target, last bool) mutant {
 	h.bar.show(int(h.done.Load()), fmt.Sprintf("%s: %s × %s", t.ID, t.Scenario, t.Column))
 	start := time.Now()
@@ -256,9 +256,8 @@ func (m *mutant) provoke(ctx context.Context, lab *scenario.Lab, t target, h *hu
 	return nil
 }
 
-// judge looks whether the checker that is named for the bug saw it. It asks the
-// last checker first: linearizability, which comes first, takes its time over a
-// history that is all wrong.
+// judge checks whether the checker that is named for the bug saw it. It asks the last checker
+// first: linearizability, which comes first, takes its time over a history that is all wrong.
 func (m *mutant) judge(out scenario.Outcome, cell scenario.Cell, checkers []check.Checker) {
 	others := trouble(out.Findings)
 	if m.seenBy(out.Findings) {
@@ -266,7 +265,7 @@ func (m *mutant) judge(out scenario.Outcome, cell scenario.Cell, checkers []chec
 	}
 	for _, c := range slices.Backward(checkers) {
 		cell.Checkers = []check.Checker{c}
-		found := cell.Judge(&out.History)[:1] // what follows is in out.Findings, too
+		found := cell.Judge(&out.History)[:1] // the remaining findings are in out.Findings too
 		if m.seenBy(found) {
 			return
 		}
@@ -278,8 +277,7 @@ func (m *mutant) judge(out scenario.Outcome, cell scenario.Cell, checkers []chec
 	}
 }
 
-// seenBy reports whether one of the findings is the one that is named for the
-// bug.
+// seenBy reports whether the checker that is named for the bug found a violation.
 func (m *mutant) seenBy(findings []check.Finding) bool {
 	for _, f := range findings {
 		if f.Checker == m.Checker && f.Verdict == check.Violation {
@@ -312,7 +310,7 @@ func (h *hunt) line(id, by, seeds, seconds, title string) {
 	h.bar.above(h.out, fmt.Sprintf("%-*s  %-*s  %-5s  %-7s  %s", ids, id, bys, by, seeds, seconds, title))
 }
 
-// write says what was seen of those that were not caught, or of the only one.
+// write prints the findings for the bugs that escaped, or for the bug if there was only one.
 func (m *mutants) write(w io.Writer) {
 	caught := 0
 	for _, b := range m.Bugs {

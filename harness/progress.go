@@ -11,8 +11,8 @@ import (
 	"golang.org/x/term"
 )
 
-// progress shows how far a long work has got, and a clock that ticks, on standard
-// error if that is a terminal, and nowhere otherwise.
+// progress shows how far a long job has got, with a ticking clock. It writes to standard error, and
+// only if that is a terminal.
 type progress struct {
 	start time.Time
 	total int
@@ -54,7 +54,7 @@ func (p *progress) draw() {
 	fmt.Fprintf(os.Stderr, "\r\x1b[K%s %d/%d  %2.0fs  %s", bar, p.done, p.total, time.Since(p.start).Seconds(), p.what)
 }
 
-// above prints a line that stays, and goes on below it.
+// above prints a permanent line and redraws the bar below it.
 func (p *progress) above(w io.Writer, line string) {
 	p.mu.Lock()
 	p.erase()
@@ -69,7 +69,7 @@ func (p *progress) erase() {
 	}
 }
 
-// clear takes the line away.
+// clear removes the bar.
 func (p *progress) clear() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

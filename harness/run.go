@@ -18,16 +18,16 @@ import (
 )
 
 func runRun(ctx context.Context, args []string) (int, error) {
-	return tell(ctx, args, flags("run", "Runs one scenario against the steps that are named, and tells what happened:\nthe phases, the faults, what every checker says, and where the history is."), selection{})
+	return tell(ctx, args, flags("run", "Runs one scenario against the named steps and tells what happened:\nthe phases, the faults, what every checker says, and where the history is."), selection{})
 }
 
 func runReplay(ctx context.Context, args []string) (int, error) {
 	return tell(ctx, args, flags("replay", `Runs a cell again by its seed and tells what happened.
 
 The seed decides the workload and the plan of faults. The explorer repeats to
-the letter. Real processes do not: the same plan meets other timing, so a rare
+the letter. Real processes do not: the same plan meets different timing, so a rare
 failure may take several tries. The history of the first run is still there:
-judge looks at that one again.`), selection{again: "-again"})
+judge looks at that history again.`), selection{again: "-again"})
 }
 
 // tell runs the selected cells and tells the story of each.
@@ -78,8 +78,8 @@ func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (
 	return status(m), nil
 }
 
-// worst returns the first cell with a wrong verdict; or else the first that is undecided; or else
-// the first.
+// worst returns the first cell with a wrong verdict, or failing that the first undecided cell, or
+// failing that the first cell.
 func worst(cells []report.Cell) report.Cell {
 	rank := map[report.Look]int{report.Unexpected: 2, report.LostTeeth: 2, report.Inconclusive: 1}
 	return slices.MaxFunc(cells, func(a, b report.Cell) int { return rank[a.Look()] - rank[b.Look()] })
@@ -107,8 +107,7 @@ func story(w io.Writer, c report.Cell, bug string) error {
 	return nil
 }
 
-// conclude says how the cell came out, and what it means if that is red as
-// planned.
+// conclude prints the cell's verdict and, if it is red as planned, the reason.
 func conclude(w io.Writer, c report.Cell, more string) {
 	fmt.Fprintf(w, "\n%s%s\n", report.Paint(c.Look(), c.Mark()), more)
 	if c.Look() != report.Planned {
@@ -119,7 +118,7 @@ func conclude(w io.Writer, c report.Cell, more string) {
 	}
 }
 
-// load reads a history and finds the cell that it is a run of.
+// load reads a history and finds the cell that it belongs to.
 func load(file string) (h history.History, sc scenario.Scenario, cell scenario.Cell, err error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -127,7 +126,7 @@ func load(file string) (h history.History, sc scenario.Scenario, cell scenario.C
 	}
 	defer f.Close()
 	in := io.Reader(f)
-	if strings.HasSuffix(file, ".gz") { // a long one, kept for a chapter
+	if strings.HasSuffix(file, ".gz") { // a long history, kept for a chapter
 		if in, err = gzip.NewReader(f); err != nil {
 			return h, sc, cell, fmt.Errorf("%s: %w", file, err)
 		}
@@ -155,7 +154,7 @@ func runList(_ context.Context, args []string) (int, error) {
 		return exitUsage, err
 	}
 	if !*grid && *svg == "" {
-		sel.size, sel.yours = scenario.Thorough, true // every cell, and not only those of the grid
+		sel.size, sel.yours = scenario.Thorough, true // every cell, not only the grid's
 	}
 	chosen, err := sel.chosen()
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 )
 
 func runSearch(ctx context.Context, args []string) (int, error) {
-	fs := flags("search", `Tries everything that can happen to a small cluster of step 07, up to so many
+	fs := flags("search", `Tries everything that can happen to a small cluster of step 07, up to a fixed number of
 steps: messages that arrive late, twice, in another order or never, elections,
-losses of power, writes. The world any-order tries all orders of the requests of two
+power failures, writes. The world any-order tries all orders of the requests of two
 transactions over two groups of step 08. It tells the shortest way to a broken promise,
 if there is one.
 
@@ -21,7 +21,7 @@ There should be none. To see one, plant a bug:
 
   go run ./harness search -world two-ends -bug 07n
   go run ./harness search -world any-order -bug 08x44`)
-	world := fs.String("world", "", "where it begins; all worlds if empty")
+	world := fs.String("world", "", "the world to start from; all worlds if empty")
 	bug := fs.String("bug", "", "plant the bug with this `id` first (see mutants)")
 	file := fs.String("json", "", "write the reports as JSON to this `file` (- for standard output)")
 	if err := parse(fs, args); err != nil {
@@ -61,7 +61,7 @@ There should be none. To see one, plant a bug:
 	return status, writeJSON(*file, all)
 }
 
-// seek is provoke, for a bug that a search finds.
+// seek is the counterpart of provoke for a bug that a search finds.
 func (m *mutant) seek(ctx context.Context, lab *scenario.Lab) error {
 	r, err := lab.Search(ctx, m.Scenario)
 	m.Seeds = 1

@@ -23,12 +23,12 @@ type selection struct {
 	full     bool
 	json     string
 	keep     string
-	again    string // what a replay adds to the names of histories, so that none is lost
-	bug      string // to be planted, in run and replay
-	yours    bool   // also the cells for a reader's own store, which only try can run
+	again    string // suffix that a replay adds to a history's name, so that none is overwritten
+	bug      string // the bug to plant, in run and replay
+	yours    bool   // if set, include the cells for a reader's own store, which only try can run
 }
 
-// registerCells adds the flags that say which cells.
+// registerCells adds the flags that select cells.
 func (s *selection) registerCells(fs *flag.FlagSet) {
 	fs.StringVar(&s.steps, "steps", "", "these steps only, such as 2, 1-3, 1,3 or 7-election (default all)")
 	fs.StringVar(&s.scenario, "scenario", "", "this scenario only (see list)")
@@ -42,7 +42,7 @@ func (s *selection) register(fs *flag.FlagSet) {
 	fs.IntVar(&s.seeds, "seeds", 1, "how many seeds to run, counting up")
 	fs.BoolVar(&s.full, "full", false, "the long tier: many simulated seeds, longer loads, longer waits")
 	fs.StringVar(&s.json, "json", "", "write the results as JSON to this `file` (- for standard output)")
-	fs.StringVar(&s.keep, "keep", "", "keep every history in this `directory`; otherwise run and replay keep theirs in .build/runs, and matrix those of surprises")
+	fs.StringVar(&s.keep, "keep", "", "keep every history in this `directory`; otherwise run and replay keep theirs in .build/runs, and matrix keeps only surprises")
 }
 
 // job is a cell to be run with a seed.
@@ -52,10 +52,10 @@ type job struct {
 	seed     uint64
 }
 
-// errNothing is the answer to flags that fit no cell, or only such as ask nothing.
-var errNothing = errors.New("no question is asked there: it would make no sense for this step, or in this world; list shows what there is")
+// errNothing is the error for flags that select no cell, or only cells that ask nothing.
+var errNothing = errors.New("no question is asked there: it would make no sense for this step, or in this world; list shows all cells")
 
-// nothing is that error too, and names the cells of the scenario, if there is only one.
+// nothing returns errNothing or, if the flags name a scenario, an error that lists its cells.
 func (s *selection) nothing() error {
 	var cells []string
 	for _, one := range scenario.All() {
@@ -108,7 +108,7 @@ func (s *selection) chosen() ([]scenario.Scenario, error) {
 	return all, nil
 }
 
-// asks says whether there is anything to run.
+// asks reports whether a cell has anything to run.
 func asks(c scenario.Cell) bool { return c.Expect != scenario.NA }
 
 // jobs lists what the flags select, in the order of the matrix.
@@ -133,8 +133,8 @@ func (s *selection) jobs() ([]job, error) {
 	return jobs, nil
 }
 
-// columns returns the columns that the flags select: if they name a bug and no step,
-// the one in which it is caught.
+// columns returns the columns that the flags select. If they name a bug but no step, that is the
+// column in which the bug is caught.
 func (s *selection) columns() ([]string, error) {
 	columns, err := parseSteps(s.steps)
 	if err != nil || s.bug == "" || s.steps != "" {

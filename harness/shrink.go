@@ -20,7 +20,7 @@ import (
 	"zeyrho/harness/sim"
 )
 
-// shrinking is what the flags of shrink say.
+// shrinking holds the flags of shrink.
 type shrinking struct {
 	scenario string
 	column   string
@@ -35,10 +35,10 @@ type shrinking struct {
 func runShrink(ctx context.Context, args []string) (int, error) {
 	fs := flags("shrink", `Looks for a simulated run in which a step breaks its promise, and cuts the plan
 that leads to it down to what is needed: the fewest faults, clients, requests. It
-tells what happens then, and keeps the plan.
+tells what happens then and keeps the plan.
 
 It works on the simulated cells of step 04 (power-loss, disk-errors, bit-rot) and
-of the clusters from step 05 on. What must break does so by itself:
+of the clusters from step 05 on. A cell that is meant to break needs no help:
 
   go run ./harness shrink -scenario wrong-promotion -steps 5 -page page.html
 
@@ -50,7 +50,7 @@ Elsewhere nothing is broken, we hope. To see it at work, plant a bug:
 	fs.StringVar(&s.scenario, "scenario", "", "the scenario")
 	fs.StringVar(&steps, "steps", "4", "the step")
 	fs.Uint64Var(&s.seed, "seed", 1, "`seed` of the workload, as the report printed it")
-	fs.IntVar(&s.seeds, "seeds", 20, "clusters: try so many seeds, from -seed on, until one breaks the promise")
+	fs.IntVar(&s.seeds, "seeds", 20, "clusters: try this many seeds, from -seed on, until one breaks the promise")
 	fs.StringVar(&s.bug, "bug", "", "plant the bug with this `id` first (see mutants)")
 	fs.StringVar(&s.keep, "keep", filepath.Join(".build", "runs"), "keep the plan in this `directory`")
 	fs.StringVar(&s.plan, "plan", "", "run the plan in this `file` again, to the letter, and shrink nothing")
@@ -84,7 +84,7 @@ Elsewhere nothing is broken, we hope. To see it at work, plant a bug:
 	return s.tell(os.Stdout, got), nil
 }
 
-// journal looks at step 04.
+// journal shrinks or replays a run of step 04.
 func (s *shrinking) journal(ctx context.Context, lab *scenario.Lab) (sim.Report, error) {
 	var got crash.Report
 	var err error
@@ -97,7 +97,7 @@ func (s *shrinking) journal(ctx context.Context, lab *scenario.Lab) (sim.Report,
 	return sim.Report{Verdict: got.Verdict, Checker: got.Checker, Reason: got.Reason, Story: got.Story}, err
 }
 
-// cluster looks at one of the steps from 05 on.
+// cluster shrinks or replays a run of a step from 05 on.
 func (s *shrinking) cluster(ctx context.Context, lab *scenario.Lab) (got sim.Report, err error) {
 	var h history.History
 	if s.plan == "" {
@@ -122,7 +122,7 @@ func (s *shrinking) keepPlan(plan any) error {
 	return writeJSON(s.plan, plan)
 }
 
-// tell prints what was found, and returns the exit status.
+// tell prints what was found and returns the exit status.
 func (s *shrinking) tell(w io.Writer, got sim.Report) int {
 	what := fmt.Sprintf("%s × %s, seed %d", cmp.Or(s.scenario, s.plan), s.column, s.seed)
 	again := fmt.Sprintf("go run ./harness shrink -steps %s -plan %s", strings.TrimLeft(s.column, "0"), s.plan)
@@ -149,7 +149,7 @@ func (s *shrinking) tell(w io.Writer, got sim.Report) int {
 
 // writePage writes a simulated run as a page.
 func writePage(name string, got sim.Report, h history.History) error {
-	// A plan that was cut down may be too little for other checkers.
+	// A shrunken plan may give the other checkers too little to judge.
 	findings := slices.DeleteFunc(slices.Clone(got.Findings), func(f check.Finding) bool {
 		return got.Verdict == check.Violation && f.Checker != got.Checker && f.Verdict != check.Pass
 	})

@@ -24,7 +24,7 @@ what the nodes said to each other, what was broken when, and what the checkers
 say about it. The page needs no network:
 
   go run ./harness view .build/runs/bad-network-05-sim-1.jsonl -open`)
-	out := fs.String("o", "", "write the page to this `file` (default: beside the history)")
+	out := fs.String("o", "", "write the page to this `file` (default: next to the history)")
 	open := fs.Bool("open", false, "open the page in a browser")
 	if err := parseFlags(fs, args); err != nil {
 		return exitUsage, err
@@ -59,7 +59,7 @@ func view(w io.Writer, file string) error {
 	switch {
 	case err != nil && h.Header == (history.Header{}):
 		return err
-	case err != nil: // a history of nobody's scenario can be looked at all the same
+	case err != nil: // a history of an unknown scenario can still be viewed
 		findings = []check.Finding{{Checker: "harness", Verdict: check.Inconclusive, Reason: "nothing was judged: " + err.Error()}}
 	default:
 		findings = cell.Judge(&h)
@@ -71,7 +71,8 @@ func view(w io.Writer, file string) error {
 	return nil
 }
 
-// about says what a scenario asks, and why the cell was meant to fail, if it did as planned.
+// about returns the scenario's question and, if the cell failed as planned, the reason why it had
+// to.
 func about(sc scenario.Scenario, cell scenario.Cell, findings []check.Finding) page.Options {
 	o := page.Options{Question: strings.TrimSpace(sc.Question)}
 	seen := func(f check.Finding) bool { return f.Verdict == check.Violation && f.Checker == cell.Checker }
@@ -81,9 +82,9 @@ func about(sc scenario.Scenario, cell scenario.Cell, findings []check.Finding) p
 	return o
 }
 
-// withMessages returns a simulated run with all that its nodes said and had. That is
-// much, and so run does not keep it; but the run can be had again, to the letter. If
-// it is another one, because it was of other sources, h is returned as it is.
+// withMessages returns a simulated run with all its nodes' messages and states. These take a lot of
+// space, so run does not keep them, but the run can be repeated to the letter. If the repeat
+// differs, because the sources have changed, h is returned as it is.
 func withMessages(h history.History) history.History {
 	said := func(e history.Event) bool { return e.Kind == history.Message }
 	if h.Header.World != scenario.Sim || slices.ContainsFunc(h.Events, said) {
@@ -106,11 +107,11 @@ func withMessages(h history.History) history.History {
 	return *r.History
 }
 
-// browse opens a file with whatever opens pages here.
+// browse opens a file in the system's browser.
 func browse(ctx context.Context, file string) error {
 	program := map[string]string{"darwin": "open", "linux": "xdg-open"}[runtime.GOOS]
 	if program == "" {
-		return fmt.Errorf("-open: nobody knows how to on %s; open %s yourself", runtime.GOOS, file)
+		return fmt.Errorf("-open: not supported on %s; open %s yourself", runtime.GOOS, file)
 	}
 	cmd := exec.CommandContext(ctx, program, file)
 	if err := cmd.Run(); err != nil {

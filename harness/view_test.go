@@ -47,8 +47,8 @@ func TestARunOfNoScenarioCanBeLookedAt(t *testing.T) {
 	assert.Contains(t, string(page), "nothing was judged")
 }
 
-// A simulated run is kept without messages, and can be had again with them; but not if
-// it was of other sources.
+// A simulated run is kept without its messages. Repeating it brings them back, unless the sources
+// have changed.
 func TestThePageOfASimulatedRunHasItsMessages(t *testing.T) {
 	s, err := sim.Find("baseline")
 	require.NoError(t, err)

@@ -24,7 +24,7 @@ func TestANodeDoesTheSameEveryTime(t *testing.T) {
 	}
 }
 
-// module writes a module with packages of one file each, and returns where it is.
+// module writes a module with the given files and returns its directory.
 func module(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -36,7 +36,7 @@ func module(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-// A breach is a snippet with one line that is marked, and what is said of it.
+// A breach is a snippet with one marked line, and the finding that we expect for it.
 var breaches = []struct{ imports, code, want string }{
 	// The time.
 	{"time", "func f() time.Time { return time.Now() /* ! */ }", "time.Now; a node is told the time"},
@@ -59,7 +59,7 @@ var breaches = []struct{ imports, code, want string }{
 	{"sync /* ! */", "var mu sync.Mutex", "imports sync; a node has one thread"},
 	{"sync/atomic /* ! */", "var n atomic.Int64", "imports sync/atomic; "},
 	{"runtime /* ! */", "func f() int { return runtime.NumGoroutine() }", "imports runtime; "},
-	// Chance.
+	// Randomness.
 	{"math/rand /* ! */", "func f() int { return rand.Int() }", "imports math/rand; draw from Env.Rand"},
 	{"math/rand/v2 /* ! */", "func f() int { return rand.Int() }", "imports math/rand/v2; draw"},
 	{"crypto/rand /* ! */", "func f() string { return rand.Text() }", "imports crypto/rand; draw"},
@@ -88,16 +88,16 @@ var breaches = []struct{ imports, code, want string }{
 	{"net/http /* ! */", "var c http.Client", "imports net/http; a node reaches"},
 	{"syscall /* ! */", "var e syscall.Errno", "imports syscall; "},
 	{"path/filepath /* ! */", "var s = filepath.Separator", "imports path/filepath; "},
-	{"text/scanner /* ! */", "var s scanner.Scanner", "imports text/scanner; nobody has looked"},
-	{"unsafe /* ! */", "var p unsafe.Pointer", "imports unsafe; nobody has looked"},
+	{"text/scanner /* ! */", "var s scanner.Scanner", "imports text/scanner; nobody has checked"},
+	{"unsafe /* ! */", "var p unsafe.Pointer", "imports unsafe; nobody has checked"},
 	{"fmt", "func f() { fmt.Println() /* ! */ }", "fmt.Println; a node reaches others"},
-	// What nodes would share.
+	// State that nodes would share.
 	{"", "var n int\n\nfunc f() { n++ /* ! */ }", "writes to n, a variable of a package; all nodes of a process would share it"},
 	{"", "var n int\n\nfunc f() { n = 1 /* ! */ }", "writes to n, "},
 	{"", "var m = map[int]int{}\n\nfunc f() { m[1] = 2 /* ! */ }", "writes to m, "},
 	{"", "var p struct{ x []int }\n\nfunc f() { p.x[0] += 2 /* ! */ }", "writes to p, "},
 	{"io", "func f() { io.EOF = nil /* ! */ }", "writes to EOF, "},
-	// What drives it.
+	// Code that drives a node.
 	{"", "func f() int { return driven() /* ! */ }", "driven is declared in loop.go; it belongs to what drives a node"},
 }
 
@@ -225,8 +225,8 @@ func other(m map[int]int) { for range m {} }
 	require.NoError(t, err)
 	require.Len(t, found, 3)
 	require.Contains(t, found[0], "p/p.go:11: a range over a map")
-	require.Contains(t, found[1], "p: the exception for net is of no use any more")
-	require.Contains(t, found[2], "p: the exception for harmless is of no use any more")
+	require.Contains(t, found[1], "p: the exception for net is no longer needed")
+	require.Contains(t, found[2], "p: the exception for harmless is no longer needed")
 }
 
 func TestWhatDoesNotCompileIsNoPass(t *testing.T) {

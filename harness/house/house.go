@@ -1,9 +1,8 @@
 // Package house answers: is the repository still laid out as it was meant to be?
 //
-// A layout that is only written down is soon forgotten, so the rules are
-// functions here, and the tests of this package run them. A finding says which
-// file, which rule and what to do. What common linters know is left to them: see
-// harness/scripts/test.sh.
+// A layout that is only written down is soon forgotten, so here the rules are functions, and this
+// package's tests run them. A finding names the file, the rule and what to do. Whatever the common
+// linters can check is left to them; see harness/scripts/test.sh.
 package house
 
 import (
@@ -24,19 +23,19 @@ import (
 
 // File is a Go file of the repository.
 type File struct {
-	Path string // from the root, with slashes
+	Path string // path from the root, with slashes
 	AST  *ast.File
 	text []byte
 	fset *token.FileSet
 }
 
-// Test says whether f is a test file.
+// Test reports whether f is a test file.
 func (f *File) Test() bool { return strings.HasSuffix(f.Path, "_test.go") }
 
 // Dir returns the directory of f.
 func (f *File) Dir() string { return path.Dir(f.Path) }
 
-// Main says whether f belongs to a program.
+// Main reports whether f belongs to a program.
 func (f *File) Main() bool { return f.AST.Name.Name == "main" }
 
 // Imports returns the paths that f imports.
@@ -49,14 +48,14 @@ func (f *File) Imports() []string {
 	return out
 }
 
-// Tree is the repository: the names of its files, and those in Go parsed.
+// Tree is the repository: the names of all its files, and its Go files parsed.
 type Tree struct {
 	Names []string
 	Go    []*File
 }
 
-// Read reads the files with the given names. Names that are gone are left out,
-// and Go files below a testdata directory are not parsed.
+// Read reads the named files. It skips files that no longer exist and does not parse Go files below
+// a testdata directory.
 func Read(fsys fs.FS, names []string) (*Tree, error) {
 	t := &Tree{}
 	for _, name := range names {
@@ -95,8 +94,7 @@ func Tracked(root string) ([]string, error) {
 // A Rule looks at a tree and says what is wrong with it.
 type Rule func(*Tree) []string
 
-// TopLevel is the rule that nothing lies at the top of the repository but what
-// belongs there.
+// TopLevel is the rule that the top of the repository holds only what belongs there.
 func TopLevel(t *Tree) (found []string) {
 	allowed := []string{"steps", "docs", "exercises", "solutions", "harness",
 		"go.mod", "go.sum", "README.md", "Makefile", "mkdocs.yml", "LICENSE"}
@@ -122,9 +120,9 @@ func stepOf(p string) string {
 	return number
 }
 
-// Staircase is the rule that a step imports itself and the steps before it, and
-// nothing else of the repository, in its tests too. Only its program and its tests may
-// use the laboratory. What starts nodes there knows none that replicate.
+// Staircase is the rule that a step, including its tests, imports only its own packages and those
+// of earlier steps. Only its program and its tests may use the lab. The part of the lab that starts
+// nodes imports nothing after step 04, so it knows nothing of replication.
 func Staircase(t *Tree) (found []string) {
 	for _, f := range t.Go {
 		step, lab := stepOf(f.Path), f.Dir() == "harness/lab" || f.Dir() == "harness/lab/pipeline"
@@ -151,8 +149,8 @@ func Staircase(t *Tree) (found []string) {
 // RecipeCap is how many lines store/open.go may have.
 const RecipeCap = 60
 
-// Recipes is the rule that every step has what every step must have, and a recipe
-// that can be taken in at a glance.
+// Recipes is the rule that every step has its required files, and a recipe that can be taken in at
+// a glance.
 func Recipes(t *Tree) (found []string) {
 	var steps []string
 	for _, name := range t.Names {
@@ -176,8 +174,8 @@ func Recipes(t *Tree) (found []string) {
 	return found
 }
 
-// OutsideTests is the rule that the tests of a step are written from outside of
-// its packages, so that a package can be replaced whole and tested again.
+// OutsideTests is the rule that a step's tests use its packages from the outside, so that a whole
+// package can be replaced and tested again.
 func OutsideTests(t *Tree) (found []string) {
 	for _, f := range t.Go {
 		if f.Test() && stepOf(f.Path) != "" && !f.Main() && !strings.HasSuffix(f.AST.Name.Name, "_test") {
@@ -187,9 +185,8 @@ func OutsideTests(t *Tree) (found []string) {
 	return found
 }
 
-// NoMagic is the rule that nothing runs before main, and no test sleeps to wait
-// for something. Where it imports testing/synctest, time is virtual and may be
-// slept through.
+// NoMagic is the rule that nothing runs before main and no test sleeps to wait for something. A
+// test that imports testing/synctest may sleep, because its time is virtual.
 func NoMagic(t *Tree) (found []string) {
 	for _, f := range t.Go {
 		wakes := f.Test() && !slices.Contains(f.Imports(), "testing/synctest")

@@ -24,7 +24,7 @@ func repository(t *testing.T) *house.Tree {
 	if err != nil {
 		t.Skipf("cannot ask git what belongs here: %v", err)
 	}
-	// Looked at for go test's cache alone, which is stale when the index changes.
+	// Only for go test's cache, which must go stale when the index changes.
 	_, _ = os.Stat(root + "/.git/index")
 	tree, err := house.Read(os.DirFS(root), names)
 	require.NoError(t, err)

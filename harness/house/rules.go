@@ -9,22 +9,21 @@ import (
 	"strings"
 )
 
-// What to do instead.
+// The advice that comes with a finding.
 const (
-	useEnvNow    = "a node is told the time: use Env.Now, and say in Wake when it is to be told again"
+	useEnvNow    = "a node is told the time: use Env.Now, and say in Wake when it needs its next turn"
 	useEnvStart  = "a node has one thread of thought: let Env.Start do long work, and go on when it has ended"
 	useEnvRand   = "draw from Env.Rand, which a simulation repeats"
 	useOutbox    = "a node reaches others through its outbox"
 	useDisk      = "a node has the disk that it is given, a disk.Disk"
-	useSorted    = "it comes in another order every time: sort the keys (slices.Sorted(maps.Keys(m))), or keep a slice"
+	useSorted    = "it comes in another order on every run: sort the keys (slices.Sorted(maps.Keys(m))), or keep a slice"
 	useIntegers  = "it may differ from one processor to the next: use integers"
 	useField     = "all nodes of a process would share it: make it a field"
 	useOwnFiles  = "it belongs to what drives a node: move it, or do without"
-	useKnownOnes = "nobody has looked whether it is the same every time: if it is, name it in harness/house"
+	useKnownOnes = "nobody has checked whether it behaves the same every time: if it does, name it in harness/house"
 )
 
-// harmless are the packages of the standard library that do the same every time,
-// but for some names in them; see unwanted.
+// harmless lists the packages that behave the same every time, apart from the names in unwanted.
 var harmless = []string{
 	"bufio", "bytes", "cmp", "container/heap", "container/list", "context", "crypto/sha256", "encoding/base32", "encoding/base64",
 	"encoding/binary", "encoding/hex", "encoding/json", "errors", "fmt", "hash", "hash/crc32", "hash/crc64", "hash/fnv", "io", "io/fs",
@@ -32,7 +31,7 @@ var harmless = []string{
 	"zeyrho/steps/04-journal/disk",
 }
 
-// unwanted are packages, and names in packages, with what to do instead.
+// unwanted maps forbidden packages and names to advice on what to do instead.
 var unwanted = map[string]string{
 	"crypto/rand": useEnvRand, "math/rand": useEnvRand, "math/rand/v2": useEnvRand, "hash/maphash": useEnvRand,
 	"net": useOutbox, "net/http": useOutbox, "os": useDisk, "os/exec": useDisk, "path/filepath": useDisk, "syscall": useDisk,
@@ -65,13 +64,13 @@ func (s *scan) run() []string {
 	}
 	for _, name := range append(slices.Clone(s.May), s.But...) {
 		if !slices.Contains(s.used, name) {
-			s.found = append(s.found, s.Dir+": the exception for "+name+" is of no use any more; take it out of NodePackages")
+			s.found = append(s.found, s.Dir+": the exception for "+name+" is no longer needed; take it out of NodePackages")
 		}
 	}
 	return s.found
 }
 
-// excuse looks at a function only to see whether its exception is of any use.
+// excuse scans a function only to see whether its exception is still needed.
 func (s *scan) excuse(fn *ast.FuncDecl) {
 	before := s.found
 	s.found = nil
@@ -122,7 +121,7 @@ func (s *scan) imports(imp *ast.ImportSpec) {
 	s.breach(imp.Pos(), "imports "+p, instead)
 }
 
-// sorts notes what the arguments of functions are that sort them.
+// sorts records the calls whose results are passed straight to a sorting function.
 func (s *scan) sorts(call *ast.CallExpr, sorted map[ast.Node]bool) {
 	name, ok := s.callee(call.Fun)
 	if !ok || name != "slices.Sorted" && name != "slices.SortedFunc" {
@@ -133,7 +132,7 @@ func (s *scan) sorts(call *ast.CallExpr, sorted map[ast.Node]bool) {
 	}
 }
 
-// callee returns the name of the function of a package that x stands for.
+// callee returns the qualified name of the package-level function that x refers to.
 func (s *scan) callee(x ast.Expr) (name string, ok bool) {
 	sel, ok := ast.Unparen(x).(*ast.SelectorExpr)
 	if !ok {
@@ -146,7 +145,7 @@ func (s *scan) callee(x ast.Expr) (name string, ok bool) {
 	return obj.Pkg().Path() + "." + obj.Name(), true
 }
 
-// names looks at pkg.Name.
+// names checks a pkg.Name against unwanted.
 func (s *scan) names(sel *ast.SelectorExpr, sorted bool) {
 	name, ok := s.callee(sel)
 	if instead, bad := unwanted[name]; ok && bad && !sorted {
@@ -154,8 +153,7 @@ func (s *scan) names(sel *ast.SelectorExpr, sorted bool) {
 	}
 }
 
-// uses looks at names of this package that are declared in files which are not
-// part of a node.
+// uses checks for names of this package that are declared in files outside the node.
 func (s *scan) uses(id *ast.Ident) {
 	obj := s.info.Uses[id]
 	if obj == nil || obj.Pkg() != s.pkg {
@@ -217,7 +215,7 @@ func (s *scan) expression(n ast.Expr) {
 	}
 }
 
-// converts looks at conversions of floats to something else.
+// converts checks for conversions of floats to other types.
 func (s *scan) converts(call *ast.CallExpr) {
 	to := s.info.Types[call.Fun]
 	if !to.IsType() || len(call.Args) != 1 || s.info.Types[call].Value != nil {
@@ -228,7 +226,7 @@ func (s *scan) converts(call *ast.CallExpr) {
 	}
 }
 
-// assigns looks at what is written to: a variable of a package is shared.
+// assigns checks the target of an assignment: a package-level variable would be shared.
 func (s *scan) assigns(x ast.Expr) {
 	for {
 		switch at := ast.Unparen(x).(type) {
@@ -259,14 +257,14 @@ func (s *scan) shared(at ast.Node, v *types.Var) {
 	}
 }
 
-// is says whether the type of x is of a kind, whatever it is called.
+// is reports whether the type of x is of the given kind, whatever its name.
 func (s *scan) is(x ast.Expr, kind func(types.Type) bool) bool {
 	t := s.info.Types[x]
 	return t.IsValue() && mayBe(t.Type, kind)
 }
 
-// mayBe says whether a type is of a kind; of a type parameter, whether one of
-// those is that it may stand for.
+// mayBe reports whether t is of the given kind. For a type parameter, it reports whether any type
+// that it may stand for is.
 func mayBe(t types.Type, kind func(types.Type) bool) bool {
 	switch t := t.Underlying().(type) {
 	case *types.Interface:

@@ -24,7 +24,7 @@ type checker struct {
 
 	findings []string
 	changed  []string       // files that were rewritten
-	left     map[string]int // blocks that were left out, by the reason
+	left     map[string]int // number of skipped blocks, by reason
 }
 
 // check checks the named pages of the repository, or all.
@@ -98,16 +98,16 @@ func (c *checker) checkPage(ctx context.Context, path string) error {
 		return nil
 	}
 	if now, err := os.ReadFile(file); err != nil || !bytes.Equal(now, text) {
-		return fmt.Errorf("%s was changed by somebody else meanwhile, and is left as it is: try again", path)
+		return fmt.Errorf("%s was changed by somebody else in the meantime and is left as it is: try again", path)
 	}
 	c.changed = append(c.changed, path)
 	return os.WriteFile(file, []byte(p.with(bodies)), 0o644)
 }
 
-// long finds commands that have the harness run something.
+// long matches commands that make the harness run something.
 var long = regexp.MustCompile(`\./harness (run|shrink|search|mutants) `)
 
-// leavesOut says why a block is not looked at, if it is not.
+// leavesOut returns the reason for skipping a block, or "" if it is checked.
 func (c *checker) leavesOut(p *page, b block) string {
 	if b.directive.verb != "run" {
 		return ""
@@ -115,15 +115,15 @@ func (c *checker) leavesOut(p *page, b block) string {
 	if !c.full && long.MatchString(b.directive.arg+strings.Join(b.body, "\n")) {
 		return "the harness runs something in them, which takes minutes; with FULL=1 they are checked too"
 	}
-	// All of the page, because one command builds on another.
+	// Skip the whole page, because one command builds on another.
 	if _, err := exec.LookPath("curl"); err != nil && strings.Contains(strings.Join(p.lines, "\n"), "curl ") {
 		return "their page uses curl, which is not here"
 	}
 	return ""
 }
 
-// checkBlock compares a block with what its directive says, and returns what
-// it should hold if that is something else.
+// checkBlock compares a block with its directive's result. If they differ, it returns the lines
+// that the block should hold.
 func (c *checker) checkBlock(ctx context.Context, s *stage, p *page, b block) (want []string, differs bool) {
 	if b.directive == nil {
 		c.checkBare(p, b)
@@ -182,7 +182,7 @@ func (c *checker) truth(ctx context.Context, s *stage, b block) ([]string, error
 	return s.run(ctx, b)
 }
 
-// diff returns what differs between the block of a page and what it should hold.
+// diff returns the difference between a page's block and what it should hold.
 func diff(got, want []string) string {
 	out, err := exec.Command("bash", "-c", `diff -u -L "the page" -L "the truth" <(echo "$0") <(echo "$1")`,
 		strings.Join(got, "\n"), strings.Join(want, "\n")).CombinedOutput()
@@ -224,9 +224,8 @@ func mask(names string, lines []string) (string, error) {
 
 var drawn = regexp.MustCompile(`^<!--\s*drawn:\s*(.*?)\s*-->$`)
 
-// checkDrawings checks the pictures of a page that are drawn by a program: a
-// line "<!-- drawn: command -->" stands before the line with the picture, and
-// the file of the picture must hold what the command prints.
+// checkDrawings checks the pictures on a page that are drawn by a program. A line "<!-- drawn:
+// command -->" precedes the picture's line, and the picture's file must hold the command's output.
 func (c *checker) checkDrawings(ctx context.Context, s *stage, p *page) {
 	for i, line := range p.lines {
 		m := drawn.FindStringSubmatch(line)
@@ -257,8 +256,8 @@ func (c *checker) checkDrawings(ctx context.Context, s *stage, p *page) {
 	}
 }
 
-// bareRules: a block without a directive is what nothing can make true or
-// false, or what is typed and has no answer.
+// bareRules is the advice for a block without a directive. Such a block must hold either text that
+// cannot be true or false, or commands without their answers.
 const bareRules = "say where it comes from (code, run, shell, judge), or mark it as a sketch; only blocks of text and sh may go without"
 
 var (
@@ -268,7 +267,7 @@ var (
 	makeTarget = regexp.MustCompile(`(?m)^([a-z][a-z %-]*):`)
 )
 
-// checkBare looks at a block that has no directive.
+// checkBare checks a block that has no directive.
 func (c *checker) checkBare(p *page, b block) {
 	switch b.info {
 	case "text":
@@ -281,9 +280,9 @@ func (c *checker) checkBare(p *page, b block) {
 	}
 }
 
-// checkCommands sees whether a block of commands can be typed as it stands: it
-// holds nothing that the shell of macOS, zsh, does not take from a person, and the
-// verbs of make and the packages that it names exist.
+// checkCommands checks that a block of commands can be typed as it stands. It must hold nothing
+// that zsh, the shell of macOS, rejects from a person, and the make verbs and packages that it
+// names must exist.
 func (c *checker) checkCommands(p *page, b block) {
 	makefile, _ := os.ReadFile(filepath.Join(c.root, "Makefile"))
 	targets := map[string]bool{}

@@ -65,14 +65,14 @@ func declarations(path, src string, names []string, withDoc bool) (string, error
 		if _, doc := declares(file.Decls[i]); withDoc && doc != nil {
 			from = doc.Pos() - 1
 		}
-		comment, _, _ := strings.Cut(src[to:], "\n") // at the end of the line
+		comment, _, _ := strings.Cut(src[to:], "\n") // a trailing comment, if any
 		out = append(out, src[from:to]+comment)
 	}
 	return strings.Join(out, "\n\n"), nil
 }
 
-// declares returns what is declared, and the comment above. A declaration of several types,
-// constants or variables is shown whole.
+// declares returns the names that d declares, and the comment above it. A declaration of several
+// types, constants or variables is shown whole.
 func declares(d ast.Decl) (names []string, doc *ast.CommentGroup) {
 	switch d := d.(type) {
 	case *ast.FuncDecl:
@@ -93,8 +93,8 @@ func declares(d ast.Decl) (names []string, doc *ast.CommentGroup) {
 	return nil, nil
 }
 
-// between returns the lines from the only one that contains the first text to the next one
-// that contains the last, shifted to the left.
+// between returns a range of lines, unindented. It starts at the only line that contains first and
+// ends at the next line that contains last.
 func between(lines []string, first, last string) (part []string, err error) {
 	var found []int
 	for i, line := range lines {
@@ -103,7 +103,7 @@ func between(lines []string, first, last string) (part []string, err error) {
 		}
 	}
 	if len(found) != 1 {
-		return nil, fmt.Errorf("%q must be in one line, and is in %v: quote what only that has", first, found)
+		return nil, fmt.Errorf("%q must be in one line, and is in %v: quote something unique to that line", first, found)
 	}
 	lines = lines[found[0]-1:]
 	indent := lines[0][:len(lines[0])-len(strings.TrimLeft(lines[0], "\t"))]

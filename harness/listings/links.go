@@ -15,8 +15,8 @@ var (
 	scheme     = regexp.MustCompile(`^[a-z][a-z0-9+.-]*:`)
 	markup     = regexp.MustCompile("[`*\\[]|\\]\\([^)]*\\)|\\]")
 	unnamed    = regexp.MustCompile(`[^\pL\pN _-]`)
-	// plain are the names that headings get on the site and on the repository's
-	// own pages alike, which have different rules for anything else.
+	// plain matches the anchors that are the same on the site and on the repository's own pages.
+	// For any other heading, the two follow different rules.
 	plain = regexp.MustCompile(`^[a-z0-9_]+(-[a-z0-9_]+)*$`)
 )
 
@@ -29,7 +29,7 @@ func (p *page) prose() []string {
 	return lines
 }
 
-// links returns where the links in a line lead.
+// links returns the targets of the links in a line.
 func links(line string) (found []string) {
 	for _, m := range link.FindAllStringSubmatch(inlineCode.ReplaceAllString(line, ""), -1) {
 		found = append(found, m[1]+m[2]+m[3])
@@ -37,7 +37,7 @@ func links(line string) (found []string) {
 	return found
 }
 
-// anchors returns the headings of a page by the names that links know them by.
+// anchors returns the anchors of a page's headings, and for each whether it is plain.
 func (p *page) anchors() map[string]bool {
 	found := map[string]bool{}
 	for _, m := range heading.FindAllStringSubmatch(strings.Join(p.prose(), "\n"), -1) {

@@ -1,7 +1,7 @@
 // Listings answers: does the text still tell the truth about the code?
 //
-// It looks at every Markdown file of the repository. A block of code or of
-// output has a comment on the line before it that says where it comes from:
+// It checks every Markdown file of the repository. A block of code or output has a comment on the
+// line before it that says where it comes from:
 //
 //	<!-- code: steps/01-map/kv/map.go Map.Apply -->        a declaration, or several
 //	<!-- code: steps/01-map/kv/map.go Map.Apply nodoc -->  without the comment above it
@@ -13,20 +13,21 @@
 //	<!-- sketch -->                                        not meant to be exact
 //	<!-- drawn: command -->                                before a picture: its file
 //
-// Commands run in the root of the repository. A path in /tmp/zeyrho, which readers
-// can type, leads into a directory of the page's own; $TMP is its name. A shell is
-// new in every block unless it has a name ("… as left"). With -group, its nodes get
-// free ports, which the page shows as those of step 08.
-// Options follow on lines of their own within the comment:
+// Commands run in the root of the repository. A path in /tmp/zeyrho, which readers can type, is
+// redirected to the page's own directory, also known as $TMP. Every block gets a new shell unless
+// the shell has a name ("… as left"). With -group, its nodes get free ports, which the page shows
+// as step 08's usual ports.
+//
+// Options follow on separate lines within the comment:
 //
 //	exit: 1                 the exit status of the last command, if not 0
 //	mask: pid, time         what may differ: pid, time, date, /regexp/
 //	only: /regexp/ 2        keep the lines that match, and 2 before each; "…" marks a gap
-//	server: steps/03-server a server to run meanwhile, shown as 127.0.0.1:7003
+//	server: steps/03-server a server to run alongside, shown as 127.0.0.1:7003
 //
-// Blocks of text and of sh need no comment (but make's verbs and the paths in
-// sh must exist, and no line may hold a remark, which not every shell knows from
-// a command). Links within the repository are followed too.
+// Blocks of text and sh need no comment. In sh, the make verbs and the paths must exist, and no
+// line may hold a remark, because not every shell can tell a remark from a command. Links within
+// the repository are checked too.
 package main
 
 import (
@@ -40,7 +41,7 @@ import (
 
 func main() {
 	refresh := flag.Bool("refresh", false, "rewrite the blocks that differ, instead of complaining")
-	full := flag.Bool("full", false, "also the blocks in which the harness runs something, which takes minutes")
+	full := flag.Bool("full", false, "also check the blocks in which the harness runs something, which takes minutes")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(), "usage: go run ./harness/listings [flags] [PAGE.md ...]\n\nChecks that listings, outputs and links in the documents are true.\nWithout pages it checks all. See go doc ./harness/listings.")
 		flag.PrintDefaults()
@@ -63,7 +64,7 @@ func main() {
 		fmt.Printf("Left out: %d blocks, because %s.\n", n, why)
 	}
 	if len(c.findings) > 0 {
-		fmt.Printf("\nFound wrong: %d. Where the sources are right and the text is old: make refresh\n", len(c.findings))
+		fmt.Printf("\nProblems found: %d. Where the sources are right and the text is old: make refresh\n", len(c.findings))
 		os.Exit(1)
 	}
 }

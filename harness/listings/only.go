@@ -10,9 +10,9 @@ import (
 
 var onlyForm = regexp.MustCompile(`^/(.+)/(?: (\d+))?$`)
 
-// only shortens an output as the option of that name says: "/regexp/", or "/regexp/ 2" to keep
-// two lines before each match, too. Typed commands always stay. So do the lines that go on with
-// a match, which are those indented further.
+// only shortens an output as the option of that name says: "/regexp/", or "/regexp/ 2" to keep two
+// lines before each match as well. Typed commands always stay. So do the continuation lines of an
+// indented match, which are those indented further.
 func only(choice string, lines []string) (kept []string, err error) {
 	m := onlyForm.FindStringSubmatch(choice)
 	if m == nil {

@@ -20,7 +20,7 @@ func (d directive) String() string { return strings.TrimSuffix(d.verb+": "+d.arg
 
 // A block is a fenced block of a page.
 type block struct {
-	line      int    // of its opening fence, from 1
+	line      int    // line number of its opening fence, from 1
 	info      string // the word after the fence: its language
 	indent    string // before the fence, and before each line of the body
 	body      []string
@@ -30,7 +30,7 @@ type block struct {
 
 // A page is a Markdown file, cut into lines.
 type page struct {
-	path   string // from the root, with slashes
+	path   string // path from the root, with slashes
 	lines  []string
 	blocks []block
 }
@@ -40,7 +40,7 @@ var (
 	option = regexp.MustCompile(`^([a-z]+)(?::\s*(.*))?$`)
 )
 
-// verbs are the directives, and options what may stand below their first lines.
+// verbs lists the directives, and options lists what may follow a directive's first line.
 var verbs, options = []string{"code", "run", "shell", "judge", "sketch"}, []string{"mask", "exit", "server", "only"}
 
 // parsePage finds the blocks of a page and their directives.
@@ -70,14 +70,14 @@ func parsePage(path, text string) (*page, error) {
 	return p, nil
 }
 
-// closes says whether a line ends the block that was opened with a fence.
+// closes reports whether line ends the block that the fence opening began.
 func closes(line, opening string) bool {
 	line = strings.TrimSpace(line)
 	return len(line) >= len(opening) && strings.Trim(line, opening[:1]) == ""
 }
 
-// directiveAbove reads the comment that ends before line i, with nothing but blanks between.
-// A comment that is not of the form of a directive is none.
+// directiveAbove parses the comment that ends before line i, with only white space in between. It
+// returns nil if there is none, or if the comment is not shaped like a directive.
 func (p *page) directiveAbove(i int) (*directive, error) {
 	above, ends := strings.CutSuffix(strings.TrimSpace(strings.Join(p.lines[:i], "\n")), "-->")
 	start := strings.LastIndex(above, "<!--")
@@ -95,7 +95,7 @@ func parseDirective(text string) (*directive, error) {
 		case m == nil && d == nil:
 			return nil, nil // a remark
 		case m == nil:
-			return nil, fmt.Errorf("directive: %q is no option", strings.TrimSpace(line))
+			return nil, fmt.Errorf("directive: %q is not an option", strings.TrimSpace(line))
 		case d == nil:
 			d = &directive{verb: m[1], arg: m[2], options: map[string]string{}}
 		case !slices.Contains(options, m[1]):
@@ -113,8 +113,8 @@ func parseDirective(text string) (*directive, error) {
 	return d, nil
 }
 
-// with returns the text of the page with other bodies in some of its blocks,
-// by the index of the block. Everything else stays as it is.
+// with returns the page's text with the bodies of some blocks replaced; bodies is keyed by block
+// index. Everything else stays as it is.
 func (p *page) with(bodies map[int][]string) string {
 	var out []string
 	at := 0

@@ -18,7 +18,7 @@ func (s *stage) bash(ctx context.Context, line string) ([]string, int, error) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", line)
 	cmd.Dir, cmd.Env = s.root, s.environment()
-	cmd.WaitDelay = time.Second // for what the line has left in the background
+	cmd.WaitDelay = time.Second // in case the line left something running in the background
 	out, err := cmd.CombinedOutput()
 	if ctx.Err() != nil {
 		return nil, 0, fmt.Errorf("%s: not done after %v", line, patience)
@@ -29,8 +29,7 @@ func (s *stage) bash(ctx context.Context, line string) ([]string, int, error) {
 	return outputLines(out), cmd.ProcessState.ExitCode(), nil
 }
 
-// outputLines cuts an output into lines, without blanks at their ends and
-// without blank lines at its own.
+// outputLines splits an output into lines, dropping trailing spaces and trailing blank lines.
 func outputLines(out []byte) (lines []string) {
 	for line := range strings.Lines(strings.TrimRight(string(out), " \t\r\n")) {
 		lines = append(lines, strings.TrimRight(line, " \t\r\n"))
@@ -38,11 +37,11 @@ func outputLines(out []byte) (lines []string) {
 	return lines
 }
 
-// cd is a command that would have no effect on the next.
+// cd matches a lone cd, which would have no effect on the next command.
 var cd = regexp.MustCompile(`^cd [^&;|]*$`)
 
-// run returns what the block of a run directive should hold. With a command, that
-// is its output. Without one the block is a transcript of lines "$ command".
+// run returns what the block of a run directive should hold. If the directive has a command, that
+// is the command's output. Otherwise the block is a transcript of lines "$ command".
 func (s *stage) run(ctx context.Context, b block) ([]string, error) {
 	if server := b.directive.options["server"]; server != "" {
 		if err := s.serve(ctx, server); err != nil {
@@ -60,7 +59,7 @@ func (s *stage) run(ctx context.Context, b block) ([]string, error) {
 		}
 		last = command
 		if cd.MatchString(command) {
-			return nil, fmt.Errorf("%s: each command is run by itself, at the root of the repository: name the path in the one that needs it", command)
+			return nil, fmt.Errorf("%s: each command is run by itself, at the root of the repository: name the path in the command that needs it", command)
 		}
 		lines, status, err = s.bash(ctx, command)
 		return lines, err
@@ -77,9 +76,8 @@ func (s *stage) run(ctx context.Context, b block) ([]string, error) {
 	return lines, err
 }
 
-// transcript returns what was typed in a block, the lines after a prompt, and the
-// answers that it gets now. A line that ends in a backslash goes on with the next;
-// a blank line before a prompt is kept with it.
+// transcript returns a block's typed lines, which begin with prompt, and the answers that they get
+// now. A line that ends in a backslash continues on the next. A blank line before a prompt is kept.
 func (s *stage) transcript(b block, prompt string, ask func(string) ([]string, error)) (lines []string, err error) {
 	for i := 0; i < len(b.body); i++ {
 		if !strings.HasPrefix(b.body[i], prompt) {

@@ -23,25 +23,25 @@ import (
 const (
 	// patience is how long anything that a page runs may take.
 	patience = 2 * time.Minute
-	// shownScratch is where a page says that its files are: a path that readers can
-	// type. What the check runs gets the page's own directory, and disturbs nobody.
+	// shownScratch is where a page says that its files are: a path that readers can type. The check
+	// substitutes the page's own directory, so it disturbs nobody.
 	shownScratch = "/tmp/zeyrho/"
 	// shownAddress is where a page says that its server listens. The real one gets
 	// a free port.
 	shownAddress = "127.0.0.1:7003"
 )
 
-// stage is where the commands of one page run: what it has started lives as
-// long as the page is being read.
+// stage is where the commands of one page run. Whatever they start lives until the page has been
+// checked.
 type stage struct {
 	root    string
 	bin     string // where programs are built, for all pages
-	scratch string // a directory of the page's own: $TMP in commands
+	scratch string // the page's own directory; $TMP in commands
 	shells  map[string]*shell
 	servers *real.World // one at most
-	address string      // of the server
+	address string      // the server's real address
 	groups  string      // the file that says where the groups of nodes are
-	ports   []string    // of the groups: a port that the page shows, the one that it has here, and so on
+	ports   []string    // the groups' addresses, in pairs: as the page shows it, as it really is
 }
 
 func newStage(ctx context.Context, root, bin string) (*stage, error) {
@@ -49,7 +49,7 @@ func newStage(ctx context.Context, root, bin string) (*stage, error) {
 	return &stage{root: root, bin: bin, scratch: dir, shells: map[string]*shell{}, servers: real.NewWorld(ctx), address: shownAddress}, err
 }
 
-// close ends what the page has started. A shell ends with its input.
+// close ends everything the page started. A shell ends when its input does.
 func (s *stage) close() {
 	for _, sh := range s.shells {
 		sh.in.Close()
@@ -61,21 +61,21 @@ func (s *stage) close() {
 	os.RemoveAll(s.scratch)
 }
 
-// real returns text with the paths and the address that are really used. (In chapter 08
-// a server listens where that step's does.)
+// real returns text with the paths and addresses that are really used. (Chapter 08 shows its server
+// at step 08's port.)
 func (s *stage) real(text string) string {
 	return strings.NewReplacer(append(s.ports, shownScratch, s.scratch+"/", shownAddress, s.address, "127.0.0.1:7008", s.address)...).Replace(text)
 }
 
-// shown returns text with those that the page shows.
+// shown returns text with the paths and addresses that the page shows.
 func (s *stage) shown(text string) string {
 	back := slices.Clone(s.ports)
 	slices.Reverse(back)
 	return strings.NewReplacer(append(back, s.scratch+"/", shownScratch, s.address, shownAddress)...).Replace(text)
 }
 
-// place finds free ports for the two groups of nodes of step 08, whose own may be taken. They have
-// as many digits, so that tables look the same.
+// place finds free ports for step 08's two groups of nodes, whose usual ports may be taken. The new
+// ports have the same number of digits, so that tables look the same.
 func (s *stage) place() error {
 	for range 1000 {
 		move := 20 * (50 + rand.N(80))
@@ -83,7 +83,7 @@ func (s *stage) place() error {
 		s.ports = nil
 		for i := range 6 {
 			port := 7108 + i/3*10 + i%3
-			for _, one := range []int{port, port + 100} { // the nodes talk to each other 100 above
+			for _, one := range []int{port, port + 100} { // the peer port is 100 higher
 				l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", one+move))
 				if err != nil {
 					continue
@@ -102,7 +102,7 @@ func (s *stage) place() error {
 	return errors.New("no ports are free for two groups of nodes")
 }
 
-// build compiles a program of the repository, once, and returns its path.
+// build returns the path of one of the repository's programs, which it compiles once.
 func (s *stage) build(ctx context.Context, pkg string) (string, error) {
 	bin := filepath.Join(s.bin, filepath.Base(pkg))
 	if _, err := os.Stat(bin); err == nil {
@@ -123,7 +123,7 @@ func (s *stage) program(ctx context.Context, arg string) (real.Spec, error) {
 	return real.Spec{Name: words[0], Path: bin, Args: words[1:], Env: s.environment(), Dir: s.root}, err
 }
 
-// serve starts the server of a page: every block that asks for one has the same.
+// serve starts the page's server. All blocks that ask for a server share it.
 func (s *stage) serve(ctx context.Context, arg string) error {
 	if s.address != shownAddress {
 		return nil
@@ -151,8 +151,8 @@ type shell struct {
 	stderr bytes.Buffer
 }
 
-// shell returns the shell of a directive: "steps/01-map -flag … as NAME". With
-// a name it is the same one in every block of the page.
+// shell returns the shell for a directive, "steps/01-map -flag … as NAME". All blocks of a page
+// that give the same name share one shell.
 func (s *stage) shell(ctx context.Context, arg string) (*shell, error) {
 	arg, name, named := strings.Cut(arg, " as ")
 	if sh := s.shells[name]; named && sh != nil {
@@ -187,8 +187,8 @@ func (s *stage) shell(ctx context.Context, arg string) (*shell, error) {
 	return sh, sh.cmd.Start()
 }
 
-// marker is a request that every shell refuses with an error that quotes it:
-// that answer ends the one before. It leaves no trace in the history.
+// marker is a request that every shell refuses with an error that quotes it. That error marks the
+// end of the previous answer. It leaves no trace in the history.
 const marker = "end-of-answer"
 
 // ask sends a line and returns the answer.

@@ -1,7 +1,7 @@
-# To be read by other scripts.
+# Other scripts source this file.
 
-# clock LABEL COMMAND...: runs a command that may take Go a while, and shows for
-# how long already. It shows nothing of it unless standard error is a terminal.
+# clock LABEL COMMAND...: runs a command that may take Go a while and shows how long it
+# has been running. The clock appears only if standard error is a terminal.
 clock() {
 	label=$1
 	shift

@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: diff.sh N
-# Shows what step N adds to the step before it: its packages, and the change
-# of the recipe. In colour on a terminal.
+# Shows what step N adds to the previous step: its packages and the change to the recipe.
+# On a terminal, the diff is in colour.
 set -eu
 
 here=$(dirname "$0")
@@ -9,7 +9,7 @@ dir=$(sh "$here/step.sh" "${1-}")
 number=${dir#steps/}
 number=${number%%-*}
 
-packages() { # of a directory, with the first sentence of their comments
+packages() { # lists a directory's packages, each with the first sentence of its comment
 	go list -f '{{if ne .Name "main"}}  {{.ImportPath}}{{"\t"}}{{.Doc}}{{end}}' "./$1/..." |
 		sed -e '/^$/d' -e 's|zeyrho/steps/||' | awk -F '\t' '{ printf "%-28s %s\n", $1, $2 }'
 }
@@ -31,10 +31,10 @@ packages "$dir"
 echo
 echo "and takes these from the steps before it:"
 echo
-# What starts a cluster, harness/lab, knows later steps, too.
+# harness/lab, which starts clusters, also imports later steps.
 go list -deps "./$dir" | sed -n 's|^zeyrho/steps/|  |p' | awk -v n="$number" 'substr($1, 1, 2) < n' | sort
 echo
 echo "The recipe, then and now:"
 echo
-# git diff says 1 when there is a difference, which is what we came for.
+# git diff exits with 1 when there is a difference, which is what we came for.
 git --no-pager diff --no-index --no-prefix --patience "$old/store/open.go" "$dir/store/open.go" || [ $? -eq 1 ]

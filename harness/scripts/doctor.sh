@@ -32,7 +32,7 @@ system() {
 			good system 'Linux in WSL'
 			case $PWD in /mnt/*)
 				note 'This folder is on a Windows disk, where files cannot be mapped'
-				note 'and locked as step 02 needs it. Clone into your Linux home instead.'
+				note 'and locked as step 02 needs. Clone into your Linux home instead.'
 				missing=1
 				;;
 			esac
@@ -43,10 +43,10 @@ system() {
 	Darwin) good system macOS ;;
 	MINGW* | MSYS* | CYGWIN*)
 		bad system 'Windows'
-		note 'Use WSL2: run "wsl --install" in PowerShell, then clone inside of it.'
+		note 'Use WSL2: run "wsl --install" in PowerShell, then clone inside it.'
 		;;
 	*)
-		could system "$(uname -s): only Linux and macOS are tried; it may well work"
+		could system "$(uname -s): only Linux and macOS are tested; it may well work"
 		;;
 	esac
 }
@@ -83,7 +83,7 @@ golang() {
 	fi
 	work=$(GOWORK='' go env GOWORK)
 	if [ -n "$work" ] && [ "$work" != off ]; then
-		could go.work "$work is meant for something else"
+		could go.work "$work belongs to another project"
 		note 'make ignores it. Before you type go commands yourself: export GOWORK=off'
 	fi
 }
@@ -91,15 +91,15 @@ golang() {
 said=$(mktemp)
 trap 'rm -f "$said"' EXIT
 
-# builds says whether something builds, and leaves in $said what Go has to say. The
-# first time it may take a minute, and download something.
+# builds reports whether something builds and leaves Go's output in $said. The first time,
+# it may take a minute and download something.
 builds() { # WHAT, FLAGS AND PACKAGE...
 	what=$1
 	shift
 	clock "  $what, which may take a minute the first time:" sh -c 'out=$1; shift; go build -o /dev/null "$@" >"$out" 2>&1' sh "$said" "$@"
 }
 
-# settings names those that keep Go from building any project like this one.
+# settings names the Go settings that would stop any project like this from building.
 settings() {
 	if [ "$(go env GO111MODULE)" = off ]; then
 		note 'GO111MODULE=off is from another time. Type: unset GO111MODULE; go env -u GO111MODULE'
@@ -109,7 +109,7 @@ settings() {
 		;;
 	esac
 	if grep -qE 'dial tcp|lookup|timeout|proxy' "$said"; then
-		note 'The libraries have to be downloaded once. Is there a network? Does "go env GOPROXY" name what you may use?'
+		note 'The libraries have to be downloaded once. Is there a network? Does "go env GOPROXY" name a proxy that you may use?'
 	fi
 }
 
@@ -131,7 +131,7 @@ tools() {
 
 race() {
 	if ! have go; then return; fi
-	if [ $missing -ne 0 ]; then return; fi # the reason is there already
+	if [ $missing -ne 0 ]; then return; fi # the reason has been shown already
 	if builds 'looking for the race detector' -race ./steps/01-map; then
 		good race 'the race detector works (there is a C compiler)'
 	else
@@ -153,15 +153,14 @@ site() {
 	elif (cd "$dir" && mkdocs build --quiet) >/dev/null 2>&1; then
 		good mkdocs 'with its theme: make docs works'
 	else
-		could mkdocs 'is here, its theme mkdocs-material is not'
+		could mkdocs 'is here, but its theme mkdocs-material is not'
 		note 'Debian, Ubuntu: sudo apt-get install mkdocs-material'
 		note 'Elsewhere:      python3 -m pip install -r harness/scripts/requirements.txt'
 	fi
 	rm -rf "$dir"
 }
 
-# port says whether a step can have the port that it asks for. The harness
-# itself takes any free one.
+# port says whether a step's usual port is free. The harness itself takes any free port.
 port() { # NUMBER, STEP
 	if have curl; then
 		status=0
@@ -176,11 +175,11 @@ port() { # NUMBER, STEP
 		good port "$1 on 127.0.0.1 is free for step $2"
 	else
 		could port "$1 on 127.0.0.1 is taken by another program"
-		note "Step $2 can use another one: go run ./steps/$2-* -listen 127.0.0.1:0"
+		note "Step $2 can use another port: go run ./steps/$2-* -listen 127.0.0.1:0"
 	fi
 }
 
-# calls says whether the system calls of a program can be watched.
+# calls says whether a program's system calls can be watched.
 calls() {
 	if [ "$(uname -s)" != Linux ]; then return; fi
 	if have strace && strace -o /dev/null true >/dev/null 2>&1; then
@@ -206,7 +205,7 @@ port 7007 07
 calls
 echo
 if [ $missing -ne 0 ]; then
-	echo 'Something needed is missing: see above.'
+	echo 'Something you need is missing: see above.'
 	exit 1
 fi
-echo 'All that is needed is here.'
+echo 'Everything you need is here.'

@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: run.sh PACKAGE [ARGUMENTS]
-# Builds a program and runs it. "go run" does the same, but is silent while it
-# builds, and its exit status is always 0 or 1.
+# Builds a program and runs it. "go run" does the same, but it is silent while it builds,
+# and its exit status is always 0 or 1.
 set -eu
 
 . "$(dirname "$0")/clock.sh"
@@ -10,7 +10,8 @@ clock "building ${1#./}:" go build -o "$program" "$1"
 shift
 terminal=$(stty -g 2>/dev/null) || exec "$program" "$@"
 
-# Somebody is there, who may kill -9 a shell: then nobody else gives the terminal back.
+# We are on a terminal, where somebody may kill -9 a shell. Then only we can restore the
+# terminal.
 trap : INT
 status=0
 "$program" "$@" || status=$?

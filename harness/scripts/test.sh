@@ -1,10 +1,10 @@
 #!/bin/sh
 # usage: test.sh [N]
-# Runs the tests and checks of everything; or those of step N, and its column of
-# the matrix. A check that passes says so in a line; one that fails shows what it
-# found, and the others run on.
+# Runs all tests and checks or, given N, the tests of step N and its column of the matrix.
+# A check that passes says so in one line. A check that fails shows what it found, and the
+# others still run.
 #
-# What takes long is left out (in Go: testing.Short), unless FULL is set.
+# Slow tests are left out (in Go: testing.Short) unless FULL is set.
 set -eu
 
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
@@ -20,9 +20,9 @@ short=-short
 if [ -n "${FULL-}" ]; then short=; fi
 failed=0
 
-# What the tests leave in the directory for temporary files when they are
-# interrupted goes with it. Its name stays the same from run to run, or go would
-# not know the results of tests again that have looked it up.
+# Interrupted tests leave temporary files behind, so they get a directory that we remove.
+# Its name stays the same from run to run; otherwise go would not reuse the cached results
+# of tests that look it up.
 TMPDIR=${TMPDIR:-/tmp}
 TMPDIR=${TMPDIR%/}/zeyrho-test-$(pwd | cksum | cut -d ' ' -f 1)
 mkdir -p "$TMPDIR"
@@ -50,24 +50,23 @@ formatted() {
 	[ -z "$list" ] || { echo "$list"; return 1; }
 }
 
-check gofmt "These files are not formatted; mend them with gofmt -w FILE." formatted
+check gofmt "These files are not formatted; fix them with gofmt -w FILE." formatted
 check vet '' go vet "./$tree/..."
 if [ "$tree" = . ]; then
 	check 'vet driver' '' sh -c 'go vet -tags early ./harness/driver && go vet -tags simulated ./harness/driver'
 	exercise=$(git branch --show-current 2>/dev/null | sed -n 's|^exercise/||p')
 	if [ -n "$exercise" ]; then
-		echo "You are at exercise $exercise: what compares documents and bugs with the sources fails until you make leave."
+		echo "You are in exercise $exercise: the tests that compare documents and bugs with the sources fail until you run make leave."
 	fi
-	# The first proxy is what was downloaded before, so that only the first run
-	# needs the network.
+	# The first proxy is the local module cache, so only the first run needs the network.
 	proxies="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)"
 	check modules 'Run go mod tidy.' env GOPROXY="$proxies" GOFLAGS=-mod=mod go mod tidy -diff
 	check staticcheck '' env GOPROXY="$proxies" go run "$staticcheck" ./...
 	check revive '' env GOPROXY="$proxies" go run "$revive" -config "$here/revive.toml" -set_exit_status ./...
 fi
 
-# The race detector needs a C compiler on Linux. Whether it works is found out
-# by trying; the result is kept by go's build cache.
+# The race detector needs a C compiler on Linux. We find out whether it works by trying;
+# go's build cache keeps the result.
 race=-race
 if ! clock 'race detector' listen go build -race -o /dev/null ./steps/01-map; then
 	race=
@@ -87,8 +86,9 @@ run() { # FLAG, PACKAGES: tests them, if there are any
 	[ -z "$2" ] || go test -vet off -timeout 30m $short $1 $2 || failed=1
 }
 
-# What is simulated has no goroutines, and the race detector only makes it slow;
-# ten times slower what copies much data. That, and the harness, wait for FULL.
+# Simulated code has no goroutines, so the race detector only slows it down. Code that
+# copies a lot of data gets ten times slower; it and the harness get the detector only
+# with FULL.
 alone='/(crash|page|plot|rush|search|sim|replication|catchup|election|controlplane)$'
 if [ -n "$short" ]; then alone="$alone|/(journal|node|snapshot|tree)\$|^zeyrho/harness"; fi
 run '' "$(echo "$packages" | grep -E "$alone")"

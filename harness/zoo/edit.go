@@ -15,13 +15,13 @@ import (
 // Function is a function as it stands in the sources.
 type Function struct {
 	File string // its path
-	Text string // of the whole file
+	Text string // the text of the whole file
 	Decl *ast.FuncDecl
-	Body string // with its braces
+	Body string // the body's text, including its braces
 }
 
-// Find finds a function of a step by its name: that of its package, of its type if
-// it is a method, and its own, as in "replication.Replication.depose".
+// Find finds a step's function by its name, which is made of the package, the type (for a method)
+// and the function, as in "replication.Replication.depose".
 func Find(root, name string) (Function, error) {
 	pkg, own, err := load(root, name)
 	if err != nil {
@@ -48,8 +48,8 @@ func Find(root, name string) (Function, error) {
 	return Function{}, fmt.Errorf("there is no function %s in %s", own, pkg.Dir)
 }
 
-// load returns the package that a name begins with, without the files that are for
-// other systems, and the rest of the name.
+// load returns the package that name begins with and the rest of the name. Files for other systems
+// are left out.
 func load(root, name string) (pkg *build.Package, own string, err error) {
 	parent, last := filepath.Split(name)
 	base, own, _ := strings.Cut(last, ".")
@@ -84,8 +84,8 @@ func (f Function) Source(n ast.Node) string {
 	return f.Text[n.Pos()-1 : n.End()-1] // positions count from 1, as there is one file
 }
 
-// Replace puts fresh in the place of old in the body, where old must be once. How old
-// is indented and where its lines end does not matter.
+// Replace replaces old with fresh in the body, where old must occur exactly once. Indentation and
+// line breaks in old do not matter.
 func (f *Function) Replace(old, fresh string) error {
 	words := strings.Fields(old)
 	for i, w := range words {
@@ -93,14 +93,14 @@ func (f *Function) Replace(old, fresh string) error {
 	}
 	found := regexp.MustCompile(strings.Join(words, `\s+`)).FindAllStringIndex(f.Body, -1)
 	if len(found) != 1 || len(words) == 0 {
-		return fmt.Errorf("what is to be replaced must be there once, and is there %d times:\n%s", len(found), old)
+		return fmt.Errorf("the text to replace must occur once, but occurs %d times:\n%s", len(found), old)
 	}
 	f.Body = f.Body[:found[0][0]] + fresh + f.Body[found[0][1]:]
 	return nil
 }
 
-// call lets the body call another function with the same parameters, and returns the
-// text of that with a name of its own: it has other imports, so it is for another file.
+// call makes the body call the function other with the same parameters. It returns other's text,
+// renamed with suffix. That text belongs in a separate file, because it has different imports.
 func (f *Function) call(other, suffix string) string {
 	name := f.Decl.Name.Name
 	call := name + suffix + "(" + f.names(f.Decl.Type.Params) + ")"
@@ -114,8 +114,8 @@ func (f *Function) call(other, suffix string) string {
 	return regexp.MustCompile(`(?m)^func (\(.*?\) )?`+name).ReplaceAllString(other, "${0}"+suffix) + "\n"
 }
 
-// names returns the names of parameters, as they are passed on. A blank parameter is passed on as its
-// zero value.
+// names returns the parameters' names as an argument list. A blank parameter becomes its zero
+// value.
 func (f *Function) names(fields *ast.FieldList) string {
 	var all []string
 	for _, field := range fields.List {

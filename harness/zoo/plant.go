@@ -12,39 +12,38 @@ import (
 	"strings"
 )
 
-// Variable is what says in a program's environment which bug it has.
+// Variable is the environment variable that says which bug a program has.
 const Variable = "ZEYRHO_BUG"
 
 // garden is the sources with bugs in them.
 type garden struct {
 	root  string
-	heads map[string]map[int]string // by file and offset: what a function begins with
-	files map[string]string         // that are new, by their paths
+	heads map[string]map[int]string // the code to insert at the head of a function, by file and offset
+	files map[string]string         // the contents of new files, by path
 }
 
-// Plant writes what go build -overlay needs to build the steps with all bugs in
-// them into dir, and returns the path of the file for that flag. A function that a
-// bug changes gets its other self at its head, so that a program is as it was until
-// Variable names the bug:
+// Plant writes an overlay into dir with which go build builds the steps with all bugs in them. It
+// returns the path to pass to -overlay. Each function that a bug changes gets its buggy twin at its
+// head, so a program behaves as before until Variable names the bug:
 //
 //	if planted == "05x22" { …the function with the bug…; return }
 //
-// A bug that replaces whole files is there in any case, so plant it alone.
+// A bug that replaces whole files is always active, so plant it alone.
 //
-// A bug that does not fit the sources any more is left out, and stale says why.
+// A bug that no longer fits the sources is left out, and stale says why.
 func Plant(root, dir string, bugs []Bug) (overlay string, stale map[string]error, err error) {
 	g := garden{root, map[string]map[int]string{}, map[string]string{}}
 	stale = map[string]error{}
 	for _, b := range bugs {
 		if err := g.plant(b); err != nil {
-			stale[b.ID] = fmt.Errorf("the bug %s does not fit the sources any more; mend %s: %w", b.ID, b.File, err)
+			stale[b.ID] = fmt.Errorf("the bug %s no longer fits the sources; fix %s: %w", b.ID, b.File, err)
 		}
 	}
 	overlay, err = g.write(dir)
 	return overlay, stale, err
 }
 
-// plant adds a bug, or nothing if not all of it fits.
+// plant adds a bug. If any part of it does not fit, it adds nothing.
 func (g garden) plant(b Bug) error {
 	changed, added := map[string]*Function{}, map[string]string{}
 	for _, e := range b.Edits {
@@ -94,9 +93,8 @@ func (g garden) plant(b Bug) error {
 	return nil
 }
 
-// head returns what the function in the file has to begin with, so that this one takes
-// its place if the bug is planted. The compiler is told where that comes from, and
-// names it in errors.
+// head returns the code to insert at the start of the original function, so that f runs instead
+// when the bug is planted. A line directive makes the compiler name the bug in its errors.
 func (f Function) head(bug, name string) string {
 	call, leave := "func() "+f.Body+"()", "; return"
 	if r := f.Decl.Type.Results; r != nil {

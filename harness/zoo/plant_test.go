@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-// repository is a small one of its own: a program, and a step that it uses.
+// repository creates a small repository with a program and a step that the program uses.
 func repository(t *testing.T) (root string) {
 	root = t.TempDir()
 	for path, content := range map[string]string{
@@ -63,15 +63,15 @@ func TestAProgramHasTheBugThatItsEnvironmentNames(t *testing.T) {
 func TestABugThatDoesNotFitSaysWhereAndWhy(t *testing.T) {
 	root := repository(t)
 	for why, e := range map[string]zoo.Edit{
-		"there is no function Words in ":                                                   {In: "greet.Words", Old: "a", New: "b"},
-		"0 packages of the steps are called great":                                         {In: "great.Word", Old: "a", New: "b"},
-		"greet.Word: what is to be replaced must be there once, and is there 0 times:\nhi": {In: "greet.Word", Old: "hi", New: "ho"},
-		"and is there 2 times:\nof":                                                        {In: "greet.Twice.Sum", Old: "of", New: "1"},
-		"greet.Word: 4:1: expected":                                                        {In: "greet.Word", Old: "return", New: "return }"},
+		"there is no function Words in ":                                           {In: "greet.Words", Old: "a", New: "b"},
+		"0 packages of the steps are called great":                                 {In: "great.Word", Old: "a", New: "b"},
+		"greet.Word: the text to replace must occur once, but occurs 0 times:\nhi": {In: "greet.Word", Old: "hi", New: "ho"},
+		"but occurs 2 times:\nof":                                                  {In: "greet.Twice.Sum", Old: "of", New: "1"},
+		"greet.Word: 4:1: expected":                                                {In: "greet.Word", Old: "return", New: "return }"},
 	} {
 		_, stale, err := zoo.Plant(root, t.TempDir(), []zoo.Bug{{ID: "01x", File: "zoo/01x.diff", Edits: []zoo.Edit{e}}})
 		require.NoError(t, err)
-		require.ErrorContains(t, stale["01x"], "mend zoo/01x.diff: ")
+		require.ErrorContains(t, stale["01x"], "fix zoo/01x.diff: ")
 		require.ErrorContains(t, stale["01x"], why)
 	}
 }

@@ -1,7 +1,7 @@
 // Package zoo answers: would the harness notice?
 //
-// It holds known bugs, and plants them in the steps while these are built. The
-// sources themselves carry no hooks and do not change.
+// It holds known bugs and plants them in the steps at build time. The sources themselves carry no
+// hooks and do not change.
 package zoo
 
 import (
@@ -13,14 +13,14 @@ import (
 	"strings"
 )
 
-// Search is the world of bugs that a search finds: the scenario of their cells is a
-// world of package search, and the checker the promise that is broken.
+// Search is the world of the bugs that a search finds. In their cells, the scenario is a world of
+// package search, and the checker is the promise that is broken.
 const Search = "search"
 
-// Bug is a mistake that somebody could make in a step, and who catches it. It is a
-// file in the directory bugs, named by its ID: the step, and a letter, or an x and a
-// number if it is not in any catalogue. The file reads like a diff, with the names
-// of functions for the numbers of lines:
+// Bug is a mistake that somebody could make in a step, along with the cells that catch it. Each bug
+// is a file in the directory bugs, named by its ID. The ID is the step followed by a letter, or by
+// an x and a number if the bug is not in any catalogue. The file reads like a diff, with function
+// names instead of line numbers:
 //
 //	Title: A reader has room for 64 bytes, and a longer command crashes its process.
 //	Caught by: many-processes × 02 (real): crash, 1 seed
@@ -31,9 +31,9 @@ const Search = "search"
 //	-	r.buf = slices.Grow(r.buf[:0], n)[:n]
 //	+	r.buf = make([]byte, 64)[:n]
 //
-// There may be several cells that catch it, and several functions. The lines that go
-// or stay must be there once in the function, whatever their spaces. What else a bug
-// needs, an import, a variable or a function, is a file that it adds to a package:
+// A bug may have several cells and change several functions. The lines that go or stay must occur
+// exactly once in the function, ignoring white space. Anything else that a bug needs, such as an
+// import, a variable or a function, goes in a file that it adds to a package:
 //
 //	@@ mapped @@
 //	+import "time"
@@ -49,9 +49,9 @@ type Bug struct {
 	Edits []Edit
 }
 
-// Cell is one that catches a bug: run with the bug planted, its checker sees a
-// violation within so many seeds. (The verb mutants shows it; the tests of this
-// package show that the bugs fit the sources and compile.)
+// Cell is a cell that catches a bug: with the bug planted, its checker sees a violation within
+// Seeds seeds. (The verb mutants shows that. This package's tests show that the bugs fit the
+// sources and compile.)
 type Cell struct {
 	Scenario string
 	Column   string
@@ -60,11 +60,11 @@ type Cell struct {
 	Seeds    int
 }
 
-// Edit is a change of a function: see Find and Replace. In may also name a package, and New is
-// a file to be added without its package clause; or a file, and New is the whole of it.
+// Edit is a change to a function; see Find and Replace. If In names a package instead, New is a
+// file to add, without its package clause. If In names a file, New is its whole content.
 type Edit struct {
 	In       string
-	Old, New string // if Old is "", New is another function for the whole of it
+	Old, New string // if Old is "", New replaces the whole function
 }
 
 //go:embed bugs/*.diff
@@ -91,8 +91,8 @@ func Bugs() ([]Bug, error) {
 
 var caught = regexp.MustCompile(`^(\S+) × (.+) \((real|sim|search)\): (.+), (\d+) seeds?$`)
 
-// ParseCells reads cells as they stand behind “Caught by: ”, and returns none if the
-// text has another form.
+// ParseCells parses the cells that follow “Caught by: ”. It returns nil if the text has another
+// form.
 func ParseCells(text string) (cells []Cell) {
 	m := caught.FindStringSubmatch(text)
 	if m == nil {

@@ -38,7 +38,7 @@ func TestEveryBugFitsTheSourcesAndCompiles(t *testing.T) {
 	for _, err := range stale {
 		assert.NoError(t, err)
 	}
-	cmd := exec.Command("go", "build", "-buildmode", "archive", "-overlay", overlay, "./steps/...") // which leaves out programs
+	cmd := exec.Command("go", "build", "-buildmode", "archive", "-overlay", overlay, "./steps/...") // this build mode skips programs
 	cmd.Dir = root
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -98,11 +98,11 @@ func TestThePageListsTheBugs(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(want), 0o644))
 		return
 	}
-	require.Equal(t, want, string(page), "the page differs from the bugs; mend it with: go test ./harness/zoo -run Page -refresh")
+	require.Equal(t, want, string(page), "the page differs from the bugs; fix it with: go test ./harness/zoo -run Page -refresh")
 }
 
-// Hunters know a bug by a number, which stays the bug's. This page leads to all bugs, so
-// it does not show the numbers.
+// Hunters know a bug by a number that never changes. The page links to every bug, so it does not
+// show the numbers.
 func TestEveryBugOfThePageCanBeHunted(t *testing.T) {
 	all, root := bugs(t)
 	seen, last := map[string]string{}, map[string]int{}
