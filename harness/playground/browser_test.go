@@ -1,145 +1,207 @@
 package playground_test
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/json"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
+	"strconv"
+	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/browsertest"
 	"zeyrho/harness/playground"
 )
 
-// browser talks to Chromium through a pipe: JSON, with a zero byte behind each message.
-type browser struct {
-	t       *testing.T
-	in      *os.File
-	out     *bufio.Reader
-	calls   int
-	session string
-}
-
-func (b *browser) call(method string, params map[string]any) map[string]any {
-	b.t.Helper()
-	b.calls++
-	m := map[string]any{"id": b.calls, "method": method, "params": params}
-	if b.session != "" {
-		m["sessionId"] = b.session
-	}
-	text, err := json.Marshal(m)
-	require.NoError(b.t, err)
-	_, err = b.in.Write(append(text, 0))
-	require.NoError(b.t, err)
-	for { // events come in between
-		text, err := b.out.ReadBytes(0)
-		require.NoError(b.t, err, "%s: the browser has gone", method)
-		var answer struct {
-			ID     int
-			Result map[string]any
-			Error  any
-		}
-		require.NoError(b.t, json.Unmarshal(text[:len(text)-1], &answer))
-		if answer.ID == b.calls {
-			require.Nil(b.t, answer.Error, method)
-			require.Nil(b.t, answer.Result["exceptionDetails"], method)
-			return answer.Result
-		}
-	}
-}
-
-// value returns what an expression is, or becomes, in the page.
-func (b *browser) value(expression string) string {
-	b.t.Helper()
-	r := b.call("Runtime.evaluate", map[string]any{"expression": expression, "awaitPromise": true, "returnByValue": true})
-	return fmt.Sprint(r["result"].(map[string]any)["value"])
-}
-
-// await waits until an expression is true in the page.
-func (b *browser) await(expression string) {
-	b.t.Helper()
-	b.value(`new Promise(done => { const look = () => ` + expression + ` ? done(true) : setTimeout(look, 20); look(); })`)
-}
-
-func open(t *testing.T, url string) *browser {
-	path, err := exec.LookPath("chromium")
-	if err != nil || testing.Short() {
-		t.Skip("no Chromium is at hand, or there is no time to start one: FULL=1")
-	}
-	toBrowser, in, err := os.Pipe()
-	require.NoError(t, err)
-	out, fromBrowser, err := os.Pipe()
-	require.NoError(t, err)
-	cmd := exec.Command(path, "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
-		"--disable-component-update", "--disable-sync", "--user-data-dir="+t.TempDir(), "--remote-debugging-pipe")
-	cmd.ExtraFiles = []*os.File{toBrowser, fromBrowser} // 3 and 4, as it expects
-	require.NoError(t, cmd.Start())
-	toBrowser.Close()
-	fromBrowser.Close()
-	late := time.AfterFunc(2*time.Minute, func() { cmd.Process.Kill() })
-	b := &browser{t: t, in: in, out: bufio.NewReader(out)}
-	t.Cleanup(func() {
-		b.session = ""
-		b.call("Browser.close", nil)
-		cmd.Wait()
-		late.Stop()
-	})
-	target := b.call("Target.createTarget", map[string]any{"url": "about:blank"})["targetId"]
-	b.session = b.call("Target.attachToTarget", map[string]any{"targetId": target, "flatten": true})["sessionId"].(string)
-	b.call("Page.navigate", map[string]any{"url": url})
-	return b
-}
-
-func page(t *testing.T) string {
+var written = sync.OnceValues(func() ([]byte, error) {
 	var text bytes.Buffer
-	require.NoError(t, playground.Write(&text))
-	require.Less(t, text.Len(), 2<<20, "a page should be quick to load; one import can double it")
+	err := playground.Write(&text)
+	return text.Bytes(), err
+})
+
+// reader is somebody with the playground on a projector.
+type reader struct {
+	*browsertest.Tab
+	page string
+}
+
+func open(t *testing.T, address string) reader {
+	b := browsertest.Start(t, 1280, 720)
+	text, err := written()
+	require.NoError(t, err)
+	require.Less(t, len(text), 2<<20, "a page should be quick to load; one import can double it")
 	file := filepath.Join(t.TempDir(), "playground.html")
-	require.NoError(t, os.WriteFile(file, text.Bytes(), 0o644))
-	return "file://" + file
+	require.NoError(t, os.WriteFile(file, text, 0o644))
+	r := reader{b, "file://" + file}
+	r.visit(r.page + "#" + address)
+	return r
 }
 
-func TestAReaderClicksThroughTheFirstTour(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the nodes for a browser, and starts one: FULL=1")
-	}
-	b := open(t, page(t))
-	b.await(`document.documentElement?.dataset.ready`)
-	b.value(`document.querySelector("#speed").value = "1"`)
-	for range 5 {
-		b.await(`!document.querySelector("#card [data-go]")?.disabled`)
-		b.value(`document.querySelector("#card [data-go]").click()`)
-		b.await(`!playing`)
-	}
-	assert.True(t, strings.HasPrefix(b.value(`document.querySelector("#verdict").textContent`), "x=2 is lost."))
-	b.value(`document.querySelector("#card [data-step='7']").click()`)
-	b.await(`!playing`)
-	assert.Contains(t, b.value(`document.querySelector("#verdict").textContent`), "nothing is lost")
-	assert.Contains(t, b.value(`document.querySelector("#card").textContent`), "Next: Two leaders", "the way on")
+func (r reader) visit(link string) {
+	r.Open(link)
+	r.Await(`document.documentElement.dataset.ready`)
+	r.Value(`document.querySelector("#speed").value = "1"`)
 }
 
-func TestAReaderLetsTheClientDieBetweenTwoGroups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the nodes for a browser, and starts one: FULL=1")
+// do clicks, and waits until the clock has stopped.
+func (r reader) do(selectors ...string) {
+	for _, s := range selectors {
+		r.Click(s)
+		r.Await(`!playing`)
 	}
-	b := open(t, page(t))
-	b.await(`document.documentElement?.dataset.ready`)
-	b.value(`document.querySelector("#speed").value = "1"`)
-	b.value(`document.querySelector("[data-groups]").click()`)
-	b.value(`document.querySelector("[data-do='pay decide']").click()`)
-	b.await(`document.querySelector("#story").textContent.includes("The client dies")`)
-	assert.Contains(t, b.value(`document.querySelector("#groups").textContent`), "promised: zoe=110")
-	b.value(`document.querySelector("[data-do='read zoe']").click()`)
-	b.await(`document.querySelector("#requests").textContent.includes("zoe=110answered")`)
-	assert.NotContains(t, b.value(`document.querySelector("#groups").textContent`), "promised")
-	story := b.value(`play(false), document.querySelector("#story").textContent`)
-	b.value(`follow(address()), play(false), seek(end)`)
-	assert.Equal(t, story, b.value(`document.querySelector("#story").textContent`), "a link has the whole run in it")
+}
+
+const left, right = ".edition:first-child ", ".edition:last-child "
+
+func TestOneClickHitsBothStores(t *testing.T) {
+	r := open(t, "")
+	r.do("#go", "#go")
+	assert.Regexp(t, `Nobody can write.*\n.*Nobody can write`, r.Text(".verdict"))
+	r.do("#go")
+	assert.Regexp(t, `^x=1 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
+
+	r.do("#go", left+"[data-node='3']", "[data-do='crash leader']")
+	assert.Contains(t, r.Text(left+".story"), "You kill n3.")
+	assert.Contains(t, r.Text(right+".story"), "You kill n2.", "each store has its own leader")
+	r.do(left+"[data-node='3']", "[data-do='restart n3']")
+	assert.Regexp(t, `^[^\n]*\n.*Nothing happens here: n3 is already running`, r.Text(".verdict"))
+	r.do(left + "[data-kind='one-disk']")
+	assert.Equal(t, "One disk\nElections", r.Text("[data-kind][aria-pressed='true']"))
+}
+
+func TestTheFirstTourEndsWithAComparison(t *testing.T) {
+	r := open(t, "tour=lose-a-write")
+	r.do("#go", "#go", "#go", "#go", "#go")
+	assert.Regexp(t, `^x=2 is lost`, r.Text(".verdict"))
+	r.do("[data-compare]")
+	assert.Regexp(t, `^x=2 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
+}
+
+func TestTheTimeBarFollowsAClickADragAndTheArrowKeys(t *testing.T) {
+	r := open(t, "")
+	r.do("#go", "#go", "#go")
+	share := func() float64 {
+		f, err := strconv.ParseFloat(r.Value(`editions[1].state.now / end`), 64)
+		require.NoError(t, err)
+		return f
+	}
+	r.Drag("#track input", 0.1, 0.1)
+	assert.InDelta(t, 0.1, share(), 0.02)
+	assert.NotContains(t, r.Text(".verdict"), "x=1 is lost")
+	r.Drag("#track input", 0.1, 0.8)
+	assert.InDelta(t, 0.8, share(), 0.02)
+	before := share()
+	r.Press("ArrowLeft")
+	assert.Less(t, share(), before)
+	r.Press("ArrowRight")
+	assert.Equal(t, before, share())
+}
+
+func TestNothingHappensThatYouDidNotDo(t *testing.T) {
+	for name, clicks := range map[string][]string{
+		"another step":                  {"[data-kind='elections']"},
+		"leaving, and then another":     {"#leave", "[data-kind='elections']"},
+		"leaving, and letting it play":  {"#leave", "#play"},
+		"the step that is chosen again": {"[data-kind='one-disk']"},
+		"five nodes":                    {"[data-nodes='5']"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := open(t, "tour=lose-a-write")
+			r.do("#go")
+			r.do(clicks...)
+			assert.Contains(t, r.Text(".story"), "x=1 is written", "what has happened is kept")
+			assert.NotContains(t, r.Text(".story"), "You ")
+		})
+	}
+}
+
+func TestARunThatCannotBeRepeatedIsNotThrownAway(t *testing.T) {
+	r := open(t, "step=5")
+	r.do("[data-ask='write x']", "[data-kind='two-groups']")
+	assert.Contains(t, r.Text("#notice"), "a new run begins")
+	r.do("#notice button")
+	assert.Contains(t, r.Text(".story"), "x=1 is written")
+}
+
+func TestATourCanBeSkippedAheadAndNeedNotMove(t *testing.T) {
+	r := open(t, "")
+	r.Value(`document.querySelector("#speed").append(new Option("slow", 1e6, true, true))`)
+	r.Click("#go")
+	assert.Equal(t, "Skip ahead", r.Text("#go"))
+	r.Press("Enter")
+	assert.Equal(t, "Kill the leader", r.Text("#go"))
+	r.Prefer("prefers-reduced-motion", "reduce")
+	r.Press("Enter")
+	assert.Equal(t, "Promote n3", r.Text("#go"))
+}
+
+func TestIdeasAreExplainedWhenTheyFirstMatter(t *testing.T) {
+	r := open(t, "")
+	assert.NotContains(t, r.Text(".role"), "1.n1")
+	assert.Equal(t, "0", r.Value(`document.querySelectorAll(".entry").length`), "no empty boxes yet")
+	for _, idea := range []string{"double ring", "row of boxes", "arc", "epoch"} {
+		assert.Contains(t, r.Text("#note"), idea)
+		r.do("#go")
+	}
+	assert.Contains(t, r.Text(".role"), "2.n3")
+}
+
+func TestAProjectorShowsNoTextBelow14Pixels(t *testing.T) {
+	const small = `[...document.querySelectorAll("body *")].filter(e => e.checkVisibility() && [...e.childNodes].some(n => n.nodeType === 3 && n.data.trim()))
+		.filter(e => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1) < 14).map(e => e.outerHTML).join()`
+	for _, address := range []string{"", "tour=the-coordinator-dies", "challenge"} {
+		r := open(t, address)
+		r.do("#go", "#go", "#go")
+		assert.Empty(t, r.Value(small), address)
+	}
+}
+
+func TestTheKeyboardGoesWhereTheEyeGoes(t *testing.T) {
+	r := open(t, "")
+	var order []string
+	for len(order) == 0 || order[len(order)-1] != "time" {
+		r.Press("Tab")
+		part := r.Value(`{ const e = document.activeElement.closest("header, #card, .edition, #time"); e.id || e.ariaLabel || "header" }`)
+		if len(order) == 0 || order[len(order)-1] != part {
+			order = append(order, part)
+		}
+	}
+	assert.Equal(t, []string{"header", "card", "Two disks", "Elections", "time"}, order)
+	r.Value(`document.querySelector("[data-node='2']").focus()`)
+	r.Press("Enter")
+	r.Press("ArrowDown")
+	r.Press("Enter")
+	assert.Regexp(t, `n2 loses power.*\n.*n2 loses power`, r.Text(".story"))
+}
+
+func TestALinkHoldsAnAttemptAtTheChallenge(t *testing.T) {
+	r := open(t, "challenge")
+	r.do("[data-ask='write x']", "[data-node='1']", "[data-do='crash n1']")
+	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
+	story := r.Text(".story")
+	r.Click("#go")
+	r.Await(`document.querySelector("#notice input")`)
+	r.visit(r.Value(`document.querySelector("#notice input").value`))
+	r.Await(`!playing`)
+	assert.Equal(t, story, r.Text(".story"))
+	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
+	assert.Empty(t, r.Text("#notice"))
+}
+
+func TestTheClientDiesBetweenTwoGroups(t *testing.T) {
+	r := open(t, "step=8&groups=2")
+	r.do("[data-do='pay decide']")
+	assert.Contains(t, r.Text(".story"), "The client dies")
+	assert.Contains(t, r.Text(".groups"), "promised: zoe=110")
+	r.do("[data-do='read zoe']")
+	assert.Contains(t, r.Text(".verdict"), "The client read zoe=110.")
+	assert.NotContains(t, r.Text(".groups"), "promised")
+}
+
+func TestAnAddressIsText(t *testing.T) {
+	r := open(t, "step=5&against=constructor&do=1+write+n1+x=<i>a</i>,2+crash+<b>n9</b>,x&end=300&at=300")
+	assert.Contains(t, r.Text(".story"), "x=<i>a</i> is written")
+	assert.Contains(t, r.Text(".story"), `there is no node "<b>n9</b>"`)
 }

@@ -1,7 +1,7 @@
-// Package playground answers: can one watch nodes break, without installing anything?
+// Package playground answers: can you watch nodes break without installing anything?
 //
 // Write makes a page in which the nodes of steps 05 to 08 run: the Go code itself, compiled to
-// WebAssembly. All of it is in one file, which asks no network for anything and can also be opened
+// WebAssembly. All of it is in one file, which needs no network and can be opened
 // from a disk.
 package playground
 
@@ -21,7 +21,7 @@ import (
 //go:embed assets
 var assets embed.FS
 
-// Write writes the page. It needs the go command, and to be called within the repository.
+// Write writes the page. It needs the go command and must be called within the repository.
 func Write(w io.Writer) error {
 	nodes, err := program()
 	if err != nil {
@@ -43,13 +43,13 @@ func Write(w io.Writer) error {
 		return string(text)
 	}
 	_, err = strings.NewReplacer(
-		"/* style.css */", part("style.css"), "/* page.js */", part("page.js"),
+		"/* style.css */", part("style.css"), "/* page.js */", part("run.js")+part("edition.js")+part("guide.js")+part("page.js"),
 		"/* wasm_exec.js */", string(glue), "/* nodes */", base64.StdEncoding.EncodeToString(nodes),
 	).WriteString(w, part("page.html"))
 	return err
 }
 
-// program compiles the nodes, and packs them.
+// program compiles the nodes and compresses them.
 func program() ([]byte, error) {
 	dir, err := os.MkdirTemp("", "playground")
 	if err != nil {

@@ -2,12 +2,12 @@
 
 // Command nodes lets a page run the nodes of the steps. It gives the page an object:
 //
-//	zeyrho.tours()          see world.Tour; JSON, as all answers
-//	zeyrho.plan(i)          the run of a tour
-//	zeyrho.begin(settings)
-//	zeyrho.run(until)       in milliseconds
-//	zeyrho.do(action)       now; returns what is wrong with it, or ""
-//	zeyrho.state()
+//	zeyrho.tours()             see world.Tour; JSON, like all answers
+//	zeyrho.plan(i)             the run of a tour
+//	zeyrho.begin(w, settings)  w is the world: 0, or 1 for the other half of a split screen
+//	zeyrho.run(w, until)       in milliseconds
+//	zeyrho.do(w, action)       now; see world.World.Try
+//	zeyrho.state(w)
 package main
 
 import (
@@ -19,7 +19,7 @@ import (
 )
 
 func main() {
-	var w *world.World
+	var worlds [2]*world.World
 	api := js.Global().Get("Object").New()
 	give := func(name string, f func(a []js.Value) any) {
 		api.Set(name, js.FuncOf(func(_ js.Value, a []js.Value) any { return f(a) }))
@@ -34,26 +34,24 @@ func main() {
 	})
 	give("begin", func(a []js.Value) any {
 		var s world.Settings
-		if err := json.Unmarshal([]byte(a[0].String()), &s); err != nil {
+		if err := json.Unmarshal([]byte(a[1].String()), &s); err != nil {
 			return err.Error()
 		}
-		if w != nil {
+		if w := worlds[a[0].Int()]; w != nil {
 			w.Close()
 		}
-		w = world.New(s)
+		worlds[a[0].Int()] = world.New(s)
 		return ""
 	})
 	give("run", func(a []js.Value) any {
-		w.Run(time.Duration(a[0].Float() * float64(time.Millisecond)))
+		worlds[a[0].Int()].Run(time.Duration(a[1].Float() * float64(time.Millisecond)))
 		return nil
 	})
 	give("do", func(a []js.Value) any {
-		if err := w.Do(a[0].String()); err != nil {
-			return err.Error()
-		}
-		return ""
+		worlds[a[0].Int()].Try(a[1].String())
+		return nil
 	})
-	give("state", func([]js.Value) any { return w.State() })
+	give("state", func(a []js.Value) any { return worlds[a[0].Int()].State() })
 	js.Global().Set("zeyrho", api)
 	select {}
 }
@@ -61,7 +59,7 @@ func main() {
 func asJSON(v any) string {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // numbers and texts always have a form
+		panic(err) // numbers and strings can always be encoded
 	}
 	return string(text)
 }

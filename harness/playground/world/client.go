@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 	"zeyrho/steps/08-transactions/promise"
 )
 
-// client asks nodes, and remembers what it was told. It does not ask again.
+// client asks nodes and remembers their answers. It never retries.
 type client struct {
 	asked  []*request
 	broken []Event
@@ -26,15 +27,15 @@ type request struct {
 	text    string // x=1
 	via     node.ID
 	at      time.Duration
-	told    time.Duration // when it heard the answer; 0: it has not
+	told    time.Duration // when the answer arrived; 0 until then
 	err     error
-	entry   node.Position // of a write that was acknowledged
+	entry   node.Position // an acknowledged write's place in the log
 	lost    bool
-	until   time.Duration // when the client waits no longer
-	expects *request      // the last write of the key that was acknowledged before a read was asked for
+	until   time.Duration // when the client gives up
+	expects *request      // for a read, the key's last write that was acknowledged before it
 
 	// With two groups:
-	id   string     // of the transaction
+	id   string     // the transaction's name
 	dies promise.Do // the part after which the client dies
 	dead bool
 }
@@ -54,7 +55,7 @@ func (w *World) ask(q *request, s *server, in func(answer func(error, func())) a
 	w.asked = append(w.asked, q)
 	if s == nil {
 		q.told, q.err = w.Now, errors.New("nobody leads")
-		w.tell("no", "The client asks for %s, and nobody leads.", q.text)
+		w.tell("no", "The client asks for %s, but nobody leads.", q.text)
 		return
 	}
 	q.via = s.ID
@@ -85,7 +86,7 @@ func (w *World) write(s *server, pairs []string) error {
 	}
 	if len(pairs) > 1 {
 		if w.Step < 8 {
-			return errors.New("only step 08 can write several keys at once")
+			return errors.New("only a store with transactions can write several keys at once")
 		}
 		change, err := json.Marshal(map[string]any{"put": put})
 		if err != nil {
@@ -124,7 +125,7 @@ func (w *World) read(s *server, key string) {
 				answer(shown.Err, func() {
 					if stale && shown.Err == nil && !q.expects.lost {
 						q.lost = true
-						w.breaks("%v answered %s, but %s had been acknowledged before it was asked.", s.ID, q.text, q.expects.text)
+						w.breaks("%v answered %s, but %s had already been acknowledged.", s.ID, q.text, q.expects.text)
 					}
 				})
 			},
@@ -137,25 +138,48 @@ func (w *World) breaks(format string, args ...any) {
 	w.broken = append(w.broken, w.story[len(w.story)-1])
 }
 
-// guard looks whether what was acknowledged is still part of the history, which is what the
-// latest leader has.
+// guard checks that every acknowledged write is still part of the history, which is the latest
+// leader's log. While nobody leads, some disk must have it.
 func (w *World) guard() {
 	for _, q := range w.asked {
-		l := w.leader(w.group(max(q.entry.Epoch.Leader(), 1)))
-		if l != nil && !q.read && !q.lost && q.told > 0 && q.err == nil && q.entry.Epoch <= l.Epoch && !l.Log.Has(q.entry) {
+		if q.read || q.lost || q.told == 0 || q.err != nil || q.entry.Index == 0 {
+			continue
+		}
+		switch l := w.leader(w.group(q.entry.Epoch.Leader())); {
+		case l != nil && q.entry.Epoch <= l.Epoch && !l.Log.Has(q.entry):
 			q.lost = true
-			w.breaks("%s is lost. %v had acknowledged it, but %v leads now, and does not have it.", q.text, q.via, l.ID)
+			w.breaks("%s is lost. %v acknowledged it, but %v leads now and does not have it.", q.text, q.via, l.ID)
+		case l == nil && !w.survives(q.entry):
+			q.lost = true
+			w.breaks("%s is lost. Every disk that had it was wiped, and no store survives that.", q.text)
 		}
 	}
 }
 
-// outcome says what the client knows of a request.
+// survives reports whether some disk has an entry, or may still get it.
+func (w *World) survives(entry node.Position) bool {
+	return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.kind == "append" && !p.lost }) ||
+		slices.ContainsFunc(w.servers, func(s *server) bool {
+			if s.Node != nil {
+				return s.Log.Has(entry) || slices.ContainsFunc(s.inbox, carriesEntries)
+			}
+			i := int(entry.Index) - int(s.was.First)
+			return i < 0 || i < len(s.was.Log) && s.was.Log[i].Epoch == entry.Epoch.String()
+		})
+}
+
+func carriesEntries(input any) bool {
+	m, _ := input.(node.Message)
+	return describe(m).kind == "append"
+}
+
+// outcome returns what the client knows about a request.
 func (w *World) outcome(q *request) (kind, text string) {
 	switch {
 	case q.lost && q.read:
-		return "lost", "answered, from the past"
+		return "lost", "answered from the past"
 	case q.lost:
-		return "lost", "acknowledged, and lost"
+		return "lost", "acknowledged, then lost"
 	case errors.Is(q.err, kv.ErrUnknown):
 		return "unknown", "it may have happened"
 	case q.err != nil:
@@ -172,7 +196,7 @@ func (w *World) outcome(q *request) (kind, text string) {
 	return "unknown", "no answer: it may have happened"
 }
 
-// String says what a request was answered.
+// String describes the answer to a request.
 func (q *request) String() string {
 	switch {
 	case errors.Is(q.err, kv.ErrUnknown):

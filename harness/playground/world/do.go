@@ -2,6 +2,7 @@ package world
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,18 +13,18 @@ import (
 	"zeyrho/steps/08-transactions/promise"
 )
 
-// Do lets somebody do something, in the words of the scripts of the steps:
+// Do carries out an action, written as in the steps' conversations:
 //
 //	write n1 x=1            the client asks n1 to write; several keys are one transaction
 //	read n1 x               or to read
 //	crash n1, restart n1    its process ends, or begins
-//	power-loss n1           the power goes, perhaps in the middle of a sync
-//	wipe n1                 its process ends, and its disk is a new one
-//	pause n1, resume n1     it does nothing for a while, and does not know that
+//	power-loss n1           the power fails, perhaps in the middle of a sync
+//	wipe n1                 its process ends, and it gets an empty disk
+//	pause n1, resume n1     it does nothing for a while, and does not notice
 //	promote n1              an operator wants it to lead
 //	cut n1 n2, heal n1 n2   a link loses everything, or works again; without n2: all links of n1
 //
-// With two groups, the client needs no node, and reads and pays instead of writing:
+// With two groups, the client needs no node, and it pays instead of writing:
 //
 //	read zoe                whichever group has it
 //	pay                     alice, who is in group a, gives zoe 10, who is in group b
@@ -46,8 +47,11 @@ func (w *World) Do(action string) error {
 		}
 	}
 	verb, s := f[0], w.named(f[1])
-	if s == nil && (f[1] != "leader" || verb != "write" && verb != "read") {
-		return fmt.Errorf("%.80q: there is no such node", action)
+	switch {
+	case s == nil && f[1] != "leader":
+		return fmt.Errorf("there is no node %.20q", f[1])
+	case s == nil && verb != "write" && verb != "read":
+		return errors.New("nobody leads")
 	}
 	switch verb {
 	case "write":
@@ -70,6 +74,14 @@ func (w *World) Do(action string) error {
 	return w.operate(s, verb)
 }
 
+// Try is Do for a script that was written for other nodes: if an action makes no sense here, the
+// story says so.
+func (w *World) Try(action string) {
+	if err := w.Do(action); err != nil {
+		w.tell("refused", "Nothing happens here: %v.", err)
+	}
+}
+
 func (w *World) named(name string) *server {
 	if name == "leader" {
 		return w.leader(0)
@@ -83,7 +95,10 @@ func (w *World) named(name string) *server {
 }
 
 func (w *World) link(s *server, other string, cut bool) error {
-	done := map[bool]string{true: "You cut", false: "You mend"}[cut]
+	done := "You repair"
+	if cut {
+		done = "You cut"
+	}
 	if other == "" {
 		w.tell("you", "%s all links of %v.", done, s.ID)
 		for _, o := range w.peers(s.ID) {
@@ -93,14 +108,14 @@ func (w *World) link(s *server, other string, cut bool) error {
 	}
 	o, err := node.ParseID(other)
 	if err != nil || !slices.Contains(w.peers(s.ID), o) {
-		return fmt.Errorf("a link from %v to %.20q: there is none", s.ID, other)
+		return fmt.Errorf("there is no link from %v to %.20q", s.ID, other)
 	}
 	w.tell("you", "%s the link between %v and %v.", done, s.ID, o)
 	w.cut(link(s.ID, o), cut)
 	return nil
 }
 
-// operate does something to the process of a node, or to its disk.
+// operate does something to a node's process or disk.
 func (w *World) operate(s *server, verb string) error {
 	up := s.Node != nil
 	switch {
@@ -108,11 +123,13 @@ func (w *World) operate(s *server, verb string) error {
 		w.tell("you", "You kill %v.", s.ID)
 		s.stop(script.Kept)
 	case verb == "power-loss" && up:
-		w.tell("you", "The power of %v goes%s.", s.ID, map[bool]string{true: ", in the middle of a sync"}[s.synced > 0])
+		when := ""
 		if s.synced > 0 {
+			when = " in the middle of a sync"
 			s.Disk.DieAt(2)
 			s.Sync() // which fails half way; nobody hears of it
 		}
+		w.tell("you", "%v loses power%s.", s.ID, when)
 		s.stop(script.Torn)
 	case verb == "wipe":
 		w.tell("you", "%v gets an empty disk.", s.ID)
@@ -125,26 +142,32 @@ func (w *World) operate(s *server, verb string) error {
 		w.tell("you", "You pause %v.", s.ID)
 		s.paused = true
 	case verb == "resume" && s.paused:
-		w.tell("you", "%v goes on, and does not know that it has slept.", s.ID)
-		if s.paused = false; s.synced == 0 {
+		w.tell("you", "%v wakes up, unaware that it has slept.", s.ID)
+		s.paused = false
+		if s.synced == 0 {
 			s.turn()
 		}
 	case verb == "promote" && up:
-		w.tell("you", "You want %v to lead.", s.ID)
+		w.tell("you", "You ask %v to lead.", s.ID)
 		s.tell(w.Promote(s.Member))
-	case strings.Contains(" crash power-loss restart pause resume promote ", " "+verb+" "):
-		return fmt.Errorf("%s %v: it is %s already", verb, s.ID, map[bool]string{true: "up", false: "down"}[up])
+	case slices.Contains([]string{"crash", "power-loss", "pause", "resume", "promote"}, verb) && !up:
+		return fmt.Errorf("%v is down", s.ID)
+	case verb == "restart", verb == "resume":
+		return fmt.Errorf("%v is already running", s.ID)
 	default:
 		return fmt.Errorf("%.20q: nobody knows what that means", verb)
 	}
 	return nil
 }
 
-// Until lets things happen until it is so, but no longer than ten seconds: "quiet", when there
-// is no news; "told", when the client waits for nothing; "leader", when somebody leads a later
-// epoch; "syncs n1", when that node is in the middle of a sync; or until so much time has
-// passed, such as 50ms. With two groups, also "promise" or "decide": when a group says that it has done
-// that.
+// Until runs the world until a condition holds, for ten seconds at most:
+//
+//	quiet            there is no news
+//	told             the client waits for nothing
+//	leader           somebody leads a later epoch
+//	syncs n1         that node is in the middle of a sync
+//	promise, decide  one of two groups reports that it has done that
+//	50ms             that much time has passed
 func (w *World) Until(what string) error {
 	name, who, _ := strings.Cut(what, " ")
 	is, most := w.quiet, 10*time.Second

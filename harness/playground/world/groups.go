@@ -22,13 +22,13 @@ import (
 )
 
 // Two groups are six nodes: n1 to n3 are group a, n4 to n6 are group b. Their client and partition.Settle,
-// which ends the promises of the dead, are those of step 08. Only the server of that step is missing,
+// which ends the promises of the dead, come from step 08. Only that step's server is missing,
 // because it speaks HTTP: serve does its part.
 var groups = partition.Groups{{Name: "a"}, {Name: "b", From: "m"}}
 
 const (
 	hold        = 200 * time.Millisecond // how long a promise may be in the way of a request
-	persistence = 3 * time.Second        // of whoever asks a group
+	persistence = 3 * time.Second        // how long anybody keeps asking a group
 )
 
 // task is a function that waits for something.
@@ -38,7 +38,7 @@ type task struct {
 	stop  func()
 }
 
-// ended ends a task whose world, or whose node, has come to its end.
+// ended ends a task whose world or node has ended.
 const ended = "it has ended"
 
 // begin runs do until it waits for something. Event lets it go on.
@@ -90,7 +90,7 @@ type way struct {
 	group    int
 	from     node.ID // 0 is the client
 	wait     func(func() bool)
-	q        *request // of the client
+	q        *request // the client's request
 }
 
 // order is a request to a group. No promise may be in the way of what it needs.
@@ -158,7 +158,7 @@ func (w *World) carry(p *parcel) {
 }
 
 // serve answers an order as partition.Store does: when a promise is in the way for too long, it asks
-// the home of the transaction what has become of it.
+// the transaction's home for the outcome.
 func (w *World) serve(s *server, o *order, answer func(error)) {
 	life := s.Node
 	if life == nil {
@@ -185,7 +185,7 @@ func (w *World) serve(s *server, o *order, answer func(error)) {
 				continue
 			}
 			p := held[0]
-			w.tell("waits", "%v has promised %s, and does not know yet what comes of it. So “%s” has to wait.", s.ID, writes(*p.Txn), o.text)
+			w.tell("waits", "%v has promised %s and does not know the outcome yet. So “%s” has to wait.", s.ID, writes(*p.Txn), o.text)
 			late := w.Now + hold
 			wait(func() bool { return w.Now > late || !s.promises().Has(p.ID) })
 			if s.promises().Has(p.ID) {
@@ -199,7 +199,7 @@ func (w *World) serve(s *server, o *order, answer func(error)) {
 	})
 }
 
-// promises returns those that are open, as far as the node knows.
+// promises returns the open promises, as far as the node knows.
 func (s *server) promises() promise.Promises {
 	if s.Node == nil || s.Machine == nil {
 		return nil
@@ -211,7 +211,7 @@ func (s *server) promises() promise.Promises {
 	return m.Open
 }
 
-// promised returns what a group has promised, as far as the node knows that has come furthest.
+// promised returns what a group has promised, according to its most advanced node.
 func (w *World) promised(group int) []string {
 	var best *server
 	for _, s := range w.servers {
@@ -228,7 +228,7 @@ func (w *World) promised(group int) []string {
 	return all
 }
 
-// wanted says what a part wants of a group.
+// wanted describes what a part asks of a group.
 func wanted(p promise.Part) string { return strings.TrimSpace(string(p.Do) + " " + writes(*p.Txn)) }
 
 // fill gives alice and zoe 100 each.
@@ -244,7 +244,8 @@ func (w *World) fill() {
 func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err error) {
 	part := what.(promise.Part)
 	if g.q != nil {
-		if part.ID = g.q.id; g.q.dead {
+		part.ID = g.q.id
+		if g.q.dead {
 			return 0, kv.ErrUnknown
 		}
 	}
@@ -255,7 +256,8 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 	var at node.Position
 	err = g.ask(&order{text: wanted(part), need: *part.Txn, in: func(reply func(bool, error)) any {
 		return replication.Write{Request: machine.Request{Change: promise.Record(text)}, Reply: func(a replication.Result) {
-			if at = a.At; a.Result.Status == kv.Conflict {
+			at = a.At
+			if a.Result.Status == kv.Conflict {
 				a.Err = &mvcc.Conflict{}
 			}
 			reply(a.Result.Status != 0, a.Err)
@@ -266,7 +268,7 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 	}
 	if g.q != nil && part.Do == g.q.dies {
 		g.q.dead = true
-		g.w.tell("you", "The client dies, and tells nobody what it has heard.")
+		g.w.tell("you", "The client dies without telling anybody what it heard.")
 		return 0, kv.ErrUnknown
 	}
 	if err != nil && !late(err) {
@@ -283,7 +285,8 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 		return replication.Read{
 			Level: replication.Leader, Until: g.w.Now + patience,
 			Look: func(m *machine.Machine) {
-				if free = m.Map.(*promise.Map).Open.InTheWay(o.need) == nil; free {
+				free = m.Map.(*promise.Map).Open.InTheWay(o.need) == nil
+				if free {
 					it = m.Get(key)
 					o.text = key + "=" + string(it.Value)
 				}
@@ -317,11 +320,15 @@ func (w *World) across(q *request, do func(*partition.Client) error) {
 		if err == nil {
 			err = do(all)
 		}
-		if q.told, q.err = w.Now, err; q.dead {
+		q.told, q.err = w.Now, err
+		switch {
+		case q.dead:
 			q.err = kv.ErrUnknown
-			return
+		case err != nil:
+			w.tell("no", "The client hears: %s.", q)
+		default:
+			w.tell("ok", "The client hears: %s.", q)
 		}
-		w.tell(map[bool]string{true: "ok", false: "no"}[err == nil], "The client hears: %s.", q)
 	})
 }
 

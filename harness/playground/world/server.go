@@ -14,21 +14,21 @@ import (
 	eight "zeyrho/steps/08-transactions/store"
 )
 
-// server is a node, and what holds it up.
+// server is a node, with whatever it is waiting for.
 type server struct {
 	*script.Member
 	w       *World
 	catchup *catchup.Catchup // from step 06 on
 	paused  bool
-	inbox   []any         // what has arrived since its last turn
-	next    time.Duration // when it looks at its clock
-	synced  time.Duration // when its disk will have what it wrote; 0: it has
-	works   time.Duration // when its work will have ended; 0: it has none
+	inbox   []any         // inputs since its last turn
+	next    time.Duration // when it next looks at its clock
+	synced  time.Duration // when its sync will end; 0 if none is under way
+	works   time.Duration // when its background work will end; 0 if it has none
 	shown   shown
-	was     Node // when it was last seen
+	was     Node // its state when it was last seen
 }
 
-// shown is what was last told of a node.
+// shown is what the story last said about a node.
 type shown struct {
 	epoch           node.Epoch
 	leads           bool
@@ -51,7 +51,7 @@ func (w *World) open(m *script.Member, first bool) (*script.Node, error) {
 		}
 		return &script.Node{Node: &n.Node, Replication: n.Replication, Promote: n.Replication.Promote}, nil
 	}
-	often := catchup.Config{Every: 100} // bytes of log, after which a snapshot is made
+	often := catchup.Config{Every: 100} // a snapshot after this many bytes of log
 	if w.Step == 6 {
 		n, err := six.Open(six.Config{
 			Self: m.ID, SegmentSize: 64, Catchup: often, Replication: replication.Config{Peers: peers, New: begin, Acks: w.Acks},
@@ -85,7 +85,7 @@ func (s *server) start(first bool) {
 	s.turn()
 }
 
-// stop ends the process, and says what is left on the disk.
+// stop ends the process. The fate decides what is left on the disk.
 func (s *server) stop(f script.Fate) {
 	s.state()
 	s.was.Log = s.was.Log[:min(uint64(len(s.was.Log)), s.was.Synced+1-s.was.First)]
@@ -104,17 +104,18 @@ func (s *server) due() (time.Duration, func()) {
 	return s.next, s.turn
 }
 
-// tell gives the node an input. One that is busy takes it in its next turn.
+// tell gives the node an input. A busy node takes it in its next turn.
 func (s *server) tell(in any) {
 	if s.Node == nil {
 		return
 	}
-	if s.inbox = append(s.inbox, in); s.synced == 0 && !s.paused {
+	s.inbox = append(s.inbox, in)
+	if s.synced == 0 && !s.paused {
 		s.turn()
 	}
 }
 
-// turn is the first half of one: the node changes its memory. What it wrote takes a while.
+// turn is the first half of a turn: the node changes its memory. The sync takes a while.
 func (s *server) turn() {
 	in, epoch := s.inbox, s.Epoch
 	s.inbox, s.next = nil, s.w.Now+tick
@@ -131,14 +132,14 @@ func (s *server) finish() {
 	s.synced = 0
 	s.w.Sync(s.Member)
 	if s.Node == nil {
-		s.w.tell("bad", "%v has come to its end: %v", s.ID, s.Failed)
+		s.w.tell("bad", "%v has stopped: %v", s.ID, s.Failed)
 		return
 	}
 	for _, m := range s.w.InFlight {
 		s.w.send(&parcel{from: m.From, to: m.To, label: describe(m), arrive: func() { s.w.servers[m.To-1].tell(m) }})
 	}
 	s.w.InFlight = nil
-	s.look()
+	s.report()
 	if len(s.Work) > 0 && s.works == 0 {
 		s.works = s.w.Now + work
 	}
@@ -154,17 +155,18 @@ func (s *server) finishWork() {
 	s.tell(w.Done)
 }
 
-// look tells what has become of the node.
-func (s *server) look() {
+// report adds to the story whatever has changed about the node.
+func (s *server) report() {
 	had, now := s.shown, shown{epoch: s.Epoch, leads: s.Leads, last: s.Log.Last().Index, committed: s.Committed}
 	if s.catchup != nil {
 		now.written, now.fetched = s.catchup.Status.Written, s.catchup.Status.Fetched
 	}
-	switch s.shown = now; {
+	s.shown = now
+	switch {
 	case now.leads && (now.epoch != had.epoch || !had.leads):
 		s.w.tell("leads", "%v leads epoch %v.", s.ID, now.epoch)
 	case had.leads && !now.leads:
-		s.w.tell("steps", "%v leads no longer.", s.ID)
+		s.w.tell("steps", "%v no longer leads.", s.ID)
 	}
 	if now.written > had.written {
 		at, _ := s.catchup.Saved()

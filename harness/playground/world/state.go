@@ -2,7 +2,9 @@ package world
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -17,11 +19,13 @@ import (
 	"zeyrho/steps/08-transactions/promise"
 )
 
-// State is all that there is to see. Times are in milliseconds.
+// State is everything that the page shows. Times are in milliseconds.
 type State struct {
 	Now      float64   `json:"now"`
+	Leader   int       `json:"leader"` // the node that Do calls "leader"; 0 if nobody leads
+	Stuck    string    `json:"stuck"`  // why nobody can write; empty if somebody can
 	Nodes    []Node    `json:"nodes"`
-	Groups   []Group   `json:"groups"` // if there are two
+	Groups   []Group   `json:"groups"` // nil unless there are two
 	Flying   []Parcel  `json:"flying"`
 	Requests []Request `json:"requests"`
 	Cuts     [][2]int  `json:"cuts"`
@@ -32,10 +36,10 @@ type State struct {
 // Group is one of two groups.
 type Group struct {
 	Keys     string   `json:"keys"`
-	Promises []string `json:"promises"` // that it has made, and neither kept nor forgotten
+	Promises []string `json:"promises"` // open promises: neither kept nor forgotten
 }
 
-// Node is one node or, if it is down, what it was.
+// Node is one node or, if it is down, its last known state.
 type Node struct {
 	ID        int     `json:"id"`
 	Up        bool    `json:"up"`
@@ -44,17 +48,17 @@ type Node struct {
 	Epoch     string  `json:"epoch"`
 	Writes    bool    `json:"writes"`  // it waits for its disk
 	Works     bool    `json:"works"`   // it makes a snapshot
-	Silence   float64 `json:"silence"` // 1: it has heard no leader for as long as it may be
+	Silence   float64 `json:"silence"` // time without hearing a leader, as a share of the election timeout
 	Synced    uint64  `json:"synced"`
 	Committed uint64  `json:"committed"`
-	First     uint64  `json:"first"` // entry of its log; a snapshot stands for those before
+	First     uint64  `json:"first"` // the log's first entry; a snapshot covers the earlier ones
 	Log       []Entry `json:"log"`
 }
 
 // Entry is one entry of a log.
 type Entry struct {
 	Epoch string `json:"epoch"`
-	Text  string `json:"text"` // x=1; "": it is no write
+	Text  string `json:"text"` // such as x=1; empty if the entry is not a write
 	What  string `json:"what"`
 }
 
@@ -81,11 +85,17 @@ type Request struct {
 	Entry uint64  `json:"entry"`
 }
 
-// State returns what there is to see, as JSON.
+// State returns the State, as JSON.
 func (w *World) State() string {
-	s := State{ // lists that are empty, and not null
+	s := State{ // empty lists, not null
 		Now: milliseconds(w.At()), Flying: []Parcel{}, Requests: []Request{}, Cuts: [][2]int{},
 		Broken: append([]Event{}, w.broken...), Story: append([]Event{}, w.story...),
+	}
+	if l := w.leader(0); l != nil {
+		s.Leader = int(l.ID)
+	}
+	for group := range w.Groups {
+		s.Stuck = cmp.Or(s.Stuck, w.stuck(group))
 	}
 	for _, n := range w.servers {
 		s.Nodes = append(s.Nodes, n.state())
@@ -111,9 +121,44 @@ func (w *World) State() string {
 	}
 	text, err := json.Marshal(s)
 	if err != nil {
-		panic(err) // numbers and texts always have a form
+		panic(err) // numbers and strings can always be encoded
 	}
 	return string(text)
+}
+
+// stuck returns why nobody can write to a group, or "" if some leader reaches enough disks.
+func (w *World) stuck(group int) string {
+	where := ""
+	if w.Groups > 1 {
+		where = " in group " + groups[group].Name
+	}
+	for _, s := range w.servers {
+		if w.group(s.ID) == group && s.Node != nil && s.Leads && !s.paused && s.reachesEnough() {
+			return ""
+		}
+	}
+	switch l := w.leader(group); {
+	case l == nil:
+		return fmt.Sprintf("Nobody can write%s: there is no leader.", where)
+	case l.paused:
+		return fmt.Sprintf("Nobody can write%s: the leader is paused.", where)
+	}
+	return fmt.Sprintf("Nobody can write%s: the leader reaches too few disks.", where)
+}
+
+// reachesEnough reports whether a leader could get a write onto enough disks right now.
+func (s *server) reachesEnough() bool {
+	disks, reached := 1, 1
+	for _, f := range s.Replication.Followers {
+		if !s.Replication.Counts(f) {
+			continue
+		}
+		disks++
+		if o := s.w.servers[f.ID-1]; o.Node != nil && !o.paused && o.Epoch <= s.Epoch && !s.w.cuts[link(s.ID, o.ID)] {
+			reached++
+		}
+	}
+	return reached >= s.Replication.Quorum(disks)
 }
 
 func (s *server) state() Node {
@@ -136,17 +181,17 @@ func (s *server) state() Node {
 	return n
 }
 
-// show says what an entry is.
+// show describes an entry.
 func show(e node.Entry) Entry {
 	in := Entry{Epoch: e.Epoch.String()}
 	_, members := catchup.ReadChange(e.Record)
 	switch {
 	case e.Index == 1:
-		in.What = "the settings of the store"
+		in.What = "the store's settings"
 	case len(e.Record) == 0:
 		in.What = "epoch " + in.Epoch + " begins"
 	case members:
-		in.What = "a change of the members"
+		in.What = "a change of membership"
 	default:
 		in.Text = written(e.Record)
 		in.What = in.Text
@@ -185,7 +230,7 @@ func writes(t mvcc.Txn) string {
 	return strings.Join(all, " ")
 }
 
-// label says in a word or two what is under way.
+// label describes a message in a word or two.
 type label struct {
 	kind, text string
 	epoch      node.Epoch
@@ -219,7 +264,7 @@ func describe(m node.Message) label {
 		if b.PreVote {
 			return label{"vote", "would you?", b.Epoch}
 		}
-		return label{"vote", "vote!", b.Epoch}
+		return label{"vote", "vote for me", b.Epoch}
 	case election.Vote:
 		if b.Yes {
 			return label{"vote", "yes", b.Epoch}

@@ -7,29 +7,30 @@ import (
 	"time"
 )
 
-// Tour is a run with captions. Its moments are bound to what happens, and not to a clock: so it
-// stays true when the nodes change.
+// Tour is a run with captions. Its moments are tied to events, not to a clock, so it stays true
+// when the nodes change.
 type Tour struct {
-	Name  string `json:"name"` // in addresses
+	Name  string `json:"name"` // used in addresses
 	Title string `json:"title"`
 	Settings
-	Ends  string `json:"ends"` // how the promise that breaks is told; "": none does
-	Cards []Card `json:"cards"`
+	Against int    `json:"against"` // the step on the other half of a split screen; 0 if there is none
+	Ends    string `json:"ends"`    // the beginning of the sentence about the broken promise; empty if none breaks
+	Cards   []Card `json:"cards"`
 }
 
 // Card is a caption, and what happens when the reader goes on.
 type Card struct {
 	Say   string   `json:"say"`
-	Go    string   `json:"go,omitempty"` // on the button
+	Go    string   `json:"go,omitempty"` // the label of the button
 	Do    []string `json:"do,omitempty"`
 	Until string   `json:"until,omitempty"` // see World.Until
 }
 
-// Run is everything that one needs to see a run again.
+// Run is everything needed to see a run again.
 type Run struct {
 	Settings
 	Script []Action  `json:"script"`
-	Cards  []float64 `json:"cards"` // when each of a tour begins
+	Cards  []float64 `json:"cards"` // the moment at which each card of a tour appears
 }
 
 // Action is something done at a moment, in milliseconds.
@@ -41,7 +42,7 @@ type Action struct {
 //go:embed tours.json
 var tours []byte
 
-// Tours returns all of them.
+// Tours returns all tours.
 func Tours() (all []Tour) {
 	if err := json.Unmarshal(tours, &all); err != nil {
 		panic(err) // a test reads them
@@ -49,23 +50,41 @@ func Tours() (all []Tour) {
 	return all
 }
 
-// Play plays a tour, and returns its run, and the world as it is in the end.
+// Play plays a tour. It returns the run, and the tour's own world as it is at the end. On a split
+// screen, a card lasts until both worlds have reached its end.
 func (t Tour) Play() (Run, *World, error) {
-	w, r := New(t.Settings), Run{Settings: t.Settings, Cards: []float64{0}}
-	for _, c := range t.Cards[:len(t.Cards)-1] {
-		w.Run(w.At() + time.Millisecond) // so that the page can show the moment before
-		for _, do := range c.Do {
-			r.Script = append(r.Script, Action{milliseconds(w.At()), do})
-			if err := w.Do(do); err != nil {
-				return r, w, err
-			}
-		}
-		if err := w.Until(c.Until); err != nil {
-			return r, w, err
-		}
-		now := math.Ceil(milliseconds(w.At()))
-		w.Run(time.Duration(now) * time.Millisecond)
-		r.Cards = append(r.Cards, now)
+	own, r := New(t.Settings), Run{Settings: t.Settings, Cards: []float64{0}}
+	worlds := []*World{own}
+	if t.Against != 0 {
+		other := t.Settings
+		other.Step = t.Against
+		worlds = append(worlds, New(other))
 	}
-	return r, w, nil
+	for _, c := range t.Cards[:len(t.Cards)-1] {
+		began, ended := own.At()+time.Millisecond, 0.0 // so that the page can show the previous moment
+		for _, do := range c.Do {
+			r.Script = append(r.Script, Action{milliseconds(began), do})
+		}
+		for _, w := range worlds {
+			w.Run(began)
+			if err := c.play(w); err != nil {
+				return r, own, err
+			}
+			ended = max(ended, math.Ceil(milliseconds(w.At())))
+		}
+		for _, w := range worlds {
+			w.Run(time.Duration(ended) * time.Millisecond)
+		}
+		r.Cards = append(r.Cards, ended)
+	}
+	return r, own, nil
+}
+
+func (c Card) play(w *World) error {
+	for _, do := range c.Do {
+		if err := w.Do(do); err != nil {
+			return err
+		}
+	}
+	return w.Until(c.Until)
 }

@@ -1,12 +1,12 @@
 // Package world answers: what does it look like when nodes talk?
 //
-// It runs the nodes of steps 05 to 08 slowly enough to be watched: messages and syncs take their
+// It runs the nodes of steps 05 to 08 slowly enough to watch: messages and syncs take their
 // time, and one client writes and reads. Somebody kills nodes, cuts links, and sees which promise
 // breaks. The clock jumps to the next event, so a second passes in a millisecond; and the same
 // settings with the same actions at the same moments are the same run.
 //
-// The guard knows two promises: what was acknowledged stays, and no read is older than what had
-// been acknowledged before it. The checkers of the harness know more (package check).
+// The guard knows two promises: an acknowledged write stays, and no read is older than a write
+// acknowledged before it. The checkers of the harness know more (package check).
 package world
 
 import (
@@ -28,13 +28,13 @@ type Settings struct {
 	Seed   uint64 `json:"seed"`
 }
 
-// How long things take. They are slower than real ones, in proportion, so that one sees them.
+// How long things take. They are slower than in real life, in proportion, so that you can see them.
 const (
 	tick     = 10 * time.Millisecond // a node looks at its clock at least that often
 	sync     = 8 * time.Millisecond
 	work     = 40 * time.Millisecond // writing a snapshot
 	timeout  = 300 * time.Millisecond
-	patience = 400 * time.Millisecond // of the client
+	patience = 400 * time.Millisecond // how long the client waits
 )
 
 // World is a run.
@@ -48,8 +48,8 @@ type World struct {
 	client
 	tasks []*task
 	story []Event
-	began time.Duration // what is called 0: all is quiet, and somebody leads
-	news  time.Duration // when something last changed that one would wait for
+	began time.Duration // time 0 on the page: all is quiet, and somebody leads
+	news  time.Duration // when something last happened that a reader would wait for
 }
 
 // Event is a line of the story.
@@ -148,7 +148,7 @@ func (w *World) peers(id node.ID) (ids []node.ID) {
 	return ids
 }
 
-// leader returns the node of a group that leads the latest epoch that anybody there leads, or nil.
+// leader returns a group's leader with the latest epoch, or nil if it has none.
 func (w *World) leader(group int) (best *server) {
 	for _, s := range w.servers {
 		if w.group(s.ID) == group && s.Node != nil && s.shown.leads && (best == nil || best.shown.epoch < s.shown.epoch) {
@@ -158,7 +158,7 @@ func (w *World) leader(group int) (best *server) {
 	return best
 }
 
-// quiet says whether somebody leads each group, and there has been no news for a while.
+// quiet reports whether somebody leads each group, and there has been no news for a while.
 func (w *World) quiet() bool {
 	for _, p := range w.flying {
 		if !p.lost && p.kind != "alive" && p.kind != "ack" {
@@ -178,9 +178,9 @@ func (w *World) quiet() bool {
 	return !w.waits() && w.Now > w.news+70*time.Millisecond
 }
 
-// parcel is something under way. What is lost comes half the way.
+// parcel is something under way. A lost parcel gets halfway.
 type parcel struct {
-	from, to  node.ID // 0: the client
+	from, to  node.ID // 0 is the client
 	sent, due time.Duration
 	lost      bool
 	label
@@ -200,7 +200,7 @@ func (w *World) send(p *parcel) {
 	w.flying = append(w.flying, p)
 }
 
-// cut cuts a link, or mends it. What has not come half the way is lost.
+// cut cuts or repairs a link. A parcel that is not yet halfway is lost.
 func (w *World) cut(l [2]node.ID, is bool) {
 	w.cuts[l] = is
 	for _, p := range w.flying {

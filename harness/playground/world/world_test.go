@@ -28,7 +28,7 @@ func replay(t *testing.T, r world.Run, until time.Duration) *world.World {
 	return w
 }
 
-// answers lets the client read alice and zoe, and returns what they have.
+// answers lets the client read alice and zoe and returns what they have.
 func answers(t *testing.T, w *world.World) (alice, zoe int) {
 	require.NoError(t, w.Do("read zoe"))
 	require.NoError(t, w.Do("read alice"))
@@ -84,13 +84,13 @@ func TestEveryTourEndsAsItSays(t *testing.T) {
 			assert.Equal(t, tour.Ends == "", broken == "")
 			assert.True(t, strings.HasPrefix(broken, tour.Ends))
 			assert.Contains(t, string(page), "\n### "+tour.Title+"\n", "links to it go there")
-			assert.Equal(t, tour.Name, strings.ToLower(strings.ReplaceAll(tour.Title, " ", "-")))
+			assert.Equal(t, tour.Name, strings.ToLower(strings.NewReplacer(" ", "-", ",", "").Replace(tour.Title)))
 
-			assert.Equal(t, w.State(), replay(t, run, w.At()).State(), "the same run was another one")
+			assert.Equal(t, w.State(), replay(t, run, w.At()).State(), "the same script gave a different run")
 			if run.Step == 5 {
 				run.Step = 7
-				mended := replay(t, run, w.At()+2*time.Second)
-				assert.Contains(t, mended.State(), `"broken":[]`, "step 07 is to mend it")
+				fixed := replay(t, run, w.At()+2*time.Second)
+				assert.Contains(t, fixed.State(), `"broken":[]`, "step 07 must fix it")
 			}
 		})
 	}
@@ -112,4 +112,40 @@ func TestWhatNobodyUnderstandsIsRefused(t *testing.T) {
 		assert.Error(t, w.Do(action), "%q", action)
 	}
 	assert.Empty(t, w.Story())
+}
+
+// after carries out actions, each until the client has its answer, and returns the state.
+func after(t *testing.T, s world.Settings, actions ...string) (state world.State) {
+	w := world.New(s)
+	for _, action := range actions {
+		w.Try(action)
+		require.NoError(t, w.Until("told"))
+	}
+	require.NoError(t, w.Until("50ms"))
+	require.NoError(t, json.Unmarshal([]byte(w.State()), &state))
+	return state
+}
+
+func TestTheStateSaysWhenNobodyCanWrite(t *testing.T) {
+	oneDisk, twoDisks := world.Settings{Step: 5, Nodes: 3, Acks: 1}, world.Settings{Step: 5, Nodes: 3, Acks: 2}
+	assert.Empty(t, after(t, twoDisks, "crash n2").Stuck)
+	assert.Empty(t, after(t, oneDisk, "cut n1").Stuck)
+	assert.Contains(t, after(t, twoDisks, "cut n1").Stuck, "too few disks")
+	assert.Contains(t, after(t, twoDisks, "crash n1").Stuck, "no leader")
+	assert.Contains(t, after(t, twoDisks, "pause n1").Stuck, "paused")
+	assert.Contains(t, after(t, world.Settings{Step: 7, Nodes: 5}, "crash n2", "crash n3", "crash n4").Stuck, "too few disks")
+	assert.Contains(t, after(t, world.Settings{Step: 8, Nodes: 3, Groups: 2}, "crash n4").Stuck, "in group b")
+}
+
+func TestAnActionThatMakesNoSenseHereIsPartOfTheStory(t *testing.T) {
+	story := after(t, world.Settings{Step: 5, Nodes: 3, Acks: 1}, "crash leader", "crash leader").Story
+	assert.Equal(t, "Nothing happens here: nobody leads.", story[len(story)-1].Text)
+}
+
+func TestAWriteIsLostWithItsLastDisk(t *testing.T) {
+	s := world.Settings{Step: 7, Nodes: 3}
+	assert.Empty(t, after(t, s, "cut n1 n3", "write n1 x=1", "crash n1", "wipe n2").Broken, "n1's disk still has it")
+	broken := after(t, s, "cut n1 n3", "write n1 x=1", "wipe n1", "wipe n2").Broken
+	require.Len(t, broken, 1)
+	assert.Contains(t, broken[0].Text, "Every disk that had it was wiped")
 }

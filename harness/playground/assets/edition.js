@@ -1,0 +1,127 @@
+
+// An edition is one store on the page: its verdict, its picture, its logs and its story.
+class Edition {
+  constructor(world, kind) {
+    this.world = world;
+    this.kind = kinds[kind];
+    this.root = $("#edition").content.firstElementChild.cloneNode(true);
+    this.root.edition = this;
+    this.root.setAttribute("aria-label", this.kind.name);
+    this.svg = $(".net", this.root);
+    const choices = Object.entries(kinds).filter(([, k]) => !k.groups || run.kinds.length === 1);
+    $(".choice", this.root).innerHTML = choices.map(([id, k]) => `<button data-kind="${id}" aria-pressed="${id === kind}" title="Step 0${k.step}: ${k.gist}">${k.name}</button>`).join("");
+    $(".which > span", this.root).textContent = `Step 0${this.kind.step}: ${this.kind.gist}`;
+    this.layOut();
+  }
+
+  // layOut draws what stays: the client (place 0), the nodes, and a link between each two.
+  layOut() {
+    const two = this.kind.groups === 2;
+    const [height, ...places] = two ? [520, [280, 260], [90, 135], [280, 85], [470, 135], [90, 385], [280, 435], [470, 385]]
+      : run.nodes === 3 ? [300, [280, 178], [280, 48], [480, 226], [80, 226]]
+      : [380, [280, 200], [280, 48], [490, 140], [420, 306], [140, 306], [70, 140]];
+    this.places = places;
+    this.svg.setAttribute("viewBox", `0 0 560 ${height}`);
+    const line = (kind, [x1, y1], [x2, y2]) => `<line class="${kind}" x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>`;
+    const [client, ...nodes] = places;
+    let html = nodes.map(at => line("way", client, at)).join("");
+    for (let a = 1; a <= nodes.length; a++) for (let b = a + 1; b <= nodes.length && (!two || a > 3 || b <= 3); b++) {
+      const [x, y] = [(places[a][0] + places[b][0]) / 2, (places[a][1] + places[b][1]) / 2];
+      html += `<g class="link" tabindex="0" role="button" data-link="n${a} n${b}">${line("wide", places[a], places[b])}${line("seen", places[a], places[b])}<path d="M${x - 8} ${y - 8}l16 16m0 -16l-16 16"/></g>`;
+    }
+    html += `<g class="person" transform="translate(${client})"><rect x="-44" y="-18" width="88" height="36" rx="9"/><text>client</text></g>`;
+    html += nodes.map(([x, y], i) => {
+      const label = two ? `y="${i < 3 ? -56 : 58}"` : i === 0 ? `x="50" y="-14" style="text-anchor:start"` : `y="${y < client[1] ? -56 : 58}"`;
+      return `<g tabindex="0" role="button" aria-haspopup="menu" data-node="${i + 1}" transform="translate(${x} ${y})"><circle class="back" r="42"/><circle class="crown" r="40"/><circle class="body" r="33"/><circle class="disk" r="26"/><path class="silence"/><text class="name">n${i + 1}</text><text class="role" ${label}></text></g>`;
+    }).join("");
+    this.svg.innerHTML = html + `<g class="groups"></g><g class="flying"></g>`;
+  }
+
+  isCut(link) { return this.state.cuts.some(([a, b]) => link === `n${a} n${b}`); }
+
+  // Epochs are named only once there is a second.
+  get epochsMatter() { return this.state.nodes.some(n => parseInt(n.epoch, 10) > 1); }
+
+  draw() {
+    // The picture shrinks with the page, and its letters do not: unit is the size of a pixel in it.
+    this.unit = 1 / Math.min(this.svg.getScreenCTM()?.a || 1, 1);
+    this.svg.style.setProperty("--unit", `${this.unit}px`);
+    for (const n of this.state.nodes) this.drawNode(n);
+    for (const g of this.svg.querySelectorAll(".link")) {
+      const cut = this.isCut(g.dataset.link);
+      g.classList.toggle("cut", cut);
+      g.setAttribute("aria-label", `${cut ? "Repair" : "Cut"} the link between ${g.dataset.link.replace(" ", " and ")}`);
+    }
+    set($(".flying", this.svg), this.state.flying.map(p => this.parcel(p)).join(""));
+    set($(".groups", this.svg), (this.state.groups ?? []).map((g, i) => `<text x="6" y="${i ? 305 : 215}">Group ${"ab"[i]}: ${g.keys}</text><text class="promised" x="554" y="${i ? 305 : 215}">${g.promises.length ? `promised: ${safe(g.promises.join(", "))}` : ""}</text>`).join(""));
+    this.drawVerdict();
+    this.drawLogs();
+    set($(".story", this.root), this.state.story.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(e.text)}</span></li>`).join(""));
+  }
+
+  drawNode(n) {
+    const g = $(`[data-node="${n.id}"]`, this.svg), epoch = this.epochsMatter ? ` ${n.epoch}` : "";
+    const role = !n.up ? "down" : n.paused ? "paused" : n.works ? "snapshot…" : n.epoch === "0" ? "new" : (n.leads ? "leads" : "follows") + epoch;
+    g.setAttribute("class", `node ${hue(n.epoch)} ${n.up ? "" : "down"} ${n.leads ? "leads" : ""} ${n.paused ? "paused" : ""} ${n.writes ? "writes" : ""}`);
+    g.setAttribute("aria-label", `n${n.id}: ${role}`);
+    $(".role", g).textContent = role;
+    const a = 2 * Math.PI * Math.min(n.silence, 0.999), r = 40;
+    $(".silence", g).setAttribute("d", worried(n) ? `M0 ${-r}A${r} ${r} 0 ${a > Math.PI ? 1 : 0} 1 ${r * Math.sin(a)} ${-r * Math.cos(a)}` : "");
+  }
+
+  parcel(p) {
+    const way = (this.state.now - p.sent) / (p.due - p.sent), gone = p.lost && way > 0.5;
+    const [a, b] = [this.places[p.from], this.places[p.to]], long = Math.hypot(b[0] - a[0], b[1] - a[1]);
+    const part = (46 + (long - 92) * Math.min(way, p.lost ? 0.4 : 1)) / long; // from edge to edge
+    const x = a[0] + (b[0] - a[0]) * part - 8 * (b[1] - a[1]) / long, y = a[1] + (b[1] - a[1]) * part + 8 * (b[0] - a[0]) / long;
+    const text = !p.text ? "" : gone ? "lost" : p.text.length > 22 ? p.text.slice(0, 21) + "…" : p.text;
+    const wide = (12 + 8.6 * text.length) * this.unit, high = 22 * this.unit;
+    const shape = text ? `<rect x="${-wide / 2}" y="${-high / 2}" width="${wide}" height="${high}" rx="4"/><text>${safe(text)}</text>` : `<circle r="${p.kind === "alive" ? 3.5 : 4.5}"/>`;
+    return `<g class="parcel ${gone ? "no gone" : p.kind} ${hue(p.epoch)}" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})">${shape}</g>`;
+  }
+
+  drawVerdict() {
+    const { requests, stuck, story } = this.state, broken = this.state.broken.at(-1);
+    const writes = kind => requests.filter(r => !r.read && r.kind === kind);
+    const some = list => list.length > 1 ? `${list.length} writes` : this.kind.groups ? "One payment" : safe(list[0].text);
+    const kept = writes("ok"), unknown = writes("unknown"), latest = requests.at(-1);
+    const deed = story.findLast(e => e.at >= (run.script[done - 1]?.at ?? 0) && e.kind === "refused");
+    const said = broken ? [`${safe(broken.text)} <button data-at="${broken.at}" title="Show that moment">${Math.round(broken.at)} ms</button>`] : [
+      kept.length && `${some(kept)} ${kept.length === 1 ? "is" : "are"} acknowledged, and nothing is lost.`,
+      unknown.length && `${some(unknown)} got no answer and may have happened.`,
+      latest?.kind === "waiting" && "The client is waiting for an answer.",
+      latest?.read && latest.kind !== "waiting" && (latest.kind === "ok" ? `The client read ${safe(latest.text)}.` : "The read was not answered."),
+      !requests.some(r => !r.read && r.kind !== "no") && !latest?.read && "Nothing is written yet.",
+    ];
+    this.root.dataset.verdict = broken ? "broken" : stuck ? "stuck" : kept.length ? "holds" : "";
+    set($(".verdict", this.root), [...said, stuck && `<span>${safe(stuck)}</span>`, deed && `<span>${safe(deed.text)}</span>`].filter(Boolean).join(" "));
+  }
+
+  drawLogs() {
+    const { nodes, requests } = this.state, table = $(".logs", this.root), before = table.html;
+    set(table, this.kind.groups ? logs(nodes.slice(0, 3), requests, "group a") + logs(nodes.slice(3), [], "group b") : logs(nodes, requests, "client"));
+    if (table.html !== before) table.parentNode.scrollLeft = 1e6; // to the latest entries
+  }
+}
+
+const hue = epoch => `e${epoch === "0" || !epoch ? 0 : 1 + (parseInt(epoch, 10) - 1) % 5}`;
+
+// A node is worried when it has missed a heartbeat.
+const worried = n => n.silence > 0.25;
+
+// logs returns the rows of some nodes' logs, below a row of what the client was told.
+function logs(nodes, requests, head) {
+  const told = new Map(requests.filter(r => !r.read && r.entry && (r.kind === "ok" || r.kind === "lost")).map(r => [r.entry, r]));
+  const most = Math.max(...told.keys(), ...nodes.map(n => n.first + n.log.length - 1));
+  // The entries with which a store sets itself up would only be puzzling.
+  const setUp = i => nodes.some(n => n.log[i - n.first]) && nodes.every(n => { const e = n.log[i - n.first]; return !e || !e.text && parseInt(e.epoch, 10) === 1; });
+  const columns = Array.from({ length: Math.max(most, 0) }, (_, i) => i + 1).filter(i => told.has(i) || !setUp(i)).slice(-24);
+  const cell = (n, i) => {
+    const e = n.log[i - n.first];
+    if (i < n.first) return `<td class="snapshot" title="a snapshot covers entry ${i}"></td>`;
+    if (!e) return "<td></td>";
+    return `<td class="entry ${hue(e.epoch)} ${i <= n.committed ? "committed" : ""} ${i > n.synced ? "unsafe" : ""}" title="entry ${i}, epoch ${safe(e.epoch)}: ${safe(e.what)}${i <= n.committed ? ", committed" : ""}">${safe(e.text)}</td>`;
+  };
+  return `<thead><tr><th title="what the client was told is safe">${head}</th>${columns.map(i => told.has(i) ? `<td class="${told.get(i).kind}">${safe(told.get(i).text)}</td>` : "<td></td>").join("")}</tr></thead>`
+    + nodes.map(n => `<tr class="${n.up ? "" : "down"}"><th>n${n.id}</th>${columns.map(i => cell(n, i)).join("")}</tr>`).join("");
+}

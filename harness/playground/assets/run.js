@@ -1,0 +1,151 @@
+// A run is its settings and a script of what was done when. The worlds are made from it, again and again.
+"use strict";
+const $ = (s, within = document) => within.querySelector(s);
+const safe = text => String(text).replace(/[&<>"']/g, c => `&#${c.charCodeAt(0)};`);
+const set = (e, html) => { if (e.html !== html) e.innerHTML = e.html = html; };
+
+// The stores to choose from.
+const kinds = {
+  "one-disk": { name: "One disk", step: 5, acks: 1, gist: "a write needs one disk" },
+  "two-disks": { name: "Two disks", step: 5, acks: 2, gist: "a person picks the leader" },
+  snapshots: { name: "Snapshots", step: 6, acks: 2, gist: "the log is cut" },
+  elections: { name: "Elections", step: 7, acks: 2, gist: "the nodes vote" },
+  transactions: { name: "Transactions", step: 8, acks: 2, gist: "keys change together" },
+  "two-groups": { name: "Two groups", step: 8, acks: 2, groups: 2, gist: "the keys are divided" },
+};
+const kindOf = ({ step, acks, groups }) => groups === 2 ? "two-groups" : step === 5 && acks === 1 ? "one-disk" : ["two-disks", "snapshots", "elections", "transactions"][step - 5];
+
+let run = { kinds: ["one-disk"], nodes: 3, seed: 7, script: [] }; // two kinds make a split screen
+let editions = []; // one for each kind
+let now = -1;      // the moment that is shown
+let done = 0;      // how many actions of the script have happened
+let end = 0;       // how far the time bar reaches
+
+// seek shows the run at a moment. Going back means starting again, which takes a few milliseconds.
+function seek(t) {
+  if (now < 0 || t < now) {
+    for (const e of editions) zeyrho.begin(e.world, JSON.stringify({ ...e.kind, nodes: run.nodes, seed: run.seed }));
+    done = 0;
+  }
+  for (; done < run.script.length && run.script[done].at <= t; done++) {
+    for (const e of editions) {
+      zeyrho.run(e.world, run.script[done].at);
+      zeyrho.do(e.world, run.script[done].do);
+    }
+  }
+  for (const e of editions) {
+    zeyrho.run(e.world, t);
+    e.state = JSON.parse(zeyrho.state(e.world));
+  }
+  now = t;
+  end = Math.max(end, t);
+  draw();
+}
+
+function open(r, until = 0) {
+  playing = false;
+  run = r;
+  now = -1;
+  end = until;
+  build();
+  seek(0);
+}
+
+// forgetFuture drops whatever the run had in store after this moment.
+function forgetFuture() {
+  run.script = run.script.slice(0, done);
+  end = now;
+}
+
+// act does something now, in every edition.
+function act(action) {
+  seek(Math.ceil(now));
+  forgetFuture();
+  if (guide?.cards) guide = null; // the tour's captions would no longer be true
+  run.script.push({ at: now, do: action });
+  seek(now);
+  proceed();
+}
+
+// ---- Addresses: #tour=NAME, #challenge, or a whole run. ----
+
+const longest = 60000; // milliseconds in a run that an address describes
+
+// sum is a digest of the story. A later version of the nodes may make a different run of the same script.
+const sum = () => [...editions.flatMap(e => e.state.story.map(s => `${s.at} ${s.kind}`)).join()].reduce((n, c) => (n * 31 + c.charCodeAt(0)) >>> 0, 7).toString(36);
+
+function address() {
+  if (guide?.name) return `tour=${guide.name}`;
+  const at = now, { step, acks, groups = 1 } = kinds[run.kinds[0]];
+  seek(Math.ceil(end));
+  const text = [
+    guide === challenge && "challenge", `step=${step}&nodes=${run.nodes}&acks=${acks}&groups=${groups}&seed=${run.seed}`,
+    run.kinds[1] && `against=${run.kinds[1]}`, `do=${run.script.map(a => `${a.at} ${a.do}`).join(",").replaceAll(" ", "+")}`, `end=${now}&sum=${sum()}`,
+  ].filter(Boolean).join("&");
+  seek(at);
+  return text;
+}
+
+function follow(text) {
+  const q = new URLSearchParams(text);
+  const n = (key, least, most, otherwise) => q.has(key) && q.get(key) >= least && q.get(key) <= most ? Math.floor(q.get(key)) : otherwise;
+  if (q.has("embed")) document.documentElement.classList.add("embedded");
+  notice("");
+  if (!q.has("step")) return q.has("challenge") || q.get("tour") === "challenge" ? startChallenge() : startTour(Math.max(0, tours.findIndex(t => t.name === q.get("tour"))));
+  const script = (q.get("do") ?? "").split(",").slice(0, 500).map(a => ({ at: parseFloat(a), do: a.slice(a.indexOf(" ") + 1) }));
+  const first = kindOf({ step: n("step", 5, 8, 5), acks: n("acks", 1, 5, 2), groups: n("groups", 2, 2, 1) }), second = q.get("against");
+  const split = Object.hasOwn(kinds, second) && !kinds[second].groups && !kinds[first].groups;
+  guide = q.has("challenge") ? challenge : null;
+  open({
+    kinds: split ? [first, second] : [first], nodes: kinds[first].groups ? 3 : n("nodes", 5, 5, 3), seed: n("seed", 0, 2 ** 32, 7),
+    script: script.filter(a => a.at >= 0 && a.at <= longest).sort((a, b) => a.at - b.at),
+  });
+  seek(n("end", 0, longest, 0));
+  if (q.has("sum") && q.get("sum") !== sum()) notice("This run was recorded with another version of the nodes. It may take a different course.");
+  seek(n("at", 0, longest, 0));
+  if (!now && run.script.length) proceed();
+}
+
+// ---- Time. ----
+
+let playing = false, last = 0, frameRequest = 0;
+
+function play(on) {
+  playing = on;
+  cancelAnimationFrame(frameRequest);
+  last = performance.now();
+  if (on) frameRequest = requestAnimationFrame(frame);
+  draw();
+}
+
+// jump stops the clock and shows a moment.
+function jump(t) {
+  playing = false;
+  seek(t);
+}
+
+// nextStop is where the clock stops by itself: at the next card, or where the run ends.
+const nextStop = () => guide?.cards?.find(at => at > now) ?? (now < end ? end : Infinity);
+
+// skip goes to the next stop without the wait. If there is none, it allows time for an election.
+const skip = () => jump(nextStop() < Infinity ? nextStop() : now + 1000);
+
+// proceed shows what happens next: in motion, unless the reader has asked for less of that.
+const proceed = () => matchMedia("(prefers-reduced-motion: reduce)").matches ? skip() : play(true);
+
+// Heartbeats and their answers are not news, so time passes faster while there is nothing else.
+const idle = ({ state }) => state.flying.every(p => p.kind === "alive" || p.kind === "ack") && !state.nodes.some(n => n.writes);
+
+function frame(time) {
+  if (!playing) return;
+  const to = now + Math.max(0, Math.min(time - last, 100)) / $("#speed").value * (editions.every(idle) ? 4 : 1);
+  const news = Math.max(0, ...editions.map(e => e.state.story.at(-1)?.at ?? 0), run.script.at(-1)?.at ?? 0, guide?.cards?.at(-1) ?? 0);
+  if (to >= nextStop() || to > Math.max(end, news + 2000)) return jump(Math.min(to, nextStop()));
+  last = time;
+  seek(to);
+  frameRequest = requestAnimationFrame(frame);
+}
+
+function nextMessage() {
+  jump(Math.min(...editions.flatMap(e => e.state.flying.map(p => p.due)).filter(due => due > now), now + 50) + 0.01);
+}
