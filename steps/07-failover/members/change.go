@@ -126,7 +126,7 @@ func (m *Members) Change(c catchup.Change) error {
 		}
 	}
 	if !majority(enough(c.Of(m.now)), alive) {
-		return fmt.Errorf("%w: of those that would be needed then, no majority is alive", ErrTooEarly)
+		return fmt.Errorf("%w: after this change, too few voters would be alive for a majority", ErrTooEarly)
 	}
 	m.write(c)
 	return nil
