@@ -30,7 +30,7 @@ func TestEveryNodeKnowsTheOthersAndOneBeginsTheHistory(t *testing.T) {
 		require.Equal(t, fmt.Sprint("it is n", i+1), get(t, url+"/status"), "flags that were set are for the nodes")
 		require.Equal(t, fmt.Sprint(i == 0), get(t, url+"/new"))
 	}
-	require.NotContains(t, d.Greeting, "what was there")
+	require.NotContains(t, d.Greeting, "the data they had")
 	require.NoError(t, d.Close())
 	for _, url := range d.urls() {
 		require.True(t, silent(url))

@@ -36,8 +36,9 @@ func OpenDir(path string) (*Dir, error) {
 // a directory's name is kept.
 //
 // It syncs the parent even if the directory already exists: the process that created it may
-// have been killed before it could. In that case two failures are harmless. We may lack the
-// permission; or a volume is mounted at path, and a volume needs nothing from the parent.
+// have been killed before it could. In that case it tolerates two failures. We may lack the
+// permission, and can then do no more. Or a volume is mounted at path, and a volume needs
+// nothing from the parent.
 func makeDir(path string) error {
 	above := filepath.Dir(path)
 	info, err := os.Stat(path)

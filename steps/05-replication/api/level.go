@@ -67,7 +67,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	switch {
-	case err != nil: // the unreadable part may be read or seen
+	case err != nil: // the unreadable part may hold ?read= or &seen=
 		return r, fmt.Errorf("%w query: %v; escape & as %%26, ; as %%3B and %% as %%25", kv.ErrInvalid, err)
 	case len(q["read"]) > 1 || len(q["seen"]) > 1:
 		return r, fmt.Errorf("%w query: read or seen came more than once; send it once", kv.ErrInvalid)

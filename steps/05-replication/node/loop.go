@@ -99,7 +99,7 @@ func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 		}
 		runtime.Gosched() // let requests that are about to arrive share this sync
 
-		// In its first turn, a node only sets itself up.
+		// In its first turn, a node only sets itself up: in step 07, the members precede any write.
 		for !first && len(l.inbox) > 0 && size < turnBytes {
 			take(<-l.inbox)
 		}

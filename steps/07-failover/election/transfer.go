@@ -128,7 +128,8 @@ func (e *Election) watchDisk() {
 }
 
 // excuse gives a leader a fresh timeout after a long sync. While its disk slept, the followers had
-// nothing to answer.
+// nothing to answer. A sync that takes a whole timeout is not excused: by then the followers may be
+// electing another leader.
 func (e *Election) excuse(sync time.Duration) {
 	if e.Leads && e.timeout/2 < sync && sync < e.timeout {
 		e.heard = e.Now
