@@ -100,6 +100,11 @@ func (m *model) data() *data {
 	for _, op := range m.ops {
 		p.op(op)
 	}
+	if m.sampled() {
+		for _, name := range m.nodes {
+			p.position(history.Event{Node: name, Role: history.Unseen, Positions: &history.Positions{}})
+		}
+	}
 	for _, e := range m.events {
 		p.event(e)
 	}
@@ -109,6 +114,15 @@ func (m *model) data() *data {
 	}
 	p.Focus = m.focus()
 	return p.data
+}
+
+// sampled reports whether positions were recorded only now and then. The simulator records every
+// change, but only in a run whose messages it records too.
+func (m *model) sampled() bool {
+	has := func(kind string) bool {
+		return slices.ContainsFunc(m.events, func(e history.Event) bool { return e.Kind == kind })
+	}
+	return has(history.Position) && (m.header.World != "sim" || !has(history.Message))
 }
 
 func (p *packer) text(s string) int {

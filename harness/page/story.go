@@ -32,8 +32,10 @@ func (m *model) story() (lines []line, more int) {
 		switch e.Kind {
 		case "sample", history.Message, "seen":
 		case history.Position:
-			lines = joined(lines, changes(reigns[e.Node], e))
-			reigns[e.Node] = e
+			if e.Role != history.Unseen {
+				lines = joined(lines, m.changes(reigns[e.Node], e))
+				reigns[e.Node] = e
+			}
 		case "start":
 			delete(reigns, e.Node) // what it has is what it found on its disk
 			lines = append(lines, eventLine(e))
@@ -101,9 +103,9 @@ func joined(lines, more []line) []line {
 	return lines
 }
 
-// changes says what is new about a node's role, epoch and log.
-func changes(before, e history.Event) (lines []line) {
-	if e.Role != history.Unseen && (e.Role != before.Role || e.Epoch != before.Epoch) {
+// changes describes what is new about a node's role, epoch and log.
+func (m *model) changes(before, e history.Event) (lines []line) {
+	if e.Role != before.Role || e.Epoch != before.Epoch {
 		text := e.Role
 		if e.Epoch != "" {
 			text = strings.TrimSpace(e.Role + " in epoch " + e.Epoch)
@@ -114,6 +116,9 @@ func changes(before, e history.Event) (lines []line) {
 	}
 	if before.Positions != nil && e.Positions.Written < before.Positions.Written {
 		text := fmt.Sprintf("cuts its log back from %d to %d", before.Positions.Written, e.Positions.Written)
+		if m.sampled() {
+			text = fmt.Sprintf("has cut its log back since it was last measured, from %d to %d", before.Positions.Written, e.Positions.Written)
+		}
 		lines = append(lines, line{NS: e.At, Look: "cutback", Mark: "✂", Who: e.Node, Text: text})
 	}
 	return lines

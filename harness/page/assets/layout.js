@@ -14,7 +14,7 @@ function readColours() {
 
 const reignColour = r => {
   const h = hues.get(r.epoch), leads = r.role === "leader";
-  if (r.role === "" || r.role === "unknown") return colour.panel;
+  if (r.role === "" || r.role === UNSEEN) return colour.panel;
   if (dark) return leads ? `hsl(${h} 46% 27%)` : `hsl(${h} 34% 15%)`;
   return leads ? `hsl(${h} 74% 84%)` : `hsl(${h} 62% 95.5%)`;
 };
@@ -107,7 +107,7 @@ function fit(c, text, most) {
   return keep < 2 ? "" : text.slice(0, keep) + "…";
 }
 
-// hatch fills a box with lines: "/" stands for down, "=" for paused, "." for slow.
+// hatch fills a box with a pattern: "/" means down, "=" paused, "." slow and "?" not measured.
 function hatch(c, kind, x, y, w, h, stroke) {
   c.save();
   c.beginPath();
@@ -116,11 +116,12 @@ function hatch(c, kind, x, y, w, h, stroke) {
   c.strokeStyle = c.fillStyle = stroke;
   c.lineWidth = 1.2;
   c.beginPath();
-  const left = Math.max(x, gutter) - h;
-  if (kind === "/") for (let i = left - left % 7; i < Math.min(x + w, layout.width); i += 7) { c.moveTo(i, y + h); c.lineTo(i + h, y); }
+  const left = x - h - 8;
+  if (kind === "?") for (let i = left - left % 10; i < x + w; i += 10) { c.moveTo(i, y); c.lineTo(i + h, y + h); }
+  if (kind === "/") for (let i = left - left % 7; i < x + w; i += 7) { c.moveTo(i, y + h); c.lineTo(i + h, y); }
   if (kind === "=") for (let i = y + 3; i < y + h; i += 6) { c.moveTo(x, i); c.lineTo(x + w, i); }
   c.stroke();
-  if (kind === ".") for (let i = left - left % 8; i < Math.min(x + w, layout.width); i += 8) for (let j = y + 4; j < y + h; j += 8) c.fillRect(i, j, 2, 2);
+  if (kind === ".") for (let i = left - left % 8; i < x + w; i += 8) for (let j = y + 4; j < y + h; j += 8) c.fillRect(i, j, 2, 2);
   c.restore();
 }
 

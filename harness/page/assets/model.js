@@ -133,7 +133,11 @@ const hasPlaces = places.some(p => p.at.length);
 // placeAt returns the index of a node's position at t, or -1.
 const placeAt = (n, t) => firstFrom(places[n].at, t + 1) - 1;
 
-// reigns returns, for a node, the parts of time with one role and epoch.
+// A position with this role (history.Unseen) begins a stretch in which the node was not measured.
+// Its numbers and its epoch are stale and must not be shown.
+const UNSEEN = "unknown";
+
+// reigns holds, for each node, the stretches of time with one role and epoch.
 const reigns = places.map(p => {
   const out = [];
   for (let k = 0; k < p.at.length; k++) {
@@ -147,7 +151,7 @@ const reigns = places.map(p => {
 
 // hues gives each epoch a colour of its own, again and again the same few.
 const hues = new Map();
-for (const list of reigns) for (const r of list) hues.set(r.epoch, 0);
+for (const r of reigns.flat()) if (r.role !== UNSEEN) hues.set(r.epoch, 0);
 const number = epoch => parseFloat(epoch) || 0;
 [...hues.keys()].sort((a, b) => number(a) - number(b) || (a < b ? -1 : 1))
   .forEach((e, i) => hues.set(e, [212, 276, 152, 52, 320][i % 5]));
@@ -157,7 +161,7 @@ const cuts = places.map((p, n) => {
   const starts = (raw.marks || []).filter(m => m.kind === "start" && m.node === nodes[n]).map(m => m.at);
   const out = [];
   for (let k = 1; k < p.at.length; k++) {
-    if (p.written[k] < p.written[k - 1] && !starts.some(t => t > p.at[k - 1] && t <= p.at[k]))
+    if (p.written[k] < p.written[k - 1] && p.role[k - 1] !== UNSEEN && !starts.some(t => t > p.at[k - 1] && t <= p.at[k]))
       out.push({ at: p.at[k], from: p.written[k - 1], to: p.written[k] });
   }
   return out;
@@ -191,15 +195,16 @@ function pathOf(index, since) {
 // or after an instant, or -1.
 function reachedAt(n, index, since) {
   const p = places[n];
-  for (let k = Math.max(placeAt(n, since), 0); k < p.at.length; k++) if (p.written[k] >= index) return k;
+  for (let k = Math.max(placeAt(n, since), 0); k < p.at.length; k++) if (p.written[k] >= index || p.role[k] === UNSEEN) return k;
   return -1;
 }
 
 function follow(name, p, from, index, keeps) {
   const path = { node: name };
   if (from < 0) return path;
-  if (!keeps(p.epoch[from])) return { node: name, other: p.at[from] };
+  if (p.role[from] !== UNSEEN && !keeps(p.epoch[from])) return { node: name, other: p.at[from] };
   for (let k = from; k < p.at.length; k++) {
+    if (p.role[k] === UNSEEN) return { ...path, unseen: true };
     if (p.written[k] < index) return { ...path, gone: p.at[k] };
     for (const s of series) if (path[s] === undefined && p[s][k] >= index) path[s] = p.at[k];
   }

@@ -59,6 +59,10 @@ function paintLane(c, n) {
     }
   }
   if (hasPlaces && !filter.hidden.has("positions")) paintPlaces(c, n, top + 19, h - 22);
+  for (const r of reigns[n]) {
+    const [x, w] = extent({ at: r.from, until: r.until });
+    if (r.role === UNSEEN && w > 0) paintUnseen(c, x, top, w, h);
+  }
   if (!filter.hidden.has("faults")) nodeBands[n].forEach(b => paintBand(c, b, top, h));
   c.globalAlpha = 1;
   if (!filter.hidden.has("faults")) links[n].forEach(b => paintLink(c, n, b));
@@ -67,6 +71,13 @@ function paintLane(c, n) {
   c.globalAlpha = 0.6;
   c.strokeRect(left - 2, top + 0.5, right - left + 4, h - 1);
   c.globalAlpha = 1;
+}
+
+// paintUnseen covers a stretch in which a node was not measured.
+function paintUnseen(c, x, y, w, h) {
+  c.fillStyle = colour.ground;
+  c.fillRect(x, y, w, h);
+  hatch(c, "?", x, y, w, h, colour.line);
 }
 
 // paintLaneText writes what is in a lane, above the messages that cross it.
@@ -100,8 +111,8 @@ function paintReignNames(c, n, top) {
   for (const r of reigns[n]) {
     const x = Math.max(gutter, xOf(r.from)), w = Math.min(layout.width, xOf(r.until)) - x;
     if (w < 20) continue;
-    const text = [r.role, r.role !== "unknown" && r.epoch && "epoch " + r.epoch].filter(Boolean).join(" · ");
-    write(c, text, x + 6, top + 15, { halo: !!layout.crowded, font: r.role === "leader" ? fonts.bold : fonts.small, fill: r.role === "leader" ? colour.ink : colour.muted, most: w - 10 });
+    const text = r.role === UNSEEN ? (w < 100 ? "?" : "? not measured") : [r.role, r.epoch && "epoch " + r.epoch].filter(Boolean).join(" · ");
+    write(c, text, x + 6, top + 15, { halo: !!layout.crowded || r.role === UNSEEN, font: r.role === "leader" ? fonts.bold : fonts.small, fill: r.role === "leader" ? colour.ink : colour.muted, most: w - 10 });
   }
 }
 
@@ -515,12 +526,13 @@ function paintName(c, name, n, t) {
   const top = laneTop(n), p = places[n], k = p.at.length ? placeAt(n, t) : -1;
   write(c, name, 8, top + 17, { font: fonts.name, most: p.at.length ? gutter - 70 : gutter - 20 });
   if (k < 0) return;
-  write(c, p.role[k], 8, top + 33, { font: fonts.small, fill: p.role[k] === "leader" ? colour.ink : colour.muted });
-  write(c, p.epoch[k], 8, top + 47, { font: fonts.small, fill: colour.muted });
+  const seen = p.role[k] !== UNSEEN;
+  if (seen) write(c, p.role[k], 8, top + 33, { font: fonts.small, fill: p.role[k] === "leader" ? colour.ink : colour.muted });
+  if (seen) write(c, p.epoch[k], 8, top + 47, { font: fonts.small, fill: colour.muted });
   series.forEach((s, j) => {
     const y = top + 12 + j * Math.min(16, (layout.lane - 12) / 3.2);
     write(c, gutter < 120 ? s[0] : s, gutter < 120 ? gutter - 36 : gutter - 50, y, { font: fonts.small, fill: colour.muted, align: "right" });
-    write(c, String(p[s][k]), gutter - 10, y, { font: fonts.small, align: "right" });
+    write(c, seen ? String(p[s][k]) : "?", gutter - 10, y, { font: fonts.small, align: "right" });
   });
 }
 

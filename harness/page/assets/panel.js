@@ -43,7 +43,7 @@ function pathTable(i) {
   if (!index) return null;
   const table = element("table", "", row("th", ["", ...series])), ends = [];
   for (const p of pathOf(index, ops.call[i])) {
-    table.append(row("td", [p.node, ...series.map(s => p[s] === undefined ? "never" : after(p[s], ops.call[i]))]));
+    table.append(row("td", [p.node, ...series.map(s => p[s] !== undefined ? after(p[s], ops.call[i]) : p.unseen ? "?" : "never")]));
     if (p.gone !== undefined) ends.push(paragraph("bad", `✂ ${p.node} cut it away, ${lasted(p.gone - ops.call[i])} after the request`));
     if (p.other !== undefined) ends.push(paragraph("soft", `${p.node} has another entry ${index}, ${lasted(p.other - ops.call[i])} after it`));
   }
@@ -77,10 +77,10 @@ function describePlace(n, t) {
   const k = places[n].at.length ? placeAt(n, t) : -1, out = [];
   if (k >= 0) {
     const p = places[n];
-    out.push(paragraph("", element("b", "", nodes[n]), p.role[k] === "unknown" ? " was not looked at here" : ` is ${p.role[k] || "in no role"}${p.epoch[k] ? " in epoch " + p.epoch[k] : ""}`));
+    out.push(paragraph("", element("b", "", nodes[n]), p.role[k] === UNSEEN ? " was not measured at this time" : ` is ${p.role[k] || "in no role"}${p.epoch[k] ? " in epoch " + p.epoch[k] : ""}`));
   } else out.push(paragraph("", element("b", "", nodes[n])));
   const measured = [...samplesAt(nodes[n], t)].map(([name, v]) => `${name} ${v >= 1 << 20 && name === "rss" ? (v / (1 << 20)).toFixed(1) + " MiB" : +v.toPrecision(4)}`);
-  if (measured.length) out.push(paragraph("soft", "measured: " + measured.join(", ")));
+  if (measured.length) out.push(paragraph("soft", "last measured: " + measured.join(", ")));
   return out;
 }
 
@@ -135,10 +135,11 @@ const legend = [
   ["follows", c => swatchReign(c, "follower"), () => hasPlaces],
   ["written, synced, committed, applied: the darker, the further", swatchPlaces, () => hasPlaces],
   ["furthest node", c => { c.strokeStyle = colour.muted; c.setLineDash([2, 3]); c.beginPath(); c.moveTo(2, 9); c.lineTo(34, 9); c.stroke(); c.setLineDash([]); }, () => hasPlaces],
+  ["? not measured", c => paintUnseen(c, 2, 2, 32, 14), () => places.some(p => p.role.includes(UNSEEN))],
   ["down", c => swatchBand(c, "down"), () => bands.some(b => b.look === "down")],
   ["paused", c => swatchBand(c, "paused"), () => bands.some(b => b.look === "paused")],
   ["slow", c => swatchBand(c, "slow"), () => bands.some(b => b.look === "slow")],
-  ["✂ link cut", c => { c.fillStyle = colour["fault-soft"]; c.fillRect(2, 3, 32, 12); hatch2(c, "/", 2, 3, 32, 12); }, () => bands.some(b => b.to)],
+  ["✂ link cut", c => { c.fillStyle = colour["fault-soft"]; c.fillRect(2, 3, 32, 12); hatch(c, "/", 2, 3, 32, 12, colour["fault-soft"]); }, () => bands.some(b => b.to)],
 ];
 
 function swatchArrow(c, ink, width, alpha) {
@@ -174,25 +175,10 @@ function swatchPlaces(c) {
   c.globalAlpha = 1;
 }
 
-function hatch2(c, kind, x, y, w, h) {
-  c.save();
-  c.beginPath();
-  c.rect(x, y, w, h);
-  c.clip();
-  c.strokeStyle = c.fillStyle = colour.fault;
-  c.globalAlpha = 0.5;
-  c.beginPath();
-  if (kind === "/") for (let i = x - h; i < x + w; i += 7) { c.moveTo(i, y + h); c.lineTo(i + h, y); }
-  if (kind === "=") for (let i = y + 3; i < y + h; i += 5) { c.moveTo(x, i); c.lineTo(x + w, i); }
-  c.stroke();
-  if (kind === ".") for (let i = x + 2; i < x + w; i += 6) for (let j = y + 3; j < y + h; j += 6) c.fillRect(i, j, 2, 2);
-  c.restore();
-}
-
 function swatchBand(c, look) {
   c.fillStyle = colour["fault-soft"];
   c.fillRect(2, 2, 32, 14);
-  hatch2(c, { down: "/", paused: "=", slow: "." }[look], 2, 2, 32, 14);
+  hatch(c, { down: "/", paused: "=", slow: "." }[look], 2, 2, 32, 14, colour["fault-soft"]);
   c.strokeStyle = colour.fault;
   c.strokeRect(2.5, 2.5, 31, 13);
 }
