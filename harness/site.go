@@ -11,10 +11,10 @@ import (
 )
 
 func runSite(_ context.Context, args []string) (int, error) {
-	fs := flags("site", `Writes what the site is made of: the documents, a page of every source file that
-they link to, one of every recorded run, and the playground. make docs does the
-rest, with mkdocs.`)
-	out := fs.String("o", ".build/docs", "write to this `directory`, which is made anew")
+	fs := flags("site", `Writes the site's sources: the documents, a page for every source file that they
+link to, a page for every recorded run, and the playground. make docs does the rest,
+with mkdocs.`)
+	out := fs.String("o", ".build/docs", "write to this `directory`, replacing what is in it")
 	repo := fs.String("repo", "", "the `address` where everybody can get the code")
 	text := fs.Bool("text", false, "only the text has changed")
 	if err := parse(fs, args); err != nil {

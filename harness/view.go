@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/page"
 	"zeyrho/harness/scenario"
 	"zeyrho/harness/sim"
+	"zeyrho/harness/site"
 )
 
 func runView(ctx context.Context, args []string) (int, error) {
@@ -41,7 +42,7 @@ say about it. The page needs no network:
 	if *out == "" {
 		*out = strings.TrimSuffix(strings.TrimSuffix(file, ".gz"), ".jsonl") + ".html"
 	}
-	if err := draw(*out, func(w io.Writer) error { return view(w, file) }); err != nil {
+	if err := draw(*out, func(w io.Writer) error { return view(w, file, site.Link{}, site.Link{}) }); err != nil {
 		return exitUsage, err
 	}
 	if *open {
@@ -50,8 +51,8 @@ say about it. The page needs no network:
 	return exitOK, nil
 }
 
-// view writes the page of the history in a file.
-func view(w io.Writer, file string) error {
+// view writes the page of the history in a file. Empty links are left out.
+func view(w io.Writer, file string, back, next site.Link) error {
 	h, sc, cell, err := load(file)
 	h = withMessages(h)
 	var findings []check.Finding
@@ -65,6 +66,7 @@ func view(w io.Writer, file string) error {
 		findings = cell.Judge(&h)
 		o = about(sc, cell, findings)
 	}
+	o.Back, o.Next = page.Link(back), page.Link(next)
 	if err := page.Write(w, &h, findings, o); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}

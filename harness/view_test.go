@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/sim"
+	"zeyrho/harness/site"
 )
 
 func TestARunIsMadeAPage(t *testing.T) {
@@ -22,8 +23,17 @@ func TestARunIsMadeAPage(t *testing.T) {
 		require.NoError(t, err)
 		assert.Contains(t, string(text), "durability: violation")
 		assert.Contains(t, string(text), "Red as planned")
+		assert.NotContains(t, string(text), "<a ", "a page on its own has nowhere to link to")
 		require.NoError(t, os.Remove(out))
 	}
+}
+
+func TestThePageOfARunOnTheSiteHasLinks(t *testing.T) {
+	var text strings.Builder
+	back := site.Link{Text: "Step 03: a server", URL: "../03-server.html"}
+	require.NoError(t, view(&text, "../docs/runs/03-kill-restart.jsonl", back, site.Link{}))
+	assert.Contains(t, text.String(), `<a href="../03-server.html">← Step 03: a server</a>`)
+	assert.NotContains(t, text.String(), "Next run")
 }
 
 func TestWithoutAnOutputThePageLiesBesideTheRun(t *testing.T) {

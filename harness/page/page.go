@@ -25,11 +25,15 @@ var assets embed.FS
 // need each other.
 var scripts = []string{"model.js", "layout.js", "paint.js", "panel.js", "main.js"}
 
-// Options say what the history itself does not.
+// Options hold what the history itself does not say.
 type Options struct {
-	Question string // what the scenario asks
-	Expected string // why the run was meant to fail, if it was
+	Question   string // what the scenario asks
+	Expected   string // why the run was meant to fail, if it was
+	Back, Next Link   // the run's chapter and the next run
 }
+
+// Link leads to another page. A link without a URL is left out.
+type Link struct{ Text, URL string }
 
 // view is what the template shows.
 type view struct {

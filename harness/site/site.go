@@ -27,8 +27,8 @@ type Site struct {
 	Out  string // a directory, which is made anew
 	Repo string // where everybody can get the code, or ""
 	Cell func(history string) (scenario, column string, err error)
-	Run  func(w io.Writer, history string) error // makes the page of a recorded run
-	Play func(w io.Writer) error                 // makes the playground
+	Run  func(w io.Writer, history string, back, next Link) error // makes the page of a recorded run
+	Play func(w io.Writer) error                                  // makes the playground
 
 	sources []string          // files and directories that are linked to
 	cells   map[string]string // the page of the recorded run, by scenario and column
@@ -101,7 +101,7 @@ func (s *Site) file(name string, onlyText bool) error {
 	case onlyText:
 		return nil
 	case isRun:
-		return s.make("runs/"+history+".html", func(w io.Writer) error { return s.Run(w, from) })
+		return s.make("runs/"+history+".html", func(w io.Writer) error { return s.run(w, from) })
 	}
 	return s.make(name, func(w io.Writer) error {
 		f, err := os.Open(from)

@@ -25,7 +25,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 			scenario, _, _ = strings.Cut(scenario, ".")
 			return scenario, step, nil
 		},
-		Run:  func(w io.Writer, history string) error { _, err := io.WriteString(w, history); return err },
+		Run:  func(io.Writer, string, site.Link, site.Link) error { return nil },
 		Play: func(w io.Writer) error { _, err := io.WriteString(w, "nodes"); return err },
 	}
 	require.NoError(t, s.Write(false))
