@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -26,6 +27,7 @@ type model struct {
 	blamed map[int]int
 	bands  []band
 	end    int64 // the last instant
+	places int   // decimals of the instants in the findings and the story
 }
 
 // band is something that lasts: on a node, or on the way from Node to To.
@@ -44,8 +46,12 @@ func newModel(h *history.History, findings []check.Finding) *model {
 		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.ID, b.ID))
 	})
 	m.events = slices.SortedStableFunc(slices.Values(h.Events), func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
+	for i, e := range m.events {
+		m.events[i].Text = rounded(e.Text)
+	}
 	m.nodes = nodesOf(h)
 	m.blame()
+	m.places = m.precision()
 	for _, op := range m.ops {
 		m.end = max(m.end, op.Call, op.Return)
 	}
@@ -57,6 +63,23 @@ func newModel(h *history.History, findings []check.Finding) *model {
 	}
 	m.bands = bandsOf(m.events, m.end)
 	return m
+}
+
+// precision returns enough decimals to tell the blamed operations apart, and the other lines of
+// the story down to a millisecond. Below that, the order of the lines is enough.
+func (m *model) precision() int {
+	var events, blamed []int64
+	for _, e := range m.events {
+		if !e.Frequent() {
+			events = append(events, e.At)
+		}
+	}
+	for _, op := range m.ops {
+		if m.blamed[op.ID] > 0 {
+			blamed = append(blamed, told(op))
+		}
+	}
+	return placesFor(blamed, placesFor(append(events, blamed...), 1, 3), 9)
 }
 
 // about are the kinds of event whose Node is not a node of the run.
@@ -129,6 +152,7 @@ func (m *model) findings() (out []finding) {
 }
 
 func (m *model) finding(f check.Finding) finding {
+	f.Reason = rounded(f.Reason)
 	one := finding{Finding: f}
 	for _, op := range m.ops {
 		switch n := m.blamed[op.ID]; {
@@ -136,7 +160,7 @@ func (m *model) finding(f check.Finding) finding {
 		case len(one.Ops) == mostOps:
 			one.Rest++
 		default:
-			one.Ops = append(one.Ops, shownOp{n, op.ID, m.clock(told(op)), fmt.Sprintf("client %d: %s", op.Client, words(op))})
+			one.Ops = append(one.Ops, shownOp{n, op.ID, clock(told(op), m.places), fmt.Sprintf("client %d: %s", op.Client, words(op))})
 		}
 	}
 	return one
@@ -210,9 +234,9 @@ func (m *model) counts() string {
 	for _, op := range m.ops {
 		n[string(op.Outcome)]++
 	}
-	parts := []string{fmt.Sprintf("%s of virtual time", seconds(m.end))}
-	if m.header.World != "sim" {
-		parts[0] = seconds(m.end)
+	parts := []string{rounded(time.Duration(m.end).String())}
+	if m.header.World == "sim" {
+		parts[0] += " of virtual time"
 	}
 	parts = append(parts, fmt.Sprintf("%d operations (%d ok, %d refused, %d unknown)", len(m.ops), n["ok"], n["fail"], n["unknown"]))
 	if n[history.Message] > 0 {

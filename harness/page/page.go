@@ -95,6 +95,7 @@ func Write(w io.Writer, h *history.History, findings []check.Finding, o Options)
 
 func newView(h *history.History, findings []check.Finding, o Options) (*view, error) {
 	m := newModel(h, findings)
+	o.Question, o.Expected = rounded(o.Question), rounded(o.Expected)
 	v := &view{Header: h.Header, Options: o, Findings: m.findings(), Passed: passed(findings), Counts: m.counts()}
 	v.Story, v.More = m.story()
 	style, err := assets.ReadFile("assets/style.css")

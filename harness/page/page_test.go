@@ -6,7 +6,6 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
-	"html"
 	"io"
 	"os"
 	"regexp"
@@ -25,7 +24,7 @@ import (
 func written(t *testing.T, h *history.History, findings []check.Finding) string {
 	t.Helper()
 	var b bytes.Buffer
-	require.NoError(t, page.Write(&b, h, findings, page.Options{Question: "Is it a < b?", Expected: "Step 07 mends it."}))
+	require.NoError(t, page.Write(&b, h, findings, page.Options{Question: "Is it a < b?", Expected: "Step 07 fixes it."}))
 	return b.String()
 }
 
@@ -89,7 +88,7 @@ func TestThePageLoadsNothing(t *testing.T) {
 func TestThePageSaysWhatWentWrongEvenWithoutItsProgram(t *testing.T) {
 	h, findings := lostWrite(t)
 	text := withoutScripts(written(t, h, findings))
-	assert.Contains(t, text, html.EscapeString(findings[0].Reason))
+	assert.Contains(t, text, "that write was lost")
 	assert.Contains(t, text, "durability: violation")
 	for _, id := range findings[0].Ops {
 		assert.Contains(t, text, fmt.Sprintf(`data-op="%d"`, id))
@@ -98,7 +97,7 @@ func TestThePageSaysWhatWentWrongEvenWithoutItsProgram(t *testing.T) {
 	assert.Contains(t, text, "torn", "what was kept is said too")
 	assert.Contains(t, text, "<noscript>")
 	assert.Contains(t, text, "Is it a &lt; b?")
-	assert.Contains(t, text, "Red as planned: Step 07 mends it.")
+	assert.Contains(t, text, "Red as planned: Step 07 fixes it.")
 }
 
 func TestThePageTellsTheStory(t *testing.T) {

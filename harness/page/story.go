@@ -54,7 +54,7 @@ func (m *model) story() (lines []line, more int) {
 	}
 	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.NS, b.NS) })
 	for i, l := range lines {
-		lines[i].At = m.clock(l.NS)
+		lines[i].At = clock(l.NS, m.places)
 	}
 	return shortened(lines)
 }
@@ -145,7 +145,7 @@ func (m *model) faultLine(i int) (line, bool) {
 		l.Who, l.Text = links(ways), e.Text
 	}
 	if e.Until > e.At {
-		l.Text += fmt.Sprintf(", until %s", m.clock(e.Until))
+		l.Text += ", until " + clock(e.Until, placesFor([]int64{e.At, e.Until}, m.places, 9))
 	}
 	return l, true
 }

@@ -3,6 +3,7 @@ package page
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,24 +33,52 @@ func show(s string) string {
 	return strconv.Quote(s) + long
 }
 
-// clock prints an instant of the run, all of them to the same place.
-func (m *model) clock(ns int64) string {
-	places := 5
-	switch {
-	case m.end >= int64(100*time.Second):
-		places = 3
-	case m.end >= int64(time.Second):
-		places = 4
+// timeIn matches a word that may be a duration as Go prints it. It also matches quoted strings, so
+// that keys and values are passed over whole.
+var timeIn = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[\w.]*\d([mµn]?s)\b`)
+
+// rounded shortens the times in a text: "2.120298582s" becomes "2.1 s". It keeps two significant
+// digits and at least one decimal, and more if different times would otherwise look equal.
+func rounded(text string) string {
+	for digits := 2; ; digits++ {
+		exact, clash := map[time.Duration]time.Duration{}, false
+		short := timeIn.ReplaceAllStringFunc(text, func(word string) string {
+			d, err := time.ParseDuration(word)
+			if err != nil {
+				return word
+			}
+			unit := timeIn.FindStringSubmatch(word)[1]
+			one, _ := time.ParseDuration("1" + unit)
+			_, decimals, _ := strings.Cut(strings.TrimSuffix(word, unit), ".")
+			places := max(1, digits+len(fmt.Sprint(int64(one)))-len(fmt.Sprint(int64(d)))-1)
+			number := strconv.FormatFloat(float64(d)/float64(one), 'f', min(places, len(decimals)), 64)
+			shown, _ := time.ParseDuration(number + unit)
+			if other, ok := exact[shown]; ok && other != d {
+				clash = true
+			}
+			exact[shown] = d
+			return number + "\u00a0" + unit
+		})
+		if !clash || digits > 15 { // a float64 has no more
+			return short
+		}
 	}
+}
+
+// clock formats an instant in seconds.
+func clock(ns int64, places int) string {
 	return strconv.FormatFloat(time.Duration(ns).Seconds(), 'f', places, 64) + "\u00a0s"
 }
 
-// seconds prints how long something took.
-func seconds(ns int64) string {
-	if ns < int64(time.Second) {
-		return fmt.Sprintf("%.4g ms", float64(ns)/1e6)
+// placesFor returns how many decimals, from least to most, it takes to tell instants apart.
+func placesFor(instants []int64, least, most int) int {
+	slices.Sort(instants)
+	for i := 1; i < len(instants); i++ {
+		if a, b := instants[i-1], instants[i]; a != b && least < most && clock(a, least) == clock(b, least) {
+			return placesFor(instants, least+1, most)
+		}
 	}
-	return fmt.Sprintf("%.4g s", time.Duration(ns).Seconds())
+	return least
 }
 
 // asked says what an operation asked for.
@@ -81,9 +110,9 @@ func asked(op history.Op) string {
 func answered(op history.Op) string {
 	switch {
 	case op.Outcome == history.Fail:
-		return "refused: " + op.Error
+		return "refused: " + rounded(op.Error)
 	case op.Outcome == history.Unknown:
-		return "unknown, it may have happened: " + op.Error
+		return "unknown, it may have happened: " + rounded(op.Error)
 	case op.Status == history.Absent:
 		return "absent"
 	case op.Status == history.Conflict && op.Kind == history.Txn:

@@ -68,7 +68,9 @@ function edges(from, to) {
 // from each other.
 const decimals = step => Math.min(9, Math.max(0, Math.ceil(-Math.log10(step / 1e9) - 1e-9)));
 const clock = (t, d) => (t / 1e9).toFixed(d) + " s";
-const exact = t => clock(t, Math.min(9, Math.max(3, decimals((view.until - view.from) / 2000))));
+
+// instant formats t as finely as the zoom calls for, and finely enough to tell it from other.
+const instant = (t, other = t) => clock(t, Math.max(1, decimals(Math.min((view.until - view.from) / 50, Math.abs(t - other) || Infinity))));
 
 function tickStep() {
   const about = (view.until - view.from) / Math.max(2, plotWidth() / 110);

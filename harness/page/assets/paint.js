@@ -512,7 +512,7 @@ const kindName = i => ["get", "put", "delete", "scan", "txn"][ops.kind[i]];
 function paintGutter(c, t) {
   c.fillStyle = colour.ground;
   c.fillRect(0, 0, gutter - 2, layout.height);
-  write(c, clock(t, Math.min(9, Math.max(3, decimals((view.until - view.from) / 1500)))), 8, 15, { font: fonts.bold, fill: colour.accent });
+  write(c, instant(t), 8, 15, { font: fonts.bold, fill: colour.accent });
   if (layout.phase) write(c, "phase", gutter - 10, layout.axis + 13, { font: fonts.small, fill: colour.weak, align: "right" });
   if (layout.row >= 12) rows.forEach((row, r) => {
     const now = row.clients.filter(l => l.from <= view.until && l.until >= view.from);

@@ -28,7 +28,7 @@ function describeOp(i) {
   out.push(paragraph(["ok", "fail", "unknown"][outcome], sign + texts[ops.answer[i]]));
   const where = nodes[ops.node[i]] ? `, served by ${nodes[ops.node[i]]}` : "";
   const took = ops.end[i] - ops.call[i], ended = outcome !== UNKNOWN ? `answered after ${lasted(took)}` : took ? `given up after ${lasted(took)}` : "never answered";
-  out.push(paragraph("soft", `asked at ${exact(ops.call[i])}, ${ended}${where}; operation #${ops.id[i]}, phase ${texts[ops.phase[i]]}`));
+  out.push(paragraph("soft", `asked at ${instant(ops.call[i])}, ${ended}${where}; operation #${ops.id[i]}, phase ${texts[ops.phase[i]]}`));
   const path = pathTable(i);
   if (path) out.push(path);
   return out;
@@ -59,18 +59,18 @@ function row(tag, cells) {
 function describeMessage(i) {
   const out = [paragraph("", element("b", "", `${nodes[sent.from[i]]} → ${nodes[sent.to[i]]}`), " " + texts[sent.text[i]])];
   out.push(lost(i) ? paragraph("bad", "✕ lost: it never arrived") : paragraph("", `on its way for ${lasted(sent.end[i] - sent.at[i])}`));
-  out.push(paragraph("soft", `sent at ${exact(sent.at[i])}` + (lost(i) ? "" : `, arrived at ${exact(sent.end[i])}`)));
+  out.push(paragraph("soft", `sent at ${instant(sent.at[i], sent.end[i])}` + (lost(i) ? "" : `, arrived at ${instant(sent.end[i], sent.at[i])}`)));
   return out;
 }
 
 function describeBand(b) {
   const who = b.to ? `${b.node} → ${b.to}` : b.node;
   return [paragraph("", element("b", "", who), " " + b.text),
-    paragraph("soft", `from ${exact(b.at)} to ${exact(b.until)}: ${lasted(b.until - b.at)}`)];
+    paragraph("soft", `from ${instant(b.at, b.until)} to ${instant(b.until, b.at)}: ${lasted(b.until - b.at)}`)];
 }
 
 function describeMark(m) {
-  return [paragraph("", m.node ? element("b", "", m.node) : "", " " + m.text), paragraph("soft", `${m.kind} at ${exact(m.at)}`)];
+  return [paragraph("", m.node ? element("b", "", m.node) : "", " " + m.text), paragraph("soft", `${m.kind} at ${instant(m.at)}`)];
 }
 
 function describePlace(n, t) {
@@ -86,7 +86,7 @@ function describePlace(n, t) {
 
 // describeTime says what is under way at t.
 function describeTime(t) {
-  const out = [paragraph("", element("b", "", exact(t)), phaseAt(t) ? `, in the phase ${phaseAt(t)}` : "")];
+  const out = [paragraph("", element("b", "", instant(t)), phaseAt(t) ? `, in the phase ${phaseAt(t)}` : "")];
   const faults = bands.filter(b => b.at <= t && t <= b.until && !b.to);
   for (const b of faults.slice(0, 4)) out.push(paragraph("", "⚡ ", element("b", "", b.node), " " + b.text));
   const cut = bands.filter(b => b.at <= t && t <= b.until && b.to);
