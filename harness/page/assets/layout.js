@@ -6,16 +6,20 @@ const view = { from: 0, until: end };
 let layout = null, colour = {}, dark = false;
 
 function readColours() {
-  const style = getComputedStyle(document.documentElement);
+  const probe = $("scene"); // light-dark() is resolved only where a colour is used
   for (const name of ["ground", "panel", "line", "faint", "ink", "muted", "weak", "ok", "ok-soft", "ok-ink", "fail", "unknown",
-    "unknown-soft", "bad", "bad-soft", "fault", "fault-soft", "message", "hit", "accent"]) colour[name] = style.getPropertyValue("--" + name).trim();
-  dark = style.colorScheme.includes("dark");
+    "unknown-soft", "bad", "bad-soft", "fault", "fault-soft", "message", "hit", "accent"]) {
+    probe.style.color = `var(--${name})`;
+    colour[name] = getComputedStyle(probe).color;
+  }
+  const theme = document.documentElement.dataset.theme;
+  dark = theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
 }
 
 const reignColour = r => {
   const h = hues.get(r.epoch), leads = r.role === "leader";
   if (r.role === "" || r.role === UNSEEN) return colour.panel;
-  if (dark) return leads ? `hsl(${h} 46% 27%)` : `hsl(${h} 34% 15%)`;
+  if (dark) return leads ? `hsl(${h} 42% 31%)` : `hsl(${h} 28% 21%)`;
   return leads ? `hsl(${h} 74% 84%)` : `hsl(${h} 62% 95.5%)`;
 };
 

@@ -109,7 +109,7 @@ function look(from, until) {
 }
 
 const zoom = (factor, t = state.cursor) => look(t - (t - view.from) * factor, t + (view.until - t) * factor);
-const pan = part => { const d = (view.until - view.from) * part; look(view.from + d, view.until + d); };
+const pan = part => { const d = (view.until - view.from) * part; state.cursor += d; look(view.from + d, view.until + d); };
 const whole = () => look(-end * 0.01, end * 1.01);
 
 function failure() {
@@ -287,10 +287,11 @@ const middle = () => (view.from + view.until) / 2;
 function onKey(e) {
   if (e.ctrlKey || e.metaKey || e.altKey || $("keys-help").open) return;
   if (e.target instanceof HTMLInputElement) return;
-  const do_ = keys[e.key] || (/^[1-9]$/.test(e.key) && blamed[e.key - 1] !== undefined && (() => goTo({ type: "op", i: blamed[e.key - 1] })));
-  if (!do_) return;
+  if (/^Arrow(Up|Down)$/.test(e.key) && e.target !== $("over")) return; // they scroll the page
+  const action = keys[e.key] || (/^[1-9]$/.test(e.key) && blamed[e.key - 1] !== undefined && (() => goTo({ type: "op", i: blamed[e.key - 1] })));
+  if (!action) return;
   e.preventDefault();
-  do_();
+  action();
 }
 
 // ---- The story, which moves along. ----
