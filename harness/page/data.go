@@ -7,9 +7,9 @@ import (
 	"zeyrho/harness/history"
 )
 
-// data is what the program in the page gets: columns of numbers, which are
-// short and quick to read. Instants are differences to the one before; strings
-// are indexes into Texts; what is none of these is as in the history.
+// data is what the page's script gets: columns of numbers, which are
+// short and quick to read. Each instant is the difference from the previous one,
+// and strings are indexes into Texts. Everything else is as in the history.
 type data struct {
 	Nodes   []string   `json:"nodes"`
 	Texts   []string   `json:"texts"`
@@ -19,11 +19,11 @@ type data struct {
 	Places  posColumns `json:"positions"`
 	Samples smpColumns `json:"samples"`
 	Bands   []band     `json:"bands"`
-	Links   [][]link   `json:"links"` // of each node
+	Links   [][]link   `json:"links"` // by node
 	Phases  []mark     `json:"phases"`
 	Marks   []mark     `json:"marks"`
 	Blamed  []int      `json:"blamed"` // ids, in order
-	Focus   []int64    `json:"focus"`  // from and until: what to look at first
+	Focus   []int64    `json:"focus"`  // start and end of the stretch to show first
 }
 
 // mark is something that happened in an instant.
@@ -43,8 +43,8 @@ type opColumns struct {
 	Took    []int64  `json:"took"`
 	Outcome []int    `json:"outcome"`
 	Version []uint64 `json:"version"`
-	Node    []int    `json:"node"`  // -1: not known
-	Phase   []int    `json:"phase"` // text
+	Node    []int    `json:"node"`  // -1 if not known
+	Phase   []int    `json:"phase"` // index into Texts
 	Asked   []int    `json:"asked"`
 	Answer  []int    `json:"answer"`
 	Brief   []int    `json:"brief"` // a few words for the bar
@@ -54,14 +54,14 @@ type msgColumns struct {
 	From []int   `json:"from"`
 	To   []int   `json:"to"`
 	At   []int64 `json:"at"`
-	Took []int64 `json:"took"` // -1: lost
+	Took []int64 `json:"took"` // -1 if the message was lost
 	Text []int   `json:"text"`
 
-	First []uint64 `json:"first"` // of the entries that it carries
-	Count []uint64 `json:"count"` // how many these are, mostly 0
+	First []uint64 `json:"first"` // index of the first entry it carries
+	Count []uint64 `json:"count"` // number of entries, usually 0
 }
 
-// posColumns has positions as differences to the last ones of the same node.
+// posColumns holds each position as the difference from the same node's previous one.
 type posColumns struct {
 	Node      []int   `json:"node"`
 	At        []int64 `json:"at"`
@@ -74,13 +74,13 @@ type posColumns struct {
 }
 
 type smpColumns struct {
-	Node  []int     `json:"node"` // text
+	Node  []int     `json:"node"` // index into Texts
 	Name  []int     `json:"name"`
 	At    []int64   `json:"at"`
 	Value []float64 `json:"value"`
 }
 
-// kinds and outcomes are numbered as they are here.
+// kinds and outcomes are packed as indexes into these lists.
 var (
 	kinds    = []history.Kind{history.Get, history.Put, history.Delete, history.Scan, history.Txn}
 	outcomes = []history.Outcome{history.OK, history.Fail, history.Unknown}
@@ -90,7 +90,7 @@ var (
 type packer struct {
 	*data
 	texts map[string]int
-	last  map[string]history.Positions // of each node
+	last  map[string]history.Positions // by node
 	at    [4]int64                     // the last instant of ops, messages, positions, samples
 }
 
@@ -137,7 +137,7 @@ func (p *packer) text(s string) int {
 // node returns the index of a node, or -1 if it is not known.
 func (p *packer) node(name string) int { return slices.Index(p.Nodes, name) }
 
-// since returns how much later at is than the last of its column.
+// since returns the time from the previous instant in a column to at.
 func (p *packer) since(column int, at int64) int64 {
 	d := at - p.at[column]
 	p.at[column] = at
@@ -161,7 +161,7 @@ func (p *packer) op(op history.Op) {
 	c.Brief = append(c.Brief, p.text(brief(op)))
 }
 
-// brief says an operation in a few words, for a bar.
+// brief describes an operation in a few words, to fit its bar.
 func brief(op history.Op) string {
 	switch {
 	case op.Kind == history.Put:
@@ -228,8 +228,8 @@ func (p *packer) position(e history.Event) {
 	p.last[e.Node] = *e.Positions
 }
 
-// focus returns what to look at first: where the blamed operations are; else
-// the instant in which something broke; else everything.
+// focus returns the stretch to show first: the blamed operations or, failing that,
+// the instant when something broke. It returns nil for the whole run.
 func (m *model) focus() []int64 {
 	from, until := m.end, int64(0)
 	for _, op := range m.ops {
@@ -242,7 +242,7 @@ func (m *model) focus() []int64 {
 			from, until = min(from, e.At-m.end/20), max(until, e.At+m.end/20)
 		}
 	}
-	if until == 0 { // then everything, up to the last answer
+	if until == 0 { // nothing broke: show the run up to the last answer
 		for _, op := range m.ops {
 			until = max(until, told(op))
 		}
@@ -256,14 +256,14 @@ func (m *model) focus() []int64 {
 	return []int64{max(from-margin, 0), min(until+margin, m.end)}
 }
 
-// busy says whether an operation was called in that time. Some things are found
+// busy reports whether an operation was called between from and until. Some things are found
 // broken long after they broke.
 func (m *model) busy(from, until int64) bool {
 	return slices.ContainsFunc(m.ops, func(op history.Op) bool { return from <= op.Call && op.Call <= until })
 }
 
-// cause looks for what may have led to it: a fault, or a new leader, that began
-// not too long before.
+// cause moves from back to include a possible cause: a fault or a change of
+// leader shortly before.
 func (m *model) cause(from, until int64) int64 {
 	earliest, first := from-2*(until-from), from
 	roles := map[string]string{}

@@ -2,19 +2,19 @@ package page
 
 import "slices"
 
-// link is a bad way to other nodes, as one end sees it: n2 to n1 and back, or
-// n1 to n2 and n3, is one link if it is one fault.
+// link is a faulty connection to other nodes, as one end sees it. One fault makes
+// one link, even if it covers n2 to n1 and back, or n1 to both n2 and n3.
 type link struct {
 	Others []int  `json:"others"` // indexes of nodes
 	Way    string `json:"way"`    // to, from or both
 	Up     bool   `json:"up"`     // the others come before the node
-	Slot   int    `json:"slot"`   // those that overlap in time have different ones
+	Slot   int    `json:"slot"`   // links that overlap in time have different slots
 	At     int64  `json:"at"`
 	Until  int64  `json:"until"`
 	Text   string `json:"text"`
 }
 
-// same reports whether two links are of one fault.
+// same reports whether two links belong to the same fault.
 func (l link) same(o link) bool { return l.At == o.At && l.Until == o.Until && l.Text == o.Text }
 
 // linksOf returns the bad links of every node.
@@ -43,8 +43,8 @@ func (m *model) linksOf() [][]link {
 	return pairs
 }
 
-// joint makes one link of those that go to the same side by the same fault, and
-// gives each a slot.
+// joint merges the links that share a fault and a side of the lane, and gives
+// each a slot.
 func joint(pairs []link) (out []link) {
 	for _, l := range pairs {
 		i := slices.IndexFunc(out, func(o link) bool { return o.Up == l.Up && o.Way == l.Way && o.same(l) })

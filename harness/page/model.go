@@ -12,12 +12,12 @@ import (
 	"zeyrho/harness/history"
 )
 
-// model is a history, put in order for a picture.
+// model is a history arranged for drawing.
 //
 // Invariants:
 //   - ops and events are sorted by when they began.
 //   - nodes has every node that did or suffered something, n2 before n10.
-//   - blamed numbers, from 1, the operations that findings with a fault name.
+//   - blamed numbers, from 1, the operations named by findings that did not pass.
 type model struct {
 	header history.Header
 	ops    []history.Op
@@ -30,14 +30,14 @@ type model struct {
 	places int   // decimals of the instants in the findings and the story
 }
 
-// band is something that lasts: on a node, or on the way from Node to To.
+// band is something that lasts: on a node or on the link from Node to To.
 type band struct {
 	Node  string `json:"node"`
 	To    string `json:"to,omitempty"`
 	At    int64  `json:"at"`
 	Until int64  `json:"until"`
 	Text  string `json:"text"`
-	Look  string `json:"look"` // down, paused, slow, cut or fault: how it is drawn
+	Look  string `json:"look"` // how it is drawn: down, paused, slow, cut or fault
 }
 
 func newModel(h *history.History, findings []check.Finding) *model {
@@ -82,7 +82,7 @@ func (m *model) precision() int {
 	return placesFor(blamed, placesFor(append(events, blamed...), 1, 3), 9)
 }
 
-// about are the kinds of event whose Node is not a node of the run.
+// about lists the kinds of event whose Node is not a node of the run.
 var about = []string{"phase", "seen", "broken", "trouble", "sample"}
 
 func nodesOf(h *history.History) (nodes []string) {
@@ -137,7 +137,7 @@ func (m *model) blame() {
 // mostOps bounds how many operations of a finding are listed.
 const mostOps = 9
 
-// findings returns those that have something to say, the worst first.
+// findings returns the findings that have something to say, worst first.
 func (m *model) findings() (out []finding) {
 	for _, v := range []check.Verdict{check.Violation, check.Inconclusive, check.Pass} {
 		for _, f := range m.found {
@@ -166,10 +166,10 @@ func (m *model) finding(f check.Finding) finding {
 	return one
 }
 
-// told is when a client got its answer, or asked if there is none.
+// told returns when a client got its answer or, if it got none, when it asked.
 func told(op history.Op) int64 { return max(op.Call, op.Return) }
 
-// bandsOf finds what lasts. A node that has ended is down until it starts again.
+// bandsOf finds the faults that last. A node that has exited is down until it starts again.
 func bandsOf(events []history.Event, end int64) (bands []band) {
 	for _, e := range events {
 		if e.Kind == "fault" && e.Until > e.At && e.Node != "" {
@@ -196,7 +196,7 @@ func bandsOf(events []history.Event, end int64) (bands []band) {
 	return bands
 }
 
-// looks says how a fault is drawn, by the words in its text.
+// looks maps the start of a fault's text to the way it is drawn.
 var looks = []struct {
 	look  string
 	words []string
@@ -222,7 +222,7 @@ func look(e history.Event) string {
 	return "fault"
 }
 
-// counts says how much there is.
+// counts sums up the run: its length, its operations and its messages.
 func (m *model) counts() string {
 	n := map[string]int{}
 	for _, e := range m.events {

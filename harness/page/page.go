@@ -1,8 +1,8 @@
-// Package page answers: what happened in this run, so that one can see it?
+// Package page answers: what did this run look like?
 //
 // Write makes one HTML page of a history and of what the checkers say about it:
-// a diagram of space and time, with a lane for each node. Everything is in the
-// page, and it asks no network for anything.
+// a space-time diagram with a lane for each node. The page is self-contained and
+// needs no network.
 package page
 
 import (
@@ -21,8 +21,7 @@ import (
 //go:embed assets
 var assets embed.FS
 
-// scripts are the parts of the program in the page, in the order in which they
-// need each other.
+// scripts are the parts of the page's script. Each comes after the parts it needs.
 var scripts = []string{"model.js", "layout.js", "paint.js", "panel.js", "main.js"}
 
 // Options hold what the history itself does not say.
@@ -42,28 +41,28 @@ type view struct {
 	Findings []finding
 	Passed   []string // the checkers that had nothing to say
 	Story    []line
-	More     int // lines of the story that are left out
+	More     int // number of story lines left out
 	Counts   string
 	Style    template.CSS
 	Script   template.HTML
 	Data     template.HTML
 }
 
-// finding is one with something to say, and the operations that show it.
+// finding is a checker's finding that has something to say, with the operations that show it.
 type finding struct {
 	check.Finding
 	Ops  []shownOp
-	Rest int  // operations beside those
-	Big  bool // a violation, or the worst that there is: shown in full
+	Rest int  // number of operations left out of Ops
+	Big  bool // shown in full, because it is a violation or the worst finding
 }
 
-// Mark is a symbol for the verdict, beside its word and its colour.
+// Mark returns a symbol for the verdict, to go with its word and its colour.
 func (f finding) Mark() string {
 	return map[check.Verdict]string{check.Pass: "✓", check.Violation: "✗"}[f.Verdict]
 }
 
-// shownOp is an operation that a finding names. Number is 1 for the first of
-// all that the page marks.
+// shownOp is an operation that a finding names. Number counts from 1 across
+// all findings.
 type shownOp struct {
 	Number, ID int
 	At         string
@@ -110,7 +109,7 @@ func newView(h *history.History, findings []check.Finding, o Options) (*view, er
 	return v, err
 }
 
-// script joins the program's parts.
+// script joins the parts of the page's script.
 func script() (template.HTML, error) {
 	var b strings.Builder
 	for _, name := range scripts {
@@ -123,8 +122,8 @@ func script() (template.HTML, error) {
 	return template.HTML("<script>\n\"use strict\";\n(() => {\n" + b.String() + "})();\n</script>"), nil
 }
 
-// embedded is data for the program, in an element of its own. The encoder
-// escapes whatever could end that.
+// embedded returns the script's data in an element of its own. The encoder
+// escapes anything that could end the element.
 func embedded(d *data) (template.HTML, error) {
 	var b bytes.Buffer
 	if err := json.NewEncoder(&b).Encode(d); err != nil {

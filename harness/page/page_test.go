@@ -39,7 +39,7 @@ func lostWrite(t *testing.T) (*history.History, []check.Finding) {
 
 var program = regexp.MustCompile(`(?s)(<script[^>]*>).*?(</script>)`)
 
-// withoutScripts is what somebody sees whose browser runs no programs.
+// withoutScripts returns the page as a browser without JavaScript shows it.
 func withoutScripts(text string) string { return program.ReplaceAllString(text, "$1$2") }
 
 // embedded is the data in the page, as far as these tests look at it.
@@ -82,7 +82,7 @@ func TestThePageLoadsNothing(t *testing.T) {
 	for _, bad := range []string{"http:", "https:", " src=", "<link", "@import", "url(", "<iframe", "fetch(", "XMLHttpRequest", "import("} {
 		assert.NotContains(t, text, bad)
 	}
-	assert.Contains(t, text, `Content-Security-Policy" content="default-src 'none'`, "a browser would not let it")
+	assert.Contains(t, text, `Content-Security-Policy" content="default-src 'none'`, "a browser would not allow it")
 }
 
 func TestThePageSaysWhatWentWrongEvenWithoutItsProgram(t *testing.T) {
@@ -93,8 +93,8 @@ func TestThePageSaysWhatWentWrongEvenWithoutItsProgram(t *testing.T) {
 	for _, id := range findings[0].Ops {
 		assert.Contains(t, text, fmt.Sprintf(`data-op="%d"`, id))
 	}
-	assert.Contains(t, text, "client 1: put k2 = c1.99 → ok, version 52, by n1")
-	assert.Contains(t, text, "torn", "what was kept is said too")
+	assert.Contains(t, text, "client 1: put k2 = c1.99 → ok, version 52, served by n1")
+	assert.Contains(t, text, "torn", "the promises that were kept are listed too")
 	assert.Contains(t, text, "<noscript>")
 	assert.Contains(t, text, "Is it a &lt; b?")
 	assert.Contains(t, text, "Red as planned: Step 07 fixes it.")
@@ -210,7 +210,7 @@ func TestWhatLastsBecomesABand(t *testing.T) {
 		event(100, 0, "exit", "n3", "", "killed"), event(120, 0, "seen", "checker", "", "nothing"),
 	}}
 	d := dataOf(t, written(t, h, nil))
-	assert.Equal(t, []string{"n1", "n2", "n3", "n10"}, d.Nodes, "a checker is no node")
+	assert.Equal(t, []string{"n1", "n2", "n3", "n10"}, d.Nodes, "a checker is not a node")
 	var got []string
 	for _, b := range d.Bands {
 		if b.To == "" {

@@ -9,13 +9,13 @@ import (
 	"zeyrho/harness/history"
 )
 
-// line is one of the run told in words.
+// line is one line of the story.
 type line struct {
-	NS    int64  // when it was, for the program
-	At    string // and for people
+	NS    int64  // when it happened, for the script
+	At    string // the same, for people
 	Until int64  // when it ended, if it lasted
 	Look  string
-	Mark  string // a symbol, beside the colour
+	Mark  string // a symbol to go with the colour
 	Who   string
 	Text  string
 	Op    int // the number of a blamed operation, from 1
@@ -25,7 +25,7 @@ type line struct {
 const mostLines = 400
 
 // story tells the run: phases, faults, changes of role, logs that were cut, and
-// the operations that show what is wrong. It returns how many lines it left out.
+// the operations that show what is wrong. It also returns how many lines it left out.
 func (m *model) story() (lines []line, more int) {
 	reigns := map[string]history.Event{}
 	for i, e := range m.events {
@@ -37,7 +37,7 @@ func (m *model) story() (lines []line, more int) {
 				reigns[e.Node] = e
 			}
 		case "start":
-			delete(reigns, e.Node) // what it has is what it found on its disk
+			delete(reigns, e.Node) // it starts afresh from its disk
 			lines = append(lines, eventLine(e))
 		case "fault":
 			if l, ok := m.faultLine(i); ok {
@@ -59,7 +59,7 @@ func (m *model) story() (lines []line, more int) {
 	return shortened(lines)
 }
 
-// shortened keeps the lines that say most when there are too many.
+// shortened keeps the most important lines when there are too many.
 func shortened(lines []line) ([]line, int) {
 	if len(lines) <= mostLines {
 		return lines, 0
@@ -88,7 +88,7 @@ func eventLine(e history.Event) line {
 	return l
 }
 
-// joined adds more to lines. In which role a node starts is said where it starts.
+// joined adds more to lines. The role that a node starts in goes on the line of its start.
 func joined(lines, more []line) []line {
 	for _, l := range more {
 		if l.Look == "role" {
@@ -124,8 +124,8 @@ func (m *model) changes(before, e history.Event) (lines []line) {
 	return lines
 }
 
-// faultLine tells fault i. Links that are cut together are one line, that of
-// the first.
+// faultLine describes the fault in event i. Links that are cut together share
+// the first one's line; for the others it returns false.
 func (m *model) faultLine(i int) (line, bool) {
 	events, e := m.events, m.events[i]
 	l := line{NS: e.At, Until: e.Until, Look: "fault", Mark: "⚡", Who: e.Node, Text: e.Text}
@@ -150,7 +150,7 @@ func (m *model) faultLine(i int) (line, bool) {
 	return l, true
 }
 
-// links prints ways between nodes: n1 ⇄ n2 if both ways are there, else n1 → n2.
+// links formats links between nodes: n1 ⇄ n2 for both directions, n1 → n2 for one.
 func links(ways [][2]string) string {
 	var parts []string
 	for i, w := range ways {

@@ -11,8 +11,8 @@ import (
 	"zeyrho/harness/history"
 )
 
-// toy is a cluster of three nodes that copies a log as step 05 does, only that
-// it is a few lines and writes down everything. It acknowledges a write when the
+// toy is a cluster of three nodes that copies a log as step 05 does, except that
+// it is a few lines long and records everything. It acknowledges a write when the
 // leader alone has it on its disk, so that a promotion can lose some: there has
 // to be something to see.
 type toy struct {
@@ -21,14 +21,14 @@ type toy struct {
 	now    int64
 	queue  queue
 	h      history.History
-	nodes  [4]*toyNode // from 1 on
+	nodes  [4]*toyNode // indexed from 1
 	cut    map[[2]int]bool
-	leader int // whom the clients on the other side of the cut ask
+	leader int // the node that clients on the far side of the cut ask
 	next   int // the number of the next client
 	open   int
 }
 
-// plan says how long the parts of a toy's run are, and how busy it is.
+// plan sets the length of each part of a toy's run and how busy the run is.
 type plan struct {
 	warm, cut, promote, heal, quiet time.Duration
 	clients, keys                   int
@@ -50,7 +50,7 @@ type toyNode struct {
 	synced, committed, applied int
 	epoch                      [2]int // number, leader
 	role                       string
-	known                      [4]int // leader: what each has on its disk
+	known                      [4]int // on the leader: how much each node has on its disk
 	sent                       [4]int
 	down, slow                 bool
 }
@@ -173,7 +173,7 @@ func (t *toy) position(n *toyNode) {
 		Positions: &history.Positions{Written: uint64(len(n.log)), Synced: uint64(n.synced), Committed: uint64(n.committed), Applied: uint64(n.applied)}})
 }
 
-// send takes a message along, or loses it.
+// send delivers a message or loses it.
 func (t *toy) send(from, to int, text string, arrive func(*toyNode)) {
 	e := history.Event{Kind: history.Message, Node: name(from), To: name(to), Text: text}
 	if t.cut[[2]int{from, to}] || t.rng.Float64() < t.plan.loss {
@@ -202,7 +202,7 @@ func (t *toy) beat(n *toyNode) {
 	t.after(int64(t.plan.beat), func() { t.beat(n) })
 }
 
-// ship sends to a follower what it has not been sent.
+// ship sends a follower the entries it has not been sent yet.
 func (t *toy) ship(n *toyNode, to int, always bool) {
 	first := n.sent[to]
 	if to == n.id || n.role != "leader" || first >= n.synced && !always {
@@ -334,7 +334,7 @@ func (t *toy) end(id int, how func(op *history.Op)) {
 	how(&t.h.Ops[id])
 }
 
-// think lets a client, who is on the side of n1 or not, wait and ask.
+// think makes a client, on either side of the cut, wait and then ask.
 func (t *toy) think(c int, near bool) {
 	t.after(t.between(200, int(t.plan.think/time.Microsecond)*2), func() {
 		if t.now < int64(t.plan.quiet-t.plan.think*4) {
@@ -406,7 +406,7 @@ func (t *toy) readAll(c, i int) {
 	t.after(t.between(150, 400), func() { t.serve(t.nodes[t.leader], id, func() { t.readAll(c, i+1) }) })
 }
 
-// count says how many events of a kind there are whose text begins so.
+// count returns the number of events of a kind whose text begins with a prefix.
 func count(h *history.History, kind, text string) (n int) {
 	for _, e := range h.Events {
 		if e.Kind == kind && strings.HasPrefix(e.Text, text) {

@@ -16,8 +16,8 @@ import (
 // most is how much of a long key, value or text is shown.
 const most = 36
 
-// show prints a key or a value: as it is if that is plain, else quoted, and of
-// a long one the beginning.
+// show formats a key or a value, in quotes unless it is plain. A long one is
+// cut short.
 func show(s string) string {
 	long := ""
 	if len(s) > most {
@@ -81,7 +81,7 @@ func placesFor(instants []int64, least, most int) int {
 	return least
 }
 
-// asked says what an operation asked for.
+// asked describes what an operation asked for.
 func asked(op history.Op) string {
 	s := string(op.Kind) + " " + show(op.Key)
 	if op.Kind == history.Put {
@@ -106,17 +106,17 @@ func asked(op history.Op) string {
 	return s
 }
 
-// answered says what became of it.
+// answered describes the answer to an operation.
 func answered(op history.Op) string {
 	switch {
 	case op.Outcome == history.Fail:
 		return "refused: " + rounded(op.Error)
 	case op.Outcome == history.Unknown:
-		return "unknown, it may have happened: " + rounded(op.Error)
+		return "unknown, may have happened: " + rounded(op.Error)
 	case op.Status == history.Absent:
 		return "absent"
 	case op.Status == history.Conflict && op.Kind == history.Txn:
-		return "conflict, nothing has happened"
+		return "conflict, nothing was written"
 	case op.Status == history.Conflict:
 		return fmt.Sprintf("conflict, the key is at version %d", op.Version)
 	case op.Kind == history.Scan:
@@ -127,11 +127,11 @@ func answered(op history.Op) string {
 	return fmt.Sprintf("ok, version %d", op.Version)
 }
 
-// words says what an operation asked for and what became of it.
+// words describes an operation and its answer.
 func words(op history.Op) string {
 	s := asked(op) + " → " + answered(op)
 	if op.Node != "" {
-		s += ", by " + op.Node
+		s += ", served by " + op.Node
 	}
 	return s
 }
@@ -155,7 +155,7 @@ func carried(text string) (first, n uint64) {
 	return first, last - first + 1
 }
 
-// items prints what a scan found, as far as there is room.
+// items lists what a scan found, as much as fits.
 func items(op history.Op) string {
 	s := fmt.Sprintf("%d keys", len(op.Items))
 	if len(op.Items) == 1 {

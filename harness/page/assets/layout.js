@@ -23,8 +23,8 @@ const reignColour = r => {
   return leads ? `hsl(${h} 74% 84%)` : `hsl(${h} 62% 95.5%)`;
 };
 
-// newLayout places rows and lanes in a picture of this size; what is over goes
-// to the lanes and to the room between them.
+// newLayout places rows and lanes in a picture of this size; spare height goes
+// to the lanes and the gaps between them.
 function newLayout(width, height) {
   const l = { width, height, flags: marks.some(m => m.kind !== "start" && m.kind !== "exit") ? 36 : 0, blame: blamed.length ? 24 : 0 };
   gutter = width < 620 ? 104 : 176;
@@ -68,8 +68,8 @@ function edges(from, to) {
 
 // ---- Small things. ----
 
-// decimals returns how many are needed to tell instants apart that are so far
-// from each other.
+// decimals returns how many decimals it takes to tell apart instants that are step
+// nanoseconds from each other.
 const decimals = step => Math.min(9, Math.max(0, Math.ceil(-Math.log10(step / 1e9) - 1e-9)));
 const clock = (t, d) => (t / 1e9).toFixed(d) + " s";
 
@@ -85,8 +85,8 @@ function tickStep() {
 const sans = "system-ui, -apple-system, 'Segoe UI', sans-serif";
 const fonts = { tiny: `10px ${sans}`, small: `11px ${sans}`, plain: `12px ${sans}`, bold: `bold 12px ${sans}`, name: `bold 15px ${sans}` };
 
-// write writes text, cut to a width, and says how wide it became. A halo keeps it
-// readable on whatever is below.
+// write draws text, cut to fit, and returns its width. A halo keeps it
+// readable on any background.
 function write(c, text, x, y, { font = fonts.plain, fill = colour.ink, most = Infinity, halo = false, align = "left" } = {}) {
   c.font = font;
   text = fit(c, text, most);
@@ -156,7 +156,7 @@ function badge(c, n, x, y) {
   write(c, String(n), x, y + 4, { font: fonts.bold, fill: colour.ground, align: "center" });
 }
 
-// Labels keeps labels from lying on each other.
+// Labels keeps labels from overlapping.
 class Labels {
   constructor() { this.taken = []; }
   free(x, y, w, h) {

@@ -1,9 +1,9 @@
-// ---- What is looked at, and drawing it anew when that changes. ----
+// ---- The view, and redrawing it when it changes. ----
 
 const state = { cursor: 0, over: null, kept: null, dirty: 0 };
 const narrowest = Math.min(end, 2000); // nanoseconds
 
-function redraw(what = 3) { // 1: the picture, 2: what lies over it
+function redraw(what = 3) { // 1 is the picture, 2 the overlay
   if (!state.dirty) requestAnimationFrame(draw);
   state.dirty |= what;
 }
@@ -45,13 +45,13 @@ function paintOver(c) {
   c.stroke();
   if (thing && thing.type === "op") paintKeptOp(c, thing.i);
   if (thing && thing.type === "message") paintMessage(c, thing.i, colour.accent);
-  if (layout.crowded) write(c, `${layout.crowded.toLocaleString("en")} messages in view, drawn together: come closer to see each`,
+  if (layout.crowded) write(c, `${layout.crowded.toLocaleString("en")} messages in view, drawn together: zoom in to see each one`,
     layout.width - margin, layout.bottom + 10, { font: fonts.small, fill: colour.muted, halo: true, align: "right" });
   c.restore();
   paintGutter(c, state.cursor);
 }
 
-// paintKeptOp frames an operation and draws the way of what it wrote: the
+// paintKeptOp frames an operation and draws the path of its write: the
 // messages that carry its entry, and when each node had it on its disk.
 function paintKeptOp(c, i) {
   const [x, y, w, h] = barOf(i), left = Math.max(x, gutter - 4);
@@ -119,7 +119,7 @@ function failure() {
   look(raw.focus[0], raw.focus[1]);
 }
 
-// goTo moves to a thing, near enough to read it, and keeps it in the panel.
+// goTo moves to a thing, close enough to read it, and pins it in the panel.
 function goTo(thing) {
   const [from, until] = timesOf(thing), now = view.until - view.from;
   const width = Math.min(now, Math.max((until - from) * 8, usual * 16, narrowest * 4));
@@ -139,7 +139,7 @@ function timesOf(thing) {
   return [thing.from, thing.until || thing.from];
 }
 
-// ---- What is below the pointer. ----
+// ---- What is under the pointer. ----
 
 function thingAt(x, y) {
   if (x < gutter) return null;
@@ -294,7 +294,7 @@ function onKey(e) {
   action();
 }
 
-// ---- The story, which moves along. ----
+// ---- The story, which follows the view. ----
 
 function stepStory(by) {
   const at = storyLines.findIndex(l => l.classList.contains("here"));
@@ -318,7 +318,7 @@ function toStory(li) {
   look(from - width * 0.35, from + width * 0.65);
 }
 
-// markStory marks the lines that one sees in the picture, and keeps them in sight.
+// markStory marks the lines that are visible in the picture and keeps them in sight.
 function markStory() {
   let first = null;
   for (const l of storyLines) {
@@ -356,7 +356,7 @@ function makeToggles() {
   if (hasPlaces) kinds.push("positions");
   if (bands.length) kinds.push("faults");
   $("kinds").append(...kinds.map(k => toggle(k, true, flip(filter.hidden, k), `Show or hide: ${k}`)));
-  if (nodes.length > 1) $("nodes").append(...nodes.map((name, n) => toggle(name, true, flip(filter.hiddenNodes, n), `Show or hide what is said to and by ${name}`)));
+  if (nodes.length > 1) $("nodes").append(...nodes.map((name, n) => toggle(name, true, flip(filter.hiddenNodes, n), `Show or hide the messages to and from ${name}`)));
   const names = [...new Set(ops.key || [])].map(k => texts[k]).sort();
   $("keys").append(...names.slice(0, 2000).map(k => { const o = element("option"); o.value = k; return o; }));
 }
@@ -398,7 +398,7 @@ function recolour() {
   redraw();
 }
 
-// ---- The whole run, small, to move about in. ----
+// ---- The overview, for moving about in the run. ----
 
 function small() {
   const box = $("overview").getBoundingClientRect();
@@ -419,7 +419,7 @@ function onOverview(e) {
   look(t - half, t + half);
 }
 
-// ---- The address says where one is, so that it can be passed on. ----
+// ---- The address records the view, so that it can be shared. ----
 
 let remembering = 0;
 
@@ -450,7 +450,7 @@ function recall() {
   return p.has("from") && p.has("until") && +p.get("until") > +p.get("from") ? [+p.get("from"), +p.get("until")] : null;
 }
 
-// ---- The beginning. ----
+// ---- Start-up. ----
 
 function resize() {
   const box = $("scroll").getBoundingClientRect();

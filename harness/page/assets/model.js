@@ -1,4 +1,4 @@
-// ---- The run, as data.go has packed it: columns, instants as differences. ----
+// ---- The run, as data.go packs it: columns, instants as differences. ----
 
 const raw = JSON.parse(document.getElementById("data").textContent);
 const nodes = raw.nodes || [];
@@ -25,8 +25,8 @@ function firstFrom(column, t) {
   return low;
 }
 
-// Spans finds those of many intervals, sorted by their beginning, that touch a
-// time, without looking at all: it knows the last end of every 256.
+// Spans finds the intervals that touch a stretch of time. They must be sorted by
+// start. It knows the latest end in each block of 256, so it can skip most blocks.
 class Spans {
   constructor(begin, end) {
     this.begin = begin;
@@ -43,7 +43,7 @@ class Spans {
   }
 }
 
-// ---- Operations, in rows: a client after another where they do not overlap. ----
+// ---- Operations, in rows. Clients that do not overlap in time share a row. ----
 
 const ops = { ...raw.ops, n: (raw.ops.id || []).length };
 ops.call = sums(raw.ops.call);
@@ -80,7 +80,7 @@ const rows = rowsOfClients();
 
 const sent = { ...raw.messages, n: (raw.messages.at || []).length };
 sent.at = sums(raw.messages.at);
-const usual = (() => { // how long a message takes as a rule: lost ones are drawn so
+const usual = (() => { // the median delay, used to draw lost messages
   const took = (raw.messages.took || []).filter(t => t >= 0).sort((a, b) => a - b);
   return took.length ? took[took.length >> 1] : end / 100;
 })();
@@ -89,13 +89,13 @@ sent.end = sent.at.map((t, i) => t + (lost(i) ? usual : raw.messages.took[i]));
 sent.spans = new Spans(sent.at, sent.end);
 const firstWord = s => /^[^\s:;,.]*/.exec(s)[0];
 
-// kindOf names the kind of a message by what it says: by its first word, unless that is
-// one of a sentence.
+// kindOf names the kind of a message after its first word, unless the message is
+// a sentence.
 const kindOf = s => /\(question \d+\)$/.test(s) ? "questions" : /\bvote\b/.test(s) ? "votes" : /^(I|you|it|lead)\b/.test(s) ? "reports" : firstWord(s);
 const carries = i => sent.count[i] > 0;
 const brings = (i, index) => sent.first[i] <= index && index < sent.first[i] + sent.count[i];
 
-// nameOf says in a few words what a message is: its kind and its entries.
+// nameOf describes a message in a few words: its kind and its entries.
 function nameOf(i) {
   const t = texts[sent.text[i]], first = sent.first[i], n = sent.count[i];
   if (n) return `${firstWord(t)} ${first}${n > 1 ? ".." + (first + n - 1) : ""}`;
@@ -149,14 +149,14 @@ const reigns = places.map(p => {
   return out;
 });
 
-// hues gives each epoch a colour of its own, again and again the same few.
+// hues gives each epoch a colour, cycling through five.
 const hues = new Map();
 for (const r of reigns.flat()) if (r.role !== UNSEEN) hues.set(r.epoch, 0);
 const number = epoch => parseFloat(epoch) || 0;
 [...hues.keys()].sort((a, b) => number(a) - number(b) || (a < b ? -1 : 1))
   .forEach((e, i) => hues.set(e, [212, 276, 152, 52, 320][i % 5]));
 
-// cuts are where a node's log became shorter while the node went on.
+// cuts are where a node's log became shorter while the node kept running.
 const cuts = places.map((p, n) => {
   const starts = (raw.marks || []).filter(m => m.kind === "start" && m.node === nodes[n]).map(m => m.at);
   const out = [];
@@ -167,10 +167,10 @@ const cuts = places.map((p, n) => {
   return out;
 });
 
-// pathOf says what became of an entry on every node: when it was written,
-// synced, committed, applied, and whether it was cut away. Where another entry
-// has its index, that of a later epoch whose leader did not have it, "other" says
-// since when.
+// pathOf traces an entry on every node: when it was written, synced, committed,
+// applied and cut away ("gone"). If a later leader never had the entry and gave its
+// index to another, "other" is when the node wrote that. "unseen" means that the
+// rest of the path was not measured.
 function pathOf(index, since) {
   const reached = nodes.map((_, n) => reachedAt(n, index, since));
   const first = reached.reduce((best, k, n) => k >= 0 && (best < 0 || places[n].at[k] < places[best].at[reached[best]]) ? n : best, -1);
@@ -191,8 +191,8 @@ function pathOf(index, since) {
   return nodes.map((name, n) => follow(name, places[n], reached[n], index, keeps));
 }
 
-// reachedAt returns at which of its positions a node's log reached an index, at
-// or after an instant, or -1.
+// reachedAt returns a node's first position, from since on, whose log reaches index
+// or was not measured. It returns -1 if there is none.
 function reachedAt(n, index, since) {
   const p = places[n];
   for (let k = Math.max(placeAt(n, since), 0); k < p.at.length; k++) if (p.written[k] >= index || p.role[k] === UNSEEN) return k;
@@ -223,7 +223,7 @@ const nodeBands = nodes.map(name => bands.filter(b => b.node === name && !b.to))
 const samples = { ...raw.samples, n: (raw.samples.at || []).length };
 samples.at = sums(raw.samples.at);
 
-// samplesAt returns the last sample of each name, of a node, before t.
+// samplesAt returns a node's last sample of each kind before t.
 function samplesAt(name, t) {
   const out = new Map();
   for (let i = firstFrom(samples.at, t + 1) - 1; i >= 0 && i > firstFrom(samples.at, t + 1) - 400; i--) {
@@ -233,7 +233,7 @@ function samplesAt(name, t) {
   return out;
 }
 
-// ---- What is shown: filters and the search, as a bit for each thing. ----
+// ---- What is shown: filters and the search, as one flag per item. ----
 
 const filter = {
   key: "", search: "",

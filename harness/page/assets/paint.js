@@ -53,7 +53,7 @@ function paintLane(c, n) {
     if (w <= 0) continue;
     c.fillStyle = reignColour(r);
     c.fillRect(x, top, w, h);
-    if (r.role === "leader") { // a thick edge says it without colour
+    if (r.role === "leader") { // a thick edge marks the leader without relying on colour
       c.fillStyle = dark ? `hsl(${hues.get(r.epoch)} 60% 62%)` : `hsl(${hues.get(r.epoch)} 62% 42%)`;
       c.fillRect(x, top, w, 3);
     }
@@ -100,8 +100,8 @@ function paintLaneText(c, n) {
   c.globalAlpha = 1;
 }
 
-// extent returns where a band begins in the picture, and how wide it is there;
-// the width of one that is elsewhere is negative.
+// extent returns where a band begins in the picture, and its width, which is
+// negative if the band is out of view.
 function extent(b) {
   const x = Math.max(gutter - 2, xOf(b.at)), right = Math.min(layout.width + 2, xOf(b.until));
   return [x, x > layout.width || right < gutter - 2 ? -1 : Math.max(3, right - x)];
@@ -133,7 +133,7 @@ function paintBand(c, b, top, h) {
   c.strokeRect(x, top + 1, w, h - 2);
 }
 
-// label writes on a plate of its own, so that hatching does not disturb.
+// label writes on a plate of its own, so that it stays readable over hatching.
 function label(c, text, x, y, most) {
   c.font = fonts.small;
   text = fit(c, text, most - 6);
@@ -158,7 +158,7 @@ function paintLaneMarks(c, n, top, h) {
   }
 }
 
-// paintLink draws, at the edge of a lane, that its way to others is bad.
+// paintLink draws a faulty link at the edge of a lane.
 function paintLink(c, n, b) {
   const [x, w] = extent(b), y = linkTop(n, b);
   if (w < 0) return;
@@ -169,7 +169,7 @@ function paintLink(c, n, b) {
 
 const linkTop = (n, b) => b.up ? laneTop(n) - 14 * (b.slot + 1) : laneTop(n) + layout.lane + 14 * b.slot;
 
-// ---- Positions: steps, the higher the further; what is darker is further on its way. ----
+// ---- Positions: a staircase. Higher means a greater index, darker a later stage. ----
 
 function scaleOfPlaces() {
   let low = Infinity, high = -Infinity;
@@ -185,7 +185,7 @@ function scaleOfPlaces() {
   return { low: low - Math.max(1, (high - low) * 0.06), high: Math.max(high, low + 4) };
 }
 
-// stepsOf returns points of a node's positions, at most one a pixel.
+// stepsOf returns points of a node's positions, at most one per pixel.
 function stepsOf(p, first, last) {
   const out = [];
   let column = -1;
@@ -240,7 +240,7 @@ function line(c, points, y, right, stroke, width) {
   c.stroke();
 }
 
-// paintFurthest draws how far the furthest node is, so that one sees who lags.
+// paintFurthest draws the furthest node's position, to show which nodes lag.
 function paintFurthest(c, y, right) {
   const first = Math.max(firstFrom(furthest.at, view.from) - 1, 0), last = firstFrom(furthest.at, view.until + 1) - 1;
   c.setLineDash([2, 3]);
@@ -283,15 +283,15 @@ function paintCuts(c, n, top, h) {
 function paintMessages(c) {
   const visible = [];
   sent.spans.each(view.from, view.until, i => { if (filter.sent[i]) visible.push(i); });
-  const steep = usual / (view.until - view.from) * plotWidth(); // pixels that one takes as a rule
+  const steep = usual / (view.until - view.from) * plotWidth(); // width of a typical message, in pixels
   const crowded = visible.length > 3000 || visible.length > 700 && steep < 3;
   layout.crowded = crowded ? visible.length : 0;
   if (crowded) paintCrowd(c, visible); else visible.forEach(i => paintMessage(c, i));
   if (!crowded && visible.length < 90) nameMessages(c, visible);
 }
 
-// paintCrowd draws at most one message a pixel and link, and a cross for those
-// of eight pixels that were lost.
+// paintCrowd draws at most one message per pixel and link. Lost messages get one
+// cross per eight pixels.
 function paintCrowd(c, visible) {
   const arrived = new Map(), crosses = new Set();
   for (const i of visible) {
@@ -319,7 +319,7 @@ function paintCrowd(c, visible) {
   }
 }
 
-// betweenLanes draws a message in the room between lanes only.
+// betweenLanes draws a message in the gaps between lanes only.
 function betweenLanes(c, i) {
   const from = sent.from[i], to = sent.to[i], [y0, y1] = edges(from, to);
   const x0 = xOf(sent.at[i]), slope = (Math.min(xOf(sent.end[i]), layout.width + 9) - x0) / (y1 - y0);
@@ -362,14 +362,14 @@ function paintMessage(c, i, strong) {
   c.globalAlpha = 1;
 }
 
-// nameMessages writes what is in them, where there is room.
+// nameMessages labels the messages where there is room.
 function nameMessages(c, visible) {
   const labels = new Labels();
   c.font = fonts.small;
   const order = [...visible].sort((a, b) => rankOf(b) - rankOf(a) || a - b);
   for (const i of order) {
     const [x0, y0, x1, y1] = way(i), text = nameOf(i), w = c.measureText(text).width;
-    const y = (lost(i) ? y1 : y1 - Math.sign(y1 - y0) * layout.gap / 2) + (i % 3 - 1) * 9 + 4; // in the room before the receiver
+    const y = (lost(i) ? y1 : y1 - Math.sign(y1 - y0) * layout.gap / 2) + (i % 3 - 1) * 9 + 4; // in the gap before the receiver
     const x = x0 + (x1 - x0) * Math.min(1, Math.max(0, (y - y0) / (y1 - y0))) + 7;
     if (x < gutter || x + w > layout.width) continue;
     if (labels.free(x - 3, y - 11, w + 6, 15)) write(c, text, x, y, { font: fonts.small, fill: lost(i) ? colour.bad : colour.muted, halo: true });
@@ -408,7 +408,7 @@ function paintOp(c, i, x, y, w, h) {
   c.globalAlpha = 1;
 }
 
-// paintBar draws what became of an operation: full and square for a write, pale
+// paintBar draws an operation's outcome: solid and square for a write, pale
 // and round for a read, dashed for a refusal, torn where nobody knows.
 function paintBar(c, x, y, w, h, outcome, writes) {
   c.lineWidth = 1;
@@ -425,7 +425,7 @@ function paintBar(c, x, y, w, h, outcome, writes) {
 }
 
 function frame(c, x, y, w, h, stroke) {
-  if (w < 0) return; // elsewhere
+  if (w < 0) return; // out of view
   c.strokeStyle = stroke;
   c.lineWidth = 2.5;
   rounded(c, x - 3, y - 3, w + 6, h + 6, 4);
@@ -456,7 +456,7 @@ function nameOp(c, i, x, y, w, h) {
   write(c, signs[ops.outcome[i]] + texts[ops.brief[i]], x + 5, y + h / 2 + (h > 12 ? 4 : 3.5), { font: h > 14 ? fonts.plain : h > 12 ? fonts.small : fonts.tiny, fill, most: w - 8 });
 }
 
-// ---- Flags: what happened beside all this; and the operations to blame. ----
+// ---- Flags: other events, and the blamed operations. ----
 
 function paintFlags(c, labels) {
   if (!layout.flags) return;
@@ -507,7 +507,7 @@ function paintBlame(c, labels) {
 }
 const kindName = i => ["get", "put", "delete", "scan", "txn"][ops.kind[i]];
 
-// ---- The names at the left, with what is at the cursor. ----
+// ---- The names on the left, with the values at the cursor. ----
 
 function paintGutter(c, t) {
   c.fillStyle = colour.ground;
@@ -536,7 +536,7 @@ function paintName(c, name, n, t) {
   });
 }
 
-// ---- The whole run, small. ----
+// ---- The overview of the whole run. ----
 
 function paintSmall(c, width, height) {
   c.fillStyle = colour.panel;

@@ -2,7 +2,7 @@
 
 const $ = id => document.getElementById(id);
 
-// element makes an element with a class and content: text or other elements.
+// element makes an element with a class and content (text or other elements).
 function element(tag, name, ...content) {
   const e = document.createElement(tag);
   if (name) e.className = name;
@@ -27,7 +27,7 @@ function describeOp(i) {
   const sign = ["✓ ", "✕ ", "? "][outcome];
   out.push(paragraph(["ok", "fail", "unknown"][outcome], sign + texts[ops.answer[i]]));
   const where = nodes[ops.node[i]] ? `, served by ${nodes[ops.node[i]]}` : "";
-  const took = ops.end[i] - ops.call[i], ended = outcome !== UNKNOWN ? `answered after ${lasted(took)}` : took ? `given up after ${lasted(took)}` : "never answered";
+  const took = ops.end[i] - ops.call[i], ended = outcome !== UNKNOWN ? `answered after ${lasted(took)}` : took ? `abandoned after ${lasted(took)}` : "never answered";
   out.push(paragraph("soft", `asked at ${instant(ops.call[i])}, ${ended}${where}; operation #${ops.id[i]}, phase ${texts[ops.phase[i]]}`));
   const path = pathTable(i);
   if (path) out.push(path);
@@ -44,10 +44,10 @@ function pathTable(i) {
   const table = element("table", "", row("th", ["", ...series])), ends = [];
   for (const p of pathOf(index, ops.call[i])) {
     table.append(row("td", [p.node, ...series.map(s => p[s] !== undefined ? after(p[s], ops.call[i]) : p.unseen ? "?" : "never")]));
-    if (p.gone !== undefined) ends.push(paragraph("bad", `✂ ${p.node} cut it away, ${lasted(p.gone - ops.call[i])} after the request`));
-    if (p.other !== undefined) ends.push(paragraph("soft", `${p.node} has another entry ${index}, ${lasted(p.other - ops.call[i])} after it`));
+    if (p.gone !== undefined) ends.push(paragraph("bad", `✂ ${p.node} cut it from its log ${lasted(p.gone - ops.call[i])} after the request`));
+    if (p.other !== undefined) ends.push(paragraph("soft", `${p.node} has a different entry ${index}, written ${lasted(p.other - ops.call[i])} after the request`));
   }
-  return element("div", "", paragraph("soft", `How far entry ${index} came on each node, after the request:`), table, ...ends);
+  return element("div", "", paragraph("soft", `How far entry ${index} got on each node, timed from the request:`), table, ...ends);
 }
 
 const after = (t, from) => t <= from ? "before" : "+" + lasted(t - from);
@@ -58,7 +58,7 @@ function row(tag, cells) {
 
 function describeMessage(i) {
   const out = [paragraph("", element("b", "", `${nodes[sent.from[i]]} → ${nodes[sent.to[i]]}`), " " + texts[sent.text[i]])];
-  out.push(lost(i) ? paragraph("bad", "✕ lost: it never arrived") : paragraph("", `on its way for ${lasted(sent.end[i] - sent.at[i])}`));
+  out.push(lost(i) ? paragraph("bad", "✕ lost: it never arrived") : paragraph("", `in flight for ${lasted(sent.end[i] - sent.at[i])}`));
   out.push(paragraph("soft", `sent at ${instant(sent.at[i], sent.end[i])}` + (lost(i) ? "" : `, arrived at ${instant(sent.end[i], sent.at[i])}`)));
   return out;
 }
@@ -84,9 +84,9 @@ function describePlace(n, t) {
   return out;
 }
 
-// describeTime says what is under way at t.
+// describeTime describes what is under way at t.
 function describeTime(t) {
-  const out = [paragraph("", element("b", "", instant(t)), phaseAt(t) ? `, in the phase ${phaseAt(t)}` : "")];
+  const out = [paragraph("", element("b", "", instant(t)), phaseAt(t) ? `, phase “${phaseAt(t)}”` : "")];
   const faults = bands.filter(b => b.at <= t && t <= b.until && !b.to);
   for (const b of faults.slice(0, 4)) out.push(paragraph("", "⚡ ", element("b", "", b.node), " " + b.text));
   const cut = bands.filter(b => b.at <= t && t <= b.until && b.to);
@@ -116,24 +116,24 @@ function describe(thing, t) {
 }
 
 function showDetail(thing, t, kept) {
-  $("detail").firstElementChild.textContent = kept ? "Kept (Esc lets go)" : thing && thing.type !== "lane" ? "Below the pointer" : "At the cursor";
+  $("detail").firstElementChild.textContent = kept ? "Pinned (Esc unpins)" : thing && thing.type !== "lane" ? "Under the pointer" : "At the cursor";
   $("text").replaceChildren(...describe(thing, t));
 }
 
-// ---- The legend: the very drawing, in small. ----
+// ---- The legend: the same drawing, in miniature. ----
 
 const legend = [
   ["write, done", c => paintBar(c, 4, 3, 28, 12, OK, true)],
   ["read, done", c => paintBar(c, 4, 3, 28, 12, OK, false)],
   ["✕ refused", c => paintBar(c, 4, 3, 28, 12, FAIL, true)],
   ["? unknown: may have happened", c => paintBar(c, 4, 3, 28, 12, UNKNOWN, true)],
-  ["shows what is wrong", c => { paintBar(c, 4, 3, 28, 12, OK, true); frame(c, 7, 5, 22, 8, colour.bad); }, () => blamed.length],
+  ["part of the failure", c => { paintBar(c, 4, 3, 28, 12, OK, true); frame(c, 7, 5, 22, 8, colour.bad); }, () => blamed.length],
   ["message with entries", c => swatchArrow(c, colour.ink, 1.6, 0.85), () => sent.n],
   ["other message", c => swatchArrow(c, colour.message, 1, 0.6), () => sent.n],
   ["lost message", c => { c.strokeStyle = colour.bad; c.setLineDash([4, 3]); c.beginPath(); c.moveTo(4, 3); c.lineTo(20, 11); c.stroke(); c.setLineDash([]); c.lineWidth = 2; cross(c, 22, 12, 4); }, () => sent.n],
-  ["leads (each epoch has its colour)", c => swatchReign(c, "leader"), () => hasPlaces],
-  ["follows", c => swatchReign(c, "follower"), () => hasPlaces],
-  ["written, synced, committed, applied: the darker, the further", swatchPlaces, () => hasPlaces],
+  ["leader (one colour per epoch)", c => swatchReign(c, "leader"), () => hasPlaces],
+  ["follower", c => swatchReign(c, "follower"), () => hasPlaces],
+  ["written, synced, committed, applied: darker is further along", swatchPlaces, () => hasPlaces],
   ["furthest node", c => { c.strokeStyle = colour.muted; c.setLineDash([2, 3]); c.beginPath(); c.moveTo(2, 9); c.lineTo(34, 9); c.stroke(); c.setLineDash([]); }, () => hasPlaces],
   ["? not measured", c => paintUnseen(c, 2, 2, 32, 14), () => places.some(p => p.role.includes(UNSEEN))],
   ["down", c => swatchBand(c, "down"), () => bands.some(b => b.look === "down")],
@@ -192,7 +192,7 @@ function paintLegend() {
   }));
 }
 
-// sized gives a canvas a size in pixels of the page, however fine the screen is.
+// sized gives a canvas a size in CSS pixels, whatever the screen's resolution.
 function sized(canvas, width, height) {
   const ratio = window.devicePixelRatio || 1;
   const w = Math.round(width * ratio), h = Math.round(height * ratio);
