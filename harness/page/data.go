@@ -19,7 +19,7 @@ type data struct {
 	Places  posColumns `json:"positions"`
 	Samples smpColumns `json:"samples"`
 	Bands   []band     `json:"bands"`
-	Links   [][]link   `json:"links"` // by node
+	Links   [][]link   `json:"links"` // indexed like Nodes
 	Phases  []mark     `json:"phases"`
 	Marks   []mark     `json:"marks"`
 	Blamed  []int      `json:"blamed"` // ids, in order
@@ -90,7 +90,7 @@ var (
 type packer struct {
 	*data
 	texts map[string]int
-	last  map[string]history.Positions // by node
+	last  map[string]history.Positions // each node's latest
 	at    [4]int64                     // the last instant of ops, messages, positions, samples
 }
 

@@ -70,7 +70,7 @@ func newModel(h *history.History, findings []check.Finding) *model {
 func (m *model) precision() int {
 	var events, blamed []int64
 	for _, e := range m.events {
-		if !e.Frequent() {
+		if !e.Frequent() || e.Kind == history.Position {
 			events = append(events, e.At)
 		}
 	}

@@ -19,7 +19,7 @@ function readColours() {
 const reignColour = r => {
   const h = hues.get(r.epoch), leads = r.role === "leader";
   if (r.role === "" || r.role === UNSEEN) return colour.panel;
-  if (dark) return leads ? `hsl(${h} 42% 31%)` : `hsl(${h} 28% 21%)`;
+  if (dark) return leads ? `hsl(${h} 42% 33%)` : `hsl(${h} 26% 25%)`;
   return leads ? `hsl(${h} 74% 84%)` : `hsl(${h} 62% 95.5%)`;
 };
 
@@ -77,7 +77,7 @@ const clock = (t, d) => (t / 1e9).toFixed(d) + " s";
 const instant = (t, other = t) => clock(t, Math.max(1, decimals(Math.min((view.until - view.from) / 50, Math.abs(t - other) || Infinity))));
 
 function tickStep() {
-  const about = (view.until - view.from) / Math.max(2, plotWidth() / 110);
+  const about = (view.until - view.from) / Math.max(4, plotWidth() / 110);
   const power = 10 ** Math.floor(Math.log10(about));
   return [1, 2, 5, 10].map(f => f * power).find(s => s >= about) || about;
 }

@@ -93,7 +93,7 @@ function paintLaneText(c, n) {
     }
     for (const b of links[n]) {
       const [x, w] = extent(b), way = { to: "to ", from: "from ", both: "" }[b.way];
-      if (w > 24) label(c, `✂ ${way}${b.others.map(o => nodes[o]).join(", ")}: ${b.text}`, x + 3, linkTop(n, b) - 0.5, w - 6);
+      if (w > 24) label(c, `${linkSign(b)}${way}${b.others.map(o => nodes[o]).join(", ")}: ${b.text}`, x + 3, linkTop(n, b) - 0.5, w - 6);
     }
   }
   paintLaneMarks(c, n, top, h);
@@ -167,6 +167,7 @@ function paintLink(c, n, b) {
   hatch(c, "/", x, y, w, 14, colour["fault-soft"]);
 }
 
+const linkSign = b => b.text.startsWith("slow") ? "⚡ " : "✂ ";
 const linkTop = (n, b) => b.up ? laneTop(n) - 14 * (b.slot + 1) : laneTop(n) + layout.lane + 14 * b.slot;
 
 // ---- Positions: a staircase. Higher means a greater index, darker a later stage. ----
@@ -484,7 +485,7 @@ function paintFlags(c, labels) {
 }
 
 function paintBlame(c, labels) {
-  for (const i of blamed) labels.free(xOf(ops.end[i]) - 9, layout.blameTop, 18, 20);
+  for (const i of blamed) labels.taken.push([xOf(ops.end[i]) - 13, layout.blameTop, 26, 20]);
   blamed.forEach((i, n) => {
     const t = ops.end[i], x = xOf(t);
     if (t < view.from || t > view.until) return;
@@ -496,7 +497,7 @@ function paintBlame(c, labels) {
     c.lineTo(x, layout.bottom);
     c.stroke();
     c.setLineDash([]);
-    const text = `${kindName(i)} ${texts[ops.brief[i]]}${ops.outcome[i] === OK && isWrite(i) ? ": ok" : ""}`;
+    const text = `${kindName(i)}${texts[ops.brief[i]]}${ops.outcome[i] === OK && isWrite(i) ? ": ok" : ""}`;
     c.font = fonts.bold;
     const w = Math.min(c.measureText(text).width, 300);
     const spots = [[x + 18, 0], [x - w - 18, 0], [x + 5, layout.blame], [x - w - 5, layout.blame]];
@@ -505,7 +506,7 @@ function paintBlame(c, labels) {
     badge(c, n + 1, x, layout.blameTop + 12);
   });
 }
-const kindName = i => ["get", "put", "delete", "scan", "txn"][ops.kind[i]];
+const kindName = i => ["get ", "put ", "", "", "txn "][ops.kind[i]]; // a delete or a scan names itself
 
 // ---- The names on the left, with the values at the cursor. ----
 

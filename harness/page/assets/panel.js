@@ -90,7 +90,7 @@ function describeTime(t) {
   const faults = bands.filter(b => b.at <= t && t <= b.until && !b.to);
   for (const b of faults.slice(0, 4)) out.push(paragraph("", "⚡ ", element("b", "", b.node), " " + b.text));
   const cut = bands.filter(b => b.at <= t && t <= b.until && b.to);
-  if (cut.length) out.push(paragraph("", "✂ " + cut.slice(0, 12).map(b => `${b.node} → ${b.to}`).join(", ") + ": " + cut[0].text));
+  if (cut.length) out.push(paragraph("", linkSign(cut[0]) + cut.slice(0, 12).map(b => `${b.node} → ${b.to}`).join(", ") + ": " + cut[0].text));
   const running = [];
   ops.spans.each(t, t, i => { if (filter.ops[i]) running.push(i); });
   if (running.length) out.push(paragraph("soft", "under way:"));
@@ -133,13 +133,13 @@ const legend = [
   ["lost message", c => { c.strokeStyle = colour.bad; c.setLineDash([4, 3]); c.beginPath(); c.moveTo(4, 3); c.lineTo(20, 11); c.stroke(); c.setLineDash([]); c.lineWidth = 2; cross(c, 22, 12, 4); }, () => sent.n],
   ["leader (one colour per epoch)", c => swatchReign(c, "leader"), () => hasPlaces],
   ["follower", c => swatchReign(c, "follower"), () => hasPlaces],
-  ["written, synced, committed, applied: darker is further along", swatchPlaces, () => hasPlaces],
+  ["written, synced, committed, applied: stronger is further along", swatchPlaces, () => hasPlaces],
   ["furthest node", c => { c.strokeStyle = colour.muted; c.setLineDash([2, 3]); c.beginPath(); c.moveTo(2, 9); c.lineTo(34, 9); c.stroke(); c.setLineDash([]); }, () => hasPlaces],
   ["? not measured", c => paintUnseen(c, 2, 2, 32, 14), () => places.some(p => p.role.includes(UNSEEN))],
   ["down", c => swatchBand(c, "down"), () => bands.some(b => b.look === "down")],
   ["paused", c => swatchBand(c, "paused"), () => bands.some(b => b.look === "paused")],
-  ["slow", c => swatchBand(c, "slow"), () => bands.some(b => b.look === "slow")],
-  ["✂ link cut", c => { c.fillStyle = colour["fault-soft"]; c.fillRect(2, 3, 32, 12); hatch(c, "/", 2, 3, 32, 12, colour["fault-soft"]); }, () => bands.some(b => b.to)],
+  ["slow", c => swatchBand(c, "slow"), () => bands.some(b => b.look === "slow" && !b.to)],
+  ["link cut or slow", c => { c.fillStyle = colour["fault-soft"]; c.fillRect(2, 3, 32, 12); hatch(c, "/", 2, 3, 32, 12, colour["fault-soft"]); }, () => bands.some(b => b.to)],
 ];
 
 function swatchArrow(c, ink, width, alpha) {
