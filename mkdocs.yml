@@ -1,7 +1,7 @@
 # Builds with what Debian 12 ships (mkdocs 1.4, mkdocs-material 8.2) and with
 # current releases. Nothing is loaded from elsewhere: the site works offline.
 site_name: Zeyrho
-site_description: One key-value store, built in eight steps, and broken on purpose at every one of them
+site_description: Watch a database lose your data. Then fix it, in eight steps.
 docs_dir: !ENV [SITE_DOCS, docs] # make docs adds pages to a copy
 site_dir: site
 # Pages are files, so that links work when the site is opened from a disk.
@@ -39,6 +39,12 @@ extra:
 extra_css:
   - assets/extra.css
 
+extra_javascript:
+  - assets/extra.js
+
+hooks:
+  - harness/scripts/mkdocs_hooks.py
+
 plugins:
   - search
 
@@ -56,7 +62,7 @@ markdown_extensions:
   - pymdownx.superfences
 
 nav:
-  - Start here: index.md
+  - Home: index.md
   - The playground: playground.md
   - The steps:
       - 01 A map: 01-map.md

@@ -29,7 +29,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: stable # the newest, with its fixes
-      - run: sudo apt-get install --yes strace
+      - run: sudo apt-get update && sudo apt-get install --yes strace mkdocs mkdocs-material # the runner has Chrome
       - run: ${{ matrix.run }}
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -1,12 +1,12 @@
-// Package site answers: what becomes of the documents when they are a site?
+// Package site answers: how do the documents turn into a site?
 //
-// They are written for the pages of a repository, where a link to a source file just works. For
+// They are written for the pages of a repository, where a link to a source file works as it is. For
 // the site, Write makes a copy in which
 //
-//   - every file that is linked to has a page, and every directory a list of its files;
-//   - every recorded run has its page, linked from where a chapter shows the run, and from the grid;
-//   - what the harness says is coloured, and its long lines are whole;
-//   - links to a tour of the playground begin it.
+//   - every file that is linked to has a page, and every directory has a list of its files;
+//   - every recorded run has its page, linked from the grid and from the chapter that shows it;
+//   - the harness's output is coloured, and its long lines wrap;
+//   - a link to a tour of the playground starts it.
 package site
 
 import (
@@ -16,16 +16,15 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
 
 // Site is what a copy is made of.
 type Site struct {
-	Root string // of the repository
-	Out  string // a directory, which is made anew
-	Repo string // where everybody can get the code, or ""
+	Root string // the root of the repository
+	Out  string // the directory to write; its old contents are removed
+	Repo string // a public address of the code; may be empty
 	Cell func(history string) (scenario, column string, err error)
 	Run  func(w io.Writer, history string, back, next Link) error // makes the page of a recorded run
 	Play func(w io.Writer) error                                  // makes the playground
@@ -65,7 +64,7 @@ func (s *Site) Write(onlyText bool) error {
 	if !onlyText {
 		err = s.make("play.html", s.Play)
 	}
-	for i := 0; i < len(s.sources) && err == nil; i++ { // it grows, by what directories have
+	for i := 0; i < len(s.sources) && err == nil; i++ { // directories add their files to the list
 		err = s.source(s.sources[i])
 	}
 	return err
@@ -87,7 +86,7 @@ func (s *Site) put(name, text string) error {
 	return s.make(name, func(w io.Writer) error { _, err := io.WriteString(w, text); return err })
 }
 
-// file makes what becomes of a file in docs/.
+// file copies or converts a file in docs/.
 func (s *Site) file(name string, onlyText bool) error {
 	from := filepath.Join(s.Root, "docs", filepath.FromSlash(name))
 	history, isRun := runName(name)
@@ -120,51 +119,7 @@ func runName(file string) (name string, is bool) {
 	return name, is
 }
 
-const gridFile = "assets/matrix.svg"
-
-var style = regexp.MustCompile(`(?s)<style>.*</style>\n`)
-
-// grid returns the grid in the place of its picture, with links. Its style is that of the site.
-func (s *Site) grid(picture string) string {
-	text, err := os.ReadFile(filepath.Join(s.Root, "docs", gridFile))
-	if err != nil {
-		return picture
-	}
-	var columns []string
-	var out strings.Builder
-	scenario, at := "", 0
-	for line := range strings.Lines(style.ReplaceAllString(string(text), "")) {
-		_, said, _ := strings.Cut(strings.TrimSuffix(line, "</text>\n"), ">")
-		switch {
-		case strings.HasPrefix(line, `<text class="head"`):
-			columns = append(columns, said)
-		case strings.HasPrefix(line, "<text "):
-			scenario, at = said, 0
-		case strings.HasPrefix(line, "<g "):
-			line = `<a href="` + s.leads(scenario, columns[at]) + `">` + strings.TrimSpace(line) + "</a>\n"
-			at++
-		}
-		out.WriteString(line)
-	}
-	return `<div class="grid">` + "\n" + out.String() + "</div>"
-}
-
-// leads returns where a cell of the grid leads: to its run, or to the chapter of the step.
-func (s *Site) leads(scenario, column string) string {
-	for cell, run := range s.cells {
-		of, step, _ := strings.Cut(cell, " ")
-		if of == scenario && strings.HasPrefix(column+"-", step+"-") {
-			return run
-		}
-	}
-	chapters, _ := filepath.Glob(filepath.Join(s.Root, "docs", column[:2]+"-*.md"))
-	if len(chapters) == 0 {
-		return "#"
-	}
-	return strings.TrimSuffix(filepath.Base(chapters[0]), ".md") + ".html"
-}
-
-// pageOf returns where the page of a source file is, and sees to it that there is one.
+// pageOf returns the name of a source file's page and makes sure that it will be written.
 func (s *Site) pageOf(file string) string {
 	if !slices.Contains(s.sources, file) {
 		s.sources = append(s.sources, file)

@@ -23,7 +23,7 @@ var (
 
 const player = `<iframe class="playground" src="play.html#$1" title="The playground: nodes that you can break"></iframe>`
 
-// text returns what becomes of a page. Its name is that in the site.
+// text converts a page. Its name is the one it has on the site.
 func (s *Site) text(name, text string) string {
 	var out, block []string
 	run, fence := "", ""
@@ -49,7 +49,7 @@ func (s *Site) text(name, text string) string {
 	}
 	page := strings.Join(out, "\n")
 	if name == "index.md" {
-		page = "---\nhide: [toc]\n---\n" + page // the grid needs the room
+		page = "---\nhide: [navigation, toc]\n---\n" + page // the split screen and the grid need the room
 	}
 	if s.Repo != "" {
 		page = strings.Replace(page, "Clone the repository", "[Clone the repository]("+s.Repo+")", 1)
@@ -57,7 +57,7 @@ func (s *Site) text(name, text string) string {
 	return page
 }
 
-// link returns what becomes of the end of a link, or of a picture.
+// link converts the target of a link or a picture.
 func (s *Site) link(page, link string) string {
 	m := linked.FindStringSubmatch(link)
 	to, anchor := m[1], m[2]
@@ -85,7 +85,7 @@ func (s *Site) link(page, link string) string {
 	return "](" + relative(page, name) + anchor + ")"
 }
 
-// relative returns how one page of the site names another one.
+// relative returns the path from one page of the site to another.
 func relative(page, to string) string {
 	rel, err := filepath.Rel(filepath.FromSlash(path.Dir(page)), filepath.FromSlash(to))
 	if err != nil {
@@ -94,7 +94,7 @@ func relative(page, to string) string {
 	return filepath.ToSlash(rel)
 }
 
-// block returns what becomes of a block of code or output: what the harness says gets colours.
+// block converts a block of code or output: the harness's output gets colours.
 func (s *Site) block(page string, lines []string, run string) []string {
 	body := lines[1 : len(lines)-1]
 	if run == "" && (lines[0] != "```console" || len(body) == 0 || !strings.HasPrefix(body[0], "$ go run ./harness ")) {
@@ -115,7 +115,7 @@ func (s *Site) block(page string, lines []string, run string) []string {
 	return out
 }
 
-// kindOf says how a line of the harness is coloured.
+// kindOf returns the class that colours a line of the harness's output.
 func kindOf(line string, first bool) string {
 	text := strings.TrimSpace(line)
 	_, verdict, _ := strings.Cut(text, ": ")

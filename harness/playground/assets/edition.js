@@ -61,7 +61,7 @@ class Edition {
 
   drawNode(n) {
     const g = $(`[data-node="${n.id}"]`, this.svg), epoch = this.epochsMatter ? ` ${n.epoch}` : "";
-    const role = !n.up ? "down" : n.paused ? "paused" : n.works ? "snapshot…" : n.epoch === "0" ? "new" : (n.leads ? "leads" : "follows") + epoch;
+    const role = !n.up ? "down" : n.paused ? "paused" : n.works ? "snapshot…" : n.epoch === "0" ? "new" : !this.state.leader && !this.kind.groups ? "waits" : (n.leads ? "leads" : "follows") + epoch;
     g.setAttribute("class", `node ${hue(n.epoch)} ${n.up ? "" : "down"} ${n.leads ? "leads" : ""} ${n.paused ? "paused" : ""} ${n.writes ? "writes" : ""}`);
     g.setAttribute("aria-label", `n${n.id}: ${role}`);
     $(".role", g).textContent = role;

@@ -154,8 +154,11 @@ if (parent !== window) {
     document.documentElement.style.colorScheme = data.scheme;
     document.documentElement.style.setProperty("--ground", data.ground);
   });
-  new ResizeObserver(() => parent.postMessage({ height: document.body.offsetHeight }, "*")).observe(document.body);
+  const tellHeight = () => parent.postMessage({ height: document.body.offsetHeight + 1 }, "*");
+  new ResizeObserver(tellHeight).observe(document.body);
+  addEventListener("message", tellHeight, { once: true }); // that page may not have been listening yet
 }
+$("#home").hidden = !location.pathname.endsWith("/play.html"); // its name on the site
 
 (async () => {
   document.documentElement.classList.toggle("embedded", new URLSearchParams(location.hash.slice(1)).has("embed"));
