@@ -17,7 +17,7 @@ for (const frame of document.querySelectorAll("iframe.playground")) {
 }
 
 // A picture that is wider than the page says so, and can be scrolled with the keyboard.
-for (const picture of document.querySelectorAll('.md-typeset p > img[src$=".svg"], .md-typeset .grid > svg')) {
+for (const picture of document.querySelectorAll('.md-typeset p > img[src$=".svg"], .md-typeset .matrix > svg')) {
   const box = picture.parentElement;
   const watch = new ResizeObserver(() => {
     if (box.classList.toggle("scrolls", box.scrollWidth > box.clientWidth + 1)) box.tabIndex = 0;

@@ -40,7 +40,7 @@ func (s *Site) grid(picture string) string {
 		}
 		out.WriteString(line)
 	}
-	return `<div class="grid">` + "\n" + out.String() + "</div>\n\nA cell marked ▶\ufe0e has a recorded run: click on it to watch."
+	return `<div class="matrix">` + "\n" + out.String() + "</div>\n\nA cell marked ▶\ufe0e has a recorded run: click on it to watch."
 }
 
 // recording returns the page of a cell's recorded run, or "".

@@ -39,7 +39,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 	assert.Regexp(t, `<a href="runs/03-kill-restart.html"[^>]*><g class="planned">.*▶`, index)
 	assert.Contains(t, index, `<a href="08-transactions.html"><text class="head"`)
 	assert.LessOrEqual(t, strings.Count(index, "<a href="), 40, "the grid links only where there is something to see")
-	assert.Contains(t, read("04-journal.md"), `<a href="runs/03-kill-restart.html">▶ Watch this run</a>`)
+	assert.Contains(t, read("03-server.md"), `<a href="runs/03-kill-restart.html">▶ Watch this run</a>`)
 	assert.Contains(t, read("05-replication.md"), "(play.html#tour=lose-a-write)")
 
 	pages, err := filepath.Glob(filepath.Join(out, "*.md"))
