@@ -137,7 +137,7 @@ func (b *ledger) compare(n, must int, items []kv.Item) error {
 		n++ // skip to an entry whose loss shows
 	}
 	e := b.log[n]
-	return fmt.Errorf("%v was acknowledged but is gone: now %s", e, list([]kv.Item{find(items, e.Command.Key)}))
+	return fmt.Errorf("%v was acknowledged or read, but is gone: now %s", e, list([]kv.Item{find(items, e.Command.Key)}))
 }
 
 func find(items []kv.Item, key string) kv.Item {
