@@ -1,32 +1,22 @@
 #!/bin/sh
 # usage: stick.sh
-# Fills .build/stick with all that a class needs where there is no internet. GO_DL says
-# where the archives of Go come from, if not from go.dev.
+# Fills .build/stick with everything a class needs to work without the internet. GO_DL is the
+# address of a folder with Go's archives; the default is https://go.dev/dl.
 set -eu
 
 case $(git branch --show-current) in
-'' | exercise/*) echo 'Go to the branch that the class is to have first: git switch main' >&2; exit 1 ;;
+'' | exercise/*) echo 'First switch to the branch that the class should get: git switch main' >&2; exit 1 ;;
 esac
 
 stick=$PWD/.build/stick
 go=$(go env GOVERSION)
-rm -rf "$stick/modules" .build/modules
+from=${GO_DL:-https://go.dev/dl}
 mkdir -p "$stick"
-git bundle create --quiet "$stick/zeyrho.bundle" HEAD "$(git symbolic-ref HEAD)"
-GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)" GOMODCACHE=$PWD/.build/modules go mod download -modcacherw
-mv .build/modules/cache/download "$stick/modules"
-rm -r .build/modules
-for system in linux-amd64 linux-arm64 darwin-amd64 darwin-arm64; do
-	archive=$stick/$go.$system.tar.gz
-	if [ ! -e "$archive" ]; then
-		curl -fL -o "$archive.part" "${GO_DL:-https://go.dev/dl}/${archive##*/}"
-		mv "$archive.part" "$archive"
-	fi
-done
 
+# The README comes first, so that the stick is of use even if a download fails.
 cat >"$stick/README.txt" <<EOF
-Without Go, or with one before $(go list -m -f '{{.GoVersion}}'), unpack the archive for your system first.
-(The second line is for this terminal. Put it into ~/.profile, too, or ~/.zprofile on a Mac.)
+You need git, make and Go $(go list -m -f '{{.GoVersion}}') or later. If you lack that Go, unpack the archive for your system.
+(The second line lasts for this terminal only. Add it to ~/.profile, or to ~/.zprofile on a Mac.)
 
   mkdir -p ~/.local && tar -C ~/.local -xzf $go.SYSTEM.tar.gz
   export PATH=~/.local/go/bin:\$PATH
@@ -34,6 +24,38 @@ Without Go, or with one before $(go list -m -f '{{.GoVersion}}'), unpack the arc
 Then, in this folder:
 
   git clone zeyrho.bundle ~/zeyrho
-  GOPROXY="file://\$PWD/modules" sh -c 'cd ~/zeyrho && go mod download && make exercises'
+  GOPROXY="file://\$PWD/modules" sh -c 'cd ~/zeyrho && go mod download'
+
+Now pass the stick on and start the first build. It takes minutes, so do not put it off.
+
+  cd ~/zeyrho
+  make exercise-4.2
+  make try
+  make leave
+  git branch -D exercise/4.2
+
+make try ends with "not yet", and make calls that an error. That is as it should be: your
+machine is ready. The last line lets you begin the exercise afresh in class.
 EOF
+
+rm -rf "$stick/modules" .build/modules
+mkdir -p .build/modules/cache/download
+git bundle create --quiet "$stick/zeyrho.bundle" HEAD "$(git symbolic-ref HEAD)"
+GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)" GOMODCACHE=$PWD/.build/modules go mod download -modcacherw
+mv .build/modules/cache/download "$stick/modules"
+rm -r .build/modules
+for system in linux-amd64 linux-arm64 darwin-amd64 darwin-arm64; do
+	archive=$go.$system.tar.gz
+	[ ! -e "$stick/$archive" ] || continue
+	if ! curl -fL -# -o "$stick/$archive.part" "$from/$archive"; then
+		rm -f "$stick/$archive.part"
+		cat >&2 <<EOF
+Could not fetch $from/$archive.
+Set GO_DL to a mirror or a folder that has Go's archives:  make stick GO_DL=file:///path/to/folder
+Everything else is in .build/stick, which is enough for a class that already has Go.
+EOF
+		exit 1
+	fi
+	mv "$stick/$archive.part" "$stick/$archive"
+done
 du -sh "$stick"
