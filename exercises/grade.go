@@ -22,15 +22,15 @@ import (
 	"zeyrho/harness/exercise"
 )
 
-const risk = `This runs what others wrote, and that can do whatever you can do on this machine: use one
-that holds no secrets and may be lost. docs/workshop.md says more. Ctrl-C ends it.
+const risk = `This runs code that others wrote, and it can do whatever you can do here. Use a machine that
+holds no secrets and that you can afford to lose. docs/workshop.md says more. Ctrl-C stops it.
 `
 
-// result is what became of somebody's work. Its JSON form is stable.
+// result is the verdict on somebody's work. Its JSON form is stable.
 type result struct {
 	Clone    string `json:"clone" xml:"name,attr"`
 	Exercise string `json:"exercise" xml:"classname,attr"` // or ownStore
-	Verdict  string `json:"verdict" xml:"status,attr"`     // solved, not yet, does not build, too slow; or level 2
+	Verdict  string `json:"verdict" xml:"status,attr"`     // solved, not yet, does not build, too slow, not judged; or level 2
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
 }
 
@@ -40,12 +40,12 @@ func grade(args []string) error {
 	fs := flag.NewFlagSet("grade", flag.ExitOnError)
 	asJSON := fs.Bool("json", false, "print a line of JSON for each clone")
 	junit := fs.String("junit", "", "also write a JUnit report to this `file`")
-	limit := fs.Duration("limit", 5*time.Minute, "how long the work in a clone may take")
+	limit := fs.Duration("limit", 5*time.Minute, "how long judging one clone may take")
 	fs.Usage = func() {
 		fmt.Fprintln(fs.Output(), `usage: go run ./exercises grade 4.2 ../class/* [flags]
        go run ./exercises grade ../class/* [flags] -- sh start.sh
-Judges what is committed on the branch exercise/4.2 of clones, or of bundles; or the
-store that a command starts in each folder, by the levels of harness try.`)
+The first form judges the commits on the branch exercise/4.2 of each clone or bundle.
+The second starts a store in each folder and judges it by the levels of harness try.`)
 		fs.PrintDefaults()
 	}
 	var command, names []string
@@ -60,6 +60,8 @@ store that a command starts in each folder, by the levels of harness try.`)
 	var judged func(clone string) result
 	if command != nil {
 		judged = func(clone string) result { return levelOf(ctx, *limit, command, clone) }
+	} else if withoutGit(".") {
+		return errors.New("this folder is not a git repository: run grade at the top of your own clone of the course")
 	} else if len(names) > 0 {
 		e, err := exercise.Find(".", names[0])
 		if err != nil {
@@ -79,26 +81,28 @@ store that a command starts in each folder, by the levels of harness try.`)
 		return err
 	}
 	if command == nil {
-		// The place is always the same, so that Go does not build everything again.
+		// The path never changes, so that Go can reuse what it has built.
 		if _, err := sh("rm -rf .build/grade; git worktree add --quiet --force --detach .build/grade"); err != nil {
 			return err
 		}
 		defer func() { _, _ = sh("git worktree remove --force .build/grade") }()
-		// Ours comes first, and what all need is built then.
+		fmt.Fprintln(os.Stderr, "Judging our own answer first, which builds what the others need …")
 		if r := judged(""); ctx.Err() == nil && r.Verdict != "solved" {
-			return fmt.Errorf("here our own answer is judged “%s”, so nobody can be right:\n%s", r.Verdict, r.Why)
+			return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)
 		}
 	}
 	return report(ctx, names, judged, *asJSON, *junit)
 }
 
-// report prints what becomes of each clone, and keeps a JUnit report if that has a name.
+// report judges each clone and prints its verdict. If junit names a file, it also writes a
+// JUnit report there.
 func report(ctx context.Context, clones []string, judged func(clone string) result, asJSON bool, junit string) error {
 	var suite struct {
 		XMLName struct{} `xml:"testsuite"`
 		Results []result `xml:"testcase"`
 	}
-	for _, clone := range clones {
+	for i, clone := range clones {
+		fmt.Fprintf(os.Stderr, "Judging %s (%d of %d) …\n", clone, i+1, len(clones))
 		r := judged(clone)
 		var err error
 		switch {
@@ -121,11 +125,11 @@ func report(ctx context.Context, clones []string, judged func(clone string) resu
 	return nil
 }
 
-// late is the verdict on what was ended by the limit.
+// late is the verdict on work that ran into the time limit.
 const late = "too slow"
 
-// output runs a script until it is done or ctx is, with all that it starts, and returns what it
-// prints and whether that took too long.
+// output runs a script and returns what it prints. When limit has passed or ctx is done, it ends
+// the script and everything the script started, and tooLong says so.
 func output(ctx context.Context, limit time.Duration, script string, args ...string) (out, tooLong string, err error) {
 	ctx, done := context.WithTimeout(ctx, limit)
 	defer done()
@@ -138,25 +142,35 @@ func output(ctx context.Context, limit time.Duration, script string, args ...str
 		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 	}
 	if ctx.Err() != nil {
-		tooLong = "It was not done after " + limit.String() + ", and was ended. Is the machine busy? Then give it a longer -limit."
+		tooLong = "It had not finished after " + limit.String() + " and was stopped. Is the machine busy? Then give it a longer -limit."
 	}
 	return string(text), tooLong, err
 }
 
-// reasons are what is worth repeating: compiler errors, names of tests, and what the
-// checkers of the harness say.
+// reasons matches the lines worth repeating: compiler errors, the names of failed tests, and
+// the findings of the harness's checkers.
 var reasons = regexp.MustCompile(`(?m)^\S+\.go:\d+:\d+: .*\n|^--- FAIL: .*\n|^  [a-z ]+: (violation|inconclusive)\n(    .*\n)*`)
 
-// judge runs our tests and our harness with the package of the exercise from a clone, or
-// with ours if no clone is named. (A hunt may end in any package.)
+// withoutGit reports whether path is a folder that is neither a clone nor a bare repository.
+func withoutGit(path string) bool {
+	_, err := sh(`test -d "$1" && test ! -e "$1/.git" && test ! -e "$1/HEAD"`, path)
+	return err == nil
+}
+
+// judge runs our tests and our harness on the exercise's package from a clone, or on our own
+// package if clone is empty. (A hunt may end in any package.)
 func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
 	r := result{Clone: clone, Exercise: e.ID, Verdict: "not yet"}
 	theirs, tested := e.Package, "./"+e.Package
 	if clone == "" {
-		limit = 24 * time.Hour // the first one also waits until everything is built
+		limit = 24 * time.Hour // the first run also waits until everything is built
 	}
 	if e.Bug != nil {
 		theirs, tested = "steps", "./steps/"+e.Cell.Column[:2]+"-..."
+	}
+	if withoutGit(clone) {
+		r.Verdict, r.Why = "not judged", "This folder is not a git repository: ask for a clone or a bundle with the branch "+branches+e.ID+"."
+		return r
 	}
 	if clone != "" {
 		clone, _ = filepath.Abs(clone)
@@ -191,19 +205,19 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 	return r
 }
 
-// ownStore stands in a result where others have the number of an exercise.
+// ownStore takes the place of an exercise's number in the result for a store.
 const ownStore = "your own store"
 
-// Harness try prints a line for each level, and below it one for each scenario. If that is no ✓,
-// it says why, indented further, and then what to type next.
+// Harness try prints a line for each level, and below it a line for each scenario. Unless a
+// scenario gets a ✓, the reason and the command to type next follow, indented further.
 var (
 	levels  = regexp.MustCompile(`(?m)^\d+\. `)
 	stopped = regexp.MustCompile(`(?m)^   [✗–] `)
 	blocks  = regexp.MustCompile(`(?m)^   [✗?–] .*\n(\n*        .*\n)*`)
 )
 
-// levelOf judges the store that a command starts in a folder, and says which level it has
-// reached: on that and all below, no promise was broken, and none was left out.
+// levelOf judges the store that a command starts in a folder. The verdict is the highest level
+// up to which no promise was broken or left out.
 func levelOf(ctx context.Context, limit time.Duration, command []string, folder string) result {
 	r := result{Clone: folder, Exercise: ownStore, Verdict: "not judged"}
 	folder, _ = filepath.Abs(folder)

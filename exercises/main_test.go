@@ -340,6 +340,6 @@ func main() {
 		d.write("class/"+c.who+"/start.sh", "cat said\n"+c.exit+"\n")
 		require.Contains(t, d.run(d.tool, "grade", "class/"+c.who, "-json", "-limit", c.limit, "--", "sh", "start.sh"), c.want)
 	}
-	require.Contains(t, d.run(d.tool, "grade", "class/all", "class/one", "--", "sh", "start.sh"), "level 2         class/all\nlevel 1         class/one\n    ✗ kill")
+	require.Contains(t, d.run("sh", "-c", `"$0" grade class/all class/one -- sh start.sh 2>/dev/null`, d.tool), "level 2         class/all\nlevel 1         class/one\n    ✗ kill")
 	d.refuses("grade", "-- sh start.sh")
 }
