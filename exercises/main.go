@@ -20,7 +20,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-const usage = `usage: go run ./exercises [4.2 | hunt-1.17 | try | watch | hint | solution | leave]
+const usage = `usage: go run ./exercises [4.2 | hunt-1.17 | try | watch | hint | rescue | solution | leave]
 Without an argument it lists the exercises; exercises/README.md explains how they work`
 
 func main() {
@@ -48,7 +48,7 @@ func run(args []string) error {
 		return err
 	}
 	id, here := strings.CutPrefix(branch, branches)
-	do := map[string]func(exercise.Exercise) error{"try": try, "watch": watch, "hint": hint, "solution": solution, "leave": leave}[args[0]]
+	do := map[string]func(exercise.Exercise) error{"try": try, "watch": watch, "hint": hint, "rescue": rescue, "solution": solution, "leave": leave}[args[0]]
 	if do == nil {
 		id, here = args[0], true
 		do = func(e exercise.Exercise) error { return begin(e, branch) }
