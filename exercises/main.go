@@ -20,7 +20,7 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-const usage = `usage: go run ./exercises [4.2 | hunt-1.17 | try | watch | hint | rescue | solution | leave]
+const usage = `usage: go run ./exercises [4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]
 Without an argument it lists the exercises; exercises/README.md explains how they work`
 
 func main() {
