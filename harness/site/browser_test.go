@@ -36,6 +36,7 @@ func TestTheSiteOnAPhone(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, string(index), `"location":"04-journal.html`)
 	assert.NotRegexp(t, `"location":"(source/|zoo)`, string(index), "the search must not give hunts away")
+	assert.NotContains(t, string(index), "The answer to hunt")
 
 	server := httptest.NewServer(http.FileServer(http.Dir(site)))
 	defer server.Close()
