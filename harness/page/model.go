@@ -178,7 +178,8 @@ func bandsOf(events []history.Event, end int64) (bands []band) {
 	}
 	faults := len(bands)
 	for i, e := range events {
-		if e.Kind != "exit" || e.Node == "" {
+		forGood := e.Kind == "fault" && e.Until == 0 && e.Text == "disk gone"
+		if e.Kind != "exit" && !forGood || e.Node == "" {
 			continue
 		}
 		down := band{e.Node, "", e.At, end, e.Text, "down"}
@@ -201,7 +202,7 @@ var looks = []struct {
 	look  string
 	words []string
 }{
-	{"down", []string{"kill", "power", "crash", "gone", "down", "exit", "stopped for good"}},
+	{"down", []string{"kill", "power", "crash", "gone", "disk gone", "down", "exit", "stopped for good"}},
 	{"paused", []string{"pause", "stop", "freeze", "frozen"}},
 	{"slow", []string{"slow", "delay", "late", "disk", "fsync", "sync"}},
 	{"cut", []string{"cut", "partition", "split", "drop", "loss", "lose", "one-way", "isolat", "unplug"}},

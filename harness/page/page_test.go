@@ -207,7 +207,7 @@ func TestWhatLastsBecomesABand(t *testing.T) {
 		event(60, 90, "fault", "n1", "n2", "cut"), event(60, 90, "fault", "n2", "n1", "cut"),
 		event(60, 90, "fault", "n1", "n3", "cut"), event(60, 90, "fault", "n3", "n1", "cut"),
 		event(70, 80, "fault", "n1", "n2", "slow: 100 ms"), event(70, 0, "fault", "n10", "", "bit flipped"),
-		event(100, 0, "exit", "n3", "", "killed"), event(120, 0, "seen", "checker", "", "nothing"),
+		event(100, 0, "exit", "n3", "", "killed"), event(110, 0, "fault", "n2", "", "disk gone"), event(120, 0, "seen", "checker", "", "nothing"),
 	}}
 	d := dataOf(t, written(t, h, nil))
 	assert.Equal(t, []string{"n1", "n2", "n3", "n10"}, d.Nodes, "a checker is not a node")
@@ -217,7 +217,7 @@ func TestWhatLastsBecomesABand(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s %d-%d %s: %s", b.Node, b.At, b.Until, b.Look, b.Text))
 		}
 	}
-	assert.Equal(t, []string{"n2 30-50 down: kill -9, and restart", "n1 10-20 down: it crashed", "n3 100-120 down: killed"}, got)
+	assert.Equal(t, []string{"n2 30-50 down: kill -9, and restart", "n1 10-20 down: it crashed", "n3 100-120 down: killed", "n2 110-120 down: disk gone"}, got)
 	require.Len(t, d.Links[0], 2, "cut from two nodes is one thing, and slow another")
 	assert.Equal(t, []int{1, 2}, d.Links[0][0].Others)
 	assert.Equal(t, "both", d.Links[0][0].Way)

@@ -117,6 +117,15 @@ func TestNothingHappensThatYouDidNotDo(t *testing.T) {
 	}
 }
 
+func TestAChangeDuringAReplayLosesNothing(t *testing.T) {
+	r := open(t, "step=5&do=1+write+n1+x=1,300+crash+n2&end=400&at=400")
+	r.Value(`document.querySelector("#speed").append(new Option("slow", 1e6, true, true))`)
+	r.Click("[data-kind='elections']")
+	r.Click("[data-nodes='5']")
+	r.Click("#notice button")
+	assert.Contains(t, r.Text(".story"), "You kill n2.")
+}
+
 func TestARunThatCannotBeRepeatedIsNotThrownAway(t *testing.T) {
 	r := open(t, "step=5")
 	r.do("[data-ask='write x']", "[data-kind='two-groups']")
@@ -129,8 +138,7 @@ func TestATourCanBeSkippedAheadAndNeedNotMove(t *testing.T) {
 	r := open(t, "")
 	r.Value(`document.querySelector("#speed").append(new Option("slow", 1e6, true, true))`)
 	r.Click("#go")
-	assert.Equal(t, "Skip ahead", r.Text("#go"))
-	r.Press("Enter")
+	r.Click("#skip")
 	assert.Equal(t, "Kill the leader", r.Text("#go"))
 	r.Prefer("prefers-reduced-motion", "reduce")
 	r.Press("Enter")
@@ -188,6 +196,9 @@ func TestALinkHoldsAnAttemptAtTheChallenge(t *testing.T) {
 	assert.Equal(t, story, r.Text(".story"))
 	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
 	assert.Empty(t, r.Text("#notice"))
+
+	r.visit(r.page + "#challenge&step=5&acks=1")
+	assert.Empty(t, r.Text("#card"), "losing a write in another store is no win")
 }
 
 func TestTheClientDiesBetweenTwoGroups(t *testing.T) {

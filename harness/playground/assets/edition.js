@@ -60,7 +60,7 @@ class Edition {
   }
 
   drawNode(n) {
-    const g = $(`[data-node="${n.id}"]`, this.svg), epoch = this.epochsMatter ? ` ${n.epoch}` : "";
+    const g = $(`[data-node="${n.id}"]`, this.svg), epoch = this.epochsMatter && this.unit < 2 /* else there is no room */ ? ` ${n.epoch}` : "";
     const role = !n.up ? "down" : n.paused ? "paused" : n.works ? "snapshot…" : n.epoch === "0" ? "new" : !this.state.leader && !this.kind.groups ? "waits" : (n.leads ? "leads" : "follows") + epoch;
     g.setAttribute("class", `node ${hue(n.epoch)} ${n.up ? "" : "down"} ${n.leads ? "leads" : ""} ${n.paused ? "paused" : ""} ${n.writes ? "writes" : ""}`);
     g.setAttribute("aria-label", `n${n.id}: ${role}`);
@@ -83,7 +83,7 @@ class Edition {
   drawVerdict() {
     const { requests, stuck, story } = this.state, broken = this.state.broken.at(-1);
     const writes = kind => requests.filter(r => !r.read && r.kind === kind);
-    const some = list => list.length > 1 ? `${list.length} writes` : this.kind.groups ? "One payment" : safe(list[0].text);
+    const some = list => list.length > 1 ? `${list.length} ${this.kind.groups ? "payments" : "writes"}` : this.kind.groups ? "One payment" : safe(list[0].text);
     const kept = writes("ok"), unknown = writes("unknown"), latest = requests.at(-1);
     const deed = story.findLast(e => e.at >= (run.script[done - 1]?.at ?? 0) && e.kind === "refused");
     const said = broken ? [`${safe(broken.text)} <button data-at="${broken.at}" title="Show that moment">${Math.round(broken.at)} ms</button>`] : [

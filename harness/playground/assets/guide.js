@@ -32,14 +32,18 @@ function drawGuide() {
   set($("#card h2"), safe(title));
   set($("#card p"), safe(say ?? ""));
   set($("#onward span"), more);
+  const waits = playing && !!guide?.cards;
   $("#go").hidden = !go;
+  $("#go").ariaDisabled = waits;
+  if (!waits && document.activeElement === $("#skip")) $("#go").focus({ preventScroll: true });
+  $("#skip").hidden = !waits;
   set($("#go"), safe(go ?? ""));
 }
 
 function tourCard() {
   const i = guide.cards.findLastIndex(at => at <= now), all = tours[guide.number].cards, next = tours[guide.number + 1];
   const card = { ...all[i], title: `${guide.title}, ${i + 1} of ${all.length}` };
-  if (card.go) return { ...card, go: playing ? "Skip ahead" : now > guide.cards[i] ? "Go on" : card.go };
+  if (card.go) return { ...card, go: !playing && now > guide.cards[i] ? "Go on" : card.go };
   const more = [
     editions.length > 1 ? `<button data-challenge>Challenge: lose a write in step 07</button>` : editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
     next && `<button data-tour="${guide.number + 1}">Next: ${safe(next.title)}</button>`,
@@ -49,7 +53,7 @@ function tourCard() {
 
 function challengeCard() {
   const { broken, requests } = editions[0].state, deeds = run.script.slice(0, done).filter(a => !/^(write|read) /.test(a.do)).length;
-  const say = broken[0]?.text.includes("wiped") ? "That works against any store. Now try again, and leave the write on one disk."
+  const say = broken[0]?.text.includes("No disk") && run.script.some(a => a.do.startsWith("wipe")) ? "Wiping every copy works against any store. Now try again, and leave the write on one disk."
     : broken.length ? "You have found a bug in our store. Please send us the link!"
     : !requests.some(r => r.kind === "ok" && !r.read) ? "Write something first. Then click on nodes and links: kill, pause, cut, wipe, promote."
     : `${deeds} ${deeds === 1 ? "act" : "acts"} of sabotage so far, and the store holds. Can you turn it red?`;
@@ -59,7 +63,7 @@ function challengeCard() {
 // go is the card's main button.
 function go() {
   if (guide === challenge) share();
-  else if (playing) skip();
+  else if (playing) return;
   else if (now < guide.cards.at(-1)) proceed();
   else {
     leaveGuide();

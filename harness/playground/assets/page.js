@@ -33,7 +33,7 @@ function draw() {
 function change(changes) {
   const to = { ...run, ...changes }, groups = r => !!kinds[r.kinds[0]].groups;
   if (to.nodes === run.nodes && to.kinds.join() === run.kinds.join()) return;
-  forgetFuture();
+  if (guide?.cards) forgetFuture(); // the rest of a tour is not something that you did
   if (guide !== challenge || changes.kinds) guide = null;
   if (groups(to) !== groups(run)) {
     const before = run.script.length ? `${address()}&at=${now}` : "";
@@ -42,7 +42,7 @@ function change(changes) {
   } else if (!run.script.length) {
     open({ ...to, script: [] });
   } else {
-    open({ ...to, script: run.script }, Math.max(now, run.script.at(-1).at + 700)); // an election takes its time
+    open({ ...to, script: run.script }, Math.max(end, run.script.at(-1).at + 700)); // an election takes its time
     notice("What you did so far happens again, at the same moments.", `<button data-skip>Skip ahead</button>`);
     proceed();
   }
@@ -55,6 +55,7 @@ function request([verb, ...keys]) {
 
 async function share() {
   play(false);
+  if (end > longest || run.script.length > mostActions) return notice(`A link holds at most ${longest / 1000} seconds and ${mostActions} actions. Go back to an earlier moment and do something there.`);
   const link = `${location.href.split("#")[0]}#${address()}`;
   const copied = await navigator.clipboard?.writeText(link).then(() => true, () => false);
   notice(copied ? "Copied:" : "Copy this:", `<input readonly aria-label="Link to this run" value="${safe(link)}">`);
@@ -142,7 +143,12 @@ function listen() {
     if (key) { e.preventDefault(); key(); }
   });
   $("#track input").addEventListener("input", e => jump(+e.target.value));
-  $("#tours").addEventListener("change", ({ target: { value } }) => value === "challenge" ? startChallenge() : value ? startTour(+value) : leaveGuide());
+  $("#tours").addEventListener("change", ({ target: { value } }) => {
+    notice("");
+    if (value === "challenge") startChallenge();
+    else if (value) startTour(+value);
+    else leaveGuide();
+  });
   addEventListener("hashchange", () => follow(location.hash.slice(1)));
   addEventListener("resize", draw);
 }

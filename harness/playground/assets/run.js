@@ -69,7 +69,7 @@ function act(action) {
 
 // ---- Addresses: #tour=NAME, #challenge, or a whole run. ----
 
-const longest = 60000; // milliseconds in a run that an address describes
+const longest = 60000, mostActions = 500; // limits of a run in an address; longest is in milliseconds
 
 // sum is a digest of the story. A later version of the nodes may make a different run of the same script.
 const sum = () => [...editions.flatMap(e => e.state.story.map(s => `${s.at} ${s.kind}`)).join()].reduce((n, c) => (n * 31 + c.charCodeAt(0)) >>> 0, 7).toString(36);
@@ -80,7 +80,7 @@ function address() {
   seek(Math.ceil(end));
   const text = [
     guide === challenge && "challenge", `step=${step}&nodes=${run.nodes}&acks=${acks}&groups=${groups}&seed=${run.seed}`,
-    run.kinds[1] && `against=${run.kinds[1]}`, `do=${run.script.map(a => `${a.at} ${a.do}`).join(",").replaceAll(" ", "+")}`, `end=${now}&sum=${sum()}`,
+    run.kinds[1] && `against=${run.kinds[1]}`, `do=${run.script.map(a => `${a.at} ${a.do}`.replace(/[^\w =]+/g, encodeURIComponent)).join(",").replaceAll(" ", "+")}`, `end=${now}&sum=${sum()}`,
   ].filter(Boolean).join("&");
   seek(at);
   return text;
@@ -92,10 +92,10 @@ function follow(text) {
   if (q.has("embed")) document.documentElement.classList.add("embedded");
   notice("");
   if (!q.has("step")) return q.has("challenge") || q.get("tour") === "challenge" ? startChallenge() : startTour(Math.max(0, tours.findIndex(t => t.name === q.get("tour"))));
-  const script = (q.get("do") ?? "").split(",").slice(0, 500).map(a => ({ at: parseFloat(a), do: a.slice(a.indexOf(" ") + 1) }));
+  const script = (q.get("do") ?? "").split(",").slice(0, mostActions).map(a => ({ at: parseFloat(a), do: a.slice(a.indexOf(" ") + 1) }));
   const first = kindOf({ step: n("step", 5, 8, 5), acks: n("acks", 1, 5, 2), groups: n("groups", 2, 2, 1) }), second = q.get("against");
   const split = Object.hasOwn(kinds, second) && !kinds[second].groups && !kinds[first].groups;
-  guide = q.has("challenge") ? challenge : null;
+  guide = q.has("challenge") && first === "elections" && !split ? challenge : null;
   open({
     kinds: split ? [first, second] : [first], nodes: kinds[first].groups ? 3 : n("nodes", 5, 5, 3), seed: n("seed", 0, 2 ** 32, 7),
     script: script.filter(a => a.at >= 0 && a.at <= longest).sort((a, b) => a.at - b.at),

@@ -55,7 +55,7 @@ func (w *World) ask(q *request, s *server, in func(answer func(error, func())) a
 	w.asked = append(w.asked, q)
 	if s == nil {
 		q.told, q.err = w.Now, errors.New("nobody leads")
-		w.tell("no", "The client asks for %s, but nobody leads.", q.text)
+		w.tell("no", "The client asks for “%s”, but nobody leads.", q.text)
 		return
 	}
 	q.via = s.ID
@@ -139,7 +139,7 @@ func (w *World) breaks(format string, args ...any) {
 }
 
 // guard checks that every acknowledged write is still part of the history, which is the latest
-// leader's log. While nobody leads, some disk must have it.
+// leader's log. Whoever leads, some disk must have it.
 func (w *World) guard() {
 	for _, q := range w.asked {
 		if q.read || q.lost || q.told == 0 || q.err != nil || q.entry.Index == 0 {
@@ -149,28 +149,26 @@ func (w *World) guard() {
 		case l != nil && q.entry.Epoch <= l.Epoch && !l.Log.Has(q.entry):
 			q.lost = true
 			w.breaks("%s is lost. %v acknowledged it, but %v leads now and does not have it.", q.text, q.via, l.ID)
-		case l == nil && !w.survives(q.entry):
+		case !w.survives(q.entry):
 			q.lost = true
-			w.breaks("%s is lost. Every disk that had it was wiped, and no store survives that.", q.text)
+			w.breaks("%s is lost. No disk has it now.", q.text)
 		}
 	}
 }
 
 // survives reports whether some disk has an entry, or may still get it.
 func (w *World) survives(entry node.Position) bool {
-	return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.kind == "append" && !p.lost }) ||
+	return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.carriesData() && !p.lost }) ||
 		slices.ContainsFunc(w.servers, func(s *server) bool {
 			if s.Node != nil {
-				return s.Log.Has(entry) || slices.ContainsFunc(s.inbox, carriesEntries)
+				return s.Log.Has(entry) || s.works > 0 || slices.ContainsFunc(s.inbox, func(input any) bool {
+					m, _ := input.(node.Message)
+					return describe(m).carriesData()
+				})
 			}
 			i := int(entry.Index) - int(s.was.First)
 			return i < 0 || i < len(s.was.Log) && s.was.Log[i].Epoch == entry.Epoch.String()
 		})
-}
-
-func carriesEntries(input any) bool {
-	m, _ := input.(node.Message)
-	return describe(m).kind == "append"
 }
 
 // outcome returns what the client knows about a request.

@@ -33,6 +33,7 @@ import (
 //
 // The name "leader" means the node that leads then, so that a run can be tried in another step.
 func (w *World) Do(action string) error {
+	defer w.guard() // after the last node is gone, there is no event that would call it
 	f := append(strings.Fields(action), "", "")
 	if w.Groups > 1 {
 		switch part := promise.Do(f[1]); {
@@ -160,7 +161,7 @@ func (w *World) operate(s *server, verb string) error {
 	return nil
 }
 
-// Until runs the world until a condition holds, for ten seconds at most:
+// Until runs the world until a condition holds. After ten seconds, it fails:
 //
 //	quiet            there is no news
 //	told             the client waits for nothing
@@ -170,7 +171,8 @@ func (w *World) operate(s *server, verb string) error {
 //	50ms             that much time has passed
 func (w *World) Until(what string) error {
 	name, who, _ := strings.Cut(what, " ")
-	is, most := w.quiet, 10*time.Second
+	const most = 10 * time.Second
+	is := w.quiet
 	switch name {
 	case "quiet":
 		w.news = w.Now
@@ -194,8 +196,12 @@ func (w *World) Until(what string) error {
 		if err != nil {
 			return fmt.Errorf("until %.40q: nobody knows what that means", what)
 		}
-		is, most = func() bool { return false }, min(d, most)
+		w.Run(w.At() + min(d, most))
+		return nil
 	}
 	w.until(is, most)
+	if !is() {
+		return fmt.Errorf("until %s: that has not happened in %v", what, most)
+	}
 	return nil
 }

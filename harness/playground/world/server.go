@@ -90,7 +90,7 @@ func (s *server) stop(f script.Fate) {
 	s.state()
 	s.was.Log = s.was.Log[:min(uint64(len(s.was.Log)), s.was.Synced+1-s.was.First)]
 	s.w.Stop(s.Member, f)
-	s.catchup = nil
+	s.catchup, s.paused = nil, false
 }
 
 // due returns when the node does something next, and what.

@@ -150,7 +150,7 @@ func (w *World) stuck(group int) string {
 func (s *server) reachesEnough() bool {
 	disks, reached := 1, 1
 	for _, f := range s.Replication.Followers {
-		if !s.Replication.Counts(f) {
+		if f.Disk != 0 && !s.Replication.Counts(f) { // a new leader has yet to learn its followers' disks
 			continue
 		}
 		disks++
@@ -235,6 +235,8 @@ type label struct {
 	kind, text string
 	epoch      node.Epoch
 }
+
+func (l label) carriesData() bool { return l.kind == "append" || l.kind == "snapshot" }
 
 func describe(m node.Message) label {
 	switch b := m.Body.(type) {

@@ -2,6 +2,7 @@ package world_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -130,6 +131,9 @@ func TestTheStateSaysWhenNobodyCanWrite(t *testing.T) {
 	oneDisk, twoDisks := world.Settings{Step: 5, Nodes: 3, Acks: 1}, world.Settings{Step: 5, Nodes: 3, Acks: 2}
 	assert.Empty(t, after(t, twoDisks, "crash n2").Stuck)
 	assert.Empty(t, after(t, oneDisk, "cut n1").Stuck)
+	w := world.New(world.Settings{Step: 7, Nodes: 3})
+	require.NoError(t, errors.Join(w.Do("crash n1"), w.Until("leader")))
+	assert.Contains(t, w.State(), `"stuck":""`, "a leader that has just been elected")
 	assert.Contains(t, after(t, twoDisks, "cut n1").Stuck, "too few disks")
 	assert.Contains(t, after(t, twoDisks, "crash n1").Stuck, "no leader")
 	assert.Contains(t, after(t, twoDisks, "pause n1").Stuck, "paused")
@@ -147,5 +151,11 @@ func TestAWriteIsLostWithItsLastDisk(t *testing.T) {
 	assert.Empty(t, after(t, s, "cut n1 n3", "write n1 x=1", "crash n1", "wipe n2").Broken, "n1's disk still has it")
 	broken := after(t, s, "cut n1 n3", "write n1 x=1", "wipe n1", "wipe n2").Broken
 	require.Len(t, broken, 1)
-	assert.Contains(t, broken[0].Text, "Every disk that had it was wiped")
+	assert.Contains(t, broken[0].Text, "No disk has it")
+	assert.Len(t, after(t, s, "write n1 x=1", "wipe n3", "wipe n2", "wipe n1").Broken, 1, "although no node is left to notice")
+}
+
+func TestADeadNodeIsNotPaused(t *testing.T) {
+	story := after(t, world.Settings{Step: 7, Nodes: 3}, "pause n1", "crash n1", "resume n1").Story
+	assert.Equal(t, "Nothing happens here: n1 is down.", story[2].Text)
 }
