@@ -69,6 +69,7 @@ func runBench(ctx context.Context, args []string) (int, error) {
 	if err := parse(fs, args); err != nil {
 		return exitUsage, err
 	}
+	place := "bench" // of the table on a page
 	switch {
 	case *failover && (o.Only != "" || *curve != "" || *profileTo != ""):
 		return exitUsage, errors.New("-failover goes with -full, -dir, -json and -markdown only")
@@ -78,9 +79,7 @@ func runBench(ctx context.Context, args []string) (int, error) {
 		return exitUsage, errors.New("-of goes with -curve")
 	case *curve != "" && (o.Only != "" || *page != "" || *jsonTo != "" || *profileTo != ""):
 		return exitUsage, errors.New("-curve goes with -of, -full, -value, -keys and -dir only")
-	}
-	place := "bench"
-	if *failover {
+	case *failover:
 		place = "failover"
 	}
 	if *page != "" {
@@ -106,15 +105,21 @@ func runBench(ctx context.Context, args []string) (int, error) {
 		f, err = bench.Run(ctx, o)
 	}
 	p.clear()
-	if err == nil {
-		file := cmp.Or(*jsonTo, *curve)
-		if file != "-" {
-			f.WriteTable(os.Stdout)
-		}
-		err = writeJSON(file, f)
+	if err != nil {
+		return exitUsage, err
 	}
-	if err == nil && *page != "" {
-		err = bench.Refresh(*page, place, f.(interface{ Markdown() string }).Markdown)
+	return publish(f, cmp.Or(*jsonTo, *curve), *page, place)
+}
+
+// publish prints the results, writes them to a JSON file and to their place on a page if these
+// are named, and returns the exit status.
+func publish(f facts, file, page, place string) (int, error) {
+	if file != "-" {
+		f.WriteTable(os.Stdout)
+	}
+	err := writeJSON(file, f)
+	if err == nil && page != "" {
+		err = bench.Refresh(page, place, f.(interface{ Markdown() string }).Markdown)
 	}
 	if err != nil {
 		return exitUsage, err

@@ -52,7 +52,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 				continue
 			}
 			file := filepath.Join(out, m[1])
-			if made, ok := strings.CutSuffix(file, ".html"); ok && filepath.Dir(file) == out && !strings.HasSuffix(made, "play") {
+			if made, ok := strings.CutSuffix(file, ".html"); ok && filepath.Dir(file) == out && m[1] != "play.html" && m[1] != "projector.html" {
 				file = made + ".md" // mkdocs makes it
 			}
 			assert.FileExists(t, file, "%s links to it", filepath.Base(page))

@@ -34,7 +34,7 @@ type Config struct {
 	Acks  int               // how many disks must have an entry, the leader's included, or All; 0 means a majority
 }
 
-// All, as Config.Acks, means every disk that counts, however many there are.
+// All is the value of Config.Acks that asks for every disk that counts, however many there are.
 const All = -1
 
 // Replication is the node.Module that copies the log.

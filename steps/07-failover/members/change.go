@@ -16,7 +16,7 @@ import (
 // that once it counts.
 const lately = 500 * time.Millisecond
 
-// ErrTooEarly, wrapped in another error, means that a change may be retried in a moment.
+// ErrTooEarly is wrapped by the error of a change that may be retried in a moment.
 var ErrTooEarly = errors.New("not yet")
 
 // Handle implements node.Module.
