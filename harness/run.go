@@ -34,7 +34,7 @@ judge looks at that history again.`), selection{again: "-again"})
 func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (int, error) {
 	sel.register(fs)
 	fs.StringVar(&sel.bug, "bug", "", "plant the bug with this `id` first (see mutants)")
-	brief := fs.Bool("brief", false, "if the store keeps its promises, say only that")
+	brief := fs.Bool("brief", false, "if a cell comes out as expected, say only that and keep no history")
 	if err := parse(fs, args); err != nil {
 		return exitUsage, err
 	}
@@ -44,7 +44,7 @@ func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (
 	case sel.scenario == "":
 		return exitUsage, errors.New("which scenario? Name one with -scenario; list shows them all")
 	}
-	if sel.keep == "" {
+	if sel.keep == "" && !*brief { // otherwise only surprises are kept
 		sel.keep = filepath.Join(".build", "runs")
 	}
 	sel.size = scenario.Thorough
@@ -66,7 +66,7 @@ func tell(ctx context.Context, args []string, fs *flag.FlagSet, sel selection) (
 			}
 			continue
 		}
-		if *brief && c.Look() == report.Good {
+		if *brief && c.OK {
 			fmt.Printf("%s: %s × %s\n", report.Paint(c.Look(), c.Mark()), c.Scenario, c.Column)
 			continue
 		}
