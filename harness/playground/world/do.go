@@ -127,11 +127,9 @@ func (w *World) operate(s *server, verb string) error {
 		when := ""
 		if s.synced > 0 {
 			when = " in the middle of a sync"
-			s.Disk.DieAt(2)
-			s.Sync() // which fails half way; nobody hears of it
 		}
 		w.tell("you", "%v loses power%s.", s.ID, when)
-		s.stop(script.Torn)
+		s.losePower()
 	case verb == "wipe":
 		w.tell("you", "%v gets an empty disk.", s.ID)
 		s.stop(script.Lost)

@@ -88,9 +88,25 @@ func (s *server) start(first bool) {
 // stop ends the process. The fate decides what is left on the disk.
 func (s *server) stop(f script.Fate) {
 	s.state()
-	s.was.Log = s.was.Log[:min(uint64(len(s.was.Log)), s.was.Synced+1-s.was.First)]
+	s.was.keep(s.was.Synced)
 	s.w.Stop(s.Member, f)
 	s.catchup, s.paused = nil, false
+}
+
+// losePower stops the node, and tears the sync that is under way, if there is one.
+func (s *server) losePower() {
+	safe := s.Log.Synced() // a sync that fails moves this mark all the same
+	if s.synced > 0 {
+		s.Disk.DieAt(2)
+		s.Sync() // which fails halfway; nobody hears of it
+	}
+	s.stop(script.Torn)
+	s.was.keep(safe)
+}
+
+// keep drops the entries after index.
+func (n *Node) keep(index uint64) {
+	n.Log = n.Log[:min(uint64(len(n.Log)), index+1-n.First)]
 }
 
 // due returns when the node does something next, and what.

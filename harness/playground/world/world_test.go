@@ -155,6 +155,14 @@ func TestAWriteIsLostWithItsLastDisk(t *testing.T) {
 	assert.Len(t, after(t, s, "write n1 x=1", "wipe n3", "wipe n2", "wipe n1").Broken, 1, "although no node is left to notice")
 }
 
+func TestAnEntryThatThePowerToreIsNotOnTheDisk(t *testing.T) {
+	w := world.New(world.Settings{Step: 5, Nodes: 3, Acks: 2})
+	require.NoError(t, errors.Join(w.Do("write n1 x=1"), w.Until("syncs n1"), w.Do("power-loss n1")))
+	var s world.State
+	require.NoError(t, json.Unmarshal([]byte(w.State()), &s))
+	assert.Empty(t, s.Nodes[0].Log[len(s.Nodes[0].Log)-1].Text)
+}
+
 func TestADeadNodeIsNotPaused(t *testing.T) {
 	story := after(t, world.Settings{Step: 7, Nodes: 3}, "pause n1", "crash n1", "resume n1").Story
 	assert.Equal(t, "Nothing happens here: n1 is down.", story[2].Text)
