@@ -26,7 +26,6 @@ type request struct {
 	read    bool
 	text    string // x=1
 	via     node.ID
-	at      time.Duration
 	told    time.Duration // when the answer arrived; 0 until then
 	err     error
 	entry   node.Position // an acknowledged write's place in the log
@@ -51,7 +50,7 @@ func (w *World) waits() bool {
 
 // ask sends a request to a node, or to nobody if there is none.
 func (w *World) ask(q *request, s *server, in func(answer func(error, func())) any) {
-	q.at, q.until = w.Now, w.Now+patience
+	q.until = w.Now + patience
 	w.asked = append(w.asked, q)
 	if s == nil {
 		q.told, q.err = w.Now, errors.New("nobody leads")
@@ -171,27 +170,23 @@ func (w *World) survives(entry node.Position) bool {
 		})
 }
 
-// outcome returns what the client knows about a request.
-func (w *World) outcome(q *request) (kind, text string) {
+// outcome returns what the client knows about a request: see Request.Kind.
+func (w *World) outcome(q *request) string {
 	switch {
-	case q.lost && q.read:
-		return "lost", "answered from the past"
 	case q.lost:
-		return "lost", "acknowledged, then lost"
+		return "lost"
 	case errors.Is(q.err, kv.ErrUnknown):
-		return "unknown", "it may have happened"
+		return "unknown"
 	case q.err != nil:
-		return "no", q.err.Error()
-	case q.told > 0 && q.read:
-		return "ok", "answered"
+		return "no"
 	case q.told > 0:
-		return "ok", "acknowledged"
+		return "ok"
 	case w.Now <= q.until:
-		return "waiting", "under way"
+		return "waiting"
 	case q.read:
-		return "no", "no answer"
+		return "no"
 	}
-	return "unknown", "no answer: it may have happened"
+	return "unknown"
 }
 
 // String describes the answer to a request.

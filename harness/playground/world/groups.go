@@ -310,7 +310,7 @@ func (n now) Get(ctx context.Context, key string) (kv.Item, error) { return n.wa
 
 // across lets the client ask both groups for something.
 func (w *World) across(q *request, do func(*partition.Client) error) {
-	q.at, q.until = w.Now, 1<<62
+	q.until = 1 << 62
 	w.asked = append(w.asked, q)
 	q.id = "T" + strconv.Itoa(len(w.asked))
 	w.begin(func(wait func(func() bool)) {

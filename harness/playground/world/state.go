@@ -76,13 +76,10 @@ type Parcel struct {
 
 // Request is something that the client has asked for.
 type Request struct {
-	At    float64 `json:"at"`
-	Read  bool    `json:"read"`
-	Text  string  `json:"text"`
-	Via   int     `json:"via"`
-	Kind  string  `json:"kind"`
-	Says  string  `json:"says"`
-	Entry uint64  `json:"entry"`
+	Read  bool   `json:"read"`
+	Text  string `json:"text"`
+	Kind  string `json:"kind"` // waiting, ok, no, unknown or lost
+	Entry uint64 `json:"entry"`
 }
 
 // State returns the State, as JSON.
@@ -109,8 +106,7 @@ func (w *World) State() string {
 		})
 	}
 	for _, q := range w.asked {
-		kind, says := w.outcome(q)
-		s.Requests = append(s.Requests, Request{milliseconds(q.at - w.began), q.read, q.text, int(q.via), kind, says, q.entry.Index})
+		s.Requests = append(s.Requests, Request{q.read, q.text, w.outcome(q), q.entry.Index})
 	}
 	for a := range w.servers {
 		for b := range a {
