@@ -32,7 +32,7 @@ func (s *Site) grid(picture string) string {
 		case strings.HasPrefix(line, "<text "):
 			scenario, at = said, 0
 		case strings.HasPrefix(line, "<g "):
-			if run := s.recording(scenario, columns[at]); run != "" {
+			if run := s.runOfCell(scenario, columns[at]); run != "" {
 				marked := strings.Replace(strings.TrimSpace(line), "</text>", " ▶\ufe0e</text>", 1)
 				line = fmt.Sprintf(`<a href=%q aria-label="Watch %s × %s">%s</a>`+"\n", run, scenario, columns[at], marked)
 			}
@@ -43,20 +43,22 @@ func (s *Site) grid(picture string) string {
 	return `<div class="matrix">` + "\n" + out.String() + "</div>\n\nA cell marked ▶\ufe0e has a recorded run: click on it to watch."
 }
 
-// recording returns the page of a cell's recorded run, or "".
-func (s *Site) recording(scenario, column string) string {
-	if run, ok := s.cells[scenario+" "+column]; ok {
-		return run
+// runOfCell returns the page of a cell's recorded run, or "".
+func (s *Site) runOfCell(scenario, column string) string {
+	for _, r := range s.recordings {
+		if r.scenario == scenario && (r.column == column || r.column == column[:2]) {
+			return "runs/" + r.page
+		}
 	}
-	return s.cells[scenario+" "+column[:2]]
+	return ""
 }
 
-// chapterOfColumn returns the page of a column's chapter. Step 08 has two, and the first in
-// reading order comes last by name.
+// chapterOfColumn returns the page of a column's chapter.
 func (s *Site) chapterOfColumn(column string) string {
-	chapters, _ := filepath.Glob(filepath.Join(s.Root, "docs", column[:2]+"-*.md"))
-	if len(chapters) == 0 {
-		return "index.html"
+	for _, c := range s.chapters {
+		if c.opens(column[:2]) {
+			return c.page
+		}
 	}
-	return strings.TrimSuffix(filepath.Base(chapters[len(chapters)-1]), ".md") + ".html"
+	return "index.html"
 }

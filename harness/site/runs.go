@@ -11,47 +11,65 @@ import (
 // Link leads from the page of a recorded run to another page. The zero Link leads nowhere.
 type Link struct{ Text, URL string }
 
-// run writes the page of a recorded run, with links to its chapter and to the next run.
-func (s *Site) run(w io.Writer, history string) error {
-	back, err := s.chapterOfRun(filepath.Base(history))
-	if err != nil {
-		return err
-	}
-	var next Link
-	runs, _ := filepath.Glob(filepath.Join(filepath.Dir(history), "*.jsonl*"))
-	if i := slices.Index(runs, history) + 1; i < len(runs) {
-		scenario, column, err := s.Cell(runs[i])
+// recording is a recorded run.
+type recording struct{ file, page, scenario, column string }
+
+// chapter is a numbered page of the course.
+type chapter struct{ page, title, text string }
+
+// opens reports whether c is the first chapter of a step, such as 08.
+func (c chapter) opens(step string) bool { return strings.HasPrefix(c.title, "Step "+step+":") }
+
+// survey reads the chapters and the recorded runs, which link to each other.
+func (s *Site) survey() error {
+	s.chapters, s.recordings = nil, nil
+	files, _ := filepath.Glob(filepath.Join(s.Root, "docs", "[0-9][0-9]-*.md"))
+	for _, file := range files {
+		text, err := os.ReadFile(file)
 		if err != nil {
 			return err
 		}
-		name, _ := runName(filepath.ToSlash(runs[i]))
-		next = Link{scenario + " × step " + column, name + ".html"}
+		title, _, _ := strings.Cut(strings.TrimPrefix(string(text), "# "), "\n")
+		s.chapters = append(s.chapters, chapter{strings.TrimSuffix(filepath.Base(file), ".md") + ".html", title, string(text)})
 	}
-	return s.Run(w, history, back, next)
+	files, _ = filepath.Glob(filepath.Join(s.Root, "docs", "runs", "*.jsonl*"))
+	for _, file := range files {
+		scenario, column, err := s.Cell(file)
+		if err != nil {
+			return err
+		}
+		name, _ := runName(filepath.ToSlash(file))
+		s.recordings = append(s.recordings, recording{file, name + ".html", scenario, column})
+	}
+	return nil
+}
+
+// run writes the page of a recorded run, with links to its chapter and to the next run.
+func (s *Site) run(w io.Writer, history string) error {
+	var next Link
+	if i := slices.IndexFunc(s.recordings, func(r recording) bool { return r.file == history }) + 1; i < len(s.recordings) {
+		r := s.recordings[i]
+		next = Link{r.scenario + " × step " + r.column, r.page}
+	}
+	return s.Run(w, history, s.chapterOfRun(filepath.Base(history)), next)
 }
 
 // chapterOfRun returns a link to the chapter that shows or links the run in a file. If several
 // chapters do, or none, it prefers the chapter of the step that the file's name begins with.
-func (s *Site) chapterOfRun(file string) (back Link, err error) {
+func (s *Site) chapterOfRun(file string) (back Link) {
 	step, _, _ := strings.Cut(file, "-")
-	chapters, _ := filepath.Glob(filepath.Join(s.Root, "docs", "[0-9][0-9]-*.md"))
 	best := 0
-	for _, chapter := range chapters {
-		text, err := os.ReadFile(chapter)
-		if err != nil {
-			return Link{}, err
-		}
-		title, _, _ := strings.Cut(strings.TrimPrefix(string(text), "# "), "\n")
+	for _, c := range s.chapters {
 		rank := 0
-		if strings.Contains(string(text), "runs/"+file) {
+		if strings.Contains(c.text, "runs/"+file) {
 			rank += 2
 		}
-		if strings.HasPrefix(title, "Step "+step+":") {
+		if c.opens(step) {
 			rank++
 		}
 		if rank > best {
-			best, back = rank, Link{title, "../" + strings.TrimSuffix(filepath.Base(chapter), ".md") + ".html"}
+			best, back = rank, Link{c.title, "../" + c.page}
 		}
 	}
-	return back, nil
+	return back
 }

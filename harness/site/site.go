@@ -29,20 +29,14 @@ type Site struct {
 	Run  func(w io.Writer, history string, back, next Link) error // makes the page of a recorded run
 	Play func(w io.Writer) error                                  // makes the playground
 
-	sources []string          // files and directories that are linked to
-	cells   map[string]string // the page of the recorded run, by scenario and column
+	sources    []string // files and directories that are linked to
+	chapters   []chapter
+	recordings []recording
 }
 
 // Write makes the copy. If only the text has changed, the rest can stay as it is.
 func (s *Site) Write(onlyText bool) error {
-	s.cells = map[string]string{}
-	runs, err := filepath.Glob(filepath.Join(s.Root, "docs", "runs", "*.jsonl*"))
-	for _, file := range runs {
-		scenario, column, wrong := s.Cell(file)
-		name, _ := runName(filepath.ToSlash(file))
-		s.cells[scenario+" "+column] = "runs/" + name + ".html"
-		err = errors.Join(err, wrong)
-	}
+	err := s.survey()
 	if err != nil {
 		return err
 	}
