@@ -160,7 +160,7 @@ func tests(e exercise.Exercise, next func() error) error {
 	}
 	remember(e, "passed", max(had, passed)) // the best result so far
 	if !errors.Is(err, errBuild) {
-		remember(e, "passes", passed)
+		remember(e, "latest", passed)
 	}
 	if err == nil && e.Climb == nil {
 		err = test(".", e, 120, "", "run", e.Tests)
@@ -243,7 +243,7 @@ func hint(e exercise.Exercise) error {
 		return cmp.Or(err, errors.New("there is no hint"))
 	}
 	if e.Climb != nil {
-		passed, _ := strconv.Atoi(recall(e, "passes"))
+		passed, _ := strconv.Atoi(recall(e, "latest"))
 		n := min(e.Reached(passed), len(hints)-1)
 		fmt.Printf("Hint for milestone %d: %s\n\n%s\n", n+1, e.Climb[n].Title, hints[n])
 		return nil
