@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -43,9 +44,9 @@ func (s *Site) grid(picture string) string {
 	return `<div class="matrix">` + "\n" + out.String() + "</div>\n\nA cell marked ▶\ufe0e has a recorded run: click on it to watch."
 }
 
-// runOfCell returns the page of a cell's recorded run, or "".
+// runOfCell returns the page of a cell's recorded run (the last, if it has several), or "".
 func (s *Site) runOfCell(scenario, column string) string {
-	for _, r := range s.recordings {
+	for _, r := range slices.Backward(s.recordings) {
 		if r.scenario == scenario && (r.column == column || r.column == column[:2]) {
 			return "runs/" + r.page
 		}
