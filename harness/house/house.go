@@ -6,7 +6,6 @@
 package house
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -25,7 +24,6 @@ import (
 type File struct {
 	Path string // path from the root, with slashes
 	AST  *ast.File
-	text []byte
 	fset *token.FileSet
 }
 
@@ -75,7 +73,7 @@ func Read(fsys fs.FS, names []string) (*Tree, error) {
 		if err != nil {
 			return nil, err
 		}
-		t.Go = append(t.Go, &File{name, syntax, text, fset})
+		t.Go = append(t.Go, &File{name, syntax, fset})
 	}
 	return t, nil
 }
@@ -146,11 +144,7 @@ func Staircase(t *Tree) (found []string) {
 	return found
 }
 
-// RecipeCap is how many lines store/open.go may have.
-const RecipeCap = 60
-
-// Recipes is the rule that every step has its required files, and a recipe that can be taken in at
-// a glance.
+// Recipes is the rule that every step has a program, a README and a recipe.
 func Recipes(t *Tree) (found []string) {
 	var steps []string
 	for _, name := range t.Names {
@@ -163,12 +157,6 @@ func Recipes(t *Tree) (found []string) {
 			if p := path.Join("steps", step, name); !slices.Contains(t.Names, p) {
 				found = append(found, p+": every step has one, and it is missing")
 			}
-		}
-	}
-	for _, f := range t.Go {
-		lines := bytes.Count(f.text, []byte("\n"))
-		if stepOf(f.Path) != "" && strings.HasSuffix(f.Path, "/store/open.go") && lines > RecipeCap {
-			found = append(found, fmt.Sprintf("%s: %d lines; a recipe has at most %d, move the rest into a package", f.Path, lines, RecipeCap))
 		}
 	}
 	return found

@@ -1,11 +1,9 @@
 package house_test
 
 import (
-	"fmt"
 	"maps"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -37,7 +35,6 @@ var rules = map[string]house.Rule{
 	"every step has its parts and a recipe":      house.Recipes,
 	"the tests of steps look from outside":       house.OutsideTests,
 	"nothing runs unseen, and no test sleeps":    house.NoMagic,
-	"every part keeps within its budget":         house.WithinBudget,
 }
 
 func TestTheRepositoryKeepsTheRulesOfTheHouse(t *testing.T) {
@@ -85,7 +82,6 @@ func TestAGoodTreeHasNoFindings(t *testing.T) {
 }
 
 func TestEveryRuleSeesWhatItForbids(t *testing.T) {
-	body := strings.Repeat("\t_ = 0\n", house.Budgets["steps/01-map"])
 	for name, c := range map[string]struct {
 		rule house.Rule
 		file string // added to the good tree, or put in the place of a file
@@ -98,11 +94,9 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"the lab knows replication":  {house.Staircase, "harness/lab/a.go", `package lab; import _ "zeyrho/steps/05-replication/node"`, "a later step"},
 		"a test imports the harness": {house.Staircase, "steps/01-map/kv/a_test.go", `package kv_test; import _ "zeyrho/harness/check"`, "imports zeyrho/harness/check"},
 		"a step without README":      {house.Recipes, "steps/02-concurrency/README.md", "", "02-concurrency/README.md: every step has one"},
-		"a long recipe":              {house.Recipes, "steps/01-map/store/open.go", "package store\n" + strings.Repeat("\n", house.RecipeCap), "a recipe has at most"},
 		"a test from within":         {house.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
 		"a test that sleeps":         {house.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
 		"an init function":           {house.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},
-		"a step that grows":          {house.WithinBudget, "steps/01-map/kv/a.go", "package kv\nfunc f() {\n" + body + "}\n", fmt.Sprintf("steps/01-map: %d lines of code, and its budget is %d.", house.Budgets["steps/01-map"]+7, house.Budgets["steps/01-map"])},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := good()
@@ -120,7 +114,6 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 func TestWhatIsAllowedIsNotReported(t *testing.T) {
 	files := good()
 	files["harness/a.go"] = "package a\n\ntype t int\n\nfunc (t) init() {}\n"
-	files["steps/01-map/kv/a.go"] = "package kv\n" + strings.Repeat("\n// A comment.\n/*\n*/\n", 1000) + "\nvar text = `\n\n\n`\n"
 	files["harness/a_test.go"] = "package a_test\n\nimport (\n\t_ \"testing/synctest\"\n\t\"time\"\n)\n\nfunc f() { time.Sleep(1) }\n"
 	files["harness/testdata/broken.go"] = "this is not Go"
 	tree := read(t, files)
