@@ -18,9 +18,8 @@ import (
 const Search = "search"
 
 // Bug is a mistake that somebody could make in a step, along with the cells that catch it. Each bug
-// is a file in the directory bugs, named by its ID. The ID is the step followed by a letter, or by
-// an x and a number if the bug is not in any catalogue. The file reads like a diff, with function
-// names instead of line numbers:
+// is a file in the directory bugs, named by its ID and its Name: 02x6-small-read-buffer.diff. The
+// file reads like a diff, with function names instead of line numbers:
 //
 //	Title: A reader has room for 64 bytes, and a longer command crashes its process.
 //	Caught by: many-processes × 02 (real): crash, 1 seed
@@ -40,13 +39,22 @@ const Search = "search"
 //	+
 //	+func patience() <-chan time.Time { return time.After(100 * time.Millisecond) }
 type Bug struct {
-	ID    string
+	ID    string // the step's number, then letters and digits that no other bug of the step has
+	Name  string // a few words with hyphens; "" for an exercise's starter
 	File  string // its path in the repository
 	Title string // the mistake, in one sentence
 	Wild  string // where it has happened, or who warns of it
 	Hunt  string // the number under which people look for it, such as 4.11; "" if only a search finds it
 	Cells []Cell
 	Edits []Edit
+}
+
+// Called reports whether name is the bug's ID, its Name, or both as in the name of its file.
+func (b Bug) Called(name string) bool {
+	if name == b.ID {
+		return true
+	}
+	return b.Name != "" && (name == b.Name || name == b.ID+"-"+b.Name)
 }
 
 // Cell is a cell that catches a bug: with the bug planted, its checker sees a violation within
@@ -105,8 +113,10 @@ func ParseCells(text string) (cells []Cell) {
 	return cells
 }
 
-func parse(id, text string) (Bug, error) {
-	b := Bug{ID: id, File: "harness/zoo/bugs/" + id + ".diff"}
+// parse parses a bug's file, whose name without the extension is base.
+func parse(base, text string) (Bug, error) {
+	id, name, _ := strings.Cut(base, "-")
+	b := Bug{ID: id, Name: name, File: "harness/zoo/bugs/" + base + ".diff"}
 	head, changes, _ := strings.Cut(text, "\n@@ ")
 	for line := range strings.Lines(head) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")

@@ -44,6 +44,22 @@ func TestEveryBugFitsTheSourcesAndCompiles(t *testing.T) {
 	require.NoError(t, err, "%s", out)
 }
 
+func TestEveryBugAnswersToItsIDAndToItsName(t *testing.T) {
+	all, _ := bugs(t)
+	for _, b := range all {
+		require.NotEmpty(t, b.Name, "add a few words to the name of %s, after a hyphen", b.File)
+		for _, name := range []string{b.ID, b.Name, b.ID + "-" + b.Name} {
+			var files []string
+			for _, other := range all {
+				if other.Called(name) {
+					files = append(files, other.File)
+				}
+			}
+			assert.Equal(t, []string{b.File}, files, "the bugs called %s", name)
+		}
+	}
+}
+
 // A cell that is red as planned must not count its own violation as the bug's.
 func TestEveryCellWouldBeGreenWithoutItsBug(t *testing.T) {
 	_, root := bugs(t)
@@ -136,7 +152,7 @@ func table(all []zoo.Bug) string {
 		for _, c := range b.Cells {
 			cells = append(cells, fmt.Sprintf("%s × %s, *%s*", c.Scenario, c.Column, c.Checker))
 		}
-		fmt.Fprintf(&s, "| [%s](../harness/zoo/bugs/%[1]s.diff) | %s | %s | %s |\n", b.ID, b.Title, strings.Join(cells, "; "), b.Wild)
+		fmt.Fprintf(&s, "| [%s %s](../%s) | %s | %s | %s |\n", b.ID, b.Name, b.File, b.Title, strings.Join(cells, "; "), b.Wild)
 	}
 	return s.String() + "\n"
 }
