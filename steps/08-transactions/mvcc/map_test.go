@@ -199,8 +199,8 @@ func TestNodesWithOtherMomentsDecideAlike(t *testing.T) {
 
 func TestWhatIsNoTransactionIsRefused(t *testing.T) {
 	for text, why := range map[string]string{
-		``:                                     "EOF",
-		`{`:                                    "EOF",
+		``:                                     "it ends too early",
+		`{`:                                    "it ends too early",
 		`[]`:                                   "array",
 		`null`:                                 "null",
 		`{"put": {"a": null}}`:                 "null",
@@ -231,6 +231,29 @@ func TestWhatIsNoTransactionIsRefused(t *testing.T) {
 		_, err := mvcc.Read([]byte(text))
 		require.ErrorIs(t, err, kv.ErrInvalid, text)
 		require.ErrorContains(t, err, why, text)
+	}
+}
+
+// The words are ours, so they are the same with every version of Go.
+func TestARefusalSaysWhatIsWrongWithTheJSON(t *testing.T) {
+	deep := strings.Repeat("[", 15_000)
+	for text, why := range map[string]string{
+		`{"put": {"a": "1`:   "it ends too early",
+		deep:                 "it ends too early",
+		`{"put" {}}`:         `it is not JSON from byte 8 on: "{}}"`,
+		`{"delete": ["a",]}`: `it is not JSON from byte 17 on: "]}"`,
+		`{"delete": ["\x"]}`: `it is not JSON from byte 13 on: "\"\\x\"]}"`,
+		`{"at": 1e999}`:      "the number 1e999 is too large",
+		`{"at": 1.5}`:        "it has a JSON number where it needs a version",
+		`{"delete": "a"}`:    "it has a JSON string where it needs an array",
+		`{"put": []}`:        "it has a JSON array where it needs an object",
+
+		`{"at": "1", "put": {"a": 7}}`:     `the value 7 is neither a string nor {"base64": "..."}`,
+		deep + strings.Repeat("]", 15_000): "it has another shape",
+	} {
+		err := mvcc.Parse([]byte(text), new(mvcc.Txn), mvcc.Fields, "form")
+		require.EqualError(t, err, kv.ErrInvalid.Error()+" form: "+why, "%.40s", text)
+		require.ErrorIs(t, err, kv.ErrInvalid)
 	}
 }
 

@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"unicode/utf8"
 )
 
 // Value is the value of a key. In JSON it is a string or, if it is not text, {"base64": "..."}.
 type Value []byte
+
+var errNoValue = errors.New(`neither a string nor {"base64": "..."}`)
 
 // MarshalJSON implements json.Marshaler.
 func (v Value) MarshalJSON() ([]byte, error) {
@@ -43,7 +46,7 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 	err := json.Unmarshal(b, &raw)
 	value, ok := raw["base64"]
 	if !ok || len(raw) != 1 || err != nil {
-		return fmt.Errorf(`the value %.40s is neither a string nor {"base64": "..."}`, b)
+		return fmt.Errorf("the value %.40s is %w", b, errNoValue)
 	}
 	*v = value
 	return nil
