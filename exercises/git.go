@@ -47,6 +47,10 @@ func recall(e exercise.Exercise, name string) string {
 
 // checkedOut returns the current branch, or an error if leaving it could lose something.
 func checkedOut() (string, error) {
+	if _, err := sh(`test ! -e .git || { test -O .git && test -w .git; }`); err != nil {
+		return "", errors.New(`exercises change the sources, and this clone belongs to another user or is read-only.
+Make a copy of your own and work there:  cp -R . ~/zeyrho && chmod -R u+w ~/zeyrho && cd ~/zeyrho`)
+	}
 	if _, err := sh(`above=$(git rev-parse --show-prefix); test -z "$above"; git rev-parse --verify HEAD`); err != nil {
 		return "", fmt.Errorf(`exercises keep your work on git branches, and this folder is not a git repository.
 Clone the project instead of downloading it:  git clone URL

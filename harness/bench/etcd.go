@@ -95,7 +95,7 @@ func (b *bench) startEtcd(path string) (endpoints string) {
 func buildEtcd(ctx context.Context) (users, server string) {
 	root := got(real.Root("."))
 	dir := filepath.Join(root, ".build", "etcd")
-	out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(root, "harness/bench/etcd"), "-o", dir+"/", "./...").CombinedOutput()
+	out, err := exec.CommandContext(ctx, "go", "build", "-C", filepath.Join(root, "harness/bench/etcd"), "-buildvcs=false", "-o", dir+"/", "./...").CombinedOutput()
 	if err != nil && ctx.Err() == nil {
 		lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 		err = fmt.Errorf("%w: etcd cannot be built, which needs the network the first time: %s", errSkipped, lines[len(lines)-1])

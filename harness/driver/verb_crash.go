@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/crash"
@@ -13,7 +12,7 @@ import (
 
 // runCrash cuts step 04's power at every possible moment, or breaks its disk.
 func runCrash(c config, out io.Writer) error {
-	debug.SetGCPercent(1000) // many allocations, few of them alive at any time
+	collectLess(1000) // many allocations, few of them alive at any time
 	r, err := crashes(c)
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)

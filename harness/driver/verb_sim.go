@@ -8,7 +8,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"runtime/debug"
 	"slices"
 
 	"zeyrho/harness/check"
@@ -23,7 +22,7 @@ var simVerbs = map[string]verb{
 // runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
 // output.
 func runSim(c config, out io.Writer) error {
-	debug.SetGCPercent(200)
+	collectLess(200)
 	r, err := simulate(c)
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)

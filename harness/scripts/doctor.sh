@@ -96,7 +96,8 @@ trap 'rm -f "$said"' EXIT
 builds() { # WHAT, FLAGS AND PACKAGE...
 	what=$1
 	shift
-	clock "  $what, which may take a minute the first time:" sh -c 'out=$1; shift; go build -o /dev/null "$@" >"$out" 2>&1' sh "$said" "$@"
+	# shellcheck disable=SC2016 # the inner shell expands them
+	clock "  $what, which may take a minute the first time:" sh -c 'out=$1; shift; go build -buildvcs=false -o /dev/null "$@" >"$out" 2>&1' sh "$said" "$@"
 }
 
 # settings names the Go settings that would stop any project like this from building.

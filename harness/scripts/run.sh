@@ -5,7 +5,11 @@
 set -eu
 
 . "$(dirname "$0")/clock.sh"
-program=.build/$(basename "$1")
+build=.build
+if ! mkdir -p $build 2>/dev/null || [ ! -w $build ]; then # somebody else's clone
+	build=${XDG_CACHE_HOME:-$HOME/.cache}/zeyrho/output
+fi
+program=$build/$(basename "$1")
 clock "building ${1#./}:" go build -o "$program" "$1"
 shift
 terminal=$(stty -g 2>/dev/null) || exec "$program" "$@"

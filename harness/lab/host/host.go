@@ -114,7 +114,9 @@ func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 // open opens a step's node and everything around it. The peer port is already being served when it
 // returns; the result holds what the caller should serve to clients.
 func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
-	paceGarbage(0)
+	if os.Getenv("GOGC") == "" { // otherwise the user has chosen a pace
+		paceGarbage(0)
+	}
 	d, err := s.directory(f, log)
 	if err != nil {
 		return program.Opened{}, err

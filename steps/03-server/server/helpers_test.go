@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -21,7 +23,7 @@ import (
 	"zeyrho/steps/03-server/session"
 )
 
-// memory is a listener without a network: a connection is a net.Pipe. With it
+// memory is a listener without a network: a connection is a duplex. With it
 // a server can live in the virtual time of testing/synctest.
 type memory struct {
 	incoming chan net.Conn
@@ -48,13 +50,35 @@ func (m memory) Close() error {
 func (m memory) Addr() net.Addr { return &net.UnixAddr{Name: "memory"} }
 
 func (m memory) dial() (net.Conn, error) {
-	client, server := net.Pipe()
+	client, server := newDuplex()
 	select {
 	case m.incoming <- server:
 		return client, nil
 	case <-m.closed:
 		return nil, net.ErrClosed
 	}
+}
+
+// duplex is one end of a connection in memory. It has a net.Pipe for each direction, so that it
+// can close one of them, as TCP can. net/http does that before it hangs up on an unread body.
+type duplex struct {
+	net.Conn // for reading
+	out      net.Conn
+}
+
+func newDuplex() (a, b duplex) {
+	a.Conn, b.out = net.Pipe()
+	b.Conn, a.out = net.Pipe()
+	return a, b
+}
+
+func (d duplex) Write(p []byte) (int, error)        { return d.out.Write(p) }
+func (d duplex) CloseWrite() error                  { return d.out.Close() }
+func (d duplex) Close() error                       { return errors.Join(d.Conn.Close(), d.out.Close()) }
+func (d duplex) SetWriteDeadline(t time.Time) error { return d.out.SetWriteDeadline(t) }
+
+func (d duplex) SetDeadline(t time.Time) error {
+	return errors.Join(d.SetReadDeadline(t), d.SetWriteDeadline(t))
 }
 
 // gated is a store whose Get blocks until the test lets it go.

@@ -13,9 +13,16 @@ import (
 // CD.
 func inMemory(path string) bool {
 	var s unix.Statfs_t
-	err := unix.Statfs(path, &s)
-	overlay := s.Type == unix.OVERLAYFS_SUPER_MAGIC && int(s.Bsize) == os.Getpagesize()
-	return err == nil && (s.Type == unix.TMPFS_MAGIC || s.Type == unix.RAMFS_MAGIC || overlay && nowhere(path))
+	if err := unix.Statfs(path, &s); err != nil {
+		return false
+	}
+	switch uint32(s.Type) { // the field is signed, and its size depends on the processor
+	case unix.TMPFS_MAGIC, unix.RAMFS_MAGIC:
+		return true
+	case unix.OVERLAYFS_SUPER_MAGIC:
+		return int(s.Bsize) == os.Getpagesize() && nowhere(path)
+	}
+	return false
 }
 
 // nowhere reports whether the upper layer of an overlay cannot say where on the disk its files

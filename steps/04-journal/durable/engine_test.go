@@ -105,7 +105,8 @@ func TestTheSettingsOfAStoreStay(t *testing.T) {
 // Otherwise a store could be created with such a number and never be opened again.
 func TestANumberOfSessionsThatNoStoreCanHaveIsRefused(t *testing.T) {
 	d := newMemory()
-	for _, n := range []int{-1, 1 << 31} {
+	tooMany := int64(1) << 31 // negative as an int of 32 bits, and refused either way
+	for _, n := range []int{-1, int(tooMany)} {
 		_, err := durable.OpenEngine(d, durable.Config{Sessions: n})
 		require.ErrorContains(t, err, fmt.Sprint(n))
 	}

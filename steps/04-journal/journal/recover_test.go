@@ -458,7 +458,7 @@ func followAdvice(t *testing.T, m *memory, want []string) {
 }
 
 func TestTheChecksumIsTheOneOfCastagnoli(t *testing.T) {
-	require.EqualValues(t, 0xe3069283, crc32.Checksum([]byte("123456789"), castagnoli))
+	require.Equal(t, uint32(0xe3069283), crc32.Checksum([]byte("123456789"), castagnoli))
 	require.True(t, bytes.HasPrefix(segmentBytes(1, 1, 1), []byte("zeyrho04")))
 }
 

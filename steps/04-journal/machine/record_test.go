@@ -128,7 +128,8 @@ func TestCompleteSettingsCanBeReadAgain(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 10_000, complete.Sessions)
 	require.NotEmpty(t, complete.Incarnation)
-	for _, n := range []int{-1, 1 << 31} {
+	tooMany := int64(1) << 31 // negative as an int of 32 bits, and refused either way
+	for _, n := range []int{-1, int(tooMany)} {
 		_, err := machine.Settings{Sessions: n}.Complete()
 		require.ErrorContains(t, err, "there may be at most 2147483647")
 	}

@@ -155,6 +155,8 @@ func (f *file) block(kind byte, payload ...any) {
 		switch p := p.(type) {
 		case int:
 			b = binary.AppendUvarint(b, uint64(p))
+		case uint64:
+			b = binary.AppendUvarint(b, p)
 		case string:
 			b = append(binary.AppendUvarint(b, uint64(len(p))), p...)
 		}
@@ -165,8 +167,8 @@ func (f *file) block(kind byte, payload ...any) {
 // The checksums are right, but the contents are not.
 func TestCountsThatAreTooLargeAreRefusedAtOnce(t *testing.T) {
 	for name, write := range map[string]func(*file){
-		"epochs":  func(f *file) { f.block(1, 4, 1, 3, settings, 1<<62) },
-		"members": func(f *file) { f.block(1, 4, 1, 3, settings, 0, 1<<62) },
+		"epochs":  func(f *file) { f.block(1, 4, 1, 3, settings, uint64(1<<62)) },
+		"members": func(f *file) { f.block(1, 4, 1, 3, settings, 0, uint64(1<<62)) },
 		"a value": func(f *file) {
 			f.block(1, 4, 1, 3, settings, 0, 0)
 			f.block(3, "k", 3, 100, int('v'))
