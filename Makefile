@@ -5,9 +5,11 @@ scripts := harness/scripts
 
 # A go.work file above this folder belongs to another project.
 export GOWORK := off
+# Git refuses to describe a clone that belongs to another user, and go build would stop there.
+export GOFLAGS := $(strip $(shell go env GOFLAGS 2>/dev/null) -buildvcs=false)
 run := sh $(scripts)/run.sh
 
-.PHONY: help matrix test doctor docs serve refresh bench mutants clean go exercises play try watch hint solution leave stick
+.PHONY: help matrix test doctor docs serve refresh bench mutants audit clean go exercises play try watch hint solution leave stick
 .DEFAULT_GOAL := help
 
 help:
@@ -94,6 +96,10 @@ bench: go
 ## mutants   plant every known bug and see that the harness catches it
 mutants: go
 	@$(run) ./harness mutants
+
+## audit     look for known vulnerabilities, and lint the scripts and workflows
+audit: go
+	@sh $(scripts)/audit.sh
 
 ## clean     remove what was built, here and in the user's cache directory
 clean:

@@ -8,7 +8,7 @@ updates:
       all:
         patterns: ['*']
   - package-ecosystem: gomod
-    directory: /
+    directories: [/, /harness/linters]
     schedule:
       interval: monthly
     groups:

@@ -11,7 +11,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        run:
+        go: ['1.26', stable] # the version of go.mod, and the newest
+        run: # TestTheWeeklyRunHasEveryColumn reads this list
           - make test
           - make mutants
           - go run ./harness matrix -full -steps 1-4
@@ -19,7 +20,10 @@ jobs:
           - go run ./harness matrix -full -steps 6
           - go run ./harness matrix -full -steps 7-controlplane
           - go run ./harness matrix -full -steps 7-election
-    name: ${{ matrix.run }}
+          - go run ./harness matrix -full -steps 8
+        include:
+          - {go: stable, run: make audit}
+    name: ${{ matrix.run }} (${{ matrix.go }})
     runs-on: ubuntu-latest
     timeout-minutes: 350
     env:
@@ -28,8 +32,8 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: stable # the newest, with its fixes
-      - run: sudo apt-get update && sudo apt-get install --yes strace mkdocs mkdocs-material # the runner has Chrome
+          go-version: ${{ matrix.go }}
+      - run: sudo apt-get update && sudo apt-get install --yes strace shellcheck mkdocs mkdocs-material # the runner has Chrome
       - run: ${{ matrix.run }}
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -8,7 +8,7 @@ permissions:
   id-token: write
 concurrency:
   group: pages
-  cancel-in-progress: true
+  cancel-in-progress: false # a deployment that has begun should finish
 jobs:
   publish:
     runs-on: ubuntu-latest

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Other scripts source this file.
 
 # clock LABEL COMMAND...: runs a command that may take Go a while and shows how long it

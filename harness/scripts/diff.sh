@@ -14,7 +14,7 @@ packages() { # lists a directory's packages, each with the first sentence of its
 		sed -e '/^$/d' -e 's|zeyrho/steps/||' | awk -F '\t' '{ printf "%-28s %s\n", $1, $2 }'
 }
 
-before=$(expr "$number" - 1 || true)
+before=$((${number#0} - 1))
 if [ "$before" -eq 0 ]; then
 	echo "Step $number is the first: there is nothing before it. Its packages:"
 	echo

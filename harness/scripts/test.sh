@@ -7,10 +7,8 @@
 # Slow tests are left out (in Go: testing.Short) unless FULL is set.
 set -eu
 
-staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
-revive=github.com/mgechev/revive@v1.17.1
 here=$(dirname "$0")
-. "$here/clock.sh"
+. "$here/check.sh"
 
 tree=.
 if [ $# -gt 0 ]; then
@@ -18,7 +16,6 @@ if [ $# -gt 0 ]; then
 fi
 short=-short
 if [ -n "${FULL-}" ]; then short=; fi
-failed=0
 
 # Interrupted tests leave temporary files behind, so they get a directory that we remove.
 # Its name stays the same from run to run; otherwise go would not reuse the cached results
@@ -30,23 +27,8 @@ export TMPDIR
 trap 'rm -rf "$TMPDIR"; trap - INT; kill -INT $$' INT
 trap 'rm -rf "$TMPDIR"; exit 143' TERM
 
-found=
-listen() { found=$("$@" 2>&1); }
-
-check() { # NAME, ADVICE, COMMAND...: quiet unless it fails
-	name=$1 advice=$2
-	shift 2
-	if clock "$name" listen "$@"; then
-		printf '%-12s ok\n' "$name"
-	else
-		printf '%-12s FAILED\n%s\n' "$name" "$found"
-		if [ -n "$advice" ]; then echo "$advice"; fi
-		failed=1
-	fi
-}
-
 formatted() {
-	list=$(find "$tree" -name '.?*' -prune -o -name '*.go' -print | xargs gofmt -l)
+	list=$(find "$tree" -name '.?*' -prune -o -name '*.go' -exec gofmt -l {} +)
 	[ -z "$list" ] || { echo "$list"; return 1; }
 }
 
@@ -58,11 +40,9 @@ if [ "$tree" = . ]; then
 	if [ -n "$exercise" ]; then
 		echo "You are in exercise $exercise: the tests that compare documents and bugs with the sources fail until you run make leave."
 	fi
-	# The first proxy is the local module cache, so only the first run needs the network.
-	proxies="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)"
-	check modules 'Run go mod tidy.' env GOPROXY="$proxies" GOFLAGS=-mod=mod go mod tidy -diff
-	check staticcheck '' env GOPROXY="$proxies" go run "$staticcheck" ./...
-	check revive '' env GOPROXY="$proxies" go run "$revive" -config "$here/revive.toml" -set_exit_status ./...
+	check modules 'Run go mod tidy.' cached env GOFLAGS=-mod=mod go mod tidy -diff
+	check staticcheck '' linter staticcheck ./...
+	check revive '' linter revive -config "$here/revive.toml" -set_exit_status ./...
 fi
 
 # The race detector needs a C compiler on Linux. We find out whether it works by trying;
@@ -89,7 +69,7 @@ run() { # FLAG, PACKAGES: tests them, if there are any
 # Simulated code has no goroutines, so the race detector only slows it down. Code that
 # copies a lot of data gets ten times slower; it and the harness get the detector only
 # with FULL.
-alone='/(crash|page|plot|rush|search|sim|replication|catchup|election|controlplane)$'
+alone='/(crash|page|plot|search|sim|replication|catchup|election|controlplane)$'
 if [ -n "$short" ]; then alone="$alone|/(journal|node|snapshot|tree)\$|^zeyrho/harness"; fi
 run '' "$(echo "$packages" | grep -E "$alone")"
 run "$race" "$(echo "$packages" | grep -Ev "$alone")"
@@ -101,8 +81,4 @@ fi
 
 rmdir "$TMPDIR" 2>/dev/null || true # others may be at work in it
 
-if [ $failed -ne 0 ]; then
-	echo
-	echo 'FAILED: see above.'
-fi
-exit $failed
+finish

@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/scenario"
+)
+
+func readFromRoot(t *testing.T, name string) string {
+	text, err := os.ReadFile("../../../" + name)
+	require.NoError(t, err)
+	return string(text)
+}
+
+func TestTheWeeklyRunHasEveryColumn(t *testing.T) {
+	job := regexp.MustCompile(`(?m)^ +- go run \./harness matrix -full -steps (\S+)$`)
+	var covered []string
+	for _, m := range job.FindAllStringSubmatch(readFromRoot(t, ".github/workflows/full.yml"), -1) {
+		columns, err := parseSteps(m[1])
+		require.NoError(t, err)
+		covered = append(covered, columns...)
+	}
+	assert.ElementsMatch(t, scenario.Columns(), covered, "full.yml must run each column once")
+}
+
+func TestTheWorkflowsRunTheOldestGoAndTheNewest(t *testing.T) {
+	oldest := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(readFromRoot(t, "go.mod"))
+	require.NotNil(t, oldest)
+	for _, name := range []string{"test.yml", "full.yml"} {
+		assert.Contains(t, readFromRoot(t, ".github/workflows/"+name), "go: ['"+oldest[1]+"', stable]", name)
+	}
+}

@@ -1,0 +1,35 @@
+# shellcheck shell=sh
+# Read by test.sh and audit.sh, which have set $here.
+
+. "${here:?}/clock.sh"
+
+failed=0
+found=
+listen() { found=$("$@" 2>&1); }
+
+check() { # NAME, ADVICE, COMMAND...: quiet unless it fails
+	name=$1 advice=$2
+	shift 2
+	if clock "$name" listen "$@"; then
+		printf '%-12s ok\n' "$name"
+	else
+		printf '%-12s FAILED\n%s\n' "$name" "$found"
+		if [ -n "$advice" ]; then echo "$advice"; fi
+		failed=1
+	fi
+}
+
+# The first proxy is the local module cache, so only the first run needs the network.
+cached() { GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)" "$@"; }
+
+# linter runs one of the tools that harness/linters/go.mod names.
+linter() { cached go tool -modfile "$here/../linters/go.mod" "$@"; }
+
+# finish fails if any check has failed.
+finish() {
+	if [ $failed -ne 0 ]; then
+		echo
+		echo 'FAILED: see above.'
+	fi
+	return $failed
+}
