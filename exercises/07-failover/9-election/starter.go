@@ -19,7 +19,7 @@ type Election struct {
 	*members.Members
 	timeout time.Duration // how long a leader may be silent
 
-	// transfer.go uses these, too.
+	// handover.go uses these, too.
 	heard    time.Duration // when this node last knew of a leader
 	retired  bool          // this node is about to be stopped and must no longer stand for election
 	transfer transfer
@@ -32,13 +32,13 @@ func New(m *members.Members, timeout time.Duration) *Election {
 }
 
 // wait puts off this node's next candidacy by the timeout plus a random part of another timeout,
-// e.Env.Rand()%uint64(e.timeout), so that the nodes do not all stand at once. transfer.go calls it
+// e.Env.Rand()%uint64(e.timeout), so that the nodes do not all stand at once. handover.go calls it
 // when this node has stepped down.
 func (e *Election) wait() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
-	e.watchDisk() // keep this call first and handOver last; both are in transfer.go
+	e.watchDisk() // keep this call first and handOver last; both are in handover.go
 	e.handOver()
 }
 
