@@ -19,7 +19,7 @@ type Election struct {
 	*members.Members
 	timeout time.Duration // how long a leader may be silent
 
-	// handover.go uses these, too.
+	// handover.go and pace.go use these, too.
 	heard    time.Duration // when this node last knew of a leader
 	retired  bool          // this node is about to be stopped and must no longer stand for election
 	transfer transfer
@@ -38,7 +38,7 @@ func (e *Election) wait() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
-	e.watchDisk() // keep this call first and handOver last; both are in handover.go
+	e.watchDisk() // keep this call first and handOver last; see pace.go and handover.go
 	e.handOver()
 }
 
