@@ -22,5 +22,6 @@ flags:
 `
 
 func main() {
-	os.Exit(host.Failover("07-failover", usage, 7007, store.Open).Program().Run(os.Args[1:]))
+	program := host.Failover("07-failover", usage, 7007, store.Open).Program()
+	os.Exit(program.Run(os.Args[1:]))
 }

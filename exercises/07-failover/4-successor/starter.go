@@ -2,7 +2,8 @@
 
 package controlplane
 
-// elects reports whether s would win an election. Only servers for which may returns true can vote.
+// elects reports whether s would win an election. Only servers for which mayVote returns true can
+// vote.
 //
 // EXERCISE 7.4: this version picks anybody who answers.
-func (p *Plane) elects(s *server, may func(*server) bool) bool { return may(s) }
+func (p *Plane) elects(s *server, mayVote func(*server) bool) bool { return mayVote(s) }

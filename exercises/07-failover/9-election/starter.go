@@ -20,10 +20,10 @@ type Election struct {
 	timeout time.Duration // how long a leader may be silent
 
 	// handover.go and pace.go use these, too.
-	heard    time.Duration // when this node last knew of a leader
-	retired  bool          // this node is about to be stopped and must no longer stand for election
-	transfer transfer
-	pace     pace
+	leaderSeen time.Duration // when this node last knew of a leader
+	retired    bool          // this node is about to be stopped and must not become a candidate
+	handover   handover
+	pace       pace
 }
 
 // New makes the module.
@@ -31,15 +31,15 @@ func New(m *members.Members, timeout time.Duration) *Election {
 	return &Election{Members: m, timeout: timeout}
 }
 
-// wait puts off this node's next candidacy by the timeout plus a random part of another timeout,
-// e.Env.Rand()%uint64(e.timeout), so that the nodes do not all stand at once. handover.go calls it
-// when this node has stepped down.
-func (e *Election) wait() {}
+// resetTimer puts off this node's next candidacy by the timeout plus a random part of another
+// timeout, e.Env.Rand()%uint64(e.timeout), so that the nodes do not all become candidates at once.
+// handover.go calls it when this node has stepped down.
+func (e *Election) resetTimer() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
-	e.watchDisk() // keep this call first and handOver last; see pace.go and handover.go
-	e.handOver()
+	e.watchDisk() // keep this call first and advanceHandover last; see pace.go and handover.go
+	e.advanceHandover()
 }
 
 // Handle is called with every message for this node.
@@ -51,7 +51,7 @@ func (e *Election) Handle(input any) {
 	case Wish: // another node wants to take over from this leader
 	case TimeoutNow: // the leader has stepped down and wants this node to stand at once
 	case Pace:
-		e.pace.of(m.From, in)
+		e.pace.record(m.From, in)
 	}
 }
 

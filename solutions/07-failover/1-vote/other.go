@@ -2,28 +2,28 @@
 
 package election
 
-func (e *Election) vote(a VoteRequest) Vote {
-	v := Vote{VoteRequest: a, Yes: e.wouldVote(a), Disk: e.Disk, Known: e.Epoch}
-	if v.Yes && !a.PreVote {
-		e.wait()
-		e.ObserveEpoch(a.Epoch) // the promise: it is on the disk before the answer leaves
+func (e *Election) vote(request VoteRequest) Vote {
+	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Disk, Known: e.Epoch}
+	if answer.Yes && !request.PreVote {
+		e.resetTimer()
+		e.ObserveEpoch(request.Epoch) // the new epoch is on the disk before the answer leaves
 	}
-	return v
+	return answer
 }
 
 // wouldVote reports whether the candidate deserves the vote. It changes nothing.
-func (e *Election) wouldVote(a VoteRequest) bool {
-	if a.ClusterID != e.Log.ClusterID {
-		return false // the candidate belongs to another history
+func (e *Election) wouldVote(request VoteRequest) bool {
+	if request.ClusterID != e.Log.ClusterID {
+		return false // the candidate belongs to another cluster
 	}
-	if a.Epoch <= e.Epoch {
-		return false // this node has already promised that epoch or a later one
+	if request.Epoch <= e.Epoch {
+		return false // this node has already entered that epoch or a later one
 	}
-	if a.Last.Before(e.Log.Last()) {
+	if request.Last.Before(e.Log.Last()) {
 		return false // the candidate may lack an acknowledged entry
 	}
-	if a.Transfer == 0 || a.Transfer < e.Epoch { // the present leader is not handing over
-		return !e.hasLeader()
+	if request.Transfer == 0 || request.Transfer < e.Epoch { // the present leader is not handing over
+		return !e.refusesVotes()
 	}
 	return true
 }

@@ -19,11 +19,11 @@ import (
 // Election is the module.
 type Election struct {
 	*members.Members
-	timeout  time.Duration
-	heard    time.Duration // when this node last knew of a leader, apart from Heard
-	retired  bool
-	transfer transfer
-	pace     pace
+	timeout    time.Duration
+	leaderSeen time.Duration // when this node last knew of a leader, apart from Heard
+	retired    bool
+	handover   handover
+	pace       pace
 
 	started  time.Duration
 	since    time.Duration // when this node began to wait for a leader
@@ -40,13 +40,14 @@ type candidacy struct {
 
 // New makes the module.
 func New(m *members.Members, timeout time.Duration) *Election {
-	e := &Election{Members: m, timeout: timeout, started: m.Now, heard: m.Now}
-	e.wait()
+	e := &Election{Members: m, timeout: timeout, started: m.Now, leaderSeen: m.Now}
+	e.resetTimer()
 	return e
 }
 
-func (e *Election) wait() {
-	e.run, e.since = nil, e.Now
+func (e *Election) resetTimer() {
+	e.run = nil
+	e.since = e.Now
 	e.patience = e.timeout + time.Duration(e.Env.Rand()%uint64(e.timeout))
 }
 
@@ -66,7 +67,7 @@ func (e *Election) torn() bool {
 
 // content reports whether this node wants no election.
 func (e *Election) content() bool {
-	return e.Leads || e.torn() || e.Now-max(e.heard, e.Heard()) < e.timeout
+	return e.Leads || e.torn() || e.Now-max(e.leaderSeen, e.Heard()) < e.timeout
 }
 
 // Tick implements node.Module.
@@ -77,27 +78,29 @@ func (e *Election) Tick() {
 	} else if _, at := e.Next(); e.Now >= at && !e.content() {
 		e.begin(VoteRequest{PreVote: true})
 	}
-	e.handOver()
+	e.advanceHandover()
 }
 
 // doubt makes a leader step down if a majority no longer follows it.
 func (e *Election) doubt() {
-	if followed := max(e.heard, e.FollowedAt()); e.Alone() || e.Now-followed <= e.timeout {
+	if followed := max(e.leaderSeen, e.FollowedAt()); e.Alone() || e.Now-followed <= e.timeout {
 		return
 	}
 	e.StepDown()
-	e.wait()
+	e.resetTimer()
 	e.patience += e.timeout // its own link may be the bad one
 }
 
 // begin begins a candidacy with a question to all voters.
 func (e *Election) begin(q VoteRequest) {
-	e.wait()
+	e.resetTimer()
 	if e.retired || !e.Counts(e.Self, e.Disk) {
 		return
 	}
 	q.Epoch, _ = e.Next()
-	q.Disk, q.Last, q.ClusterID = e.Disk, e.Log.Last(), e.Log.ClusterID
+	q.Disk = e.Disk
+	q.Last = e.Log.Last()
+	q.ClusterID = e.Log.ClusterID
 	if !q.PreVote {
 		e.ObserveEpoch(q.Epoch)
 	}
@@ -122,7 +125,8 @@ func (e *Election) agree(v members.Voter) {
 	case q.PreVote:
 		e.begin(VoteRequest{})
 	default:
-		e.run, e.heard = nil, e.Now // nobody can have followed it yet
+		e.run = nil
+		e.leaderSeen = e.Now // nobody can have followed it yet
 		e.BecomeLeader(q.Epoch, nil)
 	}
 }
@@ -135,7 +139,7 @@ func (e *Election) Handle(input any) {
 		answer := Vote{VoteRequest: in, Disk: e.Disk, Known: e.Epoch, Yes: e.objection(in) == nil}
 		if answer.Yes && !in.PreVote {
 			e.ObserveEpoch(in.Epoch)
-			e.wait()
+			e.resetTimer()
 		}
 		e.Send(m.From, answer)
 	case Vote:
@@ -152,7 +156,7 @@ func (e *Election) Handle(input any) {
 			e.begin(VoteRequest{Transfer: in.Epoch})
 		}
 	case Pace:
-		e.pace.of(m.From, in)
+		e.pace.record(m.From, in)
 	}
 }
 

@@ -1,21 +1,21 @@
 // Package election answers: who leads next, when nobody is there to say so?
 //
-// A node that has not heard from a leader for a while stands for election. It asks the others for
-// their votes, and it leads if more than half of the disks that count vote for it. Two rules make
+// A node that has not heard from a leader for a while becomes a candidate. It asks the others for
+// their votes, and it leads if a quorum votes for it: more than half of the voters. Two rules make
 // that safe.
 //
-// First, a vote is a promise to accept nothing more from earlier epochs, and it is written down
-// before it is given. So once a node has the votes of a majority, the previous leader can no longer
-// find a majority to acknowledge anything.
+// First, a vote fences the previous leader. The voter accepts nothing more from earlier epochs
+// (Raft's terms), and it writes that down before it answers. So once a candidate has the votes of a
+// quorum, the previous leader can no longer find a quorum to acknowledge anything.
 //
-// Second, a node votes only for a log that is worth no less than its own (later last epoch, then
-// longer). Every acknowledged entry is in the logs of a majority, and any two majorities have a
+// Second, a node votes only for a log that is at least as up to date as its own (later last epoch,
+// then longer). Every acknowledged entry is in the logs of a quorum, and any two quorums have a
 // node in common. That node would not vote for a candidate that lacks the entry. (Raft, section
 // 5.4.1.)
 //
-// The rest keeps the peace. Before a node stands, it asks whether it would be elected. Asking
+// The rest keeps the peace. A candidate first asks whether it would be elected. This pre-vote
 // changes nothing, and a node that still hears from a leader says no. So a bad link unseats nobody.
-// And a leader steps down when a majority no longer follows it, so that its clients are not kept
+// And a leader steps down when a quorum no longer follows it, so that its clients are not kept
 // waiting. (Ongaro's thesis, sections 6.2 and 9.6.)
 package election
 
@@ -31,108 +31,56 @@ import (
 // Election is the module.
 //
 // Invariants:
-//   - A node that asks for real votes, not pre-votes, has promised the epoch to itself. Once it has
-//     promised a later epoch, those votes no longer count.
-//   - Every vote in votes answers the request in ask.
+//   - A candidate that asks for real votes, not pre-votes, has voted for itself in that epoch. Once
+//     it has entered a later epoch, those votes no longer count.
+//   - Every vote in votes answers request.
 type Election struct {
 	*members.Members
 	timeout time.Duration // how long a leader may be silent
 
-	heard    time.Duration // when this node last knew of a leader
-	due      time.Duration // when this node will stand for election
-	whole    time.Duration // a node with a torn log abstains until this time
-	latest   node.Epoch    // the latest epoch reported by any voter
-	ask      VoteRequest   // the open request; its Epoch is 0 if there is none
-	votes    []members.Voter
-	retired  bool
-	transfer transfer
+	// leaderSeen is when this node last knew of a leader. That may be the node itself: a leader
+	// sets it when it is elected, and after a long sync.
+	leaderSeen   time.Duration
+	deadline     time.Duration // when this node will become a candidate
+	abstainUntil time.Duration // a node with a torn log abstains until this time
+
+	latest  node.Epoch      // the latest epoch reported by any voter
+	request VoteRequest     // the open request; its Epoch is 0 if there is none
+	votes   []members.Voter // the voters that have said yes to request
+
+	retired  bool // whether this node is about to be stopped
+	handover handover
 	pace     pace
 }
 
 // New makes the module. For the first timeout the node behaves as if it had a leader: it may have
-// made a promise to one just before it was restarted.
+// followed one just before it was restarted.
 func New(m *members.Members, timeout time.Duration) *Election {
-	e := &Election{Members: m, timeout: timeout, heard: m.Now, whole: m.Now + 8*timeout}
-	e.wait()
+	e := &Election{
+		Members:      m,
+		timeout:      timeout,
+		leaderSeen:   m.Now,
+		abstainUntil: m.Now + 8*timeout,
+	}
+	e.resetTimer()
 	return e
-}
-
-// abstains reports whether this node leaves elections to the others. If the end of its log was
-// torn, it may lack entries it had acknowledged: a frame that has rotted looks exactly like a frame
-// that was never finished. So the nodes whose logs are whole get to elect first. If there are too
-// few of them, the torn log will have to do.
-func (e *Election) abstains() bool { return e.Torn && e.Now < e.whole && !e.Alone() }
-
-// wait puts off this node's next candidacy by a random time. With a full disk it waits so long that
-// the others stand first.
-func (e *Election) wait() {
-	e.due = e.Now + e.timeout + time.Duration(e.Env.Rand()%uint64(e.timeout))
-	e.ask.Epoch = 0
-	if e.Full(0) {
-		e.due += 2 * e.timeout
-	}
-}
-
-// listen puts off the next election if this node has heard from a leader since it last listened.
-func (e *Election) listen() {
-	if h := e.Heard(); h > e.heard {
-		e.heard = h
-		e.wait()
-	}
-}
-
-// hasLeader reports whether this node wants no new leader: it leads, it has heard from a leader
-// lately, or it abstains.
-func (e *Election) hasLeader() bool {
-	return e.Leads || e.Now-e.heard < e.timeout || e.abstains()
 }
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
 	e.watchDisk()
-	e.listen()
+	e.noticeLeader()
+
 	switch {
-	case e.Leads && !e.Alone() && e.Now-max(e.FollowedAt(), e.heard) > e.timeout:
+	case e.Leads && e.lostQuorum():
 		e.StepDown()
-		e.wait()
-		e.due += e.timeout // its own links may be at fault, so let the others stand first
-	case !e.hasLeader() && e.Now >= e.due:
-		e.stand(VoteRequest{PreVote: true})
+		e.resetTimer()
+		e.deadline += e.timeout // its own links may be at fault, so let the others go first
+	case !e.refusesVotes() && e.Now >= e.deadline:
+		e.becomeCandidate(VoteRequest{PreVote: true})
 	}
-	e.handOver()
-}
 
-// stand asks for votes, unless this node has retired or does not count: it could not do the job.
-func (e *Election) stand(a VoteRequest) {
-	e.wait()
-	if e.retired || !e.Counts(e.Self, e.Disk) {
-		return
-	}
-	a.Epoch, _ = e.Next()
-	a.Disk, a.Last, a.ClusterID = e.Disk, e.Log.Last(), e.Log.ClusterID
-	if !a.PreVote {
-		e.ObserveEpoch(a.Epoch) // the promise to itself
-	}
-	for _, v := range e.Voters() {
-		if v.ID != e.Self {
-			e.Send(v.ID, a)
-		}
-	}
-	e.ask, e.votes = a, []members.Voter{{ID: e.Self, Disk: e.Disk}}
-	e.count()
-}
-
-// count checks whether there are enough votes.
-func (e *Election) count() {
-	switch {
-	case !e.Majority(e.votes):
-	case e.ask.PreVote:
-		e.stand(VoteRequest{})
-	default:
-		e.heard = e.Now
-		e.BecomeLeader(e.ask.Epoch, nil)
-		e.ask.Epoch = 0
-	}
+	e.advanceHandover()
 }
 
 // Handle implements node.Module.
@@ -140,52 +88,174 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		e.listen()
-		e.Send(m.From, e.vote(in))
+		e.noticeLeader()
+		answer := e.vote(in)
+		e.Send(m.From, answer)
+
 	case Vote:
-		e.listen()
-		e.latest = max(e.latest, in.Known)
-		v := members.Voter{ID: m.From, Disk: in.Disk}
-		if in.Yes && in.VoteRequest == e.ask && (in.PreVote || in.Epoch == e.Epoch) && !slices.Contains(e.votes, v) {
-			e.votes = append(e.votes, v)
-			e.count()
-		}
+		e.noticeLeader()
+		e.receiveVote(m.From, in)
+
 	case Wish:
-		if in.Epoch == e.Epoch && e.Leads {
+		if e.Leads && in.Epoch == e.Epoch {
 			e.Transfer(m.From) // if this fails, the sender will notice
 		}
+
 	case TimeoutNow:
-		if in.Epoch == e.Epoch && !e.Leads && e.Epoch.Leader() == m.From && !e.Full(0) {
-			e.stand(VoteRequest{Transfer: e.Epoch})
+		fromOurLeader := in.Epoch == e.Epoch && m.From == e.Epoch.Leader()
+		if fromOurLeader && !e.Leads && !e.Full(0) {
+			e.becomeCandidate(VoteRequest{Transfer: e.Epoch})
 		}
+
 	case Pace:
-		e.pace.of(m.From, in)
+		e.pace.record(m.From, in)
 	}
 }
 
-func (e *Election) vote(a VoteRequest) Vote {
-	v := Vote{VoteRequest: a, Disk: e.Disk, Known: e.Epoch}
-	transferred := a.Transfer != 0 && a.Transfer >= e.Epoch // otherwise another node has led since
-	v.Yes = a.Epoch > e.Epoch && a.ClusterID == e.Log.ClusterID && !a.Last.Before(e.Log.Last()) && (transferred || !e.hasLeader())
-	if v.Yes && !a.PreVote {
-		e.ObserveEpoch(a.Epoch)
-		e.wait()
+// resetTimer ends this node's candidacy, if it has one, and puts off the next by a random time.
+// With a full disk it waits so long that the others go first.
+func (e *Election) resetTimer() {
+	e.request.Epoch = 0
+
+	jitter := time.Duration(e.Env.Rand() % uint64(e.timeout))
+	e.deadline = e.Now + e.timeout + jitter
+	if e.Full(0) {
+		e.deadline += 2 * e.timeout
 	}
-	return v
 }
 
-// Next returns the epoch for which this node will stand, and when, unless a leader speaks up first.
+// noticeLeader resets the timer if this node has heard from a leader since it last checked.
+func (e *Election) noticeLeader() {
+	heard := e.Heard()
+	if heard > e.leaderSeen {
+		e.leaderSeen = heard
+		e.resetTimer()
+	}
+}
+
+// lostQuorum reports whether this leader has gone a whole timeout without a quorum following it.
+func (e *Election) lostQuorum() bool {
+	if e.Alone() {
+		return false
+	}
+	followed := max(e.FollowedAt(), e.leaderSeen) // nobody has followed a new leader yet
+	return e.Now-followed > e.timeout
+}
+
+// refusesVotes reports whether this node wants no new leader, not even itself: it leads, it has
+// heard from a leader lately, or it abstains.
+func (e *Election) refusesVotes() bool {
+	leaderIsAlive := e.Leads || e.Now-e.leaderSeen < e.timeout
+	return leaderIsAlive || e.abstains()
+}
+
+// abstains reports whether this node leaves elections to the others. If the end of its log was
+// torn, it may lack entries it had acknowledged: a frame that has rotted looks exactly like a frame
+// that was never finished. So the nodes whose logs are whole get to elect first. If there are too
+// few of them, the torn log will have to do.
+func (e *Election) abstains() bool {
+	return e.Torn && e.Now < e.abstainUntil && !e.Alone()
+}
+
+// becomeCandidate completes request and sends it to the other voters. A node that has retired or is
+// not a voter only resets its timer: it could not do a leader's job.
+func (e *Election) becomeCandidate(request VoteRequest) {
+	e.resetTimer()
+	if e.retired || !e.Counts(e.Self, e.Disk) {
+		return
+	}
+
+	request.Epoch, _ = e.Next()
+	request.Disk = e.Disk
+	request.Last = e.Log.Last()
+	request.ClusterID = e.Log.ClusterID
+	if !request.PreVote {
+		e.ObserveEpoch(request.Epoch) // its vote for itself
+	}
+
+	for _, voter := range e.Voters() {
+		if voter.ID != e.Self {
+			e.Send(voter.ID, request)
+		}
+	}
+
+	e.request = request
+	e.votes = []members.Voter{{ID: e.Self, Disk: e.Disk}}
+	e.countVotes()
+}
+
+// vote answers a candidate.
+func (e *Election) vote(request VoteRequest) Vote {
+	answer := Vote{VoteRequest: request, Disk: e.Disk, Known: e.Epoch}
+
+	laterEpoch := request.Epoch > e.Epoch
+	sameCluster := request.ClusterID == e.Log.ClusterID
+	upToDate := !request.Last.Before(e.Log.Last())
+	eligible := laterEpoch && sameCluster && upToDate
+
+	// A handover from an earlier epoch is void: another node has led since.
+	handedOver := request.Transfer != 0 && request.Transfer >= e.Epoch
+
+	answer.Yes = eligible && (handedOver || !e.refusesVotes())
+	if answer.Yes && !request.PreVote {
+		e.ObserveEpoch(request.Epoch)
+		e.resetTimer()
+	}
+	return answer
+}
+
+// receiveVote takes a voter's answer, which may come late, or twice.
+func (e *Election) receiveVote(from node.ID, answer Vote) {
+	e.latest = max(e.latest, answer.Known)
+	if !answer.Yes {
+		return
+	}
+
+	answersOpenRequest := answer.VoteRequest == e.request
+	epochIsOver := !answer.PreVote && answer.Epoch != e.Epoch
+	if !answersOpenRequest || epochIsOver {
+		return
+	}
+
+	voter := members.Voter{ID: from, Disk: answer.Disk}
+	if slices.Contains(e.votes, voter) {
+		return
+	}
+	e.votes = append(e.votes, voter)
+	e.countVotes()
+}
+
+// countVotes moves on if a quorum has said yes: from pre-votes to votes, and from votes to leading.
+func (e *Election) countVotes() {
+	if !e.Majority(e.votes) {
+		return
+	}
+	if e.request.PreVote {
+		e.becomeCandidate(VoteRequest{})
+		return
+	}
+
+	e.leaderSeen = e.Now
+	e.BecomeLeader(e.request.Epoch, nil)
+	e.request.Epoch = 0
+}
+
+// Next returns the epoch for which this node will be a candidate, and when, unless a leader speaks
+// up first.
 func (e *Election) Next() (node.Epoch, time.Duration) {
-	return max(e.Epoch, e.latest).Next(e.Self), e.due
+	known := max(e.Epoch, e.latest)
+	return known.Next(e.Self), e.deadline
 }
 
-// Standing returns the epoch that this node would lead if it were elected now, or 0.
-func (e *Election) Standing() node.Epoch { return e.ask.Epoch }
+// Standing returns the epoch that this node would lead if it were elected now, or 0 if it is not a
+// candidate.
+func (e *Election) Standing() node.Epoch { return e.request.Epoch }
 
 // Promote tries to make this node the leader: with the present leader's consent or, if there is
 // none, by an election. It must be called in a turn and does not wait for the outcome.
 func (e *Election) Promote() error {
-	e.listen()
+	e.noticeLeader()
+
 	switch {
 	case e.Leads:
 		return fmt.Errorf("%v leads already, in epoch %v", e.Self, e.Epoch)
@@ -193,8 +263,8 @@ func (e *Election) Promote() error {
 		return fmt.Errorf("%v does not count, so it cannot lead", e.Self)
 	case e.abstains():
 		return fmt.Errorf("%w: the end of its log was torn, so it leaves the election to others for a while", members.ErrTooEarly)
-	case !e.hasLeader():
-		e.stand(VoteRequest{PreVote: true})
+	case !e.refusesVotes():
+		e.becomeCandidate(VoteRequest{PreVote: true})
 	case e.Leader() == 0:
 		return fmt.Errorf("%w: there was a leader a moment ago, and there may soon be one again", members.ErrTooEarly)
 	default:

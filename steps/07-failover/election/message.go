@@ -22,14 +22,14 @@ type Vote struct {
 	VoteRequest `json:"Request"` // nested, because both structs have a Disk
 	Yes         bool
 	Disk        uint64     // the voter's disk
-	Known       node.Epoch // the latest epoch the voter had promised when the request arrived
+	Known       node.Epoch // the latest epoch the voter had entered when the request arrived
 }
 
 // Wish asks the leader of an epoch to hand over to the sender.
 type Wish struct{ Epoch node.Epoch }
 
-// TimeoutNow tells a node to stand for election at once, because the leader of that epoch has stepped
-// down in its favour.
+// TimeoutNow tells a node to become a candidate at once, because the leader of that epoch has
+// stepped down in its favour.
 type TimeoutNow struct{ Epoch node.Epoch }
 
 // Pace says how long a node's disk takes to sync a turn.
@@ -37,5 +37,9 @@ type Pace struct{ Sync time.Duration }
 
 // Kinds lists the types of this package's messages.
 var Kinds = []reflect.Type{
-	reflect.TypeFor[VoteRequest](), reflect.TypeFor[Vote](), reflect.TypeFor[Wish](), reflect.TypeFor[TimeoutNow](), reflect.TypeFor[Pace](),
+	reflect.TypeFor[VoteRequest](),
+	reflect.TypeFor[Vote](),
+	reflect.TypeFor[Wish](),
+	reflect.TypeFor[TimeoutNow](),
+	reflect.TypeFor[Pace](),
 }

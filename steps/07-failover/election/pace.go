@@ -1,7 +1,6 @@
 package election
 
 import (
-	"cmp"
 	"time"
 
 	"zeyrho/steps/05-replication/node"
@@ -9,92 +8,129 @@ import (
 )
 
 // pace tracks how fast the disks are. A leader whose disk has become slow hands over, which makes
-// every write faster.
+// every write faster. A sync is timed from the start of its turn to the start of the next.
 type pace struct {
-	began  time.Duration // when the last turn began; 0 if it wrote nothing
-	own    time.Duration // this node's quickest recent sync, timed from one turn to the next
-	since  time.Duration // when own was last reported or compared
-	others map[node.ID]time.Duration
-	slow   int // how many comparisons in a row found this disk slow
+	turnBegan  time.Duration // when the last turn began; 0 if it wrote nothing
+	roundBegan time.Duration // when quickest was last reported or compared
+	quickest   time.Duration // this node's quickest sync in this round; 0 if it had none
+
+	reported   map[node.ID]time.Duration // the latest report of each follower
+	slowRounds int                       // how many rounds in a row found this disk slow or full
 }
 
 // A disk is slow if a sync takes more than timesSlower times as long as on another disk, and more
-// than timeout/noticeable.
+// than timeout/noticeable. A leader puts up with that for fewer than maxSlowRounds rounds.
 const (
-	timesSlower = 4
-	noticeable  = 25
+	timesSlower   = 4
+	noticeable    = 25
+	maxSlowRounds = 4
 )
 
-func (p *pace) of(id node.ID, said Pace) {
-	if p.others == nil {
-		p.others = map[node.ID]time.Duration{}
+// record keeps a follower's report.
+func (p *pace) record(from node.ID, report Pace) {
+	if p.reported == nil {
+		p.reported = map[node.ID]time.Duration{}
 	}
-	p.others[id] = said.Sync
+	p.reported[from] = report.Sync
 }
 
-// watchDisk times this node's syncs. Twice in every timeout it acts on the best time: a follower
-// reports it, and a leader compares it with the reports.
+// watchDisk times this node's syncs, in rounds of half a timeout. At the end of a round it acts on
+// the best time: a follower reports it, and a leader compares it with the reports.
 func (e *Election) watchDisk() {
-	e.excuse(e.measure())
+	took := e.timeSync()
+	e.excuseLongSync(took)
+
 	p := &e.pace
-	if e.Now-p.since < e.timeout/2 {
+	if e.Now-p.roundBegan < e.timeout/2 {
 		return
 	}
-	own := p.own
-	p.own, p.since = 0, e.Now
+	quickest := p.quickest
+	p.quickest = 0
+	p.roundBegan = e.Now
+
 	switch {
 	case e.Leads:
-		e.yield(own)
-	case e.Leader() != 0 && own > 0:
-		e.Send(e.Leader(), Pace{own})
+		e.yieldIfUnfit(quickest)
+	case e.Leader() != 0 && quickest > 0:
+		e.Send(e.Leader(), Pace{quickest})
 	}
 }
 
-// excuse gives a leader a fresh timeout after a long sync. While its disk slept, the followers had
-// nothing to answer. A sync that takes a whole timeout is not excused: by then the followers may be
-// electing another leader.
-func (e *Election) excuse(sync time.Duration) {
-	if e.Leads && e.timeout/2 < sync && sync < e.timeout {
-		e.heard = e.Now
-	}
-}
-
-// measure returns how long the previous turn's sync took, or 0 if it had none. It keeps the best time.
-func (e *Election) measure() (took time.Duration) {
+// timeSync returns how long the previous turn's sync took, or 0 if it had none. It keeps the best
+// time.
+func (e *Election) timeSync() time.Duration {
 	p := &e.pace
-	if p.began > 0 {
-		took = e.Now - p.began
-		p.own = min(took, cmp.Or(p.own, took))
+
+	var took time.Duration
+	if p.turnBegan > 0 {
+		took = e.Now - p.turnBegan
+		if p.quickest == 0 || took < p.quickest {
+			p.quickest = took
+		}
 	}
-	p.began = 0
-	if e.Log.Synced() < e.Log.Last().Index {
-		p.began = e.Now
+
+	p.turnBegan = 0
+	willSync := e.Log.Synced() < e.Log.Last().Index
+	if willSync {
+		p.turnBegan = e.Now
 	}
 	return took
 }
 
-// yield hands over if this node's disk is full, or has been much slower than another for a while.
-func (e *Election) yield(own time.Duration) {
-	p := &e.pace
-	p.slow++
-	var faster []node.ID
-	var able []members.Voter
-	for _, f := range e.Followers {
-		if e.able(f) {
-			able = append(able, members.Voter{ID: f.ID, Disk: f.Disk})
-		}
-		if other := p.others[f.ID]; other > 0 && own > timesSlower*other && own > e.timeout/noticeable {
-			faster = append(faster, f.ID)
-		}
+// excuseLongSync gives a leader a fresh timeout after a long sync. While its disk slept, the
+// followers had nothing to answer. A sync that takes a whole timeout is not excused: by then the
+// followers may be electing another leader.
+func (e *Election) excuseLongSync(took time.Duration) {
+	if e.Leads && e.timeout/2 < took && took < e.timeout {
+		e.leaderSeen = e.Now
 	}
+}
+
+// yieldIfUnfit hands over if this leader's disk is full, or has been much slower than another for
+// a while.
+func (e *Election) yieldIfUnfit(ownSync time.Duration) {
+	p := &e.pace
+	p.slowRounds++
+
+	heirs := e.possibleHeirs()
+	faster := e.fasterFollowers(ownSync)
 	switch {
 	case e.Full(0):
-		if e.Majority(able) { // otherwise the next leader could not commit its mark, or even answer reads
+		// Without a quorum that has space, the next leader could not commit its no-op entry, or
+		// even answer reads.
+		if e.Majority(heirs) {
 			e.Transfer()
 		}
 	case len(faster) == 0:
-		p.slow = 0
-	case p.slow >= 4:
+		p.slowRounds = 0
+	case p.slowRounds >= maxSlowRounds:
 		e.Transfer(faster...)
 	}
+}
+
+// possibleHeirs returns the followers that could lead.
+func (e *Election) possibleHeirs() []members.Voter {
+	var heirs []members.Voter
+	for _, f := range e.Followers {
+		if e.couldLead(f) {
+			heirs = append(heirs, members.Voter{ID: f.ID, Disk: f.Disk})
+		}
+	}
+	return heirs
+}
+
+// fasterFollowers returns the followers whose disks make a sync that takes ownSync look slow.
+func (e *Election) fasterFollowers(ownSync time.Duration) []node.ID {
+	if ownSync <= e.timeout/noticeable {
+		return nil
+	}
+
+	var faster []node.ID
+	for _, f := range e.Followers {
+		theirSync := e.pace.reported[f.ID]
+		if theirSync > 0 && ownSync > timesSlower*theirSync {
+			faster = append(faster, f.ID)
+		}
+	}
+	return faster
 }

@@ -2,7 +2,7 @@
 //
 // The node asks the leader how far the acknowledged entries go, then waits until it has got that
 // far itself. The leader treats the question like a client's read: it answers once it knows that no
-// other node leads. It need not write anything for that. It is enough that a majority has followed
+// other node leads. It need not write anything for that. It is enough that a quorum has followed
 // it since the question arrived. (Raft, section 8; “ReadIndex” in Ongaro's thesis, section 6.4.)
 package reads
 
@@ -39,8 +39,8 @@ type Reads struct {
 }
 
 const (
-	again    = 100 * time.Millisecond // how long to wait for an answer before retrying
-	patience = time.Second            // how long a leader may take to make sure that it leads
+	retryAfter = 100 * time.Millisecond // how long to wait for an answer before retrying
+	patience   = time.Second            // how long a leader may take to make sure that it leads
 )
 
 // New makes the module.
@@ -54,27 +54,41 @@ func (r *Reads) Handle(input any) {
 			in.Came = r.Now
 			r.waiting = append(r.waiting, in)
 		}
+
 	case node.Message:
 		switch m := in.Body.(type) {
 		case ReadIndex:
+			answer := func(*machine.Machine) {
+				r.Send(in.From, At{Sent: m.Sent, At: r.Log.At(r.Applied)})
+			}
 			r.Replication.Handle(replication.Read{
-				Level: replication.Leader, Until: r.Env.Now() + patience,
-				Look:  func(*machine.Machine) { r.Send(in.From, At{m.Sent, r.Log.At(r.Applied)}) },
+				Level: replication.Leader,
+				Until: r.Env.Now() + patience,
+				Look:  answer,
 				Reply: func(replication.Shown) {},
 			})
+
 		case At:
 			r.asked = 0
-			r.pass(func(q replication.Read) bool { return q.Came <= m.Sent }, replication.Session, m.At)
+			cameBeforeQuestion := func(q replication.Read) bool { return q.Came <= m.Sent }
+			r.pass(cameBeforeQuestion, replication.Session, m.At)
 		}
 	}
 }
 
 // Tick implements node.Module.
 func (r *Reads) Tick() {
-	r.pass(func(q replication.Read) bool { return r.Leads || r.Now > q.Until }, replication.Leader, node.Position{})
-	if len(r.waiting) > 0 && r.Leader() != 0 && (r.asked == 0 || r.Now >= r.asked+again) {
+	// A leader has nobody to ask, and a read that is past its deadline only needs its error.
+	needsNoAnswer := func(q replication.Read) bool { return r.Leads || r.Now > q.Until }
+	r.pass(needsNoAnswer, replication.Leader, node.Position{})
+
+	if len(r.waiting) == 0 || r.Leader() == 0 {
+		return
+	}
+	expectsAnswer := r.asked != 0 && r.Now < r.asked+retryAfter
+	if !expectsAnswer {
 		r.asked = r.Now
-		r.Send(r.Leader(), ReadIndex{r.Now})
+		r.Send(r.Leader(), ReadIndex{Sent: r.Now})
 	}
 }
 
@@ -82,8 +96,10 @@ func (r *Reads) Tick() {
 func (r *Reads) pass(ready func(replication.Read) bool, level replication.Level, seen node.Position) {
 	for len(r.waiting) > 0 && ready(r.waiting[0]) {
 		q := r.waiting[0]
-		q.Level, q.Seen = level, seen
 		r.waiting = r.waiting[1:]
+
+		q.Level = level
+		q.Seen = seen
 		r.Replication.Handle(q)
 	}
 }

@@ -1,0 +1,38 @@
+package controlplane
+
+import (
+	"cmp"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+)
+
+// Stage says how the plane chooses a leader, and how sure a leader must be that it still leads.
+type Stage string
+
+// The stages. Each fixes a flaw of the previous stage.
+const (
+	// Any picks any server that answers. Entries missing from its log are lost.
+	Any Stage = "any"
+	// Longest fences the old leader and picks a log that holds every acknowledged write. But the
+	// old leader goes on answering reads until it hears that it was replaced.
+	Longest Stage = "longest"
+	// Leases lets a leader answer a read only if a quorum has followed it since the read arrived.
+	// (The name comes from another way to solve the problem: the plane lets a leader lead for a
+	// fixed time and names no other before that time is up. But that relies on the clocks.)
+	Leases Stage = "leases"
+)
+
+// Config is the same for the plane and all agents. A zero field means the default.
+type Config struct {
+	ID      node.ID       // the plane's ID, which no server may have
+	Stage   Stage         // default Leases
+	Timeout time.Duration // how long a leader may be silent; default 500 ms
+}
+
+// WithDefaults returns c with its zero fields set to the defaults.
+func (c Config) WithDefaults() Config {
+	c.Stage = cmp.Or(c.Stage, Leases)
+	c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond)
+	return c
+}

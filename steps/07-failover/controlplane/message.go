@@ -1,0 +1,36 @@
+package controlplane
+
+import (
+	"reflect"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/members"
+)
+
+// Report tells the plane the state of a server. Reporting an epoch is like a vote: the server
+// accepts nothing more from earlier ones. Last is where its log ended when it entered that epoch,
+// or later.
+type Report struct {
+	Epoch     node.Epoch // the latest epoch that the server has entered
+	Leads     bool       // whether the server leads Epoch
+	Followed  bool       // whether it leads and a quorum has answered it lately
+	Over      bool       // Epoch is the server's own, but it may no longer lead it
+	Last      node.Position
+	Disk      uint64
+	ClusterID string
+	Voters    []members.Voter // the voters, according to its log
+	Heard     time.Duration   // the plane's clock, as of the last Order
+}
+
+// Order tells a server to enter an epoch, or to lead an epoch it has already entered. An order
+// is addressed to one disk: a server with a new disk is a different server.
+type Order struct {
+	Disk  uint64
+	Epoch node.Epoch
+	Lead  bool
+	Now   time.Duration // the plane's clock
+}
+
+// Kinds lists the types of these messages.
+var Kinds = []reflect.Type{reflect.TypeFor[Report](), reflect.TypeFor[Order]()}

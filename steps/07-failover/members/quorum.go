@@ -1,0 +1,78 @@
+package members
+
+import (
+	"slices"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// Voter is a node, with the disk that holds its votes and its acknowledgements. A Disk of 0 means
+// whichever disk the node has.
+type Voter struct {
+	ID   node.ID
+	Disk uint64
+}
+
+// Voters returns the voters. There are none until the log names them.
+func (m *Members) Voters() []Voter { return votersOf(m.All()) }
+
+// Enough returns the voters that decide a commit: more than half of them must have the entry.
+func (m *Members) Enough() []Voter { return commitVoters(m.All()) }
+
+// Counts reports whether node id, with the given disk, is a voter.
+func (m *Members) Counts(id node.ID, disk uint64) bool { return has(m.Voters(), id, disk) }
+
+// Majority reports whether some is a quorum: whether it includes more than half of the voters.
+func (m *Members) Majority(some []Voter) bool { return majority(m.Voters(), some) }
+
+// Alone reports whether there is at most one voter.
+func (m *Members) Alone() bool { return len(m.Voters()) <= 1 }
+
+// votersOf returns the voters among members. The log names a member's disk only while it is a voter.
+func votersOf(members []snapshot.Member) []Voter {
+	voters := make([]Voter, 0, len(members))
+	for _, member := range members {
+		if member.Disk != 0 {
+			voters = append(voters, Voter{member.ID, member.Disk})
+		}
+	}
+	return voters
+}
+
+// commitVoters returns the voters, with one exception. A new cluster has a single voter: the node
+// that began it. One disk would then be a quorum, and that node could commit alone, in a log that
+// the others may not share. So the nodes that the flags name are counted from the start.
+func commitVoters(members []snapshot.Member) []Voter {
+	voters := votersOf(members)
+	if len(voters) != 1 {
+		return voters
+	}
+
+	for _, member := range members {
+		futureVoter := member.Voter && member.Disk == 0
+		namedByFlags := member.Peer == ""
+		if futureVoter && namedByFlags {
+			voters = append(voters, Voter{ID: member.ID})
+		}
+	}
+	return voters
+}
+
+// has reports whether node id, with the given disk, is among voters.
+func has(voters []Voter, id node.ID, disk uint64) bool {
+	return slices.ContainsFunc(voters, func(v Voter) bool {
+		sameDisk := v.Disk == 0 || v.Disk == disk
+		return v.ID == id && sameDisk
+	})
+}
+
+func majority(voters, some []Voter) bool {
+	votes := 0
+	for _, s := range some {
+		if has(voters, s.ID, s.Disk) {
+			votes++
+		}
+	}
+	return 2*votes > len(voters)
+}

@@ -1,0 +1,66 @@
+package store
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"zeyrho/steps/04-journal/journal"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/07-failover/controlplane"
+)
+
+// Failover says who chooses the leader.
+type Failover string
+
+// The two designs.
+const (
+	ByElection     Failover = "election"
+	ByControlPlane Failover = "controlplane"
+)
+
+// Config says how a node stores its data and what part it plays. A zero field means the default.
+type Config struct {
+	Self        node.ID
+	Step        node.Step         // default 7; a later step that builds on this package passes its own
+	SegmentSize int64             // the size of a journal file, in bytes; default 4 MiB
+	New         *machine.Settings // if not nil, this node begins a cluster with these settings
+	Peers       []node.ID         // the other first members of a new cluster
+	Catchup     catchup.Config
+	Failover    Failover            // default ByElection
+	Timeout     time.Duration       // how long a leader may be silent; default 500 ms
+	Lease       time.Duration       // how long an elected leader answers reads without checking that it still leads
+	Plane       controlplane.Config // used only with ByControlPlane
+}
+
+// withDefaults returns c with the defaults of this package filled in.
+func (c Config) withDefaults() Config {
+	c.Step = cmp.Or(c.Step, 7)
+	c.SegmentSize = cmp.Or(c.SegmentSize, 4<<20)
+	c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond)
+	return c
+}
+
+// checkLease returns an error if a read lease could outlast the leader that holds it.
+func (c Config) checkLease() error {
+	endsInTime := 0 <= c.Lease && c.Lease < c.Timeout
+	lacksElections := c.Lease > 0 && c.Failover == ByControlPlane
+	if !endsInTime || lacksElections {
+		return fmt.Errorf("cannot use a read lease of %v: a lease needs elections, and must be shorter than the election timeout of %v by more than the clocks may drift apart", c.Lease, c.Timeout)
+	}
+	return nil
+}
+
+// replica returns the configuration of a replica whose snapshot is stored.
+func (c Config) replica(stored *catchup.Stored) node.Config {
+	return node.Config{
+		Journal:  journal.Config{SegmentSize: c.SegmentSize},
+		NewMap:   stored.NewMap,
+		Snapshot: stored,
+		Other:    stored.Other,
+		Step:     c.Step,
+		From:     7,
+	}
+}
