@@ -198,7 +198,8 @@ func TestAStoreWhoseBeginningIsGoneIsRefused(t *testing.T) {
 
 func TestARoomThatNobodyCanOpenAgainIsRefused(t *testing.T) {
 	d := newMemory()
-	for _, sessions := range []int{-1, 1<<31 + 1} {
+	tooMany := int64(1)<<31 + 1 // negative as an int of 32 bits, and refused either way
+	for _, sessions := range []int{-1, int(tooMany)} {
 		_, err := durable.OpenEngine(d, durable.Config{Sessions: sessions})
 		require.ErrorContains(t, err, "room for", "%d", sessions)
 	}
