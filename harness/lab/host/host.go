@@ -83,6 +83,9 @@ const little = 8 << 20
 // debug.SetMemoryLimit would not do: a node with more data than the limit would do little but
 // collect.
 func paceGarbage(before int) {
+	if os.Getenv("GOGC") != "" { // the user has chosen a pace
+		return
+	}
 	percent, live := 100, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	if metrics.Read(live); live[0].Value.Uint64() < little {
 		percent = 400
@@ -114,9 +117,7 @@ func (s Step) directory(f *Flags, log *slog.Logger) (*disk.Dir, error) {
 // open opens a step's node and everything around it. The peer port is already being served when it
 // returns; the result holds what the caller should serve to clients.
 func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
-	if os.Getenv("GOGC") == "" { // otherwise the user has chosen a pace
-		paceGarbage(0)
-	}
+	paceGarbage(0)
 	d, err := s.directory(f, log)
 	if err != nil {
 		return program.Opened{}, err
