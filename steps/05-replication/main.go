@@ -27,16 +27,22 @@ flags:
 `
 
 func main() {
-	os.Exit(host.Step{
-		Name: "05-replication", Usage: usage, Cluster: lab.Config{Port: 7005}, Segment: 64 << 20, Open: open,
-		Flags: func(fs *flag.FlagSet, f *host.Flags) { f.RegisterAcks(fs) },
-	}.Program().Run(os.Args[1:]))
+	step := host.Step{
+		Name:    "05-replication",
+		Usage:   usage,
+		Cluster: lab.Config{Port: 7005},
+		Segment: 64 << 20,
+		Flags:   func(fs *flag.FlagSet, f *host.Flags) { f.RegisterAcks(fs) },
+		Open:    open,
+	}
+	os.Exit(step.Program().Run(os.Args[1:]))
 }
 
 // open opens the node that the flags describe.
 func open(f *host.Flags, w host.World) (host.Part, error) {
 	n, err := store.Open(store.Config{
-		Self: f.ID, SegmentSize: f.Segment,
+		Self:        f.ID,
+		SegmentSize: f.Segment,
 		Replication: replication.Config{Peers: f.Others(), New: f.Settings(), Acks: f.Acks},
 	}, w, w.Disk)
 	if err != nil {

@@ -4,16 +4,16 @@ package replication
 
 import "cmp"
 
-// commit commits the entries that enough disks have.
+// commit commits the entries that a quorum has.
 //
 // EXERCISE 5.1: this version believes that whatever is on enough disks is safe.
 func (r *Replication) commit() {
 	r.Commit(reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match }))
 }
 
-// reached returns the furthest point that enough nodes have reached, counting the leader.
+// reached returns the furthest point that a quorum has reached, counting the leader.
 //
 // EXERCISE 5.1: this version counts to one. The leader's own disk is enough.
-func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) (far T) {
+func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) T {
 	return own
 }

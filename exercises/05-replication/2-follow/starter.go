@@ -9,12 +9,8 @@ import "zeyrho/steps/05-replication/node"
 //
 // EXERCISE 5.2: between the two marks, this version makes its log look like the message.
 func (r *Replication) follow(m Append) (ok bool, at node.Position) {
-	if r.heard == 0 {
-		r.had = m.Last
-	}
-	r.foreign, r.heard = 0, r.Env.Now()
-	r.leaderHas = max(r.leaderHas, m.Last)
-	r.owed = max(r.owed, m.Committed)
+	r.noteLeader(m)
+
 	if r.full {
 		m.Entries = nil // there is no space for them
 	}
@@ -32,8 +28,12 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	at = r.Log.Last()
 	// ---- up to here
 
-	r.agrees = max(r.agrees, at.Index)
-	r.Torn = r.Torn && r.agrees < r.had
+	r.matched = max(r.matched, at.Index)
+	recovered := r.matched >= r.catchUpTarget // whatever a torn log had lost is back
+	if recovered {
+		r.Torn = false
+	}
+
 	r.Commit(min(m.Committed, at.Index))
 	return true, at
 }

@@ -41,7 +41,8 @@ func (r *Replication) SetFollowers(ids []node.ID) {
 // knows nothing about its followers yet. It begins with an entry, even if first is empty.
 func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.ObserveEpoch(e)
-	r.Leads, r.Torn = true, false
+	r.Leads = true
+	r.Torn = false
 	r.Log.Append(r.Epoch, first)
 }
 
@@ -52,11 +53,10 @@ func (r *Replication) ship() {}
 // receiveAck learns from an answer what a follower has.
 func (r *Replication) receiveAck(from node.ID, a Ack) {}
 
-// commit commits the entries that enough disks have. It is called in every turn of a leader.
+// commit commits the entries that a quorum has. It is called in every turn of a leader.
 func (r *Replication) commit() {
 	r.Commit(r.Log.Last().Index)
 }
 
-// FollowedAt returns the latest moment at which enough nodes to acknowledge a write still followed
-// this leader.
+// FollowedAt returns the latest moment at which a quorum still followed this leader.
 func (r *Replication) FollowedAt() time.Duration { return r.Now }

@@ -54,17 +54,22 @@ const patience = 2 * time.Second
 // Look answers a read with whatever look finds in the machine. By the time Look returns, look has
 // either finished or will never be called: a client may leave before its turn comes.
 func (s *Store) Look(ctx context.Context, look func(*machine.Machine)) error {
-	asks, once := exchangeOf(ctx), new(sync.Once)
+	x := exchangeOf(ctx)
+	var once sync.Once
 	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
 		return replication.Read{
-			Level: asks.level, Seen: asks.seen, Until: s.Loop.Now() + patience,
+			Level: x.level,
+			Seen:  x.seen,
+			Until: s.Loop.Now() + patience,
 			Look:  func(m *machine.Machine) { once.Do(func() { look(m) }) },
 			Reply: reply,
 		}
 	})
-	once.Do(func() {})
-	if err = errors.Join(err, shown.Err); err == nil {
-		asks.tell(shown)
+	once.Do(func() {}) // waits for look if it is running, and keeps it from starting later
+
+	err = errors.Join(err, shown.Err)
+	if err == nil {
+		x.tell(shown)
 	}
 	if errors.Is(err, kv.ErrUnknown) { // a read changes nothing, so a retry is safe
 		err = fmt.Errorf("%w: %v", replication.ErrNotYet, err)
@@ -95,11 +100,14 @@ func (s *Store) Write(ctx context.Context, q machine.Request) (machine.Answer, e
 	r, err := node.Submit(ctx, s.Loop, q.Size(), func(reply func(replication.Result)) any {
 		return replication.Write{Request: q, Reply: reply}
 	})
-	if err = errors.Join(err, r.Err); err == nil {
+	err = errors.Join(err, r.Err)
+	if err == nil {
 		exchangeOf(ctx).tell(replication.Shown{At: r.At})
 	}
+
+	repeatable := q.OpenSession || q.Identity.Number > 0
 	forgotten := errors.Is(err, session.ErrForgotten) || errors.Is(err, session.ErrSuperseded)
-	if errors.Is(err, kv.ErrUnknown) && !forgotten && (q.OpenSession || q.Identity.Number > 0) {
+	if errors.Is(err, kv.ErrUnknown) && repeatable && !forgotten {
 		err = fmt.Errorf("%w: %v", session.ErrInProgress, err) // a retry is harmless, and whichever node leads by then knows the outcome
 	}
 	return r.Answer, s.Problem(err)
@@ -128,24 +136,31 @@ func (s *Store) OpenSession(ctx context.Context) (session.ID, error) {
 // Problem translates a node's error into an HTTP problem. It leaves the errors it does not know to
 // package server.
 func (s *Store) Problem(err error) error {
-	leader, elsewhere := errors.AsType[replication.NotLeader](err)
+	if leader, ok := errors.AsType[replication.NotLeader](err); ok {
+		return s.redirect(node.ID(leader), err)
+	}
+
 	switch {
-	case elsewhere:
-		if url := s.ClientURL(node.ID(leader)); url != "" {
-			p := server.NewProblem(http.StatusTemporaryRedirect, CodeNotLeader, "%v, at %s", err, url)
-			p.Elsewhere = url
-			return p
-		}
-		p := server.NewProblem(http.StatusServiceUnavailable, CodeNoLeader, "%v", err)
-		if leader != 0 {
-			p.Detail += ", and where clients reach that is not known here yet"
-		}
-		p.Header = http.Header{"Retry-After": {"0"}} // a leader may appear at any moment
-		return p
 	case errors.Is(err, replication.ErrVanished):
 		return server.NewProblem(http.StatusConflict, CodeVanished, "%v", err)
 	case errors.Is(err, replication.ErrNotYet):
 		return server.NewProblem(http.StatusServiceUnavailable, CodeNotYet, "%v", err)
 	}
 	return err
+}
+
+// redirect sends the client to the leader or, if there is no URL for it, asks the client to retry.
+func (s *Store) redirect(leader node.ID, err error) *server.Problem {
+	if url := s.ClientURL(leader); url != "" {
+		p := server.NewProblem(http.StatusTemporaryRedirect, CodeNotLeader, "%v, at %s", err, url)
+		p.Elsewhere = url
+		return p
+	}
+
+	p := server.NewProblem(http.StatusServiceUnavailable, CodeNoLeader, "%v", err)
+	if leader != 0 {
+		p.Detail += ", and where clients reach that is not known here yet"
+	}
+	p.Header = http.Header{"Retry-After": {"0"}} // a leader may appear at any moment
+	return p
 }

@@ -43,7 +43,9 @@ func (x exchange) tell(s replication.Shown) {
 // be, and it redirects a client before the client has sent a long body.
 func (s *Store) Wrap(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		x, err := exchange{level: replication.Leader, header: w.Header()}, error(nil)
+		x := exchange{level: replication.Leader, header: w.Header()}
+
+		var err error
 		reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 		if reads && r.URL.RawQuery != "" {
 			r, err = s.parse(r, &x)
@@ -58,6 +60,7 @@ func (s *Store) Wrap(inner http.Handler) http.Handler {
 			p.ServeHTTP(w, r)
 			return
 		}
+
 		inner.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x)))
 	})
 }
@@ -72,22 +75,28 @@ func (s *Store) parse(r *http.Request, x *exchange) (*http.Request, error) {
 	case len(q["read"]) > 1 || len(q["seen"]) > 1:
 		return r, fmt.Errorf("%w query: read or seen came more than once; send it once", kv.ErrInvalid)
 	}
+
 	if text := q.Get("read"); text != "" {
 		x.level = replication.Level(text)
-		if all := slices.Concat(replication.Levels, s.Levels); !slices.Contains(all, x.level) {
-			err = fmt.Errorf("%w read level %.60q: it must be one of %v", kv.ErrInvalid, text, all)
+		known := slices.Concat(replication.Levels, s.Levels)
+		if !slices.Contains(known, x.level) {
+			return r, fmt.Errorf("%w read level %.60q: it must be one of %v", kv.ErrInvalid, text, known)
 		}
 	}
-	if text := q.Get("seen"); text != "" && err == nil {
-		if x.seen, err = node.ParsePosition(text); err != nil {
-			err = fmt.Errorf("%w seen: %w", kv.ErrInvalid, err)
-		} else if x.level != replication.Session {
-			err = fmt.Errorf("%w query: seen goes with read=session; the other levels would ignore it", kv.ErrInvalid)
+
+	if text := q.Get("seen"); text != "" {
+		x.seen, err = node.ParsePosition(text)
+		if err != nil {
+			return r, fmt.Errorf("%w seen: %w", kv.ErrInvalid, err)
+		}
+		if x.level != replication.Session {
+			return r, fmt.Errorf("%w query: seen goes with read=session; the other levels would ignore it", kv.ErrInvalid)
 		}
 	}
+
 	q.Del("read")
 	q.Del("seen")
 	r = r.Clone(r.Context())
 	r.URL.RawQuery = q.Encode()
-	return r, err
+	return r, nil
 }

@@ -28,7 +28,7 @@ func (l *Log) BaseAt(index uint64) Base {
 	for n > 0 && l.epochs[n-1].Index > index {
 		n--
 	}
-	return Base{l.At(index), slices.Clone(l.epochs[:n]), l.ClusterID}
+	return Base{Position: l.At(index), Epochs: slices.Clone(l.epochs[:n]), ClusterID: l.ClusterID}
 }
 
 // CutFront makes the log begin after index. A snapshot must cover the entries up to there.
@@ -36,20 +36,34 @@ func (l *Log) CutFront(index uint64) { l.base = max(l.base, index) }
 
 // restartAt empties the log and makes it continue from b.
 func (l *Log) restartAt(b Base) {
-	l.base, l.last, l.written, l.stale = b.Index, b.Index, b.Index, true
-	l.epochs, l.recent, l.bytes, l.ClusterID = slices.Clone(b.Epochs), nil, 0, b.ClusterID
+	l.ClusterID = b.ClusterID
+	l.epochs = slices.Clone(b.Epochs)
+	l.base = b.Index
+	l.last = b.Index
+
+	l.recent = nil
+	l.bytes = 0
+
+	l.written = b.Index
+	l.journalObsolete = true
 }
 
 // contradicts reports whether an entry at p belongs to a different history from b. A journal can
 // hold such entries if the power failed after a snapshot arrived and before the journal was
 // restarted.
 func (b Base) contradicts(p Position) bool {
-	return p.Index >= b.Index && p.Epoch < b.Epoch || p.Index == b.Index && p.Epoch != b.Epoch
+	if p.Index == b.Index {
+		return p.Epoch != b.Epoch
+	}
+	return p.Index > b.Index && p.Epoch < b.Epoch // within one log, epochs never decrease
 }
 
 // Install drops everything this node had and makes it continue from b, with the machine m. From now
 // on, Config.Snapshot must load this same state.
 func (r *Replica) Install(b Base, m *machine.Machine) {
 	r.Log.restartAt(b)
-	r.Machine, r.Applied, r.Committed, r.forget = m, b.Index, b.Index, false
+	r.Machine = m
+	r.Applied = b.Index
+	r.Committed = b.Index
+	r.forgetSnapshot = false
 }

@@ -28,18 +28,25 @@ func ParseID(text string) (ID, error) {
 // a term, leaves the leader out, and lets a vote decide who gets it.)
 type Epoch uint64
 
+// leaderBits is how many of an Epoch's lowest bits hold its leader. The others hold its number.
+const leaderBits = 16
+
+func (e Epoch) number() uint64 { return uint64(e >> leaderBits) }
+
+func makeEpoch(number uint64, leader ID) Epoch { return Epoch(number<<leaderBits) | Epoch(leader) }
+
 // Leader returns the node that leads the epoch.
 func (e Epoch) Leader() ID { return ID(e) }
 
 // Next returns the epoch after e that is led by leader.
-func (e Epoch) Next(leader ID) Epoch { return (e>>16+1)<<16 | Epoch(leader) }
+func (e Epoch) Next(leader ID) Epoch { return makeEpoch(e.number()+1, leader) }
 
 // String returns the number and the leader, such as 2.n3.
 func (e Epoch) String() string {
 	if e == 0 {
 		return "0"
 	}
-	return strconv.FormatUint(uint64(e>>16), 10) + "." + e.Leader().String()
+	return strconv.FormatUint(e.number(), 10) + "." + e.Leader().String()
 }
 
 // Position is a place in the log: an entry's index and the epoch in which it was written. Two logs
@@ -56,15 +63,21 @@ func (p Position) String() string { return strconv.FormatUint(p.Index, 10) + "@"
 func ParsePosition(text string) (p Position, err error) {
 	var number, leader uint64
 	fmt.Sscanf(text, "%d@%d.n%d", &p.Index, &number, &leader)
-	p.Epoch = Epoch(number<<16 | leader)
-	if p.String() != text || p.Epoch > 0 && p.Epoch.Leader() == 0 {
+	p.Epoch = makeEpoch(number, ID(leader))
+
+	wellFormed := p.String() == text // this also catches whatever Sscanf could not read
+	leaderless := p.Epoch > 0 && p.Epoch.Leader() == 0
+	if !wellFormed || leaderless {
 		return Position{}, fmt.Errorf("%.60q is not a position, such as 41@2.n3", text)
 	}
 	return p, nil
 }
 
-// Before reports whether a log that ends at p is worth less than one that ends at q. The later last
-// epoch is worth more; within an epoch, the longer log is.
+// Before reports whether a log that ends at p is less up to date than one that ends at q. The log
+// with the later last epoch is more up to date; within an epoch, the longer log is.
 func (p Position) Before(q Position) bool {
-	return p.Epoch < q.Epoch || p.Epoch == q.Epoch && p.Index < q.Index
+	if p.Epoch != q.Epoch {
+		return p.Epoch < q.Epoch
+	}
+	return p.Index < q.Index
 }

@@ -42,12 +42,16 @@ const (
 const AfterDamage = `Other nodes count on what this one has acknowledged: start it with an empty directory, and a leader that is whole sends it everything. ` +
 	`Whoever restores or cuts anything instead must remove the file "epoch" as well; then it is a new disk to the others`
 
+// bytes returns the contents of the file.
 func (s HardState) bytes() []byte {
-	b, _ := binary.Append([]byte(magic), binary.LittleEndian, struct {
+	padded := struct {
 		HardState
 		_ [1]byte
-	}{HardState: s})
-	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
+	}{HardState: s}
+	b, _ := binary.Append([]byte(magic), binary.LittleEndian, padded) // every field has a fixed size
+
+	sum := crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))
+	return binary.LittleEndian.AppendUint32(b, sum)
 }
 
 // loadHardState reads the file. If there is none, the node has never promised anything.
@@ -60,13 +64,22 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 		return s, err
 	}
 	defer f.Close()
-	b := make([]byte, len(s.bytes())+1)
+
+	b := make([]byte, len(s.bytes())+1) // one byte more, to notice a file that is too long
 	n, err := f.ReadAt(b, 0)
 	if err != nil && err != io.EOF {
 		return s, err
 	}
-	s = HardState{binary.LittleEndian.Uint64(b[8:]), Epoch(binary.LittleEndian.Uint64(b[16:])), b[24] == 1, Step(b[25]), b[26] == 1}
-	if string(b[:n]) != string(s.bytes()) {
+
+	s = HardState{
+		Disk:  binary.LittleEndian.Uint64(b[8:]),
+		Epoch: Epoch(binary.LittleEndian.Uint64(b[16:])),
+		Leads: b[24] == 1,
+		Step:  Step(b[25]),
+		Torn:  b[26] == 1,
+	}
+	intact := string(b[:n]) == string(s.bytes()) // this compares the magic and the checksum, too
+	if !intact {
 		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its promises must not go on. %s", epochFile, AfterDamage)
 	}
 	return s, nil
@@ -88,6 +101,7 @@ func (s HardState) save(d disk.Disk) error {
 	if err := errors.Join(f.Append(s.bytes()), f.Sync(), f.Close()); err != nil {
 		return err
 	}
+
 	if err := d.Rename(temporary, epochFile); err != nil {
 		return err
 	}

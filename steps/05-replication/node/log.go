@@ -1,17 +1,13 @@
 package node
 
 import (
-	"encoding/binary"
-	"errors"
-	"fmt"
 	"slices"
 
-	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/machine"
 )
 
-// Entry is one entry of the log. An empty record marks the beginning of an epoch.
+// Entry is one entry of the log. An entry with an empty record is a no-op: it begins an epoch.
 type Entry struct {
 	Position
 	Record []byte // see package machine; must not be modified
@@ -37,47 +33,17 @@ type Log struct {
 	bytes   int // approximate size of recent, in bytes
 
 	// For step 06 (see base.go); 0 and false until then.
-	base  uint64 // a snapshot covers the entries up to this index
-	stale bool   // whether the journal's contents are all obsolete
+	base            uint64 // a snapshot covers the entries up to this index
+	journalObsolete bool   // whether the journal's contents are all obsolete
 }
 
 const (
-	recentBytes = 8 << 20 // how much of the log stays in memory
-	frameBytes  = 4 << 20 // how much of the log is written in one frame
-)
+	maxRecent = 8 << 20 // how many bytes of the log stay in memory
 
-func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
-	l = new(Log)
-	l.restartAt(b)
-	stale := false
-	l.journal, l.Found, err = journal.Open(d, c, func(e journal.Entry) error {
-		if len(e.Data) < 8 {
-			return fmt.Errorf("entry %d: %d bytes are too few to hold an epoch", e.Index, len(e.Data))
-		}
-		if e.Index == 1 {
-			if _, err := machine.ReadSettings(e.Data); err == nil { // settings with no epoch in front
-				return WrongStep(4)
-			}
-		}
-		at := Position{e.Index, Epoch(binary.LittleEndian.Uint64(e.Data))}
-		stale = stale || b.contradicts(at)
-		if at.Index > b.Index && !stale {
-			l.add(Entry{at, slices.Clone(e.Data[8:])})
-			l.written = at.Index
-		}
-		return nil
-	})
-	switch {
-	case errors.Is(err, journal.ErrDamaged):
-		return l, fmt.Errorf("%w. %s", err, AfterDamage)
-	case err != nil:
-		return l, err
-	case !stale && l.journal.First() > b.Index+1:
-		return l, fmt.Errorf("%w: it begins with entry %d, and what comes before is known up to %d. %s", journal.ErrDamaged, l.journal.First(), b.Index, AfterDamage)
-	}
-	l.stale = stale || l.journal.Last() < b.Index
-	return l, nil
-}
+	// Roughly how many bytes an entry needs, apart from its record.
+	memoryOverhead  = 64
+	messageOverhead = 16
+)
 
 // First returns the index of the first entry or, if the log is empty, the index it will have.
 func (l *Log) First() uint64 { return l.base + 1 }
@@ -120,98 +86,64 @@ func (l *Log) UpTo(p Position) Position {
 
 // From returns about limit bytes of entries, starting at index: at least one entry, if there is
 // any. It reads old entries from the journal.
-func (l *Log) From(index uint64, limit int) (some []Entry, err error) {
-	if n := len(l.recent) - int(l.last+1-index); n >= 0 {
-		some = l.recent[n:]
-		for i, e := range some {
-			limit -= len(e.Record) + 16
-			if limit < 0 {
-				return some[: i+1 : i+1], nil
-			}
-		}
-		return slices.Clip(some), nil
+func (l *Log) From(index uint64, limit int) ([]Entry, error) {
+	skip := len(l.recent) - int(l.last+1-index)
+	if skip < 0 {
+		return l.readJournal(index, limit)
 	}
-	for e, err := range l.journal.Read(index) {
-		if err != nil || limit < 0 || e.Index > l.written {
-			return some, err
+
+	entries := l.recent[skip:]
+	for i, e := range entries {
+		limit -= len(e.Record) + messageOverhead
+		if limit < 0 {
+			return slices.Clip(entries[:i+1]), nil
 		}
-		some = append(some, Entry{l.At(e.Index), slices.Clone(e.Data[8:])})
-		limit -= len(e.Data) + 8
 	}
-	return some, nil
+	return slices.Clip(entries), nil
 }
 
 // Append adds an entry.
 func (l *Log) Append(e Epoch, record []byte) Position {
-	l.add(Entry{Position{l.last + 1, e}, record})
+	at := Position{Index: l.last + 1, Epoch: e}
+	l.add(Entry{at, record})
 	return l.Last()
 }
 
 func (l *Log) add(e Entry) {
-	if n := len(l.epochs); n == 0 || l.epochs[n-1].Epoch != e.Epoch {
+	beginsEpoch := len(l.epochs) == 0 || l.epochs[len(l.epochs)-1].Epoch != e.Epoch
+	if beginsEpoch {
 		l.epochs = append(l.epochs, e.Position)
 	}
 	if e.Index == 1 {
 		s, _ := machine.ReadSettings(e.Record) // if these are not settings, applying the entry will fail
 		l.ClusterID = s.Incarnation
 	}
-	l.last, l.recent, l.bytes = e.Index, append(l.recent, e), l.bytes+len(e.Record)+64
-	drop := 0
-	for ; l.bytes > recentBytes && l.recent[drop].Index <= l.written; drop++ {
-		l.bytes -= len(l.recent[drop].Record) + 64
+
+	l.last = e.Index
+	l.recent = append(l.recent, e)
+	l.bytes += len(e.Record) + memoryOverhead
+	l.evict()
+}
+
+// evict drops the oldest entries from memory while there are too many, but only those that the
+// journal has.
+func (l *Log) evict() {
+	for l.bytes > maxRecent && l.recent[0].Index <= l.written {
+		l.bytes -= len(l.recent[0].Record) + memoryOverhead
+		l.recent = l.recent[1:] // no clearing: a message may still refer to the dropped entry
 	}
-	l.recent = l.recent[drop:] // no clearing: a message may still refer to the dropped entries
 }
 
 // cutBack removes the entries after last.
 func (l *Log) cutBack(last uint64) {
 	keep := max(0, len(l.recent)-int(l.last-last))
-	l.recent, l.bytes = slices.Clone(l.recent[:keep]), 0 // a copy: a message may still refer to the removed entries
+	l.recent = slices.Clone(l.recent[:keep]) // a copy: a message may still refer to the removed entries
+	l.bytes = 0
 	for _, e := range l.recent {
-		l.bytes += len(e.Record) + 64
+		l.bytes += len(e.Record) + memoryOverhead
 	}
-	l.last, l.written = last, min(l.written, last)
+
+	l.last = last
+	l.written = min(l.written, last)
 	l.epochs = slices.DeleteFunc(slices.Clone(l.epochs), func(p Position) bool { return p.Index > last })
-}
-
-// sync makes the journal match the log, and syncs it.
-func (l *Log) sync() error {
-	if err := l.trim(); err != nil {
-		return err
-	}
-	for l.written < l.last {
-		frame := l.unwritten()
-		if err := l.journal.Append(frame...); err != nil {
-			return err
-		}
-		l.written += uint64(len(frame))
-	}
-	return l.journal.Sync()
-}
-
-// trim removes from the journal the entries that the log no longer has.
-func (l *Log) trim() error {
-	if l.stale {
-		l.stale = false
-		return l.journal.Restart(l.First())
-	}
-	if err := l.journal.CutBack(l.written); err != nil {
-		return err
-	}
-	_, err := l.journal.CutFront(l.First()) // a few files at a time
-	return err
-}
-
-// unwritten returns the next entries that the journal lacks, as many as fit in a frame.
-func (l *Log) unwritten() (frame [][]byte) {
-	size := 0
-	for _, e := range l.recent[len(l.recent)-int(l.last-l.written):] {
-		size += len(e.Record)
-		if len(frame) > 0 && size > frameBytes {
-			break
-		}
-		epoch := binary.LittleEndian.AppendUint64(make([]byte, 0, 8+len(e.Record)), uint64(e.Epoch))
-		frame = append(frame, append(epoch, e.Record...))
-	}
-	return frame
 }

@@ -33,7 +33,18 @@ type arrival struct {
 	size    int         // in bytes
 	request bool        // true for a client's request, false for a message
 	urgent  bool        // false for a write, which can wait for others to share its sync
-	taken   atomic.Bool // set when the node takes the input or the client withdraws it
+	claimed atomic.Bool // set when the node takes the input or the client withdraws it
+}
+
+// claim reports whether the caller is the first to claim a: the node, to take it, or the client, to
+// withdraw it.
+func (a *arrival) claim() bool { return a.claimed.CompareAndSwap(false, true) }
+
+// gathering holds the inputs for the next turn.
+type gathering struct {
+	inputs []any
+	size   int  // in bytes
+	urgent bool // whether the turn must begin without waiting for more writes
 }
 
 const (
@@ -44,7 +55,13 @@ const (
 
 // NewLoop returns a loop that has no node yet. A Loop is an Env.
 func NewLoop() *Loop {
-	return &Loop{Room: 8 << 20, Wait: time.Second, began: time.Now(), inbox: make(chan *arrival, maxInbox), ended: make(chan struct{})}
+	return &Loop{
+		Room:  8 << 20,
+		Wait:  time.Second,
+		began: time.Now(),
+		inbox: make(chan *arrival, maxInbox),
+		ended: make(chan struct{}),
+	}
 }
 
 // Now implements Env. The clock starts at the time of day rather than at zero. Replies repeat the
@@ -73,53 +90,67 @@ func (l *Loop) Start(work, done func()) {
 func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer l.jobs.Wait()
 	defer close(l.ended)
+
 	var out Outbox
-	var batch []any
-	size, urgent := 0, true // an urgent turn does not wait for more writes
-	take := func(a *arrival) {
-		if a.request {
-			l.queued.Add(-int64(a.size))
-		}
-		if a.taken.CompareAndSwap(false, true) {
-			batch = append(batch, a.input)
-			size += a.size
-			urgent = urgent || a.urgent
-		}
-	}
+	batch := gathering{urgent: true}
+	firstTurn := true
 	ticks := time.NewTicker(tick)
-	for first := true; ctx.Err() == nil; first = false {
-		if !urgent {
+
+	for ctx.Err() == nil {
+		if !batch.urgent {
 			select {
 			case a := <-l.inbox:
-				take(a)
+				l.take(a, &batch)
 			case <-ticks.C:
-				urgent = true
+				batch.urgent = true
 			case <-ctx.Done():
 			}
 		}
 		runtime.Gosched() // let requests that are about to arrive share this sync
 
 		// In its first turn, a node only sets itself up: in step 07, the members precede any write.
-		for !first && len(l.inbox) > 0 && size < turnBytes {
-			take(<-l.inbox)
+		for !firstTurn && len(l.inbox) > 0 && batch.size < turnBytes {
+			l.take(<-l.inbox, &batch)
 		}
-		if out.Busy && !urgent && size < turnBytes {
+		if out.Busy && !batch.urgent && batch.size < turnBytes {
 			continue // gather writes until a follower answers or the next tick comes
 		}
-		out = n.Handle(batch)
+
+		out = n.Handle(batch.inputs)
 		if l.err = n.Sync(); l.err != nil {
 			return l.err // no reply and no message may leave now
 		}
+
 		for _, reply := range out.Replies {
 			reply()
 		}
 		for _, m := range out.Messages {
 			send(m)
 		}
-		batch, size, urgent = nil, 0, n.Applied < n.Committed // urgent if there is more to apply
+
+		moreToApply := n.Applied < n.Committed
+		batch = gathering{urgent: moreToApply}
+		firstTurn = false
 	}
+
 	l.err = errors.New("the node is closed")
 	return nil
+}
+
+// take adds a, which has left the queue, to the batch, unless its client has withdrawn it.
+func (l *Loop) take(a *arrival, batch *gathering) {
+	if a.request {
+		l.queued.Add(-int64(a.size))
+	}
+	if !a.claim() {
+		return
+	}
+
+	batch.inputs = append(batch.inputs, a.input)
+	batch.size += a.size
+	if a.urgent {
+		batch.urgent = true
+	}
 }
 
 // Tell queues a message of size bytes for the next turn. It reports whether there was room.
@@ -134,6 +165,17 @@ func (l *Loop) enter(a *arrival) bool {
 	default:
 		return false
 	}
+}
+
+// admit queues a request. It reports whether there was room.
+func (l *Loop) admit(a *arrival) bool {
+	room := int64(max(l.Room, a.size)) // a write that is alone may exceed Room
+	queued := l.queued.Add(int64(a.size))
+	if queued <= room && l.enter(a) {
+		return true
+	}
+	l.queued.Add(-int64(a.size))
+	return false
 }
 
 // Queued returns the number of waiting inputs and the total size of the requests among them.
@@ -156,11 +198,10 @@ func Submit[T any](ctx context.Context, l *Loop, size int, input func(reply func
 func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply func(T)) any) (answer T, err error) {
 	answers := make(chan T, 1)
 	a.input = input(func(t T) { answers <- t })
-	full := l.queued.Add(int64(a.size)) > int64(max(l.Room, a.size)) // a write that is alone may exceed Room
-	if full || !l.enter(a) {
-		l.queued.Add(-int64(a.size))
+	if !l.admit(a) {
 		return answer, fmt.Errorf("the queue is full: %w", kv.ErrOverloaded)
 	}
+
 	late := time.NewTimer(l.Wait)
 	defer late.Stop()
 	for {
@@ -168,7 +209,7 @@ func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply fun
 		case answer = <-answers:
 			return answer, nil
 		case <-late.C:
-			if a.taken.CompareAndSwap(false, true) {
+			if a.claim() {
 				return answer, fmt.Errorf("it has waited for %v in the queue: %w", l.Wait, kv.ErrOverloaded)
 			}
 			continue // too late to withdraw it: the node has taken it
@@ -177,7 +218,10 @@ func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply fun
 		case <-l.ended:
 			err = l.err
 		}
-		if a.taken.CompareAndSwap(false, true) {
+
+		// The client has left or the node has ended. The outcome is known only if the node never
+		// took the input, or has answered.
+		if a.claim() {
 			return answer, fmt.Errorf("while it waited in the queue: %w", err)
 		}
 		select {

@@ -59,6 +59,7 @@ type Node struct {
 // is called instead: that is how outside code gets to run inside a turn.
 func (n *Node) Handle(batch []any) Outbox {
 	n.Now = max(n.Now+1, n.Env.Now())
+
 	for _, in := range batch {
 		if do, ok := in.(func()); ok {
 			do()
@@ -68,9 +69,11 @@ func (n *Node) Handle(batch []any) Outbox {
 			m.Handle(in)
 		}
 	}
+
 	for _, m := range n.Modules {
 		m.Tick()
 	}
+
 	out := *n.Out
 	*n.Out = Outbox{}
 	return out

@@ -29,12 +29,12 @@ type Replica struct {
 	Bytes     int64 // approximate size of all the entries applied since Open
 	Rebuilt   int   // how many times the machine had to be rebuilt
 
-	config Config
-	disk   disk.Disk
-	lock   io.Closer
-	saved  HardState
-	forget bool // step 06: the next Sync removes the snapshot
-	failed error
+	config         Config
+	disk           disk.Disk
+	lock           io.Closer
+	saved          HardState // as it is on the disk
+	forgetSnapshot bool      // step 06: the next Sync removes the snapshot
+	failed         error     // the disk error that ends the node, or nil
 }
 
 // Config configures a replica.
@@ -52,49 +52,68 @@ type Config struct {
 
 // Open opens the replica on d, or creates an empty one.
 func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
-	c.Journal.ID = env.Rand() | 1
+	newDisk := env.Rand() | 1 // the number of the disk, if it has none yet; never 0
+	c.Journal.ID = newDisk
+
 	r := &Replica{Env: env, Now: env.Now(), Self: self, config: c, disk: d}
-	var err error
-	if r.lock, err = d.Lock(); err != nil {
+	lock, err := d.Lock()
+	if err != nil {
 		return nil, err
 	}
-	if err = r.load(); err != nil {
+	r.lock = lock
+	if err := r.load(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
+
 	r.Step = c.Step
 	if r.Disk == 0 {
-		r.Disk = c.Journal.ID
+		r.Disk = newDisk
 	}
-	if e := r.Log.Last().Epoch; e > r.Epoch { // the file was removed: see AfterDamage
-		r.Epoch, r.Leads = e, false
+
+	lastEpoch := r.Log.Last().Epoch
+	if lastEpoch > r.Epoch { // the epoch file was removed: see AfterDamage
+		r.Epoch = lastEpoch
+		r.Leads = false
 	}
 	return r, nil
 }
 
 // load reads what is on the disk.
 func (r *Replica) load() (err error) {
-	if r.HardState, err = loadHardState(r.disk); err != nil {
+	r.HardState, err = loadHardState(r.disk)
+	if err != nil {
 		return err
 	}
-	if r.Step != 0 && (r.Step < r.config.From || r.Step > r.config.Step) {
+	canOpen := r.config.From <= r.Step && r.Step <= r.config.Step
+	if r.Step != 0 && !canOpen {
 		return WrongStep(r.Step)
 	}
+
 	b, err := r.resetMachine()
 	if err != nil {
 		return err
 	}
+	r.Committed = b.Index
+
 	r.config.Journal.Guard = r
 	r.Log, err = openLog(r.disk, r.config.Journal, b)
-	r.saved, r.Committed = r.HardState, b.Index
-	r.Leads = r.Leads && r.Log.last > 0 // with an empty log there is nothing to lead
-	return err
+	if err != nil {
+		return err
+	}
+	r.saved = r.HardState // only now, because opening the log may have called BeforeCut
+
+	if r.Log.last == 0 {
+		r.Leads = false // with an empty log there is nothing to lead
+	}
+	return nil
 }
 
 // BeforeCut implements journal.Guard. A torn end looks like a write that was never completed, but
 // it may have been acknowledged and have rotted since. In that case other nodes have those entries.
 // So this node must stop leading, or it would give the same positions to different entries.
 func (r *Replica) BeforeCut() error {
-	r.Leads, r.Torn = false, true
+	r.Leads = false
+	r.Torn = true
 	return r.save(r.disk)
 }
 
@@ -113,14 +132,17 @@ func (r *Replica) resetMachine() (b Base, err error) {
 func (r *Replica) Rewind(last uint64) {
 	r.Log.cutBack(last)
 	r.Committed = min(r.Committed, last)
-	if r.Applied > last {
-		r.Rebuilt++
-		b, err := r.resetMachine()
-		r.Fail(err)
-		if b.Index > last { // step 06: the snapshot has entries that must go
-			r.Install(Base{}, nil)
-			r.forget = true
-		}
+	if r.Applied <= last {
+		return
+	}
+
+	r.Rebuilt++
+	b, err := r.resetMachine()
+	r.Fail(err)
+
+	if b.Index > last { // step 06: the snapshot has entries that must go
+		r.Install(Base{}, nil)
+		r.forgetSnapshot = true
 	}
 }
 
@@ -129,9 +151,9 @@ func (r *Replica) Fail(err error) { r.failed = errors.Join(r.failed, err) }
 
 // From is Log.From, except that an error ends the node.
 func (r *Replica) From(index uint64, limit int) []Entry {
-	some, err := r.Log.From(index, limit)
+	entries, err := r.Log.From(index, limit)
 	r.Fail(err)
-	return some
+	return entries
 }
 
 // Commit marks the entries up to index as committed.
@@ -143,11 +165,15 @@ func (r *Replica) Commit(index uint64) {
 // catches up.
 const applyBytes = 1 << 20
 
+// diskOverhead is roughly how many bytes an entry needs on the disk, apart from its record.
+const diskOverhead = 24
+
 // Apply applies committed entries, about applyBytes at most, and calls each with every answer.
 func (r *Replica) Apply(each func(Position, machine.Answer)) {
 	if r.Applied == r.Committed {
 		return
 	}
+
 	for _, e := range r.From(r.Applied+1, applyBytes) {
 		if e.Index > r.Committed {
 			return
@@ -157,20 +183,30 @@ func (r *Replica) Apply(each func(Position, machine.Answer)) {
 			r.Fail(fmt.Errorf("entry %v: %w", e.Position, err))
 			return
 		}
-		r.Applied, r.Bytes = e.Index, r.Bytes+int64(len(e.Record))+24
+
+		r.Applied = e.Index
+		r.Bytes += int64(len(e.Record)) + diskOverhead
 		each(e.Position, a)
 	}
 }
 
+// apply applies one entry. An error means that its record makes no sense.
 func (r *Replica) apply(e Entry) (a machine.Answer, err error) {
-	switch {
-	case e.Index == 1:
+	if e.Index == 1 {
 		s, err := machine.ReadSettings(e.Record)
 		r.Machine = machine.New(s, r.config.NewMap())
 		return a, err
-	case len(e.Record) == 0, r.config.Other != nil && r.config.Other(e):
-		return a, nil
 	}
+	if len(e.Record) == 0 {
+		return a, nil // a no-op entry
+	}
+	if r.config.Other != nil {
+		handled := r.config.Other(e)
+		if handled {
+			return a, nil
+		}
+	}
+
 	q, err := machine.ReadRequest(e.Record)
 	if err != nil {
 		return a, err
@@ -201,11 +237,14 @@ func (r *Replica) Sync() error {
 		}
 		r.saved = r.HardState
 	}
+
 	if r.failed == nil {
 		r.failed = r.Log.sync()
 	}
-	if r.failed == nil && r.forget {
-		r.failed, r.forget = r.config.Snapshot.Forget(), false
+
+	if r.failed == nil && r.forgetSnapshot {
+		r.failed = r.config.Snapshot.Forget()
+		r.forgetSnapshot = false
 	}
 	return r.failed
 }

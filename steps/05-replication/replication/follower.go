@@ -9,44 +9,65 @@ import (
 
 // following is what a node remembers about the leader of its epoch.
 type following struct {
-	agrees    uint64 // this log is known to match the leader's up to this index
-	leaderHas uint64 // the leader's last index
-	had       uint64 // the leader's last index when this node first heard from it
-	owed      uint64 // the highest index that the leader has reported as committed
+	matched       uint64 // this log is known to match the leader's up to this index
+	leaderHas     uint64 // the leader's last index
+	catchUpTarget uint64 // the leader's last index when this node first heard from it
+	leaderCommit  uint64 // the highest index that the leader has reported as committed
 }
 
+// receiveAppend adds the entries that fit to the log and returns the answer for the leader.
 func (r *Replication) receiveAppend(m Append) Ack {
-	if mine := r.Log.ClusterID; mine != "" && mine != m.ClusterID {
+	otherCluster := r.Log.ClusterID != "" && r.Log.ClusterID != m.ClusterID
+	if otherCluster {
 		r.foreign = m.Epoch.Leader()
 		return r.Ack(m.Sent, false, node.Position{})
 	}
+
 	r.ObserveEpoch(m.Epoch)
-	if m.Epoch != r.Epoch || r.Leads { // the sender has been replaced, and our reply tells it so
+	fromLeader := m.Epoch == r.Epoch && !r.Leads
+	if !fromLeader { // the sender has been replaced, and our reply tells it so
 		return r.Ack(m.Sent, false, node.Position{})
 	}
+
 	ok, at := r.follow(m)
 	return r.Ack(m.Sent, ok, at)
 }
 
 // Ack builds a reply to a leader. The parameters are the fields of the same names.
 func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
-	return Ack{Epoch: r.Epoch, Disk: r.Disk, ClusterID: r.Log.ClusterID, Sent: sent, OK: ok, At: at, Full: r.full}
+	return Ack{
+		Epoch:     r.Epoch,
+		Disk:      r.Disk,
+		ClusterID: r.Log.ClusterID,
+		Sent:      sent,
+		OK:        ok,
+		At:        at,
+		Full:      r.full,
+	}
+}
+
+// noteLeader records that the leader has been heard from, and how far it has got.
+func (r *Replication) noteLeader(m Append) {
+	if r.heard == 0 {
+		r.catchUpTarget = m.Last
+	}
+	r.heard = r.Env.Now()
+	r.foreign = 0
+	r.leaderHas = max(r.leaderHas, m.Last)
+	r.leaderCommit = max(r.leaderCommit, m.Committed)
 }
 
 // follow makes the log match the leader's, as far as m shows it. It returns the last position at
 // which the two logs agree or, if m does not fit, the last at which they might.
 func (r *Replication) follow(m Append) (ok bool, at node.Position) {
-	if r.heard == 0 {
-		r.had = m.Last
-	}
-	r.foreign, r.heard = 0, r.Env.Now()
-	r.leaderHas = max(r.leaderHas, m.Last)
-	r.owed = max(r.owed, m.Committed)
+	r.noteLeader(m)
+
 	if !r.Log.Has(m.Prev) {
 		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch})
 	}
+
 	if r.full {
-		m.Entries = nil
+		m.Entries = nil // there is no space for them
 	}
 	for _, e := range m.Entries {
 		if r.Log.Has(e.Position) {
@@ -60,9 +81,14 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 		}
 		r.Log.Append(e.Epoch, e.Record)
 	}
+
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
-	r.agrees = max(r.agrees, at.Index)
-	r.Torn = r.Torn && r.agrees < r.had
+	r.matched = max(r.matched, at.Index)
+	recovered := r.matched >= r.catchUpTarget // whatever a torn log had lost is back
+	if recovered {
+		r.Torn = false
+	}
+
 	r.Commit(min(m.Committed, at.Index)) // entries beyond at may not be the leader's
 	return true, at
 }
@@ -73,6 +99,8 @@ func (r *Replication) DiscardAfter(last uint64) {
 	if r.Committed > last {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())
 	}
-	r.caughtUp = r.caughtUp && r.Applied <= last
+	if r.Applied > last {
+		r.caughtUp = false // the state machine will be rebuilt
+	}
 	r.Rewind(last)
 }

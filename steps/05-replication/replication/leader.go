@@ -18,14 +18,18 @@ type Follower struct {
 	Full    bool   // whether that disk is full
 	Foreign bool   // whether that disk holds a different history
 
-	next    uint64        // the index of the next entry to send
-	flight  int           // bytes sent since it last acknowledged everything; 0 if nothing is outstanding
-	again   time.Duration // when next was last reset because it refused a message
-	sent    time.Duration // when it was last sent anything
-	contact time.Duration // when the latest message that it answered was sent
+	next      uint64        // the index of the next entry to send
+	inFlight  int           // bytes sent since it last acknowledged everything; 0 if nothing is outstanding
+	rewoundAt time.Duration // when next was last reset because it refused a message
+	sent      time.Duration // when it was last sent anything
+	contact   time.Duration // when the latest message that it answered was sent
 }
 
-const heartbeat = 50 * time.Millisecond // the longest silence of a leader
+const (
+	heartbeat     = 50 * time.Millisecond // the longest silence of a leader
+	entryOverhead = 16                    // roughly how many bytes a message needs for an entry, apart from its record
+	fewWriters    = 8                     // with no more pending writes than this, letting writes gather would waste time
+)
 
 // Contact returns the latest moment at which f is known to have still followed this leader, or 0 if
 // it has not answered yet.
@@ -34,126 +38,185 @@ func (f *Follower) Contact() time.Duration { return f.contact }
 // SetFollowers sets the nodes to which the log is sent. It keeps what is known about those that
 // stay.
 func (r *Replication) SetFollowers(ids []node.ID) {
-	var all []*Follower
+	var followers []*Follower
 	for _, id := range ids {
-		f := &Follower{ID: id, next: r.Log.Last().Index + 1}
-		if i := slices.IndexFunc(r.Followers, func(f *Follower) bool { return f.ID == id }); i >= 0 {
-			f = r.Followers[i]
+		f := r.follower(id)
+		if f == nil {
+			f = &Follower{ID: id, next: r.Log.Last().Index + 1}
 		}
-		all = append(all, f)
+		followers = append(followers, f)
 	}
-	r.Followers = all
+	r.Followers = followers
+}
+
+// follower returns the follower with this ID, or nil.
+func (r *Replication) follower(id node.ID) *Follower {
+	for _, f := range r.Followers {
+		if f.ID == id {
+			return f
+		}
+	}
+	return nil
 }
 
 // leading is what a node remembers about its own reign.
 type leading struct {
-	// began is the index of the reign's first entry. Once that entry is applied, so is every write
-	// that was ever acknowledged and not lost.
-	began uint64
+	// epochStart is the index of the reign's first entry. Once that entry is applied, so is every
+	// write that was ever acknowledged and not lost.
+	epochStart uint64
 }
 
 // BecomeLeader makes this node the leader of e, which must be one of its own epochs. It appends
-// first even if that is empty, so that the log conflicts with any log that has a longer tail from
-// the previous epoch.
+// first even if that is empty, as a no-op entry, so that the log conflicts with any log that has a
+// longer tail from the previous epoch.
 func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.ObserveEpoch(e)
-	r.Leads, r.Torn = true, false
+	r.Leads = true
+	r.Torn = false
+
 	for _, f := range r.Followers {
 		*f = Follower{ID: f.ID, next: r.Log.Last().Index + 1}
 	}
-	r.began = r.Log.Append(r.Epoch, first).Index
+
+	r.epochStart = r.Log.Append(r.Epoch, first).Index
 }
 
+// receiveAck learns from an answer what a follower has.
 func (r *Replication) receiveAck(from node.ID, a Ack) {
-	i := slices.IndexFunc(r.Followers, func(f *Follower) bool { return f.ID == from })
-	foreign := a.ClusterID != "" && a.ClusterID != r.Log.ClusterID
-	if i >= 0 {
-		r.Followers[i].Foreign = foreign
+	f := r.follower(from)
+
+	otherCluster := a.ClusterID != "" && a.ClusterID != r.Log.ClusterID
+	if f != nil {
+		f.Foreign = otherCluster
 	}
-	if foreign {
+	if otherCluster {
 		return
 	}
+
 	r.ObserveEpoch(a.Epoch)
-	if !r.Leads || a.Epoch != r.Epoch || i < 0 {
+	forThisReign := r.Leads && a.Epoch == r.Epoch
+	if !forThisReign || f == nil {
 		return
 	}
-	f := r.Followers[i]
+
 	if a.Disk != f.Disk {
 		if a.Sent < f.contact {
 			return // a late answer, from the previous disk
 		}
-		f.Disk, f.Match = a.Disk, 0 // whatever was on the previous disk is gone
+		f.Disk = a.Disk
+		f.Match = 0 // whatever was on the previous disk is gone
 	}
-	f.Full, f.contact = a.Full, max(f.contact, a.Sent)
+	f.Full = a.Full
+	f.contact = max(f.contact, a.Sent)
+
 	switch {
 	case a.OK:
-		f.Match = max(f.Match, a.At.Index)
-		if f.next <= f.Match+1 {
-			f.next, f.flight = f.Match+1, 0
-		}
-	case a.Sent >= f.again:
-		f.next, f.flight, f.again = r.Log.UpTo(a.At).Index+1, 0, r.Now
-		f.Match = min(f.Match, a.At.Index) // Match goes back if the end of its log has rotted
+		f.advance(a.At.Index)
+	case a.Sent >= f.rewoundAt: // the refusal of an earlier message has been dealt with
+		r.resume(f, a.At)
 	}
-	if f.next < r.Log.First() && !f.Full { // only in step 06, which cuts the front of the log
+
+	needsSnapshot := f.next < r.Log.First() // only in step 06, which cuts the front of the log
+	if needsSnapshot && !f.Full {
 		r.Behind(f)
 	}
+}
+
+// advance records that f has the leader's log up to index.
+func (f *Follower) advance(index uint64) {
+	f.Match = max(f.Match, index)
+
+	allAnswered := f.next <= f.Match+1
+	if allAnswered {
+		f.next = f.Match + 1
+		f.inFlight = 0
+	}
+}
+
+// resume goes back after f has refused a message. The two logs cannot agree beyond at.
+func (r *Replication) resume(f *Follower, at node.Position) {
+	f.next = r.Log.UpTo(at).Index + 1
+	f.inFlight = 0
+	f.rewoundAt = r.Now
+	f.Match = min(f.Match, at.Index) // Match goes back if the end of its log has rotted
 }
 
 // ship sends every follower the entries it lacks, or a heartbeat.
 func (r *Replication) ship() {
 	for _, f := range r.Followers {
 		m := Append{
-			Epoch: r.Epoch, ClusterID: r.Log.ClusterID, Prev: r.Log.At(f.next - 1),
-			Committed: r.Committed, Last: r.Log.Last().Index, Sent: r.Now,
+			Epoch:     r.Epoch,
+			ClusterID: r.Log.ClusterID,
+			Prev:      r.Log.At(f.next - 1),
+			Committed: r.Committed,
+			Last:      r.Log.Last().Index,
+			Sent:      r.Now,
 		}
-		if f.next >= r.Log.First() && f.next <= m.Last && r.ready(f) && !f.Full && !f.Foreign {
-			m.Entries = r.From(f.next, r.Batch-f.flight)
+
+		nextInLog := r.Log.First() <= f.next && f.next <= m.Last
+		takesEntries := !f.Full && !f.Foreign
+		if nextInLog && takesEntries && r.ready(f) {
+			m.Entries = r.From(f.next, r.Batch-f.inFlight)
 			for _, e := range m.Entries {
-				f.flight += len(e.Record) + 16
+				f.inFlight += len(e.Record) + entryOverhead
 			}
 		}
-		if len(m.Entries) > 0 || r.Now >= f.sent+heartbeat || f.contact >= f.sent && r.doubts(f.sent) {
+
+		heartbeatDue := r.Now >= f.sent+heartbeat
+		answered := f.contact >= f.sent
+		if len(m.Entries) > 0 || heartbeatDue || (answered && r.readNeedsProof(f.sent)) {
 			r.Send(f.ID, m)
-			f.sent, f.next = r.Now, f.next+uint64(len(m.Entries))
+			f.sent = r.Now
+			f.next += uint64(len(m.Entries))
 		}
 	}
-	r.Out.Busy = len(r.pending) > 8 && !slices.ContainsFunc(r.Followers, r.ready) // with only a few writers, waiting would waste time
+
+	r.Out.Busy = len(r.pending) > fewWriters && !slices.ContainsFunc(r.Followers, r.ready)
 }
 
 // ready reports whether f may be sent more entries now.
 func (r *Replication) ready(f *Follower) bool {
-	return f.flight == 0 || f.flight < r.Batch && (r.Now >= f.sent+r.Gather || !r.Counts(f))
+	if f.inFlight == 0 {
+		return true
+	}
+	hasRoom := f.inFlight < r.Batch
+	gathered := r.Now >= f.sent+r.Gather
+	return hasRoom && (gathered || !r.Counts(f))
 }
 
-// commit commits the entries that enough disks have. The leader's own disk counts: it will have
-// synced before anything leaves the outbox. Only an entry of the leader's own epoch is committed by
+// commit commits the entries that a quorum has. The leader's own disk counts: it will have synced
+// before anything leaves the outbox. Only an entry of the leader's own epoch is committed by
 // counting, and it takes all earlier entries with it. An older entry may be on many disks and still
-// be cut off by a leader whose log is worth more (Raft, section 5.4.2).
+// be cut off by a leader whose log is more up to date (Raft, section 5.4.2).
 func (r *Replication) commit() {
 	index := reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match })
-	if r.Log.At(index).Epoch == r.Epoch {
+	ownEpoch := r.Log.At(index).Epoch == r.Epoch
+	if ownEpoch {
 		r.Commit(index)
 	}
 }
 
-// FollowedAt returns the latest moment at which enough nodes to acknowledge a write still followed
-// this leader. If "enough" is a majority, no later leader can have committed anything before then.
+// FollowedAt returns the latest moment at which a quorum still followed this leader. If the quorum
+// is a majority, no later leader can have committed anything before then.
 func (r *Replication) FollowedAt() time.Duration {
 	return reached(r, r.Now, func(f *Follower) time.Duration { return f.contact })
 }
 
-// reached returns the furthest point that enough nodes have reached, counting the leader.
-func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) (far T) {
-	all := []T{own}
+// reached returns the furthest point that a quorum has reached, counting the leader.
+func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) T {
+	points := []T{own} // one per voter
 	for _, f := range r.Followers {
 		if r.Counts(f) {
-			all = append(all, of(f))
+			points = append(points, of(f))
 		}
 	}
-	if n := r.Quorum(len(all)); n <= len(all) {
-		slices.Sort(all)
-		far = all[len(all)-n]
+
+	quorum := r.Quorum(len(points))
+	if quorum > len(points) {
+		var nowhere T
+		return nowhere
 	}
-	return far
+
+	slices.Sort(points)
+	return points[len(points)-quorum]
 }

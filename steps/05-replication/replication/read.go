@@ -17,30 +17,50 @@ func (r *Replication) current() bool {
 	if !r.caughtUp || r.Applied < r.Committed {
 		return false
 	}
-	return r.Leads && r.Applied >= r.began || r.heard > 0 && r.agrees >= r.Log.Last().Index
+	asLeader := r.Leads && r.Applied >= r.epochStart
+	asFollower := r.heard > 0 && r.matched >= r.Log.Last().Index
+	return asLeader || asFollower
 }
 
-// doubts reports whether a read that arrived after since is waiting for proof that this node still
-// leads.
-func (r *Replication) doubts(since time.Duration) bool {
-	return len(r.reads) > 0 && r.reads[len(r.reads)-1].Came > since && r.FollowedAt()+r.Lease < r.Now
+// readNeedsProof reports whether a read that arrived after since is waiting for proof that this
+// node still leads.
+func (r *Replication) readNeedsProof(since time.Duration) bool {
+	if len(r.reads) == 0 {
+		return false
+	}
+	newest := r.reads[len(r.reads)-1]
+	if newest.Came <= since {
+		return false
+	}
+	leaseEnd := r.FollowedAt() + r.Lease
+	return leaseEnd < r.Now
+}
+
+// noteProgress updates caughtUp and fresh.
+func (r *Replication) noteProgress() {
+	if r.fresh == 0 {
+		r.fresh = r.Now // the node has only now started
+	}
+
+	asLeader := r.Leads && r.Applied >= r.epochStart
+	asFollower := r.heard > 0 && r.Applied >= r.leaderCommit
+	if r.Applied > 0 && (asLeader || asFollower) {
+		r.caughtUp = true
+	}
+
+	if r.current() && r.Applied >= r.leaderCommit {
+		if r.Leads {
+			r.fresh = r.FollowedAt()
+		} else {
+			r.fresh = r.heard
+		}
+	}
 }
 
 // answerReads answers the reads that can be answered now. The others wait.
 func (r *Replication) answerReads() {
-	if r.fresh == 0 {
-		r.fresh = r.Now // the node has only now started
-	}
-	asLeader, asFollower := r.Leads && r.Applied >= r.began, r.heard > 0 && r.Applied >= r.owed
-	if r.Applied > 0 && (asLeader || asFollower) {
-		r.caughtUp = true
-	}
-	if r.current() && r.Applied >= r.owed {
-		r.fresh = r.heard
-		if r.Leads {
-			r.fresh = r.FollowedAt()
-		}
-	}
+	r.noteProgress()
+
 	var waiting []Read
 	for _, q := range r.reads {
 		err := r.mayRead(q)
@@ -48,6 +68,7 @@ func (r *Replication) answerReads() {
 			waiting = append(waiting, q)
 			continue
 		}
+
 		if err == nil {
 			q.Look(r.Machine)
 		}
@@ -58,22 +79,44 @@ func (r *Replication) answerReads() {
 
 // Shown describes the state that this node would answer a read from now.
 func (r *Replication) Shown(err error) Shown {
-	return Shown{r.Log.At(r.Applied), max(r.leaderHas, r.Applied) - r.Applied, max(0, r.Env.Now()-r.fresh), err}
+	return Shown{
+		At:     r.Log.At(r.Applied),
+		Behind: max(r.leaderHas, r.Applied) - r.Applied,
+		Age:    max(0, r.Env.Now()-r.fresh),
+		Err:    err,
+	}
 }
 
+// mayRead returns nil if q can be answered now, ErrNotYet if it must wait, or why it never can be.
 func (r *Replication) mayRead(q Read) error {
-	switch current := r.current(); {
-	case q.Level == Leader && !r.Leads:
-		return NotLeader(r.Leader())
-	case q.Level == Leader && current && r.FollowedAt()+r.Lease >= q.Came, // otherwise another node may lead
-		q.Level == Stale && r.caughtUp && r.Applied == r.Committed: // otherwise it is still reapplying its log
-		return nil
-	case q.Level != Session || !current:
-		return ErrNotYet
-	case !r.Log.Has(q.Seen) && q.Seen.Epoch < r.Log.Last().Epoch:
-		return fmt.Errorf("%w: %v was seen, and the history is at %v", ErrVanished, q.Seen, r.Log.Last())
-	case !r.Log.Has(q.Seen) || r.Applied < q.Seen.Index:
-		return ErrNotYet
+	switch q.Level {
+	case Leader:
+		if !r.Leads {
+			return NotLeader(r.Leader())
+		}
+		stillLeads := r.FollowedAt()+r.Lease >= q.Came // otherwise another node may lead
+		if r.current() && stillLeads {
+			return nil
+		}
+
+	case Session:
+		if !r.current() {
+			return ErrNotYet
+		}
+		inLog := r.Log.Has(q.Seen)
+		vanished := !inLog && q.Seen.Epoch < r.Log.Last().Epoch
+		if vanished {
+			return fmt.Errorf("%w: %v was seen, and the history is at %v", ErrVanished, q.Seen, r.Log.Last())
+		}
+		if inLog && r.Applied >= q.Seen.Index {
+			return nil
+		}
+
+	case Stale:
+		reapplied := r.caughtUp && r.Applied == r.Committed // otherwise time could run backwards
+		if reapplied {
+			return nil
+		}
 	}
-	return nil
+	return ErrNotYet
 }

@@ -2,12 +2,12 @@
 //
 // One node leads. It alone accepts writes, and it puts them in order: its log. It sends the entries
 // to the others. A follower appends them if its log matches the leader's up to that point;
-// otherwise it says where the leader should start. An entry that enough disks have is committed.
-// Only then is it applied, and the client answered.
+// otherwise it says where the leader should start. An entry that enough disks have, a quorum, is
+// committed. Only then is it applied, and the client answered.
 //
-// How many disks are enough? That is a trade-off. With one, the leader waits for no other node, but
-// acknowledged writes can die with its disk. With all, nothing dies, but a single absent node stops
-// the writes. A majority lies in between.
+// How many disks make a quorum? That is a trade-off. With one, the leader waits for no other node,
+// but acknowledged writes can die with its disk. With all, nothing dies, but a single absent node
+// stops the writes. A majority lies in between.
 //
 // An operator says which node leads. The later epoch wins, and a node that hears of it obeys. So a
 // leader that has been replaced is harmless once it hears the news. Until then it is not: see step
@@ -34,8 +34,11 @@ type Config struct {
 	Acks  int               // how many disks must have an entry, the leader's included, or All; 0 means a majority
 }
 
-// All is the value of Config.Acks that asks for every disk that counts, however many there are.
+// All is the value of Config.Acks that asks for every voter's disk, however many there are.
 const All = -1
+
+// forever is a lease that never ends. It leaves room for a time to be added to it.
+const forever = 1 << 62
 
 // Replication is the node.Module that copies the log.
 //
@@ -49,15 +52,16 @@ type Replication struct {
 	Gather    time.Duration // how long new entries wait for that answer: a few large messages cost less than many small ones (Nagle's algorithm)
 	Refuse    error         // if not nil, every write is refused with this error
 
-	// Later steps set these three. In step 05 every disk counts, no follower is behind the
+	// Later steps set these three. In step 05 every node is a voter, no follower is behind the
 	// beginning of the log, and a lease never ends.
-	Counts func(*Follower) bool // step 06: reports whether a follower's disk counts; a learner's does not
+	Counts func(*Follower) bool // step 06: reports whether a follower is a voter; a learner is not
 	Behind func(*Follower)      // step 06: is called with a follower that needs entries from before the log begins
 	Lease  time.Duration        // step 07: how long after FollowedAt a leader answers reads without asking again
 
 	pending []Write
 	backlog int // total size of pending, in bytes
 	reads   []Read
+
 	full    bool          // whether this node's disk is full
 	heard   time.Duration // when this epoch's leader was last heard from; 0 if never
 	foreign node.ID       // a node that leads a different history from this disk's; 0 if none
@@ -70,26 +74,39 @@ type Replication struct {
 
 // New returns the module. A node that was leading when it stopped resumes leading, unless its log
 // was torn.
-func New(r *node.Replica, out *node.Outbox, c Config) (*Replication, error) {
-	m := &Replication{Replica: r, Out: out, Acks: c.Acks, Batch: 1 << 20, Gather: 5 * time.Millisecond, Lease: 1 << 62}
-	m.Counts, m.Behind = func(*Follower) bool { return true }, func(*Follower) {}
-	m.SetFollowers(c.Peers)
-	switch {
-	case c.New != nil:
-		return m, m.newHistory(*c.New)
-	case r.Leads:
-		m.BecomeLeader(r.Epoch, nil)
+func New(replica *node.Replica, out *node.Outbox, c Config) (*Replication, error) {
+	r := &Replication{
+		Replica: replica,
+		Out:     out,
+		Acks:    c.Acks,
+		Batch:   1 << 20,
+		Gather:  5 * time.Millisecond,
+		Counts:  func(*Follower) bool { return true },
+		Behind:  func(*Follower) {},
+		Lease:   forever,
 	}
-	return m, nil
+	r.SetFollowers(c.Peers)
+
+	if c.New != nil {
+		return r, r.beginCluster(*c.New)
+	}
+	if r.Leads {
+		r.BecomeLeader(r.Epoch, nil)
+	}
+	return r, nil
 }
 
-// newHistory begins a new history, led by this node. Its first entry holds the settings.
-func (r *Replication) newHistory(s machine.Settings) error {
+// beginCluster begins the log of a new cluster, led by this node. Its first entry holds the
+// settings, and among them the cluster's ID.
+func (r *Replication) beginCluster(s machine.Settings) error {
 	if r.Log.Last().Index > 0 {
 		return errors.New("a new history needs an empty disk; this disk has one already, so start without -new")
 	}
-	name := binary.LittleEndian.AppendUint64(nil, r.Env.Rand())
-	s.Incarnation = base32.StdEncoding.EncodeToString(binary.LittleEndian.AppendUint64(name, r.Env.Rand()))[:12]
+
+	random := binary.LittleEndian.AppendUint64(nil, r.Env.Rand())
+	random = binary.LittleEndian.AppendUint64(random, r.Env.Rand())
+	s.Incarnation = base32.StdEncoding.EncodeToString(random)[:12]
+
 	s, err := s.Complete()
 	r.BecomeLeader(r.Epoch.Next(r.Self), machine.AppendSettings(nil, s))
 	return err
@@ -114,18 +131,25 @@ func (r *Replication) Promote() error {
 func (r *Replication) ObserveEpoch(e node.Epoch) {
 	if e > r.Epoch {
 		r.StepDown()
-		r.Epoch, r.Out.Messages = e, nil
+		r.Epoch = e
+		r.Out.Messages = nil
 	}
 }
 
 // StepDown ends this node's reign, if it leads. The outcome of the pending writes is unknown: the
 // next leader may have them in its log.
 func (r *Replication) StepDown() {
+	r.Leads = false
+
 	for _, w := range r.pending {
 		r.answer(w, Result{Answer: machine.Answer{Err: ErrDeposed}})
 	}
-	r.Leads, r.pending, r.backlog = false, nil, 0
-	r.heard, r.foreign, r.following = 0, 0, following{}
+	r.pending = nil
+	r.backlog = 0
+
+	r.heard = 0
+	r.foreign = 0
+	r.following = following{}
 }
 
 // Handle implements node.Module.
@@ -156,45 +180,60 @@ func (r *Replication) Send(to node.ID, body any) {
 // maxBacklog is how many bytes of writes may be waiting for the followers' disks.
 const maxBacklog = 8 << 20
 
+// write appends w to the log and lets its client wait, or refuses it.
 func (r *Replication) write(w Write) {
-	size, err := w.Request.Size(), r.Refuse
-	switch {
-	case !r.Leads:
-		err = NotLeader(r.Leader())
-	case r.full:
-		err = errors.New("there is no room left on the disk of this node")
-	case r.backlog > 0 && r.backlog+size > maxBacklog:
-		err = fmt.Errorf("%w: too many writes are waiting for the followers' disks", kv.ErrOverloaded)
-	}
-	if err != nil {
+	size := w.Request.Size()
+	if err := r.refusal(size); err != nil {
 		r.answer(w, Result{Answer: machine.Answer{Err: err}})
 		return
 	}
-	w.index = r.Log.Append(r.Epoch, machine.AppendRequest(nil, w.Request)).Index
-	r.pending, r.backlog = append(r.pending, w), r.backlog+size
+
+	record := machine.AppendRequest(nil, w.Request)
+	w.index = r.Log.Append(r.Epoch, record).Index
+	r.pending = append(r.pending, w)
+	r.backlog += size
+}
+
+// refusal returns why a write of size bytes cannot be accepted now, or nil if it can.
+func (r *Replication) refusal(size int) error {
+	switch {
+	case !r.Leads:
+		return NotLeader(r.Leader())
+	case r.full:
+		return errors.New("there is no room left on the disk of this node")
+	case r.backlog > 0 && r.backlog+size > maxBacklog:
+		return fmt.Errorf("%w: too many writes are waiting for the followers' disks", kv.ErrOverloaded)
+	}
+	return r.Refuse
 }
 
 func (r *Replication) answer(w Write, a Result) {
 	r.Out.Replies = append(r.Out.Replies, func() { w.Reply(a) })
 }
 
-// Tick implements node.Module. It commits the entries that enough disks have, applies them and
-// answers their clients. Then it sends the followers the entries they lack.
+// Tick implements node.Module. It commits the entries that a quorum has, applies them and answers
+// their clients. Then it sends the followers the entries they lack.
 func (r *Replication) Tick() {
 	r.full = r.Full(0)
+
 	if r.Leads {
 		r.commit()
 	}
+
 	r.Apply(func(p node.Position, a machine.Answer) {
-		if len(r.pending) > 0 && r.pending[0].index == p.Index {
+		awaited := len(r.pending) > 0 && r.pending[0].index == p.Index
+		if awaited {
 			w := r.pending[0]
-			r.pending, r.backlog = r.pending[1:], r.backlog-w.Request.Size()
-			r.answer(w, Result{a, p})
+			r.pending = r.pending[1:]
+			r.backlog -= w.Request.Size()
+			r.answer(w, Result{Answer: a, At: p})
 		}
 	})
+
 	if r.Leads {
 		r.ship()
 	}
+
 	r.answerReads()
 }
 
@@ -212,34 +251,13 @@ func (r *Replication) Pending() int { return len(r.pending) }
 // Heard returns when this epoch's leader was last heard from, or 0.
 func (r *Replication) Heard() time.Duration { return r.heard }
 
-// Quorum returns how many disks must have an entry, given the number of disks that count.
-func (r *Replication) Quorum(disks int) int {
+// Quorum returns how many disks must have an entry, given the number of voters.
+func (r *Replication) Quorum(voters int) int {
 	switch r.Acks {
 	case All:
-		return disks
+		return voters
 	case 0:
-		return disks/2 + 1
+		return voters/2 + 1
 	}
 	return r.Acks
-}
-
-// Alarm returns a warning for the operator, or "" if all is well.
-func (r *Replication) Alarm() string {
-	const mixed = "one of the two is not of this cluster"
-	for _, f := range r.Followers {
-		if f.Foreign && r.Leads {
-			return fmt.Sprintf("another history is on the disk of %v: %s", f.ID, mixed)
-		}
-	}
-	switch {
-	case r.foreign != 0:
-		return fmt.Sprintf("%v leads another history than the one on this disk: %s", r.foreign, mixed)
-	case r.lost != "":
-		return r.lost
-	case r.Torn && r.Leader() == 0:
-		return "the end of its log was torn, and was cut off. It may have been acknowledged: then other nodes have it"
-	case r.full:
-		return "there is hardly any space left on this disk, so this node writes nothing new: free some, and it goes on"
-	}
-	return ""
 }

@@ -31,11 +31,13 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	replica, err := node.Open(env, c.Self, d, node.Config{
 		Journal: journal.Config{SegmentSize: c.SegmentSize},
 		NewMap:  func() machine.Map { return kv.NewMap() },
-		Step:    5, From: 5,
+		Step:    5,
+		From:    5,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	n := &Node{Node: node.Node{Replica: replica, Out: new(node.Outbox)}}
 	n.Replication, err = replication.New(replica, n.Out, c.Replication)
 	if err != nil {

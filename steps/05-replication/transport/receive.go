@@ -23,16 +23,24 @@ type frame struct {
 	Post []byte
 }
 
+// post is the messages that travel together, and who sends them to whom.
 type post struct {
 	Sender
 	To       node.ID
 	Messages []any
 }
 
+const (
+	maxFrame     = 16 << 20        // longer than any frame
+	maxAddresses = 4 << 10         // the most bytes that a sender's URL and address may have together
+	maxSilence   = 2 * time.Minute // how long a connection may be idle between posts
+)
+
 // Serve accepts connections from other nodes on l, until l is closed.
 func (t *Transport) Serve(l net.Listener) {
 	for {
-		switch conn, err := l.Accept(); {
+		conn, err := l.Accept()
+		switch {
 		case err == nil:
 			go t.hear(conn)
 		case errors.Is(err, net.ErrClosed):
@@ -43,23 +51,30 @@ func (t *Transport) Serve(l net.Listener) {
 	}
 }
 
+// hear receives the posts of one connection and answers each.
 func (t *Transport) hear(conn net.Conn) {
 	defer conn.Close()
-	defer context.AfterFunc(t.ctx, func() { conn.Close() })()
+	stop := context.AfterFunc(t.ctx, func() { conn.Close() })
+	defer stop()
+
 	in := &io.LimitedReader{R: conn}
-	for frames, wait := cbor.NewDecoder(in), patience; ; wait = 2 * time.Minute { // a node that connects has something to say at once
+	frames := cbor.NewDecoder(in)
+	wait := patience // a node that connects has something to say at once
+	for {
 		conn.SetDeadline(time.Now().Add(wait))
-		in.N = 16 << 20 // longer than any frame
+		in.N = maxFrame
 		var f frame
-		if frames.Decode(&f) != nil { // most likely an HTTP client
+		if err := frames.Decode(&f); err != nil { // most likely an HTTP client
 			fmt.Fprint(conn, "HTTP/1.1 404 Not Found\r\n\r\nthis port is for the other nodes of the cluster; clients use a different port\n")
 			return
 		}
+
 		refusal := t.receive(f)
 		cbor.NewEncoder(conn).Encode(refusal) // if this fails, so does the next Decode
 		if refusal != "" {
 			return
 		}
+		wait = maxSilence
 	}
 }
 
@@ -67,24 +82,46 @@ func (t *Transport) hear(conn net.Conn) {
 func (t *Transport) receive(f frame) (refusal string) {
 	var in post
 	err := t.decoder.Unmarshal(f.Post, &in)
+	wellFormed := err == nil && in.Self != 0 && len(in.URL)+len(in.Address) <= maxAddresses
+	intact := f.Sum == crc32.ChecksumIEEE(f.Post)
+
 	switch {
-	case err != nil || in.Self == 0 || len(in.URL)+len(in.Address) > 4<<10 || f.Sum != crc32.ChecksumIEEE(f.Post):
+	case !wellFormed || !intact:
 		t.note(in.Self, func(p *peer) { p.Corrupt++ })
 		return "this is not what a node has sent; if it happens again, look for a bad line or network device"
 	case in.Cluster != t.Cluster:
 		return fmt.Sprintf("this is a node of cluster %q and %v is one of %.80q: correct the address of %v at %[2]v, or the name of its cluster", t.Cluster, in.Self, in.Cluster, in.To)
 	case in.To != t.Self:
 		return fmt.Sprintf("this is %v and not %v: correct the address of %[2]v at %v", t.Self, in.To, in.Self)
-	case !t.meet(in.Self, in.Address, maxPeers):
+	}
+
+	admitted := t.meet(in.Self, in.Address, maxPeers)
+	if !admitted {
 		return fmt.Sprintf("%v knows %d nodes already", t.Self, maxPeers)
 	}
-	t.note(in.Self, func(p *peer) { p.URL, p.LastHeard = in.URL, time.Now() })
-	taken := 0
+	t.note(in.Self, func(p *peer) {
+		p.URL = in.URL
+		p.LastHeard = time.Now()
+	})
+
+	taken := t.handOver(in, len(f.Post))
+	t.note(in.Self, func(p *peer) {
+		p.Received += taken
+		p.Dropped += len(in.Messages) - taken
+	})
+	return ""
+}
+
+// handOver gives the node the messages of a post of size bytes and returns how many it took.
+func (t *Transport) handOver(in post, size int) (taken int) {
 	for _, body := range in.Messages {
-		if slices.Contains(t.Kinds, reflect.TypeOf(body)) && t.Receive(node.Message{From: in.Self, To: t.Self, Body: body}, len(f.Post)/len(in.Messages)) {
-			taken++ // unknown kinds are dropped: another edition may know more
+		if !slices.Contains(t.Kinds, reflect.TypeOf(body)) {
+			continue // unknown kinds are dropped: another edition may know more
+		}
+		m := node.Message{From: in.Self, To: t.Self, Body: body}
+		if t.Receive(m, size/len(in.Messages)) {
+			taken++
 		}
 	}
-	t.note(in.Self, func(p *peer) { p.Received, p.Dropped = p.Received+taken, p.Dropped+len(in.Messages)-taken })
-	return ""
+	return taken
 }

@@ -83,21 +83,25 @@ type Status struct {
 }
 
 const (
-	maxQueue = 1 << 10
-	maxPeers = 64 // a limit, since whoever reaches the port can claim to be any node
-	patience = 3 * time.Second
+	maxQueue    = 1 << 10
+	maxPeers    = 64 // a limit, since whoever reaches the port can claim to be any node
+	patience    = 3 * time.Second
+	timePerByte = 8 * time.Microsecond // allows for a link as slow as 128 KiB/s
 )
 
 // New returns a transport without peers. Its goroutines end soon after ctx.
 func New(ctx context.Context, c Config) *Transport {
 	t := &Transport{Config: c, ctx: ctx, peers: map[node.ID]*peer{}}
+
 	tags := cbor.NewTagSet()
+	required := cbor.TagOptions{EncTag: cbor.EncTagRequired, DecTag: cbor.DecTagRequired}
 	for _, kind := range c.Kinds {
-		name := crc32.ChecksumIEEE([]byte(kind.String()))
-		if err := tags.Add(cbor.TagOptions{EncTag: cbor.EncTagRequired, DecTag: cbor.DecTagRequired}, kind, uint64(name)); err != nil {
+		tag := crc32.ChecksumIEEE([]byte(kind.String()))
+		if err := tags.Add(required, kind, uint64(tag)); err != nil {
 			panic(err) // two kinds share a name or a tag, so one of them would never arrive
 		}
 	}
+
 	t.encoder, _ = cbor.EncOptions{}.EncModeWithTags(tags)
 	t.decoder, _ = cbor.DecOptions{}.DecModeWithTags(tags)
 	return t
@@ -107,19 +111,24 @@ func New(ctx context.Context, c Config) *Transport {
 // a different address, that address wins.
 func (t *Transport) Set(id node.ID, address string) { t.meet(id, address, math.MaxInt) }
 
-// meet is Set with a limit: if that many others are known already, it turns a new node away and
+// meet is Set with a limit: if that many peers are known already, it turns a new node away and
 // returns false.
-func (t *Transport) meet(id node.ID, address string, others int) bool {
+func (t *Transport) meet(id node.ID, address string, limit int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	p := t.peers[id]
 	switch {
-	case p == nil && len(t.peers) >= others:
+	case p == nil && len(t.peers) >= limit:
 		return false
 	case id == t.Self || address == "":
 		return true
 	case p == nil:
-		p = &peer{Status{ID: id.String()}, make(chan node.Message, maxQueue), new(net.TCPConn)} // a dead connection, so that deliver dials
+		p = &peer{
+			Status: Status{ID: id.String()},
+			queue:  make(chan node.Message, maxQueue),
+			conn:   new(net.TCPConn), // a dead connection, so that deliver dials
+		}
 		t.peers[id] = p
 		go t.run(id, p)
 	case p.Address != address:
@@ -162,6 +171,7 @@ func (t *Transport) run(to node.ID, p *peer) {
 				return
 			}
 		}
+
 		err := t.deliver(p, out)
 		t.count(out, err)
 		if err != nil {
@@ -184,7 +194,9 @@ func (t *Transport) count(out post, err error) {
 			p.Lost += len(out.Messages)
 			p.LastError = fmt.Sprintf("%s, where %v should hear other nodes: %v", p.Address, out.To, err)
 		}
-		if wasLosing != (err != nil) && t.ctx.Err() == nil {
+
+		isLosing := err != nil
+		if isLosing != wasLosing && t.ctx.Err() == nil {
 			t.Log.Warn("messages to a peer", "peer", out.To, "are lost", cmp.Or(p.LastError, "no more"))
 		}
 	})
@@ -193,9 +205,10 @@ func (t *Transport) count(out post, err error) {
 // deliver sends a post on the existing connection or, if that has died, on a new one.
 func (t *Transport) deliver(p *peer, out post) error {
 	text, _ := t.encoder.Marshal(out) // numbers and strings can always be encoded
-	if p.ask(text) == nil {
+	if err := p.ask(text); err == nil {
 		return nil
 	}
+
 	conn, err := net.DialTimeout("tcp", t.Peer(out.To).Address, patience)
 	if err != nil {
 		return err
@@ -206,12 +219,14 @@ func (t *Transport) deliver(p *peer, out post) error {
 
 // ask sends a post and waits for the answer. It does both itself: an http.Client would use two more
 // goroutines, and waking them costs more than most messages do.
-func (p *peer) ask(text []byte) (err error) {
-	p.conn.SetDeadline(time.Now().Add(patience + time.Duration(len(text))*8*time.Microsecond)) // allows for a link as slow as 128 KiB/s
-	refusal := ""
-	sent := cbor.NewEncoder(p.conn).Encode(frame{crc32.ChecksumIEEE(text), text})
-	answered := cbor.NewDecoder(p.conn).Decode(&refusal) // a peer may refuse before it has read everything
-	err = cmp.Or(sent, answered)
+func (p *peer) ask(text []byte) error {
+	p.conn.SetDeadline(time.Now().Add(patience + time.Duration(len(text))*timePerByte))
+
+	var refusal string
+	sendErr := cbor.NewEncoder(p.conn).Encode(frame{Sum: crc32.ChecksumIEEE(text), Post: text})
+	answerErr := cbor.NewDecoder(p.conn).Decode(&refusal) // a peer may refuse before it has read everything
+
+	err := cmp.Or(sendErr, answerErr)
 	if refusal != "" {
 		err = errors.New(refusal)
 	}
@@ -225,10 +240,12 @@ func (p *peer) ask(text []byte) (err error) {
 func (t *Transport) Status() []Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	all := []Status{} // so that the JSON is [] rather than null
 	for _, id := range slices.Sorted(maps.Keys(t.peers)) {
-		t.peers[id].Buffered = len(t.peers[id].queue)
-		all = append(all, t.peers[id].Status)
+		p := t.peers[id]
+		p.Buffered = len(p.queue)
+		all = append(all, p.Status)
 	}
 	return all
 }

@@ -1,0 +1,134 @@
+package node
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/04-journal/journal"
+	"zeyrho/steps/04-journal/machine"
+)
+
+// In the journal, an entry is its epoch followed by its record.
+const (
+	epochBytes = 8
+	frameBytes = 4 << 20 // how much of the log is written in one frame
+)
+
+// openLog reads the log that continues from b out of the journal on d.
+func openLog(d disk.Disk, c journal.Config, b Base) (l *Log, err error) {
+	l = new(Log)
+	l.restartAt(b)
+
+	contradicted := false // whether the journal holds another log than the one that b continues
+	l.journal, l.Found, err = journal.Open(d, c, func(e journal.Entry) error {
+		at, err := positionOf(e)
+		if err != nil {
+			return err
+		}
+		if b.contradicts(at) {
+			contradicted = true
+		}
+		if at.Index > b.Index && !contradicted {
+			l.add(Entry{at, slices.Clone(e.Data[epochBytes:])})
+			l.written = at.Index
+		}
+		return nil
+	})
+	if errors.Is(err, journal.ErrDamaged) {
+		return l, fmt.Errorf("%w. %s", err, AfterDamage)
+	}
+	if err != nil {
+		return l, err
+	}
+
+	gap := l.journal.First() > b.Index+1
+	if gap && !contradicted {
+		return l, fmt.Errorf("%w: it begins with entry %d, and what comes before is known up to %d. %s", journal.ErrDamaged, l.journal.First(), b.Index, AfterDamage)
+	}
+
+	l.journalObsolete = contradicted || l.journal.Last() < b.Index
+	return l, nil
+}
+
+// positionOf returns the position of an entry of the journal, or an error if no node wrote it.
+func positionOf(e journal.Entry) (Position, error) {
+	if len(e.Data) < epochBytes {
+		return Position{}, fmt.Errorf("entry %d: %d bytes are too few to hold an epoch", e.Index, len(e.Data))
+	}
+	if e.Index == 1 {
+		if _, err := machine.ReadSettings(e.Data); err == nil { // settings with no epoch in front
+			return Position{}, WrongStep(4)
+		}
+	}
+	return Position{Index: e.Index, Epoch: Epoch(binary.LittleEndian.Uint64(e.Data))}, nil
+}
+
+// readJournal is From for entries that are no longer in memory.
+func (l *Log) readJournal(index uint64, limit int) ([]Entry, error) {
+	var entries []Entry
+	for e, err := range l.journal.Read(index) {
+		if err != nil {
+			return entries, err
+		}
+		cutOff := e.Index > l.written // the journal keeps such entries until the next sync
+		if cutOff || limit < 0 {
+			break
+		}
+
+		record := slices.Clone(e.Data[epochBytes:])
+		entries = append(entries, Entry{l.At(e.Index), record})
+		limit -= len(record) + messageOverhead
+	}
+	return entries, nil
+}
+
+// sync makes the journal match the log, and syncs it.
+func (l *Log) sync() error {
+	if err := l.trim(); err != nil {
+		return err
+	}
+
+	for l.written < l.last {
+		frame := l.unwritten()
+		if err := l.journal.Append(frame...); err != nil {
+			return err
+		}
+		l.written += uint64(len(frame))
+	}
+	return l.journal.Sync()
+}
+
+// trim removes from the journal the entries that the log no longer has.
+func (l *Log) trim() error {
+	if l.journalObsolete {
+		l.journalObsolete = false
+		return l.journal.Restart(l.First())
+	}
+
+	if err := l.journal.CutBack(l.written); err != nil {
+		return err
+	}
+	_, err := l.journal.CutFront(l.First()) // a few files at a time
+	return err
+}
+
+// unwritten returns the next entries that the journal lacks, as many as fit in a frame.
+func (l *Log) unwritten() (frame [][]byte) {
+	size := 0
+	missing := int(l.last - l.written)
+	for _, e := range l.recent[len(l.recent)-missing:] {
+		size += len(e.Record)
+		if len(frame) > 0 && size > frameBytes {
+			break
+		}
+
+		data := make([]byte, 0, epochBytes+len(e.Record))
+		data = binary.LittleEndian.AppendUint64(data, uint64(e.Epoch))
+		data = append(data, e.Record...)
+		frame = append(frame, data)
+	}
+	return frame
+}
