@@ -25,15 +25,19 @@ flags:
 
 func main() {
 	var c catchup.Config
-	os.Exit(host.Step{
-		Name: "06-catchup", Usage: usage, Cluster: lab.Config{Port: 7006, Level: lab.Adds}, Segment: 4 << 20,
+	step := host.Step{
+		Name:    "06-catchup",
+		Usage:   usage,
+		Cluster: lab.Config{Port: 7006, Level: lab.Adds},
+		Segment: 4 << 20,
 		Flags: func(fs *flag.FlagSet, f *host.Flags) {
 			f.RegisterAcks(fs)
 			host.SnapshotFlags(fs, &c)
 			fs.BoolVar(&c.Join, "join", false, "join an existing cluster as a learner")
 		},
 		Open: func(f *host.Flags, w host.World) (host.Part, error) { return open(f, c, w) },
-	}.Program().Run(os.Args[1:]))
+	}
+	os.Exit(step.Program().Run(os.Args[1:]))
 }
 
 // open opens the node that the flags describe.
@@ -41,9 +45,12 @@ func open(f *host.Flags, c catchup.Config, w host.World) (host.Part, error) {
 	if f.New && c.Join {
 		return host.Part{}, errors.New("-new and -join: a node either begins a history or joins one")
 	}
+
 	c.Table = w.Table
 	n, err := store.Open(store.Config{
-		Self: f.ID, SegmentSize: f.Segment, Catchup: c,
+		Self:        f.ID,
+		SegmentSize: f.Segment,
+		Catchup:     c,
 		Replication: replication.Config{Peers: f.Others(), New: f.Settings(), Acks: f.Acks},
 	}, w, w.Disk)
 	if err != nil {

@@ -8,10 +8,10 @@ import "zeyrho/steps/05-replication/node"
 //
 // EXERCISE 6.3: this version takes whatever comes.
 func (c *Catchup) take(from node.ID, p Piece) {
-	if c.into == nil {
+	if c.incoming == nil {
 		return
 	}
-	c.Fail(c.into.Append(p.Data))
+	c.Fail(c.incoming.Append(p.Data))
 	c.Coming.Offset += int64(len(p.Data))
 	c.askOrInstall(from)
 }

@@ -5,20 +5,28 @@ package catchup
 import "zeyrho/steps/06-catchup/snapshot"
 
 func (c *Catchup) save() {
-	began, picture := c.Env.Now(), c.photograph()
-	c.writing, c.since, c.Status.Paused = true, c.Bytes, c.Env.Now()-began
+	began := c.Env.Now()
+	s := c.photograph()
+	c.writing = true
+	c.since = c.Bytes
+	c.Status.Paused = c.Env.Now() - began
+
 	var size int64
 	var err error
-	c.Env.Start(func() { size, err = snapshot.Write(c.disk, snapshot.Written, picture) }, func() {
-		c.writing, c.Status.Took, c.Status.Failed = false, c.Env.Now()-began, err
+	write := func() {
+		size, err = snapshot.Write(c.disk, snapshot.Written, s)
+	}
+	done := func() {
+		c.writing = false
+		c.Status.Took = c.Env.Now() - began
+		c.Status.Failed = err
 		if err != nil {
-			c.disk.Remove(snapshot.Written)
-		} else if before := c.at.Index; c.Log.Has(picture.Position) && picture.Index > before {
-			c.publish(snapshot.Written, picture.Position, size)
-			c.Status.Written++
-			c.compact(before)
+			c.disk.Remove(snapshot.Written) // it may be what filled the disk
+			return
 		}
-	})
+		c.adopt(s.Position, size)
+	}
+	c.Env.Start(write, done)
 }
 
 // photograph returns everything that must come from one moment. It must be called in a turn.

@@ -5,11 +5,11 @@ package catchup
 import "zeyrho/steps/05-replication/node"
 
 func (c *Catchup) take(from node.ID, p Piece) {
-	next := c.into != nil && p.Offer == c.Coming.Offer && p.Offset == c.Coming.Offset
+	next := c.incoming != nil && p.Offer == c.Coming.Offer && p.Offset == c.Coming.Offset
 	if !next {
 		return // a duplicate, late, or from another snapshot; the right piece has been asked for already
 	}
-	err := c.into.Append(p.Data)
+	err := c.incoming.Append(p.Data)
 	c.Fail(err)
 	c.Coming.Offset += int64(len(p.Data))
 	c.askOrInstall(from)

@@ -11,7 +11,8 @@
 // sender keeps no record of the transfer. But while a follower needs the current snapshot, the
 // sender puts off making the next.
 //
-// A node that joins is a learner: it gets everything, but the leader does not count its disk.
+// A node that joins is a learner: it gets everything, but it is not a voter, so no quorum
+// includes it.
 package catchup
 
 import (
@@ -51,12 +52,12 @@ type Catchup struct {
 	Status Status
 	Coming Want // the part of the incoming snapshot that this node still lacks
 
-	writing bool
+	writing bool  // whether a snapshot is being written
 	since   int64 // the value of Bytes when the last snapshot was begun or installed
 
-	into     disk.File // the file for the incoming snapshot
-	asked    time.Duration
-	checking bool // whether a snapshot, incoming or outgoing, is being read and checked
+	incoming disk.File     // the file for the incoming snapshot
+	asked    time.Duration // when a piece of it was last asked for
+	checking bool          // whether a snapshot, incoming or outgoing, is being read and checked
 }
 
 // Status describes a node's snapshots.
@@ -75,63 +76,116 @@ const (
 // New returns the module.
 func New(r *replication.Replication, s *Stored) *Catchup {
 	c := &Catchup{Replication: r, Stored: s}
-	voters := r.Followers // not "all but the learners": a learner whose entry is cut off is forgotten, yet keeps answering
-	r.Counts = func(f *replication.Follower) bool { return slices.Contains(voters, f) && !c.isMember(f.ID) }
+
+	// The voters are the followers that the node starts with. "All but the learners" would not do:
+	// a learner whose entry is cut off is forgotten, yet keeps answering.
+	voters := r.Followers
+	r.Counts = func(f *replication.Follower) bool {
+		return slices.Contains(voters, f) && !c.isLearner(f.ID)
+	}
 	r.Behind = func(f *replication.Follower) { c.Send(f.ID, c.offer()) }
+
 	s.Changed = c.introduce
 	c.introduce()
 	return c
 }
 
-// Tick implements node.Module. It makes a snapshot when the log has grown enough. It does so
-// earlier if there would be no space for the snapshot later: the log could then never be cut and
-// would fill the disk.
+// Tick implements node.Module. It makes a snapshot when one is due.
 func (c *Catchup) Tick() {
-	grown := c.Bytes - c.since
-	due := grown >= max(c.Every, c.size) && !c.needed() || grown >= c.Every && c.Full(c.size+grown+c.Every)
-	if due && !c.writing && c.Applied > c.at.Index && !c.Full(c.size+grown) {
+	if !c.due() || c.writing {
+		return
+	}
+	anythingNew := c.Applied > c.at.Index
+	expectedSize := c.size + c.grown()
+	if anythingNew && !c.Full(expectedSize) {
 		c.save()
 	}
 }
+
+// due reports whether the log has grown enough for a snapshot. One is due earlier if there would be
+// no space for it later: the log could then never be cut and would fill the disk.
+func (c *Catchup) due() bool {
+	grown := c.grown()
+	if grown >= c.interval() && !c.needed() {
+		return true
+	}
+	return grown >= c.Every && c.Full(c.size+grown+c.Every)
+}
+
+// grown returns how many bytes of log have been applied since the last snapshot.
+func (c *Catchup) grown() int64 { return c.Bytes - c.since }
+
+// interval returns how many bytes of log usually lie between two snapshots.
+func (c *Catchup) interval() int64 { return max(c.Every, c.size) }
 
 // needed reports whether a follower needs the current snapshot. If new snapshots replaced it faster
 // than they can be sent, none would ever arrive. But the log must not grow for ever. Once it is
 // four times as long as usual, needed gives up: this follower could not keep up with the log
 // either.
 func (c *Catchup) needed() bool {
-	return c.Bytes-c.since < 4*max(c.Every, c.size) && slices.ContainsFunc(c.Followers, func(f *replication.Follower) bool {
-		return c.hears(f) && !f.Full && f.Match+1 < c.Log.First()
-	})
+	if c.grown() >= 4*c.interval() {
+		return false
+	}
+	for _, f := range c.Followers {
+		behindLog := f.Match+1 < c.Log.First()
+		if behindLog && c.alive(f) && !f.Full {
+			return true
+		}
+	}
+	return false
 }
 
 // save makes a snapshot of the applied state. Freezing the map takes no time to speak of; writing
 // it down happens in the background.
 func (c *Catchup) save() {
 	began := c.Env.Now()
-	s := snapshot.State{Base: c.Log.BaseAt(c.Applied), Members: c.Members, Sessions: c.Machine.Export(), Map: c.Machine.Map.(Map).Freeze()}
-	c.writing, c.since, c.Status.Paused = true, c.Bytes, c.Env.Now()-began
+	s := snapshot.State{
+		Base:     c.Log.BaseAt(c.Applied),
+		Members:  c.Members,
+		Sessions: c.Machine.Export(),
+		Map:      c.Machine.Map.(Map).Freeze(),
+	}
+	c.writing = true
+	c.since = c.Bytes
+	c.Status.Paused = c.Env.Now() - began
+
 	var size int64
 	var err error
-	c.Env.Start(func() { size, err = snapshot.Write(c.disk, snapshot.Written, s) }, func() {
-		c.writing, c.Status.Took, c.Status.Failed = false, c.Env.Now()-began, err
+	write := func() {
+		size, err = snapshot.Write(c.disk, snapshot.Written, s)
+	}
+	done := func() {
+		c.writing = false
+		c.Status.Took = c.Env.Now() - began
+		c.Status.Failed = err
 		if err != nil {
 			c.disk.Remove(snapshot.Written) // it may be what filled the disk
 			return
 		}
-		if !c.Log.Has(s.Position) || s.Index <= c.at.Index {
-			return // its last entry has been cut off, or the leader has sent a later snapshot
-		}
-		before := c.at.Index
-		c.publish(snapshot.Written, s.Position, size)
-		c.Status.Written++
-		c.compact(before)
-	})
+		c.adopt(s.Position, size)
+	}
+	c.Env.Start(write, done)
 }
 
-// Promote makes this node the leader, unless it is a learner. A learner's disk is never counted, so
-// it may lack acknowledged writes.
+// adopt makes the snapshot that has just been written the current one and cuts the log, unless
+// the snapshot became useless while it was being written.
+func (c *Catchup) adopt(at node.Position, size int64) {
+	previous := c.at.Index
+	cutOff := !c.Log.Has(at)          // its last entry is no longer part of the log
+	overtaken := at.Index <= previous // the leader has sent a later snapshot
+	if cutOff || overtaken {
+		return
+	}
+
+	c.publish(snapshot.Written, at, size)
+	c.Status.Written++
+	c.compact(previous)
+}
+
+// Promote makes this node the leader, unless it is a learner. No quorum includes a learner, so it
+// may lack acknowledged writes.
 func (c *Catchup) Promote() error {
-	if c.Join || c.isMember(c.Self) {
+	if c.Join || c.isLearner(c.Self) {
 		return errors.New("this node is a learner, and cannot lead")
 	}
 	return c.Replication.Promote()

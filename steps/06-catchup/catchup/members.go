@@ -32,8 +32,11 @@ func (c Change) Record() []byte {
 
 // ReadChange is the inverse of Record. If record is not a change, ok is false.
 func ReadChange(record []byte) (c Change, ok bool) {
-	ok = len(record) > 0 && record[0] == memberRecord && json.Unmarshal(record[1:], &c) == nil
-	return c, ok
+	if len(record) == 0 || record[0] != memberRecord {
+		return c, false
+	}
+	err := json.Unmarshal(record[1:], &c)
+	return c, err == nil
 }
 
 // Of returns the members after the change, in the order in which they were last changed.
@@ -55,7 +58,9 @@ func (s *Stored) Other(e node.Entry) bool {
 	return ok
 }
 
-func (s *Stored) isMember(id node.ID) bool {
+// isLearner reports whether id is among the members. In this step only learners are: the voters
+// come from the flags.
+func (s *Stored) isLearner(id node.ID) bool {
 	return slices.ContainsFunc(s.Members, func(m snapshot.Member) bool { return m.ID == id })
 }
 
@@ -65,26 +70,32 @@ func (c *Catchup) introduce() {
 	for _, f := range c.Followers {
 		ids = append(ids, f.ID)
 	}
+
 	for _, m := range c.Members {
 		if m.ID != c.Self && !slices.Contains(ids, m.ID) {
 			ids = append(ids, m.ID)
 		}
 		c.Table(m.ID, m.Peer)
 	}
+
 	c.SetFollowers(ids)
 }
 
 // Add makes a node a learner of this cluster or, if it is one already, changes its peer address. It
 // must be called in one of the leader's turns.
 func (c *Catchup) Add(m snapshot.Member) error {
-	switch counts := slices.ContainsFunc(c.Followers, func(f *replication.Follower) bool { return f.ID == m.ID && c.Counts(f) }); {
+	isVoter := slices.ContainsFunc(c.Followers, func(f *replication.Follower) bool {
+		return f.ID == m.ID && c.Counts(f)
+	})
+	switch {
 	case !c.Leads:
 		return replication.NotLeader(c.Leader())
-	case m.ID == c.Self || counts:
+	case m.ID == c.Self || isVoter:
 		return fmt.Errorf("%v is in the cluster already", m.ID)
 	case m.ID == 0 || m.Peer == "":
 		return errors.New("a node needs a number and a peer address")
 	}
+
 	c.Log.Append(c.Epoch, Change{Member: m}.Record())
 	return nil
 }

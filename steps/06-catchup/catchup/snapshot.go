@@ -20,10 +20,10 @@ type Stored struct {
 	Members []snapshot.Member // the members, as of the last applied entry
 	Changed func()            // called when they change
 
-	disk  disk.Disk
-	found bool
-	at    node.Position
-	size  int64
+	disk     disk.Disk
+	searched bool          // whether the disk has been searched for a snapshot
+	at       node.Position // the snapshot's last entry; zero if there is no snapshot
+	size     int64         // the size of its file, in bytes
 }
 
 // NewStored returns the snapshot that is on d.
@@ -47,35 +47,52 @@ func (s *Stored) NewMap() machine.Map {
 // Load implements node.Snapshot.
 func (s *Stored) Load() (b node.Base, m *machine.Machine, err error) {
 	s.Members = nil
+
 	index := s.at.Index
-	if !s.found {
+	if !s.searched {
 		index, err = snapshot.Find(s.disk)
-		s.found = true
+		s.searched = true
 	}
 	if err != nil || index == 0 {
 		return b, nil, err
 	}
-	r, size, err := snapshot.Read(s.disk, snapshot.Name(index))
+
+	state, size, err := snapshot.Read(s.disk, snapshot.Name(index))
 	if errors.Is(err, snapshot.ErrDamaged) {
 		err = fmt.Errorf("%w. Nothing has been changed. An earlier snapshot would not do, because the log may have been cut for this one. %s", err, node.AfterDamage)
 	}
 	if err != nil {
 		return b, nil, err
 	}
-	s.at, s.size = r.Position, size
-	m, err = s.restore(r)
-	return r.Base, m, err
+
+	s.at = state.Position
+	s.size = size
+	m, err = s.restore(state)
+	return state.Base, m, err
 }
 
-func (s *Stored) restore(r snapshot.State) (*machine.Machine, error) {
-	s.Members = r.Members
-	sessions, err := session.Import(r.Sessions)
-	return machine.Restore(sessions, s.Map(r.Map.Thaw())), err
+// restore returns the state machine that state holds, and takes over its members.
+func (s *Stored) restore(state snapshot.State) (*machine.Machine, error) {
+	s.Members = state.Members
+	sessions, err := session.Import(state.Sessions)
+	keys := s.Map(state.Map.Thaw())
+	return machine.Restore(sessions, keys), err
 }
 
 // Forget implements node.Snapshot.
 func (s *Stored) Forget() error {
 	name := snapshot.Name(s.at.Index)
-	s.at, s.size = node.Position{}, 0
+	s.at = node.Position{}
+	s.size = 0
 	return errors.Join(s.disk.Remove(name), s.disk.SyncDir())
 }
+
+// publish replaces the previous snapshot with file, which must be on the disk.
+func (c *Catchup) publish(file string, at node.Position, size int64) {
+	c.Fail(snapshot.Publish(c.disk, file, at.Index))
+	c.at = at
+	c.size = size
+}
+
+// Saved returns the position and size of the snapshot on the disk, or zeros if there is none.
+func (c *Catchup) Saved() (at node.Position, size int64) { return c.at, c.size }

@@ -32,77 +32,106 @@ type Piece struct {
 var Kinds = []reflect.Type{reflect.TypeFor[Offer](), reflect.TypeFor[Want](), reflect.TypeFor[Piece]()}
 
 // offer describes this node's snapshot, for followers that need entries the log no longer has.
-func (c *Catchup) offer() Offer { return Offer{c.Epoch, c.at, c.size} }
+func (c *Catchup) offer() Offer { return Offer{Epoch: c.Epoch, At: c.at, Size: c.size} }
 
 // Handle implements node.Module.
 func (c *Catchup) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case Offer:
-		switch {
-		case in.Epoch != c.Epoch || c.Leads || c.checking:
-		case c.Log.Has(in.At): // this node has got that far by now
-			c.Send(m.From, c.Ack(0, true, in.At))
-		case in.At.Index < c.Log.First()-1: // this node's own snapshot is not from the leader's history
-			c.DiscardAfter(0)
-		case c.Full(in.Size - c.Coming.Offset):
-			c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", in.Size, m.From)
-		case c.Coming.Offer != in:
-			c.expect(in)
-			c.ask(m.From)
-		case c.Now-c.asked > overdue:
-			c.ask(m.From)
-		}
+		c.receiveOffer(m.From, in)
 	case Want:
 		if in.Offer == c.offer() {
-			c.send(m.From, in)
+			c.sendPiece(m.From, in)
 		}
 	case Piece:
 		c.take(m.From, in)
 	}
 }
 
-// take writes down a piece of the incoming snapshot and asks for the next. Pieces may arrive twice,
-// late, or from a previous leader.
-func (c *Catchup) take(from node.ID, p Piece) {
-	if c.into != nil && p.Want == c.Coming {
-		c.Fail(c.into.Append(p.Data))
-		c.Coming.Offset += int64(len(p.Data))
-		c.askOrInstall(from)
+// receiveOffer begins or continues to fetch the offered snapshot, if this node needs it.
+func (c *Catchup) receiveOffer(from node.ID, o Offer) {
+	fromLeader := o.Epoch == c.Epoch && !c.Leads
+	if !fromLeader || c.checking {
+		return
+	}
+
+	switch {
+	case c.Log.Has(o.At): // this node has got that far by now
+		c.Send(from, c.Ack(0, true, o.At))
+	case o.At.Index < c.Log.First()-1: // this node's own snapshot is not from the leader's log
+		c.DiscardAfter(0)
+	case c.Full(o.Size - c.Coming.Offset):
+		c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", o.Size, from)
+	case c.Coming.Offer != o:
+		c.expect(o)
+		c.ask(from)
+	case c.Now-c.asked > overdue:
+		c.ask(from)
 	}
 }
 
-// send sends a piece. With the first piece, it also checks the whole snapshot. If that is damaged,
-// the node must end, because the entries it stands for are nowhere else on the disk.
-func (c *Catchup) send(to node.ID, w Want) {
+// take writes down a piece of the incoming snapshot and asks for the next. Pieces may arrive twice,
+// late, or from a previous leader.
+func (c *Catchup) take(from node.ID, p Piece) {
+	wanted := c.incoming != nil && p.Want == c.Coming
+	if !wanted {
+		return
+	}
+
+	c.Fail(c.incoming.Append(p.Data))
+	c.Coming.Offset += int64(len(p.Data))
+	c.askOrInstall(from)
+}
+
+// sendPiece sends the piece that w asks for. With the first piece, it also checks the whole
+// snapshot.
+func (c *Catchup) sendPiece(to node.ID, w Want) {
 	name := snapshot.Name(w.At.Index)
 	f, err := c.disk.Open(name)
 	if err != nil {
 		return
 	}
 	defer f.Close()
-	data := make([]byte, min(pieceBytes, max(0, w.Size-w.Offset)))
-	if n, _ := f.ReadAt(data, w.Offset); n == len(data) {
-		c.Send(to, Piece{w, data})
+
+	remaining := max(0, w.Size-w.Offset)
+	data := make([]byte, min(pieceBytes, remaining))
+	n, _ := f.ReadAt(data, w.Offset)
+	if n == len(data) {
+		c.Send(to, Piece{Want: w, Data: data})
 	}
+
 	if w.Offset == 0 && !c.checking { // the Want may be repeated while the check runs
-		c.checking = true
-		c.Env.Start(func() { _, _, err = snapshot.Read(c.disk, name) }, func() {
-			c.checking = false
-			if errors.Is(err, snapshot.ErrDamaged) {
-				c.Fail(err)
-			}
-		})
+		c.verify(name)
 	}
+}
+
+// verify reads this node's snapshot in the background. If that is damaged, the node must end,
+// because the entries it stands for are nowhere else on the disk.
+func (c *Catchup) verify(name string) {
+	c.checking = true
+
+	var err error
+	read := func() {
+		_, _, err = snapshot.Read(c.disk, name)
+	}
+	done := func() {
+		c.checking = false
+		if errors.Is(err, snapshot.ErrDamaged) {
+			c.Fail(err)
+		}
+	}
+	c.Env.Start(read, done)
 }
 
 // expect starts an empty file for the snapshot that o offers.
 func (c *Catchup) expect(o Offer) {
-	if c.into != nil {
-		c.into.Close()
+	if c.incoming != nil {
+		c.incoming.Close()
 	}
+
 	var err error
-	c.into, err = node.Create(c.disk, snapshot.Received)
+	c.incoming, err = node.Create(c.disk, snapshot.Received)
 	c.Fail(err)
 	c.Coming = Want{Offer: o}
 }
@@ -124,33 +153,44 @@ func (c *Catchup) ask(from node.ID) {
 
 // install checks the snapshot that has arrived and makes the node continue from it.
 func (c *Catchup) install() {
+	file := c.incoming
+	offer := c.Coming.Offer
+	c.incoming = nil
+	c.checking = true
+
 	var s snapshot.State
 	var err error
-	into, came := c.into, c.Coming
-	c.into, c.checking = nil, true
-	c.Env.Start(func() {
+	read := func() {
 		s, _, err = snapshot.Read(c.disk, snapshot.Received)
-		err = errors.Join(err, into.Sync(), into.Close())
-	}, func() {
-		c.checking, c.Coming = false, Want{}
+		err = errors.Join(err, file.Sync(), file.Close())
+	}
+	done := func() {
+		c.checking = false
+		c.Coming = Want{}
 		c.Status.Failed = err
-		if err != nil || c.Epoch != came.Epoch || c.Log.Has(s.Position) {
-			return // damaged, no longer needed, or from a previous leader, whose history may differ
+		if err != nil {
+			return
 		}
-		c.publish(snapshot.Received, s.Position, came.Size)
-		m, err := c.restore(s)
-		c.Fail(err)
-		c.Install(s.Base, m)
-		c.since, c.Status.Fetched = c.Bytes, c.Status.Fetched+1
-		c.introduce()
-	})
+
+		leaderChanged := c.Epoch != offer.Epoch // the new leader's log may differ
+		caughtUp := c.Log.Has(s.Position)
+		if leaderChanged || caughtUp {
+			return
+		}
+		c.continueFrom(s, offer.Size)
+	}
+	c.Env.Start(read, done)
 }
 
-// publish replaces the previous snapshot with file, which must be on the disk.
-func (c *Catchup) publish(file string, at node.Position, size int64) {
-	c.Fail(snapshot.Publish(c.disk, file, at.Index))
-	c.at, c.size = at, size
-}
+// continueFrom replaces everything this node has with the received snapshot s, of size bytes.
+func (c *Catchup) continueFrom(s snapshot.State, size int64) {
+	c.publish(snapshot.Received, s.Position, size)
 
-// Saved returns the position and size of the snapshot on the disk, or zeros if there is none.
-func (c *Catchup) Saved() (at node.Position, size int64) { return c.at, c.size }
+	m, err := c.restore(s)
+	c.Fail(err)
+	c.Install(s.Base, m)
+
+	c.since = c.Bytes
+	c.Status.Fetched++
+	c.introduce()
+}

@@ -2,7 +2,6 @@ package snapshot
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -25,10 +24,13 @@ func Read(d disk.Disk, name string) (s State, size int64, err error) {
 		return s, 0, err
 	}
 	defer f.Close()
+
 	size, err = f.Size()
-	r := &reader{in: bufio.NewReaderSize(io.NewSectionReader(f, 0, size), blockBytes), err: err}
+	in := bufio.NewReaderSize(io.NewSectionReader(f, 0, size), blockBytes)
+	r := &reader{in: in, err: err}
+
 	s = r.state()
-	if r.kind != kindEnd || r.at != size {
+	if r.kind != kindEnd || r.offset != size {
 		r.fail(fmt.Errorf("%w: it does not end where it should", ErrDamaged))
 	}
 	if r.err != nil {
@@ -39,10 +41,10 @@ func Read(d disk.Disk, name string) (s State, size int64, err error) {
 
 // reader reads blocks. Once err is set, every block is empty.
 type reader struct {
-	in  *bufio.Reader
-	at  int64
-	sum uint32 // checksum of everything read so far
-	err error
+	in     *bufio.Reader
+	offset int64
+	sum    uint32 // checksum of everything read so far
+	err    error
 
 	kind byte
 	rest []byte // the unread part of the payload
@@ -57,30 +59,38 @@ func (r *reader) fail(err error) {
 // read reads n bytes. Past the end of the file they are zero, so the next checksum fails.
 func (r *reader) read(n int) []byte {
 	b := make([]byte, n)
-	if _, err := io.ReadFull(r.in, b); err != io.EOF && err != io.ErrUnexpectedEOF {
+	_, err := io.ReadFull(r.in, b)
+	pastEnd := err == io.EOF || err == io.ErrUnexpectedEOF
+	if !pastEnd {
 		r.fail(err)
 	}
-	r.at, r.sum = r.at+int64(n), crc32.Update(r.sum, castagnoli, b)
+
+	r.offset += int64(n)
+	r.sum = crc32.Update(r.sum, castagnoli, b)
 	return b
 }
 
 // check reads a checksum and compares it with the checksum of everything before it.
 func (r *reader) check() {
 	sum := r.sum
-	if binary.LittleEndian.Uint32(r.read(4)) != sum {
-		r.fail(fmt.Errorf("%w: the checksum at offset %d does not fit", ErrDamaged, r.at-4))
+	stored := binary.LittleEndian.Uint32(r.read(4))
+	if stored != sum {
+		r.fail(fmt.Errorf("%w: the checksum at offset %d does not fit", ErrDamaged, r.offset-4))
 	}
-	r.sum = sum
+	r.sum = sum // no checksum covers another
 }
 
 // next reads the next block.
 func (r *reader) next() {
 	head := r.read(5)
 	size := min(binary.LittleEndian.Uint32(head[1:]), maxPayload) // a greater length is damage, too
-	r.kind, r.rest = head[0], r.read(int(size))
+	r.kind = head[0]
+	r.rest = r.read(int(size))
+
 	r.check()
 	if r.err != nil {
-		r.kind, r.rest = 0, nil
+		r.kind = 0
+		r.rest = nil
 	}
 }
 
@@ -88,7 +98,8 @@ func (r *reader) next() {
 func (r *reader) take(n uint64) []byte {
 	if n > uint64(len(r.rest)) {
 		r.fail(fmt.Errorf("%w: a block ends too early", ErrDamaged))
-		n, r.rest = 0, nil
+		r.rest = nil
+		return nil
 	}
 	b := r.rest[:n:n]
 	r.rest = r.rest[n:]
@@ -97,7 +108,10 @@ func (r *reader) take(n uint64) []byte {
 
 func (r *reader) number() uint64 {
 	n, width := binary.Uvarint(r.rest)
-	r.take(uint64(cmp.Or(width, -1))) // without a number, this asks for too much and fails
+	if width <= 0 {
+		width = len(r.rest) + 1 // there is no number: ask for too much, so that take fails
+	}
+	r.take(uint64(width))
 	return n
 }
 
@@ -113,37 +127,79 @@ func (r *reader) more(kind byte) bool {
 
 // state reads what writer.state writes. Only the checksums need checking.
 func (r *reader) state() (s State) {
-	head := r.read(len(magic))
+	header := string(r.read(len(magic)))
 	r.check()
-	if string(head) != magic && string(head) != magic2 {
+	if header != magic && header != magic2 {
 		r.fail(errors.New("it was written by another version of this program; use that one, or choose another directory"))
 	}
+
 	r.next()
-	s.Position = node.Position{Index: r.number(), Epoch: node.Epoch(r.number())}
-	applied := kv.Version(r.number())
-	settings, err := machine.ReadSettings(r.text())
-	r.fail(err)
-	s.ClusterID, s.Sessions.Incarnation, s.Sessions.Limit = settings.Incarnation, settings.Incarnation, settings.Sessions
-	for n := r.number(); n > 0 && r.err == nil; n-- {
-		s.Epochs = append(s.Epochs, node.Position{Index: r.number(), Epoch: node.Epoch(r.number())})
-	}
-	for n := r.number(); n > 0 && r.err == nil; n-- {
-		s.Members = append(s.Members, Member{ID: node.ID(r.number()), Voter: r.number() == 1, Disk: r.number(), Peer: string(r.text())})
-	}
+	applied := r.label(&s)
+
 	r.next()
 	for r.more(kindSessions) {
-		slot := session.Slot{
-			ID: session.ID(r.text()), Number: r.number(),
-			Result: kv.Result{Status: kv.Status(r.number()), Version: kv.Version(r.number())},
-		}
-		if string(head) == magic {
+		slot := r.slot()
+		if header == magic { // version 2 has no checksum of the request
 			slot.Sum = uint32(r.number())
 		}
 		s.Sessions.Slots = append(s.Sessions.Slots, slot)
 	}
-	s.Map = tree.Restore(applied, func(yield func(kv.Item) bool) {
-		for r.more(kindItems) && yield(kv.Item{Key: string(r.text()), Version: kv.Version(r.number()), Value: r.text()}) {
-		}
-	})
+
+	s.Map = tree.Restore(applied, r.items)
 	return s
+}
+
+// label reads the label into s and returns the version of the map.
+func (r *reader) label(s *State) (applied kv.Version) {
+	s.Position = r.position()
+	applied = kv.Version(r.number())
+
+	settings, err := machine.ReadSettings(r.text())
+	r.fail(err)
+	s.ClusterID = settings.Incarnation
+	s.Sessions.Incarnation = settings.Incarnation
+	s.Sessions.Limit = settings.Sessions
+
+	for n := r.number(); n > 0 && r.err == nil; n-- {
+		s.Epochs = append(s.Epochs, r.position())
+	}
+	for n := r.number(); n > 0 && r.err == nil; n-- {
+		s.Members = append(s.Members, r.member())
+	}
+	return applied
+}
+
+func (r *reader) position() (p node.Position) {
+	p.Index = r.number()
+	p.Epoch = node.Epoch(r.number())
+	return p
+}
+
+func (r *reader) member() (m Member) {
+	m.ID = node.ID(r.number())
+	m.Voter = r.number() == 1
+	m.Disk = r.number()
+	m.Peer = string(r.text())
+	return m
+}
+
+func (r *reader) slot() (s session.Slot) {
+	s.ID = session.ID(r.text())
+	s.Number = r.number()
+	s.Result.Status = kv.Status(r.number())
+	s.Result.Version = kv.Version(r.number())
+	return s
+}
+
+// items yields the items, in the order of the file.
+func (r *reader) items(yield func(kv.Item) bool) {
+	for r.more(kindItems) {
+		var it kv.Item
+		it.Key = string(r.text())
+		it.Version = kv.Version(r.number())
+		it.Value = r.text()
+		if !yield(it) {
+			return
+		}
+	}
 }

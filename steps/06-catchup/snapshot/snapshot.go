@@ -33,8 +33,8 @@ type State struct {
 type Member struct {
 	ID    node.ID
 	Peer  string // where it listens for other nodes; "" means the address in the flags
-	Voter bool   // whether its disk should count; false for a learner
-	Disk  uint64 // the number of the disk that counts; 0 until the node has caught up
+	Voter bool   // whether it is meant to be a voter; false for a learner
+	Disk  uint64 // the number of the disk that it votes with; 0 until the node has caught up
 }
 
 // ErrDamaged is wrapped by the error for a snapshot that has changed since it was written.
@@ -49,6 +49,21 @@ const (
 
 // Name returns the name of the snapshot that ends with the entry at index.
 func Name(index uint64) string { return fmt.Sprintf("%020d%s", index, suffix) }
+
+// parseName is the inverse of Name. If name is not a snapshot's, ok is false.
+func parseName(name string) (index uint64, ok bool) {
+	digits, ok := strings.CutSuffix(name, suffix)
+	if !ok {
+		return 0, false
+	}
+	index, err := strconv.ParseUint(digits, 10, 64)
+	return index, err == nil
+}
+
+// isTemporary reports whether name belongs to a snapshot that has not been published.
+func isTemporary(name string) bool {
+	return strings.Contains(name, "snapshot.") || strings.HasSuffix(name, ".part")
+}
 
 // Publish makes file the snapshot that counts. The file must be complete and synced.
 func Publish(d disk.Disk, file string, index uint64) error {
@@ -82,13 +97,13 @@ func keepOnly(d disk.Disk, keep string) error {
 func Find(d disk.Disk) (index uint64, err error) {
 	names, err := d.List()
 	for _, name := range names {
-		whole, is := strings.CutSuffix(name, suffix)
-		if n, bad := strconv.ParseUint(whole, 10, 64); is && bad == nil {
+		if n, ok := parseName(name); ok {
 			index = max(index, n)
-		} else if strings.Contains(name, "snapshot.") || strings.HasSuffix(name, ".part") {
+		} else if isTemporary(name) {
 			err = errors.Join(err, d.Remove(name))
 		}
 	}
+
 	if err == nil && index > 0 {
 		err = keepOnly(d, Name(index))
 	}

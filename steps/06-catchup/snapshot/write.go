@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -57,9 +58,11 @@ func Write(d disk.Disk, name string, s State) (size int64, err error) {
 	if err != nil {
 		return 0, err
 	}
+
 	w := &writer{file: f}
 	w.add([]byte(magic))
 	w.state(s)
+
 	size, err = f.Size()
 	return size, errors.Join(w.err, err, f.Sync(), f.Close())
 }
@@ -78,61 +81,117 @@ func (w *writer) add(b []byte) {
 	if w.err != nil {
 		return
 	}
+
 	w.sum = crc32.Update(w.sum, castagnoli, b)
 	w.err = w.file.Append(binary.LittleEndian.AppendUint32(b, w.sum))
+
 	w.unsynced += len(b)
 	if w.err == nil && w.unsynced > syncBytes {
-		w.err, w.unsynced = w.file.Sync(), 0
+		w.err = w.file.Sync()
+		w.unsynced = 0
 	}
 }
 
-// end writes the block out, unless its payload has fewer than least bytes.
-func (w *writer) end(kind byte, least int) {
-	if len(w.block) >= least {
-		head := binary.LittleEndian.AppendUint32([]byte{kind}, uint32(len(w.block)))
-		w.add(append(head, w.block...))
-		w.block = w.block[:0]
+// endBlock writes the block out and begins the next.
+func (w *writer) endBlock(kind byte) {
+	head := binary.LittleEndian.AppendUint32([]byte{kind}, uint32(len(w.block)))
+	w.add(append(head, w.block...))
+	w.block = w.block[:0]
+}
+
+// endBlockIfFull ends the block once it has reached blockBytes.
+func (w *writer) endBlockIfFull(kind byte) {
+	if len(w.block) >= blockBytes {
+		w.endBlock(kind)
 	}
 }
 
-func appendNumbers(b []byte, numbers ...uint64) []byte {
-	for _, n := range numbers {
-		b = binary.AppendUvarint(b, n)
+// endBlockIfBegun ends the block unless it is empty.
+func (w *writer) endBlockIfBegun(kind byte) {
+	if len(w.block) > 0 {
+		w.endBlock(kind)
 	}
-	return b
 }
 
-func appendText[T ~string | ~[]byte](b []byte, text T) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
+func (w *writer) number(n uint64) { w.block = binary.AppendUvarint(w.block, n) }
+
+func (w *writer) text(s string) {
+	w.number(uint64(len(s)))
+	w.block = append(w.block, s...)
 }
 
+// bytes is text for a slice.
+func (w *writer) bytes(b []byte) {
+	w.number(uint64(len(b)))
+	w.block = append(w.block, b...)
+}
+
+// state writes all the blocks.
 func (w *writer) state(s State) {
-	settings := machine.Settings{Sessions: s.Sessions.Limit, Incarnation: s.Sessions.Incarnation}
-	b := appendNumbers(nil, s.Index, uint64(s.Epoch), uint64(s.Map.Applied()))
-	b = appendNumbers(appendText(b, machine.AppendSettings(nil, settings)), uint64(len(s.Epochs)))
-	for _, e := range s.Epochs {
-		b = appendNumbers(b, e.Index, uint64(e.Epoch))
-	}
-	b = appendNumbers(b, uint64(len(s.Members)))
-	for _, m := range s.Members {
-		voter := uint64(0)
-		if m.Voter {
-			voter = 1
-		}
-		b = appendText(appendNumbers(b, uint64(m.ID), voter, m.Disk), m.Peer)
-	}
-	w.block = b
-	w.end(kindLabel, 0)
+	w.label(s)
+	w.endBlock(kindLabel)
+
 	for _, slot := range s.Sessions.Slots {
-		w.block = appendNumbers(appendText(w.block, slot.ID), slot.Number, uint64(slot.Result.Status), uint64(slot.Result.Version), uint64(slot.Sum))
-		w.end(kindSessions, blockBytes)
+		w.slot(slot)
+		w.endBlockIfFull(kindSessions)
 	}
-	w.end(kindSessions, 1)
+	w.endBlockIfBegun(kindSessions)
+
 	for it := range s.Map.All() {
-		w.block = appendText(appendNumbers(appendText(w.block, it.Key), uint64(it.Version)), it.Value)
-		w.end(kindItems, blockBytes)
+		w.item(it)
+		w.endBlockIfFull(kindItems)
 	}
-	w.end(kindItems, 1)
-	w.block = appendNumbers(w.block, uint64(len(s.Sessions.Slots)), uint64(s.Map.Len()))
-	w.end(kindEnd, 0)
+	w.endBlockIfBegun(kindItems)
+
+	w.number(uint64(len(s.Sessions.Slots)))
+	w.number(uint64(s.Map.Len()))
+	w.endBlock(kindEnd)
+}
+
+func (w *writer) label(s State) {
+	w.position(s.Position)
+	w.number(uint64(s.Map.Applied()))
+
+	settings := machine.Settings{Sessions: s.Sessions.Limit, Incarnation: s.Sessions.Incarnation}
+	w.bytes(machine.AppendSettings(nil, settings))
+
+	w.number(uint64(len(s.Epochs)))
+	for _, p := range s.Epochs {
+		w.position(p)
+	}
+
+	w.number(uint64(len(s.Members)))
+	for _, m := range s.Members {
+		w.member(m)
+	}
+}
+
+func (w *writer) position(p node.Position) {
+	w.number(p.Index)
+	w.number(uint64(p.Epoch))
+}
+
+func (w *writer) member(m Member) {
+	w.number(uint64(m.ID))
+	if m.Voter {
+		w.number(1)
+	} else {
+		w.number(0)
+	}
+	w.number(m.Disk)
+	w.text(m.Peer)
+}
+
+func (w *writer) slot(s session.Slot) {
+	w.text(string(s.ID))
+	w.number(s.Number)
+	w.number(uint64(s.Result.Status))
+	w.number(uint64(s.Result.Version))
+	w.number(uint64(s.Sum))
+}
+
+func (w *writer) item(it kv.Item) {
+	w.text(it.Key)
+	w.number(uint64(it.Version))
+	w.bytes(it.Value)
 }

@@ -31,13 +31,17 @@ type Node struct {
 func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	stored := catchup.NewStored(d, c.Catchup)
 	replica, err := node.Open(env, c.Self, d, node.Config{
-		Journal: journal.Config{SegmentSize: cmp.Or(c.SegmentSize, 4<<20)},
-		NewMap:  stored.NewMap, Snapshot: stored, Other: stored.Other,
-		Step: 6, From: 5,
+		Journal:  journal.Config{SegmentSize: cmp.Or(c.SegmentSize, 4<<20)},
+		NewMap:   stored.NewMap,
+		Snapshot: stored,
+		Other:    stored.Other,
+		Step:     6,
+		From:     5,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	n := &Node{Node: node.Node{Replica: replica, Out: new(node.Outbox)}}
 	r, err := replication.New(replica, n.Out, c.Replication)
 	if err != nil {

@@ -85,6 +85,7 @@ func (m *Map) Change(v kv.Version, all ...kv.Command) {
 		panic(fmt.Sprintf("tree: entry %d applied after entry %d", v, m.applied))
 	}
 	m.applied = v
+
 	for _, c := range all {
 		switch c.Op {
 		case kv.OpPut:
