@@ -15,16 +15,19 @@ func (m *Map) Conflict(t Txn) *Conflict {
 	c := Conflict{Keys: map[string]kv.Version{}}
 	for _, w := range t.commands() {
 		seen, looked := t.If[w.Key]
-		if now := m.find(w.Key).Version; looked && now != seen {
+		now := m.find(w.Key).Version
+		if looked && now != seen {
 			c.Keys[w.Key] = now
 		}
 	}
+
 	for _, r := range t.Ranges {
 		if !m.same(r, t.At) && !slices.Contains(c.Ranges, r.Prefix) {
 			c.Ranges = append(c.Ranges, r.Prefix)
 		}
 	}
-	if len(c.Keys)+len(c.Ranges) == 0 {
+
+	if len(c.Keys) == 0 && len(c.Ranges) == 0 {
 		return nil
 	}
 	return &c

@@ -9,18 +9,21 @@ import (
 )
 
 func (m *Map) Conflict(t Txn) *Conflict {
-	keys, ranges := map[string]kv.Version{}, []string(nil)
+	keys := map[string]kv.Version{}
 	for key, seen := range t.If {
 		keys[key] = m.find(key).Version
 		if keys[key] == seen {
 			delete(keys, key)
 		}
 	}
+
+	var ranges []string
 	for _, r := range t.Ranges {
 		if !m.same(r, t.At) {
 			ranges = append(ranges, r.Prefix)
 		}
 	}
+
 	if len(keys) == 0 && len(ranges) == 0 {
 		return nil
 	}

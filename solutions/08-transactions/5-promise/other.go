@@ -7,42 +7,52 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-func (m *Map) part(v kv.Version, p Part, text []byte) kv.Result {
-	note := kv.Put(hidden+p.ID, []byte(p.Do))
-	known, open := m.Get(note.Key), m.Open.index(p.ID)
-	if p.Do == Keep || p.Do == Forget {
-		return m.over(v, p, open, note.Key)
+func (m *Map) applyPromise(v kv.Version, p Part, text []byte) kv.Result {
+	if m.Open.Has(p.ID) {
+		return m.alreadyDone(v)
 	}
-	if same := open >= 0 && p.Do == Promise || string(known.Value) == string(p.Do); same {
-		return m.Try(v, mvcc.Txn{})
-	}
-	if known.Exists() {
-		m.Map.Map.Change(v)
-		return kv.Result{Status: kv.Conflict, Version: known.Version}
-	}
-	if m.Open.InTheWay(*p.Txn) != nil {
-		return m.putOff(v)
-	}
-	if p.Do != Promise {
-		return m.Try(v, *p.Txn, note)
-	}
-	seen := *p.Txn
-	seen.Put, seen.Delete, note.Value = nil, nil, text
-	r := m.Try(v, seen, note)
+
+	conditions := *p.Txn
+	conditions.Put = nil
+	conditions.Delete = nil
+	r := m.beFirst(v, p, conditions, text)
 	if r.Status == kv.Done {
 		m.Open = append(m.Open, p)
 	}
 	return r
 }
 
-// over ends a promise or drops a note. A promise that is missing has been kept already.
-func (m *Map) over(v kv.Version, p Part, open int, note string) kv.Result {
-	if p.Do == Keep && open < 0 {
-		return m.Try(v, mvcc.Txn{})
+func (m *Map) applyOutcome(v kv.Version, p Part) kv.Result {
+	note := m.Get(noteKey(p.ID))
+	if string(note.Value) == string(p.Do) {
+		return m.alreadyDone(v)
 	}
-	writes := mvcc.Txn{}
-	if t := m.end(open); p.Do == Keep {
-		writes.Put, writes.Delete = t.Put, t.Delete
+	return m.beFirst(v, p, *p.Txn, []byte(p.Do))
+}
+
+// beFirst carries out t and writes value as the note of p, unless there is a note already.
+func (m *Map) beFirst(v kv.Version, p Part, t mvcc.Txn, value []byte) kv.Result {
+	note := m.Get(noteKey(p.ID))
+	if note.Exists() {
+		return m.tooLate(v, note)
 	}
-	return m.Try(v, writes, kv.Delete(note))
+	if m.Open.InTheWay(*p.Txn) != nil {
+		return m.putOff(v)
+	}
+	return m.Try(v, t, kv.Put(noteKey(p.ID), value))
+}
+
+func (m *Map) applyKeep(v kv.Version, p Part) kv.Result {
+	promised, wasOpen := m.release(p.ID)
+	if !wasOpen {
+		return m.alreadyDone(v)
+	}
+
+	writes := mvcc.Txn{Put: promised.Txn.Put, Delete: promised.Txn.Delete}
+	return m.Try(v, writes, kv.Delete(noteKey(p.ID)))
+}
+
+func (m *Map) applyForget(v kv.Version, p Part) kv.Result {
+	m.release(p.ID)
+	return m.Try(v, mvcc.Txn{}, kv.Delete(noteKey(p.ID)))
 }

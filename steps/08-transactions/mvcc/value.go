@@ -17,10 +17,14 @@ var errNoValue = errors.New(`neither a string nor {"base64": "..."}`)
 // MarshalJSON implements json.Marshaler.
 func (v Value) MarshalJSON() ([]byte, error) {
 	text, err := json.Marshal(string(v))
-	if utf8.Valid(v) && len(text) <= len(v)*4/3+16 {
+	compact := len(text) <= len(v)*4/3+16 // a string full of escapes is longer than base64
+	if utf8.Valid(v) && compact {
 		return text, err
 	}
-	return append(base64.StdEncoding.AppendEncode([]byte(`{"base64":"`), v), `"}`...), nil // also shorter than a string full of escapes
+
+	b := []byte(`{"base64":"`)
+	b = base64.StdEncoding.AppendEncode(b, v)
+	return append(b, `"}`...), nil
 }
 
 // UnmarshalJSON implements json.Unmarshaler. Every node calls it for every value, so the form that
@@ -36,16 +40,22 @@ func (v *Value) UnmarshalJSON(b []byte) error {
 			return nil
 		}
 	}
+	return v.unmarshalSlowly(b)
+}
+
+// unmarshalSlowly reads a value however it is spelt.
+func (v *Value) unmarshalSlowly(b []byte) error {
 	if b[0] == '"' {
 		var text string
 		err := json.Unmarshal(b, &text)
 		*v = Value(text)
 		return err
 	}
+
 	var raw map[string][]byte
 	err := json.Unmarshal(b, &raw)
 	value, ok := raw["base64"]
-	if !ok || len(raw) != 1 || err != nil {
+	if err != nil || !ok || len(raw) != 1 {
 		return fmt.Errorf("the value %.40s is %w", b, errNoValue)
 	}
 	*v = value

@@ -43,26 +43,42 @@ func (d *Desk) Verbs() []shell.Verb {
 }
 
 func (d *Desk) begin(ctx context.Context, args []shell.Word, out io.Writer) error {
-	level := Serializable
-	switch {
-	case d.tx != nil && d.tx.ended == nil:
+	if d.tx != nil && d.tx.ended == nil {
 		return errors.New("there is a transaction already: commit or abort it first")
-	case len(args) == 1 && args[0].Text == "snapshot":
-		level = Snapshot
-	case len(args) > 1, len(args) == 1 && args[0].Text != "serializable":
-		return shell.UsageError("there is no such level")
 	}
+	level, err := parseLevel(args)
+	if err != nil {
+		return err
+	}
+
 	x := Begin(d.txns, level)
-	seen := "each group as it is when you first look there"
+	view := "each group as it is when you first look there"
 	if !d.Several {
-		if _, err := x.moment.Get(ctx, "-"); err != nil { // any key will do
+		// The first read freezes the moment. Any key will do.
+		if _, err := x.moment.Get(ctx, "-"); err != nil {
 			return err
 		}
-		seen = fmt.Sprint("the store as of version ", x.moment.Version())
+		view = fmt.Sprint("the store as of version ", x.moment.Version())
 	}
-	d.tx, d.Store = x, x
-	fmt.Fprintf(out, "ok, you see %s\n", seen)
+
+	d.tx = x
+	d.Store = x
+	fmt.Fprintf(out, "ok, you see %s\n", view)
 	return nil
+}
+
+// parseLevel returns the level that the arguments of begin ask for.
+func parseLevel(args []shell.Word) (Level, error) {
+	switch {
+	case len(args) == 0:
+		return Serializable, nil
+	case len(args) == 1 && args[0].Text == "serializable":
+		return Serializable, nil
+	case len(args) == 1 && args[0].Text == "snapshot":
+		return Snapshot, nil
+	default:
+		return 0, shell.UsageError("there is no such level")
+	}
 }
 
 // check returns an error unless there is a transaction to end and args is empty.
@@ -76,32 +92,40 @@ func (d *Desk) check(args []shell.Word) error {
 	return nil
 }
 
-func (d *Desk) end() { d.tx, d.Store = nil, d.outside }
+// end sends the commands that follow to the store again.
+func (d *Desk) end() {
+	d.tx = nil
+	d.Store = d.outside
+}
 
 func (d *Desk) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if err := d.check(args); err != nil {
 		return err
 	}
+
 	v, err := d.tx.Commit(ctx)
 	if d.tx.ended == nil {
 		return fmt.Errorf("%w; nothing has happened yet: commit again, or abort", err)
 	}
 	d.end()
+
 	if conflict, ok := errors.AsType[*Conflict](err); ok {
 		fmt.Fprintf(out, "conflict: %v; nothing has happened\n", conflict)
 		return nil
 	}
-	if err == nil {
-		fmt.Fprintf(out, "ok, version %d\n", v)
+	if err != nil {
+		return err
 	}
-	return err
+	fmt.Fprintf(out, "ok, version %d\n", v)
+	return nil
 }
 
 func (d *Desk) abort(_ context.Context, args []shell.Word, out io.Writer) error {
-	err := d.check(args)
-	if err == nil {
-		d.end()
-		fmt.Fprintln(out, "ok, nothing has happened")
+	if err := d.check(args); err != nil {
+		return err
 	}
-	return err
+
+	d.end()
+	fmt.Fprintln(out, "ok, nothing has happened")
+	return nil
 }

@@ -1,0 +1,85 @@
+//go:build !js
+
+package partition
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/wire"
+)
+
+// CodeOther is the code for a request whose keys belong to another group.
+const CodeOther server.Code = "other-group"
+
+// checkOwnership returns nil if this group holds every key in need. If it holds none of them, the
+// client is redirected to the right group. A read from a moment is not redirected: the moment's
+// number means something else there.
+func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
+	keys := slices.Collect(maps.Keys(need.If))
+	keys = slices.AppendSeq(keys, maps.Keys(need.Put))
+	keys = append(keys, need.Delete...)
+	for _, r := range need.Ranges {
+		elsewhere := s.self >= 0 && !s.groups.overlaps(s.self, kv.Range{Prefix: r.Prefix, After: r.After})
+		if elsewhere {
+			keys = append(keys, max(r.Prefix, r.After)) // a range elsewhere counts as its start
+		}
+	}
+
+	var foreign []string
+	for _, key := range keys {
+		if s.groups.of(key) != s.self {
+			foreign = append(foreign, key)
+		}
+	}
+	if len(foreign) == 0 {
+		return nil
+	}
+
+	holdsSome := len(foreign) < len(keys)
+	if holdsSome || wire.Pinned(ctx) {
+		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, s.groups[s.self].Name)
+	}
+	owner := s.groups[s.groups.of(foreign[0])]
+	return redirect(owner)
+}
+
+// redirect returns the answer that sends a client to the first node of g.
+func redirect(g Group) error {
+	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "group %q has that, at %s", g.Name, g.At)
+	p.Elsewhere, _, _ = strings.Cut(g.At, ",")
+	return p
+}
+
+// Dial connects only to the servers of the groups, wherever an answer may point: see client.Config.
+func (all Groups) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	if !all.hasServer(address) {
+		return nil, fmt.Errorf("%s is in none of the groups, so it was not asked", address)
+	}
+	return new(net.Dialer).DialContext(ctx, network, address)
+}
+
+// hasServer reports whether a node of some group is at address, which is HOST:PORT.
+func (all Groups) hasServer(address string) bool {
+	for _, g := range all {
+		for at := range strings.SplitSeq(g.At, ",") {
+			u, err := url.Parse(at)
+			if err != nil {
+				continue
+			}
+			if u.Host == address || u.Host+":80" == address {
+				return true
+			}
+		}
+	}
+	return false
+}

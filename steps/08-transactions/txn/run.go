@@ -1,0 +1,42 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// Run runs f in a transaction and commits it. If another client was faster, or the moment is gone,
+// it starts again, so f must change nothing except through tx. If f returns any other error,
+// nothing has happened, and Run returns that error. An error that wraps kv.ErrUnknown means that
+// the transaction may have happened. Run does not retry then, so that it cannot happen twice.
+func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
+	pause := time.Millisecond
+	for {
+		v, err := runOnce(ctx, s, l, f)
+		safeToRetry := isConflict(err) || errors.Is(err, ErrGone)
+		if !safeToRetry {
+			return v, err
+		}
+
+		select {
+		case <-time.After(rand.N(pause)): // a random pause keeps the same clients from meeting again
+		case <-ctx.Done():
+			return 0, fmt.Errorf("others were always faster: %w; last try: %w", ctx.Err(), err)
+		}
+		pause = min(2*pause, 100*time.Millisecond)
+	}
+}
+
+// runOnce runs f in a new transaction and commits it, unless f fails.
+func runOnce(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
+	x := Begin(s, l)
+	if err := f(x); err != nil {
+		return 0, err
+	}
+	return x.Commit(ctx)
+}
