@@ -61,7 +61,7 @@ func Coverage(need Need) Checker {
 // or punctuation.
 func isFault(e history.Event, name string) bool {
 	rest, ok := strings.CutPrefix(e.Text, name)
-	return e.Kind == "fault" && ok && (rest == "" || strings.ContainsAny(rest[:1], " :,;("))
+	return e.Kind == history.Fault && ok && (rest == "" || strings.ContainsAny(rest[:1], " :,;("))
 }
 
 // StartedEmpty checks the harness's first look: the first operation of a run must scan everything

@@ -69,7 +69,7 @@ func phase(h *history.History, name string) (begin, end int64, ok bool) {
 	}
 	for _, e := range h.Events {
 		switch {
-		case e.Kind != "phase":
+		case e.Kind != history.Phase:
 		case ok:
 			return begin, e.At, true
 		case e.Text == name:

@@ -81,7 +81,7 @@ func Converge(nodes int, within time.Duration) Checker {
 	return func(h *history.History) Finding {
 		begin := int64(-1)
 		for _, e := range h.Events {
-			if e.Kind == "phase" && e.Text == Quiet {
+			if e.Kind == history.Phase && e.Text == Quiet {
 				begin = e.At
 			}
 		}

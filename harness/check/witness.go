@@ -6,17 +6,17 @@ import "zeyrho/harness/history"
 const Unseen = "the run ended before anybody looked"
 
 // Witness returns the checker for something that the harness saw with its own eyes, apart from the
-// operations, and recorded under the given name. An event of kind "seen" means the promise was
-// kept, and one of kind "broken" that it was not. If nobody looked, the verdict is inconclusive.
+// operations, and recorded under the given name. An event of kind [history.Seen] means the promise
+// was kept, and [history.Broken] that it was not. If nobody looked, the verdict is inconclusive.
 func Witness(name string) Checker {
 	return func(h *history.History) Finding {
 		f := Finding{Checker: name, Verdict: Inconclusive, Reason: Unseen}
 		for _, e := range h.Events {
 			switch {
 			case e.Node != name:
-			case e.Kind == "broken":
+			case e.Kind == history.Broken:
 				return Finding{Checker: name, Verdict: Violation, Reason: e.Text}
-			case e.Kind == "seen":
+			case e.Kind == history.Seen:
 				f = Finding{Checker: name, Verdict: Pass}
 			}
 		}

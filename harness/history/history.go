@@ -84,6 +84,26 @@ type Op struct {
 	At Place `json:"at,omitzero"`
 }
 
+// The kinds of event that say how a run went.
+const (
+	Phase  = "phase"  // the phase that Text names begins
+	Fault  = "fault"  // the harness broke something on purpose
+	Start  = "start"  // Node was started
+	Exit   = "exit"   // Node ended
+	Leads  = "leads"  // Node became the leader
+	Note   = "note"   // a remark for whoever reads the story
+	Sample = "sample" // Value is a measurement, and Text its name
+)
+
+// The kinds of event that carry a verdict.
+const (
+	Seen    = "seen"    // a promise was kept; Node is the name of its checker
+	Broken  = "broken"  // a promise was broken; Node is the name of its checker
+	Crash   = "crash"   // a program ended by itself
+	Overdue = "overdue" // a reader's own store took too long
+	Trouble = "trouble" // the harness could not do its work, so the run proves nothing
+)
+
 // The kinds of event that say what goes on inside a cluster. They come by the thousand and exist
 // for the diagrams; most checkers do without them.
 const (
@@ -104,7 +124,7 @@ const HeldUp = "held up"
 // Event is something that the harness did or saw, apart from the operations.
 type Event struct {
 	At   int64  `json:"at"`   // nanoseconds since the run began
-	Kind string `json:"kind"` // phase, fault, start, exit, note, sample, Message, Position, …
+	Kind string `json:"kind"` // Phase, Fault, Seen, Message, …
 	Node string `json:"node,omitempty"`
 	// To is the other node of a message, or of a fault on the link from Node to To. A fault that
 	// cuts both directions is two events.
@@ -135,7 +155,7 @@ type Positions struct {
 // Frequent reports whether events like e come by the thousand. A run that is told in words leaves
 // those out.
 func (e Event) Frequent() bool {
-	return e.Kind == "sample" || e.Kind == Message || e.Kind == Position || e.Kind == HeldUp
+	return e.Kind == Sample || e.Kind == Message || e.Kind == Position || e.Kind == HeldUp
 }
 
 // Header identifies a run.

@@ -98,7 +98,7 @@ func (r *Recorder) Phase(name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.phase = name
-	r.events = append(r.events, Event{At: r.Now(), Kind: "phase", Text: name})
+	r.events = append(r.events, Event{At: r.Now(), Kind: Phase, Text: name})
 }
 
 // Event records that something happened now: e.At is filled in.
@@ -121,7 +121,7 @@ func (r *Recorder) Lasting(e Event) (over func()) {
 
 // Sample records a measurement, such as the memory of a node.
 func (r *Recorder) Sample(node, name string, value float64) {
-	r.Event(Event{Kind: "sample", Node: node, Text: name, Value: value})
+	r.Event(Event{Kind: Sample, Node: node, Text: name, Value: value})
 }
 
 // Client returns a new client, with a number of its own.

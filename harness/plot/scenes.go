@@ -42,7 +42,7 @@ func scenes() map[string]scene {
 		"05-deposed": {
 			title: "An old leader is cut off and replaced; it answers a read with what was true before, until the first message of the later epoch arrives",
 			lanes: []string{"client 1", "client 2", "n1", "n2", "n3"},
-			from:  says("fault", "n1", "split"),
+			from:  says(history.Fault, "n1", "split"),
 			until: reaches("n1", 4),
 			shows: func(m history.Event) bool { return carries(m) || m.To == "n1" && m.Until > 0 },
 		},
@@ -50,7 +50,7 @@ func scenes() map[string]scene {
 		"05-tail": {
 			title: "One disk is enough: a leader that is cut off acknowledges an entry that no other node has, and has to cut it off when it comes back",
 			lanes: []string{"client 1", "n1", "n2", "n3"},
-			from:  says("fault", "n1", "split"),
+			from:  says(history.Fault, "n1", "split"),
 			until: reaches("n1", 4),
 			shows: func(m history.Event) bool {
 				return carries(m) && (m.Until > 0 || m.Node == "n1") || m.To == "n1" && m.Until > 0
@@ -60,7 +60,7 @@ func scenes() map[string]scene {
 		"06-transfer": {
 			title: "A learner asks for a snapshot piece by piece; one is lost, and it asks again from there; then it is sent entries",
 			lanes: []string{"n1", "n4"},
-			from:  says("note", "n4", "joins"),
+			from:  says(history.Note, "n4", "joins"),
 			until: reaches("n4", 153),
 			shows: transfers(),
 		},

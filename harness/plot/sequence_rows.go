@@ -28,7 +28,7 @@ func (sc scene) sequence(h *history.History, findings []check.Finding) (sequence
 	for _, name := range sc.lanes {
 		s.lanes = append(s.lanes, lane{name: name})
 	}
-	if e := h.Events[first]; e.Kind == "fault" {
+	if e := h.Events[first]; e.Kind == history.Fault {
 		s.addCut(e)
 	}
 	for _, op := range h.Ops {
@@ -95,7 +95,7 @@ func (s *sequence) addMessage(m history.Event) {
 func (s *sequence) addNode(name string, events []history.Event, from int64, positions bool) {
 	var before history.Event
 	for _, e := range events {
-		if e.Node == name && e.Kind == "note" {
+		if e.Node == name && e.Kind == history.Note {
 			s.note(e.At, name, "note", label(e))
 		}
 		if e.Node != name || e.Kind != history.Position || e.Role == "starting" {
