@@ -7,31 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"zeyrho/harness/history"
 )
-
-// most is how much of a long key, value or text is shown.
-const most = 36
-
-// show formats a key or a value, in quotes unless it is plain. A long one is
-// cut short.
-func show(s string) string {
-	long := ""
-	if len(s) > most {
-		long = fmt.Sprintf("… (%d bytes)", len(s))
-		s = strings.ToValidUTF8(s[:most], "")
-	}
-	plain := s != "" && utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool {
-		return r == '"' || r == '=' || unicode.IsSpace(r) || !unicode.IsPrint(r)
-	})
-	if plain {
-		return s + long
-	}
-	return strconv.Quote(s) + long
-}
 
 // timeIn matches a word that may be a duration as Go prints it. It also matches quoted strings, so
 // that keys and values are passed over whole.
@@ -81,59 +59,10 @@ func placesFor(instants []int64, least, most int) int {
 	return least
 }
 
-// asked describes what an operation asked for.
-func asked(op history.Op) string {
-	s := string(op.Kind) + " " + show(op.Key)
-	if op.Kind == history.Put {
-		s += " = " + show(op.Value)
-	}
-	if op.Kind == history.Txn {
-		s = "txn that reads " + items(op) + " and writes " + items(history.Op{Items: op.Writes})
-	}
-	if op.Kind == history.Scan && op.After != "" {
-		s += " after " + show(op.After)
-	}
-	if op.Level != "" {
-		s += " (" + op.Level + ")"
-	}
-	switch {
-	case op.If == nil:
-	case *op.If == 0:
-		s += " if absent"
-	default:
-		s += fmt.Sprintf(" if at version %d", *op.If)
-	}
-	return s
-}
-
-// answered describes the answer to an operation.
-func answered(op history.Op) string {
-	switch {
-	case op.Outcome == history.Fail:
-		return "refused: " + rounded(op.Error)
-	case op.Outcome == history.Unknown:
-		return "unknown, may have happened: " + rounded(op.Error)
-	case op.Status == history.Absent:
-		return "absent"
-	case op.Status == history.Conflict && op.Kind == history.Txn:
-		return "conflict, nothing was written"
-	case op.Status == history.Conflict:
-		return fmt.Sprintf("conflict, the key is at version %d", op.Version)
-	case op.Kind == history.Scan:
-		return items(op)
-	case op.Kind == history.Get:
-		return fmt.Sprintf("%s, version %d", show(op.Value), op.Version)
-	}
-	return fmt.Sprintf("ok, version %d", op.Version)
-}
-
-// words describes an operation and its answer.
-func words(op history.Op) string {
-	s := asked(op) + " → " + answered(op)
-	if op.Node != "" {
-		s += ", served by " + op.Node
-	}
-	return s
+// withRoundedError returns op with the times in its error shortened.
+func withRoundedError(op history.Op) history.Op {
+	op.Error = rounded(op.Error)
+	return op
 }
 
 // entriesIn finds which entries a message carries, in the words of the steps:
@@ -153,29 +82,4 @@ func carried(text string) (first, n uint64) {
 		return first, 1
 	}
 	return first, last - first + 1
-}
-
-// items lists what a scan found, as much as fits.
-func items(op history.Op) string {
-	s := fmt.Sprintf("%d keys", len(op.Items))
-	if len(op.Items) == 1 {
-		s = "1 key"
-	}
-	if op.More {
-		s += ", and there are more"
-	}
-	for i, it := range op.Items {
-		if len(s) > 2*most {
-			return s + " …"
-		}
-		sep := ", "
-		if i == 0 {
-			sep = ": "
-		}
-		s += fmt.Sprintf("%s%s=%s", sep, show(it.Key), show(it.Value))
-		if it.Version > 0 {
-			s += fmt.Sprintf("@%d", it.Version)
-		}
-	}
-	return s
 }
