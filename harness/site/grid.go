@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/feature"
 )
 
 const gridFile = "assets/matrix.svg"
@@ -47,7 +49,7 @@ func (s *Site) grid(picture string) string {
 // runOfCell returns the page of a cell's recorded run (the last, if it has several), or "".
 func (s *Site) runOfCell(scenario, column string) string {
 	for _, r := range slices.Backward(s.recordings) {
-		if r.scenario == scenario && (r.column == column || r.column == column[:2]) {
+		if r.scenario == scenario && (r.column == column || r.column == feature.Step(column)) {
 			return "runs/" + r.page
 		}
 	}
@@ -57,7 +59,7 @@ func (s *Site) runOfCell(scenario, column string) string {
 // chapterOfColumn returns the page of a column's chapter.
 func (s *Site) chapterOfColumn(column string) string {
 	for _, c := range s.chapters {
-		if c.opens(column[:2]) {
+		if c.opens(feature.Step(column)) {
 			return c.page
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -84,7 +85,7 @@ func (w *World) write(s *server, pairs []string) error {
 		r.Command = kv.Put(key, []byte(value))
 	}
 	if len(pairs) > 1 {
-		if w.Step < 8 {
+		if !feature.Transactions.In(w.column()) {
 			return errors.New("only a store with transactions can write several keys at once")
 		}
 		change, err := json.Marshal(map[string]any{"put": put})

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/feature"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -166,7 +167,7 @@ func (s *server) state() Node {
 		ID: int(s.ID), Up: true, Paused: s.paused, Leads: s.Leads, Epoch: s.Epoch.String(), Writes: s.synced > 0, Works: s.works > 0,
 		Synced: s.Log.Synced(), Committed: s.Committed, First: s.Log.First(), Log: []Entry{},
 	}
-	if !s.Leads && s.w.Step >= 7 {
+	if !s.Leads && feature.Failover.In(s.w.column()) {
 		n.Silence = min(1, float64(s.w.Now-s.Replication.Heard())/float64(timeout))
 	}
 	entries, _ := s.Log.From(n.First, 1<<20)

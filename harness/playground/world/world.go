@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
 )
@@ -26,6 +27,15 @@ type Settings struct {
 	Acks   int    `json:"acks"`   // disks that must have a write, in steps 05 and 06
 	Groups int    `json:"groups"` // 2 needs step 08; anything else means one
 	Seed   uint64 `json:"seed"`
+}
+
+// column returns the step's column in the matrix. There is no control plane here, so the nodes of
+// step 07 elect. They also stand in for a step that has no cluster.
+func (s Settings) column() string {
+	if column := fmt.Sprintf("%02d", s.Step); feature.Cluster.In(column) {
+		return column
+	}
+	return "07-election"
 }
 
 // How long things take. They are slower than in real life, in proportion, so that you can see them.
@@ -62,7 +72,7 @@ type Event struct {
 // New begins a run.
 func New(s Settings) *World {
 	w := &World{Settings: s, rand: rand.New(rand.NewPCG(s.Seed, 0)), cuts: map[[2]node.ID]bool{}}
-	if w.Groups != len(groups) || w.Step != 8 {
+	if w.Groups != len(groups) || !feature.Transactions.In(w.column()) {
 		w.Groups = 1
 	}
 	w.World = script.New(s.Nodes*w.Groups, script.Recipe{Open: w.open})
