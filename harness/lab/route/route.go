@@ -34,6 +34,7 @@ import (
 	"sync"
 	"time"
 
+	"zeyrho/harness/internal/seen"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
@@ -80,9 +81,9 @@ type route struct {
 	servers   []string
 	level     replication.Level
 	mu        sync.Mutex
-	leader    string // the server that we think leads
-	reader    string // the server for reads that any server may answer
-	seen      seen   // used at the level session
+	leader    string     // the server that we think leads
+	reader    string     // the server for reads that any server may answer
+	seen      seen.Token // used at the level session
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -120,7 +121,7 @@ func (r *route) RoundTrip(req *http.Request) (*http.Response, error) {
 		}
 		resp.StatusCode = http.StatusServiceUnavailable // nothing has happened, so the client may retry
 	case p.Code == api.CodeVanished && len(need) > 0:
-		r.seen.drop(need[0]) // the client gets the error once and can then carry on
+		r.seen.Drop(need[0]) // the client gets the error once and can then carry on
 		return resp, nil
 	case resp.StatusCode != http.StatusServiceUnavailable, p.Code == server.CodeOverloaded, p.Code == server.CodeInProgress:
 		return r.learn(resp, at, place, need)
@@ -141,8 +142,8 @@ func (r *route) learn(resp *http.Response, from string, place *string, need []no
 	switch {
 	case err != nil || r.level != replication.Session:
 	case place == &r.leader:
-		r.seen.add(at)
-	case !r.seen.shown(need, at):
+		r.seen.Add(at)
+	case !r.seen.Shown(need, at):
 		resp.Body.Close()
 		return nil, fmt.Errorf("http://%s has not got beyond %v yet", from, at)
 	}

@@ -1,4 +1,8 @@
-package route
+// Package seen answers: how much must a read at the level session show to its client?
+//
+// Real clients (package route) and simulated clients (package sim) keep the same Token, so the
+// simulation tests the code that real clients use.
+package seen
 
 import (
 	"cmp"
@@ -7,7 +11,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// seen records how much of the history a client has seen, by reading or by writing. A later read
+// Token records how much of the history a client has seen, by reading or by writing. A later read
 // must not show less.
 //
 // Within an epoch, one node writes the history, so the greatest position includes the others.
@@ -24,33 +28,33 @@ import (
 //   - The positions belong to different epochs, oldest first.
 //   - A position is dropped only if another position here is known to include it,
 //     or if the client has been told that it has vanished.
-type seen []node.Position
+type Token []node.Position
 
-// add records a position without assuming that it includes positions from other epochs.
-func (s *seen) add(p node.Position) {
-	i, there := slices.BinarySearchFunc(*s, p, func(a, b node.Position) int { return cmp.Compare(a.Epoch, b.Epoch) })
+// Add records a position without assuming that it includes positions from other epochs.
+func (t *Token) Add(p node.Position) {
+	i, there := slices.BinarySearchFunc(*t, p, func(a, b node.Position) int { return cmp.Compare(a.Epoch, b.Epoch) })
 	switch {
 	case !there:
-		*s = slices.Insert(*s, i, p)
-	case (*s)[i].Index < p.Index:
-		(*s)[i] = p
+		*t = slices.Insert(*t, i, p)
+	case (*t)[i].Index < p.Index:
+		(*t)[i] = p
 	}
 }
 
-// drop removes the oldest position, if it is p.
-func (s *seen) drop(p node.Position) {
-	if len(*s) > 0 && (*s)[0] == p {
-		*s = (*s)[1:]
+// Drop removes the oldest position, if it is p.
+func (t *Token) Drop(p node.Position) {
+	if len(*t) > 0 && (*t)[0] == p {
+		*t = (*t)[1:]
 	}
 }
 
-// shown records that an answer shows the history up to p. That history includes need[0], which the
-// read carried. shown reports whether it is known to include the rest of need too.
-func (s *seen) shown(need []node.Position, p node.Position) (all bool) {
+// Shown records that an answer shows the history up to p. That history includes need[0], which the
+// read carried. Shown reports whether it is known to include the rest of need too.
+func (t *Token) Shown(need []node.Position, p node.Position) (all bool) {
 	if len(need) > 0 && need[0].Index <= p.Index { // true unless the server misbehaves
-		s.drop(need[0]) // p stands for it
+		t.Drop(need[0]) // p stands for it
 		need = need[1:]
 	}
-	s.add(p)
+	t.Add(p)
 	return !slices.ContainsFunc(need, func(q node.Position) bool { return q.Epoch != p.Epoch || q.Index > p.Index })
 }
