@@ -1,0 +1,9 @@
+package main
+
+import "os"
+
+func main() {
+	must(os.Chdir(env("DIR")))
+	n := NewNode()
+	serve(n.Execute)
+}

@@ -1,0 +1,13 @@
+package main
+
+import "os"
+
+func main() {
+	must(os.Chdir(env("DIR")))
+	n := NewNode()
+	for _, p := range n.peers {
+		go n.replicate(p)
+	}
+	handle("AppendEntries", n.AppendEntries)
+	serve(n.Execute)
+}

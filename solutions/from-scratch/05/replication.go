@@ -1,0 +1,141 @@
+package main
+
+import "time"
+
+// propose puts a command into the leader's log. Its result comes once it is committed.
+func (n *Node) propose(cmd Command) <-chan Result {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	done := make(chan Result, 1)
+	if n.role != leader {
+		done <- Result{Status: NotLeader}
+		return done
+	}
+	index := n.log.Last().Index + 1
+	n.log.Append(Entry{Index: index, Command: cmd})
+	n.waiting[index] = done
+	n.advanceCommitIndex() // a node on its own is a quorum
+	return done
+}
+
+// commit applies the entries up to index, and answers the clients that wait for them.
+func (n *Node) commit(index int) {
+	for n.commitIndex < index {
+		n.commitIndex++
+		result := n.store.ApplyOnce(n.log.At(n.commitIndex).Command)
+		if done, ok := n.waiting[n.commitIndex]; ok {
+			done <- result
+			delete(n.waiting, n.commitIndex)
+		}
+	}
+}
+
+type Role int
+
+const (
+	follower Role = iota
+	leader
+)
+
+// Peer is what the leader knows about another node.
+type Peer struct {
+	addr       string
+	nextIndex  int // the next entry to send it: a guess
+	matchIndex int // the last entry known to be on its disk
+}
+
+type AppendEntriesArgs struct {
+	PrevLogIndex int // the entry just before Entries
+	Entries      []Entry
+	LeaderCommit int
+}
+
+type Reply struct {
+	Success bool
+}
+
+// AppendEntries runs on a follower. Success means: my disk has your log up to these entries.
+func (n *Node) AppendEntries(args AppendEntriesArgs) Reply {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if args.PrevLogIndex > n.log.Last().Index { // a log has no gaps
+		return Reply{Success: false}
+	}
+	for i, e := range args.Entries { // a message may come late or twice: skip what we have
+		if e.Index > n.log.Last().Index {
+			n.log.Append(args.Entries[i:]...)
+			break
+		}
+	}
+	lastNew := args.PrevLogIndex + len(args.Entries) // the message vouches for nothing later
+	n.commit(min(args.LeaderCommit, lastNew))
+	return Reply{Success: true}
+}
+
+const (
+	heartbeat = 10 * time.Millisecond
+	batch     = 64 // entries in one message, which must arrive before its timeout
+)
+
+// replicate sends a follower what it lacks, even if that is nothing.
+func (n *Node) replicate(p *Peer) {
+	for range time.Tick(heartbeat) {
+		n.mu.Lock()
+		if n.role == leader {
+			n.sendEntries(p)
+		}
+		n.mu.Unlock()
+	}
+}
+
+// sendEntries sends one AppendEntries, and learns from the reply. The caller holds the lock.
+func (n *Node) sendEntries(p *Peer) {
+	prev := n.log.At(p.nextIndex - 1)
+	entries := n.log.From(p.nextIndex)
+	entries = entries[:min(len(entries), batch)]
+	args := AppendEntriesArgs{
+		PrevLogIndex: prev.Index,
+		Entries:      entries,
+		LeaderCommit: n.commitIndex,
+	}
+	reply, ok := n.call(p, "AppendEntries", args)
+	if !ok {
+		return // the next heartbeat tries again
+	}
+	if !reply.Success {
+		p.nextIndex = max(1, p.nextIndex-batch) // a wrong guess: go back. Too far does no harm
+		return
+	}
+	p.matchIndex = prev.Index + len(entries) // what was sent: the log may have grown since
+	p.nextIndex = p.matchIndex + 1
+	n.advanceCommitIndex()
+}
+
+// call lets go of the lock while it waits: a dead peer must not hold up the node.
+func (n *Node) call(p *Peer, name string, args any) (reply Reply, ok bool) {
+	n.mu.Unlock()
+	ok = rpc(p.addr, name, args, &reply)
+	n.mu.Lock()
+	return reply, ok
+}
+
+// quorum is more than half of the nodes, so any two quorums have a node in common.
+func (n *Node) quorum() int {
+	nodes := len(n.peers) + 1
+	return nodes/2 + 1
+}
+
+// advanceCommitIndex commits the entries that are on a quorum of disks.
+func (n *Node) advanceCommitIndex() {
+	for index := n.commitIndex + 1; index <= n.log.Last().Index; index++ {
+		copies := 1 // the leader's own
+		for _, p := range n.peers {
+			if p.matchIndex >= index {
+				copies++
+			}
+		}
+		if copies >= n.quorum() {
+			n.commit(index)
+		}
+	}
+}
