@@ -26,9 +26,9 @@ type Follower struct {
 }
 
 const (
-	heartbeat     = 50 * time.Millisecond // the longest silence of a leader
-	entryOverhead = 16                    // roughly how many bytes a message needs for an entry, apart from its record
-	fewWriters    = 8                     // with no more pending writes than this, letting writes gather would waste time
+	heartbeat       = 50 * time.Millisecond // the longest silence of a leader
+	messageOverhead = 16                    // roughly how many bytes a message needs for an entry, apart from its record
+	fewWriters      = 8                     // with no more pending writes than this, letting writes gather would waste time
 )
 
 // Contact returns the latest moment at which f is known to have still followed this leader, or 0 if
@@ -158,7 +158,7 @@ func (r *Replication) ship() {
 		if nextInLog && takesEntries && r.ready(f) {
 			m.Entries = r.From(f.next, r.Batch-f.inFlight)
 			for _, e := range m.Entries {
-				f.inFlight += len(e.Record) + entryOverhead
+				f.inFlight += len(e.Record) + messageOverhead
 			}
 		}
 

@@ -83,8 +83,7 @@ func (a *Agent) report() {
 		return
 	}
 
-	last := a.lastReport
-	news := r.Epoch != last.Epoch || r.Leads != last.Leads || r.Followed != last.Followed || r.Over != last.Over
+	news := r.differsInRole(a.lastReport)
 	due := a.Now >= a.reportedAt+a.config.Timeout/10
 	if !news && !due {
 		return

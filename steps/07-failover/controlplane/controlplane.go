@@ -118,7 +118,8 @@ func (p *Plane) watchLeader() {
 	leader := p.find(p.Epoch.Leader())
 	successor := p.choose()
 
-	if successor == nil || leader != nil && p.leads(leader) {
+	leaderIsWell := leader != nil && p.leads(leader)
+	if leaderIsWell || successor == nil {
 		p.replaceAt = now + p.config.Timeout
 		return
 	}

@@ -34,3 +34,11 @@ type Order struct {
 
 // Kinds lists the types of these messages.
 var Kinds = []reflect.Type{reflect.TypeFor[Report](), reflect.TypeFor[Order]()}
+
+// differsInRole reports whether r and other differ in something that the plane must hear at once.
+func (r Report) differsInRole(other Report) bool {
+	return r.Epoch != other.Epoch ||
+		r.Leads != other.Leads ||
+		r.Followed != other.Followed ||
+		r.Over != other.Over
+}

@@ -219,6 +219,7 @@ func TestWhatIsNoTransactionIsRefused(t *testing.T) {
 		`{"ranges": [{"count": 1}]}`:           `"at"`,
 		"{\"put\": {\"a\": \"\xff\"}}":         "UTF-8",
 		"{\"put\": {\"a\": \"1\"}}\u00a0":      "after it",
+		"{\"\U0001fae9\": 1}":                  `unknown field "\U0001fae9"`,
 		`{"Put": {"a": "1"}}`:                  `unknown field "Put"`,
 		`{"at": 1, "ranges": [{"prefix": "a", "Prefix": "b", "count": 0}]}`: `unknown field "Prefix"`,
 		`{"at": 1, "ranges": [{"count": 0}, {"COUNT": 0}]}`:                 `unknown field "COUNT"`,

@@ -20,11 +20,12 @@ var errTrailing = errors.New("there is something after it")
 // a name that is not exactly one of those allowed (json takes "Prefix" for "prefix").
 //
 // It does not use json.Decoder, because the versions of Go give up on bad JSON at different places.
+// Its errors quote in ASCII, because they also disagree about which characters are printable.
 type scanner struct {
 	text  []byte
 	next  int    // index of the first byte that has not been read
 	words int    // how many names and values have been begun
-	put   []byte // the text of the field "put"; nil if there is none
+	put   []byte // the text of the field "put", for misfit; nil if there is none
 }
 
 // document reads the whole text, which must be one value.
@@ -89,13 +90,13 @@ func (s *scanner) member(allowed Names, seen map[string]bool) error {
 	}
 
 	if seen[name] {
-		return fmt.Errorf("it names %.60q twice", name)
+		return fmt.Errorf("it names %+.60q twice", name)
 	}
 	seen[name] = true
 
 	inner, known := allowed[name]
 	if allowed != nil && !known {
-		return fmt.Errorf("unknown field %.60q", name)
+		return fmt.Errorf("unknown field %+.60q", name)
 	}
 
 	s.words++
@@ -190,5 +191,5 @@ func (s *scanner) malformed() error {
 	if s.next == len(s.text) {
 		return errors.New("it ends too early")
 	}
-	return fmt.Errorf("it is not JSON from byte %d on: %.20q", s.next+1, s.text[s.next:])
+	return fmt.Errorf("it is not JSON from byte %d on: %+.20q", s.next+1, s.text[s.next:])
 }

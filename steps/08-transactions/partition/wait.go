@@ -121,15 +121,18 @@ func (s *Store) removeWaiter() { <-s.waiters }
 
 // openPromises returns the promises that are open, as far as this node knows.
 func (s *Store) openPromises(ctx context.Context) (promise.Promises, error) {
-	open, err := node.Ask(ctx, s.Loop, func(reply func(promise.Promises)) any {
-		var found promise.Promises
+	var open promise.Promises
+	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
 		return replication.Read{
 			Level: replication.Stale,
 			Until: s.Loop.Now() + time.Second,
-			Look:  func(m *machine.Machine) { found = slices.Clone(m.Map.(*promise.Map).Open) },
-			Reply: func(replication.Shown) { reply(found) },
+			Look:  func(m *machine.Machine) { open = slices.Clone(m.Map.(*promise.Map).Open) },
+			Reply: reply,
 		}
 	})
+	if err == nil {
+		err = shown.Err
+	}
 	if err != nil {
 		// %v, because a failed read leaves no outcome in doubt.
 		return nil, fmt.Errorf("%w: %v", kv.ErrOverloaded, err)

@@ -65,6 +65,8 @@ func (s *Store) Submit(ctx context.Context, q machine.Request, t mvcc.Txn, write
 }
 
 // Commit is Refusal if bad is not nil, and Submit otherwise.
+//
+// Deprecated: Call Refusal or Submit.
 func (s *Store) Commit(ctx context.Context, q machine.Request, t *mvcc.Txn, bad error, write Write) (kv.Version, error) {
 	if bad != nil {
 		return 0, Refusal(bad)
