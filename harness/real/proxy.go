@@ -26,15 +26,17 @@ type Proxy struct {
 	addr string
 	wg   sync.WaitGroup
 
-	mu       sync.Mutex
-	listener net.Listener // nil while cut
-	backend  string
-	links    map[*link]bool
-	ways     [2]way
-	changed  chan struct{} // closed and replaced whenever there are new orders
-	drop     drop
-	counts   Counts
-	closed   bool
+	mu        sync.Mutex
+	listener  net.Listener // nil while cut
+	backend   string
+	links     map[*link]bool
+	ways      [2]way
+	changed   chan struct{} // closed and replaced whenever there are new orders
+	drop      drop
+	detention *detention // nil unless a message is to be held back
+	accepted  int        // connections so far
+	counts    Counts
+	closed    bool
 }
 
 // Counts records what has happened on a link so far.
@@ -97,6 +99,7 @@ func (p *Proxy) accept(l net.Listener) {
 			continue
 		}
 		p.links[k] = true
+		p.accepted++
 		p.wg.Go(k.run)
 		p.mu.Unlock()
 	}
@@ -220,6 +223,13 @@ func (p *Proxy) Counts() Counts {
 
 // Carried returns how many bytes have been delivered in a direction.
 func (p *Proxy) Carried(d Direction) int64 { return p.Counts().Carried[d] }
+
+// Accepted returns how many connections clients have made, even while the link was frozen.
+func (p *Proxy) Accepted() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.accepted
+}
 
 // pass returns the part of b that arrives in direction d, with any bits flipped, and whether the
 // connection breaks after it. before is the number of bytes that the connection has already

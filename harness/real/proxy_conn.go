@@ -147,6 +147,12 @@ func (k *link) read(d Direction, from *net.TCPConn, queue chan<- chunk) {
 			k.drop()
 			return
 		}
+		if d == ToServer {
+			if order := k.p.takeDetention(n); order != nil {
+				k.detain(order, buf[:n], queue)
+				return
+			}
+		}
 		if !k.put(queue, chunk{bytes.Clone(buf[:n]), time.Now()}) || n == 0 {
 			return
 		}

@@ -1,0 +1,193 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"golang.org/x/sync/semaphore"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/report"
+	"zeyrho/harness/scenario"
+)
+
+// climb asks a store one question after another and prints the verdicts.
+type climb struct {
+	*tryOptions
+	runner *scenario.Runner
+	p      *progress
+
+	mu   sync.Mutex
+	done int
+	now  string // the scenario whose verdict comes next
+}
+
+// verdict is the outcome of a question.
+type verdict struct {
+	scenario.Outcome
+	finding check.Finding // the finding that decides
+	lacks   string        // a feature that the store lacks; "" unless the question was skipped
+	retried bool          // the first run could not be judged
+}
+
+// atOnce is how many questions may run side by side.
+const atOnce = 4
+
+// ask prints the verdicts in order, up to the first broken promise. It returns the exit status for
+// the worst of them.
+func (c *climb) ask(ctx context.Context, questions []question) (status int, err error) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	verdicts := c.start(ctx, &running, questions)
+
+	for i, q := range questions {
+		if q.planned {
+			c.p.above(os.Stdout, "")
+		}
+		if q.heading != "" {
+			c.p.above(os.Stdout, q.heading)
+		}
+		c.await(i, q.Name)
+		var v verdict
+		select {
+		case v = <-verdicts[i]:
+		case <-ctx.Done():
+			return exitUsage, ctx.Err()
+		}
+		if err := c.print(q, v); err != nil {
+			return exitUsage, err
+		}
+		switch {
+		case q.planned || v.lacks != "":
+		case v.finding.Verdict == check.Violation:
+			return exitViolation, nil
+		case v.finding.Verdict == check.Inconclusive:
+			status = exitInconclusive
+		}
+	}
+	if c.step > 0 && c.only == "" {
+		c.p.above(os.Stdout, c.summary(status))
+	}
+	return status, nil
+}
+
+// start runs the questions in the background and returns a channel for each verdict. It starts no
+// question after a promise has been broken.
+func (c *climb) start(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
+	verdicts := make([]chan verdict, len(questions))
+	for i := range verdicts {
+		verdicts[i] = make(chan verdict, 1)
+	}
+	places := semaphore.NewWeighted(atOnce)
+	var broken atomic.Bool
+	running.Go(func() {
+		for i, q := range questions {
+			needs := int64(1)
+			if q.alone {
+				needs = atOnce
+			}
+			if places.Acquire(ctx, needs) != nil || broken.Load() {
+				return
+			}
+			running.Go(func() {
+				defer places.Release(needs)
+				v := c.judge(ctx, q.Scenario)
+				if ctx.Err() != nil {
+					os.RemoveAll(v.Dir) // nobody will hear of this run
+					return
+				}
+				if v.finding.Verdict == check.Violation {
+					broken.Store(true)
+				}
+				verdicts[i] <- v
+			})
+		}
+	})
+	return verdicts
+}
+
+// judge runs a scenario. A run that could not be judged is tried once more: a busy machine is no
+// reason to doubt a store.
+func (c *climb) judge(ctx context.Context, s scenario.Scenario) verdict {
+	out := c.runner.Execute(ctx, s, s.Cells[0], c.seed)
+	absent := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Kind == scenario.Absent })
+	if absent >= 0 {
+		return verdict{Outcome: out, lacks: out.History.Events[absent].Text}
+	}
+	retry := deciding(out.Findings).Verdict == check.Inconclusive && ctx.Err() == nil
+	if retry {
+		out = c.runner.Execute(ctx, s, s.Cells[0], c.seed)
+	}
+	return verdict{Outcome: out, finding: deciding(out.Findings), retried: retry}
+}
+
+// print prints a verdict and keeps the run's history.
+func (c *climb) print(q question, v verdict) error {
+	if v.lacks != "" {
+		c.p.above(os.Stdout, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.Name, v.lacks))
+		return nil
+	}
+	if v.retried {
+		c.p.above(os.Stdout, fmt.Sprintf("   … %s could not be judged; trying once more", q.Name))
+	}
+	look, mark := report.Good, "✓"
+	switch v.finding.Verdict {
+	case check.Violation:
+		look, mark = report.Planned, "✗"
+	case check.Inconclusive:
+		look, mark = report.Inconclusive, "?"
+	}
+	text := report.Paint(look, fmt.Sprintf("   %s %s: %s", mark, q.Name, q.Question))
+	file := filepath.Join(output("runs"), fmt.Sprintf("%s-%s-%d.jsonl", c.label, q.Name, c.seed))
+	if v.finding.Verdict != check.Pass {
+		text += "\n" + c.explain(q, v.finding, v.Outcome, file)
+	} else if c.only != "" {
+		text += "\n     History: " + file
+	}
+	c.p.above(os.Stdout, text)
+	return writeHistory(file, v.History)
+}
+
+// summary is the last line of a climb by chapters in which no promise was broken.
+func (c *climb) summary(status int) string {
+	chapters := fmt.Sprintf("chapters 1 to %d", c.step)
+	if c.step == 1 {
+		chapters = "chapter 1"
+	}
+	text := fmt.Sprintf("Your store keeps the promises of %s.", chapters)
+	if status == exitInconclusive {
+		text = fmt.Sprintf("No promise of %s was broken, but a question marked ? is still open.", chapters)
+	}
+	if c.step < scenario.LastChapter {
+		text += fmt.Sprintf(" Next: chapter %d.", c.step+1)
+	}
+	return text
+}
+
+// await shows that the verdict on the i-th question comes next.
+func (c *climb) await(i int, name string) {
+	c.mu.Lock()
+	c.done, c.now = i, name
+	c.mu.Unlock()
+	c.waits("")
+}
+
+// waits shows what the harness is waiting for.
+func (c *climb) waits(what string) {
+	if strings.HasPrefix(what, scenario.Unheard) {
+		c.p.above(os.Stdout, "     "+what)
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.p.show(c.done, strings.TrimSpace(c.now+"  "+what))
+}

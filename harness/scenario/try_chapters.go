@@ -1,0 +1,59 @@
+package scenario
+
+import "slices"
+
+// Chapters returns what the first n chapters promise, a level for each. It also returns the failure
+// that is the reason for the next chapter; after the last chapter, there is none.
+func Chapters(n int) (promises []Level, next []Scenario) {
+	all := chapters(n)
+	n = min(n, len(all))
+	switch n {
+	case 4: // this failure and the next are best seen without the feature that cures them
+		next = on(YourServer, diskGone())
+	case 7:
+		next = on(YourNodes, halfATransfer())
+	case len(all):
+	default:
+		next = all[n].Scenarios[:1]
+	}
+	return all[:n], next
+}
+
+// LastChapter is the number of the last chapter.
+const LastChapter = 8
+
+// chapters returns the promises of every chapter, as they are asked of a store that has come as far
+// as chapter n.
+func chapters(n int) []Level {
+	replace := replaceByHand
+	if n >= 7 {
+		replace = replaceByElection
+	}
+	return []Level{
+		{"a map", plain(on(YourServer, hello(), wordless(baseline())))},
+		{"concurrency", plain(on(YourServer, stampede()))},
+		{"a server", on(YourServer, numbered())},
+		{"a write-ahead log", slices.Concat(durability(), on(YourServer, from(lostReplyAndKill(), "04")))},
+		{"replication", on(YourNodes, oneMap(), allDie(), leaderBurns(replace), followerReturns(replace))},
+		{"catching up", on(YourNodes, boundedLog(), longGone(replace))},
+		{"failover", on(YourNodes,
+			leaderDies(), split(), leaderPaused(), lostReplyAndFailover(),
+			forgottenVote(), staleLog(), lateMessage(), figure8(),
+		)},
+		{"transactions", on(YourNodes, transactions())},
+	}
+}
+
+func oneMap() Scenario {
+	s := from(contention(), "03")
+	s.Name = "one-map"
+	s.Question = "Clients ask three nodes: do they all see one map?"
+	return s
+}
+
+func halfATransfer() Scenario {
+	s := from(multiKey(), "03")
+	s.Name = "half-a-transfer"
+	s.Question = "Money moves between two keys, with a PUT for each: is the total always right?"
+	return s
+}

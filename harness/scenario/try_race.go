@@ -1,0 +1,99 @@
+package scenario
+
+import (
+	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/check"
+)
+
+// stampede is contention, followed by a load that is made to find a missing lock. A worker's
+// requests pass through a shell and a proxy, and so they rarely meet inside the store.
+func stampede() Scenario {
+	s := from(contention(), "03")
+	s.Cells[0].Checkers = with(s.Cells[0].Checkers, check.Witness("race"))
+	s.Cells[0].Run = func(r *Run) {
+		contended(r)
+		r.race()
+	}
+	return s
+}
+
+// race sends requests straight to the store, as fast as it answers. Some clients fight over one
+// key. Others list the keys, of which there are many, so that a list is nearly always under way.
+// There are too many requests for the history: the answers are checked as they come.
+func (r *Run) race() {
+	const manyKeys, requests = 1000, 3000
+	answers := &writes{r: r, byVersion: map[string]httpRequest{}, byCondition: map[string]reply{}}
+	r.hammer(manyKeys, time.Second, func(_, i int) {
+		answers.put(httpRequest{method: http.MethodPut, path: fmt.Sprint("/kv/crowd", i), body: "x"})
+	})
+
+	var latest atomic.Value // the key's ETag
+	latest.Store(answers.put(httpRequest{method: http.MethodPut, path: "/kv/seat", body: "free"}))
+	r.hammer(requests, 2*time.Second, func(client, i int) {
+		if client%4 == 0 {
+			r.curl(httpRequest{method: http.MethodGet, path: "/kv?limit=1"}, r.theServer().addr)
+			return
+		}
+		q := httpRequest{method: http.MethodPut, path: "/kv/seat", body: fmt.Sprint("guest", i), header: fmt.Sprint("If-Match: ", latest.Load())}
+		if tag := answers.put(q); tag != "" {
+			latest.Store(tag)
+		}
+	})
+	r.expect("race", true, "%d writes, each with a version of its own", len(answers.byVersion))
+}
+
+// hammer has eight clients call ask n times in all, or as often as they can within limit.
+func (r *Run) hammer(n int, limit time.Duration, ask func(client, i int)) {
+	deadline := time.Now().Add(limit)
+	var asked atomic.Int64
+	var clients sync.WaitGroup
+	for client := range 8 {
+		clients.Go(func() {
+			for time.Now().Before(deadline) && r.ctx.Err() == nil {
+				i := int(asked.Add(1))
+				if i > n {
+					return
+				}
+				ask(client, i)
+			}
+		})
+	}
+	clients.Wait()
+	r.proceed()
+}
+
+// writes remembers the writes that succeeded. No two may share a version, or a condition.
+type writes struct {
+	r           *Run
+	mu          sync.Mutex
+	byVersion   map[string]httpRequest
+	byCondition map[string]reply
+}
+
+// put sends q and checks the answer. It returns the answer's ETag, or "" if there is none.
+func (w *writes) put(q httpRequest) string {
+	a := w.r.curl(q, w.r.theServer().addr)
+	if a.err != nil {
+		return ""
+	}
+	tag := a.Header.Get("ETag")
+	if !a.ok() {
+		return tag
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if first, twice := w.byCondition[q.header]; twice && q.header != "" {
+		w.r.expect("race", false, "two writes to one key succeeded on the same condition, %s; one got version %s and the other %s", q.header, first.Header.Get("ETag"), tag)
+	} else if first, twice := w.byVersion[tag]; twice {
+		w.r.expect("race", false, "two writes, to %s and to %s, both got version %s", first.path, q.path, tag)
+	}
+	w.byVersion[tag] = q
+	w.byCondition[q.header] = a
+	return tag
+}

@@ -1,0 +1,288 @@
+package scenario
+
+import (
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/real"
+)
+
+// Each scenario in this file stages the one coincidence in which a classic mistake in Raft shows.
+// The harness cannot read what the nodes say to each other. It sees only how many bytes pass, and
+// it steers elections by deciding whose log is ahead. A store that does not follow the script has
+// done nothing wrong: only the answers to clients are judged.
+
+// staged returns a cell that runs script on a cluster whose nodes all have the same log.
+func staged(script func(c *cluster, names []string)) []Cell {
+	run := func(r *Run) {
+		c, names := r.sys.(*cluster), keys(4)
+		r.load("warm-up", 1, overwrite(len(names), 0))
+		c.awaitLeader()
+		r.idle(100 * time.Millisecond) // for the slower follower
+		r.rec.Phase("faults")
+		script(c, names)
+		r.healed(3, names...)
+	}
+	return []Cell{{Run: run, Checkers: []check.Checker{check.Durable, lin, check.Versions, undisturbed, livenessChecker(3)}}}
+}
+
+// rewrite has a client that knows only the given nodes read and then write every key.
+func (c *cluster) rewrite(names []string, among ...int) {
+	c.r.load("faults", 1, func(w *worker) {
+		w.among = among
+		for _, k := range names {
+			w.get(k)
+			w.put(k, w.value(), nil)
+		}
+	})
+}
+
+func forgottenVote() Scenario {
+	return Scenario{
+		Name:     "forgotten-vote",
+		Question: "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
+		Cells:    staged(voteTwice),
+	}
+}
+
+// voteTwice has one node vote for a candidate. Before it hears from the winner again, it is killed.
+// When it has restarted, the old leader asks for its vote in the very same term. If it gets the
+// vote, there are two leaders, whose logs look alike but differ.
+func voteTwice(c *cluster, names []string) {
+	r, old := c.r, c.leader
+	first, voter := c.followers()
+	r.recordFault(nodeName(old), "kill -9 of the leader, and of "+nodeName(voter))
+	c.kill()
+	c.node(voter).kill()
+
+	answers := c.bytesSent(voter, first)
+	c.startWhenAsked(voter, first, func() {})
+	c.links[nodeLink{first, voter}].Delay(real.ToServer, 50*time.Millisecond) // time to kill the voter
+	r.eventually(opTimeout, func() bool { return c.bytesSent(voter, first) > answers })
+	r.idle(10 * time.Millisecond) // the vote arrives
+	r.recordFault(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first))
+	net := c.rewire()
+	net.connect(old, voter)
+	c.node(voter).kill()
+
+	c.startWhenAsked(voter, old, func() { c.start(old) })
+	c.awaitLeader(first)
+	c.rewrite(names, old, voter)
+
+	r.note(nodeName(first), "clients ask it, and it reaches the voter again")
+	net.connect(first, voter)
+	c.rewrite(names, first, voter)
+	net.heal()
+}
+
+// startWhenAsked calls before, and then starts voter as soon as candidate tries to reach it. So the
+// candidate's request arrives long before the voter's own timer runs out.
+func (c *cluster) startWhenAsked(voter, candidate int, before func()) {
+	link := c.links[nodeLink{candidate, voter}]
+	link.Freeze()
+	link.Break()
+	calls := link.Accepted()
+	before()
+	c.r.eventually(opTimeout, func() bool { return link.Accepted() > calls })
+	c.start(voter)
+	c.r.must(link.Pass())
+}
+
+func staleLog() Scenario {
+	return Scenario{
+		Name:     "stale-log",
+		Question: "A deposed leader has the longest log, and its successor dies: does the right node take over?",
+		Cells:    staged(outgrowSuccessor),
+	}
+}
+
+// outgrowSuccessor ends with two nodes: one has the longer log, the other the later one. Only one
+// of them can get the other's vote, whoever asks first.
+func outgrowSuccessor(c *cluster, names []string) {
+	r, old := c.r, c.leader
+	a, b := c.followers()
+	r.recordFault(nodeName(old), "the leader is cut off, and gets writes that it cannot commit")
+	net := c.rewire()
+	net.connect(a, b)
+	var writers sync.WaitGroup
+	for _, key := range keys(40)[len(names):] {
+		writers.Go(func() { c.putAt(old, key, "in vain") })
+	}
+	writers.Wait()
+	c.replaced()
+	c.rewrite(names, a, b)
+
+	successor := c.leader
+	r.recordFault(nodeName(successor), "kill -9 of the new leader; "+nodeName(old)+" is restarted and can be reached again")
+	c.kill()
+	c.bounce(old)
+	net.heal()
+	c.awaitLeader()
+	r.quiet(names...)
+	c.start(successor)
+}
+
+func lateMessage() Scenario {
+	return Scenario{
+		Name:     "late-message",
+		Question: "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
+		Cells:    staged(overtakeMessage),
+	}
+}
+
+// overtakeMessage delivers an old message after the leader has died, so that nobody can repair the
+// damage that it may do. No other node has the writes that overtook it.
+func overtakeMessage(c *cluster, names []string) {
+	const large = 2000 // more than a heartbeat
+	r, old := c.r, c.leader
+	follower, third := c.followers()
+	r.recordFault(nodeName(third), "kill -9")
+	c.node(third).kill()
+
+	r.recordFault(nodeName(old), "one of its messages to "+nodeName(follower)+" is held back")
+	release := c.links[nodeLink{old, follower}].Detain(large / 2)
+	r.load("faults", 1, func(w *worker) {
+		w.among = []int{old, follower}
+		w.put("large", check.MakeValue(w.n, 1, large), nil)
+		overwrite(len(names), 0)(w)
+	})
+
+	r.recordFault(nodeName(old), "kill -9 of the leader; then its message arrives, and "+nodeName(third)+" is restarted")
+	c.kill()
+	release()
+	r.idle(50 * time.Millisecond)
+	c.start(third)
+	c.awaitLeader()
+	r.quiet(names...)
+	c.start(old)
+}
+
+func figure8() Scenario {
+	return Scenario{
+		Name:     "figure-8",
+		Question: "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
+		Cells:    staged(overwriteOnQuorum),
+	}
+}
+
+// overwriteOnQuorum plays figure 8 of the Raft paper with three nodes. The first leader's entry x
+// reaches a quorum in a later term, and is still overwritten by the second leader's y. A node that
+// took x for committed has applied it in place of y. That shows when the node leads again.
+func overwriteOnQuorum(c *cluster, names []string) {
+	r, first := c.r, c.leader
+	x, y := names[0], names[1]
+	a, b := c.followers()
+	net := c.rewire()
+
+	r.recordFault(nodeName(first), "the leader is cut off, and gets a write")
+	net.connect(a, b)
+	c.putAt(first, x, "only at "+nodeName(first))
+
+	second := c.awaitHeartbeats(nodeLink{a, b}, nodeLink{b, a}).from
+	third := a + b - second
+	r.recordFault(nodeName(second), "the next leader is cut off, too, and gets another write")
+	net.connect(first, third)
+	c.putAt(second, y, "only at "+nodeName(second))
+
+	// A request from a client would add an entry of the new term, and commit x for good.
+	c.awaitHeartbeats(nodeLink{first, third})
+	r.recordFault(nodeName(first), "it leads again and has copied its write to "+nodeName(third)+"; it is cut off")
+	net.connect(second, third)
+	c.awaitLeader(first)
+	c.readAt([]string{x, y}, second, third)
+
+	leader := c.leader
+	behind := second + third - leader
+	r.recordFault(nodeName(behind), "it is cut off, so that "+nodeName(first)+" gets ahead of it")
+	net.connect(first, leader)
+	c.awaitLeader(behind)
+
+	r.recordFault(nodeName(leader), "it is cut off, so that "+nodeName(first)+" leads once more")
+	net.connect(first, behind)
+	c.awaitLeader(leader)
+	c.readAt([]string{x, y}, first, behind)
+	net.heal()
+}
+
+// readAt has a client that knows only the given nodes read the keys.
+func (c *cluster) readAt(names []string, among ...int) {
+	c.r.load("faults", 1, func(w *worker) {
+		w.among = among
+		for _, k := range names {
+			w.get(k)
+		}
+	})
+}
+
+// putAt sends one write to node i, and waits only long enough for it to get into the node's log.
+func (c *cluster) putAt(i int, key, value string) {
+	call := c.r.rec.Client().Begin(history.Op{Kind: history.Put, Key: key, Value: value})
+	a := c.r.send(200*time.Millisecond, httpRequest{method: http.MethodPut, path: "/kv/" + key, body: value}, c.node(i).addr)
+	said := history.Answer{Outcome: history.Unknown, Error: a.String()}
+	if a.ok() {
+		said = answerOf(http.StatusNoContent, a.Header.Get("ETag"))
+	}
+	call.End(said)
+}
+
+// awaitHeartbeats returns the first of the links to carry a steady stream of messages, which is the
+// sign of a leader. If none does in time, it returns the busiest.
+func (c *cluster) awaitHeartbeats(links ...nodeLink) nodeLink {
+	const steady = 8
+	carried, messages := make([]int64, len(links)), make([]int, len(links))
+	c.r.eventually(opTimeout, func() bool {
+		for i, link := range links {
+			now := c.links[link].Carried(real.ToServer)
+			if now > carried[i] {
+				messages[i]++
+			}
+			carried[i] = now
+		}
+		return slices.Max(messages) > steady
+	})
+	return links[slices.Index(messages, slices.Max(messages))]
+}
+
+// bytesSent returns how much one node has said to another, whichever of them made the connection.
+func (c *cluster) bytesSent(from, to int) int64 {
+	return c.links[nodeLink{from, to}].Carried(real.ToServer) + c.links[nodeLink{to, from}].Carried(real.ToClient)
+}
+
+// wiring moves a network partition about, without a moment in which every node reaches the others.
+type wiring struct {
+	c   *cluster
+	cut map[nodeLink]func() // how to repair each link that is cut
+}
+
+func (c *cluster) rewire() wiring { return wiring{c, map[nodeLink]func(){}} }
+
+// connect lets a and b reach each other, and cuts the third node off.
+func (w wiring) connect(a, b int) {
+	for _, link := range w.c.linksOf(1 + 2 + 3 - a - b) {
+		if w.cut[link] == nil {
+			w.cut[link] = w.c.disturb("nothing arrives", []nodeLink{link}, freeze)
+		}
+	}
+	w.repair(nodeLink{a, b})
+	w.repair(nodeLink{b, a})
+}
+
+// heal repairs every link.
+func (w wiring) heal() {
+	for link := range w.cut {
+		w.repair(link)
+	}
+}
+
+// repair repairs a link if it is cut. Messages that were sent in the meantime are lost.
+func (w wiring) repair(link nodeLink) {
+	if repair := w.cut[link]; repair != nil {
+		w.c.links[link].Break()
+		repair()
+		delete(w.cut, link)
+	}
+}

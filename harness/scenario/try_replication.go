@@ -1,0 +1,245 @@
+package scenario
+
+import (
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+)
+
+// The scenarios in this file ask what a follower of the reader's store holds. Nobody can look into
+// a follower, so they leave the leader no other way to a quorum, and then let the follower take over.
+
+// A replacement puts heir in the place of the leader, which is lost for good. The third node is
+// down when it is called.
+type replacement func(c *cluster, heir, third int)
+
+// replaceByHand is for stores that cannot elect: a new machine gets a copy of the heir's disk.
+func replaceByHand(c *cluster, heir, third int) {
+	c.kill()
+	c.node(heir).kill()
+	dir := c.node(c.leader).dir
+	c.r.note(nodeName(c.leader), "a new machine starts with a copy of %s's directory", nodeName(heir))
+	c.r.must(os.RemoveAll(dir))
+	c.r.must(os.CopyFS(dir, os.DirFS(c.node(heir).dir)))
+	c.start(heir)
+	c.start(third)
+	c.start(c.leader)
+}
+
+// replaceByElection leaves it to the other two nodes.
+func replaceByElection(c *cluster, _, third int) {
+	c.kill()
+	c.start(third)
+}
+
+// followers returns the two nodes that do not lead.
+func (c *cluster) followers() (a, b int) { return 1 + c.leader%nodes, 1 + (c.leader+1)%nodes }
+
+func leaderBurns(replace replacement) Scenario {
+	return Scenario{
+		Name:     "leader-burns",
+		Question: "The leader burns, and its disk with it: does a follower have every acknowledged write?",
+		Cells: []Cell{{
+			Patience: opTimeout, Run: func(r *Run) { r.burnLeader(replace) },
+			Checkers: []check.Checker{undisturbed, check.Durable, lin, check.Versions, livenessChecker(4)},
+		}},
+	}
+}
+
+// burnLeader takes one follower down, so that the other must have every acknowledged write.
+func (r *Run) burnLeader(replace replacement) {
+	const workers, each = 4, 40
+	c, names := r.sys.(*cluster), keys(100)
+	heir, third := c.followers()
+	r.recordFault(nodeName(third), "kill -9")
+	c.node(third).kill()
+
+	faults := r.spread(3, workers*each/2, Fault{Node: nodeName(heir), Text: "its replies to the leader are lost", Do: func() {
+		c.links[nodeLink{c.leader, heir}].DropReply(2)
+	}})
+	faults = append(faults, Fault{At: r.midway(workers * each), Node: nodeName(c.leader), Text: "the leader is cut off, and then burns", Do: func() {
+		reconnect := c.isolate(c.leader)
+		r.idle(100 * time.Millisecond) // no other node has what it acknowledges now
+		c.kill()
+		c.breakLinks(c.leader)
+		reconnect()
+		replace(c, heir, third)
+		c.awaitLeader()
+	}})
+	r.load("faults", workers, mixed(each, names), faults...)
+	r.recovers(workers, names...)
+}
+
+// breakLinks breaks the connections to and from node i. Messages that were held up are lost.
+func (c *cluster) breakLinks(i int) {
+	for _, link := range c.linksOf(i) {
+		c.links[link].Break()
+	}
+}
+
+func followerReturns(replace replacement) Scenario {
+	return Scenario{
+		Name:     "follower-returns",
+		Question: "A follower misses some writes and comes back: does it catch up?",
+		Cells: []Cell{{
+			Patience: opTimeout, Checkers: caughtUp(),
+			Run: func(r *Run) { r.catchUp(replace, func() { r.load("warm-up", 2, overwrite(35, 0)) }) },
+		}},
+	}
+}
+
+func longGone(replace replacement) Scenario {
+	return Scenario{
+		Name:     "long-gone",
+		Question: "A follower comes back after months, when the log has been cut: does it catch up?",
+		Cells: []Cell{{
+			Patience: opTimeout, Checkers: with(caughtUp(), check.Witness("bounds")),
+			Run: func(r *Run) { r.catchUp(replace, r.ageStore) },
+		}},
+	}
+}
+
+func caughtUp() []check.Checker {
+	return []check.Checker{check.Witness("catch-up"), check.Durable, lin, check.Versions, check.Witness("numbers"), undisturbed}
+}
+
+// catchUp takes a follower down while write runs. Then only the leader and that follower start
+// again. In the end, the follower takes over.
+func (r *Run) catchUp(replace replacement, write func()) {
+	c := r.sys.(*cluster)
+	late, other := c.followers()
+	r.recordFault(nodeName(late), "kill -9")
+	c.node(late).kill()
+	remembered := r.rememberSession()
+	write()
+
+	r.recordFault(nodeName(late), "it is restarted, and so is the leader; kill -9 of "+nodeName(other))
+	leader := 1 + 2 + 3 - late - other
+	c.node(other).kill()
+	c.bounce(leader)
+	c.start(late)
+	err := c.leads()
+	r.proceed()
+	r.inTime("catch-up", err == nil, "%s is back and %s is down, so the leader needs %[1]s for a quorum%[3]s", nodeName(late), nodeName(other), orNothing(err))
+	if err != nil {
+		return
+	}
+
+	r.recordFault(nodeName(leader), "the leader burns")
+	c.leader = leader
+	replace(c, late, other)
+	c.awaitLeader()
+	remembered()
+	r.readBackAndWrite(keys(4))
+}
+
+// readBackAndWrite reads the keys before anything is written over them. Then it writes them, which
+// shows where the versions go on.
+func (r *Run) readBackAndWrite(names []string) {
+	r.quiet(names...)
+	r.load("warm-up", 1, overwrite(len(names), 0))
+}
+
+// overwrite writes four keys in turn, n times in all, with values of at least size bytes.
+func overwrite(n, size int) func(*worker) {
+	return func(w *worker) {
+		w.pad = size
+		for i := range n {
+			if w.put(keys(4)[i%4], w.value(), nil).Outcome != history.OK {
+				return
+			}
+		}
+	}
+}
+
+// rememberSession makes a numbered write. It returns a function that sends the write again and
+// expects the first answer.
+func (r *Run) rememberSession() (again func()) {
+	g := &prober{}
+	last := httpRequest{http.MethodDelete, "/kv/seats", "", "Idempotency-Key: SESSION/2"}
+	for _, q := range []probe{
+		{httpRequest{http.MethodPost, "/sessions", "", ""}, g.opened},
+		{httpRequest{http.MethodPut, "/kv/seats", "40", "Idempotency-Key: SESSION/1"}, g.done},
+		{last, g.done},
+	} {
+		if !r.question("numbers", g, q) {
+			return func() {}
+		}
+	}
+	return func() {
+		if r.question("numbers", g, probe{last, g.again}) {
+			r.expect("numbers", true, "as promised")
+		}
+	}
+}
+
+func boundedLog() Scenario {
+	return Scenario{
+		Name:     "months-of-writes",
+		Question: monthsOfWrites().Question,
+		Cells: []Cell{{
+			Patience: opTimeout, Run: ageAndRestart,
+			Checkers: []check.Checker{check.Witness("bounds"), check.Durable, check.Versions, check.Witness("numbers"), undisturbed},
+		}},
+	}
+}
+
+// ageAndRestart restarts every node after the log has been cut. Whatever is not in the snapshot is
+// gone.
+func ageAndRestart(r *Run) {
+	c := r.sys.(*cluster)
+	remembered := r.rememberSession()
+	r.ageStore()
+	r.recordFault("store", "kill -9 of every node, and restart")
+	for _, n := range c.nodes {
+		n.kill()
+	}
+	for i := range c.nodes {
+		c.start(i + 1)
+	}
+	c.awaitLeader()
+	remembered()
+	r.readBackAndWrite(keys(4))
+}
+
+// ageStore writes far more than a node may keep, and checks the disk of every node that runs.
+func (r *Run) ageStore() {
+	const workers, each, size = 8, 80, 8 << 10
+	const live = 4 * size
+	const limit = 10*live + 4<<20
+	r.load("warm-up", workers, overwrite(each, size))
+	for _, n := range r.sys.(*cluster).nodes {
+		if n.server.Ended() {
+			continue
+		}
+		var used int64
+		bounded := r.eventually(2*time.Second, func() bool { // it may cut its log in the background
+			used = diskUse(n.dir)
+			return used <= limit
+		})
+		r.expect("bounds", bounded, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
+			workers*each, n.name, used>>10, live>>10)
+		if !bounded {
+			return
+		}
+	}
+}
+
+// diskUse returns the size of all files below dir. Files may come and go while it counts.
+func diskUse(dir string) (bytes int64) {
+	filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return nil
+		}
+		if info, err := d.Info(); err == nil {
+			bytes += info.Size()
+		}
+		return nil
+	})
+	return bytes
+}
