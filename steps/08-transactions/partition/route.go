@@ -29,7 +29,7 @@ func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
 	keys = slices.AppendSeq(keys, maps.Keys(need.Put))
 	keys = append(keys, need.Delete...)
 	for _, r := range need.Ranges {
-		elsewhere := s.self >= 0 && !s.groups.overlaps(s.self, kv.Range{Prefix: r.Prefix, After: r.After})
+		elsewhere := s.self >= 0 && !s.all.groups.overlaps(s.self, kv.Range{Prefix: r.Prefix, After: r.After})
 		if elsewhere {
 			keys = append(keys, max(r.Prefix, r.After)) // a range elsewhere counts as its start
 		}
@@ -37,7 +37,7 @@ func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
 
 	var foreign []string
 	for _, key := range keys {
-		if s.groups.of(key) != s.self {
+		if s.all.groups.of(key) != s.self {
 			foreign = append(foreign, key)
 		}
 	}
@@ -47,9 +47,9 @@ func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
 
 	holdsSome := len(foreign) < len(keys)
 	if holdsSome || wire.Pinned(ctx) {
-		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, s.groups[s.self].Name)
+		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, s.all.groups[s.self].Name)
 	}
-	owner := s.groups[s.groups.of(foreign[0])]
+	owner := s.all.groups[s.all.groups.of(foreign[0])]
 	return redirect(owner)
 }
 

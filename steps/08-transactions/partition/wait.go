@@ -100,11 +100,11 @@ func (s *Store) waitOrSettle(ctx context.Context, pending promise.Promises) erro
 
 // settle ends this group's promise p in the way that its home says.
 func (s *Store) settle(ctx context.Context, p promise.Part) error {
-	home := s.groups.named(p.Home)
+	home := s.all.groups.named(p.Home)
 	if home < 0 || s.self < 0 {
 		return errors.New("there is no such group")
 	}
-	return Settle(ctx, s.remotes[home], s.remotes[s.self], p.ID)
+	return Settle(ctx, s.all.remotes[home], s.all.remotes[s.self], p.ID)
 }
 
 // addWaiter takes a place among the requests that wait, or returns an error if none is free.
