@@ -1,4 +1,4 @@
-// An empty store to start from. To run it by hand: PORT=7000 node store.js
+// An empty store to start from. To run it by hand: PORT=7070 node store.js
 const http = require("http");
 
 http.createServer((req, res) => {

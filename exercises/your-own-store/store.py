@@ -1,4 +1,4 @@
-"""An empty store to start from. To run it by hand: PORT=7000 python3 store.py"""
+"""An empty store to start from. To run it by hand: PORT=7070 python3 store.py"""
 import os
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
