@@ -27,7 +27,14 @@
 //	| 2 | Promise, count, lead | `TestConversations/02b` `TestCountsVotes` | Raft 5.2 |
 //
 // A test is named in full, except that a prefix is enough for the last subtest. The page has one
-// hint for each milestone.
+// hint for each milestone. Two more lines in its head say what does not count for the verdict:
+//
+//   - Solved after: milestone 4
+//   - Advice: `TestOne|TestAnother`, or: all other tests
+//
+// Later milestones are extra. Tests that are advice describe our answer, and a right answer may fail
+// them. The folders right and wrong, next to the other answers, hold edits of our answer in the form
+// of the zoo's bugs: the verdict must accept the former and refuse the latter.
 //
 // A hunt is a bug from the zoo that nobody names. Its number is in the bug's file. Some hunts also
 // have a page, with a line such as “- Hunt: 4.30” and no starter.
@@ -57,8 +64,44 @@ type Exercise struct {
 	Tests   string   // a regular expression that selects tests of that package
 	Writes  []string // the files of that package to be written as a whole, if any
 	Climb   []Milestone
-	Cell    zoo.Cell // zero if the harness cannot see what this is about, and the tests alone judge
-	Bug     *zoo.Bug // the bug to hunt; nil if there is a starter
+	Cell    zoo.Cell    // zero if the harness cannot see what this is about, and the tests alone judge
+	Bug     *zoo.Bug    // the bug to hunt; nil if there is a starter
+	Extra   []Milestone // the milestones after Climb, which the verdict does not need
+	Advice  string      // a regular expression for tests that count only where a milestone names them; "" if none
+}
+
+// WithExtra returns the exercise with its extra milestones as ordinary ones.
+func (e Exercise) WithExtra() Exercise {
+	if e.Extra == nil {
+		return e
+	}
+	e.Climb = slices.Concat(e.Climb, e.Extra)
+	e.Extra = nil
+	e.Tests = patternOf(e.Climb)
+	return e
+}
+
+// Judges returns the flag of go test that selects the tests on which the verdict depends, and its
+// value.
+func (e Exercise) Judges() (flag, pattern string) {
+	if e.Advice == allTests {
+		return "-run", e.Tests
+	}
+	return "-skip", e.Advice
+}
+
+// allTests is the pattern that matches every test.
+const allTests = "."
+
+// patternOf returns the pattern that selects the tests of some milestones.
+func patternOf(milestones []Milestone) string {
+	var all []string
+	for _, m := range milestones {
+		for _, name := range m.Tests {
+			all = append(all, Pattern(name))
+		}
+	}
+	return strings.Join(all, "|")
 }
 
 // Milestone is a part of a long exercise: it is reached when its tests pass.
@@ -137,17 +180,23 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 		err = errors.New("it needs a line such as “- Caught by: power-loss × 04 (sim): durability, 1 seed”, “- Tests: `Conditions`” or “- Hunt: 4.11”")
 	}
 	e.Writes = goFile.FindAllString(fields["Writes"], -1)
-	var all []string
 	for _, row := range stage.FindAllStringSubmatch(string(text), -1) {
-		m := Milestone{row[1], strings.Fields(strings.ReplaceAll(row[2], "`", " "))}
-		for _, name := range m.Tests {
-			all = append(all, Pattern(name))
+		e.Climb = append(e.Climb, Milestone{row[1], strings.Fields(strings.ReplaceAll(row[2], "`", " "))})
+	}
+	if after := fields["Solved after"]; after != "" {
+		n, _ := strconv.Atoi(strings.TrimPrefix(after, "milestone "))
+		if n < 1 || n >= len(e.Climb) {
+			return e, fmt.Errorf("“Solved after: %s” must name a milestone before the last, as in “milestone 4”", after)
 		}
-		e.Climb = append(e.Climb, m)
+		e.Climb, e.Extra = e.Climb[:n], e.Climb[n:]
+	}
+	e.Advice = fields["Advice"]
+	if e.Advice == "all other tests" {
+		e.Advice = allTests
 	}
 	dir, name := filepath.Split(filepath.Dir(page))
 	step := filepath.Base(dir)
-	e.ID, e.Title, e.Dir, e.Tests = head[1], head[2], step+"/"+name, cmp.Or(fields["Tests"], strings.Join(all, "|"))
+	e.ID, e.Title, e.Dir, e.Tests = head[1], head[2], step+"/"+name, cmp.Or(fields["Tests"], patternOf(e.Climb))
 	e.Minutes, _ = strconv.Atoi(fields["Minutes"])
 	if e.Bug == nil && err == nil {
 		var starter []byte

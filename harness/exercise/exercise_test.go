@@ -42,10 +42,11 @@ func TestEveryStarterFailsATestAndEveryOtherAnswerPassesAll(t *testing.T) {
 				out, err := run(root, "go", "vet", "-overlay", overlay, "./...")
 				require.NoError(t, err, "with %s, other packages or tests do not compile:\n%s", b.File, out)
 			}
+			flag := "-run"
 			if isAnswer {
-				tests = ""
+				flag, tests = e.Judges()
 			}
-			out, err := run(root, "env", zoo.Variable+"="+b.ID, "go", "test", "-v", "-vet=off", "-count=1", "-overlay", overlay, "./"+e.Package, "-run", tests)
+			out, err := run(root, "env", zoo.Variable+"="+b.ID, "go", "test", "-v", "-vet=off", "-count=1", "-overlay", overlay, "./"+e.Package, flag, tests)
 			if isAnswer {
 				assert.NoError(t, err, "%s is right, and the tests do not like it:\n%s", b.File, out)
 				for _, m := range e.Climb {

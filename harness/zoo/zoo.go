@@ -7,6 +7,7 @@ package zoo
 import (
 	"embed"
 	"fmt"
+	"os"
 	"path"
 	"regexp"
 	"strconv"
@@ -95,6 +96,22 @@ func Bugs() ([]Bug, error) {
 		}
 	}
 	return bugs, nil
+}
+
+// Read reads a file in the form of a bug that is not part of the zoo. Its ID is the file's name
+// without the extension.
+func Read(file string) (Bug, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return Bug{}, err
+	}
+	id := strings.TrimSuffix(path.Base(file), path.Ext(file))
+	b, err := parse(id, string(text))
+	if err != nil {
+		return Bug{}, fmt.Errorf("%s: %w", file, err)
+	}
+	b.ID, b.Name, b.File = id, "", file
+	return b, nil
 }
 
 var caught = regexp.MustCompile(`^(\S+) × (.+) \((real|sim|search)\): (.+), (\d+) seeds?$`)

@@ -31,9 +31,9 @@ func New(m *members.Members, timeout time.Duration) *Election {
 	return &Election{Members: m, timeout: timeout}
 }
 
-// resetTimer puts off this node's next candidacy by the timeout plus a random part of another
-// timeout, e.Env.Rand()%uint64(e.timeout), so that the nodes do not all become candidates at once.
-// handover.go calls it when this node has stepped down.
+// resetTimer puts off this node's next candidacy by a random time, so that the nodes do not all
+// become candidates at once: between one timeout and two, for instance. handover.go calls it when
+// this node has stepped down.
 func (e *Election) resetTimer() {}
 
 // Tick is called once in every turn, after all messages.

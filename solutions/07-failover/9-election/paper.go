@@ -1,0 +1,111 @@
+//go:build solution
+
+// Package election answers: who leads next, when nobody is there to say so?
+//
+// This solution is figure 2 of the Raft paper and no more: milestones 1 to 4. It has no pre-vote,
+// and a node enters every later epoch that it hears of.
+package election
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/members"
+)
+
+// Election is the module.
+type Election struct {
+	*members.Members
+	timeout    time.Duration
+	leaderSeen time.Duration
+	retired    bool
+	handover   handover
+	pace       pace
+
+	deadline time.Duration          // when this node will become a candidate
+	asked    node.Epoch             // the epoch that it last asked for
+	votes    map[members.Voter]bool // the voters that have said yes to that epoch
+}
+
+// New makes the module.
+func New(m *members.Members, timeout time.Duration) *Election {
+	e := &Election{Members: m, timeout: timeout}
+	e.resetTimer()
+	return e
+}
+
+func (e *Election) resetTimer() {
+	e.deadline = e.Now + e.timeout + time.Duration(e.Env.Rand()%uint64(e.timeout))
+}
+
+// Tick implements node.Module.
+func (e *Election) Tick() {
+	e.watchDisk()
+	if e.Leads || e.Heard() > e.leaderSeen {
+		e.leaderSeen = max(e.leaderSeen, e.Heard())
+		e.resetTimer()
+	}
+	if e.Now >= e.deadline && e.Counts(e.Self, e.Disk) {
+		e.becomeCandidate()
+	}
+	e.advanceHandover()
+}
+
+func (e *Election) becomeCandidate() {
+	e.resetTimer()
+	e.asked = e.Epoch.Next(e.Self)
+	e.ObserveEpoch(e.asked)
+	for _, v := range e.Voters() {
+		if v.ID != e.Self {
+			e.Send(v.ID, VoteRequest{Epoch: e.asked, Disk: e.Disk, Last: e.Log.Last(), ClusterID: e.Log.ClusterID})
+		}
+	}
+	e.votes = map[members.Voter]bool{}
+	e.count(members.Voter{ID: e.Self, Disk: e.Disk})
+}
+
+func (e *Election) count(v members.Voter) {
+	e.votes[v] = true
+	if e.Majority(slices.Collect(maps.Keys(e.votes))) {
+		e.BecomeLeader(e.asked, nil)
+		e.asked = 0
+	}
+}
+
+// Handle implements node.Module.
+func (e *Election) Handle(input any) {
+	m, _ := input.(node.Message)
+	switch in := m.Body.(type) {
+	case VoteRequest:
+		e.ObserveEpoch(in.Epoch)
+		yes := in.Epoch == e.Epoch && !in.Last.Before(e.Log.Last())
+		if yes {
+			e.resetTimer()
+		}
+		e.Send(m.From, Vote{VoteRequest: in, Yes: yes, Disk: e.Disk, Known: e.Epoch})
+	case Vote:
+		e.ObserveEpoch(in.Known)
+		if in.Yes && in.Epoch == e.Standing() {
+			e.count(members.Voter{ID: m.From, Disk: in.Disk})
+		}
+	case Pace:
+		e.pace.record(m.From, in)
+	}
+}
+
+// Next returns the epoch for which this node will be a candidate, and when.
+func (e *Election) Next() (node.Epoch, time.Duration) { return e.Epoch.Next(e.Self), e.deadline }
+
+// Standing returns the epoch that this node would lead if it were elected now, or 0.
+func (e *Election) Standing() node.Epoch {
+	if e.asked != e.Epoch {
+		return 0
+	}
+	return e.asked
+}
+
+// Promote is left for milestone 6.
+func (e *Election) Promote() error { return errors.New("this election takes no orders") }

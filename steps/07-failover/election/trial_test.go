@@ -1,0 +1,284 @@
+package election_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/store"
+)
+
+const (
+	timeout = 500 * time.Millisecond // how long a leader may be silent
+	tick    = 25 * time.Millisecond  // how much time passes between two deliveries
+)
+
+// trial is a cluster whose election may be anybody's. It sees only messages, epochs, logs and who
+// leads, and it checks these rules in every turn:
+//   - A node leads only an epoch of its own, and only with the votes of a quorum for that epoch.
+//   - A leader has every write that was acknowledged in an earlier epoch.
+//   - A voter has entered the epoch that it votes for, and no later epoch.
+//   - A vote goes only to a log that is at least as up to date as the voter's.
+type trial struct {
+	*script.World
+	t       *testing.T
+	nodes   map[node.ID]*store.Node
+	network func(node.Message) int // how many copies of a message arrive; nil means one
+
+	asked []node.Message           // every VoteRequest so far
+	votes map[node.Epoch][]node.ID // the voters whose real yes has reached the candidate
+	acked []node.Position          // every acknowledged write
+	leads map[node.ID]node.Epoch   // the epoch that each node led in its latest turn, or 0
+}
+
+// newTrial returns n voters. n1 has begun the cluster, so it leads without an election.
+func newTrial(t *testing.T, n int, seed uint64) *trial {
+	w := &trial{t: t, nodes: map[node.ID]*store.Node{}, votes: map[node.Epoch][]node.ID{}, leads: map[node.ID]node.Epoch{}}
+	w.World = script.New(n, script.Recipe{Open: w.open, Hide: isRoutine, Changed: w.checkLeader})
+	for _, m := range w.Members {
+		m.Random = rand.New(rand.NewPCG(seed, uint64(m.ID)))
+	}
+	require.NoError(t, w.StartAll())
+	allVote := func() bool { return len(w.nodes[1].Members.Voters()) == n }
+	if !w.until(4*timeout, allVote) {
+		w.fail("n1 began the cluster and was not left in peace to add the others.")
+	}
+	w.run(4 * tick)
+	return w
+}
+
+// trials runs f with several seeds, so that no answer passes by the luck of its timers.
+func trials(t *testing.T, n int, f func(*trial)) {
+	for seed := range uint64(5) {
+		f(newTrial(t, n, seed))
+	}
+}
+
+func (w *trial) open(m *script.Member, first bool) (*script.Node, error) {
+	c := store.Config{Self: m.ID, Peers: m.Others(), Timeout: timeout}
+	if first {
+		c.New = &machine.Settings{Sessions: 10}
+	}
+	n, err := store.Open(c, m, m.Disk)
+	if err != nil {
+		return nil, err
+	}
+	w.nodes[m.ID] = n
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
+}
+
+func isRoutine(m node.Message) bool {
+	switch m.Body.(type) {
+	case replication.Append, replication.Ack, election.Pace:
+		return true
+	}
+	return false
+}
+
+// fail ends the test with the latest events and the promise that is broken.
+func (w *trial) fail(format string, args ...any) {
+	lines := slices.DeleteFunc(strings.Split(w.Text.String(), "\n"), func(line string) bool {
+		return line == "" || strings.Contains(line, "the message is lost")
+	})
+	latest := strings.Join(lines[max(0, len(lines)-16):], "\n  ")
+	w.t.Fatalf("the latest events, without heartbeats:\n  %s\n\n%s", latest, fmt.Sprintf(format, args...))
+}
+
+// checkLeader checks a node that has begun to lead.
+func (w *trial) checkLeader(m *script.Member) {
+	if !m.Leads {
+		w.leads[m.ID] = 0
+		return
+	}
+	founder := m.Epoch == node.Epoch(0).Next(1) && m.ID == 1
+	if founder || w.leads[m.ID] == m.Epoch {
+		return
+	}
+	w.leads[m.ID] = m.Epoch
+
+	if m.Epoch.Leader() != m.ID {
+		w.fail("%v leads epoch %v, which belongs to %v: that epoch can now have two leaders.\nOnce a candidate has entered a later epoch, the votes it asked for are void.", m.ID, m.Epoch, m.Epoch.Leader())
+	}
+	voters := append([]node.ID{m.ID}, w.votes[m.Epoch]...)
+	if 2*len(voters) <= len(w.Members) {
+		w.fail("%v leads epoch %v with the votes of %v, out of %d nodes. That is not a quorum, so the previous leader is not fenced.\nCount each voter once, and only its yes to the open request: not a no, a pre-vote, or a vote for another epoch.", m.ID, m.Epoch, voters, len(w.Members))
+	}
+	for _, p := range w.acked {
+		if p.Epoch < m.Epoch && !m.Log.Has(p) {
+			w.fail("%v leads epoch %v without the write at %v, which was acknowledged and is now lost.", m.ID, m.Epoch, p)
+		}
+	}
+}
+
+// checkVote checks a real yes that voter has just sent.
+func (w *trial) checkVote(voter *script.Member, v election.Vote) {
+	candidate := v.Epoch.Leader()
+	switch {
+	case voter.Epoch < v.Epoch:
+		w.fail("%v voted for epoch %v and is still in epoch %v, so it would go on acknowledging the previous leader's writes.\nA vote must fence that leader: enter the epoch, then answer.", voter.ID, v.Epoch, voter.Epoch)
+	case voter.Epoch > v.Epoch:
+		w.fail("%v voted for epoch %v after it had entered epoch %v.\nA voter accepts nothing from an earlier epoch, not even a request for its vote.", voter.ID, v.Epoch, voter.Epoch)
+	case v.Last.Before(voter.Log.Last()) && voter.Log.Last().Epoch < v.Epoch:
+		w.fail("%v, whose log ends at %v, voted for %v, whose log ends at %v and may lack an acknowledged write.\nVote only for a log that is at least as up to date: compare the last epochs first, then the lengths.", voter.ID, voter.Log.Last(), candidate, v.Last)
+	}
+}
+
+// arrive delivers a message and reports whether it was answered with a real yes.
+func (w *trial) arrive(m node.Message) (voted bool) {
+	to := w.Members[m.To-1]
+	if v, ok := realYes(m); ok && to.Node != nil && !slices.Contains(w.votes[v.Epoch], m.From) {
+		w.votes[v.Epoch] = append(w.votes[v.Epoch], m.From)
+	}
+	before := len(w.InFlight)
+	w.Arrive(m)
+	for _, answer := range w.InFlight[before:] {
+		if v, ok := realYes(answer); ok {
+			w.checkVote(to, v)
+			voted = true
+		}
+	}
+	return voted
+}
+
+// realYes returns the vote in m, and whether it is a yes to more than a pre-vote.
+func realYes(m node.Message) (election.Vote, bool) {
+	v, _ := m.Body.(election.Vote)
+	return v, v.Yes && !v.PreVote
+}
+
+// deliver passes messages through the network until none are left.
+func (w *trial) deliver() {
+	for n := 0; len(w.InFlight) > 0; n++ {
+		if n > 2000 {
+			w.fail("The nodes go on talking, and no time passes.\nAfter a no, a candidate must wait for its timer before it asks again.")
+		}
+		m := w.InFlight[0]
+		w.InFlight = w.InFlight[1:]
+		if _, asks := m.Body.(election.VoteRequest); asks {
+			w.asked = append(w.asked, m)
+		}
+		copies := 1
+		if w.network != nil {
+			copies = w.network(m)
+		}
+		for range copies {
+			w.arrive(m)
+		}
+	}
+}
+
+// until lets at most d pass and reports whether done has come true.
+func (w *trial) until(d time.Duration, done func() bool) bool {
+	for end := w.Now + d; w.Now < end; {
+		w.deliver()
+		if done() {
+			return true
+		}
+		w.Pass(tick)
+	}
+	w.deliver()
+	return done()
+}
+
+func (w *trial) run(d time.Duration) { w.until(d, func() bool { return false }) }
+
+// lose makes the network lose the messages for which lost is true.
+func (w *trial) lose(lost func(node.Message) bool) {
+	w.network = func(m node.Message) int {
+		if lost(m) {
+			return 0
+		}
+		return 1
+	}
+}
+
+// onlyCandidate loses the requests of every node but id.
+func (w *trial) onlyCandidate(id node.ID) {
+	w.Say("(only the requests of %v arrive)", id)
+	w.lose(func(m node.Message) bool {
+		_, asks := m.Body.(election.VoteRequest)
+		return asks && m.From != id
+	})
+}
+
+func (w *trial) isolate(id node.ID) {
+	w.Say("(%v is cut off)", id)
+	w.lose(func(m node.Message) bool { return m.From == id || m.To == id })
+}
+
+func (w *trial) heal() {
+	w.Say("(every message arrives)")
+	w.network = nil
+}
+
+func (w *trial) stop(ids ...node.ID) {
+	for _, id := range ids {
+		w.Say("(%v loses power)", id)
+		w.Stop(w.Members[id-1], script.Lost)
+	}
+}
+
+func (w *trial) start(ids ...node.ID) {
+	for _, id := range ids {
+		w.Say("(%v starts)", id)
+		require.NoError(w.t, w.Start(w.Members[id-1], false))
+	}
+}
+
+// leader returns the node that leads the latest epoch, or nil.
+func (w *trial) leader() *script.Member { return (&cluster{World: w.World}).leader() }
+
+func (w *trial) write(m *script.Member) {
+	w.Turn(m, replication.Write{Request: machine.Request{Command: kv.Put("k", nil)}, Reply: func(r replication.Result) {
+		if r.Err == nil {
+			w.acked = append(w.acked, r.At)
+		}
+	}})
+}
+
+// serves requires that a write is acknowledged within n timeouts, and returns the leader.
+func (w *trial) serves(n int, advice string) *script.Member {
+	had := len(w.acked)
+	served := w.until(time.Duration(n)*timeout, func() bool {
+		if m := w.leader(); m != nil && m.Replication.Pending() == 0 {
+			w.write(m)
+			w.deliver()
+		}
+		return len(w.acked) > had && w.leader() != nil
+	})
+	if !served {
+		w.fail("A quorum is up and connected, and after %d timeouts no leader has acknowledged a write.\n%s", n, advice)
+	}
+	return w.leader()
+}
+
+// request returns a real request from a candidate whose log is as up to date as the voter's.
+func (w *trial) request(epoch node.Epoch, voter node.ID) election.VoteRequest {
+	log := w.nodes[voter].Log
+	return election.VoteRequest{Epoch: epoch, Disk: w.nodes[epoch.Leader()].HardState.Disk, Last: log.Last(), ClusterID: log.ClusterID}
+}
+
+// ask hands q to a voter and reports whether it votes.
+func (w *trial) ask(voter node.ID, q election.VoteRequest) bool {
+	w.Say("%v → %v: %s", q.Epoch.Leader(), voter, script.Message(q))
+	return w.arrive(node.Message{From: q.Epoch.Leader(), To: voter, Body: q})
+}
+
+// later returns the epoch of leader that is n elections after e.
+func later(e node.Epoch, n int, leader node.ID) node.Epoch {
+	for range n {
+		e = e.Next(leader)
+	}
+	return e
+}
