@@ -30,7 +30,7 @@ holds no secrets and that you can afford to lose. docs/workshop.md says more. Ct
 type result struct {
 	Clone    string `json:"clone" xml:"name,attr"`
 	Exercise string `json:"exercise" xml:"classname,attr"` // or ownStore
-	Verdict  string `json:"verdict" xml:"status,attr"`     // solved, not yet, does not build, too slow, not judged; or level 2
+	Verdict  string `json:"verdict" xml:"status,attr"`     // solved, same as ours, not yet, does not build, too slow, not judged; or level 2
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
 }
 
@@ -180,6 +180,10 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 			r.Why = fmt.Sprintf("There is no branch %s to judge. Git says: %v", branches+e.ID, err)
 			return r
 		}
+		if sameAsOurs(theirs) && !repaired(e) {
+			r.Verdict = "same as ours"
+			return r
+		}
 	}
 	if e.Climb != nil {
 		if _, err := climb(".build/grade", e, 0); err != nil && !errors.Is(err, errBuild) {
@@ -188,9 +192,10 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 		}
 	}
 	c := e.Cell
+	choose, pattern := e.Judges()
 	out, tooLong, err := output(ctx, limit, `cd .build/grade; trap : TERM; {
-		go test -v -short "$1" && shift && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
-	} 2>&1 | (trap "" TERM; head -c 100000000)`, tested, "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds))
+		go test -v -short "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
+	} 2>&1 | (trap "" TERM; head -c 100000000)`, tested, choose, pattern, "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds))
 	r.Why = strings.TrimSpace(strings.Join(reasons.FindAllString(out, -1), ""))
 	switch {
 	case tooLong != "":
@@ -203,6 +208,27 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 		r.Why = cmp.Or(r.Why, fmt.Sprint(out, err))
 	}
 	return r
+}
+
+// sameAsOurs reports whether the code that is being judged, below dir, is our own. Comments do not
+// count.
+func sameAsOurs(dir string) bool {
+	files, err := sh(`git -C .build/grade diff --name-only --no-renames HEAD -- "$1/*.go"`, dir)
+	for _, file := range strings.Fields(files) {
+		ours, _ := sh(`git -C .build/grade show "HEAD:$1"`, file)
+		theirs, _ := os.ReadFile(filepath.Join(".build/grade", file))
+		if !slices.Equal(words(ours), words(string(theirs))) {
+			return false
+		}
+	}
+	return err == nil
+}
+
+// repaired reports whether e is a hunt that was begun on the branch that has just been fetched. Its
+// bug was there, so to arrive at our code is to solve it.
+func repaired(e exercise.Exercise) bool {
+	begun, _ := sh(`git -C .build/grade log -1 --format=%H --grep="^begun: $1$" FETCH_HEAD`, e.ID)
+	return e.Bug != nil && begun != ""
 }
 
 // ownStore takes the place of an exercise's number in the result for a store.

@@ -20,8 +20,8 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-const usage = `usage: go run ./exercises [4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]
-Without an argument it lists the exercises; exercises/README.md explains how they work`
+const usage = `usage: go run ./exercises [list | 4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]
+Without an argument it lists the exercises and the numbers of all hunts; exercises/README.md explains how they work`
 
 func main() {
 	err := run(os.Args[1:])
@@ -35,6 +35,11 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
+		err := list()
+		fmt.Printf("\nThese are the numbers of all hunts:\n%s\n", hunts())
+		return err
+	}
+	if len(args) == 1 && args[0] == "list" {
 		return list()
 	}
 	if args[0] == "grade" {
@@ -63,21 +68,20 @@ func run(args []string) error {
 	return do(e)
 }
 
+// list prints the exercises, the hunts on offer, and any other hunt that has been begun.
 func list() error {
 	all, err := exercise.All(".")
 	marks := progress()
 	for _, e := range all {
-		if e.Dir != "" || marks[e.ID] != "" {
+		if e.Dir != "" || marks[e.ID] != "" && !isOffered(e.ID) {
 			fmt.Printf("%1s %-9s %-42s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
 		}
 	}
-	fmt.Printf(`
-… begun   ✓ solved   make exercise-4.2 begins or continues one.
-
-Hunts: a store has a bug that nobody names, and a run shows it. Try make hunt-1.17 first.
-These are the numbers:
-%s
-`, hunts())
+	fmt.Print("\nHunts: a store has a bug that nobody names, and a run shows it.\n\n")
+	for _, h := range offered {
+		fmt.Printf("%1s %-9s %-42s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
+	}
+	fmt.Println("\n… begun   ✓ solved   make exercise-4.2 or make hunt-1.17 begins or continues one.")
 	return err
 }
 
@@ -146,11 +150,30 @@ func try(e exercise.Exercise) error {
 		return fmt.Errorf("\nyou switched to the branch %s in the meantime, so nothing was saved. Go back with make exercise-%s and try again", now, e.ID)
 	}
 	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
-	return save("solved: "+e.ID, true)
+	if err := save("solved: "+e.ID, true); err != nil {
+		return err
+	}
+	extra(e)
+	return nil
+}
+
+// extra climbs the milestones that the verdict does not need, and says how far the work has got.
+func extra(e exercise.Exercise) {
+	if e.Extra == nil {
+		return
+	}
+	fmt.Printf("\nThe milestones after %d are extra. If you like, go on:\n\n", len(e.Climb))
+	err := tests(e.WithExtra(), nil)
+	if err != nil {
+		fmt.Println(strings.Replace(err.Error(), "\nnot yet: ", "\nsolved, and the next extra is open: ", 1))
+		return
+	}
+	fmt.Println("✓ You have reached those, too.")
 }
 
 // tests runs the exercise's tests up to the first failure, and then the rest of its package's
-// tests. Those say little that is new, so next runs at the same time.
+// tests, except for advice. Those say little that is new, so next runs at the same time. If next is
+// nil, the rest is left out.
 func tests(e exercise.Exercise, next func() error) error {
 	had, _ := strconv.Atoi(recall(e, "passed"))
 	passed, err := climb(".", e, had)
@@ -165,10 +188,14 @@ func tests(e exercise.Exercise, next func() error) error {
 	if err == nil && e.Climb == nil {
 		err = test(".", e, 120, "", "run", e.Tests)
 	}
-	if err == nil {
+	if err == nil && next != nil {
 		fmt.Println("✓ The tests of the exercise pass. Now for the rest.")
 		others := make(chan error)
-		go func() { others <- test(".", e, 120, standing, "skip", cmp.Or(e.Tests, ".")) }()
+		skip := cmp.Or(e.Tests, ".")
+		if e.Advice != "" {
+			skip += "|" + e.Advice
+		}
+		go func() { others <- test(".", e, 120, standing, "skip", skip) }()
 		said := next()
 		err = cmp.Or(<-others, said)
 	}
@@ -213,7 +240,11 @@ func watch(e exercise.Exercise) error {
 	for before := ""; ; time.Sleep(300 * time.Millisecond) {
 		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
 			before = now
-			fmt.Println(cmp.Or(tests(e, func() error { return nil }), errors.New("✓ all tests of the package pass. Now type make try: the harness has the last word")))
+			wrong := tests(e, func() error { return nil })
+			fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
+			if wrong == nil {
+				extra(e)
+			}
 			fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
 		}
 	}
@@ -243,6 +274,7 @@ func hint(e exercise.Exercise) error {
 		return cmp.Or(err, errors.New("there is no hint"))
 	}
 	if e.Climb != nil {
+		e = e.WithExtra()
 		passed, _ := strconv.Atoi(recall(e, "latest"))
 		n := min(e.Reached(passed), len(hints)-1)
 		fmt.Printf("Hint for milestone %d: %s\n\n%s\n", n+1, e.Climb[n].Title, hints[n])

@@ -110,6 +110,57 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	d.refuses("hunt-1.99", "  1.11–")
 }
 
+func TestTheListOffersAFewHuntsFromEveryStep(t *testing.T) {
+	steps := map[string]bool{}
+	for _, h := range offered {
+		_, err := exercise.Find("..", h.id)
+		require.NoError(t, err)
+		step, _, _ := strings.Cut(h.id, ".")
+		steps[step] = true
+	}
+	require.Len(t, steps, 8)
+
+	d := newDesk(t)
+	list := d.do("list")
+	require.Regexp(t, `hunt-1\.17 .* easy\n`, list)
+	require.NotContains(t, list, "1.11")
+}
+
+func TestExtrasAndAdviceDoNotCount(t *testing.T) {
+	d := newDesk(t)
+	page := strings.Replace(longPage, "- Caught by", "- Solved after: milestone 1\n- Advice: all other tests\n- Caught by", 1)
+	d.write("exercises/01-a/9-all/README.md", page)
+	d.write("exercises/01-a/9-all/starter.go", "//go:build starter\n\npackage greet\n\nfunc Word() string { return `` }\n\nfunc loud() string { return Word() }\n")
+	d.write("steps/01-a/greet/more_test.go", moreTest)
+	d.run("git", "init", "-q", "-b", "main")
+	d.commit()
+	d.do("1.9")
+	d.refuses("try", "0 of 1. Milestone 1 of 1: Speak.")
+
+	d.write(greet, "package greet\n\nfunc Word() string { return `hi` }\n\nfunc loud() string { return Word() }\n")
+	require.Regexp(t, `(?s)✓ Solved.*Milestone 2 of 2: Be polite.\nsolved, and the next extra is open: TestWord fails`, d.do("try"))
+	require.Contains(t, d.do("hint"), "Smile.")
+	d.write(greet, "package greet\n\nfunc Word() string { return `hi` }\n\nfunc loud() string { return `HELLO` }\n")
+	require.Contains(t, d.do("try"), "You have reached those, too.")
+	d.do("leave")
+	require.Contains(t, d.run(d.tool, "grade", "1.9", ".", "-json"), `"verdict":"solved"`)
+}
+
+func TestOurOwnCodeIsNotGradedAsSolved(t *testing.T) {
+	d := newDesk(t)
+	d.run("git", "init", "-q", "-b", "main")
+	d.commit()
+	verdict := func() string { return d.run(d.tool, "grade", "1.1", ".", "-json") }
+	d.run("git", "branch", "exercise/1.1")
+	require.Contains(t, verdict(), `"verdict":"same as ours"`)
+
+	d.run("git", "switch", "-q", "exercise/1.1")
+	d.write(greet, "// All my own work.\n"+d.run("cat", greet))
+	d.commit()
+	d.run("git", "switch", "-q", "main")
+	require.Contains(t, verdict(), `"verdict":"same as ours"`)
+}
+
 func TestAHintFitsTheTestThatFailed(t *testing.T) {
 	d := newDesk(t)
 	d.write("solutions/01-a/1-hi/README.md", "- *Shout.* It is rude: `TestWordy`.\n- *Say nothing* ([01a](01a.diff)). Nobody\n  hears it: `TestWord`.\n")
