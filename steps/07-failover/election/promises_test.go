@@ -170,9 +170,14 @@ func (w *trial) withholdVotes() *[]node.Message {
 	return &held
 }
 
-// awaitVotes waits until held has n votes.
+// awaitVotes waits until held has n votes. n3 gets a turn only when a message arrives, so that its
+// own candidacies do not get in the way.
 func (w *trial) awaitVotes(held *[]node.Message, n int) {
-	if !w.until(60*timeout, func() bool { return len(*held) >= n }) {
+	for end := w.Now + 30*timeout; w.Now < end && len(*held) < n; w.Now += tick {
+		w.Turn(w.Members[1])
+		w.deliver()
+	}
+	if len(*held) < n {
 		w.fail("n2 is the only candidate, and n3 does not vote for it.\nA candidate that is not elected asks again, for an epoch after the latest that a voter knows.")
 	}
 }
