@@ -52,7 +52,7 @@ diff-%: go
 
 ## exercises list the code you can write yourself and the bugs you can hunt
 exercises: go
-	@$(run) ./exercises
+	@$(run) ./exercises list
 
 ## exercise-4.2  begin or continue that exercise; hunt-1.17 is a hunt
 exercise-%: go
