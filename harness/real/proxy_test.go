@@ -142,6 +142,20 @@ func TestAFrozenLinkAcceptsAndDeliversNothingUntilItThaws(t *testing.T) {
 	require.NoError(t, <-answered)
 }
 
+func TestADetainedMessageIsOvertakenAndArrivesLast(t *testing.T) {
+	w := newWeb(t)
+	release := w.Detain(1000)
+	w.works(t) // too small to be held back
+	_, err := w.ask(within(t, 10*time.Second), "PUT", strings.Repeat("x", 2000))
+	require.Error(t, err, "its client is told that the connection broke")
+	w.works(t)
+	require.EqualValues(t, 2, w.asked.Load())
+	require.Equal(t, 2, w.Accepted())
+
+	release()
+	require.Eventually(t, func() bool { return w.asked.Load() == 3 }, 10*time.Second, time.Millisecond)
+}
+
 func TestAForgottenConnectionStaysDeadAndNewOnesWork(t *testing.T) {
 	w := newWeb(t)
 	w.works(t)

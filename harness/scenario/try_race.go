@@ -26,7 +26,7 @@ func stampede() Scenario {
 // key. Others list the keys, of which there are many, so that a list is nearly always under way.
 // There are too many requests for the history: the answers are checked as they come.
 func (r *Run) race() {
-	const manyKeys, requests = 1000, 3000
+	const manyKeys, requests = 1000, 30_000
 	answers := &writes{r: r, byVersion: map[string]httpRequest{}, byCondition: map[string]reply{}}
 	r.hammer(manyKeys, time.Second, func(_, i int) {
 		answers.put(httpRequest{method: http.MethodPut, path: fmt.Sprint("/kv/crowd", i), body: "x"})

@@ -60,7 +60,7 @@ func voteTwice(c *cluster, names []string) {
 	c.node(voter).kill()
 
 	answers := c.bytesSent(voter, first)
-	c.startWhenAsked(voter, first, func() {})
+	c.startWhenAsked(voter, first, 1)
 	c.links[nodeLink{first, voter}].Delay(real.ToServer, 50*time.Millisecond) // time to kill the voter
 	r.eventually(opTimeout, func() bool { return c.bytesSent(voter, first) > answers })
 	r.idle(10 * time.Millisecond) // the vote arrives
@@ -69,7 +69,7 @@ func voteTwice(c *cluster, names []string) {
 	net.connect(old, voter)
 	c.node(voter).kill()
 
-	c.startWhenAsked(voter, old, func() { c.start(old) })
+	c.startWhenAsked(voter, old, 1)
 	c.awaitLeader(first)
 	c.rewrite(names, old, voter)
 
@@ -79,15 +79,18 @@ func voteTwice(c *cluster, names []string) {
 	net.heal()
 }
 
-// startWhenAsked calls before, and then starts voter as soon as candidate tries to reach it. So the
-// candidate's request arrives long before the voter's own timer runs out.
-func (c *cluster) startWhenAsked(voter, candidate int, before func()) {
+// startWhenAsked starts candidate, if it is down. It starts voter as soon as the candidate has tried
+// to reach it in the given number of elections. So the candidate asks long before the voter's own
+// timer runs out.
+func (c *cluster) startWhenAsked(voter, candidate, elections int) {
 	link := c.links[nodeLink{candidate, voter}]
 	link.Freeze()
 	link.Break()
-	calls := link.Accepted()
-	before()
-	c.r.eventually(opTimeout, func() bool { return link.Accepted() > calls })
+	before := link.Accepted()
+	if c.node(candidate).server.Ended() {
+		c.start(candidate)
+	}
+	c.r.eventually(opTimeout, func() bool { return link.Accepted() >= before+elections })
 	c.start(voter)
 	c.r.must(link.Pass())
 }
@@ -100,8 +103,8 @@ func staleLog() Scenario {
 	}
 }
 
-// outgrowSuccessor ends with two nodes: one has the longer log, the other the later one. Only one
-// of them can get the other's vote, whoever asks first.
+// outgrowSuccessor ends with two nodes: one has the longer log, the other the later one. The node
+// with the longer log asks first.
 func outgrowSuccessor(c *cluster, names []string) {
 	r, old := c.r, c.leader
 	a, b := c.followers()
@@ -117,10 +120,16 @@ func outgrowSuccessor(c *cluster, names []string) {
 	c.rewrite(names, a, b)
 
 	successor := c.leader
-	r.recordFault(nodeName(successor), "kill -9 of the new leader; "+nodeName(old)+" is restarted and can be reached again")
+	survivor := a + b - successor
+	r.recordFault(nodeName(successor), "kill -9 of the new leader; the old one reaches "+nodeName(survivor)+" again")
 	c.kill()
-	c.bounce(old)
+	answers := c.bytesSent(survivor, old)
 	net.heal()
+	r.eventually(opTimeout, func() bool { return c.bytesSent(survivor, old) > answers })
+
+	r.recordFault(nodeName(old), "kill -9 of the other two, and restart")
+	c.killAll()
+	c.startWhenAsked(survivor, old, 2) // in its second election at the latest, its term is new
 	c.awaitLeader()
 	r.quiet(names...)
 	c.start(successor)

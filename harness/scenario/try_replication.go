@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"io/fs"
 	"net/http"
 	"os"
@@ -20,8 +21,7 @@ type replacement func(c *cluster, heir, third int)
 
 // replaceByHand is for stores that cannot elect: a new machine gets a copy of the heir's disk.
 func replaceByHand(c *cluster, heir, third int) {
-	c.kill()
-	c.node(heir).kill()
+	c.killAll()
 	dir := c.node(c.leader).dir
 	c.r.note(nodeName(c.leader), "a new machine starts with a copy of %s's directory", nodeName(heir))
 	c.r.must(os.RemoveAll(dir))
@@ -31,10 +31,16 @@ func replaceByHand(c *cluster, heir, third int) {
 	c.start(c.leader)
 }
 
-// replaceByElection leaves it to the other two nodes.
-func replaceByElection(c *cluster, _, third int) {
-	c.kill()
-	c.start(third)
+// replaceByElection leaves it to the other two nodes. The one that is behind asks first.
+func replaceByElection(c *cluster, heir, third int) {
+	c.killAll()
+	c.startWhenAsked(heir, third, 1)
+}
+
+func (c *cluster) killAll() {
+	for _, n := range c.nodes {
+		n.kill()
+	}
 }
 
 // followers returns the two nodes that do not lead.
@@ -46,7 +52,7 @@ func leaderBurns(replace replacement) Scenario {
 		Question: "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Cells: []Cell{{
 			Patience: opTimeout, Run: func(r *Run) { r.burnLeader(replace) },
-			Checkers: []check.Checker{undisturbed, check.Durable, lin, check.Versions, livenessChecker(4)},
+			Checkers: []check.Checker{check.Witness("quorum"), check.Durable, lin, check.Versions, undisturbed, livenessChecker(4)},
 		}},
 	}
 }
@@ -58,6 +64,9 @@ func (r *Run) burnLeader(replace replacement) {
 	heir, third := c.followers()
 	r.recordFault(nodeName(third), "kill -9")
 	c.node(third).kill()
+	if !c.hasQuorum("quorum", "%s is down, but the other two are a quorum", nodeName(third)) {
+		return
+	}
 
 	faults := r.spread(3, workers*each/2, Fault{Node: nodeName(heir), Text: "its replies to the leader are lost", Do: func() {
 		c.links[nodeLink{c.leader, heir}].DropReply(2)
@@ -73,6 +82,19 @@ func (r *Run) burnLeader(replace replacement) {
 	}})
 	r.load("faults", workers, mixed(each, names), faults...)
 	r.recovers(workers, names...)
+}
+
+// hasQuorum reports whether a leader can commit, and records the answer for checker. The other
+// arguments say why it must be able to.
+func (c *cluster) hasQuorum(checker, format string, args ...any) bool {
+	err := c.leads()
+	c.r.proceed()
+	why := fmt.Sprintf(format, args...)
+	if err != nil {
+		why += "; yet no request was answered"
+	}
+	c.r.inTime(checker, err == nil, "%s", why)
+	return err == nil
 }
 
 // breakLinks breaks the connections to and from node i. Messages that were held up are lost.
@@ -123,12 +145,10 @@ func (r *Run) catchUp(replace replacement, write func()) {
 	c.node(other).kill()
 	c.bounce(leader)
 	c.start(late)
-	err := c.leads()
-	r.proceed()
-	r.inTime("catch-up", err == nil, "%s is back and %s is down, so the leader needs %[1]s for a quorum%[3]s", nodeName(late), nodeName(other), orNothing(err))
-	if err != nil {
+	if !c.hasQuorum("catch-up", "%s is back and %s is down, so the leader needs %[1]s for a quorum", nodeName(late), nodeName(other)) {
 		return
 	}
+	r.load("warm-up", 4, mixed(30, []string{"more"})) // it may take a snapshot of what it has made of all this
 
 	r.recordFault(nodeName(leader), "the leader burns")
 	c.leader = leader
@@ -196,9 +216,7 @@ func ageAndRestart(r *Run) {
 	remembered := r.rememberSession()
 	r.ageStore()
 	r.recordFault("store", "kill -9 of every node, and restart")
-	for _, n := range c.nodes {
-		n.kill()
-	}
+	c.killAll()
 	for i := range c.nodes {
 		c.start(i + 1)
 	}
