@@ -9,7 +9,7 @@ export GOWORK := off
 export GOFLAGS := $(strip $(shell go env GOFLAGS 2>/dev/null) -buildvcs=false)
 run := sh $(scripts)/run.sh
 
-.PHONY: help matrix test doctor docs serve refresh bench mutants audit clean go exercises play try watch hint solution leave stick
+.PHONY: help matrix test doctor docs serve refresh bench mutants audit clean go exercises play try watch hint solution leave stick scratch
 .DEFAULT_GOAL := help
 
 help:
@@ -18,10 +18,23 @@ help:
 	@sed -n 's/^## /  make /p' Makefile
 	@echo
 	@echo 'Add FULL=1 to test, matrix, step-N or refresh to leave nothing out. That takes hours.'
-	@echo 'New here? Try make doctor, then make matrix. README.md says what you will see.'
+	@echo 'New here? Try make doctor, then make scratch. README.md says what you will see.'
 
 go:
 	@command -v go >/dev/null || { echo 'Go is not installed, or not in the PATH. make doctor says more.' >&2; exit 1; }
+
+## scratch   start a store of your own in ../mine; MINE=folder names another
+## scratch FROM=4  the same, but begin with our stage 04
+FROM =
+scratch: go
+	@sh $(scripts)/scratch.sh
+
+## judge-N   build your store and judge it as stage N; ONLY=kill asks one question
+## judge-N RUN='python3 ../mine/store.py'  the same for a store in another language
+ONLY =
+RUN =
+judge-%: go
+	@sh $(scripts)/judge.sh $*
 
 ## matrix    break every step on purpose and print the grid of what held
 matrix: go

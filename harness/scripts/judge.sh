@@ -1,0 +1,63 @@
+#!/bin/sh
+# usage: [MINE=FOLDER | RUN=COMMAND] [ONLY=QUESTION] judge.sh N
+# Builds the reader's store, runs its unit tests if it has any, and asks it the questions of
+# chapters 1 to N. ONLY asks one question and leaves the unit tests out. RUN starts a store in
+# another language.
+set -eu
+
+here=$(dirname "$0")
+. "$here/mine.sh"
+
+stage=${1-}
+case $stage in
+[1-8] | 0[1-8]) stage=${stage#0} ;;
+*) die "There is no stage '$stage'. The verbs are make judge-1 to make judge-8." ;;
+esac
+
+try() { sh "$here/run.sh" ./harness try -step "$stage" ${ONLY:+-scenario "$ONLY"} -- "$@"; }
+
+if [ -n "${RUN-}" ]; then
+	eval "try $RUN"
+	exit
+fi
+
+set -- "$mine"/*.go
+if [ ! -e "$1" ]; then
+	die "There is no Go program in $mine." \
+		"  To start one:          make scratch$where" \
+		"  If it is elsewhere:    make judge-$stage MINE=../another" \
+		"  In another language:   make judge-$stage RUN='python3 ../mine/store.py'"
+fi
+if ! grep -q '^func main()' "$@"; then
+	die "There is no func main in $mine yet. $(page 1) begins with it."
+fi
+
+# The program goes where go build would put it, so that the harness's line "Again:" finds it.
+store=$mine/store
+if [ ! -e "$mine/go.mod" ]; then # one of our stages
+	mkdir -p .build
+	store=.build/store
+fi
+go build -C "$mine" -o "$(CDPATH='' cd "$(dirname "$store")" && pwd)/store" . ||
+	die '' "The program in $mine does not compile. Ours, to compare: solutions/from-scratch/0$stage"
+
+set -- "$mine"/*_test.go
+if [ -e "$1" ] && [ -z "${ONLY-}" ]; then
+	if ! said=$(go test -C "$mine" -vet off -timeout 30s . 2>&1); then
+		case $said in
+		*'[build failed]'* | *'[setup failed]'*)
+			die "$said" '' "The unit tests in $mine do not compile. They use the names on the pages." \
+				'Use those names too, or change the tests to use yours.'
+			;;
+		esac
+		die "$said" '' 'A unit test fails. Its message names the rule.'
+	fi
+	echo 'The unit tests pass.'
+fi
+
+status=0
+try "$store" || status=$?
+if [ $status -eq 1 ]; then
+	echo "After a change, make judge-$stage$where builds your store again. Add ONLY=name to ask one question."
+fi
+exit $status

@@ -1,0 +1,50 @@
+#!/bin/sh
+# usage: [MINE=FOLDER] [FROM=N] scratch.sh
+# Starts the reader's own store in a folder outside the repository: go.mod, the given http.go
+# and, with FROM, our stage N. It never overwrites a file.
+set -eu
+
+. "$(dirname "$0")/mine.sh"
+
+from=${FROM:-0}
+case $from in
+[0-8] | 0[0-8]) from=${from#"${from%?}"} ;;
+*) die "There is no stage '$from'. FROM=1 to FROM=8 begins with ours; without FROM, the folder is empty." ;;
+esac
+
+if [ -e "$mine" ] && [ ! -d "$mine" ]; then
+	die "$mine is a file. Name a folder: make scratch MINE=../another"
+fi
+for file in "$mine"/*.go "$mine/go.mod"; do
+	if [ -e "$file" ] || [ -L "$file" ]; then
+		die "There is already a program in $mine, and it is left as it is." \
+			"Move that folder away, or name another: make scratch${FROM:+ FROM=$from} MINE=../another"
+	fi
+done
+
+above=$mine # the nearest folder that exists
+while [ ! -d "$above" ]; do above=$(dirname "$above"); done
+case $(CDPATH='' cd "$above" && pwd -P)/ in
+"$(pwd -P)"/*) die "$mine is inside the course's repository. Name a folder outside it: make scratch MINE=../another" ;;
+esac
+if ! mkdir -p "$mine" || [ ! -w "$mine" ]; then
+	die "You may not write to $mine. Name another folder: make scratch MINE=~/mine"
+fi
+
+if [ "$from" = 0 ]; then
+	cp solutions/from-scratch/01/http.go "$mine"
+else
+	cp solutions/from-scratch/0"$from"/*.go "$mine"
+fi
+chmod u+w "$mine"/*.go # the clone may be read-only
+printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
+
+case $from in
+0) echo "Your store begins in $mine, with go.mod and http.go." ;;
+*) echo "Your store begins in $mine, as a copy of our stage 0$from." ;;
+esac
+if [ "$from" = 8 ]; then
+	echo "That is the last stage. To have it judged: make judge-8$where"
+else
+	echo "Read $(page $((from + 1))). To have it judged: make judge-$((from + 1))$where"
+fi
