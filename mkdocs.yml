@@ -63,6 +63,16 @@ markdown_extensions:
 
 nav:
   - Home: index.md
+  - From scratch:
+      - Start here: from-scratch/index.md
+      - 01 A map: from-scratch/01-map.md
+      - 02 A lock: from-scratch/02-lock.md
+      - 03 Sessions: from-scratch/03-sessions.md
+      - 04 A write-ahead log: from-scratch/04-log.md
+      - 05 Replication: from-scratch/05-replication.md
+      - 06 Snapshots: from-scratch/06-snapshots.md
+      - 07 An election: from-scratch/07-election.md
+      - 08 Transactions: from-scratch/08-transactions.md
   - The playground: playground.md
   - The steps:
       - 01 A map: 01-map.md

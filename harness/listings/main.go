@@ -25,6 +25,16 @@
 //	only: /regexp/ 2        keep the lines that match, and 2 before each; "…" marks a gap
 //	server: steps/03-server a server to run alongside, shown as 127.0.0.1:7003
 //
+// The pages docs/from-scratch/NN-name.md are replayed. The check begins with the previous stage in a
+// folder that the page calls ../mine, and must end with exactly solutions/from-scratch/NN:
+//
+//	<!-- piece: wal.go -->  a block of go is added to the end of that file; a diff changes it
+//	<!-- try -->            the program must build; then each line "$ command" is run
+//	store: DIR=/tmp/zeyrho/one  an option of try: the program runs alongside, as 127.0.0.1:7070
+//
+// A try must follow each fold of pieces, a signature in the prose must be the stage's, and the prose
+// may have 1,200 words. Pieces are never refreshed: change them by hand, along with the stages.
+//
 // Blocks of text and sh need no comment. In sh, the make verbs and the paths must exist, and no
 // line may hold a remark, because not every shell can tell a remark from a command. Links within
 // the repository are checked too.

@@ -28,6 +28,9 @@ type block struct {
 	directive *directive
 }
 
+// is reports whether b has a directive with this verb.
+func (b block) is(verb string) bool { return b.directive != nil && b.directive.verb == verb }
+
 // A page is a Markdown file, cut into lines.
 type page struct {
 	path   string // path from the root, with slashes
@@ -41,7 +44,7 @@ var (
 )
 
 // verbs lists the directives, and options lists what may follow a directive's first line.
-var verbs, options = []string{"code", "run", "shell", "judge", "sketch"}, []string{"mask", "exit", "server", "only"}
+var verbs, options = []string{"code", "run", "shell", "judge", "sketch", "piece", "try"}, []string{"mask", "exit", "server", "only", "store"}
 
 // parsePage finds the blocks of a page and their directives.
 func parsePage(path, text string) (*page, error) {
@@ -107,7 +110,7 @@ func parseDirective(text string) (*directive, error) {
 	switch {
 	case !slices.Contains(verbs, d.verb):
 		return nil, fmt.Errorf("no directive %q; there are %s", d.verb, strings.Join(verbs, ", "))
-	case d.arg == "" && d.verb != "run" && d.verb != "sketch":
+	case d.arg == "" && !slices.Contains([]string{"run", "sketch", "try"}, d.verb):
 		return nil, fmt.Errorf("directive %s needs an argument", d.verb)
 	}
 	return d, nil

@@ -42,11 +42,13 @@ type stage struct {
 	address string      // the server's real address
 	groups  string      // the file that says where the groups of nodes are
 	ports   []string    // the groups' addresses, in pairs: as the page shows it, as it really is
+	replay  *replay     // nil unless the page is that of a stage
+	store   string      // the real address of the reader's program
 }
 
 func newStage(ctx context.Context, root, bin string) (*stage, error) {
 	dir, err := os.MkdirTemp("", "listings")
-	return &stage{root: root, bin: bin, scratch: dir, shells: map[string]*shell{}, servers: real.NewWorld(ctx), address: shownAddress}, err
+	return &stage{root: root, bin: bin, scratch: dir, shells: map[string]*shell{}, servers: real.NewWorld(ctx), address: shownAddress, store: shownStore}, err
 }
 
 // close ends everything the page started. A shell ends when its input does.
@@ -64,11 +66,17 @@ func (s *stage) close() {
 // real returns text with the paths and addresses that are really used. (Chapter 08 shows its server
 // at step 08's port.)
 func (s *stage) real(text string) string {
+	if s.replay != nil {
+		text = strings.NewReplacer(shownFolder, "$MINE", shownStore, s.store).Replace(text)
+	}
 	return strings.NewReplacer(append(s.ports, shownScratch, s.scratch+"/", shownAddress, s.address, "127.0.0.1:7008", s.address)...).Replace(text)
 }
 
 // shown returns text with the paths and addresses that the page shows.
 func (s *stage) shown(text string) string {
+	if s.replay != nil {
+		text = strings.NewReplacer(s.replay.folder, shownFolder, s.store, shownStore).Replace(text)
+	}
 	back := slices.Clone(s.ports)
 	slices.Reverse(back)
 	return strings.NewReplacer(append(back, s.scratch+"/", shownScratch, s.address, shownAddress)...).Replace(text)
@@ -113,7 +121,11 @@ func (s *stage) build(ctx context.Context, pkg string) (string, error) {
 }
 
 func (s *stage) environment() []string {
-	return append(os.Environ(), "NO_COLOR=1", "TERM=dumb", "TMP="+s.scratch)
+	env := append(os.Environ(), "NO_COLOR=1", "TERM=dumb", "TMP="+s.scratch)
+	if s.replay != nil { // the reader's make is not called by another make
+		env = append(env, "MINE="+s.replay.folder, "GOWORK=off", "MAKEFLAGS=", "MAKELEVEL=")
+	}
+	return env
 }
 
 // program builds what a directive starts, "steps/01-map -flag …".

@@ -45,7 +45,7 @@ func TestTheSiteOnAPhone(t *testing.T) {
 	b.Open(server.URL)
 	const inner = `document.querySelector("iframe").contentDocument`
 	b.Await(inner + `.documentElement.dataset.ready`)
-	assert.Equal(t, "Lose a write\nStart step 01", b.Text(".hero h1 + p a"))
+	assert.Equal(t, "Lose a write\nBuild your own", b.Text(".hero h1 + p a"))
 	assert.Equal(t, "true", b.Value(`document.querySelector(".hero h1 + p").getBoundingClientRect().bottom < innerHeight`), "both buttons are on the first screen")
 	assert.Equal(t, "2", b.Value(inner+`.querySelectorAll(".edition").length`), "the split screen opens the front page")
 	b.Await(`getComputedStyle(` + inner + `.documentElement).backgroundColor === getComputedStyle(document.body).backgroundColor`)

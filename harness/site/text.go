@@ -21,6 +21,9 @@ var (
 	)
 )
 
+// harnessCommand matches a typed line whose output is the harness's.
+var harnessCommand = regexp.MustCompile(`^\$ (go run \./harness |make judge-)`)
+
 const player = `<iframe class="playground" src="play.html#$1" title="The playground: nodes that you can break"></iframe>`
 
 // text converts a page. Its name is the one it has on the site.
@@ -97,7 +100,7 @@ func relative(page, to string) string {
 // block converts a block of code or output: the harness's output gets colours.
 func (s *Site) block(page string, lines []string, run string) []string {
 	body := lines[1 : len(lines)-1]
-	if run == "" && (lines[0] != "```console" || len(body) == 0 || !strings.HasPrefix(body[0], "$ go run ./harness ")) {
+	if run == "" && (lines[0] != "```console" || len(body) == 0 || !harnessCommand.MatchString(body[0])) {
 		return lines
 	}
 	said := `<pre class="harness"><code>`

@@ -1,0 +1,282 @@
+package main
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	// shownFolder is where a page says that the reader's program is.
+	shownFolder = "../mine"
+	// shownStore is where a page says that the reader's program listens.
+	shownStore = "127.0.0.1:7070"
+	// maxWords is how much prose a page of the route from scratch may have.
+	maxWords = 1200
+)
+
+var (
+	stagePage = regexp.MustCompile(`^docs/from-scratch/(\d\d)-.*\.md$`)
+	signature = regexp.MustCompile("`(func [^`]+)`")
+	unread    = regexp.MustCompile(`(?s)<!--.*?-->|</?(details|summary)[^>]*>|\]\([^)]*\)`)
+	word      = regexp.MustCompile(`\S*[\pL\pN]\S*`)
+)
+
+// A replay does what the reader of a page does: it begins with the previous stage, types in each
+// piece, and runs each command.
+type replay struct {
+	folder string // the reader's program
+	ours   string // the stage that it must end as, from the root
+}
+
+// beginReplay makes the reader's folder, if p is the page of a stage.
+func (s *stage) beginReplay(ctx context.Context, p *page) error {
+	m := stagePage.FindStringSubmatch(p.path)
+	if m == nil {
+		return nil
+	}
+	number, _ := strconv.Atoi(m[1]) // two digits
+	s.replay = &replay{folder: filepath.Join(s.scratch, "mine"), ours: "solutions/from-scratch/" + m[1]}
+	return s.succeed(ctx, fmt.Sprintf("make scratch FROM=%d", number-1))
+}
+
+// succeed runs a line whose output matters only if it fails.
+func (s *stage) succeed(ctx context.Context, line string) error {
+	said, status, err := s.bash(ctx, line)
+	if err == nil && status != 0 {
+		return fmt.Errorf("%s: exit status %d\n%s", line, status, strings.Join(said, "\n"))
+	}
+	return err
+}
+
+// typeIn applies a piece. A block of go is added to the end of its file; a diff changes the file.
+func (r *replay) typeIn(b block) error {
+	name := b.directive.arg
+	if name != filepath.Base(name) || filepath.Ext(name) != ".go" {
+		return fmt.Errorf("piece: %q is not the name of a Go file", name)
+	}
+	file := filepath.Join(r.folder, name)
+	text, err := os.ReadFile(file)
+	if err != nil && !os.IsNotExist(err) {
+		return err
+	}
+	lines := outputLines(text)
+	switch {
+	case b.info == "diff":
+		lines, err = patch(lines, b.body)
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	case b.info != "go":
+		return errors.New("a piece is a block of go or of diff")
+	case len(lines) == 0:
+		lines = b.body
+	default:
+		lines = slices.Concat(lines, []string{""}, b.body)
+	}
+	return os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644)
+}
+
+// patch applies a diff without line numbers. A line that begins with @@ starts a new hunk.
+// A reader must be able to find each hunk, so it must fit in exactly one place.
+func patch(lines, diff []string) ([]string, error) {
+	var before, after []string
+	for _, line := range append(slices.Clone(diff), "@@") {
+		switch {
+		case strings.HasPrefix(line, "@@"):
+			if len(before)+len(after) == 0 {
+				continue
+			}
+			places := placesOf(before, lines)
+			if len(places) != 1 {
+				return nil, fmt.Errorf("these lines must be in one place, and are in %d:\n%s", len(places), strings.Join(before, "\n"))
+			}
+			lines = slices.Concat(lines[:places[0]], after, lines[places[0]+len(before):])
+			before, after = nil, nil
+		case strings.HasPrefix(line, "-"):
+			before = append(before, line[1:])
+		case strings.HasPrefix(line, "+"):
+			after = append(after, line[1:])
+		case strings.HasPrefix(line, " "), line == "":
+			before = append(before, strings.TrimPrefix(line, " "))
+			after = append(after, strings.TrimPrefix(line, " "))
+		default:
+			return nil, fmt.Errorf("%q: a line of a diff begins with a blank, -, + or @@", line)
+		}
+	}
+	return lines, nil
+}
+
+func placesOf(part, lines []string) (places []int) {
+	for i := 0; i+len(part) <= len(lines); i++ {
+		if slices.Equal(lines[i:i+len(part)], part) {
+			places = append(places, i)
+		}
+	}
+	return places
+}
+
+// follow types in a piece, or builds the reader's program for a try. It ignores other blocks.
+func (s *stage) follow(ctx context.Context, b block) error {
+	switch {
+	case !b.is("piece") && !b.is("try"):
+		return nil
+	case s.replay == nil:
+		return fmt.Errorf("%s: only the page of a stage, docs/from-scratch/NN-name.md, has a program to work on", b.directive)
+	case b.is("piece"):
+		return s.replay.typeIn(b)
+	}
+	return s.succeed(ctx, s.real("go build -C "+shownFolder+" -trimpath -o $TMP/store"))
+}
+
+// try returns what the block of a try directive should hold. A page opens with the run that ended
+// the previous page, so a judge's verdict on the same program is remembered.
+func (c *checker) try(ctx context.Context, s *stage, b block) ([]string, error) {
+	if settings, ok := b.directive.options["store"]; ok {
+		stop, err := s.startMine(ctx, settings)
+		if err != nil {
+			return nil, err
+		}
+		defer stop()
+	}
+	if len(b.body) == 0 || !strings.HasPrefix(b.body[0], "$ make judge-") {
+		return s.run(ctx, b)
+	}
+	files, err := goFiles(s.replay.folder)
+	if err != nil {
+		return nil, err
+	}
+	key := sha256.Sum256(fmt.Append(nil, b.body[0], b.directive.options["exit"], files))
+	if c.verdicts[key] == nil {
+		c.verdicts[key], err = s.run(ctx, b)
+	}
+	if err != nil {
+		delete(c.verdicts, key)
+	}
+	return c.verdicts[key], err
+}
+
+// startMine starts the reader's program on a free port, with more of its environment in settings.
+func (s *stage) startMine(ctx context.Context, settings string) (stop func(), err error) {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	s.store = free.Addr().String()
+	free.Close()
+	_, port, _ := net.SplitHostPort(s.store)
+	cmd := exec.CommandContext(ctx, filepath.Join(s.scratch, "store"))
+	cmd.Env = append(strings.Fields(s.real(settings)), "PORT="+port)
+	for _, setting := range cmd.Env {
+		if dir, ok := strings.CutPrefix(setting, "DIR="); ok {
+			err = os.MkdirAll(dir, 0o755)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	stop = func() {
+		cmd.Process.Kill()
+		cmd.Wait()
+	}
+	for end := time.Now().Add(patience); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+		if conn, err := net.Dial("tcp", s.store); err == nil {
+			return stop, conn.Close()
+		}
+	}
+	stop()
+	return nil, errors.New("the reader's program does not listen")
+}
+
+// goFiles returns the text of each Go file in a folder, by name.
+func goFiles(folder string) (map[string]string, error) {
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return nil, err
+	}
+	files := map[string]string{}
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) != ".go" {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(folder, e.Name()))
+		if err != nil {
+			return nil, err
+		}
+		files[e.Name()] = string(text)
+	}
+	return files, nil
+}
+
+// endReplay checks that the page has led to its stage, and that it has the form of such a page.
+func (c *checker) endReplay(s *stage, p *page) error {
+	if s.replay == nil {
+		return nil
+	}
+	got, err := goFiles(s.replay.folder)
+	if err != nil {
+		return err
+	}
+	want, err := goFiles(filepath.Join(c.root, s.replay.ours))
+	if err != nil {
+		return err
+	}
+	both := maps.Clone(got)
+	maps.Copy(both, want)
+	for _, name := range slices.Sorted(maps.Keys(both)) {
+		if got[name] != want[name] {
+			c.report(p, len(p.lines), "the pieces do not add up to %s/%s:\n%s", s.replay.ours, name, diff([]string{got[name]}, []string{want[name]}))
+		}
+	}
+	source := strings.Join(slices.Collect(maps.Values(want)), "\n")
+	for i, line := range p.prose() {
+		for _, m := range signature.FindAllStringSubmatch(line, -1) {
+			if !strings.Contains(source, m[1]+" {") {
+				c.report(p, i+1, "%s does not declare %s", s.replay.ours, m[1])
+			}
+		}
+	}
+	if n := p.words(); n > maxWords {
+		c.report(p, 1, "%d words of prose, and a tired reader has time for %d", n, maxWords)
+	}
+	c.checkRuns(p)
+	return nil
+}
+
+// words counts the words of a page that are not in a block.
+func (p *page) words() int {
+	return len(word.FindAllString(unread.ReplaceAllString(strings.Join(p.prose(), "\n"), " "), -1))
+}
+
+// checkRuns checks that the reader runs something after each fold of pieces, and at the end.
+func (c *checker) checkRuns(p *page) {
+	untried := 0 // the line of the last piece, until a run follows
+	for _, b := range p.blocks {
+		switch {
+		case b.is("try"):
+			untried = 0
+		case b.is("piece"):
+			if untried > 0 && slices.Contains(p.lines[untried:b.line], "</details>") {
+				c.report(p, untried, "no run follows this piece")
+			}
+			untried = b.line
+		}
+	}
+	if untried > 0 {
+		c.report(p, untried, "no run follows this piece")
+	}
+}

@@ -1,0 +1,149 @@
+package main
+
+import (
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// These tests are for what the pages from scratch rest on: the stages and the two verbs of make.
+
+const stages = "../../solutions/from-scratch/"
+
+// typeMake types make in the root of the repository. It returns what make says, and whether it
+// succeeds.
+func typeMake(t *testing.T, args ...string) (said string, ok bool) {
+	t.Helper()
+	lookAtSources(t, "../..")
+	cmd := exec.CommandContext(t.Context(), "make", args...)
+	cmd.Dir = "../.."
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=", "NO_COLOR=1")
+	out, err := cmd.CombinedOutput()
+	return string(out), err == nil
+}
+
+func stageFiles(t *testing.T, folder string) map[string]string {
+	t.Helper()
+	files, err := goFiles(folder)
+	require.NoError(t, err)
+	return files
+}
+
+func TestEveryStageHasAPageAndTheGivenFile(t *testing.T) {
+	folders, err := filepath.Glob(stages + "0?")
+	require.NoError(t, err)
+	require.Len(t, folders, 8)
+	for _, folder := range folders {
+		assert.Equal(t, stageFiles(t, folders[0])["http.go"], stageFiles(t, folder)["http.go"], folder)
+		pages, err := filepath.Glob("../../docs/from-scratch/" + filepath.Base(folder) + "-*.md")
+		require.NoError(t, err)
+		assert.Len(t, pages, 1, folder)
+	}
+}
+
+func TestTheLastStageHasFewerThan900Lines(t *testing.T) {
+	lines := 0
+	for name, text := range stageFiles(t, stages+"08") {
+		if !strings.HasSuffix(name, "_test.go") {
+			lines += strings.Count(text, "\n")
+		}
+	}
+	assert.Less(t, lines, 900, "the README and the pages say so")
+}
+
+func TestScratchStartsAFolder(t *testing.T) {
+	mine := filepath.Join(t.TempDir(), "my new", "store")
+	said, ok := typeMake(t, "scratch", "MINE="+mine)
+	require.True(t, ok, said)
+	assert.Contains(t, said, "Read docs/from-scratch/01-map.md")
+	assert.Contains(t, said, "make judge-1 MINE='"+mine+"'")
+	assert.Equal(t, []string{"http.go"}, slices.Collect(maps.Keys(stageFiles(t, mine))))
+	assert.FileExists(t, filepath.Join(mine, "go.mod"))
+
+	said, ok = typeMake(t, "judge-1", "MINE="+mine)
+	assert.False(t, ok)
+	assert.Contains(t, said, "There is no func main")
+}
+
+func TestScratchOverwritesNothing(t *testing.T) {
+	for _, name := range []string{"http.go", "store.go", "go.mod"} {
+		mine := t.TempDir()
+		require.NoError(t, os.WriteFile(filepath.Join(mine, name), []byte("mine"), 0o644))
+		said, ok := typeMake(t, "scratch", "FROM=4", "MINE="+mine)
+		assert.False(t, ok)
+		assert.Contains(t, said, "make scratch FROM=4 MINE=../another")
+		left, err := os.ReadDir(mine)
+		require.NoError(t, err)
+		assert.Len(t, left, 1)
+		text, err := os.ReadFile(filepath.Join(mine, name))
+		require.NoError(t, err)
+		assert.Equal(t, "mine", string(text))
+	}
+}
+
+func TestTheVerbsSayWhatToDo(t *testing.T) {
+	nowhere := filepath.Join(t.TempDir(), "nowhere")
+	for want, args := range map[string][]string{
+		"FROM=1 to FROM=8":               {"scratch", "FROM=9", "MINE=" + nowhere},
+		"is a file":                      {"scratch", "MINE=go.mod"},
+		"inside the course's repository": {"scratch", "MINE=.build/not/here"},
+		"make judge-1 to make judge-8":   {"judge-9"},
+		"There is no Go program":         {"judge-1", "MINE=" + nowhere},
+	} {
+		said, ok := typeMake(t, args...)
+		assert.False(t, ok, args)
+		assert.Contains(t, said, want)
+	}
+	assert.NoDirExists(t, nowhere)
+}
+
+func TestJudgeStopsAtTheCompilerAndTheUnitTests(t *testing.T) {
+	for want, c := range map[string]struct{ file, text string }{
+		"does not compile":           {"more.go", "func f() { g() }"},
+		"use the names on the pages": {"more_test.go", "func f() { g() }"},
+		"A unit test fails":          {"more_test.go", "import \"testing\"\nfunc TestIt(t *testing.T) { t.Fail() }"},
+	} {
+		mine := t.TempDir()
+		said, ok := typeMake(t, "scratch", "FROM=01", "MINE="+mine)
+		require.True(t, ok, said)
+		require.NoError(t, os.WriteFile(filepath.Join(mine, c.file), []byte("package main\n"+c.text), 0o644))
+		said, ok = typeMake(t, "judge-1", "MINE="+mine)
+		assert.False(t, ok)
+		assert.Contains(t, said, want)
+		assert.NotContains(t, said, "hello")
+	}
+}
+
+func TestJudgeStartsACommand(t *testing.T) {
+	store := filepath.Join(t.TempDir(), "my store")
+	said, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", store, stages+"01").CombinedOutput()
+	require.NoError(t, err, "%s", said)
+	verdict, ok := typeMake(t, "judge-1", "ONLY=hello", "RUN=env '"+store+"'")
+	assert.True(t, ok, verdict)
+	assert.Contains(t, verdict, "✓ hello")
+}
+
+func TestAStageSaysWhichSettingIsMissing(t *testing.T) {
+	store := filepath.Join(t.TempDir(), "store")
+	said, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", store, stages+"08").CombinedOutput()
+	require.NoError(t, err, "%s", said)
+	for want, env := range map[string][]string{
+		"DIR is not set":  {"PORT=0"},
+		"PORT is not set": {"DIR=" + t.TempDir()},
+		"ID is not set":   {"PEERS=2=127.0.0.1:0"},
+		"want PEERS=":     {"ID=1", "PEERS=2"},
+	} {
+		cmd := exec.CommandContext(t.Context(), store)
+		cmd.Env = env
+		said, err := cmd.CombinedOutput()
+		assert.Error(t, err)
+		assert.Contains(t, string(said), want)
+	}
+}
