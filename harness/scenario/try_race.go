@@ -1,8 +1,11 @@
 package scenario
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,7 +26,8 @@ func stampede() Scenario {
 }
 
 // race sends requests straight to the store, as fast as it answers. Some clients fight over one
-// key. Others list the keys, of which there are many, so that a list is nearly always under way.
+// key, and one adds and deletes another. Others list the keys, of which there are many, so that a
+// list is nearly always under way.
 // There are too many requests for the history: the answers are checked as they come.
 func (r *Run) race() {
 	const manyKeys, requests = 1000, 30_000
@@ -32,19 +36,48 @@ func (r *Run) race() {
 		answers.put(httpRequest{method: http.MethodPut, path: fmt.Sprint("/kv/crowd", i), body: "x"})
 	})
 
+	first := answers.put(httpRequest{method: http.MethodPut, path: "/kv/seat", body: "free"})
+	if first == "" {
+		r.idle(200 * time.Millisecond) // it may be about to exit
+		r.must(errors.New("a plain PUT got no version, so the clients have nothing to fight over"))
+	}
 	var latest atomic.Value // the key's ETag
-	latest.Store(answers.put(httpRequest{method: http.MethodPut, path: "/kv/seat", body: "free"}))
+	latest.Store(first)
 	r.hammer(requests, 2*time.Second, func(client, i int) {
-		if client%4 == 0 {
-			r.curl(httpRequest{method: http.MethodGet, path: "/kv?limit=1"}, r.theServer().addr)
-			return
-		}
-		q := httpRequest{method: http.MethodPut, path: "/kv/seat", body: fmt.Sprint("guest", i), header: fmt.Sprint("If-Match: ", latest.Load())}
-		if tag := answers.put(q); tag != "" {
-			latest.Store(tag)
+		switch client {
+		case 0, 1:
+			r.listVisitor()
+		case 2:
+			answers.put(httpRequest{method: http.MethodPut, path: "/kv/visitor", body: "x"})
+			r.curl(httpRequest{method: http.MethodDelete, path: "/kv/visitor"}, r.theServer().addr)
+		default:
+			q := httpRequest{method: http.MethodPut, path: "/kv/seat", body: fmt.Sprint("guest", i), header: fmt.Sprint("If-Match: ", latest.Load())}
+			if tag := answers.put(q); tag != "" {
+				latest.Store(tag)
+			}
 		}
 	})
 	r.expect("race", true, "%d writes, each with a version of its own", len(answers.byVersion))
+}
+
+// listVisitor lists the key that comes and goes. It is there or it is not, but it is never there in
+// part. This finds a missing lock even if the machine is too busy to run two threads at once.
+func (r *Run) listVisitor() {
+	a := r.curl(httpRequest{method: http.MethodGet, path: "/kv?prefix=visitor"}, r.theServer().addr)
+	var page struct {
+		Items []struct {
+			Key     string
+			Version uint64
+		}
+	}
+	if !a.ok() || json.Unmarshal([]byte(a.body), &page) != nil {
+		return
+	}
+	for _, item := range page.Items {
+		if item.Key != "visitor" || item.Version == 0 {
+			r.expect("race", false, "while the key \"visitor\" was being deleted, a list showed an item that nobody had written: %s", strings.TrimSpace(a.body))
+		}
+	}
 }
 
 // hammer has eight clients call ask n times in all, or as often as they can within limit.
