@@ -38,6 +38,9 @@ if [ ! -e "$mine/go.mod" ]; then # one of our stages
 	mkdir -p .build
 	store=.build/store
 fi
+if [ -d "$store" ]; then
+	die "$store is a folder, and your program would get that name. Rename the folder."
+fi
 go build -C "$mine" -o "$(CDPATH='' cd "$(dirname "$store")" && pwd)/store" . ||
 	die '' "The program in $mine does not compile. Ours, to compare: solutions/from-scratch/0$stage"
 

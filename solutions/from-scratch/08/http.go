@@ -114,7 +114,9 @@ func parse(op string, r *http.Request) (Command, error) {
 	case "open":
 		return Command{Op: op, Session: rand.Text()}, nil
 	case "txn":
-		err = json.Unmarshal(body, &cmd.Txn)
+		decoder := json.NewDecoder(bytes.NewReader(body))
+		decoder.DisallowUnknownFields() // a misspelt "if" must not drop the condition
+		err = decoder.Decode(&cmd.Txn)
 	}
 	if !utf8.ValidString(cmd.Key) || !utf8.ValidString(cmd.After) { // JSON would mangle it
 		return cmd, fmt.Errorf("a key must be UTF-8")
@@ -178,9 +180,9 @@ func cluster() (id int, addrs []string) {
 		must(fmt.Errorf("want ID=1, 2 or 3, not %s", env("ID")))
 	}
 	for peer := range strings.SplitSeq(env("PEERS"), ",") {
-		_, addr, ok := strings.Cut(peer, "=")
-		if !ok {
-			must(fmt.Errorf("want PEERS=2=127.0.0.1:7072,3=127.0.0.1:7073, not %s", env("PEERS")))
+		name, addr, ok := strings.Cut(peer, "=")
+		if !ok || name == env("ID") {
+			must(fmt.Errorf("want the other nodes only, as in PEERS=2=127.0.0.1:7072,3=127.0.0.1:7073, not %s", env("PEERS")))
 		}
 		addrs = append(addrs, addr)
 	}
