@@ -243,3 +243,29 @@ func TestAnEarlierTermIsNotCommittedByCounting(t *testing.T) {
 		t.Fatal("an entry of this term is on a quorum: that commits it, and everything before it")
 	}
 }
+
+// Two things that are easy to overlook.
+
+func TestANodeWithoutPeersElectsItself(t *testing.T) {
+	n := nodeWith(t)
+	n.peers = nil
+	locked(n, n.becomeCandidate)
+	if n.role != leader {
+		t.Fatal("its own vote is a quorum of one: check for a quorum before any reply has come")
+	}
+}
+
+func TestASnapshotKeepsTheTermOfItsLastEntry(t *testing.T) {
+	n := nodeWith(t)
+	n.persist(2, 0)
+	const many = 1000 // enough for compact to act
+	entries := make([]Entry, many)
+	for i := range entries {
+		entries[i] = Entry{Index: i + 1, Term: 2}
+	}
+	n.log.Append(entries...)
+	n.commit(many)
+	if n.log.Last().Term != 2 {
+		t.Fatal("compact lost the term: this log now looks older than it is, and a candidate that lacks its entries gets the vote")
+	}
+}
