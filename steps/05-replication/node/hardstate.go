@@ -14,14 +14,16 @@ import (
 // HardState is what a node must not forget, apart from its log. The latest epoch it has heard of is
 // a promise to accept nothing from earlier epochs.
 //
-// HardState has a file of its own, because a log can lose its end. The file's 32 bytes are:
-// "zeyrho05", Disk, Epoch, Leads (0 or 1), Step, Torn (0 or 1), a zero, and a CRC-32C.
+// HardState has a file of its own, because a log can lose its end. The file's 34 bytes are:
+// "zeyrho05", Disk, Epoch, Leads (0 or 1), Step, Torn (0 or 1), a zero, Owner, and a CRC-32C. A file
+// from an earlier edition has 32 bytes and no Owner.
 type HardState struct {
 	Disk  uint64 // a random number, drawn at first use; a new one tells others that the node lost its data
 	Epoch Epoch
 	Leads bool // whether this node leads Epoch
 	Step  Step // the step this node belongs to; 0 in files written by earlier editions
 	Torn  bool // whether the end of the log was cut off and the node has not caught up since
+	Owner ID   // the node that made these promises; 0 in files written by earlier editions
 }
 
 // Step is the number of a step. Later steps keep more on a node's disk, and an earlier step would
@@ -34,8 +36,9 @@ func WrongStep(s Step) error {
 }
 
 const (
-	epochFile = "epoch"
-	magic     = "zeyrho05"
+	epochFile     = "epoch"
+	epochFileSize = 34
+	magic         = "zeyrho05"
 )
 
 // AfterDamage tells the operator what to do when something on a node's disk is damaged.
@@ -44,14 +47,23 @@ const AfterDamage = `Other nodes count on what this one has acknowledged: start 
 
 // bytes returns the contents of the file.
 func (s HardState) bytes() []byte {
-	padded := struct {
-		HardState
-		_ [1]byte
-	}{HardState: s}
-	b, _ := binary.Append([]byte(magic), binary.LittleEndian, padded) // every field has a fixed size
+	b := []byte(magic)
+	b = binary.LittleEndian.AppendUint64(b, s.Disk)
+	b = binary.LittleEndian.AppendUint64(b, uint64(s.Epoch))
+	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), 0)
+	if s.Owner != 0 {
+		b = binary.LittleEndian.AppendUint16(b, uint16(s.Owner))
+	}
 
 	sum := crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))
 	return binary.LittleEndian.AppendUint32(b, sum)
+}
+
+func flag(set bool) byte {
+	if set {
+		return 1
+	}
+	return 0
 }
 
 // loadHardState reads the file. If there is none, the node has never promised anything.
@@ -65,7 +77,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	}
 	defer f.Close()
 
-	b := make([]byte, len(s.bytes())+1) // one byte more, to notice a file that is too long
+	b := make([]byte, epochFileSize+1) // one byte more, to notice a file that is too long
 	n, err := f.ReadAt(b, 0)
 	if err != nil && err != io.EOF {
 		return s, err
@@ -78,11 +90,27 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 		Step:  Step(b[25]),
 		Torn:  b[26] == 1,
 	}
+	if n == epochFileSize {
+		s.Owner = ID(binary.LittleEndian.Uint16(b[28:]))
+	}
 	intact := string(b[:n]) == string(s.bytes()) // this compares the magic and the checksum, too
 	if !intact {
 		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its promises must not go on. %s", epochFile, AfterDamage)
 	}
 	return s, nil
+}
+
+// checkOwner returns an error if s is known to be the state of a node other than self. A node that
+// took it over would lead another's epoch, or cast another's vote.
+func (s HardState) checkOwner(self ID) error {
+	owner := s.Owner
+	if owner == 0 && s.Leads {
+		owner = s.Epoch.Leader()
+	}
+	if owner == 0 || owner == self {
+		return nil
+	}
+	return fmt.Errorf("this directory belongs to %v, not to %v. If it is a copy that %[2]v should start from, remove the file %[3]q from the copy: that file holds the promises of %[1]v", owner, self, epochFile)
 }
 
 // Create creates a file, replacing any leftover file of that name.

@@ -144,3 +144,26 @@ func TestANodeThatDoesNotKnowItsPromisesDoesNotStart(t *testing.T) {
 		require.Equal(t, r.Log.Last().Epoch, r.Epoch, "it has heard of that")
 	}
 }
+
+func TestALogIsTornUntilItsRepairIsOnTheDisk(t *testing.T) {
+	for at, survived := 1, false; !survived; at++ {
+		d := script.NewMemory()
+		r, err := open(d)
+		require.NoError(t, err)
+		lead(r, 2)
+		write(r, 3)
+		r.Torn = true
+		require.NoError(t, r.Sync())
+
+		write(r, 2) // the entries that were lost
+		r.Torn = false
+		d.DieAt(at)
+		survived = r.Sync() == nil
+
+		r, err = open(d.After(script.Lost))
+		require.NoError(t, err)
+		repaired := r.Log.Last().Index == 5
+		require.True(t, r.Torn || repaired, "the power failed at operation %d", at)
+		require.False(t, survived && r.Torn)
+	}
+}

@@ -66,6 +66,7 @@ func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
 	}
 
 	r.Step = c.Step
+	r.Owner = self
 	if r.Disk == 0 {
 		r.Disk = newDisk
 	}
@@ -87,6 +88,9 @@ func (r *Replica) load() (err error) {
 	canOpen := r.config.From <= r.Step && r.Step <= r.config.Step
 	if r.Step != 0 && !canOpen {
 		return WrongStep(r.Step)
+	}
+	if err := r.checkOwner(r.Self); err != nil {
+		return err
 	}
 
 	b, err := r.resetMachine()
@@ -231,22 +235,31 @@ func (r *Replica) Full(more int64) bool {
 // Sync makes this turn's writes safe, the epoch first. An error ends the node: the state of its
 // disk is unknown until the next start reads it.
 func (r *Replica) Sync() error {
-	if r.failed == nil && r.HardState != r.saved {
-		if err := r.save(r.disk); err != nil {
-			r.failed = fmt.Errorf("write down epoch %v: %w", r.Epoch, err)
-		}
-		r.saved = r.HardState
-	}
+	first := r.HardState
+	first.Torn = r.Torn || r.saved.Torn // a log is torn until the entries that repair it are safe
+	r.writeDown(first)
 
 	if r.failed == nil {
 		r.failed = r.Log.sync()
 	}
+	r.writeDown(r.HardState)
 
 	if r.failed == nil && r.forgetSnapshot {
 		r.failed = r.config.Snapshot.Forget()
 		r.forgetSnapshot = false
 	}
 	return r.failed
+}
+
+// writeDown saves s, unless the disk has it already or has failed.
+func (r *Replica) writeDown(s HardState) {
+	if r.failed != nil || s == r.saved {
+		return
+	}
+	if err := s.save(r.disk); err != nil {
+		r.failed = fmt.Errorf("write down epoch %v: %w", s.Epoch, err)
+	}
+	r.saved = s
 }
 
 // Close closes the replica without syncing.
