@@ -41,12 +41,22 @@ type Shell struct {
 	Verbs    []Verb    // extra verbs, on top of the standard set
 }
 
+// Transactional is a store for which several lines can belong together. A script cannot see an
+// error and correct it, as a person does, so the shell tells such a store what went wrong.
+type Transactional interface {
+	// LineFailed is called for each line from a pipe that gets an error. Lines count from 1,
+	// and text is empty if the line could not be read.
+	LineFailed(number int, text string, err error)
+	// Unfinished returns an error if ending the conversation now would drop a transaction.
+	Unfinished() error
+}
+
 // Run answers line after line. It stops when the input ends, somebody types exit, ctx is
 // done, the process gets SIGTERM (or SIGINT, on a pipe), or the reader of the answers has
 // gone.
 //
-// It returns the exit status for the process. On a pipe, that is 1 if a line failed or an
-// answer could not be written. Otherwise it is 0.
+// It returns the exit status for the process. On a pipe, that is 1 if a line failed, an
+// answer could not be written or a transaction was left open. Otherwise it is 0.
 func (sh Shell) Run(ctx context.Context) int {
 	if sh.In == nil {
 		sh.In = os.Stdin
@@ -58,6 +68,7 @@ func (sh Shell) Run(ctx context.Context) int {
 	s.verbs = append(s.everyVerb(), sh.Verbs...)
 	if onTerminal(sh.In, sh.Out) {
 		s.converse(ctx, sh.Greeting)
+		s.reportUnfinished()
 		return 0
 	}
 	// Otherwise writing to a reader that has left would kill the process before the step
@@ -75,10 +86,24 @@ func (s *session) status(err error) int {
 		fmt.Fprintln(os.Stderr, "error:", err)
 		s.failed = true
 	}
+	s.reportUnfinished()
 	if s.failed {
 		return 1
 	}
 	return 0
+}
+
+// reportUnfinished says so if the conversation has ended inside a transaction. That is not the
+// answer to any line, so it goes to standard error.
+func (s *session) reportUnfinished() {
+	t, ok := s.store.(Transactional)
+	if !ok {
+		return
+	}
+	if err := t.Unfinished(); err != nil {
+		fmt.Fprintln(os.Stderr, "error:", err)
+		s.failed = true
+	}
 }
 
 // source is where lines come from.
@@ -100,9 +125,10 @@ type session struct {
 	verbs  []Verb
 	out    *bufio.Writer
 	paint  func(color.Attribute, string) string
-	person bool // somebody is at a terminal
-	lines  int  // number of lines read so far
-	failed bool // a line got an error, or its outcome is unknown
+	person bool   // somebody is at a terminal
+	line   string // the latest line
+	lines  int    // number of lines read so far
+	failed bool   // a line got an error, or its outcome is unknown
 }
 
 func plain(_ color.Attribute, text string) string { return text }
@@ -112,6 +138,7 @@ func plain(_ color.Attribute, text string) string { return text }
 func (s *session) loop(ctx context.Context, src source) error {
 	for {
 		line, err := s.next(ctx, src)
+		s.line = line
 		s.lines++
 		switch {
 		case errors.Is(err, errLongLine), errors.Is(err, errLost):
@@ -193,6 +220,10 @@ func (s *session) request(ctx context.Context, line string) error {
 // anyway.
 func (s *session) report(err error) {
 	s.failed = true
+	if t, ok := s.store.(Transactional); ok && !s.person {
+		t.LineFailed(s.lines, s.line, err)
+	}
+
 	label := s.paint(color.FgRed, "error")
 	if errors.Is(err, kv.ErrUnknown) {
 		label = s.paint(color.FgYellow, "unknown")

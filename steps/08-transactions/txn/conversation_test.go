@@ -67,7 +67,9 @@ func play(t *testing.T, text, begin string) (heard []string) {
 			typed = begin
 		}
 		var answer bytes.Buffer
-		shell.Shell{Store: desks[who], In: strings.NewReader(typed), Out: &answer, Verbs: desks[who].Verbs()}.Run(t.Context())
+		// Each line gets a shell of its own, which must not take the line for a whole script.
+		person := struct{ kv.Store }{desks[who]}
+		shell.Shell{Store: person, In: strings.NewReader(typed), Out: &answer, Verbs: desks[who].Verbs()}.Run(t.Context())
 		heard = append(heard, line, answer.String())
 	}
 	return heard

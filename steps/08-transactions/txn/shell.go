@@ -13,13 +13,15 @@ import (
 )
 
 // Desk receives the commands of a shell and passes them to a store or, between begin and commit, to
-// a transaction on that store.
+// a transaction on that store. It is a shell.Transactional: a script's transaction in which a line
+// fails writes nothing.
 type Desk struct {
-	kv.Store      // where commands go now: outside or tx
+	kv.Store      // where commands go now: outside, tx or spoilt
 	Several  bool // whether the store is several groups, which share no moment
 	outside  kv.Store
 	txns     Store
-	tx       *Tx // nil outside a transaction
+	tx       *Tx // nil outside a transaction, and after a begin that failed
+	mistake  int // number of the first line of the transaction that failed in a script; 0 if none
 }
 
 // NewDesk returns a desk for one store, reached through s for plain commands and through txns for
@@ -31,7 +33,7 @@ Until commit you see the store as it is now, whatever others do, and they see
 none of your writes. At commit, everything you saw must be unchanged; with
 "begin snapshot", only the keys you write. Otherwise commit says so, and nothing
 has happened. If you create a key, everything you saw counts, even with
-"snapshot".`
+"snapshot". In a script, a line that fails spoils the whole transaction.`
 
 // Verbs returns the shell's verbs for transactions.
 func (d *Desk) Verbs() []shell.Verb {
@@ -62,6 +64,7 @@ func (d *Desk) begin(ctx context.Context, args []shell.Word, out io.Writer) erro
 	}
 
 	d.tx = x
+	d.mistake = 0
 	d.Store = x
 	fmt.Fprintf(out, "ok, you see %s\n", view)
 	return nil
@@ -86,26 +89,38 @@ func (d *Desk) check(args []shell.Word) error {
 	switch {
 	case len(args) > 0:
 		return shell.UsageError("it takes no arguments")
-	case d.tx == nil:
+	case !d.inside():
 		return errors.New("there is no transaction: begin one")
 	}
 	return nil
 }
 
+// inside reports whether a commit or an abort is due.
+func (d *Desk) inside() bool { return d.tx != nil || d.mistake > 0 }
+
 // end sends the commands that follow to the store again.
 func (d *Desk) end() {
 	d.tx = nil
+	d.mistake = 0
 	d.Store = d.outside
 }
+
+// errCommitAgain is wrapped by the error of a commit that leaves the transaction as it was.
+var errCommitAgain = errors.New("nothing has happened yet: commit again, or abort")
 
 func (d *Desk) commit(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if err := d.check(args); err != nil {
 		return err
 	}
 
+	if line := d.mistake; line > 0 {
+		d.end()
+		return fmt.Errorf("line %d failed, so this transaction is not committed; nothing has happened", line)
+	}
+
 	v, err := d.tx.Commit(ctx)
 	if d.tx.ended == nil {
-		return fmt.Errorf("%w; nothing has happened yet: commit again, or abort", err)
+		return fmt.Errorf("%w; %w", err, errCommitAgain)
 	}
 	d.end()
 

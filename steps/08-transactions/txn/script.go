@@ -1,0 +1,67 @@
+//go:build !js
+
+package txn
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/shell"
+)
+
+var _ shell.Transactional = (*Desk)(nil)
+
+// LineFailed implements shell.Transactional. It spoils the transaction that the line belongs to, so
+// that commands are refused until commit or abort. A begin that fails counts too: otherwise the
+// writes after it would happen one by one.
+func (d *Desk) LineFailed(number int, text string, err error) {
+	if d.mistake > 0 || errors.Is(err, errCommitAgain) {
+		return
+	}
+	if d.tx == nil && !meansBegin(text) {
+		return
+	}
+	d.mistake = number
+	d.Store = spoilt{fmt.Errorf("line %d failed, so this transaction can only be aborted", number)}
+}
+
+// Unfinished implements shell.Transactional.
+func (d *Desk) Unfinished() error {
+	if !d.inside() {
+		return nil
+	}
+	return errors.New("the input ended without commit or abort; nothing since begin has happened")
+}
+
+// meansBegin reports whether the first word of a line is begin, in any case and with at most one
+// slip: a letter that is missing, extra, wrong or swapped with the next.
+func meansBegin(line string) bool {
+	words := strings.Fields(strings.ToLower(line))
+	if len(words) == 0 {
+		return false
+	}
+	got := []rune(words[0])
+	want := []rune("begin")
+	for len(got) > 0 && len(want) > 0 && got[0] == want[0] {
+		got = got[1:]
+		want = want[1:]
+	}
+	for len(got) > 0 && len(want) > 0 && got[len(got)-1] == want[len(want)-1] {
+		got = got[:len(got)-1]
+		want = want[:len(want)-1]
+	}
+	if len(got) == 2 && len(want) == 2 {
+		return got[0] == want[1] && got[1] == want[0]
+	}
+	return len(got) <= 1 && len(want) <= 1
+}
+
+// spoilt is a store that answers every request with the same error.
+type spoilt struct{ err error }
+
+func (s spoilt) Get(context.Context, string) (kv.Item, error)      { return kv.Item{}, s.err }
+func (s spoilt) Scan(context.Context, kv.Range) (kv.Page, error)   { return kv.Page{}, s.err }
+func (s spoilt) Do(context.Context, kv.Command) (kv.Result, error) { return kv.Result{}, s.err }
