@@ -20,9 +20,45 @@ import (
 // commit "begun: 4.2", which says where it came from, and ends up with a commit "solved: 4.2".
 const branches = "exercise/"
 
+// settings override the parts of your git configuration that change what git prints, or that could
+// stop or rewrite a commit. They apply only to the commands that sh runs.
+var settings = []string{
+	"color.ui=false",
+	"color.diff=false",
+	"color.grep=false",
+	"color.status=false",
+	"commit.cleanup=whitespace",
+	"core.hooksPath=" + os.DevNull,
+	"core.quotePath=false",
+	"core.safecrlf=false",
+	"diff.autoRefreshIndex=true",
+	"diff.orderFile=" + os.DevNull,
+	"grep.column=false",
+	"grep.lineNumber=false",
+	"grep.patternType=basic",
+	"i18n.commitEncoding=UTF-8",
+	"i18n.logOutputEncoding=UTF-8",
+	"log.showSignature=false",
+	"status.short=false",
+}
+
+// withSettings begins every script. It makes git use the settings.
+var withSettings = `git() { command git -c ` + strings.Join(settings, " -c ") + ` "$@"; }
+`
+
+// withName begins a script that commits. It gives you a name if git knows none.
+const withName = `git var GIT_AUTHOR_IDENT >/dev/null 2>&1 || export GIT_AUTHOR_NAME=Learner
+	git var GIT_COMMITTER_IDENT >/dev/null 2>&1 || export GIT_COMMITTER_NAME=Learner
+`
+
+// lines returns the lines of a command's output, such as file names, which may contain spaces.
+func lines(out string) []string {
+	return strings.FieldsFunc(out, func(r rune) bool { return r == '\n' })
+}
+
 // sh runs a script that you could type yourself and returns its output.
 func sh(script string, args ...string) (string, error) {
-	cmd := exec.Command("sh", append([]string{"-ec", script, "sh"}, args...)...)
+	cmd := exec.Command("sh", append([]string{"-ec", withSettings + script, "sh"}, args...)...)
 	cmd.Env = append(os.Environ(), "EMAIL=exercise@localhost") // in case git does not know yours
 	var said strings.Builder
 	cmd.Stderr = &said
@@ -54,7 +90,7 @@ Make a copy of your own and work there:  cp -R . ~/zeyrho && chmod -R u+w ~/zeyr
 	if _, err := sh(`above=$(git rev-parse --show-prefix); test -z "$above"; git rev-parse --verify HEAD`); err != nil {
 		return "", fmt.Errorf(`exercises keep your work on git branches, and this folder is not a git repository.
 Clone the project instead of downloading it:  git clone URL
-Or, without a network, make this folder one:  git init -b main && git add -A && git commit -m start
+Or, without a network, make this folder one:  git init -b main && git add -A && git -c user.name=Learner -c user.email=exercise@localhost commit -n --no-gpg-sign -m start
 %w`, err)
 	}
 	busy, err := sh(`for f in MERGE_HEAD CHERRY_PICK_HEAD REVERT_HEAD rebase-merge rebase-apply; do
@@ -68,14 +104,24 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 	return branch, err
 }
 
+// uncommitted lists the files that differ from the last commit. Git takes a file that was only saved
+// with other line endings for changed until it is added, which alters nothing else.
+func uncommitted() string {
+	_, _ = sh(`changed=$(git diff --name-only); test -n "$changed" || git add --update`)
+	changes, _ := sh("git status --porcelain --untracked-files=all")
+	return changes
+}
+
 // enter switches to an exercise's branch, creating it if necessary.
 func enter(e exercise.Exercise, from string) (err error) {
 	branch, home := branches+e.ID, from
 	if other, ok := strings.CutPrefix(from, branches); ok && from != branch {
 		home, _ = origin(other)
 		err = save("left: "+other, false)
-	} else if changes, _ := sh("git status --short --untracked-files=all"); changes != "" && !ok {
-		err = errors.New("you have uncommitted changes. Commit them, or put them aside with git stash -u (git stash pop brings them back); then begin again:\n" + changes)
+	} else if !ok {
+		if changes := uncommitted(); changes != "" {
+			err = errors.New("you have uncommitted changes. Commit them, or put them aside with git stash -u (git stash pop brings them back); then begin again:\n" + changes)
+		}
 	}
 	if err != nil {
 		return err
@@ -108,7 +154,7 @@ func create(e exercise.Exercise, branch, home string) error {
 		return err
 	}
 	// A hunt's commit has no parent, so neither git blame nor an editor shows which line is newest.
-	_, err = sh(`cd "$5"
+	_, err = sh(withName+`cd "$5"
 		base=$(git rev-parse HEAD)
 		if $4; then parent=; else parent="-p $base"; fi
 		git add --all
@@ -147,23 +193,30 @@ func origin(id string) (home, base string) {
 var function = regexp.MustCompile(`(?ms)^func .*?^}`)
 
 // changedTests returns the test files in which a test has changed or vanished since base. New tests
-// are welcome.
+// are welcome, and layout does not count.
 func changedTests(e exercise.Exercise, base string) string {
 	files, _ := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, "steps"))
-	return strings.Join(slices.DeleteFunc(strings.Fields(files), func(file string) bool {
+	return strings.Join(slices.DeleteFunc(lines(files), func(file string) bool {
 		was, _ := sh(`git show "$1:$2"`, base, file)
 		is, _ := os.ReadFile(file)
-		gone := func(f string) bool { return !strings.Contains(string(is), f) }
+		kept := withoutLayout(string(is))
+		gone := func(f string) bool { return !strings.Contains(kept, withoutLayout(f)) }
 		return strings.HasSuffix(file, ".go") && !slices.ContainsFunc(function.FindAllString(was, -1), gone)
 	}), " ")
 }
 
 // words returns the tokens of Go code, without its comments.
-func words(code string) (all []string) {
+func words(code string) []string { return tokens(code, 0) }
+
+// withoutLayout returns Go code with one token on each line. It keeps comments, because an example's
+// comment is its test.
+func withoutLayout(code string) string { return strings.Join(tokens(code, scanner.ScanComments), "\n") }
+
+func tokens(code string, mode scanner.Mode) (all []string) {
 	var s scanner.Scanner
-	s.Init(token.NewFileSet().AddFile("", -1, len(code)), []byte(code), nil, 0)
+	s.Init(token.NewFileSet().AddFile("", -1, len(code)), []byte(code), nil, mode)
 	for _, kind, text := s.Scan(); kind != token.EOF; _, kind, text = s.Scan() {
-		all = append(all, kind.String()+text)
+		all = append(all, kind.String()+strings.TrimSpace(text))
 	}
 	return all
 }
@@ -171,7 +224,10 @@ func words(code string) (all []string) {
 // unlike returns the steps' packages whose code has changed since base. Comments do not count.
 func unlike(base string) (packages []string) {
 	files, _ := sh(`git diff --name-only --no-renames "$1" -- "steps/*.go" ":!*_test.go"; git ls-files --others -- "steps/*.go" ":!*_test.go"`, base)
-	for _, file := range strings.Fields(files) {
+	for _, file := range lines(files) {
+		if strings.HasPrefix(path.Base(file), ".") { // an editor's file, which Go ignores too
+			continue
+		}
 		was, _ := sh(`git show "$1:$2"`, base, file)
 		is, _ := os.ReadFile(file)
 		if dir := "./" + path.Dir(file); !slices.Contains(packages, dir) && !slices.Equal(words(was), words(string(is))) {
@@ -195,7 +251,7 @@ func progress() map[string]string {
 // save commits all changes, including new files, and lists them. If there are none, it commits only
 // if always is set.
 func save(title string, always bool) error {
-	files, err := sh(`git add --all
+	files, err := sh(withName+`git add --all
 		git diff --cached --name-only
 		if $2 || ! git diff --cached --quiet; then
 			git commit --quiet --allow-empty --no-verify --no-gpg-sign -m "$1"

@@ -214,7 +214,7 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 // count.
 func sameAsOurs(dir string) bool {
 	files, err := sh(`git -C .build/grade diff --name-only --no-renames HEAD -- "$1/*.go"`, dir)
-	for _, file := range strings.Fields(files) {
+	for _, file := range lines(files) {
 		ours, _ := sh(`git -C .build/grade show "HEAD:$1"`, file)
 		theirs, _ := os.ReadFile(filepath.Join(".build/grade", file))
 		if !slices.Equal(words(ours), words(string(theirs))) {

@@ -297,9 +297,9 @@ func solution(e exercise.Exercise) error {
 		return nil
 	}
 	_, base := origin(e.ID)
-	if _, differs := sh(`git diff --quiet "$1" -- steps ":!*_test.go"`, base); differs == nil {
+	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- steps ":!*_test.go"`, base); differs == nil {
 		fmt.Println("There is nothing to compare: what you have is what we have.")
-	} else if err := show("git", "--no-pager", "diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
+	} else if err := show("git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
 		return err
 	}
 	if e.Bug != nil {

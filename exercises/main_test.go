@@ -285,7 +285,7 @@ func TestWhatSomebodyHasWrittenIsNeverLost(t *testing.T) {
 	d := newDesk(t)
 	d.refuses("1.1", "git clone URL")
 	d.run("git", "init", "-q", "-b", "main")
-	d.refuses("1.1", "git init -b main && git add -A && git commit -m start")
+	d.refuses("1.1", "git init -b main && git add -A && git -c user.name=Learner -c user.email=exercise@localhost commit -n --no-gpg-sign -m start")
 	d.commit()
 
 	d.run("git", "config", "user.useConfigOnly", "true")

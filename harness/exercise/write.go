@@ -108,7 +108,7 @@ func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 		return e.functions(root, answer+".go")
 	}
 	for i, name := range e.parts(answer) {
-		text, err := os.ReadFile(filepath.Join(root, name))
+		text, err := readText(filepath.Join(root, name))
 		if err != nil {
 			text = []byte("package " + path.Base(e.Package) + "\n")
 		}
@@ -119,7 +119,7 @@ func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 
 // functions returns the changes that a file of functions makes.
 func (e Exercise) functions(root, name string) (edits []zoo.Edit, err error) {
-	text, err := os.ReadFile(filepath.Join(root, name))
+	text, err := readText(filepath.Join(root, name))
 	if err != nil {
 		return nil, err
 	}
