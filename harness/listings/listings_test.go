@@ -60,11 +60,15 @@ import (
 func main() {
 	in := bufio.NewScanner(os.Stdin)
 	for n := 1; in.Scan(); n++ {
-		if in.Text() == "end-of-answer" {
+		switch in.Text() {
+		case "help":
+			fmt.Println("it echoes")
+		case "end-of-answer":
 			fmt.Println("error: no end-of-answer")
-			continue
+			n = 0 // the page's lines begin here
+		default:
+			fmt.Println(n, in.Text(), os.Args[1:])
 		}
-		fmt.Println(n, in.Text(), os.Args[1:])
 	}
 }
 `,

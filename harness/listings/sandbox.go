@@ -161,6 +161,7 @@ type shell struct {
 	in     io.WriteCloser
 	out    *bufio.Reader
 	stderr bytes.Buffer
+	help   []string // its answer to help; nil until it has been asked
 }
 
 // shell returns the shell for a directive, "steps/01-map -flag … as NAME". All blocks of a page
@@ -199,21 +200,41 @@ func (s *stage) shell(ctx context.Context, arg string) (*shell, error) {
 	return sh, sh.cmd.Start()
 }
 
-// marker is a request that every shell refuses with an error that quotes it. That error marks the
-// end of the previous answer. It leaves no trace in the history.
-const marker = "end-of-answer"
+// ask sends a line and returns the answer. It sends help, too, whose text marks the end of the
+// answer. Help leaves no trace in the history and, unlike a mistake, spoils no transaction.
+func (sh *shell) ask(line string) ([]string, error) {
+	if sh.help == nil {
+		const unknown = "end-of-answer" // a verb that every shell refuses, with an error that quotes it
+		said, err := sh.exchange("help", unknown, func(said []string) bool { return strings.Contains(said[len(said)-1], unknown) })
+		if err != nil {
+			return nil, err
+		}
+		sh.help = said[:len(said)-1]
+	}
+	if line == "help" {
+		return slices.Clone(sh.help), nil
+	}
 
-// ask sends a line and returns the answer.
-func (sh *shell) ask(line string) (lines []string, err error) {
+	said, err := sh.exchange(line, "help", func(said []string) bool {
+		return len(said) >= len(sh.help) && slices.Equal(said[len(said)-len(sh.help):], sh.help)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return said[:len(said)-len(sh.help)], nil
+}
+
+// exchange sends a line and a marker, and reads lines until they are complete.
+func (sh *shell) exchange(line, marker string, complete func(said []string) bool) (said []string, err error) {
 	defer time.AfterFunc(patience, func() { sh.cmd.Process.Kill() }).Stop()
 	_, err = fmt.Fprintf(sh.in, "%s\n%s\n", line, marker)
 	for err == nil {
 		var answer string
 		answer, err = sh.out.ReadString('\n')
-		if strings.HasPrefix(answer, "error: ") && strings.Contains(answer, marker) {
-			return lines, nil
+		said = append(said, strings.TrimRight(answer, " \t\r\n"))
+		if err == nil && complete(said) {
+			return said, nil
 		}
-		lines = append(lines, strings.TrimRight(answer, " \t\r\n"))
 	}
 	return nil, fmt.Errorf("%s: the shell has ended: %w\n%s", line, err, sh.stderr.String())
 }
