@@ -182,7 +182,7 @@ func cluster() (id int, addrs []string) {
 	for peer := range strings.SplitSeq(env("PEERS"), ",") {
 		name, addr, ok := strings.Cut(peer, "=")
 		if !ok || name == env("ID") {
-			must(fmt.Errorf("want the other nodes only, as in PEERS=2=127.0.0.1:7072,3=127.0.0.1:7073, not %s", env("PEERS")))
+			must(fmt.Errorf("want PEERS=2=127.0.0.1:7072,3=127.0.0.1:7073 (the other nodes only), not %s", env("PEERS")))
 		}
 		addrs = append(addrs, addr)
 	}
