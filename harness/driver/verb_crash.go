@@ -36,8 +36,8 @@ func crashes(c config) (*crash.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	var p crash.Plan
-	if err := json.Unmarshal(text, &p); err != nil {
+	p, err := crash.ReadPlan(text)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.plan, err)
 	}
 	return crash.Replay(p)

@@ -51,7 +51,7 @@ func simulate(c config) (r *sim.Report, err error) {
 		}
 		p, err := sim.ReadPlan(text)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 		return sim.Run(p, c.events)
 	}

@@ -1,10 +1,7 @@
 package sim
 
 import (
-	"bytes"
 	"encoding/json"
-	"fmt"
-	"slices"
 	"time"
 
 	"zeyrho/steps/05-replication/replication"
@@ -125,44 +122,10 @@ func (s *Span) UnmarshalText(b []byte) error {
 
 func (s Span) time() time.Duration { return time.Duration(s) }
 
-// ReadPlan reads the JSON of a plan.
-func ReadPlan(text []byte) (p Plan, err error) {
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&p); err != nil {
-		return p, fmt.Errorf("sim: read the plan: %w", err)
-	}
-	return p, p.check()
-}
-
-// maxNodes is the most nodes there can be, apart from the control plane: see entry.disks.
-const maxNodes = 63
-
-func (p Plan) check() error {
-	switch {
-	case p.Nodes < 1 || p.Nodes+p.Learners > maxNodes || p.Late >= p.Nodes:
-		return fmt.Errorf("sim: a plan for %d nodes, %d of them late, and %d learners", p.Nodes, p.Late, p.Learners)
-	case p.Acks < 1 || p.Acks > p.Nodes:
-		return fmt.Errorf("sim: acknowledgements by %d of %d disks", p.Acks, p.Nodes)
-	case p.Work.Clients < 1 || p.Work.Keys < 1 || p.Work.Keys > clientKeys || p.Work.Rate < 1:
-		return fmt.Errorf("sim: a plan needs clients, something for them to do, and at most %d keys for each", clientKeys)
-	}
-	for _, op := range slices.Concat(p.Work.Script...) {
-		if !slices.Contains([]string{"get", "put", "delete", round}, op.Do) || op.Do == round && program(p.Scenario) == nil {
-			return fmt.Errorf("sim: a client of %q cannot do %q", p.Scenario, op.Do)
-		}
-	}
-	for _, f := range p.Faults {
-		if !slices.Contains(kinds, f.Kind) {
-			return fmt.Errorf("sim: there is no fault %q", f.Kind)
-		}
-	}
-	return nil
-}
-
 // copy returns a deep copy of p.
 func (p Plan) copy() Plan {
 	text, _ := json.Marshal(p) // a plan always has a JSON form
-	p, _ = ReadPlan(text)
-	return p
+	var q Plan
+	_ = json.Unmarshal(text, &q)
+	return q
 }
