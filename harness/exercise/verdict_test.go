@@ -80,7 +80,7 @@ var extraLessons = map[string]map[string]string{
 		"one-follower-is-enough":       "Step down",
 		"deaf-leader-stays":            "Step down",
 		"restarted-node-votes-at-once": "as if it had a leader",
-		"torn-node-votes":              "While Torn is set",
+		"torn-node-votes":              "Put Torn into your answers",
 	},
 }
 

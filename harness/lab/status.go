@@ -35,6 +35,7 @@ type view struct {
 // report holds the fields of GET /status that we use. A field that the node omits stays zero.
 type report struct {
 	ID, Role, Epoch, Note, Alarm string
+	Torn                         bool
 	Leader, Leaderless           string // the leader's name; what it takes to get a leader, unless the operator picks one
 
 	Acks, Last, Synced, Committed, Applied, Lag, Keys json.Number

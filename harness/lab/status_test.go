@@ -71,6 +71,7 @@ func TestPromoteLongestChoosesTheLogThatIsWorthMost(t *testing.T) {
 	for want, logs := range map[string][3]string{
 		"n2": {`"last":9,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"2.n3"`, `"last":7,"last_epoch":"2.n3"`},
 		"n3": {`"last":9,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"1.n1"`, `"last":10,"last_epoch":"1.n1"`},
+		"n1": {`"last":9,"last_epoch":"1.n1","torn":true`, `"last":8,"last_epoch":"1.n1"`, `"last":8,"last_epoch":"1.n1"`},
 	} {
 		var urls []string
 		for i, log := range logs {
@@ -78,6 +79,10 @@ func TestPromoteLongestChoosesTheLogThatIsWorthMost(t *testing.T) {
 		}
 		require.Equal(t, want+" leads, in epoch 4."+want+"\n", at(t, lab.Promotes, urls...).says("promote longest"))
 	}
+	torn := node(t, 200, `{"id":"n1","role":"starting","epoch":"1.n1","last":9,"last_epoch":"1.n1","torn":true}`)
+	whole := node(t, 200, `{"id":"n2","role":"follower","epoch":"2.n2","last":9,"last_epoch":"1.n1"}`)
+	require.Equal(t, "n2 leads, in epoch 2.n2\n", at(t, lab.Promotes, torn, whole).says("promote longest"))
+
 	learner := node(t, 200, `{"id":"n1","role":"learner","last":1}`)
 	require.Equal(t, "error: no node that could lead is answering\n", at(t, lab.Adds, learner).says("promote longest"))
 }

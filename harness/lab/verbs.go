@@ -167,14 +167,25 @@ func (o *operator) promoteLongest(ctx context.Context, out io.Writer) error {
 	if len(all) == 0 {
 		return errors.New("no node that could lead is answering")
 	}
-	best := slices.MaxFunc(all, func(a, b view) int {
-		return cmp.Or(cmp.Compare(epoch(a.LastEpoch), epoch(b.LastEpoch)), cmp.Compare(number(a.Last), number(b.Last)))
-	})
+	best := slices.MaxFunc(all, compareLogs)
 	if 2*len(all) <= known {
 		fmt.Fprintf(out, "only %d of %d nodes answered: anything that only the others have is lost\n", len(all), known)
 	}
 	id, _ := o.id(ctx, best.name)
 	return o.promote(ctx, id, nil, out)
+}
+
+// compareLogs puts the less up to date of two logs first. If they end at the same position, a log
+// that has lost entries comes first: it may have filled their positions with something else.
+func compareLogs(a, b view) int {
+	order := cmp.Or(cmp.Compare(epoch(a.LastEpoch), epoch(b.LastEpoch)), cmp.Compare(number(a.Last), number(b.Last)))
+	switch {
+	case order != 0 || a.Torn == b.Torn:
+		return order
+	case a.Torn:
+		return -1
+	}
+	return 1
 }
 
 // watched wraps do. If the node was the leader, the verb also says who leads afterwards.

@@ -47,7 +47,7 @@ func (h *host) say() fields {
 		followers = append(followers, one)
 	}
 	s := fields{
-		"id": n.Self.String(), "epoch": n.Epoch.String(), "role": "starting", "leader": "", "alarm": r.Alarm(),
+		"id": n.Self.String(), "epoch": n.Epoch.String(), "role": "starting", "leader": "", "alarm": r.Alarm(), "torn": n.Torn,
 		"acks": r.Quorum(counting), "pending": r.Pending(), "cluster": n.Log.ClusterID,
 		"first": n.Log.First(), "last": last.Index, "last_epoch": last.Epoch.String(), "synced": n.Log.Synced(),
 		"committed": n.Committed, "applied": n.Applied, "syncs": n.Log.Syncs(), "rebuilt": n.Rebuilt, "keys": 0, "sessions": 0,

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"bytes"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -43,9 +44,22 @@ func (m *Memory) DieAt(n int) {
 
 // rotEnd changes the last byte of the journal, in a frame that was synced.
 func (m *Memory) rotEnd() {
-	names := slices.DeleteFunc(m.Names(), func(name string) bool { return !strings.HasSuffix(name, ".journal") })
-	last := names[len(names)-1]
+	last := m.lastJournalFile()
 	m.Flip(last, int64(len(m.Bytes(last))-1), 0)
+}
+
+// dropLastFrame cuts the journal exactly between two frames, which leaves no trace.
+func (m *Memory) dropLastFrame() {
+	m.Change(m.lastJournalFile(), func(b []byte) []byte {
+		if at := bytes.LastIndex(b, []byte("FRAM")); at > 0 {
+			return b[:at]
+		}
+		return b
+	})
+}
+
+func (m *Memory) lastJournalFile() string {
+	return slices.Max(slices.DeleteFunc(m.Names(), func(name string) bool { return !strings.HasSuffix(name, ".journal") }))
 }
 
 // Fill sets whether the disk is full.

@@ -64,6 +64,8 @@ func answer(m replication.Ack) string {
 	switch {
 	case m.OK:
 		text = fmt.Sprintf("ack in epoch %v: I have %d", m.Epoch, m.At.Index)
+	case m.Differs:
+		text += ": you sent me another record for that position"
 	case m.At.Index > 0:
 		text += fmt.Sprintf(": I have nothing of yours after %v", m.At)
 	case m.ClusterID == "":
@@ -85,12 +87,20 @@ func candidate(m election.VoteRequest) string {
 	return fmt.Sprintf("vote for me in epoch %v; my log ends with %v", m.Epoch, m.Last)
 }
 
+// torn returns the remark of a node whose log may have lost its end.
+func torn(is bool) string {
+	if is {
+		return ", but my log is torn"
+	}
+	return ""
+}
+
 func vote(m election.Vote) string {
 	switch {
 	case m.PreVote && m.Yes:
-		return fmt.Sprintf("I would vote for you in epoch %v", m.Epoch)
+		return fmt.Sprintf("I would vote for you in epoch %v%s", m.Epoch, torn(m.Torn))
 	case m.Yes:
-		return fmt.Sprintf("you have my vote in epoch %v", m.Epoch)
+		return fmt.Sprintf("you have my vote in epoch %v%s", m.Epoch, torn(m.Torn))
 	}
 	return fmt.Sprintf("no vote in epoch %v; I know of %v", m.Epoch, m.Known)
 }
@@ -105,5 +115,5 @@ func report(m controlplane.Report) string {
 	case m.Over:
 		what = "lead no longer in"
 	}
-	return fmt.Sprintf("I %s epoch %v; my log ends with %v", what, m.Epoch, m.Last)
+	return fmt.Sprintf("I %s epoch %v; my log ends with %v%s", what, m.Epoch, m.Last, torn(m.Torn))
 }

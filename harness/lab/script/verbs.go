@@ -163,6 +163,9 @@ func (s Line) about(m *Member) (err error) {
 	case "rot":
 		s.Stop(m, Kept)
 		m.Disk.rotEnd()
+	case "shorten":
+		s.Stop(m, Kept)
+		m.Disk.dropLastFrame()
 	case "restart":
 		return s.restart(m)
 	case "disk":

@@ -13,7 +13,7 @@ func (e *Election) vote(request VoteRequest) Vote {
 
 // wouldVote reports whether the candidate deserves the vote. It changes nothing.
 func (e *Election) wouldVote(request VoteRequest) bool {
-	if request.ClusterID != e.Log.ClusterID {
+	if e.Log.ClusterID != "" && request.ClusterID != e.Log.ClusterID {
 		return false // the candidate belongs to another cluster
 	}
 	if request.Epoch <= e.Epoch {

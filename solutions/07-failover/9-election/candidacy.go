@@ -25,7 +25,6 @@ type Election struct {
 	handover   handover
 	pace       pace
 
-	started  time.Duration
 	since    time.Duration // when this node began to wait for a leader
 	patience time.Duration // how long it will wait
 	latest   node.Epoch    // the latest epoch reported by any voter
@@ -36,11 +35,12 @@ type Election struct {
 type candidacy struct {
 	question VoteRequest
 	yes      map[node.ID]members.Voter
+	torn     []node.ID // those of them whose logs may have lost their ends
 }
 
 // New makes the module.
 func New(m *members.Members, timeout time.Duration) *Election {
-	e := &Election{Members: m, timeout: timeout, started: m.Now, leaderSeen: m.Now}
+	e := &Election{Members: m, timeout: timeout, leaderSeen: m.Now}
 	e.resetTimer()
 	return e
 }
@@ -60,14 +60,9 @@ func (e *Election) Next() (node.Epoch, time.Duration) {
 	return max(e.Epoch, e.latest).Next(e.Self), at
 }
 
-// torn reports whether this node may have lost the end of its log and should still leave it to others.
-func (e *Election) torn() bool {
-	return e.Torn && e.Now < e.started+8*e.timeout && !e.Alone()
-}
-
 // content reports whether this node wants no election.
 func (e *Election) content() bool {
-	return e.Leads || e.torn() || e.Now-max(e.leaderSeen, e.Heard()) < e.timeout
+	return e.Leads || e.Now-max(e.leaderSeen, e.Heard()) < e.timeout
 }
 
 // Tick implements node.Module.
@@ -104,24 +99,27 @@ func (e *Election) begin(q VoteRequest) {
 	if !q.PreVote {
 		e.ObserveEpoch(q.Epoch)
 	}
-	e.run = &candidacy{q, map[node.ID]members.Voter{}}
+	e.run = &candidacy{question: q, yes: map[node.ID]members.Voter{}}
 	for _, v := range e.Voters() {
 		if v.ID != e.Self {
 			e.Send(v.ID, q)
 		}
 	}
-	e.agree(members.Voter{ID: e.Self, Disk: e.Disk})
+	e.agree(members.Voter{ID: e.Self, Disk: e.Disk}, e.Torn)
 }
 
 // agree counts a yes. With a majority, a question becomes a demand, and a demand a reign.
-func (e *Election) agree(v members.Voter) {
+func (e *Election) agree(v members.Voter, torn bool) {
 	e.run.yes[v.ID] = v
+	if torn {
+		e.run.torn = append(e.run.torn, v.ID)
+	}
 	var all []members.Voter
 	for _, v := range e.run.yes {
 		all = append(all, v)
 	}
 	switch q := e.run.question; {
-	case !e.Majority(all):
+	case !e.Majority(all) || !members.Conclusive(e.Voters(), all, e.run.torn):
 	case q.PreVote:
 		e.begin(VoteRequest{})
 	default:
@@ -136,7 +134,7 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		answer := Vote{VoteRequest: in, Disk: e.Disk, Known: e.Epoch, Yes: e.objection(in) == nil}
+		answer := Vote{VoteRequest: in, Disk: e.Disk, Known: e.Epoch, Torn: e.Torn, Yes: e.objection(in) == nil}
 		if answer.Yes && !in.PreVote {
 			e.ObserveEpoch(in.Epoch)
 			e.resetTimer()
@@ -145,7 +143,7 @@ func (e *Election) Handle(input any) {
 	case Vote:
 		e.latest = max(e.latest, in.Known)
 		if in.Yes && e.run != nil && e.run.question == in.VoteRequest && e.stillWants(in.VoteRequest) {
-			e.agree(members.Voter{ID: m.From, Disk: in.Disk})
+			e.agree(members.Voter{ID: m.From, Disk: in.Disk}, in.Torn)
 		}
 	case Wish:
 		if e.Leads && in.Epoch == e.Epoch {
@@ -171,7 +169,7 @@ func (e *Election) stillWants(q VoteRequest) bool {
 // objection returns the reason to refuse q, or nil if there is none.
 func (e *Election) objection(q VoteRequest) error {
 	switch {
-	case q.ClusterID != e.Log.ClusterID:
+	case e.Log.ClusterID != "" && q.ClusterID != e.Log.ClusterID:
 		return errors.New("it has another history")
 	case q.Epoch <= e.Epoch:
 		return errors.New("that epoch, or a later one, is already promised")
@@ -203,8 +201,8 @@ func (e *Election) Promote() error {
 	case !e.content():
 		e.begin(VoteRequest{PreVote: true})
 		return nil
-	case e.torn() || e.Leader() == 0:
-		return fmt.Errorf("%w: there may still be a leader, or a better candidate", members.ErrTooEarly)
+	case e.Leader() == 0:
+		return fmt.Errorf("%w: there may still be a leader", members.ErrTooEarly)
 	}
 	e.Send(e.Leader(), Wish{e.Epoch})
 	return nil

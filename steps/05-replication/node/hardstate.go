@@ -22,7 +22,7 @@ type HardState struct {
 	Epoch Epoch
 	Leads bool // whether this node leads Epoch
 	Step  Step // the step this node belongs to; 0 in files written by earlier editions
-	Torn  bool // whether the end of the log was cut off and the node has not caught up since
+	Torn  bool // whether the log has lost its end and the node has not caught up since
 	Owner ID   // the node that made these promises; 0 in files written by earlier editions
 }
 

@@ -3,6 +3,7 @@ package node_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -104,7 +105,13 @@ func requireBetween(t *testing.T, safe, next, found state, what string) {
 		promise = safe
 	}
 	require.Equal(t, promise.epoch, found.epoch, what)
-	require.Equal(t, promise.leads && len(found.log) > 0 && !found.torn, found.leads, what)
+	if found.epoch == safe.epoch {
+		require.Equal(t, safe.leads && !found.torn, found.leads, what)
+	}
+	if found.leads { // a reign begins when its first entry is safe
+		require.True(t, promise.leads, what)
+		require.Equal(t, found.epoch, found.log[len(found.log)-1].Epoch, what)
+	}
 	shared := 0
 	for shared < min(len(safe.log), len(next.log)) && safe.log[shared].Position == next.log[shared].Position {
 		shared++
@@ -165,5 +172,52 @@ func TestALogIsTornUntilItsRepairIsOnTheDisk(t *testing.T) {
 		repaired := r.Log.Last().Index == 5
 		require.True(t, r.Torn || repaired, "the power failed at operation %d", at)
 		require.False(t, survived && r.Torn)
+	}
+}
+
+func TestAnEpochFileProvesThatEntriesAreMissing(t *testing.T) {
+	for name, lose := range map[string]func(d *script.Memory, early *script.Memory){
+		"the journal is gone": func(d, _ *script.Memory) {
+			removeJournal(t, d)
+		},
+		"the journal is from before the node's own epoch": func(d, early *script.Memory) {
+			removeJournal(t, d)
+			for _, name := range journalFiles(early) {
+				f, err := d.Create(name)
+				require.NoError(t, err)
+				require.NoError(t, f.Append(early.Bytes(name)))
+			}
+		},
+	} {
+		d := script.NewMemory()
+		r, err := open(d)
+		require.NoError(t, err)
+		lead(r, 2)
+		write(r, 3)
+		require.NoError(t, r.Sync())
+		early := d.After(script.Kept)
+		lead(r, 1)
+		write(r, 1)
+		require.NoError(t, r.Sync())
+
+		d = d.After(script.Kept)
+		lose(d, early)
+		for range 2 { // the second start finds what the first has left
+			r, err = open(d)
+			require.NoError(t, err, name)
+			require.True(t, r.Torn, name)
+			require.False(t, r.Leads, name)
+			d = d.After(script.Lost)
+		}
+	}
+}
+
+func journalFiles(d *script.Memory) []string {
+	return slices.DeleteFunc(d.Names(), func(name string) bool { return !strings.HasSuffix(name, ".journal") })
+}
+
+func removeJournal(t *testing.T, d *script.Memory) {
+	for _, name := range journalFiles(d) {
+		require.NoError(t, d.Remove(name))
 	}
 }

@@ -104,12 +104,19 @@ func (r *Replica) load() (err error) {
 	if err != nil {
 		return err
 	}
-	r.saved = r.HardState // only now, because opening the log may have called BeforeCut
-
-	if r.Log.last == 0 {
-		r.Leads = false // with an empty log there is nothing to lead
+	if r.lostEntries() {
+		err = r.BeforeCut()
 	}
-	return nil
+	r.saved = r.HardState // only now, because BeforeCut saves it
+	return err
+}
+
+// lostEntries reports whether the epoch file proves that the log once had more. The file is written
+// after the journal is created, and it says Leads only once the epoch's first entry is safe.
+func (r *Replica) lostEntries() bool {
+	journalGone := r.Disk != 0 && r.Log.Found.Created
+	reignGone := r.Leads && r.Log.Last().Epoch < r.Epoch
+	return journalGone || reignGone
 }
 
 // BeforeCut implements journal.Guard. A torn end looks like a write that was never completed, but
@@ -237,6 +244,8 @@ func (r *Replica) Full(more int64) bool {
 func (r *Replica) Sync() error {
 	first := r.HardState
 	first.Torn = r.Torn || r.saved.Torn // a log is torn until the entries that repair it are safe
+	ledBefore := r.saved.Leads && r.saved.Epoch == r.Epoch
+	first.Leads = r.Leads && ledBefore // a reign begins when its first entry is safe
 	r.writeDown(first)
 
 	if r.failed == nil {

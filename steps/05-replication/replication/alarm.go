@@ -17,7 +17,7 @@ func (r *Replication) Alarm() string {
 	case r.lost != "":
 		return r.lost
 	case r.Torn && r.Leader() == 0:
-		return "the end of its log was torn, and was cut off. It may have been acknowledged: then other nodes have it"
+		return "its log has lost its end. That may have been acknowledged: then other nodes have it, and one of them should lead"
 	case r.full:
 		return "there is hardly any space left on this disk, so this node writes nothing new: free some, and it goes on"
 	}

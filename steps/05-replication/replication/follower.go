@@ -43,6 +43,7 @@ func (r *Replication) Ack(sent time.Duration, ok bool, at node.Position) Ack {
 		OK:        ok,
 		At:        at,
 		Full:      r.full,
+		Last:      r.Log.Last(),
 	}
 }
 

@@ -165,6 +165,7 @@ func (r *Replication) ship() {
 		heartbeatDue := r.Now >= f.sent+heartbeat
 		answered := f.contact >= f.sent
 		if len(m.Entries) > 0 || heartbeatDue || (answered && r.readNeedsProof(f.sent)) {
+			m.PrevSum = r.prevSum(m)
 			r.Send(f.ID, m)
 			f.sent = r.Now
 			f.next += uint64(len(m.Entries))

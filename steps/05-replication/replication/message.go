@@ -16,6 +16,7 @@ type Append struct {
 	Epoch     node.Epoch
 	ClusterID string
 	Prev      node.Position // the position just before Entries
+	PrevSum   uint32        // a checksum of the record at Prev; 0 means none
 	Committed uint64
 	Last      uint64        // the leader's last index
 	Sent      time.Duration // the time on the leader's clock; the Ack repeats it
@@ -31,6 +32,8 @@ type Ack struct {
 	OK        bool          // whether the disk has the leader's log up to At
 	At        node.Position // if not OK, the last position at which the two logs might agree
 	Full      bool          // whether the disk is full
+	Last      node.Position // the end of the follower's log
+	Differs   bool          // whether the leader has given one of its positions to a second record
 }
 
 // Kinds lists this package's message types.

@@ -165,9 +165,9 @@ func (r *Replication) Handle(input any) {
 	case node.Message:
 		switch m := in.Body.(type) {
 		case Append:
-			r.Send(in.From, r.receiveAppend(m))
+			r.Send(in.From, r.checkAppend(m))
 		case Ack:
-			r.receiveAck(in.From, m)
+			r.checkAck(in.From, m)
 		}
 	}
 }

@@ -15,10 +15,9 @@ type Agent struct {
 	*members.Members
 	config Config
 
-	lastReport  Report
-	reportedAt  time.Duration // when lastReport was sent
-	planeClock  time.Duration // the plane's clock, as of the last Order
-	silentUntil time.Duration // a server with a torn log keeps silent until this time: see NewAgent
+	lastReport Report
+	reportedAt time.Duration // when lastReport was sent
+	planeClock time.Duration // the plane's clock, as of the last Order
 
 	leadsSince time.Duration // when this server began to lead
 	spentEpoch node.Epoch    // the epoch found at start-up or last led; only a later epoch may be begun
@@ -27,13 +26,9 @@ type Agent struct {
 	whenDone         []func()      // the callbacks of Retire
 }
 
-// NewAgent makes the module. If the end of the log was torn, the server may lack entries it had
-// acknowledged: a frame that has rotted looks exactly like a frame that was never finished. So such
-// a server keeps silent for a while. The plane first hears from the servers whose logs are whole,
-// and chooses among them if there are enough.
+// NewAgent makes the module.
 func NewAgent(m *members.Members, c Config) *Agent {
 	a := &Agent{Members: m, config: c.WithDefaults(), spentEpoch: m.Epoch}
-	a.silentUntil = m.Now + 8*a.config.Timeout
 
 	if a.config.Stage == Leases { // otherwise a leader believes for ever that it leads, as in step 05
 		m.Lease = 0
@@ -67,9 +62,6 @@ func (a *Agent) mayBeReplaced() bool {
 // hasQuorum reports whether a quorum has followed this leader lately.
 func (a *Agent) hasQuorum() bool { return a.Now-a.FollowedAt() < a.config.Timeout }
 
-// keepsSilent reports whether this server leaves the choice of a leader to the others.
-func (a *Agent) keepsSilent() bool { return a.Torn && a.Now < a.silentUntil && !a.Alone() }
-
 // report sends a report to the plane, if one is due.
 func (a *Agent) report() {
 	ownEpoch := a.Epoch.Leader() == a.Self
@@ -79,9 +71,6 @@ func (a *Agent) report() {
 		Followed: a.Leads && a.hasQuorum(),
 		Over:     ownEpoch && !a.Leads && a.Epoch <= a.spentEpoch,
 	}
-	if a.keepsSilent() {
-		return
-	}
 
 	news := r.differsInRole(a.lastReport)
 	due := a.Now >= a.reportedAt+a.config.Timeout/10
@@ -90,6 +79,7 @@ func (a *Agent) report() {
 	}
 
 	r.Last = a.Log.Last()
+	r.Torn = a.Torn
 	r.Disk = a.Disk
 	r.ClusterID = a.Log.ClusterID
 	r.Voters = a.Enough()

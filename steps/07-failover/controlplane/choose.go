@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/members"
 )
 
@@ -12,7 +13,7 @@ import (
 func (p *Plane) choose() *server {
 	var candidates []*server
 	for _, s := range p.servers {
-		if p.hears(s) && p.elects(s, p.hears) {
+		if p.hears(s) && p.elects(s, p.hears) && p.conclusive(s, p.hears) {
 			candidates = append(candidates, s)
 		}
 	}
@@ -62,4 +63,26 @@ func agrees(other *server, voter members.Voter, s *server) bool {
 	sameDisk := other.Disk == voter.Disk
 	upToDate := !s.Last.Before(other.Last)
 	return sameDisk && upToDate
+}
+
+// conclusive reports whether s would still win if logs have lost their ends: see members.Conclusive.
+// A server may say so itself. And the leader that wrote a log which is more up to date than s's had
+// all of those entries, so it can vote for s only if it has lost some.
+func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
+	var votes []members.Voter
+	var torn []node.ID
+	for _, other := range p.servers {
+		if !mayVote(other) {
+			continue
+		}
+		if other.Torn {
+			torn = append(torn, other.id)
+		}
+		if s.Last.Before(other.Last) {
+			torn = append(torn, other.Last.Epoch.Leader())
+		} else {
+			votes = append(votes, members.Voter{ID: other.id, Disk: other.Disk})
+		}
+	}
+	return members.Conclusive(s.Voters, votes, torn) || p.config.Stage == Any
 }

@@ -94,7 +94,7 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 	named := p.Epoch.Leader() == id
 	readyToBegin := p.inCurrentEpoch(s) && !s.Leads && !s.Over
 	if named && readyToBegin {
-		order.Lead = p.elects(s, p.inCurrentEpoch)
+		order.Lead = p.elects(s, p.inCurrentEpoch) && p.conclusive(s, p.inCurrentEpoch)
 	}
 	return order
 }

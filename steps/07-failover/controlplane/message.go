@@ -17,6 +17,7 @@ type Report struct {
 	Followed  bool       // whether it leads and a quorum has answered it lately
 	Over      bool       // Epoch is the server's own, but it may no longer lead it
 	Last      node.Position
+	Torn      bool // whether its log may have lost entries
 	Disk      uint64
 	ClusterID string
 	Voters    []members.Voter // the voters, according to its log

@@ -40,13 +40,13 @@ type Election struct {
 
 	// leaderSeen is when this node last knew of a leader. That may be the node itself: a leader
 	// sets it when it is elected, and after a long sync.
-	leaderSeen   time.Duration
-	deadline     time.Duration // when this node will become a candidate
-	abstainUntil time.Duration // a node with a torn log abstains until this time
+	leaderSeen time.Duration
+	deadline   time.Duration // when this node will become a candidate
 
 	latest  node.Epoch      // the latest epoch reported by any voter
 	request VoteRequest     // the open request; its Epoch is 0 if there is none
 	votes   []members.Voter // the voters that have said yes to request
+	torn    []node.ID       // the voters known to have lost entries, since there last was a leader
 
 	retired  bool // whether this node is about to be stopped
 	handover handover
@@ -57,10 +57,9 @@ type Election struct {
 // followed one just before it was restarted.
 func New(m *members.Members, timeout time.Duration) *Election {
 	e := &Election{
-		Members:      m,
-		timeout:      timeout,
-		leaderSeen:   m.Now,
-		abstainUntil: m.Now + 8*timeout,
+		Members:    m,
+		timeout:    timeout,
+		leaderSeen: m.Now,
 	}
 	e.resetTimer()
 	return e
@@ -90,10 +89,13 @@ func (e *Election) Handle(input any) {
 	case VoteRequest:
 		e.noticeLeader()
 		answer := e.vote(in)
+		answer.End = e.Log.Last()
+		answer.Torn = e.Torn
 		e.Send(m.From, answer)
 
 	case Vote:
 		e.noticeLeader()
+		e.noticeTorn(m.From, in)
 		e.receiveVote(m.From, in)
 
 	case Wish:
@@ -129,6 +131,7 @@ func (e *Election) noticeLeader() {
 	heard := e.Heard()
 	if heard > e.leaderSeen {
 		e.leaderSeen = heard
+		e.torn = nil
 		e.resetTimer()
 	}
 }
@@ -142,19 +145,10 @@ func (e *Election) lostQuorum() bool {
 	return e.Now-followed > e.timeout
 }
 
-// refusesVotes reports whether this node wants no new leader, not even itself: it leads, it has
-// heard from a leader lately, or it abstains.
+// refusesVotes reports whether this node wants no new leader, not even itself: it leads, or it has
+// heard from a leader lately.
 func (e *Election) refusesVotes() bool {
-	leaderIsAlive := e.Leads || e.Now-e.leaderSeen < e.timeout
-	return leaderIsAlive || e.abstains()
-}
-
-// abstains reports whether this node leaves elections to the others. If the end of its log was
-// torn, it may lack entries it had acknowledged: a frame that has rotted looks exactly like a frame
-// that was never finished. So the nodes whose logs are whole get to elect first. If there are too
-// few of them, the torn log will have to do.
-func (e *Election) abstains() bool {
-	return e.Torn && e.Now < e.abstainUntil && !e.Alone()
+	return e.Leads || e.Now-e.leaderSeen < e.timeout
 }
 
 // becomeCandidate completes request and sends it to the other voters. A node that has retired or is
@@ -163,6 +157,10 @@ func (e *Election) becomeCandidate(request VoteRequest) {
 	e.resetTimer()
 	if e.retired || !e.Counts(e.Self, e.Disk) {
 		return
+	}
+
+	if e.Torn {
+		e.distrust(e.Self)
 	}
 
 	request.Epoch, _ = e.Next()
@@ -189,7 +187,7 @@ func (e *Election) vote(request VoteRequest) Vote {
 	answer := Vote{VoteRequest: request, Disk: e.Disk, Known: e.Epoch}
 
 	laterEpoch := request.Epoch > e.Epoch
-	sameCluster := request.ClusterID == e.Log.ClusterID
+	sameCluster := request.ClusterID == e.Log.ClusterID || e.Log.ClusterID == ""
 	upToDate := !request.Last.Before(e.Log.Last())
 	eligible := laterEpoch && sameCluster && upToDate
 
@@ -202,6 +200,24 @@ func (e *Election) vote(request VoteRequest) Vote {
 		e.resetTimer()
 	}
 	return answer
+}
+
+// noticeTorn notes the nodes whose votes prove less than they seem to: a voter that says so itself,
+// and the leader that wrote a log which is more up to date than this node's. That leader had all of
+// those entries, so it can vote for this node only if it has lost some.
+func (e *Election) noticeTorn(from node.ID, answer Vote) {
+	if answer.Torn {
+		e.distrust(from)
+	}
+	if e.Log.Last().Before(answer.End) {
+		e.distrust(answer.End.Epoch.Leader())
+	}
+}
+
+func (e *Election) distrust(id node.ID) {
+	if !slices.Contains(e.torn, id) {
+		e.torn = append(e.torn, id)
+	}
 }
 
 // receiveVote takes a voter's answer, which may come late, or twice.
@@ -230,12 +246,16 @@ func (e *Election) countVotes() {
 	if !e.Majority(e.votes) {
 		return
 	}
+	if !members.Conclusive(e.Voters(), e.votes, e.torn) {
+		return
+	}
 	if e.request.PreVote {
 		e.becomeCandidate(VoteRequest{})
 		return
 	}
 
 	e.leaderSeen = e.Now
+	e.torn = nil
 	e.BecomeLeader(e.request.Epoch, nil)
 	e.request.Epoch = 0
 }
@@ -261,8 +281,6 @@ func (e *Election) Promote() error {
 		return fmt.Errorf("%v leads already, in epoch %v", e.Self, e.Epoch)
 	case !e.Counts(e.Self, e.Disk):
 		return fmt.Errorf("%v does not count, so it cannot lead", e.Self)
-	case e.abstains():
-		return fmt.Errorf("%w: the end of its log was torn, so it leaves the election to others for a while", members.ErrTooEarly)
 	case !e.refusesVotes():
 		e.becomeCandidate(VoteRequest{PreVote: true})
 	case e.Leader() == 0:

@@ -21,8 +21,10 @@ type VoteRequest struct {
 type Vote struct {
 	VoteRequest `json:"Request"` // nested, because both structs have a Disk
 	Yes         bool
-	Disk        uint64     // the voter's disk
-	Known       node.Epoch // the latest epoch the voter had entered when the request arrived
+	Disk        uint64        // the voter's disk
+	Known       node.Epoch    // the latest epoch the voter had entered when the request arrived
+	End         node.Position // the end of the voter's log
+	Torn        bool          // whether that log may have lost entries
 }
 
 // Wish asks the leader of an epoch to hand over to the sender.

@@ -6,6 +6,7 @@ package election_test
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -354,15 +355,30 @@ func TestANodeWithAFullDiskLetsTheOthersGoFirst(t *testing.T) {
 	})
 }
 
-func TestATornLogLeavesTheElectionToOthersForAWhile(t *testing.T) {
+func TestATornLogMakesNoQuorum(t *testing.T) {
 	w := newTrial(t, 3, 1)
 	w.serves(1, "n1 should still lead.")
 	w.stop(1)
-	for _, verb := range []string{"rot", "restart"} {
-		require.NoError(t, w.Do(script.Line{Words: []string{verb, "n3"}}))
+	w.do("rot n3", "restart n3")
+	if w.until(30*timeout, func() bool { return w.leader() != nil }) {
+		w.fail("n3 has lost the end of its log, and its vote made a quorum. It cannot tell who lacks a write that it acknowledged.\nPut Torn into your answers, and ask members.Conclusive before you lead.")
 	}
-	if w.until(4*timeout, func() bool { return w.leader() != nil }) {
-		w.fail("n3 has lost the end of its log, and it took part in an election at once. It cannot tell who lacks a write that it acknowledged.\nWhile Torn is set, neither ask nor vote for eight timeouts.")
+	w.do("restart n1")
+	w.serves(manyRounds, "All three are up, and two of them have whole logs.")
+}
+
+func TestTornLogsWillDoIfThereAreNoOthers(t *testing.T) {
+	for _, third := range []string{"rot n3", "wipe n3"} {
+		w := newTrial(t, 3, 1)
+		w.serves(1, "n1 should still lead.")
+		w.do("crash n1", "rot n2", third, "restart n1", "restart n2", "restart n3")
+		w.serves(manyRounds, "Every voter is up, so no better log will turn up. If all of them say yes, that is conclusive. An empty log says yes to any cluster.")
 	}
-	w.serves(manyRounds, "If the others cannot manage without it, the torn log will have to do.")
+}
+
+// do carries out lines of a conversation.
+func (w *trial) do(lines ...string) {
+	for _, line := range lines {
+		require.NoError(w.t, w.Do(script.Line{Words: strings.Fields(line)}))
+	}
 }

@@ -1,0 +1,103 @@
+package replication
+
+import (
+	"bytes"
+	"hash/crc32"
+
+	"zeyrho/steps/05-replication/node"
+)
+
+// Everything else in this package trusts that one position never has two contents. That holds as
+// long as a leader remembers what it wrote. But a log can lose its end without a trace: it may be
+// cut between two frames, or restored from a backup. A leader that restarts on such a log gives old
+// positions to new entries. Only its followers can tell, and this file is how they do.
+//
+// A shortcut: only the entries that a message mentions are compared, not the whole log before them.
+// TigerBeetle chains its checksums, so that each entry vouches for all earlier ones.
+
+// checkAppend passes m on to receiveAppend, unless m shows that its sender has lost entries.
+func (r *Replication) checkAppend(m Append) Ack {
+	fromLeader := m.ClusterID == r.Log.ClusterID && m.Epoch >= r.Epoch
+	if !fromLeader {
+		return r.receiveAppend(m)
+	}
+
+	at, differs := r.firstDifference(m)
+	if differs && at.Epoch == m.Epoch { // this leader wrote both entries
+		refusal := r.Ack(m.Sent, false, node.Position{})
+		refusal.Differs = true
+		return refusal
+	}
+	if differs { // an earlier leader did, and this leader's log is the one that counts
+		r.ObserveEpoch(m.Epoch)
+		r.DiscardAfter(at.Index - 1)
+	}
+	return r.receiveAppend(m)
+}
+
+// firstDifference returns the first position that holds one record in m and another in this log.
+func (r *Replication) firstDifference(m Append) (at node.Position, differs bool) {
+	if !r.Log.Has(m.Prev) {
+		return at, false
+	}
+	if m.PrevSum != 0 {
+		sum := r.checksum(m.Prev.Index)
+		if sum != 0 && sum != m.PrevSum {
+			return m.Prev, true
+		}
+	}
+
+	size := 0
+	for _, e := range m.Entries {
+		size += len(e.Record) + messageOverhead
+	}
+	from := max(m.Prev.Index+1, r.Log.First())
+	if size == 0 || from > r.Log.Last().Index {
+		return at, false
+	}
+
+	for _, own := range r.From(from, size) {
+		i := int(own.Index - m.Prev.Index - 1)
+		if i >= len(m.Entries) || m.Entries[i].Position != own.Position {
+			break // follow deals with a conflict of positions
+		}
+		if !bytes.Equal(m.Entries[i].Record, own.Record) {
+			return own.Position, true
+		}
+	}
+	return at, false
+}
+
+// prevSum returns the PrevSum for m. The heartbeats to a follower that is far behind go without, so
+// that a dead node does not make its leader read the journal again and again.
+func (r *Replication) prevSum(m Append) uint32 {
+	if len(m.Entries) == 0 && m.Prev.Index < m.Last {
+		return 0
+	}
+	return r.checksum(m.Prev.Index)
+}
+
+// checksum returns a checksum of the record at index. It is 0 only if the log lacks that record.
+func (r *Replication) checksum(index uint64) uint32 {
+	if index < r.Log.First() || index > r.Log.Last().Index {
+		return 0
+	}
+	entries := r.From(index, 0)
+	if len(entries) == 0 {
+		return 0 // the disk has failed, and the node with it
+	}
+	return crc32.ChecksumIEEE(entries[0].Record) | 1
+}
+
+// checkAck passes a on to receiveAck, unless a shows that this leader has lost entries. Then it
+// stops leading, as it would have if it had found a torn end.
+func (r *Replication) checkAck(from node.ID, a Ack) {
+	forThisReign := r.Leads && a.Epoch == r.Epoch && a.ClusterID == r.Log.ClusterID
+	hasMore := r.Log.Last().Before(a.Last)
+	if forThisReign && (hasMore || a.Differs) {
+		r.StepDown()
+		r.Torn = true
+		return
+	}
+	r.receiveAck(from, a)
+}
