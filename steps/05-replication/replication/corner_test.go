@@ -97,3 +97,22 @@ func TestALogThatHasLostItsEndIsTornUntilItHasCaughtUp(t *testing.T) {
 	require.Equal(t, n1.Log.Last(), n2.Log.Last())
 	require.False(t, n2.Torn)
 }
+
+// A follower that has put those entries into a snapshot (step 06) cannot compare their records. It
+// says yes, and only the end of its log gives the leader away.
+func TestALeaderStopsWhenAFollowerHasMoreOfItsEpoch(t *testing.T) {
+	w := started(t, 2, 2)
+	n1 := w.Members[0]
+	w.Turn(n1, script.Fill(1, 1)...)
+	w.Arrive(take(t, w, 1, 2))
+
+	m := take(t, w, 2, 1)
+	ack := m.Body.(replication.Ack)
+	ack.Last.Index += 100
+	m.Body = ack
+	w.Arrive(m)
+
+	require.False(t, n1.Leads)
+	require.True(t, n1.Torn)
+	require.Less(t, n1.Committed, ack.At.Index, "that yes must not count")
+}
