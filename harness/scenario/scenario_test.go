@@ -48,6 +48,7 @@ one-way-split       ....~~+++
 bad-link            ......+++
 clock-jumps         ....+++++
 membership-change   ......+++
+young-cluster       ......+++
 reigns              ......+++
 everything          ....+++++
 any-successor       ......7..

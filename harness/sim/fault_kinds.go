@@ -16,6 +16,8 @@ const (
 	Rot      Kind = "rot"       // the process ends, and a bit flips in data that was safe on its disk
 	RotEnd   Kind = "rot-end"   // likewise, in the last frame of its journal, which then looks unfinished
 
+	FirstWrite Kind = "first-write" // once a write is acknowledged, Size disks are gone for good, the leader's first
+
 	SlowDisk   Kind = "slow-disk"   // a sync takes Size times as long; writing or reading a snapshot, up to Size times
 	DiskError  Kind = "disk-error"  // Size operations fail, beginning with the Op-th
 	DiskFull   Kind = "disk-full"   // likewise, if they need space; if For is set, all such operations fail for that long
@@ -51,7 +53,7 @@ const (
 )
 
 var kinds = []Kind{
-	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
+	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, FirstWrite, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
 	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver,
 }

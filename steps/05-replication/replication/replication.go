@@ -52,10 +52,11 @@ type Replication struct {
 	Gather    time.Duration // how long new entries wait for that answer: a few large messages cost less than many small ones (Nagle's algorithm)
 	Refuse    error         // if not nil, every write is refused with this error
 
-	// Later steps set these three. In step 05 every node is a voter, no follower is behind the
-	// beginning of the log, and a lease never ends.
+	// Later steps set these four. In step 05 every node is a voter, no follower is behind the
+	// beginning of the log, no write is held back, and a lease never ends.
 	Counts func(*Follower) bool // step 06: reports whether a follower is a voter; a learner is not
 	Behind func(*Follower)      // step 06: is called with a follower that needs entries from before the log begins
+	Hold   func(Write) bool     // step 07: reports whether it has kept a write, to hand it in again later
 	Lease  time.Duration        // step 07: how long after FollowedAt a leader answers reads without asking again
 
 	pending []Write
@@ -83,6 +84,7 @@ func New(replica *node.Replica, out *node.Outbox, c Config) (*Replication, error
 		Gather:  5 * time.Millisecond,
 		Counts:  func(*Follower) bool { return true },
 		Behind:  func(*Follower) {},
+		Hold:    func(Write) bool { return false },
 		Lease:   forever,
 	}
 	r.SetFollowers(c.Peers)
@@ -156,7 +158,9 @@ func (r *Replication) StepDown() {
 func (r *Replication) Handle(input any) {
 	switch in := input.(type) {
 	case Write:
-		r.write(in)
+		if !r.Hold(in) {
+			r.write(in)
+		}
 	case Read:
 		if slices.Contains(Levels, in.Level) { // other levels belong to other modules
 			in.Came = r.Now

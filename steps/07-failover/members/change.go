@@ -24,6 +24,8 @@ func (m *Members) Handle(any) {}
 // Tick implements node.Module. The leader keeps the list of voters up to date, one change at a
 // time: it adds a disk that has caught up and drops a disk that is gone.
 func (m *Members) Tick() {
+	m.release()
+
 	if !m.Leads {
 		return
 	}

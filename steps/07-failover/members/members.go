@@ -14,7 +14,7 @@
 // A voter is a disk, not a node. A node that comes back with a new disk has forgotten its
 // acknowledgements and its votes. The leader notices and takes its vote away until it has caught up
 // again. A new cluster begins in the same way: with one voter, and the others are added as they
-// catch up.
+// catch up. Its first write waits for them: see young.go.
 package members
 
 import (
@@ -44,6 +44,8 @@ type Members struct {
 
 	goal    uint64        // a future voter has caught up once it has the log up to this index
 	goalSet time.Duration // when goal was set
+
+	young young
 }
 
 // loggedChange is a change and its place in the log.
@@ -61,6 +63,7 @@ func New(c *catchup.Catchup, first []node.ID) *Members {
 	m := &Members{Catchup: c, first: first}
 	c.Counts = func(f *replication.Follower) bool { return has(m.Enough(), f.ID, f.Disk) }
 	c.Changed = func() { m.refreshedAt = 0 }
+	c.Hold = m.hold
 	m.refresh()
 	return m
 }

@@ -50,13 +50,18 @@ func commitVoters(members []snapshot.Member) []Voter {
 	}
 
 	for _, member := range members {
-		futureVoter := member.Voter && member.Disk == 0
-		namedByFlags := member.Peer == ""
-		if futureVoter && namedByFlags {
+		if awaited(member) {
 			voters = append(voters, Voter{ID: member.ID})
 		}
 	}
 	return voters
+}
+
+// awaited reports whether member is a first member that is meant to be a voter, but is not one.
+func awaited(member snapshot.Member) bool {
+	futureVoter := member.Voter && member.Disk == 0
+	namedByFlags := member.Peer == ""
+	return futureVoter && namedByFlags
 }
 
 // has reports whether node id, with the given disk, is among voters.

@@ -1,0 +1,58 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+
+	"zeyrho/harness/internal/feature"
+)
+
+// Scenarios for the first moments of a cluster.
+
+var memberScenarios = []Scenario{
+	{
+		Name:     "young-cluster",
+		Question: "A new cluster acknowledges its first write, and at once loses a minority for good, the leader included: does the majority carry on, and has it got the write?",
+		Judges:   standardExcept("undisturbed"), Needs: []string{"disk-gone", "new leaders"},
+		Quick: 4, columns: feature.Failover.Columns(), generate: (*generator).youngCluster,
+	},
+}
+
+// youngCluster lets the clients write from the very start, while the last nodes may only just be
+// starting.
+func (g *generator) youngCluster() {
+	minority := g.Nodes / 2
+	g.Late = g.rng.IntN(minority + 1)
+	g.Times.WarmUp, g.Times.Faults = 0, Span(3*sec)
+	g.Work.Writes, g.Work.Numbered = 80, 0 // so that the first write is not just a session
+
+	for n := g.Nodes - g.Late; n < g.Nodes; n++ {
+		g.at(g.between(0, 50*ms), Fault{Kind: Join, Node: fmt.Sprintf("n%d", n+1)})
+	}
+	g.at(0, Fault{Kind: FirstWrite, Node: leader, Size: minority})
+}
+
+// loseAfterFirstWrite waits until a write has been acknowledged, and then destroys the disks of the
+// leader and of f.Size-1 followers. Unlike DiskGone, it does not ask whether they can be spared.
+func (w *world) loseAfterFirstWrite(f *Fault) {
+	if w.healed {
+		return
+	}
+	l := w.leader()
+	if l == nil || !w.hasAcknowledged(l) {
+		w.after(200*time.Microsecond, func() { w.loseAfterFirstWrite(f) })
+		return
+	}
+
+	w.count(string(FirstWrite), 1)
+	for lost, h := 0, l; lost < f.Size && h != nil; lost++ {
+		w.crash(h, h.disk.Clone(), &Fault{Kind: DiskGone}, "")
+		h = w.pick(follower, f.Draw)
+	}
+}
+
+// hasAcknowledged reports whether h has applied a write in a turn that has ended.
+func (w *world) hasAcknowledged(h *host) bool {
+	p := h.process
+	return p.Machine != nil && p.Machine.Len() > 0 && w.invariants.of(h).applied == p.Applied
+}

@@ -1,0 +1,134 @@
+package members
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// A new cluster gains its voters one at a time, and with two voters it cannot lose either. Nor can
+// the other first members stand in: until the log names their disks, they look exactly like nodes
+// that have lost theirs. So the first write waits until all first members are voters. It then comes
+// after those changes in the log, and every quorum that has the write has them too.
+//
+// A first member that stays silent is not waited for. Then the cluster goes on, with an alarm.
+
+// maxHold is how long a write may be held before its client is told to retry.
+const maxHold = 4 * lately
+
+// young is what a leader remembers while it holds back a cluster's first writes.
+type young struct {
+	held  []heldWrite   // oldest first
+	since time.Duration // when the wait for silent members began; 0 until a write has arrived
+}
+
+type heldWrite struct {
+	replication.Write
+	came time.Duration
+}
+
+// hold keeps w for later if the cluster is too young for it, and reports whether it did.
+func (m *Members) hold(w replication.Write) bool {
+	if !m.tooYoung() {
+		return false
+	}
+	if m.young.since == 0 {
+		m.young.since = m.Now
+	}
+	m.young.held = append(m.young.held, heldWrite{w, m.Now})
+	return true
+}
+
+// tooYoung reports whether this node leads an empty store, and a first member may be about to
+// become a voter.
+func (m *Members) tooYoung() bool {
+	empty := m.Machine == nil || m.Machine.Len()+m.Machine.Sessions() == 0
+	if !m.Leads || !empty {
+		return false
+	}
+
+	missing := m.Missing()
+	for _, f := range m.Followers {
+		justAsked := m.young.since == 0 || m.Now-m.young.since < lately
+		expected := justAsked || m.heardWithin(f, lately)
+		if slices.Contains(missing, f.ID) && expected && !f.Full {
+			return true
+		}
+	}
+	return false
+}
+
+// release passes on the held writes once the cluster is ready for them, and refuses those that have
+// waited too long.
+func (m *Members) release() {
+	y := &m.young
+	if y.since != 0 && !m.inOwnEpoch(m.Committed) {
+		y.since = m.Now // without a quorum there is nothing to go on with
+	}
+
+	for len(y.held) > 0 {
+		w := y.held[0]
+		switch {
+		case !m.tooYoung():
+			m.Replication.Handle(w.Write)
+		case m.Now-w.came > maxHold:
+			err := fmt.Errorf("%w: the new cluster is waiting for %v", replication.ErrNotYet, m.Missing())
+			refuse := func() { w.Reply(replication.Result{Answer: machine.Answer{Err: err}}) }
+			m.Out.Replies = append(m.Out.Replies, refuse)
+		default:
+			return
+		}
+		y.held = y.held[1:]
+	}
+	y.held = nil
+}
+
+// Missing returns the first members that are not voters, though they are meant to be.
+func (m *Members) Missing() []node.ID {
+	all := m.All()
+	if len(all) == 0 {
+		return m.first
+	}
+
+	var missing []node.ID
+	for _, member := range all {
+		if awaited(member) {
+			missing = append(missing, member.ID)
+		}
+	}
+	return missing
+}
+
+// Alarm returns a warning for the operator, or "" if all is well. It adds to the alarms of package
+// replication: a leader says so if a silent first member leaves the cluster more fragile than it is
+// meant to be.
+func (m *Members) Alarm() string {
+	if alarm := m.Replication.Alarm(); alarm != "" || !m.Leads {
+		return alarm
+	}
+
+	missing := m.Missing()
+	voters := len(m.Voters())
+	if canLose(voters) == canLose(voters+len(missing)) {
+		return ""
+	}
+
+	loss := "a node"
+	if n := canLose(voters); n > 0 {
+		loss = fmt.Sprintf("more than %d of its nodes", n)
+	}
+	for _, f := range m.Followers {
+		stuck := f.Full || !m.heardWithin(f, lately)
+		if stuck && slices.Contains(missing, f.ID) {
+			return fmt.Sprintf("this cluster cannot lose %s, because %v is not a voter yet: start it and let it catch up, or replace it", loss, f.ID)
+		}
+	}
+	return ""
+}
+
+// canLose returns how many of that many voters may be lost while a quorum remains.
+func canLose(voters int) int { return (voters - 1) / 2 }
