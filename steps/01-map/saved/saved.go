@@ -2,7 +2,7 @@
 //
 // Some put a byte order mark in front. Some end each line with "\r\n", leave the last line without
 // an end, or add blank lines after it. You see none of that, so none of it may matter: whatever
-// reads a script, a file or a JSON body goes through this package.
+// reads a script, a file, a JSON body or a list goes through this package.
 //
 // Keys and values never do. They are bytes, and every byte counts.
 package saved
@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 )
 
 // Mark is the byte order mark, in UTF-8.
@@ -79,4 +80,14 @@ func ReadFile(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return text, nil
+}
+
+// List splits a list such as "a,b" at its commas. It removes the white space around each item,
+// because a flag's value may come from a file. An empty item stays, so that the caller can refuse it.
+func List(text string) []string {
+	items := strings.Split(strings.TrimPrefix(text, Mark), ",")
+	for i, item := range items {
+		items[i] = strings.TrimSpace(item)
+	}
+	return items
 }

@@ -26,6 +26,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 )
 
 // MaxLine is the maximum length of a line from a pipe, in bytes: enough for the largest put
@@ -44,8 +45,8 @@ type Shell struct {
 // Transactional is a store for which several lines can belong together. A script cannot see an
 // error and correct it, as a person does, so the shell tells such a store what went wrong.
 type Transactional interface {
-	// LineFailed is called for each line from a pipe that gets an error. Lines count from 1,
-	// and text is empty if the line could not be read.
+	// LineFailed is called for each line from a pipe that gets an error, or whose condition does
+	// not hold. Lines count from 1, and text is empty if the line could not be read.
 	LineFailed(number int, text string, err error)
 	// Unfinished returns an error if ending the conversation now would drop a transaction.
 	Unfinished() error
@@ -220,15 +221,20 @@ func (s *session) request(ctx context.Context, line string) error {
 // anyway.
 func (s *session) report(err error) {
 	s.failed = true
-	if t, ok := s.store.(Transactional); ok && !s.person {
-		t.LineFailed(s.lines, s.line, err)
-	}
+	s.lineFailed(err)
 
 	label := s.paint(color.FgRed, "error")
 	if errors.Is(err, kv.ErrUnknown) {
 		label = s.paint(color.FgYellow, "unknown")
 	}
 	fmt.Fprintf(s.out, "%s: %s\n", label, strings.Join(strings.FieldsFunc(err.Error(), isLineEnd), " "))
+}
+
+// lineFailed tells a Transactional store that the latest line of a script has not done its work.
+func (s *session) lineFailed(why error) {
+	if t, ok := s.store.(Transactional); ok && !s.person {
+		t.LineFailed(s.lines, s.line, why)
+	}
 }
 
 func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
@@ -252,7 +258,7 @@ func (p *pipe) begin() {
 		p.wide = true
 		p.r = bufio.NewReader(transform.NewReader(p.r, unicode.BOMOverride(transform.Nop)))
 	default:
-		if mark, _ := p.r.Peek(3); string(mark) == "\ufeff" {
+		if mark, _ := p.r.Peek(3); string(mark) == saved.Mark {
 			_, _ = p.r.Discard(len(mark))
 		}
 	}
@@ -282,6 +288,6 @@ func (p *pipe) next() (string, error) {
 		case p.wide && bytes.ContainsRune(line, utf8.RuneError):
 			return "", errLost
 		}
-		return strings.TrimRight(strings.TrimSuffix(string(line), "\n"), "\r"), nil
+		return string(saved.Line(line)), nil
 	}
 }

@@ -112,6 +112,10 @@ func (s *session) do(ctx context.Context, c kv.Command, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if r.Status == kv.Conflict {
+		s.lineFailed(errors.New("its condition does not hold"))
+	}
+
 	conflict := s.paint(color.FgYellow, "conflict")
 	switch {
 	case r.Status == kv.Done && r.Version == 0: // a transaction has no place in the history yet

@@ -75,20 +75,23 @@ func (m busyMoment) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) 
 
 func TestAScriptWithAMistakeWritesNothingOfThatTransaction(t *testing.T) {
 	for name, script := range map[string]string{
-		"a surplus word":        "begin; put a 1; put b 1 10; put c 1; commit",
-		"an unknown verb":       "begin; put a 1; pot b 1; commit",
-		"an open quote":         `begin; put a 1; put b "1; commit`,
-		"another encoding":      "begin; put a 1; put b \xe4; commit",
-		"a long line":           "begin; put a 1; put b " + strings.Repeat("x", shell.MaxLine) + "; commit",
-		"an empty key":          `begin; put a 1; put "" 1; commit`,
-		"a second begin":        "begin; put a 1; begin; put b 1; commit",
-		"a misspelt abort":      "begin; put a 1; abrot; begin; put b 1; commit",
-		"a misspelt level":      "begin snapshop; put a 1; commit",
-		"the same, and abort":   "begin snapshop; put a 1; abort",
-		"an open quote at once": `begin "snapshot; put a 1; commit`,
-		"a missing letter":      "begn; put a 1; commit",
-		"swapped letters":       "beign; put a 1; commit",
-		"capitals":              "BEGIN;; put a 1; commit",
+		"a surplus word":           "begin; put a 1; put b 1 10; put c 1; commit",
+		"an unknown verb":          "begin; put a 1; pot b 1; commit",
+		"an open quote":            `begin; put a 1; put b "1; commit`,
+		"another encoding":         "begin; put a 1; put b \xe4; commit",
+		"a long line":              "begin; put a 1; put b " + strings.Repeat("x", shell.MaxLine) + "; commit",
+		"an empty key":             `begin; put a 1; put "" 1; commit`,
+		"an if that is false":      "begin; put a 1; put b 1 if 7; put c 1; commit",
+		"the same for a delete":    "begin snapshot; put a 1; delete b if 7; commit",
+		"a key that is not absent": "begin; put a 1; put a 2 if absent; commit",
+		"a second begin":           "begin; put a 1; begin; put b 1; commit",
+		"a misspelt abort":         "begin; put a 1; abrot; begin; put b 1; commit",
+		"a misspelt level":         "begin snapshop; put a 1; commit",
+		"the same, and abort":      "begin snapshop; put a 1; abort",
+		"an open quote at once":    `begin "snapshot; put a 1; commit`,
+		"a missing letter":         "begn; put a 1; commit",
+		"swapped letters":          "beign; put a 1; commit",
+		"capitals":                 "BEGIN;; put a 1; commit",
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := runScript(t, script+"; put plain 1; begin; put whole 1; commit", 0)
@@ -113,6 +116,18 @@ func TestAScriptThatEndsInATransactionSaysSo(t *testing.T) {
 	}
 	assert.Zero(t, runScript(t, "begin; put a 1; abort", 0).status)
 	assert.Zero(t, runScript(t, "begin; put a 1; commit", 0).status)
+}
+
+func TestAnAnswerThatLeavesNothingOutSpoilsNothing(t *testing.T) {
+	for _, script := range []string{
+		"put b 1 if 7; begin; put a 1; commit",
+		"begin; delete b; get b; put a 1 if absent; commit",
+		"begin; put b 1 if 7; abort; put a 1",
+	} {
+		got := runScript(t, script, 0)
+		assert.Equal(t, "a", got.keys, script)
+		assert.Zero(t, got.status, script)
+	}
 }
 
 func TestAProgramMayTryAgain(t *testing.T) {

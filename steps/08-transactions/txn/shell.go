@@ -33,7 +33,8 @@ Until commit you see the store as it is now, whatever others do, and they see
 none of your writes. At commit, everything you saw must be unchanged; with
 "begin snapshot", only the keys you write. Otherwise commit says so, and nothing
 has happened. If you create a key, everything you saw counts, even with
-"snapshot". In a script, a line that fails spoils the whole transaction.`
+"snapshot". In a script, a line that fails spoils the whole transaction, and so
+does an "if" that does not hold.`
 
 // Verbs returns the shell's verbs for transactions.
 func (d *Desk) Verbs() []shell.Verb {
