@@ -41,11 +41,9 @@
 package exercise
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -53,6 +51,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/zoo"
+	"zeyrho/steps/01-map/saved"
 )
 
 // Exercise is a part of a step that a learner writes or fixes.
@@ -162,16 +161,9 @@ var (
 	goFile  = regexp.MustCompile(`\w+\.go`)
 )
 
-// readText reads a file without the byte order mark and the carriage returns that some editors add.
-func readText(name string) ([]byte, error) {
-	text, err := os.ReadFile(name)
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), err
-}
-
 // read reads the head of a page.
 func read(page string, hunts []Exercise) (e Exercise, err error) {
-	text, err := readText(page)
+	text, err := saved.ReadFile(page)
 	head := heading.FindStringSubmatch(string(text))
 	if err != nil || head == nil {
 		return e, cmp.Or(err, errors.New("a page begins with a line such as “# 4.2 What the power cut in two”"))
@@ -208,7 +200,7 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 	e.Minutes, _ = strconv.Atoi(fields["Minutes"])
 	if e.Bug == nil && err == nil {
 		var starter []byte
-		starter, err = readText(filepath.Join(dir, name, e.parts("starter")[0]))
+		starter, err = saved.ReadFile(filepath.Join(dir, name, e.parts("starter")[0]))
 		e.Package = "steps/" + step + "/" + strings.TrimSpace(strings.TrimPrefix(string(clause.Find(starter)), "package"))
 	}
 	return e, err

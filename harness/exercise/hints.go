@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"zeyrho/steps/01-map/saved"
 )
 
 // Hints returns an exercise's hints, smallest first. They come from the folds on its page or,
@@ -18,7 +20,7 @@ func (e Exercise) Hints(root string) (hints []string, err error) {
 			"Read " + name + ". What would happen without each of its lines, and what is missing?",
 		}, nil
 	}
-	text, err := readText(filepath.Join(root, "exercises", e.Dir, "README.md"))
+	text, err := saved.ReadFile(filepath.Join(root, "exercises", e.Dir, "README.md"))
 	for _, m := range hint.FindAllStringSubmatch(string(text), -1) {
 		hints = append(hints, strings.TrimSpace(m[1]))
 	}
@@ -42,7 +44,7 @@ func (e Exercise) Mistakes(root, test string) (known []string) {
 		names = `[Cc]onversation\s+` + m[1] + `\b`
 	}
 	named := regexp.MustCompile(names)
-	page, _ := readText(filepath.Join(root, "solutions", e.Dir, "README.md")) // a hunt may have none
+	page, _ := saved.ReadFile(filepath.Join(root, "solutions", e.Dir, "README.md")) // a hunt may have none
 	for _, item := range mistake.FindAllString(string(page), -1) {
 		if named.MatchString(item) {
 			known = append(known, link.ReplaceAllString(item, ""))

@@ -17,6 +17,7 @@ import (
 	goimports "golang.org/x/tools/imports"
 
 	"zeyrho/harness/zoo"
+	"zeyrho/steps/01-map/saved"
 )
 
 // Write writes an exercise's starting code into the sources, as if it had always been there.
@@ -108,7 +109,7 @@ func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 		return e.functions(root, answer+".go")
 	}
 	for i, name := range e.parts(answer) {
-		text, err := readText(filepath.Join(root, name))
+		text, err := saved.ReadFile(filepath.Join(root, name))
 		if err != nil {
 			text = []byte("package " + path.Base(e.Package) + "\n")
 		}
@@ -119,7 +120,7 @@ func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 
 // functions returns the changes that a file of functions makes.
 func (e Exercise) functions(root, name string) (edits []zoo.Edit, err error) {
-	text, err := readText(filepath.Join(root, name))
+	text, err := saved.ReadFile(filepath.Join(root, name))
 	if err != nil {
 		return nil, err
 	}

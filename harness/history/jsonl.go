@@ -10,6 +10,9 @@ import (
 	"io"
 	"slices"
 	"unicode/utf8"
+
+	"zeyrho/harness/internal/strictjson"
+	"zeyrho/steps/01-map/saved"
 )
 
 // Every line on disk is a JSON object with a "type": header, op or event.
@@ -96,29 +99,30 @@ func Write(w io.Writer, h History) error {
 	return nil
 }
 
-// Read reads what Write wrote. It is strict: an unknown type or field, a missing header or a broken
-// line is an error that names the line. Whether the history makes sense is for Validate to say.
+// Read reads what Write wrote, even if an editor has saved it since. Otherwise it is strict: an
+// unknown type or field, a missing header or a broken line is an error that names the line. Whether
+// the history makes sense is for Validate to say.
 func Read(r io.Reader) (History, error) {
+	file, err := io.ReadAll(r)
+	if err == nil {
+		file, err = saved.Text(file)
+	}
+	if err != nil {
+		return History{}, fmt.Errorf("read history: %w", err)
+	}
+	if len(file) == 0 {
+		return History{}, errors.New("read history: it is empty")
+	}
+
 	var h History
-	in := bufio.NewReader(r)
-	for n := 1; ; n++ {
-		b, err := in.ReadBytes('\n')
-		if err == io.EOF && len(b) == 0 {
-			if n == 1 {
-				return History{}, errors.New("read history: it is empty")
-			}
-			return h, nil
-		}
-		if err == io.EOF {
-			err = errors.New("the line has no end: the file was cut short")
-		}
-		if err == nil {
-			err = h.readLine(n, b)
-		}
-		if err != nil {
+	n := 0
+	for line := range bytes.Lines(file) {
+		n++
+		if err := h.readLine(n, saved.Line(line)); err != nil {
 			return History{}, fmt.Errorf("read history: line %d: %w", n, err)
 		}
 	}
+	return h, nil
 }
 
 func (h *History) readLine(n int, b []byte) error {
@@ -126,7 +130,7 @@ func (h *History) readLine(n int, b []byte) error {
 		Type string `json:"type"`
 	}
 	if err := json.Unmarshal(b, &t); err != nil {
-		return err
+		return cmp.Or(strictjson.Check(b, new(map[string]any)), errors.New("type: it must be header, op or event"))
 	}
 	if (n == 1) != (t.Type == "header") {
 		return fmt.Errorf("type %q: the header, and nothing else, is the first line", t.Type)
@@ -160,14 +164,13 @@ func (it *Item) UnmarshalJSON(b []byte) error {
 	return err
 }
 
+// strict decodes b, which is known to be one JSON value. Histories are long, so the slow search
+// for the place of a mistake begins only when there is one.
 func strict(b []byte, v any) error {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(v); err != nil {
-		return err
-	}
-	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("something follows the object")
+		return cmp.Or(strictjson.Check(b, v), err)
 	}
 	return nil
 }

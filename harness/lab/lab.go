@@ -23,6 +23,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/02-concurrency/place"
 	"zeyrho/steps/03-server/client"
@@ -71,7 +72,7 @@ func (s Step) Shell(p *program.Program) {
 	}
 	p.Client = func(address string, c client.Config) (*client.Client, []shell.Verb, error) {
 		if o.urls == nil {
-			o.urls = func() []string { return strings.Split(address, ",") }
+			o.urls = func() []string { return saved.List(address) }
 		}
 		c.Advice = func() string { return lacking(o.look(context.Background())) }
 		if o.nodes != nil && s.Level < Elects {

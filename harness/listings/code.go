@@ -5,13 +5,13 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/zoo"
+	"zeyrho/steps/01-map/saved"
 )
 
 // source is the argument of a code directive:
@@ -28,7 +28,7 @@ func code(root, arg string) ([]string, error) {
 	if m == nil {
 		return nil, fmt.Errorf(`%q: want FILE [NAME ...] [nodoc] [lines "text of the first" .. "text of the last"]`, arg)
 	}
-	src, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(m[1])))
+	src, err := saved.ReadFile(filepath.Join(root, filepath.FromSlash(m[1])))
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"zeyrho/steps/01-map/saved"
 )
 
 var (
@@ -58,7 +60,7 @@ func (c *checker) checkLinks(p *page) {
 			}
 		}
 	}
-	config, _ := os.ReadFile(filepath.Join(c.root, "mkdocs.yml"))
+	config, _ := saved.ReadFile(filepath.Join(c.root, "mkdocs.yml"))
 	if name, ok := strings.CutPrefix(p.path, "docs/"); ok && !strings.Contains(string(config), name+"\n") {
 		c.report(p, 1, "the navigation in mkdocs.yml does not lead here")
 	}
@@ -70,7 +72,7 @@ func (c *checker) checkLink(p *page, line int, target string) {
 	if file != "" {
 		dest = path.Join(path.Dir(p.path), file)
 	}
-	text, err := os.ReadFile(filepath.Join(c.root, filepath.FromSlash(dest)))
+	text, err := saved.ReadFile(filepath.Join(c.root, filepath.FromSlash(dest)))
 	switch {
 	case strings.HasPrefix(dest, "../") || path.IsAbs(file):
 		c.report(p, line, "the link to %s leads out of the repository", target)

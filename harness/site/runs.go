@@ -2,10 +2,11 @@ package site
 
 import (
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"zeyrho/steps/01-map/saved"
 )
 
 // Link leads from the page of a recorded run to another page. The zero Link leads nowhere.
@@ -25,7 +26,7 @@ func (s *Site) survey() error {
 	s.chapters, s.recordings = nil, nil
 	files, _ := filepath.Glob(filepath.Join(s.Root, "docs", "[0-9][0-9]-*.md"))
 	for _, file := range files {
-		text, err := os.ReadFile(file)
+		text, err := saved.ReadFile(file)
 		if err != nil {
 			return err
 		}

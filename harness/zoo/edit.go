@@ -6,10 +6,11 @@ import (
 	"go/build"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"zeyrho/steps/01-map/saved"
 )
 
 // Function is a function as it stands in the sources.
@@ -29,7 +30,7 @@ func Find(root, name string) (Function, error) {
 	}
 	for _, file := range pkg.GoFiles {
 		file = filepath.Join(pkg.Dir, file)
-		text, err := os.ReadFile(file)
+		text, err := saved.ReadFile(file)
 		if err != nil {
 			return Function{}, err
 		}

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"zeyrho/steps/01-map/saved"
 )
 
 // Variable is the environment variable that says which bug a program has.
@@ -106,7 +108,7 @@ func (f Function) head(bug, name string) string {
 
 func (g garden) write(dir string) (string, error) {
 	for file, heads := range g.heads {
-		b, err := os.ReadFile(file)
+		b, err := saved.ReadFile(file)
 		if err != nil {
 			return "", err
 		}

@@ -7,11 +7,12 @@ package zoo
 import (
 	"embed"
 	"fmt"
-	"os"
 	"path"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"zeyrho/steps/01-map/saved"
 )
 
 // Search is the world of the bugs that a search finds. In their cells, the scenario is a world of
@@ -88,8 +89,11 @@ func Bugs() ([]Bug, error) {
 	bugs := make([]Bug, len(entries))
 	for i, e := range entries {
 		text, err := files.ReadFile("bugs/" + e.Name())
+		if err == nil {
+			text, err = saved.Text(text)
+		}
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("harness/zoo/bugs/%s: %w", e.Name(), err)
 		}
 		if bugs[i], err = parse(strings.TrimSuffix(e.Name(), path.Ext(e.Name())), string(text)); err != nil {
 			return nil, fmt.Errorf("harness/zoo/bugs/%s: %w", e.Name(), err)
@@ -101,7 +105,7 @@ func Bugs() ([]Bug, error) {
 // Read reads a file in the form of a bug that is not part of the zoo. Its ID is the file's name
 // without the extension.
 func Read(file string) (Bug, error) {
-	text, err := os.ReadFile(file)
+	text, err := saved.ReadFile(file)
 	if err != nil {
 		return Bug{}, err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"zeyrho/harness/scenario"
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
@@ -31,7 +32,7 @@ func runClient(ctx context.Context, args []string) (int, error) {
 	if err := parse(fs, args); err != nil {
 		return exitUsage, err
 	}
-	nodes := strings.Split(*connect, ",")
+	nodes := saved.List(*connect)
 	s, err := client.New(nodes[0], client.Config{
 		Timeout: *timeout, TryTimeout: min(3*time.Second, *timeout/2), MaxBackoff: 200 * time.Millisecond, Attempts: 1000,
 		Wrap: func(wire http.RoundTripper) http.RoundTripper {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/strictjson"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/05-replication/node"
@@ -153,17 +154,7 @@ func (h *host) add(r *http.Request) (any, error) {
 		Peer  string  `json:"peer"`
 		Voter *bool   `json:"voter"`
 	}
-	var fields map[string]json.RawMessage // checked by name, since package json accepts "Peer" for "peer"
-	text, err := io.ReadAll(io.LimitReader(r.Body, 1<<10))
-	if err = errors.Join(err, json.Unmarshal(text, &fields)); err == nil {
-		err = json.Unmarshal(text, &m)
-	}
-	for name := range fields {
-		if !slices.Contains([]string{"id", "peer", "voter"}, name) {
-			err = fmt.Errorf("unknown field %.60q", name)
-		}
-	}
-	if err != nil {
+	if err := readBody(r, &m); err != nil {
 		return nil, fmt.Errorf(`%w: the body must look like {"id": 4, "peer": "HOST:PORT"}: %v`, kv.ErrInvalid, err)
 	}
 	if err := h.checkPeer(r.Context(), m.ID, m.Peer); err != nil {
@@ -180,6 +171,19 @@ func (h *host) add(r *http.Request) (any, error) {
 		}
 		return c
 	})
+}
+
+// readBody reads the JSON of an operator's request into v.
+func readBody(r *http.Request, v any) error {
+	const most = 1 << 10
+	text, err := io.ReadAll(io.LimitReader(r.Body, most+1))
+	if err != nil {
+		return err
+	}
+	if len(text) > most {
+		return fmt.Errorf("it is longer than %d bytes", most)
+	}
+	return strictjson.Unmarshal(text, v)
 }
 
 // checkPeer checks the address at which a node will listen for its peers. An empty address is valid

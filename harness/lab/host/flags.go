@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/04-journal/machine"
@@ -138,7 +139,7 @@ func (f *Flags) Others() []node.ID {
 
 func (f *Flags) setPeers(text string) error {
 	f.Peers = map[node.ID]string{}
-	for part := range strings.SplitSeq(text, ",") {
+	for _, part := range saved.List(text) {
 		number, address, ok := strings.Cut(part, "=")
 		id, err := node.ParseID(number)
 		if !ok || err != nil || address == "" {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/steps/05-replication/node"
 )
 
 func TestAnAddressIsCheckedWhenItIsGiven(t *testing.T) {
@@ -37,6 +39,12 @@ func TestAnAddressIsCheckedWhenItIsGiven(t *testing.T) {
 			require.ErrorContains(t, err, want, args)
 		}
 	}
+}
+
+func TestAListOfPeersMayComeFromAFile(t *testing.T) {
+	var f Flags
+	require.NoError(t, f.setPeers("\ufeff1=a:1, 2=b:2\r\n"))
+	require.Equal(t, map[node.ID]string{1: "a:1", 2: "b:2"}, f.Peers)
 }
 
 func TestAMemberIsNamedByItsNumberAlone(t *testing.T) {

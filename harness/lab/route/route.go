@@ -36,6 +36,7 @@ import (
 
 	"zeyrho/harness/internal/seen"
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/05-replication/api"
@@ -46,7 +47,7 @@ import (
 // Dial returns a client for the servers at address, URL[,URL...]. It reads at the given level.
 func Dial(address string, level replication.Level, c client.Config) (*client.Client, error) {
 	r := &route{level: level}
-	for text := range strings.SplitSeq(address, ",") {
+	for _, text := range saved.List(address) {
 		if _, err := client.New(text, client.Config{}); err != nil {
 			return nil, err
 		}

@@ -169,11 +169,17 @@ func TestALearnerSendsReadersElsewhere(t *testing.T) {
 	require.Len(t, leader.takes(nil), 2)
 }
 
+func TestAListOfServersMayComeFromAFile(t *testing.T) {
+	c, err := route.Dial("\ufeffhttp://127.0.0.1:1, http://127.0.0.1:2\r\n", replication.Leader, client.Config{})
+	require.NoError(t, err)
+	c.Close()
+}
+
 func TestAnAddressThatIsNoneIsRefused(t *testing.T) {
 	for bad, says := range map[string]string{
 		"":                       `""`,
 		"http://a:1,":            `""`,
-		"http://a:1, http://b:2": `" http://b:2"`,
+		"http://a:1 http://b:2":  `"http://a:1 http://b:2"`,
 		"a:1":                    `"a:1"`,
 		"https://a:1":            `"https://a:1"`,
 		"http://a:1/kv":          `"http://a:1/kv"`,

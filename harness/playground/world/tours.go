@@ -2,9 +2,10 @@ package world
 
 import (
 	_ "embed"
-	"encoding/json"
 	"math"
 	"time"
+
+	"zeyrho/harness/internal/strictjson"
 )
 
 // Tour is a run with captions. Its moments are tied to events, not to a clock, so it stays true
@@ -44,8 +45,8 @@ var tours []byte
 
 // Tours returns all tours.
 func Tours() (all []Tour) {
-	if err := json.Unmarshal(tours, &all); err != nil {
-		panic(err) // a test reads them
+	if err := strictjson.Unmarshal(tours, &all); err != nil {
+		panic("tours.json: " + err.Error()) // a test reads them
 	}
 	return all
 }

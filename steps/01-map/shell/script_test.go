@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
 )
@@ -26,7 +27,7 @@ func TestTheShellAnswersAsWritten(t *testing.T) {
 	require.NotEmpty(t, files)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			written, err := os.ReadFile(file)
+			written, err := saved.ReadFile(file)
 			require.NoError(t, err)
 			var heard bytes.Buffer
 			in := &script{strings.SplitAfter(string(written), "\n"), &heard}

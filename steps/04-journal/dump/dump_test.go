@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/dump"
 )
@@ -44,7 +45,7 @@ func requireGolden(t *testing.T, name, got string) {
 	if *update {
 		require.NoError(t, os.WriteFile(path, []byte(got), 0o644))
 	}
-	want, err := os.ReadFile(path)
+	want, err := saved.ReadFile(path)
 	require.NoError(t, err)
 	require.Equal(t, string(want), got)
 }

@@ -245,9 +245,12 @@ func TestARefusalSaysWhatIsWrongWithTheJSON(t *testing.T) {
 		`{"delete": ["a",]}`: `it is not JSON from byte 17 on: "]}"`,
 		`{"delete": ["\x"]}`: `it is not JSON from byte 13 on: "\"\\x\"]}"`,
 		`{"at": 1e999}`:      "the number 1e999 is too large",
-		`{"at": 1.5}`:        "it has a JSON number where it needs a version",
-		`{"delete": "a"}`:    "it has a JSON string where it needs an array",
-		`{"put": []}`:        "it has a JSON array where it needs an object",
+		`{"at": 1.5}`:        `it has a JSON number where it needs a version, in "at"`,
+		`{"delete": "a"}`:    `it has a JSON string where it needs an array, in "delete"`,
+		`{"put": []}`:        `it has a JSON array where it needs an object, in "put"`,
+
+		`{"if": {"at": "1"}}`:           `it has a JSON string where it needs a version, in "if"`,
+		`{"ranges": [{"count": true}]}`: `it has a JSON bool where it needs a count, in "count"`,
 
 		`{"at": "1", "put": {"a": 7}}`:     `the value 7 is neither a string nor {"base64": "..."}`,
 		deep + strings.Repeat("]", 15_000): "it has another shape",

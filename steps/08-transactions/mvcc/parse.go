@@ -77,7 +77,7 @@ func Parse(b []byte, t any, allowed Names, what string) error {
 	}
 
 	if err := Decode(b, t); err != nil {
-		return invalid(misfit(err, s.put))
+		return invalid(misfit(err, s.put, allowed))
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func hasLoneSurrogate(b []byte) bool {
 }
 
 // misfit says why Decode returned err for well-formed JSON, whose field "put" has the text put.
-func misfit(err error, put []byte) error {
+func misfit(err error, put []byte, allowed Names) error {
 	// If a Value is wrong and something else is too, the versions of Go report different errors.
 	// So the values always come first.
 	var values map[string]Value
@@ -105,7 +105,20 @@ func misfit(err error, put []byte) error {
 		return errors.New("it has another shape")
 	}
 	found, _, _ := strings.Cut(wrong.Value, " ") // such as "array", or "number -1"
-	return fmt.Errorf("it has a JSON %s where it needs %s", found, describe(wrong.Type))
+	return fmt.Errorf("it has a JSON %s where it needs %s%s", found, describe(wrong.Type), inField(wrong.Field, allowed))
+}
+
+// inField names the innermost field on a path such as "ranges.count", or returns "". It skips keys
+// and indexes, which only some versions of Go put in the path.
+func inField(path string, allowed Names) string {
+	where := ""
+	for name := range strings.SplitSeq(path, ".") {
+		if inner, known := allowed[name]; known {
+			where = fmt.Sprintf(", in %q", name)
+			allowed = inner
+		}
+	}
+	return where
 }
 
 // describe names the JSON that fits a Go type.

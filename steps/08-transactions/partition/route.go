@@ -10,9 +10,9 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/wire"
@@ -56,7 +56,7 @@ func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
 // redirect returns the answer that sends a client to the first node of g.
 func redirect(g Group) error {
 	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "group %q has that, at %s", g.Name, g.At)
-	p.Elsewhere, _, _ = strings.Cut(g.At, ",")
+	p.Elsewhere = saved.List(g.At)[0]
 	return p
 }
 
@@ -71,7 +71,7 @@ func (all Groups) Dial(ctx context.Context, network, address string) (net.Conn, 
 // hasServer reports whether a node of some group is at address, which is HOST:PORT.
 func (all Groups) hasServer(address string) bool {
 	for _, g := range all {
-		for at := range strings.SplitSeq(g.At, ",") {
+		for _, at := range saved.List(g.At) {
 			u, err := url.Parse(at)
 			if err != nil {
 				continue

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/txn"
 )
@@ -28,7 +29,7 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 	require.NotEmpty(t, files)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			text, err := os.ReadFile(file)
+			text, err := saved.ReadFile(file)
 			require.NoError(t, err)
 			serializable, snapshot := play(t, string(text), "begin"), play(t, string(text), "begin snapshot")
 			var heard strings.Builder

@@ -1,13 +1,14 @@
 package wire
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
@@ -26,7 +27,10 @@ func (s *Store) write(ctx context.Context, q machine.Request, _ mvcc.Txn) (kv.Re
 // Txn returns the server.Change that carries out transactions.
 func (s *Store) Txn(write Write) server.Change {
 	return func(ctx context.Context, id session.Identity, body []byte) (kv.Version, error) {
-		body = bytes.TrimPrefix(body, []byte("\ufeff")) // some editors write a byte order mark
+		body, err := saved.Unmarked(body)
+		if err != nil {
+			return 0, fmt.Errorf("%w transaction: %w", kv.ErrInvalid, err)
+		}
 		t, err := mvcc.Read(body)
 		if err != nil {
 			return 0, Refusal(err)

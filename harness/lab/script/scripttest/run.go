@@ -3,8 +3,8 @@
 package scripttest
 
 import (
+	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,8 +15,10 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/01-map/saved"
 )
 
 // Run runs the scripts in dir. begin creates the world that a script's "cluster" verb asks for. The
@@ -27,7 +29,8 @@ import (
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
 		var w *script.World
-		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+		text, plain := plainCopy(t, path)
+		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
 			line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
 			for _, arg := range d.CmdArgs {
 				line.Words = append(line.Words, arg.String())
@@ -37,13 +40,31 @@ func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 			}
 			came, err := do(w, line)
 			if err != nil || came != d.Expected && !d.Rewrite {
-				text, bad := os.ReadFile(path)
-				at, _ := filepath.Abs(d.Pos)
-				t.Error(cmp.Or(bad, errors.New(Play(string(text), at, d.Expected, came, err))))
+				at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
+				t.Error(Play(string(text), at, d.Expected, came, err))
 			}
 			return came
 		})
 	})
+}
+
+// plainCopy returns the text of a script without what its editor has added, and a file that holds
+// this text, because package datadriven reads files itself. If the answers in that file get
+// rewritten, so do those in the script.
+func plainCopy(t *testing.T, path string) (text []byte, plain string) {
+	text, err := saved.ReadFile(path)
+	require.NoError(t, err)
+	plain = filepath.Join(t.TempDir(), filepath.Base(path))
+	require.NoError(t, os.WriteFile(plain, text, 0o644))
+
+	t.Cleanup(func() {
+		now, err := os.ReadFile(plain)
+		require.NoError(t, err)
+		if !bytes.Equal(now, text) {
+			require.NoError(t, os.WriteFile(path, now, 0o644))
+		}
+	})
+	return text, plain
 }
 
 var place = regexp.MustCompile(`steps/[^_\s]+\.go:\d+`) // a line of a stack trace, outside test files

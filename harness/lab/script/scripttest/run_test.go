@@ -2,9 +2,12 @@ package scripttest
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
@@ -54,6 +57,28 @@ func TestPlayShowsTheFirstLineThatDiffers(t *testing.T) {
   All of it: testdata/02_they_meet.txt:11
 `, Play(conversation, "testdata/02_they_meet.txt:11", "n2 → n1: yes\nn2 → n1: but\n", c.came, c.err))
 	}
+}
+
+func TestAScriptMayBeSavedAsEditorsSaveIt(t *testing.T) {
+	dir := t.TempDir()
+	text := "\ufeff# Nobody.\r\n\r\ncluster\r\n----\r\nhello\r\n \r\n"
+	path := filepath.Join(dir, "saved.txt")
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
+
+	greeted := 0
+	greet := func(s script.Line, _ *script.Member) error {
+		greeted++
+		s.Say("hello")
+		return nil
+	}
+	Run(t, dir, func(script.Line) *script.World {
+		return script.New(1, script.Recipe{Verbs: map[string]func(script.Line, *script.Member) error{"cluster": greet}})
+	})
+	assert.Equal(t, 1, greeted)
+
+	after, err := os.ReadFile(path)
+	require.NoError(t, err)
+	assert.Equal(t, text, string(after), "the file is left as it was")
 }
 
 func TestNodesThatTalkForEverAreAPanicAndAPanicEndsAScript(t *testing.T) {
