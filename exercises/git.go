@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/steps/01-map/saved"
 )
 
 // Branches hold all the state, so git push takes it along. An exercise's branch begins with a
@@ -40,6 +41,7 @@ var settings = []string{
 	"i18n.logOutputEncoding=UTF-8",
 	"log.showSignature=false",
 	"status.short=false",
+	"user.useConfigOnly=false",
 }
 
 // withSettings begins every script. It makes git use the settings.
@@ -198,10 +200,13 @@ func changedTests(e exercise.Exercise, base string) string {
 	files, _ := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, "steps"))
 	return strings.Join(slices.DeleteFunc(lines(files), func(file string) bool {
 		was, _ := sh(`git show "$1:$2"`, base, file)
-		is, _ := os.ReadFile(file)
+		is, err := saved.ReadFile(file)
+		if !strings.HasSuffix(file, ".go") {
+			return err == nil && strings.TrimSpace(string(is)) == was
+		}
 		kept := withoutLayout(string(is))
 		gone := func(f string) bool { return !strings.Contains(kept, withoutLayout(f)) }
-		return strings.HasSuffix(file, ".go") && !slices.ContainsFunc(function.FindAllString(was, -1), gone)
+		return !slices.ContainsFunc(function.FindAllString(was, -1), gone)
 	}), " ")
 }
 

@@ -288,10 +288,6 @@ func TestWhatSomebodyHasWrittenIsNeverLost(t *testing.T) {
 	d.refuses("1.1", "git init -b main && git add -A && git -c user.name=Learner -c user.email=exercise@localhost commit -n --no-gpg-sign -m start")
 	d.commit()
 
-	d.run("git", "config", "user.useConfigOnly", "true")
-	d.refuses("1.1", "user.email")
-	d.run("git", "config", "user.useConfigOnly", "false")
-
 	d.run("git", "config", "status.showUntrackedFiles", "no")
 	d.write("steps/01-a/greet/new.go", "package greet")
 	d.refuses("1.1", "git stash -u")

@@ -63,6 +63,9 @@ func TestTheSettingsOfGitChangeNothing(t *testing.T) {
 		"grep":     "[grep]\nlineNumber = true\ncolumn = true\npatternType = fixed\n",
 		"encoding": "[i18n]\nlogOutputEncoding = UTF-16\n",
 		"diff":     "[diff]\nexternal = false\nautoRefreshIndex = false\n",
+		"no email": "[user]\nuseConfigOnly = true\nname = Pat\n",
+		"nobody":   "[user]\nuseConfigOnly = true\n",
+		"autocrlf": "[core]\nautocrlf = true\neol = crlf\n",
 		"hooks":    "[core]\nhooksPath = " + hooks + "\n",
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -79,6 +82,31 @@ func TestTheSettingsOfGitChangeNothing(t *testing.T) {
 			require.Contains(t, d.do("list"), "✓ 1.1")
 		})
 	}
+}
+
+func TestACheckoutHasTheSameLineEndingsEverywhere(t *testing.T) {
+	d := newCourseDesk(t)
+	d.write(conversation, "> greet\nhello\n")
+	d.commit()
+	d.configure("[core]\nautocrlf = true\n")
+	clone := t.TempDir()
+	d.run("git", "clone", "-q", ".", clone)
+	require.Equal(t, "> greet\nhello\n", d.run("cat", filepath.Join(clone, conversation)))
+}
+
+const conversation = "steps/01-a/greet/testdata/greet.txt"
+
+func TestAConversationThatWasOnlySavedAgainIsUnchanged(t *testing.T) {
+	d := newCourseDesk(t)
+	d.write(conversation, "> greet\nhello\n")
+	d.commit()
+	e, err := exercise.Find(".", "1.1")
+	require.NoError(t, err)
+
+	d.asOnWindows(conversation)
+	require.Empty(t, changedTests(e, "trunk"))
+	d.write(conversation, "> greet\nbye\n")
+	require.Equal(t, conversation, changedTests(e, "trunk"))
 }
 
 func TestTheFilesOfEditorsAreLeftAlone(t *testing.T) {
