@@ -65,7 +65,7 @@ func (s Step) Shell(p *program.Program) {
 		flags = f
 		register(f)
 	}
-	p.ForOne = append(p.ForOne, "id", "new", "peers", "peer-listen", "advertise", "with-parent", "join")
+	p.ForOne = append(p.ForOne, "id", "new", "peers", "peer-listen", "advertise", "with-parent", "join", "force-new-cluster")
 	p.Alone = func(ctx context.Context, log *slog.Logger) (program.Started, error) {
 		s.Log = log
 		return s.start(ctx, flags, p, &o)

@@ -49,13 +49,13 @@ func (n *node) named(err error) error {
 // appended to a file rather than piped to us, so that it can carry on when we cannot.
 //
 // The process gets its own process group, because ctrl-C at the terminal is meant for the shell.
-func (c *Cluster) start(ctx context.Context, n *node, first bool) error {
+func (c *Cluster) start(ctx context.Context, n *node, first bool, flags ...string) error {
 	log, err := os.OpenFile(c.file(n.name(), ".log"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
 	defer log.Close() // the process has its own copy
-	cmd, ended := exec.Command(c.config.Program, c.args(n, first)...), make(chan struct{})
+	cmd, ended := exec.Command(c.config.Program, append(c.args(n, first), flags...)...), make(chan struct{})
 	fmt.Fprintf(log, "$ %s %s\n", filepath.Base(cmd.Path), strings.Join(cmd.Args[1:], " "))
 	began, _ := log.Seek(0, io.SeekEnd)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Setpgid: true}

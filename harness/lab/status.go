@@ -41,6 +41,7 @@ type report struct {
 	Acks, Last, Synced, Committed, Applied, Lag, Keys json.Number
 	Promises                                          int // number of open promises, from step 08 on
 
+	Cluster     string  // the ID of the cluster whose data it has
 	LastEpoch   string  `json:"last_epoch"`
 	LeaderHeard *int64  `json:"leader_heard_ms"` // time since a follower last heard from its leader
 	LagSeconds  float64 `json:"lag_seconds"`

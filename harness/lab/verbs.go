@@ -100,7 +100,7 @@ func (o *operator) verbs() []shell.Verb {
 		all = append(all, verb("add", o.add))
 	}
 	if o.level == Elects {
-		all = append(all, o.about("replace N", o.replace),
+		all = append(all, o.about("replace N", o.replace), o.about("force-new-cluster N", o.forceNew),
 			o.about("cut N | leader [M]...", o.watched(c.link(true))), o.about("heal N [M]...", c.link(false)))
 	}
 	return all

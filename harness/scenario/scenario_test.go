@@ -49,6 +49,7 @@ bad-link            ......+++
 clock-jumps         ....+++++
 membership-change   ......+++
 young-cluster       ......+++
+forced-by-mistake   ......+..
 reigns              ......+++
 everything          ....+++++
 any-successor       ......7..

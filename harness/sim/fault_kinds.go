@@ -16,6 +16,7 @@ const (
 	Rot      Kind = "rot"       // the process ends, and a bit flips in data that was safe on its disk
 	RotEnd   Kind = "rot-end"   // likewise, in the last frame of its journal, which then looks unfinished
 
+	Forced     Kind = "forced"      // the process is restarted with a copy of its disk, on which a new cluster was forced
 	FirstWrite Kind = "first-write" // once a write is acknowledged, Size disks are gone for good, the leader's first
 
 	SlowDisk   Kind = "slow-disk"   // a sync takes Size times as long; writing or reading a snapshot, up to Size times
@@ -53,7 +54,7 @@ const (
 )
 
 var kinds = []Kind{
-	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, FirstWrite, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
+	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, Forced, FirstWrite, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
 	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver,
 }

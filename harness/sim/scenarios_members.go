@@ -5,9 +5,11 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/recipe"
+	"zeyrho/harness/simdisk"
 )
 
-// Scenarios for the first moments of a cluster.
+// Scenarios for the moments in which a cluster begins.
 
 var memberScenarios = []Scenario{
 	{
@@ -15,6 +17,13 @@ var memberScenarios = []Scenario{
 		Question: "A new cluster acknowledges its first write, and at once loses a minority for good, the leader included: does the majority carry on, and has it got the write?",
 		Judges:   standardExcept("undisturbed"), Needs: []string{"disk-gone", "new leaders"},
 		Quick: 4, columns: feature.Failover.Columns(), generate: (*generator).youngCluster,
+	},
+	{
+		Name:     "forced-by-mistake",
+		Question: "Somebody forces a new cluster on one node while the others are alive, and then their leader is restarted: do the two clusters stay apart, and does the old one carry on?",
+		Judges:   append(standardExcept(), "gap"), Needs: []string{"forced", "kill", "new leaders"},
+		// Where nodes elect, the forced node leads at once, and clients that ask it see another store.
+		columns: feature.ControlPlane.Columns(), generate: (*generator).forcedByMistake,
 	},
 }
 
@@ -55,4 +64,22 @@ func (w *world) loseAfterFirstWrite(f *Fault) {
 func (w *world) hasAcknowledged(h *host) bool {
 	p := h.process
 	return p.Machine != nil && p.Machine.Len() > 0 && w.invariants.of(h).applied == p.Applied
+}
+
+// forcedByMistake restarts the leader while a follower is the only member of a new cluster.
+func (g *generator) forcedByMistake() {
+	g.at(g.between(0, sec), Fault{Kind: Forced, Node: follower, For: Span(7 * sec)})
+	g.at(g.between(2*sec, 3*sec), Fault{Kind: Kill, Node: leader, For: Span(g.between(50*ms, 500*ms))})
+}
+
+// forced returns a copy of h's disk on which a new cluster has been forced.
+func (w *world) forced(f *Fault, h *host) *simdisk.Disk {
+	d, env := h.disk.Clone(), &alone{f.Draw}
+	c := w.plan.config(h.id, false, env)
+	c.ForceNew = h.process.Log.ClusterID
+
+	if _, err := recipe.Open(w.plan.Column, c, env, d); err != nil {
+		w.fail("recovery", "no new cluster can be forced on %v: %v", h.id, err)
+	}
+	return d.Clone()
 }

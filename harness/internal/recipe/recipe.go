@@ -32,6 +32,8 @@ type Config struct {
 	Timeout time.Duration       // with failover: the election timeout
 	Lease   time.Duration       // with failover: the read lease
 	Plane   controlplane.Config // with a control plane
+
+	ForceNew string // with failover: the ID of a cluster to give up
 }
 
 // Node is an open node with its modules.
@@ -79,7 +81,7 @@ func openWithSnapshots(c Config, env node.Env, d disk.Disk) (*Node, error) {
 func openWithFailover(column string, c Config, env node.Env, d disk.Disk) (*Node, error) {
 	config := seven.Config{
 		Self: c.Self, Peers: c.Peers, New: c.New, SegmentSize: c.SegmentSize,
-		Catchup: c.Catchup, Timeout: c.Timeout, Lease: c.Lease,
+		Catchup: c.Catchup, Timeout: c.Timeout, Lease: c.Lease, ForceNew: c.ForceNew,
 	}
 	if feature.ControlPlane.In(column) {
 		config.Failover = seven.ByControlPlane

@@ -103,7 +103,9 @@ func (h *host) refusal(err error) *server.Problem {
 func (h *host) until(ctx context.Context, f func() error) error {
 	for {
 		err := h.do(ctx, f)
-		if !errors.Is(err, members.ErrTooEarly) || ctx.Err() != nil {
+		deadline, limited := ctx.Deadline()
+		lastTry := limited && time.Until(deadline) < patience/10 // better f's reason than a timeout
+		if !errors.Is(err, members.ErrTooEarly) || lastTry || ctx.Err() != nil {
 			return err
 		}
 		time.Sleep(10 * time.Millisecond)
@@ -135,7 +137,21 @@ func (h *host) promote(r *http.Request) (any, error) {
 		}
 		return fmt.Errorf("%w: %v has asked to lead but does not lead yet", members.ErrTooEarly, h.Node.Self)
 	})
-	return map[string]string{"epoch": epoch}, err
+	return map[string]string{"epoch": epoch}, h.withAdvice(r.Context(), err)
+}
+
+// withAdvice adds to err what it takes to get a leader, if this node has long had none.
+func (h *host) withAdvice(ctx context.Context, err error) error {
+	if err == nil || h.watch == nil {
+		return err
+	}
+	advice, lost := node.Ask(ctx, h.loop, func(reply func(string)) any {
+		return func() { reply(h.watch.advice()) }
+	})
+	if lost != nil || advice == "" {
+		return err
+	}
+	return fmt.Errorf("%w. %s", err, advice)
 }
 
 // fence makes this node promise an epoch that no node leads.

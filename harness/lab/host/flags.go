@@ -36,6 +36,8 @@ type Flags struct {
 	QueueBytes int
 	QueueWait  time.Duration
 	WithParent bool
+
+	forceNew string // see store.Config.ForceNew; from step 07 on
 }
 
 // register adds the flags to fs. The step's name and the segment size serve as defaults.

@@ -14,6 +14,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"reflect"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -62,6 +63,7 @@ type host struct {
 	loop      *node.Loop
 	transport *transport.Transport
 	store     *api.Store
+	watch     *watch               // nil before step 07, and for the control plane
 	transfers map[node.ID]transfer // keyed by the receiving node; 0 means this node
 	ended     chan struct{}
 	failed    error
@@ -131,7 +133,7 @@ func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
 	h.loop.Room, h.loop.Wait = f.QueueBytes, f.QueueWait
 	c := transport.Config{
 		Sender: transport.Sender{Cluster: f.Cluster, Self: f.ID, URL: f.Advertise}, Log: log,
-		Kinds:   slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds),
+		Kinds:   slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds, []reflect.Type{reflect.TypeFor[whoLeads]()}),
 		Receive: func(m node.Message, size int) bool { return h.reaches(m.From) && h.loop.Tell(m, size) },
 	}
 	if isPlace(f.Peers[f.ID]) {
@@ -148,6 +150,12 @@ func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
 	go h.transport.Serve(listener)
 	log.Info("opened", "node", f.ID, "dir", d, "found", h.Node.Log.Found, "peers", listener.Addr())
 	h.store = &api.Store{Loop: h.loop, ClientURL: func(id node.ID) string { return h.transport.Peer(id).URL }, Levels: s.Levels}
+	if h.Failover != nil {
+		logForce(log, h.Part, f.forceNew)
+		h.watch = &watch{Part: h.Part, log: log}
+		h.Node.Modules = append(h.Node.Modules, h.watch)
+		h.store.Leaderless = h.watch.silent.Load
+	}
 	over, end := context.WithCancel(context.Background())
 	go func() {
 		h.failed = h.loop.Run(ctx, h.Node, h.send)

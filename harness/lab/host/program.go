@@ -1,6 +1,7 @@
 package host
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -70,7 +71,10 @@ func Failover(name, usage string, port int, open func(store.Config, node.Env, di
 	c := store.Config{Failover: store.ByElection, Plane: controlplane.Config{Stage: controlplane.Leases, ID: replicas + 1}}
 	return Step{
 		Name: name, Usage: usage, Cluster: lab.Config{Port: port, Level: lab.Elects}, Segment: 4 << 20, Levels: []replication.Level{reads.Linearizable},
-		Flags: func(fs *flag.FlagSet, _ *Flags) { failoverFlags(fs, &c) },
+		Flags: func(fs *flag.FlagSet, f *Flags) {
+			failoverFlags(fs, &c)
+			forceFlag(fs, &f.forceNew)
+		},
 		Parsed: func(cluster *lab.Config) error {
 			if c.Failover == store.ByControlPlane {
 				cluster.Nodes = int(c.Plane.ID)
@@ -84,8 +88,12 @@ func Failover(name, usage string, port int, open func(store.Config, node.Env, di
 		Open: func(f *Flags, w World) (Part, error) {
 			c := c
 			c.Self, c.SegmentSize, c.New, c.Peers, c.Catchup.Table, c.Plane.Timeout = f.ID, f.Segment, f.Settings(), f.Others(), w.Table, c.Timeout
+			c.ForceNew = f.forceNew
 			if c.Failover == store.ByControlPlane {
 				if f.ID == c.Plane.ID {
+					if f.forceNew != "" {
+						return Part{}, errors.New("-force-new-cluster is for a node with data, and this is the control plane")
+					}
 					n, err := store.OpenPlane(c.Plane, w, w.Disk)
 					return Part{Node: n}, err
 				}

@@ -151,7 +151,7 @@ func (h *host) sayOfMembers(s fields) {
 	n, standing := h.Failover, node.Epoch(0)
 	known := n.Members.All()
 	s["members"] = h.members(known)
-	s["alarm"] = n.Members.Alarm()
+	s["alarm"] = h.watch.alarm()
 	if s["leaderless"] = withPlane; n.Election != nil {
 		s["leaderless"], standing = withVotes, n.Election.Standing()
 	}

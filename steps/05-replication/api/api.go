@@ -46,6 +46,10 @@ type Store struct {
 	Loop      *node.Loop
 	ClientURL func(node.ID) string // returns the URL at which clients reach a node, or ""
 	Levels    []replication.Level  // read levels in addition to replication.Levels
+
+	// Leaderless, if not nil, reports whether the leader has been silent for so long that clients
+	// should no longer be sent to it.
+	Leaderless func() bool
 }
 
 // patience is how long a read waits for the node to catch up. After that, its client may retry.
@@ -149,8 +153,14 @@ func (s *Store) Problem(err error) error {
 	return err
 }
 
-// redirect sends the client to the leader or, if there is no URL for it, asks the client to retry.
+// redirect sends the client to the leader. If that has long been silent, or there is no URL for it,
+// it asks the client to retry.
 func (s *Store) redirect(leader node.ID, err error) *server.Problem {
+	if leader != 0 && s.Leaderless != nil && s.Leaderless() {
+		err = fmt.Errorf("this node does not lead, and %v, which did, has long been silent", leader)
+		leader = 0
+	}
+
 	if url := s.ClientURL(leader); url != "" {
 		p := server.NewProblem(http.StatusTemporaryRedirect, CodeNotLeader, "%v, at %s", err, url)
 		p.Elsewhere = url

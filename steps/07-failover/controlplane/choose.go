@@ -18,6 +18,7 @@ func (p *Plane) choose() *server {
 		}
 	}
 
+	candidates = slices.DeleteFunc(candidates, p.foreign)
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -72,7 +73,8 @@ func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	var votes []members.Voter
 	var torn []node.ID
 	for _, other := range p.servers {
-		if !mayVote(other) {
+		foreign := other.ClusterID != "" && other.ClusterID != s.ClusterID
+		if !mayVote(other) || foreign {
 			continue
 		}
 		if other.Torn {
@@ -85,4 +87,14 @@ func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 		}
 	}
 	return members.Conclusive(s.Voters, votes, torn) || p.config.Stage == Any
+}
+
+// loyalty is how many timeouts a cluster may be without a leader before the plane turns to another.
+const loyalty = 8
+
+// foreign reports whether s must not lead, because the plane looks after another cluster. There are
+// two if an operator has forced a new one, and the old one may be alive after all.
+func (p *Plane) foreign(s *server) bool {
+	lately := p.Env.Now()-p.ledAt < loyalty*p.config.Timeout
+	return p.clusterID != "" && s.ClusterID != p.clusterID && lately
 }

@@ -42,6 +42,9 @@ type Plane struct {
 	// replaceAt is when the plane will name a new leader. It is put off for as long as the leader is
 	// well, or no server could take over.
 	replaceAt time.Duration
+
+	clusterID string        // the cluster of the last leader that was well; "" if there was none
+	ledAt     time.Duration // when that leader was last well
 }
 
 // server holds a server's latest report.
@@ -119,6 +122,10 @@ func (p *Plane) watchLeader() {
 	successor := p.choose()
 
 	leaderIsWell := leader != nil && p.leads(leader)
+	if leaderIsWell {
+		p.clusterID = leader.ClusterID
+		p.ledAt = now
+	}
 	if leaderIsWell || successor == nil {
 		p.replaceAt = now + p.config.Timeout
 		return

@@ -1,6 +1,7 @@
 package members_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,10 +12,10 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// three returns the members of a cluster of three nodes, as n1 knows them.
-func three(t *testing.T) *members.Members {
+// begin returns the members of a new cluster, as n1 knows them. The last few nodes may be absent.
+func begin(t *testing.T, nodes, absent int) *members.Members {
 	var first *members.Members
-	w := script.New(3, script.Recipe{Open: func(m *script.Member, begins bool) (*script.Node, error) {
+	w := script.New(nodes, script.Recipe{Open: func(m *script.Member, begins bool) (*script.Node, error) {
 		c := store.Config{Self: m.ID, Peers: m.Others()}
 		if begins {
 			c.New = &machine.Settings{Sessions: 10}
@@ -26,12 +27,18 @@ func three(t *testing.T) *members.Members {
 		}
 		return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
 	}})
-	require.NoError(t, w.Do(script.Line{Words: []string{"cluster"}}))
+	require.NoError(t, w.StartAll())
+	for _, m := range w.Members[nodes-absent:] {
+		w.Stop(m, script.Kept)
+	}
+	for range nodes {
+		w.Settle()
+	}
 	return first
 }
 
 func TestAMajorityIsOfTheDisksThatCount(t *testing.T) {
-	m := three(t)
+	m := begin(t, 3, 0)
 	all := m.Voters()
 	require.Len(t, all, 3)
 	wiped, stranger := all[1], members.Voter{ID: 9, Disk: 9}
@@ -50,5 +57,20 @@ func TestAMajorityIsOfTheDisksThatCount(t *testing.T) {
 		{"two voters and a stranger", []members.Voter{all[0], all[2], stranger}, true},
 	} {
 		require.Equal(t, test.want, m.Majority(test.yes), test.what)
+	}
+}
+
+func TestALeaderSaysWhenAnAbsentFirstMemberMakesItsClusterFragile(t *testing.T) {
+	for _, test := range []struct {
+		nodes, absent int
+		want          string
+	}{
+		{3, 0, ""},
+		{3, 1, "this cluster cannot lose a node, because n3 is not a voter yet"},
+		{4, 1, ""},
+		{5, 1, "this cluster cannot lose more than 1 of its nodes, because n5 is not a voter yet"},
+	} {
+		alarm, _, _ := strings.Cut(begin(t, test.nodes, test.absent).Fragility(), ":")
+		require.Equal(t, test.want, alarm)
 	}
 }

@@ -103,12 +103,11 @@ func (m *Members) Missing() []node.ID {
 	return missing
 }
 
-// Alarm returns a warning for the operator, or "" if all is well. It adds to the alarms of package
-// replication: a leader says so if a silent first member leaves the cluster more fragile than it is
-// meant to be.
-func (m *Members) Alarm() string {
-	if alarm := m.Replication.Alarm(); alarm != "" || !m.Leads {
-		return alarm
+// Fragility returns an alarm if this node leads, and a silent first member leaves the cluster more
+// fragile than it is meant to be. Otherwise it returns "".
+func (m *Members) Fragility() string {
+	if !m.Leads {
+		return ""
 	}
 
 	missing := m.Missing()

@@ -17,6 +17,7 @@ type Node struct {
 	Election   *election.Election  // nil if the control plane decides
 	Agent      *controlplane.Agent // nil if the nodes decide
 	Succession Succession          // whichever of the two is not nil
+	Forced     bool                // whether Config.ForceNew took effect at this start
 }
 
 // Succession is the module that makes sure there is a leader. Its methods must be called in a turn,

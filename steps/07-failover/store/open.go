@@ -42,6 +42,10 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		return nil, errors.Join(node.WrongStep(6), replica.Close())
 	}
 
+	if c.ForceNew != "" && c.ForceNew == r.Log.ClusterID {
+		return forceNew(n, c, env, d)
+	}
+
 	if c.Failover == ByControlPlane {
 		n.Agent = controlplane.NewAgent(n.Members, c.Plane)
 		n.Succession = n.Agent

@@ -1,0 +1,85 @@
+package lab
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"syscall"
+)
+
+// forceNew makes a node the only member of a new cluster. The other members are removed, so that
+// they do not bring the old cluster back to life at the next start.
+func (o *operator) forceNew(ctx context.Context, id int, _ []int, out io.Writer) error {
+	survivor, err := o.survivor(ctx, id)
+	if err != nil {
+		return err
+	}
+
+	for _, m := range survivor.Members {
+		other, err := o.id(ctx, m.ID)
+		if err == nil && other != id {
+			err = o.nodes.remove(other)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := o.nodes.restartWith(ctx, id, "-force-new-cluster", survivor.Cluster); err != nil {
+		return err
+	}
+	if _, err := o.leader(ctx); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(out, "n%d leads a new cluster, alone; any write after entry %s is lost\n", id, survivor.Last)
+	fmt.Fprintln(out, `to bring node N back: "wipe N", "start N", "voter N"`)
+	return nil
+}
+
+// survivor returns the node id, or the reason why a new cluster should not be forced on it.
+func (o *operator) survivor(ctx context.Context, id int) (*view, error) {
+	all := o.look(ctx)
+	if id > len(all) {
+		return nil, fmt.Errorf("there is no n%d; there are n1 to n%d", id, len(all))
+	}
+
+	v := &all[id-1]
+	switch {
+	case v.trouble != "":
+		return nil, fmt.Errorf("n%d must be running, but is %s", id, v.trouble)
+	case v.Cluster == "":
+		return nil, fmt.Errorf("n%d has no data to begin a cluster with", id)
+	case hasLiveMajority(all, v):
+		return nil, fmt.Errorf(`a majority of the voters is running, so there is no need to risk any writes; if nobody leads, "log %d" says why`, id)
+	}
+	return v, nil
+}
+
+// hasLiveMajority reports whether more than half of the voters that v knows of are running with
+// their data and raise no alarm.
+func hasLiveMajority(all []view, v *view) bool {
+	voters, alive := 0, 0
+	for _, m := range v.Members {
+		if !m.Voter {
+			continue
+		}
+		voters++
+		for _, other := range all {
+			whole := other.Cluster == v.Cluster && other.Role != "learner"
+			if other.name == m.ID && whole && (other.Alarm == "" || other.Role == "leader") {
+				alive++
+			}
+		}
+	}
+	return 2*alive > voters
+}
+
+// restartWith ends a node and starts it again, this once with further flags.
+func (c *Cluster) restartWith(ctx context.Context, id int, flags ...string) error {
+	return c.with(id, func(n *node) error {
+		if err := n.end(syscall.SIGTERM); err != nil {
+			return err
+		}
+		return c.start(ctx, n, false, flags...)
+	})
+}

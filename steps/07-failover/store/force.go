@@ -1,0 +1,76 @@
+package store
+
+import (
+	"encoding/base32"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"zeyrho/steps/03-server/session"
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// When a majority is gone for good, no rule can choose a leader safely. An operator can still
+// decide to carry on with what one node has: see Config.ForceNew. That node does not take over the
+// old cluster, which may be alive after all. It leaves it, and begins another with the same keys.
+//
+// The new cluster has a new ID, so neither cluster accepts the other's entries. The node's disk gets
+// a new number, so the old cluster cannot count its vote. And the sessions are dropped: what they
+// remember of a client's last request may be out of date.
+
+// forceNew makes n the only member of a new cluster, and opens it again.
+func forceNew(n *Node, c Config, env node.Env, d disk.Disk) (*Node, error) {
+	if err := errors.Join(n.breakAway(d), n.Close()); err != nil {
+		return nil, fmt.Errorf("force a new cluster: %w", err)
+	}
+
+	c.ForceNew = ""
+	n, err := Open(c, env, d)
+	if err != nil {
+		return nil, err
+	}
+	n.Forced = true
+	return n, nil
+}
+
+// breakAway replaces n's log with a snapshot that belongs to a new cluster. Publishing the snapshot
+// is the last step: if the power fails before that, the next start does it all again.
+func (n *Node) breakAway(d disk.Disk) error {
+	n.Disk = n.Env.Rand() | 1
+	if err := n.applyWholeLog(); err != nil {
+		return err
+	}
+
+	sessions := n.Machine.Export()
+	s := snapshot.State{
+		Base:     n.Log.BaseAt(n.Applied),
+		Members:  []snapshot.Member{{ID: n.Self, Voter: true, Disk: n.Disk}},
+		Sessions: session.State{Incarnation: newClusterID(n.Env), Limit: sessions.Limit},
+		Map:      n.Machine.Map.(catchup.Map).Freeze(),
+	}
+	if _, err := snapshot.Write(d, snapshot.Written, s); err != nil {
+		return err
+	}
+	return snapshot.Publish(d, snapshot.Written, s.Index)
+}
+
+// applyWholeLog applies even the entries that are not known to be committed, because the old
+// leader may have acknowledged them. It also syncs the node.
+func (n *Node) applyWholeLog() error {
+	n.Commit(n.Log.Last().Index)
+	for {
+		n.Apply(func(node.Position, machine.Answer) {})
+		if err := n.Sync(); err != nil || n.Applied == n.Committed {
+			return err
+		}
+	}
+}
+
+func newClusterID(env node.Env) string {
+	random := binary.LittleEndian.AppendUint64(nil, env.Rand())
+	return base32.StdEncoding.EncodeToString(random)[:12]
+}
