@@ -69,6 +69,14 @@ func TestEveryPlanThatIsDrawnCanBeRead(t *testing.T) {
 	}
 }
 
+// With this seed, a fault that follows another comes 3 ms too late.
+func TestAFaultThatIsDrawnAfterTheHealingIsLeftOut(t *testing.T) {
+	p := draw(t, "leader-paused", "05", 1362)
+	for _, f := range p.Faults {
+		assert.LessOrEqual(t, f.At, p.Times.Faults)
+	}
+}
+
 func TestEveryPlanOfTheChaptersCanBeRead(t *testing.T) {
 	files, err := filepath.Glob("../../docs/runs/*.plan.json")
 	require.NoError(t, err)
