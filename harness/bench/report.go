@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-
-	"zeyrho/steps/01-map/saved"
 )
 
 // Report is what a run found. Its JSON form is stable.
@@ -291,7 +289,7 @@ func (r *Report) Summary() string {
 // Refresh puts piece's text into the Markdown page at path, between the two marks with the given
 // name. If piece is nil, it only checks that the marks are there.
 func Refresh(path, name string, piece func() string) error {
-	text, err := saved.ReadFile(path)
+	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
