@@ -9,7 +9,7 @@ export GOWORK := off
 export GOFLAGS := $(strip $(shell go env GOFLAGS 2>/dev/null) -buildvcs=false)
 run := sh $(scripts)/run.sh
 
-.PHONY: help matrix test doctor docs serve refresh bench mutants audit clean go exercises play try watch hint solution leave stick scratch
+.PHONY: help matrix test doctor docs serve refresh bench mutants coverage audit clean go exercises play try watch hint solution leave stick scratch
 .DEFAULT_GOAL := help
 
 help:
@@ -109,6 +109,10 @@ bench: go
 ## mutants   plant every known bug and see that the harness catches it
 mutants: go
 	@$(run) ./harness mutants
+
+## coverage  run the matrix for steps 05 to 08 and show how much of their code it reaches
+coverage: go
+	@sh $(scripts)/coverage.sh
 
 ## audit     look for known vulnerabilities, and lint the scripts and workflows
 audit: go

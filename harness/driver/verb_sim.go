@@ -16,7 +16,8 @@ import (
 )
 
 var simVerbs = map[string]verb{
-	"sim": {"let a cluster of steps 05 to 08 live in a simulated world (-scenario)", runSim},
+	"sim":     {"let a cluster of steps 05 to 08 live in a simulated world (-scenario)", runSim},
+	"gateway": {"put the real clients and servers of steps 05 to 08 behind a bad gateway (-what)", runGateway},
 }
 
 // runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard

@@ -1,4 +1,4 @@
-//go:build !early && !simulated
+//go:build !early
 
 package main
 

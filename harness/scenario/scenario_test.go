@@ -37,6 +37,7 @@ gray-node           ....~~+++
 months-of-writes    .6.66++++
 many-keys           66666++++
 bad-network         ....+++++
+bad-gateway         ....+++++
 follower-reads      ....77+++
 late-joiner         ....6++++
 broken-transfer     .....++++
@@ -64,6 +65,8 @@ two-leaders         ........+
 two-banks           ........+
 coordinator-dies    ........+
 promise-and-kill    ........+
+gateway-lists       ........+
+gateway-bank        ........+
 blocking-commit     ........8
 long-reader         ........+
 `

@@ -62,7 +62,7 @@ func voteTwice(c *cluster, names []string) {
 	answers := c.bytesSent(voter, first)
 	c.startWhenAsked(voter, first, 1)
 	c.links[nodeLink{first, voter}].Delay(real.ToServer, 50*time.Millisecond) // time to kill the voter
-	r.eventually(opTimeout, func() bool { return c.bytesSent(voter, first) > answers })
+	r.within(opTimeout, "", func() bool { return c.bytesSent(voter, first) > answers })
 	r.idle(10 * time.Millisecond) // the vote arrives
 	r.recordFault(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first))
 	net := c.rewire()
@@ -90,7 +90,7 @@ func (c *cluster) startWhenAsked(voter, candidate, elections int) {
 	if c.node(candidate).server.Ended() {
 		c.start(candidate)
 	}
-	c.r.eventually(opTimeout, func() bool { return link.Accepted() >= before+elections })
+	c.r.within(opTimeout, "", func() bool { return link.Accepted() >= before+elections })
 	c.start(voter)
 	c.r.must(link.Pass())
 }
@@ -125,7 +125,7 @@ func outgrowSuccessor(c *cluster, names []string) {
 	c.kill()
 	answers := c.bytesSent(survivor, old)
 	net.heal()
-	r.eventually(opTimeout, func() bool { return c.bytesSent(survivor, old) > answers })
+	r.within(opTimeout, "", func() bool { return c.bytesSent(survivor, old) > answers })
 
 	r.recordFault(nodeName(old), "kill -9 of the other two, and restart")
 	c.killAll()
@@ -243,7 +243,7 @@ func (c *cluster) putAt(i int, key, value string) {
 func (c *cluster) awaitHeartbeats(links ...nodeLink) nodeLink {
 	const steady = 8
 	carried, messages := make([]int64, len(links)), make([]int, len(links))
-	c.r.eventually(opTimeout, func() bool {
+	c.r.within(opTimeout, "", func() bool {
 		for i, link := range links {
 			now := c.links[link].Carried(real.ToServer)
 			if now > carried[i] {

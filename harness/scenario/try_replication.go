@@ -2,10 +2,8 @@ package scenario
 
 import (
 	"fmt"
-	"io/fs"
 	"net/http"
 	"os"
-	"path/filepath"
 	"time"
 
 	"zeyrho/harness/check"
@@ -236,28 +234,15 @@ func (r *Run) ageStore() {
 			continue
 		}
 		var used int64
-		bounded := r.eventually(2*time.Second, func() bool { // it may cut its log in the background
-			used = diskUse(n.dir)
+		err := r.within(2*time.Second, "", func() bool { // it may cut its log in the background
+			used = r.sizeOf(n.dir)
 			return used <= limit
 		})
-		r.expect("bounds", bounded, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
+		r.proceed()
+		r.expect("bounds", err == nil, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
 			workers*each, n.name, used>>10, live>>10)
-		if !bounded {
+		if err != nil {
 			return
 		}
 	}
-}
-
-// diskUse returns the size of all files below dir. Files may come and go while it counts.
-func diskUse(dir string) (bytes int64) {
-	filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return nil
-		}
-		if info, err := d.Info(); err == nil {
-			bytes += info.Size()
-		}
-		return nil
-	})
-	return bytes
 }

@@ -39,6 +39,8 @@ type Config struct {
 	Kinds   []reflect.Type
 	Receive func(m node.Message, size int) bool // must not block; returns false if there is no room
 	Log     *slog.Logger
+	// Dial connects to a peer. The default is net.DialTimeout.
+	Dial func(network, address string, timeout time.Duration) (net.Conn, error)
 }
 
 // Sender is what a node says about itself.
@@ -91,6 +93,9 @@ const (
 
 // New returns a transport without peers. Its goroutines end soon after ctx.
 func New(ctx context.Context, c Config) *Transport {
+	if c.Dial == nil {
+		c.Dial = net.DialTimeout
+	}
 	t := &Transport{Config: c, ctx: ctx, peers: map[node.ID]*peer{}}
 
 	tags := cbor.NewTagSet()
@@ -209,7 +214,7 @@ func (t *Transport) deliver(p *peer, out post) error {
 		return nil
 	}
 
-	conn, err := net.DialTimeout("tcp", t.Peer(out.To).Address, patience)
+	conn, err := t.Dial("tcp", t.Peer(out.To).Address, patience)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,116 @@
+//go:build !early
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/bubble"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/steps/03-server/client"
+)
+
+// runGateway runs a workload in a bubble, once for each of -seeds seeds. It writes each history to
+// a file in -dir, and prints the name of the file.
+func runGateway(c config, out io.Writer) (err error) {
+	workload := map[string]func(*bubble.World, config){"keys": useKeys, "lists": useLists, "transfers": useAccounts}[c.what]
+	switch {
+	case workload == nil:
+		return fmt.Errorf("driver gateway: -what %q: it must be keys, lists or transfers", c.what)
+	case !feature.Cluster.In(c.column):
+		return fmt.Errorf("driver gateway: -column %q: it must be one of %v", c.column, feature.Cluster.Columns())
+	case c.what != "keys" && !feature.Transactions.In(c.column):
+		return fmt.Errorf("driver gateway: -what %s needs transactions: add -column 08", c.what)
+	case c.dir == "":
+		return errors.New("driver gateway: say with -dir where the histories go")
+	}
+
+	collectLess(400)
+	runtime.GOMAXPROCS(1) // waking another processor costs more than most goroutines do here
+	bubble.Enter(func(t *testing.T) {
+		for n := 0; n < c.seeds && err == nil; n++ {
+			header := history.Header{Scenario: "driver gateway", Column: c.column, World: "sim", Seed: c.seed + uint64(n)}
+			h := bubble.Run(t, header, func(w *bubble.World) { workload(w, c) })
+			file := filepath.Join(c.dir, fmt.Sprintf("gateway-%d.jsonl", header.Seed))
+			if err = saveHistory(file, h); err == nil {
+				fmt.Fprintln(out, file)
+			}
+		}
+	})
+	return err
+}
+
+func saveHistory(file string, h history.History) error {
+	f, err := os.Create(file)
+	if err != nil {
+		return fmt.Errorf("driver: %w", err)
+	}
+	return errors.Join(history.Write(f, h), f.Close())
+}
+
+// pick returns one of its choices.
+func pick[T any](rng *rand.Rand, choices ...T) T { return choices[rng.IntN(len(choices))] }
+
+// drawSettings draws the settings of one group. Some have less room than the clients need.
+func drawSettings(rng *rand.Rand) bubble.Settings {
+	return bubble.Settings{Nodes: 3, Sessions: pick(rng, 4, 100, 100), Room: pick(rng, 200, 1<<20, 1<<20)}
+}
+
+// drawGroups draws the settings of up to three groups, whose borders are among keys.
+func drawGroups(rng *rand.Rand, keys []string) bubble.Settings {
+	s := drawSettings(rng)
+	for _, i := range rng.Perm(len(keys) - 1)[:pick(rng, 0, 1, 1, 2, 2)] {
+		s.Borders = append(s.Borders, keys[1+i])
+	}
+	slices.Sort(s.Borders)
+	s.Nodes = pick(rng, 1, 1, 1, 3) // the faults between groups need no followers, and those cost the most
+	return s
+}
+
+// drawPatience draws the settings of a client. Most give up before a streak of faults is over.
+func drawPatience(rng *rand.Rand) client.Config {
+	return client.Config{
+		Attempts:   pick(rng, 2, 3, 4, 8),
+		TryTimeout: pick(rng, 100*time.Millisecond, 700*time.Millisecond, 3*time.Second),
+		Timeout:    3 * time.Second,
+		Backoff:    20 * time.Millisecond,
+	}
+}
+
+// stormLasts is the time after which clients begin nothing more, however little they have done.
+const stormLasts = 8 * time.Second
+
+// keepAsking calls ask up to n times, with pauses. Now and then it loses interest in the middle of
+// a call, as if the client had died there.
+func keepAsking(rng *rand.Rand, n int, ask func(context.Context)) {
+	began := time.Now()
+	for i := 0; i < n && time.Since(began) < stormLasts; i++ {
+		patience := 3 * time.Second
+		if rng.IntN(8) == 0 {
+			patience = time.Duration(rng.Int64N(int64(80 * time.Millisecond)))
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ask(ctx)
+		cancel()
+		time.Sleep(time.Duration(rng.Int64N(int64(100 * time.Millisecond))))
+	}
+}
+
+// calmDown begins the phase in which every request must be answered. First it leaves time for an
+// election, and for a transport to find that a connection has died.
+func calmDown(w *bubble.World) {
+	time.Sleep(4 * time.Second)
+	w.Recorder.Phase(check.Quiet)
+}

@@ -1,0 +1,149 @@
+//go:build !early
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/internal/bubble"
+	"zeyrho/harness/internal/feature"
+)
+
+// byHand is a request that our clients never send, and the answer that it must get.
+type byHand struct {
+	request, body string
+	want          string // the status; then the problem's code, or the value that is read
+}
+
+// readsByHand go to the leader of any step.
+var readsByHand = []byHand{
+	{"GET /kv/ÿÿ?read=session&seen=1@1.n1", "", "404 not-found"},
+	{"GET /kv/ÿÿ?read=session&seen=999999@999.n1", "", "503 not-yet"},
+	{"GET /kv/ÿÿ?read=stale&read=leader", "", "400 invalid"},
+	{"GET /kv/ÿÿ?read=stale&seen=1@1.n1", "", "400 invalid"},
+	{"GET /kv/ÿÿ?read=session&seen=much", "", "400 invalid"},
+	{"GET /kv/ÿÿ?read=tomorrow", "", "400 invalid"},
+	{"GET /kv/ÿÿ?read=stale;x", "", "400 invalid"},
+}
+
+// txnsByHand go to the last group, which has every key from "ÿ" on.
+var txnsByHand = []byHand{
+	{"POST /txn", "\ufeff" + `{"put": {"ÿ": { "base64" : "dg==" }}}`, "200"},
+	{"GET /kv/ÿ", "", "200 v"},
+	{"POST /txn", `{"if": {"ÿ": 0}, "delete": ["ÿ"]}`, "412 conflict"},
+	{"POST /txn", `{"at": 1, "ranges": [{"prefix": "ÿ", "count": 1}], "delete": ["ÿ"]}`, "412 conflict"},
+	{"POST /txn", `{"at": 999999, "ranges": [{"prefix": "ÿ", "count": 1}], "delete": ["ÿ"]}`, "410 moment-gone"},
+	{"POST /txn", `{"ranges": [{"prefix": "ÿ", "count": 1}]}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": 1}}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": {"base64": "dg==", "more": ""}}}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": "w"}, "delete": ["ÿ"]}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": "w" "ÿÿ": "w"}}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ" "w"}}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": "w"}`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": "w`, "400 invalid"},
+	{"POST /txn", `{"put": {"ÿ": "\w"}}`, "400 invalid"},
+	{"POST /txn", `{"put": {"": "w"}}`, "400 invalid"},
+	{"POST /txn", `{"if": {"": 1}}`, "400 invalid"},
+	{"POST /txn", `{"if": {"ÿ": -1}}`, "400 invalid"},
+	{"POST /txn", `{"if": {"ÿ": 1e999}}`, "400 invalid"},
+	{"POST /txn", `{"if": ["ÿ"]}`, "400 invalid"},
+	{"POST /txn", `{"delete": "ÿ"}`, "400 invalid"},
+	{"POST /txn", `{"delete": [1]}`, "400 invalid"},
+	{"POST /txn", `{"at": 1, "ranges": [{"count": "1"}]}`, "400 invalid"},
+	{"GET /kv/ÿ?at=now&at=now", "", "400 invalid"},
+	{"GET /kv/ÿ?at=0", "", "400 invalid"},
+	{"GET /kv/ÿ?at=999999", "", "410 moment-gone"},
+	{"POST /part", `{"id": "T", "do": "sleep"}`, "400 invalid"},
+	{"POST /part", `{"id": "", "do": "keep"}`, "400 invalid"},
+	{"POST /part", `{"id": "T", "do": "keep", "txn": {}}`, "400 invalid"},
+	{"POST /part", `{"id": "T", "do": "promise", "home": "nowhere", "txn": {}}`, "400 invalid"},
+	{"GET /kv/ÿ", "", "200 v"},
+
+	// Of a decision and a cancellation, the first wins. A copy of it changes nothing.
+	{"POST /part", `{"id": "T1", "do": "decide", "txn": {"put": {"ÿ": "first"}}}`, "200"},
+	{"PUT /kv/ÿ", "second", "204"},
+	{"POST /part", `{"id": "T1", "do": "decide", "txn": {"put": {"ÿ": "first"}}}`, "200"},
+	{"POST /part", `{"id": "T1", "do": "cancel"}`, "412 conflict"},
+	{"POST /part", `{"id": "T2", "do": "cancel"}`, "200"},
+	{"POST /part", `{"id": "T2", "do": "decide", "txn": {"put": {"ÿ": "third"}}}`, "412 conflict"},
+	{"GET /kv/ÿ", "", "200 second"},
+}
+
+// groupsByHand go to the last of several groups. The key "0" is in the first group.
+var groupsByHand = []byHand{
+	{"GET /kv/0", "", "307 other-group"},
+	{"PUT /kv/0", "v", "307 other-group"},
+	{"GET /kv?prefix=0", "", "307 other-group"},
+	{"GET /kv/0?at=5", "", "400 invalid"},
+	{"POST /txn", `{"delete": ["0"]}`, "307 other-group"},
+	{"POST /txn", `{"if": {"0": 0}, "delete": ["ÿ"]}`, "400 invalid"},
+	{"POST /txn", `{"put": {"0": "v", "ÿ": "v"}}`, "400 invalid"},
+	{"POST /part", `{"id": "T2", "do": "promise", "home": "a", "txn": {"delete": ["ÿ"]}}`, "412 conflict"},
+	{"POST /part", `{"id": "T3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
+	{"POST /part", `{"id": "T3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
+	{"POST /part", `{"id": "T3", "do": "keep"}`, "200"},
+	{"GET /kv/ÿ", "", "200"},
+	{"POST /part", `{"id": "T4", "do": "promise", "home": "a", "txn": {"delete": ["ÿ"]}}`, "200"},
+	{"GET /kv/ÿ", "", "200"}, // nobody has decided, so the server cancels it
+}
+
+// askByHand sends requests as a person does with curl, and records under the checker "answers"
+// whether each got the answer that it must.
+func askByHand(w *bubble.World, column string) {
+	all := readsByHand
+	if feature.Transactions.In(column) {
+		all = slices.Concat(all, txnsByHand)
+	}
+	if len(w.Groups) > 1 {
+		all = slices.Concat(all, groupsByHand)
+	}
+
+	leader, _, _ := strings.Cut(w.Groups[len(w.Groups)-1].At, ",")
+	if _, elsewhere := (byHand{request: "GET /kv/ÿ"}).send(w, leader); elsewhere != nil {
+		leader = "http://" + elsewhere.Host
+	}
+	for _, q := range all {
+		if got, _ := q.send(w, leader); got != q.want {
+			w.Expect("answers", false, "%s %s got %q; expected %q", q.request, q.body, got, q.want)
+			return
+		}
+	}
+	w.Expect("answers", true, "%d requests by hand got the right answers", len(all))
+}
+
+// send returns the answer in the form of q.want, and where it redirects to, or nil.
+func (q byHand) send(w *bubble.World, server string) (got string, elsewhere *url.URL) {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	method, path, _ := strings.Cut(q.request, " ")
+	r, err := http.NewRequestWithContext(ctx, method, server+path, strings.NewReader(q.body))
+	if err != nil {
+		return err.Error(), nil
+	}
+	answer, err := w.HTTP().RoundTrip(r)
+	if err != nil {
+		return err.Error(), nil
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return err.Error(), nil
+	}
+
+	var problem struct{ Code string }
+	_ = json.Unmarshal(body, &problem) // a success has no code
+	if method != http.MethodGet {
+		body = nil
+	}
+	elsewhere, _ = answer.Location()
+	return strings.TrimSpace(fmt.Sprint(answer.StatusCode, " ", cmp.Or(problem.Code, string(body)))), elsewhere
+}

@@ -1,0 +1,211 @@
+//go:build !early
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/internal/bubble"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/txn"
+)
+
+// oddValues are values that JSON does not carry as they are.
+var oddValues = []string{"", "", "v", "\xff\x00", `"\n\`, "<ü>\u2028", "\x01\x02\x03\x04\x05\x06", `{"base64":"AA=="}`}
+
+// shapes is one client that tries transactions of every shape, alone and undisturbed. So there is
+// only one right answer to each request, and a plain map knows it.
+type shapes struct {
+	ctx   context.Context
+	store transactional
+	rng   *rand.Rand
+	keys  []string
+	truth map[string]string // what the store holds
+	story []string          // what has been done since the store was last compared with truth
+}
+
+// tryShapes deletes keys, which are all that the store holds, and then uses them at random. It
+// returns the first wrong answer. The deletion ends every promise that is still open.
+func tryShapes(w *bubble.World, store transactional, keys []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
+	for _, key := range keys {
+		if _, err := store.Do(ctx, kv.Delete(key)); err != nil {
+			return fmt.Errorf("nothing was broken, and yet: %w", err)
+		}
+	}
+	for range 12 {
+		s.story = []string{fmt.Sprintf("the store holds %q", s.truth)}
+		err := s.transact()
+		if err == nil {
+			err = errors.Join(s.scan(store, s.truth, kv.Range{}), s.scan(store, s.truth, s.someRange()))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", strings.Join(s.story, "; "), err)
+		}
+	}
+	return nil
+}
+
+func (s *shapes) tell(format string, args ...any) {
+	s.story = append(s.story, fmt.Sprintf(format, args...))
+}
+
+// transact runs one transaction. Sometimes another client changes a key before it commits.
+func (s *shapes) transact() error {
+	level := pick(s.rng, txn.Serializable, txn.Snapshot)
+	s.tell("begin %s", map[txn.Level]string{txn.Serializable: "serializable", txn.Snapshot: "snapshot"}[level])
+	tx := txn.Begin(s.store, level)
+	view := maps.Clone(s.truth)
+	for range s.rng.IntN(7) {
+		if err := s.step(tx, view); err != nil {
+			return err
+		}
+	}
+
+	overtaken := s.rng.IntN(4) == 0
+	if overtaken {
+		if err := s.overtake(tx, view); err != nil {
+			return err
+		}
+	}
+	s.tell("commit")
+	_, err := tx.Commit(s.ctx)
+	_, conflict := errors.AsType[*txn.Conflict](err)
+	switch {
+	case overtaken && !conflict:
+		return fmt.Errorf("expected a conflict, got the error %v", err)
+	case !overtaken && err != nil:
+		return err
+	case !overtaken:
+		s.truth = view
+	}
+	if _, err := tx.Commit(s.ctx); !errors.Is(err, txn.ErrEnded) {
+		return fmt.Errorf("a second commit must say that the transaction has ended, but its error is %v", err)
+	}
+	return nil
+}
+
+// overtake lets tx write a key that it has read, and then changes that key and its neighbour from
+// outside. The transaction must go on seeing the neighbour as it was.
+func (s *shapes) overtake(tx *txn.Tx, view map[string]string) error {
+	const key, neighbour = "~", "~~" // not among s.keys, and no border lies between them
+	if err := errors.Join(s.get(tx, view, key), s.put(tx, view, key)); err != nil {
+		return err
+	}
+
+	s.tell("outside the transaction")
+	change := s.put
+	if _, exists := s.truth[key]; exists && s.rng.IntN(2) == 0 {
+		change = s.remove
+	}
+	if err := errors.Join(change(s.store, s.truth, key), change(s.store, s.truth, neighbour)); err != nil {
+		return err
+	}
+	s.tell("inside again")
+	return s.get(tx, view, neighbour)
+}
+
+// step does one thing to store, which must hold want.
+func (s *shapes) step(store kv.Store, want map[string]string) error {
+	key := pick(s.rng, s.keys...)
+	switch s.rng.IntN(8) {
+	case 0:
+		return s.get(store, want, key)
+	case 1, 2, 3:
+		return s.put(store, want, key)
+	case 4, 5:
+		return s.remove(store, want, key)
+	default:
+		return s.scan(store, want, s.someRange())
+	}
+}
+
+func (s *shapes) someRange() kv.Range {
+	return kv.Range{Prefix: pick(s.rng, "", pick(s.rng, s.keys...)), After: pick(s.rng, "", pick(s.rng, s.keys...)), Limit: s.rng.IntN(4)}
+}
+
+func (s *shapes) get(store kv.Store, want map[string]string, key string) error {
+	s.tell("get %q", key)
+	it, err := store.Get(s.ctx, key)
+	if value, exists := want[key]; err == nil && (it.Exists() != exists || string(it.Value) != value) {
+		return fmt.Errorf("got %q (exists: %v), expected %q (exists: %v)", it.Value, it.Exists(), value, exists)
+	}
+	scribble(it.Value)
+	return err
+}
+
+// put writes an odd value, sometimes on condition that the key is absent.
+func (s *shapes) put(store kv.Store, want map[string]string, key string) error {
+	value := pick(s.rng, oddValues...)
+	c, status := kv.Put(key, []byte(value)), kv.Done
+	s.tell("put %q %q", key, value)
+	if slices.Contains(s.keys, key) && s.rng.IntN(4) == 0 {
+		s.tell("(if it is absent)")
+		c = c.IfVersion(0)
+		if _, exists := want[key]; exists {
+			status = kv.Conflict
+		}
+	}
+	if status == kv.Done {
+		want[key] = value
+	}
+	return s.do(store, c, status)
+}
+
+func (s *shapes) remove(store kv.Store, want map[string]string, key string) error {
+	s.tell("delete %q", key)
+	status := kv.NotFound
+	if _, exists := want[key]; exists {
+		status = kv.Done
+	}
+	delete(want, key)
+	return s.do(store, kv.Delete(key), status)
+}
+
+func (s *shapes) do(store kv.Store, c kv.Command, want kv.Status) error {
+	r, err := store.Do(s.ctx, c)
+	scribble(c.Value)
+	if err == nil && r.Status != want {
+		return fmt.Errorf("got the status %v, expected %v", r.Status, want)
+	}
+	return err
+}
+
+// scan reads all pages of r. A page may be short, and the last may be empty.
+func (s *shapes) scan(store kv.Store, want map[string]string, r kv.Range) error {
+	s.tell("scan %q after %q, %d at a time", r.Prefix, r.After, r.Max())
+	var expected, got []string
+	for _, key := range slices.Sorted(maps.Keys(want)) {
+		if strings.HasPrefix(key, r.Prefix) && key > r.After {
+			expected = append(expected, key+"="+want[key])
+		}
+	}
+	for more := true; more && len(got) <= len(expected); {
+		p, err := store.Scan(s.ctx, r)
+		if err != nil {
+			return err
+		}
+		if len(p.Items) > r.Max() || p.More && len(p.Items) == 0 {
+			return fmt.Errorf("got a page of %d keys (more: %v)", len(p.Items), p.More)
+		}
+		for _, it := range p.Items {
+			got = append(got, it.Key+"="+string(it.Value))
+			r.After = it.Key
+			scribble(it.Value)
+		}
+		more = p.More
+	}
+	if !slices.Equal(got, expected) {
+		return fmt.Errorf("got %q, expected %q", got, expected)
+	}
+	return nil
+}

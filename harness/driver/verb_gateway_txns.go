@@ -1,0 +1,212 @@
+//go:build !early
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/bubble"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/txn"
+	"zeyrho/steps/08-transactions/wire"
+)
+
+// The keys of useLists and useAccounts, in order. Any but the first may be a border.
+var (
+	listKeys    = []string{"a", "ab", "b", "b0", "b1", "ba", "c", "ü"}
+	accountKeys = []string{"acct-", "acct-0", "acct-1", "acct-10", "acct-2"}
+)
+
+// useLists has clients append to lists and read them, with and without transactions.
+func useLists(w *bubble.World, c config) {
+	work := func(u *txnWorker, ctx context.Context) { u.touchLists(ctx, w.Recorder) }
+	look := func(u *txnWorker, ctx context.Context) {
+		u.transact(ctx, func(tx *recordedTx) { tx.readRange(kv.Range{}, listKeys) })
+	}
+	useGroups(w, c, listKeys, work, look)
+}
+
+// useAccounts has clients move money and add it up.
+func useAccounts(w *bubble.World, c config) {
+	useGroups(w, c, accountKeys, (*txnWorker).touchAccounts, (*txnWorker).audit)
+}
+
+// useGroups has clients work on keys that lie in up to three groups. When the faults are over, one
+// client looks at everything, and then tries transactions of every shape.
+func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWorker, context.Context)) {
+	w.Open(drawGroups(w.Rand, keys))
+	dial := func(patience client.Config) *txnWorker {
+		u := &txnWorker{transactional: w.GroupsClient(patience), diary: w.Recorder.Client(), rng: w.Rand}
+		if len(w.Groups) == 1 {
+			u.transactional = wire.Client{Client: w.Client(w.Groups[0].At, replication.Leader, patience)}
+		}
+		return u
+	}
+	w.Disturb(c.clients, func(int) {
+		u := dial(drawPatience(w.Rand))
+		keepAsking(w.Rand, c.ops/c.clients, func(ctx context.Context) { work(u, ctx) })
+	})
+
+	calmDown(w)
+	last := dial(client.Config{})
+	ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
+	defer cancel()
+	look(last, ctx)
+	if err := tryShapes(w, last, keys); err != nil {
+		w.Expect("model", false, "%v", err)
+		return
+	}
+	w.Expect("model", true, "transactions of every shape did what they do to a map")
+	w.Rest()
+	askByHand(w, c.column)
+}
+
+// touchLists does one thing to the lists.
+func (u *txnWorker) touchLists(ctx context.Context, rec *history.Recorder) {
+	key := pick(u.rng, listKeys...)
+	switch u.rng.IntN(8) {
+	case 0, 1:
+		record(local(u, 0), u.diary)(ctx, get(key))
+	case 2:
+		u.appendAlone(ctx, key)
+	case 3:
+		u.scanLists(ctx, rec)
+	case 4, 5: // a key that the scan does not find is a list that is still empty
+		r := kv.Range{Prefix: pick(u.rng, "", "a", "b"), After: pick(u.rng, "", "", "ab", "b0"), Limit: u.rng.IntN(4)}
+		appends := u.rng.IntN(3) > 0
+		u.transact(ctx, func(tx *recordedTx) {
+			tx.readRange(r, listKeys)
+			if appends {
+				tx.write(key, u.longer(tx.read(key)))
+			}
+		})
+	default:
+		some := u.rng.Perm(len(listKeys))[:2+u.rng.IntN(3)]
+		u.transact(ctx, func(tx *recordedTx) {
+			for _, i := range some {
+				if old := tx.read(listKeys[i]); u.rng.IntN(3) > 0 {
+					tx.write(listKeys[i], u.longer(old))
+				}
+			}
+		})
+	}
+}
+
+// longer returns list with one more number, which nobody else appends.
+func (u *txnWorker) longer(list string) string {
+	return strings.TrimSpace(fmt.Sprint(list, " ", u.rng.Uint32()))
+}
+
+// appendAlone appends with a get and a conditional put. Together they are a transaction on one key.
+func (u *txnWorker) appendAlone(ctx context.Context, key string) {
+	call := u.diary.Begin(history.Op{Kind: history.Txn})
+	old, err := u.Get(ctx, key)
+	if err != nil {
+		call.End(answerError(err))
+		return
+	}
+	list := u.longer(string(old.Value))
+	a := answerResult(u.Do(ctx, kv.Put(key, []byte(list)).IfVersion(old.Version)))
+	a.Items = []history.Item{{Key: key, Value: string(old.Value), Version: uint64(old.Version)}}
+	a.Writes = []history.Item{{Key: key, Value: list}}
+	call.End(a)
+}
+
+// scanLists scans everything outside a transaction. It records a separate get of each list, because
+// each group's share of the page is from a different moment.
+func (u *txnWorker) scanLists(ctx context.Context, rec *history.Recorder) {
+	var calls []*history.Call
+	for _, key := range listKeys {
+		calls = append(calls, rec.Client().Begin(get(key)))
+	}
+	p, err := u.Scan(ctx, kv.Range{})
+	for i, key := range listKeys {
+		a := history.Answer{Outcome: history.OK, Status: history.Absent}
+		if it := itemIn(p, key); it.Exists() {
+			a.Status, a.Value, a.Version = history.Done, string(it.Value), uint64(it.Version)
+		}
+		if err != nil {
+			a = answerError(err)
+		}
+		calls[i].End(a)
+	}
+}
+
+// itemIn returns what a page says about key.
+func itemIn(p kv.Page, key string) kv.Item {
+	if i := slices.IndexFunc(p.Items, func(it kv.Item) bool { return it.Key == key }); i >= 0 {
+		return p.Items[i]
+	}
+	return kv.Item{Key: key}
+}
+
+// readRange scans one page. It notes a read of each of keys that the page covers, found or not.
+func (tx *recordedTx) readRange(r kv.Range, keys []string) {
+	var p kv.Page
+	if p, tx.err = tx.Scan(tx.ctx, r); tx.err != nil {
+		return
+	}
+	for _, key := range keys {
+		onLaterPage := p.More && key > p.Items[len(p.Items)-1].Key
+		if strings.HasPrefix(key, r.Prefix) && key > r.After && !onLaterPage {
+			it := itemIn(p, key)
+			tx.reads = append(tx.reads, history.Item{Key: key, Value: string(it.Value), Version: uint64(it.Version)})
+		}
+	}
+}
+
+// touchAccounts moves money or adds it up. An account that holds nothing is deleted, so keys come
+// and go, and a group's part of a transaction is often a delete alone.
+func (u *txnWorker) touchAccounts(ctx context.Context) {
+	if u.rng.IntN(3) == 0 {
+		u.audit(ctx)
+		return
+	}
+	order := u.rng.Perm(len(accountKeys))
+	from, to := accountKeys[order[0]], accountKeys[order[1]]
+	u.transact(ctx, func(tx *recordedTx) {
+		had, _ := strconv.Atoi(tx.read(from)) // an absent account holds 0
+		other, _ := strconv.Atoi(tx.read(to))
+		amount := pick(u.rng, had, 1+u.rng.IntN(100))
+		tx.setBalance(from, had-amount)
+		tx.setBalance(to, other+amount)
+	})
+}
+
+func (tx *recordedTx) setBalance(key string, balance int) {
+	if balance == 0 {
+		tx.remove(key)
+	} else {
+		tx.write(key, strconv.Itoa(balance))
+	}
+}
+
+// audit reads all accounts in one transaction, page by page, and records that as one scan.
+func (u *txnWorker) audit(ctx context.Context) {
+	call := u.diary.Begin(scan("acct-"))
+	a := history.Answer{Outcome: history.OK, Status: history.Done}
+	_, err := txn.Run(ctx, u, pick(u.rng, txn.Serializable, txn.Snapshot), func(tx kv.Store) error {
+		a.Items = nil
+		for r := (kv.Range{Prefix: "acct-", Limit: u.rng.IntN(4)}); ; {
+			p, err := tx.Scan(ctx, r)
+			for _, it := range p.Items {
+				a.Items = append(a.Items, history.Item{Key: it.Key, Value: string(it.Value), Version: uint64(it.Version)})
+				r.After = it.Key
+			}
+			if err != nil || !p.More {
+				return err
+			}
+		}
+	})
+	if err != nil {
+		a = answerError(err)
+	}
+	call.End(a)
+}

@@ -1,0 +1,95 @@
+// Package bubble answers: how can the code around a node be tried as cheaply as the node itself?
+//
+// Package sim runs nodes, but has its own loop, network and clients. Here everything is the steps'
+// own: node.Loop, the transport, the HTTP server, the clients. They run in one process, on
+// simulated disks, joined by pipes. The clock is that of testing/synctest: it jumps ahead whenever
+// every goroutine waits, so a timeout costs nothing, and a busy machine changes nothing.
+//
+// Every fault begins with a request: see gateway. So faults come at the moments that matter, such
+// as between two requests of a commit.
+//
+// A seed fixes the settings, the workload and the odds of each fault. It does not fix the run: Go
+// picks among the cases of a select, and the clients draw their own pauses. So a failure is likely
+// to come again with its seed, but not certain to. Its history is the evidence.
+package bubble
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"zeyrho/harness/history"
+)
+
+// Enter calls f with a *testing.T, which synctest needs and which only package testing can make.
+// It is for programs, which may call it once. A test has a T already.
+func Enter(f func(*testing.T)) {
+	done := make(chan struct{})
+	only := testing.InternalTest{Name: "bubble", F: func(t *testing.T) {
+		f(t)
+		close(done)
+		select {} // otherwise testing.Main would end the process
+	}}
+	matchAll := func(string, string) (bool, error) { return true, nil }
+	go testing.Main(matchAll, []testing.InternalTest{only}, nil, nil)
+	<-done
+}
+
+// Run makes a world, lets f use it, and returns what was recorded. All goroutines that f starts
+// must have ended when it returns.
+func Run(t *testing.T, header history.Header, f func(*World)) (h history.History) {
+	synctest.Test(t, func(*testing.T) {
+		w := newWorld(header)
+		w.guard("the workload", func() { f(w) })
+		h = w.Recorder.History()
+		w.close()
+	})
+	return h
+}
+
+// newClock returns a clock for a history. No two readings are equal, so the order of things that
+// happen at one instant of the bubble is not lost.
+func newClock() func() int64 {
+	var mu sync.Mutex
+	var last int64
+	began := time.Now()
+	return func() int64 {
+		mu.Lock()
+		defer mu.Unlock()
+		last = max(last+1, int64(time.Since(began)))
+		return last
+	}
+}
+
+// dice is a source of random numbers that goroutines may share.
+type dice struct {
+	mu     sync.Mutex
+	source rand.Source
+}
+
+func newDice(seed, stream uint64) *rand.Rand {
+	return rand.New(&dice{source: rand.NewPCG(seed, stream)})
+}
+
+func (d *dice) Uint64() uint64 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.source.Uint64()
+}
+
+// guard calls f, and records a panic as a crash of who.
+func (w *World) guard(who string, f func()) {
+	defer func() {
+		if p := recover(); p != nil {
+			w.crash(who, fmt.Sprint("panic: ", p))
+		}
+	}()
+	f()
+}
+
+func (w *World) crash(who, why string) {
+	w.Recorder.Event(history.Event{Kind: history.Crash, Node: who, Text: why})
+}

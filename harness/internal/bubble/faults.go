@@ -1,0 +1,156 @@
+package bubble
+
+import (
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/steps/03-server/server"
+)
+
+// fault is something that can happen to a request.
+type fault struct {
+	name   string
+	strike func(*exchange)
+}
+
+// longest is the longest time that a fault lasts. It exceeds the patience of a server with a
+// promise, of a follower with its leader, and of most clients with a try.
+const longest = 1500 * time.Millisecond
+
+var refusal = fault{"the request is refused", (*exchange).refuse}
+
+func faults() []fault {
+	return []fault{
+		{"the request is lost", (*exchange).loseRequest},
+		{"the reply is lost", (*exchange).loseReply},
+		{"the reply breaks off", (*exchange).breakReply},
+		{"the reply loses its version", (*exchange).stripReply},
+		{"the request is late", (*exchange).delayRequest},
+		{"the reply is late", (*exchange).delayReply},
+		{"the request comes again later", (*exchange).double},
+		refusal,
+		{"a proxy answers in the server's place", (*exchange).answerAsProxy},
+		{"the node dies before it replies", (*exchange).kill},
+		{"the node ends under its server", (*exchange).stopNode},
+		{"the disk hangs", func(x *exchange) { x.serveWhile(&x.host.slow) }},
+		{"the node is cut off", func(x *exchange) { x.serveWhile(&x.host.cutOff) }},
+		{"the node's links flip bits", func(x *exchange) { x.serveWhile(&x.host.noisy) }},
+	}
+}
+
+// aWhile draws how long a fault lasts. Short ones let only a request or two overtake.
+func (x *exchange) aWhile() time.Duration {
+	w := x.host.world
+	if w.Rand.IntN(2) == 0 {
+		return w.upTo(longest / 20)
+	}
+	return w.upTo(longest)
+}
+
+// later runs f in the background, after a while.
+func (x *exchange) later(f func()) {
+	x.host.world.gateway.meanwhile(x.host.name(), func() {
+		time.Sleep(x.aWhile())
+		f()
+	})
+}
+
+func (x *exchange) loseRequest() {
+	time.Sleep(x.aWhile())
+	hangUp()
+}
+
+func (x *exchange) loseReply() {
+	x.serveAnyway()
+	x.loseRequest()
+}
+
+func (x *exchange) breakReply() {
+	answer := x.serveAnyway()
+	answer.Body.Truncate(answer.Body.Len() / 2)
+	x.reply(answer)
+	http.NewResponseController(x.client).Flush()
+	hangUp()
+}
+
+func (x *exchange) stripReply() {
+	answer := x.serveAnyway()
+	answer.Header().Del("ETag")
+	x.reply(answer)
+}
+
+func (x *exchange) delayRequest() {
+	time.Sleep(x.aWhile())
+	x.reply(x.serveAnyway())
+}
+
+func (x *exchange) delayReply() {
+	answer := x.serveAnyway()
+	time.Sleep(x.aWhile())
+	x.reply(answer)
+}
+
+// double repeats a request that the store has carried out. A refusal is not repeated: it leaves no
+// trace, so no client could know about a copy that the network had made behind its back.
+func (x *exchange) double() {
+	answer := x.serveAnyway()
+	x.reply(answer)
+	if answer.Code < 300 || answer.Code == http.StatusNotFound || answer.Code == http.StatusPreconditionFailed {
+		x.later(func() { x.serveAnyway() })
+	}
+}
+
+// refuse answers as a busy server does. That is the truth about this copy of the request only.
+func (x *exchange) refuse() {
+	p := server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "too much work at a time")
+	p.Header = http.Header{"Retry-After": {"0"}}
+	p.ServeHTTP(x.client, x.request)
+}
+
+// answerAsProxy gives up on the server, which gets the request all the same.
+func (x *exchange) answerAsProxy() {
+	statuses := []int{http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
+	status := statuses[x.host.world.Rand.IntN(len(statuses))]
+	http.Error(x.client, http.StatusText(status), status)
+	x.later(func() { x.serveAnyway() })
+}
+
+// strikeHost runs f in the background, unless the host suffers already.
+func (x *exchange) strikeHost(f func()) {
+	h := x.host
+	if h.struck.CompareAndSwap(false, true) {
+		h.world.gateway.meanwhile(h.name(), func() {
+			defer h.struck.Store(false)
+			f()
+		})
+	}
+}
+
+func (x *exchange) kill() {
+	x.serveAnyway()
+	x.strikeHost(func() { x.host.restart(x.aWhile()) })
+	hangUp()
+}
+
+// stopNode ends the node while it works on the request, as a failing disk does. Its server goes on
+// answering for a while.
+func (x *exchange) stopNode() {
+	x.strikeHost(func() {
+		time.Sleep(x.host.world.upTo(4 * time.Millisecond))
+		x.host.current().stopLoop()
+		time.Sleep(x.aWhile())
+		x.host.restart(0)
+	})
+	x.reply(x.serve(x.request.Context()))
+}
+
+// serveWhile sets one of the host's troubles for a while, and serves the request as well as it can.
+func (x *exchange) serveWhile(trouble *atomic.Bool) {
+	x.strikeHost(func() {
+		trouble.Store(true)
+		time.Sleep(x.aWhile())
+		trouble.Store(false)
+	})
+	x.reply(x.serve(x.request.Context()))
+}

@@ -1,0 +1,170 @@
+package bubble
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/history"
+)
+
+// gateway stands before every server and decides what becomes of each request, whether it comes
+// from a client or from another server.
+//
+// A seed picks some of the faults, and gives each kind of request its own odds of meeting one. So in
+// one run most commits are late, and in another only reads suffer. Trouble also comes in streaks:
+// the retry of a write that met a fault is likely to meet another, and for some writes every retry
+// is refused.
+type gateway struct {
+	world  *World
+	seed   uint64
+	faults []fault      // the faults of this run
+	busy   atomic.Int64 // faults and requests that are under way
+
+	mu      sync.Mutex
+	stormy  bool
+	streaks map[string]streak // by the group and identity of a write
+}
+
+// streak says what awaits the retries of a write.
+type streak int
+
+const (
+	noStreak streak = iota // the write has met no fault yet
+	moreFaults
+	onlyRefusals
+)
+
+func newGateway(w *World, seed uint64) *gateway {
+	g := &gateway{world: w, seed: seed, streaks: map[string]streak{}}
+	all := faults()
+	for _, i := range w.Rand.Perm(len(all))[:3+w.Rand.IntN(len(all)-2)] {
+		g.faults = append(g.faults, all[i])
+	}
+	return g
+}
+
+func (g *gateway) setStormy(stormy bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.stormy = stormy
+}
+
+// before returns the handler that stands before inner, the handler of h.
+func (g *gateway) before(h *host, inner http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		g.busy.Add(1)
+		defer g.busy.Add(-1)
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			hangUp()
+		}
+		x := &exchange{host: h, inner: inner, client: w, request: r, body: body}
+		time.Sleep(g.world.upTo(4 * time.Millisecond))
+
+		f, struck := g.draw(x)
+		if !struck {
+			x.reply(x.serve(r.Context()))
+			return
+		}
+		text := fmt.Sprintf("%s: %s %s", f.name, x.kind(), r.Header.Get("Idempotency-Key"))
+		g.world.Recorder.Event(history.Event{Kind: history.Fault, Node: h.name(), Text: strings.TrimSpace(text)})
+		f.strike(x)
+	})
+}
+
+// draw decides whether a request meets a fault, and which.
+func (g *gateway) draw(x *exchange) (f fault, struck bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.stormy {
+		return f, false
+	}
+
+	percents := []int{0, 2, 5, 10, 30}
+	percent := percents[crc32.ChecksumIEEE(fmt.Append(nil, g.seed, x.kind()))%uint32(len(percents))]
+	identity := x.request.Header.Get("Idempotency-Key")
+	write := x.host.group + identity
+	switch g.streaks[write] {
+	case moreFaults:
+		percent = 50
+	case onlyRefusals:
+		return refusal, true
+	}
+	if g.world.Rand.IntN(100) >= percent {
+		return f, false
+	}
+	if identity != "" {
+		g.streaks[write] = []streak{moreFaults, moreFaults, onlyRefusals}[g.world.Rand.IntN(3)]
+	}
+	return g.faults[g.world.Rand.IntN(len(g.faults))], true
+}
+
+// meanwhile runs f in the background, as part of a fault.
+func (g *gateway) meanwhile(who string, f func()) {
+	g.busy.Add(1)
+	go func() {
+		defer g.busy.Add(-1)
+		g.world.guard(who, f)
+	}()
+}
+
+// exchange is a request that has reached the gateway, and the way back to its client.
+type exchange struct {
+	host    *host
+	inner   http.Handler
+	client  http.ResponseWriter
+	request *http.Request
+	body    []byte
+}
+
+// action finds what a part of a transaction asks for.
+var action = regexp.MustCompile(`"do":"(\w+)"`)
+
+// kind names the sort of request, such as "PUT /kv" or "POST /part keep".
+func (x *exchange) kind() string {
+	first, _, _ := strings.Cut(strings.TrimPrefix(x.request.URL.Path, "/"), "/")
+	kind := x.request.Method + " /" + first
+	if found := action.FindSubmatch(x.body); found != nil {
+		kind += " " + string(found[1])
+	}
+	return kind
+}
+
+// serve gives the server a copy of the request and returns its answer.
+func (x *exchange) serve(ctx context.Context) *httptest.ResponseRecorder {
+	r := x.request.Clone(ctx)
+	r.Body = http.NoBody
+	if len(x.body) > 0 {
+		r.Body = io.NopCloser(bytes.NewReader(x.body))
+	}
+	answer := httptest.NewRecorder()
+	x.inner.ServeHTTP(answer, r)
+	return answer
+}
+
+// serveAnyway is serve for a server that does not notice when the client leaves.
+func (x *exchange) serveAnyway() *httptest.ResponseRecorder {
+	return x.serve(context.WithoutCancel(x.request.Context()))
+}
+
+// reply sends the client an answer.
+func (x *exchange) reply(answer *httptest.ResponseRecorder) {
+	time.Sleep(x.host.world.upTo(4 * time.Millisecond))
+	maps.Copy(x.client.Header(), answer.Header())
+	x.client.WriteHeader(answer.Code)
+	x.client.Write(answer.Body.Bytes()) // if this fails, the client has left
+}
+
+// hangUp ends a handler and closes its connection without an answer.
+func hangUp() { panic(http.ErrAbortHandler) }

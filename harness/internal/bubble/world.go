@@ -1,0 +1,141 @@
+package bubble
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/lab/route"
+	"zeyrho/harness/simdisk"
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/wire"
+)
+
+// World is one or more groups of nodes, the network between them, and the record of a run.
+type World struct {
+	Recorder *history.Recorder
+	Rand     *rand.Rand       // any goroutine may use it
+	Groups   partition.Groups // set by Open
+
+	column   string
+	settings Settings
+	network  *network
+	gateway  *gateway
+	hosts    []*host
+	tasks    sync.WaitGroup // the goroutines of the hosts
+}
+
+// Settings describe a store.
+type Settings struct {
+	Borders  []string // the first key of every group but the first, in order
+	Nodes    int      // nodes in each group
+	Sessions int      // how many sessions a group remembers
+	Room     int      // see node.Loop
+}
+
+func newWorld(h history.Header) *World {
+	w := &World{Recorder: history.NewRecorderBy(h, newClock()), Rand: newDice(h.Seed, 1), column: h.Column}
+	w.network = &network{listeners: map[string]*listener{}}
+	w.gateway = newGateway(w, h.Seed)
+	return w
+}
+
+// Open starts the nodes of a new store, and gives them time to meet. Nothing goes wrong before
+// Disturb.
+func (w *World) Open(s Settings) {
+	w.settings = s
+	for i, from := range append([]string{""}, s.Borders...) {
+		name := string(rune('a' + i))
+		var urls []string
+		for n := range s.Nodes {
+			urls = append(urls, w.addHost(name, node.ID(n+1)).url())
+		}
+		if feature.ControlPlane.In(w.column) {
+			w.addHost(name, plane)
+		}
+		w.Groups = append(w.Groups, partition.Group{Name: name, From: from, At: strings.Join(urls, ",")})
+	}
+	for _, h := range w.hosts {
+		h.start(h.id == 1)
+	}
+	time.Sleep(2 * electionTimeout)
+}
+
+func (w *World) addHost(group string, id node.ID) *host {
+	h := &host{world: w, group: group, id: id, disk: simdisk.New()}
+	w.hosts = append(w.hosts, h)
+	return h
+}
+
+// Client returns a client of the nodes at, URL[,URL...], that reads at level.
+func (w *World) Client(at string, level replication.Level, c client.Config) *client.Client {
+	c.Dial = w.network.dial
+	c.Wrap = wire.Wrap
+	talk, err := route.Dial(at, level, c)
+	if err != nil {
+		panic(err) // the addresses are the world's own
+	}
+	return talk
+}
+
+// GroupsClient returns a client of all groups.
+func (w *World) GroupsClient(c client.Config) *partition.Client { return w.dialGroups(w.Groups, c) }
+
+func (w *World) dialGroups(all partition.Groups, c client.Config) *partition.Client {
+	talk, _ := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) { // only this function could fail
+		return wire.Client{Client: w.Client(g.At, replication.Leader, c)}, nil
+	})
+	return talk
+}
+
+// HTTP returns a way to send requests by hand. It follows no redirects.
+func (w *World) HTTP() http.RoundTripper {
+	return &http.Transport{DialContext: w.network.dial, DisableKeepAlives: true}
+}
+
+// Disturb calls work in n goroutines while requests meet with faults. It returns when they are
+// done, every fault is over and no request is on its way.
+func (w *World) Disturb(n int, work func(i int)) {
+	w.Recorder.Phase("faults")
+	w.gateway.setStormy(true)
+	var users sync.WaitGroup
+	for i := range n {
+		users.Go(func() { w.guard(fmt.Sprint("client ", i), func() { work(i) }) })
+	}
+	users.Wait()
+	w.gateway.setStormy(false)
+	for w.gateway.busy.Load() > 0 {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// Expect records whether something was as promised. check.Witness judges it.
+func (w *World) Expect(checker string, ok bool, format string, args ...any) {
+	e := history.Event{Kind: history.Seen, Node: checker, Text: fmt.Sprintf(format, args...)}
+	if !ok {
+		e.Kind = history.Broken
+	}
+	w.Recorder.Event(e)
+}
+
+// upTo draws a time that is greater than 0 and at most d.
+func (w *World) upTo(d time.Duration) time.Duration {
+	return 1 + time.Duration(w.Rand.Int64N(int64(d)))
+}
+
+// close ends every goroutine: a bubble cannot be left before that.
+func (w *World) close() {
+	for _, h := range w.hosts {
+		h.current().kill()
+	}
+	w.tasks.Wait()
+	time.Sleep(time.Hour) // all timeouts pass
+}

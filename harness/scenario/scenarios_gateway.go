@@ -1,0 +1,90 @@
+package scenario
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
+)
+
+// The scenarios in this file run the steps' own clients, servers and loops in one process, behind a
+// gateway that mistreats requests. See package bubble, and the driver's verb gateway.
+
+func badGateway() Scenario {
+	return Scenario{
+		Name:     "bad-gateway",
+		Question: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
+		Cells: each(clustered, behindGateway("keys", 7,
+			check.Once, freshOnly(lin), freshOnly(check.Scans), check.Session, check.Versions)),
+	}
+}
+
+func gatewayLists() Scenario {
+	return Scenario{
+		Name:     "gateway-lists",
+		Question: "Behind a bad gateway, transactions and plain requests append to lists in up to three groups, and read them in the middle of commits: is there an order that explains everything they saw?",
+		Cells:    each(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
+	}
+}
+
+func gatewayBank() Scenario {
+	return Scenario{
+		Name:     "gateway-bank",
+		Question: "Behind a bad gateway, money moves between accounts in up to three groups, and empty accounts are deleted: is the total always right?",
+		Cells: each(feature.Transactions.Columns(),
+			behindGateway("transfers", 10, check.Bank("acct-", 0, "faults", check.Quiet), check.Witness("model"))),
+	}
+}
+
+// behindGateway returns a cell that runs a workload of the driver with one seed after another. At
+// the size Quick, it tries that many seeds.
+func behindGateway(workload string, seeds int, checkers ...check.Checker) Cell {
+	c := Cell{World: Sim, Expect: Pass, Checkers: with(checkers, undisturbed, check.Witness("answers"))}
+	passes := func(h *history.History) bool { return check.All(c.Judge(h)).Verdict == check.Pass }
+	c.Run = func(r *Run) {
+		r.tryGateway(workload, seeds*map[Size]int{Quick: 1, Thorough: 3, Full: 40}[r.runner.size], passes)
+	}
+	return c
+}
+
+// tryGateway keeps the history of the first run that does not pass, or else of the last.
+func (r *Run) tryGateway(workload string, seeds int, passes func(*history.History) bool) {
+	const batch = 5 // runs per start of the driver
+	r.must(os.MkdirAll(r.dir, 0o755))
+	var h history.History
+	defer func() { r.rec.Take(h) }()
+
+	struck := 0 // runs in which a fault left an outcome unknown
+	for done := 0; done < seeds; done += batch {
+		first := 1 + (r.seed-1)*mostSeeds + uint64(done)
+		files, _, err := r.runner.drive(r.ctx, "gateway", "-what", workload, "-column", r.cell.Column, "-dir", r.dir,
+			"-clients", "5", "-ops", "150", "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(batch, seeds-done)))
+		r.must(err)
+		for file := range strings.Lines(string(files)) {
+			h, err = recorded(strings.TrimSuffix(file, "\n"))
+			r.must(err)
+			if !passes(&h) {
+				return
+			}
+			if slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Outcome == history.Unknown }) {
+				struck++
+			}
+		}
+	}
+	if struck == 0 {
+		r.fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", seeds))
+	}
+}
+
+// freshOnly leaves out the reads that are promised less than the latest state.
+func freshOnly(c check.Checker) check.Checker {
+	return func(h *history.History) check.Finding {
+		some := *h
+		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return op.Level == "session" || op.Level == "stale" })
+		return c(&some)
+	}
+}
