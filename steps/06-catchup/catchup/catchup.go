@@ -92,6 +92,8 @@ func New(r *replication.Replication, s *Stored) *Catchup {
 
 // Tick implements node.Module. It makes a snapshot when one is due.
 func (c *Catchup) Tick() {
+	c.abandonIfUseless()
+
 	if !c.due() || c.writing {
 		return
 	}

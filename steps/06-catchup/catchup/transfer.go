@@ -136,6 +136,22 @@ func (c *Catchup) expect(o Offer) {
 	c.Coming = Want{Offer: o}
 }
 
+// abandonIfUseless ends a snapshot transfer that will never be completed, because another node leads
+// or the log has got that far by itself. Otherwise its pieces would stay on the disk.
+func (c *Catchup) abandonIfUseless() {
+	if c.incoming == nil {
+		return
+	}
+	if c.Coming.Epoch == c.Epoch && !c.Log.Has(c.Coming.At) {
+		return
+	}
+
+	c.incoming.Close()
+	c.disk.Remove(snapshot.Received) // if that fails, the next start removes it
+	c.incoming = nil
+	c.Coming = Want{}
+}
+
 // askOrInstall asks for the next piece or, if none is missing, installs the snapshot.
 func (c *Catchup) askOrInstall(from node.ID) {
 	if c.Coming.Offset == c.Coming.Size {
