@@ -52,6 +52,7 @@ membership-change   ......+++
 young-cluster       ......+++
 forced-by-mistake   ......+..
 reigns              ......+++
+worst-moment        ....+++++
 everything          ....+++++
 any-successor       ......7..
 fenced-leader       ......7..
@@ -67,6 +68,7 @@ coordinator-dies    ........+
 promise-and-kill    ........+
 gateway-lists       ........+
 gateway-bank        ........+
+odd-transactions    ........+
 blocking-commit     ........8
 long-reader         ........+
 `

@@ -37,6 +37,10 @@ const (
 	Twice    Kind = "twice"     // Size messages in a thousand arrive twice
 	Late     Kind = "late"      // Size messages in a thousand are overtaken by later ones
 
+	Drop   Kind = "drop"   // the message whose sending is the trigger is lost
+	Hold   Kind = "hold"   // that message arrives only after For
+	Repeat Kind = "repeat" // that message arrives as usual, and again after For
+
 	LoseRequest Kind = "lose-request" // Size client requests in a thousand are lost
 	LoseReply   Kind = "lose-reply"   // Size replies in a thousand are lost
 	LateClients Kind = "late-clients" // Size requests and replies in a thousand arrive late
@@ -51,13 +55,21 @@ const (
 	Leave    Kind = "leave"     // a member is removed, and ended after For; if Size is not 0, nobody checks that it can be spared
 	Move     Kind = "move"      // the process is restarted at another address
 	HandOver Kind = "hand-over" // Node is asked to let another node lead
+	Campaign Kind = "campaign"  // Node is asked to become the leader, with the consent of the others
+	Retire   Kind = "retire"    // Node is stopped in good order: if it leads, it hands over first
 )
 
 var kinds = []Kind{
 	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, Forced, FirstWrite, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
-	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver,
+	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver, Campaign, Retire, Drop, Hold, Repeat,
 }
+
+// onMessage are the kinds that act on a single message, and so need a trigger.
+var onMessage = []Kind{Drop, Hold, Repeat}
+
+// throughDisk are the kinds that can strike in the middle of a node's work: see Fault.Op.
+var throughDisk = []Kind{Kill, Power, DiskGone, DiskError, ShortWrite, FailedSync}
 
 // forGood is the duration of a fault that is not healed with the rest: some people have to live
 // with a thin line.

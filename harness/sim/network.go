@@ -60,7 +60,7 @@ func (w *world) send(m node.Message) {
 		l.turn, l.gone = w.now, n.happens(Batches)
 	}
 	switch {
-	case l.cut > 0 || l.gone || !w.all[m.From-1].knows(w.all[m.To-1]) || n.happens(Loss):
+	case l.cut > 0 || l.gone || !w.all[m.From-1].knows(w.all[m.To-1]) || n.happens(Loss) || w.observeSend(m):
 		w.count("messages lost", 1)
 		w.sent(m)
 		return
@@ -95,6 +95,7 @@ func (w *world) deliver(m node.Message, event int) {
 	w.trace.add(uint64(m.From)<<32 | uint64(m.To))
 	w.trace.add(uint64(sizeOf(m)))
 	w.arrived(event)
+	w.observeReceive(m)
 }
 
 // request is one try of a client at one node.

@@ -38,7 +38,7 @@ func (w *world) faults() {
 	for i := range w.plan.Faults {
 		f := &w.plan.Faults[i]
 		g := w.groups[f.Draw>>20%uint64(len(w.groups))]
-		w.after(f.At.time(), func() { g.inject(f) })
+		w.after(f.At.time(), func() { g.schedule(f) })
 	}
 	w.after(w.plan.Times.Faults.time(), w.heal)
 }
@@ -130,7 +130,7 @@ func (w *world) agree() {
 // scan asks every node for everything.
 func (w *world) scan(c *client, hosts []*host) {
 	if len(hosts) == 0 {
-		w.over = true
+		w.sweep(func() { w.rest(max(w.now, w.jobsEnd) + calming) })
 		return
 	}
 	c.at = hosts[0]

@@ -60,6 +60,7 @@ type Workload struct {
 	Anywhere int `json:"anywhere,omitempty"` // percentage of reads that any node may answer, but must be up to date
 	Cold     int `json:"cold"`               // percentage of other reads that go to a random node first
 	Rush     int `json:"rush,omitempty"`     // multiplies Rate during the faults
+	Odd      int `json:"odd,omitempty"`      // percentage of puts whose value is empty, and of the leader's reads that scan all keys
 	Size     int `json:"size"`               // approximate size of a value, in bytes
 
 	Patience Span `json:"patience,omitempty"` // how long a client waits for one answer; 0 means 700 ms
@@ -71,7 +72,7 @@ type Workload struct {
 // Op is one thing that a client does.
 type Op struct {
 	Pause Span              `json:"pause,omitempty"` // time since the previous operation began
-	Do    string            `json:"do"`              // get, put, delete, or a round of the scenario's program
+	Do    string            `json:"do"`              // get, put, delete, scan, or a round of the scenario's program
 	Round int               `json:"round,omitempty"` // the number of that round
 	Key   string            `json:"key,omitempty"`
 	Value string            `json:"value,omitempty"`
@@ -102,6 +103,9 @@ type Fault struct {
 	Op int `json:"op,omitempty"`
 	// Draw seeds the fault's own random choices, such as what the disk keeps.
 	Draw uint64 `json:"draw,omitempty"`
+	// When, if set, makes the fault wait from At on until an event occurs. Node and To may then be
+	// self, the node at which it occurs, or peer, the other end of its message.
+	When Trigger `json:"when,omitzero"`
 }
 
 // Span is a time.Duration that is written as a string in JSON.

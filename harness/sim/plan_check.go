@@ -90,6 +90,7 @@ func (p Plan) checkWork() error {
 		between("work.stale", w.Stale, 0, 100),
 		between("work.anywhere", w.Anywhere, 0, 100),
 		between("work.cold", w.Cold, 0, 100),
+		between("work.odd", w.Odd, 0, 100),
 		notNegative("work.rush", w.Rush),
 		notNegative("work.size", w.Size),
 		notNegative("work.patience", w.Patience),
@@ -98,7 +99,7 @@ func (p Plan) checkWork() error {
 
 // checkOp returns an error that begins with the name of the field that is wrong.
 func (p Plan) checkOp(op Op) error {
-	if !slices.Contains([]string{"get", "put", "delete", round}, op.Do) || op.Do == round && program(p.Scenario) == nil {
+	if !slices.Contains([]string{"get", "put", "delete", "scan", round}, op.Do) || op.Do == round && program(p.Scenario) == nil {
 		return fmt.Errorf("do: a client of %q cannot do %q", p.Scenario, op.Do)
 	}
 	return cmp.Or(
@@ -119,7 +120,7 @@ func (p Plan) checkFaults() error {
 }
 
 // victimless are the kinds of fault that need no Node.
-var victimless = []Kind{PowerAll, Takeover, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients}
+var victimless = []Kind{PowerAll, Takeover, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients, Drop, Hold, Repeat}
 
 // checkFault returns an error that begins with the name of the field that is wrong.
 func (p Plan) checkFault(f Fault) error {
@@ -137,12 +138,36 @@ func (p Plan) checkFault(f Fault) error {
 	case f.Size < 0 && f.Kind != Drift:
 		return notNegative("size", f.Size)
 	}
-	return cmp.Or(p.checkNode("node", f.Node), p.checkNode("to", f.To))
+	return cmp.Or(f.checkTrigger(), p.checkNode("node", f.Node, f.When), p.checkNode("to", f.To, f.When))
+}
+
+// checkTrigger checks the form of the event. Whether it ever occurs, only the run can tell: see
+// world.untriggered.
+func (f Fault) checkTrigger() error {
+	t := f.When
+	known := slices.Contains(roleEvents, t.Event) || t.aboutMessage() || strings.HasPrefix(t.Event, aboutTo)
+	switch single := slices.Contains(onMessage, f.Kind); {
+	case f.triggered() && !known:
+		return fmt.Errorf("when.event: %q is not one of %q, and does not begin with %q, %q or %q", t.Event, roleEvents, sends, receives, aboutTo)
+	case single && !strings.HasPrefix(t.Event, sends):
+		return fmt.Errorf("when.event: %s needs a message, such as %q", f.Kind, sends+"Ack (OK)")
+	case single && t.Delay != 0:
+		return fmt.Errorf("when.delay: %s strikes as the message leaves; say with \"for\" when it arrives", f.Kind)
+	case single && f.For < 0:
+		return notNegative("for", f.For)
+	}
+	return cmp.Or(notNegative("when.nth", t.Nth), notNegative("when.delay", t.Delay))
 }
 
 // checkNode checks that name is empty, one of the plan's nodes, or a role, which nobody need have.
-func (p Plan) checkNode(field, name string) error {
+func (p Plan) checkNode(field, name string, when Trigger) error {
 	roles := []string{leader, follower, laggard, controller}
+	if when.Event != "" {
+		roles = append(roles, self)
+	}
+	if when.aboutMessage() {
+		roles = append(roles, peer)
+	}
 	if name == "" || slices.Contains(roles, name) {
 		return nil
 	}
