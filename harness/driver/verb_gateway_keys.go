@@ -63,6 +63,9 @@ func useKeys(w *bubble.World, c config) {
 	ask(context.Background(), scan(""))
 	ask(context.Background(), put("last", "write"))
 	w.Rest()
+	if status, err := last.Status(context.Background()); err != nil || status["in_flight"] != 0.0 {
+		w.Expect("rest", false, "the status must say that no request is in flight, but is %v (error: %v)", status, err)
+	}
 	askByHand(w, c.column)
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/internal/bubble"
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/txn"
 )
 
@@ -42,6 +43,9 @@ func tryShapes(w *bubble.World, store transactional, keys []string) error {
 			return fmt.Errorf("nothing was broken, and yet: %w", err)
 		}
 	}
+	if err := s.tryLimits(); err != nil {
+		return err
+	}
 	for range 12 {
 		s.story = []string{fmt.Sprintf("the store holds %q", s.truth)}
 		err := s.transact()
@@ -50,6 +54,22 @@ func tryShapes(w *bubble.World, store transactional, keys []string) error {
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", strings.Join(s.story, "; "), err)
+		}
+	}
+	return nil
+}
+
+// tryLimits commits transactions that are too large, by their keys and by their bytes.
+func (s *shapes) tryLimits() error {
+	for keys, value := range map[int][]byte{mvcc.MaxKeys + 1: nil, 1: make([]byte, kv.MaxValue)} {
+		tx := txn.Begin(s.store, txn.Serializable)
+		for i := range keys {
+			if _, err := tx.Do(s.ctx, kv.Put(fmt.Sprint("~", i), value)); err != nil {
+				return err
+			}
+		}
+		if _, err := tx.Commit(s.ctx); !errors.Is(err, mvcc.ErrTooLarge) {
+			return fmt.Errorf("a transaction with %d keys of %d bytes is too large, but the error of its commit is %v", keys, len(value), err)
 		}
 	}
 	return nil
@@ -122,8 +142,16 @@ func (s *shapes) step(store kv.Store, want map[string]string) error {
 		return s.get(store, want, key)
 	case 1, 2, 3:
 		return s.put(store, want, key)
-	case 4, 5:
+	case 4:
 		return s.remove(store, want, key)
+	case 5: // the first page that the store sends has nothing left on it
+		if len(want) > 0 {
+			key = slices.Min(slices.Collect(maps.Keys(want)))
+		}
+		if !slices.Contains(s.keys, key) {
+			return nil
+		}
+		return errors.Join(s.remove(store, want, key), s.scan(store, want, kv.Range{Limit: 1}))
 	default:
 		return s.scan(store, want, s.someRange())
 	}

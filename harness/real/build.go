@@ -46,13 +46,14 @@ func Root(dir string) (string, error) {
 }
 
 // CacheDir returns the default place for programs: a directory in the user's cache. Each repository
-// has its own, with and without an overlay.
+// has its own, with and without an overlay, and with and without counters for coverage.
 func (b Builder) CacheDir() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("find a place for programs: %w", err)
 	}
-	sum := sha256.Sum256(fmt.Append(nil, b.Root, b.Overlay != nil, b.Tags))
+	counts := os.Getenv("GOCOVERDIR") != ""
+	sum := sha256.Sum256(fmt.Append(nil, b.Root, b.Overlay != nil, b.Tags, counts))
 	return filepath.Join(cache, "zeyrho", hex.EncodeToString(sum[:6])), nil
 }
 
