@@ -56,13 +56,14 @@ const (
 	Move     Kind = "move"      // the process is restarted at another address
 	HandOver Kind = "hand-over" // Node is asked to let another node lead
 	Campaign Kind = "campaign"  // Node is asked to become the leader, with the consent of the others
+	Meddle   Kind = "meddle"    // Node is asked for changes of the members that it must refuse, or that change nothing
 	Retire   Kind = "retire"    // Node is stopped in good order: if it leads, it hands over first
 )
 
 var kinds = []Kind{
 	Kill, Power, PowerAll, DiskGone, Stranger, Pause, Rot, RotEnd, Forced, FirstWrite, SlowDisk, DiskError, DiskFull, ShortWrite, FailedSync,
 	Cut, Split, Bridge, Deaf, Mute, Flap, SlowLink, Loss, Batches, Twice, Late, LoseRequest, LoseReply, LateClients,
-	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver, Campaign, Retire, Drop, Hold, Repeat,
+	Drift, Freeze, Promote, Appoint, Takeover, Join, Leave, Move, HandOver, Campaign, Meddle, Retire, Drop, Hold, Repeat,
 }
 
 // onMessage are the kinds that act on a single message, and so need a trigger.

@@ -22,7 +22,7 @@ import (
 var idleFields = map[string][]string{
 	"replication.Replication": {"pending", "backlog", "reads"},
 	"catchup.Catchup":         {"Coming", "incoming", "writing", "checking"},
-	"members.Members":         {"unapplied"},
+	"members.Members":         {"unapplied", "young.held"},
 	"reads.Reads":             {"waiting"},
 	"election.Election":       {"handover.heir", "handover.whenDone"},
 	"controlplane.Agent":      {"handoverDeadline", "whenDone"},
@@ -72,6 +72,10 @@ func (h *host) leftOver() string {
 	}
 	if r := h.process.replication; r != nil && r.Leads && r.Refuse != nil {
 		return fmt.Sprintf("leads, but still refuses all writes: %v", r.Refuse)
+	}
+	complete := h.w.many(func(other *host) bool { return other.process == nil }) == 0
+	if alarm := h.process.fragility; alarm != nil && complete && alarm() != "" {
+		return "still warns, although all nodes are up: " + alarm()
 	}
 
 	for _, module := range h.process.Modules {

@@ -60,6 +60,7 @@ func (g *generator) restless() {
 
 	g.often(2, faultSpec{kind: HandOver, who: leader})
 	g.often(1, faultSpec{kind: Campaign, who: follower})
+	g.often(1, faultSpec{kind: Meddle, who: "any"})
 	g.often(1, faultSpec{kind: Retire, who: "any", length: span(ms, 300*ms)})
 	g.often(1, faultSpec{kind: Split, who: leader, size: [2]int{1, 2}, length: span(600*ms, 1500*ms)})
 	if feature.ControlPlane.In(g.Column) {
