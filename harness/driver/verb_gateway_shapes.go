@@ -33,14 +33,18 @@ type shapes struct {
 }
 
 // tryShapes deletes keys, which are all that the store holds, and then uses them at random. It
-// returns the first wrong answer. The deletion ends every promise that is still open.
+// returns the first wrong answer. The deletion ends every promise that is still open: a promise
+// stays until somebody needs one of its keys. Some hold only the gap after a key, so the first key
+// in each gap is deleted, too.
 func tryShapes(w *bubble.World, store transactional, keys []string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
 	for _, key := range keys {
-		if _, err := store.Do(ctx, kv.Delete(key)); err != nil {
-			return fmt.Errorf("nothing was broken, and yet: %w", err)
+		for _, key := range []string{key, key + "\x00"} {
+			if _, err := store.Do(ctx, kv.Delete(key)); err != nil {
+				return fmt.Errorf("nothing was broken, and yet: %w", err)
+			}
 		}
 	}
 	if err := s.tryLimits(); err != nil {

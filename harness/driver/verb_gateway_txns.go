@@ -24,6 +24,13 @@ var (
 	accountKeys = []string{"acct-", "acct-0", "acct-1", "acct-10", "acct-2"}
 )
 
+// listRanges are the ranges that are scanned. Each can hold a key; no write could end a promise on
+// a range that cannot.
+var listRanges = []kv.Range{
+	{}, {Prefix: "a"}, {Prefix: "b"}, {After: "ab"}, {After: "b0"},
+	{Prefix: "a", After: "ab"}, {Prefix: "b", After: "ab"}, {Prefix: "b", After: "b0"},
+}
+
 // useLists has clients append to lists and read them, with and without transactions.
 func useLists(w *bubble.World, c config) {
 	work := func(u *txnWorker, ctx context.Context) { u.touchLists(ctx, w.Recorder) }
@@ -79,7 +86,8 @@ func (u *txnWorker) touchLists(ctx context.Context, rec *history.Recorder) {
 	case 3:
 		u.scanLists(ctx, rec)
 	case 4, 5: // a key that the scan does not find is a list that is still empty
-		r := kv.Range{Prefix: pick(u.rng, "", "a", "b"), After: pick(u.rng, "", "", "ab", "b0"), Limit: u.rng.IntN(4)}
+		r := pick(u.rng, listRanges...)
+		r.Limit = u.rng.IntN(4)
 		appends := u.rng.IntN(3) > 0
 		u.transact(ctx, func(tx *recordedTx) {
 			tx.readRange(r, listKeys)
