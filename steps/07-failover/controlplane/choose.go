@@ -8,17 +8,16 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// choose returns a server that could take over, or nil. Among those whose logs will do, it prefers
+// choose returns a server that could take over c, or nil. Among those whose logs will do, it prefers
 // the server named longest ago: if naming a server was in vain last time, there may be a reason.
-func (p *Plane) choose() *server {
+func (p *Plane) choose(c *cluster) *server {
 	var candidates []*server
 	for _, s := range p.servers {
-		if p.hears(s) && p.elects(s, p.hears) && p.conclusive(s, p.hears) {
+		if s.ClusterID == c.id && p.hears(s) && p.elects(s, p.hears) && p.conclusive(s, p.hears) {
 			candidates = append(candidates, s)
 		}
 	}
 
-	candidates = slices.DeleteFunc(candidates, p.foreign)
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -57,8 +56,11 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 // If that entry names no disk yet, then s is the only real voter, and so s has everything. In that
 // case other's log does not matter, unless it belongs to another cluster.
 func agrees(other *server, voter members.Voter, s *server) bool {
+	if other.foreignTo(s) {
+		return false
+	}
 	if voter.Disk == 0 {
-		return other.ClusterID == "" || other.ClusterID == s.ClusterID
+		return true
 	}
 
 	sameDisk := other.Disk == voter.Disk
@@ -73,8 +75,7 @@ func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 	var votes []members.Voter
 	var torn []node.ID
 	for _, other := range p.servers {
-		foreign := other.ClusterID != "" && other.ClusterID != s.ClusterID
-		if !mayVote(other) || foreign {
+		if !mayVote(other) || other.foreignTo(s) {
 			continue
 		}
 		if other.Torn {
@@ -87,14 +88,4 @@ func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
 		}
 	}
 	return members.Conclusive(s.Voters, votes, torn) || p.config.Stage == Any
-}
-
-// loyalty is how many timeouts a cluster may be without a leader before the plane turns to another.
-const loyalty = 8
-
-// foreign reports whether s must not lead, because the plane looks after another cluster. There are
-// two if an operator has forced a new one, and the old one may be alive after all.
-func (p *Plane) foreign(s *server) bool {
-	lately := p.Env.Now()-p.ledAt < loyalty*p.config.Timeout
-	return p.clusterID != "" && s.ClusterID != p.clusterID && lately
 }

@@ -24,7 +24,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -32,19 +31,13 @@ import (
 )
 
 // Plane is the module of the control plane. Its replica's epoch is the latest epoch it has
-// announced; the node named in that epoch leads, or is about to. The replica's log stays empty.
+// announced. The replica's log stays empty.
 type Plane struct {
 	*node.Replica
-	out     *node.Outbox
-	config  Config
-	servers []*server // sorted by ID
-
-	// replaceAt is when the plane will name a new leader. It is put off for as long as the leader is
-	// well, or no server could take over.
-	replaceAt time.Duration
-
-	clusterID string        // the cluster of the last leader that was well; "" if there was none
-	ledAt     time.Duration // when that leader was last well
+	out      *node.Outbox
+	config   Config
+	servers  []*server // sorted by ID
+	clusters []*cluster
 }
 
 // server holds a server's latest report.
@@ -56,8 +49,7 @@ type server struct {
 
 // NewPlane makes the module of the plane.
 func NewPlane(r *node.Replica, out *node.Outbox, c Config) *Plane {
-	c = c.WithDefaults()
-	return &Plane{Replica: r, out: out, config: c, replaceAt: r.Now + c.Timeout}
+	return &Plane{Replica: r, out: out, config: c.WithDefaults()}
 }
 
 // Tick implements node.Module. It does nothing: the servers' reports wake the plane.
@@ -88,16 +80,20 @@ func (p *Plane) Handle(input any) {
 // answer tells a server the current epoch, and whether it should begin to lead.
 func (p *Plane) answer(id node.ID, report Report) Order {
 	s := p.findOrAdd(id)
+	p.noteCluster(report.ClusterID, s.ClusterID)
 	s.Report = report
 
 	p.recognise(s)
-	p.watchLeader()
+	for _, c := range p.clusters {
+		p.watchLeader(c)
+	}
 
-	order := Order{Disk: s.Disk, Epoch: p.Epoch, Now: p.Env.Now()}
-	named := p.Epoch.Leader() == id
+	order := Order{Disk: s.Disk, Epoch: p.epochFor(s), Now: p.Env.Now()}
+	named := order.Epoch.Leader() == id
 	readyToBegin := p.inCurrentEpoch(s) && !s.Leads && !s.Over
 	if named && readyToBegin {
-		order.Lead = p.elects(s, p.inCurrentEpoch) && p.conclusive(s, p.inCurrentEpoch)
+		fenced := func(other *server) bool { return other.Epoch == order.Epoch }
+		order.Lead = p.elects(s, fenced) && p.conclusive(s, fenced)
 	}
 	return order
 }
@@ -106,36 +102,34 @@ func (p *Plane) answer(id node.ID, report Report) Order {
 // cluster, or when the plane has lost its disk. A quorum must report that it knows of no later
 // epoch: then no node can be leading a later one.
 func (p *Plane) recognise(s *server) {
-	leadsLaterEpoch := s.Leads && s.Epoch > p.Epoch
+	leadsLaterEpoch := s.Leads && s.Epoch > p.epochFor(s)
 	confirms := func(other *server) bool { return p.hears(other) && other.Epoch == s.Epoch }
 	if leadsLaterEpoch && p.elects(s, confirms) {
-		s.named = s.Epoch
-		p.Epoch = s.Epoch
+		p.announce(s, s.Epoch)
 	}
 }
 
 // watchLeader replaces the leader when it is time. If the plane hears too few servers to carry on
 // without that leader, the plane itself may be cut off, so that time does not count.
-func (p *Plane) watchLeader() {
+func (p *Plane) watchLeader(c *cluster) {
 	now := p.Env.Now()
-	leader := p.find(p.Epoch.Leader())
-	successor := p.choose()
+	leader := p.leaderOf(c)
+	successor := p.choose(c)
 
 	leaderIsWell := leader != nil && p.leads(leader)
 	if leaderIsWell {
-		p.clusterID = leader.ClusterID
-		p.ledAt = now
+		c.ledAt = now
 	}
-	if leaderIsWell || successor == nil {
-		p.replaceAt = now + p.config.Timeout
+	if leaderIsWell || successor == nil || p.looksMistaken(c) {
+		c.replaceAt = now + p.config.Timeout
 		return
 	}
 
 	steppedDown := leader != nil && leader.Over && p.inCurrentEpoch(leader)
-	if steppedDown || now >= p.replaceAt {
+	if steppedDown || now >= c.replaceAt {
 		p.name(successor)
 		timeToBegin := p.config.Timeout / 2
-		p.replaceAt = now + timeToBegin + p.config.Timeout
+		c.replaceAt = now + timeToBegin + p.config.Timeout
 	}
 }
 
@@ -145,18 +139,29 @@ func (p *Plane) name(successor *server) {
 	for _, s := range p.servers { // the plane may have lost its disk
 		latest = max(latest, s.Epoch)
 	}
-
-	p.Epoch = latest.Next(successor.id) // on the disk before the answer leaves: see node.Node
-	successor.named = p.Epoch
+	p.announce(successor, latest.Next(successor.id))
 }
 
-// leaderID returns the server that leads, as far as the plane knows, or 0.
+// announce makes e the epoch of leader's cluster.
+func (p *Plane) announce(leader *server, e node.Epoch) {
+	leader.named = e
+	p.findCluster(leader.ClusterID).epoch = e
+	p.Epoch = max(p.Epoch, e) // on the disk before the answer leaves: see node.Node
+}
+
+// leaderID returns the server that leads, as far as the plane knows. It returns 0 if there is none,
+// or if two clusters have one each: a client must not be sent to either by chance.
 func (p *Plane) leaderID() node.ID {
-	s := p.find(p.Epoch.Leader())
-	if s == nil || !p.leads(s) {
+	var leaders []node.ID
+	for _, s := range p.servers {
+		if p.leads(s) {
+			leaders = append(leaders, s.id)
+		}
+	}
+	if len(leaders) != 1 {
 		return 0
 	}
-	return s.id
+	return leaders[0]
 }
 
 // leads reports whether s is a working leader of the current epoch.
@@ -164,8 +169,8 @@ func (p *Plane) leads(s *server) bool {
 	return p.inCurrentEpoch(s) && s.Leads && s.Followed && p.hears(s)
 }
 
-// inCurrentEpoch reports whether s has entered the plane's epoch, and so has fenced earlier leaders.
-func (p *Plane) inCurrentEpoch(s *server) bool { return s.Epoch == p.Epoch }
+// inCurrentEpoch reports whether s has entered its cluster's epoch, and so has fenced earlier leaders.
+func (p *Plane) inCurrentEpoch(s *server) bool { return s.Epoch == p.epochFor(s) }
 
 // hears reports whether the plane has a recent report from s, and s had heard from the plane
 // shortly before sending it. A link that works in only one direction does not work.

@@ -179,3 +179,21 @@ func TestAForcedNodeIsNoVoterOfTheOldCluster(t *testing.T) {
 		require.False(t, c.nodes[3].Leads)
 	})
 }
+
+func TestAnOldMajorityLeadsAgainHoweverLongItWasAway(t *testing.T) {
+	eitherWay(t, func(t *testing.T, c *cluster) {
+		c.do("crash n1", "crash n2", "crash n3")
+		c.forceOn(2)
+		c.requireServes("new", 2)
+
+		c.do("restart n1", "restart n3")
+		c.requireServes("old", 1, 3)
+		c.requireServes("newer", 2)
+
+		if c.by == store.ByControlPlane {
+			c.do("crash n4", "restart n4")
+			c.requireServes("older", 1, 3)
+			c.requireServes("newest", 2)
+		}
+	})
+}
