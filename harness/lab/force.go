@@ -24,7 +24,7 @@ func (o *operator) forceNew(ctx context.Context, id int, _ []int, out io.Writer)
 			return err
 		}
 	}
-	if err := o.nodes.restartWith(ctx, id, "-force-new-cluster", survivor.Cluster); err != nil {
+	if err := o.nodes.restartWith(ctx, id, "-force-new-cluster", survivor.name+":"+survivor.Cluster); err != nil {
 		return err
 	}
 	if _, err := o.leader(ctx); err != nil {
@@ -52,11 +52,17 @@ func (o *operator) survivor(ctx context.Context, id int) (*view, error) {
 	case hasLiveMajority(all, v):
 		return nil, fmt.Errorf(`a majority of the voters is running, so there is no need to risk any writes; if nobody leads, "log %d" says why`, id)
 	}
+
+	for _, other := range all {
+		if other.Cluster == v.Cluster && compareLogs(*v, other) < 0 {
+			return nil, fmt.Errorf("the log of %s is more up to date than n%d's: force the new cluster there or, to give up its writes, kill it first", other.name, id)
+		}
+	}
 	return v, nil
 }
 
 // hasLiveMajority reports whether more than half of the voters that v knows of are running with
-// their data and raise no alarm.
+// whole logs.
 func hasLiveMajority(all []view, v *view) bool {
 	voters, alive := 0, 0
 	for _, m := range v.Members {
@@ -65,8 +71,8 @@ func hasLiveMajority(all []view, v *view) bool {
 		}
 		voters++
 		for _, other := range all {
-			whole := other.Cluster == v.Cluster && other.Role != "learner"
-			if other.name == m.ID && whole && (other.Alarm == "" || other.Role == "leader") {
+			whole := other.Cluster == v.Cluster && other.Role != "learner" && !other.Torn
+			if other.name == m.ID && whole {
 				alive++
 			}
 		}

@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -61,17 +62,16 @@ func TestAnOperatorIsLedOutOfALostMajority(t *testing.T) {
 			config := lab.Config{Program: build(t, c.step), Args: []string{"-failover", c.by}, Dir: t.TempDir(), Nodes: c.nodes, Level: lab.Elects}
 			id := loseMajority(t, config)
 
-			// Only n2 has any data, and the flag is in every server's service file from now on.
-			config.Program = withFlag(t, config.Program, "-force-new-cluster "+id)
-			for _, gone := range []string{"n1", "n3"} {
-				require.NoError(t, os.RemoveAll(filepath.Join(config.Dir, gone)))
-			}
+			// The flag is in every node's service file from now on, and n3 returns with its data.
+			config.Program = withFlag(t, config.Program, "-force-new-cluster n2:"+id)
+			require.NoError(t, os.RemoveAll(filepath.Join(config.Dir, "n1")))
 			for _, logged := range []string{"are lost, even if they were acknowledged", "does nothing and can be removed"} {
 				nodes, err := lab.Start(t.Context(), config)
 				require.NoError(t, err)
 				t.Cleanup(func() { nodes.Close() })
 				soon(t, "200 OK", func() string { return send(t, "GET", nodes.URLs()[1]+"/kv/k") })
 				require.Contains(t, logOf(t, config, "n2"), logged)
+				require.NotContains(t, logOf(t, config, "n3"), "has left cluster")
 				require.NoError(t, nodes.Close())
 			}
 		})
@@ -92,16 +92,16 @@ func loseMajority(t *testing.T, config lab.Config) string {
 
 	require.NoError(t, nodes.Kill(3))
 	require.NoError(t, nodes.Kill(1))
-	advice := "-force-new-cluster " + status.Cluster
+	advice := "-force-new-cluster NODE:" + status.Cluster
 	soon(t, advice, func() string { return logOf(t, config, "n2") })
 	require.Contains(t, send(t, "PUT", n2+"/kv/k"), "no-leader", "it must not redirect to a dead node")
 	require.Contains(t, send(t, "POST", n2+"/promote"), advice)
 	return status.Cluster
 }
 
-// withFlag returns a program that passes flag to every node but n4, the control plane.
+// withFlag returns a program that passes flag to every node.
 func withFlag(t *testing.T, program, flag string) string {
-	text := "#!/bin/sh\ncase \"$*\" in *'-id 4 '*) ;; *) set -- \"$@\" " + flag + ";; esac\nexec '" + program + "' \"$@\"\n"
+	text := "#!/bin/sh\nexec '" + program + "' \"$@\" " + flag + "\n"
 	require.NoError(t, os.WriteFile(program+".sh", []byte(text), 0o700))
 	return program + ".sh"
 }
@@ -125,4 +125,30 @@ func TestAnOldMemberIsToldHowToRejoin(t *testing.T) {
 	} {
 		require.Contains(t, string(out), want)
 	}
+}
+
+// n1 has a torn log and n2 is dead, so a majority runs and elects nobody.
+func TestAnOperatorIsToldWhyATornLogElectsNobody(t *testing.T) {
+	config := lab.Config{Program: build(t, "07-failover"), Dir: t.TempDir(), Nodes: 3, Level: lab.Elects}
+	nodes, err := lab.Start(t.Context(), config)
+	require.NoError(t, err)
+	defer nodes.Close()
+	soon(t, "204", func() string { return send(t, "PUT", nodes.URLs()[0]+"/kv/k") })
+	require.NoError(t, nodes.Kill(2))
+	require.NoError(t, nodes.Kill(1))
+
+	journals, err := filepath.Glob(filepath.Join(config.Dir, "n1", "*.journal"))
+	require.NoError(t, err)
+	require.NotEmpty(t, journals)
+	last := journals[len(journals)-1]
+	content, err := os.ReadFile(last)
+	require.NoError(t, err)
+	content = bytes.TrimRight(content, "\x00")
+	require.NoError(t, os.WriteFile(last, content[:len(content)-1], 0o600))
+	require.NoError(t, nodes.Start(t.Context(), 1))
+
+	status := func() string { return get(t, nodes.URLs()[0]+"/status") }
+	soon(t, "its vote makes no quorum", status)
+	require.Contains(t, status(), "-force-new-cluster")
+	require.Contains(t, send(t, "POST", nodes.URLs()[2]+"/promote"), "with whole logs, or else all of them")
 }

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"log/slog"
 	"regexp"
+	"strings"
+
+	"zeyrho/steps/05-replication/node"
 )
 
 // mayBeLost is the price of -force-new-cluster.
@@ -15,28 +18,51 @@ const mayBeLost = "Writes that this node lacks are lost, even if they were ackno
 
 var clusterID = regexp.MustCompile(`^[A-Z2-7]{12}$`)
 
-// forceFlag adds the flag -force-new-cluster to fs. Its value names the cluster to give up, so the
-// flag works only once, however long it stays in a service file.
-func forceFlag(fs *flag.FlagSet, id *string) {
+// force is the value of -force-new-cluster, such as n2:ABCDEFGH2345. It names the cluster to give up,
+// so it works only once, however long it stays in a service file. And it names the survivor, so a
+// service file that all nodes share does not make a cluster of each.
+type force struct {
+	survivor node.ID // 0 if the flag was not given
+	cluster  string
+}
+
+func (f force) String() string { return f.survivor.String() + ":" + f.cluster }
+
+// clusterFor returns the cluster that node id must give up, or "".
+func (f force) clusterFor(id node.ID) string {
+	if id != f.survivor {
+		return ""
+	}
+	return f.cluster
+}
+
+// forceFlag adds the flag -force-new-cluster to fs.
+func forceFlag(fs *flag.FlagSet, f *force) {
 	set := func(text string) error {
-		if text != "" && !clusterID.MatchString(text) {
-			return errors.New(`it must be the ID of the cluster to give up: the field "cluster" in this node's GET /status`)
+		if text == "" {
+			*f = force{}
+			return nil
 		}
-		*id = text
+		name, cluster, _ := strings.Cut(text, ":")
+		survivor, err := node.ParseID(name)
+		if err != nil || !clusterID.MatchString(cluster) {
+			return errors.New(`it must be NODE:CLUSTER, the fields "id" and "cluster" in GET /status of the node to carry on with`)
+		}
+		*f = force{survivor, cluster}
 		return nil
 	}
-	fs.Var(&word{"", set}, "force-new-cluster", "the last resort, when a majority is gone for good: give up the cluster with this `ID` (\"cluster\" in GET /status)\n"+
-		"and make this node the only member of a new one.\n"+mayBeLost)
+	fs.Var(&word{"", set}, "force-new-cluster", "the last resort, when a majority is gone for good: with `NODE:CLUSTER` (\"id\" and \"cluster\" in GET /status),\n"+
+		"that node gives up that cluster and becomes the only member of a new one.\n"+mayBeLost)
 }
 
 // logForce says what -force-new-cluster has done, if it was given.
-func logForce(log *slog.Logger, p Part, old string) {
+func logForce(log *slog.Logger, p Part, f force) {
 	switch {
-	case old == "":
+	case f.survivor == 0:
 	case p.Failover.Forced:
 		log.Warn(fmt.Sprintf("-force-new-cluster: %v has left cluster %s, with its log up to %v, and is the only member of cluster %s. %s",
-			p.Node.Self, old, p.Node.Log.Last(), p.Node.Log.ClusterID, mayBeLost))
+			p.Node.Self, f.cluster, p.Node.Log.Last(), p.Node.Log.ClusterID, mayBeLost))
 	default:
-		log.Warn(fmt.Sprintf("-force-new-cluster does nothing and can be removed: this directory is not of cluster %s", old), "cluster", p.Node.Log.ClusterID)
+		log.Warn(fmt.Sprintf("-force-new-cluster does nothing and can be removed: it is for %v, and this is %v", f, force{p.Node.Self, p.Node.Log.ClusterID}))
 	}
 }

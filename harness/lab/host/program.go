@@ -88,10 +88,10 @@ func Failover(name, usage string, port int, open func(store.Config, node.Env, di
 		Open: func(f *Flags, w World) (Part, error) {
 			c := c
 			c.Self, c.SegmentSize, c.New, c.Peers, c.Catchup.Table, c.Plane.Timeout = f.ID, f.Segment, f.Settings(), f.Others(), w.Table, c.Timeout
-			c.ForceNew = f.forceNew
+			c.ForceNew = f.forceNew.clusterFor(f.ID)
 			if c.Failover == store.ByControlPlane {
 				if f.ID == c.Plane.ID {
-					if f.forceNew != "" {
+					if c.ForceNew != "" {
 						return Part{}, errors.New("-force-new-cluster is for a node with data, and this is the control plane")
 					}
 					n, err := store.OpenPlane(c.Plane, w, w.Disk)

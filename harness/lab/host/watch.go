@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -94,7 +95,7 @@ const rejoin = `If the cluster of %v is the one to keep, stop %v, start it with 
 // alarm returns the node's alarm. If two clusters have met, it adds what to do.
 func (w *watch) alarm() string {
 	r := w.Replication
-	alarm := cmp.Or(r.Alarm(), w.Failover.Members.Fragility())
+	alarm := cmp.Or(w.obstacle(), r.Alarm(), w.Failover.Members.Fragility())
 	if alarm == "" {
 		return ""
 	}
@@ -108,6 +109,21 @@ func (w *watch) alarm() string {
 		return alarm + ". " + fmt.Sprintf(rejoin, w.stranger, r.Self)
 	}
 	return alarm
+}
+
+// obstacle returns an alarm if the node has long had no leader, and knows why even a running majority
+// may not elect one. Otherwise it returns "".
+func (w *watch) obstacle() string {
+	m := w.Failover.Members
+	switch {
+	case !w.silent.Load() || w.metStranger() || len(m.Voters()) == 0:
+		return ""
+	case m.Torn:
+		return "its log has lost its end, which may have been acknowledged, so its vote makes no quorum. " + w.advice()
+	case slices.Contains(m.Missing(), m.Self):
+		return "it had not become a voter when the leader went, and only a leader can make it one. " + w.advice()
+	}
+	return ""
 }
 
 func (w *watch) metStranger() bool {
@@ -130,11 +146,11 @@ func (w *watch) advice() string {
 	for _, v := range m.Voters() {
 		voters = append(voters, v.ID.String())
 	}
-	needed := fmt.Sprintf("%d of the voters (%s), with their data", len(voters)/2+1, strings.Join(voters, ", "))
+	needed := fmt.Sprintf("%d of the voters (%s) with whole logs, or else all of them", len(voters)/2+1, strings.Join(voters, ", "))
 	if w.Failover.Agent != nil {
 		needed = "the control plane and " + needed
 	}
 	return fmt.Sprintf(`%v hears from no leader, and a new one needs %s. Start or reconnect those that are missing. `+
-		`If too many voters are gone for good, restart the node whose log is most up to date with -force-new-cluster %s, which may lose writes (in the shell: "help force-new-cluster")`,
+		`If too many voters are gone for good, restart the node whose log is most up to date with -force-new-cluster NODE:%s, which may lose writes (in the shell: "help force-new-cluster")`,
 		m.Self, needed, m.Log.ClusterID)
 }
