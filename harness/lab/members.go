@@ -49,6 +49,10 @@ func (o *operator) await(ctx context.Context, out io.Writer) error {
 
 // voter makes a node a voter and waits until its disk counts.
 func (o *operator) voter(ctx context.Context, id int, _ []int, out io.Writer) error {
+	if foreign(o.look(ctx), id) {
+		return fmt.Errorf(`n%d has the data of another cluster, so it would never count; if you can do without that data, `+
+			`start it with an empty directory ("kill %[1]d", "wipe %[1]d", "start %[1]d") and try again`, id)
+	}
 	err := o.tell(ctx, id, `, "voter": true`)
 	if err == nil {
 		err = o.await(ctx, out)
@@ -57,6 +61,14 @@ func (o *operator) voter(ctx context.Context, id int, _ []int, out io.Writer) er
 		err = fmt.Errorf("n%d will count when it has everything: %w", id, err)
 	}
 	return err
+}
+
+// foreign reports whether a node is known to have the data of a different cluster than the leader's.
+func foreign(all []view, id int) bool {
+	leader := leaderOf(all)
+	return leader != nil && slices.ContainsFunc(all, func(v view) bool {
+		return v.name == name(id) && v.Cluster != "" && v.Cluster != leader.Cluster
+	})
 }
 
 func (o *operator) remove(ctx context.Context, id int, _ []int, out io.Writer) error {
