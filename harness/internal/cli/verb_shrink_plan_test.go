@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/sim"
+)
+
+func TestAnInconclusivePlanIsGivenEveryReason(t *testing.T) {
+	first := check.Finding{Checker: "durability", Verdict: check.Inconclusive, Reason: "nobody read"}
+	got := sim.Report{Verdict: first.Verdict, Checker: first.Checker, Reason: first.Reason, Findings: []check.Finding{
+		first,
+		{Checker: "versions", Verdict: check.Pass},
+		{Checker: "coverage", Verdict: check.Inconclusive, Reason: "no trigger has fired"},
+	}}
+	var out strings.Builder
+	s := shrinking{plan: "mine.json", column: "05"}
+	assert.Equal(t, exitInconclusive, s.tell(&out, got))
+	assert.Equal(t, "mine.json × 05, seed 0: durability: nobody read\nAlso, coverage: no trigger has fired\n", out.String())
+}
+
+func TestThePlanInTheManualCanBeRead(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/harness.md")
+	require.NoError(t, err)
+	_, rest, found := strings.Cut(string(page), "```text\n{")
+	require.True(t, found)
+	text, _, _ := strings.Cut(rest, "```")
+	plan, err := sim.ReadPlan([]byte("{" + text))
+	require.NoError(t, err)
+	assert.NotEmpty(t, plan.Faults)
+}
