@@ -269,3 +269,51 @@ func TestAClientThatLeavesIsNoRace(t *testing.T) {
 		p.stores[0].Get(ctx, "k")
 	}
 }
+
+// Only a request whose outcome a retry can reveal is in progress.
+func TestWhatASessionRefusesKeepsItsReason(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader := start(t).stores[0]
+		s, err := leader.OpenSession(t.Context())
+		require.NoError(t, err)
+		_, err = leader.DoOnce(t.Context(), session.Identity{Session: s, Number: 2}, kv.Put("k", []byte("first")))
+		require.NoError(t, err)
+
+		for id, want := range map[session.Identity]error{
+			{Session: s, Number: 1}:       session.ErrSuperseded,
+			{Session: s, Number: 2}:       session.ErrReused,
+			{Session: s + "0", Number: 1}: session.ErrForgotten,
+		} {
+			_, err := leader.DoOnce(t.Context(), id, kv.Put("k", []byte("second")))
+			require.ErrorIs(t, err, want)
+			require.NotErrorIs(t, err, session.ErrInProgress)
+		}
+		it, err := leader.Get(t.Context(), "k")
+		require.NoError(t, err)
+		require.Equal(t, "first", string(it.Value))
+	})
+}
+
+// A node answers a bad request itself, whether or not it leads.
+func TestABadRequestIsNotSentElsewhere(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, s := range start(t).stores {
+			_, err := s.Get(t.Context(), "")
+			require.ErrorIs(t, err, kv.ErrInvalid)
+			_, err = s.Scan(t.Context(), kv.Range{Limit: -1})
+			require.ErrorIs(t, err, kv.ErrInvalid)
+			_, err = s.Do(t.Context(), kv.Put("", nil))
+			require.ErrorIs(t, err, kv.ErrInvalid)
+		}
+	})
+}
+
+func TestNobodyIsSentToALeaderThatHasLongBeenSilent(t *testing.T) {
+	for silent, want := range map[bool]server.Code{false: api.CodeNotLeader, true: api.CodeNoLeader} {
+		s := api.Store{Leaderless: func() bool { return silent }, ClientURL: func(id node.ID) string {
+			return map[node.ID]string{1: "http://n1"}[id]
+		}}
+		require.Equal(t, want, problem(t, s.Problem(replication.NotLeader(1))).Code)
+		require.Equal(t, api.CodeNoLeader, problem(t, s.Problem(replication.NotLeader(0))).Code)
+	}
+}

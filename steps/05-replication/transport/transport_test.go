@@ -46,6 +46,31 @@ func start(t *testing.T, by transport.Sender) *peer {
 	return p
 }
 
+// tooLong is when a test stops waiting and fails. It is well beyond the transport's own patience.
+const tooLong = 8 * time.Second
+
+// next returns the next message that p hears.
+func (p *peer) next(t *testing.T) node.Message {
+	t.Helper()
+	select {
+	case m := <-p.heard:
+		return m
+	case <-time.After(tooLong):
+		t.Fatalf("%v has heard nothing for %v", p.Self, tooLong)
+		return node.Message{}
+	}
+}
+
+// accept returns the next connection to l. Neither it nor the connection waits for ever.
+func accept(t *testing.T, l net.Listener) net.Conn {
+	t.Helper()
+	require.NoError(t, l.(*net.TCPListener).SetDeadline(time.Now().Add(tooLong)))
+	conn, err := l.Accept()
+	require.NoError(t, err)
+	require.NoError(t, conn.SetDeadline(time.Now().Add(tooLong)))
+	return conn
+}
+
 var message = node.Message{From: 1, To: 2, Body: replication.Append{
 	Epoch: node.Epoch(0).Next(1), ClusterID: "C", Prev: node.Position{Index: 6, Epoch: 5}, Committed: 4, Last: 9, Sent: time.Second,
 	Entries: []node.Entry{{Position: node.Position{Index: 7, Epoch: 6}, Record: []byte("record")}, {Position: node.Position{Index: 8, Epoch: 6}, Record: []byte{}}},
@@ -56,18 +81,18 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 	b := start(t, transport.Sender{Self: 2, URL: "http://b"})
 	a.Set(2, b.Address)
 	a.Send(message)
-	require.Equal(t, message, <-b.heard)
+	require.Equal(t, message, b.next(t))
 
 	require.Equal(t, "http://a", b.Peer(1).URL, "b has met a without being told about it")
 	answer := node.Message{From: 2, To: 1, Body: replication.Ack{
 		Epoch: 7, Disk: 1 << 63, ClusterID: "C", Sent: time.Second, OK: true, At: node.Position{Index: 8, Epoch: 6}, Full: true,
 	}}
 	b.Send(answer)
-	require.Equal(t, answer, <-a.heard)
+	require.Equal(t, answer, a.next(t))
 	require.Eventually(t, func() bool { s := a.Status()[0]; return s.Sent == 1 && s.Received == 1 && s.Lost == 0 }, 5*time.Second, time.Millisecond)
 	a.Set(2, "") // changes nothing
 	a.Send(message)
-	require.Equal(t, message, <-b.heard)
+	require.Equal(t, message, b.next(t))
 }
 
 func TestWhatIsNotForThisNodeIsRefused(t *testing.T) {
@@ -95,6 +120,7 @@ func TestWhatIsNotForThisNodeIsRefused(t *testing.T) {
 	} {
 		conn, err := net.Dial("tcp", b.Address)
 		require.NoError(t, err)
+		require.NoError(t, conn.SetDeadline(time.Now().Add(tooLong)))
 		text, err := cbor.Marshal(c.post)
 		require.NoError(t, err)
 		sum := crc32.ChecksumIEEE(text)
@@ -123,6 +149,7 @@ func TestOthersAreToldThatThisPortIsForNodes(t *testing.T) {
 	conn, err := net.Dial("tcp", b.Address)
 	require.NoError(t, err)
 	defer conn.Close()
+	require.NoError(t, conn.SetDeadline(time.Now().Add(tooLong)))
 	_, err = conn.Write([]byte{0x5b, 0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}) // the start of a string of 2^63 bytes
 	require.NoError(t, err)
 	sent, err := io.CopyN(conn, zeros{}, 1<<30)
@@ -143,13 +170,12 @@ func TestANewConnectionIsMadeWhenTheOldOneHasDied(t *testing.T) {
 	a.Set(2, through.Addr().String())
 	for i := range 3 {
 		a.Send(message)
-		conn, err := through.Accept()
-		require.NoError(t, err)
+		conn := accept(t, through)
 		out, err := net.Dial("tcp", b.Address)
 		require.NoError(t, err)
 		go io.Copy(out, conn)
 		go io.Copy(conn, out)
-		require.Equal(t, message, <-b.heard)
+		require.Equal(t, message, b.next(t))
 		require.Eventually(t, func() bool { return a.Peer(2).Sent == i+1 }, 5*time.Second, time.Millisecond)
 		conn.Close()
 		out.Close()
@@ -161,11 +187,11 @@ func TestAPeerThatHasMovedIsFollowedAlthoughItsOldPlaceAnswers(t *testing.T) {
 	a, old, moved := start(t, transport.Sender{Self: 1}), start(t, transport.Sender{Self: 2}), start(t, transport.Sender{Self: 2})
 	a.Set(2, old.Address)
 	a.Send(message)
-	require.Equal(t, message, <-old.heard)
+	require.Equal(t, message, old.next(t))
 	require.Eventually(t, func() bool { return a.Peer(2).Sent == 1 }, 5*time.Second, time.Millisecond)
 	a.Set(2, moved.Address)
 	a.Send(message)
-	require.Equal(t, message, <-moved.heard)
+	require.Equal(t, message, moved.next(t))
 }
 
 // A late answer must not be mistaken for the answer to the next post.
@@ -177,11 +203,10 @@ func TestAConnectionEndsWithAPostThatIsNotAnswered(t *testing.T) {
 	defer silent.Close()
 	a.Set(2, silent.Addr().String())
 	a.Send(message)
-	conn, err := silent.Accept()
-	require.NoError(t, err)
+	conn := accept(t, silent)
 	defer conn.Close()
 	_, err = io.Copy(io.Discard, conn)
-	require.NoError(t, err, "it has ended")
+	require.NoError(t, err, "the transport must close the connection")
 	require.Eventually(t, func() bool { return a.Peer(2).Lost == 1 }, 5*time.Second, time.Millisecond)
 	require.Contains(t, a.Peer(2).LastError, "where n2 should hear other nodes")
 }
@@ -193,7 +218,7 @@ func TestAnUnknownKindIsLeftOut(t *testing.T) {
 	a.Set(2, b.Address)
 	a.Send(node.Message{From: 1, To: 2, Body: news{"?"}})
 	a.Send(message)
-	require.Equal(t, message, <-b.heard)
+	require.Equal(t, message, b.next(t))
 	require.Eventually(t, func() bool { return b.Peer(1).Dropped == 1 }, 5*time.Second, time.Millisecond)
 }
 
@@ -208,7 +233,7 @@ func TestAPeerThatHangsHoldsUpNobody(t *testing.T) {
 		a.Send(node.Message{From: 1, To: 3, Body: message.Body})
 	}
 	a.Send(message)
-	require.Equal(t, message, <-b.heard)
+	require.Equal(t, message, b.next(t))
 	require.Positive(t, a.Status()[1].Dropped, "the queue has an end")
 }
 
