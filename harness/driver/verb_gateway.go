@@ -71,7 +71,7 @@ func drawSettings(rng *rand.Rand) bubble.Settings {
 // drawGroups draws the settings of up to three groups, whose borders are among keys.
 func drawGroups(rng *rand.Rand, keys []string) bubble.Settings {
 	s := drawSettings(rng)
-	for _, i := range rng.Perm(len(keys) - 1)[:pick(rng, 0, 1, 1, 2, 2)] {
+	for _, i := range rng.Perm(len(keys) - 1)[:pick(rng, 0, 1, 1, 2, 2, 2)] {
 		s.Borders = append(s.Borders, keys[1+i])
 	}
 	slices.Sort(s.Borders)
@@ -106,6 +106,16 @@ func keepAsking(rng *rand.Rand, n int, ask func(context.Context)) {
 		cancel()
 		time.Sleep(time.Duration(rng.Int64N(int64(100 * time.Millisecond))))
 	}
+}
+
+// expectNil records under checker whether err is nil, and reports that.
+func expectNil(w *bubble.World, checker string, err error, otherwise string) bool {
+	if err != nil {
+		w.Expect(checker, false, "%v", err)
+		return false
+	}
+	w.Expect(checker, true, "%s", otherwise)
+	return true
 }
 
 // calmDown begins the phase in which every request must be answered. First it leaves time for an

@@ -16,11 +16,13 @@ import (
 
 	"zeyrho/harness/internal/bubble"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/03-server/session"
 )
 
 // byHand is a request that our clients never send, and the answer that it must get.
 type byHand struct {
-	request, body string
+	request, body string // the request is METHOD PATH [IDENTITY]
 	want          string // the status; then the problem's code, or the value that is read
 }
 
@@ -33,6 +35,26 @@ var readsByHand = []byHand{
 	{"GET /kv/ÿÿ?read=session&seen=much", "", "400 invalid"},
 	{"GET /kv/ÿÿ?read=tomorrow", "", "400 invalid"},
 	{"GET /kv/ÿÿ?read=stale;x", "", "400 invalid"},
+}
+
+// numberedByHand returns writes that get every answer that a session can give. The session is new.
+func numberedByHand(id session.ID) []byHand {
+	as := func(id session.ID, number uint64) string {
+		return "/kv/ÿn " + session.Identity{Session: id, Number: number}.String()
+	}
+	return []byHand{
+		{"PUT " + as(id, 2), "v", "204"},
+		{"PUT /kv/ÿn", "w", "204"},
+		{"PUT " + as(id, 2), "v", "204"},
+		{"PUT " + as(id, 2), "x", "422 " + string(server.CodeReused)},
+		{"DELETE " + as(id, 2), "", "422 " + string(server.CodeReused)},
+		{"PUT " + as(id, 1), "x", "409 " + string(server.CodeSuperseded)},
+		{"PUT " + as(id+"0", 1), "x", "410 " + string(server.CodeForgotten)},
+		{"GET /kv/ÿn", "", "200 w"},
+		{"DELETE " + as(id, 3), "", "204"},
+		{"DELETE " + as(id, 3), "", "204"},
+		{"DELETE " + as(id, 4), "", "404 not-found"},
+	}
 }
 
 // txnsByHand go to the last group, which has every key from "ÿ" on.
@@ -107,10 +129,11 @@ func askByHand(w *bubble.World, column string) {
 		all = slices.Concat(all, groupsByHand)
 	}
 
-	leader, _, _ := strings.Cut(w.Groups[len(w.Groups)-1].At, ",")
-	if _, elsewhere := (byHand{request: "GET /kv/ÿ"}).send(w, leader); elsewhere != nil {
-		leader = "http://" + elsewhere.Host
-	}
+	leader := lastLeader(w)
+	opened, _ := byHand{request: "POST /sessions"}.send(w, leader)
+	var answer struct{ Session string }
+	_ = json.Unmarshal([]byte(strings.TrimPrefix(opened, "201 ")), &answer) // without a session, the answers are wrong
+	all = slices.Concat(numberedByHand(session.ID(answer.Session)), all)
 	for _, q := range all {
 		if got, _ := q.send(w, leader); got != q.want {
 			w.Expect("answers", false, "%s %s got %q; expected %q", q.request, q.body, got, q.want)
@@ -120,14 +143,27 @@ func askByHand(w *bubble.World, column string) {
 	w.Expect("answers", true, "%d requests by hand got the right answers", len(all))
 }
 
+// lastLeader returns the URL of the last group's leader.
+func lastLeader(w *bubble.World) string {
+	first, _, _ := strings.Cut(w.Groups[len(w.Groups)-1].At, ",")
+	if _, elsewhere := (byHand{request: "GET /kv/ÿ"}).send(w, first); elsewhere != nil {
+		return "http://" + elsewhere.Host
+	}
+	return first
+}
+
 // send returns the answer in the form of q.want, and where it redirects to, or nil.
-func (q byHand) send(w *bubble.World, server string) (got string, elsewhere *url.URL) {
+func (q byHand) send(w *bubble.World, at string) (got string, elsewhere *url.URL) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	method, path, _ := strings.Cut(q.request, " ")
-	r, err := http.NewRequestWithContext(ctx, method, server+path, strings.NewReader(q.body))
+	path, identity, numbered := strings.Cut(path, " ")
+	r, err := http.NewRequestWithContext(ctx, method, at+path, strings.NewReader(q.body))
 	if err != nil {
 		return err.Error(), nil
+	}
+	if numbered {
+		r.Header.Set("Idempotency-Key", identity)
 	}
 	answer, err := w.HTTP().RoundTrip(r)
 	if err != nil {
@@ -141,7 +177,7 @@ func (q byHand) send(w *bubble.World, server string) (got string, elsewhere *url
 
 	var problem struct{ Code string }
 	_ = json.Unmarshal(body, &problem) // a success has no code
-	if method != http.MethodGet {
+	if method != http.MethodGet && path != "/sessions" {
 		body = nil
 	}
 	elsewhere, _ = answer.Location()

@@ -62,6 +62,7 @@ func useKeys(w *bubble.World, c config) {
 	}
 	ask(context.Background(), scan(""))
 	ask(context.Background(), put("last", "write"))
+	expectNil(w, "answers", drillWrites(w, lastLeader(w)), "after every row of mishaps, the client said what it knew")
 	w.Rest()
 	if status, err := last.Status(context.Background()); err != nil || status["in_flight"] != 0.0 {
 		w.Expect("rest", false, "the status must say that no request is in flight, but is %v (error: %v)", status, err)

@@ -95,6 +95,12 @@ func (s *shapes) transact() error {
 		}
 	}
 
+	if s.rng.IntN(2) == 0 { // with short pages, the transaction's own writes lie at their edges
+		if err := s.scan(tx, view, kv.Range{Limit: 1 + s.rng.IntN(2)}); err != nil {
+			return err
+		}
+	}
+
 	overtaken := s.rng.IntN(4) == 0
 	if overtaken {
 		if err := s.overtake(tx, view); err != nil {

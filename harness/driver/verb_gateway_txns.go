@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/bubble"
@@ -46,9 +47,10 @@ func useAccounts(w *bubble.World, c config) {
 }
 
 // useGroups has clients work on keys that lie in up to three groups. When the faults are over, one
-// client looks at everything, and then tries transactions of every shape.
+// client looks at everything, and then tries transactions of every shape, and commits with mishaps.
 func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWorker, context.Context)) {
-	w.Open(drawGroups(w.Rand, keys))
+	settings := drawGroups(w.Rand, keys)
+	w.Open(settings)
 	dial := func(patience client.Config) *txnWorker {
 		u := &txnWorker{transactional: w.GroupsClient(patience), diary: w.Recorder.Client(), rng: w.Rand}
 		if len(w.Groups) == 1 {
@@ -66,11 +68,17 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 	ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 	defer cancel()
 	look(last, ctx)
-	if err := tryShapes(w, last, keys); err != nil {
-		w.Expect("model", false, "%v", err)
+	if !expectNil(w, "model", tryShapes(w, last, keys), "transactions of every shape did what they do to a map") {
 		return
 	}
-	w.Expect("model", true, "transactions of every shape did what they do to a map")
+	drills := 4
+	if len(w.Groups) == 3 && settings.Nodes == 1 { // the most can go wrong here, at the least cost
+		drills = 30
+	}
+	hasty := dial(client.Config{Attempts: 4, Backoff: time.Millisecond})
+	if !expectNil(w, "model", drillCommits(w, hasty, last, drills), "commits that met a mishap did all or nothing, and said which") {
+		return
+	}
 	w.Rest()
 	askByHand(w, c.column)
 }

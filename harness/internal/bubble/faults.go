@@ -35,6 +35,7 @@ func faults() []fault {
 		{"the node ends under its server", (*exchange).stopNode},
 		{"the disk hangs", func(x *exchange) { x.serveWhile(&x.host.slow) }},
 		{"the node is cut off", func(x *exchange) { x.serveWhile(&x.host.cutOff) }},
+		{"the node's links go silent", func(x *exchange) { x.serveWhile(&x.host.mute) }},
 		{"the node's links flip bits", func(x *exchange) { x.serveWhile(&x.host.noisy) }},
 	}
 }

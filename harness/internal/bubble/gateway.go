@@ -33,6 +33,7 @@ type gateway struct {
 
 	mu      sync.Mutex
 	stormy  bool
+	script  Script            // see World.Follow
 	streaks map[string]streak // by the group and identity of a write
 }
 
@@ -74,7 +75,7 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 
 		f, struck := g.draw(x)
 		if !struck {
-			x.reply(x.serve(r.Context()))
+			x.suffer(g.mishap(x))
 			return
 		}
 		text := fmt.Sprintf("%s: %s %s", f.name, x.kind(), r.Header.Get("Idempotency-Key"))

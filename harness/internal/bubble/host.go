@@ -44,8 +44,8 @@ type host struct {
 	id    node.ID
 	disk  *simdisk.Disk
 
-	struck              atomic.Bool // a fault of the whole host is under way
-	cutOff, noisy, slow atomic.Bool // its links are cut; they flip bits; its disk hangs
+	struck                    atomic.Bool // a fault of the whole host is under way
+	cutOff, mute, noisy, slow atomic.Bool // its links are cut; they swallow what it sends; they flip bits; its disk hangs
 
 	mu      sync.Mutex
 	process *process
@@ -162,8 +162,10 @@ func (h *host) awaitDisk(op simdisk.Op) {
 func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transport {
 	network := h.world.network
 	others := map[string]*host{}
+	open := map[string]*atomic.Int64{}
 	for _, other := range h.others() {
 		others[other.peerAddress()] = other
+		open[other.peerAddress()] = new(atomic.Int64)
 	}
 	t := transport.New(alive, transport.Config{
 		Sender:  transport.Sender{Cluster: h.group, Self: h.id, URL: h.url(), Address: h.peerAddress()},
@@ -172,7 +174,13 @@ func (h *host) connect(alive context.Context, loop *node.Loop) *transport.Transp
 		Log:     slog.New(slog.DiscardHandler),
 		Dial: func(kind, address string, _ time.Duration) (net.Conn, error) {
 			conn, err := network.dial(alive, kind, address)
-			return link{Conn: conn, from: h, to: others[address]}, err
+			if err != nil {
+				return nil, err
+			}
+			if open[address].Add(1) > 1 {
+				h.world.Expect("rest", false, "%s connects to %s again, and has not closed the connection that it had", h.name(), address)
+			}
+			return &link{Conn: conn, from: h, to: others[address], open: open[address]}, nil
 		},
 	})
 	for address, other := range others {

@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // network joins listeners and those who dial them, by pipes.
 type network struct {
+	noClients atomic.Bool // connections for HTTP are refused
+
 	mu        sync.Mutex
 	listeners map[string]*listener // by HOST:PORT
 }
@@ -23,6 +26,14 @@ func (n *network) listen(alive context.Context, address string) net.Listener {
 	defer n.mu.Unlock()
 	n.listeners[address] = l
 	return l
+}
+
+// dialServer is dial for clients.
+func (n *network) dialServer(ctx context.Context, kind, address string) (net.Conn, error) {
+	if n.noClients.Load() {
+		return nil, fmt.Errorf("dial %s: connection refused", address)
+	}
+	return n.dial(ctx, kind, address)
 }
 
 // dial is a net.Dialer's DialContext.
@@ -70,17 +81,27 @@ func (l *listener) Close() error {
 
 func (l *listener) Addr() net.Addr { return new(net.TCPAddr) }
 
-// link is a connection from one node to another. It takes time, and it may be cut or noisy.
+// link is a connection from one node to another. It takes time, and it may be cut, mute or noisy.
 type link struct {
 	net.Conn
 	from, to *host
+	open     *atomic.Int64 // how many links the process on from has open to that host
+	closed   sync.Once
 }
 
-func (l link) Write(b []byte) (int, error) {
+func (l *link) Close() error {
+	l.closed.Do(func() { l.open.Add(-1) })
+	return l.Conn.Close()
+}
+
+func (l *link) Write(b []byte) (int, error) {
 	w := l.from.world
 	time.Sleep(w.upTo(2 * time.Millisecond))
 	if l.from.cutOff.Load() || l.to.cutOff.Load() {
 		return 0, net.ErrClosed
+	}
+	if l.from.mute.Load() {
+		return len(b), nil
 	}
 	if l.from.noisy.Load() && w.Rand.IntN(4) == 0 {
 		b = bytes.Clone(b)

@@ -77,7 +77,7 @@ func (w *World) addHost(group string, id node.ID) *host {
 
 // Client returns a client of the nodes at, URL[,URL...], that reads at level.
 func (w *World) Client(at string, level replication.Level, c client.Config) *client.Client {
-	c.Dial = w.network.dial
+	c.Dial = w.network.dialServer
 	c.Wrap = wire.Wrap
 	talk, err := route.Dial(at, level, c)
 	if err != nil {

@@ -1,0 +1,104 @@
+package bubble
+
+import (
+	"context"
+	"sync/atomic"
+)
+
+// Mishap is what a Script does to one send of a write.
+type Mishap string
+
+// The mishaps. None of them takes time or leaves a copy of the request on its way.
+const (
+	Served      Mishap = "served"
+	Refused     Mishap = "refused"
+	RequestLost Mishap = "request lost"
+	ReplyLost   Mishap = "reply lost"
+	// ServerLost is ReplyLost, after which no server accepts a connection until the script ends.
+	ServerLost Mishap = "reply lost, and no more connections"
+)
+
+// Silent reports whether the client gets no answer.
+func (m Mishap) Silent() bool { return m != Served && m != Refused }
+
+// Script chooses the mishap of each send of a numbered write. The kind is such as "PUT /kv" or
+// "POST /part keep". All sends of one write, and no others, have the same identity.
+type Script func(kind, identity string) Mishap
+
+// Follow calls f while writes meet what script says, instead of random faults. So the caller knows
+// what really happened, and what a client could know of it. Calls of script do not overlap.
+func (w *World) Follow(script Script, f func()) {
+	w.gateway.setScript(script)
+	f()
+	w.gateway.setScript(nil)
+	w.network.noClients.Store(false)
+}
+
+func (g *gateway) setScript(script Script) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.script = script
+}
+
+// mishap returns what the script, if there is one, says about a request.
+func (g *gateway) mishap(x *exchange) Mishap {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	identity := x.request.Header.Get("Idempotency-Key")
+	if g.script == nil || identity == "" {
+		return Served
+	}
+	return g.script(x.kind(), x.host.group+identity)
+}
+
+// suffer answers the request, or fails to, as m says.
+func (x *exchange) suffer(m Mishap) {
+	switch m {
+	case Served:
+		x.reply(x.serve(x.request.Context()))
+	case Refused:
+		x.refuse()
+	case RequestLost:
+		hangUp()
+	case ReplyLost:
+		x.serveAnyway()
+		hangUp()
+	case ServerLost:
+		x.serveAnyway()
+		x.host.world.network.noClients.Store(true)
+		hangUp()
+	}
+}
+
+// Abandon reads key at every node several times, and leaves each time at a later step of the
+// server's work. Whatever a server takes for a request, it must give back on each of those ways
+// out: see Rest.
+func (w *World) Abandon(key string) {
+	const steps = 5 // too few to outwait a promise
+	for _, h := range w.hosts {
+		if h.id == plane {
+			continue
+		}
+		for n := range int64(steps) {
+			ctx, cancel := context.WithCancel(context.Background())
+			leaving := &fickle{Context: ctx, leave: cancel}
+			leaving.waits.Store(n)
+			h.current().store.Get(leaving, key) // any answer will do
+			cancel()
+		}
+	}
+}
+
+// fickle is a context that ends when it has been waited on a number of times.
+type fickle struct {
+	context.Context
+	leave func()
+	waits atomic.Int64
+}
+
+func (f *fickle) Done() <-chan struct{} {
+	if f.waits.Add(-1) < 0 {
+		f.leave()
+	}
+	return f.Context.Done()
+}
