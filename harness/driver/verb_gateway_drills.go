@@ -134,6 +134,7 @@ type commitDrill struct {
 	hasty, calm   transactional // the clients of the first and of the second
 	keys          []string
 	first, second sketch
+	plain         sketch // puts outside a transaction, between the two commits
 	mishap        bubble.Mishap
 	struck        string // the kind of request that met the mishap
 }
@@ -153,8 +154,11 @@ func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error 
 			first: drawSketch(w, "first", keys, 90), second: drawSketch(w, "second", keys, 15),
 			mishap: pick(w.Rand, bubble.Refused, bubble.RequestLost, bubble.ReplyLost),
 		}
+		if w.Rand.IntN(3) == 0 {
+			d.plain = sketch{value: "plain", puts: []string{pick(w.Rand, keys...)}}
+		}
 		if err := d.run(ctx); err != nil {
-			return fmt.Errorf("one transaction %v (%s: %s), then another %v: %w", d.first, d.struck, d.mishap, d.second, err)
+			return fmt.Errorf("one transaction %v (%s: %s), then %q is put, then another %v: %w", d.first, d.struck, d.mishap, d.plain.puts, d.second, err)
 		}
 	}
 	_, err := resetKeys(ctx, calm, keys)
@@ -188,6 +192,12 @@ func (d *commitDrill) run(ctx context.Context) error {
 	}
 	if d.world.Rand.IntN(4) == 0 {
 		d.world.Abandon(pick(d.world.Rand, d.keys...))
+	}
+
+	for _, key := range d.plain.puts {
+		if _, err := d.calm.Do(ctx, kv.Put(key, []byte(d.plain.value))); err != nil {
+			return err
+		}
 	}
 
 	_, err = second.Commit(ctx)
@@ -260,6 +270,7 @@ func (d *commitDrill) explains(happened bool, before, got map[string]string, con
 	if happened {
 		d.first.applyTo(want)
 	}
+	d.plain.applyTo(want)
 	overtaken := slices.ContainsFunc(d.second.reads, func(key string) bool { return want[key] != before[key] })
 	if !overtaken {
 		d.second.applyTo(want)
