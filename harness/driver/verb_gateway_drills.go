@@ -72,10 +72,11 @@ func (s sketch) String() string {
 	return fmt.Sprintf("reads %q, puts %q and deletes %q", s.reads, s.puts, s.deletes)
 }
 
-// drawSketch draws a transaction that puts a key and reads a key, and does something to each of the
-// others with the given odds.
+// drawSketch draws a transaction that puts a key and reads another, and does something more to each
+// key that it does not put, with the given odds.
 func drawSketch(w *bubble.World, value string, keys []string, percent int) sketch {
-	s := sketch{value: value, reads: []string{pick(w.Rand, keys...)}, puts: []string{pick(w.Rand, keys...)}}
+	order := w.Rand.Perm(len(keys))
+	s := sketch{value: value, reads: []string{keys[order[0]]}, puts: []string{keys[order[1]]}}
 	for _, key := range keys {
 		if key != s.puts[0] && w.Rand.IntN(100) < percent {
 			list := pick(w.Rand, &s.reads, &s.puts, &s.puts, &s.deletes, &s.deletes)
@@ -151,11 +152,11 @@ func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error 
 	for range drills {
 		d := &commitDrill{
 			world: w, hasty: hasty, calm: calm, keys: keys,
-			first: drawSketch(w, "first", keys, 90), second: drawSketch(w, "second", keys, 15),
+			first: drawSketch(w, "first", keys, 95), second: drawSketch(w, "second", keys, 10),
 			mishap: pick(w.Rand, bubble.Refused, bubble.RequestLost, bubble.ReplyLost),
 		}
 		if w.Rand.IntN(3) == 0 {
-			d.plain = sketch{value: "plain", puts: []string{pick(w.Rand, keys...)}}
+			d.plain = sketch{value: "plain", puts: pick(w.Rand, keys[1:], keys[1:], keys[:2])}
 		}
 		if err := d.run(ctx); err != nil {
 			return fmt.Errorf("one transaction %v (%s: %s), then %q is put, then another %v: %w", d.first, d.struck, d.mishap, d.plain.puts, d.second, err)
@@ -231,6 +232,9 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 	}
 	var identities []string
 	victim := d.world.Rand.IntN(2*len(d.world.Groups) - 1)
+	if d.world.Rand.IntN(2) == 0 { // the decision or the next request: they leave the most behind
+		victim = len(d.world.Groups) - d.world.Rand.IntN(2)
+	}
 	script := func(kind, identity string) bubble.Mishap {
 		if !slices.Contains(identities, identity) {
 			identities = append(identities, identity)
