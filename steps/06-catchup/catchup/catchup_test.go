@@ -115,3 +115,33 @@ func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	require.Len(t, w.InFlight, 2)
 	require.Len(t, n1.Work, 1)
 }
+
+// n1 begins a snapshot of entries that only it has. Before it hears that the work is done, n2 replaces
+// them with fewer entries, as many, or more.
+func TestASnapshotOfEntriesThatWereReplacedIsDropped(t *testing.T) {
+	for replaced := 9; replaced <= 14; replaced++ {
+		c := store.Config{}
+		c.Replication.Acks, c.Catchup.Every = 1, 1000
+		w := newCluster(2, c)
+		require.NoError(t, w.StartAll())
+		w.Settle()
+		n1, n2 := w.Members[0], w.Members[1]
+		w.Cuts, n1.Hold, n2.Hold = [][2]node.ID{{1, 2}}, true, true
+		w.Turn(n1, script.Fill(12, 100)...)
+		require.Len(t, n1.Work, 1)
+		w.Turn(n2, w.Promote(n2))
+		w.Turn(n2, script.Fill(replaced, 1)...)
+		w.Cuts = nil
+		w.Settle()
+		require.Equal(t, n2.Log.Last(), n1.Log.Last())
+
+		require.NoError(t, w.work(script.Line{}, n1))
+		at, _ := w.parts[1].Saved()
+		require.Zero(t, at, "%d entries", replaced)
+
+		w.Stop(n1, script.Lost)
+		require.NoError(t, w.Start(n1, false))
+		w.Settle()
+		require.Equal(t, n2.Machine.Scan(kv.Range{}), n1.Machine.Scan(kv.Range{}))
+	}
+}

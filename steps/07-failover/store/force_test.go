@@ -108,6 +108,28 @@ func TestAForcedClusterKeepsAWriteThatItsNodeDidNotKnowToBeCommitted(t *testing.
 	})
 }
 
+// A node applies only so much in one turn. This log takes several.
+func TestAForcedClusterKeepsAllOfALongLog(t *testing.T) {
+	eitherWay(t, func(t *testing.T, c *cluster) {
+		for _, write := range script.Fill(8, 500<<10) {
+			c.Turn(c.Members[0], write)
+		}
+		c.do("stabilize", "write n1 put last word")
+		move := catchup.Change{Member: snapshot.Member{ID: 3, Peer: "elsewhere:1", Voter: true}}
+		c.Turn(c.Members[0], func() { require.NoError(t, c.nodes[1].Members.Change(move)) })
+		c.do()
+		end := c.nodes[2].Log.Last()
+
+		c.do("wipe n1", "wipe n3", "crash n2")
+		c.forceOn(2)
+		at, _ := c.nodes[2].Catchup.Saved()
+		require.Equal(t, end, at)
+		require.Len(t, c.nodes[2].Members.All(), 1, "no change of the old cluster's members may outlive it")
+		require.Equal(t, "word", c.value(2, "last"))
+		c.requireServes("a", 2)
+	})
+}
+
 func TestATornLogCanBeForced(t *testing.T) {
 	eitherWay(t, func(t *testing.T, c *cluster) {
 		c.do("write n1 put last word")
