@@ -52,6 +52,7 @@ membership-change   ......+++
 young-cluster       ......+++
 forced-by-mistake   ......+..
 reigns              ......+++
+short-reigns        ....+++++
 worst-moment        ....+++++
 everything          ....+++++
 any-successor       ......7..

@@ -24,6 +24,12 @@ func triggerScenarios() []Scenario {
 			Quick: 40, generate: func(g *generator) { g.ambush((*generator).restless, 10) },
 		},
 		{
+			Name:     "short-reigns",
+			Question: "A new leader is cut off after its first entry, or the end of a log rots: does every node still know what it has, and what the others have?",
+			Judges:   append(standardExcept(), evidence), Needs: []string{triggers, "rot-end", "tails cut"},
+			Quick: 16, generate: (*generator).shortReigns,
+		},
+		{
 			Name: "odd-transactions", columns: feature.Transactions.Columns(),
 			Question: "Transactions over two groups only delete, or scan from anywhere, while faults strike at the worst moment: does each see its own writes, and all or nothing of the others?",
 			Judges:   strings.Fields("empty liveness " + evidence), Needs: []string{triggers, "clients died"},
