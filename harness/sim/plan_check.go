@@ -36,9 +36,9 @@ func (p Plan) check() error {
 func (p Plan) checkCluster() error {
 	switch {
 	case p.Nodes < 1 || p.Nodes > maxNodes || p.Learners < 0 || p.Learners > maxNodes-p.Nodes || p.Late < 0 || p.Late >= p.Nodes:
-		return fmt.Errorf("a plan for %d nodes, %d of them late, and %d learners", p.Nodes, p.Late, p.Learners)
+		return fmt.Errorf(`"nodes" is %d, "late" %d and "learners" %d: a plan needs a node that is not late, and may have %d in all`, p.Nodes, p.Late, p.Learners, maxNodes)
 	case p.Acks < 1 || p.Acks > p.Nodes:
-		return fmt.Errorf("acknowledgements by %d of %d disks", p.Acks, p.Nodes)
+		return fmt.Errorf(`"acks" is %d: it must be between 1 and "nodes", which is %d`, p.Acks, p.Nodes)
 	}
 	return nil
 }
