@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
 )
 
@@ -106,12 +106,12 @@ func idle(f reflect.Value) bool {
 }
 
 // prepared returns the transactions that are prepared in this group, according to its leader.
-func (w *world) prepared() promise.Promises {
+func (w *world) prepared() twophase.Promises {
 	l := w.leader()
 	if l == nil || l.process.Machine == nil {
 		return nil
 	}
-	if m, ok := l.process.Machine.Map.(*promise.Map); ok {
+	if m, ok := l.process.Machine.Map.(*twophase.Map); ok {
 		return m.Open
 	}
 	return nil

@@ -1,6 +1,6 @@
 //go:build starter
 
-package promise
+package twophase
 
 import (
 	"zeyrho/steps/01-map/kv"

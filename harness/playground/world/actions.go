@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // Do carries out an action, written as in the steps' conversations:
@@ -36,11 +36,11 @@ func (w *World) Do(action string) error {
 	defer w.guard() // after the last node is gone, there is no event that would call it
 	f := append(strings.Fields(action), "", "")
 	if w.Groups > 1 {
-		switch part := promise.Do(f[1]); {
+		switch part := twophase.Do(f[1]); {
 		case f[0] == "read" && f[1] != "":
 			w.look(f[1])
 			return nil
-		case f[0] == "pay" && (part == "" || part == promise.Promise || part == promise.Decide):
+		case f[0] == "pay" && (part == "" || part == twophase.Promise || part == twophase.Decide):
 			w.pay(part)
 			return nil
 		case f[0] == "read", f[0] == "pay", f[0] == "write":

@@ -13,7 +13,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // client asks nodes and remembers their answers. It never retries.
@@ -35,8 +35,8 @@ type request struct {
 	expects *request      // for a read, the key's last write that was acknowledged before it
 
 	// With two groups:
-	id   string     // the transaction's name
-	dies promise.Do // the part after which the client dies
+	id   string      // the transaction's name
+	dies twophase.Do // the part after which the client dies
 	dead bool
 }
 

@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
 )
 
@@ -200,11 +200,11 @@ func (w *World) serve(s *server, o *order, answer func(error)) {
 }
 
 // promises returns the open promises, as far as the node knows.
-func (s *server) promises() promise.Promises {
+func (s *server) promises() twophase.Promises {
 	if s.Node == nil || s.Machine == nil {
 		return nil
 	}
-	m, _ := s.Machine.Map.(*promise.Map)
+	m, _ := s.Machine.Map.(*twophase.Map)
 	if m == nil {
 		return nil
 	}
@@ -229,7 +229,7 @@ func (w *World) promised(group int) []string {
 }
 
 // wanted describes what a part asks of a group.
-func wanted(p promise.Part) string { return strings.TrimSpace(string(p.Do) + " " + writes(*p.Txn)) }
+func wanted(p twophase.Part) string { return strings.TrimSpace(string(p.Do) + " " + writes(*p.Txn)) }
 
 // fill gives alice and zoe 100 each.
 func (w *World) fill() {
@@ -242,7 +242,7 @@ func (w *World) fill() {
 
 // Post implements partition.Poster. The step draws a random ID; here it is short, and always the same.
 func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err error) {
-	part := what.(promise.Part)
+	part := what.(twophase.Part)
 	if g.q != nil {
 		part.ID = g.q.id
 		if g.q.dead {
@@ -250,12 +250,12 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 		}
 	}
 	text, _ := json.Marshal(part) // a part always has a JSON form
-	if part, err = promise.Read(text); err != nil {
+	if part, err = twophase.Read(text); err != nil {
 		return 0, err
 	}
 	var at node.Position
 	err = g.ask(&order{text: wanted(part), need: *part.Txn, in: func(reply func(bool, error)) any {
-		return replication.Write{Request: machine.Request{Change: promise.Record(text)}, Reply: func(a replication.Result) {
+		return replication.Write{Request: machine.Request{Change: twophase.Record(text)}, Reply: func(a replication.Result) {
 			at = a.At
 			if a.Result.Status == kv.Conflict {
 				a.Err = &mvcc.Conflict{}
@@ -263,7 +263,7 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 			reply(a.Result.Status != 0, a.Err)
 		}}
 	}})
-	if g.q != nil && part.Do == promise.Decide {
+	if g.q != nil && part.Do == twophase.Decide {
 		g.q.entry, g.q.via = at, at.Epoch.Leader()
 	}
 	if g.q != nil && part.Do == g.q.dies {
@@ -285,7 +285,7 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 		return replication.Read{
 			Level: replication.Leader, Until: g.w.Now + patience,
 			Look: func(m *machine.Machine) {
-				free = m.Map.(*promise.Map).Open.InTheWay(o.need) == nil
+				free = m.Map.(*twophase.Map).Open.InTheWay(o.need) == nil
 				if free {
 					it = m.Get(key)
 					o.text = key + "=" + string(it.Value)
@@ -343,7 +343,7 @@ func (w *World) look(key string) {
 }
 
 // pay moves 10 from alice to zoe. The client dies when it has the answer to the part that dies names.
-func (w *World) pay(dies promise.Do) {
+func (w *World) pay(dies twophase.Do) {
 	w.across(&request{text: "alice−10 zoe+10", dies: dies}, func(all *partition.Client) error {
 		ctx, tx := context.Background(), txn.Begin(all, txn.Serializable)
 		move := func(key string, more int) error {

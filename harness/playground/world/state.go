@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/07-failover/election"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // State is everything that the page shows. Times are in milliseconds.
@@ -205,8 +205,8 @@ func written(record []byte) string {
 	if r.Change == nil {
 		return r.Command.Key + "=" + string(r.Command.Value)
 	}
-	if text, is := bytes.CutPrefix(r.Change, promise.Record(nil)); is {
-		p, err := promise.Read(text)
+	if text, is := bytes.CutPrefix(r.Change, twophase.Record(nil)); is {
+		p, err := twophase.Read(text)
 		if err != nil {
 			return "?"
 		}

@@ -9,7 +9,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // Commit implements txn.Moment. It takes only the writes from t: each group's conditions are what
@@ -65,11 +65,11 @@ func (m *moment) together(ctx context.Context, parts []mvcc.Txn, home int, other
 	id := rand.Text()
 
 	for n, i := range slices.Backward(others) {
-		request := promise.Part{ID: id, Do: promise.Promise, Home: m.groups[home].Name, Txn: &parts[i]}
+		request := twophase.Part{ID: id, Do: twophase.Promise, Home: m.groups[home].Name, Txn: &parts[i]}
 		_, err := m.remotes[i].Post(ctx, "/part", request)
 		if err != nil {
 			asked := others[n:]
-			m.end(ctx, id, promise.Forget, asked...)
+			m.end(ctx, id, twophase.Forget, asked...)
 			if errors.Is(err, kv.ErrUnknown) {
 				err = fmt.Errorf("it has not happened: %v", err)
 			}
@@ -77,31 +77,31 @@ func (m *moment) together(ctx context.Context, parts []mvcc.Txn, home int, other
 		}
 	}
 
-	decision := promise.Part{ID: id, Do: promise.Decide, Txn: &parts[home]}
+	decision := twophase.Part{ID: id, Do: twophase.Decide, Txn: &parts[home]}
 	v, err := m.remotes[home].Post(ctx, "/part", decision)
 	if errors.Is(err, kv.ErrUnknown) {
 		return 0, err // whoever runs into a promise will ask the home
 	}
 	if err != nil {
-		m.end(ctx, id, promise.Forget, others...)
-		m.end(ctx, id, promise.Forget, home)
+		m.end(ctx, id, twophase.Forget, others...)
+		m.end(ctx, id, twophase.Forget, home)
 		return 0, err
 	}
 
 	// The home must remember its decision as long as any promise is open.
-	allKept := m.end(ctx, id, promise.Keep, others...)
+	allKept := m.end(ctx, id, twophase.Keep, others...)
 	if allKept {
-		m.end(ctx, id, promise.Forget, home)
+		m.end(ctx, id, twophase.Forget, home)
 	}
 	return v, nil
 }
 
 // end tells some groups how to end a transaction and reports whether all of them did so. If not,
 // whoever runs into a leftover promise will ask the home.
-func (m *moment) end(ctx context.Context, id string, do promise.Do, groups ...int) bool {
+func (m *moment) end(ctx context.Context, id string, do twophase.Do, groups ...int) bool {
 	allEnded := true
 	for _, i := range groups {
-		_, err := m.remotes[i].Post(ctx, "/part", promise.Part{ID: id, Do: do})
+		_, err := m.remotes[i].Post(ctx, "/part", twophase.Part{ID: id, Do: do})
 		if err != nil {
 			allEnded = false
 		}

@@ -16,7 +16,7 @@ import (
 	"zeyrho/steps/06-catchup/tree"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"
 )
 
@@ -25,13 +25,13 @@ import (
 type memory struct {
 	kv.Store // never called
 	mu       sync.Mutex
-	m        *promise.Map
+	m        *twophase.Map
 	homes    map[string]*memory
 	settled  int // number of promises that others have ended
 }
 
 // write adds an entry. If it was put off, write returns the promise that is in the way.
-func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *promise.Part, err error) {
+func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *twophase.Part, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	r, err := g.m.Change(g.m.Applied()+1, what)
@@ -51,7 +51,7 @@ func (g *memory) promised(id string) bool {
 }
 
 // await calls try until it returns no promise. It settles promises that stay in the way too long.
-func (g *memory) await(ctx context.Context, try func() (*promise.Part, error)) error {
+func (g *memory) await(ctx context.Context, try func() (*twophase.Part, error)) error {
 	for tries := 0; ; tries++ {
 		p, err := try()
 		if p == nil || err != nil || ctx.Err() != nil {
@@ -75,12 +75,12 @@ func (g *memory) await(ctx context.Context, try func() (*promise.Part, error)) e
 
 func (g *memory) Post(ctx context.Context, _ string, what any) (v kv.Version, err error) {
 	text, _ := json.Marshal(what)
-	p, err := promise.Read(text)
+	p, err := twophase.Read(text)
 	if err != nil {
 		return 0, err
 	}
-	err = g.await(ctx, func() (held *promise.Part, err error) {
-		v, held, err = g.write(promise.Record(text), *p.Txn)
+	err = g.await(ctx, func() (held *twophase.Part, err error) {
+		v, held, err = g.write(twophase.Record(text), *p.Txn)
 		return held, err
 	})
 	return v, err
@@ -106,12 +106,12 @@ func (p *past) see(ctx context.Context, need mvcc.Txn, look func(*tree.Frozen)) 
 	if then == nil {
 		return txn.ErrGone
 	}
-	held := promise.In(then).InTheWay(need)
+	held := twophase.In(then).InTheWay(need)
 	if held == nil {
 		look(then)
 		return nil
 	}
-	return errors.Join(txn.ErrGone, p.await(ctx, func() (*promise.Part, error) {
+	return errors.Join(txn.ErrGone, p.await(ctx, func() (*twophase.Part, error) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.m.Open.Has(held[0].ID) {
@@ -127,13 +127,13 @@ func (p *past) Get(ctx context.Context, key string) (it kv.Item, err error) {
 }
 
 func (p *past) Scan(ctx context.Context, r kv.Range) (page kv.Page, err error) {
-	err = p.see(ctx, mvcc.Txn{Ranges: []mvcc.Range{{Prefix: r.Prefix, After: r.After}}}, func(then *tree.Frozen) { page = promise.Scan(then, r) })
+	err = p.see(ctx, mvcc.Txn{Ranges: []mvcc.Range{{Prefix: r.Prefix, After: r.After}}}, func(then *tree.Frozen) { page = twophase.Scan(then, r) })
 	return page, err
 }
 
 func (p *past) Commit(ctx context.Context, t mvcc.Txn) (v kv.Version, err error) {
 	text, _ := json.Marshal(t)
-	err = p.await(ctx, func() (held *promise.Part, err error) { v, held, err = p.write(text, t); return held, err })
+	err = p.await(ctx, func() (held *twophase.Part, err error) { v, held, err = p.write(text, t); return held, err })
 	return v, err
 }
 
@@ -148,7 +148,7 @@ type all struct {
 func open(t *testing.T, borders ...string) *all {
 	s, homes := new(all), map[string]*memory{}
 	for i, from := range borders {
-		name, g := fmt.Sprint("g", i), &memory{m: promise.Over(tree.New()), homes: homes}
+		name, g := fmt.Sprint("g", i), &memory{m: twophase.Over(tree.New()), homes: homes}
 		s.groups, s.each, homes[name] = append(s.groups, partition.Group{Name: name, From: from}), append(s.each, g), g
 	}
 	s.Client = s.through(t, func(g *memory) partition.Remote { return g })

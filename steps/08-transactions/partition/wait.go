@@ -17,7 +17,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 const (
@@ -44,7 +44,7 @@ func (s *Store) await(ctx context.Context, need mvcc.Txn) error {
 
 // makeRoom returns nil if the promise p can be made. If too many are open, it first ends one of
 // them: dead clients may have left promises on keys that nobody will ever ask for.
-func (s *Store) makeRoom(ctx context.Context, p promise.Part) error {
+func (s *Store) makeRoom(ctx context.Context, p twophase.Part) error {
 	budget := s.promiseBudget.Add(-1)
 	if budget >= 0 {
 		return nil
@@ -54,8 +54,8 @@ func (s *Store) makeRoom(ctx context.Context, p promise.Part) error {
 	if err != nil {
 		return err
 	}
-	if len(open) < promise.Most || open.Has(p.ID) {
-		s.promiseBudget.Store(int64(promise.Most - len(open) - 1))
+	if len(open) < twophase.Most || open.Has(p.ID) {
+		s.promiseBudget.Store(int64(twophase.Most - len(open) - 1))
 		return nil
 	}
 
@@ -65,12 +65,12 @@ func (s *Store) makeRoom(ctx context.Context, p promise.Part) error {
 	defer s.removeWaiter()
 
 	victim := open[rand.N(len(open))]
-	return s.waitOrSettle(ctx, promise.Promises{victim})
+	return s.waitOrSettle(ctx, twophase.Promises{victim})
 }
 
 // waitOrSettle waits until the promises in pending have ended. If that takes too long, it settles
 // them.
-func (s *Store) waitOrSettle(ctx context.Context, pending promise.Promises) error {
+func (s *Store) waitOrSettle(ctx context.Context, pending twophase.Promises) error {
 	began := time.Now()
 	pause := time.Millisecond
 	for len(pending) > 0 && time.Since(began) < patience {
@@ -85,7 +85,7 @@ func (s *Store) waitOrSettle(ctx context.Context, pending promise.Promises) erro
 		if err != nil {
 			return err
 		}
-		pending = slices.DeleteFunc(pending, func(p promise.Part) bool { return !open.Has(p.ID) })
+		pending = slices.DeleteFunc(pending, func(p twophase.Part) bool { return !open.Has(p.ID) })
 	}
 
 	for _, p := range pending {
@@ -99,7 +99,7 @@ func (s *Store) waitOrSettle(ctx context.Context, pending promise.Promises) erro
 }
 
 // settle ends this group's promise p in the way that its home says.
-func (s *Store) settle(ctx context.Context, p promise.Part) error {
+func (s *Store) settle(ctx context.Context, p twophase.Part) error {
 	home := s.all.groups.named(p.Home)
 	if home < 0 || s.self < 0 {
 		return errors.New("there is no such group")
@@ -120,13 +120,13 @@ func (s *Store) addWaiter() error {
 func (s *Store) removeWaiter() { <-s.waiters }
 
 // openPromises returns the promises that are open, as far as this node knows.
-func (s *Store) openPromises(ctx context.Context) (promise.Promises, error) {
-	var open promise.Promises
+func (s *Store) openPromises(ctx context.Context) (twophase.Promises, error) {
+	var open twophase.Promises
 	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
 		return replication.Read{
 			Level: replication.Stale,
 			Until: s.Loop.Now() + time.Second,
-			Look:  func(m *machine.Machine) { open = slices.Clone(m.Map.(*promise.Map).Open) },
+			Look:  func(m *machine.Machine) { open = slices.Clone(m.Map.(*twophase.Map).Open) },
 			Reply: reply,
 		}
 	})

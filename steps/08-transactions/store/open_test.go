@@ -12,8 +12,8 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
-	"zeyrho/steps/08-transactions/promise"
 	"zeyrho/steps/08-transactions/store"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // The directory was written by the program as it was at commit 3aa567e. The last entry is
@@ -63,12 +63,12 @@ func TestAPromiseThatAnEarlierVersionHasStoredIsKept(t *testing.T) {
 	n.Commit(49)
 	n.Handle(nil)
 	require.NoError(t, n.Sync())
-	m := n.Machine.Map.(*promise.Map)
+	m := n.Machine.Map.(*twophase.Map)
 	require.Equal(t, []any{2, 43, "1"}, []any{len(m.Open), m.Len(), string(m.Get("x").Value)})
 	require.True(t, m.Open.Has("T1") && m.Open.Has("T3"))
 
 	do := func(part string) kv.Status {
-		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: promise.Record([]byte(part))})
+		a := n.Machine.Apply(uint64(m.Applied())+1, machine.Request{Change: twophase.Record([]byte(part))})
 		require.NoError(t, a.Err)
 		return a.Result.Status
 	}

@@ -1,4 +1,4 @@
-package promise
+package twophase
 
 import (
 	"iter"
@@ -18,7 +18,8 @@ func isNote(it kv.Item) bool { return it.Key >= hidden }
 
 // isPromise reports whether a note is a promise, not an outcome.
 func isPromise(note kv.Item) bool {
-	return Do(note.Value) != Decide && Do(note.Value) != Cancel
+	isOurs := note.Key > hidden && note.Key < hidden+hidden // other hidden keys belong to an outer map
+	return isOurs && Do(note.Value) != Decide && Do(note.Value) != Cancel
 }
 
 // Tree is a Map, or a Map as it once was.

@@ -1,4 +1,4 @@
-package promise
+package twophase
 
 import (
 	"zeyrho/steps/01-map/kv"
@@ -29,8 +29,8 @@ func (m *Map) applyPromise(v kv.Version, p Part, text []byte) kv.Result {
 	if note.Exists() {
 		return m.tooLate(v, note)
 	}
-	if m.Open.InTheWay(*p.Txn) != nil {
-		return m.putOff(v)
+	if r, stopped := m.stop(v, *p.Txn); stopped {
+		return r
 	}
 
 	conditions := mvcc.Txn{If: p.Txn.If, At: p.Txn.At, Ranges: p.Txn.Ranges}
@@ -52,8 +52,10 @@ func (m *Map) applyOutcome(v kv.Version, p Part) kv.Result {
 	if note.Exists() {
 		return m.tooLate(v, note)
 	}
-	if m.Open.InTheWay(*p.Txn) != nil {
-		return m.putOff(v)
+	if p.Do == Decide {
+		if r, stopped := m.stop(v, *p.Txn); stopped {
+			return r
+		}
 	}
 
 	return m.Try(v, *p.Txn, kv.Put(noteKey(p.ID), []byte(p.Do)))

@@ -1,4 +1,4 @@
-package promise_test
+package twophase_test
 
 import (
 	"fmt"
@@ -13,24 +13,24 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/06-catchup/tree"
 	"zeyrho/steps/08-transactions/mvcc"
-	"zeyrho/steps/08-transactions/promise"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // log is a group without nodes: only the state that its entries add up to.
 type log struct {
-	*promise.Map
+	*twophase.Map
 	t *testing.T
 }
 
-func newLog(t *testing.T) log { return log{promise.Over(tree.New()), t} }
+func newLog(t *testing.T) log { return log{twophase.Over(tree.New()), t} }
 
 // add adds an entry: a part if it has a field "do", otherwise a transaction.
 func (l log) add(what string) kv.Result {
 	l.t.Helper()
 	if strings.Contains(what, `"do"`) {
-		_, err := promise.Read([]byte(what))
+		_, err := twophase.Read([]byte(what))
 		require.NoError(l.t, err)
-		what = string(promise.Record([]byte(what)))
+		what = string(twophase.Record([]byte(what)))
 	}
 	r, err := l.Change(l.Applied()+1, []byte(what))
 	require.NoError(l.t, err)
@@ -70,10 +70,10 @@ func TestAPromiseHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 // In each state, what does a part answer, and what happens to its key?
 func TestTheFirstOneWins(t *testing.T) {
 	const txn = `,"txn":{"put":{"k":"1"}}`
-	more := map[promise.Do]string{promise.Promise: `,"home":"h"` + txn, promise.Decide: txn}
-	do := func(l log, do promise.Do) kv.Result { return l.add(fmt.Sprintf(`{"id":"T","do":%q%s}`, do, more[do])) }
-	written := map[promise.Do]bool{promise.Decide: true}
-	all := []promise.Do{promise.Promise, promise.Decide, promise.Cancel}
+	more := map[twophase.Do]string{twophase.Promise: `,"home":"h"` + txn, twophase.Decide: txn}
+	do := func(l log, do twophase.Do) kv.Result { return l.add(fmt.Sprintf(`{"id":"T","do":%q%s}`, do, more[do])) }
+	written := map[twophase.Do]bool{twophase.Decide: true}
+	all := []twophase.Do{twophase.Promise, twophase.Decide, twophase.Cancel}
 	for _, first := range all {
 		for _, second := range all {
 			l := newLog(t)
@@ -86,7 +86,7 @@ func TestTheFirstOneWins(t *testing.T) {
 			}
 			require.Equal(t, written[first], l.Get("k").Exists(), "%s, then %s", first, second)
 		}
-		for end, writes := range map[promise.Do]bool{promise.Keep: first == promise.Promise || written[first], promise.Forget: written[first]} {
+		for end, writes := range map[twophase.Do]bool{twophase.Keep: first == twophase.Promise || written[first], twophase.Forget: written[first]} {
 			l := newLog(t)
 			do(l, first)
 			for range 2 {
@@ -103,7 +103,7 @@ func TestAPromiseOutlivesASnapshot(t *testing.T) {
 	before.put("k", "old")
 	before.add(`{"id":"T","do":"promise","home":"h","txn":{"if":{"k":1},"put":{"k":"new"}}}`)
 	before.add(`{"id":"U","do":"cancel"}`)
-	after := log{promise.Over(tree.Restore(before.Applied(), before.Freeze().All()).Thaw()), t}
+	after := log{twophase.Over(tree.Restore(before.Applied(), before.Freeze().All()).Thaw()), t}
 	for _, l := range []log{before, after} {
 		require.Zero(t, l.put("k", "x").Status)
 		require.Equal(t, 1, l.Len())
@@ -128,7 +128,7 @@ func TestNotesAreHidden(t *testing.T) {
 		{kv.Range{}, 2, false}, {kv.Range{Limit: 2}, 2, false}, {kv.Range{Limit: 1}, 1, true}, {kv.Range{After: "j", Limit: 1}, 1, false},
 		{kv.Range{After: "k"}, 0, false}, {kv.Range{Prefix: "\xff"}, 0, false}, {kv.Range{After: "\xff"}, 0, false},
 	} {
-		p := promise.Scan(l, c.r)
+		p := twophase.Scan(l, c.r)
 		require.Equal(t, []any{c.keys, c.more}, []any{len(p.Items), p.More}, "%+v", c.r)
 	}
 	require.Equal(t, kv.Done.String(), l.add(`{"at":2,"ranges":[{"count":2}],"put":{"l":""}}`).Status.String())
@@ -167,18 +167,18 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 		}
 		return []byte("{" + strings.Join(members, ",") + "}")
 	}
-	p, err := promise.Read(text())
+	p, err := twophase.Read(text())
 	require.NoError(t, err)
-	require.Equal(t, promise.Part{ID: "T", Do: promise.Promise, Home: "a", Txn: &mvcc.Txn{Put: map[string]mvcc.Value{"k": mvcc.Value("1")}}}, p)
+	require.Equal(t, twophase.Part{ID: "T", Do: twophase.Promise, Home: "a", Txn: &mvcc.Txn{Put: map[string]mvcc.Value{"k": mvcc.Value("1")}}}, p)
 	for _, change := range [][]string{
 		{"id", ""}, {"id", `""`}, {"id", "7"}, {"id", `"` + strings.Repeat("x", kv.MaxKey) + `"`}, {"do", ""}, {"do", `"Promise"`}, {"do", `"break"`},
 		{"home", ""}, {"txn", ""}, {"txn", "null"}, {"Txn", `{}`}, {"at", "1"}, {"txn", `{"puts":{}}`}, {"txn", `{"put":{"":"1"}}`},
 		{"do", `"keep"`}, {"do", `"keep"`, "home", ""}, {"do", `"keep"`, "txn", ""}, {"do", `"decide"`}, {"do", `"decide"`, "home", "", "txn", ""},
 	} {
-		_, err := promise.Read(text(change...))
+		_, err := twophase.Read(text(change...))
 		require.ErrorIs(t, err, kv.ErrInvalid, "%.100q", change)
 	}
-	_, err = promise.Read(text("txn", `{"at":1,"ranges":[{"count":1001}]}`))
+	_, err = twophase.Read(text("txn", `{"at":1,"ranges":[{"count":1001}]}`))
 	require.ErrorIs(t, err, mvcc.ErrTooLarge)
 }
 
@@ -187,20 +187,20 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 func TestNotesOfTheDeadAreNotRead(t *testing.T) {
 	l := newLog(t)
 	then := l.Freeze()
-	none := testing.AllocsPerRun(10, func() { promise.In(then) })
+	none := testing.AllocsPerRun(10, func() { twophase.In(then) })
 	for i := range 100 {
 		l.add(fmt.Sprintf(`{"id":"T%d","do":"cancel"}`, i))
 		l.add(fmt.Sprintf(`{"id":"D%d","do":"decide","txn":{}}`, i))
 	}
 	then = l.Freeze()
-	require.Equal(t, none, testing.AllocsPerRun(10, func() { promise.In(then) }), "nothing is decoded")
+	require.Equal(t, none, testing.AllocsPerRun(10, func() { twophase.In(then) }), "nothing is decoded")
 
 	l.add(`{"id":"T","do":"promise","home":"h","txn":{"put":{"k":"v"}}}`)
-	require.Len(t, promise.In(l.Freeze()), 1)
+	require.Len(t, twophase.In(l.Freeze()), 1)
 }
 
 func TestARecordWithAnUnknownActionIsNotApplied(t *testing.T) {
-	m := promise.Over(tree.New())
+	m := twophase.Over(tree.New())
 	_, err := m.Change(1, []byte(`part {"id":"T","do":"ponder"}`))
 	require.ErrorIs(t, err, machine.ErrRecord)
 }
@@ -218,7 +218,7 @@ func TestEveryUseOfAKeyMeetsEveryPromiseOnIt(t *testing.T) {
 				l.put("k", "old")
 				require.Equal(t, kv.Done, l.add(fmt.Sprintf(`{"id":"T","do":"promise","home":"h","txn":%s}`, promised)).Status)
 				r := l.add(fmt.Sprintf(form, use))
-				require.Equal(t, writes[promised] || writes[use], promise.WasPutOff(r), "%s is promised, then "+form, promised, use)
+				require.Equal(t, writes[promised] || writes[use], twophase.WasPutOff(r), "%s is promised, then "+form, promised, use)
 				require.Equal(t, "old", string(l.Get("k").Value))
 			}
 		}

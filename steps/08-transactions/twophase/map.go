@@ -1,4 +1,4 @@
-// Package promise answers: how can a group of nodes say yes before it knows whether the others
+// Package twophase answers: how can a group of nodes say yes before it knows whether the others
 // will?
 //
 // It writes down what it would do and holds the keys. From then on it may not change its mind. If
@@ -6,7 +6,7 @@
 // has not, it releases the keys. The promise and its end are both entries in the group's log. So it
 // does not matter which node leads by then, or whether the client that asked for the promise is
 // still alive.
-package promise
+package twophase
 
 import (
 	"bytes"
@@ -29,6 +29,11 @@ import (
 type Map struct {
 	*mvcc.Map
 	Open Promises
+
+	// Veto, if not nil, lets an outer map refuse a write, a transaction, a prepare or a primary's
+	// commit when its entry is applied. It is called with the keys that the entry needs, unless the
+	// entry is a copy of an earlier one. After a veto no key changes, and r is the answer.
+	Veto func(need mvcc.Txn) (r kv.Result, vetoed bool)
 }
 
 // Over returns a map whose keys are in t.
@@ -36,8 +41,8 @@ func Over(t *tree.Map) *Map { return &Map{Map: mvcc.Over(t), Open: In(t)} }
 
 // Apply implements machine.Map.
 func (m *Map) Apply(e kv.Entry) kv.Result {
-	if m.Open.InTheWay(Write(e.Command.Key)) != nil {
-		return m.putOff(e.Version)
+	if r, stopped := m.stop(e.Version, Write(e.Command.Key)); stopped {
+		return r
 	}
 	return m.Map.Apply(e)
 }
@@ -59,8 +64,8 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	if err := mvcc.Decode(what, &t); err != nil {
 		return kv.Result{}, unreadable(err)
 	}
-	if m.Open.InTheWay(t) != nil {
-		return m.putOff(v), nil
+	if r, stopped := m.stop(v, t); stopped {
+		return r, nil
 	}
 	return m.Try(v, t), nil
 }
@@ -73,6 +78,20 @@ func unreadable(err error) error {
 func (m *Map) skip(v kv.Version) {
 	keys := m.Map.Map // the tree under the mvcc.Map
 	keys.Change(v)
+}
+
+// stop reports whether the entry at v cannot have the keys in need now. If so, r is its answer.
+func (m *Map) stop(v kv.Version, need mvcc.Txn) (r kv.Result, stopped bool) {
+	if m.Veto != nil {
+		if r, vetoed := m.Veto(need); vetoed {
+			m.skip(v)
+			return r, true
+		}
+	}
+	if m.Open.InTheWay(need) != nil {
+		return m.putOff(v), true
+	}
+	return kv.Result{}, false
 }
 
 // putOff answers a request that has to wait until a promise has ended: see machine.Changer.

@@ -1,0 +1,53 @@
+// Package promise answers: what was package twophase called before?
+//
+// Deprecated: Import twophase.
+package promise
+
+import (
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/06-catchup/tree"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/twophase"
+)
+
+// The types of package twophase.
+type (
+	Do       = twophase.Do
+	Map      = twophase.Map
+	Part     = twophase.Part
+	Promises = twophase.Promises
+	Tree     = twophase.Tree
+)
+
+// The older words for the requests. A server still accepts them.
+const (
+	Promise Do = "promise" // twophase.Prepare
+	Decide  Do = "decide"  // twophase.Commit at the primary
+	Keep    Do = "keep"    // twophase.Commit at another participant
+	Cancel  Do = "cancel"  // twophase.Abort
+	Forget  Do = "forget"  // twophase.Forget
+)
+
+// Most is twophase.Most.
+const Most = twophase.Most
+
+// Over calls twophase.Over.
+func Over(t *tree.Map) *Map { return twophase.Over(t) }
+
+// In calls twophase.In.
+func In(t Tree) Promises { return twophase.In(t) }
+
+// Read calls twophase.Read.
+func Read(b []byte) (Part, error) { return twophase.Read(b) }
+
+// Record calls twophase.Record.
+func Record(text []byte) []byte { return twophase.Record(text) }
+
+// Scan calls twophase.Scan.
+func Scan(t Tree, r kv.Range) kv.Page { return twophase.Scan(t, r) }
+
+// WasPutOff calls twophase.WasPutOff.
+func WasPutOff(r kv.Result) bool { return twophase.WasPutOff(r) }
+
+// Write calls twophase.Write.
+func Write(key string) mvcc.Txn { return twophase.Write(key) }
