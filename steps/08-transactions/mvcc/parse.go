@@ -14,10 +14,8 @@ import (
 	"zeyrho/steps/01-map/kv"
 )
 
-// Decode decodes a transaction from the log into t. An unknown field is an error: it may come from
-// a later version of the program and be vital, so the node must not go on. Decode does not check
-// the limits, which may have been different when the transaction was logged.
-func Decode(b []byte, t any) error {
+// decodeJSON decodes all of b into t. An unknown field is an error.
+func decodeJSON(b []byte, t any) error {
 	in := json.NewDecoder(bytes.NewReader(b))
 	in.DisallowUnknownFields()
 	if err := in.Decode(t); err != nil {
@@ -76,7 +74,7 @@ func Parse(b []byte, t any, allowed Names, what string) error {
 		return invalid(errors.New(`an escape such as \ud83d is half of a character; the other half must follow`))
 	}
 
-	if err := Decode(b, t); err != nil {
+	if err := decodeJSON(b, t); err != nil {
 		return invalid(misfit(err, s.put, allowed))
 	}
 	return nil
@@ -91,7 +89,7 @@ func hasLoneSurrogate(b []byte) bool {
 	return bytes.Contains(b, []byte(`\u`)) && !paired.Match(b)
 }
 
-// misfit says why Decode returned err for well-formed JSON, whose field "put" has the text put.
+// misfit says why decodeJSON returned err for well-formed JSON, whose field "put" has the text put.
 func misfit(err error, put []byte, allowed Names) error {
 	// If a Value is wrong and something else is too, the versions of Go report different errors.
 	// So the values always come first.
