@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/codec"
@@ -119,7 +121,7 @@ func (r Request) String() string {
 	text := fmt.Sprintf("put %.40q %.40q", r.Command.Key, r.Command.Value)
 	switch {
 	case r.Change != nil:
-		text = fmt.Sprintf("change %.200s", r.Change)
+		text = fmt.Sprintf("change %.200s", printable(r.Change))
 	case r.Command.Op == kv.OpDelete:
 		text = fmt.Sprintf("delete %.40q", r.Command.Key)
 	}
@@ -130,4 +132,10 @@ func (r Request) String() string {
 		text += fmt.Sprintf("  (request %s)", r.Identity)
 	}
 	return text
+}
+
+// printable escapes b as Go would, but leaves its quotation marks alone.
+func printable(b []byte) string {
+	quoted := strconv.Quote(string(b))
+	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
 }

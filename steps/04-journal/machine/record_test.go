@@ -78,6 +78,7 @@ func TestADescriptionIsReadByPeople(t *testing.T) {
 		commandRecord(kv.Put("k", nil).IfAbsent()),
 		numberedRecord(id, kv.Put(strings.Repeat("k", 100), make([]byte, 100))),
 		changeRecord(id, `{"delete": ["k"]}`),
+		changeRecord(id, "put 1:k 4:é\n\xff"),
 		{9},
 		{},
 	} {
@@ -90,6 +91,7 @@ delete "k" if 7
 put "k" "" if 0
 put "`+strings.Repeat("k", 40)+`" "`+strings.Repeat(`\x00`, 40)+`"  (request inc-1/300)
 change {"delete": ["k"]}  (request inc-1/300)
+change put 1:k 4:é\n\xff  (request inc-1/300)
 an entry of kind 9: not a record that this program knows; a later version may have written it
 an empty entry: not a record that this program knows; a later version may have written it
 `, text.String())
