@@ -295,7 +295,7 @@ func TestWhatIsBeyondABoundIsRefused(t *testing.T) {
 	}
 }
 
-// This is what existing logs hold, letter for letter. Whatever else changes, it must still be read
+// This is what older logs hold, letter for letter. Whatever else changes, it must still be read
 // this way.
 func TestTheFormOfATransactionInTheLog(t *testing.T) {
 	const text = `{"if":{"a":2,"c":0},"at":3,"ranges":[{"prefix":"a","after":"a","to":"az","count":0}],"put":{"a":"1","b":{"base64":"/w=="}},"delete":["d"]}`
@@ -330,14 +330,14 @@ func TestTheLogIsReadWhateverTheBounds(t *testing.T) {
 	}
 }
 
-// An accepted transaction is logged, and then every node has to be able to read it.
+// An accepted transaction is logged, and then every node has to be able to read its record.
 func FuzzWhatIsAcceptedCanBeApplied(f *testing.F) {
 	f.Add(`{"if": {"a": 0}, "at": 1, "ranges": [{"prefix": "p", "count": 0}], "put": {"a": {"base64": "/w=="}}, "delete": ["b"]} `)
 	f.Add("{\"put\": {\"a\": \"1\"}}\u00a0")
 	f.Add(`{"Put": {"a": "1"}}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if _, err := mvcc.Read([]byte(text)); err == nil {
-			newLog().commit(t, text)
+		if txn, err := mvcc.Read([]byte(text)); err == nil {
+			newLog().commit(t, string(txn.Record()))
 		}
 	})
 }

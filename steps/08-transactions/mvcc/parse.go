@@ -28,10 +28,13 @@ func decodeJSON(b []byte, t any) error {
 	return nil
 }
 
-// Read parses a transaction that a client has sent. Anything that Read accepts, Decode accepts too.
-// Its errors wrap kv.ErrInvalid or ErrTooLarge.
+// Read parses a transaction that a client has sent. Its errors wrap kv.ErrInvalid or ErrTooLarge.
 func Read(b []byte) (Txn, error) {
 	const form = `transaction: it must look like {"if": {"KEY": VERSION}, "put": {"KEY": "VALUE"}, "delete": ["KEY"]}`
+	if t, ok := readUsual(b); ok {
+		return t, t.Check()
+	}
+
 	var t Txn
 	if err := Parse(b, &t, Fields, form); err != nil {
 		return t, err

@@ -16,19 +16,39 @@ var errNoValue = errors.New(`neither a string nor {"base64": "..."}`)
 
 // MarshalJSON implements json.Marshaler.
 func (v Value) MarshalJSON() ([]byte, error) {
+	if len(v)+v.escapes() > v.sizeAsBase64() { // no need to try a string
+		return v.asBase64(), nil
+	}
+
 	text, err := json.Marshal(string(v))
-	compact := len(text) <= len(v)*4/3+16 // a string full of escapes is longer than base64
+	compact := len(text) <= v.sizeAsBase64() // a string full of escapes is longer than base64
 	if utf8.Valid(v) && compact {
 		return text, err
 	}
-
-	b := []byte(`{"base64":"`)
-	b = base64.StdEncoding.AppendEncode(b, v)
-	return append(b, `"}`...), nil
+	return v.asBase64(), nil
 }
 
-// UnmarshalJSON implements json.Unmarshaler. Every node calls it for every value, so the form that
-// MarshalJSON writes is read without starting a second JSON parser.
+// escapes returns how many bytes of v must be escaped in a string.
+func (v Value) escapes() (n int) {
+	for _, c := range v {
+		if needsEscape(c) {
+			n++
+		}
+	}
+	return n
+}
+
+// sizeAsBase64 returns roughly the length of asBase64.
+func (v Value) sizeAsBase64() int { return len(v)*4/3 + 16 }
+
+func (v Value) asBase64() []byte {
+	b := append(make([]byte, 0, v.sizeAsBase64()), `{"base64":"`...)
+	b = base64.StdEncoding.AppendEncode(b, v)
+	return append(b, `"}`...)
+}
+
+// UnmarshalJSON implements json.Unmarshaler. The form that MarshalJSON writes is read without
+// starting a second JSON parser.
 func (v *Value) UnmarshalJSON(b []byte) error {
 	if text, ok := between(b, `"`, `"`); ok && utf8.Valid(text) {
 		*v = bytes.Clone(text)
