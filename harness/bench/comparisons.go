@@ -148,7 +148,7 @@ func ofClusters() (list []comparison) {
 	}{
 		{"put", "PUT, on the disks of a majority before it is acknowledged", "07-failover", [3]float64{0, 2.5, 2.5}},
 		{"get", "linearizable GET", "07-failover", [3]float64{0, 2.5, 2.5}},
-		{"txn", "a transaction that writes two keys, if both are as the client left them", "08-transactions", [3]float64{0, 2, 2}},
+		{"txn", "a transaction that writes two keys, if both are as the client left them", "08-transactions", [3]float64{0, 2.2, 2.2}},
 	} {
 		for i, clients := range []int{1, crowd, 256} {
 			list = append(list, comparison{

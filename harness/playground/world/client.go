@@ -1,7 +1,6 @@
 package world
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -78,21 +78,17 @@ func (w *World) ask(q *request, s *server, in func(answer func(error, func())) a
 // write asks for keys to be written: one, or several in a transaction of step 08.
 func (w *World) write(s *server, pairs []string) error {
 	r := machine.Request{}
-	put := map[string]string{}
+	put := map[string]mvcc.Value{}
 	for _, pair := range pairs {
 		key, value, _ := strings.Cut(pair, "=")
-		put[key] = value
+		put[key] = mvcc.Value(value)
 		r.Command = kv.Put(key, []byte(value))
 	}
 	if len(pairs) > 1 {
 		if !feature.Transactions.In(w.column()) {
 			return errors.New("only a store with transactions can write several keys at once")
 		}
-		change, err := json.Marshal(map[string]any{"put": put})
-		if err != nil {
-			return err
-		}
-		r = machine.Request{Change: change}
+		r = machine.Request{Change: mvcc.Txn{Put: put}.Record()}
 	}
 	q := &request{text: strings.Join(pairs, " ")}
 	w.ask(q, s, func(answer func(error, func())) any {

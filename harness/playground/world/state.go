@@ -212,8 +212,8 @@ func written(record []byte) string {
 		}
 		return wanted(p)
 	}
-	t, err := mvcc.Read(r.Change)
-	if err != nil {
+	var t mvcc.Txn
+	if mvcc.Decode(r.Change, &t) != nil {
 		return "?"
 	}
 	return writes(t)

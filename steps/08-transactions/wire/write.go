@@ -36,8 +36,23 @@ func (s *Store) Txn(write Write) server.Change {
 			return 0, Refusal(err)
 		}
 
-		q := machine.Request{Identity: id, Change: body}
-		return s.Submit(ctx, q, t, write)
+		q := machine.Request{Identity: id, Change: t.Record()}
+		return s.Submit(ctx, q, t, write.OrAs(body))
+	}
+}
+
+// OrAs returns a Write that also recognises the retry of a request that was logged as old, before an
+// upgrade. A session remembers a checksum of the logged bytes, so in today's form the retry looks
+// like another request under the same number. Asking again with old changes no key, because the
+// number is used up: it gets the first answer, or is refused as well.
+func (write Write) OrAs(old []byte) Write {
+	return func(ctx context.Context, q machine.Request, t mvcc.Txn) (kv.Result, error) {
+		r, err := write(ctx, q, t)
+		if !errors.Is(err, session.ErrReused) {
+			return r, err
+		}
+		q.Change = old
+		return write(ctx, q, t)
 	}
 }
 
