@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
 )
 
 // Run runs f in a transaction and commits it. If another client was faster, or the moment is gone,
 // it starts again, so f must change nothing except through tx. If f returns any other error,
-// nothing has happened, and Run returns that error. An error that wraps kv.ErrUnknown means that
-// the transaction may have happened. Run does not retry then, so that it cannot happen twice.
+// nothing has happened, and Run returns that error, once it is sure that f saw one state of the
+// store. An error that wraps kv.ErrUnknown means that the transaction may have happened. Run does
+// not retry then, so that it cannot happen twice.
 func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	pause := time.Millisecond
 	for {
@@ -36,7 +38,27 @@ func Run(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.V
 func runOnce(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (kv.Version, error) {
 	x := Begin(s, l)
 	if err := f(x); err != nil {
-		return 0, err
+		return 0, x.confirm(ctx, err)
 	}
 	return x.Commit(ctx)
+}
+
+// confirm returns refusal, the error of a transaction's function, if everything that the function
+// read was true at once. Otherwise "too little money" could come from half a transfer.
+func (x *Tx) confirm(ctx context.Context, refusal error) error {
+	switch {
+	case errors.Is(x.ended, ErrGone):
+		return x.ended
+	case x.readsShareAMoment(), isConflict(refusal), errors.Is(refusal, x.failure), errors.Is(refusal, ctx.Err()):
+		return refusal
+	}
+
+	_, err := x.moment.Commit(ctx, mvcc.Txn{If: x.seen, Ranges: x.ranges})
+	if err == nil {
+		return refusal
+	}
+	if errors.Is(err, kv.ErrUnknown) {
+		err = errors.New(err.Error()) // a check writes nothing, so no outcome is in doubt
+	}
+	return fmt.Errorf("nothing has happened; the transaction ended with %q, but its reads could not be confirmed: %w", refusal.Error(), err)
 }

@@ -22,7 +22,7 @@ func (x *Tx) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 
 	p, err := x.moment.Scan(ctx, r)
 	if err != nil {
-		x.endIfGone(err)
+		x.readFailed(err)
 		return p, err
 	}
 
