@@ -3,9 +3,11 @@ package main
 import (
 	"flag"
 	"fmt"
+	"net/netip"
 
 	"zeyrho/harness/lab"
 	"zeyrho/harness/lab/route"
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/partition"
@@ -48,14 +50,33 @@ func (g *groupFlags) place(c *lab.Config) error {
 		return nil
 	}
 
-	_, err = fmt.Sscanf(self.At, "http://127.0.0.1:%d,", &c.Port)
+	c.Port, err = firstPort(self)
 	if err != nil {
-		return fmt.Errorf("group %s is at %s, but nodes that start here must be at http://127.0.0.1:PORT, on consecutive ports", g.self, self.At)
+		return err
 	}
 	c.Dir += "-" + g.self
 	c.Known = true
 	c.Load = self.From
 	return nil
+}
+
+// firstPort returns the port of a group's first node, if all its nodes can start on this machine.
+func firstPort(g partition.Group) (int, error) {
+	first := 0
+	for i, at := range saved.List(g.At) {
+		address, err := partition.Address(at)
+		if err != nil {
+			return 0, err
+		}
+		place, err := netip.ParseAddrPort(address)
+		if i == 0 {
+			first = int(place.Port())
+		}
+		if err != nil || address != fmt.Sprint("127.0.0.1:", first+i) {
+			return 0, fmt.Errorf(`group %q: "at" has %s, but nodes that start here must be at http://127.0.0.1:PORT, on consecutive ports; start any others one by one, with -serve`, g.Name, at)
+		}
+	}
+	return first, nil
 }
 
 // dial returns a client of all groups.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/url"
+	"slices"
 
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/server"
@@ -30,16 +30,14 @@ func (all Groups) Dial(ctx context.Context, network, address string) (net.Conn, 
 
 // hasServer reports whether a node of some group is at address, which is HOST:PORT.
 func (all Groups) hasServer(address string) bool {
-	for _, g := range all {
-		for _, at := range saved.List(g.At) {
-			u, err := url.Parse(at)
-			if err != nil {
-				continue
-			}
-			if u.Host == address || u.Host+":80" == address {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(all, func(g Group) bool { return hasNode(saved.List(g.At), "http://"+address) })
+}
+
+// hasNode reports whether one of urls means the same node as at, however they are spelt.
+func hasNode(urls []string, at string) bool {
+	want, err := Address(at)
+	return err == nil && slices.ContainsFunc(urls, func(url string) bool {
+		address, _ := Address(url) // "" matches nothing
+		return address == want
+	})
 }
