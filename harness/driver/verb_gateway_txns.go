@@ -34,11 +34,10 @@ var listRanges = []kv.Range{
 
 // useLists has clients append to lists and read them, with and without transactions.
 func useLists(w *bubble.World, c config) {
-	work := func(u *txnWorker, ctx context.Context) { u.touchLists(ctx, w.Recorder) }
 	look := func(u *txnWorker, ctx context.Context) {
 		u.transact(ctx, func(tx *recordedTx) { tx.readRange(kv.Range{}, listKeys) })
 	}
-	useGroups(w, c, listKeys, work, look)
+	useGroups(w, c, listKeys, (*txnWorker).touchLists, look)
 }
 
 // useAccounts has clients move money and add it up.
@@ -84,7 +83,7 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 }
 
 // touchLists does one thing to the lists.
-func (u *txnWorker) touchLists(ctx context.Context, rec *history.Recorder) {
+func (u *txnWorker) touchLists(ctx context.Context) {
 	key := pick(u.rng, listKeys...)
 	switch u.rng.IntN(8) {
 	case 0, 1:
@@ -92,7 +91,7 @@ func (u *txnWorker) touchLists(ctx context.Context, rec *history.Recorder) {
 	case 2:
 		u.appendAlone(ctx, key)
 	case 3:
-		u.scanLists(ctx, rec)
+		u.scanLists(ctx)
 	case 4, 5: // a key that the scan does not find is a list that is still empty
 		r := pick(u.rng, listRanges...)
 		r.Limit = u.rng.IntN(4)
@@ -135,24 +134,15 @@ func (u *txnWorker) appendAlone(ctx context.Context, key string) {
 	call.End(a)
 }
 
-// scanLists scans everything outside a transaction. It records a separate get of each list, because
-// each group's share of the page is from a different moment.
-func (u *txnWorker) scanLists(ctx context.Context, rec *history.Recorder) {
-	var calls []*history.Call
-	for _, key := range listKeys {
-		calls = append(calls, rec.Client().Begin(get(key)))
-	}
-	p, err := u.Scan(ctx, kv.Range{})
-	for i, key := range listKeys {
-		a := history.Answer{Outcome: history.OK, Status: history.Absent}
-		if it := itemIn(p, key); it.Exists() {
-			a.Status, a.Value, a.Version = history.Done, string(it.Value), uint64(it.Version)
-		}
-		if err != nil {
-			a = answerError(err)
-		}
-		calls[i].End(a)
-	}
+// scanLists scans everything outside a transaction. It records the page as a transaction that reads
+// every list, because a page must show one state of the store.
+func (u *txnWorker) scanLists(ctx context.Context) {
+	call := u.diary.Begin(history.Op{Kind: history.Txn})
+	plain := &recordedTx{ctx: ctx, Store: u}
+	plain.readRange(kv.Range{}, listKeys)
+	a := answerResult(kv.Result{Status: kv.Done}, plain.err)
+	a.Items = plain.reads
+	call.End(a)
 }
 
 // itemIn returns what a page says about key.
@@ -182,7 +172,7 @@ func (tx *recordedTx) readRange(r kv.Range, keys []string) {
 // and go, and a group's part of a transaction is often a delete alone.
 func (u *txnWorker) touchAccounts(ctx context.Context) {
 	if u.rng.IntN(3) == 0 {
-		u.audit(ctx)
+		pick(u.rng, u.audit, u.scanAccounts)(ctx)
 		return
 	}
 	order := u.rng.Perm(len(accountKeys))
