@@ -9,8 +9,12 @@ import (
 	"zeyrho/harness/lab/route"
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/store"
 	"zeyrho/steps/08-transactions/wire"
 )
 
@@ -19,6 +23,8 @@ type groupFlags struct {
 	self string           // the name of the group that these nodes belong to
 	file string           // the file that holds the map of partitions
 	all  partition.Groups // the map, once it has been read; nil if there is only one group
+	book *partition.Book  // where the nodes are now, once dial has been called
+	node *failover.Node   // the node that this process serves; nil in a shell and in the control plane
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet) {
@@ -79,6 +85,12 @@ func firstPort(g partition.Group) (int, error) {
 	return first, nil
 }
 
+// open opens the node that this process serves.
+func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (n *failover.Node, err error) {
+	g.node, err = store.Open(c, env, d)
+	return g.node, err
+}
+
 // dial returns a client of all groups.
 func (g *groupFlags) dial(c client.Config) (*partition.Client, error) {
 	if _, err := g.read(); err != nil {
@@ -86,9 +98,10 @@ func (g *groupFlags) dial(c client.Config) (*partition.Client, error) {
 	}
 
 	c.Wrap = wire.Wrap
-	c.Dial = g.all.Dial
+	g.book = partition.NewBook(g.all)
+	c.Dial = g.book.Dial
 	return partition.NewClient(g.all, func(group partition.Group) (partition.Remote, error) {
-		remote, err := route.Dial(group.At, replication.Leader, c)
+		remote, err := route.Follow(group.At, g.book.Nodes(group), replication.Leader, c)
 		return wire.Client{Client: remote}, err
 	})
 }

@@ -46,7 +46,13 @@ import (
 
 // Dial returns a client for the servers at address, URL[,URL...]. It reads at the given level.
 func Dial(address string, level replication.Level, c client.Config) (*client.Client, error) {
-	r := &route{level: level}
+	return Follow(address, nil, level, c)
+}
+
+// Follow is like Dial, for servers that come and go. Whenever one fails, the client calls current
+// for the list to go on with, HOST:PORT for each server. If current is nil, the list never changes.
+func Follow(address string, current func() []string, level replication.Level, c client.Config) (*client.Client, error) {
+	r := &route{level: level, current: current}
 	for _, text := range saved.List(address) {
 		if _, err := client.New(text, client.Config{}); err != nil {
 			return nil, err
@@ -79,9 +85,10 @@ func Dial(address string, level replication.Level, c client.Config) (*client.Cli
 //     silent. If many requests fail at one server, only the first moves on.
 type route struct {
 	transport http.RoundTripper
-	servers   []string
+	current   func() []string // see Follow
 	level     replication.Level
 	mu        sync.Mutex
+	servers   []string
 	leader    string     // the server that we think leads
 	reader    string     // the server for reads that any server may answer
 	seen      seen.Token // used at the level session
@@ -110,7 +117,7 @@ func (r *route) RoundTrip(req *http.Request) (*http.Response, error) {
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	next := r.servers[(slices.Index(r.servers, at)+1)%len(r.servers)] // the first, if a redirect took us off the list
+	next := ""
 	switch {
 	case err != nil && req.Context().Err() == context.Canceled:
 		return nil, err // it is not the server's fault
@@ -128,9 +135,19 @@ func (r *route) RoundTrip(req *http.Request) (*http.Response, error) {
 		return r.learn(resp, at, place, need)
 	}
 	if *place == at { // if many requests fail at one server, only the first moves on
-		*place = next
+		*place = cmp.Or(next, r.after(at))
 	}
 	return resp, err
+}
+
+// after returns the server to try after the one that failed.
+func (r *route) after(failed string) string {
+	if r.current != nil {
+		if servers := r.current(); len(servers) > 0 {
+			r.servers = servers
+		}
+	}
+	return r.servers[(slices.Index(r.servers, failed)+1)%len(r.servers)] // the first, if a redirect took us off the list
 }
 
 // CloseIdleConnections passes http.Client's call on to the underlying transport.

@@ -8,15 +8,27 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/server"
 )
 
-// redirect returns the answer that sends a client to the first node of g.
-func redirect(g Group) error {
-	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "group %q has that, at %s", g.Name, g.At)
-	p.Elsewhere = saved.List(g.At)[0]
+// redirect returns the answer that sends a client to a node of g that is alive. If none is known to
+// be, it names the first.
+func (s *Store) redirect(ctx context.Context, g Group) error {
+	at, elsewhere := g.At, strings.TrimRight(saved.List(g.At)[0], "/")
+	if s.book != nil {
+		if address := s.book.living(ctx, g.Name); address != "" {
+			elsewhere = "http://" + address
+		}
+	}
+	if !hasNode(saved.List(at), elsewhere) {
+		at = elsewhere
+	}
+
+	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "group %q has that, at %s", g.Name, at)
+	p.Elsewhere = elsewhere
 	return p
 }
 

@@ -46,5 +46,5 @@ func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
 		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, s.all.groups[s.self].Name)
 	}
 	owner := s.all.groups[s.all.groups.of(foreign[0])]
-	return redirect(owner)
+	return s.redirect(ctx, owner)
 }
