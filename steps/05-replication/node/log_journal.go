@@ -132,3 +132,12 @@ func (l *Log) unwritten() (frame [][]byte) {
 	}
 	return frame
 }
+
+// ReadEntry returns the log entry that a journal entry holds. Its record shares memory with e.
+func ReadEntry(e journal.Entry) (Entry, error) {
+	at, err := positionOf(e)
+	if err != nil {
+		return Entry{}, err
+	}
+	return Entry{at, e.Data[epochBytes:]}, nil
+}
