@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"zeyrho/harness/internal/bubble"
@@ -140,7 +139,7 @@ type commitDrill struct {
 	struck        string // the kind of request that met the mishap
 }
 
-// drillCommits runs drills on a key of each group. It leaves no promise open.
+// drillCommits runs drills on a key of each group. It leaves no transaction prepared.
 func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error {
 	keys := []string{"!"}
 	for _, g := range w.Groups[1:] {
@@ -166,7 +165,7 @@ func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error 
 	return err
 }
 
-// resetKeys writes each key, which ends every promise on it. It returns the values.
+// resetKeys writes each key, which ends every transaction that holds it. It returns the values.
 func resetKeys(ctx context.Context, store kv.Store, keys []string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, key := range keys {
@@ -232,7 +231,7 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 	}
 	var identities []string
 	victim := d.world.Rand.IntN(2*len(d.world.Groups) - 1)
-	if d.world.Rand.IntN(2) == 0 { // the decision or the next request: they leave the most behind
+	if d.world.Rand.IntN(2) == 0 { // the commit point or the next request: they leave the most behind
 		victim = len(d.world.Groups) - d.world.Rand.IntN(2)
 	}
 	script := func(kind, identity string) bubble.Mishap {
@@ -251,7 +250,7 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 	case err == nil:
 		return []bool{true}, nil
 	case errors.Is(err, kv.ErrUnknown):
-		decisive := d.struck == "POST /txn" || strings.HasSuffix(d.struck, "decide")
+		decisive := d.struck == "POST /txn" || d.struck == "POST /part commit at the primary"
 		if !decisive || !d.mishap.Silent() {
 			return nil, fmt.Errorf("the client can know that nothing has happened, but says: %w", err)
 		}

@@ -85,19 +85,30 @@ var txnsByHand = []byHand{
 	{"GET /kv/ÿ?at=0", "", "400 invalid"},
 	{"GET /kv/ÿ?at=999999", "", "410 moment-gone"},
 	{"POST /part", `{"id": "T", "do": "sleep"}`, "400 invalid"},
-	{"POST /part", `{"id": "", "do": "keep"}`, "400 invalid"},
+	{"POST /part", `{"id": "", "do": "commit"}`, "400 invalid"},
 	{"POST /part", `{"id": "T", "do": "keep", "txn": {}}`, "400 invalid"},
-	{"POST /part", `{"id": "T", "do": "promise", "home": "nowhere", "txn": {}}`, "400 invalid"},
+	{"POST /part", `{"id": "T", "do": "abort", "txn": {}}`, "400 invalid"},
+	{"POST /part", `{"id": "T", "do": "prepare", "primary": "nowhere", "txn": {}}`, "400 invalid"},
 	{"GET /kv/ÿ", "", "200 v"},
 
-	// Of a decision and a cancellation, the first wins. A copy of it changes nothing.
-	{"POST /part", `{"id": "T1", "do": "decide", "txn": {"put": {"ÿ": "first"}}}`, "200"},
+	// Of a commit and an abort, the first wins. A copy of it changes nothing.
+	{"POST /part", `{"id": "T1", "do": "commit", "txn": {"put": {"ÿ": "first"}}}`, "200"},
 	{"PUT /kv/ÿ", "second", "204"},
-	{"POST /part", `{"id": "T1", "do": "decide", "txn": {"put": {"ÿ": "first"}}}`, "200"},
-	{"POST /part", `{"id": "T1", "do": "cancel"}`, "412 conflict"},
-	{"POST /part", `{"id": "T2", "do": "cancel"}`, "200"},
-	{"POST /part", `{"id": "T2", "do": "decide", "txn": {"put": {"ÿ": "third"}}}`, "412 conflict"},
+	{"POST /part", `{"id": "T1", "do": "commit", "txn": {"put": {"ÿ": "first"}}}`, "200"},
+	{"POST /part", `{"id": "T1", "do": "abort"}`, "412 conflict"},
+	{"POST /part", `{"id": "T2", "do": "abort"}`, "200"},
+	{"POST /part", `{"id": "T2", "do": "commit", "txn": {"put": {"ÿ": "third"}}}`, "412 conflict"},
 	{"GET /kv/ÿ", "", "200 second"},
+
+	// Nor does a copy that comes after forget, or after a no. Other contents are refused.
+	{"POST /part", `{"id": "T1", "do": "forget"}`, "200"},
+	{"POST /part", `{"id": "T1", "do": "commit", "txn": {"put": {"ÿ": "first"}}}`, "200"},
+	{"POST /part", `{"id": "T1", "do": "commit", "txn": {"put": {"ÿ": "other"}}}`, "412 conflict"},
+	{"POST /part", `{"id": "T5", "do": "commit", "txn": {"if": {"ÿ": 0}, "put": {"ÿ": "late"}}}`, "412 conflict"},
+	{"GET /kv/ÿ", "", "200 second"},
+	{"DELETE /kv/ÿ", "", "204"},
+	{"POST /part", `{"id": "T5", "do": "commit", "txn": {"if": {"ÿ": 0}, "put": {"ÿ": "late"}}}`, "412 conflict"},
+	{"PUT /kv/ÿ", "second", "204"},
 }
 
 // groupsByHand go to the last of several groups. The key "0" is in the first group.
@@ -109,13 +120,20 @@ var groupsByHand = []byHand{
 	{"POST /txn", `{"delete": ["0"]}`, "307 other-group"},
 	{"POST /txn", `{"if": {"0": 0}, "delete": ["ÿ"]}`, "400 invalid"},
 	{"POST /txn", `{"put": {"0": "v", "ÿ": "v"}}`, "400 invalid"},
-	{"POST /part", `{"id": "T2", "do": "promise", "home": "a", "txn": {"delete": ["ÿ"]}}`, "412 conflict"},
-	{"POST /part", `{"id": "T3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
+	{"POST /part", `{"id": "T2", "do": "prepare", "primary": "a", "txn": {"delete": ["ÿ"]}}`, "412 conflict"},
+	{"POST /part", `{"id": "T3", "do": "prepare", "primary": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
+	{"POST /part", `{"id": "T3", "do": "prepare", "primary": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
+	{"POST /part", `{"id": "T3", "do": "commit"}`, "200"},
+	{"GET /kv/ÿ", "", "200"},
+	{"POST /part", `{"id": "T4", "do": "prepare", "primary": "a", "txn": {"delete": ["ÿ"]}}`, "200"},
+	{"GET /kv/ÿ", "", "200"}, // the primary has not committed, so the server aborts it
+
+	// A whole transaction comes again, late and in the older words.
+	{"PUT /kv/ÿ", "later", "204"},
 	{"POST /part", `{"id": "T3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": ""}}}`, "200"},
 	{"POST /part", `{"id": "T3", "do": "keep"}`, "200"},
-	{"GET /kv/ÿ", "", "200"},
-	{"POST /part", `{"id": "T4", "do": "promise", "home": "a", "txn": {"delete": ["ÿ"]}}`, "200"},
-	{"GET /kv/ÿ", "", "200"}, // nobody has decided, so the server cancels it
+	{"POST /part", `{"id": "T3", "do": "prepare", "primary": "a", "txn": {"put": {"ÿ": "other"}}}`, "412 conflict"},
+	{"GET /kv/ÿ", "", "200 later"},
 }
 
 // askByHand sends requests as a person does with curl, and records under the checker "answers"

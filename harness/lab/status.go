@@ -39,7 +39,7 @@ type report struct {
 	Leader, Leaderless           string // the leader's name; what it takes to get a leader, unless the operator picks one
 
 	Acks, Last, Synced, Committed, Applied, Lag, Keys json.Number
-	Promises                                          int // number of open promises, from step 08 on
+	Promises                                          int // number of prepared transactions, from step 08 on
 
 	Cluster     string  // the ID of the cluster whose data it has
 	LastEpoch   string  `json:"last_epoch"`
@@ -246,7 +246,7 @@ func (v *view) note(leader *view) string {
 	case v.LagSeconds >= 1:
 		return fmt.Sprintf("has not heard from its leader for %.0f s", v.LagSeconds)
 	case v.Promises > 0:
-		return fmt.Sprintf("open promises: %d", v.Promises)
+		return fmt.Sprintf("prepared: %d", v.Promises)
 	}
 	return v.Note
 }

@@ -45,7 +45,7 @@ func TestStatusShowsHowFarEveryNodeIs(t *testing.T) {
 	require.Equal(t, `
 node  url                     role      epoch  last        synced  committed  applied  lag    keys  note
 n1    http://127.0.0.1:_____  leader    1.n1   90@1.n1     90      90         90       12255  17    has not heard that it was replaced
-n2    http://127.0.0.1:_____  leader    2.n2   12345@2.n2  12344   12340      12339    0      17    open promises: 2
+n2    http://127.0.0.1:_____  leader    2.n2   12345@2.n2  12344   12340      12339    0      17    prepared: 2
 n3    http://127.0.0.1:_____  follower  2.n2   12345       12340   12340      12340    0      17
 n4    http://127.0.0.1:_____  follower  2.n2   12000       12000   12000      12000    345    9     has not heard from its leader for 62 s
 n5    http://127.0.0.1:_____  learner   2.n2   0           -       -          -        12345  -     behind, receiving a snapshot: 40 %

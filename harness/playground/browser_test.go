@@ -203,12 +203,12 @@ func TestALinkHoldsAnAttemptAtTheChallenge(t *testing.T) {
 
 func TestTheClientDiesBetweenTwoGroups(t *testing.T) {
 	r := open(t, "step=8&groups=2")
-	r.do("[data-do='pay decide']")
+	r.do("[data-do='pay commit']")
 	assert.Contains(t, r.Text(".story"), "The client dies")
-	assert.Contains(t, r.Text(".groups"), "promised: zoe=110")
+	assert.Contains(t, r.Text(".groups"), "prepared: zoe=110")
 	r.do("[data-do='read zoe']")
 	assert.Contains(t, r.Text(".verdict"), "The client read zoe=110.")
-	assert.NotContains(t, r.Text(".groups"), "promised")
+	assert.NotContains(t, r.Text(".groups"), "prepared")
 }
 
 func TestAnAddressIsText(t *testing.T) {

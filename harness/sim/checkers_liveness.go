@@ -36,13 +36,13 @@ func (w *world) checkLeaderStays() {
 		"nothing was wrong with the leader, but another node took over %d times", w.leaders)
 }
 
-// blocked checks that no promise stays open for more than two seconds while nothing is broken,
-// every group has a leader and clients ask for its keys. For each promise that was open at the
+// blocked checks that no transaction stays prepared for more than two seconds while nothing is broken,
+// every group has a leader and clients ask for its keys. For each that was prepared at the
 // previous check, since holds the time from which it counts.
 func (w *world) blocked(since map[string]time.Duration) {
 	open := map[string]time.Duration{}
 	if slices.ContainsFunc(w.groups, func(g *world) bool { return g.leader() == nil }) {
-		since = nil // a home without a leader knows nothing
+		since = nil // a primary without a leader knows nothing
 	}
 	for _, g := range w.groups {
 		l := g.leader()

@@ -106,7 +106,7 @@ func idle(f reflect.Value) bool {
 }
 
 // prepared returns the transactions that are prepared in this group, according to its leader.
-func (w *world) prepared() twophase.Promises {
+func (w *world) prepared() twophase.Prepared {
 	l := w.leader()
 	if l == nil || l.process.Machine == nil {
 		return nil

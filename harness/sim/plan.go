@@ -31,7 +31,7 @@ type Plan struct {
 	Batch    int                `json:"batch,omitempty"`    // bytes of entries per message; 0 means the real limit
 	Operator Operator           `json:"operator,omitempty"`
 	Stage    controlplane.Stage `json:"stage,omitempty"`    // the control plane's stage, if there is one; by default the last
-	Blocking bool               `json:"blocking,omitempty"` // a client that waits for a promise never asks its home
+	Blocking bool               `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary
 	Lease    Span               `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
 	Gap      Span               `json:"gap,omitempty"`      // the longest allowed time without answers during the faults, if judged; 0 means 2 s
 	Work     Workload           `json:"work"`

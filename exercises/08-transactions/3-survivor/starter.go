@@ -8,10 +8,10 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Settle ends the promise that a group has made to a transaction.
+// Settle ends a transaction that is in doubt at a participant.
 //
 // EXERCISE 8.3: this version releases the keys without asking anybody.
-func Settle(ctx context.Context, home, promised Poster, id string) error {
-	_, err := promised.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Forget})
+func Settle(ctx context.Context, primary, participant Poster, id string) error {
+	_, err := participant.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Abort})
 	return err
 }

@@ -7,30 +7,31 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// applyPromise holds the keys of p, whose JSON is text.
+// prepare locks the keys of p. As in the other requests, n is the group's note about that
+// transaction.
 //
 // EXERCISE 8.5: this version writes at once and remembers nothing.
-func (m *Map) applyPromise(v kv.Version, p Part, text []byte) kv.Result {
+func (m *Map) prepare(v kv.Version, p Part, n note) kv.Result {
 	return m.Try(v, *p.Txn)
 }
 
-// applyOutcome notes that the transaction has happened (Decide) or never will (Cancel).
+// commitPrimary is the commit point.
 //
 // EXERCISE 8.5: this version writes and remembers nothing, so no request is ever too late.
-func (m *Map) applyOutcome(v kv.Version, p Part) kv.Result {
+func (m *Map) commitPrimary(v kv.Version, p Part, n note) kv.Result {
 	return m.Try(v, *p.Txn)
 }
 
-// applyKeep writes what was promised.
+// commitPrepared writes what was prepared.
 //
 // EXERCISE 8.5: this version has nothing left to write.
-func (m *Map) applyKeep(v kv.Version, p Part) kv.Result {
+func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
 	return m.Try(v, mvcc.Txn{})
 }
 
-// applyForget drops the note, and the promise if there is one.
+// abort makes sure that the transaction never commits in this group, unless it already has.
 //
-// EXERCISE 8.5: this version has nothing to drop.
-func (m *Map) applyForget(v kv.Version, p Part) kv.Result {
+// EXERCISE 8.5: this version says yes and does nothing.
+func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
 	return m.Try(v, mvcc.Txn{})
 }

@@ -138,6 +138,9 @@ func (x *exchange) kind() string {
 	kind := x.request.Method + " /" + first
 	if found := action.FindSubmatch(x.body); found != nil {
 		kind += " " + string(found[1])
+		if string(found[1]) == "commit" && bytes.Contains(x.body, []byte(`"txn"`)) {
+			kind += " at the primary"
+		}
 	}
 	return kind
 }

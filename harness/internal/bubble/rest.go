@@ -13,7 +13,7 @@ import (
 
 // Rest waits until the store is at rest: every node has applied its group's whole log, and every
 // counter is zero. It records under the checker "rest" whether that happened. No client may be
-// working, and none may have left a promise open.
+// working, and none may have left a transaction prepared.
 func (w *World) Rest() {
 	const limit = 10 * time.Second
 	unrest := w.unrest()
@@ -63,7 +63,7 @@ func (p *process) counters() (counters map[string]int, end node.Position, err er
 			counters["entries to apply"] = int(n.Log.Last().Index - n.Applied)
 			if n.Machine != nil {
 				if m, ok := n.Machine.Map.(interface{ Status() map[string]any }); ok {
-					counters["promises"], _ = m.Status()["promises"].(int)
+					counters["prepared"], _ = m.Status()["prepared"].(int)
 				}
 			}
 			reply(n.Log.Last())

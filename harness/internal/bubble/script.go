@@ -22,7 +22,7 @@ const (
 func (m Mishap) Silent() bool { return m != Served && m != Refused }
 
 // Script chooses the mishap of each send of a numbered write. The kind is such as "PUT /kv" or
-// "POST /part keep". All sends of one write, and no others, have the same identity.
+// "POST /part abort". All sends of one write, and no others, have the same identity.
 type Script func(kind, identity string) Mishap
 
 // Follow calls f while writes meet what script says, instead of random faults. So the caller knows
@@ -74,7 +74,7 @@ func (x *exchange) suffer(m Mishap) {
 // server's work. Whatever a server takes for a request, it must give back on each of those ways
 // out: see Rest.
 func (w *World) Abandon(key string) {
-	const steps = 5 // too few to outwait a promise
+	const steps = 5 // too few to outwait a prepared transaction
 	for _, h := range w.hosts {
 		if h.id == plane {
 			continue

@@ -53,7 +53,7 @@ class Edition {
       g.setAttribute("aria-label", `${cut ? "Repair" : "Cut"} the link between ${g.dataset.link.replace(" ", " and ")}`);
     }
     set($(".flying", this.svg), this.state.flying.map(p => this.parcel(p)).join(""));
-    set($(".groups", this.svg), (this.state.groups ?? []).map((g, i) => `<text x="6" y="${i ? 305 : 215}">Group ${"ab"[i]}: ${g.keys}</text><text class="promised" x="554" y="${i ? 305 : 215}">${g.promises.length ? `promised: ${safe(g.promises.join(", "))}` : ""}</text>`).join(""));
+    set($(".groups", this.svg), (this.state.groups ?? []).map((g, i) => `<text x="6" y="${i ? 305 : 215}">Group ${"ab"[i]}: ${g.keys}</text><text class="promised" x="554" y="${i ? 305 : 215}">${g.promises.length ? `prepared: ${safe(g.promises.join(", "))}` : ""}</text>`).join(""));
     this.drawVerdict();
     this.drawLogs();
     set($(".story", this.root), this.state.story.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(e.text)}</span></li>`).join(""));

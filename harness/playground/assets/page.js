@@ -12,7 +12,7 @@ function build() {
   $("#split").setAttribute("aria-pressed", editions.length > 1);
   $("#count").hidden = $("#split").hidden = groups;
   const via = Array.from({ length: run.nodes }, (_, i) => `<option>n${i + 1}</option>`).join("");
-  set($("#ask"), groups ? `<button data-do="pay">alice pays zoe 10</button><button data-do="pay promise">… and the client dies after the promise</button><button data-do="pay decide">… after the decision</button><button data-do="read alice">Read alice</button><button data-do="read zoe">Read zoe</button>`
+  set($("#ask"), groups ? `<button data-do="pay">alice pays zoe 10</button><button data-do="pay prepare">… and the client dies after the prepare</button><button data-do="pay commit">… after the commit point</button><button data-do="read alice">Read alice</button><button data-do="read zoe">Read zoe</button>`
     : `<button data-ask="write x">Write x</button><button data-ask="write y">Write y</button>${editions.some(e => e.kind.step === 8) ? `<button data-ask="write x y">Write both</button>` : ""}<button data-ask="read x">Read x</button><label>at <select id="via"><option value="leader">the leader</option>${via}</select></label><span>Click on a node or a link to break it.</span>`);
 }
 

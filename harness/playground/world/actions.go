@@ -28,19 +28,19 @@ import (
 //
 //	read zoe                whichever group has it
 //	pay                     alice, who is in group a, gives zoe 10, who is in group b
-//	pay promise             the same, but the client dies when it has the promise of b;
-//	pay decide              or when a has decided
+//	pay prepare             the same, but the client dies when b has prepared;
+//	pay commit              or when a has committed
 //
 // The name "leader" means the node that leads then, so that a run can be tried in another step.
 func (w *World) Do(action string) error {
 	defer w.guard() // after the last node is gone, there is no event that would call it
 	f := append(strings.Fields(action), "", "")
 	if w.Groups > 1 {
-		switch part := twophase.Do(f[1]); {
+		switch part := partNamed(f[1]); {
 		case f[0] == "read" && f[1] != "":
 			w.look(f[1])
 			return nil
-		case f[0] == "pay" && (part == "" || part == twophase.Promise || part == twophase.Decide):
+		case f[0] == "pay" && (part == "" || part == twophase.Prepare || part == twophase.Commit):
 			w.pay(part)
 			return nil
 		case f[0] == "read", f[0] == "pay", f[0] == "write":
@@ -165,7 +165,7 @@ func (w *World) operate(s *server, verb string) error {
 //	told             the client waits for nothing
 //	leader           somebody leads a later epoch
 //	syncs n1         that node is in the middle of a sync
-//	promise, decide  one of two groups reports that it has done that
+//	prepare, commit  one of two groups reports that it has done that
 //	50ms             that much time has passed
 func (w *World) Until(what string) error {
 	name, who, _ := strings.Cut(what, " ")
@@ -182,9 +182,9 @@ func (w *World) Until(what string) error {
 			epoch = max(epoch, s.shown.epoch)
 		}
 		is = func() bool { return w.leader(0) != nil && w.leader(0).Epoch > epoch }
-	case "promise", "decide":
+	case "prepare", "commit", "promise", "decide":
 		is = func() bool {
-			return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.kind == "ok" && strings.HasPrefix(p.text, name) })
+			return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.kind == "ok" && strings.HasPrefix(p.text, string(partNamed(name))) })
 		}
 	case "syncs":
 		s := w.named(who)

@@ -22,12 +22,12 @@ import (
 )
 
 // Two groups are six nodes: n1 to n3 are group a, n4 to n6 are group b. Their client and partition.Settle,
-// which ends the promises of the dead, come from step 08. Only that step's server is missing,
+// which ends the transactions of the dead, come from step 08. Only that step's server is missing,
 // because it speaks HTTP: serve does its part.
 var groups = partition.Groups{{Name: "a"}, {Name: "b", From: "m"}}
 
 const (
-	hold        = 200 * time.Millisecond // how long a promise may be in the way of a request
+	hold        = 200 * time.Millisecond // how long a lock may be in the way of a request
 	persistence = 3 * time.Second        // how long anybody keeps asking a group
 )
 
@@ -93,7 +93,7 @@ type way struct {
 	q        *request // the client's request
 }
 
-// order is a request to a group. No promise may be in the way of what it needs.
+// order is a request to a group. No lock may be in the way of what it needs.
 type order struct {
 	text string
 	need mvcc.Txn
@@ -157,8 +157,8 @@ func (w *World) carry(p *parcel) {
 	w.send(p)
 }
 
-// serve answers an order as partition.Store does: when a promise is in the way for too long, it asks
-// the transaction's home for the outcome.
+// serve answers an order as partition.Store does: when a lock is in the way for too long, it asks
+// the transaction's primary for the outcome.
 func (w *World) serve(s *server, o *order, answer func(error)) {
 	life := s.Node
 	if life == nil {
@@ -180,15 +180,15 @@ func (w *World) serve(s *server, o *order, answer func(error)) {
 				answer(err)
 				return
 			}
-			held := s.promises().InTheWay(o.need)
+			held := s.prepared().InTheWay(o.need)
 			if held == nil {
 				continue
 			}
 			p := held[0]
-			w.tell("waits", "%v has promised %s and does not know the outcome yet. So “%s” has to wait.", s.ID, writes(*p.Txn), o.text)
+			w.tell("waits", "%v has prepared %s and does not know the outcome yet. So “%s” has to wait.", s.ID, writes(*p.Txn), o.text)
 			late := w.Now + hold
-			wait(func() bool { return w.Now > late || !s.promises().Has(p.ID) })
-			if s.promises().Has(p.ID) {
+			wait(func() bool { return w.Now > late || !s.prepared().Has(p.ID) })
+			if s.prepared().Has(p.ID) {
 				to := func(group int) *way { return &way{w: w, group: group, from: s.ID, wait: wait} }
 				if err := partition.Settle(context.Background(), to(0), to(1), p.ID); err != nil {
 					answer(fmt.Errorf("%w: %v", kv.ErrOverloaded, err))
@@ -199,8 +199,8 @@ func (w *World) serve(s *server, o *order, answer func(error)) {
 	})
 }
 
-// promises returns the open promises, as far as the node knows.
-func (s *server) promises() twophase.Promises {
+// prepared returns the prepared transactions, as far as the node knows.
+func (s *server) prepared() twophase.Prepared {
 	if s.Node == nil || s.Machine == nil {
 		return nil
 	}
@@ -211,8 +211,8 @@ func (s *server) promises() twophase.Promises {
 	return m.Open
 }
 
-// promised returns what a group has promised, according to its most advanced node.
-func (w *World) promised(group int) []string {
+// prepared returns what a group has prepared, according to its most advanced node.
+func (w *World) prepared(group int) []string {
 	var best *server
 	for _, s := range w.servers {
 		if w.group(s.ID) == group && s.Node != nil && (best == nil || s.Applied > best.Applied) {
@@ -221,7 +221,7 @@ func (w *World) promised(group int) []string {
 	}
 	all := []string{}
 	if best != nil {
-		for _, p := range best.promises() {
+		for _, p := range best.prepared() {
 			all = append(all, writes(*p.Txn))
 		}
 	}
@@ -229,7 +229,7 @@ func (w *World) promised(group int) []string {
 }
 
 // wanted describes what a part asks of a group.
-func wanted(p twophase.Part) string { return strings.TrimSpace(string(p.Do) + " " + writes(*p.Txn)) }
+func wanted(p twophase.Part) string { return strings.TrimSpace(string(p.Do) + " " + writes(p.Share())) }
 
 // fill gives alice and zoe 100 each.
 func (w *World) fill() {
@@ -250,12 +250,13 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 		}
 	}
 	text, _ := json.Marshal(part) // a part always has a JSON form
-	if part, err = twophase.Read(text); err != nil {
+	if part, err = twophase.Parse(text); err != nil {
 		return 0, err
 	}
+	part.Numbered = true // no copy of it will come
 	var at node.Position
-	err = g.ask(&order{text: wanted(part), need: *part.Txn, in: func(reply func(bool, error)) any {
-		return replication.Write{Request: machine.Request{Change: twophase.Record(text)}, Reply: func(a replication.Result) {
+	err = g.ask(&order{text: wanted(part), need: part.Share(), in: func(reply func(bool, error)) any {
+		return replication.Write{Request: machine.Request{Change: part.Record()}, Reply: func(a replication.Result) {
 			at = a.At
 			if a.Result.Status == kv.Conflict {
 				a.Err = &mvcc.Conflict{}
@@ -263,7 +264,7 @@ func (g *way) Post(_ context.Context, _ string, what any) (v kv.Version, err err
 			reply(a.Result.Status != 0, a.Err)
 		}}
 	}})
-	if g.q != nil && part.Do == twophase.Decide {
+	if g.q != nil && part.Do == twophase.Commit && part.Txn != nil {
 		g.q.entry, g.q.via = at, at.Epoch.Leader()
 	}
 	if g.q != nil && part.Do == g.q.dies {
@@ -361,4 +362,10 @@ func (w *World) pay(dies twophase.Do) {
 		}
 		return err
 	})
+}
+
+// partNamed returns the request with that name. Saved runs may have the older words.
+func partNamed(name string) twophase.Do {
+	older := map[twophase.Do]twophase.Do{twophase.Promise: twophase.Prepare, twophase.Decide: twophase.Commit}
+	return cmp.Or(older[twophase.Do(name)], twophase.Do(name))
 }

@@ -1,7 +1,6 @@
 package world
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -37,7 +36,7 @@ type State struct {
 // Group is one of two groups.
 type Group struct {
 	Keys     string   `json:"keys"`
-	Promises []string `json:"promises"` // open promises: neither kept nor forgotten
+	Promises []string `json:"promises"` // prepared transactions: neither committed nor aborted
 }
 
 // Node is one node or, if it is down, its last known state.
@@ -99,7 +98,7 @@ func (w *World) State() string {
 		s.Nodes = append(s.Nodes, n.state())
 	}
 	if w.Groups > 1 {
-		s.Groups = []Group{{"keys before m", w.promised(0)}, {"the other keys", w.promised(1)}}
+		s.Groups = []Group{{"keys before m", w.prepared(0)}, {"the other keys", w.prepared(1)}}
 	}
 	for _, p := range w.flying {
 		s.Flying = append(s.Flying, Parcel{
@@ -205,11 +204,7 @@ func written(record []byte) string {
 	if r.Change == nil {
 		return r.Command.Key + "=" + string(r.Command.Value)
 	}
-	if text, is := bytes.CutPrefix(r.Change, twophase.Record(nil)); is {
-		p, err := twophase.Read(text)
-		if err != nil {
-			return "?"
-		}
+	if p, err := twophase.Decode(r.Change); err == nil {
 		return wanted(p)
 	}
 	var t mvcc.Txn

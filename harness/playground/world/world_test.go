@@ -47,7 +47,7 @@ func answers(t *testing.T, w *world.World) (alice, zoe int) {
 
 func TestAPaymentHappensAsAWholeOrNotAtAll(t *testing.T) {
 	begin := func() *world.World { return world.New(world.Settings{Step: 8, Nodes: 3, Groups: 2, Seed: 3}) }
-	for pay, has := range map[string]int{"pay": 110, "pay promise": 100, "pay decide": 110} {
+	for pay, has := range map[string]int{"pay": 110, "pay prepare": 100, "pay commit": 110, "pay promise": 100, "pay decide": 110} {
 		w := begin()
 		require.NoError(t, w.Do(pay))
 		require.NoError(t, w.Until("quiet"))

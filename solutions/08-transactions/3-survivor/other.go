@@ -10,18 +10,18 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-func Settle(ctx context.Context, home, promised Poster, id string) error {
-	part := twophase.Part{ID: id, Do: twophase.Cancel}
-	_, err := home.Post(ctx, "/part", part)
+func Settle(ctx context.Context, primary, participant Poster, id string) error {
+	part := twophase.Part{ID: id, Do: twophase.Abort}
+	_, err := primary.Post(ctx, "/part", part)
 	_, late := errors.AsType[*mvcc.Conflict](err)
 	switch {
 	case late:
-		part.Do = twophase.Keep
+		part.Do = twophase.Commit
 	case err != nil:
-		return err // the outcome is unknown, so the promise stays
+		return err // the outcome is unknown, so the transaction stays prepared
 	default:
-		part.Do = twophase.Forget
+		part.Do = twophase.Abort
 	}
-	_, err = promised.Post(ctx, "/part", part)
+	_, err = participant.Post(ctx, "/part", part)
 	return err
 }

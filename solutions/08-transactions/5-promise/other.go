@@ -7,52 +7,46 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-func (m *Map) applyPromise(v kv.Version, p Part, text []byte) kv.Result {
-	if m.Open.Has(p.ID) {
-		return m.alreadyDone(v)
-	}
-
-	conditions := *p.Txn
-	conditions.Put = nil
-	conditions.Delete = nil
-	r := m.beFirst(v, p, conditions, text)
-	if r.Status == kv.Done {
-		m.Open = append(m.Open, p)
-	}
-	return r
+func (m *Map) prepare(v kv.Version, p Part, n note) kv.Result {
+	return m.beFirst(v, p, n, conditionsOf(p), notePrepared(p))
 }
 
-func (m *Map) applyOutcome(v kv.Version, p Part) kv.Result {
-	note := m.Get(noteKey(p.ID))
-	if string(note.Value) == string(p.Do) {
-		return m.alreadyDone(v)
-	}
-	return m.beFirst(v, p, *p.Txn, []byte(p.Do))
+func (m *Map) commitPrimary(v kv.Version, p Part, n note) kv.Result {
+	return m.beFirst(v, p, n, *p.Txn, noteOutcome(p, committed))
 }
 
-// beFirst carries out t and writes value as the note of p, unless there is a note already.
-func (m *Map) beFirst(v kv.Version, p Part, t mvcc.Txn, value []byte) kv.Result {
-	note := m.Get(noteKey(p.ID))
-	if note.Exists() {
-		return m.tooLate(v, note)
+// beFirst carries out t and the command yes, unless there is a note already.
+func (m *Map) beFirst(v kv.Version, p Part, n note, t mvcc.Txn, yes kv.Command) kv.Result {
+	if n.state != unknown {
+		return m.repeat(v, p, n)
 	}
-	if m.Open.InTheWay(*p.Txn) != nil {
-		return m.putOff(v)
+	if r, stopped := m.stop(v, *p.Txn); stopped {
+		return r
 	}
-	return m.Try(v, t, kv.Put(noteKey(p.ID), value))
+	return m.vote(v, p, t, yes)
 }
 
-func (m *Map) applyKeep(v kv.Version, p Part) kv.Result {
-	promised, wasOpen := m.release(p.ID)
-	if !wasOpen {
-		return m.alreadyDone(v)
+func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
+	if n.state == prepared {
+		return m.Try(v, writesOf(n.part), noteEnd(n.part, committed))
 	}
-
-	writes := mvcc.Txn{Put: promised.Txn.Put, Delete: promised.Txn.Delete}
-	return m.Try(v, writes, kv.Delete(noteKey(p.ID)))
+	return m.confirm(v, n, aborted)
 }
 
-func (m *Map) applyForget(v kv.Version, p Part) kv.Result {
-	m.release(p.ID)
-	return m.Try(v, mvcc.Txn{}, kv.Delete(noteKey(p.ID)))
+func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
+	if n.state == prepared {
+		return m.Try(v, mvcc.Txn{}, noteEnd(n.part, aborted))
+	}
+	if n.state == unknown {
+		return m.Try(v, mvcc.Txn{}, noteOutcome(p, aborted))
+	}
+	return m.confirm(v, n, committed)
+}
+
+// confirm changes nothing, and says yes unless the transaction has had the opposite outcome.
+func (m *Map) confirm(v kv.Version, n note, opposite state) kv.Result {
+	if n.state == opposite {
+		return m.refuse(v, n)
+	}
+	return m.alreadyDone(v)
 }

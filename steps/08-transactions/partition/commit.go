@@ -16,16 +16,16 @@ import (
 // was read there.
 func (m *moment) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 	parts, participants := m.split(t)
-	home := participants[0]
+	primary := participants[0]
 	if len(participants) > 1 {
-		return m.together(ctx, parts, home, participants[1:])
+		return m.together(ctx, parts, primary, participants[1:])
 	}
 
 	readOnly := len(t.Put) == 0 && len(t.Delete) == 0
 	if readOnly {
-		return m.reads[home].Commit(ctx) // its reads all come from one moment
+		return m.reads[primary].Commit(ctx) // its reads all come from one moment
 	}
-	return m.remotes[home].Moment().Commit(ctx, parts[home])
+	return m.remotes[primary].Moment().Commit(ctx, parts[primary])
 }
 
 // split returns each group's part of t, and the indexes of the groups that have one, in order.
@@ -56,48 +56,48 @@ func (m *moment) split(t mvcc.Txn) (parts []mvcc.Txn, participants []int) {
 	return parts, participants
 }
 
-// together commits in several groups, or in none. It asks for the promises one at a time, last
-// group first, and then the first group decides. Every client uses the same order, so no two can
-// wait for each other.
+// together is the coordinator: it commits in several groups, or in none. It has them prepare one at
+// a time, last group first, and then the first group commits as the primary. Every coordinator uses
+// the same order, so no two can wait for each other.
 //
-// Nothing happens until the home decides. So silence from any other group counts as a no.
-func (m *moment) together(ctx context.Context, parts []mvcc.Txn, home int, others []int) (kv.Version, error) {
+// Nothing happens until the primary commits. So silence from any other group counts as a no.
+func (m *moment) together(ctx context.Context, parts []mvcc.Txn, primary int, others []int) (kv.Version, error) {
 	id := rand.Text()
 
 	for n, i := range slices.Backward(others) {
-		request := twophase.Part{ID: id, Do: twophase.Promise, Home: m.groups[home].Name, Txn: &parts[i]}
-		_, err := m.remotes[i].Post(ctx, "/part", request)
+		prepare := twophase.Part{ID: id, Do: twophase.Prepare, Primary: m.groups[primary].Name, Txn: &parts[i]}
+		_, err := m.remotes[i].Post(ctx, "/part", prepare)
+		if errors.Is(err, kv.ErrUnknown) {
+			m.end(ctx, id, twophase.Abort, others[n:]...) // this group may have prepared, too
+			return 0, fmt.Errorf("it has not happened: %v", err)
+		}
 		if err != nil {
-			asked := others[n:]
-			m.end(ctx, id, twophase.Forget, asked...)
-			if errors.Is(err, kv.ErrUnknown) {
-				err = fmt.Errorf("it has not happened: %v", err)
-			}
+			m.end(ctx, id, twophase.Abort, others[n+1:]...)
 			return 0, err
 		}
 	}
 
-	decision := twophase.Part{ID: id, Do: twophase.Decide, Txn: &parts[home]}
-	v, err := m.remotes[home].Post(ctx, "/part", decision)
+	commit := twophase.Part{ID: id, Do: twophase.Commit, Txn: &parts[primary]}
+	v, err := m.remotes[primary].Post(ctx, "/part", commit)
 	if errors.Is(err, kv.ErrUnknown) {
-		return 0, err // whoever runs into a promise will ask the home
+		return 0, err // whoever runs into a lock will ask the primary
 	}
 	if err != nil {
-		m.end(ctx, id, twophase.Forget, others...)
-		m.end(ctx, id, twophase.Forget, home)
+		m.end(ctx, id, twophase.Abort, others...)
+		m.end(ctx, id, twophase.Forget, primary)
 		return 0, err
 	}
 
-	// The home must remember its decision as long as any promise is open.
-	allKept := m.end(ctx, id, twophase.Keep, others...)
-	if allKept {
-		m.end(ctx, id, twophase.Forget, home)
+	// The primary must remember the outcome as long as any participant is in doubt.
+	allCommitted := m.end(ctx, id, twophase.Commit, others...)
+	if allCommitted {
+		m.end(ctx, id, twophase.Forget, primary)
 	}
 	return v, nil
 }
 
 // end tells some groups how to end a transaction and reports whether all of them did so. If not,
-// whoever runs into a leftover promise will ask the home.
+// whoever runs into a leftover lock will ask the primary.
 func (m *moment) end(ctx context.Context, id string, do twophase.Do, groups ...int) bool {
 	allEnded := true
 	for _, i := range groups {

@@ -26,11 +26,11 @@ type memory struct {
 	kv.Store // never called
 	mu       sync.Mutex
 	m        *twophase.Map
-	homes    map[string]*memory
-	settled  int // number of promises that others have ended
+	groups   map[string]*memory
+	settled  int // number of transactions that others have ended
 }
 
-// write adds an entry. If it was put off, write returns the promise that is in the way.
+// write adds an entry. If it was put off, write returns the prepare that is in the way.
 func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *twophase.Part, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -44,13 +44,13 @@ func (g *memory) write(what []byte, need mvcc.Txn) (v kv.Version, p *twophase.Pa
 	return r.Version, nil, err
 }
 
-func (g *memory) promised(id string) bool {
+func (g *memory) isPrepared(id string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.m.Open.Has(id)
 }
 
-// await calls try until it returns no promise. It settles promises that stay in the way too long.
+// await calls try until it returns no prepare. It settles transactions that stay in the way too long.
 func (g *memory) await(ctx context.Context, try func() (*twophase.Part, error)) error {
 	for tries := 0; ; tries++ {
 		p, err := try()
@@ -63,9 +63,9 @@ func (g *memory) await(ctx context.Context, try func() (*twophase.Part, error)) 
 		g.mu.Lock()
 		g.settled++
 		g.mu.Unlock()
-		err = partition.Settle(context.Background(), g.homes[p.Home], g, p.ID)
-		if err == nil && g.promised(p.ID) {
-			err = errors.New("Settle has returned, and the promise is still open")
+		err = partition.Settle(context.Background(), g.groups[p.Primary], g, p.ID)
+		if err == nil && g.isPrepared(p.ID) {
+			err = errors.New("Settle has returned, and the transaction is still prepared")
 		}
 		if err != nil {
 			return err
@@ -75,12 +75,13 @@ func (g *memory) await(ctx context.Context, try func() (*twophase.Part, error)) 
 
 func (g *memory) Post(ctx context.Context, _ string, what any) (v kv.Version, err error) {
 	text, _ := json.Marshal(what)
-	p, err := twophase.Read(text)
+	p, err := twophase.Parse(text)
 	if err != nil {
 		return 0, err
 	}
 	err = g.await(ctx, func() (held *twophase.Part, err error) {
-		v, held, err = g.write(twophase.Record(text), *p.Txn)
+		p.Numbered = true
+		v, held, err = g.write(p.Record(), p.Share())
 		return held, err
 	})
 	return v, err
@@ -146,10 +147,10 @@ type all struct {
 
 // open returns a client of groups that begin at these keys.
 func open(t *testing.T, borders ...string) *all {
-	s, homes := new(all), map[string]*memory{}
+	s, groups := new(all), map[string]*memory{}
 	for i, from := range borders {
-		name, g := fmt.Sprint("g", i), &memory{m: twophase.Over(tree.New()), homes: homes}
-		s.groups, s.each, homes[name] = append(s.groups, partition.Group{Name: name, From: from}), append(s.each, g), g
+		name, g := fmt.Sprint("g", i), &memory{m: twophase.Over(tree.New()), groups: groups}
+		s.groups, s.each, groups[name] = append(s.groups, partition.Group{Name: name, From: from}), append(s.each, g), g
 	}
 	s.Client = s.through(t, func(g *memory) partition.Remote { return g })
 	return s
@@ -157,7 +158,7 @@ func open(t *testing.T, borders ...string) *all {
 
 // through returns another client, which reaches each group through way.
 func (s *all) through(t *testing.T, way func(*memory) partition.Remote) *partition.Client {
-	c, err := partition.NewClient(s.groups, func(g partition.Group) (partition.Remote, error) { return way(s.each[0].homes[g.Name]), nil })
+	c, err := partition.NewClient(s.groups, func(g partition.Group) (partition.Remote, error) { return way(s.each[0].groups[g.Name]), nil })
 	require.NoError(t, err)
 	return c
 }

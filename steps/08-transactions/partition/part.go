@@ -23,13 +23,17 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 	if err != nil {
 		return 0, fmt.Errorf("%w part: %w", kv.ErrInvalid, err)
 	}
-	p, err := twophase.Read(body)
+	p, err := twophase.Parse(body)
 	if err != nil {
 		return 0, wire.Refusal(err)
 	}
+	p.Numbered = id != session.Identity{}
 
-	if p.Do == twophase.Promise {
-		if err := s.checkHome(p); err != nil {
+	if p.Do == twophase.Prepare {
+		if err := s.checkPrimary(p); err != nil {
+			return 0, err
+		}
+		if err := s.giveWay(ctx, p); err != nil {
 			return 0, err
 		}
 		if err := s.makeRoom(ctx, p); err != nil {
@@ -46,35 +50,36 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 		// A conflict of keys has no version. A conflict with a note has the note's.
 		lostToNote := r.Status == kv.Conflict && r.Version > 0
 		if lostToNote {
-			return r, tooLate(p)
+			return r, s.explainRefusal(ctx, p)
 		}
 		return r, nil
 	}
-	q := machine.Request{Identity: id, Change: twophase.Record(body)}
-	return s.Submit(ctx, q, *p.Txn, write)
+	q := machine.Request{Identity: id, Change: p.Record()}
+	return s.Submit(ctx, q, p.Share(), write)
 }
 
-// checkHome returns an error unless the home of the promise p comes before this group. If two
-// groups were each other's home, neither would decide.
-func (s *Store) checkHome(p twophase.Part) error {
-	home := s.all.groups.named(p.Home)
-	comesBefore := home >= 0 && home < s.self
+// checkPrimary returns an error unless the primary of the prepare p comes before this group. If two
+// groups were each other's primary, neither would decide.
+func (s *Store) checkPrimary(p twophase.Part) error {
+	primary := s.all.groups.named(p.Primary)
+	comesBefore := primary >= 0 && primary < s.self
 	if !comesBefore {
-		return fmt.Errorf("%w part: its home must be a group whose keys come before these, and %.80q is not", kv.ErrInvalid, p.Home)
+		return fmt.Errorf("%w part: its primary must be a group whose keys come before these, and %.80q is not", kv.ErrInvalid, p.Primary)
 	}
 	return nil
 }
 
-// tooLate returns the answer to p if another request about its transaction has arrived first.
-func tooLate(p twophase.Part) error {
-	var why string
-	switch p.Do {
-	case twophase.Promise:
-		why = "has ended"
-	case twophase.Decide:
-		why = "was cancelled"
-	case twophase.Cancel:
-		why = "has happened"
+// explainRefusal returns the answer to p if it contradicts an earlier request with its ID.
+func (s *Store) explainRefusal(ctx context.Context, p twophase.Part) error {
+	why := "too late: %.80q was aborted"
+	if p.Do == twophase.Abort {
+		why = "too late: %.80q has committed"
+	} else if p.Txn != nil {
+		// If the node cannot look, only the wording suffers.
+		taken, _ := peek(ctx, s, func(m participant) bool { return m.MayCommit(p.ID) })
+		if taken {
+			why = "%.80q is the ID of a transaction with other contents; choose a new ID"
+		}
 	}
-	return server.NewProblem(http.StatusPreconditionFailed, server.CodeConflict, "too late: %.80q %s", p.ID, why)
+	return server.NewProblem(http.StatusPreconditionFailed, server.CodeConflict, why, p.ID)
 }

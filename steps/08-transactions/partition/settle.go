@@ -8,19 +8,19 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// Settle ends the promise that a group has made to a transaction. The home says whether the
-// transaction has happened, and its answer is final.
-func Settle(ctx context.Context, home, promised Poster, id string) error {
-	_, err := home.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Cancel})
-	_, happened := errors.AsType[*mvcc.Conflict](err) // too late to cancel
-	if err != nil && !happened {
-		return err // the outcome is unknown, so the promise stays
+// Settle ends a transaction that is in doubt at a participant. The primary says whether it has
+// committed, and its answer is final.
+func Settle(ctx context.Context, primary, participant Poster, id string) error {
+	_, err := primary.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Abort})
+	_, committed := errors.AsType[*mvcc.Conflict](err) // too late to abort
+	if err != nil && !committed {
+		return err // the outcome is unknown, so the transaction stays prepared
 	}
 
-	do := twophase.Forget
-	if happened {
-		do = twophase.Keep
+	outcome := twophase.Abort
+	if committed {
+		outcome = twophase.Commit
 	}
-	_, err = promised.Post(ctx, "/part", twophase.Part{ID: id, Do: do})
+	_, err = participant.Post(ctx, "/part", twophase.Part{ID: id, Do: outcome})
 	return err
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"slices"
 	"time"
 
 	"zeyrho/steps/01-map/kv"
@@ -21,112 +20,139 @@ import (
 )
 
 const (
-	// patience is how long a request waits for a promise before its server settles the promise.
+	// patience is how long a request waits for a prepared transaction before its server settles it.
 	patience = 500 * time.Millisecond
-	// maxWaiters is how many requests may wait for promises; any more are refused. That leaves half
-	// of a server's places free (see -inflight), however long a home stays silent.
+	// maxWaiters is how many requests may wait for keys; any more are refused. That bounds their
+	// memory, however long a primary stays silent.
 	maxWaiters = 128
 )
 
-// await waits until the promises in the way of need have ended.
+// await waits until the prepared transactions in the way of need have ended.
 func (s *Store) await(ctx context.Context, need mvcc.Txn) error {
-	if err := s.addWaiter(); err != nil {
-		return err
-	}
-	defer s.removeWaiter()
+	return s.aside(ctx, func(ctx context.Context) error {
+		locks, err := peek(ctx, s, func(m participant) twophase.Locks { return twophase.LocksIn(m) })
+		if err != nil {
+			return err
+		}
 
-	open, err := s.openPromises(ctx)
-	if err != nil {
-		return err
-	}
-	return s.waitOrSettle(ctx, open.InTheWay(need))
+		holders := map[string]bool{}
+		var ids []string
+		for id := range locks.Holders(need) {
+			if !holders[id] {
+				holders[id] = true
+				ids = append(ids, id)
+			}
+		}
+		return s.waitOrSettle(ctx, ids)
+	})
 }
 
-// makeRoom returns nil if the promise p can be made. If too many are open, it first ends one of
-// them: dead clients may have left promises on keys that nobody will ever ask for.
+// makeRoom returns nil if there is room for the prepare p. If too many transactions are prepared, it
+// first ends one of them: dead coordinators may have left locks on keys that nobody will ask for.
 func (s *Store) makeRoom(ctx context.Context, p twophase.Part) error {
-	budget := s.promiseBudget.Add(-1)
+	budget := s.prepareBudget.Add(-1)
 	if budget >= 0 {
 		return nil
 	}
 
-	open, err := s.openPromises(ctx)
-	if err != nil {
+	victim, err := peek(ctx, s, func(m participant) string {
+		open := m.Prepared()
+		if _, isCopy := m.Find(p.ID); len(open) < twophase.Most || isCopy {
+			s.prepareBudget.Store(int64(twophase.Most - len(open) - 1))
+			return ""
+		}
+		return open[rand.N(len(open))].ID
+	})
+	if err != nil || victim == "" {
 		return err
 	}
-	if len(open) < twophase.Most || open.Has(p.ID) {
-		s.promiseBudget.Store(int64(twophase.Most - len(open) - 1))
+	return s.aside(ctx, func(ctx context.Context) error { return s.waitOrSettle(ctx, []string{victim}) })
+}
+
+// waitOrSettle waits until the transactions with these IDs have ended. If that takes too long, it
+// settles them.
+func (s *Store) waitOrSettle(ctx context.Context, ids []string) error {
+	if len(ids) == 0 {
 		return nil
 	}
 
-	if err := s.addWaiter(); err != nil {
-		return err
-	}
-	defer s.removeWaiter()
-
-	victim := open[rand.N(len(open))]
-	return s.waitOrSettle(ctx, twophase.Promises{victim})
-}
-
-// waitOrSettle waits until the promises in pending have ended. If that takes too long, it settles
-// them.
-func (s *Store) waitOrSettle(ctx context.Context, pending twophase.Promises) error {
 	began := time.Now()
-	pause := time.Millisecond
-	for len(pending) > 0 && time.Since(began) < patience {
+	var pending twophase.Prepared
+	for pause := time.Millisecond; time.Since(began) < patience; pause *= 2 {
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
-			return fmt.Errorf("%.80q holds a key: %w", pending[0].ID, ctx.Err())
+			return fmt.Errorf("%.80q holds a key: %w", ids[0], ctx.Err())
 		}
-		pause *= 2
 
-		open, err := s.openPromises(ctx)
-		if err != nil {
+		var err error
+		pending, err = s.stillPrepared(ctx, ids)
+		if err != nil || len(pending) == 0 {
 			return err
 		}
-		pending = slices.DeleteFunc(pending, func(p twophase.Part) bool { return !open.Has(p.ID) })
 	}
 
 	for _, p := range pending {
 		if err := s.settle(ctx, p); err != nil {
 			// %v, because another group's answer to us is not an answer to our client.
 			return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded,
-				"%.80q holds a key, and only group %q knows its outcome: %v", p.ID, p.Home, err)
+				"%.80q holds a key, and only group %q knows its outcome: %v", p.ID, p.Primary, err)
 		}
 	}
 	return nil
 }
 
-// settle ends this group's promise p in the way that its home says.
-func (s *Store) settle(ctx context.Context, p twophase.Part) error {
-	home := s.all.groups.named(p.Home)
-	if home < 0 || s.self < 0 {
-		return errors.New("there is no such group")
-	}
-	return Settle(ctx, s.all.remotes[home], s.all.remotes[s.self], p.ID)
+// stillPrepared returns those of the transactions with these IDs that have not ended.
+func (s *Store) stillPrepared(ctx context.Context, ids []string) (twophase.Prepared, error) {
+	return peek(ctx, s, func(m participant) (pending twophase.Prepared) {
+		for _, id := range ids {
+			if p, ok := m.Find(id); ok {
+				pending = append(pending, p)
+			}
+		}
+		return pending
+	})
 }
 
-// addWaiter takes a place among the requests that wait, or returns an error if none is free.
-func (s *Store) addWaiter() error {
+// settle ends the transaction that has prepared p here, in the way that its primary says.
+func (s *Store) settle(ctx context.Context, p twophase.Part) error {
+	primary := s.all.groups.named(p.Primary)
+	if primary < 0 || s.self < 0 {
+		return errors.New("there is no such group")
+	}
+	return Settle(ctx, s.all.remotes[primary], s.all.remotes[s.self], p.ID)
+}
+
+// aside calls wait, during which the request counts among the waiters and holds none of the
+// server's places. If there are too many waiters, it returns an error.
+func (s *Store) aside(ctx context.Context, wait func(context.Context) error) error {
 	select {
 	case s.waiters <- struct{}{}:
-		return nil
 	default:
-		return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "too many requests are already waiting for promised keys")
+		return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "too many requests are already waiting for locked keys")
 	}
+	defer s.removeWaiter()
+	return server.Aside(ctx, wait)
 }
 
 func (s *Store) removeWaiter() { <-s.waiters }
 
-// openPromises returns the promises that are open, as far as this node knows.
-func (s *Store) openPromises(ctx context.Context) (twophase.Promises, error) {
-	var open twophase.Promises
+// participant is a *twophase.Map, or a wrapper around one.
+type participant interface {
+	twophase.Tree
+	Prepared() twophase.Prepared
+	Find(id string) (twophase.Part, bool)
+	MayCommit(id string) bool
+}
+
+// peek calls look in a turn of this node, with its map as far as it has got.
+func peek[T any](ctx context.Context, s *Store, look func(participant) T) (T, error) {
+	var found T
 	shown, err := node.Ask(ctx, s.Loop, func(reply func(replication.Shown)) any {
 		return replication.Read{
 			Level: replication.Stale,
 			Until: s.Loop.Now() + time.Second,
-			Look:  func(m *machine.Machine) { open = slices.Clone(m.Map.(*twophase.Map).Open) },
+			Look:  func(m *machine.Machine) { found = look(m.Map.(participant)) },
 			Reply: reply,
 		}
 	})
@@ -135,7 +161,7 @@ func (s *Store) openPromises(ctx context.Context) (twophase.Promises, error) {
 	}
 	if err != nil {
 		// %v, because a failed read leaves no outcome in doubt.
-		return nil, fmt.Errorf("%w: %v", kv.ErrOverloaded, err)
+		return *new(T), fmt.Errorf("%w: %v", kv.ErrOverloaded, err)
 	}
-	return open, nil
+	return found, nil
 }

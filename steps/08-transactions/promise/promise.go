@@ -15,7 +15,7 @@ type (
 	Do       = twophase.Do
 	Map      = twophase.Map
 	Part     = twophase.Part
-	Promises = twophase.Promises
+	Promises = twophase.Prepared
 	Tree     = twophase.Tree
 )
 

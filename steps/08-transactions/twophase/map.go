@@ -1,17 +1,22 @@
 // Package twophase answers: how can a group of nodes say yes before it knows whether the others
 // will?
 //
-// It writes down what it would do and holds the keys. From then on it may not change its mind. If
-// it hears that the whole transaction has happened, it does what it promised. If it hears that it
-// has not, it releases the keys. The promise and its end are both entries in the group's log. So it
-// does not matter which node leads by then, or whether the client that asked for the promise is
-// still alive.
+// It prepares: it writes down what it would do and locks the keys. From then on it may not change
+// its mind. If it hears that the whole transaction has committed, it does what it has prepared. If
+// it hears that it has aborted, it releases the keys. The prepare and its end are both entries in
+// the group's log. So it does not matter which node leads by then, or whether the coordinator is
+// still alive. This is a participant's side of two-phase commit; package partition has the
+// coordinator's.
+//
+// A copy of a request changes nothing, however late it comes. For a numbered request the session
+// table sees to that, so a transaction that ends in good order leaves nothing behind. Any other
+// transaction leaves a note for ever: its ID and at most 42 bytes. While a note exists, the same ID
+// with other contents is refused.
 package twophase
 
 import (
 	"bytes"
 	"fmt"
-	"slices"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
@@ -19,16 +24,18 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// Map is an mvcc.Map that can make promises.
+// Map is an mvcc.Map that can take part in two-phase commit.
 //
 // Invariants:
 //   - Everything it knows about a transaction across groups is in a note. A note is a key of the
 //     tree, noteKey(ID), so it is in every snapshot, but no client can name it.
-//   - Open holds the notes that are promises.
-//   - The keys that a promise has seen, or will write, do not change until the promise ends.
+//   - Open and the index follow from the notes. With them, no entry has to look at other
+//     transactions than those in its way.
+//   - The keys that a prepared transaction has seen, or will write, do not change until it ends.
 type Map struct {
 	*mvcc.Map
-	Open Promises
+	Open Prepared // in no particular order; the caller must not modify it
+	index
 
 	// Veto, if not nil, lets an outer map refuse a write, a transaction, a prepare or a primary's
 	// commit when its entry is applied. It is called with the keys that the entry needs, unless the
@@ -37,7 +44,17 @@ type Map struct {
 }
 
 // Over returns a map whose keys are in t.
-func Over(t *tree.Map) *Map { return &Map{Map: mvcc.Over(t), Open: In(t)} }
+func Over(t *tree.Map) *Map {
+	m := &Map{Map: mvcc.Over(t)}
+	for range notesIn(t) {
+		m.notes++
+	}
+	for _, p := range In(t) {
+		m.hold(p)
+	}
+	m.rememberLocks()
+	return m
+}
 
 // Apply implements machine.Map.
 func (m *Map) Apply(e kv.Entry) kv.Result {
@@ -49,15 +66,15 @@ func (m *Map) Apply(e kv.Entry) kv.Result {
 
 // Change implements machine.Changer.
 func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
-	if text, isPart := bytes.CutPrefix(what, partPrefix); isPart {
-		p := Part{Txn: new(mvcc.Txn)}
-		if err := mvcc.Decode(text, &p); err != nil {
+	if bytes.HasPrefix(what, recordPrefix) {
+		p, err := Decode(what)
+		if err != nil {
 			return kv.Result{}, unreadable(err)
 		}
-		if !slices.Contains([]Do{Promise, Decide, Cancel, Keep, Forget}, p.Do) { // from a later version
-			return kv.Result{}, unreadable(fmt.Errorf("unknown action %+.20q", p.Do))
-		}
-		return m.applyPart(v, p, text), nil
+		return m.applyPart(v, p), nil
+	}
+	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON {
+		return m.applyJSON(v, text)
 	}
 
 	var t mvcc.Txn
@@ -70,80 +87,31 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	return m.Try(v, t), nil
 }
 
+// applyPart hands p to the function for its request.
+func (m *Map) applyPart(v kv.Version, p Part) kv.Result {
+	return m.indexing(p, func(n note) kv.Result {
+		switch p.Do {
+		case Prepare:
+			return m.prepare(v, p, n)
+		case Commit:
+			if p.Txn != nil {
+				return m.commitPrimary(v, p, n)
+			}
+			return m.commitPrepared(v, n)
+		case Abort:
+			return m.abort(v, p, n)
+		default:
+			return m.forget(v, p, n)
+		}
+	})
+}
+
 func unreadable(err error) error {
 	return fmt.Errorf("a transaction: %w: %w", machine.ErrRecord, err)
 }
 
-// skip uses up version v and changes nothing.
-func (m *Map) skip(v kv.Version) {
-	keys := m.Map.Map // the tree under the mvcc.Map
-	keys.Change(v)
+// Status returns what GET /status says about the prepared transactions. "promises" is the older
+// name.
+func (m *Map) Status() map[string]any {
+	return map[string]any{"prepared": len(m.Open), "promises": len(m.Open)}
 }
-
-// stop reports whether the entry at v cannot have the keys in need now. If so, r is its answer.
-func (m *Map) stop(v kv.Version, need mvcc.Txn) (r kv.Result, stopped bool) {
-	if m.Veto != nil {
-		if r, vetoed := m.Veto(need); vetoed {
-			m.skip(v)
-			return r, true
-		}
-	}
-	if m.Open.InTheWay(need) != nil {
-		return m.putOff(v), true
-	}
-	return kv.Result{}, false
-}
-
-// putOff answers a request that has to wait until a promise has ended: see machine.Changer.
-func (m *Map) putOff(v kv.Version) kv.Result {
-	m.skip(v)
-	return kv.Result{}
-}
-
-// WasPutOff reports whether r answers a request that had a promise in its way. Nothing has
-// happened, and the request may be logged again.
-func WasPutOff(r kv.Result) bool { return r.Status == 0 }
-
-// alreadyDone answers a request that has been carried out before.
-func (m *Map) alreadyDone(v kv.Version) kv.Result {
-	return m.Try(v, mvcc.Txn{})
-}
-
-// tooLate answers a request that has lost to the one that wrote note.
-func (m *Map) tooLate(v kv.Version, note kv.Item) kv.Result {
-	m.skip(v)
-	return kv.Result{Status: kv.Conflict, Version: note.Version}
-}
-
-// release removes the promise to the transaction id from Open and returns it. It reports whether
-// there was one.
-func (m *Map) release(id string) (Part, bool) {
-	i := m.Open.index(id)
-	if i < 0 {
-		return Part{}, false
-	}
-
-	p := m.Open[i]
-	m.Open = slices.Delete(m.Open, i, i+1)
-	return p, true
-}
-
-// In returns the promises in a tree.
-func In(t Tree) Promises {
-	if m, ok := t.(*Map); ok {
-		return m.Open
-	}
-
-	var all Promises
-	for it := range t.From(hidden) {
-		if isPromise(it) {
-			var p Part
-			_ = mvcc.Decode(it.Value, &p) // it was decoded once already, when it was applied
-			all = append(all, p)
-		}
-	}
-	return all
-}
-
-// Status returns what GET /status says about the promises.
-func (m *Map) Status() map[string]any { return map[string]any{"promises": len(m.Open)} }

@@ -19,18 +19,25 @@ import (
 // log is a group without nodes: only the state that its entries add up to.
 type log struct {
 	*twophase.Map
-	t *testing.T
+	t        *testing.T
+	numbered bool // whether parts come with numbers
+	older    bool // whether parts are logged as JSON, as they once were
 }
 
-func newLog(t *testing.T) log { return log{twophase.Over(tree.New()), t} }
+func newLog(t *testing.T) log { return log{Map: twophase.Over(tree.New()), t: t} }
 
 // add adds an entry: a part if it has a field "do", otherwise a transaction.
 func (l log) add(what string) kv.Result {
 	l.t.Helper()
 	if strings.Contains(what, `"do"`) {
-		_, err := twophase.Read([]byte(what))
+		p, err := twophase.Parse([]byte(what))
 		require.NoError(l.t, err)
-		what = string(twophase.Record([]byte(what)))
+		p.Numbered = l.numbered
+		if l.older {
+			what = string(twophase.Record([]byte(what)))
+		} else {
+			what = string(p.Record())
+		}
 	}
 	r, err := l.Change(l.Applied()+1, []byte(what))
 	require.NoError(l.t, err)
@@ -41,18 +48,18 @@ func (l log) put(key, value string) kv.Result {
 	return l.Apply(kv.Entry{Version: l.Applied() + 1, Command: kv.Put(key, []byte(value))})
 }
 
-func TestAPromiseHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
+func TestAPrepareHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 	l := newLog(t)
 	for _, key := range []string{"seen", "list/1", "put", "gone"} {
 		l.put(key, "old")
 	}
-	r := l.add(`{"id":"T","do":"promise","home":"h","txn":{"at":4,"if":{"seen":1},"ranges":[{"prefix":"list/","count":1}],"put":{"put":"new"},"delete":["gone"]}}`)
+	r := l.add(`{"id":"T","do":"prepare","primary":"h","txn":{"at":4,"if":{"seen":1},"ranges":[{"prefix":"list/","count":1}],"put":{"put":"new"},"delete":["gone"]}}`)
 	require.Equal(t, kv.Done.String(), r.Status.String())
 	for key, held := range map[string]bool{"seen": true, "list/1": true, "list/2": true, "put": true, "gone": true, "free": false, "list": false} {
 		before := l.Get(key)
 		require.Equal(t, held, l.put(key, "x").Status == 0, key)
 		require.Equal(t, held, l.add(fmt.Sprintf(`{"put":{"other":"","%s":"y"}}`, key)).Status == 0, key)
-		require.Equal(t, held, l.add(fmt.Sprintf(`{"id":"%s","do":"decide","txn":{"put":{"%[1]s":"z"}}}`, key)).Status == 0, key)
+		require.Equal(t, held, l.add(fmt.Sprintf(`{"id":"%s","do":"commit","txn":{"put":{"%[1]s":"z"}}}`, key)).Status == 0, key)
 		if held {
 			require.Equal(t, before, l.Get(key))
 		}
@@ -61,17 +68,26 @@ func TestAPromiseHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 	for key, waits := range readers {
 		require.Equal(t, waits, l.Open.InTheWay(mvcc.Txn{If: map[string]kv.Version{key: 0}}) != nil, "reading %s", key)
 	}
-	require.Equal(t, kv.Done.String(), l.add(`{"id":"T","do":"keep"}`).Status.String())
+	require.Equal(t, kv.Done.String(), l.add(`{"id":"T","do":"commit"}`).Status.String())
 	require.Equal(t, "new", string(l.Get("put").Value))
 	require.False(t, l.Get("gone").Exists())
 	require.Equal(t, kv.Done.String(), l.put("seen", "x").Status.String())
 }
 
-// In each state, what does a part answer, and what happens to its key?
-func TestTheFirstOneWins(t *testing.T) {
+// restored returns l as a node sees it that starts from a snapshot.
+func (l log) restored() log {
+	l.Map = twophase.Over(tree.Restore(l.Applied(), l.Freeze().All()).Thaw())
+	return l
+}
+
+// In each state, what does an entry of an older log answer, and what happens to its key?
+func TestOlderEntriesKeepTheirMeaning(t *testing.T) {
 	const txn = `,"txn":{"put":{"k":"1"}}`
 	more := map[twophase.Do]string{twophase.Promise: `,"home":"h"` + txn, twophase.Decide: txn}
-	do := func(l log, do twophase.Do) kv.Result { return l.add(fmt.Sprintf(`{"id":"T","do":%q%s}`, do, more[do])) }
+	do := func(l log, do twophase.Do) kv.Result {
+		l.older = true
+		return l.add(fmt.Sprintf(`{"id":"T","do":%q%s}`, do, more[do]))
+	}
 	written := map[twophase.Do]bool{twophase.Decide: true}
 	all := []twophase.Do{twophase.Promise, twophase.Decide, twophase.Cancel}
 	for _, first := range all {
@@ -93,23 +109,25 @@ func TestTheFirstOneWins(t *testing.T) {
 				require.Equal(t, kv.Done.String(), do(l, end).Status.String(), "%s, then %s", first, end)
 				require.Equal(t, writes, l.Get("k").Exists(), "%s, then %s", first, end)
 				require.Empty(t, l.Open)
+				noteStays := end == twophase.Keep && first != twophase.Promise
+				require.Equal(t, noteStays, l.Get("\xffT").Exists(), "%s, then %s", first, end)
 			}
 		}
 	}
 }
 
-func TestAPromiseOutlivesASnapshot(t *testing.T) {
+func TestAPrepareOutlivesASnapshot(t *testing.T) {
 	before := newLog(t)
 	before.put("k", "old")
-	before.add(`{"id":"T","do":"promise","home":"h","txn":{"if":{"k":1},"put":{"k":"new"}}}`)
-	before.add(`{"id":"U","do":"cancel"}`)
-	after := log{twophase.Over(tree.Restore(before.Applied(), before.Freeze().All()).Thaw()), t}
+	before.add(`{"id":"T","do":"prepare","primary":"h","txn":{"if":{"k":1},"put":{"k":"new"}}}`)
+	before.add(`{"id":"U","do":"abort"}`)
+	after := before.restored()
 	for _, l := range []log{before, after} {
 		require.Zero(t, l.put("k", "x").Status)
 		require.Equal(t, 1, l.Len())
-		require.Equal(t, map[string]any{"promises": 1}, l.Status())
-		require.Equal(t, kv.Conflict.String(), l.add(`{"id":"U","do":"decide","txn":{}}`).Status.String())
-		require.Equal(t, kv.Done.String(), l.add(`{"id":"T","do":"keep"}`).Status.String())
+		require.Equal(t, map[string]any{"prepared": 1, "promises": 1}, l.Status())
+		require.Equal(t, kv.Conflict.String(), l.add(`{"id":"U","do":"commit","txn":{}}`).Status.String())
+		require.Equal(t, kv.Done.String(), l.add(`{"id":"T","do":"commit"}`).Status.String())
 		require.Equal(t, "new", string(l.Get("k").Value))
 	}
 }
@@ -119,7 +137,7 @@ func TestNotesAreHidden(t *testing.T) {
 	l := newLog(t)
 	l.put("j", "")
 	l.put("k", "")
-	l.add(`{"id":"T","do":"cancel"}`)
+	l.add(`{"id":"T","do":"abort"}`)
 	for _, c := range []struct {
 		r    kv.Range
 		keys int
@@ -138,7 +156,7 @@ func TestNotesAreHidden(t *testing.T) {
 func TestARequestThatIsPutOffKeepsItsNumber(t *testing.T) {
 	l := newLog(t)
 	m := machine.New(machine.Settings{Incarnation: "x", Sessions: 10}, l)
-	l.add(`{"id":"T","do":"promise","home":"h","txn":{"put":{"k":"1"}}}`)
+	l.add(`{"id":"T","do":"prepare","primary":"h","txn":{"put":{"k":"1"}}}`)
 	id := session.Identity{Session: m.Apply(0, machine.Request{OpenSession: true}).Session, Number: 1}
 	for _, q := range []machine.Request{{Identity: id, Command: kv.Put("k", nil)}, {Identity: id, Change: []byte(`{"put":{"k":"2"}}`)}} {
 		a := m.Apply(uint64(l.Applied())+1, q)
@@ -182,20 +200,20 @@ func TestWhatIsNoPartIsRefused(t *testing.T) {
 	require.ErrorIs(t, err, mvcc.ErrTooLarge)
 }
 
-// A home keeps a note for every coordinator that has died. A read from a moment looks for promises
+// A primary keeps a note for every coordinator that has died. A read from a moment looks for prepares
 // among those notes and must not have to decode them all.
 func TestNotesOfTheDeadAreNotRead(t *testing.T) {
 	l := newLog(t)
 	then := l.Freeze()
 	none := testing.AllocsPerRun(10, func() { twophase.In(then) })
 	for i := range 100 {
-		l.add(fmt.Sprintf(`{"id":"T%d","do":"cancel"}`, i))
-		l.add(fmt.Sprintf(`{"id":"D%d","do":"decide","txn":{}}`, i))
+		l.add(fmt.Sprintf(`{"id":"T%d","do":"abort"}`, i))
+		l.add(fmt.Sprintf(`{"id":"D%d","do":"commit","txn":{}}`, i))
 	}
 	then = l.Freeze()
 	require.Equal(t, none, testing.AllocsPerRun(10, func() { twophase.In(then) }), "nothing is decoded")
 
-	l.add(`{"id":"T","do":"promise","home":"h","txn":{"put":{"k":"v"}}}`)
+	l.add(`{"id":"T","do":"prepare","primary":"h","txn":{"put":{"k":"v"}}}`)
 	require.Len(t, twophase.In(l.Freeze()), 1)
 }
 
@@ -206,19 +224,19 @@ func TestARecordWithAnUnknownActionIsNotApplied(t *testing.T) {
 }
 
 // Two uses of a key go together only if neither writes it.
-func TestEveryUseOfAKeyMeetsEveryPromiseOnIt(t *testing.T) {
+func TestEveryUseOfAKeyMeetsEveryLockOnIt(t *testing.T) {
 	writes := map[string]bool{
 		`{"if":{"k":1}}`: false, `{"at":1,"ranges":[{"prefix":"k","count":1}]}`: false,
 		`{"put":{"k":"new"}}`: true, `{"delete":["k"]}`: true,
 	}
-	for promised := range writes {
+	for prepared := range writes {
 		for use := range writes {
-			for _, form := range []string{`%s`, `{"id":"U","do":"decide","txn":%s}`, `{"id":"U","do":"promise","home":"h","txn":%s}`} {
+			for _, form := range []string{`%s`, `{"id":"U","do":"commit","txn":%s}`, `{"id":"U","do":"prepare","primary":"h","txn":%s}`} {
 				l := newLog(t)
 				l.put("k", "old")
-				require.Equal(t, kv.Done, l.add(fmt.Sprintf(`{"id":"T","do":"promise","home":"h","txn":%s}`, promised)).Status)
+				require.Equal(t, kv.Done, l.add(fmt.Sprintf(`{"id":"T","do":"prepare","primary":"h","txn":%s}`, prepared)).Status)
 				r := l.add(fmt.Sprintf(form, use))
-				require.Equal(t, writes[promised] || writes[use], twophase.WasPutOff(r), "%s is promised, then "+form, promised, use)
+				require.Equal(t, writes[prepared] || writes[use], twophase.WasPutOff(r), "%s is prepared, then "+form, prepared, use)
 				require.Equal(t, "old", string(l.Get("k").Value))
 			}
 		}

@@ -2,7 +2,6 @@ package twophase
 
 import (
 	"fmt"
-	"slices"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
@@ -10,61 +9,70 @@ import (
 
 // Part is what a transaction across several groups asks of one of them.
 type Part struct {
-	ID   string    `json:"id"` // names the transaction in all groups; never reused
-	Do   Do        `json:"do"`
-	Home string    `json:"home,omitempty"` // the group that decides; only in a promise
-	Txn  *mvcc.Txn `json:"txn,omitempty"`  // the group's share; only in a promise or a decision
+	ID      string    `json:"id"` // names the transaction in all groups; never reused
+	Do      Do        `json:"do"`
+	Primary string    `json:"primary,omitempty"` // the group whose log decides; only in a prepare
+	Txn     *mvcc.Txn `json:"txn,omitempty"`     // the group's share; only in a prepare or the primary's commit
+
+	// Numbered is set if the request came with an Idempotency-Key. Then the session table stops its
+	// copies for ever, and no note has to.
+	Numbered bool `json:"-"`
+
+	Home string `json:"home,omitempty"` // the older name of Primary
 }
 
 // Do is the action that a part asks for.
 type Do string
 
-// Among Promise, Decide and Cancel, the first to arrive wins.
+// The requests of two-phase commit.
 const (
-	Promise Do = "promise" // hold the keys, but write nothing yet
-	Keep    Do = "keep"    // write what was promised
-	Decide  Do = "decide"  // write, and note that the transaction has happened
-	Cancel  Do = "cancel"  // note that it has not and never will
-	Forget  Do = "forget"  // drop the promise or the note
+	Prepare Do = "prepare" // lock the keys of the share, but write nothing yet
+	Commit  Do = "commit"  // with a share: write it, which is the commit point; without: write what was prepared
+	Abort   Do = "abort"   // the transaction has not happened and never will
+	Forget  Do = "forget"  // nobody will ask about the transaction again
 )
 
-// partPrefix precedes a part in the log. A plain transaction begins with a brace instead.
-var partPrefix = []byte("part ")
+// Share returns the keys that p needs, which may be none.
+func (p Part) Share() mvcc.Txn {
+	if p.Txn == nil {
+		return mvcc.Txn{}
+	}
+	return *p.Txn
+}
 
-// Record returns a part in the form that it has in the log.
-func Record(text []byte) []byte { return slices.Concat(partPrefix, text) }
+// Parse parses a part that a client has sent, and translates older words. Its errors wrap
+// kv.ErrInvalid or mvcc.ErrTooLarge.
+func Parse(b []byte) (Part, error) {
+	p, err := parseAsSent(b)
+	return p.translated(), err
+}
 
-// Read parses a part that a client has sent. Its errors wrap kv.ErrInvalid or mvcc.ErrTooLarge.
-func Read(b []byte) (Part, error) {
-	const form = `part: it must look like {"id": "T7", "do": "promise", "home": "a", "txn": {"put": {"KEY": "VALUE"}}}, {"id": "T7", "do": "decide", "txn": {...}}, or {"id": "T7", "do": "keep"}`
-	names := mvcc.Names{"id": nil, "do": nil, "home": nil, "txn": mvcc.Fields}
+func parseAsSent(b []byte) (Part, error) {
+	const form = `part: it must look like {"id": "T7", "do": "prepare", "primary": "a", "txn": {"put": {"KEY": "VALUE"}}}, {"id": "T7", "do": "commit", "txn": {...}}, or {"id": "T7", "do": "commit"}, or "abort" or "forget"`
+	names := mvcc.Names{"id": nil, "do": nil, "primary": nil, "home": nil, "txn": mvcc.Fields}
 
 	var p Part
 	if err := mvcc.Parse(b, &p, names, form); err != nil {
 		return p, err
 	}
 	validID := p.ID != "" && len(noteKey(p.ID)) <= kv.MaxKey
-	if !validID || !p.hasRightFields() {
+	if !validID || !p.fitsOlderWords() || !p.translated().hasRightFields() {
 		return p, fmt.Errorf("%w %s", kv.ErrInvalid, form)
 	}
-
-	if p.Txn == nil {
-		p.Txn = new(mvcc.Txn)
-	}
-	return p, p.Txn.Check()
+	return p, p.Share().Check()
 }
 
 // hasRightFields reports whether p has the fields that its action needs, and no others.
 func (p Part) hasRightFields() bool {
-	hasTxn := p.Txn != nil
-	hasHome := p.Home != ""
+	hasShare := p.Txn != nil
+	hasPrimary := p.Primary != ""
 	switch p.Do {
-	case Promise:
-		return hasTxn && hasHome
-	case Decide:
-		return hasTxn && !hasHome
-	case Keep, Cancel, Forget:
-		return !hasTxn && !hasHome
+	case Prepare:
+		return hasShare && hasPrimary
+	case Commit:
+		return !hasPrimary
+	case Abort, Forget:
+		return !hasShare && !hasPrimary
 	default:
 		return false
 	}

@@ -10,6 +10,7 @@ import (
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/06-catchup/tree"
+	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/txn"
 )
 
@@ -94,13 +95,13 @@ func (s *Store) See(ctx context.Context, read func(View)) error {
 	}
 
 	at := want.at
-	var then *tree.Frozen
+	var then View
 	err := s.Look(ctx, func(m *machine.Machine) {
 		now := m.Map.(Map)
 		if at == 0 {
 			at = now.Keep()
 		}
-		then = now.At(at)
+		then = viewAt(now, at)
 	})
 	if err != nil {
 		return err
@@ -112,6 +113,19 @@ func (s *Store) See(ctx context.Context, read func(View)) error {
 	want.replyHeader.Set("At", strconv.FormatUint(uint64(at), 10))
 	read(then)
 	return nil
+}
+
+// viewAt returns m as it was at v, or nil. A map that remembers more about a moment than its keys
+// has a method ViewOf.
+func viewAt(m Map, v kv.Version) View {
+	then := m.At(v)
+	if then == nil {
+		return nil
+	}
+	if m, ok := m.(interface{ ViewOf(*tree.Frozen) mvcc.View }); ok {
+		return m.ViewOf(then)
+	}
+	return then
 }
 
 // Pinned reports whether the request of ctx names an earlier moment by its number.

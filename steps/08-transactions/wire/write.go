@@ -18,7 +18,7 @@ import (
 // Write logs the request q, which reads and writes the keys that t names.
 type Write func(ctx context.Context, q machine.Request, t mvcc.Txn) (kv.Result, error)
 
-// write is the Write of a store that has no promises to wait for.
+// write is the Write of a store that has no locks to wait for.
 func (s *Store) write(ctx context.Context, q machine.Request, _ mvcc.Txn) (kv.Result, error) {
 	answer, err := s.Store.Write(ctx, q)
 	return answer.Result, err

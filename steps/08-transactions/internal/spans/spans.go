@@ -1,0 +1,155 @@
+// Package spans answers: which of many ranges of keys overlap this one?
+//
+// An interval tree finds them without looking at the others. It is a search tree, ordered by where
+// the ranges begin, in which each node also knows the furthest end below it. Pseudo-random ranks
+// keep it balanced (a treap). A change copies one path and shares the rest, as in the tree of step
+// 06, so every earlier set stays as it was.
+package spans
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Span is the keys k with From ≤ k < Before.
+type Span struct{ From, Before string }
+
+// Key returns the span that holds only key.
+func Key(key string) Span {
+	next := key + "\x00"
+	return Span{next[:len(key)], next}
+}
+
+func (s Span) isEmpty() bool { return s.From >= s.Before }
+
+// Set is a set of spans, each with an owner. It never changes. The zero Set is empty.
+type Set struct {
+	root  *node
+	added uint64 // how many spans have ever been added
+}
+
+type entry struct {
+	Span
+	owner string
+}
+
+func (e entry) compare(other entry) int {
+	return cmp.Or(strings.Compare(e.From, other.From), strings.Compare(e.Before, other.Before), strings.Compare(e.owner, other.owner))
+}
+
+type node struct {
+	*entry
+	rank        uint64 // no node below has a higher rank
+	end         string // the greatest Before here or below
+	left, right *node
+}
+
+// over returns a copy of n with other children.
+func (n node) over(left, right *node) *node {
+	n.left, n.right, n.end = left, right, n.Before
+	if left != nil {
+		n.end = max(n.end, left.end)
+	}
+	if right != nil {
+		n.end = max(n.end, right.end)
+	}
+	return &n
+}
+
+// IsEmpty reports whether s has no spans.
+func (s Set) IsEmpty() bool { return s.root == nil }
+
+// With returns s with one more span. A span that is added twice has to be removed twice.
+func (s Set) With(span Span, owner string) Set {
+	if !span.isEmpty() {
+		s.added++
+		s.root = s.root.insert(node{entry: &entry{span, owner}, rank: scramble(s.added)})
+	}
+	return s
+}
+
+// scramble turns a counter into numbers that look random, as SplitMix64 does.
+func scramble(n uint64) uint64 {
+	n *= 0x9e3779b97f4a7c15
+	n = (n ^ n>>30) * 0xbf58476d1ce4e5b9
+	n = (n ^ n>>27) * 0x94d049bb133111eb
+	return n ^ n>>31
+}
+
+func (n *node) insert(leaf node) *node {
+	switch {
+	case n == nil || leaf.rank > n.rank:
+		return leaf.over(n.split(*leaf.entry))
+	case leaf.compare(*n.entry) < 0:
+		return n.over(n.left.insert(leaf), n.right)
+	default:
+		return n.over(n.left, n.right.insert(leaf))
+	}
+}
+
+// split returns the entries before e, and the rest.
+func (n *node) split(e entry) (before, rest *node) {
+	if n == nil {
+		return nil, nil
+	}
+	if n.compare(e) < 0 {
+		before, rest = n.right.split(e)
+		return n.over(n.left, before), rest
+	}
+	before, rest = n.left.split(e)
+	return before, n.over(rest, n.right)
+}
+
+// Without returns s without that span of that owner.
+func (s Set) Without(span Span, owner string) Set {
+	s.root = s.root.remove(entry{span, owner})
+	return s
+}
+
+func (n *node) remove(e entry) *node {
+	if n == nil {
+		return nil
+	}
+	switch order := e.compare(*n.entry); {
+	case order < 0:
+		return n.over(n.left.remove(e), n.right)
+	case order > 0:
+		return n.over(n.left, n.right.remove(e))
+	default:
+		return join(n.left, n.right)
+	}
+}
+
+// join returns one tree for two. No entry of left may come after an entry of right.
+func join(left, right *node) *node {
+	switch {
+	case left == nil || right == nil:
+		return cmp.Or(left, right)
+	case left.rank > right.rank:
+		return left.over(left.left, join(left.right, right))
+	default:
+		return right.over(join(left, right.left), right.right)
+	}
+}
+
+// Owners calls yield with the owner of each span that overlaps span. It stops, and returns false, as
+// soon as yield returns false.
+func (s Set) Owners(span Span, yield func(owner string) bool) bool {
+	return span.isEmpty() || s.root.visit(span, yield)
+}
+
+func (n *node) visit(span Span, yield func(string) bool) bool {
+	if n == nil || n.end <= span.From {
+		return true
+	}
+	if !n.left.visit(span, yield) {
+		return false
+	}
+	if n.From >= span.Before { // and so does everything to the right
+		return true
+	}
+	if n.Before > span.From && !yield(n.owner) {
+		return false
+	}
+	return n.right.visit(span, yield)
+}

@@ -1,0 +1,95 @@
+package twophase
+
+import (
+	"iter"
+	"maps"
+	"slices"
+
+	"zeyrho/steps/08-transactions/internal/spans"
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// Locks says which keys prepared transactions hold. Many may hold a key that they have only seen (a
+// shared lock), but only one a key that it will write (an exclusive lock). A value of Locks never
+// changes, so it may be used outside the node's turn.
+type Locks struct {
+	shared, exclusive spans.Set
+	changes           int // how many locks have been taken or released so far
+}
+
+// LocksOf returns the locks that these prepares take.
+func LocksOf(all ...Part) Locks {
+	var l Locks
+	for _, p := range all {
+		l = l.with(p)
+	}
+	return l
+}
+
+func (l Locks) with(p Part) Locks    { return l.change(p, spans.Set.With) }
+func (l Locks) without(p Part) Locks { return l.change(p, spans.Set.Without) }
+
+func (l Locks) change(p Part, change func(spans.Set, spans.Span, string) spans.Set) Locks {
+	for _, s := range seenBy(p.Share()) {
+		l.shared = change(l.shared, s, p.ID)
+		l.changes++
+	}
+	for _, s := range writtenBy(p.Share()) {
+		l.exclusive = change(l.exclusive, s, p.ID)
+		l.changes++
+	}
+	return l
+}
+
+// Block reports whether t has to wait.
+func (l Locks) Block(t mvcc.Txn) bool {
+	if l.shared.IsEmpty() && l.exclusive.IsEmpty() {
+		return false
+	}
+	for range l.Holders(t) {
+		return true
+	}
+	return false
+}
+
+// Holders returns the ID of a transaction for each of its locks that t has to wait for: t writes a
+// key that the transaction has seen or will write, or the other way round.
+func (l Locks) Holders(t mvcc.Txn) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, s := range writtenBy(t) {
+			if !l.exclusive.Owners(s, yield) || !l.shared.Owners(s, yield) {
+				return
+			}
+		}
+		for _, s := range seenBy(t) {
+			if !l.exclusive.Owners(s, yield) {
+				return
+			}
+		}
+	}
+}
+
+// seenBy returns the keys and ranges that t has seen.
+func seenBy(t mvcc.Txn) []spans.Span {
+	var all []spans.Span
+	for _, key := range slices.Sorted(maps.Keys(t.If)) {
+		all = append(all, spans.Key(key))
+	}
+	for _, r := range t.Ranges {
+		s := spans.Span{From: max(r.Prefix, spans.Key(r.After).Before), Before: r.Prefix + hidden}
+		if r.To != "" {
+			s.Before = min(s.Before, spans.Key(r.To).Before)
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// writtenBy returns the keys that t writes.
+func writtenBy(t mvcc.Txn) []spans.Span {
+	var all []spans.Span
+	for _, key := range append(slices.Sorted(maps.Keys(t.Put)), t.Delete...) {
+		all = append(all, spans.Key(key))
+	}
+	return all
+}

@@ -1,0 +1,156 @@
+package twophase_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/twophase"
+)
+
+const (
+	prepare       = `{"id":"T","do":"prepare","primary":"a","txn":{"if":{"free":0},"put":{"k":"1"}}}`
+	commitPrimary = `{"id":"T","do":"commit","txn":{"if":{"free":0},"put":{"k":"1"}}}`
+	commit        = `{"id":"T","do":"commit"}`
+	abort         = `{"id":"T","do":"abort"}`
+	forget        = `{"id":"T","do":"forget"}`
+)
+
+func TestTheFirstOutcomeWins(t *testing.T) {
+	for _, c := range []struct {
+		parts   []string
+		last    kv.Status
+		written bool
+	}{
+		{[]string{prepare, prepare}, kv.Done, false},
+		{[]string{prepare, commit}, kv.Done, true},
+		{[]string{prepare, commit, prepare}, kv.Done, true},
+		{[]string{prepare, commit, abort}, kv.Conflict, true},
+		{[]string{prepare, abort, commit}, kv.Conflict, false},
+		{[]string{prepare, forget, prepare}, kv.Conflict, false},
+		{[]string{prepare, commitPrimary}, kv.Conflict, false},
+		{[]string{commitPrimary, commitPrimary}, kv.Done, true},
+		{[]string{commitPrimary, abort}, kv.Conflict, true},
+		{[]string{commitPrimary, prepare}, kv.Conflict, true},
+		{[]string{abort, abort}, kv.Done, false},
+		{[]string{abort, prepare}, kv.Conflict, false},
+		{[]string{abort, forget, commitPrimary}, kv.Conflict, false},
+		{[]string{prepare, `{"id":"T","do":"prepare","primary":"a","txn":{"put":{"k":"2"}}}`}, kv.Conflict, false},
+		{[]string{prepare, `{"id":"T","do":"prepare","primary":"b","txn":{"if":{"free":0},"put":{"k":"1"}}}`}, kv.Conflict, false},
+		{[]string{commitPrimary, `{"id":"T","do":"commit","txn":{}}`}, kv.Conflict, true},
+	} {
+		l := newLog(t)
+		var r kv.Result
+		for _, part := range c.parts {
+			l = l.restored()
+			r = l.add(part)
+		}
+		require.Equal(t, []any{c.last, c.written}, []any{r.Status, l.Get("k").Exists()}, "%q", c.parts)
+	}
+}
+
+// Whatever requests a transaction began with, and whether or not they were refused.
+func TestALateCopyChangesNothing(t *testing.T) {
+	endings := [][]string{{prepare, commit}, {prepare, abort}, {prepare, forget}, {forget, prepare}, {commitPrimary, forget}, {abort, commitPrimary, forget}}
+	for _, refused := range []bool{false, true} {
+		for _, parts := range endings {
+			l := newLog(t)
+			if refused {
+				l.put("free", "no")
+			}
+			for _, part := range parts {
+				l.add(part)
+			}
+			l.add(`{"put":{"k":"later"},"delete":["free"]}`)
+
+			before := slices.Collect(l.All())
+			for _, part := range parts {
+				l.add(part)
+				require.Equal(t, before, slices.Collect(l.All()), "%q, then %s", parts, part)
+			}
+		}
+	}
+}
+
+func TestNumberedRequestsLeaveNothingBehind(t *testing.T) {
+	for _, parts := range [][]string{{prepare, commit}, {prepare, abort}, {commitPrimary, forget}, {abort, commitPrimary, forget}} {
+		l := newLog(t)
+		l.numbered = true
+		for _, part := range parts {
+			l.add(part)
+		}
+		require.Empty(t, slices.Collect(l.From("\xff")), "%q", parts)
+	}
+}
+
+// These are what existing logs and snapshots hold, byte for byte.
+func TestTheRecordsAndNotesOfParts(t *testing.T) {
+	for _, c := range []struct {
+		part         string
+		numbered     bool
+		record, note string
+	}{
+		{prepare, true, "2pc prepare 1:T 1:a numbered txn if 4:free 0 put 1:k 1:1", "2pc prepare 1:T 1:a numbered txn if 4:free 0 put 1:k 1:1"},
+		{commitPrimary, false, "2pc commit 1:T 0: txn if 4:free 0 put 1:k 1:1", "committed c8cf5a2d4edfe37bf2ead51d802d6617"},
+		{`{"id":"T","do":"commit","txn":{}}`, false, "2pc commit 1:T 0: txn", "committed 37d93cea6d2a179aff0ccf592f79f303"},
+		{commit, false, "2pc commit 1:T 0:", ""},
+		{abort, true, "2pc abort 1:T 0: numbered", "aborted ed81567f90e055f1d07ddc2b4a15fc8b"},
+		{forget, true, "2pc forget 1:T 0: numbered", ""},
+	} {
+		p, err := twophase.Parse([]byte(c.part))
+		require.NoError(t, err)
+		p.Numbered = c.numbered
+		require.Equal(t, c.record, string(p.Record()))
+
+		l := newLog(t)
+		require.Equal(t, kv.Done, l.add(c.record).Status)
+		require.Equal(t, c.note, string(l.Get("\xffT").Value))
+	}
+
+	for _, record := range []string{
+		"2pc ", "2pc ponder 1:T 0:", "2pc abort 0: 0:", "2pc abort 9:T 0:", "2pc abort 1:T", "2pc abort 1:T 0: txn",
+		"2pc abort 1:T 0: urgent", "2pc prepare 1:T 1:a", "2pc commit 1:T 0: txn lock 1:k",
+	} {
+		_, err := newLog(t).Change(1, []byte(record))
+		require.ErrorIs(t, err, machine.ErrRecord, "%q", record)
+	}
+}
+
+func drawTxn(r *rand.Rand) mvcc.Txn {
+	key := func() string { return []string{"a", "a\x00", "ab", "abc", "b", "ba", "c", "ÿ"}[r.IntN(8)] }
+	bound := func() string { return []string{"", key()}[r.IntN(2)] }
+	return []mvcc.Txn{
+		{If: map[string]kv.Version{key(): 0}, Delete: []string{key()}},
+		{If: map[string]kv.Version{key(): 0, key(): 0}},
+		{At: 1, Ranges: []mvcc.Range{{Prefix: bound(), After: bound(), To: bound()}}},
+	}[r.IntN(3)]
+}
+
+func TestTheIndexSaysWhatTheNotesSay(t *testing.T) {
+	r := rand.New(rand.NewPCG(8, 3))
+	l := newLog(t)
+	var moments []kv.Version
+	for n := range 500 {
+		p := twophase.Part{ID: fmt.Sprint(n), Do: twophase.Prepare, Primary: "a", Txn: new(drawTxn(r)), Numbered: n%2 == 0}
+		if i := r.IntN(6); i < len(l.Open) {
+			p = twophase.Part{ID: l.Open[i].ID, Do: twophase.Abort}
+		}
+		l.add(string(p.Record()))
+		require.ElementsMatch(t, twophase.In(l.Freeze()), l.Open)
+		require.Zero(t, l.Len())
+		moments = append(moments, l.Keep())
+	}
+
+	for _, v := range moments {
+		need, then := drawTxn(r), l.At(v)
+		want := slices.ContainsFunc(twophase.In(then), func(p twophase.Part) bool { return need.Disturbs(*p.Txn) || p.Txn.Disturbs(need) })
+		require.Equal(t, want, twophase.LocksIn(l.ViewOf(then)).Block(need), "%+v at %d", need, v)
+		require.Equal(t, want, twophase.LocksIn(then).Block(need), "%+v at %d", need, v)
+	}
+}
