@@ -102,8 +102,8 @@ func TestAPlanIsAllThereIsToARun(t *testing.T) {
 
 func TestAPlanThatMakesNoSenseIsRefused(t *testing.T) {
 	for want, change := range map[string]func(*sim.Plan){
-		"0 nodes":                 func(p *sim.Plan) { p.Nodes = 0 },
-		"by 9 of":                 func(p *sim.Plan) { p.Acks = 9 },
+		`"nodes" is 0`:            func(p *sim.Plan) { p.Nodes = 0 },
+		`"acks" is 9`:             func(p *sim.Plan) { p.Acks = 9 },
 		"needs clients":           func(p *sim.Plan) { p.Work.Clients = 0 },
 		"nothing is known":        func(p *sim.Plan) { p.Column = "01" },
 		"there is no fault":       func(p *sim.Plan) { p.Faults = []sim.Fault{{Kind: "storm"}} },
