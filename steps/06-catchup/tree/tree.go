@@ -98,6 +98,11 @@ func (m *Map) Change(v kv.Version, all ...kv.Command) {
 	}
 }
 
+// Insert stores an item with the version that it already has. It copies the value.
+func (m *Map) Insert(it kv.Item) {
+	m.items.Set(it.Key, item{append([]byte{}, it.Value...), it.Version})
+}
+
 // Applied returns the version of the last entry that was applied, or 0.
 func (v *view) Applied() kv.Version { return v.applied }
 
@@ -148,6 +153,15 @@ func (v *view) From(key string) iter.Seq[kv.Item] {
 	return func(yield func(kv.Item) bool) {
 		v.items.Ascend(key, func(key string, it item) bool {
 			return yield(kv.Item{Key: key, Value: it.value, Version: it.version})
+		})
+	}
+}
+
+// Before is like From but goes backwards, starting with the last key that is less than key.
+func (v *view) Before(key string) iter.Seq[kv.Item] {
+	return func(yield func(kv.Item) bool) {
+		v.items.Descend(key, func(k string, it item) bool {
+			return k == key || yield(kv.Item{Key: k, Value: it.value, Version: it.version})
 		})
 	}
 }

@@ -1,0 +1,34 @@
+// Package envelope carries what a request and its answer say about groups. A kv.Store has no
+// parameter for that, so it travels in the context: from package partition to the transport of
+// package wire, which turns it into headers, and back.
+package envelope
+
+import "context"
+
+// The headers.
+const (
+	GroupHeader = "Group" // in a request: the group that it is meant for, escaped as in a query
+	ShareHeader = "Share" // with a page of a scan: from=KEY&next=GROUP&to=KEY
+)
+
+// Envelope belongs to one request, with all its tries.
+type Envelope struct {
+	Group string // the group that the request is meant for
+
+	Misdirected bool   // whether the last answer was other-group
+	Share       string // the last answer's ShareHeader
+}
+
+type key struct{}
+
+// With returns a context whose request is meant for group, and its envelope.
+func With(ctx context.Context, group string) (context.Context, *Envelope) {
+	e := &Envelope{Group: group}
+	return context.WithValue(ctx, key{}, e), e
+}
+
+// Of returns the envelope in ctx, or nil.
+func Of(ctx context.Context) *Envelope {
+	e, _ := ctx.Value(key{}).(*Envelope)
+	return e
+}

@@ -1,0 +1,47 @@
+package rebalance
+
+import "zeyrho/steps/01-map/kv"
+
+// Join is the entry that gives a group its name and its first layout.
+type Join struct {
+	Group  string `json:"group"`
+	Layout Layout `json:"layout"`
+}
+
+// applyJoin carries out the first Join of a log, unless it would put a key out of reach.
+func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
+	if m.State.Joined() {
+		return m.repeat(v)
+	}
+	if _, found := m.Stray(j); found {
+		return m.refuse(v)
+	}
+	return m.save(v, State{Group: j.Group, Layout: j.Layout})
+}
+
+// Stray returns a key that m stores, or holds for a prepared transaction, although j gives it to
+// another group. It reports whether there is one.
+func (m *Map) Stray(j Join) (string, bool) {
+	share, hasShare := j.Layout.Share(j.Group)
+	strays := func(key string) bool { return !hasShare || !share.Holds(key) }
+
+	for _, key := range []string{m.firstFrom(""), m.firstFrom(share.End())} {
+		if key < hidden && strays(key) {
+			return key, true
+		}
+	}
+	for _, p := range m.Open {
+		if key, outside := share.Outside(*p.Txn); outside || !hasShare {
+			return key, true
+		}
+	}
+	return "", false
+}
+
+// firstFrom returns the first key that is not less than key, or hidden if there is none.
+func (m *Map) firstFrom(key string) string {
+	for it := range m.From(key) {
+		return it.Key
+	}
+	return hidden
+}

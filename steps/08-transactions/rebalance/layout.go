@@ -1,0 +1,134 @@
+package rebalance
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// Layout says which groups there are and where their borders lie. A layout is never modified: a
+// move makes a new one.
+type Layout struct {
+	Number int     `json:"number"` // the move that made it; 0 for the first layout
+	Groups []Group `json:"groups"` // in the order of their keys, which no move changes
+}
+
+// Group is a group's place in a layout. Its share of the keys ends where the next group's begins.
+type Group struct {
+	Name string `json:"name"`
+	From string `json:"from"` // its border; "" for the first group
+	At   string `json:"at"`   // the addresses to start from: URL[,URL...]
+}
+
+// index returns the index of the group with that name, or -1.
+func (l Layout) index(name string) int {
+	return slices.IndexFunc(l.Groups, func(g Group) bool { return g.Name == name })
+}
+
+// Named returns the group with that name and reports whether there is one.
+func (l Layout) Named(name string) (Group, bool) {
+	if i := l.index(name); i >= 0 {
+		return l.Groups[i], true
+	}
+	return Group{}, false
+}
+
+// Owner returns the group whose share holds key.
+func (l Layout) Owner(key string) Group {
+	owner := l.Groups[0]
+	for _, g := range l.Groups {
+		if g.From <= key {
+			owner = g
+		}
+	}
+	return owner
+}
+
+// Share returns the keys of the group with that name and reports whether it has any.
+func (l Layout) Share(name string) (Span, bool) {
+	i := l.index(name)
+	if i < 0 {
+		return Span{}, false
+	}
+
+	share := Span{From: l.Groups[i].From}
+	if i+1 < len(l.Groups) {
+		share.To = l.Groups[i+1].From
+	}
+	return share, true
+}
+
+// withBorder returns a copy of l in which the group with that name begins at from.
+func (l Layout) withBorder(name, from string) Layout {
+	l.Groups = slices.Clone(l.Groups)
+	l.Groups[l.index(name)].From = from
+	return l
+}
+
+// Span is the keys from From up to, but not including, To.
+type Span struct {
+	From string `json:"from"`
+	To   string `json:"to,omitempty"` // "" means that there is no end
+}
+
+// End returns a string that is greater than every key in s.
+func (s Span) End() string {
+	if s.To == "" {
+		return hidden
+	}
+	return s.To
+}
+
+// Holds reports whether key is in s.
+func (s Span) Holds(key string) bool { return s.From <= key && (s.To == "" || key < s.To) }
+
+// Meets reports whether r starts in s or reaches into it.
+func (s Span) Meets(r mvcc.Range) bool {
+	start := max(r.Prefix, r.After)
+	reachesIn := start < s.From && strings.HasPrefix(s.From, r.Prefix) && (r.To == "" || s.From <= r.To)
+	return s.Holds(start) || reachesIn
+}
+
+// Touches reports whether t reads or writes anything in s.
+func (s Span) Touches(t mvcc.Txn) bool {
+	return slices.ContainsFunc(keysOf(t), s.Holds) || slices.ContainsFunc(t.Ranges, s.Meets)
+}
+
+// Outside returns a key of t that is not in s and reports whether there is one. A range that does
+// not meet s counts as its start.
+func (s Span) Outside(t mvcc.Txn) (string, bool) {
+	outside := slices.DeleteFunc(keysOf(t), s.Holds)
+	for _, r := range t.Ranges {
+		if !s.Meets(r) {
+			outside = append(outside, max(r.Prefix, r.After))
+		}
+	}
+
+	if len(outside) == 0 {
+		return "", false
+	}
+	return slices.Min(outside), true
+}
+
+func (s Span) String() string {
+	switch {
+	case s.From == "" && s.To == "":
+		return "all keys"
+	case s.From == "":
+		return fmt.Sprintf("the keys before %.80q", s.To)
+	case s.To == "":
+		return fmt.Sprintf("the keys from %.80q on", s.From)
+	default:
+		return fmt.Sprintf("the keys from %.80q up to %.80q", s.From, s.To)
+	}
+}
+
+// keysOf returns the keys that t names, in no particular order.
+func keysOf(t mvcc.Txn) []string {
+	keys := slices.Collect(maps.Keys(t.If))
+	keys = slices.AppendSeq(keys, maps.Keys(t.Put))
+	return append(keys, t.Delete...)
+}

@@ -1,0 +1,64 @@
+package rebalance
+
+import (
+	"errors"
+	"fmt"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// Request is what a mover sends: which step of which move is due.
+type Request struct {
+	Move int  `json:"move"`
+	Do   Step `json:"do"`
+
+	// Only a plan has the rest.
+	Group string `json:"group,omitempty"` // the group whose border moves
+	From  string `json:"from,omitempty"`  // where that group will begin
+	At    string `json:"at,omitempty"`    // its addresses; needed only if it is new
+}
+
+// Read parses a request that a mover has sent. Its errors wrap kv.ErrInvalid or mvcc.ErrTooLarge.
+func Read(b []byte) (Request, error) {
+	const form = `move: it must look like {"move": 1, "do": "plan", "group": "b", "from": "p"}, or like {"move": 1, "do": "freeze"} for freeze, copy, take, drop and done`
+	names := mvcc.Names{"move": nil, "do": nil, "group": nil, "from": nil, "at": nil}
+
+	var r Request
+	if err := mvcc.Parse(b, &r, names, form); err != nil {
+		return r, err
+	}
+	if r.Move < 1 || r.Do.index() < 0 || !r.hasRightFields() {
+		return r, fmt.Errorf("%w %s", kv.ErrInvalid, form)
+	}
+	if r.Do == Plan {
+		return r, kv.CheckKey(r.From)
+	}
+	return r, nil
+}
+
+// hasRightFields reports whether r has the fields that its step needs, and no others.
+func (r Request) hasRightFields() bool {
+	if r.Do == Plan {
+		return r.Group != "" && r.From != ""
+	}
+	return r.goal() == Group{}
+}
+
+func (r Request) goal() Group { return Group{r.Group, r.From, r.At} }
+
+// Finish sends the steps of m that follow its plan, each to its group. Anybody may call it, at any
+// time and any number of times, and may stop anywhere. If a step is too late, the error of send
+// must wrap ErrTooLate.
+func Finish(m Move, send func(Group, Request) error) error {
+	for _, step := range steps[1:] {
+		err := send(m.Where(step), Request{Move: m.Number(), Do: step})
+		if errors.Is(err, ErrTooLate) {
+			return nil // a later move has begun, so somebody else has finished this one
+		}
+		if err != nil {
+			return fmt.Errorf("move %d, %s: %w", m.Number(), step, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package rebalance
+
+import (
+	"encoding/json"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// Hidden keys are not UTF-8, so no client can name them. They are in every snapshot.
+const (
+	hidden   = "\xff"
+	stateKey = hidden          // holds the State, as JSON
+	transit  = hidden + hidden // the prefix of keys that are frozen, or copied and not yet taken
+)
+
+// State is what a group knows about borders. The zero State belongs to a store that is not divided
+// into groups, or to a group that has no layout yet. It serves every key.
+type State struct {
+	Group string `json:"group"` // this group's name
+	// Layout is right about this group's own borders and may be out of date about others. It lacks
+	// this group until a move has given it a share.
+	Layout Layout `json:"layout"`
+
+	Move   Move `json:"move,omitzero"`    // the latest move that this group has heard of
+	Step   Step `json:"step,omitempty"`   // the latest step of that move that it knows to have happened
+	Frozen bool `json:"frozen,omitempty"` // whether it has stopped serving Move.Span, which Layout still gives it
+
+	Changed kv.Version `json:"changed,omitempty"` // the version at which keys last came or went
+	Ahead   kv.Version `json:"ahead,omitempty"`   // how far versions are ahead of indexes in the log
+}
+
+// Tree is a Map, or a Map as it once was.
+type Tree interface{ Get(key string) kv.Item }
+
+// In returns the state in a tree.
+func In(t Tree) State {
+	if m, ok := t.(*Map); ok {
+		return m.State
+	}
+
+	var s State
+	if it := t.Get(stateKey); it.Exists() {
+		_ = json.Unmarshal(it.Value, &s) // Map.save wrote it
+	}
+	return s
+}
+
+// Joined reports whether the group has a name and a layout.
+func (s State) Joined() bool { return s.Group != "" }
+
+// Owns reports whether everything that need names is in this group's share.
+func (s State) Owns(need mvcc.Txn) bool {
+	if !s.Joined() {
+		return true
+	}
+	share, hasShare := s.Layout.Share(s.Group)
+	_, outside := share.Outside(need)
+	return hasShare && !outside
+}
+
+// Waits reports whether need has to wait for the end of a move.
+func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touches(need) }
+
+// Serves reports whether this group may read and write everything that need names.
+func (s State) Serves(need mvcc.Txn) bool { return s.Owns(need) && !s.Waits(need) }
+
+// Moving reports whether the latest move is unfinished. Only the first group knows.
+func (s State) Moving() bool {
+	return s.Move.Number() > s.Layout.Number || s.Step != "" && s.Step != Done
+}
+
+// reached reports whether this group knows that a step of move n has happened.
+func (s State) reached(n int, step Step) bool {
+	return s.Move.Number() == n && s.Step.index() >= step.index()
+}
+
+// fences reports whether this group has heard of a move after move n.
+func (s State) fences(n int) bool { return s.Move.Number() > n }

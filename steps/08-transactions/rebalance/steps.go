@@ -1,0 +1,180 @@
+package rebalance
+
+import (
+	"slices"
+	"strings"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/twophase"
+)
+
+// Entry is a step of a move as it is logged. Check makes it.
+type Entry struct {
+	Do    Step   `json:"do"`
+	Move  Move   `json:"move"`
+	Items []Item `json:"items,omitempty"` // the frozen keys; only in a copy
+}
+
+// Item is a key in transit.
+type Item struct {
+	Key     string     `json:"key"`
+	Value   mvcc.Value `json:"value"`
+	Version kv.Version `json:"version"`
+}
+
+// applyStep carries out e, unless it is too late or has been carried out before. Any amount of time
+// may have passed since Check made it.
+func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
+	n := e.Move.Number()
+	otherPlan := m.State.Move.Number() == n && m.State.Move.Goal != e.Move.Goal
+	if m.State.fences(n) || otherPlan {
+		return m.refuse(v)
+	}
+	if m.State.reached(n, e.Do) {
+		return m.repeat(v)
+	}
+
+	next := m.State
+	next.Move, next.Step = e.Move, e.Do
+	switch e.Do {
+	case Plan:
+		return m.save(v, next)
+	case Freeze:
+		return m.applyFreeze(v, next)
+	case Copy:
+		return m.applyCopy(v, next, e.Items)
+	case Take:
+		return m.applyTake(v, next)
+	case Drop:
+		return m.applyDrop(v, next)
+	default:
+		return m.applyDone(v, next)
+	}
+}
+
+// applyFreeze stops serving the keys of a move and hides them.
+//
+// It is put off while a prepared transaction holds any of them, because that must still be able to
+// commit here. The keys are closed to newcomers even so, or the freeze might never get its turn.
+func (m *Map) applyFreeze(v kv.Version, next State) kv.Result {
+	next.Move = m.narrow(next.Move)
+	next.Frozen = true
+	if slices.ContainsFunc(m.Open, func(p twophase.Part) bool { return next.Move.Span.Touches(*p.Txn) }) {
+		next.Step = Plan
+		m.save(v, next)
+		return kv.Result{}
+	}
+
+	items := m.itemsIn(next.Move.Span)
+	var deletes []kv.Command
+	for _, it := range items {
+		m.insert(transit+it.Key, it)
+		deletes = append(deletes, kv.Delete(it.Key))
+	}
+	next.Move.Keys, next.Move.Clock = len(items), v
+	next.Changed = v
+	return m.save(v, next, deletes...)
+}
+
+// applyCopy stores the frozen keys where no client sees them yet.
+func (m *Map) applyCopy(v kv.Version, next State, items []Item) kv.Result {
+	for _, it := range items {
+		m.insert(transit+it.Key, it)
+	}
+	return m.save(v, next)
+}
+
+// applyTake begins to serve the copied keys.
+//
+// The giver's log may be longer than this group's. A key could then get a version that it has had
+// before, and an old If-Match would hold. So the versions jump past the giver's: a Lamport clock.
+func (m *Map) applyTake(v kv.Version, next State) kv.Result {
+	now := max(v, next.Move.Clock+1)
+	next.Ahead += now - v
+
+	for _, it := range m.InTransit() {
+		m.insert(it.Key, it)
+	}
+	next.Layout = next.Move.Layout
+	next.Changed = now
+	return m.save(now, next, m.clearTransit()...)
+}
+
+// applyDrop deletes the frozen keys. From now on the giver sends clients to the taker.
+func (m *Map) applyDrop(v kv.Version, next State) kv.Result {
+	next.Layout = next.Move.Layout
+	next.Frozen = false
+	return m.save(v, next, m.clearTransit()...)
+}
+
+// applyDone ends the move. The next move starts from its layout.
+func (m *Map) applyDone(v kv.Version, next State) kv.Result {
+	next.Layout = next.Move.Layout
+	return m.save(v, next)
+}
+
+// The limits of one move. It has at least one key, however large its value is.
+const (
+	MaxKeys  = 1000
+	MaxBytes = 1 << 20 // keys and values together
+)
+
+// narrow returns move with no more keys than the limits allow. It walks from the old border towards
+// the goal and stops when the move is full, however many keys lie beyond.
+func (m *Map) narrow(move Move) Move {
+	walk := m.Before(move.Span.End())
+	if move.upwards() {
+		walk = m.From(move.Span.From)
+	}
+
+	keys, size, last := 0, 0, ""
+	for it := range walk {
+		if it.Key < move.Span.From || it.Key >= move.Span.End() {
+			break
+		}
+		keys++
+		size += len(it.Key) + len(it.Value)
+		if full := keys > MaxKeys || keys > 1 && size > MaxBytes; full {
+			return move.stopAt(max(last, it.Key)) // a border is the first key of the upper group
+		}
+		last = it.Key
+	}
+	return move
+}
+
+// itemsIn returns the items in a span. Their values are lent: the caller must not modify them.
+func (m *Map) itemsIn(s Span) []Item {
+	var items []Item
+	for it := range m.From(s.From) {
+		if it.Key >= s.End() {
+			break
+		}
+		items = append(items, Item{it.Key, it.Value, it.Version})
+	}
+	return items
+}
+
+// InTransit returns the keys that this group has frozen and not dropped, or copied and not taken.
+// Their values are lent: the caller must not modify them.
+func (m *Map) InTransit() []Item {
+	items := m.itemsIn(Span{transit, transit + hidden})
+	for i := range items {
+		items[i].Key = strings.TrimPrefix(items[i].Key, transit)
+	}
+	return items
+}
+
+// clearTransit returns the commands that delete the keys in transit.
+func (m *Map) clearTransit() []kv.Command {
+	var deletes []kv.Command
+	for _, it := range m.InTransit() {
+		deletes = append(deletes, kv.Delete(transit+it.Key))
+	}
+	return deletes
+}
+
+// insert stores the value of it under key, with the version that it already has.
+func (m *Map) insert(key string, it Item) {
+	m.Insert(kv.Item{Key: key, Value: it.Value, Version: it.Version})
+}
