@@ -115,9 +115,9 @@ var txnsByHand = []byHand{
 var groupsByHand = []byHand{
 	{"GET /kv/0", "", "307 other-group"},
 	{"PUT /kv/0", "v", "307 other-group"},
-	{"GET /kv?prefix=0", "", "307 other-group"},
+	{"GET /kv?prefix=0", "", "421 other-group"},
 	{"GET /kv/0?at=5", "", "400 invalid"},
-	{"POST /txn", `{"delete": ["0"]}`, "307 other-group"},
+	{"POST /txn", `{"delete": ["0"]}`, "421 other-group"},
 	{"POST /txn", `{"if": {"0": 0}, "delete": ["ÿ"]}`, "400 invalid"},
 	{"POST /txn", `{"put": {"0": "v", "ÿ": "v"}}`, "400 invalid"},
 	{"POST /part", `{"id": "T2", "do": "prepare", "primary": "a", "txn": {"delete": ["ÿ"]}}`, "412 conflict"},

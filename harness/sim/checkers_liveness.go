@@ -49,7 +49,7 @@ func (w *world) blocked(since map[string]time.Duration) {
 		if len(w.groups) == 1 || l == nil || l.process.Machine == nil {
 			continue
 		}
-		for _, p := range l.process.Machine.Map.(*twophase.Map).Open {
+		for _, p := range twophase.Of(l.process.Machine.Map).Open {
 			open[p.ID] = cmp.Or(since[p.ID], w.now)
 			if w.now > open[p.ID]+2*sec {
 				w.addFinding("blocked", false, "%s%v has held keys for %s for two seconds, although nothing was broken", g.name, l.id, p.ID)

@@ -111,7 +111,7 @@ func (w *world) prepared() twophase.Prepared {
 	if l == nil || l.process.Machine == nil {
 		return nil
 	}
-	if m, ok := l.process.Machine.Map.(*twophase.Map); ok {
+	if m := twophase.Of(l.process.Machine.Map); m != nil {
 		return m.Open
 	}
 	return nil

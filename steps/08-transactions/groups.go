@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"net/netip"
@@ -86,9 +87,29 @@ func firstPort(g partition.Group) (int, error) {
 }
 
 // open opens the node that this process serves.
-func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (n *failover.Node, err error) {
-	g.node, err = store.Open(c, env, d)
-	return g.node, err
+func (g *groupFlags) open(c failover.Config, env node.Env, d disk.Disk) (*failover.Node, error) {
+	n, err := store.Open(c, env, d)
+	if err != nil {
+		return nil, err
+	}
+	if err := g.checkName(n); err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	g.node = n
+	return n, nil
+}
+
+// checkName returns an error if n has the data of another group. Without -group a node can do no
+// harm: it cannot reach the other groups, and its log still decides which keys it serves.
+func (g *groupFlags) checkName(n *failover.Node) error {
+	if g.self == "" {
+		return nil
+	}
+	name, err := store.GroupOf(n)
+	if err == nil && name != "" && name != g.self {
+		return fmt.Errorf("it has the data of group %q, not of group %q: start it with -group %[1]s, or choose another -dir", name, g.self)
+	}
+	return err
 }
 
 // dial returns a client of all groups.

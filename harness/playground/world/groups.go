@@ -204,7 +204,7 @@ func (s *server) prepared() twophase.Prepared {
 	if s.Node == nil || s.Machine == nil {
 		return nil
 	}
-	m, _ := s.Machine.Map.(*twophase.Map)
+	m := twophase.Of(s.Machine.Map)
 	if m == nil {
 		return nil
 	}
@@ -286,7 +286,7 @@ func (g *way) Get(_ context.Context, key string) (it kv.Item, err error) {
 		return replication.Read{
 			Level: replication.Leader, Until: g.w.Now + patience,
 			Look: func(m *machine.Machine) {
-				free = m.Map.(*twophase.Map).Open.InTheWay(o.need) == nil
+				free = twophase.Of(m.Map).Open.InTheWay(o.need) == nil
 				if free {
 					it = m.Get(key)
 					o.text = key + "=" + string(it.Value)

@@ -30,7 +30,7 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 	p.Numbered = id != session.Identity{}
 
 	if p.Do == twophase.Prepare {
-		if err := s.checkPrimary(p); err != nil {
+		if err := s.checkPrimary(ctx, p); err != nil {
 			return 0, err
 		}
 		if err := s.giveWay(ctx, p); err != nil {
@@ -60,9 +60,14 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 
 // checkPrimary returns an error unless the primary of the prepare p comes before this group. If two
 // groups were each other's primary, neither would decide.
-func (s *Store) checkPrimary(p twophase.Part) error {
-	primary := s.all.groups.named(p.Primary)
-	comesBefore := primary >= 0 && primary < s.self
+func (s *Store) checkPrimary(ctx context.Context, p twophase.Part) error {
+	v, err := s.viewWith(ctx, p.Primary)
+	if err != nil {
+		return err
+	}
+
+	primary := v.groups.named(p.Primary)
+	comesBefore := primary >= 0 && primary < v.groups.named(s.name)
 	if !comesBefore {
 		return fmt.Errorf("%w part: its primary must be a group whose keys come before these, and %.80q is not", kv.ErrInvalid, p.Primary)
 	}

@@ -5,46 +5,147 @@ package partition
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
+	"net/http"
+	"net/url"
+	"strings"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/wire"
 )
 
 // CodeOther is the code for a request whose keys belong to another group.
 const CodeOther server.Code = "other-group"
 
-// checkOwnership returns nil if this group holds every key in need. If it holds none of them, the
-// client is redirected to the right group. A read from a moment is not redirected: the moment's
-// number means something else there.
-func (s *Store) checkOwnership(ctx context.Context, need mvcc.Txn) error {
-	keys := slices.Collect(maps.Keys(need.If))
-	keys = slices.AppendSeq(keys, maps.Keys(need.Put))
-	keys = append(keys, need.Delete...)
-	for _, r := range need.Ranges {
-		elsewhere := s.self >= 0 && !s.all.groups.overlaps(s.self, kv.Range{Prefix: r.Prefix, After: r.After})
-		if elsewhere {
-			keys = append(keys, max(r.Prefix, r.After)) // a range elsewhere counts as its start
+// exchange is what a request says about groups, and the place for what its answer says.
+type exchange struct {
+	group       string // the group that it is meant for; "" if it does not say
+	forOneKey   bool   // whether it is a plain read or write of one key
+	replyHeader http.Header
+}
+
+type exchangeKey struct{}
+
+func exchangeOf(ctx context.Context) exchange {
+	if x, ok := ctx.Value(exchangeKey{}).(exchange); ok {
+		return x
+	}
+	return exchange{replyHeader: http.Header{}}
+}
+
+// route serves the paths below /layout, and passes other requests to inner with their exchange.
+func (s *Store) route(inner http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		group, err := url.QueryUnescape(r.Header.Get(envelope.GroupHeader))
+		if err != nil {
+			server.NewProblem(http.StatusBadRequest, server.CodeInvalid, "the header Group must be a group's name, with %% escaped as %%25").ServeHTTP(w, r)
+			return
 		}
+		forOneKey := strings.HasPrefix(r.URL.Path, "/kv/") && !wire.HasMoment(r.Context())
+		r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, exchange{group, forOneKey, w.Header()}))
+
+		switch r.URL.Path {
+		case pathLayout, pathStored, pathTransit:
+			s.serveReport(w, r)
+		default:
+			inner.ServeHTTP(w, r)
+		}
+	})
+}
+
+// admit returns nil if the request is meant for this group, and this group has a layout.
+func (s *Store) admit(ctx context.Context) error {
+	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
+		return misdirected("this is group %q, not group %.80q; correct the map of partitions", s.name, meant)
+	}
+	return s.join(ctx)
+}
+
+// makeWay deals with a request that could not have the keys in need. It returns nil once the
+// request has waited and may try again.
+func (s *Store) makeWay(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
+	switch {
+	case !state.Owns(need):
+		return s.refuse(ctx, state, need)
+	case state.Waits(need):
+		return s.aside(ctx, func(ctx context.Context) error { return s.awaitMove(ctx, state.Move) })
+	default:
+		return s.await(ctx, need)
+	}
+}
+
+// refuse returns the answer to a request that needs keys of another group.
+//
+// Only a request for one key is redirected: the number of a moment means something else in another
+// group. A request that names its group is not redirected either. Its client has a layout, and must
+// learn that it is out of date.
+func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
+	x := exchangeOf(ctx)
+	x.replyHeader.Del("Position") // it would mean nothing to the other group
+	x.replyHeader.Del("At")
+
+	share := state.Layout.Share(state.Group)
+	key, _ := share.Outside(need)
+	owner := state.Layout.Owner(key)
+
+	byHand := x.group == ""
+	switch {
+	case byHand && x.forOneKey:
+		return s.redirect(ctx, s.addressesOf(owner))
+	case byHand && (share.Touches(need) || wire.Pinned(ctx)):
+		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, state.Group)
+	default:
+		return misdirected("group %q has %.80q, at %s; GET /layout shows the borders", owner.Name, key, s.addressesOf(owner).At)
+	}
+}
+
+// addressesOf returns g with its addresses from the map's file, if it is there.
+func (s *Store) addressesOf(g rebalance.Group) Group {
+	if i := s.all.file.named(g.Name); i >= 0 {
+		g.At = s.all.file[i].At
+	}
+	return Group(g)
+}
+
+func misdirected(format string, args ...any) error {
+	return server.NewProblem(http.StatusMisdirectedRequest, CodeOther, format, args...)
+}
+
+// tellShare adds to a page of a scan where this group's share begins and ends, and who has the rest.
+func tellShare(ctx context.Context, state rebalance.State) {
+	if !state.Joined() {
+		return
 	}
 
-	var foreign []string
-	for _, key := range keys {
-		if s.all.groups.of(key) != s.self {
-			foreign = append(foreign, key)
-		}
+	share := state.Layout.Share(state.Group)
+	fields := url.Values{"from": {share.From}}
+	if share.To != "" {
+		fields.Set("to", share.To)
+		fields.Set("next", state.Layout.Owner(share.To).Name)
 	}
-	if len(foreign) == 0 {
-		return nil
+	exchangeOf(ctx).replyHeader.Set(envelope.ShareHeader, fields.Encode())
+}
+
+// viewWith returns a layout that has the group with that name, if there is such a group. A group
+// that has just joined may be known only to its neighbours and to the first group.
+func (s *Store) viewWith(ctx context.Context, name string) (*view, error) {
+	if err := s.join(ctx); err != nil {
+		return nil, err
+	}
+	v := s.all.view()
+	if v.groups.named(name) >= 0 || s.name == "" {
+		return v, nil
 	}
 
-	holdsSome := len(foreign) < len(keys)
-	if holdsSome || wire.Pinned(ctx) {
-		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, s.all.groups[s.self].Name)
+	first, err := s.ask(ctx, rebalance.Group(v.groups[0]), false)
+	if err != nil {
+		return nil, err
 	}
-	owner := s.all.groups[s.all.groups.of(foreign[0])]
-	return s.redirect(ctx, owner)
+	if first.Move.Number() > 0 { // its groups and their order hold, even if it is unfinished
+		err = s.all.adopt(first.Move.Layout)
+	}
+	return s.all.view(), err
 }

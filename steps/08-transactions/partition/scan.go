@@ -19,10 +19,16 @@ const scanTries = 100
 // page across a border is read in a transaction. Several pages show one state only if the caller
 // reads them in a transaction of its own.
 func (c *Client) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
-	if !c.groups.crossedBy(r) {
-		return c.groups.scan(r, func(i int, r kv.Range) (kv.Page, error) { return c.remotes[i].Scan(ctx, r) })
-	}
+	return following(c, func(v *view) (kv.Page, error) {
+		if v.groups.crossedBy(r) {
+			return c.scanAcross(ctx, r)
+		}
+		return v.groups.scan(r, func(i int, r kv.Range) (kv.Page, error) { return v.remotes[i].Scan(ctx, r) })
+	})
+}
 
+// scanAcross reads a page in a transaction.
+func (c *Client) scanAcross(ctx context.Context, r kv.Range) (kv.Page, error) {
 	var page kv.Page
 	tries := 0
 	_, err := txn.Run(ctx, c, txn.Serializable, func(tx kv.Store) (err error) {

@@ -16,6 +16,7 @@ import (
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
 )
 
@@ -116,11 +117,16 @@ func (s *Store) stillPrepared(ctx context.Context, ids []string) (twophase.Prepa
 
 // settle ends the transaction that has prepared p here, in the way that its primary says.
 func (s *Store) settle(ctx context.Context, p twophase.Part) error {
-	primary := s.all.groups.named(p.Primary)
-	if primary < 0 || s.self < 0 {
+	v, err := s.viewWith(ctx, p.Primary)
+	if err != nil {
+		return err
+	}
+
+	primary, self := v.groups.named(p.Primary), v.groups.named(s.name)
+	if primary < 0 || self < 0 {
 		return errors.New("there is no such group")
 	}
-	return Settle(ctx, s.all.remotes[primary], s.all.remotes[s.self], p.ID)
+	return Settle(ctx, v.remotes[primary], v.remotes[self], p.ID)
 }
 
 // aside calls wait, during which the request counts among the waiters and holds none of the
@@ -140,6 +146,7 @@ func (s *Store) removeWaiter() { <-s.waiters }
 // participant is a *twophase.Map, or a wrapper around one.
 type participant interface {
 	twophase.Tree
+	rebalance.Tree
 	Prepared() twophase.Prepared
 	Find(id string) (twophase.Part, bool)
 	MayCommit(id string) bool

@@ -22,16 +22,14 @@ func (m *Map) applyJoin(v kv.Version, j Join) kv.Result {
 // Stray returns a key that m stores, or holds for a prepared transaction, although j gives it to
 // another group. It reports whether there is one.
 func (m *Map) Stray(j Join) (string, bool) {
-	share, hasShare := j.Layout.Share(j.Group)
-	strays := func(key string) bool { return !hasShare || !share.Holds(key) }
-
+	share := j.Layout.Share(j.Group)
 	for _, key := range []string{m.firstFrom(""), m.firstFrom(share.End())} {
-		if key < hidden && strays(key) {
+		if key < hidden && !share.Holds(key) {
 			return key, true
 		}
 	}
 	for _, p := range m.Open {
-		if key, outside := share.Outside(*p.Txn); outside || !hasShare {
+		if key, outside := share.Outside(*p.Txn); outside {
 			return key, true
 		}
 	}

@@ -47,18 +47,18 @@ func (l Layout) Owner(key string) Group {
 	return owner
 }
 
-// Share returns the keys of the group with that name and reports whether it has any.
-func (l Layout) Share(name string) (Span, bool) {
+// Share returns the keys of the group with that name. A group that l lacks has none.
+func (l Layout) Share(name string) Span {
 	i := l.index(name)
 	if i < 0 {
-		return Span{}, false
+		return Span{hidden, hidden}
 	}
 
 	share := Span{From: l.Groups[i].From}
 	if i+1 < len(l.Groups) {
 		share.To = l.Groups[i+1].From
 	}
-	return share, true
+	return share
 }
 
 // withBorder returns a copy of l in which the group with that name begins at from.
@@ -88,7 +88,7 @@ func (s Span) Holds(key string) bool { return s.From <= key && (s.To == "" || ke
 // Meets reports whether r starts in s or reaches into it.
 func (s Span) Meets(r mvcc.Range) bool {
 	start := max(r.Prefix, r.After)
-	reachesIn := start < s.From && strings.HasPrefix(s.From, r.Prefix) && (r.To == "" || s.From <= r.To)
+	reachesIn := start < s.From && s.From < s.End() && strings.HasPrefix(s.From, r.Prefix) && (r.To == "" || s.From <= r.To)
 	return s.Holds(start) || reachesIn
 }
 
@@ -126,9 +126,9 @@ func (s Span) String() string {
 	}
 }
 
-// keysOf returns the keys that t names, in no particular order.
+// keysOf returns the keys that t names. Hidden keys are left out: they belong
+// to no share and never move.
 func keysOf(t mvcc.Txn) []string {
-	keys := slices.Collect(maps.Keys(t.If))
-	keys = slices.AppendSeq(keys, maps.Keys(t.Put))
-	return append(keys, t.Delete...)
+	keys := slices.Concat(slices.Sorted(maps.Keys(t.If)), slices.Sorted(maps.Keys(t.Put)), t.Delete)
+	return slices.DeleteFunc(keys, func(key string) bool { return key >= hidden })
 }

@@ -105,7 +105,7 @@ func (l Layout) Shift(goal Group) (Move, error) {
 // shift returns the move of the border between the i-th group and the previous group.
 func (l Layout) shift(i int, goal Group) (Move, error) {
 	previous, old := l.Groups[i-1], l.Groups[i]
-	share, _ := l.Share(old.Name)
+	share := l.Share(old.Name)
 	switch {
 	case goal.From == old.From:
 		return Move{}, invalid("group %q already begins at %.80q", old.Name, old.From)
@@ -136,7 +136,7 @@ func (l Layout) insert(goal Group) (Move, error) {
 		return Move{}, invalid("that would leave group %q no keys; choose a border after %.80q", giver.Name, giver.From)
 	}
 
-	share, _ := l.Share(giver.Name)
+	share := l.Share(giver.Name)
 	l.Groups = append(slices.Clone(l.Groups), goal)
 	slices.SortFunc(l.Groups, func(a, b Group) int { return strings.Compare(a.From, b.From) })
 	return Move{Goal: goal, Giver: giver.Name, Taker: goal.Name, Span: Span{goal.From, share.To}, Layout: l}, nil

@@ -10,8 +10,8 @@ import (
 // Hidden keys are not UTF-8, so no client can name them. They are in every snapshot.
 const (
 	hidden   = "\xff"
-	stateKey = hidden          // holds the State, as JSON
-	transit  = hidden + hidden // the prefix of keys that are frozen, or copied and not yet taken
+	stateKey = hidden         // holds the State, as JSON
+	transit  = "\xff\xff\xff" // the prefix of keys that are frozen, or copied and not yet taken
 )
 
 // State is what a group knows about borders. The zero State belongs to a store that is not divided
@@ -54,9 +54,8 @@ func (s State) Owns(need mvcc.Txn) bool {
 	if !s.Joined() {
 		return true
 	}
-	share, hasShare := s.Layout.Share(s.Group)
-	_, outside := share.Outside(need)
-	return hasShare && !outside
+	_, outside := s.Layout.Share(s.Group).Outside(need)
+	return !outside
 }
 
 // Waits reports whether need has to wait for the end of a move.
@@ -66,9 +65,7 @@ func (s State) Waits(need mvcc.Txn) bool { return s.Frozen && s.Move.Span.Touche
 func (s State) Serves(need mvcc.Txn) bool { return s.Owns(need) && !s.Waits(need) }
 
 // Moving reports whether the latest move is unfinished. Only the first group knows.
-func (s State) Moving() bool {
-	return s.Move.Number() > s.Layout.Number || s.Step != "" && s.Step != Done
-}
+func (s State) Moving() bool { return s.Step != "" && s.Step != Done }
 
 // reached reports whether this group knows that a step of move n has happened.
 func (s State) reached(n int, step Step) bool {

@@ -15,7 +15,7 @@ type Prepared []Part
 
 // In returns the transactions that are prepared in a tree. Unless t is a *Map, it reads every note.
 func In(t Tree) Prepared {
-	if m, ok := t.(*Map); ok {
+	if m := Of(t); m != nil {
 		return m.Open
 	}
 

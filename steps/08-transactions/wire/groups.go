@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"context"
 	"net/http"
 	"net/url"
 
@@ -33,10 +32,4 @@ func (t groupTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	e.Misdirected = resp.StatusCode == http.StatusMisdirectedRequest
 	e.Share = resp.Header.Get(envelope.ShareHeader)
 	return resp, nil
-}
-
-// HasMoment reports whether the request of ctx has ?at=, with a number or with "now".
-func HasMoment(ctx context.Context) bool {
-	_, ok := requestedMoment(ctx)
-	return ok
 }

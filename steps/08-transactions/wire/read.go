@@ -128,6 +128,12 @@ func viewAt(m Map, v kv.Version) View {
 	return then
 }
 
+// HasMoment reports whether the request of ctx has ?at=, with a number or with "now".
+func HasMoment(ctx context.Context) bool {
+	_, ok := requestedMoment(ctx)
+	return ok
+}
+
 // Pinned reports whether the request of ctx names an earlier moment by its number.
 func Pinned(ctx context.Context) bool {
 	want, ok := requestedMoment(ctx)

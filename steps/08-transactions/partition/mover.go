@@ -1,0 +1,99 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/rebalance"
+)
+
+// Layout returns the state of the first group, which knows the layout and any unfinished move.
+func (c *Client) Layout(ctx context.Context) (rebalance.State, error) {
+	first := c.view().groups[0]
+	report, err := c.fetch(ctx, rebalance.Group(first), pathLayout)
+	if err != nil {
+		return rebalance.State{}, err
+	}
+	if !report.Joined() {
+		return rebalance.State{}, fmt.Errorf("the nodes of group %q were started without -group", first.Name)
+	}
+
+	if really := report.Layout.Groups[0]; really.Name != first.Name { // the map's file was wrong
+		if report, err = c.fetch(ctx, really, pathLayout); err != nil {
+			return rebalance.State{}, err
+		}
+	}
+	return report.State, c.adopt(report.Layout)
+}
+
+// Move makes the group goal.Name begin at goal.From, in as many small moves as that takes. It calls
+// progress after each of them. goal.At is needed only for a new group that is not in the client's
+// map.
+//
+// Move may be stopped at any point, by ctx or by the death of its process. The border then stays
+// where it has got to, and whoever needs a frozen key finishes the last small move.
+func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.Move)) error {
+	if i := c.file.named(goal.Name); i >= 0 && goal.At == "" {
+		goal.At = c.file[i].At
+	}
+
+	planned := 0 // the number of the last move that this call has planned
+	for {
+		s, err := c.finishMoves(ctx)
+		if err != nil {
+			return err
+		}
+		if planned > 0 && s.Move.Goal.Name == goal.Name {
+			if s.Move.Goal.From != goal.From {
+				return fmt.Errorf("somebody else is moving the border of group %q, to %.80q", goal.Name, s.Move.Goal.From)
+			}
+			progress(s.Move)
+		}
+		if g, ok := s.Layout.Named(goal.Name); ok && g.From == goal.From {
+			return nil
+		}
+
+		plan := rebalance.Request{Move: s.Layout.Number + 1, Do: rebalance.Plan, Group: goal.Name, From: goal.From, At: goal.At}
+		switch err := c.sendStep(ctx, s.Layout.Groups[0], plan); {
+		case err == nil:
+			planned = plan.Move
+		case errors.Is(err, rebalance.ErrTooLate): // another mover has got the number
+			planned = 0
+		default:
+			return err
+		}
+	}
+}
+
+// finishMoves finishes any move that is under way, whoever began it, and returns the first group's
+// state after that.
+func (c *Client) finishMoves(ctx context.Context) (rebalance.State, error) {
+	for {
+		s, err := c.Layout(ctx)
+		if err != nil || !s.Moving() {
+			return s, err
+		}
+
+		err = rebalance.Finish(s.Move, func(g rebalance.Group, r rebalance.Request) error { return c.sendStep(ctx, g, r) })
+		if err != nil {
+			return s, err
+		}
+	}
+}
+
+// sendStep asks g to carry out a step. The request needs no envelope: Check refuses a step that is
+// meant for another group.
+func (c *Client) sendStep(ctx context.Context, g rebalance.Group, r rebalance.Request) error {
+	remote, err := c.remote(g)
+	if err != nil {
+		return err
+	}
+
+	_, err = remote.Post(ctx, "/move", r)
+	if _, conflict := errors.AsType[*mvcc.Conflict](err); conflict {
+		return rebalance.ErrTooLate
+	}
+	return err
+}
