@@ -129,14 +129,15 @@ func tellShare(ctx context.Context, state rebalance.State) {
 	exchangeOf(ctx).replyHeader.Set(envelope.ShareHeader, fields.Encode())
 }
 
-// viewWith returns a layout that has the group with that name, if there is such a group. A group
-// that has just joined may be known only to its neighbours and to the first group.
+// viewWith returns a layout that has this group and the group with that name, if there is such a
+// layout. Either may have got its share after this node last looked; the first group knows.
 func (s *Store) viewWith(ctx context.Context, name string) (*view, error) {
 	if err := s.join(ctx); err != nil {
 		return nil, err
 	}
 	v := s.all.view()
-	if v.groups.named(name) >= 0 || s.name == "" {
+	hasBoth := v.groups.named(name) >= 0 && v.groups.named(s.name) >= 0
+	if hasBoth || s.name == "" {
 		return v, nil
 	}
 

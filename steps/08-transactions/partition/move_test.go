@@ -1,0 +1,63 @@
+package partition_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/rebalance"
+)
+
+// byHand lists the steps that make g1 begin at "p", each with the group that it goes to.
+var byHand = []struct {
+	group int
+	body  string
+}{
+	{0, `{"move": 1, "do": "plan", "group": "g1", "from": "p"}`},
+	{1, `{"move": 1, "do": "freeze"}`},
+	{0, `{"move": 1, "do": "copy"}`},
+	{0, `{"move": 1, "do": "take"}`},
+	{1, `{"move": 1, "do": "drop"}`},
+	{0, `{"move": 1, "do": "done"}`},
+}
+
+func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
+	for last := range byHand {
+		t.Run(fmt.Sprint(last+1, " steps"), func(t *testing.T) {
+			t.Parallel()
+			s := serve(t, "", "m")
+			give(t, s, "alice", "nina", "zoe")
+			before, err := s.Scan(t.Context(), kv.Range{})
+			require.NoError(t, err)
+
+			for i, step := range byHand[:last+1] {
+				for _, later := range byHand[i+1:] {
+					status, body, _ := s.ask(later.group, "POST /move", later.body)
+					require.Equal(t, 409, status, body)
+				}
+				for range 2 {
+					status, body, _ := s.ask(step.group, "POST /move", step.body)
+					require.Equal(t, 200, status, body)
+				}
+			}
+
+			after, err := s.Scan(t.Context(), kv.Range{})
+			require.NoError(t, err)
+			require.Equal(t, before, after)
+			nina, err := s.dial(client.Config{}, "").Get(t.Context(), "nina")
+			require.NoError(t, err)
+			require.Equal(t, before.Items[1], nina)
+
+			require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "c"}, func(rebalance.Move) {}))
+			status, body, _ := s.ask(1, "POST /move", byHand[4].body)
+			require.Equal(t, 412, status, body)
+			after, err = s.Scan(t.Context(), kv.Range{})
+			require.NoError(t, err)
+			require.Equal(t, before, after)
+		})
+	}
+}
