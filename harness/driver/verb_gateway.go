@@ -25,10 +25,13 @@ import (
 // runGateway runs a workload in a bubble, once for each of -seeds seeds. It writes each history to
 // a file in -dir, and prints the name of the file.
 func runGateway(c config, out io.Writer) (err error) {
-	workload := map[string]func(*bubble.World, config){"keys": useKeys, "lists": useLists, "transfers": useAccounts}[c.what]
+	workload := map[string]func(*bubble.World, config){
+		"keys": useKeys, "lists": useLists, "transfers": useAccounts,
+		"moving-keys": moveKeys, "moving-lists": moveLists, "moving-transfers": moveAccounts, "movers": drillMoves,
+	}[c.what]
 	switch {
 	case workload == nil:
-		return fmt.Errorf("driver gateway: -what %q: it must be keys, lists or transfers", c.what)
+		return fmt.Errorf("driver gateway: -what %q: it must be keys, lists or transfers, one of those after moving-, or movers", c.what)
 	case !feature.Cluster.In(c.column):
 		return fmt.Errorf("driver gateway: -column %q: it must be one of %v", c.column, feature.Cluster.Columns())
 	case c.what != "keys" && !feature.Transactions.In(c.column):

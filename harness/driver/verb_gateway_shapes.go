@@ -32,20 +32,27 @@ type shapes struct {
 	story []string          // what has been done since the store was last compared with truth
 }
 
-// tryShapes deletes keys, which are all that the store holds, and then uses them at random. It
-// returns the first wrong answer. The deletion ends every promise that is still open: a promise
-// stays until somebody needs one of its keys. Some hold only the gap after a key, so the first key
-// in each gap is deleted, too.
-func tryShapes(w *bubble.World, store transactional, keys []string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
+// deleteAll deletes keys, which are all that the store holds. That ends every transaction that is
+// still prepared: it stays until somebody needs one of its keys. Some hold only the gap after a key,
+// so the first key in each gap is deleted, too.
+func deleteAll(ctx context.Context, store kv.Store, keys []string) error {
 	for _, key := range keys {
 		for _, key := range []string{key, key + "\x00"} {
 			if _, err := store.Do(ctx, kv.Delete(key)); err != nil {
 				return fmt.Errorf("nothing was broken, and yet: %w", err)
 			}
 		}
+	}
+	return nil
+}
+
+// tryShapes deletes keys and then uses them at random. It returns the first wrong answer.
+func tryShapes(w *bubble.World, store transactional, keys []string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
+	if err := deleteAll(ctx, store, keys); err != nil {
+		return err
 	}
 	if err := s.tryLimits(); err != nil {
 		return err

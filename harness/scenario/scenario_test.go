@@ -69,6 +69,10 @@ coordinator-dies    ........+
 promise-and-kill    ........+
 gateway-lists       ........+
 gateway-bank        ........+
+mover-dies          ........+
+moving-keys         ........+
+moving-lists        ........+
+moving-bank         ........+
 odd-transactions    ........+
 blocking-commit     ........8
 long-reader         ........+

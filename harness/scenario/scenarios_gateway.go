@@ -40,29 +40,42 @@ func gatewayBank() Scenario {
 	}
 }
 
-// behindGateway returns a cell that runs a workload of the driver with one seed after another. At
-// the size Quick, it tries that many seeds.
+// behindGateway returns a cell for a workload that ends with requests by hand.
 func behindGateway(workload string, seeds int, checkers ...check.Checker) Cell {
-	c := Cell{World: Sim, Expect: Pass, Checkers: with(checkers, undisturbed, check.Witness("answers"))}
+	load := gatewayLoad{what: workload, seeds: seeds, batch: 5, clients: 5, ops: 150}
+	return load.cell(with(checkers, undisturbed, check.Witness("answers"))...)
+}
+
+// gatewayLoad is a workload of the driver's verb gateway.
+type gatewayLoad struct {
+	what         string
+	seeds        int  // runs at the size Quick
+	batch        int  // runs per start of the driver
+	clients, ops int  // in each run
+	calm         bool // it has no random faults, so every outcome is known
+}
+
+// cell returns a cell that runs l with one seed after another.
+func (l gatewayLoad) cell(checkers ...check.Checker) Cell {
+	c := Cell{World: Sim, Expect: Pass, Checkers: checkers}
 	passes := func(h *history.History) bool { return check.All(c.Judge(h)).Verdict == check.Pass }
 	c.Run = func(r *Run) {
-		r.tryGateway(workload, seeds*map[Size]int{Quick: 1, Thorough: 3, Full: 40}[r.runner.size], passes)
+		r.tryGateway(l, l.seeds*map[Size]int{Quick: 1, Thorough: 3, Full: 40}[r.runner.size], passes)
 	}
 	return c
 }
 
 // tryGateway keeps the history of the first run that does not pass, or else of the last.
-func (r *Run) tryGateway(workload string, seeds int, passes func(*history.History) bool) {
-	const batch = 5 // runs per start of the driver
+func (r *Run) tryGateway(l gatewayLoad, seeds int, passes func(*history.History) bool) {
 	r.must(os.MkdirAll(r.dir, 0o755))
 	var h history.History
 	defer func() { r.rec.Take(h) }()
 
 	struck := 0 // runs in which a fault left an outcome unknown
-	for done := 0; done < seeds; done += batch {
+	for done := 0; done < seeds; done += l.batch {
 		first := 1 + (r.seed-1)*mostSeeds + uint64(done)
-		files, _, err := r.runner.drive(r.ctx, "gateway", "-what", workload, "-column", r.cell.Column, "-dir", r.dir,
-			"-clients", "5", "-ops", "150", "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(batch, seeds-done)))
+		files, _, err := r.runner.drive(r.ctx, "gateway", "-what", l.what, "-column", r.cell.Column, "-dir", r.dir,
+			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
 		r.must(err)
 		for file := range strings.Lines(string(files)) {
 			h, err = recorded(strings.TrimSuffix(file, "\n"))
@@ -75,7 +88,7 @@ func (r *Run) tryGateway(workload string, seeds int, passes func(*history.Histor
 			}
 		}
 	}
-	if struck == 0 {
+	if struck == 0 && !l.calm {
 		r.fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", seeds))
 	}
 }

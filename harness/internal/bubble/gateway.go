@@ -28,8 +28,9 @@ import (
 type gateway struct {
 	world  *World
 	seed   uint64
-	faults []fault      // the faults of this run
-	busy   atomic.Int64 // faults and requests that are under way
+	faults []fault              // the faults of this run
+	busy   atomic.Int64         // faults and requests that are under way
+	hold   atomic.Pointer[hold] // see World.Overtake
 
 	mu      sync.Mutex
 	stormy  bool
@@ -73,6 +74,10 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 		x := &exchange{host: h, inner: inner, client: w, request: r, body: body}
 		time.Sleep(g.world.upTo(4 * time.Millisecond))
 
+		if hold := g.hold.Load(); hold != nil && hold.path == r.URL.Path && g.hold.CompareAndSwap(hold, nil) {
+			x.holdReply(hold)
+			return
+		}
 		f, struck := g.draw(x)
 		if !struck {
 			x.suffer(g.mishap(x))

@@ -201,6 +201,9 @@ func (h *host) serve(alive context.Context, p *process, peers *transport.Transpo
 	o := program.Opened{Store: s, Wrap: s.Wrap}
 	if feature.Transactions.In(w.column) {
 		all, self := w.Groups, h.group
+		if self == w.Spare.Name {
+			all = w.withSpare()
+		}
 		if len(all) == 1 { // as without -group
 			all, self = nil, ""
 		}

@@ -27,6 +27,14 @@ func (w *World) Rest() {
 	w.Expect("rest", true, "every counter is zero")
 }
 
+// Prepared reports whether any node may still hold keys for a prepared transaction.
+func (w *World) Prepared() bool {
+	return slices.ContainsFunc(w.hosts, func(h *host) bool {
+		counters, _, err := h.current().counters()
+		return err != nil || counters["prepared"] > 0
+	})
+}
+
 // unrest describes something that is not at rest, or returns "".
 func (w *World) unrest() string {
 	ends := map[string]node.Position{} // by group

@@ -70,6 +70,41 @@ func (x *exchange) suffer(m Mishap) {
 	}
 }
 
+// hold is a reply that the gateway is to keep back.
+type hold struct {
+	path           string
+	ready, release chan struct{}
+}
+
+// Overtake calls slow, and keeps back the reply to the next request for path. While that reply
+// waits, it calls fast. So whoever asked goes on with an answer that is no longer true.
+func (w *World) Overtake(path string, slow, fast func()) {
+	h := &hold{path: path, ready: make(chan struct{}), release: make(chan struct{})}
+	w.gateway.hold.Store(h)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		w.guard("the slow client", slow)
+	}()
+
+	select {
+	case <-h.ready:
+		fast()
+	case <-done:
+		w.gateway.hold.Store(nil)
+		w.crash("the slow client", "nobody has asked for "+path)
+	}
+	close(h.release)
+	<-done
+}
+
+func (x *exchange) holdReply(h *hold) {
+	answer := x.serveAnyway()
+	close(h.ready)
+	<-h.release
+	x.reply(answer)
+}
+
 // Abandon reads key at every node several times, and leaves each time at a later step of the
 // server's work. Whatever a server takes for a request, it must give back on each of those ways
 // out: see Rest.

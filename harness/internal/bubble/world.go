@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
@@ -24,6 +26,7 @@ type World struct {
 	Recorder *history.Recorder
 	Rand     *rand.Rand       // any goroutine may use it
 	Groups   partition.Groups // set by Open
+	Spare    partition.Group  // set by Open if the settings ask for it; it is not in Groups
 
 	column   string
 	settings Settings
@@ -39,6 +42,7 @@ type Settings struct {
 	Nodes    int      // nodes in each group
 	Sessions int      // how many sessions a group remembers
 	Room     int      // see node.Loop
+	Spare    bool     // whether a further group runs, which has no keys until a move gives it some
 }
 
 func newWorld(h history.Header) *World {
@@ -53,20 +57,34 @@ func newWorld(h history.Header) *World {
 func (w *World) Open(s Settings) {
 	w.settings = s
 	for i, from := range append([]string{""}, s.Borders...) {
-		name := string(rune('a' + i))
-		var urls []string
-		for n := range s.Nodes {
-			urls = append(urls, w.addHost(name, node.ID(n+1)).url())
-		}
-		if feature.ControlPlane.In(w.column) {
-			w.addHost(name, plane)
-		}
-		w.Groups = append(w.Groups, partition.Group{Name: name, From: from, At: strings.Join(urls, ",")})
+		w.Groups = append(w.Groups, w.addGroup(string(rune('a'+i)), from))
+	}
+	if s.Spare {
+		w.Spare = w.addGroup("spare", string(utf8.MaxRune))
 	}
 	for _, h := range w.hosts {
 		h.start(h.id == 1)
 	}
 	time.Sleep(2 * electionTimeout)
+}
+
+func (w *World) addGroup(name, from string) partition.Group {
+	var urls []string
+	for n := range w.settings.Nodes {
+		urls = append(urls, w.addHost(name, node.ID(n+1)).url())
+	}
+	if feature.ControlPlane.In(w.column) {
+		w.addHost(name, plane)
+	}
+	return partition.Group{Name: name, From: from, At: strings.Join(urls, ",")}
+}
+
+// withSpare returns all groups that run. Only the spare group has this as its map.
+func (w *World) withSpare() partition.Groups {
+	if !w.settings.Spare {
+		return w.Groups
+	}
+	return append(slices.Clone(w.Groups), w.Spare)
 }
 
 func (w *World) addHost(group string, id node.ID) *host {

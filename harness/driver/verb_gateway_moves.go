@@ -1,0 +1,183 @@
+//go:build !early
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/bubble"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/partition"
+	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/wire"
+)
+
+// longestWait is how long a key may be unavailable once nothing is broken, wherever a mover died.
+const longestWait = time.Second
+
+// moveKeys moves borders while clients read, write and scan without transactions. Their conditions
+// name versions from before a move.
+func moveKeys(w *bubble.World, c config) {
+	newUser := func(u *txnWorker, n int) func(context.Context) {
+		plain := &worker{rnd: w.Rand, n: n, keys: listKeys[1:6], store: record(local(u, 0), u.diary), seen: map[string][]uint64{}}
+		return func(ctx context.Context) {
+			if op := plain.next(); op.Kind != history.Scan {
+				plain.note(plain.store(ctx, op))
+			} else {
+				u.scanLists(ctx)
+			}
+		}
+	}
+	moveBorders(w, c, listKeys, newUser, (*txnWorker).scanLists)
+}
+
+// moveLists moves borders while clients append to lists and read them.
+func moveLists(w *bubble.World, c config) {
+	look := func(u *txnWorker, ctx context.Context) {
+		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
+		u.scanLists(ctx)
+	}
+	moveBorders(w, c, listKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchLists }, look)
+}
+
+// moveAccounts moves borders while clients move money and add it up.
+func moveAccounts(w *bubble.World, c config) {
+	moveBorders(w, c, accountKeys, func(u *txnWorker, _ int) func(context.Context) { return u.touchAccounts }, (*txnWorker).scanAccounts)
+}
+
+// moveBorders lets two movers shift the borders among keys, while users work on those keys. Every
+// client begins with the first layout, and so does the client that looks at everything in the end.
+func moveBorders(w *bubble.World, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
+	openMovable(w, keys, pick(w.Rand, 1, 1, 1, 1, 1, 1, 1, 3))
+	dial := func(patience client.Config) *txnWorker {
+		return &txnWorker{transactional: w.GroupsClient(patience), diary: w.Recorder.Client(), rng: w.Rand}
+	}
+	var moved atomic.Bool
+	w.Disturb(c.clients+2, func(n int) {
+		if n < c.clients {
+			keepAsking(w.Rand, c.ops/c.clients, newUser(dial(drawPatience(w.Rand)), n))
+		} else {
+			keepMoving(w, keys, &moved)
+		}
+	})
+	if moved.Load() {
+		w.Expect("moved", true, "a border has moved during the faults")
+	}
+
+	calmDown(w)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	last := dial(client.Config{})
+	for _, key := range keys {
+		expectAvailable(w, key, func() error { _, err := last.Get(ctx, key); return err })
+	}
+	look(last, ctx)
+	settleBorders(ctx, w, keys)
+}
+
+// openMovable opens two groups with a border among keys, and a third that has no keys yet.
+func openMovable(w *bubble.World, keys []string, nodes int) {
+	s := drawSettings(w.Rand)
+	s.Nodes, s.Borders, s.Spare = nodes, []string{pick(w.Rand, keys[1:]...)}, true
+	w.Open(s)
+}
+
+// expectAvailable records whether read succeeds within longestWait.
+func expectAvailable(w *bubble.World, key string, read func() error) {
+	began := time.Now()
+	err := read()
+	took := time.Since(began)
+	w.Expect("available", err == nil && took <= longestWait, "nothing was broken, and reading %q took %v (error: %v)", key, took.Round(time.Millisecond), err)
+}
+
+// settleBorders finishes a move that nobody has needed, and checks that the store comes to rest.
+func settleBorders(ctx context.Context, w *bubble.World, keys []string) {
+	talk := w.GroupsClient(client.Config{})
+	if err := talk.Move(ctx, w.Groups[0], func(rebalance.Move) {}); err != nil { // the first group is already there
+		w.Expect("shares", false, "nothing was broken, but the last move cannot be finished: %v", err)
+		return
+	}
+	w.ExpectSettled()
+
+	if w.Prepared() {
+		if err := deleteAll(ctx, talk, keys); err != nil {
+			w.Expect("rest", false, "%v", err)
+		}
+	}
+	w.Rest()
+}
+
+// drawGoal draws a border that can be moved in l, and a key to move it to. The spare group joins
+// that way.
+func drawGoal(w *bubble.World, l rebalance.Layout, keys []string) rebalance.Group {
+	for {
+		goal := rebalance.Group(pick(w.Rand, w.Groups[1], w.Groups[1], w.Spare))
+		goal.From = pick(w.Rand, keys...)
+		if _, err := l.Shift(goal); err == nil {
+			return goal
+		}
+	}
+}
+
+// keepMoving begins a few moves, and more until some mover has set moved.
+func keepMoving(w *bubble.World, keys []string, moved *atomic.Bool) {
+	m := &mover{world: w, keys: keys, moved: moved}
+	patience := drawPatience(w.Rand)
+	talk, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
+		return moverWay{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
+	})
+
+	for n := 0; n < 2 || n < 100 && !moved.Load(); n++ {
+		time.Sleep(time.Duration(w.Rand.Int64N(int64(400 * time.Millisecond))))
+		ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
+		m.die = cancel
+		if s, err := talk.Layout(ctx); err == nil {
+			_ = talk.Move(ctx, partition.Group(drawGoal(w, s.Layout, keys)), func(rebalance.Move) {}) // a mover may fail anywhere
+		}
+		cancel()
+	}
+}
+
+// mover is the life of a process that moves borders.
+type mover struct {
+	world *bubble.World
+	keys  []string
+	moved *atomic.Bool // set when a group has taken keys
+	die   func()
+}
+
+// moverWay is how a mover reaches a group. The mover may pause before any step and die after it.
+type moverWay struct {
+	wire.Client
+	mover *mover
+}
+
+// Post implements partition.Poster.
+func (way moverWay) Post(ctx context.Context, path string, what any) (kv.Version, error) {
+	m, w, r := way.mover, way.mover.world, what.(rebalance.Request)
+	suffer := func(fault string) {
+		w.Recorder.Event(history.Event{Kind: history.Fault, Node: "mover", Text: fmt.Sprintf("%s %s of move %d", fault, r.Do, r.Move)})
+	}
+	if w.Rand.IntN(12) == 0 {
+		suffer("it is paused before")
+		time.Sleep(time.Duration(w.Rand.Int64N(int64(time.Second))))
+	}
+
+	v, err := way.Client.Post(ctx, path, what)
+	if slices.Contains([]rebalance.Step{rebalance.Take, rebalance.Drop}, r.Do) && err == nil {
+		m.moved.Store(true)
+		w.ExpectOneServer(m.keys)
+	}
+	if w.Rand.IntN(12) == 0 {
+		suffer("it dies after")
+		m.die()
+	}
+	return v, err
+}

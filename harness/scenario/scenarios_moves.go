@@ -1,0 +1,171 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
+)
+
+// In the scenarios of this file, the borders between groups move. The simulated cells run behind the
+// gateway of scenarios_gateway.go.
+
+func movingKeys() Scenario {
+	return Scenario{
+		Name:     "moving-keys",
+		Question: "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
+		Cells:    each(feature.Transactions.Columns(), whileMoving("moving-keys", lin, keyByKey(check.Versions))),
+	}
+}
+
+func movingLists() Scenario {
+	return Scenario{
+		Name:     "moving-lists",
+		Question: "Borders move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
+		Cells:    each(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
+	}
+}
+
+func movingBank() Scenario {
+	bank := check.Bank("acct-", 0, "faults", check.Quiet)
+	return Scenario{
+		Name:     "moving-bank",
+		Question: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
+		Cells: append(each(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
+			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: moveAndDie,
+			Checkers: []check.Checker{undisturbed, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
+		}),
+	}
+}
+
+func moverDies() Scenario {
+	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(with(moveWitnesses(), check.Witness("model"))...)
+	return Scenario{
+		Name:     "mover-dies",
+		Question: "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
+		Cells:    each(feature.Transactions.Columns(), c),
+	}
+}
+
+// whileMoving returns a cell in which two movers work beside the clients of a workload.
+func whileMoving(workload string, checkers ...check.Checker) Cell {
+	load := gatewayLoad{what: workload, seeds: 20, batch: 20, clients: 3, ops: 18}
+	return load.cell(slices.Concat(checkers, moveWitnesses(), []check.Checker{undisturbed})...)
+}
+
+// moveWitnesses returns the checkers of every simulated run with moves. If no border has moved,
+// nothing is recorded under "moved", and the run is inconclusive.
+func moveWitnesses() []check.Checker {
+	return []check.Checker{check.Witness("shares"), check.Witness("available"), check.Witness("moved")}
+}
+
+// keyByKey applies c to the plain operations on each key. Groups have no versions in common, but a
+// key takes its versions along.
+func keyByKey(c check.Checker) check.Checker {
+	return func(h *history.History) check.Finding {
+		byKey := map[string][]history.Op{}
+		for _, op := range h.Ops {
+			if op.Kind != history.Txn {
+				byKey[op.Key] = append(byKey[op.Key], op)
+			}
+		}
+
+		found := c(&history.History{Header: h.Header})
+		for _, key := range slices.Sorted(maps.Keys(byKey)) {
+			if found.Verdict == check.Pass {
+				found = c(&history.History{Header: h.Header, Ops: byKey[key]})
+			}
+		}
+		return found
+	}
+}
+
+// workedAfterMove is inconclusive unless a transaction began after a border had moved, and committed
+// while the faults went on.
+func workedAfterMove(h *history.History) check.Finding {
+	some := *h
+	some.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool {
+		return !slices.ContainsFunc(h.Ops, func(op history.Op) bool {
+			return op.Kind == history.Txn && op.Phase == "faults" && op.Status == history.Done && op.Call > e.At
+		})
+	})
+	return check.Witness("moved")(&some)
+}
+
+// moveAndDie moves the border between a and b three times, by hand. Each time the mover walks away
+// halfway, and the leader that took its last step is killed. The clients keep their first map.
+func moveAndDie(r *Run) {
+	g := r.sys.(*groups)
+	a, b := g.cluster, g.b
+	moves := []handMove{
+		{border: "acct-1", key: "acct-1", steps: []*cluster{a, a}},
+		{border: "acct-3", key: "acct-2", steps: []*cluster{a, b, a}},
+		{border: "acct-2", key: "acct-2", steps: []*cluster{a, a, b, b}},
+	}
+	a.driven(func() {
+		a.grow(10)
+		for i, m := range moves {
+			g.abandon(i+1, m)
+		}
+	}, "txns", "-groups", g.file, "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.scaled(150)), "-for", fmt.Sprintf("%ds", r.scaled(90)))
+
+	for _, c := range []*cluster{a, b} {
+		var s layoutReport
+		c.awaitLeader()
+		r.must(c.ask(c.leader, "/layout/transit", &s))
+		settled := s.Layout.Number == len(moves) && !s.Frozen && len(s.Items) == 0
+		r.expect("shares", settled, "after %d moves, the group with node %s reports %+v", len(moves), c.node(1).name, s)
+	}
+}
+
+// handMove is a move of b's border that is given up halfway.
+type handMove struct {
+	border string     // where b is to begin
+	key    string     // a key that moves
+	steps  []*cluster // the group of each step that is sent, from the plan on
+}
+
+// layoutReport is the part of a group's answer at /layout that says how far a move has got.
+type layoutReport struct {
+	Layout struct{ Number int }
+	Frozen bool
+	Items  []struct{ Key string }
+}
+
+// abandon sends the steps of m as move n, and kills the leader that took the last. It then reads the
+// key at the giver until the move is done: whoever needs a frozen key finishes its move.
+func (g *groups) abandon(n int, m handMove) {
+	r, giver := g.r, m.steps[1]
+	names := []string{"plan", "freeze", "copy", "take"}
+	for i, c := range m.steps {
+		body := fmt.Sprintf(`{"move": %d, "do": %q}`, n, names[i])
+		if i == 0 {
+			body = fmt.Sprintf(`{"move": %d, "do": "plan", "group": "b", "from": %q}`, n, m.border)
+		}
+		r.await("a group accepts "+body, func() bool {
+			c.awaitLeader()
+			return r.send(opTimeout, httpRequest{method: http.MethodPost, path: "/move", body: body}, c.node(c.leader).addr).ok()
+		})
+	}
+
+	last := m.steps[len(m.steps)-1]
+	r.recordFault(last.node(last.leader).name, fmt.Sprintf("kill -9 after the %s of move %d, and the mover is gone", names[len(m.steps)-1], n))
+	last.succeed()
+	r.await(fmt.Sprintf("move %d is done, because somebody needs a key", n), func() bool {
+		giver.awaitLeader()
+		r.send(opTimeout, httpRequest{method: http.MethodGet, path: "/kv/" + m.key}, giver.node(giver.leader).addr)
+		var s layoutReport
+		if giver.ask(giver.leader, "/layout", &s) != nil || s.Layout.Number != n {
+			return false
+		}
+		// A request that finishes a move may be cut off before the last step, which no key waits for.
+		g.awaitLeader()
+		done := httpRequest{method: http.MethodPost, path: "/move", body: fmt.Sprintf(`{"move": %d, "do": "done"}`, n)}
+		return r.send(opTimeout, done, g.node(g.leader).addr).ok()
+	})
+	r.expect("moved", true, "group b begins at %q", m.border)
+}
