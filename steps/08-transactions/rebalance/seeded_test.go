@@ -90,7 +90,9 @@ func (a actor) finish() {
 
 // mover moves a border, or brings in the group d.
 func (a actor) mover() {
-	a.finish()
+	for a.maps["a"].State.Moving() {
+		a.finish()
+	}
 	l := a.maps["a"].State.Layout
 	plan := rebalance.Request{Move: l.Number + 1, Do: rebalance.Plan, Group: names[1+a.rng.IntN(3)], From: a.letter(), At: "here"}
 	if err := a.send(l.Groups[0], plan); !errors.Is(err, kv.ErrInvalid) && !errors.Is(err, rebalance.ErrTooLate) {
