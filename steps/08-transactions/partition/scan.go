@@ -2,18 +2,24 @@ package partition
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// scanTries is how often a scan across a border starts again before it gives up.
-const scanTries = 100
+const (
+	// hope is how long a scan across a border tries to read without asking for quiet.
+	hope = 50 * time.Millisecond
+	// scanTries is how often it tries with quiet before it gives up.
+	scanTries = 20
+)
 
 // Scan implements kv.Store. A page shows one state of the store. The groups share no moment, so a
 // page across a border is read in a transaction. Several pages show one state only if the caller
@@ -27,17 +33,9 @@ func (c *Client) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 	})
 }
 
-// scanAcross reads a page in a transaction.
+// scanAcross reads a page that crosses a border.
 func (c *Client) scanAcross(ctx context.Context, r kv.Range) (kv.Page, error) {
-	var page kv.Page
-	tries := 0
-	_, err := txn.Run(ctx, c, txn.Serializable, func(tx kv.Store) (err error) {
-		if tries++; tries > scanTries {
-			return fmt.Errorf("%w: the keys changed during each of %d tries to see all groups at once; ask for fewer keys, or for those of one group", kv.ErrOverloaded, scanTries)
-		}
-		page, err = tx.Scan(ctx, asText(r))
-		return err
-	})
+	page, err := c.scanTogether(ctx, asText(r))
 	if errors.Is(err, kv.ErrUnknown) { // %v, because a scan leaves no outcome in doubt
 		return kv.Page{}, fmt.Errorf("scan %q: its page could not be confirmed: %v", r.Prefix, err)
 	}
@@ -50,6 +48,77 @@ func (c *Client) scanAcross(ctx context.Context, r kv.Range) (kv.Page, error) {
 		page = kv.Page{Items: page.Items[:beyond]}
 	}
 	return page, nil
+}
+
+// scanTogether reads a page in a transaction. If writers overtake it or keep it waiting, it asks
+// them to stand back.
+func (c *Client) scanTogether(ctx context.Context, r kv.Range) (kv.Page, error) {
+	hopeful, giveUp := context.WithCancel(ctx) // not a deadline, which would count against the server
+	defer giveUp()
+	defer time.AfterFunc(hope, giveUp).Stop()
+
+	tx := txn.Begin(c, txn.Serializable)
+	page, err := tx.Scan(hopeful, r)
+	keptWaiting := err != nil && hopeful.Err() != nil
+	if err == nil {
+		_, err = tx.Commit(ctx)
+	}
+	if !keptWaiting && !overtaken(err) {
+		return page, err
+	}
+
+	for range scanTries {
+		if page, err := c.scanInQuiet(ctx, r); !overtaken(err) {
+			return page, err
+		}
+	}
+	return kv.Page{}, fmt.Errorf("%w: the keys changed during each of %d tries to see all groups at once; ask for fewer keys, or for those of one group", kv.ErrOverloaded, scanTries)
+}
+
+// overtaken reports whether err says that a transaction must begin again.
+func overtaken(err error) bool {
+	_, conflict := errors.AsType[*txn.Conflict](err)
+	return conflict || errors.Is(err, txn.ErrGone)
+}
+
+// scanInQuiet reads a page in a transaction while writes in r are delayed. It asks for quiet in the
+// order of a commit, last group first, and reads in each. That read waits for the transactions that
+// are prepared there, while the earlier groups still let them finish.
+func (c *Client) scanInQuiet(ctx context.Context, r kv.Range) (kv.Page, error) {
+	id := rand.Text()
+	v := c.view()
+	for i, remote := range slices.Backward(v.remotes) {
+		if !v.groups.overlaps(i, r) {
+			continue
+		}
+		quietRequest{ID: id, Prefix: r.Prefix, After: r.After}.send(ctx, remote)
+		defer quietRequest{ID: id, End: true}.send(ctx, remote)
+		if _, err := remote.Moment().Scan(ctx, r); err != nil && !overtaken(err) {
+			return kv.Page{}, err
+		}
+	}
+
+	tx := txn.Begin(c, txn.Serializable)
+	page, err := tx.Scan(ctx, r)
+	if err == nil {
+		_, err = tx.Commit(ctx)
+	}
+	return page, err
+}
+
+// quietRequest is the body of POST /quiet. It asks a group to delay writes in a range, for a moment.
+type quietRequest struct {
+	ID     string `json:"id"`
+	Prefix string `json:"prefix,omitempty"`
+	After  string `json:"after,omitempty"`
+	End    bool   `json:"end,omitempty"` // if set, the writes may go on
+}
+
+// send sends q to a group. A failure costs only the quiet, so it is ignored.
+func (q quietRequest) send(ctx context.Context, to Poster) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	_, _ = to.Post(ctx, "/quiet", q)
 }
 
 // crossedBy reports whether more than one group can have keys in r.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -14,13 +14,13 @@ import (
 	"zeyrho/steps/08-transactions/txn"
 )
 
-// overtaken is a group in which something happens just before each transaction's first read.
-type overtaken struct {
+// meddled is a group in which something happens just before each transaction's first read.
+type meddled struct {
 	*memory
 	happen func()
 }
 
-func (o overtaken) Moment() txn.Moment {
+func (o meddled) Moment() txn.Moment {
 	o.happen()
 	return o.memory.Moment()
 }
@@ -31,7 +31,7 @@ func overtakenClient(t *testing.T, times int) *partition.Client {
 	s := open(t, "", "m")
 	give(t, s, "alice", "zoe")
 	return s.through(t, func(g *memory) partition.Remote {
-		return overtaken{g, func() {
+		return meddled{g, func() {
 			if g == s.each[1] && times > 0 {
 				times--
 				_, err := txn.Run(t.Context(), s, txn.Serializable, move(t.Context(), "alice", "zoe", 10))
@@ -42,17 +42,15 @@ func overtakenClient(t *testing.T, times int) *partition.Client {
 }
 
 func TestAScanAcrossABorderShowsOneState(t *testing.T) {
-	p, err := overtakenClient(t, 3).Scan(t.Context(), kv.Range{})
+	p, err := overtakenClient(t, 1).Scan(t.Context(), kv.Range{})
 	require.NoError(t, err)
-	require.Equal(t, []int{70, 130}, []int{number(p.Items[0]), number(p.Items[1])})
+	require.Equal(t, []int{90, 110}, []int{number(p.Items[0]), number(p.Items[1])})
 }
 
 func TestAScanThatIsAlwaysOvertakenSaysSo(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		_, err := overtakenClient(t, 1000).Scan(t.Context(), kv.Range{})
-		require.ErrorIs(t, err, kv.ErrOverloaded)
-		require.ErrorContains(t, err, "ask for fewer keys")
-	})
+	_, err := overtakenClient(t, 1000).Scan(t.Context(), kv.Range{})
+	require.ErrorIs(t, err, kv.ErrOverloaded)
+	require.ErrorContains(t, err, "ask for fewer keys")
 }
 
 func TestOnlyARefusalThatRestsOnOneStateIsPassedOn(t *testing.T) {
@@ -110,4 +108,18 @@ func TestAScanAcrossABorderIsLikeAnyOther(t *testing.T) {
 	}
 	put("ê7", kv.MaxValue/10*7)
 	compare(kv.Range{After: "d"})
+}
+
+func TestWritersStandBackForAScanAndNotForLong(t *testing.T) {
+	t.Parallel()
+	s := serve(t, "", "m")
+	began := time.Now()
+	status, body, _ := s.ask(0, "POST /quiet", `{"id": "S", "prefix": "a"}`)
+	require.Equal(t, 200, status, body)
+	_, err := s.Do(t.Context(), kv.Put("alice", nil)) // nobody ends the quiet
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, time.Since(began), 500*time.Millisecond)
+
+	status, _, _ = s.ask(0, "POST /quiet", `{"prefix": "a"}`)
+	require.Equal(t, 400, status)
 }
