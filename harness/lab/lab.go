@@ -47,6 +47,8 @@ type Step struct {
 	Config
 	// Dial returns a client of the nodes at an address, URL[,URL...].
 	Dial func(address string, c client.Config) (*client.Client, error)
+	// DialWriter, if not nil, replaces Dial for the clients of "load".
+	DialWriter func(address string, c client.Config) (Writer, error)
 	// Parsed, if not nil, is called after the flags have been read and adjusts c to match them. At
 	// that point, Dir is the name of the cluster's default directory.
 	Parsed func(c *Config) error
@@ -79,9 +81,17 @@ func (s Step) Shell(p *program.Program) {
 			c.Attempts = 12 // about 2 s; only this shell can name the next leader, so waiting is pointless
 		}
 		talk, err := s.Dial(address, c)
-		l := load{prefix: s.Load, dial: func() (*client.Client, error) { return s.Dial(address, c) }}
-		return talk, append(o.verbs(), verb("load [N | off]", l.run)), err
+		l := load{prefix: s.Load, dial: func() (Writer, error) { return s.writer(address, c) }}
+		return talk, append(o.verbs(), verb("load [N | off | rising | hashed]", l.run)), err
 	}
+}
+
+// writer returns a client for "load".
+func (s *Step) writer(address string, c client.Config) (Writer, error) {
+	if s.DialWriter != nil {
+		return s.DialWriter(address, c)
+	}
+	return s.Dial(address, c)
 }
 
 // start starts a cluster, or finds the cluster that is already running.

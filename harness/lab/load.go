@@ -14,16 +14,22 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
-	"zeyrho/steps/03-server/client"
 )
+
+// Writer is one of the clients of "load".
+type Writer interface {
+	kv.Store
+	Close()
+}
 
 // load is a set of clients that write in the background, each to its own key. It is not safe for
 // concurrent use.
 type load struct {
-	dial    func() (*client.Client, error)
+	dial    func() (Writer, error)
 	prefix  string             // prefix of every key
 	stop    context.CancelFunc // nil unless the clients are writing
 	writers sync.WaitGroup
+	orders  int // the number of the last order that was written
 
 	mu          sync.Mutex            // guards what follows
 	has         map[string]kv.Version // each key's version, according to the latest answer
@@ -35,6 +41,10 @@ type load struct {
 
 func (l *load) run(ctx context.Context, args []shell.Word, out io.Writer) error {
 	word := append(args, shell.Word{})[0].Text
+	if key, ok := orderKeys[word]; ok {
+		return l.writeOrders(ctx, key, args[1:], out)
+	}
+
 	n, err := strconv.Atoi(cmp.Or(word, "8"))
 	switch {
 	case len(args) > 1:
@@ -82,7 +92,7 @@ func (l *load) begin(n int, out io.Writer) error {
 
 // write writes one number after another, each on condition that the key is as this client left it.
 // If the key is at a later version, an earlier write succeeded and its answer was lost.
-func (l *load) write(ctx context.Context, c *client.Client, key string) {
+func (l *load) write(ctx context.Context, c Writer, key string) {
 	has := kv.Version(0)
 	for n := 1; ctx.Err() == nil; n++ {
 		r, err := c.Do(ctx, kv.Put(key, []byte(strconv.Itoa(n))).IfVersion(has))

@@ -35,7 +35,10 @@ func loaded(t *testing.T, few int64) (desk, *atomic.Int64) {
 	ctx, stop := context.WithCancel(t.Context())
 	t.Cleanup(stop)
 	go s.Run(ctx, l)
-	return at(t, lab.Promotes, "http://"+l.Addr().String()), &puts
+	address := "http://" + l.Addr().String()
+	d := at(t, lab.Promotes, address)
+	d.Address = address
+	return d, &puts
 }
 
 func TestWhatIsWrittenInTheBackgroundIsCountedAndLookedFor(t *testing.T) {
@@ -53,4 +56,22 @@ func TestWhatIsLostOfThatIsFound(t *testing.T) {
 	d.says("load 1")
 	require.Eventually(t, func() bool { return puts.Load() > 20 }, 10*time.Second, time.Millisecond)
 	require.Contains(t, d.says("load off"), "LOST, although it was acknowledged: a write to load-1\n")
+}
+
+func TestOrdersCountUpwardsOrAreScatteredByAHash(t *testing.T) {
+	d, puts := loaded(t, 1<<40)
+	for _, wrong := range []string{"load rising 0", "load hashed many", "load rising 1 2"} {
+		require.Contains(t, d.says(wrong), "only a number from 1 to 100000 may follow")
+	}
+	require.Zero(t, puts.Load())
+
+	require.Equal(t, "ok, wrote order-000001 to order-000003\n", d.says("load rising 3"))
+	require.Equal(t, "ok, wrote order-000004 to order-000203\n", d.says("load rising"))
+	require.Regexp(t, `^ok, wrote [a-z]-order-000204 to [a-z]-order-000403\n$`, d.says("load hashed"))
+	require.EqualValues(t, 403, puts.Load())
+
+	require.Contains(t, get(t, d.Address+"/kv/order-000203"), "paid")
+	for letter := 'a'; letter <= 'z'; letter++ {
+		require.Contains(t, get(t, d.Address+"/kv?prefix="+string(letter)+"-order-"), "-order-000")
+	}
 }

@@ -33,6 +33,8 @@ type Step struct {
 	Flags   func(*flag.FlagSet, *Flags) // adds the step's own flags
 	Parsed  func(*lab.Config) error     // see lab.Step
 	Open    func(*Flags, World) (Part, error)
+
+	DialWriter func(address string, c client.Config) (lab.Writer, error) // see lab.Step
 }
 
 // Program returns the step's program, which runs either one serving node or a cluster with a shell.
@@ -56,7 +58,7 @@ func (s Step) Program() program.Program {
 		},
 	}
 	lab.Step{
-		Config: s.Cluster, Parsed: s.Parsed,
+		Config: s.Cluster, Parsed: s.Parsed, DialWriter: s.DialWriter,
 		Dial: func(address string, c client.Config) (*client.Client, error) { return route.Dial(address, level, c) },
 	}.Shell(&p)
 	return p
