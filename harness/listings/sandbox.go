@@ -82,14 +82,15 @@ func (s *stage) shown(text string) string {
 	return strings.NewReplacer(append(back, s.scratch+"/", shownScratch, s.address, shownAddress)...).Replace(text)
 }
 
-// place finds free ports for step 08's two groups of nodes, whose usual ports may be taken. The new
-// ports have the same number of digits, so that tables look the same.
+// place finds free ports for three groups of nodes, whose usual ports may be taken. The new ports
+// have the same number of digits, so that tables look the same. The map has the first two groups;
+// a page that starts the third writes its own.
 func (s *stage) place() error {
 	for range 1000 {
-		move := 20 * (50 + rand.N(80))
-		var at [2][]string
+		move := 40 * (25 + rand.N(40))
+		var at [3][]string
 		s.ports = nil
-		for i := range 6 {
+		for i := range 9 {
 			port := 7108 + i/3*10 + i%3
 			for _, one := range []int{port, port + 100} { // the peer port is 100 higher
 				l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", one+move))
@@ -101,13 +102,13 @@ func (s *stage) place() error {
 			}
 			at[i/3] = append(at[i/3], fmt.Sprint("http://127.0.0.1:", port+move))
 		}
-		if len(s.ports) == 24 {
+		if len(s.ports) == 36 {
 			s.groups = filepath.Join(s.scratch, "groups.json")
 			text := fmt.Sprintf(`[{"name": "a", "from": "", "at": %q}, {"name": "b", "from": "m", "at": %q}]`, strings.Join(at[0], ","), strings.Join(at[1], ","))
 			return os.WriteFile(s.groups, []byte(text), 0o644)
 		}
 	}
-	return errors.New("no ports are free for two groups of nodes")
+	return errors.New("no ports are free for three groups of nodes")
 }
 
 // build returns the path of one of the repository's programs, which it compiles once.
@@ -180,7 +181,9 @@ func (s *stage) shell(ctx context.Context, arg string) (*shell, error) {
 				return nil, err
 			}
 		}
-		arg += " -groups " + s.groups
+		if !strings.Contains(arg, " -groups ") {
+			arg += " -groups " + s.groups
+		}
 	}
 	p, err := s.program(ctx, arg)
 	if err != nil {
