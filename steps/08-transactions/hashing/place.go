@@ -1,0 +1,48 @@
+package main
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sort"
+)
+
+// placement returns the number of the group that holds a key. The first group is 0.
+type placement func(key string) int
+
+// hash scatters even similar strings evenly over all numbers.
+func hash(s string) uint64 {
+	sum := sha256.Sum256([]byte(s))
+	return binary.BigEndian.Uint64(sum[:])
+}
+
+// modulo places a key by the remainder of its hash.
+func modulo(groups int) placement {
+	return func(key string) int { return int(hash(key) % uint64(groups)) }
+}
+
+// point is a place on the ring that belongs to a group.
+type point struct {
+	at    uint64
+	group int
+}
+
+// ring places a key with the group whose point comes next after the key's hash.
+func ring(groups, pointsEach int) placement {
+	var points []point
+	for group := range groups {
+		for i := range pointsEach {
+			name := fmt.Sprintf("group %d, point %d", group, i)
+			points = append(points, point{hash(name), group})
+		}
+	}
+	slices.SortFunc(points, func(a, b point) int { return cmp.Compare(a.at, b.at) })
+
+	return func(key string) int {
+		at := hash(key)
+		next := sort.Search(len(points), func(i int) bool { return points[i].at >= at })
+		return points[next%len(points)].group // after the last point comes the first
+	}
+}
