@@ -4,6 +4,7 @@ package partition
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"text/tabwriter"
@@ -11,6 +12,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/08-transactions/rebalance"
 )
 
@@ -51,6 +53,7 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 	if s.Moving() {
 		m := s.Move
 		fmt.Fprintf(table, "move %d is unfinished: %v, from %s to %s\n", m.Number(), m.Span, m.Giver, m.Taker)
+		fmt.Fprintln(table, `a request for a frozen key finishes it, and so does the next "move"`)
 	}
 	return table.Flush()
 }
@@ -67,15 +70,26 @@ func (c *Client) moveBorder(ctx context.Context, args []shell.Word, out io.Write
 		return err
 	}
 
+	s, err := c.Layout(ctx)
+	if err != nil {
+		return err
+	}
+	if s.Moving() {
+		fmt.Fprintf(out, "first finishing move %d: %v, from %s to %s\n", s.Move.Number(), s.Move.Span, s.Move.Giver, s.Move.Taker)
+	}
+
 	moved, shown := 0, time.Now()
-	err := c.Move(ctx, goal, func(m rebalance.Move) {
+	err = c.Move(ctx, goal, func(m rebalance.Move) {
 		moved += m.Keys
-		if time.Since(shown) >= time.Second {
-			reached, _ := m.Layout.Named(goal.Name)
+		reached, _ := m.Layout.Named(goal.Name)
+		if reached.From != goal.From && time.Since(shown) >= time.Second {
 			fmt.Fprintf(out, "%d keys so far; %s begins at %.80q\n", moved, goal.Name, reached.From)
 			shown = time.Now()
 		}
 	})
+	if p, ok := errors.AsType[*server.Problem](err); ok && p.Code == server.CodeInvalid {
+		return errors.New(p.Detail) // it says what to type instead; path and status would only distract
+	}
 	if err != nil {
 		return err
 	}
