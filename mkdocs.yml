@@ -83,7 +83,7 @@ nav:
       - 06 Catching up: 06-catchup.md
       - 07 Failover: 07-failover.md
       - 08 Transactions: 08-transactions.md
-      - 08 Partitions: 08-partitions.md
+      - 08 Sharding: 08-partitions.md
       - 08 Two-phase commit: 08-two-phase-commit.md
   - Your own store, in any language: your-own-store.md
   - Teach it: workshop.md

@@ -1,0 +1,40 @@
+//go:build starter
+
+package rebalance
+
+import "zeyrho/steps/01-map/kv"
+
+// applyStep carries out e, unless it is too late or has been carried out before. Any amount of time
+// may have passed since Check made it.
+//
+// EXERCISE 8.6: this version carries out whatever arrives.
+func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
+	next := m.State
+	next.Move, next.Step = e.Move, e.Do
+	switch e.Do {
+	case Plan:
+		return m.save(v, next)
+	case Freeze:
+		return m.applyFreeze(v, next)
+	case Copy:
+		return m.applyCopy(v, next, e.Items)
+	case Take:
+		return m.applyTake(v, next)
+	case Drop:
+		return m.applyDrop(v, next)
+	default:
+		return m.applyDone(v, next)
+	}
+}
+
+// applyTake begins to serve the copied keys.
+//
+// EXERCISE 8.6: this version goes on counting as if the keys had no past.
+func (m *Map) applyTake(v kv.Version, next State) kv.Result {
+	for _, it := range m.InTransit() {
+		m.insert(it.Key, it)
+	}
+	next.Layout = next.Move.Layout
+	next.Changed = v
+	return m.save(v, next, m.clearTransit()...)
+}
