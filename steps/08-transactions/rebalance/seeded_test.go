@@ -82,9 +82,10 @@ func (a actor) send(g rebalance.Group, r rebalance.Request) error {
 	return err
 }
 
+// finish finishes moves until none is under way. Another mover may plan one at any pause.
 func (a actor) finish() {
-	if s := a.maps["a"].State; s.Moving() {
-		require.NoError(a.t, rebalance.Finish(s.Move, a.send))
+	for a.maps["a"].State.Moving() {
+		require.NoError(a.t, rebalance.Finish(a.maps["a"].State.Move, a.send))
 	}
 }
 
