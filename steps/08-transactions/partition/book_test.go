@@ -2,7 +2,6 @@ package partition_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -113,9 +112,10 @@ func TestNewAddressesAreKeptInTheLog(t *testing.T) {
 
 	o = start()
 	defer o.Close()
+	handler := server.New(o.Store, server.Config{Wrap: o.Wrap})
 	soon(func(ctx context.Context) bool {
-		_, err := o.Store.Get(ctx, "zoe")
-		p, _ := errors.AsType[*server.Problem](err)
-		return p != nil && p.Elsewhere == successor.URL
+		answer := httptest.NewRecorder()
+		handler.ServeHTTP(answer, httptest.NewRequestWithContext(ctx, http.MethodGet, "/kv/zoe", nil))
+		return answer.Header().Get("Location") == successor.URL+"/kv/zoe"
 	})
 }
