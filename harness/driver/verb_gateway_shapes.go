@@ -54,7 +54,7 @@ func tryShapes(w *bubble.World, store transactional, keys []string) error {
 	if err := deleteAll(ctx, store, keys); err != nil {
 		return err
 	}
-	if err := s.tryLimits(); err != nil {
+	if err := errors.Join(s.tryLimits(), s.tryPhantom()); err != nil {
 		return err
 	}
 	for range 12 {
@@ -84,6 +84,25 @@ func (s *shapes) tryLimits() error {
 		}
 	}
 	return nil
+}
+
+// tryPhantom lets a key appear after the last key of a scan that has reached its end. It leaves the
+// store empty again.
+func (s *shapes) tryPhantom() error {
+	const seen, phantom = "~", "~~"
+	if err := s.put(s.store, s.truth, seen); err != nil {
+		return err
+	}
+	tx, view := txn.Begin(s.store, txn.Serializable), maps.Clone(s.truth)
+	if err := errors.Join(s.scan(tx, view, kv.Range{Prefix: seen}), s.put(tx, view, seen), s.put(s.store, s.truth, phantom)); err != nil {
+		return err
+	}
+
+	_, err := tx.Commit(s.ctx)
+	if _, conflict := errors.AsType[*txn.Conflict](err); !conflict {
+		return fmt.Errorf("%q has appeared at the end of a range that a transaction scanned, but the error of its commit is %v", phantom, err)
+	}
+	return errors.Join(s.remove(s.store, s.truth, seen), s.remove(s.store, s.truth, phantom))
 }
 
 func (s *shapes) tell(format string, args ...any) {
