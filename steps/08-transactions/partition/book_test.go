@@ -2,6 +2,7 @@ package partition_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -112,10 +113,11 @@ func TestNewAddressesAreKeptInTheLog(t *testing.T) {
 
 	o = start()
 	defer o.Close()
-	handler := server.New(o.Store, server.Config{Wrap: o.Wrap})
 	soon(func(ctx context.Context) bool {
-		answer := httptest.NewRecorder()
-		handler.ServeHTTP(answer, httptest.NewRequestWithContext(ctx, http.MethodGet, "/kv/zoe", nil))
-		return answer.Header().Get("Location") == successor.URL+"/kv/zoe"
+		var err error
+		get := o.Wrap(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { _, err = o.Store.Get(r.Context(), "zoe") }))
+		get.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodGet, "/kv/zoe", nil))
+		p, _ := errors.AsType[*server.Problem](err)
+		return p != nil && p.Elsewhere == successor.URL
 	})
 }
