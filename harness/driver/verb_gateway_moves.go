@@ -126,15 +126,17 @@ func drawGoal(w *bubble.World, l rebalance.Layout, keys []string) rebalance.Grou
 	}
 }
 
-// keepMoving begins a few moves, and more until some mover has set moved.
+// keepMoving begins a few moves, and more until some mover has set moved. Those further movers each
+// draw their own patience: a hasty mover leaves before its freeze has outwaited a prepared
+// transaction.
 func keepMoving(w *bubble.World, keys []string, moved *atomic.Bool) {
+	const few = 2
 	m := &mover{world: w, keys: keys, moved: moved}
-	patience := drawPatience(w.Rand)
-	talk, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
-		return moverWay{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
-	})
-
-	for n := 0; n < 2 || n < 100 && !moved.Load(); n++ {
+	talk := m.dial()
+	for n := 0; n < few || n < 100 && !moved.Load(); n++ {
+		if n >= few {
+			talk = m.dial()
+		}
 		time.Sleep(time.Duration(w.Rand.Int64N(int64(400 * time.Millisecond))))
 		ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 		m.die = cancel
@@ -151,6 +153,15 @@ type mover struct {
 	keys  []string
 	moved *atomic.Bool // set when a group has taken keys
 	die   func()
+}
+
+// dial returns a client of all groups whose steps are those of m.
+func (m *mover) dial() *partition.Client {
+	w, patience := m.world, drawPatience(m.world.Rand)
+	talk, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
+		return moverWay{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
+	})
+	return talk
 }
 
 // moverWay is how a mover reaches a group. The mover may pause before any step and die after it.
