@@ -156,6 +156,9 @@ func (s *Store) awaitPrepared(ctx context.Context) error {
 // awaitMove waits until this group has dropped the keys that it has frozen for m. If that takes too
 // long, the mover may be dead, so it finishes the move itself.
 func (s *Store) awaitMove(ctx context.Context, m rebalance.Move) error {
+	ctx, cancel := outlast(ctx)
+	defer cancel()
+
 	for began := time.Now(); ; {
 		select {
 		case <-time.After(time.Millisecond + time.Since(began)/4):

@@ -3,6 +3,7 @@ package partition_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -58,6 +59,33 @@ func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
 			after, err = s.Scan(t.Context(), kv.Range{})
 			require.NoError(t, err)
 			require.Equal(t, before, after)
+		})
+	}
+}
+
+// Each try of this client ends long before its server would finish a move or settle a transaction.
+func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
+	for name, hold := range map[string]func(*served){
+		"a move": func(s *served) {
+			for _, step := range byHand[:2] {
+				status, body, _ := s.ask(step.group, "POST /move", step.body)
+				require.Equal(s.t, 200, status, body)
+			}
+		},
+		"a transaction": func(s *served) {
+			require.Equal(s.t, 200, s.part(1, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"delete": ["nina"]}}`))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := serve(t, "", "m")
+			give(t, s, "nina")
+			hold(s)
+
+			impatient := s.dial(client.Config{TryTimeout: 150 * time.Millisecond, Timeout: 10 * time.Second}, "")
+			nina, err := impatient.Get(t.Context(), "nina")
+			require.NoError(t, err)
+			require.True(t, nina.Exists())
 		})
 	}
 }

@@ -77,6 +77,9 @@ func (s *Store) waitOrSettle(ctx context.Context, ids []string) error {
 		return nil
 	}
 
+	ctx, cancel := outlast(ctx)
+	defer cancel()
+
 	began := time.Now()
 	var pending twophase.Prepared
 	for pause := time.Millisecond; time.Since(began) < patience; pause *= 2 {
@@ -101,6 +104,16 @@ func (s *Store) waitOrSettle(ctx context.Context, ids []string) error {
 		}
 	}
 	return nil
+}
+
+// outlast returns a context that has the deadline of ctx, but goes on if the client hangs up.
+// Otherwise clients with less patience than their server would leave a key locked for ever.
+func outlast(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithDeadline(context.WithoutCancel(ctx), deadline)
 }
 
 // stillPrepared returns those of the transactions with these IDs that have not ended.

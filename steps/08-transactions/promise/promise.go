@@ -10,14 +10,20 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-// The types of package twophase.
-type (
-	Do       = twophase.Do
-	Map      = twophase.Map
-	Part     = twophase.Part
-	Promises = twophase.Prepared
-	Tree     = twophase.Tree
-)
+// Do is twophase.Do.
+type Do = twophase.Do
+
+// Map is twophase.Map.
+type Map = twophase.Map
+
+// Part is twophase.Part.
+type Part = twophase.Part
+
+// Promises is twophase.Prepared.
+type Promises = twophase.Prepared
+
+// Tree is twophase.Tree.
+type Tree = twophase.Tree
 
 // The older words for the requests. A server still accepts them.
 const (
