@@ -55,7 +55,10 @@ func (s *Store) servePart(ctx context.Context, id session.Identity, body []byte)
 		return r, nil
 	}
 	q := machine.Request{Identity: id, Change: p.Record()}
-	return s.Submit(ctx, q, p.Share(), write)
+	if p.Do == twophase.Abort && twophase.SaysCancel(body) {
+		q.Change = twophase.Record(body)
+	}
+	return s.Submit(ctx, q, p.Share(), wire.Write(write).OrAs(twophase.Record(body)))
 }
 
 // checkPrimary returns an error unless the primary of the prepare p comes before this group. If two
@@ -76,11 +79,14 @@ func (s *Store) checkPrimary(ctx context.Context, p twophase.Part) error {
 
 // explainRefusal returns the answer to p if it contradicts an earlier request with its ID.
 func (s *Store) explainRefusal(ctx context.Context, p twophase.Part) error {
+	// If the node cannot look, only the wording suffers.
 	why := "too late: %.80q was aborted"
 	if p.Do == twophase.Abort {
 		why = "too late: %.80q has committed"
+		if pending, _ := s.stillPrepared(ctx, []string{p.ID}); len(pending) > 0 {
+			why = "too late: %.80q is prepared; cancel it at its primary"
+		}
 	} else if p.Txn != nil {
-		// If the node cannot look, only the wording suffers.
 		taken, _ := peek(ctx, s, func(m participant) bool { return m.MayCommit(p.ID) })
 		if taken {
 			why = "%.80q is the ID of a transaction with other contents; choose a new ID"

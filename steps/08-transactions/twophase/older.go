@@ -18,7 +18,7 @@ const (
 	Promise Do = "promise" // Prepare
 	Decide  Do = "decide"  // Commit with a share
 	Keep    Do = "keep"    // Commit without a share
-	Cancel  Do = "cancel"  // Abort
+	Cancel  Do = "cancel"  // Abort, but see SaysCancel
 )
 
 var translations = map[Do]Do{Promise: Prepare, Decide: Commit, Keep: Commit, Cancel: Abort}
@@ -39,6 +39,14 @@ func (p Part) fitsOlderWords() bool {
 		return p.Do != Decide
 	}
 	return p.Do != Keep
+}
+
+// SaysCancel reports whether a client has sent the word Cancel. Such a part must be logged by the
+// function Record. Unlike Abort, it is refused once the transaction is prepared, so its client may
+// send it to any group without knowing what the primary has decided.
+func SaysCancel(b []byte) bool {
+	p, err := parseAsSent(b)
+	return err == nil && p.Do == Cancel
 }
 
 // Read is like Parse, but leaves the action as it was sent, sets Home, and never returns a nil Txn.
