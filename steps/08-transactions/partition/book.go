@@ -5,12 +5,15 @@ package partition
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"maps"
 	"net"
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"zeyrho/steps/01-map/saved"
@@ -26,6 +29,7 @@ import (
 // even a redirect. A Book is safe for concurrent use.
 type Book struct {
 	asking chan struct{} // holds a token while the nodes are being asked
+	layout atomic.Int64  // the highest number of a layout that the nodes last reported
 
 	mu     sync.Mutex
 	given  addresses         // from the map; never dropped
@@ -56,9 +60,10 @@ func (a addresses) merge(other addresses) {
 
 // report is a node's answer to GET /addresses.
 type report struct {
-	Group string    `json:"group"` // the node's own group
-	Leads bool      `json:"leads"`
-	At    addresses `json:"at"`
+	Group  string    `json:"group"` // the node's own group
+	Leads  bool      `json:"leads"`
+	At     addresses `json:"at"`
+	Layout int       `json:"layout,omitempty"` // the number of the node's layout
 
 	from string // the node that was asked
 }
@@ -164,6 +169,21 @@ func (b *Book) living(ctx context.Context, group string) string {
 	return b.alive[group]
 }
 
+// stopped reports whether every node of the group refuses connections. A node that is slow, paused
+// or cut off does not.
+func (b *Book) stopped(ctx context.Context, group string) bool {
+	for _, address := range b.known()[group] {
+		conn, err := b.Dial(ctx, "tcp", address)
+		if err == nil {
+			conn.Close()
+		}
+		if !errors.Is(err, syscall.ECONNREFUSED) {
+			return false
+		}
+	}
+	return true
+}
+
 // refresh returns when the book is up to date, or ctx has ended.
 func (b *Book) refresh(ctx context.Context) {
 	select {
@@ -209,10 +229,13 @@ func (b *Book) learn(reports []report) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.asked, b.alive = time.Now(), map[string]string{}
+	layout := 0
 	for _, r := range reports {
 		b.learnt.merge(r.At)
 		b.alive[r.Group] = r.from
+		layout = max(layout, r.Layout)
 	}
+	b.layout.Store(int64(layout))
 
 	fromLeaders := addresses{} // an old leader may not know yet that it has a successor
 	for _, r := range reports {

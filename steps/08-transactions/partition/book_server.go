@@ -97,7 +97,9 @@ func (k *keeper) report(ctx context.Context) (report, error) {
 		return report{}, err
 	}
 
-	r := report{Group: k.group, Leads: leads, At: k.book.known()}
+	state, _ := k.store.localState(ctx) // a node without a map has no layout
+
+	r := report{Group: k.group, Leads: leads, At: k.book.known(), Layout: state.Layout.Number}
 	r.At[k.group] = []string{}
 	for _, id := range members {
 		if address, err := Address(k.store.ClientURL(id)); err == nil { // no URL until the member has been heard

@@ -108,6 +108,8 @@ func TestNewAddressesAreKeptInTheLog(t *testing.T) {
 		err := plain.Look(ctx, func(m *machine.Machine) { kept = m.Get("\xff\xffaddresses").Exists() })
 		return err == nil && kept
 	})
+	_, err = o.Store.Get(t.Context(), "alice") // the first request logs the layout
+	require.NoError(t, err)
 	require.NoError(t, o.Close())
 	old.Close()
 

@@ -4,19 +4,15 @@ package partition
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
-	"sync"
-	"time"
 
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/08-transactions/rebalance"
 	"zeyrho/steps/08-transactions/twophase"
 )
-
-// askOthersFor is how long a group without a layout waits to hear what the others have.
-const askOthersFor = 300 * time.Millisecond
 
 // join returns nil once this group's log holds its name and a layout. Until then it serves nothing.
 func (s *Store) join(ctx context.Context) error {
@@ -65,51 +61,90 @@ func (s *Store) logLayout(ctx context.Context) (rebalance.State, error) {
 
 // findLayout returns the layout for a group that has none.
 //
-// The map's file may be newer than the store. If it gave a new group keys that another group's log
-// still claims, both would serve them. So the other groups' word counts first. The file counts only
-// for the first group, which thereby founds the store, and for data from before there were layouts.
+// The map's file may be older or newer than the store. If it gave this group keys that another
+// group's log claims, both would serve them. So only the first group logs the file's layout, which
+// founds the store, and the others take theirs from it. Silence decides nothing: the request fails,
+// and the next one asks again.
 func (s *Store) findLayout(ctx context.Context) (rebalance.Layout, error) {
-	if layout, found := s.askOthers(ctx); found {
-		return layout, nil
-	}
-
 	file := s.all.file.layout(0)
 	if file.Groups[0].Name == s.name {
-		return file, nil
-	}
-	hasData := false
-	err := s.Look(ctx, func(m *machine.Machine) { hasData = m.Len() > 0 || len(twophase.Of(m.Map).Open) > 0 })
-	if err != nil || hasData {
-		return file, err
+		return s.latestOfOthers(ctx, file)
 	}
 
 	first, err := s.all.fetch(ctx, file.Groups[0], pathLayout)
-	if err != nil || !first.Joined() {
-		return file, unavailable("group %q is new and needs the layout; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
+	if err == nil && first.Joined() {
+		return first.Layout, nil
 	}
-	return first.Layout, nil
+	if knowsNoLayouts(err) && s.hasData(ctx) { // it has been upgraded before the first group
+		return file, nil
+	}
+	return file, unavailable("group %q has no layout yet; start group %q, with -group: %v", s.name, file.Groups[0].Name, err)
 }
 
-// askOthers returns the latest layout that the other groups have, and reports whether any has one.
-func (s *Store) askOthers(ctx context.Context) (latest rebalance.Layout, found bool) {
-	ctx, cancel := context.WithTimeout(ctx, askOthersFor)
-	defer cancel()
-
-	reports := make([]rebalance.Report, len(s.all.file))
-	var asking sync.WaitGroup
-	for i, g := range s.all.file {
-		if g.Name != s.name {
-			asking.Go(func() { reports[i], _ = s.all.fetch(ctx, rebalance.Group(g), pathStored) }) // it may not have started yet
+// latestOfOthers returns the latest layout that the other groups have, or file if none has any. They
+// may have one if the first group has lost its disks.
+//
+// A group that is not running counts as having none, or the first group could not start alone. So
+// starting it on empty disks while the others are stopped begins a new store: see checkLog.
+func (s *Store) latestOfOthers(ctx context.Context, file rebalance.Layout) (rebalance.Layout, error) {
+	latest, found := file, false
+	for _, g := range file.Groups[1:] {
+		if s.book != nil && s.book.stopped(ctx, g.Name) {
+			continue
+		}
+		report, err := s.all.fetch(ctx, g, pathStored)
+		if err != nil && !knowsNoLayouts(err) {
+			return file, unavailable("group %q has no layout yet, and group %q may have one: %v", s.name, g.Name, err)
+		}
+		if report.Joined() && (!found || report.Layout.Number > latest.Number) {
+			latest, found = report.Layout, true
 		}
 	}
-	asking.Wait()
+	return latest, nil
+}
 
-	for _, r := range reports {
-		if r.Joined() && (!found || r.Layout.Number > latest.Number) {
-			latest, found = r.Layout, true
-		}
+// checkLog returns an error if this is the first group, and another group has a layout that this
+// group's log has not planned. The log is then not the one that the store was founded with, and may
+// claim keys that have moved away.
+func (s *Store) checkLog(ctx context.Context) error {
+	if s.book == nil {
+		return nil
 	}
-	return latest, found
+	elsewhere := s.book.layout.Load()
+	if elsewhere <= s.checked.Load() {
+		return nil
+	}
+
+	lacks := func(own rebalance.State) bool {
+		return own.Layout.Groups[0].Name == s.name && int64(max(own.Layout.Number, own.Move.Number())) < elsewhere
+	}
+	own, err := s.localState(ctx)
+	if err == nil && lacks(own) { // this node may merely be behind
+		side, cancel := apart(ctx)
+		defer cancel()
+		own, err = s.state(side)
+	}
+	if err != nil {
+		return err
+	}
+	if lacks(own) {
+		return misconfigured("another group has layout %d, which group %q has not planned, so both may claim the same keys. Start group %[2]q on its latest directories; if they are lost, on empty ones while the other groups are running", elsewhere, s.name)
+	}
+	s.checked.Store(elsewhere)
+	return nil
+}
+
+// knowsNoLayouts reports whether err is the answer of a program from before there were layouts.
+func knowsNoLayouts(err error) bool {
+	p, answered := errors.AsType[*server.Problem](err)
+	return answered && p.Status == http.StatusNotFound
+}
+
+// hasData reports whether this group is known to have any keys or prepared transactions.
+func (s *Store) hasData(ctx context.Context) bool {
+	has := false
+	err := s.Look(ctx, func(m *machine.Machine) { has = m.Len() > 0 || len(twophase.Of(m.Map).Open) > 0 })
+	return err == nil && has
 }
 
 // checkStrays returns an error if j would put a key of this group out of reach.

@@ -61,7 +61,10 @@ func (s *Store) admit(ctx context.Context) error {
 	if meant := exchangeOf(ctx).group; meant != "" && s.name != "" && meant != s.name {
 		return misdirected("this is group %q, not group %.80q; correct the map of partitions", s.name, meant)
 	}
-	return s.join(ctx)
+	if err := s.join(ctx); err != nil {
+		return err
+	}
+	return s.checkLog(ctx)
 }
 
 // makeWay deals with a request that could not have the keys in need. It returns nil once the
