@@ -22,3 +22,13 @@ func TestADumpShowsTransactionsInBothForms(t *testing.T) {
 	require.ErrorIs(t, dumpLog(&text, missing), os.ErrNotExist)
 	require.NoDirExists(t, missing)
 }
+
+func TestADumpShowsLayoutsMovesAndParts(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("store/testdata/mid-move")))
+	var text strings.Builder
+	require.NoError(t, dumpLog(&text, dir))
+	for _, want := range []string{`change join {"group":"b"`, `change move {"do":"take"`, `put 11:\xff\xffaddresses`, "change 2pc prepare 2:T4 1:a txn delete 3:yan"} {
+		require.Contains(t, text.String(), want)
+	}
+}
