@@ -59,6 +59,7 @@ func (s *served) start(group int, d disk.Disk) (stop func()) {
 
 	name, l := s.groups[group].Name, s.listen(group)
 	plain := &api.Store{Loop: loop, ClientURL: func(node.ID) string { return "" }}
+	s.latest = plain
 	o := partition.Serve(program.Opened{Store: plain, Wrap: plain.Wrap}, s.dial(client.Config{Timeout: time.Second}, ""), name)
 	o = partition.NewBook(s.groups).Serve(o, n, name)
 	front := server.New(o.Store, server.Config{Log: slog.New(slog.DiscardHandler), Wrap: o.Wrap, Changes: o.Changes})
@@ -124,6 +125,12 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 
 	s.groups = all
 	s.start(2, script.NewMemory())
+	const plan = `{"move": 1, "do": "plan", "group": "g2", "from": "f", "at": %q}`
+	mistyped := unstarted(t, "").groups[0].At
+	status, body, _ := s.ask(0, "POST /move", fmt.Sprintf(plan, mistyped))
+	require.Equal(t, 503, status, body)
+	impatient := (&served{t: t, groups: all[:2]}).dial(client.Config{Timeout: time.Second}, "")
+	require.ErrorContains(t, impatient.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: mistyped}, nil), "must be running at")
 	require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: all[2].At}, func(rebalance.Move) {}))
 
 	// g2 lies between the others. Neither it nor g1 has looked at the layout since it got its share.
@@ -132,4 +139,19 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 	require.Equal(t, 200, s.part(1, `{"id": "U", "do": "prepare", "primary": "g2", "txn": {"put": {"zoe": "110"}}}`))
 	require.Equal(t, 200, s.part(2, `{"id": "U", "do": "commit", "txn": {"put": {"gina": "90"}}}`))
 	require.Equal(t, "110", s.soon(1, "GET /kv/zoe", 200))
+}
+
+// The new group was started with a map that lists only itself, so it has founded a store of its own.
+func TestNoKeysAreFrozenForAGroupOfAnotherStore(t *testing.T) {
+	s := unstarted(t, "", "")
+	alone := &served{t: t, groups: s.groups[1:]}
+	s.groups = s.groups[:1]
+	s.Client = s.dial(client.Config{Timeout: 2 * time.Second}, "")
+	s.start(0, script.NewMemory())
+	alone.start(0, script.NewMemory())
+	give(t, s, "zoe")
+
+	err := s.Move(t.Context(), partition.Group{Name: "g1", From: "m", At: alone.groups[0].At}, func(rebalance.Move) {})
+	require.ErrorContains(t, err, "belongs to another store")
+	require.Equal(t, []int{100}, values(t, s, "zoe"))
 }

@@ -55,6 +55,10 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 			return nil
 		}
 
+		if err := c.checkRunning(ctx, s.Layout, goal); err != nil {
+			return err
+		}
+
 		plan := rebalance.Request{Move: s.Layout.Number + 1, Do: rebalance.Plan, Group: goal.Name, From: goal.From, At: goal.At}
 		switch err := c.sendStep(ctx, s.Layout.Groups[0], plan); {
 		case err == nil:
@@ -65,6 +69,18 @@ func (c *Client) Move(ctx context.Context, goal Group, progress func(rebalance.M
 			return err
 		}
 	}
+}
+
+// checkRunning returns an error if goal is a new group that does not answer. The first group would
+// refuse the plan, too, but only after the client has stopped waiting for the reason.
+func (c *Client) checkRunning(ctx context.Context, l rebalance.Layout, goal Group) error {
+	if _, known := l.Named(goal.Name); known || goal.At == "" {
+		return nil
+	}
+	if _, err := c.fetch(ctx, rebalance.Group(goal), pathStored); err != nil {
+		return fmt.Errorf("group %q is new, so it must be running at %s, with -group %[1]s: %[3]w", goal.Name, goal.At, err)
+	}
+	return nil
 }
 
 // finishMoves finishes any move that is under way, whoever began it, and returns the first group's

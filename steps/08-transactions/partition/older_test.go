@@ -1,9 +1,17 @@
 package partition_test
 
 import (
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/03-server/session"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
 // A coordinator that has not heard the primary's answer cancels in every group.
@@ -21,4 +29,24 @@ func TestCancelLeavesAPreparedTransactionAlone(t *testing.T) {
 
 	require.Equal(t, 200, s.part(1, `{"id": "U", "do": "cancel"}`))
 	require.Equal(t, 412, s.part(1, `{"id": "U", "do": "promise", "home": "g0", "txn": {"put": {"zoe": "0"}}}`))
+}
+
+func TestTheRetryOfAPartThatWasLoggedAsJSONGetsItsFirstAnswer(t *testing.T) {
+	const part = `{"id": "T", "do": "decide", "txn": {"if": {"alice": 0}, "put": {"alice": "90"}}}`
+	s := unstarted(t, "")
+	s.start(0, script.NewMemory())
+	opened, err := s.latest.Write(t.Context(), machine.Request{OpenSession: true, Tag: 7})
+	require.NoError(t, err)
+	id := session.Identity{Session: opened.Session, Number: 1}
+	first, err := s.latest.Write(t.Context(), machine.Request{Identity: id, Change: twophase.Record([]byte(part))})
+	require.NoError(t, err)
+
+	retry, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.groups[0].At+"/part", strings.NewReader(part))
+	require.NoError(t, err)
+	retry.Header.Set("Idempotency-Key", id.String())
+	resp, err := http.DefaultTransport.RoundTrip(retry)
+	require.NoError(t, err)
+	defer resp.Body.Close()
+	require.Equal(t, 200, resp.StatusCode)
+	require.Equal(t, fmt.Sprintf(`"%d"`, first.Result.Version), resp.Header.Get("ETag"))
 }

@@ -97,20 +97,12 @@ func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn
 	byHand := x.group == ""
 	switch {
 	case byHand && x.forOneKey:
-		return s.redirect(ctx, s.addressesOf(owner))
+		return s.redirect(ctx, s.all.addressesOf(owner))
 	case byHand && (share.Touches(need) || wire.Pinned(ctx)):
 		return fmt.Errorf("%w transaction: group %q has only some of its keys; each group takes its part at /part", kv.ErrInvalid, state.Group)
 	default:
-		return misdirected("group %q has %.80q, at %s; GET /layout shows the borders", owner.Name, key, s.addressesOf(owner).At)
+		return misdirected("group %q has %.80q, at %s; GET /layout shows the borders", owner.Name, key, s.all.addressesOf(owner).At)
 	}
-}
-
-// addressesOf returns g with its addresses from the map's file, if it is there.
-func (s *Store) addressesOf(g rebalance.Group) Group {
-	if i := s.all.file.named(g.Name); i >= 0 {
-		g.At = s.all.file[i].At
-	}
-	return Group(g)
 }
 
 func misdirected(format string, args ...any) error {

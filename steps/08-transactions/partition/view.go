@@ -52,20 +52,32 @@ func (c *Client) adopt(l rebalance.Layout) error {
 	return nil
 }
 
-// remote returns the connection to g. It dials each name once, so the addresses in the map's file
-// win over those in a layout, which may be older.
+// addressesOf returns g with its addresses from the map's file, if it is there. Those in a layout
+// may be older.
+func (c *Client) addressesOf(g rebalance.Group) Group {
+	if i := c.file.named(g.Name); i >= 0 {
+		g.At = c.file[i].At
+	}
+	return Group(g)
+}
+
+// remote returns the connection to g. It dials again if a name comes with other addresses: a plan
+// that was refused may have had the wrong ones.
 func (c *Client) remote(g rebalance.Group) (Remote, error) {
+	to := c.addressesOf(g)
+	place := Group{Name: to.Name, At: to.At}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if remote, ok := c.dialled[g.Name]; ok {
+	if remote, ok := c.dialled[place]; ok {
 		return remote, nil
 	}
 
-	remote, err := c.dial(Group(g))
+	remote, err := c.dial(to)
 	if err != nil {
 		return nil, fmt.Errorf("group %s: %w", g.Name, err)
 	}
-	c.dialled[g.Name] = remote
+	c.dialled[place] = remote
 	return remote, nil
 }
 

@@ -75,11 +75,17 @@ func checkPlan(own State, r Request, ask Ask) (Entry, error) {
 	return Entry{Do: Plan, Move: m}, checkTaker(m, ask)
 }
 
-// checkTaker returns an error unless the taker of m answers. A move cannot be undone, so keys that
-// were frozen for an absent taker would stay frozen.
+// checkTaker returns an error unless the taker of m answers and belongs to this store. A move cannot
+// be undone, so keys that were frozen for any other taker would stay frozen.
 func checkTaker(m Move, ask Ask) error {
-	_, err := ask(m.Where(Take), false)
-	return err
+	taker, err := ask(m.Where(Take), false)
+	if err != nil {
+		return err
+	}
+	if theirs, ours := taker.Layout.Groups[0].Name, m.Where(Plan).Name; theirs != ours {
+		return invalid("group %q belongs to another store, whose first group is %q; start it on empty directories, with a map that begins with group %q", m.Taker, theirs, ours)
+	}
+	return nil
 }
 
 // findMove returns move n, which this group may not have heard of yet.
