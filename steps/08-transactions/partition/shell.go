@@ -22,6 +22,9 @@ time. If you stop halfway, the border stays where it has got to, and nothing is 
 A new group gets the keys from KEY up to the next border. Start it first; if it is not
 in this shell's map, add its addresses.`
 
+// giverTimeout is how long the shell waits to hear which keys a giver has frozen.
+const giverTimeout = 2 * time.Second
+
 // Verbs returns the shell's verbs for groups.
 func (c *Client) Verbs() []shell.Verb {
 	return []shell.Verb{
@@ -51,22 +54,46 @@ func (c *Client) showGroups(ctx context.Context, args []shell.Word, out io.Write
 		}
 	}
 	if s.Moving() {
-		m := s.Move
-		fmt.Fprintf(table, "move %d is unfinished: %v, from %s to %s\n", m.Number(), m.Span, m.Giver, m.Taker)
+		fmt.Fprintf(table, "move %d is unfinished: %s\n", s.Move.Number(), c.describe(ctx, s.Move))
 		fmt.Fprintln(table, `a request for a frozen key finishes it, and so does the next "move"`)
 	}
 	return table.Flush()
 }
 
-func (c *Client) moveBorder(ctx context.Context, args []shell.Word, out io.Writer) error {
+// describe says which keys a planned move takes where. It asks the giver, which may have frozen fewer
+// keys than the plan names.
+func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
+	ctx, cancel := context.WithTimeout(ctx, giverTimeout)
+	defer cancel()
+
+	giver, err := c.fetch(ctx, m.Where(rebalance.Freeze), pathLayout)
+	if err != nil {
+		return fmt.Sprintf("at most %v, from %s to %s; %s does not answer", m.Span, m.Giver, m.Taker, m.Giver)
+	}
+	if giver.Move.Number() == m.Number() {
+		m = giver.Move
+	}
+	return fmt.Sprintf("%v, from %s to %s", m.Span, m.Giver, m.Taker)
+}
+
+// parseGoal returns the goal that the arguments of "move" name.
+func parseGoal(args []shell.Word) (Group, error) {
 	if len(args) < 2 || len(args) > 3 {
-		return shell.UsageError("it takes a group, and the key at which that group will begin")
+		return Group{}, shell.UsageError("it takes a group, and the key at which that group will begin")
 	}
 	goal := Group{Name: args[0].Text, From: args[1].Text}
 	if len(args) == 3 {
 		goal.At = args[2].Text
+		if err := goal.claimAddresses(map[string]string{}); err != nil {
+			return Group{}, shell.UsageError(err.Error())
+		}
 	}
-	if err := kv.CheckKey(goal.From); err != nil {
+	return goal, kv.CheckKey(goal.From)
+}
+
+func (c *Client) moveBorder(ctx context.Context, args []shell.Word, out io.Writer) error {
+	goal, err := parseGoal(args)
+	if err != nil {
 		return err
 	}
 
@@ -74,11 +101,18 @@ func (c *Client) moveBorder(ctx context.Context, args []shell.Word, out io.Write
 	if err != nil {
 		return err
 	}
-	if s.Moving() {
-		fmt.Fprintf(out, "first finishing move %d: %v, from %s to %s\n", s.Move.Number(), s.Move.Span, s.Move.Giver, s.Move.Taker)
+	if g, known := s.Layout.Named(goal.Name); known && goal.At != "" && goal.At != g.At {
+		return fmt.Errorf("group %q is not new, and a move does not change its addresses; leave them out", g.Name)
 	}
 
 	moved, shown := 0, time.Now()
+	if s.Moving() {
+		fmt.Fprintf(out, "first finishing move %d: %s\n", s.Move.Number(), c.describe(ctx, s.Move))
+		if s, err = c.finishMoves(ctx); err != nil {
+			return err
+		}
+		moved = s.Move.Keys
+	}
 	err = c.Move(ctx, goal, func(m rebalance.Move) {
 		moved += m.Keys
 		reached, _ := m.Layout.Named(goal.Name)
