@@ -192,6 +192,10 @@ func (d *commitDrill) run(ctx context.Context) error {
 	}
 	if d.world.Rand.IntN(4) == 0 {
 		d.world.Abandon(pick(d.world.Rand, d.keys...))
+	} else if d.world.Rand.IntN(4) == 0 {
+		if err := d.scanThenGet(ctx); err != nil {
+			return err
+		}
 	}
 
 	for _, key := range d.plain.puts {
@@ -218,6 +222,30 @@ func (d *commitDrill) run(ctx context.Context) error {
 
 	if !slices.ContainsFunc(possible, func(happened bool) bool { return d.explains(happened, before, got, conflict) }) {
 		return fmt.Errorf("the first has happened: %v; the second met a conflict: %v; but the store holds %q", possible, conflict, got)
+	}
+	return nil
+}
+
+// scanThenGet checks that a scan waits for a transaction in doubt, as a get does. Nobody else writes,
+// so the two must agree. The last key comes first: its group is the least likely to be the primary.
+func (d *commitDrill) scanThenGet(ctx context.Context) error {
+	for _, key := range slices.Backward(d.keys) {
+		page, err := d.calm.Scan(ctx, kv.Range{Prefix: key, Limit: 1})
+		if err != nil {
+			return err
+		}
+		var listed kv.Version
+		if len(page.Items) > 0 && page.Items[0].Key == key {
+			listed = page.Items[0].Version
+		}
+
+		it, err := d.calm.Get(ctx, key)
+		if err != nil {
+			return err
+		}
+		if it.Version != listed {
+			return fmt.Errorf("a scan shows %q at version %d, and then a get at version %d", key, listed, it.Version)
+		}
 	}
 	return nil
 }

@@ -35,6 +35,7 @@ var listRanges = []kv.Range{
 // useLists has clients append to lists and read them, with and without transactions.
 func useLists(w *bubble.World, c config) {
 	look := func(u *txnWorker, ctx context.Context) {
+		u.appendAlone(ctx, pick(w.Rand, listKeys...)) // the faults may have let no other append through
 		u.transact(ctx, func(tx *recordedTx) { tx.readRange(kv.Range{}, listKeys) })
 	}
 	useGroups(w, c, listKeys, (*txnWorker).touchLists, look)
