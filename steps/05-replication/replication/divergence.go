@@ -35,6 +35,9 @@ func (r *Replication) checkAppend(m Append) Ack {
 	return r.receiveAppend(m)
 }
 
+// compareBytes is about how much of the log is read at a time.
+const compareBytes = 64 << 10
+
 // firstDifference returns the first position that holds one record in m and another in this log.
 func (r *Replication) firstDifference(m Append) (at node.Position, differs bool) {
 	if !r.Log.Has(m.Prev) {
@@ -47,23 +50,25 @@ func (r *Replication) firstDifference(m Append) (at node.Position, differs bool)
 		}
 	}
 
-	size := 0
+	var own []node.Entry // this log's entries, from the position of e on
 	for _, e := range m.Entries {
-		size += len(e.Record) + messageOverhead
-	}
-	from := max(m.Prev.Index+1, r.Log.First())
-	if size == 0 || from > r.Log.Last().Index {
-		return at, false
-	}
+		if !r.Log.Has(e.Position) {
+			break // follow deals with new positions and with conflicting ones
+		}
+		if e.Index < r.Log.First() {
+			continue
+		}
+		if len(own) == 0 {
+			own = r.From(e.Index, compareBytes)
+		}
+		if len(own) == 0 {
+			break // the disk has failed, and the node with it
+		}
 
-	for _, own := range r.From(from, size) {
-		i := int(own.Index - m.Prev.Index - 1)
-		if i >= len(m.Entries) || m.Entries[i].Position != own.Position {
-			break // follow deals with a conflict of positions
+		if !bytes.Equal(e.Record, own[0].Record) {
+			return e.Position, true
 		}
-		if !bytes.Equal(m.Entries[i].Record, own.Record) {
-			return own.Position, true
-		}
+		own = own[1:]
 	}
 	return at, false
 }

@@ -222,7 +222,9 @@ func TestANewLeaderShowsEveryAcknowledgedWrite(t *testing.T) {
 		w.run(2 * tick)
 		w.do(change...)
 		w.network = nil
-		leader := w.Members[slices.IndexFunc(w.Members, func(m *script.Member) bool { return m.Node != nil && m.Leads })]
+		i := slices.IndexFunc(w.Members, func(m *script.Member) bool { return m.Node != nil && m.Leads })
+		w.must(i >= 0, "Nobody leads after %q.\nA node can be promoted only if it has got some of the log.", change)
+		leader := w.Members[i]
 		read := w.read(leader, replication.Leader, node.Position{})
 		w.run(aWhile)
 		w.must(read.ok() && read.At.Index >= write.At.Index, "The write at %v was acknowledged, and a read at the new leader got %+v.\nA read waits until the entry with which the leader began is applied.", write.At, read.Shown)
@@ -352,6 +354,7 @@ func TestALogIsTornUntilItHasCaughtUp(t *testing.T) {
 		w.write(w.n1)
 		w.run(silence)
 	}
+	w.agree(w.n1, "n2 needs a log before it can lose the end of it.")
 	w.do("rot n2", "restart n2")
 	require.True(t, w.n2.Torn)
 	w.upTo(w.n2.Log.Last().Index)
