@@ -94,9 +94,9 @@ func saysTorn(file []byte) bool {
 	return len(file) > offset && file[offset] == 1
 }
 
-// mends is called before every operation on a disk. It checks that a log is not declared whole
+// checkRepair is called before every operation on a disk. It checks that a log is not declared whole
 // again while a loss of power could still take the entries that repair it.
-func (g *invariants) mends(h *host, op simdisk.Op) {
+func (g *invariants) checkRepair(h *host, op simdisk.Op) {
 	if op.Kind != simdisk.Rename || op.Name != "epoch.new" || h.process == nil || h.pendingCrash.over() {
 		return
 	}

@@ -94,7 +94,7 @@ var fileNumber = regexp.MustCompile(`^[0-9a-f]{6,}`)
 
 // observeDisk is called before every operation on a host's disk.
 func (h *host) observeDisk(op simdisk.Op) {
-	h.w.invariants.mends(h, op)
+	h.w.invariants.checkRepair(h, op)
 	if h.w.watching() && op.Kind.Changes() {
 		what := string(op.Kind) + " " + fileNumber.ReplaceAllString(op.Name, "*")
 		h.w.observe(occurrence{event: aboutTo + strings.TrimSpace(what), self: h, disk: true})

@@ -13,7 +13,7 @@ import (
 // positions to new entries. Only its followers can tell, and this file is how they do.
 //
 // A shortcut: only the entries that a message mentions are compared, not the whole log before them.
-// TigerBeetle chains its checksums, so that each entry vouches for all earlier ones.
+// With a chain of checksums, each entry would vouch for all earlier ones.
 
 // checkAppend passes m on to receiveAppend, unless m shows that its sender has lost entries.
 func (r *Replication) checkAppend(m Append) Ack {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"time"
 
 	"zeyrho/steps/01-map/kv"
@@ -98,9 +97,7 @@ func (s *Store) waitOrSettle(ctx context.Context, ids []string) error {
 
 	for _, p := range pending {
 		if err := s.settle(ctx, p); err != nil {
-			// %v, because another group's answer to us is not an answer to our client.
-			return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded,
-				"%.80q holds a key, and only group %q knows its outcome: %v", p.ID, p.Primary, err)
+			return unavailable("%.80q holds a key, and only group %q knows its outcome: %v", p.ID, p.Primary, err)
 		}
 	}
 	return nil
@@ -148,7 +145,7 @@ func (s *Store) aside(ctx context.Context, wait func(context.Context) error) err
 	select {
 	case s.waiters <- struct{}{}:
 	default:
-		return server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "too many requests are already waiting for locked keys")
+		return unavailable("too many requests are already waiting for locked keys")
 	}
 	defer s.removeWaiter()
 	return server.Aside(ctx, wait)
