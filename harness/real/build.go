@@ -16,6 +16,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/limits"
 )
 
 // Builder builds the programs that run in the real world, using the go command.
@@ -26,6 +28,10 @@ type Builder struct {
 	// Overlay, if not nil, fills a directory with files to build in place of the sources. It
 	// returns the JSON file for go build -overlay.
 	Overlay func(root, dir string) (string, error)
+
+	// Limits lets a simulated run make the steps' limits small. A reader's own code may need one of
+	// them as a constant; then they all keep their real values.
+	Limits bool
 }
 
 // Root returns the root of the repository that dir is in.
@@ -47,14 +53,13 @@ func Root(dir string) (string, error) {
 }
 
 // CacheDir returns the default place for programs: a directory in the user's cache. Each repository
-// has its own, with and without an overlay, and with and without counters for coverage.
+// has its own, one for each way to build them.
 func (b Builder) CacheDir() (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("find a place for programs: %w", err)
 	}
-	counts := os.Getenv("GOCOVERDIR") != ""
-	sum := sha256.Sum256(fmt.Append(nil, b.Root, b.Overlay != nil, b.Tags, counts))
+	sum := sha256.Sum256(fmt.Append(nil, b.Root, b.Overlay != nil, b.Limits, b.Tags, counting()))
 	return filepath.Join(cache, "zeyrho", hex.EncodeToString(sum[:6])), nil
 }
 
@@ -80,6 +85,28 @@ func (b Builder) Build(ctx context.Context, packages ...string) (map[string]stri
 			return nil, err
 		}
 	}
+	if b.Limits {
+		variable, err := limits.Overlay(b.Root, filepath.Join(dir, "limits"), overlay)
+		if err != nil {
+			return nil, err
+		}
+		if programs, err := b.buildAll(ctx, dir, variable, packages); err == nil {
+			return programs, nil
+		}
+	}
+	return b.buildAll(ctx, dir, overlay, packages)
+}
+
+// buildAll builds packages into dir.
+func (b Builder) buildAll(ctx context.Context, dir, overlay string, packages []string) (map[string]string, error) {
+	if overlay != "" && counting() { // go build -cover ignores an overlay
+		tree := filepath.Join(dir, "tree")
+		if err := copyTree(b.Root, tree, overlay); err != nil {
+			return nil, fmt.Errorf("copy the sources to %s: %w", tree, err)
+		}
+		b.Root, overlay = tree, ""
+	}
+
 	programs := make(map[string]string)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(2)

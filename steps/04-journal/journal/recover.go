@@ -182,13 +182,15 @@ func endsInFrame(f disk.File, s seed, at int64) (bool, error) {
 	return trusted && payload < int64(h.length), nil
 }
 
+// searchBytes is how much of a segment findProof reads at a time.
+const searchBytes = 1 << 20
+
 // findProof searches past a bad frame for a later header which says that the bad frame
 // was safe. It returns the offset 0 if there is none. It tries every offset, because the
 // bad frame's length may be the very thing that is wrong.
 func findProof(f disk.File, sc *scanner) (at int64, proof header, err error) {
-	const step = 1 << 20
-	b := make([]byte, min(step+frameHeader, sc.size-sc.at))
-	for from := sc.at; from+frameHeader <= sc.size; from += step {
+	b := make([]byte, min(searchBytes+frameHeader, sc.size-sc.at))
+	for from := sc.at; from+frameHeader <= sc.size; from += searchBytes {
 		b = b[:min(int64(len(b)), sc.size-from)]
 		if _, err := f.ReadAt(b, from); err != nil && !errors.Is(err, io.EOF) {
 			return 0, header{}, err

@@ -1,0 +1,146 @@
+// Package limits answers: how does a short run reach the code behind a large limit?
+//
+// A snapshot is sent in pieces of 256 KiB, and a move copies 1,000 keys at a time. A simulated
+// store holds a few keys, so it would never need a second piece or a second copy, although every
+// real store of some size does. So a seed also draws the limits, and makes them small.
+//
+// In the steps, the limits are constants, and the sources carry no hooks. The harness turns them
+// into variables when it builds its programs: see Overlay. In any other program they stay
+// constants, and Draw leaves them alone.
+package limits
+
+import (
+	"flag"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"math/bits"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// limit is a constant of a step that a run may make smaller. It must not be part of a format, and
+// clients must not need to know it.
+type limit struct {
+	dir      string // the directory of its package, below steps
+	constant string
+	kind     string // the type that its uses need: int or int64
+	most     int    // the greatest value that a short run still reaches
+}
+
+func (l limit) name() string { return path.Base(l.dir) + "." + l.constant }
+
+var all = []limit{
+	{"04-journal/durable", "batchBytes", "int", 256},
+	{"04-journal/journal", "searchBytes", "int64", 256},
+	{"04-journal/journal", "spacing", "int64", 1024},
+	{"05-replication/node", "applyBytes", "int", 1024},
+	{"05-replication/node", "frameBytes", "int", 512},
+	{"05-replication/node", "maxRecent", "int", 8192},
+	{"05-replication/node", "turnBytes", "int", 512},
+	{"05-replication/replication", "compareBytes", "int", 512},
+	{"05-replication/replication", "fewWriters", "int", 2},
+	{"05-replication/replication", "maxBacklog", "int", 1024},
+	{"05-replication/transport", "maxPost", "int", 1024},
+	{"06-catchup/catchup", "pieceBytes", "int64", 512},
+	{"06-catchup/snapshot", "blockBytes", "int", 256},
+	{"06-catchup/snapshot", "syncBytes", "int", 512},
+	{"07-failover/members", "scanBytes", "int", 512},
+	{"08-transactions/mvcc", "maxWritten", "int", 1 << 20},
+	{"08-transactions/partition", "maxWaiters", "int", 4},
+	{"08-transactions/rebalance", "MaxBytes", "int", 64},
+	{"08-transactions/rebalance", "MaxKeys", "int", 4},
+	{"08-transactions/twophase", "Most", "int", 4},
+	{"08-transactions/twophase", "maxPast", "int", 16},
+}
+
+// Values holds the limits that a run makes smaller, by names such as "catchup.pieceBytes". All
+// others have their real values.
+type Values map[string]int
+
+// Draw makes about half of this program's limits small, down to 1. Every number of digits is
+// equally likely. Runs that differ in seed or in name get different limits.
+func Draw(seed uint64, name string) Values {
+	rng := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(name)))))
+	v := Values{}
+	for _, l := range all {
+		small := rng.IntN(2) == 0
+		least := 1 << rng.IntN(bits.Len(uint(l.most)))
+		value := min(least+rng.IntN(least), l.most)
+		if small && variable(l.name()) != nil {
+			v[l.name()] = value
+		}
+	}
+	return v
+}
+
+// AtLeast raises a limit that is too small for the work of a run.
+func (v Values) AtLeast(name string, least int) {
+	if value, small := v[name]; small {
+		v[name] = max(value, least)
+	}
+}
+
+// Only returns the limits of the given packages.
+func (v Values) Only(packages ...string) Values {
+	some := maps.Clone(v)
+	maps.DeleteFunc(some, func(name string, _ int) bool {
+		pkg, _, _ := strings.Cut(name, ".")
+		return !slices.Contains(packages, pkg)
+	})
+	return some
+}
+
+// Check returns an error if this program cannot run with v.
+func (v Values) Check() error {
+	for _, name := range slices.Sorted(maps.Keys(v)) {
+		switch {
+		case !slices.Contains(names(), name):
+			return fmt.Errorf("there is no limit %q; there are %s", name, strings.Join(names(), ", "))
+		case v[name] < 1:
+			return fmt.Errorf("%s is %d, but a limit must be at least 1", name, v[name])
+		case variable(name) == nil:
+			return fmt.Errorf("%s is a constant in this program; go run ./harness replay can change it", name)
+		}
+	}
+	return nil
+}
+
+// Set gives the whole process the limits v, which must have passed Check. No code of the steps may
+// be running.
+func (v Values) Set() {
+	for _, l := range all {
+		f := variable(l.name())
+		if f == nil {
+			continue
+		}
+		text := f.DefValue
+		if value, small := v[l.name()]; small {
+			text = strconv.Itoa(value)
+		}
+		_ = f.Value.Set(text) // a number always parses
+	}
+}
+
+// String lists the limits, as in "catchup.pieceBytes = 7, twophase.Most = 1".
+func (v Values) String() string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(v)) {
+		parts = append(parts, fmt.Sprintf("%s = %d", name, v[name]))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func names() (list []string) {
+	for _, l := range all {
+		list = append(list, l.name())
+	}
+	return list
+}
+
+// variable returns the variable that stands for a limit, or nil if this program has none. A step
+// cannot import this package, so the variables are registered with package flag.
+func variable(name string) *flag.Flag { return flag.Lookup(name) }
