@@ -125,6 +125,16 @@ func (v Values) Set() {
 	}
 }
 
+// Now returns the present value of a limit. If it is a constant in this program, known is false.
+func Now(name string) (value int, known bool) {
+	f := variable(name)
+	if f == nil {
+		return 0, false
+	}
+	value, err := strconv.Atoi(f.Value.String())
+	return value, err == nil
+}
+
 // String lists the limits, as in "catchup.pieceBytes = 7, twophase.Most = 1".
 func (v Values) String() string {
 	var parts []string
