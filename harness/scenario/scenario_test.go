@@ -74,6 +74,7 @@ mover-dies          ........+
 moving-keys         ........+
 moving-lists        ........+
 moving-bank         ........+
+operators-day       ........+
 odd-transactions    ........+
 blocking-commit     ........8
 long-reader         ........+

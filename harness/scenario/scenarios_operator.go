@@ -1,0 +1,185 @@
+package scenario
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/real"
+)
+
+func operatorsDay() Scenario {
+	return Scenario{
+		Name:     "operators-day",
+		Question: "An operator sets up two groups, moves their border, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
+		Cells: []Cell{{
+			Column: "08", World: Real, Expect: Pass, Bare: true, startsNothing: true, Run: operateGroups,
+			Checkers: []check.Checker{check.Witness("refusal"), check.Witness("shell"), check.Witness("addresses"), check.Witness("drain")},
+		}},
+	}
+}
+
+// operateGroups does what the documentation of step 08 tells an operator to do, one thing at a time.
+func operateGroups(r *Run) {
+	o := newOperator(r)
+	o.writeBadMaps()
+	o.foundStore()
+	o.mistype()
+	o.moveBorder()
+	o.abandonMove()
+	o.restoreCopy()
+	o.replaceNode()
+	o.restartFirstGroup()
+	o.addGroup()
+	o.stop(o.a, o.b, o.c)
+}
+
+// hasty are flags for a node that is restarted and stays alone: it need not wait long for a leader.
+var hasty = []string{"-election-timeout", "50ms"}
+
+// foundStore starts the groups one after the other. The first must serve while it is alone.
+func (o *operator) foundStore() {
+	o.start(o.a, "-new")
+	o.types("put alice 1", "ok, version …")
+	o.start(o.b, "-new")
+	o.types("begin; put bob 2; put nina 3; put pia 4; put zoe 5; commit", "ok, you see each group …", "…", "…", "…", "…", "ok, version …")
+	o.types("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)
+	o.sendsOn(o.a, "nina", o.b)
+	o.sendsOn(o.b, "alice", o.a)
+}
+
+// mistype asks for help, and types lines that must be refused and change nothing.
+func (o *operator) mistype() {
+	o.types("help groups", "groups…", "…show which keys each group has")
+	o.types("help move", "move GROUP KEY [URL,...]", "…make GROUP begin at KEY…", "…", "…", "…", "…add its addresses.")
+	o.types("help rejoin", "rejoin GROUP", "…make GROUP take the layout…", "…", "…", "…latest directories first.")
+	for _, typo := range []struct{ line, says string }{
+		{"groups a", "it takes no arguments; usage: groups"},
+		{"move b", "…usage: move GROUP KEY [URL,...]"},
+		{"move c t nowhere", `"nowhere" must look like http://HOST:PORT…`},
+		{"move b p " + o.c.url(), `group "b" is not new…`},
+		{"move a c", "…is the first…"},
+		{"move c t", "…say where it is…"},
+		{"rejoin", "…usage: rejoin GROUP"},
+		{"rejoin c", `…there is no "c"`},
+	} {
+		o.types(typo.line, "error: "+typo.says)
+	}
+	o.r.refusesRequests([]badRequest{
+		{"DELETE /layout HTTP/1.1\r\nHost: h\r\n\r\n", http.StatusMethodNotAllowed},
+		{"GET /layout/aside?skip=some HTTP/1.1\r\nHost: h\r\n\r\n", http.StatusBadRequest},
+		{"GET /layout HTTP/1.1\r\nHost: h\r\nGroup: b\r\n\r\n", http.StatusMisdirectedRequest},
+	}, o.a.addr)
+	o.types("rejoin b", `ok, b has the keys from "m" on`) // it has missed nothing
+	o.types("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)
+}
+
+// moveBorder gives nina to group a.
+func (o *operator) moveBorder() {
+	o.types("move b o", `ok, b begins at "o"; keys moved: 1`)
+	o.types("groups", "layout 1", `a  the keys before "o"`, `b  the keys from "o" on`)
+	o.sendsOn(o.b, "nina", o.a)
+	o.types("get nina", `"3", version …`)
+}
+
+// abandonMove begins to give nina back, by hand. The shell must show that move, and finish it before
+// it takes bob along too.
+func (o *operator) abandonMove() {
+	o.asks(o.a, http.MethodPost, "/move", `{"move": 2, "do": "plan", "group": "b", "from": "n"}`)
+	o.asks(o.a, http.MethodPost, "/move", `{"move": 2, "do": "freeze"}`)
+
+	const move = `the keys from "n" up to "o", from a to b`
+	o.types("groups", "layout 1", `a  the keys before "o"`, `b  the keys from "o" on`, "move 2 is unfinished: "+move, "…finishes it…")
+	o.types("move b b", "first finishing move 2: "+move, `ok, b begins at "b"; keys moved: 2`)
+	o.sendsOn(o.a, "bob", o.b)
+}
+
+// restoreCopy starts group b on a copy that is older than the last move. In the copy it still has bob
+// and nina, which it has given away since.
+func (o *operator) restoreCopy() {
+	r, older := o.r, o.b.dir+"-copy"
+	o.stop(o.b)
+	o.mistakeDirectory(o.b, "a")
+	r.must(os.CopyFS(older, os.DirFS(o.b.dir)))
+	o.start(o.b, hasty...)
+	o.types("move b p; put nina 6", `ok, b begins at "p"; keys moved: 2`, "ok, version …")
+
+	o.stop(o.b)
+	o.b.dir = older
+	o.start(o.b)
+	o.eventually("shell", "group b, started on a copy from before move 4, logs that it has gone back in time", func() (string, bool) {
+		return "it has logged no such warning", strings.Contains(o.b.server.Stderr(), "has gone back in time")
+	})
+
+	layout := []string{"layout 4", `a  the keys before "p"`, `b  the keys from "p" on`}
+	o.types("groups", append(layout, `warning: group "b" has gone back in time: …type "rejoin b"`)...)
+	o.types("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys set aside: 2; …curl -L %s/layout/aside …", o.b.url()))
+	o.listsAside("", "bob nina")
+	o.listsAside("?skip=1", "nina")
+	o.types("groups", layout...)
+	o.types("get nina", `"6", version …`)
+}
+
+// listsAside checks which keys group b has set aside.
+func (o *operator) listsAside(query, want string) {
+	var report layoutReport
+	o.reads(o.b, "/layout/aside"+query, &report)
+	var keys []string
+	for _, item := range report.Items {
+		keys = append(keys, item.Key)
+	}
+	got := strings.Join(keys, " ")
+	o.r.expect("shell", got == want, "after the rejoin, GET /layout/aside%s lists the keys %q; expected %q", query, got, want)
+}
+
+// replaceNode replaces the only node of group b with one at an address that is in nobody's map. A
+// shell that was opened before must follow, and so must group a.
+func (o *operator) replaceNode() {
+	r, old := o.r, o.b
+	shell := r.launchClient(real.Spec{Name: "open shell", Path: r.program(), Args: o.shellArgs()})
+	o.findsZoe(shell, "before the node of group b is replaced")
+
+	o.b = o.newNode("b", 2)
+	o.b.flags = append(o.b.flags, "-peers", "1="+old.peers)
+	o.b.serve(o.b.addr)
+	o.asks(old, http.MethodPost, "/members", fmt.Sprintf(`{"id": 2, "peer": %q, "voter": true}`, o.b.peers))
+	o.awaitKnown(o.a, "b", old, o.b)
+	o.asks(o.b, http.MethodPost, "/promote", "")
+	o.asks(o.b, http.MethodDelete, "/members/1", "")
+	o.stop(old)
+
+	o.sendsOn(o.a, "zoe", o.b)
+	o.findsZoe(shell, "after the node of group b was replaced")
+	r.stopsWhenAsked("drain", shell.Process)
+}
+
+// restartFirstGroup restarts group a. Only its own log can tell it where b is now.
+func (o *operator) restartFirstGroup() {
+	o.eventually("addresses", "group a writes the new address of b to its log", func() (string, bool) {
+		return "none of its files has " + o.b.addr, o.a.hasWritten(o.b.addr)
+	})
+	o.stop(o.a)
+	o.mistakeDirectory(o.a, "b")
+	o.start(o.a, hasty...)
+	o.sendsOn(o.a, "zoe", o.b)
+	o.types("begin; put alice 7; put pia 8; commit", "ok, you see each group …", "…", "…", "ok, version …")
+}
+
+// addGroup starts group c with a map that lists it too. The other groups and the shell keep the old
+// map.
+func (o *operator) addGroup() {
+	o.start(o.c, "-new")
+	o.asks(o.c, http.MethodGet, "/layout", "") // the first request makes it join
+	o.awaitKnown(o.a, "c", o.c)
+
+	informed := *o
+	informed.file = o.longerFile
+	informed.types("groups", "layout 4", `a  the keys before "p"`, `b  the keys from "p" on`, `c  no keys yet; "move c t" gives it some`)
+
+	o.types("move c t "+o.c.url(), `ok, c begins at "t"; keys moved: 1`)
+	o.types("groups", "layout 5", `a  the keys before "p"`, `b  the keys from "p" up to "t"`, `c  the keys from "t" on`)
+	o.sendsOn(o.b, "zoe", o.c)
+	o.types("scan", `…alice…"7"…`, `…bob…"2"…`, `…nina…"6"…`, `…pia…"8"…`, `…zoe…"5"…`, "…5…")
+}
