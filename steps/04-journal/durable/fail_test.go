@@ -107,7 +107,7 @@ func TestAKeptAnswerThatMayBeLostIsNotGivenAfterTheEnd(t *testing.T) {
 		_, err = s.Do(t.Context(), kv.Put("k2", nil))
 		require.ErrorIs(t, err, kv.ErrUnknown)
 		_, err = s.DoOnce(t.Context(), id, kv.Put("k", nil))
-		require.Error(t, err)
+		require.ErrorIs(t, err, kv.ErrUnknown, "it was applied, and the next start may well find it")
 		require.ErrorIs(t, s.Close(), syscall.EIO)
 	})
 }

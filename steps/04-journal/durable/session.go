@@ -22,7 +22,7 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 	}
 	id = id.Of(c)
 	if r, fresh, err := s.engine.Answer(id); !fresh {
-		return r, errors.Join(s.over(), err)
+		return s.repeat(r, err)
 	}
 	a, err := s.ask(ctx, machine.Request{Identity: id, Command: c})
 	if err == nil || a.Err != nil || errors.Is(err, kv.ErrUnknown) {
@@ -32,9 +32,20 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 		return kv.Result{}, fmt.Errorf("%w: this copy was refused: %w", session.ErrInProgress, err)
 	}
 	if r, fresh, late := s.engine.Answer(id); !fresh { // the original has just been applied
-		return r, errors.Join(s.over(), late)
+		return s.repeat(r, late)
 	}
 	return kv.Result{}, err
+}
+
+// repeat returns the answer that the session table holds for a request. A store that has failed
+// no longer vouches for a result, because the next Open may not find it. But it must not deny
+// the request either.
+func (s *Store) repeat(r kv.Result, err error) (kv.Result, error) {
+	over := s.over()
+	if over != nil && err == nil {
+		return kv.Result{}, fmt.Errorf("%w: %w", kv.ErrUnknown, over)
+	}
+	return r, errors.Join(over, err)
 }
 
 // count changes the number of open copies of j's request, if the request is numbered.
