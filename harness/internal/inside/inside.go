@@ -1,0 +1,150 @@
+// Package inside answers: do the invariants that the comments of step 04 state really hold?
+//
+// A broken invariant may take thousands of writes and an unlucky crash to reach a client. Looking
+// inside finds it at once. The steps carry no hooks, so unexported fields are read by reflection.
+// A field that a reader's solution does not have is not checked.
+package inside
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/simdisk"
+	"zeyrho/steps/04-journal/durable"
+	"zeyrho/steps/04-journal/journal"
+)
+
+// Len returns the length of the map or slice in a field of v, and whether there is one.
+func Len(v any, path string) (n int, ok bool) {
+	if f := fieldAt(v, path); f.Kind() == reflect.Map || f.Kind() == reflect.Slice {
+		return f.Len(), true
+	}
+	return 0, false
+}
+
+// fieldAt returns the field of v at a path such as journal.failed. If there is none, the result is
+// not valid.
+func fieldAt(v any, path string) reflect.Value {
+	f := reflect.ValueOf(v)
+	for name := range strings.SplitSeq(path, ".") {
+		f = field(f, name)
+	}
+	return f
+}
+
+func field(v reflect.Value, name string) reflect.Value {
+	if v = reflect.Indirect(v); v.Kind() != reflect.Struct {
+		return reflect.Value{}
+	}
+	return v.FieldByName(name)
+}
+
+// Engine returns an error if e, which lives on d, or its journal breaks an invariant. No call of
+// Commit or Sync may be under way.
+func Engine(e *durable.Engine, d *simdisk.Disk) error {
+	f := fieldAt(e, "journal")
+	if !f.IsValid() || f.Type() != reflect.TypeFor[*journal.Journal]() || failed(fieldAt(e, "journal.failed")) {
+		return nil
+	}
+	j, stats := (*journal.Journal)(f.UnsafePointer()), e.Stats()
+	if uint64(stats.Last) != j.Last() {
+		return fmt.Errorf("the engine says that its last entry is %d, but its journal ends with entry %d", stats.Last, j.Last())
+	}
+	if uint64(stats.Synced) > j.Synced() {
+		return fmt.Errorf("the engine says that entry %d is safe, but its journal is synced only up to entry %d", stats.Synced, j.Synced())
+	}
+	return Journal(j, d)
+}
+
+func failed(err reflect.Value) bool { return err.IsValid() && !err.IsZero() }
+
+// Journal returns an error if j, which lives on d, breaks an invariant.
+func Journal(j *journal.Journal, d *simdisk.Disk) error {
+	if failed(fieldAt(j, "failed")) {
+		return nil
+	}
+	files, err := ReadFiles(d)
+	if err != nil {
+		return err
+	}
+	if len(files) == 0 {
+		return errors.New("the journal is open, but has no file")
+	}
+	for _, check := range []func(*journal.Journal, []File) error{checkEnds, checkSegments, checkMarks} {
+		if err := check(j, files); err != nil {
+			return err
+		}
+	}
+	return checkSynced(j, files, d)
+}
+
+func checkEnds(j *journal.Journal, files []File) error {
+	first, last := files[0], files[len(files)-1]
+	if j.First() != first.First || j.Last() != last.Next-1 {
+		return fmt.Errorf("the journal says that it has entries %d to %d, but its files hold %d to %d", j.First(), j.Last(), first.First, last.Next-1)
+	}
+	if size := fieldAt(j, "size"); size.CanInt() && size.Int() != last.Size {
+		return fmt.Errorf("the journal believes that %s has %d bytes, but it has %d", last.Name, size.Int(), last.Size)
+	}
+	return nil
+}
+
+func checkSegments(j *journal.Journal, files []File) error {
+	if n, ok := Len(j, "segments"); ok && n != len(files) {
+		return fmt.Errorf("the journal knows of %d files, but has %d on the disk", n, len(files))
+	}
+	for i, f := range files[1:] {
+		if before := files[i]; before.Next != f.First {
+			return fmt.Errorf("%s ends with entry %d, but the next file begins with entry %d", before.Name, before.Next-1, f.First)
+		}
+	}
+	return nil
+}
+
+func checkMarks(j *journal.Journal, files []File) error {
+	marks := fieldAt(j, "marks")
+	if marks.Kind() != reflect.Slice {
+		return nil
+	}
+	previous := uint64(0)
+	for i := range marks.Len() {
+		entry, at := field(marks.Index(i), "entry"), field(marks.Index(i), "at")
+		if !entry.CanUint() || !at.CanInt() {
+			return nil
+		}
+		file, frame, found := Find(files, entry.Uint())
+		switch {
+		case entry.Uint() <= previous:
+			return fmt.Errorf("the journal's marks are out of order: entry %d comes after entry %d", entry.Uint(), previous)
+		case !found || frame.First != entry.Uint() || frame.At != at.Int():
+			return fmt.Errorf("the journal has a mark for a frame with entry %d at offset %d, but no such frame is in its files", entry.Uint(), at.Int())
+		case frame.First == file.First:
+			return fmt.Errorf("the journal has a mark for entry %d, but the first frame of a file must have none", frame.First)
+		}
+		previous = entry.Uint()
+	}
+	return nil
+}
+
+func checkSynced(j *journal.Journal, files []File, d *simdisk.Disk) error {
+	if j.Synced() > j.Last() {
+		return fmt.Errorf("the journal says that it is synced up to entry %d, but it ends with entry %d", j.Synced(), j.Last())
+	}
+	if d.GaveUpNames() { // nothing that a journal does can make those names safe
+		return nil
+	}
+	unsynced := d.Unsynced()
+	for i, f := range files {
+		switch {
+		case len(f.Frames) == 0 || !slices.Contains(unsynced, f.Name):
+		case i < len(files)-1:
+			return fmt.Errorf("%s is not synced, although a later file has been begun", f.Name)
+		case j.Synced() == j.Last():
+			return fmt.Errorf("the journal says that all its entries are safe, but %s or its name is not synced", f.Name)
+		}
+	}
+	return nil
+}
