@@ -1,0 +1,50 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"zeyrho/harness/internal/answer"
+	models "zeyrho/harness/internal/model"
+)
+
+// runParts compares parts of steps 01 to 04 with their models. -what lists the trials, and -seeds
+// multiplies their rounds.
+func runParts(c config, out io.Writer) (broken error) {
+	collectLess(400)
+	var trials []models.Trial
+	for name := range strings.SplitSeq(c.what, ",") {
+		i := slices.IndexFunc(models.All(), func(t models.Trial) bool { return t.Name == name })
+		if i < 0 {
+			return fmt.Errorf("driver parts: -what: no trial is called %q; there are %s", name, trialNames())
+		}
+		trials = append(trials, models.All()[i])
+	}
+
+	var findings answer.Held
+	models.Enter(func(t *testing.T) {
+		for _, trial := range trials {
+			f := answer.Finding{Checker: trial.Name, OK: true, Text: trial.Promise}
+			if err := trial.Run(t, c.seed, c.seeds, c.dir); err != nil {
+				f.OK, f.Text, broken = false, err.Error(), violation{err}
+			}
+			findings = append(findings, f)
+		}
+	})
+	if err := json.NewEncoder(out).Encode(findings); err != nil {
+		return err
+	}
+	return broken
+}
+
+func trialNames() string {
+	var names []string
+	for _, t := range models.All() {
+		names = append(names, t.Name)
+	}
+	return strings.Join(names, ", ")
+}

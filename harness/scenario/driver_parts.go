@@ -1,0 +1,53 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/answer"
+)
+
+// withParts returns c, which first has the driver compare parts of its step with their models. Each
+// trial is a checker of the same name; see package model. A cell that is also used for a reader's
+// own store must have none.
+func withParts(c Cell, trials ...string) Cell {
+	for _, name := range trials {
+		c.Checkers = with(c.Checkers, check.Witness(name))
+	}
+	run := c.Run
+	c.Run = func(r *Run) {
+		r.compareParts(trials)
+		run(r)
+	}
+	return c
+}
+
+func (r *Run) compareParts(trials []string) {
+	var findings answer.Held
+	_, err := r.runner.ask(r.ctx, &findings, "parts", "-what", strings.Join(trials, ","),
+		"-dir", r.dir, "-seed", fmt.Sprint(r.seed), "-seeds", fmt.Sprint(r.scaled(1)))
+	if said := crashLine(err); said != "" {
+		r.expect(trials[0], false, "the step took the process down while it was used as a library: %s", said)
+		return
+	}
+	r.must(err)
+	for _, f := range findings {
+		reason, story, _ := strings.Cut(f.Text, "\n")
+		for line := range strings.Lines(story) {
+			r.note("", "%s", strings.TrimSpace(line))
+		}
+		r.expect(f.Checker, f.OK, "%s", reason)
+	}
+}
+
+// crashLine returns the line with which a driver that has crashed says why, or "".
+func crashLine(err error) string {
+	for _, begins := range []string{"panic: ", "fatal error: "} {
+		if _, rest, found := strings.Cut(fmt.Sprint(err), begins); found {
+			line, _, _ := strings.Cut(rest, "\n")
+			return begins + line
+		}
+	}
+	return ""
+}
