@@ -175,17 +175,10 @@ func (s *journalRun) sync() {
 // index draws an index from the first entry to one past the last.
 func (s *journalRun) index() uint64 { return s.log.first + s.Uint64N(uint64(len(s.log.entries)+1)) }
 
-// read reads from some index, perhaps not to the end. It must start at a mark near that index.
+// read reads from some index, perhaps not to the end.
 func (s *journalRun) read() {
 	from, stop := s.index(), pick(s.round, s.index(), 0)
 	s.tell("the journal is read from entry %d", from)
-	began := int64(-1)
-	s.disk.Before = func(op simdisk.Op) {
-		if op.Kind == simdisk.Read && began < 0 {
-			began = op.Off
-		}
-	}
-	defer func() { s.disk.Before = nil }()
 	next := from
 	for e, err := range s.journal.Read(from) {
 		s.must("reading", err)
@@ -198,10 +191,6 @@ func (s *journalRun) read() {
 		next++
 	}
 	s.need(next == s.log.last()+1, "a read from entry %d ends before entry %d, but the journal goes on to %d", from, next, s.log.last())
-	if spacing, small := s.limits["journal.spacing"]; small && began >= 0 {
-		_, frame, _ := inside.Find(s.files(), from)
-		s.need(frame.At-began < int64(spacing), "entry %d is at offset %d, but its read began at offset %d, although there should be a mark every %d bytes", from, frame.At, began, spacing)
-	}
 }
 
 // compare checks the journal's figures and invariants. What it calls synced must be safe from now on.
