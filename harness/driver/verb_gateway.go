@@ -3,15 +3,18 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +22,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/bubble"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 )
 
@@ -44,8 +48,13 @@ func runGateway(c config, out io.Writer) (err error) {
 	runtime.GOMAXPROCS(1) // waking another processor costs more than most goroutines do here
 	bubble.Enter(func(t *testing.T) {
 		for n := 0; n < c.seeds && err == nil; n++ {
-			header := history.Header{Scenario: "driver gateway", Column: c.column, World: "sim", Seed: c.seed + uint64(n)}
-			h := bubble.Run(t, header, func(w *bubble.World) { workload(w, c) })
+			header := history.Header{Scenario: "driver gateway " + c.what, Column: c.column, World: "sim", Seed: c.seed + uint64(n)}
+			run := c
+			run.seed = header.Seed
+			h := bubble.Run(t, header, func(w *bubble.World) {
+				workload(w, run)
+				w.SecondAct()
+			})
 			file := filepath.Join(c.dir, fmt.Sprintf("gateway-%d.jsonl", header.Seed))
 			if err = saveHistory(file, h); err == nil {
 				fmt.Fprintln(out, file)
@@ -62,6 +71,10 @@ func saveHistory(file string, h history.History) error {
 	}
 	return errors.Join(history.Write(f, h), f.Close())
 }
+
+// triesFixedCases reports whether the run with this seed sends the requests that are the same in
+// every run. Every third run is enough for those.
+func (c config) triesFixedCases() bool { return c.seed%3 == 1 }
 
 // pick returns one of its choices.
 func pick[T any](rng *rand.Rand, choices ...T) T { return choices[rng.IntN(len(choices))] }
@@ -126,4 +139,26 @@ func expectNil(w *bubble.World, checker string, err error, otherwise string) boo
 func calmDown(w *bubble.World) {
 	time.Sleep(4 * time.Second)
 	w.Recorder.Phase(check.Quiet)
+}
+
+// outcomeOf puts the answer to a write into words.
+func outcomeOf(r kv.Result, err error) string {
+	switch {
+	case err != nil:
+		return fmt.Sprintf("the error %q", err)
+	case r.Status == kv.Done:
+		return fmt.Sprint("done, at version ", r.Version)
+	case r.Status == kv.Conflict:
+		return fmt.Sprint("a conflict with version ", r.Version)
+	}
+	return "that there is no such key"
+}
+
+// listValues puts the contents of a store into words.
+func listValues(values map[string]string) string {
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		pairs = append(pairs, fmt.Sprintf("%q = %q", key, values[key]))
+	}
+	return cmp.Or(strings.Join(pairs, ", "), "nothing")
 }

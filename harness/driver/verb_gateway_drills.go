@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"zeyrho/harness/internal/bubble"
@@ -55,7 +56,7 @@ func drillWrites(w *bubble.World, leader string) error {
 			right = right && err != nil && !errors.Is(err, kv.ErrUnknown)
 		}
 		if !right {
-			return fmt.Errorf("the sends of a write met %q, and its key is at version %d, but the client reports %+v and the error %v", met, it.Version, r, err)
+			return fmt.Errorf("the sends of a write met %q, and its key is at version %d, but the client reports %s", met, it.Version, outcomeOf(r, err))
 		}
 	}
 	return nil
@@ -220,10 +221,23 @@ func (d *commitDrill) run(ctx context.Context) error {
 		}
 	}
 
-	if !slices.ContainsFunc(possible, func(happened bool) bool { return d.explains(happened, before, got, conflict) }) {
-		return fmt.Errorf("the first has happened: %v; the second met a conflict: %v; but the store holds %q", possible, conflict, got)
+	var expected []string
+	for _, happened := range possible {
+		want, overtaken := d.predict(happened, before)
+		if conflict == overtaken && maps.Equal(want, got) {
+			return nil
+		}
+		expected = append(expected, fmt.Sprintf("if the first %s, %s", map[bool]string{true: "has happened", false: "has not happened"}[happened], ending(overtaken, want)))
 	}
-	return nil
+	return fmt.Errorf("%s; but by what the first's client was told, we expected: %s", ending(conflict, got), strings.Join(expected, "; or "))
+}
+
+// ending puts the end of a commitDrill into words.
+func ending(conflict bool, values map[string]string) string {
+	if conflict {
+		return "the second meets a conflict and the store holds " + listValues(values)
+	}
+	return "the second commits and the store holds " + listValues(values)
 }
 
 // scanThenGet checks that a scan waits for a transaction in doubt, as a get does. Nobody else writes,
@@ -295,16 +309,17 @@ func (d *commitDrill) commitFirst(ctx context.Context) (possible []bool, err err
 	return []bool{true}, nil
 }
 
-// explains reports whether a map ends as the store did, if the first transaction happened or not.
-func (d *commitDrill) explains(happened bool, before, got map[string]string, conflict bool) bool {
-	want := maps.Clone(before)
+// predict returns how a map ends if the first transaction happened or not, and whether the second
+// must then meet a conflict.
+func (d *commitDrill) predict(happened bool, before map[string]string) (want map[string]string, overtaken bool) {
+	want = maps.Clone(before)
 	if happened {
 		d.first.applyTo(want)
 	}
 	d.plain.applyTo(want)
-	overtaken := slices.ContainsFunc(d.second.reads, func(key string) bool { return want[key] != before[key] })
+	overtaken = slices.ContainsFunc(d.second.reads, func(key string) bool { return want[key] != before[key] })
 	if !overtaken {
 		d.second.applyTo(want)
 	}
-	return conflict == overtaken && maps.Equal(want, got)
+	return want, overtaken
 }

@@ -16,11 +16,15 @@ import (
 
 	"zeyrho/harness/internal/bubble"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/08-transactions/twophase"
 )
 
-// byHand is a request that our clients never send, and the answer that it must get.
+// byHand is a request that our clients never send, and the answer that it must get. The method LOG
+// is not HTTP: the body goes into the last group's log, as an older leader would have put it there.
 type byHand struct {
 	request, body string // the request is METHOD PATH [IDENTITY]; after "a: ", it goes to the first group
 	want          string // the status; then the problem's code, or the value that is read
@@ -30,6 +34,7 @@ type byHand struct {
 var readsByHand = []byHand{
 	{"GET /kv/ÿÿ?read=session&seen=1@1.n1", "", "404 not-found"},
 	{"GET /kv/ÿÿ?read=session&seen=999999@999.n1", "", "503 not-yet"},
+	{"GET /kv/ÿÿ?read=session&seen=999999@0.n1", "", "409 history-changed"},
 	{"GET /kv/ÿÿ?read=stale&read=leader", "", "400 invalid"},
 	{"GET /kv/ÿÿ?read=stale&seen=1@1.n1", "", "400 invalid"},
 	{"GET /kv/ÿÿ?read=session&seen=much", "", "400 invalid"},
@@ -54,6 +59,44 @@ func numberedByHand(id session.ID) []byHand {
 		{"DELETE " + as(id, 3), "", "204"},
 		{"DELETE " + as(id, 3), "", "204"},
 		{"DELETE " + as(id, 4), "", "404 not-found"},
+	}
+}
+
+// olderByHand returns the requests of older clients, and the entries of older leaders, for the last
+// group. It goes on with the session of numberedByHand.
+func olderByHand(id session.ID) []byHand {
+	as := func(number uint64) string { return session.Identity{Session: id, Number: number}.String() }
+	return []byHand{
+		{"POST /quiet", `{"id": "S1", "prefix": "ÿ"}`, "200"},
+		{"POST /quiet", `{"prefix": "ÿ"}`, "400 invalid"},
+		{"POST /quiet", `{"id": 1}`, "400 invalid"},
+		{"POST /part", `{"id": "O", "do": "promise", "home": "a", "primary": "b", "txn": {}}`, "400 invalid"},
+
+		// Of a decide and a cancel, the first wins. A copy of it changes nothing.
+		{"LOG /part", `{"id": "O1", "do": "decide", "txn": {"put": {"ÿ": "decided"}}}`, "done"},
+		{"GET /kv/ÿ", "", "200 decided"},
+		{"PUT /kv/ÿ", "later", "204"},
+		{"LOG /part", `{"id": "O1", "do": "decide", "txn": {"put": {"ÿ": "decided"}}}`, "done"},
+		{"POST /part", `{"id": "O1", "do": "commit", "txn": {"put": {"ÿ": "decided"}}}`, "200"},
+		{"POST /part", `{"id": "O1", "do": "cancel"}`, "412 conflict"},
+		{"LOG /part", `{"id": "O1", "do": "forget"}`, "done"},
+		{"POST /part", `{"id": "O2", "do": "cancel"}`, "200"},
+		{"POST /part", `{"id": "O2", "do": "decide", "txn": {"put": {"ÿ": "cancelled"}}}`, "412 conflict"},
+		{"LOG /part", `{"id": "O2", "do": "commit", "txn": {"put": {"ÿ": "cancelled"}}}`, "conflict"},
+		{"GET /kv/ÿ", "", "200 later"},
+
+		// A promise holds its key, and no cancel ends it.
+		{"LOG /part", `{"id": "O3", "do": "promise", "home": "a", "txn": {"put": {"ÿ": "kept"}}}`, "done"},
+		{"LOG /part", `{"id": "O4", "do": "decide", "txn": {"delete": ["ÿ"]}}`, "put off"},
+		{"POST /part", `{"id": "O3", "do": "cancel"}`, "412 conflict"},
+		{"LOG /part", `{"id": "O3", "do": "keep"}`, "done"},
+		{"GET /kv/ÿ", "", "200 kept"},
+
+		// A request is logged before an upgrade, and its retry comes after it.
+		{"LOG /txn " + as(5), `{"put": {"ÿ": "once"}}`, "done"},
+		{"PUT /kv/ÿ", "later", "204"},
+		{"POST /txn " + as(5), `{"put": {"ÿ": "once"}}`, "200"},
+		{"GET /kv/ÿ", "", "200 later"},
 	}
 }
 
@@ -89,6 +132,14 @@ var txnsByHand = []byHand{
 	{"POST /part", `{"id": "T", "do": "keep", "txn": {}}`, "400 invalid"},
 	{"POST /part", `{"id": "T", "do": "abort", "txn": {}}`, "400 invalid"},
 	{"POST /part", `{"id": "T", "do": "prepare", "primary": "nowhere", "txn": {}}`, "400 invalid"},
+	{"POST /txn", "\xff\xfe{", "400 invalid"},
+	{"POST /part", "\xff\xfe{", "400 invalid"},
+	{"POST /move", "\xff\xfe{", "400 invalid"},
+	{"POST /move", `{"move": 1`, "400 invalid"},
+	{"POST /move", `{"move": 1, "do": "sleep"}`, "400 invalid"},
+	{"POST /move", `{"move": 1, "do": "plan", "group": "a", "from": "p"}`, "400 invalid"},
+	{"POST /rejoin", `{"group": 1}`, "400 invalid"},
+	{"POST /rejoin", `{"group": "nobody"}`, "400 invalid"},
 	{"GET /kv/ÿ", "", "200 v"},
 
 	// Of a commit and an abort, the first wins. A copy of it changes nothing.
@@ -98,6 +149,7 @@ var txnsByHand = []byHand{
 	{"POST /part", `{"id": "T1", "do": "abort"}`, "412 conflict"},
 	{"POST /part", `{"id": "T2", "do": "abort"}`, "200"},
 	{"POST /part", `{"id": "T2", "do": "commit", "txn": {"put": {"ÿ": "third"}}}`, "412 conflict"},
+	{"POST /part", `{"id": "T2", "do": "commit"}`, "412 conflict"},
 	{"GET /kv/ÿ", "", "200 second"},
 
 	// Nor does a copy that comes after forget, or after a no. Other contents are refused.
@@ -116,6 +168,9 @@ var groupsByHand = []byHand{
 	{"GET /kv/0", "", "307 other-group"},
 	{"PUT /kv/0", "v", "307 other-group"},
 	{"GET /kv?prefix=0", "", "421 other-group"},
+	{"GET /kv?prefix=0&limit=1", "", "421 other-group"},
+	{"GET /layout/aside?skip=some", "", "400 invalid"},
+	{"POST /layout", "", "405 " + string(server.CodeMethod)},
 	{"GET /kv/0?at=5", "", "400 invalid"},
 	{"POST /txn", `{"delete": ["0"]}`, "421 other-group"},
 	{"POST /txn", `{"if": {"0": 0}, "delete": ["ÿ"]}`, "400 invalid"},
@@ -145,6 +200,8 @@ var groupsByHand = []byHand{
 	// A hold keeps a writer waiting, but not for long. Then its reader must be told.
 	{"POST /part", `{"id": "R1", "do": "hold", "txn": {"if": {"ÿ": 0}}}`, "200"},
 	{"POST /part", `{"id": "R1", "do": "release"}`, "200"},
+	{"POST /part", `{"id": "R1", "do": "hold", "txn": {"if": {"ÿ": 0}}}`, "200"},
+	{"POST /part", `{"id": "R1", "do": "release"}`, "200"},
 	{"POST /part", `{"id": "R2", "do": "hold", "txn": {"ranges": [{"prefix": "ÿ", "count": 0}]}}`, "200"},
 	{"PUT /kv/ÿ", "later", "204"},
 	{"POST /part", `{"id": "R2", "do": "release"}`, "412 conflict"},
@@ -152,20 +209,12 @@ var groupsByHand = []byHand{
 
 // askByHand sends requests as a person does with curl, and records under the checker "answers"
 // whether each got the answer that it must.
-func askByHand(w *bubble.World, column string) {
-	all := readsByHand
-	if feature.Transactions.In(column) {
-		all = slices.Concat(all, txnsByHand)
-	}
-	if len(w.Groups) > 1 {
-		all = slices.Concat(all, groupsByHand)
-	}
-
+func askByHand(w *bubble.World, c config) {
 	leader := lastLeader(w)
 	opened, _ := byHand{request: "POST /sessions"}.send(w, leader)
 	var answer struct{ Session string }
 	_ = json.Unmarshal([]byte(strings.TrimPrefix(opened, "201 ")), &answer) // without a session, the answers are wrong
-	all = slices.Concat(numberedByHand(session.ID(answer.Session)), all)
+	all := chooseByHand(w, c, session.ID(answer.Session))
 	for _, q := range all {
 		to := leader
 		if request, toFirst := strings.CutPrefix(q.request, "a: "); toFirst {
@@ -183,6 +232,23 @@ func askByHand(w *bubble.World, column string) {
 		}
 	}
 	w.Expect("answers", true, "%d requests by hand got the right answers", len(all))
+}
+
+// chooseByHand returns the requests for a run, which has opened the session id.
+func chooseByHand(w *bubble.World, c config, id session.ID) []byHand {
+	all := numberedByHand(id)
+	if !c.triesFixedCases() {
+		return all
+	}
+
+	all = append(all, readsByHand...)
+	if feature.Transactions.In(c.column) {
+		all = slices.Concat(all, txnsByHand, olderByHand(id))
+	}
+	if len(w.Groups) > 1 {
+		all = append(all, groupsByHand...)
+	}
+	return all
 }
 
 // lastLeader returns the URL of the last group's leader.
@@ -203,6 +269,9 @@ func (q byHand) send(w *bubble.World, at string) (got string, elsewhere *url.URL
 	defer cancel()
 	method, path, _ := strings.Cut(q.request, " ")
 	path, identity, numbered := strings.Cut(path, " ")
+	if method == "LOG" {
+		return logAsJSON(w, path, identity, q.body), nil
+	}
 	r, err := http.NewRequestWithContext(ctx, method, at+path, strings.NewReader(q.body))
 	if err != nil {
 		return err.Error(), nil
@@ -227,4 +296,24 @@ func (q byHand) send(w *bubble.World, at string) (got string, elsewhere *url.URL
 	}
 	elsewhere, _ = answer.Location()
 	return strings.TrimSpace(fmt.Sprint(answer.StatusCode, " ", cmp.Or(problem.Code, string(body)))), elsewhere
+}
+
+// logAsJSON has the last group log the body of a request for path, and returns the answer in a word.
+func logAsJSON(w *bubble.World, path, identity, body string) string {
+	q := machine.Request{Change: []byte(body)}
+	q.Identity, _ = session.ParseIdentity(identity) // without one, the request is not numbered
+	if path == "/part" {
+		q.Change = twophase.Record(q.Change)
+	}
+
+	r, err := w.Log(w.Groups[len(w.Groups)-1].Name, q)
+	switch {
+	case err != nil:
+		return err.Error()
+	case twophase.WasPutOff(r):
+		return "put off"
+	case r.Status == kv.Conflict:
+		return "conflict"
+	}
+	return "done"
 }

@@ -65,9 +65,9 @@ func useKeys(w *bubble.World, c config) {
 	expectNil(w, "answers", drillWrites(w, lastLeader(w)), "after every row of mishaps, the client said what it knew")
 	w.Rest()
 	if status, err := last.Status(context.Background()); err != nil || status["in_flight"] != 0.0 {
-		w.Expect("rest", false, "the status must say that no request is in flight, but is %v (error: %v)", status, err)
+		w.Expect("rest", false, "the status must say that no request is in flight, but \"in_flight\" is %v (error: %v)", status["in_flight"], err)
 	}
-	askByHand(w, c.column)
+	askByHand(w, c)
 }
 
 // atLevel marks a read that is promised less than the latest state.

@@ -38,20 +38,21 @@ type moveDrill struct {
 	story []string
 }
 
-// drillMoves runs two drills on a new store.
+// drillMoves runs a few drills on a new store. The last may give a group another past.
 func drillMoves(w *bubble.World, _ config) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	keys := listKeys[:5]
 	openMovable(w, keys, 1)
-	d := &moveDrill{ctx: ctx, world: w, talk: w.GroupsClient(client.Config{}), ways: map[string]wire.Client{}, keys: keys, truth: map[string]kv.Item{}}
-	for _, g := range append(slices.Clone(w.Groups), w.Spare) {
-		d.ways[g.Name] = wire.Client{Client: w.Client(g.At, replication.Leader, client.Config{})}
-	}
+	d := &moveDrill{ctx: ctx, world: w, keys: keys, truth: map[string]kv.Item{}}
+	d.dial()
 
 	err := d.rewrite(keys...)
-	for n := 0; n < 2 && err == nil; n++ {
-		err = d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze))
+	for n := 0; n < 3 && err == nil; n++ {
+		err = d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.blunder, d.blunder, d.goAllTheWay))
+	}
+	if err == nil {
+		err = pick(w.Rand, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()
 	}
 	if err != nil {
 		w.Expect("model", false, "%s: %v", strings.Join(d.story, "; "), err)
@@ -60,6 +61,15 @@ func drillMoves(w *bubble.World, _ config) {
 	w.Expect("model", true, "every key has kept its value and its version")
 	w.Expect("moved", true, "a border has moved in each drill")
 	settleBorders(ctx, w, keys)
+}
+
+// dial gives the drill new clients, which know only the first layout.
+func (d *moveDrill) dial() {
+	w := d.world
+	d.talk, d.ways = w.GroupsClient(client.Config{}), map[string]wire.Client{}
+	for _, g := range append(slices.Clone(w.Groups), w.Spare) {
+		d.ways[g.Name] = wire.Client{Client: w.Client(g.At, replication.Leader, client.Config{})}
+	}
 }
 
 func (d *moveDrill) tell(format string, args ...any) {
@@ -75,7 +85,12 @@ func (d *moveDrill) run(drill func() error) error {
 		}
 	}
 	d.world.ExpectSettled()
-	if err := d.compare(); err != nil {
+	return d.useKeys()
+}
+
+// useKeys reads every key, and then writes one that the latest move was planned for.
+func (d *moveDrill) useKeys() error {
+	if err := d.compare(d.keys...); err != nil {
 		return err
 	}
 	return d.rewrite(d.move.Span.From)
@@ -121,11 +136,30 @@ func (d *moveDrill) send(steps ...rebalance.Step) error {
 func (d *moveDrill) sendSome() error { return d.send(moveSteps[:d.world.Rand.IntN(len(moveSteps))]...) }
 
 // finish sends all steps, as a mover does who does not know which of them have happened.
-func (d *moveDrill) finish() error { return d.send(moveSteps...) }
+func (d *moveDrill) finish() error {
+	if err := d.send(moveSteps...); err != nil {
+		return err
+	}
+	return d.askForMove()
+}
 
-// compare reads every key. A version of 0 in truth stands for any.
-func (d *moveDrill) compare() error {
-	for _, key := range d.keys {
+// askForMove learns the latest move from the first group. It may be smaller than its plan.
+func (d *moveDrill) askForMove() error {
+	s, err := d.talk.Layout(d.ctx)
+	if err == nil {
+		d.move = s.Move
+	}
+	return err
+}
+
+// keysWhere returns the drill's keys that meet a condition.
+func (d *moveDrill) keysWhere(meets func(key string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(d.keys), func(key string) bool { return !meets(key) })
+}
+
+// compare reads keys. A version of 0 in truth stands for any.
+func (d *moveDrill) compare(keys ...string) error {
+	for _, key := range keys {
 		var got kv.Item
 		expectAvailable(d.world, key, func() (err error) {
 			got, err = d.talk.Get(d.ctx, key)
@@ -147,7 +181,7 @@ func (d *moveDrill) rewrite(keys ...string) error {
 		old, value := d.truth[key].Version, fmt.Append(nil, d.world.Rand.Uint32())
 		r, err := d.talk.Do(d.ctx, kv.Put(key, value).IfVersion(old))
 		if err != nil || r.Status != kv.Done || r.Version <= old {
-			return fmt.Errorf("it was at version %d and must get a greater one, but the answer is %+v (error: %v)", old, r, err)
+			return fmt.Errorf("it was at version %d and must get a greater one, but the answer is %s", old, outcomeOf(r, err))
 		}
 		d.truth[key] = kv.Item{Key: key, Value: value, Version: r.Version}
 	}
@@ -160,10 +194,62 @@ func (d *moveDrill) abandon() error {
 		return err
 	}
 	d.tell("the mover dies")
-	if err := d.compare(); err != nil {
+	return d.useKeys()
+}
+
+// goAllTheWay moves the border to its goal, in as many moves as the limits call for.
+func (d *moveDrill) goAllTheWay() error {
+	if err := d.finish(); err != nil {
 		return err
 	}
-	return d.rewrite(d.move.Span.From)
+	moves, goal := []rebalance.Move{d.move}, d.move.Goal
+	d.tell("a mover goes on until %s begins at %q", goal.Name, goal.From)
+	if err := d.talk.Move(d.ctx, partition.Group(goal), func(m rebalance.Move) { moves = append(moves, m) }); err != nil {
+		return err
+	}
+
+	for _, m := range moves {
+		if err := d.checkSize(m); err != nil {
+			return err
+		}
+	}
+	d.move = moves[len(moves)-1]
+	if reached, _ := d.move.Layout.Named(goal.Name); reached.From != goal.From {
+		return fmt.Errorf("the mover has ended without an error, but its last move let %s begin at %q", goal.Name, reached.From)
+	}
+	return nil
+}
+
+// checkSize returns an error unless m has kept to the limits and counted its keys.
+func (d *moveDrill) checkSize(m rebalance.Move) error {
+	keys, size := d.keysWhere(m.Span.Holds), 0
+	for _, key := range keys {
+		size += len(key) + len(d.truth[key].Value)
+	}
+
+	switch {
+	case len(keys) > rebalance.MaxKeys:
+		return fmt.Errorf("move %d took %d keys, but MaxKeys is %d", m.Number(), len(keys), rebalance.MaxKeys)
+	case len(keys) > 1 && size > rebalance.MaxBytes:
+		return fmt.Errorf("move %d took %d keys with %d bytes, but MaxBytes is %d", m.Number(), len(keys), size, rebalance.MaxBytes)
+	case len(keys) != m.Keys:
+		return fmt.Errorf("move %d took %d keys, but says that it took %d", m.Number(), len(keys), m.Keys)
+	}
+	return nil
+}
+
+// scanAsOlderShell scans like a shell that cannot follow a move. It must be refused.
+func (d *moveDrill) scanAsOlderShell() error {
+	d.tell("a shell that knows no moves scans")
+	return d.expectByHand(d.world.Groups[0].At, byHand{request: "GET /kv?limit=9", want: "421 other-group"})
+}
+
+// expectByHand returns an error unless the node at that URL gives q the answer that it must.
+func (d *moveDrill) expectByHand(at string, q byHand) error {
+	if got, _ := q.send(d.world, at); got != q.want {
+		return fmt.Errorf("%s at %s got %q; expected %q", q.request, at, got, q.want)
+	}
+	return nil
 }
 
 // planAnother lets a second mover plan the next move before this one is done.
@@ -171,9 +257,13 @@ func (d *moveDrill) planAnother() error {
 	if err := d.sendSome(); err != nil {
 		return err
 	}
-	open := d.move
-	if d.plan(open.Layout, drawGoal(d.world, open.Layout, d.keys)) == nil {
-		return fmt.Errorf("that plan was accepted, although move %d is not done", open.Number())
+	return d.planInVain(d.move.Layout, fmt.Sprintf("move %d is not done", d.move.Number()))
+}
+
+// planInVain plans a move from l, which must be refused for the given reason.
+func (d *moveDrill) planInVain(l rebalance.Layout, reason string) error {
+	if d.plan(l, drawGoal(d.world, l, d.keys)) == nil {
+		return fmt.Errorf("that plan was accepted, although %s", reason)
 	}
 	return nil
 }

@@ -97,7 +97,7 @@ func expectAvailable(w *bubble.World, key string, read func() error) {
 	w.Expect("available", err == nil && took <= longestWait, "nothing was broken, and reading %q took %v (error: %v)", key, took.Round(time.Millisecond), err)
 }
 
-// settleBorders finishes a move that nobody has needed, and checks that the store comes to rest.
+// settleBorders finishes a move that nobody has needed, and ends every prepared transaction.
 func settleBorders(ctx context.Context, w *bubble.World, keys []string) {
 	talk := w.GroupsClient(client.Config{})
 	if err := talk.Move(ctx, w.Groups[0], func(rebalance.Move) {}); err != nil { // the first group is already there
@@ -111,7 +111,6 @@ func settleBorders(ctx context.Context, w *bubble.World, keys []string) {
 			w.Expect("rest", false, "%v", err)
 		}
 	}
-	w.Rest()
 }
 
 // drawGoal draws a border that can be moved in l, and a key to move it to. The spare group joins
@@ -164,7 +163,8 @@ func (m *mover) dial() *partition.Client {
 	return talk
 }
 
-// moverWay is how a mover reaches a group. The mover may pause before any step and die after it.
+// moverWay is how a mover reaches a group. The mover may pause or blunder before any step, and die
+// after it.
 type moverWay struct {
 	wire.Client
 	mover *mover
@@ -179,6 +179,13 @@ func (way moverWay) Post(ctx context.Context, path string, what any) (kv.Version
 	if w.Rand.IntN(12) == 0 {
 		suffer("it is paused before")
 		time.Sleep(time.Duration(w.Rand.Int64N(int64(time.Second))))
+	}
+	if w.Rand.IntN(4) == 0 {
+		b := drawBlunder(w, m.keys, r.Move)
+		suffer(fmt.Sprintf("it sends %v, before", b))
+		if b.send(ctx, w) == nil {
+			w.ExpectOneServer(m.keys)
+		}
 	}
 
 	v, err := way.Client.Post(ctx, path, what)

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"zeyrho/harness/internal/bubble"
@@ -47,18 +49,20 @@ func deleteAll(ctx context.Context, store kv.Store, keys []string) error {
 }
 
 // tryShapes deletes keys and then uses them at random. It returns the first wrong answer.
-func tryShapes(w *bubble.World, store transactional, keys []string) error {
+func tryShapes(w *bubble.World, c config, store transactional, keys []string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s := &shapes{ctx: ctx, store: store, rng: w.Rand, keys: keys, truth: map[string]string{}}
 	if err := deleteAll(ctx, store, keys); err != nil {
 		return err
 	}
-	if err := errors.Join(s.tryLimits(), s.tryPhantom()); err != nil {
-		return err
+	if c.triesFixedCases() {
+		if err := errors.Join(s.tryLimits(), s.tryPhantom(), s.tryRefusal()); err != nil {
+			return err
+		}
 	}
 	for range 12 {
-		s.story = []string{fmt.Sprintf("the store holds %q", s.truth)}
+		s.story = []string{"the store holds " + listValues(s.truth)}
 		err := s.transact()
 		if err == nil {
 			err = errors.Join(s.scan(store, s.truth, kv.Range{}), s.scan(store, s.truth, s.someRange()))
@@ -105,6 +109,29 @@ func (s *shapes) tryPhantom() error {
 	return errors.Join(s.remove(s.store, s.truth, seen), s.remove(s.store, s.truth, phantom))
 }
 
+// tryRefusal lets a transaction give up after it has read two keys, which another changes in between.
+// Its reason must rest on one state of the store. It leaves the store empty again.
+func (s *shapes) tryRefusal() error {
+	first, last := s.keys[0], s.keys[len(s.keys)-1]
+	both := mvcc.Txn{Put: map[string]mvcc.Value{first: {}, last: {}}}
+	change := sync.OnceValues(func() (kv.Version, error) { return s.store.Moment().Commit(s.ctx, both) })
+	whole, half := errors.New("it saw all or nothing of the change"), errors.New("it saw half of the change")
+
+	_, err := txn.Run(s.ctx, s.store, txn.Serializable, func(tx kv.Store) error {
+		early, earlyErr := tx.Get(s.ctx, first)
+		_, changeErr := change()
+		late, lateErr := tx.Get(s.ctx, last)
+		if early.Exists() != late.Exists() {
+			return cmp.Or(earlyErr, changeErr, lateErr, half)
+		}
+		return cmp.Or(earlyErr, changeErr, lateErr, whole)
+	})
+	if !errors.Is(err, whole) {
+		return fmt.Errorf("a transaction reads %q and %q while another puts both, and gives up; its reason must rest on one state of the store, but is: %v", first, last, err)
+	}
+	return deleteAll(s.ctx, s.store, []string{first, last})
+}
+
 func (s *shapes) tell(format string, args ...any) {
 	s.story = append(s.story, fmt.Sprintf(format, args...))
 }
@@ -113,7 +140,8 @@ func (s *shapes) tell(format string, args ...any) {
 func (s *shapes) transact() error {
 	level := pick(s.rng, txn.Serializable, txn.Snapshot)
 	s.tell("begin %s", map[txn.Level]string{txn.Serializable: "serializable", txn.Snapshot: "snapshot"}[level])
-	tx := txn.Begin(s.store, level)
+	store := watched{s.store.Moment(), map[string]kv.Version{}}
+	tx := txn.Begin(store, level)
 	view := maps.Clone(s.truth)
 	for range s.rng.IntN(7) {
 		if err := s.step(tx, view); err != nil {
@@ -133,6 +161,9 @@ func (s *shapes) transact() error {
 			return err
 		}
 	}
+	if err := store.checkConditions(tx, level); err != nil {
+		return err
+	}
 	s.tell("commit")
 	_, err := tx.Commit(s.ctx)
 	_, conflict := errors.AsType[*txn.Conflict](err)
@@ -144,8 +175,53 @@ func (s *shapes) transact() error {
 	case !overtaken:
 		s.truth = view
 	}
-	if _, err := tx.Commit(s.ctx); !errors.Is(err, txn.ErrEnded) {
-		return fmt.Errorf("a second commit must say that the transaction has ended, but its error is %v", err)
+	return s.checkEnded(tx)
+}
+
+// checkEnded returns an error unless every operation of tx says that it has ended.
+func (s *shapes) checkEnded(tx *txn.Tx) error {
+	_, getErr := tx.Get(s.ctx, s.keys[0])
+	_, scanErr := tx.Scan(s.ctx, kv.Range{})
+	_, putErr := tx.Do(s.ctx, kv.Put(s.keys[0], nil))
+	_, commitErr := tx.Commit(s.ctx)
+	names := []string{"get", "scan", "put", "second commit"}
+	for i, err := range []error{getErr, scanErr, putErr, commitErr} {
+		if !errors.Is(err, txn.ErrEnded) {
+			return fmt.Errorf("a %s must say that the transaction has ended, but its error is %v", names[i], err)
+		}
+	}
+	return nil
+}
+
+// watched is a store for one transaction. It notes which keys that reads, at which versions.
+type watched struct {
+	readSnapshot
+	read map[string]kv.Version
+}
+
+func (w watched) Moment() txn.Moment { return w }
+
+func (w watched) Get(ctx context.Context, key string) (kv.Item, error) {
+	it, err := w.readSnapshot.Get(ctx, key)
+	if err == nil {
+		w.read[key] = it.Version
+	}
+	return it, err
+}
+
+// checkConditions returns an error unless a commit of tx depends on each key that it has read. At
+// the level Snapshot, that need hold only for the keys that it writes.
+func (w watched) checkConditions(tx *txn.Tx, level txn.Level) error {
+	t := tx.Conditions()
+	for _, key := range slices.Sorted(maps.Keys(w.read)) {
+		_, puts := t.Put[key]
+		version, checked := t.If[key]
+		switch needed := level == txn.Serializable || puts || slices.Contains(t.Delete, key); {
+		case needed && !checked:
+			return fmt.Errorf("the transaction has read %q, but its commit would not check that key", key)
+		case checked && version != w.read[key]:
+			return fmt.Errorf("the transaction has read %q at version %d, but its commit would check for version %d", key, w.read[key], version)
+		}
 	}
 	return nil
 }

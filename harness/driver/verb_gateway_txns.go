@@ -68,7 +68,8 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 	ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 	defer cancel()
 	look(last, ctx)
-	if !expectNil(w, "model", tryShapes(w, last, keys), "transactions of every shape did what they do to a map") {
+	w.Lift("mvcc.maxWritten") // from here on, a read snapshot must outlast the few writes of others
+	if !expectNil(w, "model", tryShapes(w, c, last, keys), "transactions of every shape did what they do to a map") {
 		return
 	}
 	drills := 4
@@ -80,7 +81,7 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 		return
 	}
 	w.Rest()
-	askByHand(w, c.column)
+	askByHand(w, c)
 }
 
 // touchLists does one thing to the lists.

@@ -118,7 +118,8 @@ func moveAndDie(r *Run) {
 		c.awaitLeader()
 		r.must(c.ask(c.leader, "/layout/transit", &s))
 		settled := s.Layout.Number == len(moves) && !s.Frozen && len(s.Items) == 0
-		r.expect("shares", settled, "after %d moves, the group with node %s reports %+v", len(moves), c.node(1).name, s)
+		r.expect("shares", settled, "after %d moves, the group with node %s has layout %d and %d keys in transit (frozen: %v)",
+			len(moves), c.node(1).name, s.Layout.Number, len(s.Items), s.Frozen)
 	}
 }
 

@@ -8,9 +8,10 @@
 // Every fault begins with a request: see gateway. So faults come at the moments that matter, such
 // as between two requests of a commit.
 //
-// A seed fixes the settings, the workload and the odds of each fault. It does not fix the run: Go
-// picks among the cases of a select, and the clients draw their own pauses. So a failure is likely
-// to come again with its seed, but not certain to. Its history is the evidence.
+// A seed fixes the settings, the limits (see package limits), the workload and the odds of each
+// fault. It does not fix the run: Go picks among the cases of a select, and the clients draw their
+// own pauses. So a failure is likely to come again with its seed, but not certain to. Its history
+// is the evidence.
 package bubble
 
 import (
@@ -22,6 +23,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/culprit"
 )
 
 // Enter calls f with a *testing.T, which synctest needs and which only package testing can make.
@@ -43,7 +45,9 @@ func Enter(f func(*testing.T)) {
 func Run(t *testing.T, header history.Header, f func(*World)) (h history.History) {
 	synctest.Test(t, func(*testing.T) {
 		w := newWorld(header)
+		w.shrinkLimits(header)
 		w.guard("the workload", func() { f(w) })
+		w.Expect(Inside, true, "the nodes were audited after every turn")
 		h = w.Recorder.History()
 		w.close()
 	})
@@ -84,12 +88,21 @@ func (d *dice) Uint64() uint64 {
 func (w *World) guard(who string, f func()) {
 	defer func() {
 		if p := recover(); p != nil {
-			w.crash(who, fmt.Sprint("panic: ", p))
+			w.crash(who, fmt.Sprintf("panic%s: %v", culprit.Here(), p))
 		}
 	}()
 	f()
 }
 
 func (w *World) crash(who, why string) {
+	w.broken.Store(true)
 	w.Recorder.Event(history.Event{Kind: history.Crash, Node: who, Text: why})
+}
+
+func (w *World) fault(who, what string) {
+	w.Recorder.Event(history.Event{Kind: history.Fault, Node: who, Text: what})
+}
+
+func (w *World) note(format string, args ...any) {
+	w.Recorder.Event(history.Event{Kind: history.Note, Text: fmt.Sprintf(format, args...)})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -37,7 +38,7 @@ func TestAWorldMeetsWithFaultsAndComesToRest(t *testing.T) {
 			assert.NoError(t, err)
 			assert.True(t, it.Exists(), key)
 		}
-		w.Rest()
+		w.SecondAct()
 	})
 
 	kinds := map[string]int{}
@@ -46,7 +47,10 @@ func TestAWorldMeetsWithFaultsAndComesToRest(t *testing.T) {
 	}
 	assert.Positive(t, kinds[history.Fault])
 	assert.Zero(t, kinds[history.Crash])
-	assert.Equal(t, check.Pass, check.Witness("rest")(&h).Verdict)
+	for _, checker := range []string{"rest", bubble.Inside, bubble.Recovery} {
+		found := check.Witness(checker)(&h)
+		assert.Equal(t, check.Pass, found.Verdict, found.Reason)
+	}
 }
 
 func TestAPanicIsRecordedAsACrash(t *testing.T) {
@@ -54,4 +58,14 @@ func TestAPanicIsRecordedAsACrash(t *testing.T) {
 		w.Disturb(1, func(int) { panic("oops") })
 	})
 	assert.True(t, slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Crash && e.Text == "panic: oops" }))
+}
+
+func TestAPanicInAStepNamesItsPlace(t *testing.T) {
+	h := bubble.Run(t, history.Header{Column: "05", Seed: 1}, func(*bubble.World) {
+		var nobody *client.Client
+		nobody.Close()
+	})
+	i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Crash })
+	require.GreaterOrEqual(t, i, 0)
+	assert.Regexp(t, `^panic in client\.\(\*Client\)\.Close, client\.go:\d+: runtime error`, h.Events[i].Text)
 }

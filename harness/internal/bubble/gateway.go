@@ -14,8 +14,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"zeyrho/harness/history"
 )
 
 // gateway stands in front of every server and decides what happens to each request, whether it comes
@@ -84,7 +82,7 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 			return
 		}
 		text := fmt.Sprintf("%s: %s %s", f.name, x.kind(), r.Header.Get("Idempotency-Key"))
-		g.world.Recorder.Event(history.Event{Kind: history.Fault, Node: h.name(), Text: strings.TrimSpace(text)})
+		g.world.fault(h.name(), strings.TrimSpace(text))
 		f.strike(x)
 	})
 }

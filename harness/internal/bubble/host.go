@@ -6,12 +6,15 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/audit"
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/recipe"
 	"zeyrho/harness/simdisk"
@@ -104,12 +107,17 @@ func (h *host) start(first bool) {
 	})
 }
 
-// restart kills the process and, after a while, starts another. The disk loses some of what was not
-// synced.
-func (h *host) restart(after time.Duration) {
+// stop kills the process, and waits until it no longer uses the disk.
+func (h *host) stop() {
 	p := h.current()
 	p.kill()
 	<-p.stopped
+}
+
+// restart kills the process and, after a while, starts another. The disk loses some of what was not
+// synced.
+func (h *host) restart(after time.Duration) {
+	h.stop()
 	time.Sleep(after)
 	h.disk = h.disk.After(h.disk.Draw(h.world.Rand))
 	h.start(false)
@@ -139,7 +147,11 @@ func (h *host) open(p *process, first bool) (err error) {
 		c.New = &machine.Settings{Sessions: w.settings.Sessions}
 	}
 	p.node, err = recipe.Open(w.column, c, around, h.disk)
-	return err
+	if err != nil {
+		return err
+	}
+	p.node.Modules = append(p.node.Modules, &inspector{h, audit.New(p.node)})
+	return nil
 }
 
 // others returns the other hosts of the group.
@@ -224,9 +236,12 @@ func (h *host) serve(alive context.Context, p *process, peers *transport.Transpo
 // panics is a server's log. It records a handler's panic, which package http only logs.
 type panics struct{ *host }
 
+// handlerPanic finds the value of a panic in a line of that log. The stack follows it.
+var handlerPanic = regexp.MustCompile(`http: panic serving \S* (.*?)(\\ngoroutine |\n|$)`)
+
 func (p panics) Write(line []byte) (int, error) {
-	if _, what, found := strings.Cut(string(line), "http: panic serving"); found {
-		p.world.crash(p.name(), fmt.Sprintf("panic serving%.300s", what))
+	if found := handlerPanic.FindSubmatch(line); found != nil {
+		p.world.crash(p.name(), fmt.Sprintf("panic%s: %.300s", culprit.In(string(line)), found[1]))
 	}
 	return len(line), nil
 }

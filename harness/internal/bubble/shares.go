@@ -12,6 +12,9 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
+// hidden is where the keys begin that step 08 keeps for itself.
+const hidden = "\xff"
+
 // ExpectOneServer records under the checker "shares" whether no two groups serve any of keys. It
 // may be called at any time. If it cannot see all groups at one instant, it records nothing.
 func (w *World) ExpectOneServer(keys []string) {
@@ -80,7 +83,7 @@ func unsettled(m *rebalance.Map, group string, layout rebalance.Layout) string {
 	}
 
 	for it := range m.From("") {
-		if hidden := it.Key >= "\xff"; !hidden && !share.Holds(it.Key) {
+		if it.Key < hidden && !share.Holds(it.Key) {
 			return fmt.Sprintf("has the key %q, although its share is %v", it.Key, share)
 		}
 	}
@@ -91,10 +94,7 @@ func unsettled(m *rebalance.Map, group string, layout rebalance.Layout) string {
 func (w *World) lookAt(group string, look func(*rebalance.Map)) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 	defer cancel()
-	for _, h := range w.hosts {
-		if h.group != group {
-			continue
-		}
+	for _, h := range w.nodesOf(group) {
 		leader := h.current().store.(*partition.Store)
 		if leader.Look(ctx, func(m *machine.Machine) { look(m.Map.(*rebalance.Map)) }) == nil {
 			return true

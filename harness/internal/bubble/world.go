@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/lab/route"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/03-server/client"
@@ -29,6 +31,8 @@ type World struct {
 	Spare    partition.Group  // set by Open if the settings ask for it; it is not in Groups
 
 	column   string
+	limits   limits.Values
+	broken   atomic.Bool // a broken promise or a crash has been recorded
 	settings Settings
 	network  *network
 	gateway  *gateway
@@ -62,6 +66,10 @@ func (w *World) Open(s Settings) {
 	if s.Spare {
 		w.Spare = w.addGroup("spare", string(utf8.MaxRune))
 	}
+	w.startAll()
+}
+
+func (w *World) startAll() {
 	for _, h := range w.hosts {
 		h.start(h.id == 1)
 	}
@@ -93,6 +101,11 @@ func (w *World) addHost(group string, id node.ID) *host {
 	return h
 }
 
+// nodesOf returns the hosts that hold the data of a group.
+func (w *World) nodesOf(group string) []*host {
+	return slices.DeleteFunc(slices.Clone(w.hosts), func(h *host) bool { return h.group != group || h.id == plane })
+}
+
 // Client returns a client of the nodes at, URL[,URL...], that reads at level.
 func (w *World) Client(at string, level replication.Level, c client.Config) *client.Client {
 	c.Dial = w.network.dialServer
@@ -116,7 +129,7 @@ func (w *World) dialGroups(all partition.Groups, c client.Config) *partition.Cli
 
 // HTTP returns a way to send requests by hand. It follows no redirects.
 func (w *World) HTTP() http.RoundTripper {
-	return &http.Transport{DialContext: w.network.dial, DisableKeepAlives: true}
+	return &http.Transport{DialContext: w.network.dial, DisableKeepAlives: true, DisableCompression: true}
 }
 
 // Disturb calls work in n goroutines while requests meet with faults. It returns when they are
@@ -140,6 +153,7 @@ func (w *World) Expect(checker string, ok bool, format string, args ...any) {
 	e := history.Event{Kind: history.Seen, Node: checker, Text: fmt.Sprintf(format, args...)}
 	if !ok {
 		e.Kind = history.Broken
+		w.broken.Store(true)
 	}
 	w.Recorder.Event(e)
 }

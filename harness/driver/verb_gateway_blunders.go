@@ -1,0 +1,82 @@
+//go:build !early
+
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"zeyrho/harness/internal/bubble"
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/wire"
+)
+
+// blunder is a request of a mover who is wrong: any step, to any group, perhaps with another move's
+// number or a made-up plan. A group may accept or refuse it, but no key may come to harm.
+type blunder struct {
+	rebalance.Request
+	to rebalance.Group
+}
+
+// drawBlunder draws a blunder for the time of move n.
+func drawBlunder(w *bubble.World, keys []string, n int) blunder {
+	b := blunder{to: rebalance.Group(pick(w.Rand, w.Groups[0], w.Groups[1], w.Spare))}
+	b.Move = n + pick(w.Rand, 0, 0, 0, 0, 0, 0, -1, 1, 2)
+	b.Do = pick(w.Rand, moveSteps...)
+	if w.Rand.IntN(5) == 0 {
+		b.Move += w.Rand.IntN(2)
+		b.Do, b.From = rebalance.Plan, pick(w.Rand, keys...)
+		b.Group = pick(w.Rand, w.Groups[0].Name, w.Groups[1].Name, w.Spare.Name, "nobody")
+		b.At = pick(w.Rand, "", w.Groups[1].At, w.Spare.At, w.Spare.At)
+	}
+	return b
+}
+
+func (b blunder) String() string {
+	text := fmt.Sprintf("%s of move %d to %s", b.Do, b.Move, b.to.Name)
+	if b.Do == rebalance.Plan {
+		text += fmt.Sprintf(" (%s begins at %q, and is at %q)", b.Group, b.From, b.At)
+	}
+	return text
+}
+
+// send sends b once.
+func (b blunder) send(ctx context.Context, w *bubble.World) error {
+	talk := wire.Client{Client: w.Client(b.to.At, replication.Leader, client.Config{Attempts: 1})}
+	defer talk.Close()
+	_, err := talk.Post(ctx, "/move", b.Request)
+	return err
+}
+
+// blunder lets a mover who is wrong loose on a move that has got anywhere. Most of its steps go to
+// the right group, which then has to find out whether they are due.
+func (d *moveDrill) blunder() error {
+	if err := d.sendSome(); err != nil {
+		return err
+	}
+
+	w := d.world
+	for range 16 {
+		b := drawBlunder(w, d.keys, d.move.Number())
+		if w.Rand.IntN(4) > 0 {
+			b.to = d.move.Where(b.Do)
+		}
+		if b.send(d.ctx, w) != nil {
+			continue
+		}
+
+		d.tell("a wrong mover's %v is accepted", b)
+		w.ExpectOneServer(d.keys)
+		if err := d.askForMove(); err != nil {
+			return err
+		}
+		if w.Rand.IntN(4) == 0 {
+			if err := d.useKeys(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+//go:build !early
+
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/08-transactions/rebalance"
+)
+
+// In the drills of this file, a group has another past than the rest of the store. It must stop
+// serving the disputed keys as soon as it hears from the others, and serve the rest. When it rejoins,
+// it must delete no value.
+
+// restoreCopy runs a move, after which its giver or its taker goes back to a copy of its disk.
+func (d *moveDrill) restoreCopy() error { return d.run(d.forgetMove) }
+
+func (d *moveDrill) forgetMove() error {
+	early := moveSteps[:d.world.Rand.IntN(2)] // the steps that the copy knows of
+	g := d.move.Where(pick(d.world.Rand, rebalance.Freeze, rebalance.Take))
+	if err := d.send(early...); err != nil {
+		return err
+	}
+	d.tell("the disk of %s is copied", g.Name)
+	restore, old := d.world.Backup(g.Name), maps.Clone(d.truth)
+	if err := d.finish(); err != nil {
+		return err
+	}
+	if err := errors.Join(d.rewrite(d.move.Span.From), d.goBack(g, restore)); err != nil {
+		return err
+	}
+
+	if err := d.planInVain(d.move.Layout, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number())); err != nil {
+		return err
+	}
+	if g.Name == d.move.Giver && len(early) > 0 {
+		return d.dispute(g, nil) // it knows of its freeze and serves no key too many, so it needs no help
+	}
+
+	d.sendAgain()
+	moved := d.keysWhere(d.move.Span.Holds)
+	strays := moved
+	if g.Name == d.move.Taker {
+		strays = nil
+		maps.DeleteFunc(d.truth, func(key string, _ kv.Item) bool { return d.move.Span.Holds(key) }) // lost with the disk
+	}
+	if err := d.dispute(g, moved); err != nil {
+		return err
+	}
+	return d.rejoin(g, strays, old)
+}
+
+// sendAgain sends every step of the latest move. Whether it is refused or not, it must do no harm.
+func (d *moveDrill) sendAgain() {
+	d.tell("a mover sends all steps again")
+	for _, step := range moveSteps {
+		_ = blunder{rebalance.Request{Move: d.move.Number(), Do: step}, d.move.Where(step)}.send(d.ctx, d.world)
+	}
+}
+
+// goBack starts g on the copy of its disk.
+func (d *moveDrill) goBack(g rebalance.Group, restore func() error) error {
+	d.tell("%s is started on that copy", g.Name)
+	err := restore()
+	d.dial() // g may have forgotten the sessions
+	return err
+}
+
+// dispute lets the groups hear from each other. Then g must refuse the disputed keys, and all other
+// keys must be served.
+func (d *moveDrill) dispute(g rebalance.Group, disputed []string) error {
+	if err := errors.Join(d.hearOthers(), d.expectRefused(g, disputed)); err != nil {
+		return err
+	}
+	return d.compare(d.keysWhere(func(key string) bool { return !slices.Contains(disputed, key) })...)
+}
+
+func (d *moveDrill) hearOthers() error {
+	d.tell("the groups hear from each other")
+	err := d.world.CompareGroups()
+	d.world.ExpectOneServer(d.keys)
+	return err
+}
+
+// expectRefused returns an error unless g neither reads nor writes the disputed keys.
+func (d *moveDrill) expectRefused(g rebalance.Group, disputed []string) error {
+	for _, key := range disputed {
+		for _, method := range []string{"GET", "PUT"} {
+			if err := d.expectByHand(g.At, byHand{request: method + " /kv/" + key, want: "500 " + string(server.CodeFailed)}); err != nil {
+				return fmt.Errorf("%q is disputed, but %w", key, err)
+			}
+		}
+	}
+	return nil
+}
+
+// rejoin tells g to rejoin. It must set aside exactly the keys in strays, as they are in old.
+func (d *moveDrill) rejoin(g rebalance.Group, strays []string, old map[string]kv.Item) error {
+	d.tell("rejoin %s", g.Name)
+	if _, err := d.ways[g.Name].Post(d.ctx, "/rejoin", map[string]string{"group": g.Name}); err != nil {
+		return err
+	}
+	if err := d.hearOthers(); err != nil {
+		return err
+	}
+
+	aside, err := d.listAside(g)
+	if err != nil {
+		return err
+	}
+	var got, want []string
+	for _, it := range aside {
+		got = append(got, fmt.Sprintf("%s=%s at version %d", it.Key, it.Value, it.Version))
+	}
+	for _, key := range strays {
+		want = append(want, fmt.Sprintf("%s=%s at version %d", key, old[key].Value, old[key].Version))
+	}
+	if !slices.Equal(got, want) {
+		return fmt.Errorf("%s has set aside %q, but the keys that it had no right to were %q", g.Name, got, want)
+	}
+	return nil
+}
+
+// listAside returns the keys that g has set aside. It must have no warning.
+func (d *moveDrill) listAside(g rebalance.Group) (all []rebalance.Item, err error) {
+	for len(all) <= len(d.keys) {
+		got, _ := byHand{request: fmt.Sprint("GET /layout/aside?skip=", len(all))}.send(d.world, g.At)
+		text, ok := strings.CutPrefix(got, "200 ")
+		var page rebalance.Report
+		switch {
+		case !ok || json.Unmarshal([]byte(text), &page) != nil:
+			return nil, fmt.Errorf("GET /layout/aside at %s got %.200q", g.Name, got)
+		case page.Warning() != "":
+			return nil, fmt.Errorf("it still warns: %s", page.Warning())
+		case len(page.Items) > rebalance.MaxKeys:
+			return nil, fmt.Errorf("GET /layout/aside lists %d keys at once, but MaxKeys is %d", len(page.Items), rebalance.MaxKeys)
+		case len(page.Items) == 0:
+			return all, nil
+		}
+		all = append(all, page.Items...)
+	}
+	return all, nil
+}
+
+// mixStores founds another store, and starts its second group on a disk of the first store.
+func (d *moveDrill) mixStores() error {
+	w := d.world
+	a, b := rebalance.Group(w.Groups[0]), rebalance.Group(w.Groups[1])
+	d.story = nil
+	d.tell("%s has %v, and its disk is copied", b.Name, d.move.Layout.Share(b.Name))
+	restore, old, had := w.Backup(b.Name), d.truth, d.move.Layout.Share(b.Name).Holds
+
+	d.tell("all groups start on empty disks")
+	w.Refound()
+	d.truth = map[string]kv.Item{}
+	d.dial()
+	if err := errors.Join(d.rewrite(d.keys...), d.goBack(b, restore)); err != nil {
+		return err
+	}
+	if err := d.planInVain(rebalance.Layout{Groups: []rebalance.Group{a, b}}, b.Name+" belongs to another store"); err != nil {
+		return err
+	}
+
+	due := rebalance.Span{From: b.From}.Holds
+	disputed := d.keysWhere(func(key string) bool { return had(key) != due(key) })
+	strays := d.keysWhere(func(key string) bool { return had(key) && !due(key) })
+	if err := errors.Join(d.hearOthers(), d.expectRefused(b, disputed), d.rejoin(b, strays, old)); err != nil {
+		return err
+	}
+
+	for _, key := range d.keysWhere(due) {
+		d.truth[key] = old[key]
+		if !had(key) {
+			delete(d.truth, key)
+		}
+	}
+	return errors.Join(d.compare(d.keys...), d.rewrite(d.keys...))
+}

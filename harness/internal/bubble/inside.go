@@ -1,0 +1,24 @@
+package bubble
+
+import "zeyrho/harness/internal/audit"
+
+// Inside is the checker for what must hold inside a node: see package audit.
+const Inside = "inside"
+
+// inspector is a node's last module. It records the first breach of the node's invariants.
+type inspector struct {
+	host    *host
+	auditor *audit.Auditor // nil after a breach
+}
+
+func (*inspector) Handle(any) {}
+
+func (i *inspector) Tick() {
+	if i.auditor == nil {
+		return
+	}
+	if err := i.auditor.Check(); err != nil {
+		i.host.world.Expect(Inside, false, "%s: %v", i.host.name(), err)
+		i.auditor = nil
+	}
+}
