@@ -18,7 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/bubble"
 	"zeyrho/harness/internal/feature"
@@ -132,13 +131,6 @@ func expectNil(w *bubble.World, checker string, err error, otherwise string) boo
 	}
 	w.Expect(checker, true, "%s", otherwise)
 	return true
-}
-
-// calmDown begins the phase in which every request must be answered. First it leaves time for an
-// election, and for a transport to find that a connection has died.
-func calmDown(w *bubble.World) {
-	time.Sleep(4 * time.Second)
-	w.Recorder.Phase(check.Quiet)
 }
 
 // outcomeOf puts the answer to a write into words.

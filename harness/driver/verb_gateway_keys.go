@@ -54,7 +54,7 @@ func useKeys(w *bubble.World, c config) {
 		})
 	})
 
-	calmDown(w)
+	w.CalmDown()
 	last := w.Client(w.Groups[0].At, replication.Leader, client.Config{})
 	ask := record(local(last, 0), w.Recorder.Client())
 	for _, key := range urlKeys {

@@ -63,7 +63,7 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 		keepAsking(w.Rand, c.ops/c.clients, func(ctx context.Context) { work(u, ctx) })
 	})
 
-	calmDown(w)
+	w.CalmDown()
 	last := dial(client.Config{})
 	ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 	defer cancel()
@@ -74,7 +74,7 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 	}
 	drills := 4
 	if len(w.Groups) == 3 && settings.Nodes == 1 { // the most can go wrong here, at the least cost
-		drills = 30
+		drills = map[string]int{"lists": 30, "transfers": 8}[c.what] // the drills are the same in both
 	}
 	hasty := dial(client.Config{Attempts: 4, Backoff: time.Millisecond})
 	if !expectNil(w, "model", drillCommits(w, hasty, last, drills), "commits that met a mishap did all or nothing, and said which") {

@@ -159,6 +159,9 @@ func (c *Cluster) args(n *node, first bool) []string {
 	if first {
 		args = append(args, "-new")
 	}
+	if c.added(n) && c.config.Level == Adds {
+		args = append(args, "-join")
+	}
 	return slices.Concat(c.config.verb, args, c.config.Args)
 }
 

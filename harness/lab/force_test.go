@@ -113,14 +113,15 @@ func logOf(t *testing.T, config lab.Config, node string) string {
 
 func TestAnOldMemberIsToldHowToRejoin(t *testing.T) {
 	c := exec.Command(build(t, "07-failover"), "-dir", t.TempDir(), "-election-timeout", "1500ms")
-	c.Stdin = strings.NewReader("put k v\nforce-new-cluster 1\nkill 2\nkill 3\nforce-new-cluster 1\nstart 2\npromote 2\nvoter 2\nkill 2\nwipe 2\nstart 2\nvoter 2\nget k\n")
+	c.Stdin = strings.NewReader("put k v\nforce-new-cluster 1\npause 2\nkill 3\nforce-new-cluster 1\nstart 2\npromote 2\nvoter 2\nkill 2\nwipe 2\nstart 2\nvoter 2\nget k\n")
 	out, _ := c.CombinedOutput() // the exit status is 1, because three lines are refused
 	for _, want := range []string{
 		"a majority of the voters is running",
 		"n1 leads a new cluster, alone",
+		"n2 is running", // it had been paused, so the new cluster must have stopped it
 		"stop n2, start it with an empty directory",
 		"n2 has the data of another cluster",
-		"n1, n2 count",
+		"voters: n1, n2;",
 		`"v", version`,
 	} {
 		require.Contains(t, string(out), want)

@@ -67,6 +67,13 @@ voters: n2, n3, n4, n5; a write needs a quorum of 3
 > remove 5
 n5 is no longer a member
 voters: n2, n3, n4; a write needs a quorum of 2
+> start 5
+n5 is running
+> voter 5
+voters: n2, n3, n4, n5; a write needs a quorum of 3
+> remove 5
+n5 is no longer a member
+voters: n2, n3, n4; a write needs a quorum of 2
 > load off
 _ were acknowledged in _; the longest gap was _
 nothing that was acknowledged is lost
@@ -78,8 +85,7 @@ n2 is cut off from n1, n3, n4, n5
 n2 led; _, in epoch _, after _
 `,
 	} {
-		t.Run(step, func(t *testing.T) {
-			t.Parallel()
+		t.Run(step, func(t *testing.T) { // one after another: the steps' default ports overlap
 			var typed, heard []string
 			for _, line := range strings.Split(strings.TrimSpace(talk), "\n") {
 				if word, ok := strings.CutPrefix(line, "> "); ok {

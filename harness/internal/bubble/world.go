@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/limits"
@@ -43,7 +44,7 @@ type World struct {
 // Settings describe a store.
 type Settings struct {
 	Borders  []string // the first key of every group but the first, in order
-	Nodes    int      // nodes in each group
+	Nodes    int      // nodes in one group, which the seed picks; the others have one, because followers cost the most
 	Sessions int      // how many sessions a group remembers
 	Room     int      // see node.Loop
 	Spare    bool     // whether a further group runs, which has no keys until a move gives it some
@@ -60,11 +61,22 @@ func newWorld(h history.Header) *World {
 // Disturb.
 func (w *World) Open(s Settings) {
 	w.settings = s
+	var all partition.Groups
 	for i, from := range append([]string{""}, s.Borders...) {
-		w.Groups = append(w.Groups, w.addGroup(string(rune('a'+i)), from))
+		all = append(all, partition.Group{Name: string(rune('a' + i)), From: from})
 	}
 	if s.Spare {
-		w.Spare = w.addGroup("spare", string(utf8.MaxRune))
+		all = append(all, partition.Group{Name: "spare", From: string(utf8.MaxRune)})
+	}
+
+	sizes := slices.Repeat([]int{1}, len(all))
+	sizes[w.Rand.IntN(len(all))] = s.Nodes
+	for i, g := range all {
+		all[i].At = w.addGroup(g.Name, sizes[i])
+	}
+	w.Groups = all[:1+len(s.Borders)]
+	if s.Spare {
+		w.Spare = all[len(all)-1]
 	}
 	w.startAll()
 }
@@ -76,15 +88,16 @@ func (w *World) startAll() {
 	time.Sleep(2 * electionTimeout)
 }
 
-func (w *World) addGroup(name, from string) partition.Group {
+// addGroup adds the hosts of a group, and returns where clients reach them.
+func (w *World) addGroup(name string, nodes int) string {
 	var urls []string
-	for n := range w.settings.Nodes {
+	for n := range nodes {
 		urls = append(urls, w.addHost(name, node.ID(n+1)).url())
 	}
 	if feature.ControlPlane.In(w.column) {
 		w.addHost(name, plane)
 	}
-	return partition.Group{Name: name, From: from, At: strings.Join(urls, ",")}
+	return strings.Join(urls, ",")
 }
 
 // withSpare returns all groups that run. Only the spare group has this as its map.
@@ -146,6 +159,16 @@ func (w *World) Disturb(n int, work func(i int)) {
 	for w.gateway.busy.Load() > 0 {
 		time.Sleep(100 * time.Millisecond)
 	}
+}
+
+// CalmDown begins the phase in which every request must be answered. First it leaves time for an
+// election, and for a transport to find that a connection has died.
+func (w *World) CalmDown() {
+	time.Sleep(2 * electionTimeout)
+	if hasLinks := len(w.hosts) > len(w.withSpare()); hasLinks {
+		time.Sleep(6 * electionTimeout)
+	}
+	w.Recorder.Phase(check.Quiet)
 }
 
 // Expect records whether something was as promised. check.Witness judges it.

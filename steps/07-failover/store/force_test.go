@@ -219,3 +219,38 @@ func TestAnOldMajorityLeadsAgainHoweverLongItWasAway(t *testing.T) {
 		}
 	})
 }
+
+// What a session remembers of its last request may be older than what its client has been told.
+func TestAForcedClusterEndsAllSessions(t *testing.T) {
+	eitherWay(t, func(t *testing.T, c *cluster) {
+		c.do("open n1 s")
+		require.Equal(t, 1, c.nodes[2].Machine.Sessions())
+
+		c.do("wipe n1", "wipe n3", "crash n2")
+		c.forceOn(2)
+		c.requireServes("a", 2)
+		require.Zero(t, c.nodes[2].Machine.Sessions())
+		require.Equal(t, 10, c.nodes[2].Machine.Room(), "it remembers as many sessions as the old cluster did")
+	})
+}
+
+func TestAForcedClusterHasWhatItsNodeHadAndNoMore(t *testing.T) {
+	eitherWay(t, func(t *testing.T, c *cluster) {
+		c.do("crash n2", "write n1 put acknowledged yes")
+		lost := c.nodes[3].Machine.Get("acknowledged")
+		require.True(t, lost.Exists())
+
+		c.do("wipe n1", "wipe n3")
+		c.forceOn(2)
+		c.requireServes("a", 2)
+		require.Empty(t, c.value(2, "acknowledged"))
+	})
+	eitherWay(t, func(t *testing.T, c *cluster) {
+		c.do("wipe n2", "wipe n3", "write n1 put acknowledged never")
+		require.Empty(t, c.value(1, "acknowledged"))
+
+		c.do("crash n1")
+		c.forceOn(1)
+		require.Equal(t, "never", c.value(1, "acknowledged"))
+	})
+}
