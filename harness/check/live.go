@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"zeyrho/harness/history"
@@ -50,9 +51,30 @@ func Live(clients, n int, within time.Duration) Checker {
 		if slow >= 0 {
 			who = fmt.Sprintf("; client %d completed %d", slow, done[slow])
 		}
-		return liveness.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s",
-			within, at(begin), enough, plural(clients, "client"), plural(n, "operation"), who)
+		return liveness.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
+			within, at(begin), enough, plural(clients, "client"), plural(n, "operation"), who, standstill(h))
 	}
+}
+
+// standstill returns what a history says about why clients were not served: the last error that any
+// of them got, and the notes that were made under the name Liveness.
+func standstill(h *history.History) (text string) {
+	var last *history.Op
+	for i := range h.Ops {
+		if op := &h.Ops[i]; op.Phase == Liveness && op.Error != "" && (last == nil || op.Return > last.Return) {
+			last = op
+		}
+	}
+	if last != nil {
+		text = fmt.Sprintf(". The last error, at client %d: %.200s", last.Client, last.Error)
+	}
+
+	for _, e := range h.Events {
+		if e.Kind == history.Note && e.Node == Liveness {
+			text += ". " + strings.TrimSuffix(e.Text, ".")
+		}
+	}
+	return text
 }
 
 // phase returns when a phase began and ended. It ends with the next phase, or

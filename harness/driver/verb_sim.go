@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"runtime"
 	"slices"
 
 	"zeyrho/harness/check"
@@ -23,7 +24,8 @@ var simVerbs = map[string]verb{
 // runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
 // output.
 func runSim(c config, out io.Writer) error {
-	collectLess(200)
+	collectLess(400)
+	runtime.GOMAXPROCS(1) // the world has one thread, and a collector that runs beside it costs more
 	r, err := simulate(c)
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)

@@ -36,7 +36,7 @@ func eventsOf(p Plan) map[string]bool {
 		return nil
 	}
 	w.occurred = map[string]bool{}
-	if spins := w.runWithWatchdog(); spins != "" {
+	if spins := w.watch(w.run); spins != "" {
 		return nil
 	}
 	for _, c := range w.clients {

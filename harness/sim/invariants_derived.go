@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"errors"
 	"time"
 
+	"zeyrho/harness/internal/audit"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -12,6 +14,16 @@ import (
 // ends, how much a follower has, whether its log is whole. A wrong summary does harm only if a
 // second fault follows at the right moment. These invariants compare each summary with the facts,
 // so the first fault is enough.
+
+// audit checks the invariants that a node's own comments state, after the first half of a turn.
+func (g *invariants) audit(h *host) {
+	if h.process.auditor == nil {
+		return
+	}
+	if b, ok := errors.AsType[*audit.Breach](h.process.auditor.Check()); ok {
+		g.w.fail(b.Invariant, "%v %s", h.id, b.Text)
+	}
+}
 
 // summaries checks a node's account of its own log, when a turn has ended.
 func (g *invariants) summaries(h *host) {

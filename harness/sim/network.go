@@ -4,9 +4,11 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/queue"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/06-catchup/catchup"
 )
 
 // network carries messages between nodes, and between clients and nodes. It loses some, delivers
@@ -68,6 +70,7 @@ func (w *world) send(m node.Message) {
 		w.count("messages twice", 1)
 		times = 2
 	}
+	sum := cargo(m)
 	for range times {
 		d := n.delay(Late) * time.Duration(max(l.slow, 1))
 		event := w.sent(m)
@@ -75,8 +78,29 @@ func (w *world) send(m node.Message) {
 			d += max(0, l.last-w.now)
 			l.last = w.now + d
 		}
-		w.after(d, func() { w.deliver(m, event) })
+		w.after(d, func() {
+			if cargo(m) != sum {
+				w.fail("a message does not change", "%v has sent a message to %v, and has then changed memory that the message shares: it now says “%s”", m.From, m.To, script.Message(m.Body))
+			}
+			w.deliver(m, event)
+		})
 	}
+}
+
+// cargo returns a checksum of the parts of m that are not copied with it. A real transport reads them
+// some time after the turn.
+func cargo(m node.Message) (sum hash) {
+	switch b := m.Body.(type) {
+	case replication.Append:
+		for _, e := range b.Entries {
+			sum.add(e.Index)
+			sum.add(uint64(e.Epoch))
+			sum.bytes(e.Record)
+		}
+	case catchup.Piece:
+		sum.bytes(b.Data)
+	}
+	return sum
 }
 
 // deliver delivers a message, if it can still get through.

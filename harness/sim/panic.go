@@ -4,6 +4,8 @@ import (
 	"path"
 	"runtime"
 	"strings"
+
+	"zeyrho/harness/internal/culprit"
 )
 
 // panicked is deferred while events run. A panic in a step's code is a failure of the node that was
@@ -23,7 +25,7 @@ func (w *world) panicked() {
 			w.tell("    %s, %s:%d", strings.TrimPrefix(f.Function, steps), path.Base(f.File), f.Line)
 		}
 	}
-	w.fail("panic", "%v panics: %v", w.acting.id, why)
+	w.fail("panic", "%v panics%s: %v", w.acting.id, culprit.Here(), why)
 }
 
 // The import path prefixes of this module and of its nodes.

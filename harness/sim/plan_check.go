@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/internal/strictjson"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -46,6 +47,9 @@ func (p Plan) checkCluster() error {
 func (p Plan) checkSettings() error {
 	if !slices.Contains(Columns(), p.Column) {
 		return fmt.Errorf("nothing is known about column %q; there are %s", p.Column, strings.Join(Columns(), ", "))
+	}
+	if err := limits.Values(p.Limits).Check(); err != nil {
+		return fmt.Errorf("limits: %w", err)
 	}
 	return cmp.Or(
 		oneOf("operator", p.Operator, Soon, AtLast),

@@ -7,6 +7,8 @@ import (
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/recipe"
 	"zeyrho/harness/simdisk"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
 )
 
 // Scenarios for the moments in which a cluster begins.
@@ -72,14 +74,34 @@ func (g *generator) forcedByMistake() {
 	g.at(g.between(2*sec, 3*sec), Fault{Kind: Kill, Node: leader, For: Span(g.between(50*ms, 500*ms))})
 }
 
-// forced returns a copy of h's disk on which a new cluster has been forced.
+// forced returns a copy of h's disk on which a new cluster has been forced. That cluster must have the
+// keys of h's whole log, committed or not, and none of its sessions.
 func (w *world) forced(f *Fault, h *host) *simdisk.Disk {
 	d, env := h.disk.Clone(), &alone{f.Draw}
 	c := w.plan.config(h.id, false, env)
-	c.ForceNew = h.process.Log.ClusterID
+	old, err := recipe.Open(w.plan.Column, c, env, h.disk.Clone())
+	if err != nil {
+		w.fail("recovery", "%v cannot start from its disk: %v", h.id, err)
+		return d
+	}
+	if old.Log.Last().Index == 0 {
+		return d
+	}
+	old.Commit(old.Log.Last().Index)
+	for range old.Committed - old.Applied { // each call applies at least one entry
+		old.Apply(func(node.Position, machine.Answer) {})
+	}
 
-	if _, err := recipe.Open(w.plan.Column, c, env, d); err != nil {
+	c.ForceNew = old.Log.ClusterID
+	forced, err := recipe.Open(w.plan.Column, c, env, d)
+	if err != nil {
 		w.fail("recovery", "no new cluster can be forced on %v: %v", h.id, err)
+		return d
+	}
+	want := contentsOf(old.Machine)
+	want.sessions.Incarnation, want.sessions.Slots = forced.Log.ClusterID, nil
+	if differ := contentsOf(forced.Machine).against(want); differ != "" {
+		w.fail("a forced cluster has its keys", "a new cluster was forced on %v, whose log ended at %v, but %s", h.id, old.Log.Last(), differ)
 	}
 	return d.Clone()
 }

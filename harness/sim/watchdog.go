@@ -16,12 +16,12 @@ const seconds = 10
 // spinning is the promise that every turn of a node ends.
 const spinning = "turns end"
 
-// runWithWatchdog carries out the run. It returns "" when the run ends, or the name of a step's function if a
+// watch calls run, which carries out events. It returns "" when that ends, or the name of a step's function if a
 // node spins in it. It counts the seconds one by one, so that a laptop that was closed for hours
 // has missed only one.
-func (w *world) runWithWatchdog() (spins string) {
+func (w *world) watch(run func()) (spins string) {
 	ended := make(chan struct{})
-	go func() { w.run(); close(ended) }()
+	go func() { run(); close(ended) }()
 	for last, still := uint64(0), 0; still < seconds; still++ {
 		select {
 		case <-ended:

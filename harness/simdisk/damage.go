@@ -30,5 +30,6 @@ func (d *Disk) CutTo(name string, size int64) {
 // Forget makes a file vanish.
 func (d *Disk) Forget(name string) {
 	delete(d.names, name)
+	d.relist(name)
 	delete(d.synced, name)
 }

@@ -51,6 +51,7 @@ type Disk struct {
 	Faults []Fault
 
 	names   map[string]*inode // the names that a program sees
+	listed  []string          // the keys of names, in order; nil if nobody has asked for them yet
 	synced  map[string]*inode // the names as of the last SyncDir
 	pending []rename          // name changes since then
 	ops     int               // how many operations there were
@@ -198,9 +199,26 @@ func (d *Disk) Remove(name string) error {
 // move changes a name, until further notice.
 func (d *Disk) move(r rename) {
 	r.apply(d.names)
+	d.relist(r.from)
+	d.relist(r.to)
 	d.pending = append(d.pending, r)
 	if r.to != "" {
 		r.node.name = r.to
+	}
+}
+
+// relist brings listed up to date with one name. Sorting all names again would take most of the time
+// of a run with many files.
+func (d *Disk) relist(name string) {
+	if d.listed == nil {
+		return
+	}
+	i, listed := slices.BinarySearch(d.listed, name)
+	switch exists := d.names[name] != nil; {
+	case exists && !listed:
+		d.listed = slices.Insert(d.listed, i, name)
+	case listed && !exists:
+		d.listed = slices.Delete(d.listed, i, i+1)
 	}
 }
 
@@ -232,7 +250,12 @@ func (d *Disk) List() ([]string, error) {
 }
 
 // Names is List for an outside observer: it does not count as an operation.
-func (d *Disk) Names() []string { return slices.Sorted(maps.Keys(d.names)) }
+func (d *Disk) Names() []string {
+	if len(d.listed) == 0 {
+		d.listed = slices.Sorted(maps.Keys(d.names))
+	}
+	return slices.Clone(d.listed)
+}
 
 // Bytes returns a file's content. It does not count as an operation either.
 func (d *Disk) Bytes(name string) []byte {

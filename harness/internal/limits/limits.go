@@ -84,6 +84,13 @@ func (v Values) AtLeast(name string, least int) {
 	}
 }
 
+// AtMost makes a limit small, if it is not yet.
+func (v Values) AtMost(name string, most int) {
+	if value, small := v[name]; (!small || value > most) && variable(name) != nil {
+		v[name] = most
+	}
+}
+
 // Only returns the limits of the given packages.
 func (v Values) Only(packages ...string) Values {
 	some := maps.Clone(v)

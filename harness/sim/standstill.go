@@ -1,0 +1,64 @@
+package sim
+
+import (
+	"fmt"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/describe"
+)
+
+// noteStandstill records what the nodes wait for, if the clients have not been served since the faults
+// were healed. The checker adds that to its reason.
+func (w *world) noteStandstill() {
+	h := w.rec.History()
+	if w.liveness()(&h).Verdict == check.Violation {
+		w.events = append(w.events, history.Event{At: int64(w.now), Kind: history.Note, Node: check.Liveness, Text: w.standstill()})
+	}
+}
+
+// standstill says who leads and what each node waits for, in every group that w knows of.
+func (w *world) standstill() string {
+	groups := w.groups
+	if groups == nil {
+		groups = []*world{w}
+	}
+
+	var all []string
+	for _, g := range groups {
+		var nodes []describe.Node
+		for _, h := range g.all {
+			if !h.absent {
+				nodes = append(nodes, h.describe())
+			}
+		}
+		all = append(all, describe.Cluster(nodes))
+	}
+	return strings.Join(all, " ")
+}
+
+func (h *host) describe() describe.Node {
+	n, p := describe.Node{Name: h.w.name + h.name}, h.process
+	if p == nil {
+		return n
+	}
+	n.Role, n.Epoch = p.role(), p.Epoch.String()
+	r := p.replication
+	if r == nil {
+		return n
+	}
+
+	n.Last, n.Committed, n.Applied = p.Log.Last().Index, p.Committed, p.Applied
+	n.Pending, n.Alarm = r.Pending(), r.Alarm()
+	if r.Leader() != 0 {
+		n.Leader, n.Behind = h.w.name+r.Leader().String(), r.Shown(nil).Behind
+	}
+	if e := p.election; e != nil && e.Standing() != 0 {
+		n.Role, n.Epoch = "candidate", e.Standing().String()
+	}
+	if p.Leads && r.Refuse != nil {
+		n.Alarm = fmt.Sprint("it refuses all writes: ", r.Refuse)
+	}
+	return n
+}
