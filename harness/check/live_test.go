@@ -31,7 +31,7 @@ func TestLive(t *testing.T) {
 		"all are refused": {`
 			phase liveness
 			100-101 c0 get x -> fail`,
-			`within 50ms of healing (at 0.100s), 0 of 2 clients completed 2 operations each; client 0 completed 0`},
+			`within 50ms of healing (at 0.100s), 0 of 2 clients completed 2 operations each; client 0 completed 0. The last error, at client 0: no`},
 	})
 	inconclusive(t, check.Live(1, 1, time.Second), `1-2 c0 get x -> absent`, `the run has no phase "liveness"`)
 }

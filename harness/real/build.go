@@ -1,6 +1,7 @@
 package real
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -86,7 +87,7 @@ func (b Builder) Build(ctx context.Context, packages ...string) (map[string]stri
 		}
 	}
 	if b.Limits {
-		variable, err := limits.Overlay(b.Root, filepath.Join(dir, "limits"), overlay)
+		variable, err := limits.Overlay(b.Root, filepath.Join(dir, "limits"), cmp.Or(overlay, inheritedOverlay()))
 		if err != nil {
 			return nil, err
 		}
@@ -95,6 +96,16 @@ func (b Builder) Build(ctx context.Context, packages ...string) (map[string]stri
 		}
 	}
 	return b.buildAll(ctx, dir, overlay, packages)
+}
+
+// inheritedOverlay returns the overlay that GOFLAGS names, or "". The go command takes only one.
+func inheritedOverlay() (file string) {
+	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
+		if value, ok := strings.CutPrefix(flag, "-overlay="); ok {
+			file = value
+		}
+	}
+	return file
 }
 
 // buildAll builds packages into dir.

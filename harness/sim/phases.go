@@ -10,6 +10,7 @@ import (
 
 // start starts all nodes and checks that the store is empty.
 func (w *world) start() {
+	w.setLimits()
 	for _, g := range w.groups {
 		for _, h := range g.all {
 			if !h.absent {
@@ -35,6 +36,7 @@ func (w *world) warmUp() {
 func (w *world) faults() {
 	w.rec.Phase("faults")
 	w.begun, w.rush = w.now, true
+	w.setLimits()
 	for i := range w.plan.Faults {
 		f := &w.plan.Faults[i]
 		g := w.groups[f.Draw>>20%uint64(len(w.groups))]
@@ -48,6 +50,7 @@ func (w *world) heal() {
 	w.rec.Phase("heal")
 	w.tell("everything is healed")
 	w.healed, w.rush = true, false
+	w.setLimits()
 	w.checkLeaderStays()
 	for _, g := range w.groups {
 		g.undoFaults()

@@ -24,6 +24,7 @@ const hidden = "\xff"
 func transactions(r *node.Replica) func() error {
 	var m *rebalance.Map
 	var checked kv.Version
+	var written int
 	return func() error {
 		if r.Machine == nil {
 			return nil
@@ -33,17 +34,23 @@ func transactions(r *node.Replica) func() error {
 			return nil
 		}
 		m, checked = now, now.Applied()
-		return cmp.Or(readSnapshots(m.Map.Map), index(m.Map), locked(m.Map), share(m))
+		return cmp.Or(readSnapshots(m.Map.Map, &written), index(m.Map), locked(m.Map), share(m))
 	}
 }
 
-// readSnapshots checks that they are in order, and that none has outstayed the limit.
-func readSnapshots(m *mvcc.Map) error {
+// readSnapshots checks that they are in order, and that none has outstayed the limit. It does so
+// whenever more has been written than before, which it updates.
+func readSnapshots(m *mvcc.Map, before *int) error {
 	const invariant = "read snapshots are bounded"
 	kept, written := field(m, "readSnapshots"), peek[int](m, "written")
-	if kept.Kind() != reflect.Slice || kept.Len() == 0 || written == nil {
+	if written == nil || *written == *before {
 		return nil
 	}
+	*before = *written
+	if kept.Kind() != reflect.Slice || kept.Len() == 0 {
+		return nil
+	}
+
 	oldest, newest := kept.Index(0).FieldByName("written"), kept.Index(kept.Len()-1).FieldByName("written")
 	most, known := limits.Now("mvcc.maxWritten")
 

@@ -91,12 +91,12 @@ func (v Values) AtMost(name string, most int) {
 	}
 }
 
-// Only returns the limits of the given packages.
-func (v Values) Only(packages ...string) Values {
+// Only returns the wanted limits. The name of a package stands for all its limits.
+func (v Values) Only(wanted ...string) Values {
 	some := maps.Clone(v)
 	maps.DeleteFunc(some, func(name string, _ int) bool {
 		pkg, _, _ := strings.Cut(name, ".")
-		return !slices.Contains(packages, pkg)
+		return !slices.Contains(wanted, pkg) && !slices.Contains(wanted, name)
 	})
 	return some
 }
@@ -116,8 +116,8 @@ func (v Values) Check() error {
 	return nil
 }
 
-// Set gives the whole process the limits v, which must have passed Check. No code of the steps may
-// be running.
+// Set gives the whole process the limits v, which must have passed Check. No other goroutine may be
+// running code of the steps.
 func (v Values) Set() {
 	for _, l := range all {
 		f := variable(l.name())

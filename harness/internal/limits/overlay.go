@@ -83,9 +83,12 @@ func rewrite(root string, o overlay) (map[string][]byte, error) {
 		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(filepath.Base(file), ".") {
 			continue
 		}
-		actual := file
-		if other, replaced := o.Replace[file]; replaced {
-			actual = other
+		actual, replaced := o.Replace[file]
+		if !replaced {
+			actual = file
+		}
+		if actual == "" { // the overlay deletes it
+			continue
 		}
 		text, err := os.ReadFile(actual)
 		if err != nil {
