@@ -6,6 +6,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/culprit"
 )
 
 // maxSteps ends a schedule that would never end by itself.
@@ -71,7 +73,7 @@ func (t *Task) end() {
 	switch p := recover().(type) {
 	case nil, abandoned:
 	default:
-		t.w.err = cmp.Or(t.w.err, fmt.Errorf("%s panicked: %v", t.Name, p))
+		t.w.err = cmp.Or(t.w.err, fmt.Errorf("%s panicked%s: %v", t.Name, culprit.Here(), p))
 	}
 }
 

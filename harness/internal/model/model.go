@@ -17,6 +17,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/limits"
 )
 
@@ -129,7 +130,7 @@ func (r *round) guard(f func()) {
 			r.broken = string(p)
 		default:
 			if r.broken == "" {
-				r.broken = fmt.Sprint("panic: ", p)
+				r.broken = fmt.Sprintf("panic%s: %v", culprit.Here(), p)
 			}
 		}
 	}()
