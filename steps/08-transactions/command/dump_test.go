@@ -32,3 +32,18 @@ func TestADumpShowsLayoutsMovesAndParts(t *testing.T) {
 		require.Contains(t, text.String(), want)
 	}
 }
+
+func TestDumpIsAVerbOfTheProgram(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../store/testdata/cc3a1b1")))
+	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
+	require.NoError(t, err)
+	defer out.Close()
+	defer func(old *os.File) { os.Stdout = old }(os.Stdout)
+	os.Stdout = out
+
+	require.Zero(t, Run("test", []string{"dump", "-dir", dir}))
+	text, err := os.ReadFile(out.Name())
+	require.NoError(t, err)
+	require.Contains(t, string(text), "change txn if")
+}
