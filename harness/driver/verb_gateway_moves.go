@@ -55,7 +55,7 @@ func moveAccounts(w *bubble.World, c config) {
 // moveBorders lets two movers shift the borders among keys, while users work on those keys. Every
 // client begins with the first layout, and so does the client that looks at everything in the end.
 func moveBorders(w *bubble.World, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
-	openMovable(w, keys, pick(w.Rand, 1, 1, 1, 1, 3))
+	openMovable(w, keys, pick(w.Rand, 1, 1, 1, 1, 1, 1, 1, 3))
 	dial := func(patience client.Config) *txnWorker {
 		return &txnWorker{transactional: w.GroupsClient(patience), diary: w.Recorder.Client(), rng: w.Rand}
 	}

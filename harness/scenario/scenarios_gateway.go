@@ -110,13 +110,13 @@ func (r *Run) tryGateway(l gatewayLoad, seeds int, passes func(*history.History)
 	}
 }
 
-// firstPanic finds the value of a panic, and the stack of the goroutine that raised it.
-var firstPanic = regexp.MustCompile(`panic: (.*)\n(?s:.*?)\ngoroutine .*((?:\n.+)*)`)
+// panicAndStack finds the value of a panic, and the stack of the goroutine that raised it.
+var panicAndStack = regexp.MustCompile(`panic: (.*)\n(?s:.*?)\ngoroutine .*((?:\n.+)*)`)
 
 // panicInStep returns the crash that err tells of, if a step has ended the driver. A bubble cannot
 // guard the goroutines that the steps start themselves.
 func panicInStep(err error) (history.Event, bool) {
-	found := firstPanic.FindStringSubmatch(fmt.Sprint(err))
+	found := panicAndStack.FindStringSubmatch(fmt.Sprint(err))
 	if found == nil {
 		return history.Event{}, false
 	}
