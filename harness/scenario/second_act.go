@@ -1,0 +1,81 @@
+package scenario
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/reads"
+)
+
+// secondAct is the name of the last phase of a cluster's run, and of its checker. Package sim says
+// what it is for.
+const secondAct = "second act"
+
+// playSecondAct takes one node of a cluster at rest away, and brings it back. Each time, every
+// running node must answer reads of every level with what the cluster held before. Where the nodes
+// replace their leader by themselves, it is the leader that goes.
+func (c *cluster) playSecondAct() {
+	if slices.ContainsFunc(c.nodes, func(n *serverProc) bool { return n.server.Ended() }) {
+		return // the scenario has taken its minority already
+	}
+	c.r.rec.Phase(secondAct)
+	c.awaitLeader()
+	before := c.r.curlLeader(firstKeys(replication.Leader))
+	c.r.expect(secondAct, before.ok(), "after the last write, a list of the first keys got the answer %s", before)
+
+	away := c.leader
+	if !c.survives() {
+		away = away%len(c.nodes) + 1
+	}
+	name := c.node(away).name
+	c.r.recordFault(name, "kill -9")
+	c.node(away).kill()
+	if c.allRead(before, "with "+name+" away") {
+		c.start(away)
+		c.allRead(before, "with "+name+" back")
+	}
+}
+
+func firstKeys(level replication.Level) httpRequest {
+	return httpRequest{method: http.MethodGet, path: fmt.Sprintf("/kv?limit=20&read=%s", level)}
+}
+
+// allRead reports whether every running node soon answers like before, at every level.
+func (c *cluster) allRead(before reply, scene string) bool {
+	levels := replication.Levels
+	if c.survives() {
+		levels = append(slices.Clip(levels), reads.Linearizable)
+	}
+
+	for _, n := range c.nodes {
+		for _, level := range levels {
+			if !n.server.Ended() && !c.reads(n, level, before, scene) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// reads reports whether n soon answers like before, and records it if not.
+func (c *cluster) reads(n *serverProc, level replication.Level, before reply, scene string) bool {
+	var now reply
+	err := c.r.until("an answer", func() bool {
+		now = c.r.send(time.Second, firstKeys(level), n.addr)
+		lags := level == replication.Stale && now.body != before.body
+		return now.ok() && !lags
+	})
+	c.r.proceed()
+
+	said := fmt.Sprintf("after the last write, %s, a read at the level %s at %s got the answer %s", scene, level, n.name, now)
+	switch {
+	case err != nil:
+		c.r.inTime(secondAct, false, "%s. %s", said, c.standstill())
+	case now.body != before.body:
+		c.r.expect(secondAct, false, "%s, but before it was %s", said, brief(before.body))
+	}
+	return err == nil && now.body == before.body
+}
