@@ -84,7 +84,7 @@ func (s *shapes) tryLimits() error {
 			}
 		}
 		if _, err := tx.Commit(s.ctx); !errors.Is(err, mvcc.ErrTooLarge) {
-			return fmt.Errorf("a transaction with %d keys of %d bytes is too large, but the error of its commit is %v", keys, len(value), err)
+			return fmt.Errorf("a transaction with %d keys of %d bytes is too large, but its commit %s", keys, len(value), afterCommit(err))
 		}
 	}
 	return nil
@@ -104,7 +104,7 @@ func (s *shapes) tryPhantom() error {
 
 	_, err := tx.Commit(s.ctx)
 	if _, conflict := errors.AsType[*txn.Conflict](err); !conflict {
-		return fmt.Errorf("%q has appeared at the end of a range that a transaction scanned, but the error of its commit is %v", phantom, err)
+		return fmt.Errorf("%q has appeared at the end of a range that a transaction scanned, but its commit %s", phantom, afterCommit(err))
 	}
 	return errors.Join(s.remove(s.store, s.truth, seen), s.remove(s.store, s.truth, phantom))
 }
@@ -348,4 +348,12 @@ func (s *shapes) scan(store kv.Store, want map[string]string, r kv.Range) error 
 		return fmt.Errorf("got %q, expected %q", got, expected)
 	}
 	return nil
+}
+
+// afterCommit says what became of a commit that ended with err.
+func afterCommit(err error) string {
+	if err == nil {
+		return "succeeds"
+	}
+	return "fails with: " + err.Error()
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/answer"
 )
 
@@ -27,27 +28,16 @@ func (r *Run) compareParts(trials []string) {
 	var findings answer.Held
 	_, err := r.runner.ask(r.ctx, &findings, "parts", "-what", strings.Join(trials, ","),
 		"-dir", r.dir, "-seed", fmt.Sprint(r.seed), "-seeds", fmt.Sprint(r.scaled(1)))
-	if said := crashLine(err); said != "" {
-		r.expect(trials[0], false, "the step took the process down while it was used as a library: %s", said)
-		return
-	}
 	r.must(err)
 	for _, f := range findings {
 		reason, story, _ := strings.Cut(f.Text, "\n")
 		for line := range strings.Lines(story) {
 			r.note("", "%s", strings.TrimSpace(line))
 		}
-		r.expect(f.Checker, f.OK, "%s", reason)
-	}
-}
-
-// crashLine returns the line with which a driver that has crashed says why, or "".
-func crashLine(err error) string {
-	for _, begins := range []string{"panic: ", "fatal error: "} {
-		if _, rest, found := strings.Cut(fmt.Sprint(err), begins); found {
-			line, _, _ := strings.Cut(rest, "\n")
-			return begins + line
+		verdict := history.Event{Kind: history.Seen, Node: f.Checker, Text: reason}
+		if !f.OK {
+			verdict.Kind = history.Broken // never late: a trial has its own clock, so a busy machine is no excuse
 		}
+		r.rec.Event(verdict)
 	}
-	return ""
 }

@@ -3,13 +3,11 @@ package scenario
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/feature"
 )
 
@@ -89,10 +87,6 @@ func (r *Run) tryGateway(l gatewayLoad, seeds int, passes func(*history.History)
 		first := 1 + (r.seed-1)*mostSeeds + uint64(done)
 		files, _, err := r.runner.drive(r.ctx, "gateway", "-what", l.what, "-column", r.cell.Column, "-dir", r.dir,
 			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
-		if crash, ok := panicInStep(err); ok {
-			h = history.History{Events: []history.Event{crash}}
-			return
-		}
 		r.must(err)
 		for file := range strings.Lines(string(files)) {
 			h, err = recorded(strings.TrimSuffix(file, "\n"))
@@ -108,20 +102,6 @@ func (r *Run) tryGateway(l gatewayLoad, seeds int, passes func(*history.History)
 	if struck == 0 && !l.calm {
 		r.fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", seeds))
 	}
-}
-
-// panicAndStack finds the value of a panic, and the stack of the goroutine that raised it.
-var panicAndStack = regexp.MustCompile(`panic: (.*)\n(?s:.*?)\ngoroutine .*((?:\n.+)*)`)
-
-// panicInStep returns the crash that err tells of, if a step has ended the driver. A bubble cannot
-// guard the goroutines that the steps start themselves.
-func panicInStep(err error) (history.Event, bool) {
-	found := panicAndStack.FindStringSubmatch(fmt.Sprint(err))
-	if found == nil {
-		return history.Event{}, false
-	}
-	place := culprit.In(found[2])
-	return history.Event{Kind: history.Crash, Node: "a node", Text: fmt.Sprintf("panic%s: %s", place, found[1])}, place != ""
 }
 
 // freshOnly leaves out the reads that are promised less than the latest state.

@@ -156,7 +156,24 @@ func ownWrites(c *Client) {
 
 	maps.DeleteFunc(want, func(key, _ string) bool { return !strings.HasPrefix(key, prefix) })
 	maps.DeleteFunc(got, func(key, _ string) bool { return strings.HasSuffix(key, "-twin") })
-	if op.Outcome == history.OK && !maps.Equal(got, want) {
-		c.client.w.fail("own writes", "a scan of %q in a transaction showed %q, and should have shown %q", prefix, got, want)
+	if op.Outcome != history.OK {
+		return
 	}
+	for _, key := range slices.Sorted(maps.Keys(want)) {
+		if value, shown := got[key]; !shown || value != want[key] {
+			c.client.w.fail("own writes", "in a transaction, %s is %q, but a scan of %q showed %s", key, want[key], prefix, found(value, shown))
+		}
+		delete(got, key)
+	}
+	for _, key := range slices.Sorted(maps.Keys(got)) {
+		c.client.w.fail("own writes", "in a transaction, %s is absent, but a scan of %q showed %q", key, prefix, got[key])
+	}
+}
+
+// found describes what a scan showed for a key.
+func found(value string, shown bool) string {
+	if !shown {
+		return "no such key"
+	}
+	return strconv.Quote(value)
 }

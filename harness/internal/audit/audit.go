@@ -37,7 +37,8 @@ func New(n *recipe.Node) *Auditor {
 		return a
 	}
 
-	a.checks = append(a.checks, replica(n.Replica), log(n.Log), pending(n.Replication), leader(n.Replication), follower(n.Replication))
+	a.checks = append(a.checks, replica(n.Replica), applying(n.Replica), log(n.Log))
+	a.checks = append(a.checks, pending(n.Replication), leader(n.Replication), follower(n.Replication))
 	if f := n.Failover; f != nil {
 		a.checks = append(a.checks, voters(f.Members), transactions(n.Replica))
 		if f.Election != nil {

@@ -26,6 +26,23 @@ func replica(r *node.Replica) func() error {
 	}
 }
 
+// applying checks that a replica with committed entries to apply gets on with them. One turn without
+// progress may be the last, in which its disk has failed.
+func applying(r *node.Replica) func() error {
+	var applied uint64
+	var stuck int // for how many turns it has stood at applied
+	return func() error {
+		if r.Applied == r.Committed || r.Applied != applied {
+			applied, stuck = r.Applied, 0
+			return nil
+		}
+		if stuck++; stuck > 1 {
+			return breach("committed entries get applied", "has committed %d, but turn after turn it does not apply entry %d", r.Committed, r.Applied+1)
+		}
+		return nil
+	}
+}
+
 // log checks the invariants of node.Log.
 func log(l *node.Log) func() error {
 	epochs, recent, bytes := peek[[]node.Position](l, "epochs"), peek[[]node.Entry](l, "recent"), peek[int](l, "bytes")

@@ -105,9 +105,15 @@ type breach string
 
 // need ends the round unless ok is true.
 func (r *round) need(ok bool, format string, args ...any) {
-	if !ok {
-		panic(breach(fmt.Sprintf(format, args...)))
+	if ok {
+		return
 	}
+	for i, arg := range args {
+		if arg == nil { // an error that was expected
+			args[i] = "none"
+		}
+	}
+	panic(breach(fmt.Sprintf(format, args...)))
 }
 
 // must ends the round if what was done has failed.
