@@ -46,7 +46,7 @@ func checkers(t *testing.T, root string) map[string]bool {
 		}
 	}
 
-	for _, dir := range []string{"steps", "harness"} {
+	for _, dir := range []string{"steps", "harness", "exercises"} {
 		require.NoError(t, filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, "_test.go") {
 				return err

@@ -70,7 +70,6 @@ func (w *world) send(m node.Message) {
 		w.count("messages twice", 1)
 		times = 2
 	}
-	sum := cargo(m)
 	for range times {
 		d := n.delay(Late) * time.Duration(max(l.slow, 1))
 		event := w.sent(m)
@@ -78,13 +77,19 @@ func (w *world) send(m node.Message) {
 			d += max(0, l.last-w.now)
 			l.last = w.now + d
 		}
-		w.after(d, func() {
-			if cargo(m) != sum {
-				w.fail("a message does not change", "%v has sent a message to %v, and has then changed memory that the message shares: it now says “%s”", m.From, m.To, script.Message(m.Body))
-			}
-			w.deliver(m, event)
-		})
+		w.carry(m, d, event)
 	}
+}
+
+// carry delivers m after d. It must be the same message then.
+func (w *world) carry(m node.Message, d time.Duration, event int) {
+	sum := cargo(m)
+	w.after(d, func() {
+		if cargo(m) != sum {
+			w.fail("a message does not change", "%v has sent a message to %v, and has then changed memory that the message shares: it now says “%s”", m.From, m.To, script.Message(m.Body))
+		}
+		w.deliver(m, event)
+	})
 }
 
 // cargo returns a checksum of the parts of m that are not copied with it. A real transport reads them

@@ -148,8 +148,7 @@ func (w *world) divert(m node.Message, f *Fault) {
 	case Repeat:
 		w.fired(f, from, to, "that message will arrive again in %v", f.For)
 	}
-	event := w.sent(m)
-	w.after(f.For.time(), func() { w.deliver(m, event) })
+	w.carry(m, f.For.time(), w.sent(m))
 }
 
 // untriggered explains why a run proves nothing if its plan has triggers and none has fired.
