@@ -74,7 +74,7 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 	}
 	drills := 4
 	if len(w.Groups) == 3 && settings.Nodes == 1 { // the most can go wrong here, at the least cost
-		drills = map[string]int{"lists": 30, "transfers": 8}[c.what] // the drills are the same in both
+		drills = 30
 	}
 	hasty := dial(client.Config{Attempts: 4, Backoff: time.Millisecond})
 	if !expectNil(w, "model", drillCommits(w, hasty, last, drills), "commits that met a mishap did all or nothing, and said which") {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -30,7 +31,7 @@ func runSim(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	if c.out != "" {
+	if c.out != "" && !(c.brief && asExpected(r)) {
 		if err := history.Write(out, *r.History); err != nil {
 			return err
 		}
@@ -44,6 +45,19 @@ func runSim(c config, out io.Writer) error {
 		return violated("%s: %s", r.Checker, r.Reason)
 	}
 	return err
+}
+
+// asExpected reports whether a run has broken the promise that its scenario must break, if any, and no
+// other.
+func asExpected(r *sim.Report) bool {
+	s, _ := sim.Find(r.Scenario) // a plan need not belong to a scenario
+	var broken []string
+	for _, f := range r.Findings {
+		if f.Verdict != check.Pass {
+			broken = append(broken, f.Checker)
+		}
+	}
+	return r.Verdict != check.Inconclusive && strings.Join(broken, " ") == s.Broken[r.Column]
 }
 
 func simulate(c config) (r *sim.Report, err error) {
