@@ -20,6 +20,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/bubble"
+	"zeyrho/harness/internal/bubble/enter"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -45,7 +46,7 @@ func runGateway(c config, out io.Writer) (err error) {
 
 	collectLess(400)
 	runtime.GOMAXPROCS(1) // waking another processor costs more than most goroutines do here
-	bubble.Enter(func(t *testing.T) {
+	enter.Test(func(t *testing.T) {
 		for n := 0; n < c.seeds && err == nil; n++ {
 			header := history.Header{Scenario: "driver gateway " + c.what, Column: c.column, World: "sim", Seed: c.seed + uint64(n)}
 			run := c

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"zeyrho/harness/internal/answer"
+	"zeyrho/harness/internal/bubble/enter"
 	models "zeyrho/harness/internal/model"
 )
 
@@ -26,7 +27,7 @@ func runParts(c config, out io.Writer) (broken error) {
 	}
 
 	var findings answer.Held
-	models.Enter(func(t *testing.T) {
+	enter.Test(func(t *testing.T) {
 		for _, trial := range trials {
 			f := answer.Finding{Checker: trial.Name, OK: true, Text: trial.Promise}
 			if err := trial.Run(t, c.seed, c.seeds, c.dir); err != nil {

@@ -1,7 +1,6 @@
 package real
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -17,8 +16,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
-
-	"zeyrho/harness/internal/limits"
 )
 
 // Builder builds the programs that run in the real world, using the go command.
@@ -30,8 +27,8 @@ type Builder struct {
 	// returns the JSON file for go build -overlay.
 	Overlay func(root, dir string) (string, error)
 
-	// Limits lets a simulated run make the steps' limits small. A reader's own code may need one of
-	// them as a constant; then they all keep their real values.
+	// Limits lets a simulated run in the driver make the steps' limits small. All other programs are
+	// built as their users build them.
 	Limits bool
 }
 
@@ -86,45 +83,17 @@ func (b Builder) Build(ctx context.Context, packages ...string) (map[string]stri
 			return nil, err
 		}
 	}
-	if b.Limits {
-		variable, err := limits.Overlay(b.Root, filepath.Join(dir, "limits"), cmp.Or(overlay, inheritedOverlay()))
-		if err != nil {
-			return nil, err
-		}
-		if programs, err := b.buildAll(ctx, dir, variable, packages); err == nil {
-			return programs, nil
-		}
-	}
-	return b.buildAll(ctx, dir, overlay, packages)
-}
-
-// inheritedOverlay returns the overlay that GOFLAGS names, or "". The go command takes only one.
-func inheritedOverlay() (file string) {
-	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
-		if value, ok := strings.CutPrefix(flag, "-overlay="); ok {
-			file = value
-		}
-	}
-	return file
-}
-
-// buildAll builds packages into dir.
-func (b Builder) buildAll(ctx context.Context, dir, overlay string, packages []string) (map[string]string, error) {
-	if overlay != "" && counting() { // go build -cover ignores an overlay
-		tree := filepath.Join(dir, "tree")
-		if err := copyTree(b.Root, tree, overlay); err != nil {
-			return nil, fmt.Errorf("copy the sources to %s: %w", tree, err)
-		}
-		b.Root, overlay = tree, ""
-	}
-
 	programs := make(map[string]string)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(2)
 	for _, pkg := range packages {
 		program := filepath.Join(dir, path.Base(pkg))
 		programs[pkg] = program
-		group.Go(func() error { return b.build(ctx, pkg, program, overlay) })
+		build := b.build
+		if b.Limits && pkg == driver {
+			build = b.buildWithLimits
+		}
+		group.Go(func() error { return build(ctx, pkg, program, overlay) })
 	}
 	return programs, group.Wait()
 }

@@ -57,23 +57,13 @@ type gatewayLoad struct {
 
 // cell returns a cell that runs l with one seed after another.
 func (l gatewayLoad) cell(checkers ...check.Checker) Cell {
-	causes := []check.Checker{check.Witness("inside"), noCrash} // they come before their symptoms
-	c := Cell{World: Sim, Expect: Pass, Checkers: slices.Concat(causes, checkers, []check.Checker{check.Witness("recovery")})}
+	cause := []check.Checker{check.Witness("inside")} // it comes before its symptoms
+	c := Cell{World: Sim, Expect: Pass, Checkers: slices.Concat(cause, checkers, []check.Checker{check.Witness(secondAct)})}
 	passes := func(h *history.History) bool { return check.All(c.Judge(h)).Verdict == check.Pass }
 	c.Run = func(r *Run) {
 		r.tryGateway(l, l.seeds*map[Size]int{Quick: 1, Thorough: 3, Full: 40}[r.runner.size], passes)
 	}
 	return c
-}
-
-// noCrash reports the first node or client that has ended by itself.
-func noCrash(h *history.History) check.Finding {
-	for _, e := range h.Events {
-		if e.Kind == history.Crash {
-			return check.Finding{Checker: "crash", Verdict: check.Violation, Reason: e.Node + " " + e.Text}
-		}
-	}
-	return check.Finding{Checker: "crash", Verdict: check.Pass}
 }
 
 // tryGateway keeps the history of the first run that does not pass, or else of the last.

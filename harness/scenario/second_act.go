@@ -10,20 +10,22 @@ import (
 	"zeyrho/steps/07-failover/reads"
 )
 
-// recovery is the checker for the second act of a cluster's run. Package sim says what that is for.
-const recovery = "recovery"
+// secondAct is the checker for the second act of a cluster's run. Package sim says what that is for.
+const secondAct = "second-act"
 
 // playSecondAct takes one node of a cluster at rest away, and brings it back. Each time, every
 // running node must answer reads of every level with what the cluster held before. Where the nodes
 // replace their leader by themselves, it is the leader that goes.
 func (c *cluster) playSecondAct() {
-	if slices.ContainsFunc(c.nodes, func(n *serverProc) bool { return n.server.Ended() }) {
-		return // the scenario has taken its minority already
-	}
 	c.r.rec.Phase("second act")
 	c.awaitLeader()
 	before := c.r.curlLeader(firstKeys(replication.Leader))
-	c.r.expect(recovery, before.ok(), "after the last write, a list of the first keys got the answer %s", before)
+	c.r.expect(secondAct, before.ok(), "after the last write, a list of the first keys got the answer %s", before)
+
+	if slices.ContainsFunc(c.nodes, func(n *serverProc) bool { return n.server.Ended() }) {
+		c.allRead(before, "with the node away that the scenario has taken")
+		return
+	}
 
 	away := c.leader
 	if !c.survives() {
@@ -72,9 +74,9 @@ func (c *cluster) reads(n *serverProc, level replication.Level, before reply, sc
 	said := fmt.Sprintf("after the last write, %s, a read at the level %s at %s got the answer %s", scene, level, n.name, now)
 	switch {
 	case err != nil:
-		c.r.inTime(recovery, false, "%s. %s", said, c.standstill())
+		c.r.inTime(secondAct, false, "%s. %s", said, c.standstill())
 	case now.body != before.body:
-		c.r.expect(recovery, false, "%s, but before it was %s", said, brief(before.body))
+		c.r.expect(secondAct, false, "%s, but before it was %s", said, brief(before.body))
 	}
 	return err == nil && now.body == before.body
 }

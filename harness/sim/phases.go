@@ -5,12 +5,16 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/steps/05-replication/replication"
 )
 
 // start starts all nodes and checks that the store is empty.
 func (w *world) start() {
 	w.setLimits()
+	if small := limits.Values(w.plan.Limits); len(small) > 0 {
+		w.event(history.Event{Kind: history.Note, Text: small.Note()})
+	}
 	for _, g := range w.groups {
 		for _, h := range g.all {
 			if !h.absent {

@@ -51,6 +51,11 @@ func (g *generator) restless() {
 	g.Jobs = Span(g.between(0, 60*ms)) * Span(g.rng.IntN(3))
 	g.Batch = g.rng.IntN(2) * (50 + g.rng.IntN(200))
 	g.Times = Times{WarmUp: Span(300 * ms), Faults: Span(8 * sec), Settle: Span(3 * sec), Live: Span(2 * sec)}
+	if g.Seed%80 == 47 { // now and then, the values are large enough for the real limits
+		g.cluster(3, 0)
+		g.Work.Rate, g.Work.Keys, g.Work.Writes, g.Work.Size = 24, 6, 70, 150_000
+		g.Segment, g.Batch = 1<<20, 0
+	}
 
 	g.often(3, faultSpec{kind: Kill, who: follower, length: span(300*ms, sec)}) // it may need a snapshot afterwards
 	g.newcomers()

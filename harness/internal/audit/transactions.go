@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -128,7 +129,7 @@ func share(m *rebalance.Map) error {
 		return nil
 	}
 	if text, _ := json.Marshal(s); !bytes.Equal(text, keys.Get(hidden).Value) { // a state always has a JSON form
-		return breach("the state is in the map", "acts on the state %s, but a snapshot would have %s", text, keys.Get(hidden).Value)
+		return breach("the state is in the map", "acts on another state of its group than a snapshot would have: %s", otherField(text, keys.Get(hidden).Value))
 	}
 
 	for _, it := range m.InTransit() {
@@ -137,6 +138,18 @@ func share(m *rebalance.Map) error {
 		}
 	}
 	return ownKeys(keys, s)
+}
+
+// otherField describes the first field in which two states differ, given as JSON.
+func otherField(inMemory, stored []byte) string {
+	var a, b map[string]json.RawMessage
+	_, _ = json.Unmarshal(inMemory, &a), json.Unmarshal(stored, &b) // what is not JSON has no fields
+	for _, name := range slices.Concat(slices.Sorted(maps.Keys(a)), slices.Sorted(maps.Keys(b))) {
+		if !bytes.Equal(a[name], b[name]) {
+			return fmt.Sprintf("%q is %s in memory, but %s in the map", name, cmp.Or(string(a[name]), "not set"), cmp.Or(string(b[name]), "not set"))
+		}
+	}
+	return "the fields come in another order"
 }
 
 // ownKeys checks that every visible key belongs to the group, and is older than the next entry.

@@ -26,20 +26,6 @@ import (
 	"zeyrho/harness/internal/culprit"
 )
 
-// Enter calls f with a *testing.T, which synctest needs and which only package testing can make.
-// It is for programs, which may call it once. A test has a T already.
-func Enter(f func(*testing.T)) {
-	done := make(chan struct{})
-	only := testing.InternalTest{Name: "bubble", F: func(t *testing.T) {
-		f(t)
-		close(done)
-		select {} // otherwise testing.Main would end the process
-	}}
-	matchAll := func(string, string) (bool, error) { return true, nil }
-	go testing.Main(matchAll, []testing.InternalTest{only}, nil, nil)
-	<-done
-}
-
 // Run makes a world, lets f use it, and returns what was recorded. All goroutines that f starts
 // must have ended when it returns.
 func Run(t *testing.T, header history.Header, f func(*World)) (h history.History) {

@@ -47,7 +47,7 @@ func TestAWorldMeetsWithFaultsAndComesToRest(t *testing.T) {
 	}
 	assert.Positive(t, kinds[history.Fault])
 	assert.Zero(t, kinds[history.Crash])
-	for _, checker := range []string{"rest", bubble.Inside, bubble.Recovery} {
+	for _, checker := range []string{"rest", bubble.Inside, bubble.Act} {
 		found := check.Witness(checker)(&h)
 		assert.Equal(t, check.Pass, found.Verdict, found.Reason)
 	}

@@ -19,8 +19,8 @@ import (
 	"zeyrho/steps/08-transactions/rebalance"
 )
 
-// Recovery is the checker for the second act.
-const Recovery = "recovery"
+// Act is the checker for the second act.
+const Act = "second-act"
 
 // backToWork is how long a group may take to accept writes again, as step 07 promises.
 const backToWork = 10 * electionTimeout
@@ -43,13 +43,13 @@ func (w *World) SecondAct() {
 		groups.Go(func() {
 			w.guard("the second act", func() {
 				if err := w.upset(g); err != nil {
-					w.Expect(Recovery, false, "%v", err)
+					w.Expect(Act, false, "%v", err)
 				}
 			})
 		})
 	}
 	groups.Wait()
-	w.Expect(Recovery, true, "every group has got over the loss of a node")
+	w.Expect(Act, true, "every group has got over the loss of a node")
 }
 
 // upset strikes one node of g, and returns an error unless the group gets over it.

@@ -44,7 +44,7 @@ type World struct {
 // Settings describe a store.
 type Settings struct {
 	Borders  []string // the first key of every group but the first, in order
-	Nodes    int      // nodes in one group, which the seed picks; the others have one, because followers cost the most
+	Nodes    int      // nodes in each group
 	Sessions int      // how many sessions a group remembers
 	Room     int      // see node.Loop
 	Spare    bool     // whether a further group runs, which has no keys until a move gives it some
@@ -69,10 +69,8 @@ func (w *World) Open(s Settings) {
 		all = append(all, partition.Group{Name: "spare", From: string(utf8.MaxRune)})
 	}
 
-	sizes := slices.Repeat([]int{1}, len(all))
-	sizes[w.Rand.IntN(len(all))] = s.Nodes
 	for i, g := range all {
-		all[i].At = w.addGroup(g.Name, sizes[i])
+		all[i].At = w.addGroup(g.Name)
 	}
 	w.Groups = all[:1+len(s.Borders)]
 	if s.Spare {
@@ -89,9 +87,9 @@ func (w *World) startAll() {
 }
 
 // addGroup adds the hosts of a group, and returns where clients reach them.
-func (w *World) addGroup(name string, nodes int) string {
+func (w *World) addGroup(name string) string {
 	var urls []string
-	for n := range nodes {
+	for n := range w.settings.Nodes {
 		urls = append(urls, w.addHost(name, node.ID(n+1)).url())
 	}
 	if feature.ControlPlane.In(w.column) {

@@ -5,7 +5,7 @@
 // real store of some size does. So a seed also draws the limits, and makes them small.
 //
 // In the steps, the limits are constants, and the sources carry no hooks. The harness turns them
-// into variables when it builds its programs: see Overlay. In any other program they stay
+// into variables when it builds its driver: see Overlay. In any other program they stay
 // constants, and Draw leaves them alone.
 package limits
 
@@ -110,7 +110,7 @@ func (v Values) Check() error {
 		case v[name] < 1:
 			return fmt.Errorf("%s is %d, but a limit must be at least 1", name, v[name])
 		case variable(name) == nil:
-			return fmt.Errorf("%s is a constant in this program; go run ./harness replay can change it", name)
+			return fmt.Errorf("%s is a constant in this program; run the plan with go run ./harness shrink -plan FILE", name)
 		}
 	}
 	return nil
@@ -150,6 +150,12 @@ func (v Values) String() string {
 	}
 	return strings.Join(parts, ", ")
 }
+
+// NotePrefix begins the note in which a history gives its small limits.
+const NotePrefix = "small limits: "
+
+// Note returns the text of that note.
+func (v Values) Note() string { return NotePrefix + v.String() }
 
 func names() (list []string) {
 	for _, l := range all {

@@ -36,7 +36,7 @@ func TestAProgramWithConstantsDrawsNoLimitsAndRefusesThem(t *testing.T) {
 }
 
 // A build that fails with the overlay goes on without it, and a limit that was renamed is left out.
-// Both would weaken every simulated cell in silence.
+// Both would weaken every simulated cell, and leave it green.
 func TestEveryLimitBecomesAVariable(t *testing.T) {
 	root, err := filepath.Abs("../../..")
 	require.NoError(t, err)

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"zeyrho/harness/internal/inside"
+	"zeyrho/harness/internal/audit/storage"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
@@ -282,7 +282,7 @@ func (s *storeRun) compare() {
 			open[j.String()] = true
 		}
 	}
-	if n, ok := inside.Len(s.store, "open"); ok {
+	if n, ok := storage.Len(s.store, "open"); ok {
 		s.need(n == len(open), "the store counts %d numbered requests as under way, but %d are", n, len(open))
 	}
 	s.scan(s.store, s.m, kv.Range{})

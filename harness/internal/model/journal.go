@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/inside"
+	"zeyrho/harness/internal/audit/storage"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/04-journal/journal"
 )
@@ -153,14 +153,14 @@ func (s *journalRun) append() {
 		return
 	}
 	s.log.entries = may.entries
-	file, frame, _ := inside.Find(s.files(), s.log.last())
+	file, frame, _ := storage.Find(s.files(), s.log.last())
 	s.need(frame.Next-frame.First == uint64(len(entries)), "%d entries were appended together, but the last frame holds %d", len(entries), frame.Next-frame.First)
 	s.need(frame.Synced == s.journal.Synced(), "the new frame says “synced up to %d”, but the journal was synced up to %d", frame.Synced, s.journal.Synced())
 	s.need(len(file.Frames) == 1 || file.Size <= s.config.SegmentSize, "%s has grown to %d bytes, but a new file should have been begun", file.Name, file.Size)
 }
 
-func (s *journalRun) files() []inside.File {
-	files, err := inside.ReadFiles(s.disk)
+func (s *journalRun) files() []storage.File {
+	files, err := storage.ReadFiles(s.disk)
 	s.need(err == nil, "%v", err)
 	return files
 }
@@ -198,7 +198,7 @@ func (s *journalRun) compare() {
 	j := s.journal
 	s.need(j.First() == s.log.first && j.Last() == s.log.last(), "the journal says that it has entries %d to %d, but it should have %d to %d", j.First(), j.Last(), s.log.first, s.log.last())
 	s.need(j.Synced() >= s.log.safe, "the journal says that it is synced up to entry %d, but entry %d was made safe", j.Synced(), s.log.safe)
-	err := inside.Journal(j, s.disk)
+	err := storage.Journal(j, s.disk)
 	s.need(err == nil, "%v", err)
 	s.log.safe = j.Synced()
 }

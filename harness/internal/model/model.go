@@ -75,21 +75,6 @@ func (trial Trial) Run(t *testing.T, seed uint64, times int, dir string) error {
 	return nil
 }
 
-// Enter calls f with a *testing.T, which synctest needs and which only package testing can make.
-// It is for programs, which may call it once. Package bubble has the same function, but links in
-// the later steps, which a reader of the early ones should not have to wait for.
-func Enter(f func(*testing.T)) {
-	done := make(chan struct{})
-	only := testing.InternalTest{Name: "model", F: func(t *testing.T) {
-		f(t)
-		close(done)
-		select {} // otherwise testing.Main would end the process
-	}}
-	matchAll := func(string, string) (bool, error) { return true, nil }
-	go testing.Main(matchAll, []testing.InternalTest{only}, nil, nil)
-	<-done
-}
-
 // round is one series of calls. Only its own goroutine may use it.
 type round struct {
 	*rand.Rand

@@ -1,4 +1,4 @@
-package inside
+package storage
 
 import (
 	"encoding/binary"

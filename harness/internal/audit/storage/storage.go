@@ -1,9 +1,9 @@
-// Package inside answers: do the invariants that the comments of step 04 state really hold?
+// Package storage answers: do the invariants that the comments of step 04 state really hold?
 //
 // A broken invariant may take thousands of writes and an unlucky crash to reach a client. Looking
 // inside finds it at once. The steps carry no hooks, so unexported fields are read by reflection.
-// A field that a reader's solution does not have is not checked.
-package inside
+// A journal of a reader's own design is not checked: its invariants are the reader's.
+package storage
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/04-journal/durable"
@@ -46,7 +47,7 @@ func field(v reflect.Value, name string) reflect.Value {
 // Commit or Sync may be under way.
 func Engine(e *durable.Engine, d *simdisk.Disk) error {
 	f := fieldAt(e, "journal")
-	if !f.IsValid() || f.Type() != reflect.TypeFor[*journal.Journal]() || failed(fieldAt(e, "journal.failed")) {
+	if !ours() || !f.IsValid() || f.Type() != reflect.TypeFor[*journal.Journal]() || failed(fieldAt(e, "journal.failed")) {
 		return nil
 	}
 	j, stats := (*journal.Journal)(f.UnsafePointer()), e.Stats()
@@ -59,11 +60,20 @@ func Engine(e *durable.Engine, d *simdisk.Disk) error {
 	return Journal(j, d)
 }
 
+// ours reports whether journal.Journal has exactly the fields whose invariants this package knows.
+var ours = sync.OnceValue(func() bool {
+	var names []string
+	for f := range reflect.TypeFor[journal.Journal]().Fields() {
+		names = append(names, f.Name)
+	}
+	return strings.Join(names, " ") == "disk config segments tail size next synced syncs failed buffer marks cuts"
+})
+
 func failed(err reflect.Value) bool { return err.IsValid() && !err.IsZero() }
 
 // Journal returns an error if j, which lives on d, breaks an invariant.
 func Journal(j *journal.Journal, d *simdisk.Disk) error {
-	if failed(fieldAt(j, "failed")) {
+	if !ours() || failed(fieldAt(j, "failed")) {
 		return nil
 	}
 	files, err := ReadFiles(d)
