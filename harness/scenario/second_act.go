@@ -18,7 +18,7 @@ const secondAct = "second-act"
 // replace their leader by themselves, it is the leader that goes.
 func (c *cluster) playSecondAct() {
 	c.r.rec.Phase("second act")
-	c.awaitLeader()
+	c.noteLeader()
 	before := c.r.curlLeader(firstKeys(replication.Leader))
 	c.r.expect(secondAct, before.ok(), "after the last write, a list of the first keys got the answer %s", before)
 
@@ -37,6 +37,20 @@ func (c *cluster) playSecondAct() {
 	if c.allRead(before, "with "+name+" away") {
 		c.start(away)
 		c.allRead(before, "with "+name+" back")
+	}
+}
+
+// noteLeader sets c.leader, even if an operator has promoted a node behind the harness's back.
+func (c *cluster) noteLeader() {
+	c.awaitLeader()
+	latest := 0
+	for i, n := range c.nodes {
+		if n.server.Ended() {
+			continue
+		}
+		if number := c.r.adapter.reign(c, i+1); number > latest {
+			latest, c.leader = number, i+1
+		}
 	}
 }
 

@@ -34,6 +34,7 @@ type limit struct {
 func (l limit) name() string { return path.Base(l.dir) + "." + l.constant }
 
 var all = []limit{
+	{"03-server/server", "small", "int", 16},
 	{"04-journal/durable", "batchBytes", "int", 256},
 	{"04-journal/journal", "searchBytes", "int64", 256},
 	{"04-journal/journal", "spacing", "int64", 1024},

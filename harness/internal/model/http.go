@@ -10,7 +10,9 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"testing/synctest"
 
+	"zeyrho/harness/internal/limits"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
@@ -69,7 +71,13 @@ type httpRun struct {
 func requests(r *round) {
 	h := &httpRun{round: r, m: newNaiveMap(), table: naiveTable{room: 1 + r.IntN(3)}}
 	r.tell("a server with room for %d sessions", h.table.room)
-	s := serve(failingStore{store.Open(store.Config{Sessions: h.table.room})}, server.Config{})
+	// Nearly every body counts as large, and there is one place for it. So a place that is not given
+	// back makes a later request fail.
+	small := limits.Values{}
+	small.AtMost("server.small", 1)
+	small.Set()
+	r.tell("it has one place each way for large transfers; %s", small.Note())
+	s := serve(failingStore{store.Open(store.Config{Sessions: h.table.room})}, server.Config{Transfers: 1})
 	h.wire = s.transport()
 	for range 100 {
 		pick(r, h.open, h.change, h.change, h.change, h.change, h.get, h.get, h.get)()
@@ -77,6 +85,7 @@ func requests(r *round) {
 	if r.n == 0 {
 		h.refusals()
 	}
+	synctest.Wait()
 	c := s.client(r)
 	r.scan(c, h.m, kv.Range{})
 	c.Close()
@@ -93,6 +102,7 @@ func (h *httpRun) send(line string, body []byte, headers ...string) (summary str
 		name, value, _ := strings.Cut(header, ": ")
 		q.Header.Add(name, value)
 	}
+	synctest.Wait() // the server is done with the previous request
 	a, err := h.wire.RoundTrip(q)
 	h.must(line, err)
 	defer a.Body.Close()

@@ -94,10 +94,12 @@ func (f *sharedFile) append(c kv.Command) {
 }
 
 // do returns the error of a write that should not have to wait.
-func (f *sharedFile) do(c kv.Command) error {
+func (f *sharedFile) do(c kv.Command) error { return writeSoon(f.handles[0], c) }
+
+func writeSoon(s *mapped.Store, c kv.Command) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	_, err := f.handles[0].Do(ctx, c)
+	_, err := s.Do(ctx, c)
 	return err
 }
 
@@ -122,9 +124,12 @@ func (f *sharedFile) waitInVain() {
 	f.tell("it gives the lock back")
 	other.Close()
 	c := kv.Put("b", nil)
-	f.must("a write after the lock was given back", f.do(c))
-	f.m.do(c)
-	f.used += frameSize(c)
+	for _, s := range []*mapped.Store{f.handles[1], f.handles[1], f.handles[0]} {
+		time.Sleep(time.Millisecond) // the writer that has given up gets the lock now, and must pass it on
+		f.must("a write after the lock was given back", writeSoon(s, c))
+		f.m.do(c)
+		f.used += frameSize(c)
+	}
 
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()

@@ -161,7 +161,10 @@ func TestALockThatComesTooLateIsGivenBack(t *testing.T) {
 
 		if round%2 == 0 { // no caller of mine is waiting, so yours must get the lock
 			free()
-			do(t, yours, kv.Put("yours", nil))
+			patient, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			_, err := yours.Do(patient, kv.Put("yours", nil))
+			cancel()
+			require.NoError(t, err, "a writer that has given up must give back the lock that comes too late")
 			continue
 		}
 		var group sync.WaitGroup
