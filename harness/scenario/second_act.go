@@ -17,12 +17,17 @@ const secondAct = "second-act"
 // running node must answer reads of every level with what the cluster held before. Where the nodes
 // replace their leader by themselves, it is the leader that goes.
 func (c *cluster) playSecondAct() {
+	down := len(slices.DeleteFunc(slices.Clone(c.nodes), func(n *serverProc) bool { return !n.server.Ended() }))
+	if 2*down > len(c.nodes) {
+		return // the scenario ends by stopping the cluster
+	}
+
 	c.r.rec.Phase("second act")
 	c.noteLeader()
 	before := c.r.curlLeader(firstKeys(replication.Leader))
 	c.r.expect(secondAct, before.ok(), "after the last write, a list of the first keys got the answer %s", before)
 
-	if slices.ContainsFunc(c.nodes, func(n *serverProc) bool { return n.server.Ended() }) {
+	if down > 0 {
 		c.allRead(before, "with the node away that the scenario has taken")
 		return
 	}

@@ -9,6 +9,13 @@ import (
 	"zeyrho/harness/internal/limits"
 )
 
+// hasSmallLimits reports whether the runs of a cell draw their limits. A cell that is red as planned
+// tells its story with the real ones. And what something costs is promised only for the real ones.
+func (s Scenario) hasSmallLimits(column string) bool {
+	aboutCost := func(checker string) bool { return checker == "cost" || checker == "goodput" || checker == "capacity" }
+	return s.Broken[column] == "" && !slices.ContainsFunc(s.Judges, aboutCost)
+}
+
 // smallLimits makes some of the steps' limits small: see package limits. They come from a random
 // source of their own, so the rest of a plan is the same in every program.
 func (g *generator) smallLimits() {

@@ -65,9 +65,10 @@ type Values map[string]int
 // Draw makes about half of this program's limits small, down to 1. Every number of digits is
 // equally likely. Runs that differ in seed or in name get different limits.
 func Draw(seed uint64, name string) Values {
-	rng := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(name)))))
 	v := Values{}
 	for _, l := range all {
+		stream := crc32.ChecksumIEEE([]byte(name + l.name())) // so that a new limit changes no other
+		rng := rand.New(rand.NewPCG(seed, uint64(stream)))
 		small := rng.IntN(2) == 0
 		least := 1 << rng.IntN(bits.Len(uint(l.most)))
 		value := min(least+rng.IntN(least), l.most)
