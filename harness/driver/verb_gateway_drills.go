@@ -159,7 +159,11 @@ func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error 
 			d.plain = sketch{value: "plain", puts: pick(w.Rand, keys[1:], keys[1:], keys[:2])}
 		}
 		if err := d.run(ctx); err != nil {
-			return fmt.Errorf("one transaction %v (%s: %s), then %q is put, then another %v: %w", d.first, d.struck, d.mishap, d.plain.puts, d.second, err)
+			between := ""
+			if len(d.plain.puts) > 0 {
+				between = fmt.Sprintf(", then plain requests put %q", d.plain.puts)
+			}
+			return fmt.Errorf("one transaction %v (%s: %s)%s, then another %v: %w", d.first, d.struck, d.mishap, between, d.second, err)
 		}
 	}
 	_, err := resetKeys(ctx, calm, keys)

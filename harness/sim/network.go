@@ -86,7 +86,7 @@ func (w *world) carry(m node.Message, d time.Duration, event int) {
 	sum := cargo(m)
 	w.after(d, func() {
 		if cargo(m) != sum {
-			w.fail("a message does not change", "%v has sent a message to %v, and has then changed memory that the message shares: it now says “%s”", m.From, m.To, script.Message(m.Body))
+			w.fail("a sent message must not change", "%v has sent a message to %v, and has then written over the entries or bytes that the message shares with its log or buffer. It now says “%s”", m.From, m.To, script.Message(m.Body))
 		}
 		w.deliver(m, event)
 	})

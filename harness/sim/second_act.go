@@ -155,7 +155,8 @@ func (a *act) poll(probes []*probe, deadline time.Duration, then func()) {
 		then()
 	case a.w.now > deadline:
 		p := probes[0]
-		a.w.fail(secondAct, "%s, %v has not answered a read at the level %s within %v: %v. %s", a.scene(), p.host.id, p.level, sceneLimit, p.err, a.w.standstill())
+		a.w.fail(secondAct, "%s, the cluster has not recovered within %v. %s A read with -read %s at %v fails: %v",
+			a.scene(), sceneLimit, a.w.standstill(), p.level, p.host.id, p.err)
 	default:
 		for _, p := range probes {
 			a.ask(p)
@@ -185,7 +186,7 @@ func (a *act) ask(p *probe) {
 		case p.level == replication.Stale && s.At.Index < a.seen.Index: // it may lag, but not for long
 			p.err = fmt.Errorf("it shows the log only up to %v", s.At)
 		default:
-			a.w.fail(secondAct, "%s, %v answers a read at the level %s from other contents than all nodes had before: %s", a.scene(), h.id, p.level, differ)
+			a.w.fail(secondAct, "%s, %v answers a read with -read %s from other contents than all nodes had before: %s", a.scene(), h.id, p.level, differ)
 		}
 	}
 	until := h.clock.at(a.w.now) + time.Second

@@ -1,6 +1,10 @@
 package bubble
 
-import "zeyrho/harness/internal/audit"
+import (
+	"errors"
+
+	"zeyrho/harness/internal/audit"
+)
 
 // Inside is the checker for what must hold inside a node: see package audit.
 const Inside = "inside"
@@ -17,8 +21,8 @@ func (i *inspector) Tick() {
 	if i.auditor == nil {
 		return
 	}
-	if err := i.auditor.Check(); err != nil {
-		i.host.world.Expect(Inside, false, "%s: %v", i.host.name(), err)
+	if b, ok := errors.AsType[*audit.Breach](i.auditor.Check()); ok {
+		i.host.world.Expect(Inside, false, "%s: %s %s", b.Invariant, i.host.name(), b.Text)
 		i.auditor = nil
 	}
 }

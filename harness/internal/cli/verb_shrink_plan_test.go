@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -34,4 +35,15 @@ func TestThePlanInTheManualCanBeRead(t *testing.T) {
 	plan, err := sim.ReadPlan([]byte("{" + text))
 	require.NoError(t, err)
 	assert.NotEmpty(t, plan.Faults)
+}
+
+func TestAPlanWithSmallLimitsIsRun(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "mine.json")
+	const plan = `{"column": "06", "nodes": 3, "acks": 2, "limits": {"catchup.pieceBytes": 7},
+		"times": {"faults": "1s", "settle": "1s", "live": "1s"}, "work": {"clients": 2, "keys": 2, "rate": 50, "writes": 50}}`
+	require.NoError(t, os.WriteFile(file, []byte(plan), 0o644))
+
+	status, err := runShrink(t.Context(), []string{"-plan", file})
+	require.NoError(t, err)
+	assert.Equal(t, exitOK, status)
 }

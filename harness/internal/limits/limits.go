@@ -103,7 +103,7 @@ func (v Values) Only(wanted ...string) Values {
 	return some
 }
 
-// Check returns an error if this program cannot run with v.
+// Check returns an error if v names an unknown limit, or has an impossible value.
 func (v Values) Check() error {
 	for _, name := range slices.Sorted(maps.Keys(v)) {
 		switch {
@@ -111,14 +111,22 @@ func (v Values) Check() error {
 			return fmt.Errorf("there is no limit %q; there are %s", name, strings.Join(names(), ", "))
 		case v[name] < 1:
 			return fmt.Errorf("%s is %d, but a limit must be at least 1", name, v[name])
-		case variable(name) == nil:
-			return fmt.Errorf("%s is a constant in this program; run the plan with go run ./harness shrink -plan FILE", name)
 		}
 	}
 	return nil
 }
 
-// Set gives the whole process the limits v, which must have passed Check. No other goroutine may be
+// Settable returns an error if one of v is a constant in this program.
+func (v Values) Settable() error {
+	for _, name := range slices.Sorted(maps.Keys(v)) {
+		if variable(name) == nil {
+			return fmt.Errorf("%s is a constant in this program; only the driver that the harness builds can change it", name)
+		}
+	}
+	return nil
+}
+
+// Set gives the whole process the limits v, which must be Settable. No other goroutine may be
 // running code of the steps.
 func (v Values) Set() {
 	for _, l := range all {

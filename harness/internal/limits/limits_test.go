@@ -30,7 +30,7 @@ func full(n int) bool { return n > MaxKeys }
 
 func TestAProgramWithConstantsDrawsNoLimitsAndRefusesThem(t *testing.T) {
 	require.Empty(t, Draw(1, "baseline"))
-	require.ErrorContains(t, Values{"twophase.Most": 1}.Check(), "is a constant in this program")
+	require.ErrorContains(t, Values{"twophase.Most": 1}.Settable(), "is a constant in this program")
 	require.ErrorContains(t, Values{"twophase.Most": 0}.Check(), "at least 1")
 	require.ErrorContains(t, Values{"twophase.Least": 1}.Check(), `there is no limit "twophase.Least"; there are server.small, `)
 }
