@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -115,4 +116,24 @@ func TestALeaderStopsWhenAFollowerHasMoreOfItsEpoch(t *testing.T) {
 	require.False(t, n1.Leads)
 	require.True(t, n1.Torn)
 	require.Less(t, n1.Committed, ack.At.Index, "that yes must not count")
+}
+
+// A leader that hears nobody soon has a full backlog. If it then knows that it may have been
+// replaced, it must say so: a client that is told "overloaded" comes back to the same node.
+func TestALeaderThatRefusesWritesDoesNotBlameItsBacklog(t *testing.T) {
+	w := started(t, 3, 2)
+	n1 := w.Members[0]
+	var refusal error
+	write := replication.Write{
+		Request: machine.Request{Command: kv.Put("k", make([]byte, kv.MaxValue))},
+		Reply:   func(r replication.Result) { refusal = r.Err },
+	}
+	for range 10 { // no message arrives
+		w.Turn(n1, write)
+	}
+	require.ErrorIs(t, refusal, kv.ErrOverloaded)
+
+	n1.Replication.Refuse = replication.NotLeader(0)
+	w.Turn(n1, write)
+	require.ErrorIs(t, refusal, replication.NotLeader(0))
 }

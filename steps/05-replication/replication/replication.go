@@ -205,10 +205,12 @@ func (r *Replication) refusal(size int) error {
 		return NotLeader(r.Leader())
 	case r.full:
 		return errors.New("there is no room left on the disk of this node")
+	case r.Refuse != nil: // it may send the client elsewhere, whereas an overload asks it to come back
+		return r.Refuse
 	case r.backlog > 0 && r.backlog+size > maxBacklog:
 		return fmt.Errorf("%w: too many writes are waiting for the followers' disks", kv.ErrOverloaded)
 	}
-	return r.Refuse
+	return nil
 }
 
 func (r *Replication) answer(w Write, a Result) {
