@@ -52,17 +52,18 @@ func Live(clients, n int, within time.Duration) Checker {
 			who = fmt.Sprintf("; client %d completed %d", slow, done[slow])
 		}
 		return liveness.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
-			within, at(begin), enough, plural(clients, "client"), plural(n, "operation"), who, standstill(h))
+			within, at(begin), enough, plural(clients, "client"), plural(n, "operation"), who, standstill(h, begin))
 	}
 }
 
 // standstill returns what a history says about why clients were not served: the last error that any
-// of them got, and the notes that were made under the name Liveness.
-func standstill(h *history.History) (text string) {
+// of them got since begin, and the notes that were made under the name Liveness.
+func standstill(h *history.History, begin int64) (text string) {
 	var last *history.Op
 	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Phase == Liveness && op.Error != "" && (last == nil || op.Return > last.Return) {
-			last = op
+		op := &h.Ops[i]
+		if ended := max(op.Call, op.Return); op.Error != "" && op.Phase != Quiet && ended >= begin {
+			last, begin = op, ended
 		}
 	}
 	if last != nil {
