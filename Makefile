@@ -79,7 +79,7 @@ run-%: go
 
 ## fresh-N   the same, but first delete the data that step N has kept
 fresh-%: go
-	@GROUP='$(GROUP)' sh $(scripts)/fresh.sh $*
+	@dir=$$(sh $(scripts)/step.sh $*) && $(run) ./harness/internal/fresh/remove $$dir '$(GROUP)'
 	@$(MAKE) --no-print-directory run-$*
 
 ## diff-N    show what step N changed in the recipe and which packages it added

@@ -42,10 +42,17 @@ func Run(name string, args []string) int {
 		fmt.Fprintf(os.Stderr, "02-concurrency takes no arguments, but got %q\n%s", flags.Arg(0), fmt.Sprintf(usage, name))
 		return 2
 	}
+	config := store.Config{File: *file, Size: *size}
 	if *file != usual {
-		note = ""
+		return run(config, "")
 	}
-	return run(store.Config{File: *file, Size: *size}, note)
+	mark, err := markInUse(usual)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "error:", err)
+		return 1
+	}
+	defer mark.Close()
+	return run(config, note)
 }
 
 func run(c store.Config, note string) int {

@@ -1,0 +1,132 @@
+// Package fresh answers: what does fresh-N delete?
+//
+// It deletes the data that run-N would open, and nothing that lies next to it, such as a backup.
+// It holds the store's locks while it does so, and deletes nothing if a store is running.
+package fresh
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"zeyrho/steps/02-concurrency/place"
+	"zeyrho/steps/04-journal/disk"
+)
+
+// CheckGroup returns an error unless run-N can start this group of a step, such as "08".
+// An empty group means the step's only cluster.
+func CheckGroup(step, group string) error {
+	if group == "" || step == "08" && (group == "a" || group == "b") {
+		return nil
+	}
+	return errors.New("only step 8 has groups: GROUP=a and GROUP=b")
+}
+
+// Remove deletes the data of a step, such as "08", or of one of its groups. It tells out what it deleted.
+func Remove(step, group string, out io.Writer) error {
+	if err := CheckGroup(step, group); err != nil {
+		return err
+	}
+	paths := dataOf(step, group)
+	var held locks
+	defer held.release()
+	for _, path := range paths {
+		err := held.take(path)
+		if errors.Is(err, disk.ErrLocked) {
+			return fmt.Errorf("a store is still running in %s: end it first. Nothing was deleted", path)
+		}
+		if err != nil {
+			return fmt.Errorf("lock %s: %w. Nothing was deleted", path, err)
+		}
+	}
+	for _, path := range paths {
+		if err := os.RemoveAll(path); err != nil {
+			return err
+		}
+		fmt.Fprintln(out, "removed:", path)
+	}
+	return nil
+}
+
+// dataOf returns the existing paths in which run-N looks for its data. There can be two: a step falls
+// back on the temporary directory if it finds data only there; see place.Default.
+func dataOf(step, group string) []string {
+	name, extension := step, ""
+	switch {
+	case step == "01" || step == "03": // they keep everything in memory
+		return nil
+	case step == "02":
+		extension = ".kv"
+	case group != "":
+		name += "-" + group
+	}
+	temporary := fmt.Sprintf("zeyrho-%s-%d%s", name, os.Getuid(), extension)
+	usual, _ := place.Default(name+extension, temporary)
+	paths := slices.Compact([]string{usual, filepath.Join(os.TempDir(), temporary)})
+	return slices.DeleteFunc(paths, func(path string) bool {
+		_, err := os.Lstat(path)
+		return errors.Is(err, fs.ErrNotExist)
+	})
+}
+
+// locks are the locks that keep stores away from the data until it is gone.
+type locks []io.Closer
+
+// take locks the data at path. It returns disk.ErrLocked if a store is using any of it.
+func (l *locks) take(path string) error {
+	if filepath.Ext(path) == ".kv" {
+		return l.takeFile(path)
+	}
+	if err := l.takeDir(path); err != nil {
+		return err
+	}
+	// A node that was started by hand locks only its own directory, below its cluster's.
+	nodes, err := fs.Glob(os.DirFS(path), "*/lock")
+	if err != nil {
+		return err
+	}
+	for _, node := range nodes {
+		if err := l.takeDir(filepath.Join(path, filepath.Dir(node))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *locks) takeDir(path string) error {
+	dir, err := disk.OpenDir(path)
+	if err != nil {
+		return err
+	}
+	lock, err := dir.Lock()
+	if err != nil {
+		return err
+	}
+	*l = append(*l, lock)
+	return nil
+}
+
+// takeFile takes the lock that step 02's shells share; see steps/02-concurrency/command.
+func (l *locks) takeFile(path string) error {
+	f, err := os.OpenFile(path+".lock", os.O_RDONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	*l = append(*l, f)
+	err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return disk.ErrLocked
+	}
+	return err
+}
+
+func (l *locks) release() {
+	for _, lock := range *l {
+		_ = lock.Close() // nothing was written to it
+	}
+}
