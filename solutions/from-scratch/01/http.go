@@ -15,8 +15,11 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"os/signal"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -97,72 +100,162 @@ func serve(execute func(Command) Result) {
 	must(server.Shutdown(context.Background()))
 }
 
+// parse refuses whatever the store would otherwise ignore or mangle. A client whose
+// condition was ignored would overwrite a key and believe that it had been careful.
 func parse(op string, r *http.Request) (Command, error) {
-	query := r.URL.Query()
 	cmd := Command{Op: op, Key: r.PathValue("key")}
 	body, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, 1<<20))
 	if err != nil {
 		return cmd, err
 	}
-	switch op {
-	case "put":
-		cmd.Value = body
-	case "list":
-		cmd.Key = query.Get("prefix")
-		cmd.After = query.Get("after")
-		cmd.Limit, _ = strconv.Atoi(query.Get("limit"))
-	case "open":
-		return Command{Op: op, Session: rand.Text()}, nil
-	case "txn":
-		cmd.Txn, err = parseTxn(r.Header, body)
-	}
-	if r.URL.Path == "/kv/" {
-		return cmd, fmt.Errorf("want /kv/KEY, or /kv for a list")
-	}
-	if !utf8.ValidString(cmd.Key) || !utf8.ValidString(cmd.After) { // JSON would mangle it
-		return cmd, fmt.Errorf("a key must be UTF-8")
-	}
-	if err != nil || op == "get" || op == "list" {
+	if err := parseQuery(&cmd, r.URL.RawQuery); err != nil {
 		return cmd, err
 	}
-	if r.Header.Get("If-None-Match") == "*" {
-		cmd.IfVersion = new(int)
+	if err := parseHeaders(&cmd, r.Header); err != nil {
+		return cmd, err
 	}
-	if tag := r.Header.Get("If-Match"); tag != "" {
-		version, err := strconv.Atoi(strings.Trim(tag, `"`))
-		if err != nil || version < 1 {
-			return cmd, fmt.Errorf(`want If-Match: "VERSION", not %s`, tag)
-		}
-		cmd.IfVersion = &version
+	switch {
+	case r.URL.Path == "/kv/":
+		err = fmt.Errorf("want /kv/KEY, or /kv for a list")
+	case !utf8.ValidString(cmd.Key) || !utf8.ValidString(cmd.After): // JSON would mangle it
+		err = fmt.Errorf("a key must be UTF-8")
+	case op == "put":
+		cmd.Value = body
+	case op == "txn":
+		cmd.Txn, err = parseTxn(body)
+	case op == "open":
+		cmd.Session = rand.Text()
+	case len(body) > 0:
+		err = fmt.Errorf("want no body in a %s", r.Method)
 	}
-	if id := r.Header.Get("Idempotency-Key"); id != "" {
-		session, number, _ := strings.Cut(id, "/")
-		cmd.Session = session
-		cmd.Seq, err = strconv.Atoi(number)
-		if err != nil || cmd.Seq < 1 {
-			return cmd, fmt.Errorf("want Idempotency-Key: SESSION/NUMBER, not %s", id)
-		}
-	}
-	return cmd, nil
+	return cmd, err
 }
 
-// parseTxn refuses whatever it would otherwise ignore: that might be a condition.
-func parseTxn(header http.Header, body []byte) (txn Txn, err error) {
-	if header.Get("If-Match") != "" || header.Get("If-None-Match") != "" {
-		return txn, fmt.Errorf(`want a transaction's conditions in its body, as "if": {"KEY": VERSION}, not in a header`)
+// parseQuery reads the parameters of a list.
+func parseQuery(cmd *Command, text string) error {
+	query, err := url.ParseQuery(text)
+	if err != nil {
+		return fmt.Errorf("want a percent-encoded query: %w", err)
 	}
-	decoder := json.NewDecoder(bytes.NewReader(body))
-	decoder.DisallowUnknownFields() // such as a misspelt "if"
-	if err := decoder.Decode(&txn); err != nil {
+	for name, values := range query {
+		switch {
+		case cmd.Op != "list":
+			if strings.Join(values, "") != "" { // curl's /kv/seats?[1-100] only counts requests
+				return fmt.Errorf("only a list takes parameters, not %q", text)
+			}
+		case name == "prefix" && len(values) == 1:
+			cmd.Key = values[0]
+		case name == "after" && len(values) == 1:
+			cmd.After = values[0]
+		case name == "limit" && len(values) == 1:
+			if cmd.Limit, err = strconv.Atoi(values[0]); err != nil || cmd.Limit < 0 {
+				return fmt.Errorf("want limit=NUMBER, not %q", values[0])
+			}
+		default:
+			return fmt.Errorf("want prefix, after and limit, each at most once, not %q", text)
+		}
+	}
+	return nil
+}
+
+// parseHeaders reads the condition and the session of a write.
+func parseHeaders(cmd *Command, header http.Header) error {
+	oneKey := cmd.Op == "put" || cmd.Op == "delete"
+	for name, values := range header {
+		value := strings.Join(values, ", ") // in HTTP, a repeated header is a list
+		switch {
+		case name == "Content-Range":
+			return fmt.Errorf("want a whole value, without Content-Range")
+		case name == "Idempotency-Key":
+			session, number, _ := strings.Cut(value, "/")
+			seq, err := strconv.Atoi(number)
+			if err != nil || seq < 1 || !oneKey && cmd.Op != "txn" {
+				return fmt.Errorf("want Idempotency-Key: SESSION/NUMBER, and only on a write, not %s", value)
+			}
+			cmd.Session, cmd.Seq = session, seq
+		case name != "If" && !strings.HasPrefix(name, "If-"): // not a condition
+		case cmd.Op == "txn":
+			return fmt.Errorf(`want a transaction's conditions in its body, as "if": {"KEY": VERSION}, not in a header`)
+		case !oneKey || cmd.IfVersion != nil:
+			return fmt.Errorf("want at most one condition, and only on a PUT or DELETE")
+		case name == "If-None-Match" && value == "*":
+			cmd.IfVersion = new(int)
+		default:
+			tag := strings.Trim(value, `"`)
+			version, _ := strconv.Atoi(tag)
+			if name != "If-Match" || version < 1 || tag != strconv.Itoa(version) {
+				return fmt.Errorf(`want If-Match: "VERSION" or If-None-Match: *, not %s: %s`, name, value)
+			}
+			cmd.IfVersion = &version
+		}
+	}
+	return nil
+}
+
+// parseTxn is stricter than json.Unmarshal, which would skip a misspelt "if", read null
+// as "" or 0, and replace text that is not UTF-8 with U+FFFD.
+func parseTxn(body []byte) (txn Txn, err error) {
+	if !utf8.Valid(body) {
+		return txn, fmt.Errorf("a transaction must be UTF-8")
+	}
+	// JSON may spell a character as a pair of surrogates, \ud83d\ude00. Half a pair is not text.
+	escapes := regexp.MustCompile(`(?i)\\ud[89ab]..\\ud[c-f]..|(\\ud[89a-f]..)|\\.`)
+	for _, match := range escapes.FindAllSubmatch(body, -1) {
+		if half := match[1]; half != nil {
+			return txn, fmt.Errorf("a transaction must be UTF-8, and %s is half a character", half)
+		}
+	}
+	if !json.Valid(body) {
+		return txn, fmt.Errorf("want one JSON object, and nothing after it")
+	}
+	parts, err := parseFields[json.RawMessage](body)
+	if err != nil {
 		return txn, err
 	}
-	if _, err := decoder.Token(); err != io.EOF {
-		return txn, fmt.Errorf("want one JSON object, and nothing after it")
+	for name, part := range parts {
+		switch name {
+		case "if":
+			txn.If, err = parseFields[int](part)
+		case "put":
+			txn.Put, err = parseFields[string](part)
+		case "delete":
+			if json.Unmarshal(part, &txn.Delete) != nil || slices.Contains(txn.Delete, "") {
+				err = fmt.Errorf("want a list of keys, none of them empty")
+			}
+		default:
+			err = fmt.Errorf("unknown field; want if, put and delete")
+		}
+		if err != nil {
+			return txn, fmt.Errorf("%q: %w", name, err)
+		}
 	}
 	return txn, nil
 }
 
+// parseFields reads a JSON object whose values are of type V. The data must be valid JSON.
+func parseFields[V any](data []byte) (map[string]V, error) {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	if first, _ := decoder.Token(); first != json.Delim('{') {
+		return nil, fmt.Errorf("want a JSON object")
+	}
+	fields := map[string]V{}
+	for decoder.More() {
+		token, _ := decoder.Token()
+		name, _ := token.(string)
+		if _, seen := fields[name]; seen || name == "" { // a second "if" would replace the first
+			return nil, fmt.Errorf("a name must not be empty or appear twice: %q", name)
+		}
+		var value *V // stays nil for null
+		if decoder.Decode(&value) != nil || value == nil {
+			return nil, fmt.Errorf("%q has the wrong type", name)
+		}
+		fields[name] = *value
+	}
+	return fields, nil
+}
+
 func respond(w http.ResponseWriter, cmd Command, result Result) {
+	w.Header().Set("Cache-Control", "no-store") // otherwise a browser adds a condition to its next GET
 	if result.Version > 0 {
 		w.Header().Set("ETag", fmt.Sprintf(`"%d"`, result.Version))
 	}

@@ -14,13 +14,16 @@ const givenFile = "http.go"
 
 // replaced lists those functions, with the checksum of every version that readers were ever given.
 var replaced = map[string][]string{
-	"serve":    {"9f043b44", "0a672556"},
-	"parse":    {"4393d7f3", "64f9fdd8", "433fd7b2"},
-	"parseTxn": {"986d566a"},
-	"respond":  {"45183254"},
-	"handle":   {"b43ec956"},
-	"rpc":      {"06a0098d"},
-	"must":     {"66f5bcc2"},
+	"serve":        {"9f043b44", "0a672556"},
+	"parse":        {"4393d7f3", "64f9fdd8", "433fd7b2", "4978bace"},
+	"parseTxn":     {"986d566a", "a796d7ad"},
+	"parseQuery":   {"03ccfae3"},
+	"parseHeaders": {"555db4dc"},
+	"parseFields":  {"9ff96c22"},
+	"respond":      {"45183254", "e5a1a798"},
+	"handle":       {"b43ec956"},
+	"rpc":          {"06a0098d"},
+	"must":         {"66f5bcc2"},
 }
 
 // replacedIn returns the functions of the given file that the guest does without, or has its own of.
