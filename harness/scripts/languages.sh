@@ -1,8 +1,8 @@
 #!/bin/sh
-# usage: languages.sh [lint | judge]
-# Checks the finished store in Python and in JavaScript: lints it, checks its types, and judges it
-# as stage 08. The linters come from npm, in the versions of harness/linters/package-lock.json,
-# and go into .build/linters.
+# usage: languages.sh [lint | test | judge]
+# Checks the finished store in Python and in JavaScript: lints it, checks its types, tests what it
+# refuses, and judges it as stage 08. The linters come from npm, in the versions of
+# harness/linters/package-lock.json, and go into .build/linters.
 set -eu
 
 here=$(dirname "$0")
@@ -44,6 +44,11 @@ lint() {
 	check tsc '' $bin/tsc --project $settings
 }
 
+# Go's cache of results would miss a change to the stores, which the tests start as programs.
+requests() {
+	check requests '' go test -count 1 ./solutions/from-scratch
+}
+
 judge() {
 	check python '' env ONLY= RUN="python3 $python/main.py" sh "$here/judge.sh" 8
 	check javascript '' env ONLY= RUN="node $javascript/main.js" sh "$here/judge.sh" 8
@@ -54,13 +59,15 @@ need 'Node.js 20 or later' node -e 'process.exit(parseInt(process.versions.node)
 
 case ${1-} in
 lint) lint ;;
+test) requests ;;
 judge) judge ;;
 '')
 	lint
+	requests
 	judge
 	;;
 *)
-	echo 'usage: languages.sh [lint | judge]' >&2
+	echo 'usage: languages.sh [lint | test | judge]' >&2
 	exit 2
 	;;
 esac

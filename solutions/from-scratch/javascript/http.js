@@ -1,5 +1,6 @@
 // Turns HTTP and JSON into JavaScript calls, and back. In Go this is the given http.go.
 
+import { isUtf8 } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 
@@ -75,6 +76,8 @@ export function serve(execute) {
       body: `${error.message}\n`,
     }));
     res.statusCode = response.status;
+    // Otherwise a browser adds a condition to its next GET.
+    res.setHeader("Cache-Control", "no-store");
     if (response.version) {
       res.setHeader("ETag", `"${response.version}"`);
     }
@@ -101,7 +104,7 @@ async function route(req, execute) {
   for (const [op, pattern] of Object.entries(ROUTES)) {
     const match = pattern.exec(request);
     if (match) {
-      const cmd = parse(op, decodeURIComponent(match[1] ?? ""), query.join("?"), req.headers, body);
+      const cmd = parse(op, unescapeURL(match[1] ?? ""), query.join("?"), req.headers, body);
       return respond(cmd, await execute(cmd).catch(die));
     }
   }
@@ -130,82 +133,121 @@ async function readBody(req, limit) {
 }
 
 /**
- * Turns a request into a command, or throws.
+ * Turns a request into a command. Throws rather than ignore or mangle a part of it.
+ * A client whose condition was ignored would overwrite a key and believe that it had been careful.
  * @param {string} op
  * @param {string} key
  * @param {string} query
  * @param {IncomingHttpHeaders} headers
  * @param {Buffer} body
- * @returns {Command}
  */
 function parse(op, key, query, headers, body) {
-  switch (op) {
-    case "get":
-      return { Op: op, Key: key };
-    case "list":
-      return { Op: op, ...parseQuery(query) };
-    case "open":
-      return { Op: op, Session: randomUUID() };
-    case "put":
-      return { Op: op, Key: key, Value: body.toString("base64"), ...parseHeaders(headers) };
-    case "txn":
-      return { Op: op, Txn: parseTxn(headers, body), ...parseHeaders(headers) };
-    default:
-      return { Op: op, Key: key, ...parseHeaders(headers) };
-  }
-}
-
-/** @param {string} query */
-function parseQuery(query) {
-  decodeURIComponent(query); // throws unless it is UTF-8, which URLSearchParams would mangle
-  const fields = new URLSearchParams(query);
-  return {
-    Key: fields.get("prefix") ?? "",
-    After: fields.get("after") ?? "",
-    Limit: number(fields.get("limit") ?? ""),
-  };
-}
-
-/**
- * Returns the condition and the session of a write.
- * @param {IncomingHttpHeaders} headers
- */
-function parseHeaders(headers) {
-  /** @type {Partial<Command>} */
-  const cmd = {};
-  if (headers["if-none-match"] === "*") {
-    cmd.IfVersion = 0;
-  }
-  const tag = headers["if-match"];
-  if (tag) {
-    cmd.IfVersion = number(tag.replace(/^"|"$/g, ""));
-    if (cmd.IfVersion < 1) {
-      throw new Error(`want If-Match: "VERSION", not ${tag}`);
-    }
-  }
-  const name = headers["idempotency-key"]?.toString();
-  if (name) {
-    const [, session = "", seq = ""] = /^(.*)\/(.*)$/.exec(name) ?? [];
-    cmd.Session = session;
-    cmd.Seq = number(seq);
-    if (cmd.Seq < 1) {
-      throw new Error(`want Idempotency-Key: SESSION/NUMBER, not ${name}`);
-    }
+  /** @type {Command} */
+  const cmd = { Op: op, Key: key };
+  parseQuery(cmd, query);
+  parseHeaders(cmd, headers);
+  if (op === "put") {
+    cmd.Value = body.toString("base64");
+  } else if (op === "txn") {
+    cmd.Txn = parseTxn(body);
+  } else if (op === "open") {
+    cmd.Session = randomUUID();
+  } else if (body.length > 0) {
+    throw new Error("want no body in a GET or DELETE");
   }
   return cmd;
 }
 
 /**
+ * Reads the parameters of a list.
+ * @param {Command} cmd
+ * @param {string} query
+ */
+function parseQuery(cmd, query) {
+  unescapeURL(query); // throws for text that URLSearchParams would mangle
+  const fields = new URLSearchParams(query);
+  if (cmd.Op !== "list") {
+    // curl's /kv/seats?[1-100] only counts requests
+    if ([...fields.values()].some((value) => value !== "")) {
+      throw new Error(`only a list takes parameters, not ${query}`);
+    }
+    return;
+  }
+  const known = ["prefix", "after", "limit"].filter((name) => fields.has(name));
+  if (known.length < fields.size) {
+    throw new Error(`want prefix, after and limit, each at most once, not ${query}`);
+  }
+  const limit = fields.get("limit") ?? "0";
+  if (!/^\d+$/.test(limit)) {
+    throw new Error(`want limit=NUMBER, not ${limit}`);
+  }
+  cmd.Key = fields.get("prefix") ?? "";
+  cmd.After = fields.get("after") ?? "";
+  cmd.Limit = number(limit);
+}
+
+/**
+ * Reads the condition and the session of a write.
+ * @param {Command} cmd
+ * @param {IncomingHttpHeaders} headers Node.js joins a repeated header with commas
+ */
+function parseHeaders(cmd, headers) {
+  const oneKey = cmd.Op === "put" || cmd.Op === "delete";
+  for (const [name, value] of Object.entries(headers)) {
+    if (name === "content-range") {
+      throw new Error("want a whole value, without Content-Range");
+    }
+    if (name === "idempotency-key") {
+      const [, session = "", seq = ""] = /^([^/]*)\/(.*)$/.exec(String(value)) ?? [];
+      if (number(seq) < 1 || !(oneKey || cmd.Op === "txn")) {
+        throw new Error(`want Idempotency-Key: SESSION/NUMBER, and only on a write, not ${value}`);
+      }
+      cmd.Session = session;
+      cmd.Seq = number(seq);
+    }
+    if (name === "if" || name.startsWith("if-")) {
+      if (cmd.Op === "txn") {
+        throw new Error(`want a transaction's conditions in its body, as "if": {"KEY": VERSION}`);
+      }
+      if (!oneKey || cmd.IfVersion !== undefined) {
+        throw new Error("want at most one condition, and only on a PUT or DELETE");
+      }
+      cmd.IfVersion = parseCondition(name, String(value));
+    }
+  }
+}
+
+/**
+ * Returns the version that a header demands; 0 means absent.
+ * @param {string} name
+ * @param {string} value
+ */
+function parseCondition(name, value) {
+  if (name === "if-none-match" && value === "*") {
+    return 0;
+  }
+  const version = number(/^"?([1-9]\d*)"?$/.exec(value)?.[1] ?? "");
+  if (name === "if-match" && version > 0) {
+    return version;
+  }
+  throw new Error(`want If-Match: "VERSION" or If-None-Match: *, not ${name}: ${value}`);
+}
+
+/**
  * Checks every part now. Once it is in the log, a bad command would end every node.
- * @param {IncomingHttpHeaders} headers
  * @param {Buffer} body
  * @returns {Txn}
  */
-function parseTxn(headers, body) {
-  if (headers["if-match"] || headers["if-none-match"]) {
-    throw new Error(`want a transaction's conditions in its body, as "if": {"KEY": VERSION}`);
+function parseTxn(body) {
+  if (!isUtf8(body)) {
+    throw new Error("a transaction must be UTF-8"); // toString would put U+FFFD in its place
   }
-  const parts = parseObject(body.toString());
+  const json = body.toString();
+  const parts = parseObject(json);
+  if (Object.values(parts).includes(null)) {
+    throw new Error("null is the wrong type for if, put and delete");
+  }
+  const partCount = Object.keys(parts).length;
   const txn = {
     If: take(parts, "if", {}),
     Put: take(parts, "put", {}),
@@ -218,12 +260,37 @@ function parseTxn(headers, body) {
   if (!Object.values(txn.If).every(Number.isSafeInteger)) {
     throw new Error("a version must be a whole number");
   }
+  const names = [...Object.keys(txn.If), ...Object.keys(txn.Put)];
+  const keys = [...names, ...txn.Delete];
   /** @type {unknown[]} */
-  const texts = [...Object.keys(txn.Put), ...Object.values(txn.Put), ...txn.Delete];
+  const texts = [...keys, ...Object.values(txn.Put)];
   if (!texts.every((text) => typeof text === "string" && text.isWellFormed())) {
-    throw new Error("keys and values must be text");
+    throw new Error("keys and values must be text in UTF-8"); // "\ud800" is half a character
+  }
+  if (keys.includes("")) {
+    throw new Error("a key must not be empty");
+  }
+  // JSON.parse lets a second "if" replace the first. Outside strings, each name has one colon.
+  const colons = json.replace(/"(?:[^"\\]|\\.)*"/g, "").split(":").length - 1;
+  if (colons > partCount + names.length) {
+    throw new Error("a name must not appear twice in a JSON object");
   }
   return txn;
+}
+
+/**
+ * Undoes the percent-encoding of a key or a query.
+ * @param {string} text
+ */
+function unescapeURL(text) {
+  if (/[^ -~]/.test(text)) {
+    throw new Error("want percent-encoded UTF-8"); // Node.js reads raw bytes as Latin-1
+  }
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw new Error("want percent-encoded UTF-8; write % as %25");
+  }
 }
 
 /**

@@ -1,26 +1,9 @@
 // A key-value store on Raft: the finished stage 08, in JavaScript with async and await.
 // To run it by hand: PORT=7070 DIR=. node main.js
+// This file only checks the version, in a syntax that Node.js 10 can read. The rest is in start.js.
 
-import { RequestVoteArgs, requestVote, runElectionTimer } from "./election.js";
-import { cluster, env, handle, serve } from "./http.js";
-import { Node } from "./node.js";
-import {
-  AppendEntriesArgs,
-  appendEntries,
-  execute,
-  keepInTouch,
-  replicate,
-} from "./replication.js";
-import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
-
-process.chdir(env("DIR"));
-const n = new Node(...cluster());
-for (const p of n.peers) {
-  void replicate(n, p); // void is Go's go: nobody waits for it, and an error ends the program
-  keepInTouch(n, p);
+if (Number(process.versions.node.split(".")[0]) < 20) {
+  console.error(`This store needs Node.js 20 or later, not ${process.versions.node}.`);
+  process.exit(1);
 }
-handle("AppendEntries", AppendEntriesArgs, (args) => appendEntries(n, args));
-handle("InstallSnapshot", InstallSnapshotArgs, (args) => installSnapshot(n, args));
-handle("RequestVote", RequestVoteArgs, (args) => requestVote(n, args));
-runElectionTimer(n);
-serve((cmd) => execute(n, cmd));
+void import("./start.js"); // an import statement would be loaded, and fail, before the check

@@ -1,30 +1,16 @@
 """A key-value store on Raft: the finished stage 08, in Python with threads.
 
 To run it by hand: PORT=7070 DIR=. python3 main.py
+This file only checks the version, in a syntax that even Python 2 can read. The rest is in start.py.
 """
 
-import os
-from functools import partial
+import platform
+import sys
 
-from election import RequestVoteArgs, request_vote, run_election_timer
-from node import Node
-from replication import AppendEntriesArgs, append_entries, execute, keep_in_touch, replicate
-from server import cluster, env, go, handle, serve
-from snapshot import InstallSnapshotArgs, install_snapshot
-
-
-def main() -> None:
-    os.chdir(env("DIR"))
-    n = Node(*cluster())
-    for p in n.peers:
-        go(replicate, n, p)
-        go(keep_in_touch, n, p)
-    handle("AppendEntries", AppendEntriesArgs, partial(append_entries, n))
-    handle("InstallSnapshot", InstallSnapshotArgs, partial(install_snapshot, n))
-    handle("RequestVote", RequestVoteArgs, partial(request_vote, n))
-    go(run_election_timer, n)
-    serve(partial(execute, n))
-
+if sys.version_info < (3, 11):  # noqa: UP036
+    sys.exit("This store needs Python 3.11 or later, not " + platform.python_version() + ".")
 
 if __name__ == "__main__":
-    main()
+    from start import start  # only now: an old Python would fail with a syntax error
+
+    start()

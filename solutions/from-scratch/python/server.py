@@ -13,12 +13,13 @@ import traceback
 import uuid
 from collections.abc import Callable, Generator
 from contextlib import closing, contextmanager
+from email.errors import MissingHeaderBodySeparatorDefect
 from email.message import Message
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from typing import Any, NamedTuple, Required, TypedDict, TypeVar, TypeVarTuple, cast
-from urllib.parse import parse_qsl, unquote
+from urllib.parse import parse_qsl, unquote_to_bytes
 
 M = TypeVar("M")  # a message between nodes: a dataclass with a default for every field
 Args = TypeVarTuple("Args")
@@ -117,10 +118,12 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self) -> None:
         try:
             response = self.route()
-        except ValueError as error:
+        except (ValueError, RecursionError) as error:  # JSON may be nested too deeply
             self.close_connection = True  # the body may not have been read
             response = Response(BAD_REQUEST, f"{error}\n".encode(errors="replace"))
         self.send_response(response.status)
+        # Otherwise a browser adds a condition to its next GET.
+        self.send_header("Cache-Control", "no-store")
         if response.version > 0:
             self.send_header("ETag", f'"{response.version}"')
         if response.status != 204:
@@ -133,7 +136,7 @@ class Handler(BaseHTTPRequestHandler):
     do_GET = do_PUT = do_DELETE = do_POST = answer
 
     def route(self) -> Response:
-        target = self.path.encode("latin-1").decode()  # http.server reads it as Latin-1
+        target = utf8(self.path.encode("latin-1"))  # http.server reads it as Latin-1
         path, _, query = target.partition("?")
         request = f"{self.command} {path}"
         if request in handlers:
@@ -141,7 +144,7 @@ class Handler(BaseHTTPRequestHandler):
         body = self.read_body(MAX_BODY)
         for op, route in ROUTES.items():
             if match := re.fullmatch(route, request):
-                cmd = parse(op, unquote(match[1], errors="strict"), query, self.headers, body)
+                cmd = parse(op, unescape(match[1]), query, self.headers, body)
                 with must():
                     return respond(cmd, cast(Server, self.server).execute(cmd))
         return Response(NOT_FOUND)
@@ -160,46 +163,81 @@ class Handler(BaseHTTPRequestHandler):
 
 
 def parse(op: str, key: str, query: str, headers: Message, body: bytes) -> Command:
-    """Turn a request into a command, or raise ValueError."""
-    match op:
-        case "get":
-            return Command(Op=op, Key=key)
-        case "list":
-            fields = dict(parse_qsl(query, errors="strict"))
-            return Command(
-                Op=op,
-                Key=fields.get("prefix", ""),
-                After=fields.get("after", ""),
-                Limit=number(fields.get("limit", "")),
-            )
-        case "open":
-            return Command(Op=op, Session=uuid.uuid4().hex)
-        case "put":
-            cmd = Command(Op=op, Key=key, Value=base64.b64encode(body).decode())
-        case "txn":
-            cmd = Command(Op=op, Txn=parse_txn(headers, body))
-        case _:
-            cmd = Command(Op=op, Key=key)
-    if headers.get("If-None-Match") == "*":
-        cmd["IfVersion"] = 0
-    if tag := headers.get("If-Match"):
-        cmd["IfVersion"] = number(tag.strip('"'))
-        if cmd["IfVersion"] < 1:
-            raise ValueError(f'want If-Match: "VERSION", not {tag}')
-    if name := headers.get("Idempotency-Key"):
-        cmd["Session"], _, seq = name.rpartition("/")
-        cmd["Seq"] = number(seq)
-        if cmd["Seq"] < 1:
-            raise ValueError(f"want Idempotency-Key: SESSION/NUMBER, not {name}")
+    """Turn a request into a command. Raise ValueError rather than ignore or mangle a part of it.
+
+    A client whose condition was ignored would overwrite a key and believe that it had been careful.
+    """
+    cmd = Command(Op=op, Key=key)
+    parse_query(cmd, query)
+    parse_headers(cmd, headers)
+    if op == "put":
+        cmd["Value"] = base64.b64encode(body).decode()
+    elif op == "txn":
+        cmd["Txn"] = parse_txn(body)
+    elif op == "open":
+        cmd["Session"] = uuid.uuid4().hex
+    elif body:
+        raise ValueError("want no body in a GET or DELETE")
     return cmd
 
 
-def parse_txn(headers: Message, body: bytes) -> Txn:
+def parse_query(cmd: Command, query: str) -> None:
+    """Read the parameters of a list."""
+    unescape(query)  # raises an error for text that parse_qsl would mangle
+    pairs = parse_qsl(query, keep_blank_values=True)
+    if cmd["Op"] != "list":
+        if any(value for _, value in pairs):  # curl's /kv/seats?[1-100] only counts requests
+            raise ValueError(f"only a list takes parameters, not {query}")
+        return
+    fields = dict(pairs)
+    if len(fields) < len(pairs) or fields.keys() - {"prefix", "after", "limit"}:
+        raise ValueError(f"want prefix, after and limit, each at most once, not {query}")
+    limit = fields.get("limit", "0")
+    if not limit.isdecimal():
+        raise ValueError(f"want limit=NUMBER, not {limit}")
+    cmd["Key"] = fields.get("prefix", "")
+    cmd["After"] = fields.get("after", "")
+    cmd["Limit"] = int(limit)
+
+
+def parse_headers(cmd: Command, headers: Message) -> None:
+    """Read the condition and the session of a write."""
+    if any(isinstance(defect, MissingHeaderBodySeparatorDefect) for defect in headers.defects):
+        raise ValueError("want each header as NAME: VALUE")  # http.server has dropped the rest
+    one_key = cmd["Op"] in ("put", "delete")
+    for name, value in headers.items():
+        name, value = name.title(), value.strip()
+        if name == "Content-Range":
+            raise ValueError("want a whole value, without Content-Range")
+        if name == "Idempotency-Key":
+            session, _, seq = value.rpartition("/")
+            if number(seq) < 1 or "Seq" in cmd or not (one_key or cmd["Op"] == "txn"):
+                example = "Idempotency-Key: SESSION/NUMBER"
+                raise ValueError(f"want {example}, and only on a write, not {value}")
+            cmd["Session"], cmd["Seq"] = session, number(seq)
+        if name == "If" or name.startswith("If-"):
+            if cmd["Op"] == "txn":
+                example = '"if": {"KEY": VERSION}'
+                raise ValueError(f"want a transaction's conditions in its body, as {example}")
+            if not one_key or "IfVersion" in cmd:
+                raise ValueError("want at most one condition, and only on a PUT or DELETE")
+            cmd["IfVersion"] = parse_condition(name, value)
+
+
+def parse_condition(name: str, value: str) -> int:
+    """Return the version that a header demands; 0 means absent."""
+    if name == "If-None-Match" and value == "*":
+        return 0
+    if name == "If-Match" and (match := re.fullmatch('"?([1-9][0-9]*)"?', value)):
+        return int(match[1])
+    raise ValueError(f'want If-Match: "VERSION" or If-None-Match: *, not {name}: {value}')
+
+
+def parse_txn(body: bytes) -> Txn:
     """Check every part now. Once it is in the log, a bad command would end every node."""
-    if headers.get("If-Match") or headers.get("If-None-Match"):
-        example = '"if": {"KEY": VERSION}'
-        raise ValueError(f"want a transaction's conditions in its body, as {example}")
-    parts = parse_object(body)
+    parts = parse_object(utf8(body), unique)
+    if None in parts.values():
+        raise ValueError("null is the wrong type for if, put and delete")
     txn = Txn(
         If=take(parts, "if", {}),
         Put=take(parts, "put", {}),
@@ -209,11 +247,36 @@ def parse_txn(headers: Message, body: bytes) -> Txn:
         raise ValueError(f"want if, put and delete, not {', '.join(parts)}")
     if any(type(version) is not int for version in txn["If"].values()):
         raise ValueError("a version must be a whole number")
-    for text in [*txn["Put"], *txn["Put"].values(), *txn["Delete"]]:
+    keys = [*txn["If"], *txn["Put"], *txn["Delete"]]
+    for text in [*keys, *txn["Put"].values()]:
         if type(text) is not str:
             raise ValueError("keys and values must be text")
-        text.encode()  # raises a ValueError for "\ud800", which is JSON but not UTF-8
+        utf8(text.encode(errors="surrogatepass"))  # "\ud800" is JSON, but half a character
+    if "" in keys:
+        raise ValueError("a key must not be empty")
     return txn
+
+
+def unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Make a dict of a JSON object. Python's own way would let a second "if" replace the first."""
+    fields = dict(pairs)
+    if len(fields) < len(pairs):
+        raise ValueError("a name must not appear twice in a JSON object")
+    return fields
+
+
+def unescape(text: str) -> str:
+    """Undo the percent-encoding of a key or a query."""
+    if re.search("%(?![0-9a-fA-F]{2})", text):
+        raise ValueError("want percent-encoded UTF-8; write % as %25")
+    return utf8(unquote_to_bytes(text))
+
+
+def utf8(data: bytes) -> str:
+    try:
+        return data.decode()
+    except UnicodeDecodeError:
+        raise ValueError("keys and JSON must be UTF-8") from None
 
 
 def respond(cmd: Command, result: Result) -> Response:
@@ -281,12 +344,15 @@ def rpc(addr: str, name: str, args: object, kind: type[M]) -> M | None:
 
 def decode(kind: type[M], data: bytes) -> M:
     """Read a message. As in Go, a field that is missing or null keeps its default."""
-    fields = parse_object(data)
+    fields = parse_object(utf8(data))
     return kind(**{name: take(fields, name, zero) for name, zero in vars(kind()).items()})
 
 
-def parse_object(data: bytes) -> dict[str, Any]:
-    value: Any = json.loads(data)
+def parse_object(text: str, make_dict: Callable[[Any], Any] | None = None) -> dict[str, Any]:
+    try:
+        value: Any = json.loads(text, object_pairs_hook=make_dict)
+    except json.JSONDecodeError as error:
+        raise ValueError(f"want one JSON object, and nothing after it: {error}") from None
     if not isinstance(value, dict):
         raise ValueError("want a JSON object")
     return cast(dict[str, Any], value)
