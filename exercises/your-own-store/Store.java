@@ -1,4 +1,4 @@
-// An empty store to start from. To run it by hand: PORT=7070 java Store.java
+// An empty store to start from. To run it by hand: PORT=7070 sh start.sh
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;

@@ -1,4 +1,4 @@
-// An empty store to start from. To run it by hand: PORT=7070 go run store.go
+// An empty store to start from. To run it by hand: PORT=7070 go run .
 package main
 
 import (

@@ -1,4 +1,4 @@
-// An empty store to start from. To run it by hand: rustc -O store.rs && PORT=7070 ./store
+// An empty store to start from. To run it by hand: PORT=7070 sh start.sh
 #![allow(unused_variables)] // until you use them
 use std::io::{BufRead, BufReader, Read, Result, Write};
 use std::net::{TcpListener, TcpStream};

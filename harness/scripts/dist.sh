@@ -27,7 +27,7 @@ mkdir -p "$out" "$work/bundle" "$work/archives"
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
-cp exercises/your-own-store/[Ss]tore.* docs/your-own-store.md "$work/bundle"
+cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml docs/your-own-store.md "$work/bundle"
 go run -buildvcs=false ./harness play -o "$work/bundle/playground.html" >/dev/null
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
 entries=

@@ -42,6 +42,9 @@ func unpack(t *testing.T) string {
 	if from == "" {
 		from = t.TempDir()
 		read(t, root, "harness/scripts/dist.sh") // go test repeats a test only if it sees what the test depends on
+		for _, name := range []string{"Cargo.toml", "start-java.sh", "start-rust.sh"} {
+			read(t, root, "exercises/your-own-store/"+name)
+		}
 		build := exec.Command("sh", "harness/scripts/dist.sh", from, "here")
 		build.Dir = root
 		said, err := build.CombinedOutput()
@@ -116,6 +119,9 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 		"a right store is judged right":            rightStoreIsJudgedRight,
 		"a class is graded":                        classIsGraded,
 		"judge-N takes make's variables":           judgeTakesVariables,
+		"variables are read as by make":            variablesAreReadAsByMake,
+		"start.sh may come from any editor":        savedScriptsStartTheStore,
+		"a released Rust script judges new code":   releasedRustScriptJudgesNewCode,
 		"fresh-N deletes one step's data":          freshDeletesData,
 		"new overwrites nothing":                   newOverwritesNothing,
 		"play writes the nodes into a page":        playWritesTheNodes,
@@ -124,6 +130,7 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 	} {
 		t.Run(promise, func(t *testing.T) { check(newUser(t, unpacked)) })
 	}
+	t.Run("a starter takes a second file", func(t *testing.T) { startersTakeASecondFile(t, unpacked) })
 }
 
 func clusterOutlivesItsLeader(u user) {
@@ -229,7 +236,7 @@ func newOverwritesNothing(u user) {
 		u.types("echo mine >"+file, 0)
 		assert.Contains(u, u.types("./zeyrho new "+language, 3), "there is already a "+file)
 		assert.Equal(u, "mine\n", read(u.T, u.dir, file))
-		assert.Contains(u, read(u.T, u.dir, "start.sh"), "\nexec go run store.go\n", "the first script stays")
+		assert.Contains(u, read(u.T, u.dir, "start.sh"), "\nexec go run .\n", "the first script stays")
 	}
 }
 

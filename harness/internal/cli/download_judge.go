@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -23,7 +22,7 @@ Judges your store as stage N, from 1 to 8. It starts the store with sh start.sh,
 a script that %[1]s new writes. N may also be a challenge: %[2]s.
 
   ONLY=kill               ask one question
-  MINE=../other           the folder that holds start.sh; the default is this one
+  MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
   RUN='python3 store.py'  start the store with this command; it may use $PORT and $DIR
   DATA=/volume            put the store's DIR below this folder
 
@@ -67,21 +66,25 @@ func tryFlags(which string, args []string) ([]string, error) {
 		flags = append(flags, "-scenario", only)
 	}
 	if data := values["DATA"]; data != "" {
-		flags = append(flags, "-dir", data)
+		flags = append(flags, "-dir", expandHome(data))
 	}
-	if run := values["RUN"]; run != "" {
+	run := values["RUN"]
+	mine, typed := values["MINE"]
+	if !typed && run == "" { // as with make, an exported MINE does not move RUN
+		mine = os.Getenv("MINE")
+	}
+	if mine = expandHome(mine); mine != "" {
+		flags = append(flags, "-in", mine)
+	}
+	if run != "" {
 		return slices.Concat(flags, []string{"--"}, commandOf(run)), nil
 	}
-	mine := cmp.Or(values["MINE"], os.Getenv("MINE"))
 	script := filepath.Join(mine, startScript)
 	if _, err := os.Stat(script); err != nil {
 		return nil, fmt.Errorf(`there is no %s to start your store.
   To begin a store:     %[2]s new python
   If you have one:      echo 'exec python3 store.py' >%[4]s
   If it is elsewhere:   %[2]s judge-%[3]s MINE=../other`, script, cmdline.Harness(), which, scenario.Word(script))
-	}
-	if mine != "" {
-		flags = append(flags, "-in", mine)
 	}
 	return append(flags, "--", "sh", startScript), nil
 }

@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -50,6 +52,25 @@ func variables(args []string, names ...string) (map[string]string, error) {
 		values[name] = value
 	}
 	return values, nil
+}
+
+// verbFirst moves the verb before any variables, since make takes them on either side of it.
+func verbFirst(args []string) []string {
+	variable := regexp.MustCompile(`^\w+=`)
+	i := slices.IndexFunc(args, func(arg string) bool { return !variable.MatchString(arg) })
+	if i <= 0 {
+		return args
+	}
+	return slices.Concat(args[i:i+1], args[:i], args[i+1:])
+}
+
+// expandHome replaces the tilde that begins a path. Zsh and sh leave the tilde in MINE=~/store as it is.
+func expandHome(path string) string {
+	home, err := os.UserHomeDir()
+	if err != nil || path != "~" && !strings.HasPrefix(path, "~/") {
+		return path
+	}
+	return home + path[1:]
 }
 
 func asksForHelp(args []string) bool {

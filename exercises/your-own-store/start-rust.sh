@@ -1,0 +1,16 @@
+#!/bin/sh
+# Starts the store. The judge does that very often, so this compiles only if a source has changed.
+set -e
+CDPATH='' cd "$(dirname "$0")"
+
+sum=$(find -L . \( -name '.?*' -o -name target \) -prune -o \
+	\( -name '*.rs' -o -name 'Cargo.*' -o -name '*.sh' \) -exec cksum {} + | sort | cksum)
+built=.build/cargo
+
+if [ "$sum" != "$(cat "$built/sum" 2>/dev/null)" ]; then
+	rm -f "$built/sum"
+	# Cargo compares dates, so without --cfg it would overlook a file that you restore from a copy.
+	cargo rustc --quiet --release --bin store --target-dir "$built" -- --cfg "sum=\"$sum\""
+	echo "$sum" >"$built/sum"
+fi
+exec "$built/release/store"
