@@ -40,6 +40,7 @@ RUN =
 override RUN := $(subst $$$$,$$,$(value RUN))
 export RUN
 judge-%: go
+	@$(if $(and $(RUN),$(findstring command,$(origin MINE))),echo 'RUN starts your store from this folder: MINE is not used.' >&2)
 	@sh $(scripts)/judge.sh $*
 
 ## sim-N     run your store in the simulator, as stage N (4 to 8); SEEDS=200 tries more
