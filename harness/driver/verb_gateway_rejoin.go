@@ -40,8 +40,8 @@ func (d *moveDrill) forgetMove() error {
 	if err := d.planInVain(d.move.Layout, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number())); err != nil {
 		return err
 	}
-	if g.Name == d.move.Giver && len(early) > 0 {
-		return d.dispute(g, nil) // it knows of its freeze and serves no key too many, so it needs no help
+	if g.Name == d.move.Giver && len(early) > 0 && g.Name == d.move.Layout.Groups[0].Name {
+		return d.dispute(g, nil) // it knows of its freeze, and no other group knows of its later steps, so it needs no help
 	}
 
 	d.sendAgain()

@@ -81,6 +81,27 @@ func TestACopyLooksForAnAddedNodeAtItsNewAddress(t *testing.T) {
 	soon(t, "200 OK trial", func() string { return send(t, "GET", nodes.URLs()[3]+"/kv/k?read=stale") })
 }
 
+// Others rely on a group's ports. Its map may have those of n1 to n3, those that the remaining nodes
+// have, or new ones.
+func TestAGroupWhoseFirstNodeIsGoneStartsWhereItsMapSays(t *testing.T) {
+	config := lab.Config{Program: build(t, "07-failover"), Dir: t.TempDir(), Level: lab.Elects, Known: true}
+	secondNodeAt := func(port int) string {
+		config.Port = port
+		nodes, err := lab.Start(t.Context(), config)
+		require.NoError(t, err)
+		require.NoError(t, nodes.Close())
+		return nodes.URLs()[1]
+	}
+	first := freeBlock()
+	secondNodeAt(first)
+	require.NoError(t, os.WriteFile(filepath.Join(config.Dir, "n1.removed"), nil, 0o600))
+
+	require.Equal(t, urlOf(first+1), secondNodeAt(first))
+	require.Equal(t, urlOf(first+1), secondNodeAt(first+1))
+	require.Equal(t, urlOf(first+3), secondNodeAt(first+3))
+	require.Equal(t, urlOf(first+3), secondNodeAt(first+3))
+}
+
 func TestAClusterWithoutItsEpochFilesIsLedOut(t *testing.T) {
 	config := lab.Config{Program: build(t, "07-failover"), Dir: t.TempDir()}
 	typeInto(t, config, "put k v", "voter 2", "voter 3")

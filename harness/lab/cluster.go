@@ -30,7 +30,7 @@ type Config struct {
 	Dir     string       // the directory that holds the cluster's data
 	Nodes   int          // initial number of nodes, not counting any added later; default 3
 	Port    int          // n1's client port, if it is free; n2 gets the next, and so on; 0 means any
-	Known   bool         // if set, others rely on these ports, so finding one taken is an error
+	Known   bool         // if set, others rely on these ports, so finding one taken is an error; see place
 	Load    string       // prefix of the keys that "load" writes
 	Level   Level        // what an operator can do
 	Log     *slog.Logger // reports nodes that end by themselves; default slog.Default
@@ -53,12 +53,13 @@ type Config struct {
 //   - The nodes are n1, n2, and so on, without a gap, and keep their addresses.
 //   - A cluster is begun (-new) at most once, by n1, before any node has data.
 type Cluster struct {
-	config Config
-	fresh  bool // whether the directory held no data at the start
-	dir    *disk.Dir
-	lock   io.Closer
-	mu     sync.Mutex
-	nodes  []*node
+	config  Config
+	fresh   bool     // whether the directory held no data at the start
+	earlier []string // the nodes' URLs in the previous run; nil if unknown
+	dir     *disk.Dir
+	lock    io.Closer
+	mu      sync.Mutex
+	nodes   []*node
 }
 
 // Start starts the nodes and returns when all of them are listening. If ctx ends first, no node is
@@ -78,6 +79,7 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.earlier = c.config.running().URLs
 	err = c.tell() // tells other shells that the nodes are about to start
 	for port, attempt := config.Port, 1; err == nil; attempt++ {
 		if err = c.startAll(ctx, port); err == nil {
@@ -107,7 +109,7 @@ func (c *Cluster) startAll(ctx context.Context, port int) error {
 	}
 	all, ctx := errgroup.WithContext(ctx)
 	for _, n := range c.nodes {
-		if _, err := os.Stat(c.file(n.name(), ".removed")); err == nil && !c.fresh {
+		if c.removed(n.id) {
 			n.state = "removed"
 			continue
 		}
@@ -126,12 +128,30 @@ func (c *Cluster) startAll(ctx context.Context, port int) error {
 
 // place adds count nodes. Their ports start at port if those are free, so that they are the same as
 // last time.
+//
+// If others rely on the ports, and the first nodes have been removed, port may mean n1 or any node up to
+// the first that is left. If one of those had it last time, the nodes stay where they were. Otherwise they
+// are moving, and the first that is left gets it, so that the others find somebody there.
 func (c *Cluster) place(port, count int) error {
-	port, err := c.config.room(port, count)
+	gone := 0
+	for c.config.Known && gone+1 < count && c.removed(gone+1) {
+		gone++
+	}
+	if i := slices.Index(c.earlier, "http://"+at(port)); i >= 0 && i < gone {
+		port += gone - i
+	}
+
+	port, err := c.config.room(port, count-gone)
 	for i := range count {
-		c.nodes = append(c.nodes, &node{id: len(c.nodes) + 1, port: port + i, cut: map[int]bool{}})
+		c.nodes = append(c.nodes, &node{id: len(c.nodes) + 1, port: port - gone + i, cut: map[int]bool{}})
 	}
 	return err
+}
+
+// removed reports whether a node was removed in an earlier run.
+func (c *Cluster) removed(id int) bool {
+	_, err := os.Stat(c.file(name(id), ".removed"))
+	return err == nil && !c.fresh
 }
 
 // file returns the path of one of a node's files or, without a suffix, of its directory.

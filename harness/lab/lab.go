@@ -134,7 +134,7 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 	if !c.fresh {
 		said = append(said, "They carry on with the data they had. To start afresh: "+anew)
 	}
-	if n1 := c.nodes[0]; n1.port != s.Port {
+	if n1 := c.nodes[0]; n1.port != s.Port && !s.Known {
 		said = append(said, fmt.Sprintf("%d or a port near it is taken; n1 is at %s.", s.Port, n1.url()))
 	}
 	said = slices.DeleteFunc(append(said, c.dir.Warning(), note, o.news(ctx)), func(line string) bool { return line == "" })

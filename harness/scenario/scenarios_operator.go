@@ -30,8 +30,9 @@ func operateGroups(r *Run) {
 	o.moveBorder()
 	o.abandonMove()
 	o.restoreCopy()
+	older := o.copyFirstGroup()
 	o.replaceNode()
-	o.restartFirstGroup()
+	o.restartFirstGroup(older)
 	o.addGroup()
 	o.stop(o.a, o.b, o.c)
 }
@@ -155,9 +156,20 @@ func (o *operator) replaceNode() {
 	r.stopsWhenAsked("drain", shell.Process)
 }
 
-// restartFirstGroup restarts group a. Its map is out of date, so b must tell it where b is now.
-func (o *operator) restartFirstGroup() {
+// copyFirstGroup returns a copy of group a's directory.
+func (o *operator) copyFirstGroup() string {
+	older := o.a.dir + "-copy"
 	o.stop(o.a)
+	o.r.must(os.CopyFS(older, os.DirFS(o.a.dir)))
+	o.start(o.a, hasty...)
+	return older
+}
+
+// restartFirstGroup restarts group a on a copy. Its map and that log are out of date, so b must tell it
+// where b is now.
+func (o *operator) restartFirstGroup(older string) {
+	o.stop(o.a)
+	o.a.dir = older
 	o.mistakeDirectory(o.a, "b")
 	o.start(o.a, hasty...)
 	o.sendsOn(o.a, "zoe", o.b)

@@ -45,7 +45,7 @@ func Run(name string, args []string) int {
 	defineFlags := step.Flags
 	step.Flags = func(fs *flag.FlagSet, f *host.Flags) {
 		defineFlags(fs, f)
-		g.define(fs)
+		g.define(fs, f)
 	}
 	parsed := step.Parsed
 	step.Parsed = func(c *lab.Config) error { return errors.Join(parsed(c), g.place(c)) }
@@ -74,6 +74,7 @@ func extendServer(p *program.Program, g *groupFlags) {
 		o = partition.Serve(o, all, g.self)
 		if g.all != nil && g.node != nil {
 			g.book.Log = log
+			g.book.Identify(g.host.Cluster, g.host.Advertise)
 			o = g.book.Serve(o, g.node, g.self)
 		}
 		return o, nil

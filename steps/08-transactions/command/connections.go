@@ -1,6 +1,9 @@
 package command
 
 import (
+	"flag"
+	"net/http"
+
 	"zeyrho/harness/lab"
 	"zeyrho/harness/lab/route"
 	"zeyrho/steps/03-server/client"
@@ -24,7 +27,8 @@ func (all *connections) Close() {
 
 // connect returns a client that finds its nodes in the book, and follows its keys when they move.
 func (g *groupFlags) connect(level replication.Level, c client.Config) (all *connections, err error) {
-	c.Wrap, c.Dial = wire.Wrap, g.book.Dial
+	c.Dial = g.book.Dial
+	c.Wrap = func(t http.RoundTripper) http.RoundTripper { return wire.Wrap(g.book.Wrap(t)) }
 	all = new(connections)
 	all.Client, err = partition.NewClient(g.all, func(group partition.Group) (partition.Remote, error) {
 		remote, err := route.Follow(group.At, g.book.Nodes(group), level, c)
@@ -42,6 +46,11 @@ func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.
 		return nil, err
 	}
 	g.book = partition.NewBook(g.all)
+	g.flags.Visit(func(f *flag.Flag) {
+		if f.Name == "cluster" { // without the flag, a shell takes the name that its nodes have
+			g.book.Identify(g.host.Cluster, "")
+		}
+	})
 	all, err := g.connect(level, c)
 	return all.Client, err
 }

@@ -19,15 +19,19 @@
 // To add a group, start it with a file that lists it too. It has no keys until a move, such as
 // "move c t", gives it some.
 //
-// After you have replaced nodes, put their addresses into that file. Running groups tell each other where
-// they are, but nobody remembers that. For lost disks and restored copies, see docs/backup.md.
+// All groups of a store must have the same -cluster, and refuse requests that name another. A shell
+// without that flag takes the name from the first node that answers.
+//
+// You need not change the file when you replace nodes. The groups tell each other where they are, and
+// keep that in their logs. For lost disks and restored copies, see docs/backup.md.
 //
 // # Upgrading
 //
 // A node reads the logs of older versions, but an older node stops at a record that it does not
 // know. There is no way back. So keep to this order:
 //
-//  1. Upgrade the groups in the order of their keys.
+//  1. Upgrade the groups in the order of their keys. If their -cluster names differ, first restart them
+//     with one name.
 //  2. In each group, restart the followers with the new program first and the leader last. If a new
 //     node takes the lead early, upgrade the others at once.
 //  3. Upgrade the clients last. Move no border before that: a shell that has no verb "move" cannot

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 
 	"zeyrho/harness/lab"
+	"zeyrho/harness/lab/host"
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/node"
@@ -19,13 +20,16 @@ import (
 type groupFlags struct {
 	self  string           // the name of the group that these nodes belong to
 	file  string           // the file that holds the map of partitions
+	flags *flag.FlagSet    // all flags
+	host  *host.Flags      // those that say who and where a node is
 	level flag.Value       // the flag -read
 	all   partition.Groups // the map, once it has been read; nil if there is only one group
 	book  *partition.Book  // where the nodes are now, once dial has been called
 	node  *failover.Node   // the node that this process serves; nil in a shell and in the control plane
 }
 
-func (g *groupFlags) define(fs *flag.FlagSet) {
+func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {
+	g.flags, g.host = fs, f
 	g.level = fs.Lookup("read").Value
 	fs.StringVar(&g.self, "group", "", "the nodes form group `NAME`, one of several, and hold only its keys")
 	fs.StringVar(&g.file, "groups", "", "with -group: `FILE` says which keys each group has, and where it is (default: a and b, on this machine)")

@@ -9,16 +9,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/route"
 	"zeyrho/harness/lab/script"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/partition"
-	"zeyrho/steps/08-transactions/rebalance"
 )
 
 // reporter starts a server that gives this report and answers any other request with an empty
@@ -74,22 +73,82 @@ func TestAHostMayBeSpeltInSeveralWays(t *testing.T) {
 	require.NoError(t, conn.Close())
 }
 
-// A copy of a store must not find its way to the original.
-func TestNoAddressIsWrittenToTheLog(t *testing.T) {
+// Group g1 is replaced, and nobody in the map is left to say so. A copy of g0's log at another address
+// must not find its way to the original's g1.
+func TestNewAddressesSurviveARestartButNotACopy(t *testing.T) {
 	t.Parallel()
-	s := unstarted(t, "", "m")
-	successor := reporter(t, `{"group": "g1", "leads": true}`)
-	s.groups[1].At = reporter(t, `{"group": "g1", "at": {"g1": [%q]}}`, successor.Listener.Addr()).URL
-	s.start(0, script.NewMemory())
+	s, disk := unstarted(t, "", "m"), script.NewMemory()
+	successor := reporter(t, `{"group": "g1", "leads": true}`).Listener.Addr().String()
+	old := reporter(t, `{"group": "g1", "at": {"g1": [%q]}}`, successor)
+	s.groups[1].At = old.URL
+	stop := s.start(0, disk)
+	s.soon(0, "GET /layout", 200)
+	s.awaitListed(successor)
+	stop()
+	old.Close()
+	copied := disk.After(script.Kept)
+
+	s.start(0, disk)
 	require.Eventually(t, func() bool {
-		_, body, _ := s.ask(0, "GET /addresses", "")
-		return strings.Contains(body, successor.Listener.Addr().String())
+		_, _, header := s.ask(0, "GET /kv/zoe", "")
+		return header.Get("Location") == "http://"+successor+"/kv/zoe"
 	}, 20*time.Second, 10*time.Millisecond)
 
-	s.soon(0, "GET /layout", 200)
-	require.NoError(t, s.latest.Look(t.Context(), func(m *machine.Machine) {
-		for it := range m.Map.(*rebalance.Map).From("") {
-			assert.NotContains(t, string(it.Value), successor.Listener.Addr().String(), "%q", it.Key)
-		}
-	}))
+	trial := unstarted(t, "", "m")
+	trial.start(0, copied)
+	trial.awaitListed("{}") // it has read the list, and replaced it with its own
+	require.NotContains(t, trial.soon(0, "GET /addresses", 200), successor)
+}
+
+// awaitListed waits until the addresses in the log of the latest node contain text.
+func (s *served) awaitListed(text string) {
+	s.t.Helper()
+	require.Eventually(s.t, func() (listed bool) {
+		err := s.latest.Look(s.t.Context(), func(m *machine.Machine) {
+			listed = strings.Contains(string(m.Get("\xff\xffaddresses").Value), text)
+		})
+		return err == nil && listed
+	}, 20*time.Second, 10*time.Millisecond)
+}
+
+// The copy's map omits g1, so the copy looks for it where its log says: at the original's.
+func TestACopyWithAnotherClusterNameStaysApart(t *testing.T) {
+	t.Parallel()
+	s, disk := unstarted(t, "", "m"), script.NewMemory()
+	stop := s.start(0, disk)
+	s.start(1, script.NewMemory())
+	give(t, s, "alice", "zoe")
+	stop()
+
+	trial := unstarted(t, "")
+	trial.cluster = "trial"
+	trial.start(0, disk.After(script.Kept))
+	require.Contains(t, trial.soon(0, "PUT /kv/zoe", 500), "belongs to another cluster")
+	require.NotContains(t, s.soon(1, "GET /addresses", 200), strings.TrimPrefix(trial.groups[0].At, "http://"))
+
+	book := partition.NewBook(s.groups)
+	book.Identify("trial", "")
+	c, err := route.Dial(s.groups[1].At, replication.Leader, client.Config{Wrap: book.Wrap, Attempts: 2})
+	require.NoError(t, err)
+	defer c.Close()
+	_, err = c.Do(t.Context(), kv.Put("zoe", []byte("0")))
+	require.ErrorContains(t, err, `not to "trial"`)
+	require.NotErrorIs(t, err, kv.ErrUnknown)
+	require.Equal(t, "100", s.soon(1, "GET /kv/zoe", 200))
+}
+
+func TestAClientKeepsToTheClusterThatItHearsFirst(t *testing.T) {
+	t.Parallel()
+	blue, green := unstarted(t, ""), unstarted(t, "")
+	book := partition.NewBook(nil)
+	var statuses []int
+	for i, s := range []*served{blue, green} {
+		s.cluster = []string{"blue", "green"}[i]
+		s.start(0, script.NewMemory())
+		resp, err := (&http.Client{Transport: book.Wrap(http.DefaultTransport)}).Get(s.groups[0].At + "/layout/stored")
+		require.NoError(t, err)
+		require.NoError(t, resp.Body.Close())
+		statuses = append(statuses, resp.StatusCode)
+	}
+	require.Equal(t, []int{200, 503}, statuses)
 }

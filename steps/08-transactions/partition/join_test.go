@@ -61,7 +61,9 @@ func (s *served) start(group int, d disk.Disk) (stop func()) {
 	plain := &api.Store{Loop: loop, ClientURL: func(node.ID) string { return "" }}
 	s.latest = plain
 	o := partition.Serve(program.Opened{Store: plain, Wrap: plain.Wrap}, s.dial(client.Config{Timeout: time.Second}, ""), name)
-	o = partition.NewBook(s.groups).Serve(o, n, name)
+	book := partition.NewBook(s.groups)
+	book.Identify(s.cluster, s.groups[group].At)
+	o = book.Serve(o, n, name)
 	front := server.New(o.Store, server.Config{Log: slog.New(slog.DiscardHandler), Wrap: o.Wrap, Changes: o.Changes})
 
 	ctx, cancel := context.WithCancel(context.Background())
@@ -111,6 +113,7 @@ func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
 	stopFirst() // do as the message says
 	s.start(0, script.NewMemory())
 	s.soon(0, "PUT /kv/gina", 307)
+	s.soon(1, "GET /kv/gina", 200) // g1 withdraws its own warning at its next comparison
 	require.Equal(t, []int{100}, values(t, s, "gina"))
 }
 

@@ -118,7 +118,7 @@ func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
 	require.Equal(t, "new", both.soon(1, "GET /kv/zoe", 200))
 }
 
-// The first group loses its disk, and with it the plan. No key is disputed, so nobody is asked.
+// The first group loses its disk, and with it the plan. No key is disputed, but a person must agree.
 func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
 	s := unstarted(t, "", "m")
 	stop := s.start(0, script.NewMemory())
@@ -132,6 +132,9 @@ func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
 	s.start(0, script.NewMemory())
 
 	s.Client = s.dial(client.Config{}, "")
+	_, err := s.typed("move g1 q")
+	require.ErrorContains(t, err, `type "rejoin g0"`)
+	s.enter("rejoin g0")
 	require.Contains(t, s.enter("move g1 q"), fmt.Sprintf("ok, g1 begins at %q", "q"))
 	require.Equal(t, []int{100}, values(t, s, "nina"))
 }

@@ -74,7 +74,7 @@ func (s *Store) admit(ctx context.Context) error {
 // request has waited and may try again.
 func (s *Store) awaitKeys(ctx context.Context, state rebalance.State, need mvcc.Txn) error {
 	switch {
-	case state.Disputes(need):
+	case state.Disputes(need), state.Waits(need) && state.Warning() != "": // a warning stops every move
 		return misconfigured("%s", state.Warning())
 	case !state.Owns(need):
 		return s.refuse(ctx, state, need)

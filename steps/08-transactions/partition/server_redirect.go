@@ -46,12 +46,15 @@ func (s *Store) refuse(ctx context.Context, state rebalance.State, need mvcc.Txn
 }
 
 // redirect returns the answer that sends a client to a node of g that is alive. If none is known to
-// be, it names the first.
+// be, it names the first, unless that may belong to another cluster.
 func (s *Store) redirect(ctx context.Context, g Group) error {
 	at, elsewhere := g.At, strings.TrimRight(saved.List(g.At)[0], "/")
 	if s.book != nil {
+		s.book.Enter(g.Name, g.At)
 		if address := s.book.Living(ctx, g.Name); address != "" {
 			elsewhere = "http://" + address
+		} else if err := s.checkSilent(g, elsewhere); err != nil {
+			return err
 		}
 	}
 	if !addressbook.HasNode(saved.List(at), elsewhere) {
@@ -61,6 +64,18 @@ func (s *Store) redirect(ctx context.Context, g Group) error {
 	p := server.NewProblem(http.StatusTemporaryRedirect, CodeOther, "group %q has that, at %s", g.Name, at)
 	p.Elsewhere = elsewhere
 	return p
+}
+
+// checkSilent returns an error unless a client may be sent to at, a node of g that has not answered. Such a
+// client names no cluster, and in a copy of a store, an address from the log is the original's.
+func (s *Store) checkSilent(g Group, at string) error {
+	if address, _ := Address(at); s.book.Foreign(address) {
+		return misconfigured("group %q has that, but the node at %s belongs to another cluster; correct the map of partitions, or give all groups of one store the same -cluster", g.Name, at)
+	}
+	if s.all.file.named(g.Name) < 0 {
+		return unavailable("group %q has that, but it does not answer at %s", g.Name, g.At)
+	}
+	return nil
 }
 
 func misdirected(format string, args ...any) error {

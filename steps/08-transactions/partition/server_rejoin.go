@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
+	"time"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
@@ -33,9 +35,9 @@ func (s *Store) compare(ctx context.Context) error {
 	if err != nil || !own.Joined() {
 		return err
 	}
-	first, due := rebalance.Compare(own, others)
+	first, due := rebalance.Compare(own, s.withDisbanded(ctx, own, others))
 	if first.Withdraw { // those reports may come from followers that are behind
-		others = s.askAgain(ctx, others)
+		others = s.withDisbanded(ctx, own, s.askAgain(ctx, others))
 	}
 	if due { // so may this node be
 		if own, err = s.state(ctx); err != nil {
@@ -62,6 +64,59 @@ func (s *Store) askAgain(ctx context.Context, others []rebalance.State) (latest 
 		}
 	}
 	return latest
+}
+
+// withDisbanded returns others, and a state that knows of no move for each group that has been disbanded.
+//
+// A group that was added after a backup has no copy, and is deleted when all the others are restored. It
+// will never answer again. So a group counts as disbanded if only this group's note names it, neither a
+// layout nor the map's file does, and all its nodes refuse connections.
+func (s *Store) withDisbanded(ctx context.Context, own rebalance.State, others []rebalance.State) []rebalance.State {
+	noted := own.Missed.Move.Layout
+	if own.Missed.Group == "" || noted.Store != own.Layout.Store {
+		return others
+	}
+	named := noted.Groups
+	if _, hasShare := noted.Named(own.Missed.Group); !hasShare {
+		named = append(slices.Clone(named), rebalance.Group{Name: own.Missed.Group})
+	}
+
+	all := slices.Clone(others)
+	for _, g := range named {
+		knows := func(state rebalance.State) bool {
+			_, hasShare := state.Layout.Named(g.Name)
+			return hasShare || state.Group == g.Name
+		}
+		if s.all.file.named(g.Name) < 0 && !knows(own) && !slices.ContainsFunc(others, knows) && s.hasStopped(ctx, g) {
+			all = append(all, rebalance.State{Group: g.Name, Layout: own.Layout})
+		}
+	}
+	return all
+}
+
+// hasStopped reports whether all nodes of g are known to refuse connections.
+func (s *Store) hasStopped(ctx context.Context, g rebalance.Group) bool {
+	if s.book == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, stoppedTimeout)
+	defer cancel()
+	s.book.Enter(g.Name, s.all.addressesOf(g).At)
+	return s.book.Stopped(ctx, g.Name)
+}
+
+// stoppedTimeout is how long a node waits to be refused a connection.
+const stoppedTimeout = 250 * time.Millisecond
+
+// askingRunning is like asking, but does not wait for a group that has stopped. A person is waiting to hear
+// which group that is.
+func (s *Store) askingRunning(ctx context.Context) rebalance.Ask {
+	return func(g rebalance.Group, withItems bool) (rebalance.Report, error) {
+		if s.hasStopped(ctx, g) {
+			return rebalance.Report{}, unavailable("group %q is not running", g.Name)
+		}
+		return s.ask(ctx, g, withItems)
+	}
 }
 
 // rejoinRequest is the body of POST /rejoin.
@@ -94,10 +149,13 @@ func (s *Store) serveRejoin(ctx context.Context, _ session.Identity, body []byte
 		return now, err
 	}
 
-	entry, err := rebalance.CheckRejoin(own, s.asking(ctx))
+	entry, err := rebalance.CheckRejoin(own, s.askingRunning(ctx))
 	if err != nil {
 		return 0, err
 	}
 	r, err := s.logStep(ctx, entry.Record())
+	if err == nil && entry.Withdraw { // the note may have hidden another, about a group of another store
+		err = s.compare(ctx)
+	}
 	return r.Version, err
 }

@@ -111,7 +111,7 @@ func Compare(own State, others []State) (Rejoin, bool) {
 	if !due && own.noteIsVoid(said) {
 		return Rejoin{Missed: own.Missed, Withdraw: true}, true
 	}
-	return Rejoin{Missed: missed}, due
+	return Rejoin{Missed: missed, Wait: true}, due
 }
 
 // noteIsVoid reports whether what the groups have said shows that this group has missed nothing after all.
@@ -119,11 +119,25 @@ func Compare(own State, others []State) (Rejoin, bool) {
 func (s State) noteIsVoid(said map[string]Progress) bool {
 	agrees := func(group string) bool {
 		p, answered := said[group]
-		return group == s.Group || answered && !s.hasMissed(p)
+		return answered && !s.hasMissed(p)
 	}
 	if s.Missed.Group == "" || !agrees(s.Missed.Group) {
 		return false
 	}
-	mayRemember := slices.Concat(s.Layout.Groups, s.Missed.Move.Layout.Groups) // the move that the note is about
-	return s.isForeign(s.Missed) || !slices.ContainsFunc(mayRemember, func(g Group) bool { return !agrees(g.Name) })
+	return s.isForeign(s.Missed) || !slices.ContainsFunc(s.mayRemember(), func(g Group) bool { return !agrees(g.Name) })
+}
+
+// mayRemember returns the other groups that may know of the move in this group's note. The group that gave
+// rise to the note comes first.
+func (s State) mayRemember() []Group {
+	source, _ := s.Missed.Move.Layout.Named(s.Missed.Group)
+	source.Name = s.Missed.Group // it may have no share
+
+	all := []Group{source}
+	for _, g := range slices.Concat(s.Layout.Groups, s.Missed.Move.Layout.Groups) {
+		if g.Name != s.Group && !slices.ContainsFunc(all, func(listed Group) bool { return listed.Name == g.Name }) {
+			all = append(all, g)
+		}
+	}
+	return all
 }

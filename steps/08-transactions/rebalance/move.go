@@ -19,8 +19,8 @@
 // A move is small, so that its keys are not frozen for long. If there are too many, the border
 // stops short of its goal, and it takes further moves to get there.
 //
-// A group may forget its steps, if it is restored from a copy. The files missed.go, dispute.go and
-// rejoin.go deal with that, and can wait.
+// A group may forget its steps, if it is restored from a copy. The files missed.go, dispute.go,
+// rejoin.go and aside.go deal with that, and can wait.
 package rebalance
 
 import (

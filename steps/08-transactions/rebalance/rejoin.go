@@ -3,7 +3,6 @@ package rebalance
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/twophase"
@@ -15,27 +14,61 @@ type Rejoin struct {
 	Missed   Progress `json:"missed,omitzero"`    // zero withdraws any note about another store
 	Withdraw bool     `json:"withdraw,omitempty"` // whether the note about Missed is void
 	Accept   bool     `json:"accept,omitempty"`   // whether a person has agreed to change the group's share
-	Return   bool     `json:"return,omitempty"`   // whether keys that were set aside return with their range
+	Return   bool     `json:"return,omitempty"`   // whether keys that were set aside without a label return with their range
+
+	// Older entries lack these, and keep their meaning.
+	Wait  bool `json:"wait,omitempty"`  // whether to wait for a person even if no key is disputed
+	Label bool `json:"label,omitempty"` // whether keys that are set aside are labelled with their store
 }
 
 // CheckRejoin returns the entry that a group, whose state is own and has a warning, must log when a
-// person tells it to rejoin. A group of another store may have come over to this store, and the two must
-// not change places. So that group is asked again.
+// person tells it to rejoin. The warning may be out of date, so it asks the other groups again.
 func CheckRejoin(own State, ask Ask) (Rejoin, error) {
 	if !own.isForeign(own.Missed) {
-		return Rejoin{Missed: own.Missed, Accept: true}, nil // what it set aside earlier is stale in this store
+		return checkMissed(own, ask)
 	}
 
+	// The other group may have come over to this store, and the two must not change places.
 	g, _ := own.Layout.Named(own.Missed.Group)
 	other, err := ask(g, false)
 	if err != nil || !own.isForeign(other.progress()) {
 		return Rejoin{}, err
 	}
-	return Rejoin{Missed: other.progress(), Accept: true, Return: true}, nil
+	return Rejoin{Missed: other.progress(), Accept: true, Return: true, Label: true}, nil
 }
 
-// applyRejoin catches up with what this group has missed. If that would change its keys or its store,
-// a person must agree first, who may still find the right directories. Until then, the group only
+// checkMissed is CheckRejoin for a group that has gone back in time. The others may have been restored
+// since it made its note. A move that no log has must not come back: it would come without its keys.
+func checkMissed(own State, ask Ask) (Rejoin, error) {
+	var missed Progress
+	var silent error
+	for _, g := range own.mayRemember() {
+		other, err := ask(g, false)
+		if err != nil {
+			silent = fmt.Errorf("%w rejoin: no group that answers knows of move %d, but group %q may; start it, on empty directories if its own are lost: %v",
+				kv.ErrInvalid, own.Missed.Move.Number(), g.Name, err)
+			continue
+		}
+		if p := other.progress(); !own.isForeign(p) && own.hasMissed(p) && own.prefers(p, missed) {
+			missed = p
+		}
+		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the note is confirmed
+			return Rejoin{Missed: missed, Accept: true, Label: true}, nil
+		}
+	}
+
+	switch {
+	case silent != nil:
+		return Rejoin{}, silent
+	case missed.Group == "":
+		return Rejoin{Missed: own.Missed, Withdraw: true}, nil
+	default:
+		return Rejoin{Missed: missed, Accept: true, Label: true}, nil
+	}
+}
+
+// applyRejoin notes what this group has missed, or catches up with it. A person must agree to that, who
+// may still find the right directories, or restore the other groups too. Until then, the group only
 // stops serving the disputed keys.
 func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 	now := m.State
@@ -53,7 +86,7 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 		return m.repeat(v)
 	case !now.hasMissed(r.Missed), !r.Accept && !now.prefers(r.Missed, now.Missed):
 		return m.repeat(v)
-	case !r.Accept && (now.isForeign(r.Missed) || len(noted.disputed()) > 0):
+	case !r.Accept && (r.Wait || now.isForeign(r.Missed) || len(noted.disputed()) > 0):
 		return m.save(v, noted)
 	}
 
@@ -95,34 +128,27 @@ func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 		}
 	}
 
-	earlier := m.itemsIn(Span{aside, transit})
-	var kept []Item
-	for _, it := range slices.Backward(earlier) { // of several copies, the latest returns
-		it.Key = it.Key[len(asideKey(0)):]
-		gained := share.Holds(it.Key) && !m.State.served().Holds(it.Key)
-		if r.Return && gained && !m.Get(it.Key).Exists() {
-			m.insert(it.Key, it)
-		} else {
-			kept = append(kept, it)
+	if r.Label {
+		for i := range strays {
+			strays[i].Key += m.State.Layout.label()
 		}
 	}
-	slices.Reverse(kept)
-	next.Aside = len(kept) + len(strays)
-	return m.save(now, next, append(deletes, m.replaceAside(earlier, append(kept, strays...))...)...)
+	var unlisted []kv.Command
+	next.Aside, unlisted = m.sortAside(r.returning(m.State, next), strays)
+	return m.save(now, next, append(deletes, unlisted...)...)
 }
 
-// replaceAside numbers items from 1 and stores them. It returns the commands that delete what is left
-// of the earlier list.
-func (m *Map) replaceAside(earlier, items []Item) (deletes []kv.Command) {
-	for i, it := range items {
-		m.insert(asideKey(i+1)+it.Key, it)
-	}
-	for i, it := range earlier {
-		if i >= len(items) || it.Key != asideKey(i+1)+items[i].Key {
-			deletes = append(deletes, kv.Delete(it.Key))
+// returning returns a function that reports whether a key that was set aside comes back when r takes a
+// group from the state now to next.
+func (r Rejoin) returning(now, next State) func(key, label string) bool {
+	oldStore, newStore := now.Layout.label(), next.Layout.label()
+	return func(key, label string) bool {
+		had, has := now.served().Holds(key), next.served().Holds(key)
+		if label == "" {
+			return r.Return && has && !had
 		}
+		return has && label == newStore && (!had || label != oldStore)
 	}
-	return deletes
 }
 
 // itemsOutside returns the items that are neither hidden nor in share.
@@ -138,22 +164,4 @@ func (m *Map) Strays() int {
 	due := m.State.due()
 	inTransit := slices.DeleteFunc(m.InTransit(), func(it Item) bool { return due.Holds(it.Key) })
 	return len(m.itemsOutside(due)) + len(inTransit)
-}
-
-// asideKey returns the prefix of the n-th key that was set aside.
-func asideKey(n int) string { return fmt.Sprintf("%s%010d", aside, n) }
-
-// SetAside returns the keys that this group has set aside, except the first skip of them, and no more
-// than one move would carry. Their values are lent: the caller must not modify them.
-func (m *Map) SetAside(skip int) []Item {
-	var items []Item
-	size := 0
-	for it := range m.From(asideKey(skip + 1)) {
-		if !strings.HasPrefix(it.Key, aside) || len(items) == MaxKeys || size >= MaxBytes {
-			break
-		}
-		items = append(items, Item{it.Key[len(asideKey(0)):], it.Value, it.Version})
-		size += len(it.Key) + len(it.Value)
-	}
-	return items
 }

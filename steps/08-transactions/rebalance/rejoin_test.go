@@ -41,7 +41,9 @@ func (s *store) compare(group string) bool {
 }
 
 func (s *store) accept(group string) kv.Result {
-	return s.change(group, rebalance.Rejoin{Missed: s.maps[group].State.Missed, Accept: true}.Record())
+	r, err := rebalance.CheckRejoin(s.maps[group].State, s.ask)
+	require.NoError(s.t, err)
+	return s.change(group, r.Record())
 }
 
 // valuesOf returns every value that a group stores, whether or not a client can reach it.
@@ -109,12 +111,13 @@ func TestAnyGroupMayGoBackToAnyPoint(t *testing.T) {
 		backups := []backup{s.backUp(victim)}
 		s.wander(dice, 1+dice.IntN(40), func() { backups = append(backups, s.backUp(victim)) })
 		s.restore(victim, backups[dice.IntN(len(backups))])
-		had := s.valuesOf(victim)
+		had, layout := s.valuesOf(victim), s.maps[victim].State.Layout
 
 		for _, name := range names {
 			require.False(t, s.compare(name) && name != victim, "seed %d: %s has forgotten nothing", seed, name)
 		}
 		require.False(t, s.compare(victim), "seed %d: once is enough", seed)
+		require.Equal(t, layout, s.maps[victim].State.Layout, "seed %d: nobody has typed rejoin", seed)
 		for _, key := range someKeys {
 			require.LessOrEqual(t, len(s.serversOf(key)), 1, "seed %d, key %s", seed, key)
 		}

@@ -98,7 +98,8 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	}
 	next.Layout = next.Move.Layout
 	next.Changed = now
-	return m.save(now, next, m.clearTransit()...)
+	unlisted := m.bringBack(&next) // nothing, unless this group was once restored from a copy
+	return m.save(now, next, append(m.clearTransit(), unlisted...)...)
 }
 
 // applyDrop deletes the frozen keys. From now on the giver sends clients to the taker.

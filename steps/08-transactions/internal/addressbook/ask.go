@@ -83,7 +83,7 @@ func (b *Book) refresh(ctx context.Context) {
 // askAll asks all the nodes at once, unless that has just been done. It stops waiting when every
 // group's leader has answered. The caller must hold the token of b.asking.
 func (b *Book) askAll(ctx context.Context) {
-	if time.Since(b.asked) < reportLasts {
+	if !b.hasGrown() && time.Since(b.asked) < reportLasts {
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, reportTimeout)
@@ -95,7 +95,7 @@ func (b *Book) askAll(ctx context.Context) {
 	asker := b.introduction()
 	answers := make(chan report, len(nodes))
 	for _, at := range nodes {
-		go func() { answers <- askNode(limited, at, asker) }()
+		go func() { answers <- b.askNode(limited, at, asker) }()
 	}
 
 	var reports []report
@@ -115,14 +115,15 @@ func (b *Book) askAll(ctx context.Context) {
 // direct carries the requests for reports. It uses no proxy and follows no redirect.
 var direct = &http.Transport{IdleConnTimeout: 30 * time.Second}
 
-// askNode returns the report of the node at address. It is empty if there is no proper answer.
-func askNode(ctx context.Context, address, asker string) report {
+// askNode returns the report of the node at address. It is empty if there is no proper answer,
+// or if the node belongs to another cluster.
+func (b *Book) askNode(ctx context.Context, address, asker string) report {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/addresses", nil)
 	if err != nil {
 		return report{}
 	}
 	req.Header.Set(askerHeader, asker)
-	resp, err := direct.RoundTrip(req)
+	resp, err := b.Wrap(direct).RoundTrip(req)
 	if err != nil {
 		return report{}
 	}
@@ -130,7 +131,7 @@ func askNode(ctx context.Context, address, asker string) report {
 
 	r := report{from: address}
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReport))
-	if err != nil || resp.StatusCode != http.StatusOK || json.Unmarshal(text, &r) != nil {
+	if err != nil || resp.StatusCode != http.StatusOK || b.Foreign(address) || json.Unmarshal(text, &r) != nil {
 		return report{}
 	}
 	return r

@@ -1,0 +1,103 @@
+//go:build !js
+
+package addressbook
+
+import (
+	"net/http"
+	"net/url"
+
+	"zeyrho/steps/03-server/server"
+)
+
+// A copy of a store has the original's identity, and its log has addresses of the original. Only the
+// flag -cluster tells the two apart. So every request to a group names the cluster that it is meant
+// for, and a node refuses those that are meant for another. A request that names none, from curl or
+// from an older program, is served.
+
+const (
+	// clusterHeader carries a cluster's name, escaped as in a query. An answer has it if its request did.
+	clusterHeader = "Cluster"
+	// anyCluster stands in for the name until a client knows it. No escaped name looks like it.
+	anyCluster = "?"
+
+	codeOtherCluster server.Code = "other-cluster"
+)
+
+// Identify sets the name of the book's cluster, and the URL of the node that keeps the book, if any.
+// Without it, the book takes the name that it hears first.
+func (b *Book) Identify(cluster, self string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.cluster = url.QueryEscape(cluster)
+	b.home, _ = Address(self) // "" in a client
+}
+
+// clusterName returns the value of clusterHeader.
+func (b *Book) clusterName() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.cluster
+}
+
+// hear notes which cluster the node at address belongs to, if its answer says so.
+func (b *Book) hear(address string, answer http.Header) {
+	names := answer.Values(clusterHeader)
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if len(names) > 0 && b.cluster == anyCluster {
+		b.cluster = names[0]
+	}
+	b.foreign[address] = len(names) > 0 && names[0] != b.cluster
+}
+
+// Foreign reports whether the node at address, HOST:PORT, belonged to another cluster when it last answered.
+func (b *Book) Foreign(address string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.foreign[address]
+}
+
+// Wrap returns a transport whose requests name the book's cluster.
+func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
+
+type clusterTransport struct {
+	inner http.RoundTripper
+	book  *Book
+}
+
+// CloseIdleConnections passes http.Client's call on to the wrapped transport.
+func (t clusterTransport) CloseIdleConnections() {
+	(&http.Client{Transport: t.inner}).CloseIdleConnections()
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set(clusterHeader, t.book.clusterName())
+	resp, err := t.inner.RoundTrip(r)
+	if err == nil {
+		t.book.hear(r.URL.Host, resp.Header)
+	}
+	return resp, err
+}
+
+// guard refuses requests that are meant for another cluster and leaves the rest to inner. The status is
+// 503, so that a client tries the next address.
+func (b *Book) guard(inner http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		own, meant := b.clusterName(), r.Header.Values(clusterHeader)
+		if own == anyCluster || len(meant) == 0 {
+			inner.ServeHTTP(w, r)
+			return
+		}
+
+		w.Header().Set(clusterHeader, own)
+		if meant[0] != own && meant[0] != anyCluster {
+			const why = "the node at %s belongs to cluster %q, not to %.80q; correct the map of partitions, or give all groups of one store the same -cluster"
+			server.NewProblem(http.StatusServiceUnavailable, codeOtherCluster, why, r.Host, own, meant[0]).ServeHTTP(w, r)
+			return
+		}
+		inner.ServeHTTP(w, r)
+	})
+}

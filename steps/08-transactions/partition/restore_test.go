@@ -1,0 +1,79 @@
+package partition_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/03-server/client"
+)
+
+// backedUp is a running store, and a cold backup of its groups.
+type backedUp struct {
+	*served
+	copies []*script.Memory
+	stops  []func()
+}
+
+// backUp starts all groups of s, gives them keys and takes the backup.
+func backUp(s *served, keys ...string) *backedUp {
+	b := &backedUp{served: s}
+	var disks []*script.Memory
+	for i := range s.groups {
+		disks = append(disks, script.NewMemory())
+		b.stops = append(b.stops, s.start(i, disks[i]))
+	}
+	s.Client = s.dial(client.Config{}, "")
+	give(s.t, s, keys...)
+	for i, disk := range disks {
+		s.soon(i, "GET /layout", 200)
+		b.stops[i]()
+		b.copies = append(b.copies, disk.After(script.Kept))
+		b.stops[i] = s.start(i, disk)
+	}
+	return b
+}
+
+func (b *backedUp) restore(group int) {
+	b.stops[group]()
+	b.stops[group] = b.start(group, b.copies[group])
+}
+
+func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
+	t.Parallel()
+	s := backUp(unstarted(t, "", "m", "t"), "nina")
+	s.enter("move g1 p")
+	s.stops[2]()
+	s.restore(0)
+	s.soon(0, "GET /kv/nina", 500)
+	s.restore(1)
+
+	status, body, _ := s.ask(0, "POST /rejoin", `{"group": "g0"}`)
+	require.Equal(t, 400, status)
+	require.Contains(t, body, `group \"g2\" is not running`)
+	s.restore(2)
+	s.soon(0, "GET /kv/nina", 307)
+	require.Equal(t, "100", s.soon(1, "GET /kv/nina", 200))
+}
+
+func TestAGroupThatIsNewerThanTheBackupIsWaitedForOnlyIfTheMapListsIt(t *testing.T) {
+	t.Parallel()
+	all := unstarted(t, "", "m", "t")
+	s := backUp(&served{t: t, groups: all.groups[:2]}, "zoe")
+	stopNewer := all.start(2, script.NewMemory())
+	all.enter("move g2 t")
+
+	s.stops[1]()
+	s.restore(0)
+	stop := all.start(1, s.copies[1])
+	s.soon(1, "GET /kv/zoe", 500)
+	stopNewer()
+	status, body, _ := s.ask(1, "POST /rejoin", `{"group": "g1"}`)
+	require.Equal(t, 400, status, body)
+	require.Equal(t, 500, s.status(1, "GET /kv/zoe"))
+
+	stop()
+	s.restore(1) // with the backup's map
+	require.Equal(t, "100", s.soon(1, "GET /kv/zoe", 200))
+}

@@ -1,0 +1,108 @@
+package rebalance_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/06-catchup/tree"
+	"zeyrho/steps/08-transactions/rebalance"
+)
+
+// asideIn returns the keys that a group has set aside.
+func (s *store) asideIn(group string) (keys []string) {
+	for _, it := range s.maps[group].SetAside(0) {
+		keys = append(keys, it.Key)
+	}
+	require.Len(s.t, keys, s.maps[group].State.Aside)
+	return keys
+}
+
+func TestGroupsThatAreRestoredOneByOneEndUpAsInTheBackup(t *testing.T) {
+	s := newStore(t, "", "m", "t")
+	s.put("rita", "1")
+	a, b, c := s.backUp("a"), s.backUp("b"), s.backUp("c")
+	s.move("c", "r")
+	s.move("c", "p")
+
+	s.restore("b", b)
+	require.True(t, s.compare("b"))
+	s.restore("a", a)
+	require.True(t, s.compare("a")) // none of its keys is disputed
+	s.restore("c", c)
+	for _, name := range names {
+		s.compare(name)
+		require.Empty(t, s.maps[name].State.Warning())
+	}
+	require.Equal(t, []string{"b"}, s.serversOf("rita"))
+}
+
+func TestARejoinWithdrawsAVoidWarning(t *testing.T) {
+	s := newStore(t, "", "m")
+	a, b := s.backUp("a"), s.backUp("b")
+	s.move("b", "p")
+	s.restore("a", a)
+	require.True(t, s.compare("a"))
+	s.restore("b", b)
+
+	s.accept("a")
+	require.Empty(t, s.maps["a"].State.Warning())
+	require.Equal(t, []string{"b"}, s.serversOf("nina"))
+}
+
+// Both groups lose the move, one after the other, and both are told to rejoin. Group a then has the range
+// without its keys, except the one that a client writes.
+func TestAMoveBringsBackTheKeysThatWereSetAside(t *testing.T) {
+	s := newStore(t, "", "m")
+	version := s.put("nina", "kept")
+	s.put("mia", "outside the range")
+	s.put("otto", "old")
+	a, b := s.backUp("a"), s.backUp("b")
+	s.move("b", "p")
+	for _, group := range []string{"b", "a"} {
+		s.restore(group, map[string]backup{"a": a, "b": b}[group])
+		require.True(t, s.compare(group))
+		s.accept(group)
+	}
+	require.NoError(t, rebalance.Finish(s.maps["a"].State.Move, s.send))
+	s.put("otto", "new")
+
+	s.restart("b")
+	s.move("b", "n")
+	require.Equal(t, kv.Item{Key: "nina", Value: []byte("kept"), Version: version}, s.maps["b"].Get("nina"))
+	require.Equal(t, "new", string(s.maps["b"].Get("otto").Value))
+	require.Equal(t, []string{"mia", "otto"}, s.asideIn("b"))
+}
+
+// The file is group b's log. It sets dora and harry aside in store ONE, and gets their range in store TWO
+// by a move. Then it returns to ONE, where it gets harry's range at once and dora's by a second rejoin.
+func TestKeysThatWereSetAsideReturnOnlyInTheirOwnStore(t *testing.T) {
+	log, err := os.ReadFile("testdata/labels.txt")
+	require.NoError(t, err)
+	s := &store{t, map[string]*rebalance.Map{"b": rebalance.Over(tree.New())}, map[string]kv.Version{}}
+	var lists []string
+	for record := range strings.Lines(string(log)) {
+		require.Equal(t, kv.Done, s.change("b", []byte(record)).Status, record)
+		s.restart("b")
+		lists = append(lists, strings.Join(s.asideIn("b"), " "))
+	}
+	require.Equal(t, []string{"", "", "dora harry", "dora harry", "dora", "dora", ""}, lists)
+	require.Equal(t, 2, s.maps["b"].Len())
+}
+
+// Without "wait", as older programs wrote it, a note that disputes no key catches up at once.
+func TestAStoredNoteKeepsItsMeaning(t *testing.T) {
+	for _, wait := range []bool{true, false} {
+		s := newStore(t, "", "m", "t")
+		before := s.backUp("a")
+		s.move("c", "r")
+		s.restore("a", before)
+		r, _ := rebalance.Compare(s.maps["a"].State, []rebalance.State{s.maps["c"].State})
+		r.Wait = wait
+		s.change("a", r.Record())
+		require.Equal(t, wait, s.maps["a"].State.Warning() != "")
+	}
+}
