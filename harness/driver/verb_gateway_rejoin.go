@@ -40,11 +40,13 @@ func (d *moveDrill) forgetMove() error {
 	if err := d.planInVain(d.move.Layout, fmt.Sprintf("%s has forgotten move %d", g.Name, d.move.Number())); err != nil {
 		return err
 	}
-	if g.Name == d.move.Giver && len(early) > 0 && g.Name == d.move.Layout.Groups[0].Name {
-		return d.dispute(g, nil) // it knows of its freeze, and no other group knows of its later steps, so it needs no help
+	frozen := g.Name == d.move.Giver && len(early) > 0
+	if frozen && g.Name == d.move.Layout.Groups[0].Name {
+		return d.dispute(g, nil) // no other group knows of its later steps, so it needs no help
 	}
-
-	d.sendAgain()
+	if !frozen { // otherwise the drop is due, and would leave nothing to dispute
+		d.sendAgain()
+	}
 	moved := d.keysWhere(d.move.Span.Holds)
 	strays := moved
 	if g.Name == d.move.Taker {
