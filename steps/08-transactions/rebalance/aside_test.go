@@ -77,6 +77,30 @@ func TestAMoveBringsBackTheKeysThatWereSetAside(t *testing.T) {
 	require.Equal(t, []string{"mia", "otto"}, s.asideIn("b"))
 }
 
+// A delete leaves no trace, so a key that returns undoes it. This is the cure in docs/backup.md.
+func TestAKeyThatHasUndoneADeleteLeavesTheList(t *testing.T) {
+	s := newStore(t, "", "m")
+	s.put("nina", "old")
+	s.put("otto", "old")
+	b := s.backUp("b")
+	s.move("b", "p")
+	s.restore("b", b)
+	require.True(t, s.compare("b"))
+	s.accept("b")
+	s.apply("a", kv.Delete("nina"))
+
+	s.move("b", "m")
+	require.True(t, s.maps["b"].Get("nina").Exists())
+	require.Equal(t, []string{"otto"}, s.asideIn("b"))
+
+	s.apply("b", kv.Delete("nina"))
+	s.apply("b", kv.Delete("otto"))
+	s.move("b", "p")
+	s.move("b", "m")
+	require.False(t, s.maps["b"].Get("nina").Exists())
+	require.True(t, s.maps["b"].Get("otto").Exists(), "it existed at the first return, so its copy stayed listed")
+}
+
 // The file is group b's log. It sets dora and harry aside in store ONE, and gets their range in store TWO
 // by a move. Then it returns to ONE, where it gets harry's range at once and dora's by a second rejoin.
 func TestKeysThatWereSetAsideReturnOnlyInTheirOwnStore(t *testing.T) {
