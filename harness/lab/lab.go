@@ -155,10 +155,14 @@ func (s *Step) afresh(step string) string {
 	if len(s.verb) > 0 { // part of a larger program, which comes without the Makefile
 		command = os.Args[0] + " fresh-" + step[1:2]
 	}
-	if _, group, _ := strings.Cut(s.Dir, "-"); s.Known {
-		command += " GROUP=" + group
+	switch _, group, _ := strings.Cut(s.Dir, "-"); {
+	case !s.Known:
+		return command
+	case group == "a" || group == "b":
+		return command + " GROUP=" + group
+	default: // fresh-N knows only the groups that need no map file
+		return "another -dir"
 	}
-	return command
 }
 
 // news returns a line that names the leader and points to "status".

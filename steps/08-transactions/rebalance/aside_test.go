@@ -53,6 +53,19 @@ func TestARejoinWithdrawsAVoidWarning(t *testing.T) {
 	require.Equal(t, []string{"b"}, s.serversOf("nina"))
 }
 
+func TestAGroupOfAnotherStoreDoesNotVoidAWarning(t *testing.T) {
+	s := newStore(t, "", "m")
+	a := s.backUp("a")
+	s.move("b", "p")
+	s.restore("a", a)
+	require.True(t, s.compare("a"))
+	s.maps["b"].State.Layout.Store = "another"
+	s.maps["b"].State.Move.Layout.Store = "another"
+
+	_, err := rebalance.CheckRejoin(s.maps["a"].State, s.ask)
+	require.ErrorContains(t, err, `group "b" may know of move 1, but runs on the directories of another store`)
+}
+
 // Both groups lose the move, one after the other, and both are told to rejoin. Group a then has the range
 // without its keys, except the one that a client writes.
 func TestAMoveBringsBackTheKeysThatWereSetAside(t *testing.T) {

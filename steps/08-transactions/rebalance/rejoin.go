@@ -49,7 +49,11 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 				kv.ErrInvalid, own.Missed.Move.Number(), g.Name, err)
 			continue
 		}
-		if p := other.progress(); !own.isForeign(p) && own.hasMissed(p) && own.prefers(p, missed) {
+		switch p := other.progress(); {
+		case other.Joined() && own.isForeign(p): // its own directories may be elsewhere, and know of the move
+			silent = fmt.Errorf("%w rejoin: group %q may know of move %d, but runs on the directories of another store; start it on its own, or on empty ones if those are lost",
+				kv.ErrInvalid, g.Name, own.Missed.Move.Number())
+		case other.Joined() && own.hasMissed(p) && own.prefers(p, missed):
 			missed = p
 		}
 		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the note is confirmed
