@@ -51,10 +51,10 @@ func (c *conversation) request(method string) *request {
 
 func (c *conversation) put() *request { return c.request(http.MethodPut) }
 
-// insist returns write, or a new one if write is nil or has failed. A node may refuse clients for a
+// retry returns write, or a new one if write is nil or has failed. A node may refuse clients for a
 // while after it has won.
-func (c *conversation) insist(write *request) *request {
-	if write == nil || write.failed() && time.Since(write.began) > 2*pulse {
+func (c *conversation) retry(write *request) *request {
+	if write == nil || write.failed() && time.Since(write.began) > 2*pollInterval {
 		return c.put()
 	}
 	return write
@@ -68,11 +68,11 @@ func (c *conversation) exchange(ctx context.Context, method, url, body string) (
 	if method == http.MethodPost {
 		r.Header.Set("Content-Type", "application/json")
 	}
-	response, err := c.web.Do(r)
+	response, err := c.client.Do(r)
 	if err != nil {
 		return 0, nil, err
 	}
 	defer response.Body.Close()
-	answer, err = io.ReadAll(io.LimitReader(response.Body, most))
+	answer, err = io.ReadAll(io.LimitReader(response.Body, maxBodySize))
 	return response.StatusCode, answer, err
 }

@@ -10,10 +10,10 @@ import (
 // just like one that keeps the rule. So each such conversation ends with one of the functions in this
 // file, which wait for the node to do something that shows it has had its chance.
 
-// staysUnelected requires that the node does not lead a term from the given one on. The evidence is its
+// requireNoLeadership requires that the node does not lead a term from the given one on. The evidence is its
 // next election: a node that had taken the lead would not begin one. It answers the node's requests for
 // votes in that term with answer.
-func (c *conversation) staysUnelected(term int, answer func(*call), format string, args ...any) {
+func (c *conversation) requireNoLeadership(term int, answer func(*call), format string, args ...any) {
 	c.until(noSecondElection, func(m *call) bool {
 		if m != nil && m.FromLeader() && m.Term >= term {
 			c.end(Broken, format, args...)
@@ -25,63 +25,63 @@ func (c *conversation) staysUnelected(term int, answer func(*call), format strin
 	})
 }
 
-// commitsNothingAfter requires that the leader treats no entry after index as committed, which
+// requireNoCommitAfter requires that the leader treats no entry after index as committed, which
 // includes the entry of write, if there is one.
-func (c *conversation) commitsNothingAfter(index int, write *request, although string) {
+func (c *conversation) requireNoCommitAfter(index int, write *request, although string) {
 	led := false
 	c.watch(func(m *call) {
-		if c.current(m) {
+		if c.isFromCurrentLeader(m) {
 			led = true
 			c.require(m.Commit <= index, "says that entry %d is committed, although %s", m.Commit, although)
 		}
 		c.require(write == nil || !write.succeeded(), "told a client that its write is done, although %s", although)
 	})
-	c.commitsPromptly(index, write, led)
+	c.requirePromptCommit(index, write, led)
 }
 
-// commitsPromptly is the evidence that a watch was long enough to see a wrong commit. The followers
+// requirePromptCommit is the evidence that a watch was long enough to see a wrong commit. The followers
 // acknowledge everything, and the leader must show a right commit after index in half that time. For a
 // slower leader, the conversation is begun again with a longer watch.
 //
 // A leader may also give up because nobody has replied. If it led during the watch, that is evidence too.
-func (c *conversation) commitsPromptly(index int, write *request, led bool) {
+func (c *conversation) requirePromptCommit(index int, write *request, led bool) {
 	watchesClient := write != nil
 	var acknowledged time.Time // when the leader was first given a reason to commit
 	ownTerm := false           // whether that was an entry of its own term, which not every leader waits for
 	gaveUp := false
-	shown := c.within(patience, func(m *call) bool {
-		write = c.insist(write)
+	shown := c.within(maxWait, func(m *call) bool {
+		write = c.retry(write)
 		gaveUp = m.is(raftwatch.RequestVote) && m.Term > c.term
-		if !c.current(m) {
+		if !c.isFromCurrentLeader(m) {
 			return gaveUp || watchesClient && write.succeeded()
 		}
 		own := m.End().Term == c.term
 		if m.End().Index > index && (acknowledged.IsZero() || own && !ownTerm) {
 			acknowledged, ownTerm = time.Now(), own
 		}
-		m.agree()
+		m.accept()
 		return m.Commit > index
 	})
 
 	took := time.Since(acknowledged)
 	switch {
 	case gaveUp && !led:
-		c.disturbed()
+		c.timerInterfered()
 	case gaveUp:
-	case !shown && c.saysMore():
+	case !shown && c.repliesHaveExtraFields():
 		c.end(Skipped, cannotFillIn)
 	case !shown:
 		c.needs(false, "a leader that commits")
 	case acknowledged.IsZero(): // it committed too early, but only after the watch
-		c.tooSlow(2 * c.window)
-	case 2*took > c.window:
+		c.tooSlow(2 * c.watchTime)
+	case 2*took > c.watchTime:
 		c.tooSlow(took)
 	}
 }
 
 // tooSlow gives up this attempt, because the node takes that long to act on a reply.
 func (c *conversation) tooSlow(took time.Duration) {
-	c.window = 3 * took
-	c.again = c.window <= patience
+	c.watchTime = 3 * took
+	c.retryable = c.watchTime <= maxWait
 	c.end(Unknown, "your node took %v to act on a reply, longer than the judge had watched it", took.Round(10*time.Millisecond))
 }

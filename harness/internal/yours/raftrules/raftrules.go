@@ -2,7 +2,7 @@
 //
 // For each rule it starts one node and plays the others, so that every message arrives at the
 // very moment that the rule is about. It knows only the names that the pages from scratch give to
-// messages. Commands and snapshots are opaque: it takes a specimen from the node and sends that back.
+// messages. Commands and snapshots are opaque: it takes a sample from the node and sends that back.
 //
 // The written conversations (rules*.go) follow the pages, piece by piece. In the random ones (random*.go), a
 // seed chooses what right peers do, and package raftwatch judges what the node says.
@@ -73,11 +73,11 @@ type Result struct {
 	Node    Node            // nil if none was started
 	Timed   bool            // the verdict rests on the clock
 
-	missing bool // it was skipped for want of something that every right store has
+	lacksPrerequisite bool // it was skipped for want of something that every right store has
 }
 
 // Open reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
-func (r Result) Open() bool { return r.Verdict == Unknown || r.missing }
+func (r Result) Open() bool { return r.Verdict == Unknown || r.lacksPrerequisite }
 
 // Foreign is the error for a store that does not speak the messages of the pages.
 type Foreign struct{ Lacks string }
@@ -85,21 +85,28 @@ type Foreign struct{ Lacks string }
 func (f Foreign) Error() string { return "the store has no " + f.Lacks }
 
 const (
-	atOnce   = 40 // nodes that run side by side; they mostly wait for their timers
-	attempts = 4  // how often a conversation is begun if a timer keeps getting in its way
+	maxNodes    = 40 // nodes that run side by side; they mostly wait for their timers
+	maxAttempts = 4  // how often a conversation is begun if a timer keeps getting in its way
 )
 
 // Ask returns a result for each rule of the stage, in the order of the pages, and then one for the
 // random conversations. If no node can be started, it returns only that result. The error is a Foreign.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
-	s := &session{Judge: j, ctx: ctx, places: make(chan struct{}, atOnce), snapshotTaken: make(chan struct{})}
+	return j.newSession(ctx, newLoopback()).askAll()
+}
+
+func (j Judge) newSession(ctx context.Context, n network) *session {
+	return &session{Judge: j, ctx: ctx, network: n, slots: make(chan struct{}, maxNodes), snapshotTaken: make(chan struct{})}
+}
+
+func (s *session) askAll() ([]Result, error) {
 	if failed, err := s.learn(); err != nil || failed != nil {
 		return failed, err
 	}
 
-	asked := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > j.Stage })
+	asked := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })
 	results := make([]Result, len(asked))
-	random, stopRandom := context.WithCancel(ctx) // they need every written rule
+	random, stopRandom := context.WithCancel(s.ctx) // they need every written rule
 	defer stopRandom()
 	var all sync.WaitGroup
 	for i, r := range slices.Backward(asked) { // the later conversations are the longer ones
@@ -120,22 +127,23 @@ func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
 	// again alone, until it is certain that there is a red line and which is the first.
 	for i, r := range asked {
-		if results[i].Timed && ctx.Err() == nil {
+		if results[i].Timed && s.ctx.Err() == nil {
 			results[i] = s.ask(r)
 		}
 		if results[i].Verdict == Broken {
 			return append(results, s.randomLine(Skipped, "needs the rules above")), nil
 		}
 	}
-	return append(results, s.sumUp(tried)), nil
+	return append(results, s.summarise(tried)), nil
 }
 
 // session is what all conversations with one store share.
 type session struct {
 	Judge
 	dialect
-	ctx    context.Context
-	places chan struct{}
+	ctx     context.Context
+	network network
+	slots   chan struct{} // holds a token for each node that runs
 
 	snapshotTaken chan struct{} // closed once the next two fields are final
 	cutsLog       bool
@@ -148,14 +156,14 @@ func (s *session) terms() bool { return s.Stage >= 7 || s.elects }
 // ask holds the conversation about r, again if it could not be told.
 func (s *session) ask(r rule) Result {
 	var result Result
-	window := moment
-	for range attempts {
+	watchTime := firstWatch
+	for range maxAttempts {
 		c := s.newConversation(s.ctx)
-		c.urgent, c.window = r.takesSnapshot, window
-		c.run(r.converse)
+		c.skipsQueue, c.watchTime = r.takesSnapshot, watchTime
+		c.run(r.script)
 		c.close()
-		result, window = c.result(r), c.window
-		if !c.again {
+		result, watchTime = c.result(r), c.watchTime
+		if !c.retryable {
 			break
 		}
 	}

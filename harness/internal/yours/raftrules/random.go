@@ -22,13 +22,13 @@ type trial struct {
 	script // if a rule is broken for certain, its moves end with the one that showed it
 	Result
 	breach *raftwatch.Breach // nil unless a message has broken a rule
-	seen   conduct
+	seen   activity
 }
 
 func (s *session) drawScripts() (all []script) {
 	for i := range scripts {
-		dice := rand.New(rand.NewPCG(s.Seed, uint64(i)))
-		all = append(all, drawScript(dice, sizes[i%len(sizes)]))
+		rng := rand.New(rand.NewPCG(s.Seed, uint64(i)))
+		all = append(all, drawScript(rng, sizes[i%len(sizes)]))
 	}
 	return all
 }
@@ -58,13 +58,13 @@ func (s *session) try(ctx context.Context, one script) trial {
 		for _, m := range one.moves {
 			made++
 			m.do(k, rand.New(rand.NewPCG(m.seed, 0)))
-			k.catchUp()
+			k.takeQueued()
 		}
-		k.listen(4*pulse, func(*call) bool { return false })
+		k.listen(4*pollInterval, func(*call) bool { return false })
 	})
 	c.close()
 
-	if c.verdict == Broken && !c.timed {
+	if c.verdict == Broken && !c.restsOnClock {
 		one.moves = one.moves[:made]
 	}
 	t := trial{script: one, Result: c.result(rule{}), breach: k.breach, seen: k.seen}
@@ -74,7 +74,7 @@ func (s *session) try(ctx context.Context, one script) trial {
 
 // begin starts the node.
 func (k *cluster) begin(one script, id int) {
-	k.needs(k.sends, "a leader that sends entries")
+	k.needs(k.replicates, "a leader that sends entries")
 	k.needs(k.elects == k.terms(), "elections")
 	if !k.elects && id != 1 {
 		k.peer(1).match = map[int]int{}
@@ -96,42 +96,42 @@ func (k *cluster) fillLogs(snapshot raftwatch.Message) {
 	if k.elects {
 		m := leader.campaign(snapshot.Last.Term)
 		for _, voter := range followers {
-			k.between(leader, voter, m)
+			k.exchangeBetween(leader, voter, m)
 		}
 	}
 	leader.propose(snapshot.Last.Index)
 	for range 2 { // the second time, they learn that it is committed
 		for _, follower := range followers {
-			k.between(leader, follower, leader.entries(0, snapshot.Last.Index))
+			k.exchangeBetween(leader, follower, leader.entries(0, snapshot.Last.Index))
 		}
 	}
 	k.base = &snapshot
 }
 
 // randomLine returns the line for all random conversations.
-func (s *session) randomLine(v Verdict, saw string) Result {
+func (s *session) randomLine(v Verdict, observed string) Result {
 	name := fmt.Sprintf("%d random conversations, in clusters of two to five", scripts)
-	return Result{Piece: fmt.Sprintf("%02d.*", min(s.Stage, 7)), Name: name, Verdict: v, Saw: saw}
+	return Result{Piece: fmt.Sprintf("%02d.*", min(s.Stage, 7)), Name: name, Verdict: v, Saw: observed}
 }
 
-// sumUp returns the result of the random conversations. It cuts a failure down first.
-func (s *session) sumUp(tried []trial) Result {
+// summarise returns the result of the random conversations. It cuts a failure down first.
+func (s *session) summarise(tried []trial) Result {
 	certain := slices.DeleteFunc(slices.Clone(tried), func(t trial) bool { return t.Verdict != Broken || t.Timed })
 	if len(certain) > 0 {
-		return s.blame(s.cutDown(shortest(certain)))
+		return s.failureLine(s.shrinkInTime(shortest(certain)))
 	}
 
-	var all conduct
+	var all activity
 	for _, t := range tried {
 		if t.Timed { // see Ask
 			t = s.try(s.ctx, t.script)
 		}
 		switch t.Verdict {
 		case Broken:
-			return s.blame(s.cutDown(t))
+			return s.failureLine(s.shrinkInTime(t))
 		case Skipped, Unknown:
 			line := s.randomLine(t.Verdict, t.Saw)
-			line.missing = t.missing
+			line.lacksPrerequisite = t.lacksPrerequisite
 			return line
 		}
 		all.accepted = all.accepted || t.seen.accepted
@@ -141,7 +141,7 @@ func (s *session) sumUp(tried []trial) Result {
 	switch {
 	case !all.accepted:
 		return s.randomLine(Unknown, "your node accepted no entry in any of them")
-	case !all.committed && s.saysMore():
+	case !all.committed && s.repliesHaveExtraFields():
 		return s.randomLine(Skipped, "your node never committed: "+cannotFillIn)
 	case !all.committed:
 		return s.randomLine(Unknown, "your node committed no entry in any of them")
@@ -149,8 +149,8 @@ func (s *session) sumUp(tried []trial) Result {
 	return s.randomLine(Kept, "")
 }
 
-// blame returns the line for a trial that has failed.
-func (s *session) blame(t trial) Result {
+// failureLine returns the line for a trial that has failed.
+func (s *session) failureLine(t trial) Result {
 	line := s.randomLine(Broken, t.Saw)
 	line.Events, line.Node, line.Timed = t.Events, t.Node, t.Timed
 	line.Name = "a node keeps running and replying"

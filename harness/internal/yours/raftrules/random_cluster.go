@@ -10,19 +10,19 @@ import (
 )
 
 // cluster is the node of a random conversation, its played peers, and the messages between them.
-// Every message passes through figure2, those between two peers too.
+// Every message passes through checker, those between two peers too.
 type cluster struct {
 	*conversation
-	figure2 *raftwatch.Watch
+	checker *raftwatch.Watch
 	peers   []*peer
 	base    *raftwatch.Message // the store's snapshot, once the peers' logs begin with its entries
 
-	sent    []*raftwatch.Call // the peers' requests to the node, any of which may still arrive
-	pending []exchange        // the node's requests on their way to the peers
-	held    []exchange        // the peers' replies on their way to the node
-	told    int               // the highest commit index that the node may have
+	sent      []*raftwatch.Call // the peers' requests to the node, any of which may still arrive
+	pending   []exchange        // the node's requests on their way to the peers
+	held      []exchange        // the peers' replies on their way to the node
+	maxCommit int               // the highest commit index that the node may have
 
-	seen   conduct
+	seen   activity
 	breach *raftwatch.Breach
 }
 
@@ -34,14 +34,14 @@ type exchange struct {
 	logEnd  int // where the peer's log ended when it replied
 }
 
-// conduct is what a node has been seen to do.
-type conduct struct {
+// activity is what a node has been seen to do.
+type activity struct {
 	accepted  bool // it has acknowledged entries
 	committed bool // it has committed entries as the leader
 }
 
 func newCluster(c *conversation, id int) *cluster {
-	k := &cluster{conversation: c, figure2: raftwatch.NewWatch(history.NewRecorder(history.Header{}), c.size)}
+	k := &cluster{conversation: c, checker: raftwatch.NewWatch(history.NewRecorder(history.Header{}), c.size)}
 	for other := 1; other <= c.size; other++ {
 		if other != id {
 			k.peers = append(k.peers, &peer{id: other, size: c.size, log: []int{0}})
@@ -56,23 +56,23 @@ func (k *cluster) peer(id int) *peer {
 
 // check ends the conversation if the last message has broken a rule.
 func (k *cluster) check() {
-	if err := k.figure2.Err(); err != nil {
+	if err := k.checker.Err(); err != nil {
 		k.end(Skipped, "%v", err)
 	}
-	b := k.figure2.Breach()
+	b := k.checker.Breach()
 	switch {
 	case b == nil:
 	case b.Node != k.id: // the peers keep the rules, unless they have been lied to
 		k.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
 	default:
-		k.breach, k.timed = b, b.Timed()
+		k.breach, k.restsOnClock = b, b.Timed()
 		k.end(Broken, "is %s, one of %d. %s", raftwatch.Name(k.id), k.size, b.Text)
 	}
 }
 
-// between passes m from one peer to another, and the reply back.
-func (k *cluster) between(from, to *peer, m raftwatch.Message) {
-	watched := k.figure2.Sent(from.id, to.id, m)
+// exchangeBetween passes m from one peer to another, and the reply back.
+func (k *cluster) exchangeBetween(from, to *peer, m raftwatch.Message) {
+	watched := k.checker.Sent(from.id, to.id, m)
 	watched.Delivering()
 	k.replied(watched, to.receive(from.id, m, nil))
 }
@@ -84,8 +84,8 @@ func (k *cluster) deliver(watched *raftwatch.Call) bool {
 	k.seen.accepted = k.seen.accepted || r.Success && len(watched.Entries) > 0
 
 	// Such a node may answer with its commit index, and take none of the entries.
-	mayHaveSkipped := k.saysMore() && watched.Kind == raftwatch.AppendEntries && watched.Prev.Index < k.told
-	k.told = max(k.told, watched.Commit, watched.Last.Index)
+	mayHaveSkipped := k.repliesHaveExtraFields() && watched.Kind == raftwatch.AppendEntries && watched.Prev.Index < k.maxCommit
+	k.maxCommit = max(k.maxCommit, watched.Commit, watched.Last.Index)
 	if mayHaveSkipped && r.Success {
 		watched.Answered(r)
 		k.check()
@@ -116,8 +116,8 @@ func (k *cluster) listen(limit time.Duration, done func(*call) bool) {
 	})
 }
 
-// catchUp takes the requests that the node has sent so far.
-func (k *cluster) catchUp() {
+// takeQueued takes the requests that the node has sent so far.
+func (k *cluster) takeQueued() {
 	for len(k.played.calls) > 0 {
 		k.take(<-k.played.calls)
 	}
@@ -126,15 +126,15 @@ func (k *cluster) catchUp() {
 // take puts a request of the node on its way.
 func (k *cluster) take(m *call) {
 	const room = 16
-	campaigns := m.is(raftwatch.RequestVote) && m.Term > k.figure2.Term(k.id)
-	k.pending = append(k.pending, exchange{wire: m.hold(), watched: k.figure2.Sent(k.id, m.to, m.Message)})
-	if campaigns || k.figure2.Broken() {
+	campaigns := m.is(raftwatch.RequestVote) && m.Term > k.checker.Term(k.id)
+	k.pending = append(k.pending, exchange{wire: m.hold(), watched: k.checker.Sent(k.id, m.to, m.Message)})
+	if campaigns || k.checker.Broken() {
 		m.arrived() // so that the transcript shows it, even if nobody answers
 	}
 	k.check()
 
-	k.seen.committed = k.seen.committed || m.Commit > k.told
-	k.told = max(k.told, m.Commit)
+	k.seen.committed = k.seen.committed || m.Commit > k.maxCommit
+	k.maxCommit = max(k.maxCommit, m.Commit)
 	if len(k.pending) > room {
 		k.pending[0].wire.drop()
 		k.pending = k.pending[1:]

@@ -41,7 +41,7 @@ func (p *peer) observe(term int) {
 func (p *peer) campaign(term int) raftwatch.Message {
 	p.observe(term)
 	p.votedFor, p.votes = p.id, map[int]bool{p.id: true}
-	return asking(p.term, p.last())
+	return voteRequest(p.term, p.last())
 }
 
 // propose appends that many entries to the leader's log.

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// cutDown shrinks a failure for as long as a reader may be kept waiting. One that rests on the clock
+// shrinkInTime shrinks a failure for as long as a reader may be kept waiting. One that rests on the clock
 // would take too long.
-func (s *session) cutDown(t trial) trial {
+func (s *session) shrinkInTime(t trial) trial {
 	ctx, cancel := context.WithTimeout(s.ctx, 9*time.Second)
 	defer cancel()
 	for !t.Timed && ctx.Err() == nil {

@@ -63,29 +63,29 @@ func TestAFailureShrinksToTheMovesThatItNeeds(t *testing.T) {
 func TestPlayedPeersKeepTheRules(t *testing.T) {
 	committed := 0
 	for seed := range uint64(200) {
-		dice := rand.New(rand.NewPCG(seed, 0))
+		rng := rand.New(rand.NewPCG(seed, 0))
 		c := (&session{Judge: Judge{Now: func() int64 { return 0 }}}).newConversation(t.Context())
 		c.size = 2 + int(seed%4)
 		k := newCluster(c, 0) // no node is left out
 		c.run(func(*conversation) {
 			for range 200 {
-				p := pick(dice, k.peers)
+				p := pick(rng, k.peers)
 				var m raftwatch.Message
 				if p.leads() {
-					p.propose(dice.IntN(3))
-					m = k.stretch(dice, p, dice.IntN(len(p.log)))
-				} else if dice.IntN(4) == 0 {
-					k.figure2.Restarted(p.id, false)
+					p.propose(rng.IntN(3))
+					m = k.drawAppend(rng, p, rng.IntN(len(p.log)))
+				} else if rng.IntN(4) == 0 {
+					k.checker.Restarted(p.id, false)
 					m = p.campaign(p.term + 1)
 				} else {
 					continue
 				}
-				for _, other := range k.others(dice, p, 3) {
-					k.between(p, other, m)
+				for _, other := range k.others(rng, p, 3) {
+					k.exchangeBetween(p, other, m)
 				}
 			}
 		})
-		require.Equal(t, Kept, c.verdict, "seed %d: %s", seed, c.saw)
+		require.Equal(t, Kept, c.verdict, "seed %d: %s", seed, c.observed)
 		committed += min(1, k.peers[0].commit)
 	}
 	assert.Greater(t, committed, 100, "most runs must get as far as a commit")

@@ -13,7 +13,7 @@ func (c *conversation) candidate() {
 // election waits for a RequestVote of a term after the given one, and holds it.
 func (c *conversation) election(after int, otherwise string) (asked *call) {
 	c.until(otherwise, func(m *call) bool {
-		c.unelected(m)
+		c.requireNotLeading(m)
 		if m.is(raftwatch.RequestVote) && m.Term > after {
 			asked = m.hold()
 		}
@@ -25,18 +25,18 @@ func (c *conversation) election(after int, otherwise string) (asked *call) {
 // noElection is what a node does wrong if it stays a follower for ever.
 const noElection = "hears from no leader, but never requests a vote"
 
-// unelected requires that m is not a leader's message, in a conversation that has granted no vote.
-func (c *conversation) unelected(m *call) {
+// requireNotLeading requires that m is not a leader's message, in a conversation that has granted no vote.
+func (c *conversation) requireNotLeading(m *call) {
 	if m != nil && m.FromLeader() {
-		c.end(Broken, unvoted, m.Term)
+		c.end(Broken, leadsWithoutVotes, m.Term)
 	}
 }
 
-const unvoted = "leads term %d, although no other node has voted for it in that term"
+const leadsWithoutVotes = "leads term %d, although no other node has voted for it in that term"
 
 // lead makes the node the leader: by votes, or else by making it node 1.
 func (c *conversation) lead() {
-	c.needs(c.sends, "a leader that sends entries")
+	c.needs(c.replicates, "a leader that sends entries")
 	if c.elects {
 		c.elect()
 	} else {
@@ -52,7 +52,7 @@ func (c *conversation) elect() {
 	c.until("does not become the leader, although the others grant every vote that it asks for", func(m *call) bool {
 		if m.is(raftwatch.RequestVote) && m.Term > c.term {
 			asked = max(asked, m.Term)
-			m.agree()
+			m.accept()
 		}
 		if m != nil && m.FromLeader() && m.Term > c.term && m.Term >= asked {
 			c.term, c.leads = m.Term, true
@@ -71,8 +71,8 @@ func (c *conversation) appoint() {
 	c.leads = true
 }
 
-// current reports whether m is a message from the node as the leader of its latest term.
-func (c *conversation) current(m *call) bool {
+// isFromCurrentLeader reports whether m is a message from the node as the leader of its latest term.
+func (c *conversation) isFromCurrentLeader(m *call) bool {
 	return m != nil && m.FromLeader() && (m.Term == c.term || !c.elects)
 }
 
@@ -80,25 +80,25 @@ func (c *conversation) current(m *call) bool {
 // the last entry that this node has acknowledged.
 func (c *conversation) commitWrite() (last raftwatch.Position) {
 	var write *request
-	c.understood("does not answer a write, although one follower acknowledges everything, which makes two disks of three", func(m *call) bool {
-		if c.current(m) && m.to == c.first() {
-			m.agree()
+	c.untilIfUnderstood("does not answer a write, although one follower acknowledges everything, which makes two disks of three", func(m *call) bool {
+		if c.isFromCurrentLeader(m) && m.to == c.first() {
+			m.accept()
 			if m.End().Index > last.Index {
 				last = m.End()
 			}
 		}
-		write = c.insist(write)
+		write = c.retry(write)
 		return write.succeeded() && last.Index > 0
 	})
 	return last
 }
 
-// understood is like until, for something that the node does only if it understands the played
+// untilIfUnderstood is like until, for something that the node does only if it understands the played
 // followers. If its own followers say more than the pages' do, these may not have said enough.
-func (c *conversation) understood(otherwise string, done func(*call) bool) {
+func (c *conversation) untilIfUnderstood(otherwise string, done func(*call) bool) {
 	defer func() {
-		if c.verdict == Broken && c.saysMore() && c.node.Ended() == "" {
-			c.verdict, c.saw = Skipped, cannotFillIn
+		if c.verdict == Broken && c.repliesHaveExtraFields() && c.node.Ended() == "" {
+			c.verdict, c.observed = Skipped, cannotFillIn
 		}
 	}()
 	c.until(otherwise, done)
@@ -106,13 +106,13 @@ func (c *conversation) understood(otherwise string, done func(*call) bool) {
 
 const cannotFillIn = "the judge cannot fill in the extra fields of your replies"
 
-// humour acknowledges a heartbeat, for a leader that sends no entries until a follower has replied.
+// ackLaterHeartbeats acknowledges a heartbeat, for a leader that sends no entries until a follower has replied.
 // It loses the first few, so that with other leaders no acknowledgement is on its way when the write
 // comes: that moment belongs to another rule.
-func (c *conversation) humour(heartbeat *call) {
+func (c *conversation) ackLaterHeartbeats(heartbeat *call) {
 	const few = 12
 	if c.heartbeats++; c.heartbeats > few {
-		heartbeat.agree()
+		heartbeat.accept()
 	}
 }
 
@@ -124,11 +124,11 @@ const sendsNothing = "accepts a write as the leader, but never replicates it"
 func (c *conversation) sentAfter(index int) (sent *call) {
 	c.until(sendsNothing, func(m *call) bool {
 		switch {
-		case !c.current(m) || m.to != c.first():
+		case !c.isFromCurrentLeader(m) || m.to != c.first():
 		case m.End().Index > index:
 			sent = m.hold()
 		case len(m.Entries) == 0:
-			m.agree()
+			m.accept()
 		}
 		return sent != nil
 	})

@@ -1,0 +1,273 @@
+package raftrules
+
+import (
+	"context"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// mistake is a change to the right node, and what the judge must say about it.
+type mistake struct {
+	name     string
+	observed string // a part of Result.Saw
+	change   func(*raft)
+}
+
+// mistakesByRule returns the mistakes that each rule must find.
+func mistakesByRule() map[string][]mistake {
+	all := maps.Clone(replicationMistakes)
+	maps.Copy(all, electionMistakes)
+	return all
+}
+
+// neverRed is the line that only reports whether the next ones apply. TestWhatCannotBeAskedIsNotGreen has its other mark.
+const neverRed = "the log is cut"
+
+func unchanged(*raft) {}
+
+// inSession calls f with a session whose nodes run in this process, on a virtual clock.
+func inSession(t *testing.T, stage int, change func(*raft), f func(*testing.T, *session)) {
+	synctest.Test(t, func(t *testing.T) {
+		const seed = 1
+		network, began := newMemoryNetwork(), time.Now()
+		j := Judge{
+			Stage:   stage,
+			Seed:    seed,
+			NewNode: func() Node { return newMemoryNode(network, seed, change) },
+			Now:     func() int64 { return int64(time.Since(began)) },
+		}
+		f(t, j.newSession(t.Context(), network))
+		wait(context.Background(), time.Minute) // lets the last timers run out
+	})
+}
+
+// askOne holds the conversation about one rule, after those that it builds on.
+func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
+	i := slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
+	require.GreaterOrEqual(t, i, 0, "there is no rule %q", name)
+	inSession(t, 7, change, func(t *testing.T, s *session) {
+		failed, err := s.learn()
+		require.NoError(t, err)
+		require.Empty(t, failed)
+		if mayNeedSnapshot := rules[i].stage == 6 || strings.Contains(name, "snapshot") || name == "an earlier term is refused"; mayNeedSnapshot && !rules[i].takesSnapshot {
+			s.ask(rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
+		}
+		close(s.snapshotTaken)
+		result = s.ask(rules[i])
+	})
+	return result
+}
+
+func askAll(t *testing.T, stage int, change func(*raft)) (results []Result, err error) {
+	inSession(t, stage, change, func(_ *testing.T, s *session) { results, err = s.askAll() })
+	return results, err
+}
+
+// notKept returns a line for each result that is not green.
+func notKept(results []Result) (lines []string) {
+	for _, r := range results {
+		if r.Verdict != Kept {
+			lines = append(lines, string(r.Verdict)+" "+r.Piece+" "+r.Name+": "+r.Saw)
+		}
+	}
+	return lines
+}
+
+func TestEveryLineIsGreenForTheRightNode(t *testing.T) {
+	t.Parallel()
+	results, err := askAll(t, 7, unchanged)
+	require.NoError(t, err)
+	assert.Len(t, results, len(rules)+1, "a line for each rule, and one for the random conversations")
+	assert.Empty(t, notKept(results))
+}
+
+func TestANodeWithoutElectionsKeepsTheRulesBeforeStage07(t *testing.T) {
+	t.Parallel()
+	results, err := askAll(t, 6, withoutElections)
+	require.NoError(t, err)
+	assert.Empty(t, notKept(results))
+}
+
+func TestEveryLineIsRedForItsMistakes(t *testing.T) {
+	t.Parallel()
+	mistakes := mistakesByRule()
+	var said []string
+	complete := true // false if -run has left out a case
+	for _, r := range rules {
+		if r.name != neverRed {
+			assert.NotEmpty(t, mistakes[r.name], "no mistake turns the line %q red: add one to mistakes_*_test.go", r.name)
+		}
+	}
+	for name, all := range mistakes {
+		for _, m := range all {
+			ran := false
+			t.Run(name+"/"+m.name, func(t *testing.T) {
+				ran = true
+				result := askOne(t, name, m.change)
+				assert.Equal(t, Broken, result.Verdict)
+				assert.Contains(t, result.Saw, m.observed)
+				said = append(said, result.Saw)
+			})
+			complete = complete && ran
+		}
+	}
+
+	t.Run("each complaint is made", func(t *testing.T) {
+		if !complete {
+			t.Skip("needs all the cases")
+		}
+		for _, complaint := range complaints(t) {
+			pattern := regexp.MustCompile(formatVerb.ReplaceAllString(regexp.QuoteMeta(complaint), ".*"))
+			assert.True(t, slices.ContainsFunc(said, pattern.MatchString), "no mistake makes the judge say %q", complaint)
+		}
+	})
+}
+
+var formatVerb = regexp.MustCompile(`%[\\.0-9]*[a-z]`)
+
+// complaints returns the texts that the conversations pass to the functions that can turn a line red.
+func complaints(t *testing.T) (texts []string) {
+	blames := []string{"require", "until", "untilIfUnderstood", "failUnrelated", "timeOut", "requireNoLeadership", "requireNoCommitAfter"}
+	files, err := filepath.Glob("*.go")
+	require.NoError(t, err)
+	for _, name := range files {
+		if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "random") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		require.NoError(t, err)
+		for node := range ast.Preorder(file) {
+			call, isCall := node.(*ast.CallExpr)
+			if !isCall {
+				continue
+			}
+			method, isMethod := call.Fun.(*ast.SelectorExpr)
+			if !isMethod {
+				continue
+			}
+			endsRed := method.Sel.Name == "end" && call.Args[0].(*ast.Ident).Name == "Broken"
+			if endsRed || slices.Contains(blames, method.Sel.Name) {
+				texts = append(texts, stringLiterals(call.Args)...)
+			}
+		}
+	}
+	require.Greater(t, len(texts), len(rules), "were the functions in blames renamed?")
+	return texts
+}
+
+func stringLiterals(args []ast.Expr) (texts []string) {
+	for _, arg := range args {
+		if literal, ok := arg.(*ast.BasicLit); ok && literal.Kind == token.STRING {
+			text, _ := strconv.Unquote(literal.Value) // the parser has checked it
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
+	t.Parallel()
+	cutsLate := func(n *raft) { n.snapshotEvery = 500 }
+	neverCommits := commitIf(func(*raft, int) bool { return false })
+	waitsForReplies := func(n *raft) {
+		busy := map[*follower]bool{}
+		n.do.sendHeartbeat = func(f *follower) {
+			if !busy[f] {
+				busy[f] = true
+				n.sendHeartbeat(f)
+				busy[f] = false
+			}
+		}
+	}
+	for _, c := range []struct {
+		rule    string
+		change  func(*raft)
+		verdict Verdict
+		open    bool
+		why     string
+	}{
+		{neverRed, cutsLate, Skipped, false, "is not cut within 200 writes"},
+		{"cutting keeps what is not committed", cutsLate, Skipped, false, "is not cut within 200 writes"},
+		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not cut within 200 writes"},
+		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
+		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
+		{"a refusal is no vote", withoutElections, Skipped, true, "needs elections"},
+		{"one disk is not enough", neverCommits, Skipped, true, "needs a leader that commits"},
+		{"an earlier term is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
+		{"one disk is not enough", commitAfter(3 * time.Second), Unknown, true, "longer than the judge had watched it"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			result := askOne(t, c.rule, c.change)
+			assert.Equal(t, c.verdict, result.Verdict)
+			assert.Equal(t, c.open, result.Open())
+			assert.Contains(t, result.Saw, c.why)
+		})
+	}
+}
+
+func TestAMistakeTurnsOnlyItsOwnLineRed(t *testing.T) {
+	t.Parallel()
+	results, err := askAll(t, 7, afterCampaigning(forgetSavedVote))
+	require.NoError(t, err)
+	assert.Equal(t, []string{
+		"✗ 07.4 a candidate has used its own vote: was a candidate in term 1, and voted for another after a restart",
+		"– 07.* 30 random conversations, in clusters of two to five: needs the rules above",
+	}, notKept(results))
+}
+
+func TestRandomConversationsFindWhatNoWrittenOneAsks(t *testing.T) {
+	t.Parallel()
+	for _, m := range []mistake{
+		{"a loser clears its vote", "✗ 07.3 one vote per term (in a random conversation of seed 1)", afterFollowing(func(n *raft, before raft) {
+			if before.role == campaigning && n.role == following {
+				n.votedFor = 0
+			}
+		})},
+		{"five nodes are too many", "✗ 07.* a node keeps running and replying (in a random conversation of seed 1)", func(n *raft) {
+			if len(n.followers) > 3 {
+				n.do.campaign = func() { panic("too many") }
+			}
+		}},
+	} {
+		t.Run(m.name, func(t *testing.T) {
+			results, err := askAll(t, 7, m.change)
+			require.NoError(t, err)
+			lines := notKept(results)
+			require.Len(t, lines, 1)
+			assert.Contains(t, lines[0], m.observed)
+		})
+	}
+}
+
+func TestANodeThatDoesNotStartGetsOneLine(t *testing.T) {
+	t.Parallel()
+	for _, id := range []int{1, 2} {
+		results, err := askAll(t, 7, func(n *raft) {
+			if n.id == id {
+				n.do.start = func() { panic("no") }
+			}
+		})
+		require.NoError(t, err)
+		assert.Equal(t, []string{"✗ 05.2 a node of three starts: did not start: it has panicked: no"}, notKept(results))
+	}
+}
+
+func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
+	t.Parallel()
+	_, err := askAll(t, 7, func(n *raft) { n.do.handler = http.NotFoundHandler() })
+	assert.Equal(t, Foreign{"POST /rpc/AppendEntries"}, err)
+}
