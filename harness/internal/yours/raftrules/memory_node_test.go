@@ -72,7 +72,7 @@ func (m *memoryNode) Ended() string {
 	return context.Cause(m.running.ctx).Error()
 }
 
-func (m *memoryNode) Starved(time.Duration) bool { return false }
+func (m *memoryNode) Starved(time.Duration) bool { return m.running.starved }
 
 func (m *memoryNode) Dir() string { return "" }
 
@@ -82,6 +82,7 @@ type process struct {
 	ctx     context.Context // ends with the process
 	exit    context.CancelCauseFunc
 	lock    chan struct{} // a mutex; waiting for a sync.Mutex would stop the virtual clock
+	starved bool          // whether its machine seems too busy to blame it
 }
 
 // run calls f with the lock held. A panic ends the process.

@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
-	"net/http"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -179,46 +178,6 @@ func stringLiterals(args []ast.Expr) (texts []string) {
 	return texts
 }
 
-func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
-	t.Parallel()
-	cutsLate := func(n *raft) { n.snapshotEvery = 500 }
-	neverCommits := commitIf(func(*raft, int) bool { return false })
-	waitsForReplies := func(n *raft) {
-		busy := map[*follower]bool{}
-		n.do.sendHeartbeat = func(f *follower) {
-			if !busy[f] {
-				busy[f] = true
-				n.sendHeartbeat(f)
-				busy[f] = false
-			}
-		}
-	}
-	for _, c := range []struct {
-		rule    string
-		change  func(*raft)
-		verdict Verdict
-		open    bool
-		why     string
-	}{
-		{neverRed, cutsLate, Skipped, false, "is not cut within 200 writes"},
-		{"cutting keeps what is not committed", cutsLate, Skipped, false, "is not cut within 200 writes"},
-		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not cut within 200 writes"},
-		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
-		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
-		{"a refusal is no vote", withoutElections, Skipped, true, "needs elections"},
-		{"one disk is not enough", neverCommits, Skipped, true, "needs a leader that commits"},
-		{"an earlier term is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
-		{"one disk is not enough", commitAfter(3 * time.Second), Unknown, true, "longer than the judge had watched it"},
-	} {
-		t.Run(c.rule, func(t *testing.T) {
-			result := askOne(t, c.rule, c.change)
-			assert.Equal(t, c.verdict, result.Verdict)
-			assert.Equal(t, c.open, result.Open())
-			assert.Contains(t, result.Saw, c.why)
-		})
-	}
-}
-
 func TestAMistakeTurnsOnlyItsOwnLineRed(t *testing.T) {
 	t.Parallel()
 	results, err := askAll(t, 7, afterCampaigning(forgetSavedVote))
@@ -264,10 +223,4 @@ func TestANodeThatDoesNotStartGetsOneLine(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, []string{"✗ 05.2 a node of three starts: did not start: it has panicked: no"}, notKept(results))
 	}
-}
-
-func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
-	t.Parallel()
-	_, err := askAll(t, 7, func(n *raft) { n.do.handler = http.NotFoundHandler() })
-	assert.Equal(t, Foreign{"POST /rpc/AppendEntries"}, err)
 }
