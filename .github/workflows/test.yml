@@ -11,6 +11,8 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
+        part: [test, newest, check, languages, matrix] # the parts of .ci/run
+    name: ${{ matrix.part }} (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
@@ -24,11 +26,11 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: '20'
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: runs-${{ matrix.os }}
+          name: runs-${{ matrix.part }}-${{ matrix.os }}
           path: .build/runs
           if-no-files-found: ignore
           include-hidden-files: true

@@ -24,8 +24,8 @@ check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_stat
 
 packages=$(tested .)
 find_race
-run '' "$(echo "$packages" | grep -E "$plain" | grep -E "$contributors")"
-run "$race" "$(echo "$packages" | grep -Ev "$plain")"
+run '' "$(without_race "$packages" | grep -E "$contributors")"
+run "$race" "$(with_race "$packages")"
 
 # Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
 # that a test was skipped because its verdict is a ?.

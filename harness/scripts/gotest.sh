@@ -7,7 +7,11 @@ contributors='^zeyrho/(exercises|harness/(bench|exercise|house|internal/cli|inte
 
 # Slow tests are left out (in Go: testing.Short) unless FULL is set.
 short=-short
-if [ -n "${FULL-}" ]; then short=; fi
+timeout=30m
+if [ -n "${FULL-}" ]; then
+	short=
+	timeout=4h # for each package; the slow tests of the simulator and of the judge take more than half an hour
+fi
 
 # Interrupted tests leave temporary files behind, so they get a directory that we remove.
 # Its name stays the same from run to run; otherwise go would not reuse the cached results
@@ -25,14 +29,27 @@ tested() { go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}
 
 run() { # FLAG, PACKAGES: tests them, if there are any
 	# shellcheck disable=SC2086 # the lists are meant to be split
-	[ -z "$2" ] || go test -vet off -timeout 30m $short $1 $2 || failed=1
+	[ -z "$2" ] || go test -vet off -timeout $timeout $short $1 $2 || failed=1
 }
 
-# The packages that are tested without the race detector. Simulated code has no goroutines, so the
-# detector only slows it down. Code that copies a lot of data gets ten times slower; it and the
-# harness get the detector only with FULL.
-plain='/(crash|page|plot|search|sim|replication|catchup|election|controlplane)$'
-if [ -n "$short" ]; then plain="$plain|/(journal|node|snapshot|tree)\$|^zeyrho/harness"; fi
+# gets_race PACKAGE succeeds if the package is tested with the race detector.
+gets_race() {
+	case $1 in
+	# Simulated code has no goroutines, so the detector only slows it down.
+	*/crash | */page | */plot | */search | */sim | */simulate | */wasm) false ;;
+	*/replication | */catchup | */election | */controlplane) false ;;
+	# These get ten times slower, because they copy a lot of data or check the types of programs.
+	*/journal | */node | */snapshot | */tree | */mutant) [ -z "$short" ] ;;
+	# The judge.
+	zeyrho/harness/internal/yours/* | zeyrho/harness/scenario | zeyrho/harness/real) true ;;
+	zeyrho/harness*) [ -z "$short" ] ;;
+	*) true ;;
+	esac
+}
+
+# with_race and without_race print those of a list of packages that are tested that way.
+with_race() { for package in $1; do ! gets_race "$package" || echo "$package"; done; }
+without_race() { for package in $1; do gets_race "$package" || echo "$package"; done; }
 
 # A program with the race detector would otherwise sleep for a second before it exits.
 export GORACE="atexit_sleep_ms=0 ${GORACE-}"

@@ -20,8 +20,8 @@ else
 	check vet '' go vet "./$step/..."
 	packages=$(tested "$step")
 	find_race
-	run '' "$(echo "$packages" | grep -E "$plain")"
-	run "$race" "$(echo "$packages" | grep -Ev "$plain")"
+	run '' "$(without_race "$packages")"
+	run "$race" "$(with_race "$packages")"
 	echo
 	sh "$here/run.sh" ./harness matrix ${FULL:+-full} -steps "$1" || failed=1
 fi

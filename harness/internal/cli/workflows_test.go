@@ -34,7 +34,14 @@ func TestTheWorkflowsRunTheOldestGoAndTheNewest(t *testing.T) {
 	require.NotNil(t, oldest)
 	assert.Contains(t, readFromRoot(t, ".github/workflows/full.yml"), "go: ['"+oldest[1]+"', stable]")
 	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "go-version: '"+oldest[1]+"'")
-	assert.Contains(t, readFromRoot(t, ".ci/run"), "\nGOTOOLCHAIN=$newest make test\n")
+	assert.Contains(t, readFromRoot(t, ".ci/run"), " GOTOOLCHAIN=$newest make test ")
+	assert.Contains(t, readFromRoot(t, ".ci/run"), " GOTOOLCHAIN=$newest make check ")
+}
+
+func TestEachPartOfTheChecksHasAJob(t *testing.T) {
+	parts := regexp.MustCompile(`(?m)^parts='(.*)'$`).FindStringSubmatch(readFromRoot(t, ".ci/run"))
+	require.NotNil(t, parts)
+	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "part: ["+strings.ReplaceAll(parts[1], " ", ", ")+"]")
 }
 
 func TestAReleaseTriesEveryArchiveAndCanBeRehearsed(t *testing.T) {
