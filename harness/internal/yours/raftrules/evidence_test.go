@@ -2,6 +2,7 @@ package raftrules
 
 import (
 	"bytes"
+	"context"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -150,6 +151,21 @@ func TestANodeThatStallsOnceIsAskedAgain(t *testing.T) {
 	require.NoError(t, err)
 	assert.True(t, stalled.Load())
 	assert.Empty(t, notKept(results))
+}
+
+func TestARunThatEndsEarlyBlamesNoNode(t *testing.T) {
+	t.Parallel()
+	neverReplies := answerAppends(func(n *raft, _ http.ResponseWriter) { <-n.ctx.Done() })
+	for _, budget := range []time.Duration{maxWait / 2, 3 * maxWait / 2} { // during the first wait, and before it can be repeated
+		inSession(t, 5, both(withoutElections, neverReplies), func(t *testing.T, s *session) {
+			ctx, cancel := context.WithTimeout(s.ctx, budget)
+			defer cancel()
+			s.ctx = ctx
+			results, err := s.askAll()
+			require.NoError(t, err)
+			assert.Equal(t, Unknown, results[0].Verdict, "after %v: %s", budget, results[0].Saw)
+		})
+	}
 }
 
 func TestTheRandomLineNeedsEvidence(t *testing.T) {

@@ -127,7 +127,7 @@ func (s *session) askAll() ([]Result, error) {
 	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
 	// again alone, until it is certain that there is a red line and which is the first.
 	for i, r := range asked {
-		if results[i].Timed && s.ctx.Err() == nil {
+		if results[i].Timed {
 			results[i] = s.ask(r)
 		}
 		if results[i].Verdict == Broken {
