@@ -228,6 +228,44 @@ func Wings(t *Tree) (found []string) {
 	return found
 }
 
+// simulatorDir holds the program that simulates a reader's store.
+const simulatorDir = "harness/simulate"
+
+// SimulatorImports is the rule that the simulator does not depend on the matrix or on a step after 04,
+// even through other packages. A reader compiles it for make sim-N, and must not have to compile all our
+// stores for that, one of which an exercise may have broken. Tests may import anything.
+func SimulatorImports(t *Tree) (found []string) {
+	filesIn := map[string][]*File{}
+	for _, f := range t.Go {
+		if !f.Test() {
+			filesIn[f.Dir()] = append(filesIn[f.Dir()], f)
+		}
+	}
+	chains := map[string]string{simulatorDir: simulatorDir} // the shortest chain of imports to each package
+	for queue := []string{simulatorDir}; len(queue) > 0; queue = queue[1:] {
+		for _, f := range filesIn[queue[0]] {
+			for _, imp := range f.Imports() {
+				dir, ok := strings.CutPrefix(imp, "zeyrho/")
+				if !ok || chains[dir] != "" {
+					continue
+				}
+				chains[dir] = chains[f.Dir()] + " → " + dir
+				if isMatrix(dir) || stepOf(dir) > "04" {
+					found = append(found, fmt.Sprintf("%s: imports %s, so the simulator depends on it (%s); move the code that needs it out of that chain", f.Path, imp, chains[dir]))
+				} else {
+					queue = append(queue, dir)
+				}
+			}
+		}
+	}
+	return found
+}
+
+// isMatrix reports whether dir is one of the packages that run our steps or report on them.
+func isMatrix(dir string) bool {
+	return dir == "harness/scenario" || dir == "harness/report" || wingOf(dir+"/") == "ours"
+}
+
 // wingOf returns "yours" or "ours" for a path in that wing, and otherwise "".
 func wingOf(p string) string {
 	for _, wing := range []string{"yours", "ours"} {

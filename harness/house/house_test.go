@@ -30,12 +30,13 @@ func repository(t *testing.T) *house.Tree {
 }
 
 var rules = map[string]house.Rule{
-	"nothing else at the top level":              house.TopLevel,
-	"no step imports a later one or the harness": house.Staircase,
-	"every step has its parts and a recipe":      house.Recipes,
-	"the tests of steps look from outside":       house.OutsideTests,
-	"nothing runs unseen, and no test sleeps":    house.NoMagic,
-	"yours and ours stay apart":                  house.Wings,
+	"nothing else at the top level":               house.TopLevel,
+	"no step imports a later one or the harness":  house.Staircase,
+	"every step has its parts and a recipe":       house.Recipes,
+	"the tests of steps look from outside":        house.OutsideTests,
+	"nothing runs unseen, and no test sleeps":     house.NoMagic,
+	"yours and ours stay apart":                   house.Wings,
+	"the simulator needs no matrix or later step": house.SimulatorImports,
 }
 
 func TestTheRepositoryKeepsTheRulesOfTheHouse(t *testing.T) {
@@ -113,6 +114,36 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 			require.Len(t, found, 1)
 			assert.Contains(t, found[0], c.want)
 		})
+	}
+}
+
+func TestTheSimulatorsImportsAreFollowedThroughOtherPackages(t *testing.T) {
+	for dir, forbidden := range map[string]bool{
+		"harness/report":              true,
+		"harness/scenario":            true,
+		"harness/internal/ours/audit": true,
+		"steps/05-replication/node":   true,
+		"steps/04-journal/disk":       false,
+		"harness/internal/a":          false, // a cycle
+	} {
+		for file, compiled := range map[string]bool{
+			"harness/simulate/b.go":        true,
+			"harness/internal/b/b.go":      true,
+			"harness/internal/b/b_test.go": false,
+			"harness/internal/unused/b.go": false,
+		} {
+			found := house.SimulatorImports(read(t, map[string]string{
+				"harness/simulate/main.go": `package main; import _ "zeyrho/harness/internal/a"`,
+				"harness/internal/a/a.go":  `package a; import _ "zeyrho/harness/internal/b"`,
+				file:                       `package b; import _ "zeyrho/` + dir + `"`,
+			}))
+			if !forbidden || !compiled {
+				assert.Empty(t, found, "%s imports %s", file, dir)
+			} else if assert.Len(t, found, 1, "%s imports %s", file, dir) {
+				assert.Contains(t, found[0], file+": imports zeyrho/"+dir)
+				assert.Regexp(t, `\(harness/simulate → (harness/internal/a → harness/internal/b → )?`+dir, found[0])
+			}
+		}
 	}
 }
 
