@@ -32,15 +32,16 @@ func TestEveryComparisonCanBeMade(t *testing.T) {
 	tried := map[string]bool{}
 	for _, c := range comparisons() {
 		kind, _, _ := strings.Cut(c.name, "-")
-		if testing.Short() && (tried[kind] || kind == "etcd") { // building etcd takes minutes
-			continue
-		}
 		if strings.HasSuffix(c.name, "-1m") { // the same code as with fewer, only slower
 			continue
 		}
+		slow := tried[kind] || kind == "etcd"
 		tried[kind] = true
 		c.unit.pace = pace{rounds: 2, length: time.Millisecond, cold: true}
 		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && slow {
+				t.Skip("one comparison of each kind is made, and building etcd takes minutes: FULL=1")
+			}
 			r, err := b.compare(t.Context(), c)
 			require.NoError(t, err)
 			if r.Verdict == Skipped {

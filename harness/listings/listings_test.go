@@ -19,7 +19,7 @@ func TestTheDocumentsTellTheTruth(t *testing.T) {
 	c, err := check(t.Context(), root, false, !testing.Short(), nil)
 	require.NoError(t, err)
 	for why, n := range c.left {
-		t.Logf("%d blocks are left out, because %s", n, why)
+		t.Run("left out", func(t *testing.T) { t.Skipf("%d blocks are left out, because %s", n, why) })
 	}
 	for _, f := range c.findings {
 		t.Error(f)
