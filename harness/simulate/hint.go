@@ -17,15 +17,15 @@ import (
 )
 
 // hint names the usual cause of a violation, where there is evidence of it.
-func (s session) hint(ctx context.Context, r wasm.Result) ([]string, error) {
-	if f := r.Deciding(); f.Verdict != check.Violation || f.Checker == wasm.Challenged {
+func (s invocation) hint(ctx context.Context, r wasm.Result) ([]string, error) {
+	if f := r.DecidingFinding(); f.Verdict != check.Violation || f.Checker == wasm.ChallengeChecker {
 		return nil, nil
 	}
-	needsLoss, err := s.needs(ctx, r, cause.LostWrites, func(j *wasm.Job) { j.KeepsWrites = true })
+	needsLoss, err := s.failureNeeds(ctx, r, cause.LostWrites, func(j *wasm.Job) { j.KeepsWrites = true })
 	if err != nil {
 		return nil, err
 	}
-	needsHold, err := s.needs(ctx, r, wasm.HeldUp, func(j *wasm.Job) { j.NoHolds = true })
+	needsHold, err := s.failureNeeds(ctx, r, wasm.GoroutineHeldUp, func(j *wasm.Job) { j.NoGoroutineHolds = true })
 	if err != nil {
 		return nil, err
 	}
@@ -41,27 +41,28 @@ func (s session) hint(ctx context.Context, r wasm.Result) ([]string, error) {
 	case needsLoss:
 		text = "This run passes if power failures lose nothing, so look at what they took. A store must start without it, and must not have told anybody that it was safe."
 	}
-	return describe.Wrap(text, width), nil
+	return describe.Wrap(text, wrapWidth), nil
 }
 
-// needs reports whether r has an event with that code, and passes once spare has ruled such events out.
-func (s session) needs(ctx context.Context, r wasm.Result, code string, spare func(*wasm.Job)) (bool, error) {
+// failureNeeds reports whether r has an event with that code, and passes once disable has ruled such events
+// out.
+func (s invocation) failureNeeds(ctx context.Context, r wasm.Result, code string, disable func(*wasm.Job)) (bool, error) {
 	if !slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Code == code }) {
 		return false, nil
 	}
 	job := r.Job
 	job.WithHistory = false
-	spare(&job)
-	spared, err := s.pool.Run(ctx, job)
-	return spared.Deciding().Verdict == check.Pass, err
+	disable(&job)
+	rerun, err := s.pool.Run(ctx, job)
+	return rerun.DecidingFinding().Verdict == check.Pass, err
 }
 
 // justHeldUp reports whether a goroutine was let go at about the time of the violation. An earlier hold may
 // merely have shifted everything after it.
 func justHeldUp(r wasm.Result) bool {
 	const about = int64(50 * time.Millisecond)
-	end := cmp.Or(trace.EndOf(*r.History, r.Deciding().Ops), int64(r.Simulated))
+	end := cmp.Or(trace.EndOf(*r.History, r.DecidingFinding().Ops), int64(r.Simulated))
 	return slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
-		return e.Code == wasm.HeldUp && e.At <= end && end <= e.Until+about
+		return e.Code == wasm.GoroutineHeldUp && e.At <= end && end <= e.Until+about
 	})
 }

@@ -29,21 +29,21 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 		status int
 		says   string
 	}{
-		"a loop":             {inExecute("for {}"), undecided, "computes and never waits"},
-		"a deadlock":         {inExecute("n.mu.Lock()"), broken, `deadlock: goroutines wait for a lock at node.go:\d+`},
-		"endless output":     {inExecute(`for { println("hello") }`), undecided, "prints without end"},
-		"endless allocation": {inExecute("var all [][]byte\nfor { all = append(all, make([]byte, 1<<20)) }"), broken, "out of memory.*128 MiB"},
-		"endless writing":    {inMain(`f, _ := os.Create("x"); for { f.WriteAt(make([]byte, 1<<16), 0) }`), undecided, "writes so much without a sync"},
-		"a panic":            {inExecute("_ = n.log.entries[99]"), broken, `index out of range.*node.go:\d+`},
-		"an exit":            {inMain("os.Exit(0)"), broken, "ended, although nobody had told it to"},
-		"a missing call":     {inMain(`os.Symlink("wal", "link")`), undecided, "path_symlink, which the simulator lacks"},
-		"a typo":             {inMain("nonsense()"), failed, `does not compile.*main.go:\d+:\d+: undefined: nonsense`},
-		"a slow start":       {edit{"slow.go", "", "package main\n\nimport \"time\"\n\nfunc init() { time.Sleep(9 * time.Second) }\n"}, undecided, "answered almost nothing"},
+		"a loop":             {inExecute("for {}"), exitInconclusive, "computes and never waits"},
+		"a deadlock":         {inExecute("n.mu.Lock()"), exitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
+		"endless output":     {inExecute(`for { println("hello") }`), exitInconclusive, "prints without end"},
+		"endless allocation": {inExecute("var all [][]byte\nfor { all = append(all, make([]byte, 1<<20)) }"), exitViolation, "out of memory.*128 MiB"},
+		"endless writing":    {inMain(`f, _ := os.Create("x"); for { f.WriteAt(make([]byte, 1<<16), 0) }`), exitInconclusive, "writes so much without a sync"},
+		"a panic":            {inExecute("_ = n.log.entries[99]"), exitViolation, `index out of range.*node.go:\d+`},
+		"an exit":            {inMain("os.Exit(0)"), exitViolation, "ended, although nobody had told it to"},
+		"a missing call":     {inMain(`os.Symlink("wal", "link")`), exitInconclusive, "path_symlink, which the simulator lacks"},
+		"a typo":             {inMain("nonsense()"), exitError, `does not compile.*main.go:\d+:\d+: undefined: nonsense`},
+		"a slow start":       {edit{"slow.go", "", "package main\n\nimport \"time\"\n\nfunc init() { time.Sleep(9 * time.Second) }\n"}, exitInconclusive, "answered almost nothing"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			status, said := simulate(t, 4, mine(t, 4, c.edit), "-seeds", "1")
-			assert.Equal(t, c.status, status, said)
-			assert.Regexp(t, c.says, oneLine(said))
+			status, output := simulate(t, 4, copyStage(t, 4, c.edit), "-seeds", "1")
+			assert.Equal(t, c.status, status, output)
+			assert.Regexp(t, c.says, oneLine(output))
 		})
 	}
 }
@@ -67,8 +67,8 @@ const usesFiles = `
 	must(os.RemoveAll("a"))`
 
 func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
-	status, said := simulate(t, 4, mine(t, 4, inMain(usesFiles)), "-seeds", "2")
-	assert.Equal(t, kept, status, said)
+	status, output := simulate(t, 4, copyStage(t, 4, inMain(usesFiles)), "-seeds", "2")
+	assert.Equal(t, exitOK, status, output)
 }
 
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
@@ -78,21 +78,21 @@ func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 		}
 		return n.Execute(c)
 	})`}
-	status, said := simulate(t, 8, mine(t, 8, refuses), "-seed", "1")
-	assert.Equal(t, undecided, status, said)
-	assert.Contains(t, said, "no transfer succeeded")
+	status, output := simulate(t, 8, copyStage(t, 8, refuses), "-seed", "1")
+	assert.Equal(t, exitInconclusive, status, output)
+	assert.Contains(t, output, "no transfer succeeded")
 }
 
 func TestAStoreWithOtherMessagesIsJudgedByItsAnswers(t *testing.T) {
-	dir := mine(t, 5)
+	dir := copyStage(t, 5)
 	for _, name := range []string{"main.go", "replication.go"} {
 		text, err := os.ReadFile(filepath.Join(dir, name))
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), bytes.ReplaceAll(text, []byte(`"AppendEntries"`), []byte(`"Copy"`)), 0o644))
 	}
-	status, said := simulate(t, 5, dir, "-seeds", "4")
-	assert.Equal(t, kept, status, said)
-	assert.Contains(t, said, "Only its answers were judged")
+	status, output := simulate(t, 5, dir, "-seeds", "4")
+	assert.Equal(t, exitOK, status, output)
+	assert.Contains(t, output, "Only its answers were judged")
 }
 
 func TestItLooksAtTheProgramThatGoBuilds(t *testing.T) {
@@ -118,18 +118,18 @@ func TestItLooksAtTheProgramThatGoBuilds(t *testing.T) {
 				}
 			}`},
 	}
-	status, said := simulate(t, 4, mine(t, 4, unusual...), "-seeds", "2")
-	assert.Equal(t, kept, status, said)
-	assert.Contains(t, said, "Your changes to rpc in http.go were not tested")
+	status, output := simulate(t, 4, copyStage(t, 4, unusual...), "-seeds", "2")
+	assert.Equal(t, exitOK, status, output)
+	assert.Contains(t, output, "Your changes to rpc in http.go were not tested")
 
 	imports := edit{"send.go", "", "package main\n\nimport _ \"store/transport\"\n"}
-	status, said = simulate(t, 4, mine(t, 4, unusual[0], imports))
-	assert.Equal(t, undecided, status, said)
-	assert.Contains(t, said, "transport/dial.go:5 uses Dial of package net")
+	status, output = simulate(t, 4, copyStage(t, 4, unusual[0], imports))
+	assert.Equal(t, exitInconclusive, status, output)
+	assert.Contains(t, output, "transport/dial.go:5 uses Dial of package net")
 }
 
 func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
-	dir := shaped(t, mistakes.Forwarding)
+	dir := writeShape(t, mistakes.Forwarding)
 	compiled, err := wasm.Compile(t.Context(), dir, t.TempDir(), "")
 	require.NoError(t, err)
 	pool := wasm.NewPool(compiled, 2)

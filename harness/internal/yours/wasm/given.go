@@ -12,8 +12,8 @@ import (
 // givenFile is the file that readers are given. The simulator replaces the functions that speak HTTP.
 const givenFile = "http.go"
 
-// replaced lists those functions, with the checksum of every version that readers were ever given.
-var replaced = map[string][]string{
+// replacedFuncs lists those functions, with the checksum of every version that readers were ever given.
+var replacedFuncs = map[string][]string{
 	"serve":        {"9f043b44", "0a672556"},
 	"parse":        {"4393d7f3", "64f9fdd8", "433fd7b2", "4978bace"},
 	"parseTxn":     {"986d566a", "a796d7ad"},
@@ -29,7 +29,7 @@ var replaced = map[string][]string{
 // replacedIn returns the functions of the given file that the guest does without, or has its own of.
 func replacedIn(given *sourceFile) (all []*ast.FuncDecl) {
 	for _, d := range given.tree.Decls {
-		if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && replaced[f.Name.Name] != nil {
+		if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && replacedFuncs[f.Name.Name] != nil {
 			all = append(all, f)
 		}
 	}
@@ -39,7 +39,7 @@ func replacedIn(given *sourceFile) (all []*ast.FuncDecl) {
 // editedIn returns the names of the replaced functions that the reader has changed.
 func editedIn(given *sourceFile) (names []string) {
 	for _, f := range replacedIn(given) {
-		if !slices.Contains(replaced[f.Name.Name], checksum(given.textOf(f))) {
+		if !slices.Contains(replacedFuncs[f.Name.Name], checksum(given.textOf(f))) {
 			names = append(names, f.Name.Name)
 		}
 	}

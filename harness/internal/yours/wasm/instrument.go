@@ -27,9 +27,9 @@ type edits struct {
 func (in instrumenter) instrument(f *sourceFile) []byte {
 	e := edits{f, map[token.Pos]string{}}
 	for n := range ast.Preorder(f.tree) {
-		e.reachStatements(statementsOf(n))
+		e.addYieldPoints(statementsOf(n))
 		for _, body := range in.goroutinesAt(n) {
-			e.reach(body.Lbrace+1, body.Lbrace, "the start of "+describeFunction(n))
+			e.addYieldPoint(body.Lbrace+1, body.Lbrace, "the start of "+describeFunction(n))
 		}
 		switch n := n.(type) {
 		case *ast.SelectStmt:
@@ -55,8 +55,9 @@ func (in instrumenter) instrument(f *sourceFile) []byte {
 	return text
 }
 
-// reach lets the simulator hold up a goroutine before a position. It names the place by the line of what.
-func (e edits) reach(before, line token.Pos, what string) {
+// addYieldPoint lets the simulator hold up a goroutine before a position. It names the place by the line of
+// what.
+func (e edits) addYieldPoint(before, line token.Pos, what string) {
 	e.before[before] += fmt.Sprintf("%s.Reach(%q); ", guestPackage, e.file.place(line)+", "+what)
 }
 
@@ -73,31 +74,31 @@ func statementsOf(n ast.Node) []ast.Stmt {
 	return nil
 }
 
-func (e edits) reachStatements(list []ast.Stmt) {
+func (e edits) addYieldPoints(list []ast.Stmt) {
 	for _, statement := range list {
-		if at, what := meetingIn(statement); what != "" {
-			e.reach(statement.Pos(), at, what)
+		if at, what := firstBlockingOp(statement); what != "" {
+			e.addYieldPoint(statement.Pos(), at, what)
 		}
 	}
 }
 
-// meetingIn finds the first thing in a statement by which it meets other goroutines. It returns "" if
-// there is none. The blocks inside the statement do not count.
-func meetingIn(statement ast.Stmt) (at token.Pos, what string) {
+// firstBlockingOp finds the first thing in a statement at which it may wait for another goroutine. It
+// returns "" if there is none. The blocks inside the statement do not count.
+func firstBlockingOp(statement ast.Stmt) (at token.Pos, what string) {
 	ast.Inspect(statement, func(n ast.Node) bool {
 		switch n.(type) {
 		case nil, *ast.BlockStmt, *ast.CaseClause, *ast.CommClause, *ast.DeferStmt:
 			return false
 		}
 		if what == "" {
-			at, what = n.Pos(), meeting(n)
+			at, what = n.Pos(), blockingOp(n)
 		}
 		return what == ""
 	})
 	return at, what
 }
 
-func meeting(n ast.Node) string {
+func blockingOp(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
 		return "before a select"
@@ -188,7 +189,7 @@ func describeFunction(n ast.Node) string {
 	return "a goroutine"
 }
 
-// addLastCase makes the choice of a select depend on the seed alone: see guest/chance.go.txt.
+// addLastCase makes the choice of a select depend on the seed alone: see guest/random.go.txt.
 func (e edits) addLastCase(s *ast.SelectStmt) {
 	if len(s.Body.List) > 1 {
 		e.before[s.Body.Rbrace] += fmt.Sprintf("; case <-%s.LastCase(): for {}", guestPackage)

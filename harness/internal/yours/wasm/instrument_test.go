@@ -64,9 +64,9 @@ func TestOnlyAChangeToTheCodeOfTheGivenFileCountsAsAnEdit(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("../../../../solutions/from-scratch/01", givenFile))
 	require.NoError(t, err)
 	given := parsed(t, string(text))
-	assert.Len(t, replacedIn(given), len(replaced))
+	assert.Len(t, replacedIn(given), len(replacedFuncs))
 	for _, f := range replacedIn(given) {
-		assert.Contains(t, replaced[f.Name.Name], checksum(given.textOf(f)), "add the new checksum of %s, and keep the old", f.Name)
+		assert.Contains(t, replacedFuncs[f.Name.Name], checksum(given.textOf(f)), "add the new checksum of %s, and keep the old", f.Name)
 	}
 
 	for _, c := range []struct {

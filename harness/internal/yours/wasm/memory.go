@@ -9,14 +9,14 @@ import (
 const (
 	wasmPage = 64 << 10
 
-	// memoryLimit is how much memory one process may have. It begins to collect garbage at collectAt.
+	// memoryLimit is how much memory one process may have. It begins to collect garbage at gcThreshold.
 	memoryLimit = 128 << 20
-	collectAt   = "80MiB"
+	gcThreshold = "80MiB"
 )
 
-// memories holds the memories of processes that have ended. Clearing one takes far less time than
+// memoryPool holds the memories of processes that have ended. Clearing one takes far less time than
 // getting new pages from the system.
-type memories struct{ free []*memory }
+type memoryPool struct{ free []*memory }
 
 // memory is the memory of one process. All of it is reserved at once, so that growing copies nothing.
 type memory struct {
@@ -24,7 +24,7 @@ type memory struct {
 	used uint64
 }
 
-func (pool *memories) get() (*memory, error) {
+func (pool *memoryPool) get() (*memory, error) {
 	if n := len(pool.free); n > 0 {
 		m := pool.free[n-1]
 		pool.free = pool.free[:n-1]
@@ -34,7 +34,7 @@ func (pool *memories) get() (*memory, error) {
 	return &memory{all: all}, err
 }
 
-func (pool *memories) put(m *memory) {
+func (pool *memoryPool) put(m *memory) {
 	clear(m.all[:m.used])
 	m.used = 0
 	pool.free = append(pool.free, m)

@@ -41,7 +41,7 @@ type listedPackage struct {
 }
 
 func readStore(ctx context.Context, dir string) (store, error) {
-	list := goCommand(ctx, dir, forWasm, "list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module,DepOnly", ".")
+	list := goCommand(ctx, dir, wasmEnv, "list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module,DepOnly", ".")
 	text, err := list.Output()
 	if err != nil {
 		return store{}, fmt.Errorf("go list: %w", err)
@@ -59,7 +59,7 @@ func readStore(ctx context.Context, dir string) (store, error) {
 			if err := s.add(p, dir); err != nil {
 				return store{}, err
 			}
-		case slices.ContainsFunc(p.Imports, func(name string) bool { return reachesOut[name] != nil }):
+		case slices.ContainsFunc(p.Imports, func(name string) bool { return networkAPIs[name] != nil }):
 			s.library = "package " + p.ImportPath + " can use the network"
 		}
 	}
@@ -141,9 +141,9 @@ func pathOf(spec *ast.ImportSpec) string {
 	return imported
 }
 
-// reachesOut matches, for each package, the names that lead to a socket or to another process. They
+// networkAPIs matches, for each package, the names that lead to a socket or to another process. They
 // compile for WebAssembly, but could do nothing in the simulator.
-var reachesOut = map[string]*regexp.Regexp{
+var networkAPIs = map[string]*regexp.Regexp{
 	"net":             regexp.MustCompile(`^(Dial|Listen(Config|Packet|[A-Z]+|Unix\w*)?$|Lookup)`),
 	"net/http":        regexp.MustCompile(`^(Get|Head|Post|PostForm|(Default)?(Client|Transport)|(ListenAnd)?Serve(TLS)?|Server)$`),
 	"net/rpc":         regexp.MustCompile(`^Dial`),
@@ -155,15 +155,15 @@ var reachesOut = map[string]*regexp.Regexp{
 // checkNetwork refuses a file that talks to the world without the given functions.
 func (f *sourceFile) checkNetwork() error {
 	if use := f.networkUse(); use != "" {
-		return Lacks{use + ". " + OnlyRPC}
+		return UnsupportedError{use + ". " + OnlyRPCReason}
 	}
 	return nil
 }
 
-// OnlyRPC is the reason why a store that uses the network by itself gets no verdict.
-const OnlyRPC = "Here, nodes can talk only through the given serve, handle and rpc"
+// OnlyRPCReason is the reason why a store that uses the network by itself gets no verdict.
+const OnlyRPCReason = "Here, nodes can talk only through the given serve, handle and rpc"
 
-// networkUse says where f first reaches out, or returns "".
+// networkUse says where f first uses the network or another process, or returns "".
 func (f *sourceFile) networkUse() string {
 	for n := range ast.Preorder(f.tree) {
 		selector, ok := n.(*ast.SelectorExpr)
@@ -171,7 +171,7 @@ func (f *sourceFile) networkUse() string {
 			continue
 		}
 		from := f.packageOf(selector)
-		if names := reachesOut[from]; names != nil && names.MatchString(selector.Sel.Name) {
+		if names := networkAPIs[from]; names != nil && names.MatchString(selector.Sel.Name) {
 			return fmt.Sprintf("%s uses %s of package %s", f.place(n.Pos()), selector.Sel.Name, from)
 		}
 	}

@@ -12,31 +12,31 @@ import (
 // This file checks one rule of figure 2 that a raftwatch.Watch cannot: on a real machine, nobody knows when a
 // node has had the time to read a reply.
 
-// deposal is a reply that has told a leader about a later term.
-type deposal struct {
+// laterTermReply is a reply that has told a leader about a later term.
+type laterTermReply struct {
 	term int // 0 if there was none
 	at   time.Duration
 }
 
 const (
-	promptReply = 20 * time.Millisecond  // no store gives up on a reply so soon
-	stepDownIn  = 250 * time.Millisecond // time for the messages that were already queued
+	maxReplyDelay = 20 * time.Millisecond  // no store gives up on a reply so soon
+	stepDownGrace = 250 * time.Millisecond // time for the messages that were already queued
 )
 
 // noteLaterTerm is called when the reply to m reaches the process p.
 func (w *world) noteLaterTerm(p *process, m message, reply raftwatch.Reply) {
-	if m.call == nil || !m.FromLeader() || w.now-m.sent > promptReply || max(p.node.pausedUntil, p.node.heldUntil) > m.sent {
+	if m.call == nil || !m.FromLeader() || w.now-m.sent > maxReplyDelay || max(p.node.pausedUntil, p.node.goroutinesHeldUntil) > m.sent {
 		return
 	}
-	if reply.Term > max(m.Term, p.deposed.term) {
-		p.deposed = deposal{reply.Term, w.now}
+	if reply.Term > max(m.Term, p.laterTerm.term) {
+		p.laterTerm = laterTermReply{reply.Term, w.now}
 	}
 }
 
 // checkSteppedDown is called when the process p sends m.
 func (w *world) checkSteppedDown(p *process, m message) {
-	d := p.deposed
-	if m.call == nil || !m.FromLeader() || m.Term >= d.term || w.now < max(d.at, p.node.pausedUntil, p.node.heldUntil)+stepDownIn {
+	d := p.laterTerm
+	if m.call == nil || !m.FromLeader() || m.Term >= d.term || w.now < max(d.at, p.node.pausedUntil, p.node.goroutinesHeldUntil)+stepDownGrace {
 		return
 	}
 	if w.over || w.watch.Broken() || w.watch.Err() != nil {

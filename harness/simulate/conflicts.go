@@ -16,27 +16,27 @@ import (
 	"zeyrho/harness/internal/yours/wasm"
 )
 
-// neighbours is how many of the last operations on its key are shown with one that is blamed.
-const neighbours = 4
+// contextOps is how many of the last operations on its key are shown with one that is blamed.
+const contextOps = 4
 
-// clash returns the clients' operations that a violation is about: the answer that cannot be true, those
-// that contradict it, and the last few on the same key. It returns nil if no operation is to blame.
-func clash(r wasm.Result) []string {
-	ids := r.Deciding().Ops
+// conflictingOps returns the clients' operations that a violation is about: the answer that cannot be true,
+// those that contradict it, and the last few on the same key. It returns nil if no operation is to blame.
+func conflictingOps(r wasm.Result) []string {
+	ids := r.DecidingFinding().Ops
 	if len(ids) == 0 {
 		return nil
 	}
 	blamed := r.History.Ops[ids[0]]
 
 	var lines []string
-	room := neighbours
+	room := contextOps
 	for _, op := range slices.Backward(r.History.Ops) {
 		switch {
 		case op.ID == blamed.ID:
 			lines = append(lines, ink.Broken.On("✗ "+opLine(op)))
 		case slices.Contains(ids, op.ID):
 			lines = append(lines, "  "+opLine(op))
-		case room > 0 && op.Call <= blamed.Return && bearsOn(op, blamed):
+		case room > 0 && op.Call <= blamed.Return && sharesKey(op, blamed):
 			lines = append(lines, "  "+opLine(op))
 			room--
 		}
@@ -45,8 +45,8 @@ func clash(r wasm.Result) []string {
 	return append([]string{"The operations that clash, each from its request to its answer:"}, lines...)
 }
 
-// bearsOn reports whether op uses a key of other, or writes a key that other scans.
-func bearsOn(op, other history.Op) bool {
+// sharesKey reports whether op uses a key of other, or writes a key that other scans.
+func sharesKey(op, other history.Op) bool {
 	return slices.ContainsFunc(keysOf(op), func(key string) bool {
 		if other.Kind == history.Scan {
 			return op.Kind != history.Get && strings.HasPrefix(key, other.Key)
@@ -68,7 +68,7 @@ func keysOf(op history.Op) (keys []string) {
 // lateCopies returns the last copies of clients' writes that arrived before the violation, if a client's
 // answer has shown it.
 func lateCopies(r wasm.Result) (lines []string) {
-	f := r.Deciding()
+	f := r.DecidingFinding()
 	if f.Verdict != check.Violation || f.Checker == raftwatch.Checker {
 		return nil
 	}
@@ -81,7 +81,7 @@ func lateCopies(r wasm.Result) (lines []string) {
 	if lines == nil {
 		return nil
 	}
-	return append([]string{"The last writes that arrived twice, and must count only once:"}, lines[max(0, len(lines)-neighbours):]...)
+	return append([]string{"The last writes that arrived twice, and must count only once:"}, lines[max(0, len(lines)-contextOps):]...)
 }
 
 func opLine(op history.Op) string {
