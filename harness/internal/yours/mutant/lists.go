@@ -10,11 +10,11 @@ import (
 const ListFile = "harness/internal/yours/mutant/harmless.txt"
 
 //go:embed harmless.txt
-var list string
+var harmlessList string
 
 // Harmless returns the mutants that the judge need not find, by name. The value says why the mutant
 // does no harm, or why its harm cannot be seen from outside.
-func Harmless() (map[string]string, error) { return parseList(list) }
+func Harmless() (map[string]string, error) { return parseList(harmlessList) }
 
 //go:embed left-to-the-judge.txt
 var leftToTheJudge string

@@ -1,4 +1,4 @@
-// Package mutant answers: which small slips can be made in stage 08, and which of them do no harm?
+// Package mutant answers: which small mistakes can be made in stage 08, and which of them do no harm?
 //
 // It only generates them. The program in mutation/ asks the judge about each.
 package mutant
@@ -17,12 +17,12 @@ import (
 // Stage is the number of the stage that is mutated.
 const Stage = 8
 
-// given is the file that readers do not write, and so make no slips in.
-const given = "http.go"
+// givenFile is the file that readers do not write, and so make no mistakes in.
+const givenFile = "http.go"
 
-// Mutant is the stage with one slip in it.
+// Mutant is the stage with one mutation in it.
 type Mutant struct {
-	// Name is "FILE FUNCTION: OLD -> NEW". If a function allows the same slip more than once, the
+	// Name is "FILE FUNCTION: OLD -> NEW". If a function allows the same mutation more than once, the
 	// later ones end in " (2)", " (3)" and so on. No edit outside the function changes a name.
 	Name   string
 	File   string
@@ -84,13 +84,13 @@ func (s Source) mutantsNamed(wanted func(name string) bool) ([]Mutant, error) {
 	}
 	var all []Mutant
 	for _, file := range slices.Sorted(maps.Keys(p.files)) {
-		if file == given {
+		if file == givenFile {
 			continue
 		}
-		for _, slip := range slipsIn(p.fset, p.files[file], s[file]) {
-			if name := file + " " + slip.name; wanted(name) && p.compilesWith(file, slip.text) {
+		for _, mutation := range mutationsIn(p.fset, p.files[file], s[file]) {
+			if name := file + " " + mutation.name; wanted(name) && p.compilesWith(file, mutation.text) {
 				mutated := maps.Clone(s)
-				mutated[file] = slip.text
+				mutated[file] = mutation.text
 				all = append(all, Mutant{Name: name, File: file, Source: mutated})
 			}
 		}

@@ -73,7 +73,7 @@ func TestMutantsAreNamedByWhatTheyChange(t *testing.T) {
 	}
 	assert.Equal(t, want, namesOf(t, Source{"a.go": "package main" + counting}))
 	assert.Subset(t, namesOf(t, Source{"a.go": "package main\nfunc other(n int) { n++ }" + counting}), want, "after an edit above")
-	assert.Empty(t, namesOf(t, Source{given: "package main" + counting}))
+	assert.Empty(t, namesOf(t, Source{givenFile: "package main" + counting}))
 }
 
 func TestAMutantThatDoesNotCompileIsLeftOut(t *testing.T) {

@@ -23,13 +23,13 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// climb stands for all questions, in place of the name of one.
-const climb = ""
+// allQuestions in place of a question's name asks for a full run of the judge, printed as "the whole climb".
+const allQuestions = ""
 
 // answer is what one run of the judge says.
 type answer struct {
 	status   int       // its exit status
-	said     string    // its output
+	output   string    // its output
 	question string    // the red question, if there is one
 	findings []finding // the violations in that question
 }
@@ -47,7 +47,7 @@ type judge struct {
 	sum     string // the program's checksum
 	dir     string // the folder for stores and their runs
 
-	starting sync.Mutex // held for a while by each start of the question rules: see spaceOut
+	starting sync.Mutex // held for a while by each start of the question rules: see staggerStart
 }
 
 // buildJudge builds the judge into dir, so that nothing changes it during a run.
@@ -70,7 +70,7 @@ func buildJudge(ctx context.Context, root, dir string) (*judge, error) {
 }
 
 // build builds a store and returns a function that asks it a question. done removes its files.
-func (j *judge) build(ctx context.Context, source mutant.Source) (ask asker, done func(), err error) {
+func (j *judge) build(ctx context.Context, source mutant.Source) (ask askFunc, done func(), err error) {
 	dir, err := os.MkdirTemp(j.dir, "")
 	if err != nil {
 		return nil, nil, err
@@ -90,8 +90,8 @@ func buildStore(ctx context.Context, source mutant.Source, dir string) (program 
 	}
 	cmd := exec.CommandContext(ctx, "go", "build", "-C", dir, "-buildvcs=false", "-ldflags", "-s -w", "-o", "store")
 	cmd.Env = append(os.Environ(), "GOWORK=off")
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build: %w\n%s", err, said)
+	if output, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("go build: %w\n%s", err, output)
 	}
 	return filepath.Join(dir, "store"), nil
 }
@@ -99,7 +99,7 @@ func buildStore(ctx context.Context, source mutant.Source, dir string) (program 
 // try runs the judge once. Each run has a new current folder below dir, since a mutant may write there.
 func (j *judge) try(ctx context.Context, dir, store, question string) (answer, error) {
 	if question == raftrules.Name {
-		j.spaceOut()
+		j.staggerStart()
 	}
 	dir, err := os.MkdirTemp(dir, "")
 	if err != nil {
@@ -111,28 +111,28 @@ func (j *judge) try(ctx context.Context, dir, store, question string) (answer, e
 	cmd.Dir = dir
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it ends its stores
 	cmd.WaitDelay = 10 * time.Second
-	said, err := cmd.CombinedOutput()
+	output, err := cmd.CombinedOutput()
 
-	a := answer{status: cmd.ProcessState.ExitCode(), said: string(said)}
+	a := answer{status: cmd.ProcessState.ExitCode(), output: string(output)}
 	switch a.status {
 	case cmdline.ExitOK, cmdline.ExitInconclusive:
 		return a, nil
 	case cmdline.ExitViolation:
-		a.question, a.findings, err = redQuestion(filepath.Join(dir, ".build", "runs"))
+		a.question, a.findings, err = failedQuestion(filepath.Join(dir, ".build", "runs"))
 		return a, err
 	}
-	return a, fmt.Errorf("harness try: %w\n%s", err, said)
+	return a, fmt.Errorf("harness try: %w\n%s", err, output)
 }
 
-// spaceOut keeps the starts of the question rules apart. It keeps the processors busy for its first
+// staggerStart keeps the starts of the question rules apart. It keeps the processors busy for its first
 // seconds, and then mostly waits. Several at once would all have to be asked again.
-func (j *judge) spaceOut() {
+func (j *judge) staggerStart() {
 	const work = 6 * time.Second // of one processor
 	j.starting.Lock()
 	time.AfterFunc(work/time.Duration(runtime.NumCPU()), j.starting.Unlock)
 }
 
-// questions returns the questions of the stage, in the order of the climb.
+// questions returns the questions of the stage, in the order in which the judge asks them.
 func questions() (all []scenario.Scenario) {
 	levels, _ := scenario.Chapters(mutant.Stage)
 	for _, level := range levels {
@@ -141,8 +141,8 @@ func questions() (all []scenario.Scenario) {
 	return all
 }
 
-// redQuestion returns the first question whose history in dir shows a violation.
-func redQuestion(dir string) (name string, found []finding, err error) {
+// failedQuestion returns the first question whose history in dir shows a violation.
+func failedQuestion(dir string) (name string, found []finding, err error) {
 	histories, err := readHistories(dir)
 	if err != nil {
 		return "", nil, err
@@ -184,18 +184,18 @@ func readHistories(dir string) (map[string]history.History, error) {
 // violations returns what the checkers find in h. To learn which findings are only late, it judges h
 // again as if the machine had stood still all along: the judge excuses exactly those.
 func violations(cell scenario.Cell, h history.History) (all []finding) {
-	const allAlong = time.Hour
+	const wholeRun = time.Hour
 	starved := h
 	starved.Events = append(slices.Clone(h.Events), history.Event{
-		Kind: history.HeldUp, Text: "the harness did not run", At: int64(allAlong), Value: 2 * allAlong.Seconds(),
+		Kind: history.HeldUp, Text: "the harness did not run", At: int64(wholeRun), Value: 2 * wholeRun.Seconds(),
 	})
 	unexcused := cell.Judge(&starved)
 	for _, f := range cell.Judge(&h) {
 		if f.Verdict != check.Violation {
 			continue
 		}
-		stands := slices.ContainsFunc(unexcused, func(u check.Finding) bool { return u.Checker == f.Checker && u.Verdict == check.Violation })
-		all = append(all, finding{Checker: f.Checker, Cause: f.Cause, Late: !stands || f.Cause == cause.RuleOverdue})
+		notExcused := slices.ContainsFunc(unexcused, func(u check.Finding) bool { return u.Checker == f.Checker && u.Verdict == check.Violation })
+		all = append(all, finding{Checker: f.Checker, Cause: f.Cause, Late: !notExcused || f.Cause == cause.RuleOverdue})
 	}
 	return all
 }

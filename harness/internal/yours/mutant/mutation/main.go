@@ -1,6 +1,6 @@
-// Mutation answers: does the judge find every slip in stage 08 that does harm?
+// Mutation answers: does the judge find every mutant of stage 08 that does harm?
 //
-// It asks the judge about each mutant (judge.go), decides whether a red line counts (trial.go), and keeps
+// It asks the judge about each mutant (judge.go), decides whether a red line counts (evaluator.go), and keeps
 // the results (results.go), so that a run can be resumed.
 package main
 
@@ -47,10 +47,10 @@ type options struct {
 	shard, shards int // this run takes every shards-th mutant
 	skipListed    bool
 
-	sideBySide int
-	quick      bool
-	keepFound  bool
-	again      bool
+	parallel  int
+	quick     bool
+	keepFound bool
+	again     bool
 
 	list  bool
 	write string
@@ -91,7 +91,7 @@ func parseFlags(args []string) (options, error) {
 		return nil
 	})
 	fs.BoolVar(&o.skipListed, "skip-listed", false, "leave out the mutants that are listed as harmless")
-	fs.IntVar(&o.sideBySide, "j", 2*runtime.NumCPU(), "how many mutants get single questions side by side")
+	fs.IntVar(&o.parallel, "j", 2*runtime.NumCPU(), "how many mutants get single questions side by side")
 	fs.BoolVar(&o.quick, "quick", false, "leave out the whole climb; a mutant that needs it is undecided")
 	fs.BoolVar(&o.keepFound, "keep-found", false, "trust what was found before, although the judge has changed")
 	fs.BoolVar(&o.again, "again", false, "trust no earlier result")
@@ -100,8 +100,8 @@ func parseFlags(args []string) (options, error) {
 	if err := cmdline.Parse(fs, args); err != nil {
 		return o, err
 	}
-	if o.sideBySide < 1 {
-		return o, fmt.Errorf("-j %d: it takes at least one", o.sideBySide)
+	if o.parallel < 1 {
+		return o, fmt.Errorf("-j %d: it takes at least one", o.parallel)
 	}
 	return o, nil
 }
@@ -140,7 +140,7 @@ func run(ctx context.Context, args []string) (status int, err error) {
 	case o.write != "":
 		return cmdline.ExitOK, writeFolders(o.write, chosen)
 	}
-	return o.measure(ctx, root, stage, chosen, listed)
+	return o.judgeMutants(ctx, root, stage, chosen, listed)
 }
 
 // choose returns the mutants that the flags select.
@@ -165,24 +165,24 @@ func writeFolders(parent string, mutants []mutant.Mutant) error {
 	return nil
 }
 
-// measure asks the judge of the repository at root about the mutants, and prints what came of it.
-func (o options) measure(ctx context.Context, root string, stage mutant.Source, mutants []mutant.Mutant, listed map[string]string) (status int, err error) {
-	dir, leave, err := real.Claim(cmdline.Output("mutated"))
+// judgeMutants asks the judge of the repository at root about the mutants, and prints what came of it.
+func (o options) judgeMutants(ctx context.Context, root string, stage mutant.Source, mutants []mutant.Mutant, listed map[string]string) (status int, err error) {
+	dir, release, err := real.Claim(cmdline.Output("mutated"))
 	if err != nil {
 		return 0, err
 	}
-	defer leave()
+	defer release()
 	fmt.Fprintln(os.Stderr, "Building the judge…")
 	j, err := buildJudge(ctx, root, dir)
 	if err != nil {
 		return 0, err
 	}
-	kept, err := openResults(filepath.Join(filepath.Dir(dir), "results.jsonl"))
+	saved, err := openResults(filepath.Join(filepath.Dir(dir), "results.jsonl"))
 	if err != nil {
 		return 0, err
 	}
-	defer kept.close()
+	defer saved.close()
 
-	s := &survey{options: o, trial: newTrial(j.build, stage), judge: j.sum, kept: kept, listed: listed, out: os.Stdout}
+	s := &runner{options: o, evaluator: newEvaluator(j.build, stage), judge: j.sum, saved: saved, listed: listed, out: os.Stdout}
 	return s.run(ctx, mutants)
 }

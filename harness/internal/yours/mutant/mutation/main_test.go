@@ -74,11 +74,11 @@ func TestTheJudgeFindsAMutant(t *testing.T) {
 	require.Len(t, one, 1)
 
 	t.Chdir(t.TempDir())
-	status, err := o.measure(t.Context(), root, stage, one, nil)
+	status, err := o.judgeMutants(t.Context(), root, stage, one, nil)
 	require.NoError(t, err)
 	assert.Equal(t, cmdline.ExitOK, status)
-	kept, err := openResults(".build/mutated/results.jsonl")
+	saved, err := openResults(".build/mutated/results.jsonl")
 	require.NoError(t, err)
-	defer kept.close()
-	assert.Equal(t, one[0].Name+"  [hello: hello]", kept.get(one[0].Name).String())
+	defer saved.close()
+	assert.Equal(t, one[0].Name+"  [hello: hello]", saved.get(one[0].Name).String())
 }

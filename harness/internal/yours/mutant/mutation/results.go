@@ -16,7 +16,7 @@ const (
 	found     verdict = "found"
 	green     verdict = "green"
 	undecided verdict = "undecided"
-	pending   verdict = "pending" // the single questions did not find it, and it has not had the whole climb
+	pending   verdict = "pending" // the single questions did not find it, and it has not had a full run of the judge
 )
 
 // outcome is what came of a mutant's questions.
@@ -24,7 +24,7 @@ type outcome struct {
 	Verdict  verdict   `json:"verdict"`
 	Question string    `json:"question,omitempty"` // the question that found it
 	Findings []finding `json:"findings,omitempty"`
-	Said     string    `json:"said,omitempty"` // the judge's output, unless that was green
+	Output   string    `json:"said,omitempty"` // the judge's output, unless that was green
 }
 
 // result is a line of results.jsonl. Of several lines for a mutant, the last one counts.
@@ -55,29 +55,29 @@ func openResults(name string) (*results, error) {
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	kept := &results{file: file, latest: map[string]result{}}
+	saved := &results{file: file, latest: map[string]result{}}
 	for line := range bytes.Lines(text) {
 		var r result
 		if json.Unmarshal(line, &r) == nil {
-			kept.latest[r.Name] = r
+			saved.latest[r.Name] = r
 		}
 	}
-	return kept, nil
+	return saved, nil
 }
 
-func (kept *results) get(name string) result {
-	kept.mu.Lock()
-	defer kept.mu.Unlock()
-	return kept.latest[name]
+func (saved *results) get(name string) result {
+	saved.mu.Lock()
+	defer saved.mu.Unlock()
+	return saved.latest[name]
 }
 
-func (kept *results) add(r result) error {
-	kept.mu.Lock()
-	defer kept.mu.Unlock()
-	kept.latest[r.Name] = r
-	encoder := json.NewEncoder(kept.file)
+func (saved *results) add(r result) error {
+	saved.mu.Lock()
+	defer saved.mu.Unlock()
+	saved.latest[r.Name] = r
+	encoder := json.NewEncoder(saved.file)
 	encoder.SetEscapeHTML(false) // so that grep finds a name with < in it
 	return encoder.Encode(r)
 }
 
-func (kept *results) close() { kept.file.Close() }
+func (saved *results) close() { saved.file.Close() }

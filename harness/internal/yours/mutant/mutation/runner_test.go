@@ -21,8 +21,8 @@ var (
 	late   = answer{status: cmdline.ExitViolation, question: "multi-key", findings: []finding{{Checker: "overdue", Late: true}}}
 )
 
-// bench surveys one mutant of txn.go, with a judge whose answers are written down.
-type bench struct {
+// fixture runs one mutant of txn.go, with a judge whose answers are written down.
+type fixture struct {
 	options
 	t       *testing.T
 	file    string
@@ -33,13 +33,13 @@ type bench struct {
 	out     strings.Builder
 }
 
-func newBench(t *testing.T) *bench {
-	return &bench{options: options{sideBySide: 1}, t: t, file: filepath.Join(t.TempDir(), "results.jsonl"), source: "slip"}
+func newFixture(t *testing.T) *fixture {
+	return &fixture{options: options{parallel: 1}, t: t, file: filepath.Join(t.TempDir(), "results.jsonl"), source: "slip"}
 }
 
 // run expects that the mutant is asked exactly as often as there are answers.
-func (b *bench) run(answers ...answer) (int, error) {
-	build := func(_ context.Context, source mutant.Source) (asker, func(), error) {
+func (b *fixture) run(answers ...answer) (int, error) {
+	build := func(_ context.Context, source mutant.Source) (askFunc, func(), error) {
 		return func(string) (answer, error) {
 			if source == nil {
 				return b.control, nil
@@ -52,16 +52,16 @@ func (b *bench) run(answers ...answer) (int, error) {
 			return next, nil
 		}, func() {}, nil
 	}
-	kept, err := openResults(b.file)
+	saved, err := openResults(b.file)
 	require.NoError(b.t, err)
-	defer kept.close()
-	s := &survey{options: b.options, trial: newTrial(build, nil), judge: b.judge, kept: kept, listed: b.listed, out: &b.out}
+	defer saved.close()
+	s := &runner{options: b.options, evaluator: newEvaluator(build, nil), judge: b.judge, saved: saved, listed: b.listed, out: &b.out}
 	status, err := s.run(b.t.Context(), []mutant.Mutant{{Name: "m", File: "txn.go", Source: mutant.Source{"txn.go": b.source}}})
 	assert.Empty(b.t, answers, "these were not asked for")
 	return status, err
 }
 
-func (b *bench) expect(status int, answers ...answer) {
+func (b *fixture) expect(status int, answers ...answer) {
 	b.t.Helper()
 	got, err := b.run(answers...)
 	require.NoError(b.t, err)
@@ -74,21 +74,21 @@ func TestOnlyARedLineThatTheMutantCausedCounts(t *testing.T) {
 		status  int
 		answers []answer
 	}{
-		"a wrong answer":           {cmdline.ExitOK, []answer{wrong}},
-		"in the climb":             {cmdline.ExitOK, []answer{open, wrong}},
-		"late twice":               {cmdline.ExitOK, []answer{late, late}},
-		"late once":                {cmdline.ExitViolation, []answer{late, passes, passes}},
-		"late once in the climb":   {cmdline.ExitInconclusive, []answer{passes, late, passes}},
-		"a rule that is late once": {cmdline.ExitInconclusive, []answer{passes, rules, open}},
-		"green":                    {cmdline.ExitViolation, []answer{passes, passes}},
-		"undecided":                {cmdline.ExitInconclusive, []answer{passes, open}},
+		"a wrong answer":            {cmdline.ExitOK, []answer{wrong}},
+		"in the full run":           {cmdline.ExitOK, []answer{open, wrong}},
+		"late twice":                {cmdline.ExitOK, []answer{late, late}},
+		"late once":                 {cmdline.ExitViolation, []answer{late, passes, passes}},
+		"late once in the full run": {cmdline.ExitInconclusive, []answer{passes, late, passes}},
+		"a rule that is late once":  {cmdline.ExitInconclusive, []answer{passes, rules, open}},
+		"green":                     {cmdline.ExitViolation, []answer{passes, passes}},
+		"undecided":                 {cmdline.ExitInconclusive, []answer{passes, open}},
 	} {
-		t.Run(name, func(t *testing.T) { newBench(t).expect(c.status, c.answers...) })
+		t.Run(name, func(t *testing.T) { newFixture(t).expect(c.status, c.answers...) })
 	}
 }
 
 func TestNothingIsFoundByAQuestionThatTheStageFails(t *testing.T) {
-	b := newBench(t)
+	b := newFixture(t)
 	b.control = late
 	_, err := b.run(wrong)
 	require.ErrorContains(t, err, "the stage itself")
@@ -98,7 +98,7 @@ func TestNothingIsFoundByAQuestionThatTheStageFails(t *testing.T) {
 }
 
 func TestAListedMutantMayBeGreenAndIsReportedIfFound(t *testing.T) {
-	b := newBench(t)
+	b := newFixture(t)
 	b.listed = map[string]string{"m": "It is fine."}
 	b.expect(cmdline.ExitOK, passes, passes)
 	assert.NotContains(t, b.out.String(), "but found")
@@ -109,7 +109,7 @@ func TestAListedMutantMayBeGreenAndIsReportedIfFound(t *testing.T) {
 }
 
 func TestARunGoesOnWhereTheLastOneEnded(t *testing.T) {
-	b := newBench(t)
+	b := newFixture(t)
 	require.NoError(t, os.WriteFile(b.file, []byte(`{"name":"torn`), 0o644))
 	b.quick = true
 	b.expect(cmdline.ExitInconclusive, passes)
@@ -120,7 +120,7 @@ func TestARunGoesOnWhereTheLastOneEnded(t *testing.T) {
 }
 
 func TestAResultHoldsForOneSourceAndOneJudge(t *testing.T) {
-	b := newBench(t)
+	b := newFixture(t)
 	b.expect(cmdline.ExitViolation, passes, passes)
 	b.judge, b.keepFound = "second", true
 	b.expect(cmdline.ExitOK, wrong)
@@ -132,10 +132,10 @@ func TestAResultHoldsForOneSourceAndOneJudge(t *testing.T) {
 	b.expect(cmdline.ExitOK, wrong)
 }
 
-func TestTheSuitedQuestionsExist(t *testing.T) {
+func TestTheLikelyQuestionsExist(t *testing.T) {
 	stage, err := mutant.Original("../../../../..")
 	require.NoError(t, err)
-	for file, names := range suited {
+	for file, names := range likelyQuestions {
 		assert.Contains(t, stage, file)
 		for _, name := range names {
 			assert.True(t, isQuestion(name), name)

@@ -16,24 +16,24 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// survey takes mutants through their trials and prints the results.
-type survey struct {
+// runner has each mutant evaluated and prints the results.
+type runner struct {
 	options
-	trial  *trial
-	judge  string // the checksum of the judge's program
-	kept   *results
-	listed map[string]string
-	out    io.Writer
+	evaluator *evaluator
+	judge     string // the checksum of the judge's program
+	saved     *results
+	listed    map[string]string
+	out       io.Writer
 }
 
 // run asks what is not known yet, and returns the exit status for all the mutants.
-func (s *survey) run(ctx context.Context, mutants []mutant.Mutant) (status int, err error) {
+func (s *runner) run(ctx context.Context, mutants []mutant.Mutant) (status int, err error) {
 	unknown := slices.DeleteFunc(slices.Clone(mutants), s.isKnown)
-	if err := s.round(ctx, "Single questions", unknown, s.sideBySide, s.askSingly); err != nil {
+	if err := s.round(ctx, "Single questions", unknown, s.parallel, s.askLikely); err != nil {
 		return 0, err
 	}
-	if !s.quick { // a climb asks several questions at once, so it gets the machine to itself
-		if err := s.round(ctx, "The whole climb", s.with(mutants, pending, undecided), 1, s.askAll); err != nil {
+	if !s.quick { // a full run asks several questions at once, so it gets the machine to itself
+		if err := s.round(ctx, "The whole climb", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
 			return 0, err
 		}
 	}
@@ -41,34 +41,34 @@ func (s *survey) run(ctx context.Context, mutants []mutant.Mutant) (status int, 
 }
 
 // isKnown reports whether an earlier result for m still holds.
-func (s *survey) isKnown(m mutant.Mutant) bool {
-	r := s.kept.get(m.Name)
+func (s *runner) isKnown(m mutant.Mutant) bool {
+	r := s.saved.get(m.Name)
 	return !s.again && r.Source == m.Source.Sum() && (r.Judge == s.judge || s.keepFound && r.Verdict == found)
 }
 
-// with returns those mutants that have one of the verdicts.
-func (s *survey) with(mutants []mutant.Mutant, verdicts ...verdict) []mutant.Mutant {
+// withVerdict returns those mutants that have one of the verdicts.
+func (s *runner) withVerdict(mutants []mutant.Mutant, verdicts ...verdict) []mutant.Mutant {
 	return slices.DeleteFunc(slices.Clone(mutants), func(m mutant.Mutant) bool {
-		return !slices.Contains(verdicts, s.kept.get(m.Name).Verdict)
+		return !slices.Contains(verdicts, s.saved.get(m.Name).Verdict)
 	})
 }
 
-// askSingly asks the questions that suit m. If one found it in an earlier run, that one comes first.
-func (s *survey) askSingly(ctx context.Context, m mutant.Mutant) (outcome, error) {
-	names := suited[m.File]
-	if earlier := s.kept.get(m.Name).Question; isQuestion(earlier) {
+// askLikely asks the questions that suit m. If one found it in an earlier run, that one comes first.
+func (s *runner) askLikely(ctx context.Context, m mutant.Mutant) (outcome, error) {
+	names := likelyQuestions[m.File]
+	if earlier := s.saved.get(m.Name).Question; isQuestion(earlier) {
 		others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == earlier })
 		names = append([]string{earlier}, others...)
 	}
-	o, err := s.trial.ask(ctx, m.Source, names)
+	o, err := s.evaluator.ask(ctx, m.Source, names)
 	if o.Verdict != found {
 		o.Verdict = pending
 	}
 	return o, err
 }
 
-func (s *survey) askAll(ctx context.Context, m mutant.Mutant) (outcome, error) {
-	return s.trial.ask(ctx, m.Source, []string{climb})
+func (s *runner) askAll(ctx context.Context, m mutant.Mutant) (outcome, error) {
+	return s.evaluator.ask(ctx, m.Source, []string{allQuestions})
 }
 
 func isQuestion(name string) bool {
@@ -76,7 +76,7 @@ func isQuestion(name string) bool {
 }
 
 // round asks about each mutant, and keeps and prints each result as it comes.
-func (s *survey) round(ctx context.Context, title string, mutants []mutant.Mutant, atOnce int, ask func(context.Context, mutant.Mutant) (outcome, error)) error {
+func (s *runner) round(ctx context.Context, title string, mutants []mutant.Mutant, atOnce int, ask func(context.Context, mutant.Mutant) (outcome, error)) error {
 	if len(mutants) == 0 {
 		return nil
 	}
@@ -104,7 +104,7 @@ func (s *survey) round(ctx context.Context, title string, mutants []mutant.Mutan
 			n := int(done.Add(1))
 			bar.Above(s.out, fmt.Sprintf("%4d/%d  %-9s  %s", n, len(mutants), r.Verdict, r))
 			bar.Show(n, title)
-			return s.kept.add(r)
+			return s.saved.add(r)
 		})
 	}
 	return group.Wait()
@@ -125,7 +125,7 @@ func (r result) String() string {
 }
 
 // summarize prints the mutants that need somebody's attention, and returns the exit status.
-func (s *survey) summarize(mutants []mutant.Mutant) int {
+func (s *runner) summarize(mutants []mutant.Mutant) int {
 	var listed, unlisted []mutant.Mutant
 	for _, m := range mutants {
 		if s.listed[m.Name] != "" {
@@ -134,12 +134,12 @@ func (s *survey) summarize(mutants []mutant.Mutant) int {
 			unlisted = append(unlisted, m)
 		}
 	}
-	missed, open := s.with(unlisted, green), s.with(unlisted, pending, undecided)
-	s.section("Listed as harmless, but found. Either the reason is wrong, or the judge is unfair:", s.with(listed, found))
+	missed, open := s.withVerdict(unlisted, green), s.withVerdict(unlisted, pending, undecided)
+	s.section("Listed as harmless, but found. Either the reason is wrong, or the judge is unfair:", s.withVerdict(listed, found))
 	s.section("Undecided, which is not found:", open)
 	s.section("Green. Sharpen the judge, or say in "+mutant.ListFile+" why they are harmless:", missed)
 	fmt.Fprintf(s.out, "\nMutants: %d. Found: %d. Listed: %d. Undecided: %d. Green: %d.\n",
-		len(mutants), len(s.with(unlisted, found)), len(listed), len(open), len(missed))
+		len(mutants), len(s.withVerdict(unlisted, found)), len(listed), len(open), len(missed))
 	switch {
 	case len(missed) > 0:
 		return cmdline.ExitViolation
@@ -150,14 +150,14 @@ func (s *survey) summarize(mutants []mutant.Mutant) int {
 }
 
 // section prints some mutants below a heading, with the judge's words unless it had none against them.
-func (s *survey) section(heading string, mutants []mutant.Mutant) {
+func (s *runner) section(heading string, mutants []mutant.Mutant) {
 	if len(mutants) > 0 {
 		fmt.Fprintf(s.out, "\n%s\n", heading)
 	}
 	for _, m := range mutants {
-		r := s.kept.get(m.Name)
+		r := s.saved.get(m.Name)
 		fmt.Fprintf(s.out, "  %s\n", r)
-		for line := range strings.Lines(r.Said) {
+		for line := range strings.Lines(r.Output) {
 			fmt.Fprintln(s.out, strings.TrimRight("    "+line, " \n"))
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// slip is a file with one edit in it.
-type slip struct {
+// mutation is a file with one edit in it.
+type mutation struct {
 	name string // Mutant.Name, without the file
 	text string // the whole file
 }
@@ -16,9 +16,9 @@ type slip struct {
 // edit replaces a node. Its code still mentions all that the node did, because Go refuses a variable
 // or an import that is not used.
 type edit struct {
-	node  ast.Node
-	means string // the effect, as a person would write it
-	code  string
+	node        ast.Node
+	description string // the effect, as a person would write it
+	code        string
 }
 
 // editor finds the edits in one file.
@@ -27,8 +27,8 @@ type editor struct {
 	text string
 }
 
-// slipsIn returns every slip in the functions of a file. Some do not compile.
-func slipsIn(fset *token.FileSet, file *ast.File, text string) (all []slip) {
+// mutationsIn returns every mutation in the functions of a file. Some do not compile.
+func mutationsIn(fset *token.FileSet, file *ast.File, text string) (all []mutation) {
 	ed := editor{fset.File(file.Pos()), text}
 	seen := map[string]int{}
 	for _, decl := range file.Decls {
@@ -38,11 +38,11 @@ func slipsIn(fset *token.FileSet, file *ast.File, text string) (all []slip) {
 		}
 		for node := range ast.Preorder(function) {
 			for _, e := range ed.editsAt(node) {
-				name := oneLine(fmt.Sprintf("%s: %s -> %s", function.Name, ed.of(e.node), e.means))
+				name := oneLine(fmt.Sprintf("%s: %s -> %s", function.Name, ed.textOf(e.node), e.description))
 				if seen[name]++; seen[name] > 1 {
 					name += fmt.Sprintf(" (%d)", seen[name])
 				}
-				all = append(all, slip{name, ed.apply(e)})
+				all = append(all, mutation{name, ed.apply(e)})
 			}
 		}
 	}
@@ -51,8 +51,8 @@ func slipsIn(fset *token.FileSet, file *ast.File, text string) (all []slip) {
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// of returns the text of a node.
-func (ed editor) of(n ast.Node) string {
+// textOf returns the text of a node.
+func (ed editor) textOf(n ast.Node) string {
 	return ed.text[ed.file.Offset(n.Pos()):ed.file.Offset(n.End())]
 }
 
@@ -71,15 +71,15 @@ func (ed editor) editsAt(node ast.Node) []edit {
 			return ed.omit(n)
 		}
 	case *ast.IfStmt:
-		return []edit{ed.never(n.Cond), ed.always(n.Cond)}
+		return []edit{ed.forceFalse(n.Cond), ed.forceTrue(n.Cond)}
 	case *ast.CaseClause:
 		if len(n.List) == 1 { // compiles only if the case is a condition
-			return []edit{ed.never(n.List[0]), ed.always(n.List[0])}
+			return []edit{ed.forceFalse(n.List[0]), ed.forceTrue(n.List[0])}
 		}
 	case *ast.KeyValueExpr, *ast.ReturnStmt:
 		return ed.negate(n)
 	case *ast.CallExpr:
-		return ed.unbound(n)
+		return ed.dropMinMax(n)
 	case *ast.BinaryExpr:
 		return ed.weaken(n)
 	}
@@ -87,61 +87,61 @@ func (ed editor) editsAt(node ast.Node) []edit {
 }
 
 var (
-	opposite  = map[string]string{"true": "false", "false": "true"}
-	dual      = map[string]string{"min": "max", "max": "min"}
-	neighbour = map[token.Token]token.Token{token.LSS: token.LEQ, token.LEQ: token.LSS, token.GTR: token.GEQ, token.GEQ: token.GTR}
+	opposite      = map[string]string{"true": "false", "false": "true"}
+	oppositeBound = map[string]string{"min": "max", "max": "min"}
+	offByOne      = map[token.Token]token.Token{token.LSS: token.LEQ, token.LEQ: token.LSS, token.GTR: token.GEQ, token.GEQ: token.GTR}
 )
 
 // omit leaves a statement out, unless it uses the lock: half of a Lock and its Unlock ends or stops
 // the program at once, and measures nothing.
 func (ed editor) omit(statement ast.Node) []edit {
-	if strings.Contains(ed.of(statement), ".mu.") {
+	if strings.Contains(ed.textOf(statement), ".mu.") {
 		return nil
 	}
-	return []edit{{statement, "nothing", "if false { " + ed.of(statement) + " }"}}
+	return []edit{{statement, "nothing", "if false { " + ed.textOf(statement) + " }"}}
 }
 
-func (ed editor) never(condition ast.Expr) edit {
-	return edit{condition, "false", "(false && (" + ed.of(condition) + "))"}
+func (ed editor) forceFalse(condition ast.Expr) edit {
+	return edit{condition, "false", "(false && (" + ed.textOf(condition) + "))"}
 }
 
-func (ed editor) always(condition ast.Expr) edit {
-	return edit{condition, "true", "(true || (" + ed.of(condition) + "))"}
+func (ed editor) forceTrue(condition ast.Expr) edit {
+	return edit{condition, "true", "(true || (" + ed.textOf(condition) + "))"}
 }
 
 // negate turns round the true or false that ends a field or a return statement.
 func (ed editor) negate(n ast.Node) []edit {
 	for value, other := range opposite {
-		if before, ok := strings.CutSuffix(ed.of(n), " "+value); ok {
+		if before, ok := strings.CutSuffix(ed.textOf(n), " "+value); ok {
 			return []edit{{n, other, before + " " + other}}
 		}
 	}
 	return nil
 }
 
-// unbound replaces a call of min or max with each of its arguments: min(a, max(a, b)) is a.
-func (ed editor) unbound(call *ast.CallExpr) (all []edit) {
-	name := ed.of(call.Fun)
-	if dual[name] == "" {
+// dropMinMax replaces a call of min or max with each of its arguments: min(a, max(a, b)) is a.
+func (ed editor) dropMinMax(call *ast.CallExpr) (all []edit) {
+	name := ed.textOf(call.Fun)
+	if oppositeBound[name] == "" {
 		return nil
 	}
-	arguments := strings.TrimPrefix(ed.of(call), name)
+	arguments := strings.TrimPrefix(ed.textOf(call), name)
 	for _, kept := range call.Args {
-		all = append(all, edit{call, ed.of(kept), fmt.Sprintf("%s(%s, %s%s)", name, ed.of(kept), dual[name], arguments)})
+		all = append(all, edit{call, ed.textOf(kept), fmt.Sprintf("%s(%s, %s%s)", name, ed.textOf(kept), oppositeBound[name], arguments)})
 	}
 	return all
 }
 
 // weaken forgets one half of a condition, or makes a comparison or a sum wrong by one.
 func (ed editor) weaken(n *ast.BinaryExpr) []edit {
-	x, y := ed.of(n.X), ed.of(n.Y)
+	x, y := ed.textOf(n.X), ed.textOf(n.Y)
 	switch {
 	case n.Op == token.LAND:
-		return []edit{ed.always(n.X), ed.always(n.Y)}
+		return []edit{ed.forceTrue(n.X), ed.forceTrue(n.Y)}
 	case n.Op == token.LOR:
-		return []edit{ed.never(n.X), ed.never(n.Y)}
-	case neighbour[n.Op] != token.ILLEGAL:
-		comparison := fmt.Sprintf("%s %s %s", x, neighbour[n.Op], y)
+		return []edit{ed.forceFalse(n.X), ed.forceFalse(n.Y)}
+	case offByOne[n.Op] != token.ILLEGAL:
+		comparison := fmt.Sprintf("%s %s %s", x, offByOne[n.Op], y)
 		return []edit{{n, comparison, comparison}}
 	case y == "1" && (n.Op == token.ADD || n.Op == token.SUB):
 		return []edit{{n, x, x}}

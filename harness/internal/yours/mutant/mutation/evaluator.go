@@ -11,9 +11,9 @@ import (
 	"zeyrho/harness/internal/yours/raftrules"
 )
 
-// suited lists the questions that are most likely to find a slip in each file, cheapest first. It only
-// saves time: a mutant that passes them gets the whole climb.
-var suited = map[string][]string{
+// likelyQuestions lists the questions that are most likely to find a mutant of each file, cheapest first.
+// It only saves time: a mutant that passes them gets a full run of the judge.
+var likelyQuestions = map[string][]string{
 	"store.go":       {"hello", "baseline", "lost-reply"},
 	"session.go":     {"hello", "lost-reply"},
 	"txn.go":         {"multi-key"},
@@ -25,28 +25,28 @@ var suited = map[string][]string{
 	"snapshot.go":    {raftrules.Name, "months-of-writes", "long-gone"},
 }
 
-// asker asks one store a question, or the whole climb.
-type asker func(question string) (answer, error)
+// askFunc asks one store a question, or allQuestions.
+type askFunc func(question string) (answer, error)
 
-// builder makes a store of a source. The caller calls done after its last question.
-type builder func(context.Context, mutant.Source) (ask asker, done func(), err error)
+// buildFunc makes a store of a source. The caller calls done after its last question.
+type buildFunc func(context.Context, mutant.Source) (ask askFunc, done func(), err error)
 
-// trial decides whether the judge finds a mutant.
-type trial struct {
-	build builder
+// evaluator decides whether the judge finds a mutant.
+type evaluator struct {
+	build buildFunc
 	stage mutant.Source
 
 	mu       sync.Mutex
 	controls map[string]func() (answer, error) // the stage's own answer to each question
 }
 
-func newTrial(build builder, stage mutant.Source) *trial {
-	return &trial{build: build, stage: stage, controls: map[string]func() (answer, error){}}
+func newEvaluator(build buildFunc, stage mutant.Source) *evaluator {
+	return &evaluator{build: build, stage: stage, controls: map[string]func() (answer, error){}}
 }
 
 // ask puts questions to a mutant until one finds it. If none does, the last one decides whether it
 // is green or undecided.
-func (t *trial) ask(ctx context.Context, source mutant.Source, questions []string) (outcome, error) {
+func (t *evaluator) ask(ctx context.Context, source mutant.Source, questions []string) (outcome, error) {
 	ask, done, err := t.build(ctx, source)
 	if err != nil {
 		return outcome{}, err
@@ -58,26 +58,26 @@ func (t *trial) ask(ctx context.Context, source mutant.Source, questions []strin
 		if err != nil {
 			return outcome{}, err
 		}
-		if last, err = t.weigh(ctx, ask, a); err != nil || last.Verdict == found {
+		if last, err = t.classify(ctx, ask, a); err != nil || last.Verdict == found {
 			return last, err
 		}
 	}
 	return last, nil
 }
 
-// weigh turns an answer into an outcome. A red line counts only if the mutant is its cause.
-func (t *trial) weigh(ctx context.Context, ask asker, a answer) (outcome, error) {
+// classify turns an answer into an outcome. A red line counts only if the mutant is its cause.
+func (t *evaluator) classify(ctx context.Context, ask askFunc, a answer) (outcome, error) {
 	switch a.status {
 	case cmdline.ExitOK:
 		return outcome{Verdict: green}, nil
 	case cmdline.ExitInconclusive:
-		return outcome{Verdict: undecided, Said: a.said}, nil
+		return outcome{Verdict: undecided, Output: a.output}, nil
 	}
 
-	if a.couldBeLoad() {
+	if a.mayBeCausedByLoad() {
 		second, err := ask(a.question)
 		if err != nil || second.status != cmdline.ExitViolation {
-			return outcome{Verdict: undecided, Said: a.said + "That could be the load, and a second run was not red.\n"}, err
+			return outcome{Verdict: undecided, Output: a.output + "That could be the load, and a second run was not red.\n"}, err
 		}
 	}
 	control, err := t.control(ctx, a.question)
@@ -85,20 +85,20 @@ func (t *trial) weigh(ctx context.Context, ask asker, a answer) (outcome, error)
 	case err != nil:
 		return outcome{}, err
 	case control.status != cmdline.ExitOK:
-		return outcome{}, fmt.Errorf("the stage itself does not pass %s, so a red line there proves nothing. If the machine is too busy, lower -j\n%s", a.question, control.said)
+		return outcome{}, fmt.Errorf("the stage itself does not pass %s, so a red line there proves nothing. If the machine is too busy, lower -j\n%s", a.question, control.output)
 	}
-	return outcome{Verdict: found, Question: a.question, Findings: a.findings, Said: a.said}, nil
+	return outcome{Verdict: found, Question: a.question, Findings: a.findings, Output: a.output}, nil
 }
 
-// couldBeLoad reports whether a busy machine could explain a red line. The judge excuses the hold-ups
+// mayBeCausedByLoad reports whether a busy machine could explain a red line. The judge excuses the hold-ups
 // that it notices, but may miss one.
-func (a answer) couldBeLoad() bool {
+func (a answer) mayBeCausedByLoad() bool {
 	return !slices.ContainsFunc(a.findings, func(f finding) bool { return !f.Late })
 }
 
-// control returns the answer of the stage without a slip. It is asked each question once, when that
+// control returns the answer of the stage without a mutation. It is asked each question once, when that
 // question first finds a mutant, and so under the same load.
-func (t *trial) control(ctx context.Context, question string) (answer, error) {
+func (t *evaluator) control(ctx context.Context, question string) (answer, error) {
 	t.mu.Lock()
 	if t.controls[question] == nil {
 		t.controls[question] = sync.OnceValues(func() (answer, error) {
