@@ -233,7 +233,7 @@ const simulatorDir = "harness/simulate"
 
 // SimulatorImports is the rule that the simulator does not depend on the matrix or on a step after 04,
 // even through other packages. A reader compiles it for make sim-N, and must not have to compile all our
-// stores for that, one of which an exercise may have broken. Tests may import anything.
+// stores for that. Tests may import anything.
 func SimulatorImports(t *Tree) (found []string) {
 	filesIn := map[string][]*File{}
 	for _, f := range t.Go {

@@ -23,7 +23,7 @@ var midSyncEnds = []struct {
 	{power.Torn, "the power fails during a sync, and half of the write reaches the disk"},
 	{power.Blank, "the power fails during a sync, and the file grows, but gets none of the write"},
 	{power.Holed, "the power fails during a sync, and one sector of the write does not reach the disk"},
-	{power.Spared, "kill -9 during a sync; the power stays on"},
+	{power.PowerStaysOn, "kill -9 during a sync; the power stays on"},
 }
 
 // interruptFollower leaves the leader one follower, and ends that during a sync in each of the
@@ -38,7 +38,7 @@ func (c *cluster) interruptFollower(replace replacement) {
 	r.rec.Phase("faults")
 	for i, end := range midSyncEnds {
 		other := leader + follower - c.leader
-		if end.how == power.Spared {
+		if end.how == power.PowerStaysOn {
 			c.killAtRename(other)
 		}
 		if !c.putAcrossEnd(fmt.Sprint("mid-sync-", i), other, end.how, end.text) {
@@ -76,7 +76,7 @@ func (c *cluster) killAtRename(i int) {
 		over.Store(true)
 		n.server.Power.StallAt(0)
 		if n.server.Power.Stalled() {
-			n.server.Power.EndWith(power.Spared)
+			n.server.Power.EndWith(power.PowerStaysOn)
 			r.recordFault(n.name, "kill -9 during the sync of a directory; the power stays on")
 			n.kill()
 			c.start(i)

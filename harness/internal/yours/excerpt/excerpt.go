@@ -9,14 +9,14 @@ import (
 	"zeyrho/harness/internal/describe"
 )
 
-// most is how many bytes of a text are quoted.
-const most = 300
+// maxBytes is how many bytes of a text are quoted.
+const maxBytes = 300
 
 // Line returns text as one short line, which a terminal shows and does not obey.
 func Line(text string) string {
 	more := ""
-	if len(text) > most {
-		text, more = strings.ToValidUTF8(text[:most], ""), fmt.Sprintf("… (%d bytes)", len(text))
+	if len(text) > maxBytes {
+		text, more = strings.ToValidUTF8(text[:maxBytes], ""), fmt.Sprintf("… (%d bytes)", len(text))
 	}
 	return strings.ReplaceAll(describe.Printable(text), "\n", `\n`) + more
 }

@@ -12,43 +12,43 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file works out what a reported call will make safe. A call that the kernel will refuse makes
-// nothing safe. Nor does sync_file_range, which is therefore not reported: see its manual page.
+// This file works out what a reported call will make durable. A call that the kernel will refuse makes
+// nothing durable. Nor does sync_file_range, which is therefore not reported: see its manual page.
 
-// see notes what a call is about to do, and reports whether it must be held for ever. The error says why
+// inspect notes what a call is about to do, and reports whether it must be held for ever. The error says why
 // it could not look into the caller.
-func (s *Supply) see(c call) (held bool, err error) {
+func (s *Supply) inspect(c call) (held bool, err error) {
 	if c.arch != arch {
-		s.missed(errors.New("the program was built for another architecture than the harness"))
+		s.noteError(errors.New("the program was built for another architecture than the harness"))
 		return false, nil
 	}
-	s.returned(c.thread)
+	s.callReturned(c.thread)
 
 	if _, writes := writeCalls[c.number]; writes {
-		return s.seeWrite(c)
+		return s.inspectWrite(c)
 	}
 	switch c.number {
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_SYNCFS:
-		return s.seeSync(c)
+		return s.inspectSync(c)
 	case unix.SYS_SYNC:
-		return !s.syncingAll(), nil
+		return !s.beforeSyncAll(), nil
 	case unix.SYS_MSYNC:
-		return s.seeMsync(c)
+		return s.inspectMsync(c)
 	}
-	s.askingThrough() // the other calls are opens with O_DSYNC
+	s.noteSyncWrites() // the other calls are opens with O_DSYNC
 	return false, nil
 }
 
-func (s *Supply) seeSync(c call) (held bool, err error) {
+func (s *Supply) inspectSync(c call) (held bool, err error) {
 	d, err := c.descriptor(0)
 	if err != nil || d.flags&unix.O_PATH != 0 {
 		return false, err
 	}
 	err = d.withFile(func(path string) {
 		if c.number != unix.SYS_SYNCFS {
-			held = !s.syncing(path)
+			held = !s.beforeSync(path)
 		} else if shareFileSystem(path, s.disk.root) {
-			held = !s.syncingAll()
+			held = !s.beforeSyncAll()
 		}
 	})
 	return held, err
@@ -65,8 +65,8 @@ func shareFileSystem(a, b string) bool {
 	return fileA.Dev == fileB.Dev || severalDevices && fsA.Type == fsB.Type
 }
 
-// seeMsync syncs those parts of the caller's shared mappings that lie in the call's range.
-func (s *Supply) seeMsync(c call) (held bool, err error) {
+// inspectMsync syncs those parts of the caller's shared mappings that lie in the call's range.
+func (s *Supply) inspectMsync(c call) (held bool, err error) {
 	from, to, flags := c.args[0], c.args[0]+c.args[1], uint32(c.args[2])
 	if from%uint64(pageSize) != 0 || flags&^unix.MS_INVALIDATE != unix.MS_SYNC {
 		return false, nil
@@ -83,21 +83,21 @@ func (s *Supply) seeMsync(c call) (held bool, err error) {
 			continue
 		}
 		part := span{int64(offset + first - start), int64(offset + last - start)}
-		if !s.syncingMapped(mapping{number, strings.TrimSuffix(line[name:], "\n"), part}) {
+		if !s.beforeMsync(mapping{number, strings.TrimSuffix(line[name:], "\n"), part}) {
 			return true, nil
 		}
 	}
 	return false, err
 }
 
-// seeWrite asks the descriptor whether it syncs, so it does not matter how the caller came by it.
-func (s *Supply) seeWrite(c call) (held bool, err error) {
+// inspectWrite asks the descriptor whether it syncs, so it does not matter how the caller came by it.
+func (s *Supply) inspectWrite(c call) (held bool, err error) {
 	d, err := c.descriptor(writeCalls[c.number])
 	if err != nil {
 		return false, err
 	}
-	if c.number == unix.SYS_PWRITEV2 && c.args[5]&syncingWrite != 0 {
-		s.askingThrough()
+	if c.number == unix.SYS_PWRITEV2 && c.args[5]&syncWriteFlags != 0 {
+		s.noteSyncWrites()
 		d.flags |= unix.O_DSYNC
 	}
 	if d.flags&unix.O_DSYNC == 0 || d.flags&unix.O_ACCMODE == unix.O_RDONLY {
@@ -108,7 +108,7 @@ func (s *Supply) seeWrite(c call) (held bool, err error) {
 	if err != nil || w.span.from < 0 || w.span.from >= w.span.to {
 		return false, err
 	}
-	err = d.withFile(func(path string) { held = !s.writing(c.thread, path, w) })
+	err = d.withFile(func(path string) { held = !s.beforeSyncWrite(c.thread, path, w) })
 	return held, err
 }
 
@@ -117,7 +117,7 @@ func (c call) write(d descriptor) (w write, err error) {
 	length, offset := int64(c.args[2]), int64(c.args[3])
 	switch c.number {
 	case unix.SYS_SENDFILE, unix.SYS_SPLICE, unix.SYS_COPY_FILE_RANGE: // they may copy less than they were asked to
-		return write{span: everything}, nil
+		return write{span: wholeFile}, nil
 	case unix.SYS_WRITEV, unix.SYS_PWRITEV, unix.SYS_PWRITEV2:
 		if length, err = c.vectorLength(); err != nil {
 			return write{}, err
@@ -133,7 +133,7 @@ func (c call) write(d descriptor) (w write, err error) {
 		if err != nil {
 			return write{}, err
 		}
-		return write{span: span{info.Size(), endless}}, nil
+		return write{span: span{info.Size(), maxOffset}}, nil
 	case c.number == unix.SYS_WRITE || c.number == unix.SYS_WRITEV || version2 && offset == -1:
 		return write{span: span{d.position, d.position + length}, length: length}, nil
 	}
@@ -142,8 +142,8 @@ func (c call) write(d descriptor) (w write, err error) {
 
 // vectorLength returns how many bytes a call such as writev asks to write.
 func (c call) vectorLength() (length int64, err error) {
-	const mostVectors, vectorSize = 1024, 16 // IOV_MAX, and struct iovec: an address and a length
-	if c.args[2] > mostVectors {
+	const maxVectors, vectorSize = 1024, 16 // IOV_MAX, and struct iovec: an address and a length
+	if c.args[2] > maxVectors {
 		return 0, nil
 	}
 	memory, err := os.Open(c.proc("mem"))

@@ -19,10 +19,10 @@ var zeros = make([]byte, pageSize)
 // span is the bytes of a file from one offset up to another.
 type span struct{ from, to int64 }
 
-// endless is an offset beyond the end of every file.
-const endless = math.MaxInt64 / 4
+// maxOffset is an offset beyond the end of every file.
+const maxOffset = math.MaxInt64 / 4
 
-var everything = span{0, endless}
+var wholeFile = span{0, maxOffset}
 
 // contents is what a file holds. Databases reserve many megabytes that they have not written yet, so
 // pages of zeros are left out.
@@ -32,7 +32,7 @@ type contents struct {
 }
 
 func read(f *os.File) (c contents, err error) {
-	err = c.update(f, everything)
+	err = c.update(f, wholeFile)
 	return c, err
 }
 
@@ -93,7 +93,7 @@ func nextData(f *os.File, offset, limit int64) (start, end int64) {
 
 // resized returns a copy of c that is cut off, or filled up with zeros.
 func (c contents) resized(size int64) contents {
-	c = c.zeroed(span{size, endless})
+	c = c.zeroed(span{size, maxOffset})
 	c.Size = size
 	return c
 }

@@ -1,7 +1,7 @@
 // Package power answers: what would be left of a real program's files if the power failed now?
 //
 // Linux tells a Supply about every sync of the program, and the Supply notes what that sync has made
-// safe. When the program has been killed, Fail rewrites its directory so that it holds nothing else.
+// durable. When the program has been killed, Fail rewrites its directory so that it holds nothing else.
 // This needs no root, no special file system and no help from the program.
 //
 // It keeps to what fsync(2) promises, which is less than most file systems do:
@@ -21,10 +21,10 @@ import (
 	"path/filepath"
 )
 
-// disk is what is safe of the files below one directory. It is not safe for concurrent use.
+// disk is what is durable of the files below one directory. It is not safe for concurrent use.
 type disk struct {
 	root   string
-	inodes map[identity]*inode
+	inodes map[fileID]*inode
 }
 
 // find returns the file or directory at path, or nil if there is none.
@@ -33,7 +33,7 @@ func (d *disk) find(path string) (*inode, error) {
 	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, ignoreGone(err)
 	}
-	if known := d.inodes[identityOf(info)]; known != nil {
+	if known := d.inodes[fileIDOf(info)]; known != nil {
 		return known, nil
 	}
 
@@ -44,11 +44,11 @@ func (d *disk) find(path string) (*inode, error) {
 	if info, err = open.Stat(); err != nil { // the path may mean another file by now
 		return nil, errors.Join(err, open.Close())
 	}
-	if known := d.inodes[identityOf(info)]; known != nil {
+	if known := d.inodes[fileIDOf(info)]; known != nil {
 		return known, open.Close()
 	}
 	n := &inode{open: open, access: accessOf(info)}
-	d.inodes[identityOf(info)] = n
+	d.inodes[fileIDOf(info)] = n
 	return n, nil
 }
 
@@ -75,8 +75,8 @@ func (d *disk) walk(visit func(path string, n *inode) error) error {
 	})
 }
 
-// explore makes the disk hear of everything below the root.
-func (d *disk) explore() error { return d.walk(func(string, *inode) error { return nil }) }
+// scan adds everything below the root to d.inodes.
+func (d *disk) scan() error { return d.walk(func(string, *inode) error { return nil }) }
 
 // locate is find for a path that may lead anywhere. A file outside the root is returned too, because the
 // program may move it inside after its sync.
@@ -85,22 +85,22 @@ func (d *disk) locate(path string) (*inode, error) {
 	if err != nil {
 		return nil, ignoreGone(err)
 	}
-	if n := d.inodes[identityOf(info)]; n != nil && n.inside {
+	if n := d.inodes[fileIDOf(info)]; n != nil && n.inside {
 		return n, nil
 	}
-	if err := d.explore(); err != nil {
+	if err := d.scan(); err != nil {
 		return nil, err
 	}
 	if info.IsDir() {
-		return d.inodes[identityOf(info)], nil
+		return d.inodes[fileIDOf(info)], nil
 	}
 	n, _ := d.find(path) // a file outside need not be readable
 	return n, nil
 }
 
-// numbered returns the file below the root that has this inode number, or nil.
-func (d *disk) numbered(number uint64) (*inode, error) {
-	err := d.explore()
+// byInodeNumber returns the file below the root that has this inode number, or nil.
+func (d *disk) byInodeNumber(number uint64) (*inode, error) {
+	err := d.scan()
 	for id, n := range d.inodes {
 		if id.Number == number && n.inside {
 			return n, err
@@ -109,22 +109,22 @@ func (d *disk) numbered(number uint64) (*inode, error) {
 	return nil, err
 }
 
-// sync makes all of n safe. If n is a directory, path must lead to it.
+// sync makes all of n durable. If n is a directory, path must lead to it.
 func (d *disk) sync(path string, n *inode) (err error) {
 	if !n.access.Mode.IsDir() {
-		return n.sync(everything)
+		return n.sync(wholeFile)
 	}
 	n.entries, err = d.filesIn(path)
 	return err
 }
 
-// syncContents makes the contents of every file safe, but no name.
+// syncContents makes the contents of every file durable, but no name.
 func (d *disk) syncContents() error {
 	return d.walk(func(_ string, n *inode) error {
 		if n.access.Mode.IsDir() {
 			return nil
 		}
-		return n.sync(everything)
+		return n.sync(wholeFile)
 	})
 }
 

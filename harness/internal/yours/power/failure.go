@@ -13,18 +13,18 @@ import (
 
 // This file rewrites a directory as a power failure would leave it.
 
-// slot is one name in a directory. Either of its files may be nil.
-type slot struct {
-	path string
-	live *inode // the file that has the name now
-	safe *inode // the file that had it at the directory's last sync
+// dirEntry is one name in a directory. Either of its files may be nil.
+type dirEntry struct {
+	path    string
+	live    *inode // the file that has the name now
+	durable *inode // the file that had it at the directory's last sync
 
-	hollow bool // whether a power failure may leave an empty file where there were safe contents
+	mayEndEmpty bool // whether a power failure may leave an empty file where there were durable contents
 }
 
-// slots returns every name that a file has now, or would have after a power failure.
-func (d *disk) slots() ([]slot, error) {
-	var all []slot
+// dirEntries returns every name that a file has now, or would have after a power failure.
+func (d *disk) dirEntries() ([]dirEntry, error) {
+	var all []dirEntry
 	err := d.walk(func(path string, dir *inode) error {
 		if !dir.access.Mode.IsDir() {
 			return nil
@@ -34,8 +34,8 @@ func (d *disk) slots() ([]slot, error) {
 		names := slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(dir.entries))
 		slices.Sort(names)
 		for _, name := range slices.Compact(names) {
-			s := slot{path: filepath.Join(path, name), live: live[name], safe: dir.entries[name]}
-			s.hollow = s.isHollow()
+			s := dirEntry{path: filepath.Join(path, name), live: live[name], durable: dir.entries[name]}
+			s.mayEndEmpty = s.couldEndEmpty()
 			all = append(all, s)
 		}
 		return err
@@ -43,26 +43,27 @@ func (d *disk) slots() ([]slot, error) {
 	return all, err
 }
 
-// isHollow works out s.hollow. It looks at other names too, so it must come before any of them fails.
-func (s slot) isHollow() bool {
-	if s.live == nil || s.safe == nil {
+// couldEndEmpty works out s.mayEndEmpty. It looks at other names too, so it must come before any of them fails.
+func (s dirEntry) couldEndEmpty() bool {
+	if s.live == nil || s.durable == nil {
 		return false
 	}
-	if s.live != s.safe && s.safe.hasName() { // it was moved away, and that is undone as a whole
+	if s.live != s.durable && s.durable.hasName() { // it was moved away, and that is undone as a whole
 		return false
 	}
 	return s.live.emptied() || !s.live.synced
 }
 
-// isExposed reports whether now is a bad moment for a power failure.
-func (d *disk) isExposed() (bool, error) {
-	all, err := d.slots()
-	return slices.ContainsFunc(all, func(s slot) bool { return s.hollow }), err
+// failureWouldEmptyAFile reports whether a power failure now could leave a file empty.
+func (d *disk) failureWouldEmptyAFile() (bool, error) {
+	all, err := d.dirEntries()
+	return slices.ContainsFunc(all, func(s dirEntry) bool { return s.mayEndEmpty }), err
 }
 
-// fail leaves in the directory only what is safe, and returns the losses. Nobody else may be using the files.
+// fail leaves in the directory only what is durable, and returns the losses. Nobody else may be using the
+// files.
 func (d *disk) fail(how Ending) (losses []Loss, err error) {
-	all, err := d.slots()
+	all, err := d.dirEntries()
 	if err != nil {
 		return nil, err
 	}
@@ -80,62 +81,62 @@ func (d *disk) fail(how Ending) (losses []Loss, err error) {
 	return losses, nil
 }
 
-// fail puts the safe contents under the name and returns the loss, which is zero if nothing is lost.
-func (s slot) fail(how Ending) (Loss, error) {
-	if s.safe == nil {
+// fail puts the durable contents under the name and returns the loss, which is zero if nothing is lost.
+func (s dirEntry) fail(how Ending) (Loss, error) {
+	if s.durable == nil {
 		return Loss{cause.LostName, "is gone: its directory was not synced after the file got this name"}, os.Remove(s.path)
 	}
 	if s.live == nil {
-		return Loss{cause.LostName, "is back: its directory was not synced after the file was removed or renamed"}, s.replace(s.safe, s.safe.contents)
+		return Loss{cause.LostName, "is back: its directory was not synced after the file was removed or renamed"}, s.replace(s.durable, s.durable.contents)
 	}
 
 	now, err := read(s.live.open)
 	switch {
 	case err != nil:
 		return Loss{}, err
-	case s.hollow && now.Size == 0:
+	case s.mayEndEmpty && now.Size == 0:
 		return Loss{}, nil
-	case s.hollow && s.live.emptied():
+	case s.mayEndEmpty && s.live.emptied():
 		return Loss{cause.LostByRewrite, "is empty: it was overwritten in place, and the power failed before the new contents were synced"}, s.replace(s.live, contents{})
-	case s.hollow:
+	case s.mayEndEmpty:
 		return Loss{cause.LostContents, fmt.Sprintf("is empty: its name reached the disk, but its %d bytes were never synced", now.Size)}, s.replace(s.live, contents{})
-	case s.live != s.safe:
-		return Loss{cause.LostName, "is the earlier file of that name again: its directory was not synced after the file was replaced"}, s.replace(s.safe, s.safe.contents)
-	case now.equal(s.safe.contents):
+	case s.live != s.durable:
+		return Loss{cause.LostName, "is the earlier file of that name again: its directory was not synced after the file was replaced"}, s.replace(s.durable, s.durable.contents)
+	case now.equal(s.durable.contents):
 		return Loss{}, nil
 	}
-	left, loss := s.safe.remains(now, how)
-	return loss, s.replace(s.safe, left)
+	left, loss := s.durable.afterPowerFailure(now, how)
+	return loss, s.replace(s.durable, left)
 }
 
 // sectorSize is the unit that a disk writes as a whole.
 const sectorSize = 512
 
-// remains returns what is left of a file that has changed since its last sync, and now holds now.
-func (n *inode) remains(now contents, how Ending) (contents, Loss) {
-	safe := n.contents
-	added := now.Size - safe.Size
-	sector := span{safe.Size, (safe.Size/sectorSize + 1) * sectorSize}
-	tears := how != Clean && added > 1 && now.extends(safe)
+// afterPowerFailure returns what is left of a file that has changed since its last sync, and now holds now.
+func (n *inode) afterPowerFailure(now contents, how Ending) (contents, Loss) {
+	durable := n.contents
+	added := now.Size - durable.Size
+	sector := span{durable.Size, (durable.Size/sectorSize + 1) * sectorSize}
+	torn := how != Clean && added > 1 && now.extends(durable)
 
 	switch {
-	case tears && how == Blank && sector.from < sector.to-1:
+	case torn && how == Blank && sector.from < sector.to-1:
 		left := now.resized(min(now.Size, sector.to-1))
 		return left.zeroed(span{sector.from, left.Size}), Loss{cause.LostPart, fmt.Sprintf("ends in %d zeros: its new length has reached the disk, but nothing of the unsynced write", left.Size-sector.from)}
-	case tears && how == Holed && sector.to < now.Size:
+	case torn && how == Holed && sector.to < now.Size:
 		return now.zeroed(sector), Loss{cause.LostPart, fmt.Sprintf("has %d zeros from byte %d on: one sector of an unsynced write is missing, and the later ones are there", sector.to-sector.from, sector.from)}
-	case tears:
-		return now.resized(safe.Size + added/2), Loss{cause.LostPart, fmt.Sprintf("ends in a torn write: it has %d of the %d bytes that were being synced", added/2, added)}
-	case n.inherited:
-		return safe, Loss{cause.LostInherited, "has lost what was written before the last kill -9: it was not synced then, nor after the restart"}
+	case torn:
+		return now.resized(durable.Size + added/2), Loss{cause.LostPart, fmt.Sprintf("ends in a torn write: it has %d of the %d bytes that were being synced", added/2, added)}
+	case n.syncedInEarlierRun:
+		return durable, Loss{cause.LostInherited, "has lost what was written before the last kill -9: it was not synced then, nor after the restart"}
 	case added > 0:
-		return safe, Loss{cause.LostWrites, fmt.Sprintf("has lost its last %d bytes: they were written, but not synced", added)}
+		return durable, Loss{cause.LostWrites, fmt.Sprintf("has lost its last %d bytes: they were written, but not synced", added)}
 	}
-	return safe, Loss{cause.LostWrites, "has lost its changes since the last sync"}
+	return durable, Loss{cause.LostWrites, "has lost its changes since the last sync"}
 }
 
 // replace puts a new file under the name, with the owner and the permissions of like.
-func (s slot) replace(like *inode, c contents) error {
+func (s dirEntry) replace(like *inode, c contents) error {
 	a := like.currentAccess()
 	if err := ignoreGone(os.Remove(s.path)); err != nil {
 		return err

@@ -32,8 +32,8 @@ var writeCalls = map[int32]int{
 	unix.SYS_SENDFILE: 0, unix.SYS_SPLICE: 2, unix.SYS_COPY_FILE_RANGE: 2,
 }
 
-// syncingWrite holds the flags with which pwritev2 syncs.
-const syncingWrite = unix.RWF_DSYNC | unix.RWF_SYNC
+// syncWriteFlags holds the flags with which pwritev2 syncs.
+const syncWriteFlags = unix.RWF_DSYNC | unix.RWF_SYNC
 
 var (
 	allow  = unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
@@ -59,7 +59,7 @@ func reportIfSet(call, argument, bits uint32) []unix.SockFilter {
 // filter returns the program that chooses which calls are reported. They are as few as possible, because a
 // signal can make a reported call fail with EINTR until the supply has received it.
 func filter(writes bool) []unix.SockFilter {
-	// Calls of another architecture have other numbers. They are reported, and make the supply blind.
+	// Calls of another architecture have other numbers. They are reported, and make Fail return an error.
 	f := []unix.SockFilter{load(offsetArch), {Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: arch, Jt: 1}, report, load(offsetNumber)}
 
 	always := slices.AppendSeq([]int32{unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_SYNC, unix.SYS_SYNCFS}, maps.Keys(refusedCalls))
@@ -72,8 +72,8 @@ func filter(writes bool) []unix.SockFilter {
 	return slices.Concat(f,
 		reportIfSet(unix.SYS_OPENAT, 2, unix.O_DSYNC), // O_SYNC includes it
 		reportIfSet(unix.SYS_MSYNC, 2, unix.MS_SYNC),
-		reportIfSet(unix.SYS_PWRITEV2, 5, syncingWrite),
-		olderCalls(),
+		reportIfSet(unix.SYS_PWRITEV2, 5, syncWriteFlags),
+		legacyCallFilter(),
 		[]unix.SockFilter{allow},
 	)
 }
@@ -122,7 +122,7 @@ func Probe() error {
 			defer unix.Close(listener)
 			c, err := receive(listener)
 			if err == nil {
-				err = answer(listener, c, 0)
+				err = respond(listener, c, 0)
 			}
 			if err != nil {
 				err = fmt.Errorf("the kernel cannot resume a system call that it has reported, as Linux can from 5.5 on: %w", err)

@@ -4,4 +4,4 @@ import "golang.org/x/sys/unix"
 
 const arch = unix.AUDIT_ARCH_AARCH64
 
-func olderCalls() []unix.SockFilter { return nil }
+func legacyCallFilter() []unix.SockFilter { return nil }

@@ -14,12 +14,12 @@ type Loss struct {
 
 // of returns l as the loss of the named file.
 func (l Loss) of(name string) Loss {
-	if temporary.MatchString(name) {
+	if temporaryName.MatchString(name) {
 		l.Cause = cause.LostTemporary
 	}
 	l.Text = name + " " + l.Text
 	return l
 }
 
-// temporary matches the name of a file on which nothing depends. A right store loses those, too.
-var temporary = regexp.MustCompile(`new|tmp|temp`)
+// temporaryName matches the name of a file on which nothing depends. A right store loses those, too.
+var temporaryName = regexp.MustCompile(`new|tmp|temp`)

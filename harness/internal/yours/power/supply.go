@@ -10,24 +10,24 @@ import (
 
 // Supply watches the syncs of one program, and can make its power fail. It is safe for concurrent use.
 type Supply struct {
-	// OnSync, if not nil, is called for each sync that may end. OnThrough is called when the program asks
+	// OnSync, if not nil, is called for each sync that may end. OnSyncWrites is called when the program asks
 	// for writes that need no sync; see WatchesWrites. Set them before Watch.
-	OnSync, OnThrough func()
+	OnSync, OnSyncWrites func()
 
-	onStall func()
-	takes   atomic.Int64 // how long a sync is held up, in nanoseconds
+	onStall   func()
+	syncDelay atomic.Int64 // how long a sync is held up, in nanoseconds
 
 	watchWrites bool
 
-	mu      sync.Mutex
-	disk    *disk
-	through bool              // whether the program has asked for writes that need no sync
-	writes  map[uint32]*write // by thread: such writes that may still be under way
-	when    Moment
-	ending  Ending
-	stalled bool
-	refused []string // calls that the program was told do not exist
-	blind   error    // the first reason to doubt what the disk holds
+	mu             sync.Mutex
+	disk           *disk
+	usesSyncWrites bool              // whether the program has asked for writes that need no sync
+	writes         map[uint32]*write // by thread: such writes that may still be under way
+	stallAt        Moment
+	ending         Ending
+	stalled        bool
+	refused        []string // calls that the program was told do not exist
+	watchErr       error    // the first error in watching; after it, disk may be wrong
 }
 
 // Note begins a note in a history that says what a power failure has done to a file.
@@ -39,8 +39,8 @@ type Moment byte
 // The moments. The zero Moment is never.
 const (
 	NextSync Moment = 'n'
-	// BadSync is the next sync at which a power failure would empty a file.
-	BadSync Moment = 'b'
+	// RiskySync is the next sync at which a power failure would empty a file.
+	RiskySync Moment = 'b'
 	// DirSync is the next sync of a directory.
 	DirSync Moment = 'd'
 )
@@ -50,29 +50,29 @@ type Ending byte
 
 // The endings. Torn, Blank and Holed differ from Clean only for a file that has merely been appended to.
 const (
-	Clean  Ending = iota // they are lost
-	Torn                 // their first half is left
-	Blank                // the file has grown a little, within its last sector, but holds only zeros there
-	Holed                // they are left, except for their first sector; if that is all, as Torn
-	Spared               // the power stays on: they are left, and still not safe in the program's next run
+	Clean        Ending = iota // they are lost
+	Torn                       // their first half is left
+	Blank                      // the file has grown a little, within its last sector, but holds only zeros there
+	Holed                      // they are left, except for their first sector; if that is all, as Torn
+	PowerStaysOn               // they are left, and still not durable in the program's next run
 )
 
 // New returns a supply for a program whose files are below dir. Everything that is there already counts
-// as safe, unless the previous run was Spared. It calls onStall once the disk has stalled.
+// as durable, unless the previous run ended with PowerStaysOn. It calls onStall once the disk has stalled.
 func New(dir string, onStall func()) (*Supply, error) {
 	dir, err := filepath.EvalSymlinks(dir)
 	if err != nil {
 		return nil, err
 	}
-	previous, err := takeLedger(dir)
+	previous, err := takeSavedState(dir)
 	if err != nil {
 		return nil, err
 	}
 
-	d := &disk{root: dir, inodes: map[identity]*inode{}}
+	d := &disk{root: dir, inodes: map[fileID]*inode{}}
 	s := &Supply{disk: d, onStall: onStall, watchWrites: previous.WatchWrites, writes: map[uint32]*write{}}
 	if previous.Inodes != nil {
-		return s, d.resume(previous.Inodes)
+		return s, d.restore(previous.Inodes)
 	}
 	return s, d.walk(d.sync)
 }
@@ -87,11 +87,11 @@ func (s *Supply) WatchesWrites() bool { return s.watchWrites }
 func (s *Supply) Stall(when Moment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.when = when
+	s.stallAt = when
 }
 
 // Slow makes every later sync take that much longer. Syncs wait for each other, as on one disk.
-func (s *Supply) Slow(by time.Duration) { s.takes.Store(int64(by)) }
+func (s *Supply) Slow(by time.Duration) { s.syncDelay.Store(int64(by)) }
 
 // EndWith chooses what Fail does. The default is Clean.
 func (s *Supply) EndWith(how Ending) {
@@ -107,40 +107,41 @@ func (s *Supply) Refused() []string {
 	return slices.Clone(s.refused)
 }
 
-// Fail leaves only the safe data in the directory and returns a Loss for each file that lost
+// Fail leaves only the durable data in the directory and returns a Loss for each file that lost
 // something. The program must have ended. If the supply has missed anything that the program did, Fail
 // returns an error and changes nothing.
 func (s *Supply) Fail() (losses []Loss, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for thread := range s.writes {
-		s.settle(thread)
+		s.finishWrite(thread)
 	}
-	if s.through && !s.watchWrites {
-		s.doubt(s.disk.syncContents())
+	if s.usesSyncWrites && !s.watchWrites {
+		s.noteErrorLocked(s.disk.syncContents())
 	}
-	if s.blind != nil {
-		return nil, s.blind
+	if s.watchErr != nil {
+		return nil, s.watchErr
 	}
 
-	next := ledger{WatchWrites: s.watchWrites || s.through}
-	if s.ending == Spared {
-		next.Inodes = s.disk.accounts()
+	next := savedState{WatchWrites: s.watchWrites || s.usesSyncWrites}
+	if s.ending == PowerStaysOn {
+		next.Inodes = s.disk.saveInodes()
 	} else if losses, err = s.disk.fail(s.ending); err != nil {
 		return nil, err
 	}
-	return losses, next.leave(s.disk.root)
+	return losses, next.save(s.disk.root)
 }
 
-// syncing is called before the program syncs the file or directory at path. It reports whether that sync may end.
-func (s *Supply) syncing(path string) bool {
+// beforeSync is called before the program syncs the file or directory at path. It reports whether that sync
+// may end.
+func (s *Supply) beforeSync(path string) bool {
 	n, inside := s.locate(path)
-	return n == nil || s.pass(inside, n.access.Mode.IsDir(), func() error { return s.disk.sync(path, n) })
+	return n == nil || s.admitSync(inside, n.access.Mode.IsDir(), func() error { return s.disk.sync(path, n) })
 }
 
-// syncingAll is like syncing, for the whole disk.
-func (s *Supply) syncingAll() bool {
-	return s.pass(true, true, func() error { return s.disk.walk(s.disk.sync) })
+// beforeSyncAll is like beforeSync, for the whole disk.
+func (s *Supply) beforeSyncAll() bool {
+	return s.admitSync(true, true, func() error { return s.disk.walk(s.disk.sync) })
 }
 
 // mapping is a part of a file that the program has in its memory.
@@ -150,18 +151,18 @@ type mapping struct {
 	span   span
 }
 
-// syncingMapped is like syncing, for a part of a file.
-func (s *Supply) syncingMapped(m mapping) bool {
+// beforeMsync is like beforeSync, for a part of a file.
+func (s *Supply) beforeMsync(m mapping) bool {
 	s.mu.Lock()
-	n, err := s.disk.numbered(m.number)
-	s.doubt(err)
+	n, err := s.disk.byInodeNumber(m.number)
+	s.noteErrorLocked(err)
 	s.mu.Unlock()
 
 	inside := true
 	if n == nil {
 		n, inside = s.locate(m.path)
 	}
-	return n == nil || s.pass(inside, false, func() error { return n.sync(m.span) })
+	return n == nil || s.admitSync(inside, false, func() error { return n.sync(m.span) })
 }
 
 // locate returns the file or directory at path, or nil if its syncs cannot matter.
@@ -169,44 +170,44 @@ func (s *Supply) locate(path string) (n *inode, inside bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n, err := s.disk.locate(path)
-	s.doubt(err)
+	s.noteErrorLocked(err)
 	return n, n != nil && n.inside
 }
 
-// pass reports whether a sync may end and, if so, calls save with s.mu held. Only a sync inside the
+// admitSync reports whether a sync may end and, if so, calls save with s.mu held. Only a sync inside the
 // directory is slowed, stalled and counted.
-func (s *Supply) pass(inside, ofDirectory bool, save func() error) bool {
+func (s *Supply) admitSync(inside, ofDirectory bool, save func() error) bool {
 	if inside {
-		time.Sleep(time.Duration(s.takes.Load()))
+		time.Sleep(time.Duration(s.syncDelay.Load()))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if inside && !s.stalled && s.isMoment(ofDirectory) {
+	if inside && !s.stalled && s.shouldStall(ofDirectory) {
 		s.stalled = true
 		s.onStall()
 	}
 	if inside && s.stalled {
 		return false
 	}
-	s.doubt(save())
+	s.noteErrorLocked(save())
 	if inside && s.OnSync != nil {
 		s.OnSync()
 	}
 	return true
 }
 
-func (s *Supply) isMoment(ofDirectory bool) bool {
-	if s.when != BadSync {
-		return s.when == NextSync || s.when == DirSync && ofDirectory
+func (s *Supply) shouldStall(ofDirectory bool) bool {
+	if s.stallAt != RiskySync {
+		return s.stallAt == NextSync || s.stallAt == DirSync && ofDirectory
 	}
-	exposed, err := s.disk.isExposed()
-	s.doubt(err)
-	return exposed
+	risky, err := s.disk.failureWouldEmptyAFile()
+	s.noteErrorLocked(err)
+	return risky
 }
 
-// refusing is called when the program is told that a call does not exist.
-func (s *Supply) refusing(name string) {
+// noteRefused is called when the program is told that a call does not exist.
+func (s *Supply) noteRefused(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !slices.Contains(s.refused, name) {
@@ -214,16 +215,16 @@ func (s *Supply) refusing(name string) {
 	}
 }
 
-// doubt notes an error, unless it is nil. The caller must hold s.mu.
-func (s *Supply) doubt(err error) {
-	if s.blind == nil {
-		s.blind = err
+// noteErrorLocked keeps the first error that is not nil. The caller must hold s.mu.
+func (s *Supply) noteErrorLocked(err error) {
+	if s.watchErr == nil {
+		s.watchErr = err
 	}
 }
 
-// missed notes that the supply could not find out what the program is doing.
-func (s *Supply) missed(err error) {
+// noteError notes that the supply could not find out what the program is doing.
+func (s *Supply) noteError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.doubt(err)
+	s.noteErrorLocked(err)
 }

@@ -37,11 +37,11 @@ func newSupply(t *testing.T, onStall func()) (s *Supply, dir string) {
 	return s, dir
 }
 
-// play carries out a script and tells s what the kernel would. It reports whether every sync has ended.
-func play(t *testing.T, s *Supply, dir, script string) bool {
+// runScript carries out a script and tells s what the kernel would. It reports whether every sync has ended.
+func runScript(t *testing.T, s *Supply, dir, script string) bool {
 	write := func(path, text string, flag int) {
 		if flag&os.O_SYNC != 0 {
-			s.askingThrough()
+			s.noteSyncWrites()
 		}
 		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|flag, 0o600)
 		require.NoError(t, err)
@@ -56,7 +56,7 @@ func play(t *testing.T, s *Supply, dir, script string) bool {
 		path := filepath.Join(dir, words[1])
 		switch words[0] {
 		case "sync":
-			if !s.syncing(path) {
+			if !s.beforeSync(path) {
 				return false
 			}
 		case "rename":
@@ -102,7 +102,7 @@ func TestOnlyWhatWasSyncedIsLeft(t *testing.T) {
 	} {
 		t.Run(c.script, func(t *testing.T) {
 			s, dir := newSupply(t, nil)
-			require.True(t, play(t, s, dir, c.script))
+			require.True(t, runScript(t, s, dir, c.script))
 			losses, err := s.Fail()
 			require.NoError(t, err)
 
@@ -128,7 +128,7 @@ func TestAnAppendCanBeLeftInPart(t *testing.T) {
 		{Holed, "append a wxyz; sync a", "oldwxyz"},
 	} {
 		s, dir := newSupply(t, nil)
-		play(t, s, dir, c.script)
+		runScript(t, s, dir, c.script)
 		s.EndWith(c.how)
 		_, err := s.Fail()
 		require.NoError(t, err)
@@ -151,16 +151,16 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 	} {
 		t.Run(c.before+"; kill; "+c.after, func(t *testing.T) {
 			s, dir := newSupply(t, nil)
-			play(t, s, dir, c.before)
+			runScript(t, s, dir, c.before)
 			written := filesOf(t, dir)
-			s.EndWith(Spared)
+			s.EndWith(PowerStaysOn)
 			_, err := s.Fail()
 			require.NoError(t, err)
 			require.Equal(t, written, filesOf(t, dir))
 
 			s, err = New(dir, nil)
 			require.NoError(t, err)
-			play(t, s, dir, c.after)
+			runScript(t, s, dir, c.after)
 			_, err = s.Fail()
 			require.NoError(t, err)
 			assert.Equal(t, c.want, filesOf(t, dir))
@@ -170,7 +170,7 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 
 func TestAFileMayBeSyncedUnderANameOutsideTheDirectory(t *testing.T) {
 	s, dir := newSupply(t, nil)
-	play(t, s, dir, "append ../b x; sync ../b; rename ../b a; sync .")
+	runScript(t, s, dir, "append ../b x; sync ../b; rename ../b a; sync .")
 	_, err := s.Fail()
 	require.NoError(t, err)
 	assert.Equal(t, files{"a": "x"}, filesOf(t, dir))
@@ -178,8 +178,8 @@ func TestAFileMayBeSyncedUnderANameOutsideTheDirectory(t *testing.T) {
 
 func TestASyncOfEverythingSavesNamesAndContents(t *testing.T) {
 	s, dir := newSupply(t, nil)
-	play(t, s, dir, "append b x; remove a")
-	require.True(t, s.syncingAll())
+	runScript(t, s, dir, "append b x; remove a")
+	require.True(t, s.beforeSyncAll())
 	_, err := s.Fail()
 	require.NoError(t, err)
 	assert.Equal(t, files{"b": "x"}, filesOf(t, dir))
@@ -189,9 +189,9 @@ func TestAStalledDiskEndsNoSync(t *testing.T) {
 	stalls := 0
 	s, dir := newSupply(t, func() { stalls++ })
 	s.Stall(NextSync)
-	assert.True(t, s.syncing(t.TempDir()), "another directory is on another disk")
-	assert.False(t, play(t, s, dir, "append a x; sync a"))
-	assert.False(t, s.syncingAll())
+	assert.True(t, s.beforeSync(t.TempDir()), "another directory is on another disk")
+	assert.False(t, runScript(t, s, dir, "append a x; sync a"))
+	assert.False(t, s.beforeSyncAll())
 	assert.Equal(t, 1, stalls)
 
 	_, err := s.Fail()
@@ -199,17 +199,17 @@ func TestAStalledDiskEndsNoSync(t *testing.T) {
 	assert.Equal(t, files{"a": "old"}, filesOf(t, dir))
 }
 
-func TestABadSyncIsOneThatCouldEmptyAFile(t *testing.T) {
+func TestARiskySyncIsOneThatCouldEmptyAFile(t *testing.T) {
 	s, dir := newSupply(t, func() {})
-	s.Stall(BadSync)
-	assert.True(t, play(t, s, dir, "append a x; sync a; append b y; sync b; rename b a; sync ."))
-	assert.False(t, play(t, s, dir, "overwrite a z; sync a"))
+	s.Stall(RiskySync)
+	assert.True(t, runScript(t, s, dir, "append a x; sync a; append b y; sync b; rename b a; sync ."))
+	assert.False(t, runScript(t, s, dir, "overwrite a z; sync a"))
 }
 
-func TestABlindSupplyChangesNothing(t *testing.T) {
+func TestASupplyThatMissedACallChangesNothing(t *testing.T) {
 	s, dir := newSupply(t, nil)
-	play(t, s, dir, "append a x")
-	s.missed(os.ErrPermission)
+	runScript(t, s, dir, "append a x")
+	s.noteError(os.ErrPermission)
 	_, err := s.Fail()
 	assert.ErrorIs(t, err, os.ErrPermission)
 	assert.Equal(t, files{"a": "oldx"}, filesOf(t, dir))
@@ -219,10 +219,10 @@ func TestAFileWithHolesComesBackAsItWas(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	path := filepath.Join(dir, "a")
 	require.NoError(t, os.Truncate(path, 1<<20))
-	play(t, s, dir, "append a x")
+	runScript(t, s, dir, "append a x")
 	require.NoError(t, os.Truncate(path, 2<<20))
 	want := filesOf(t, dir)
-	play(t, s, dir, "sync a; append a y")
+	runScript(t, s, dir, "sync a; append a y")
 
 	_, err := s.Fail()
 	require.NoError(t, err)

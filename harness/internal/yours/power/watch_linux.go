@@ -25,7 +25,7 @@ func (s *Supply) Watch() error {
 	return nil
 }
 
-// listen sees to one call after another, until nobody is left who could make one. The calls of
+// listen handles one call after another, until nobody is left who could make one. The calls of
 // starter, our own thread, pass unseen: it may hold a lock of this process that a look would need.
 func (s *Supply) listen(listener int, starter uint32) {
 	defer unix.Close(listener)
@@ -35,26 +35,26 @@ func (s *Supply) listen(listener int, starter uint32) {
 			return
 		}
 		if err != nil {
-			s.missed(err)
+			s.noteError(err)
 			return
 		}
 
 		if c.thread == starter {
-			_ = answer(listener, c, 0)
+			_ = respond(listener, c, 0)
 			continue
 		}
 		if name, refused := refusedCalls[c.number]; refused && c.arch == arch {
-			s.refusing(name)
-			_ = answer(listener, c, unix.ENOSYS) // it fails if the caller has been killed
+			s.noteRefused(name)
+			_ = respond(listener, c, unix.ENOSYS) // it fails if the caller has been killed
 			continue
 		}
-		held, err := s.see(c)
+		held, err := s.inspect(c)
 		// A call with nonsense for arguments does nothing, and a caller that has died refuses every look.
 		if errors.Is(err, os.ErrPermission) && isWaiting(listener, c) {
-			s.missed(fmt.Errorf("the harness may not look at which files the program uses: %w", err))
+			s.noteError(fmt.Errorf("the harness may not look at which files the program uses: %w", err))
 		}
 		if !held {
-			_ = answer(listener, c, 0)
+			_ = respond(listener, c, 0)
 		}
 	}
 }
@@ -102,8 +102,8 @@ func isWaiting(listener int, c call) bool {
 	return errno != unix.ENOENT
 }
 
-// answer makes a call fail with refusal. If that is 0, it lets the kernel carry out the call.
-func answer(listener int, c call, refusal unix.Errno) error {
+// respond makes a call fail with refusal. If that is 0, it lets the kernel carry out the call.
+func respond(listener int, c call, refusal unix.Errno) error {
 	response := struct { // struct seccomp_notif_resp
 		id    uint64
 		_     int64

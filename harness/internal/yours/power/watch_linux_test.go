@@ -55,20 +55,22 @@ var programs = map[string]func(a *os.File){
 	"msync with bad flags":   func(a *os.File) { unix.Msync(mapNew(a, unix.MAP_SHARED), unix.MS_SYNC|unix.MS_ASYNC) },
 	"private msync":          func(a *os.File) { unix.Msync(mapNew(a, unix.MAP_PRIVATE), unix.MS_SYNC) },
 	"msync of the next page": func(a *os.File) { unix.Msync(mapNew(a, unix.MAP_SHARED)[pageSize:], unix.MS_SYNC) },
-	"unused O_DSYNC":         func(a *os.File) { through(0); a.WriteString("new") },
-	"O_DSYNC, then plain":    func(a *os.File) { through(0).WriteString("new"); a.WriteString("bad") },
-	"O_DSYNC and O_APPEND":   func(*os.File) { through(os.O_APPEND).WriteString("er") },
-	"O_DSYNC, pwrite":        func(*os.File) { through(0).WriteAt([]byte("new"), 0) },
-	"O_DSYNC, writev":        func(*os.File) { unix.Writev(int(through(0).Fd()), [][]byte{[]byte("n"), []byte("ew")}) },
-	"O_DSYNC, next page":     func(a *os.File) { a.WriteString("new"); through(0).WriteAt([]byte{0}, pageSize) },
+	"unused O_DSYNC":         func(a *os.File) { openDSYNC(0); a.WriteString("new") },
+	"O_DSYNC, then plain":    func(a *os.File) { openDSYNC(0).WriteString("new"); a.WriteString("bad") },
+	"O_DSYNC and O_APPEND":   func(*os.File) { openDSYNC(os.O_APPEND).WriteString("er") },
+	"O_DSYNC, pwrite":        func(*os.File) { openDSYNC(0).WriteAt([]byte("new"), 0) },
+	"O_DSYNC, writev":        func(*os.File) { unix.Writev(int(openDSYNC(0).Fd()), [][]byte{[]byte("n"), []byte("ew")}) },
+	"O_DSYNC, next page":     func(a *os.File) { a.WriteString("new"); openDSYNC(0).WriteAt([]byte{0}, pageSize) },
 	"O_DSYNC, inherited": func(*os.File) {
 		child := exec.Command("sh", "-c", "printf new")
-		child.Stdout = through(0)
+		child.Stdout = openDSYNC(0)
 		child.Run()
 	},
-	"io_uring": func(*os.File) {
-		if _, _, errno := unix.Syscall(unix.SYS_IO_URING_SETUP, 0, 0, 0); errno != unix.ENOSYS {
-			panic(errno)
+	"refused calls": func(*os.File) {
+		for _, number := range []uintptr{unix.SYS_IO_URING_SETUP, unix.SYS_IO_SETUP, unix.SYS_OPENAT2, unix.SYS_IO_SETUP} {
+			if _, _, errno := unix.Syscall(number, 0, 0, 0); errno != unix.ENOSYS {
+				panic(errno)
+			}
 		}
 	},
 	"busy": func(*os.File) {
@@ -85,8 +87,8 @@ func readOnly(name string, flag int) *os.File {
 	return f
 }
 
-// through opens the file a again, with O_DSYNC.
-func through(flag int) *os.File {
+// openDSYNC opens the file a again, with O_DSYNC.
+func openDSYNC(flag int) *os.File {
 	f, _ := os.OpenFile("a", os.O_WRONLY|unix.O_DSYNC|flag, 0)
 	return f
 }
@@ -204,10 +206,10 @@ func TestOnlyTheWritesThroughADescriptorWithODSYNCAreSafe(t *testing.T) {
 
 func TestARefusedCallIsNamed(t *testing.T) {
 	s, dir := newSupply(t, nil)
-	cmd := command(t, dir, "io_uring")
+	cmd := command(t, dir, "refused calls")
 	start(t, s, cmd)
 	require.NoError(t, cmd.Wait())
-	assert.Equal(t, []string{"io_uring_setup"}, s.Refused())
+	assert.Equal(t, []string{"io_uring_setup", "io_setup", "openat2"}, s.Refused())
 }
 
 func TestAStalledProgramCanBeKilled(t *testing.T) {
@@ -237,10 +239,10 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 		require.NoError(t, err)
 		cmd := command(t, dir, "busy")
 		cmd.Stdout = nil
-		said, err := cmd.StdoutPipe()
+		output, err := cmd.StdoutPipe()
 		require.NoError(t, err)
 		start(t, s, cmd)
-		require.True(t, bufio.NewScanner(said).Scan())
+		require.True(t, bufio.NewScanner(output).Scan())
 		filesOf(t, dir) // meanwhile, the next sync begins
 		require.NoError(t, cmd.Process.Kill())
 		require.ErrorContains(t, cmd.Wait(), "killed")
@@ -249,4 +251,24 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 		require.NoError(t, err)
 		require.Zero(t, len(losses))
 	}
+}
+
+// A real sync(2) would wait for every disk of the machine, so this test only reports one.
+func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
+	s, dir := newSupply(t, nil)
+	runScript(t, s, dir, "append b x")
+	held, err := s.inspect(call{number: unix.SYS_SYNC, arch: arch})
+	require.NoError(t, err)
+	assert.False(t, held)
+	_, err = s.Fail()
+	require.NoError(t, err)
+	assert.Equal(t, files{"a": "old", "b": "x"}, filesOf(t, dir))
+}
+
+func TestAProgramOfAnotherArchitectureIsNotJudged(t *testing.T) {
+	s, _ := newSupply(t, nil)
+	_, err := s.inspect(call{arch: unix.AUDIT_ARCH_I386})
+	require.NoError(t, err)
+	_, err = s.Fail()
+	assert.ErrorContains(t, err, "another architecture")
 }

@@ -11,20 +11,21 @@ type write struct {
 	length int64 // 0 unless it goes to the descriptor's position, which other threads may move first
 }
 
-// askingThrough is called when the program asks for writes that sync themselves.
-func (s *Supply) askingThrough() {
+// noteSyncWrites is called when the program asks for writes that sync themselves.
+func (s *Supply) noteSyncWrites() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.through && s.OnThrough != nil {
-		s.OnThrough()
+	if !s.usesSyncWrites && s.OnSyncWrites != nil {
+		s.OnSyncWrites()
 	}
-	s.through = true
+	s.usesSyncWrites = true
 }
 
-// writing is called before a thread makes w, to the file at path. It reports whether that write may happen.
-func (s *Supply) writing(thread uint32, path string, w write) bool {
+// beforeSyncWrite is called before a thread makes w, to the file at path. It reports whether that write may
+// happen.
+func (s *Supply) beforeSyncWrite(thread uint32, path string, w write) bool {
 	n, inside := s.locate(path)
-	return n == nil || s.pass(inside, false, func() error {
+	return n == nil || s.admitSync(inside, false, func() error {
 		w.file = n
 		for _, other := range s.writes {
 			if other.file == n && other.length > 0 && w.length > 0 { // either may come first
@@ -37,17 +38,17 @@ func (s *Supply) writing(thread uint32, path string, w write) bool {
 	})
 }
 
-// returned is called when a thread's previous call is known to be over.
-func (s *Supply) returned(thread uint32) {
+// callReturned is called when a thread's previous call is known to be over.
+func (s *Supply) callReturned(thread uint32) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.settle(thread)
+	s.finishWrite(thread)
 }
 
-// settle makes a thread's last write safe. The caller must hold s.mu.
-func (s *Supply) settle(thread uint32) {
+// finishWrite makes a thread's last write durable. The caller must hold s.mu.
+func (s *Supply) finishWrite(thread uint32) {
 	if w := s.writes[thread]; w != nil {
 		delete(s.writes, thread)
-		s.doubt(w.file.sync(w.span))
+		s.noteErrorLocked(w.file.sync(w.span))
 	}
 }

@@ -9,8 +9,8 @@ import (
 var (
 	// goCrash matches the first line that a Go program prints when it crashes.
 	goCrash = regexp.MustCompile(`^(panic|fatal error): `)
-	// detail matches a line that Node or Java prints after the line that names an error.
-	detail = regexp.MustCompile(`^(\s|[}\]]$|Node\.js v\d)`)
+	// errorDetail matches a line that Node or Java prints after the line that names an error.
+	errorDetail = regexp.MustCompile(`^(\s|[}\]]$|Node\.js v\d)`)
 )
 
 // FatalError returns the index of the line that names the error with which a program's output ends, if
@@ -20,33 +20,33 @@ func FatalError(lines []string) int {
 		return i
 	}
 	i := len(lines) - 1
-	for i >= 0 && detail.MatchString(lines[i]) {
+	for i >= 0 && errorDetail.MatchString(lines[i]) {
 		i--
 	}
-	if i < 0 || i == len(lines)-1 || !thrown.MatchString(lines[i]) {
+	if i < 0 || i == len(lines)-1 || !exceptionLine.MatchString(lines[i]) {
 		return -1
 	}
 	return i
 }
 
-// Sign is something that a program's last words give away.
-type Sign struct{ words *regexp.Regexp }
+// ErrorPattern recognises one kind of fatal error in a program's output.
+type ErrorPattern struct{ pattern *regexp.Regexp }
 
-// In reports whether the error with which output ends shows s. What was logged before does not count.
-func (s Sign) In(output string) bool {
+// In reports whether the error with which output ends matches s. What was logged before does not count.
+func (s ErrorPattern) In(output string) bool {
 	lines := strings.Split(output, "\n")
 	begin := FatalError(lines)
 	if begin < 0 {
 		begin = max(0, len(lines)-2) // Rust adds a note
 	}
-	return slices.ContainsFunc(lines[begin:], s.words.MatchString)
+	return slices.ContainsFunc(lines[begin:], s.pattern.MatchString)
 }
 
-// The signs, as the usual languages word them.
+// The kinds of fatal error, as the usual languages word them.
 var (
-	BrokenConnection = Sign{regexp.MustCompile(`(?i)broken ?pipe|connection ?(reset|refused|aborted)|RemoteDisconnected|ConnectException|` +
+	BrokenConnection = ErrorPattern{regexp.MustCompile(`(?i)broken ?pipe|connection ?(reset|refused|aborted)|RemoteDisconnected|ConnectException|` +
 		`socket hang up|fetch failed|\bE(PIPE|CONNRESET|CONNREFUSED)\b`)}
-	FileInTheWay = Sign{regexp.MustCompile(`(?i)\bEEXIST\b|(file|already) ?exists|is locked|lock ?file`)}
-	Unparsable   = Sign{regexp.MustCompile(`(?i)unexpected (end|EOF|token)|JSONDecodeError|in JSON at|invalid character|EOF(Error|Exception| while)|UnexpectedEof|UnpicklingError`)}
-	Race         = Sign{regexp.MustCompile(`(?i)concurrent ?(map|modification)|changed (size )?during iteration|data race`)}
+	FileInTheWay = ErrorPattern{regexp.MustCompile(`(?i)\bEEXIST\b|(file|already) ?exists|is locked|lock ?file`)}
+	Unparsable   = ErrorPattern{regexp.MustCompile(`(?i)unexpected (end|EOF|token)|JSONDecodeError|in JSON at|invalid character|EOF(Error|Exception| while)|UnexpectedEof|UnpicklingError`)}
+	Race         = ErrorPattern{regexp.MustCompile(`(?i)concurrent ?(map|modification)|changed (size )?during iteration|data race`)}
 )

@@ -59,16 +59,16 @@ func TestWhatOurFaultsCauseIsNoTraceback(t *testing.T) {
 	}
 }
 
-func TestTheEndAndTheFirstTracebackOutliveChatter(t *testing.T) {
+func TestTheEndAndTheFirstTracebackOutliveLaterOutput(t *testing.T) {
 	var output strings.Builder
 	output.WriteString(python + "BrokenPipeError\n" + python + "KeyError: 3\n")
-	for i := range 5 * most {
+	for i := range 5 * maxLines {
 		fmt.Fprintln(&output, "line", i)
 	}
 	h := historyOf(output.String())
 
-	assert.Len(t, h.Events, most+6)
-	assert.Equal(t, fmt.Sprint("line ", 5*most-1), h.Events[len(h.Events)-1].Text)
+	assert.Len(t, h.Events, maxLines+6)
+	assert.Equal(t, fmt.Sprint("line ", 5*maxLines-1), h.Events[len(h.Events)-1].Text)
 	got, _ := FirstTraceback(h)
 	assert.Equal(t, "KeyError: 3", got.Error)
 }
@@ -90,4 +90,39 @@ func TestTheFatalErrorIsTheOneThatEndsTheOutput(t *testing.T) {
 	} {
 		assert.Equal(t, want, FatalError(strings.Split(output, "\n")), output)
 	}
+}
+
+func TestEveryErrorThatAFaultCausesIsExcused(t *testing.T) {
+	for _, text := range []string{
+		"broken pipe", "connection reset", "connection refused", "connection aborted", "connection closed", "RemoteDisconnected",
+		"IncompleteRead", "timed out", "TimeoutError", "TimeoutException", "ConnectException", "ClosedChannel", "socket hang up",
+		"Error: aborted", "fetch failed", "not connected", "EPIPE", "ECONNRESET", "ECONNREFUSED", "EFBIG", "ENOSPC", "file too large", "no space left",
+	} {
+		_, found := FirstTraceback(historyOf("panic: " + text))
+		assert.False(t, found, text)
+	}
+	for _, output := range []string{"panic: nil map", "fatal error: all goroutines are asleep"} {
+		_, found := FirstTraceback(historyOf(output))
+		assert.True(t, found, output)
+	}
+}
+
+func TestTheEarliestTracebackOfAllNodesIsQuoted(t *testing.T) {
+	const second = 1_000_000_000
+	var l Log
+	l.Add(3*second, "n1", "panic: later")
+	l.Add(2*second, "n2", "panic: first")
+	l.Add(2*second, "n3", "panic: at the same time")
+	h := history.History{Events: []history.Event{{At: second, Kind: history.Note, Node: "n4", Text: "panic: not printed"}}}
+	l.AddTo(&h)
+
+	var nodes []string
+	for _, e := range h.Events {
+		nodes = append(nodes, e.Node)
+	}
+	assert.Equal(t, []string{"n4", "n2", "n3", "n1"}, nodes, "in the order of time")
+	got, found := FirstTraceback(h)
+	require.True(t, found)
+	assert.Equal(t, []string{"n2 printed this at 2.000 s:", "  panic: first"}, got.Quote())
+	assert.Equal(t, []string{"Your store printed this at 0.000 s:"}, Traceback{Node: "server"}.Quote())
 }

@@ -28,7 +28,7 @@ func FirstTraceback(h history.History) (first Traceback, found bool) {
 	}
 
 	for node, all := range byNode {
-		begin, end, has := locate(all)
+		begin, end, has := findTraceback(all)
 		if !has {
 			continue
 		}
@@ -47,40 +47,40 @@ var (
 	pythonChain   = regexp.MustCompile(`^(During handling of the above|The above exception was)`)
 
 	// The other languages name the error first.
-	goPanic   = regexp.MustCompile(`^(panic|fatal error): |http: panic serving `)
-	rustPanic = regexp.MustCompile(`^thread '.*' .*panicked at `)
-	thrown    = regexp.MustCompile(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
-	frame     = regexp.MustCompile(`^\s+at \S.*(\)|:\d+)( \{)?$`)
+	goPanic       = regexp.MustCompile(`^(panic|fatal error): |http: panic serving `)
+	rustPanic     = regexp.MustCompile(`^thread '.*' .*panicked at `)
+	exceptionLine = regexp.MustCompile(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
+	frame         = regexp.MustCompile(`^\s+at \S.*(\)|:\d+)( \{)?$`)
 
-	// goPlace matches the second line of a frame of Go, and goLibrary a function that is not the reader's.
-	goPlace   = regexp.MustCompile(`^\t.*\.(go|s):\d+`)
-	goLibrary = regexp.MustCompile(`^(created by |panic\(|(runtime|internal|net|sync)[./])`)
+	// goFileLine matches the second line of a frame of Go, and goLibrary a function that is not the reader's.
+	goFileLine = regexp.MustCompile(`^\t.*\.(go|s):\d+`)
+	goLibrary  = regexp.MustCompile(`^(created by |panic\(|(runtime|internal|net|sync)[./])`)
 
-	// provoked matches the errors that a right store meets when the harness breaks a connection, kills
+	// causedByFault matches the errors that a right store meets when the harness breaks a connection, kills
 	// a peer or fills a disk.
-	provoked = regexp.MustCompile(`(?i)broken ?pipe|connection ?(reset|refused|aborted|closed)|RemoteDisconnected|IncompleteRead|` +
+	causedByFault = regexp.MustCompile(`(?i)broken ?pipe|connection ?(reset|refused|aborted|closed)|RemoteDisconnected|IncompleteRead|` +
 		`timed ?out|Timeout(Error|Exception)|ConnectException|ClosedChannel|socket hang up|Error: aborted|fetch failed|not connected|` +
 		`\bE(PIPE|CONNRESET|CONNREFUSED|FBIG|NOSPC)\b|file ?too ?large|no space left`)
 )
 
-// longest is how many lines of a traceback are looked at.
-const longest = 100
+// maxTracebackLines is how many lines of a traceback are looked at.
+const maxTracebackLines = 100
 
-// locate finds the first traceback in one node's lines that was not provoked.
-func locate(all []history.Event) (begin, end int, found bool) {
+// findTraceback finds the first traceback in one node's lines that no injected fault explains.
+func findTraceback(all []history.Event) (begin, end int, found bool) {
 	for i := range all {
-		near := all[i:min(len(all), i+longest)]
-		n, cause := measure(near)
-		if n > 0 && !provoked.MatchString(cause) {
+		near := all[i:min(len(all), i+maxTracebackLines)]
+		n, cause := tracebackAtStart(near)
+		if n > 0 && !causedByFault.MatchString(cause) {
 			return i, i + n, true
 		}
 	}
 	return 0, 0, false
 }
 
-// measure returns the length of the traceback with which lines begin, or 0, and the words that give
+// tracebackAtStart returns the length of the traceback with which lines begin, or 0, and the words that give
 // its cause.
-func measure(lines []history.Event) (n int, cause string) {
+func tracebackAtStart(lines []history.Event) (n int, cause string) {
 	first := lines[0].Text
 	switch {
 	case strings.HasSuffix(first, pythonHeading): // another thread may have begun the line
@@ -97,7 +97,7 @@ func measure(lines []history.Event) (n int, cause string) {
 	case rustPanic.MatchString(first): // the message is on the next line
 		n = min(len(lines), 2)
 		return n, first + lines[n-1].Text
-	case thrown.MatchString(first) && !frame.MatchString(first):
+	case exceptionLine.MatchString(first) && !frame.MatchString(first):
 		for n = 1; n < len(lines) && frame.MatchString(lines[n].Text); n++ {
 		}
 		if n > 1 {
@@ -150,7 +150,7 @@ func innermostOfPython(lines []string) []string {
 func innermostOfGo(lines []string) []string {
 	kept := []string{lines[0]}
 	for i := 2; i < len(lines) && len(kept) < 5; i++ {
-		if place := goPlace.FindString(lines[i]); place != "" && !goLibrary.MatchString(lines[i-1]) {
+		if place := goFileLine.FindString(lines[i]); place != "" && !goLibrary.MatchString(lines[i-1]) {
 			function := lines[i-1]
 			if arguments := strings.LastIndexByte(function, '('); arguments > 0 {
 				function = function[:arguments]

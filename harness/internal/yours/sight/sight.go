@@ -31,19 +31,19 @@ var probePower = sync.OnceValue(power.Probe)
 // there is no better way.
 func In(dir string) (Sight, error) {
 	limit := Sight(os.Getenv(Variable))
-	noPower := probePower()
+	powerErr := probePower()
 	if limit == Cache || limit == Blind {
-		noPower = fmt.Errorf("%s is %s", Variable, limit)
+		powerErr = fmt.Errorf("%s is %s", Variable, limit)
 	}
 
 	switch {
-	case noPower == nil:
+	case powerErr == nil:
 		return Power, nil
-	case limit == Blind || errors.Is(noPower, errors.ErrUnsupported) && !real.TellsDirty(dir):
-		return Blind, noPower
+	case limit == Blind || errors.Is(powerErr, errors.ErrUnsupported) && !real.TellsDirty(dir):
+		return Blind, powerErr
 	}
-	if noCache := real.ProbeDirty(dir); noCache != nil {
-		return Blind, fmt.Errorf("%w; and it does not say what is still in memory: %w", noPower, noCache)
+	if cacheErr := real.ProbeDirty(dir); cacheErr != nil {
+		return Blind, fmt.Errorf("%w; and it does not say what is still in memory: %w", powerErr, cacheErr)
 	}
-	return Cache, noPower
+	return Cache, powerErr
 }
