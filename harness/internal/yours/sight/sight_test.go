@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"zeyrho/harness/internal/yours/power"
 	"zeyrho/harness/real"
 )
 
@@ -23,7 +24,7 @@ func TestTheBestWayIsChosenAndTheReasonGiven(t *testing.T) {
 
 	for _, c := range []struct {
 		name, limit, dir string
-		noPower          error
+		powerErr         error
 		want             Sight
 		why              string
 	}{
@@ -31,13 +32,14 @@ func TestTheBestWayIsChosenAndTheReasonGiven(t *testing.T) {
 		{"no power", "", dir, busy, fallback, busy.Error()},
 		{"neither", "", nowhere, busy, Blind, "listening; and it does not say what is still in memory"},
 		{"another system", "", nowhere, errors.ErrUnsupported, Blind, "unsupported"},
+		{"another system that shows its cache", "", dir, errors.ErrUnsupported, fallback, "unsupported"},
 		{"limited to the cache", "cache", dir, nil, fallback, "ZEYRHO_SIGHT is cache"},
 		{"limited to nothing", "blind", dir, nil, Blind, "ZEYRHO_SIGHT is blind"},
 		{"the variable adds no sight", "power", nowhere, busy, Blind, busy.Error()},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Setenv(Variable, c.limit)
-			probePower = func() error { return c.noPower }
+			probePower = func() error { return c.powerErr }
 			got, why := In(c.dir)
 			assert.Equal(t, c.want, got)
 			if c.want == Power {
@@ -47,4 +49,10 @@ func TestTheBestWayIsChosenAndTheReasonGiven(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestThePowerIsCutExactlyIfThisMachineAllowsIt(t *testing.T) {
+	t.Setenv(Variable, "")
+	got, _ := In(t.TempDir())
+	assert.Equal(t, power.Probe() == nil, got == Power)
 }
