@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/yours/guide"
 	"zeyrho/harness/real"
 )
 
@@ -20,6 +21,11 @@ func clientPaused() Scenario {
 				Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
 			},
 		}, each([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: pauseAsker, Checkers: checkers})...),
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"gap": "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
+			},
+		},
 	}
 }
 

@@ -3,6 +3,8 @@ package scenario
 import (
 	"slices"
 	"time"
+
+	"zeyrho/harness/internal/yours/guide"
 )
 
 // Chapters returns what the first n chapters promise, a level for each. It also returns the failure
@@ -20,7 +22,7 @@ func Chapters(n int) (promises []Level, next []Scenario) {
 		next = all[n].Scenarios[:1]
 	}
 	if n >= 5 {
-		all[4].Scenarios = slices.Insert(all[4].Scenarios, 0, conversations(n))
+		all[4].Scenarios = slices.Insert(all[4].Scenarios, 0, on(YourNodes, conversations(n))...)
 	}
 	return all[:n], next
 }
@@ -51,15 +53,17 @@ func chapters(n int) []Level {
 }
 
 func oneMap() Scenario {
-	s := from(contention(), "03")
-	s.Name = "one-map"
-	s.Question = "Clients ask three nodes: do they all see one map?"
-	contend := s.Cells[0].Run
-	s.Cells[0].Run = func(r *Run) {
-		contend(r)
+	cell := from(contention(), "03").Cells[0]
+	cell.Run = func(r *Run) {
+		contended(r)
 		r.readAtFollowers()
 	}
-	return s
+	return Scenario{
+		Name:     "one-map",
+		Question: "Clients ask three nodes: do they all see one map?",
+		Cells:    []Cell{cell},
+		Hints:    guide.Hints{WrongData: "Three nodes must act as one. Only the leader serves requests; the others answer 503."},
+	}
 }
 
 // readAtFollowers asks both followers for a key as soon as the leader has acknowledged a write of it.
@@ -79,8 +83,9 @@ func (r *Run) readAtFollowers() {
 }
 
 func halfATransfer() Scenario {
-	s := from(multiKey(), "03")
-	s.Name = "half-a-transfer"
-	s.Question = "Money moves between two keys, with a PUT for each: is the total always right?"
-	return s
+	return Scenario{
+		Name:     "half-a-transfer",
+		Question: "Money moves between two keys, with a PUT for each: is the total always right?",
+		Cells:    from(multiKey(), "03").Cells,
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/yours/guide"
 )
 
 // The scenarios in this file kill nodes that the reader wrote.
@@ -31,6 +32,12 @@ func lostReplyAndFailover() Scenario {
 		Name:     "lost-reply-and-failover",
 		Question: "The reply is lost, the leader dies, and the client asks its successor: is the write applied once?",
 		Cells:    []Cell{{Run: run, Patience: opTimeout, Checkers: durableCheckers(workers)}},
+		Hints: guide.Hints{
+			ByChecker: guide.ForCheckers(
+				"The client sent the same Idempotency-Key to the next leader. Every node must know the sessions, so they must go through the log.",
+				"retried", "counter", "sessions",
+			),
+		},
 	}
 }
 

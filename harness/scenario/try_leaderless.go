@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"zeyrho/harness/internal/yours/guide"
 )
 
 // noteProbe remembers what a node said when it was asked whether it leads.
@@ -24,8 +26,7 @@ func (c *cluster) leaderless(err error, but []int) error {
 		return err
 	}
 
-	text := fmt.Sprintf(`no node answered as the leader within %v. Each was sent PUT /kv/nobody with If-Match: "1", which changes nothing. The leader must answer 412, and the others 503. Their last answers:`,
-		time.Since(wait.since).Round(time.Second))
+	text := fmt.Sprint("no node answered as the leader within ", time.Since(wait.since).Round(time.Second), guide.LastAnswers)
 	for i, n := range c.nodes {
 		answer := n.probed
 		switch {

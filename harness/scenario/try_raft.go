@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/yours/guide"
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
@@ -50,6 +51,7 @@ func forgottenVote() Scenario {
 		Name:     "forgotten-vote",
 		Question: "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
 		Cells:    cells,
+		Hints:    guide.Hints{Rule: "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."},
 	}
 }
 
@@ -85,6 +87,7 @@ func staleLog() Scenario {
 		Name:     "stale-log",
 		Question: "A deposed leader has the longest log, and its successor dies: does the right node take over?",
 		Cells:    staged("the node with the longest log asked for a vote", outgrowSuccessor),
+		Hints:    guide.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
 	}
 }
 
@@ -133,6 +136,7 @@ func lateMessage() Scenario {
 		Name:     "late-message",
 		Question: "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
 		Cells:    staged("entries were overtaken", overtakeMessage),
+		Hints:    guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
 	}
 }
 
@@ -169,6 +173,7 @@ func figure8() Scenario {
 		Name:     "figure-8",
 		Question: "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
 		Cells:    staged("an entry of an earlier term reached a quorum", overwriteOnQuorum),
+		Hints:    guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
 	}
 }
 

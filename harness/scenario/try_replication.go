@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/yours/guide"
 )
 
 // The scenarios in this file ask what a follower of the reader's store holds. Nobody can look into
@@ -56,6 +57,13 @@ func leaderBurns(replace replacement) Scenario {
 			Patience: opTimeout, Run: func(r *Run) { r.burnLeader(replace) },
 			Checkers: []check.Checker{check.Witness("quorum"), check.Durable, lin, check.Versions, undisturbed, livenessChecker(4)},
 		}},
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"quorum": "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
+			},
+			WrongData:      "The leader may answer only when a follower has the entry on disk. Also, a follower that receives an entry twice must keep it once.",
+			EndsInElection: true,
+		},
 	}
 }
 
@@ -122,10 +130,18 @@ func followerReturns(replace replacement) Scenario {
 				})
 			},
 		}},
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"catch-up": "A leader must find out where a follower's log ends and send everything after that. (If those entries have been compacted, the follower needs a snapshot.)",
+			},
+			Rule:           "A follower must refuse entries that would leave a gap, and must not commit past the entries it has been sent.",
+			EndsInElection: true,
+		},
 	}
 }
 
 func longGone(replace replacement) Scenario {
+	const sendSnapshot = "If the entries that a follower lacks are no longer in the log, the leader must send its snapshot instead, and the follower must replace both its log and its store."
 	return Scenario{
 		Name:     "long-gone",
 		Question: "A follower comes back after months, when the log has been cut: does it catch up?",
@@ -141,6 +157,14 @@ func longGone(replace replacement) Scenario {
 				})
 			},
 		}},
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"catch-up": sendSnapshot,
+				"bounds":   "A follower that is down must not stop the leader from compacting its log.",
+			},
+			WrongData:      sendSnapshot,
+			EndsInElection: true,
+		},
 	}
 }
 
@@ -242,6 +266,12 @@ func boundedLog() Scenario {
 			Patience: opTimeout, Run: ageAndRestart,
 			Checkers: []check.Checker{check.Witness("bounds"), check.Durable, check.Versions, check.Witness("numbers"), undisturbed},
 		}},
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
+			},
+			WrongData: "After a restart, the snapshot stands in for the dropped entries, so load it first. It must hold everything: the keys, the version counter and the sessions.",
+		},
 	}
 }
 

@@ -95,7 +95,7 @@ func TestAChallengeIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 func TestEveryQuestionOfAChallengeHasAHint(t *testing.T) {
 	for _, level := range scenario.Challenges() {
 		for _, s := range level.Scenarios {
-			assert.NotEmpty(t, challengeHints[s.Name], s.Name)
+			assert.NotEmpty(t, s.Hints.Challenge, s.Name)
 		}
 	}
 }

@@ -78,29 +78,3 @@ func TestAReplyThatNobodyAwaitsIsNotGreen(t *testing.T) {
 	impatient := mistakes.Change{File: "http.go", Old: "http.Client{Timeout: time.Second}", New: "http.Client{Timeout: 200 * time.Millisecond}"}
 	requireVerdict(t, cmdline.ExitInconclusive, "still waits for a reply", append([]string{"-scenario", "old-reply"}, answerTo(t, "reads", impatient)...)...)
 }
-
-func TestAHintNeedsEvidence(t *testing.T) {
-	crash := func(words string) check.Finding {
-		return check.Finding{Checker: "crash", Cause: cause.NotRestarted, Reason: "its last words:\n" + words}
-	}
-	for _, c := range []struct {
-		question string
-		finding  check.Finding
-		want     string
-	}{
-		{"kill", crash("TypeError: fetch failed"), uncaught},
-		{"kill", crash("mkdir lock: file exists"), leftovers},
-		{"kill", crash("unexpected end of JSON input"), unreadable},
-		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
-		{"contention", crash("fatal error: concurrent map writes"), raced},
-		{"contention", crash("out of memory"), ""},
-		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, twice},
-		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
-		{"cheap-reads", check.Finding{Checker: "challenge"}, challengeHints["cheap-reads"]},
-		{"cheap-reads", check.Finding{Checker: "challenge", Cause: cause.Unserved}, ""},
-		{"cheap-reads", check.Finding{Checker: "overdue"}, ""},
-	} {
-		h := history.History{Ops: []history.Op{{ID: 1, Return: 1}, {ID: 2, Call: 6, Return: 9}}, Events: []history.Event{{Kind: history.Fault, At: 5}}}
-		assert.Equal(t, c.want, new(options).genericHint(c.question, c.finding, scenario.Outcome{History: h}), "%s: %+v", c.question, c.finding)
-	}
-}

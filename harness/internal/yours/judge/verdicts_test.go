@@ -153,6 +153,7 @@ func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
 }
 
 func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
+	vote := questionNamed(t, "forgotten-vote")
 	kill := history.Event{Kind: history.Fault, Node: "n1", Text: "kill -9"}
 	message := history.Event{Kind: history.Message, Node: "n1", To: "n2", Text: "heartbeat"}
 	unchecked := history.Event{Kind: history.Note, Node: raftwatch.Checker, Text: "is not checked"}
@@ -162,8 +163,8 @@ func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
 		events        []history.Event
 		want          string
 	}{
-		{"a lost write, and no message was read", "durability", nil, unshown + " " + suspects["forgotten-vote"]},
-		{"a lost write, and not all were read", "durability", []history.Event{message, unchecked}, unshown + " " + suspects["forgotten-vote"]},
+		{"a lost write, and no message was read", "durability", nil, unshown + " " + vote.Hints.Rule},
+		{"a lost write, and not all were read", "durability", []history.Event{message, unchecked}, unshown + " " + vote.Hints.Rule},
 		{"a lost write, and no rule was broken", "durability", []history.Event{message}, unseen},
 		{"a lost write after a panic", "durability", []history.Event{panics}, ""},
 		{"a broken rule", raftwatch.Checker, []history.Event{message}, ""},
@@ -172,7 +173,7 @@ func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
 	} {
 		f := check.Finding{Checker: c.checker, Verdict: check.Violation}
 		h := history.History{Header: history.Header{Column: scenario.YourNodes}, Events: append(c.events, kill)}
-		got := (&options{step: 7}).genericHint("forgotten-vote", f, scenario.Outcome{Findings: []check.Finding{f}, History: h})
+		got := (&options{step: 7}).genericHint(vote, f, scenario.Outcome{Findings: []check.Finding{f}, History: h})
 		assert.Equal(t, c.want, got, c.name)
 	}
 }

@@ -1,21 +1,21 @@
 package judge
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/yours/cause"
-	"zeyrho/harness/internal/yours/excerpt"
+	"zeyrho/harness/internal/yours/guide"
 	"zeyrho/harness/internal/yours/printed"
 	"zeyrho/harness/internal/yours/raftwatch"
 	"zeyrho/harness/internal/yours/trace"
 	"zeyrho/harness/scenario"
 )
+
+// This file chooses among the hints of hints.go by what the history of a run shows.
 
 // hintForCrash returns the cause that a store's last words or its files point to, or "".
 func hintForCrash(f check.Finding, h history.History) string {
@@ -53,33 +53,33 @@ func hintForServer(f check.Finding, h history.History) string {
 
 // hintForCluster returns the cause of a wrong answer from a cluster, or "". An answer that was late, or
 // did not come, has too many causes.
-func (t *options) hintForCluster(name string, f check.Finding, out scenario.Outcome) string {
+func (t *options) hintForCluster(own guide.Hints, f check.Finding, out scenario.Outcome) string {
 	h := out.History
 	if !slices.Contains(seeWrongData, f.Checker) {
 		return ""
 	}
-	read := rulesChecked(h)
+	checked := rulesChecked(h)
 	lost := violated(out, "durability") || violated(out, "versions") // a version that is used twice is a lost write, too
-	staged := hints[name+"/"+wrongData]
 
-	hint := staged
+	hint := own.WrongData
 	switch {
 	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "alone" && slices.Contains(f.Ops, op.ID) }):
 		return tooEarly
-	case staged == "" && !struck(h):
-		return hints[f.Checker]
-	case staged == "" && suspects[name] != "" && read:
+	case hint != "":
+	case !struck(h):
+		return checkerHints[f.Checker]
+	case own.Rule != "" && checked:
 		return unseen
-	case staged == "" && suspects[name] != "":
-		return unshown + " " + suspects[name]
-	case hint == "" && lost:
+	case own.Rule != "":
+		return unshown + " " + own.Rule
+	case lost:
 		hint = majority
-	case hint == "" && f.Checker == "linearizability" && (name == "split" || name == "leader-paused") && blamesRead(f, h):
-		return deposed
+	case f.Checker == "linearizability" && blamesRead(f, h):
+		return own.StaleRead
 	}
 
 	elects := t.step == 0 || t.step >= 7
-	if elects && lost && !read && (hint == majority || endsInElection[name]) {
+	if elects && lost && !checked && (hint == majority || own.EndsInElection) {
 		hint += " " + laggard
 	}
 	return hint
@@ -95,39 +95,10 @@ func rulesChecked(h history.History) bool {
 // seeWrongData holds the checkers that object to what an answer says, and not to when it came.
 var seeWrongData = []string{"durability", "linearizability", "versions", "counter", "sessions", "retried", "numbers", "bank"}
 
-// endsInElection holds the scenarios of chapters 5 and 6 in which, from chapter 7 on, the nodes elect
-// the next leader.
-var endsInElection = map[string]bool{"leader-burns": true, "follower-returns": true, "long-gone": true}
-
 // forgotSession reports whether the store, after a fault, denied a session that it had opened.
 func forgotSession(f check.Finding, h history.History) bool {
 	denied := func(op history.Op) bool { return strings.Contains(op.Error, meanings[http.StatusGone]) }
 	return struck(h) && (f.Cause == cause.SessionForgotten || slices.ContainsFunc(h.Ops, denied))
-}
-
-// pace says why clients got too little done after healing: how long an answer took, and the last error.
-// It is formatted to end a sentence.
-func pace(h history.History) (text string) {
-	var took []time.Duration
-	var failed history.Op
-	for _, op := range h.Ops {
-		switch {
-		case op.Phase != check.Liveness, op.Error == check.CutShort:
-		case op.Outcome == history.OK:
-			took = append(took, time.Duration(op.Return-op.Call))
-		default:
-			failed = op
-		}
-	}
-
-	if len(took) > 0 {
-		slices.Sort(took)
-		text = fmt.Sprintf(". A typical answer took %v, and the slowest %v", took[len(took)/2].Round(time.Millisecond), slices.Max(took).Round(time.Millisecond))
-	}
-	if failed.Error != "" {
-		text += ". The last error: " + excerpt.Line(failed.Error)
-	}
-	return text
 }
 
 // hintForDurability looks at the operations of a violation of durability: the read that went wrong and,

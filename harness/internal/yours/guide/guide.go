@@ -1,0 +1,44 @@
+// Package guide answers: what does the judge need to know about a question, apart from how to run it?
+//
+// Each question in package scenario carries these values, so the judge never looks at a question's name.
+package guide
+
+// Hints are the usual causes of a red line in one question. Any of them may be empty. The judge
+// replaces the word SYNC with the name of that call in the reader's language.
+type Hints struct {
+	// ByChecker holds a hint for each checker whose violation points to one cause.
+	ByChecker map[string]string
+
+	// Challenge is the hint for a challenge's own checker and for wrong data. It must not give the answer away.
+	Challenge string
+
+	// The remaining fields apply only to a cluster, and only to wrong data: an answer that says the
+	// wrong thing, as opposed to a late answer or none.
+
+	// WrongData is the hint for any checker that has no entry in ByChecker.
+	WrongData string
+	// Rule is the rule of Raft that the question tests. It is shown only if the nodes' messages could
+	// not be read. Otherwise the rule itself was checked.
+	Rule string
+	// StaleRead is the hint for a read that is not linearizable, in a run that has lost no write.
+	StaleRead string
+	// EndsInElection is set if the nodes elect the next leader once they can, which is from stage 07
+	// on. A wrong vote may then be what has lost a write.
+	EndsInElection bool
+}
+
+// ForCheckers returns a value for Hints.ByChecker in which several checkers share one hint.
+func ForCheckers(hint string, checkers ...string) map[string]string {
+	hints := map[string]string{}
+	for _, checker := range checkers {
+		hints[checker] = hint
+	}
+	return hints
+}
+
+// Traits say how the judge treats a question. Most questions have none.
+type Traits struct {
+	Prerequisite bool // unless it passes, no later question can be asked
+	RunsAlone    bool // no other question may run at the same time
+	ListsRules   bool // its history has a verdict on each rule, which is shown below its own
+}
