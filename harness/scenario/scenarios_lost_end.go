@@ -22,7 +22,7 @@ func lostEndCells() []Cell {
 // restoreLeader takes one write off the leader's log. Then the no-op entry with which the leader
 // resumes has that write's position, and all logs are equally long.
 func restoreLeader(r *Run) {
-	c := r.sys.(*cluster)
+	c := r.cluster()
 	r.load("warm-up", 2, filling(r.scaled(20)))
 	c.settle()
 	leader := c.node(c.leader)

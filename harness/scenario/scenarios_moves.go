@@ -99,8 +99,7 @@ func workedAfterMove(h *history.History) check.Finding {
 // moveAndDie moves the border between a and b three times, by hand. Each time the mover walks away
 // halfway, and the leader that took its last step is killed. The clients keep their first map.
 func moveAndDie(r *Run) {
-	g := r.sys.(*groups)
-	a, b := g.cluster, g.b
+	a, b := r.group("a"), r.group("b")
 	moves := []handMove{
 		{border: "acct-1", key: "acct-1", steps: []*cluster{a, a}},
 		{border: "acct-3", key: "acct-2", steps: []*cluster{a, b, a}},
@@ -109,9 +108,9 @@ func moveAndDie(r *Run) {
 	a.driven(func() {
 		a.grow(10)
 		for i, m := range moves {
-			g.abandon(i+1, m)
+			r.abandonMove(i+1, m)
 		}
-	}, "txns", "-groups", g.file, "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.scaled(150)), "-for", fmt.Sprintf("%ds", r.scaled(90)))
+	}, "txns", "-groups", r.shardMapFile(), "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.scaled(150)), "-for", fmt.Sprintf("%ds", r.scaled(90)))
 
 	for _, c := range []*cluster{a, b} {
 		var s layoutReport
@@ -137,10 +136,10 @@ type layoutReport struct {
 	Items  []struct{ Key string }
 }
 
-// abandon sends the steps of m as move n, and kills the leader that took the last. It then reads the
-// key at the giver until the move is done: whoever needs a frozen key finishes its move.
-func (g *groups) abandon(n int, m handMove) {
-	r, giver := g.r, m.steps[1]
+// abandonMove sends the steps of m as move n, and kills the leader that took the last. It then reads the
+// key at the source until the move is done: whoever needs a frozen key finishes its move.
+func (r *Run) abandonMove(n int, m handMove) {
+	primary, source := m.steps[0], m.steps[1]
 	names := []string{"plan", "freeze", "copy", "take"}
 	for i, c := range m.steps {
 		body := fmt.Sprintf(`{"move": %d, "do": %q}`, n, names[i])
@@ -157,16 +156,16 @@ func (g *groups) abandon(n int, m handMove) {
 	r.recordFault(last.node(last.leader).name, fmt.Sprintf("kill -9 after the %s of move %d, and the mover is gone", names[len(m.steps)-1], n))
 	last.succeed()
 	r.await(fmt.Sprintf("move %d is done, because somebody needs a key", n), func() bool {
-		giver.awaitLeader()
-		r.send(opTimeout, httpRequest{method: http.MethodGet, path: "/kv/" + m.key}, giver.node(giver.leader).addr)
+		source.awaitLeader()
+		r.send(opTimeout, httpRequest{method: http.MethodGet, path: "/kv/" + m.key}, source.node(source.leader).addr)
 		var s layoutReport
-		if giver.ask(giver.leader, "/layout", &s) != nil || s.Layout.Number != n {
+		if source.ask(source.leader, "/layout", &s) != nil || s.Layout.Number != n {
 			return false
 		}
 		// A request that finishes a move may be cut off before the last step, which no key waits for.
-		g.awaitLeader()
+		primary.awaitLeader()
 		done := httpRequest{method: http.MethodPost, path: "/move", body: fmt.Sprintf(`{"move": %d, "do": "done"}`, n)}
-		return r.send(opTimeout, done, g.node(g.leader).addr).ok()
+		return r.send(opTimeout, done, primary.node(primary.leader).addr).ok()
 	})
 	r.expect("moved", true, "group b begins at %q", m.border)
 }

@@ -30,7 +30,7 @@ const challenged = "challenge"
 // challengeCells returns a cell that runs script on a cluster that has elected a leader.
 func challengeCells(script func(*cluster), checkers ...check.Checker) []Cell {
 	run := func(r *Run) {
-		c := r.sys.(*cluster)
+		c := r.cluster()
 		c.findLeader()
 		c.requireTraffic()
 		r.rec.Phase("faults")

@@ -70,7 +70,7 @@ func oneMap() Scenario {
 // Clients that have found the leader would never ask them. They may refuse, but must not be behind.
 func (r *Run) readAtFollowers() {
 	const key, rounds = "fresh", 10
-	c := r.sys.(*cluster)
+	c := r.cluster()
 	c.findLeader()
 	a, b := c.followers()
 	r.load("followers", 1, func(w *worker) {

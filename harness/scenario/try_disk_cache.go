@@ -49,14 +49,15 @@ func (r *Run) serverSynced(op history.Op, since time.Time) {
 
 // quorumSynced expects of a quorum of the nodes what serverSynced expects of a server.
 func (r *Run) quorumSynced(op history.Op, since time.Time) {
-	const spare = nodes / 2 // how many nodes a quorum can do without
+	c := r.cluster()
 	var lacking []string
-	for _, n := range r.sys.(*cluster).nodes {
+	for _, i := range c.group.Members {
+		n := c.node(i)
 		if why, _ := r.lacks(n, op, since); why != "" {
 			lacking = append(lacking, fmt.Sprintf("On %s, %s", n.name, why))
 		}
 	}
-	if len(lacking) > spare {
+	if len(c.group.Members)-len(lacking) < c.group.Quorum() {
 		r.saw(history.Event{Node: "synced", Code: cause.NoQuorumSynced}, false, "a %s was acknowledged, but no quorum has it on disk. %s", op.Kind, strings.Join(lacking, ". "))
 		return
 	}

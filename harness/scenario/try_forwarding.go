@@ -45,12 +45,16 @@ func (c *cluster) findLeader() {
 // stands out.
 func (c *cluster) hub() (node int, ok bool) {
 	const rounds, standsOut = 3, 4
-	// bypassing returns how much the other two nodes have said to each other.
-	bypassing := func(i int) int64 {
-		a, b := 1+i%nodes, 1+(i+1)%nodes
-		return c.bytesSent(a, b) + c.bytesSent(b, a)
+	// bypassing returns how much the other nodes have said to each other.
+	bypassing := func(i int) (sum int64) {
+		for _, from := range c.group.Except(i) {
+			for _, to := range c.group.Except(i, from) {
+				sum += c.bytesSent(from, to)
+			}
+		}
+		return sum
 	}
-	all, bytes := []int{1, 2, 3}, map[int]int64{}
+	all, bytes := slices.Clone(c.group.Members), map[int]int64{}
 	for _, i := range all {
 		bytes[i] = -bypassing(i)
 	}

@@ -88,13 +88,13 @@ func (rn *Runner) starts(ctx context.Context, c Cell, dir string, number int) bo
 		s := r.loneServer(filepath.Base(dir))
 		s.dir = dir
 		s.begin("")
-		r.adapter.(*yoursAdapter).listens(s)
+		r.adapter.(*yoursAdapter).awaitStart(s)
 		r.idle(300 * time.Millisecond) // it may listen first, and read its files then
 		r.expect(name, !s.server.Ended(), "it must keep running")
 	}
 	probe := Cell{
 		Column: c.Column, World: Real, Expect: Pass, Bare: true, Run: run, Checkers: []check.Checker{check.Witness(name)},
-		nodes: c.nodes, power: c.power, startsNothing: true,
+		customTopology: c.topology(), power: c.power, startsNothing: true,
 	}
 	out := rn.Execute(ctx, Scenario{Name: name}, probe, uint64(number))
 	os.RemoveAll(out.Dir)
@@ -104,17 +104,17 @@ func (rn *Runner) starts(ctx context.Context, c Cell, dir string, number int) bo
 // loneServer returns the server, or the node of that name in a cluster whose other nodes are down. If
 // no node has that name, it returns the first.
 func (r *Run) loneServer(name string) *serverProc {
-	if r.cell.Column != YourNodes {
+	r.addClusters()
+	var all []*serverProc
+	for _, c := range r.clusters {
+		all = append(all, c.nodes...)
+	}
+	if all == nil {
 		return r.newServer(name)
 	}
-	c := newCluster(r)
-	r.sys = c
-	for i := range c.size() {
-		c.add(i + 1)
-	}
-	i := max(0, slices.IndexFunc(c.nodes, func(n *serverProc) bool { return n.name == name }))
-	c.nodes[i].place = r.adapter.place(c, i+1)
-	return c.nodes[i]
+	n := all[max(0, slices.IndexFunc(all, func(n *serverProc) bool { return n.name == name }))]
+	n.place = r.adapter.place(n.cluster, n.id)
+	return n
 }
 
 // sightWithoutFilter is sight for a store that does not start while its system calls are watched.

@@ -21,7 +21,7 @@ func allDie() Scenario {
 func lostReplyAndFailover() Scenario {
 	const workers, each = 4, 30
 	run := func(r *Run) {
-		c := r.sys.(*cluster)
+		c := r.cluster()
 		lose := Fault{Text: "the leader's replies are lost; then kill -9, and another node leads", Do: func() {
 			c.findLeader()
 			c.killUnheard()
@@ -45,12 +45,12 @@ func lostReplyAndFailover() Scenario {
 // then all of them in random order. Before that, the leader comes back alone.
 func killNodes(r *Run) {
 	const workers, times = 6, 6
-	c, each := r.sys.(*cluster), r.scaled(60)
+	c, each := r.cluster(), r.scaled(60)
 	c.askLoneLeader()
 	var faults []Fault
 	for i, at := range r.faultPoints(times, workers*each) {
-		follower := 2 + r.rng.IntN(nodes-1)
-		who := [][]int{{1}, {follower}, {1, 2, 3}}[i%3]
+		follower := 2 + r.rng.IntN(c.group.Nodes-1)
+		who := [][]int{{1}, {follower}, c.group.Except()}[i%3]
 		r.rng.Shuffle(len(who), func(i, j int) { who[i], who[j] = who[j], who[i] })
 		faults = append(faults, Fault{At: at, Node: nodeName(who[0]), Text: fmt.Sprintf("kill -9, and restart: %s", names(who)), Do: func() {
 			for _, n := range who {

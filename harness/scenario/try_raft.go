@@ -19,7 +19,7 @@ import (
 // the script brings about.
 func staged(moment string, script func(c *cluster, names []string)) []Cell {
 	run := func(r *Run) {
-		c, names := r.sys.(*cluster), keys(4)
+		c, names := r.cluster(), keys(4)
 		r.load("warm-up", 1, overwrite(len(names), 0))
 		c.requireTraffic()
 		c.watchWrites()
@@ -246,11 +246,13 @@ type wiring struct {
 
 func (c *cluster) rewire() wiring { return wiring{c, map[nodeLink]func(){}} }
 
-// connect lets a and b reach each other, and cuts the third node off.
+// connect lets a and b reach each other, and cuts every other node off.
 func (w wiring) connect(a, b int) {
-	for _, link := range w.c.linksOf(1 + 2 + 3 - a - b) {
-		if w.cut[link] == nil {
-			w.cut[link] = w.c.disturb("nothing arrives", []nodeLink{link}, freeze)
+	for _, other := range w.c.group.Except(a, b) {
+		for _, link := range w.c.linksOf(other) {
+			if w.cut[link] == nil {
+				w.cut[link] = w.c.disturb("nothing arrives", []nodeLink{link}, freeze)
+			}
 		}
 	}
 	w.repair(nodeLink{a, b})

@@ -46,8 +46,11 @@ func (c *cluster) killAll() {
 	}
 }
 
-// followers returns the two nodes that do not lead.
-func (c *cluster) followers() (a, b int) { return 1 + c.leader%nodes, 1 + (c.leader+1)%nodes }
+// followers returns the two members after the leader. In a group of three, those are all its followers.
+func (c *cluster) followers() (a, b int) {
+	a = c.group.NextMember(c.leader)
+	return a, c.group.NextMember(a)
+}
 
 func leaderBurns(replace replacement) Scenario {
 	return Scenario{
@@ -70,7 +73,7 @@ func leaderBurns(replace replacement) Scenario {
 // burnLeader takes one follower down, so that the other must have every acknowledged write.
 func (r *Run) burnLeader(replace replacement) {
 	const workers, each = 4, 40
-	c, names := r.sys.(*cluster), keys(100)
+	c, names := r.cluster(), keys(100)
 	c.findLeader()
 	leader := c.leader
 	heir, third := c.followers()
@@ -175,7 +178,7 @@ func caughtUp() []check.Checker {
 // writeUnnumbered writes a few keys without a session. A follower that applies one of these writes
 // twice, because its snapshot held more than it said, gives the key another version than the leader.
 func (r *Run) writeUnnumbered() {
-	c := r.sys.(*cluster)
+	c := r.cluster()
 	c.awaitLeader()
 	for _, key := range keys(4) {
 		r.putOnce(opTimeout, c.node(c.leader).addr, key, "unnumbered "+key)
@@ -184,7 +187,7 @@ func (r *Run) writeUnnumbered() {
 
 // restartLeader makes the leader forget how far its followers have got.
 func (r *Run) restartLeader() {
-	c := r.sys.(*cluster)
+	c := r.cluster()
 	r.recordFault(nodeName(c.leader), "kill -9 of the leader, and restart")
 	c.bounce(c.leader)
 }
@@ -192,7 +195,7 @@ func (r *Run) restartLeader() {
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the
 // other. In the end, it takes over.
 func (r *Run) catchUp(replace replacement, write func()) {
-	c := r.sys.(*cluster)
+	c := r.cluster()
 	c.findLeader()
 	leader := c.leader
 	late, other := c.followers()
@@ -278,7 +281,7 @@ func boundedLog() Scenario {
 // ageAndRestart restarts every node after the log has been cut. Whatever is not in the snapshot is
 // gone.
 func ageAndRestart(r *Run) {
-	c := r.sys.(*cluster)
+	c := r.cluster()
 	remembered := r.rememberSession()
 	r.ageStore()
 	r.recordFault("store", "kill -9 of every node, and restart")
@@ -297,7 +300,7 @@ func (r *Run) ageStore() {
 	const live = 4 * size
 	const limit = 10*live + 4<<20
 	r.load("warm-up", workers, overwrite(each, size))
-	for _, n := range r.sys.(*cluster).nodes {
+	for _, n := range r.cluster().nodes {
 		if n.server.Ended() {
 			continue
 		}

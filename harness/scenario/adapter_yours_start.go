@@ -1,0 +1,277 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/yours/ports"
+	"zeyrho/harness/internal/yours/sight"
+	"zeyrho/harness/real"
+)
+
+// This file starts a reader's program. Every start takes the same steps, whether it is for a server, a
+// node of a cluster, or a node in a conversation: server describes the process, awaitListening waits for
+// it, and a peerPortProbe finds out where it listens for other nodes.
+
+// server uses a new port for every start, so that the store need not know how to reuse a
+// port that the system still remembers.
+func (y *yoursAdapter) server(s *serverProc, _ string, _ []string) real.Spec {
+	s.r.must(os.MkdirAll(s.dir, 0o755))
+	s.addr = s.r.freePort()
+	env := []string{"PORT=" + portOf(s.addr), "DIR=" + s.dir, unbuffered}
+	if s.place != nil {
+		s.peers = s.r.freePort()
+		env = append(env, "PEER_PORT="+portOf(s.peers))
+	}
+	if c := s.cluster; c != nil {
+		if c.tap != nil && s.server != nil {
+			c.tap.Restarted(s.id, false)
+		}
+		c.hears(s.id, s.peers) // do this at once, because a node may want a majority before it listens on PORT
+	}
+	port, err := strconv.Atoi(portOf(s.addr))
+	s.r.must(err)
+	spec := real.Spec{Name: s.name, Path: y.Command[0], Args: y.Command[1:], Env: append(env, s.place...), Keeper: y.keeper(), Port: port, Prints: s.notePrint}
+	if s.r.cell.power {
+		if best, _ := s.r.sight(); best == sight.Power {
+			spec.PowerDir = s.dir
+		}
+	}
+	return spec
+}
+
+// peerEnv returns the variables that tell a node its number and the addresses of the other nodes.
+func peerEnv(id int, peers map[int]string) []string {
+	var list []string
+	for _, peer := range slices.Sorted(maps.Keys(peers)) {
+		list = append(list, fmt.Sprintf("%d=%s", peer, peers[peer]))
+	}
+	return []string{fmt.Sprint("ID=", id), "PEERS=" + strings.Join(list, ",")}
+}
+
+// unbuffered makes Python print at once. Into a pipe it prints in blocks, and kill -9 loses the last.
+const unbuffered = "PYTHONUNBUFFERED=1"
+
+// keeper returns the command for real.Spec.Keeper, or nil if Client is not the harness's own.
+func (y *yoursAdapter) keeper() []string {
+	if len(y.Client) < 2 || y.Client[len(y.Client)-1] != "client" {
+		return nil
+	}
+	return slices.Concat(y.Client, []string{"-keep", "--"})
+}
+
+// freePort returns a loopback address that belongs to this run.
+func (r *Run) freePort() string {
+	addr, err := ports.Reserve(r.ctx)
+	r.must(err)
+	return addr
+}
+
+func portOf(addr string) string { return addr[strings.LastIndexByte(addr, ':')+1:] }
+
+// longest is how long the first start may take by default: the program may have to be compiled.
+const longest = 10 * time.Minute
+
+// slowStart is the time beyond which a first start is taken to have included compiling.
+const slowStart = 3 * time.Second
+
+func (y *yoursAdapter) ready(s *serverProc) {
+	took, open := y.awaitStart(s)
+	switch compiled := y.slack() == 0 && took > slowStart; {
+	case compiled && s.place != nil: // the other nodes would take a second start for a failure
+		took = slowStart
+	case compiled: // time a second start instead
+		s.kill()
+		s.begin("")
+		took, open = y.awaitStart(s)
+	}
+	if open {
+		y.mu.Lock()
+		y.start = (cmp.Or(y.start, took) + took) / 2
+		y.mu.Unlock()
+		s.r.rec.Sample(s.name, started, took.Seconds())
+	}
+	if s.place != nil {
+		y.peerPort.locate(s, time.Second+y.slack(), opTimeout)
+	}
+	go func(p *real.Process) { // do not keep waiting for a store that has exited
+		if _, err := p.Wait(s.r.ctx); err == nil && y.crashed(s.r, p) != "" {
+			s.r.giveUp(errLost)
+		}
+	}(s.server)
+}
+
+// peerPortProbe remembers whether a store's nodes listen for each other on PEER_PORT or on PORT.
+type peerPortProbe struct {
+	once sync.Once
+	used bool // true for PEER_PORT
+}
+
+// locate sets s.peers to the address at which s listens for other nodes. The very first node decides for
+// all, and has firstLimit to open its PEER_PORT. If it did, any other node has limit to do so.
+func (p *peerPortProbe) locate(s *serverProc, firstLimit, limit time.Duration) {
+	opens := func(limit time.Duration) (open bool) {
+		s.r.within(limit, "", func() bool {
+			open = accepts(s.peers)
+			return open || s.server.Ended()
+		})
+		return open
+	}
+	p.once.Do(func() { p.used = opens(firstLimit) })
+	if !p.used || !opens(limit) {
+		s.peers = s.addr
+	}
+}
+
+// started is the name of the sample that records how many seconds a start took.
+const started = "start"
+
+// startLimit returns how long a start may take. slack is 0 until the store has started once.
+func (y *yoursAdapter) startLimit(slack time.Duration) time.Duration {
+	if slack == 0 {
+		return cmp.Or(y.FirstStart, longest)
+	}
+	return 2*opTimeout + 5*slack
+}
+
+// showProgress tells the reader what the judge is waiting for, if s is slow to start, until stop is called.
+func (y *yoursAdapter) showProgress(s *serverProc) (stop func()) {
+	what := "starting your store…"
+	if y.slack() > 0 {
+		what = "restarting your store…"
+	}
+	telling := time.AfterFunc(time.Second, func() { y.Tell(what) })
+	asking := time.AfterFunc(10*time.Second, func() {
+		y.Tell(Unheard + portOf(s.addr) + " yet. Does your program listen on the PORT in its environment?")
+	})
+	return func() {
+		telling.Stop()
+		asking.Stop()
+		y.Tell("")
+	}
+}
+
+// awaitListening waits until s accepts connections on its PORT. The error says why it has not started.
+// If s is a node that needs a majority first, open is false and there is no error.
+func (y *yoursAdapter) awaitListening(s *serverProc, limit time.Duration) (open bool, err error) {
+	err = s.r.within(limit, "", func() bool {
+		open = greets(s.addr)
+		return open || s.server.Ended() || y.needsMajority(s)
+	})
+	switch {
+	case s.server.Ended():
+		return false, fmt.Errorf("it %v", s.server.Exit())
+	case err != nil:
+		return false, fmt.Errorf("nobody is listening at %s, which is its PORT, after %v", s.addr, limit.Round(time.Second))
+	}
+	return open, nil
+}
+
+// awaitStart is awaitListening for a store without which the run cannot go on. It returns how long
+// the start took. A store that exits first, or never listens, has broken a promise. Most often it
+// cannot read its own files.
+func (y *yoursAdapter) awaitStart(s *serverProc) (took time.Duration, open bool) {
+	defer y.showProgress(s)()
+	open, err := y.awaitListening(s, y.startLimit(y.slack()))
+	s.r.proceed()
+	if err != nil {
+		s.failsToStart(err.Error())
+	}
+	s.cameUp = true
+	if open {
+		y.reaches(s)
+	}
+	if s.place == nil { // a node of a cluster cannot serve before the others have started
+		y.serves(s)
+	}
+	return time.Since(s.began), open
+}
+
+// reaches ends the run if the server is not among the command's processes. It would survive every
+// kill -9, and so pass questions that it was never asked.
+func (y *yoursAdapter) reaches(s *serverProc) {
+	if y.reached.Load() {
+		return
+	}
+	if !s.server.LacksPort() {
+		y.reached.Store(true)
+	} else if accepts(s.addr) { // otherwise the server has just ended
+		s.r.must(errOutside)
+	}
+}
+
+var errOutside = errors.New("the server that listens on PORT is not one of your command's processes, so the harness can neither kill nor pause it. " +
+	"Did a build daemon or a container engine start it? Name the server itself as the command, and end the servers that are left")
+
+// needsMajority reports whether s seems to wait for the other nodes before it listens on PORT: it
+// has had time to start, it listens on PEER_PORT, and it can reach nobody.
+func (y *yoursAdapter) needsMajority(s *serverProc) bool {
+	if s.place == nil || time.Since(s.began) < time.Second+y.slack() {
+		return false
+	}
+	return (s.cluster == nil || s.cluster.alone(s.id)) && accepts(s.peers)
+}
+
+// serves waits while a server answers 503. That is part of its start: a Raft node on its own
+// listens at once, but it serves only after it has elected itself.
+func (y *yoursAdapter) serves(s *serverProc) {
+	s.r.within(opTimeout, "", func() bool {
+		a := s.r.send(time.Second, httpRequest{method: http.MethodGet, path: "/kv?limit=1"}, s.addr)
+		return a.err != nil || a.StatusCode != http.StatusServiceUnavailable
+	})
+	s.r.proceed()
+}
+
+// failsToStart ends the run because the store has not come up.
+func (s *serverProc) failsToStart(why string) {
+	s.server.MayEnd = true // the exit is reported here, not a second time
+	e := history.Event{Kind: history.Crash, Node: s.name, Code: cause.NotStarted, Text: "did not start"}
+	if s.cameUp {
+		e.Code, e.Text = cause.NotRestarted, "did not start again"
+	}
+	e.Text += ": " + why + lastWords(s.server)
+	if !s.server.Ended() { // it may yet start
+		e.Late, e.Value = true, time.Since(s.began).Seconds()
+	}
+	s.r.rec.Event(e)
+	s.r.giveUp(errLost)
+	runtime.Goexit()
+}
+
+var errLost = errors.New("the store is gone")
+
+// Unheard begins the message that Yours.Tell gets when a store is not listening.
+const Unheard = "Nobody is listening at 127.0.0.1:"
+
+// greets reports whether anything accepts connections at addr. It also sends a request and
+// reads the answer in the background, because some servers take it badly if a client says
+// nothing or hangs up.
+func greets(addr string) bool {
+	c, err := net.DialTimeout("tcp", addr, connectTimeout)
+	if err != nil {
+		return false
+	}
+	go func() {
+		defer c.Close()
+		c.SetDeadline(time.Now().Add(opTimeout))
+		fmt.Fprintf(c, "GET /kv?limit=1 HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n", addr)
+		if a, err := http.ReadResponse(answers(c), nil); err == nil {
+			io.Copy(io.Discard, a.Body)
+		}
+	}()
+	return true
+}
