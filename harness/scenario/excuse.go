@@ -19,8 +19,8 @@ import (
 // machine. A missing answer proves nothing if those who had to give it did not get a processor. No
 // checker knows about that: every finding passes through excuseIfStarved.
 
-// much is the shortest hold-up that can explain anything: every bound is a second or more.
-const much = 250 * time.Millisecond
+// minHoldUp is the shortest hold-up that can explain anything: every bound is a second or more.
+const minHoldUp = 250 * time.Millisecond
 
 // wait is a time in which an answer was due and did not come.
 type wait struct{ from, to time.Duration }
@@ -59,15 +59,15 @@ func excuseIfStarved(h *history.History, f check.Finding, cause *history.Event, 
 		}
 	}
 
-	if held > much {
+	if held > minHoldUp {
 		f.Verdict = check.Inconclusive
 		f.Reason = fmt.Sprintf("this machine was too busy to tell: the harness, or what it had started, did not run for %.1f s. Otherwise this would be a violation: %s", held.Seconds(), f.Reason)
 	}
 	return f
 }
 
-// clocked lists the checkers that measure time or count answers and never look at what an answer says.
-var clocked = []string{"gap", "liveness", "convergence", "reign", "shed", "paused"}
+// timingCheckers lists the checkers that measure time or count answers and never look at what an answer says.
+var timingCheckers = []string{"gap", "liveness", "convergence", "reign", "shed", "paused"}
 
 // missingAnswers reports whether f complains of nothing but missing answers. It returns the waits
 // for them, as far as they are known.
@@ -76,7 +76,7 @@ func missingAnswers(h *history.History, f check.Finding, cause *history.Event) (
 		return []wait{waitBefore(*cause)}, cause.Late
 	}
 
-	timed := slices.Contains(clocked, f.Checker)
+	timed := slices.Contains(timingCheckers, f.Checker)
 	for _, e := range h.Events {
 		switch {
 		case e.Kind == history.Phase && e.Text == check.Liveness && f.Checker == "liveness":
@@ -144,7 +144,7 @@ func unanswered(op history.Op) bool {
 // prompt 503 is an answer: its sender was running. It counts only if it says that another node is missing.
 func showsNoAnswer(quoted any) bool {
 	if a, ok := quoted.(reply); ok && a.err == nil {
-		unavailable := a.StatusCode == http.StatusServiceUnavailable && (a.waited >= much || missesPeer(a))
+		unavailable := a.StatusCode == http.StatusServiceUnavailable && (a.waited >= minHoldUp || missesPeer(a))
 		return unavailable || a.StatusCode == http.StatusGatewayTimeout
 	}
 	return namesTimeout(fmt.Sprint(quoted))

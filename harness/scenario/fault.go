@@ -15,8 +15,8 @@ type Fault struct {
 	Do   func()
 }
 
-// spread returns times copies of f, spread over n operations.
-func (r *Run) spread(times, n int, f Fault) (faults []Fault) {
+// spreadFaults returns times copies of f, spread over n operations.
+func (r *Run) spreadFaults(times, n int, f Fault) (faults []Fault) {
 	for _, f.At = range r.faultPoints(times, n) {
 		faults = append(faults, f)
 	}
@@ -34,9 +34,9 @@ func (r *Run) faultPoints(count, n int) []int {
 	return at
 }
 
-// midway draws a place among n operations: late enough that there is something to lose, and with
+// lateFaultPoint draws a place among n operations: late enough that there is something to lose, and with
 // too little still to come to overwrite it all.
-func (r *Run) midway(n int) int { return n/2 + r.rng.IntN(n/4) }
+func (r *Run) lateFaultPoint(n int) int { return n/2 + r.rng.IntN(n/4) }
 
 // someWorker picks a busy worker at random. It avoids picking the same worker twice in a row:
 // misfortunes that all hit one client add up to a single long one, which the client need not

@@ -18,7 +18,7 @@ import (
 // The error says why it was cut short, if it was.
 func (o *operator) run(input string, args ...string) (said string, status int, err error) {
 	r := o.r
-	r.proceed()
+	r.exitIfAborted()
 	ctx, cancel := context.WithTimeout(r.ctx, 2*opTimeout)
 	defer cancel()
 
@@ -26,7 +26,7 @@ func (o *operator) run(input string, args ...string) (said string, status int, e
 	program.Env = append(os.Environ(), r.runner.env...)
 	program.Stdin = strings.NewReader(input)
 	output, _ := program.CombinedOutput() // the status says more than the error
-	r.runner.used(program.ProcessState)
+	r.runner.addCPUTime(program.ProcessState)
 	return strings.TrimSuffix(string(output), "\n"), program.ProcessState.ExitCode(), ctx.Err()
 }
 
@@ -37,18 +37,18 @@ func (o *operator) shellArgs() []string {
 // shellPatience is how long the shell waits for a group before it leaves that group out of its answer.
 const shellPatience = 2 * time.Second
 
-// types gives a new shell a script, whose lines are separated by "; ". The shell must print the lines
+// runShellScript gives a new shell a script, whose lines are separated by "; ". The shell must print the lines
 // in want, where … stands for any text.
-func (o *operator) types(script string, want ...string) {
+func (o *operator) runShellScript(script string, want ...string) {
 	began := time.Now()
 	said, _, err := o.run(strings.ReplaceAll(script, "; ", "\n")+"\n", o.shellArgs()...)
 	difference := firstDifference(strings.Split(said, "\n"), want)
 
 	record := o.r.expect
 	if time.Since(began) >= shellPatience {
-		record = o.r.inTime
+		record = o.r.expectInTime
 	}
-	record("shell", difference == "", "the operator typed %q%s%s", script, difference, orNothing(err))
+	record("shell", difference == "", "the operator typed %q%s%s", script, difference, errSuffix(err))
 }
 
 // firstDifference describes the first of lines that does not fit its pattern, or returns "".
@@ -68,10 +68,10 @@ func firstDifference(lines, patterns []string) string {
 	return ""
 }
 
-// findsZoe reads a key of group b in a shell that stays open.
-func (o *operator) findsZoe(shell *real.Client, when string) {
+// expectReadOfOtherGroup reads a key of group b in a shell that stays open.
+func (o *operator) expectReadOfOtherGroup(shell *real.Client, when string) {
 	ctx, cancel := context.WithTimeout(o.r.ctx, 2*opTimeout)
 	defer cancel()
 	a, err := shell.Do(ctx, history.Op{Kind: history.Get, Key: "zoe"})
-	o.r.expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), orNothing(err))
+	o.r.expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), errSuffix(err))
 }

@@ -27,9 +27,9 @@ func TestAnAssertionThatQuotesAMissingAnswerIsLate(t *testing.T) {
 		late   bool
 	}{
 		{context.DeadlineExceeded, true},
-		{orNothing(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), true},
+		{errSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), true},
 		{r.within(-1, "a node leads", func() bool { return false }), true},
-		{reply{err: inWords(context.DeadlineExceeded)}, true},
+		{reply{err: rewordHTTPError(context.DeadlineExceeded)}, true},
 		{status(http.StatusServiceUnavailable), false},
 		{reply{Response: status(http.StatusServiceUnavailable).Response, waited: time.Second}, true},
 		{reply{Response: status(http.StatusServiceUnavailable).Response, body: `{"code":"no-leader"}`}, true},
@@ -48,7 +48,7 @@ func TestTimeThatIsLostWhileLookingAtTheProgramsIsRecorded(t *testing.T) {
 	r := &Run{ctx: t.Context(), rec: history.NewRecorder(history.Header{})}
 	r.mu.Lock()
 	stop := r.watchStarvation()
-	r.idle(time.Second)
+	r.sleep(time.Second)
 	r.mu.Unlock()
 	stop()
 	h := r.rec.History()
@@ -78,7 +78,7 @@ func TestAPortThatDoesNotRefuseIsGivenUp(t *testing.T) {
 	addr := fmt.Sprint("127.0.0.1:", name.(*syscall.SockaddrInet4).Port)
 
 	began := time.Now()
-	for n := 0; greets(addr); n++ {
+	for n := 0; sendProbe(addr); n++ {
 		if n == 20 {
 			t.Skip("this system's queue does not fill up")
 		}

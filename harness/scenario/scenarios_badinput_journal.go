@@ -25,9 +25,9 @@ func (r *Run) badJournals() {
 	r.badStoreFlags()
 	r.badDirectories()
 	r.damagedJournals()
-	r.bounce()
+	r.killAndRestart()
 	b, err := os.ReadFile(notes)
-	r.expect("refusal", err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, orNothing(err))
+	r.expect("refusal", err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, errSuffix(err))
 }
 
 // badStoreFlags tries invalid values for the flags of step 04.
@@ -149,10 +149,10 @@ func (r *Run) otherJournal() []byte {
 	return j[j.name(0)]
 }
 
-// cutInUse truncates the last file of the journal while the server runs. The server must not
-// acknowledge the next write, and it must exit. Then cutInUse restores the file and restarts the
+// truncateOpenJournal truncates the last file of the journal while the server runs. The server must not
+// acknowledge the next write, and it must exit. Then truncateOpenJournal restores the file and restarts the
 // server.
-func (r *Run) cutInUse() {
+func (r *Run) truncateOpenJournal() {
 	s := r.theServer()
 	j := r.readJournal(s.dir)
 	name := j.name(len(j) - 1)
@@ -161,8 +161,8 @@ func (r *Run) cutInUse() {
 	status := r.put("cut", "v")
 	r.expect("refusal", status != http.StatusNoContent, "the last file was cut short while the server ran, and the next put got the answer %d", status)
 	if status != http.StatusNoContent {
-		exit, err := r.ended(s.server)
-		r.expect("refusal", err == nil && exit.Code == 1, "after that the server %v%s", exit, orNothing(err))
+		exit, err := r.awaitExit(s.server)
+		r.expect("refusal", err == nil && exit.Code == 1, "after that the server %v%s", exit, errSuffix(err))
 	}
 	s.kill()
 	r.must(os.WriteFile(path, j[name], 0o644))
@@ -176,5 +176,5 @@ func (r *Run) tornInPipe() {
 		last := j.name(len(j) - 1)
 		j[last] = j[last][:len(j[last])-1]
 	})
-	r.refused("refusal", 0, "cut off", "-listen", "127.0.0.1:0", "-dir", dir)
+	r.expectStartRefused("refusal", 0, "cut off", "-listen", "127.0.0.1:0", "-dir", dir)
 }

@@ -18,8 +18,8 @@ func badGateway() Scenario {
 	return Scenario{
 		Name:     "bad-gateway",
 		Question: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
-		Cells: each(clustered, behindGateway("keys", 7,
-			check.Once, freshOnly(lin), freshOnly(check.Scans), check.Session, check.Versions)),
+		Cells: forColumns(clustered, behindGateway("keys", 7,
+			check.Once, freshOnly(linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
 	}
 }
 
@@ -27,7 +27,7 @@ func gatewayLists() Scenario {
 	return Scenario{
 		Name:     "gateway-lists",
 		Question: "Behind a bad gateway, transactions and plain requests append to lists in up to three groups, and read them in the middle of commits: is there an order that explains everything they saw?",
-		Cells:    each(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
+		Cells:    forColumns(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
 	}
 }
 
@@ -35,7 +35,7 @@ func gatewayBank() Scenario {
 	return Scenario{
 		Name:     "gateway-bank",
 		Question: "Behind a bad gateway, money moves between accounts in up to three groups, and empty accounts are deleted: is the total always right?",
-		Cells: each(feature.Transactions.Columns(),
+		Cells: forColumns(feature.Transactions.Columns(),
 			behindGateway("transfers", 10, check.Bank("acct-", 0, "faults", check.Quiet), check.Witness("model"))),
 	}
 }
@@ -43,7 +43,7 @@ func gatewayBank() Scenario {
 // behindGateway returns a cell for a workload that ends with requests by hand.
 func behindGateway(workload string, seeds int, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: workload, seeds: seeds, batch: 5, clients: 5, ops: 150}
-	return load.cell(with(checkers, undisturbed, check.Witness("answers"))...)
+	return load.cell(with(checkers, answeredWithoutFaults, check.Witness("answers"))...)
 }
 
 // gatewayLoad is a workload of the driver's verb gateway.
@@ -79,7 +79,7 @@ func (r *Run) tryGateway(l gatewayLoad, seeds int, passes func(*history.History)
 			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
 		r.must(err)
 		for file := range strings.Lines(string(files)) {
-			h, err = recorded(strings.TrimSuffix(file, "\n"))
+			h, err = readHistory(strings.TrimSuffix(file, "\n"))
 			r.must(err)
 			if !passes(&h) {
 				return

@@ -18,7 +18,7 @@ func movingKeys() Scenario {
 	return Scenario{
 		Name:     "moving-keys",
 		Question: "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
-		Cells:    each(feature.Transactions.Columns(), whileMoving("moving-keys", lin, keyByKey(check.Versions))),
+		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", linearizable, keyByKey(check.Versions))),
 	}
 }
 
@@ -26,7 +26,7 @@ func movingLists() Scenario {
 	return Scenario{
 		Name:     "moving-lists",
 		Question: "Borders move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
-		Cells:    each(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
+		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
 	}
 }
 
@@ -35,9 +35,9 @@ func movingBank() Scenario {
 	return Scenario{
 		Name:     "moving-bank",
 		Question: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
-		Cells: append(each(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
+		Cells: append(forColumns(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: moveAndDie,
-			Checkers: []check.Checker{undisturbed, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
+			Checkers: []check.Checker{answeredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
 		}),
 	}
 }
@@ -47,14 +47,14 @@ func moverDies() Scenario {
 	return Scenario{
 		Name:     "mover-dies",
 		Question: "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
-		Cells:    each(feature.Transactions.Columns(), c),
+		Cells:    forColumns(feature.Transactions.Columns(), c),
 	}
 }
 
 // whileMoving returns a cell in which two movers work alongside the clients of a workload.
 func whileMoving(workload string, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: workload, seeds: 20, batch: 20, clients: 3, ops: 18}
-	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{undisturbed})...)
+	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{answeredWithoutFaults})...)
 }
 
 // moveAssertions returns the checkers of every simulated run with moves. If no border has moved,
@@ -100,13 +100,13 @@ func workedAfterMove(h *history.History) check.Finding {
 // halfway, and the leader that took its last step is killed. The clients keep their first map.
 func moveAndDie(r *Run) {
 	a, b := r.group("a"), r.group("b")
-	moves := []handMove{
-		{border: "acct-1", key: "acct-1", steps: []*cluster{a, a}},
-		{border: "acct-3", key: "acct-2", steps: []*cluster{a, b, a}},
-		{border: "acct-2", key: "acct-2", steps: []*cluster{a, a, b, b}},
+	moves := []abandonedMove{
+		{splitPoint: "acct-1", key: "acct-1", steps: []*cluster{a, a}},
+		{splitPoint: "acct-3", key: "acct-2", steps: []*cluster{a, b, a}},
+		{splitPoint: "acct-2", key: "acct-2", steps: []*cluster{a, a, b, b}},
 	}
-	a.driven(func() {
-		a.grow(10)
+	a.runWithDriver(func() {
+		a.awaitEntries(10)
 		for i, m := range moves {
 			r.abandonMove(i+1, m)
 		}
@@ -115,18 +115,18 @@ func moveAndDie(r *Run) {
 	for _, c := range []*cluster{a, b} {
 		var s layoutReport
 		c.awaitLeader()
-		r.must(c.ask(c.leader, "/layout/transit", &s))
+		r.must(c.getJSON(c.leader, "/layout/transit", &s))
 		settled := s.Layout.Number == len(moves) && !s.Frozen && len(s.Items) == 0
 		r.expect("shares", settled, "after %d moves, the group with node %s has layout %d and %d keys in transit (frozen: %v)",
 			len(moves), c.node(1).name, s.Layout.Number, len(s.Items), s.Frozen)
 	}
 }
 
-// handMove is a move of b's border that is given up halfway.
-type handMove struct {
-	border string     // where b will begin
-	key    string     // a key that moves
-	steps  []*cluster // the group of each step that is sent, from the plan on
+// abandonedMove is a move of b's border that is given up halfway.
+type abandonedMove struct {
+	splitPoint string     // where b will begin
+	key        string     // a key that moves
+	steps      []*cluster // the group of each step that is sent, from the plan on
 }
 
 // layoutReport is the part of a group's answer at /layout that says how far a move has got.
@@ -138,13 +138,13 @@ type layoutReport struct {
 
 // abandonMove sends the steps of m as move n, and kills the leader that took the last. It then reads the
 // key at the source until the move is done: whoever needs a frozen key finishes its move.
-func (r *Run) abandonMove(n int, m handMove) {
+func (r *Run) abandonMove(n int, m abandonedMove) {
 	primary, source := m.steps[0], m.steps[1]
 	names := []string{"plan", "freeze", "copy", "take"}
 	for i, c := range m.steps {
 		body := fmt.Sprintf(`{"move": %d, "do": %q}`, n, names[i])
 		if i == 0 {
-			body = fmt.Sprintf(`{"move": %d, "do": "plan", "group": "b", "from": %q}`, n, m.border)
+			body = fmt.Sprintf(`{"move": %d, "do": "plan", "group": "b", "from": %q}`, n, m.splitPoint)
 		}
 		r.await("a group accepts "+body, func() bool {
 			c.awaitLeader()
@@ -154,12 +154,12 @@ func (r *Run) abandonMove(n int, m handMove) {
 
 	last := m.steps[len(m.steps)-1]
 	r.recordFault(last.node(last.leader).name, fmt.Sprintf("kill -9 after the %s of move %d, and the mover is gone", names[len(m.steps)-1], n))
-	last.succeed()
+	last.forceFailover()
 	r.await(fmt.Sprintf("move %d is done, because somebody needs a key", n), func() bool {
 		source.awaitLeader()
 		r.send(opTimeout, httpRequest{method: http.MethodGet, path: "/kv/" + m.key}, source.node(source.leader).addr)
 		var s layoutReport
-		if source.ask(source.leader, "/layout", &s) != nil || s.Layout.Number != n {
+		if source.getJSON(source.leader, "/layout", &s) != nil || s.Layout.Number != n {
 			return false
 		}
 		// A request that finishes a move may be cut off before the last step, which no key waits for.
@@ -167,5 +167,5 @@ func (r *Run) abandonMove(n int, m handMove) {
 		done := httpRequest{method: http.MethodPost, path: "/move", body: fmt.Sprintf(`{"move": %d, "do": "done"}`, n)}
 		return r.send(opTimeout, done, primary.node(primary.leader).addr).ok()
 	})
-	r.expect("moved", true, "group b begins at %q", m.border)
+	r.expect("moved", true, "group b begins at %q", m.splitPoint)
 }

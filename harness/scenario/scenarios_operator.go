@@ -25,9 +25,9 @@ func operatorsDay() Scenario {
 func operateGroups(r *Run) {
 	o := newOperator(r)
 	o.writeBadMaps()
-	o.foundStore()
+	o.startGroups()
 	o.mistype()
-	o.moveBorder()
+	o.moveSplitPoint()
 	o.abandonMove()
 	o.restoreCopy()
 	older := o.copyFirstGroup()
@@ -37,25 +37,26 @@ func operateGroups(r *Run) {
 	o.stop(o.a, o.b, o.c)
 }
 
-// hasty are flags for a node that is restarted and stays alone: it need not wait long for a leader.
-var hasty = []string{"-election-timeout", "50ms"}
+// shortElectionFlags are flags for a node that is restarted and stays alone: it need not wait long for
+// a leader.
+var shortElectionFlags = []string{"-election-timeout", "50ms"}
 
-// foundStore starts the groups one after the other. The first must serve while it is alone.
-func (o *operator) foundStore() {
+// startGroups starts the groups one after the other. The first must serve while it is alone.
+func (o *operator) startGroups() {
 	o.start(o.a, "-new")
-	o.types("put alice 1", "ok, version …")
+	o.runShellScript("put alice 1", "ok, version …")
 	o.start(o.b, "-new")
-	o.types("begin; put bob 2; put nina 3; put pia 4; put zoe 5; commit", "ok, you see each group …", "…", "…", "…", "…", "ok, version …")
-	o.types("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)
-	o.sendsOn(o.a, "nina", o.b)
-	o.sendsOn(o.b, "alice", o.a)
+	o.runShellScript("begin; put bob 2; put nina 3; put pia 4; put zoe 5; commit", "ok, you see each group …", "…", "…", "…", "…", "ok, version …")
+	o.runShellScript("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)
+	o.awaitRedirect(o.a, "nina", o.b)
+	o.awaitRedirect(o.b, "alice", o.a)
 }
 
 // mistype asks for help, and types lines that must be refused and change nothing.
 func (o *operator) mistype() {
-	o.types("help groups", "groups…", "…show which keys each group has")
-	o.types("help move", "move GROUP KEY [URL,...]", "…make GROUP begin at KEY…", "…", "…", "…", "…add its addresses.")
-	o.types("help rejoin", "rejoin GROUP", "…make GROUP take the layout…", "…", "…", "…latest directories first.")
+	o.runShellScript("help groups", "groups…", "…show which keys each group has")
+	o.runShellScript("help move", "move GROUP KEY [URL,...]", "…make GROUP begin at KEY…", "…", "…", "…", "…add its addresses.")
+	o.runShellScript("help rejoin", "rejoin GROUP", "…make GROUP take the layout…", "…", "…", "…latest directories first.")
 	for _, typo := range []struct{ line, says string }{
 		{"groups a", "it takes no arguments; usage: groups"},
 		{"move b", "…usage: move GROUP KEY [URL,...]"},
@@ -66,35 +67,35 @@ func (o *operator) mistype() {
 		{"rejoin", "…usage: rejoin GROUP"},
 		{"rejoin c", `…there is no "c"`},
 	} {
-		o.types(typo.line, "error: "+typo.says)
+		o.runShellScript(typo.line, "error: "+typo.says)
 	}
 	o.r.refusesRequests([]badRequest{
 		{"DELETE /layout HTTP/1.1\r\nHost: h\r\n\r\n", http.StatusMethodNotAllowed},
 		{"GET /layout/aside?skip=some HTTP/1.1\r\nHost: h\r\n\r\n", http.StatusBadRequest},
 		{"GET /layout HTTP/1.1\r\nHost: h\r\nGroup: b\r\n\r\n", http.StatusMisdirectedRequest},
 	}, o.a.addr)
-	o.types("rejoin b", `ok, b has the keys from "m" on`) // it has missed nothing
-	o.types("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)
+	o.runShellScript("rejoin b", `ok, b has the keys from "m" on`) // it has missed nothing
+	o.runShellScript("groups", "layout 0", `a  the keys before "m"`, `b  the keys from "m" on`)
 }
 
-// moveBorder gives nina to group a.
-func (o *operator) moveBorder() {
-	o.types("move b o", `ok, b begins at "o"; keys moved: 1`)
-	o.types("groups", "layout 1", `a  the keys before "o"`, `b  the keys from "o" on`)
-	o.sendsOn(o.b, "nina", o.a)
-	o.types("get nina", `"3", version …`)
+// moveSplitPoint gives nina to group a.
+func (o *operator) moveSplitPoint() {
+	o.runShellScript("move b o", `ok, b begins at "o"; keys moved: 1`)
+	o.runShellScript("groups", "layout 1", `a  the keys before "o"`, `b  the keys from "o" on`)
+	o.awaitRedirect(o.b, "nina", o.a)
+	o.runShellScript("get nina", `"3", version …`)
 }
 
 // abandonMove begins to give nina back, by hand. The shell must show that move, and finish it before
 // it takes bob along too.
 func (o *operator) abandonMove() {
-	o.asks(o.a, http.MethodPost, "/move", `{"move": 2, "do": "plan", "group": "b", "from": "n"}`)
-	o.asks(o.a, http.MethodPost, "/move", `{"move": 2, "do": "freeze"}`)
+	o.request(o.a, http.MethodPost, "/move", `{"move": 2, "do": "plan", "group": "b", "from": "n"}`)
+	o.request(o.a, http.MethodPost, "/move", `{"move": 2, "do": "freeze"}`)
 
 	const move = `the keys from "n" up to "o", from a to b`
-	o.types("groups", "layout 1", `a  the keys before "o"`, `b  the keys from "o" on`, "move 2 is unfinished: "+move, "…finishes it…")
-	o.types("move b b", "first finishing move 2: "+move, `ok, b begins at "b"; keys moved: 2`)
-	o.sendsOn(o.a, "bob", o.b)
+	o.runShellScript("groups", "layout 1", `a  the keys before "o"`, `b  the keys from "o" on`, "move 2 is unfinished: "+move, "…finishes it…")
+	o.runShellScript("move b b", "first finishing move 2: "+move, `ok, b begins at "b"; keys moved: 2`)
+	o.awaitRedirect(o.a, "bob", o.b)
 }
 
 // restoreCopy starts group b on a copy that is older than the last move. In the copy it still has bob
@@ -104,8 +105,8 @@ func (o *operator) restoreCopy() {
 	o.stop(o.b)
 	o.mistakeDirectory(o.b, "a")
 	r.must(os.CopyFS(older, os.DirFS(o.b.dir)))
-	o.start(o.b, hasty...)
-	o.types("move b p; put nina 6", `ok, b begins at "p"; keys moved: 2`, "ok, version …")
+	o.start(o.b, shortElectionFlags...)
+	o.runShellScript("move b p; put nina 6", `ok, b begins at "p"; keys moved: 2`, "ok, version …")
 
 	o.stop(o.b)
 	o.b.dir = older
@@ -115,18 +116,18 @@ func (o *operator) restoreCopy() {
 	})
 
 	layout := []string{"layout 4", `a  the keys before "p"`, `b  the keys from "p" on`}
-	o.types("groups", append(layout, `warning: group "b" has gone back in time: …type "rejoin b"`, `  keys in b: 4; "rejoin b" would set aside 2`)...)
-	o.types("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys set aside: 2; …curl -L %s/layout/aside …", o.b.url()))
-	o.listsAside("", "bob nina")
-	o.listsAside("?skip=1", "nina")
-	o.types("groups", layout...)
-	o.types("get nina", `"6", version …`)
+	o.runShellScript("groups", append(layout, `warning: group "b" has gone back in time: …type "rejoin b"`, `  keys in b: 4; "rejoin b" would set aside 2`)...)
+	o.runShellScript("rejoin b", `ok, b has the keys from "p" on`, fmt.Sprintf("keys set aside: 2; …curl -L %s/layout/aside …", o.b.url()))
+	o.expectKeysSetAside("", "bob nina")
+	o.expectKeysSetAside("?skip=1", "nina")
+	o.runShellScript("groups", layout...)
+	o.runShellScript("get nina", `"6", version …`)
 }
 
-// listsAside checks which keys group b has set aside.
-func (o *operator) listsAside(query, want string) {
+// expectKeysSetAside checks which keys group b has set aside.
+func (o *operator) expectKeysSetAside(query, want string) {
 	var report layoutReport
-	o.reads(o.b, "/layout/aside"+query, &report)
+	o.getJSON(o.b, "/layout/aside"+query, &report)
 	var keys []string
 	for _, item := range report.Items {
 		keys = append(keys, item.Key)
@@ -140,19 +141,19 @@ func (o *operator) listsAside(query, want string) {
 func (o *operator) replaceNode() {
 	r, old := o.r, o.b
 	shell := r.launchClient(real.Spec{Name: "open shell", Path: r.program(), Args: o.shellArgs()})
-	o.findsZoe(shell, "before the node of group b is replaced")
+	o.expectReadOfOtherGroup(shell, "before the node of group b is replaced")
 
 	o.b = o.newNode("b", 2)
-	o.b.flags = append(o.b.flags, "-peers", "1="+old.peers)
-	o.b.serve(o.b.addr)
-	o.asks(old, http.MethodPost, "/members", fmt.Sprintf(`{"id": 2, "peer": %q, "voter": true}`, o.b.peers))
+	o.b.flags = append(o.b.flags, "-peers", "1="+old.peerAddr)
+	o.b.launchAndWait(o.b.addr)
+	o.request(old, http.MethodPost, "/members", fmt.Sprintf(`{"id": 2, "peer": %q, "voter": true}`, o.b.peerAddr))
 	o.awaitKnown(o.a, "b", old, o.b)
-	o.asks(o.b, http.MethodPost, "/promote", "")
-	o.asks(o.b, http.MethodDelete, "/members/1", "")
+	o.request(o.b, http.MethodPost, "/promote", "")
+	o.request(o.b, http.MethodDelete, "/members/1", "")
 	o.stop(old)
 
-	o.sendsOn(o.a, "zoe", o.b)
-	o.findsZoe(shell, "after the node of group b was replaced")
+	o.awaitRedirect(o.a, "zoe", o.b)
+	o.expectReadOfOtherGroup(shell, "after the node of group b was replaced")
 	r.stopsWhenAsked("drain", shell.Process)
 }
 
@@ -171,24 +172,24 @@ func (o *operator) restartFirstGroup(older string) {
 	o.stop(o.a)
 	o.a.dir = older
 	o.mistakeDirectory(o.a, "b")
-	o.start(o.a, hasty...)
-	o.sendsOn(o.a, "zoe", o.b)
-	o.types("begin; put alice 7; put pia 8; commit", "ok, you see each group …", "…", "…", "ok, version …")
+	o.start(o.a, shortElectionFlags...)
+	o.awaitRedirect(o.a, "zoe", o.b)
+	o.runShellScript("begin; put alice 7; put pia 8; commit", "ok, you see each group …", "…", "…", "ok, version …")
 }
 
 // addGroup starts group c with a map that lists it too. The other groups and the shell keep the old
 // map.
 func (o *operator) addGroup() {
 	o.start(o.c, "-new")
-	o.asks(o.c, http.MethodGet, "/layout", "") // the first request makes it join
+	o.request(o.c, http.MethodGet, "/layout", "") // the first request makes it join
 	o.awaitKnown(o.a, "c", o.c)
 
 	informed := *o
 	informed.file = o.longerFile
-	informed.types("groups", "layout 4", `a  the keys before "p"`, `b  the keys from "p" on`, `c  no keys yet; "move c t" gives it some`)
+	informed.runShellScript("groups", "layout 4", `a  the keys before "p"`, `b  the keys from "p" on`, `c  no keys yet; "move c t" gives it some`)
 
-	o.types("move c t "+o.c.url(), `ok, c begins at "t"; keys moved: 1`)
-	o.types("groups", "layout 5", `a  the keys before "p"`, `b  the keys from "p" up to "t"`, `c  the keys from "t" on`)
-	o.sendsOn(o.b, "zoe", o.c)
-	o.types("scan", `…alice…"7"…`, `…bob…"2"…`, `…nina…"6"…`, `…pia…"8"…`, `…zoe…"5"…`, "…5…")
+	o.runShellScript("move c t "+o.c.url(), `ok, c begins at "t"; keys moved: 1`)
+	o.runShellScript("groups", "layout 5", `a  the keys before "p"`, `b  the keys from "p" up to "t"`, `c  the keys from "t" on`)
+	o.awaitRedirect(o.b, "zoe", o.c)
+	o.runShellScript("scan", `…alice…"7"…`, `…bob…"2"…`, `…nina…"6"…`, `…pia…"8"…`, `…zoe…"5"…`, "…5…")
 }

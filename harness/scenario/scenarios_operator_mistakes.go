@@ -36,7 +36,7 @@ func (o *operator) writeBadMaps() {
 func (o *operator) refusesMap(file, what, says string) {
 	said, status, err := o.run("", "-serve", "-new", "-listen", o.a.addr, "-dir", filepath.Join(o.r.dir, "unused"), "-group", "a", "-groups", file)
 	o.r.expect("refusal", status == 1 && strings.Contains(said, says),
-		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, orNothing(err))
+		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, errSuffix(err))
 }
 
 // mistakeDirectory starts a node of another group on the directory of n, which must not be running.

@@ -11,16 +11,16 @@ import (
 )
 
 func clientPaused() Scenario {
-	checkers := []check.Checker{undisturbed, lin, check.Versions, check.Gap("faults", time.Second), livenessChecker(4), check.Witness("paused")}
+	checkers := []check.Checker{answeredWithoutFaults, linearizable, check.Versions, check.Gap("faults", time.Second), livenessChecker(4), check.Witness("paused")}
 	return Scenario{
 		Name:     "client-paused",
 		Question: "One client is paused at the worst moment: do the others have to wait for it?",
 		Cells: append([]Cell{
 			{
-				Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: roomy, Checkers: checkers,
+				Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
 				Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
 			},
-		}, each([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: pauseAsker, Checkers: checkers})...),
+		}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: pauseAsker, Checkers: checkers})...),
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"gap": "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
@@ -43,7 +43,7 @@ func pauseHolder(r *Run) {
 	each := r.scaled(40)
 	body := func(w *worker) {
 		w.pad = 32 << 10 // so that a holder spends most of its time writing
-		mixed(each, keys(4))(w)
+		mixedOps(each, keys(4))(w)
 	}
 	var faults []Fault
 	for i, at := range r.faultPoints(5, 4*each) {
@@ -58,13 +58,13 @@ func pauseHolder(r *Run) {
 		}})
 	}
 	r.load("faults", 4, body, faults...)
-	r.alive(4)
+	r.checkLiveness(4)
 }
 
 // pauseFor leaves a stopped client alone for d, then resumes it. The wait itself is the fault, so
 // it is measured by the clock.
 func (r *Run) pauseFor(w *worker, d time.Duration) {
-	r.idle(d)
+	r.sleep(d)
 	if p := w.current(); p != nil {
 		r.must(p.Continue())
 	}
@@ -72,26 +72,26 @@ func (r *Run) pauseFor(w *worker, d time.Duration) {
 
 // pauseAsker stops a client in the middle of a request, when it has sent half of a large value.
 func pauseAsker(r *Run) {
-	asking := make(chan *worker, 1)
+	warning := make(chan *worker, 1)
 	var paused atomic.Bool
 	r.load("faults", 5, func(w *worker) {
 		select {
-		case asking <- w: // the first worker to get here will be stopped
+		case warning <- w: // the first worker to get here will be stopped
 			for !paused.Load() && r.ctx.Err() == nil { // large values: the stop will cut one of them in two
-				w.put("large", check.MakeValue(w.n, w.asks, 256<<10), nil)
-				w.asks++
+				w.put("large", check.MakeValue(w.n, w.valuesMade, 256<<10), nil)
+				w.valuesMade++
 			}
 		default:
-			mixed(r.scaled(30), keys(4))(w) // keeps going for as long as the first worker is paused
+			mixedOps(r.scaled(30), keys(4))(w) // keeps going for as long as the first worker is paused
 		}
 	}, Fault{At: 20, Text: fmt.Sprintf("a client is stopped for %v in the middle of a large put", r.pause()), Do: func() {
 		defer paused.Store(true)
-		w := <-asking
+		w := <-warning
 		link := r.stopMidRequest(w)
 		r.pauseFor(w, r.pause())
 		r.must(link.Pass())
 	}})
-	r.alive(4)
+	r.checkLiveness(4)
 }
 
 // stopMidRequest stops a worker's process when half of a request has gone out. The system's buffers
@@ -100,7 +100,7 @@ func pauseAsker(r *Run) {
 func (r *Run) stopMidRequest(w *worker) *real.Proxy {
 	p := r.theServer().proxy(w.n)
 	p.Trickle(real.ToServer, 400<<10) // so that a large put takes longer than what follows
-	r.idle(300 * time.Millisecond)
+	r.sleep(300 * time.Millisecond)
 	c := w.current()
 	if c == nil {
 		r.must(fmt.Errorf("client %d has no process", w.n))

@@ -29,20 +29,20 @@ func (c *cluster) playSecondAct() {
 	c.r.expect(secondAct, before.ok(), "after the last write, a list of the first keys got the answer %s", before)
 
 	if down > 0 {
-		c.allRead(before, "with the node away that the scenario has taken")
+		c.allServeSameData(before, "with the node away that the scenario has taken")
 		return
 	}
 
 	away := c.leader
-	if !c.survives() {
+	if !c.hasFailover() {
 		away = away%len(c.nodes) + 1
 	}
 	name := c.node(away).name
 	c.r.recordFault(name, "kill -9")
 	c.node(away).kill()
-	if c.allRead(before, "with "+name+" away") {
+	if c.allServeSameData(before, "with "+name+" away") {
 		c.start(away)
-		c.allRead(before, "with "+name+" back")
+		c.allServeSameData(before, "with "+name+" back")
 	}
 }
 
@@ -50,12 +50,12 @@ func firstKeys(level replication.Level) httpRequest {
 	return httpRequest{method: http.MethodGet, path: fmt.Sprintf("/kv?limit=20&read=%s", level)}
 }
 
-// allRead reports whether every running node soon answers like before, at every level.
-func (c *cluster) allRead(before reply, scene string) bool {
+// allServeSameData reports whether every running node soon answers like before, at every level.
+func (c *cluster) allServeSameData(before reply, scene string) bool {
 	levels := recipe.Levels(c.r.cell.Column)
 	for _, n := range c.nodes {
 		for _, level := range levels {
-			if !n.server.Ended() && !c.reads(n, level, before, scene) {
+			if !n.server.Ended() && !c.servesSameData(n, level, before, scene) {
 				return false
 			}
 		}
@@ -63,22 +63,22 @@ func (c *cluster) allRead(before reply, scene string) bool {
 	return true
 }
 
-// reads reports whether n soon answers like before, and records it if not.
-func (c *cluster) reads(n *serverProc, level replication.Level, before reply, scene string) bool {
+// servesSameData reports whether n soon answers like before, and records it if not.
+func (c *cluster) servesSameData(n *serverProc, level replication.Level, before reply, scene string) bool {
 	var now reply
 	err := c.r.until("an answer", func() bool {
 		now = c.r.send(time.Second, firstKeys(level), n.addr)
 		lags := level == replication.Stale && now.body != before.body
 		return now.ok() && !lags
 	})
-	c.r.proceed()
+	c.r.exitIfAborted()
 
 	said := fmt.Sprintf("after the last write, %s, a read at the level %s at %s got the answer %s", scene, level, n.name, now)
 	switch {
 	case err != nil:
-		c.r.inTime(secondAct, false, "%s. %s", said, c.standstill())
+		c.r.expectInTime(secondAct, false, "%s. %s", said, c.describeNodes())
 	case now.body != before.body:
-		c.r.expect(secondAct, false, "%s, but before it was %s", said, brief(before.body))
+		c.r.expect(secondAct, false, "%s, but before it was %s", said, quoteShort(before.body))
 	}
 	return err == nil && now.body == before.body
 }

@@ -24,8 +24,8 @@ func Challenges() []Level {
 // Figure is the kind of event whose text is a measurement of the store, beside that of stage 08.
 const Figure = "figure"
 
-// challenged is the checker for whatever a challenge demands beyond right answers.
-const challenged = "challenge"
+// challengeChecker is the checker for whatever a challenge demands beyond right answers.
+const challengeChecker = "challenge"
 
 // challengeCells returns a cell that runs script on a cluster that has elected a leader.
 func challengeCells(script func(*cluster), checkers ...check.Checker) []Cell {
@@ -36,7 +36,7 @@ func challengeCells(script func(*cluster), checkers ...check.Checker) []Cell {
 		r.rec.Phase("faults")
 		script(c)
 	}
-	return []Cell{{Run: run, Checkers: append(checkers, check.Witness(challenged))}}
+	return []Cell{{Run: run, Checkers: append(checkers, check.Witness(challengeChecker))}}
 }
 
 // onStage08 runs measure on a cluster of stage 08, as the current cell would run it on the reader's.
@@ -48,7 +48,7 @@ func onStage08[T any](r *Run, measure func(*cluster) T) (result T) {
 	s := Scenario{Name: "stage-08", Cells: challengeCells(func(c *cluster) {
 		result = measure(c)
 		measured = true
-		c.r.expect(challenged, true, "it was measured")
+		c.r.expect(challengeChecker, true, "it was measured")
 	})}
 	s.Cells[0].power = r.cell.power
 	out := yours.NewRunner().Execute(r.ctx, s, on(YourNodes, s)[0].Cells[0], r.seed)
@@ -58,13 +58,13 @@ func onStage08[T any](r *Run, measure func(*cluster) T) (result T) {
 	return result
 }
 
-// unserved records that a store did not serve the requests that a challenge was about to measure.
-func (r *Run) unserved(format string, args ...any) {
-	r.saw(history.Event{Node: challenged, Late: true, Code: cause.Unserved}, false, format, args...)
+// recordUnserved records that a store did not serve the requests that a challenge was about to measure.
+func (r *Run) recordUnserved(format string, args ...any) {
+	r.recordObservation(history.Event{Node: challengeChecker, Late: true, Code: cause.Unserved}, false, format, args...)
 }
 
-// figure records a measurement.
-func (r *Run) figure(what, yours, stage08 string) {
+// recordMeasurement records a measurement.
+func (r *Run) recordMeasurement(what, yours, stage08 string) {
 	r.rec.Event(history.Event{Kind: Figure, Text: fmt.Sprintf("%s: %s (stage 08: %s)", what, yours, stage08)})
 }
 
@@ -72,7 +72,7 @@ func milliseconds(d time.Duration) string { return fmt.Sprintf("%.1f ms", d.Seco
 
 // term returns the latest term that has a leader, or 0 if the messages cannot be read.
 func (c *cluster) term() (term int) {
-	if c.readable() {
+	if c.messagesReadable() {
 		_, term = c.tap.Leader()
 	}
 	return term

@@ -38,9 +38,9 @@ func chapters(n int) []Level {
 		replace = replaceByElection
 	}
 	return []Level{
-		{"a map", plain(on(YourServer, hello(), wordless(baseline())))},
-		{"concurrency", plain(on(YourServer, stampede()))},
-		{"a server", on(YourServer, numbered())},
+		{"a map", withoutRetries(on(YourServer, hello(), withoutSlashKeys(baseline())))},
+		{"concurrency", withoutRetries(on(YourServer, contentionWithRace()))},
+		{"a server", on(YourServer, retriedRequests())},
 		{"a write-ahead log", slices.Concat(durability(), on(YourServer, from(lostReplyAndKill(), "04")))},
 		{"replication", on(YourNodes, oneMap(), allDie(), leaderBurns(replace), followerReturns(replace), onTheDisks(replace))},
 		{"catching up", on(YourNodes, boundedLog(), longGone(replace))},

@@ -22,7 +22,7 @@ func (r *Run) watchCache(synced func(r *Run, op history.Op, since time.Time)) {
 		r.must(fmt.Errorf("the harness cannot see what is on the disk: %w", err))
 	}
 	change := func(w *worker, op history.Op) {
-		r.idle(30 * time.Millisecond) // a file system's clock is coarse
+		r.sleep(30 * time.Millisecond) // a file system's clock is coarse
 		since := time.Now()
 		if w.do(op).Outcome == history.OK {
 			synced(r, op, since)
@@ -30,18 +30,18 @@ func (r *Run) watchCache(synced func(r *Run, op history.Op, since time.Time)) {
 	}
 	r.load("warm-up", 1, func(w *worker) {
 		for range 5 {
-			w.asks++
-			change(w, history.Op{Kind: history.Put, Key: "k", Value: check.MakeValue(w.n, w.asks, 20_000)})
+			w.valuesMade++
+			change(w, history.Op{Kind: history.Put, Key: "k", Value: check.MakeValue(w.n, w.valuesMade, 20_000)})
 			change(w, history.Op{Kind: history.Delete, Key: "k"})
 		}
 	})
-	r.quiet("k")
+	r.readBack("k")
 }
 
 // serverSynced expects that op can be on the disk.
 func (r *Run) serverSynced(op history.Op, since time.Time) {
-	if why, code := r.lacks(r.theServer(), op, since); why != "" {
-		r.saw(history.Event{Node: "synced", Code: code}, false, "a %s was acknowledged, but %s: if the power fails now, it is gone", op.Kind, why)
+	if why, code := r.whyNotOnDisk(r.theServer(), op, since); why != "" {
+		r.recordObservation(history.Event{Node: "synced", Code: code}, false, "a %s was acknowledged, but %s: if the power fails now, it is gone", op.Kind, why)
 		return
 	}
 	r.expect("synced", true, describe.AsPromised)
@@ -53,19 +53,19 @@ func (r *Run) quorumSynced(op history.Op, since time.Time) {
 	var lacking []string
 	for _, i := range c.group.Members {
 		n := c.node(i)
-		if why, _ := r.lacks(n, op, since); why != "" {
+		if why, _ := r.whyNotOnDisk(n, op, since); why != "" {
 			lacking = append(lacking, fmt.Sprintf("On %s, %s", n.name, why))
 		}
 	}
 	if len(c.group.Members)-len(lacking) < c.group.Quorum() {
-		r.saw(history.Event{Node: "synced", Code: cause.NoQuorumSynced}, false, "a %s was acknowledged, but no quorum has it on disk. %s", op.Kind, strings.Join(lacking, ". "))
+		r.recordObservation(history.Event{Node: "synced", Code: cause.NoQuorumSynced}, false, "a %s was acknowledged, but no quorum has it on disk. %s", op.Kind, strings.Join(lacking, ". "))
 		return
 	}
 	r.expect("synced", true, describe.AsPromised)
 }
 
-// lacks says why op cannot be on the disk of s, in words and as a cause. why is "" if it can.
-func (r *Run) lacks(s *serverProc, op history.Op, since time.Time) (why, code string) {
+// whyNotOnDisk says why op cannot be on the disk of s, in words and as a cause. why is "" if it can.
+func (r *Run) whyNotOnDisk(s *serverProc, op history.Op, since time.Time) (why, code string) {
 	changes := real.Changes(s.dir, since)
 	var inMemory []string
 	for _, c := range changes {

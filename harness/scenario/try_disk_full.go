@@ -13,7 +13,7 @@ func diskFull() Scenario {
 	return Scenario{
 		Name: "disk-full", Question: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
 		Cells: []Cell{{Run: fillDisk, Checkers: []check.Checker{
-			undisturbed, check.Durable, check.Versions, livenessChecker(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
+			answeredWithoutFaults, check.Durable, check.Versions, livenessChecker(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
 		}}},
 	}
 }
@@ -21,7 +21,7 @@ func diskFull() Scenario {
 // fillDisk leaves the question open if the store never ran into the limit.
 func fillDisk(r *Run) {
 	if !r.fullDisk(r.limitFiles) {
-		r.must(fmt.Errorf("to imitate a full disk, the harness allows no file beyond %d KiB. Your store accepted every write, even of a larger value, so its disk was never full", fullAt>>10))
+		r.must(fmt.Errorf("to imitate a full disk, the harness allows no file beyond %d KiB. Your store accepted every write, even of a larger value, so its disk was never full", fileSizeLimit>>10))
 	}
 }
 
@@ -30,16 +30,16 @@ func fillDisk(r *Run) {
 // is not its fault: it starts without the limit and gets it while it runs.
 func (r *Run) limitFiles(s *serverProc) {
 	s.kill()
-	s.blocks = fullAt / 512
-	s.begin(s.addr)
+	s.fileLimitBlocks = fileSizeLimit / 512
+	s.launch(s.addr)
 	if r.comesUp(s) {
-		s.ready()
+		s.awaitReady()
 		return
 	}
 	r.note(s.name, "it does not start under the limit, so it gets the limit while it runs")
 	s.restartWithLimit(0)
-	if err := s.server.LimitFiles(fullAt); err != nil {
-		r.must(fmt.Errorf("to imitate a full disk, the harness allows no file beyond %d KiB. Your store does not start like that, perhaps because it needs larger files, and %w", fullAt>>10, err))
+	if err := s.server.LimitFiles(fileSizeLimit); err != nil {
+		r.must(fmt.Errorf("to imitate a full disk, the harness allows no file beyond %d KiB. Your store does not start like that, perhaps because it needs larger files, and %w", fileSizeLimit>>10, err))
 	}
 }
 
@@ -50,6 +50,6 @@ func (r *Run) comesUp(s *serverProc) bool {
 		served = r.curl(httpRequest{method: http.MethodGet, path: "/kv?limit=1"}, s.addr).ok()
 		return served || s.server.Ended()
 	})
-	r.proceed()
+	r.exitIfAborted()
 	return served
 }

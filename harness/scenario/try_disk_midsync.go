@@ -95,7 +95,7 @@ func (c *cluster) putAcrossEnd(key string, i int, how power.Ending, text string)
 	var client sync.WaitGroup
 	client.Go(func() {
 		defer close(answered)
-		acknowledged = r.putOnce(opTimeout+r.adapter.slack(), addr, key, key+strings.Repeat(".", size))
+		acknowledged = r.putOnce(opTimeout+r.adapter.startSlack(), addr, key, key+strings.Repeat(".", size))
 	})
 	r.within(time.Second, "", func() bool { // a store may never sync
 		select {
@@ -105,7 +105,7 @@ func (c *cluster) putAcrossEnd(key string, i int, how power.Ending, text string)
 			return n.server.Power.Stalled()
 		}
 	})
-	r.proceed()
+	r.exitIfAborted()
 
 	if n.server.Power.Stalled() {
 		n.server.Power.EndWith(how)

@@ -16,7 +16,7 @@ import (
 // If there is no telling, the run is inconclusive: a fault that hits a follower proves nothing.
 func (c *cluster) findLeader() {
 	c.awaitLeader()
-	if c.readable() {
+	if c.messagesReadable() {
 		if leader, _ := c.tap.Leader(); leader != 0 {
 			c.leader = leader
 			return
@@ -24,26 +24,26 @@ func (c *cluster) findLeader() {
 	}
 
 	a, b := c.followers()
-	if c.r.adapter.reign(c, a) == 0 && c.r.adapter.reign(c, b) == 0 {
+	if c.r.adapter.termAsLeader(c, a) == 0 && c.r.adapter.termAsLeader(c, b) == 0 {
 		return
 	}
 	err := c.r.within(opTimeout, "", func() bool {
-		hub, ok := c.hub()
+		hub, ok := c.leaderByTraffic()
 		if ok {
 			c.leader = hub
 		}
 		return ok
 	})
-	c.r.proceed()
+	c.r.exitIfAborted()
 	if err != nil {
 		c.r.must(errors.New("several nodes answer writes, and their traffic does not show which of them leads, so the harness cannot aim at the leader. Have the others answer writes with 503"))
 	}
 }
 
-// hub sends large writes that change nothing to every node, and returns the node through which the
+// leaderByTraffic sends large writes that change nothing to every node, and returns the node through which the
 // traffic goes: followers talk to their leader, but hardly to each other. ok is false if no node
 // stands out.
-func (c *cluster) hub() (node int, ok bool) {
+func (c *cluster) leaderByTraffic() (node int, ok bool) {
 	const rounds, standsOut = 3, 4
 	// bypassing returns how much the other nodes have said to each other.
 	bypassing := func(i int) (sum int64) {
@@ -60,9 +60,9 @@ func (c *cluster) hub() (node int, ok bool) {
 	}
 	for round := range rounds {
 		for _, i := range all {
-			c.r.curl(futileWrite(check.MakeValue(i, round, 2000)), c.node(i).addr)
+			c.r.curl(noOpWrite(check.MakeValue(i, round, 2000)), c.node(i).addr)
 		}
-		c.r.idle(30 * time.Millisecond) // heartbeats count, too
+		c.r.sleep(30 * time.Millisecond) // heartbeats count, too
 	}
 	for _, i := range all {
 		bytes[i] += bypassing(i)

@@ -21,14 +21,14 @@ import (
 // This file finds out whether one of the judge's own instruments has kept a reader's store from
 // starting. Package cause names them.
 
-// Without returns a runner that spares a reader's store one of the instruments that Blame returns.
+// Without returns a runner that turns off one of the instruments that Blame returns.
 func (rn *Runner) Without(instrument string) *Runner {
-	gentler := *rn
-	gentler.without = append(slices.Clone(rn.without), instrument)
-	return &gentler
+	copied := *rn
+	copied.disabled = append(slices.Clone(rn.disabled), instrument)
+	return &copied
 }
 
-func (rn *Runner) spares(instrument string) bool { return slices.Contains(rn.without, instrument) }
+func (rn *Runner) isDisabled(instrument string) bool { return slices.Contains(rn.disabled, instrument) }
 
 // Blame returns the instrument that made a store exit at its start in a run of c, or "" if none did.
 // crowded says whether other runs were under way. None may be now.
@@ -43,25 +43,26 @@ func (rn *Runner) Blame(ctx context.Context, c Cell, out Outcome, crowded bool) 
 		return ""
 	}
 	failed := out.History.Events[i]
-	crowded = (crowded || c.Column == YourNodes) && !rn.spares(cause.Crowd)
-	filtered := c.power && failed.Code == cause.NotStarted && !rn.spares(cause.Filter)
+	crowded = (crowded || c.Column == YourNodes) && !rn.isDisabled(cause.ConcurrentStarts)
+	filtered := c.power && failed.Code == cause.NotStarted && !rn.isDisabled(cause.SyscallFilter)
 	if !crowded && !filtered {
 		return ""
 	}
 
 	dir := filepath.Join(out.Dir, failed.Node)
-	switch alone := rn.starts(ctx, c, dir, 0); {
-	case alone && crowded && rn.failsInACrowd(ctx, c, filepath.Join(out.Dir, "crowd")):
-		return cause.Crowd
-	case !alone && filtered && rn.Without(cause.Filter).starts(ctx, c, dir, 0):
-		return cause.Filter
+	switch alone := rn.startsAndStaysUp(ctx, c, dir, 0); {
+	case alone && crowded && rn.failsWhenStartedTogether(ctx, c, filepath.Join(out.Dir, "crowd")):
+		return cause.ConcurrentStarts
+	case !alone && filtered && rn.Without(cause.SyscallFilter).startsAndStaysUp(ctx, c, dir, 0):
+		return cause.SyscallFilter
 	}
 	return ""
 }
 
-// failsInACrowd reports whether the store sometimes fails to start, without any files, if it is started
-// several times at once. A failed start may have repaired its files, so a second that works proves too little.
-func (rn *Runner) failsInACrowd(ctx context.Context, c Cell, dir string) bool {
+// failsWhenStartedTogether reports whether the store sometimes fails to start, without any files, if it
+// is started several times at once. A failed start may have repaired its files, so a second that works
+// proves too little.
+func (rn *Runner) failsWhenStartedTogether(ctx context.Context, c Cell, dir string) bool {
 	const rounds, crowd = 5, 8
 	defer os.RemoveAll(dir)
 	var failed atomic.Bool
@@ -70,7 +71,7 @@ func (rn *Runner) failsInACrowd(ctx context.Context, c Cell, dir string) bool {
 		for i := range crowd {
 			all.Go(func() {
 				time.Sleep(time.Duration(i*round) * 10 * time.Millisecond) // one start may have to meet the middle of another
-				if !rn.starts(ctx, c, filepath.Join(dir, fmt.Sprint(round, "-", i)), i) {
+				if !rn.startsAndStaysUp(ctx, c, filepath.Join(dir, fmt.Sprint(round, "-", i)), i) {
 					failed.Store(true)
 				}
 			})
@@ -80,16 +81,16 @@ func (rn *Runner) failsInACrowd(ctx context.Context, c Cell, dir string) bool {
 	return failed.Load()
 }
 
-// starts reports whether the server or the node of c whose files are in dir starts, and goes on running.
-// Starts that take place at once must differ in number.
-func (rn *Runner) starts(ctx context.Context, c Cell, dir string, number int) bool {
+// startsAndStaysUp reports whether the server or the node of c whose files are in dir starts, and goes
+// on running. Starts that take place at once must differ in number.
+func (rn *Runner) startsAndStaysUp(ctx context.Context, c Cell, dir string, number int) bool {
 	const name = "start"
 	run := func(r *Run) {
 		s := r.loneServer(filepath.Base(dir))
 		s.dir = dir
-		s.begin("")
+		s.launch("")
 		r.adapter.(*yoursAdapter).awaitStart(s)
-		r.idle(300 * time.Millisecond) // it may listen first, and read its files then
+		r.sleep(300 * time.Millisecond) // it may listen first, and read its files then
 		r.expect(name, !s.server.Ended(), "it must keep running")
 	}
 	probe := Cell{
@@ -113,12 +114,13 @@ func (r *Run) loneServer(name string) *serverProc {
 		return r.newServer(name)
 	}
 	n := all[max(0, slices.IndexFunc(all, func(n *serverProc) bool { return n.name == name }))]
-	n.place = r.adapter.place(n.cluster, n.id)
+	n.peerConfig = r.adapter.peerConfig(n.cluster, n.id)
 	return n
 }
 
-// sightWithoutFilter is sight for a store that does not start while its system calls are watched.
-func (r *Run) sightWithoutFilter() (sight.Sight, error) {
+// syncVisibilityWithoutFilter is syncVisibility for a store that does not start while its system calls
+// are watched.
+func (r *Run) syncVisibilityWithoutFilter() (sight.Sight, error) {
 	why := errors.New("your store does not start while the judge watches its system calls")
 	if real.ProbeDirty(r.dir) != nil {
 		return sight.Blind, why

@@ -24,9 +24,9 @@ func lostReplyAndFailover() Scenario {
 		c := r.cluster()
 		lose := Fault{Text: "the leader's replies are lost; then kill -9, and another node leads", Do: func() {
 			c.findLeader()
-			c.killUnheard()
+			c.dropRepliesAndKillLeader()
 		}}
-		r.loadContended(workers, 2, each, keys(3), r.spread(2, workers*each, lose)...)
+		r.loadContended(workers, 2, each, keys(3), r.spreadFaults(2, workers*each, lose)...)
 	}
 	return Scenario{
 		Name:     "lost-reply-and-failover",

@@ -12,23 +12,23 @@ import (
 
 // noteProbe remembers what a node said when it was asked whether it leads.
 func (s *serverProc) noteProbe(a reply) {
-	s.probed = a.String()
+	s.lastProbe = a.String()
 	if errors.Is(a.err, context.DeadlineExceeded) {
-		s.probed = fmt.Sprintf("no answer within %v", (clientTimeout + s.r.adapter.slack()).Round(100*time.Millisecond))
+		s.lastProbe = fmt.Sprintf("no answer within %v", (clientTimeout + s.r.adapter.startSlack()).Round(100*time.Millisecond))
 	}
 }
 
-// leaderless rewords a wait in vain for a leader: it gives the deadline, and each node's last answer.
+// explainNoLeader rewords a wait in vain for a leader: it gives the deadline, and each node's last answer.
 // The nodes in but were not asked. Any other error stays as it is.
-func (c *cluster) leaderless(err error, but []int) error {
+func (c *cluster) explainNoLeader(err error, but []int) error {
 	wait, late := errors.AsType[overdue](err)
-	if !late || !slices.ContainsFunc(c.nodes, func(n *serverProc) bool { return n.probed != "" }) {
+	if !late || !slices.ContainsFunc(c.nodes, func(n *serverProc) bool { return n.lastProbe != "" }) {
 		return err
 	}
 
 	text := fmt.Sprint("no node answered as the leader within ", time.Since(wait.since).Round(time.Second), guide.LastAnswers)
 	for i, n := range c.nodes {
-		answer := n.probed
+		answer := n.lastProbe
 		switch {
 		case n.server.Ended():
 			answer = "(it is down)"

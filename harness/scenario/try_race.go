@@ -13,9 +13,9 @@ import (
 	"zeyrho/harness/check"
 )
 
-// stampede is contention, followed by a load that is made to find a missing lock. A worker's
+// contentionWithRace is contention, followed by a load that is made to find a missing lock. A worker's
 // requests pass through a shell and a proxy, and so they rarely meet inside the store.
-func stampede() Scenario {
+func contentionWithRace() Scenario {
 	s := from(contention(), "03")
 	s.Cells[0].Checkers = with(s.Cells[0].Checkers, check.Witness("race"))
 	s.Cells[0].Run = func(r *Run) {
@@ -31,14 +31,14 @@ func stampede() Scenario {
 // There are too many requests for the history: the answers are checked as they come.
 func (r *Run) race() {
 	const manyKeys, requests = 1000, 30_000
-	answers := &writes{r: r, byVersion: map[string]httpRequest{}, byCondition: map[string]reply{}}
+	answers := &writeLog{r: r, byVersion: map[string]httpRequest{}, byCondition: map[string]reply{}}
 	r.hammer(manyKeys, time.Second, func(_, i int) {
 		answers.put(httpRequest{method: http.MethodPut, path: fmt.Sprint("/kv/crowd", i), body: "x"})
 	})
 
 	first := answers.put(httpRequest{method: http.MethodPut, path: "/kv/seat", body: "free"})
 	if first == "" {
-		r.idle(200 * time.Millisecond) // it may be about to exit
+		r.sleep(200 * time.Millisecond) // it may be about to exit
 		r.must(errors.New("a plain PUT got no version, so the clients have nothing to fight over"))
 	}
 	var latest atomic.Value // the key's ETag
@@ -97,11 +97,11 @@ func (r *Run) hammer(n int, limit time.Duration, ask func(client, i int)) {
 		})
 	}
 	clients.Wait()
-	r.proceed()
+	r.exitIfAborted()
 }
 
-// writes remembers the writes that succeeded. No two may share a version, or a condition.
-type writes struct {
+// writeLog remembers the writes that succeeded. No two may share a version, or a condition.
+type writeLog struct {
 	r           *Run
 	mu          sync.Mutex
 	byVersion   map[string]httpRequest
@@ -109,7 +109,7 @@ type writes struct {
 }
 
 // put sends q and checks the answer. It returns the answer's ETag, or "" if there is none.
-func (w *writes) put(q httpRequest) string {
+func (w *writeLog) put(q httpRequest) string {
 	a := w.r.curl(q, w.r.theServer().addr)
 	if a.err != nil {
 		return ""

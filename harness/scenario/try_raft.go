@@ -15,28 +15,28 @@ import (
 // Each scenario in this file stages the one coincidence in which a classic mistake in Raft shows.
 // It steers elections by deciding whose log is ahead, and which messages arrive: see try_staging.go.
 
-// staged returns a cell that runs script on a cluster whose nodes all have the same log. moment is what
+// scriptedCell returns a cell that runs script on a cluster whose nodes all have the same log. moment is what
 // the script brings about.
-func staged(moment string, script func(c *cluster, names []string)) []Cell {
+func scriptedCell(moment string, script func(c *cluster, names []string)) []Cell {
 	run := func(r *Run) {
 		c, names := r.cluster(), keys(4)
 		r.load("warm-up", 1, overwrite(len(names), 0))
 		c.requireTraffic()
 		c.watchWrites()
 		c.findLeader()
-		r.idle(100 * time.Millisecond) // wait for the slower follower
+		r.sleep(100 * time.Millisecond) // wait for the slower follower
 		r.rec.Phase("faults")
 		script(c, names)
 		c.gapIfUnread(moment)
-		r.healed(3, names...)
+		r.checkAfterHealing(3, names...)
 	}
-	return []Cell{{Run: run, Checkers: []check.Checker{check.Durable, lin, check.Versions, undisturbed, livenessChecker(3)}}}
+	return []Cell{{Run: run, Checkers: []check.Checker{check.Durable, linearizable, check.Versions, answeredWithoutFaults, livenessChecker(3)}}}
 }
 
-// rewrite has a client that knows only the given nodes read and then write every key.
-func (c *cluster) rewrite(names []string, among ...int) {
+// readAndWriteAt has a client that knows only the given nodes read and then write every key.
+func (c *cluster) readAndWriteAt(names []string, among ...int) {
 	c.r.load("faults", 1, func(w *worker) {
-		w.among = among
+		w.knownNodes = among
 		for _, k := range names {
 			w.get(k)
 			w.put(k, w.value(), nil)
@@ -45,7 +45,7 @@ func (c *cluster) rewrite(names []string, among ...int) {
 }
 
 func forgottenVote() Scenario {
-	cells := staged("a node was asked for its vote twice in one term", voteTwice)
+	cells := scriptedCell("a node was asked for its vote twice in one term", voteTwice)
 	cells[0].power = true // a vote that was not synced is forgotten, too
 	return Scenario{
 		Name:     "forgotten-vote",
@@ -72,13 +72,13 @@ func voteTwice(c *cluster, names []string) {
 	c.startWhenAsked(vote{candidate: old, voter: voter, term: given.term}, 1)
 	c.awaitLeader(first)
 	if missed() {
-		c.unstaged("the voter is asked again while it is still in the term of its vote")
+		c.recordMissedMoment("the voter is asked again while it is still in the term of its vote")
 	}
-	c.rewrite(names, old, voter)
+	c.readAndWriteAt(names, old, voter)
 
 	r.note(nodeName(first), "clients ask it, and it reaches the voter again")
 	net.connect(first, voter)
-	c.rewrite(names, first, voter)
+	c.readAndWriteAt(names, first, voter)
 	net.heal()
 }
 
@@ -86,7 +86,7 @@ func staleLog() Scenario {
 	return Scenario{
 		Name:     "stale-log",
 		Question: "A deposed leader has the longest log, and its successor dies: does the right node take over?",
-		Cells:    staged("the node with the longest log asked for a vote", outgrowSuccessor),
+		Cells:    scriptedCell("the node with the longest log asked for a vote", outgrowSuccessor),
 		Hints:    guide.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
 	}
 }
@@ -104,7 +104,7 @@ func outgrowSuccessor(c *cluster, names []string) {
 		writers.Go(func() { c.putAt(old, key, "in vain") })
 	}
 	writers.Wait()
-	c.replaced()
+	c.awaitNewLeader()
 	var copied atomic.Int64 // how far the successor has copied its log
 	missed := c.watchFor(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
 		if m.FromLeader() && reply.Success && len(m.Entries) > 0 {
@@ -112,22 +112,22 @@ func outgrowSuccessor(c *cluster, names []string) {
 		}
 		return m.From == old && !m.FromLeader() && int64(m.Last.Index) > copied.Load()
 	})
-	c.rewrite(names, a, b)
+	c.readAndWriteAt(names, a, b)
 
 	successor := c.leader
 	survivor := a + b - successor
 	r.recordFault(nodeName(successor), "kill -9 of the new leader; the old one reaches "+nodeName(survivor)+" again")
 	c.kill()
-	c.awaitNews(old, survivor, net.heal)
+	c.awaitLaterTerm(old, survivor, net.heal)
 
 	r.recordFault(nodeName(old), "kill -9 of the other two, and restart")
 	c.killAll()
 	c.startWhenAsked(c.nextVote(survivor, old), 2) // in its second election at the latest, its term is new
 	c.awaitLeader()
 	if missed() {
-		r.gap("the deposed leader took too few writes to have the longest log")
+		r.recordGap("the deposed leader took too few writes to have the longest log")
 	}
-	r.quiet(names...)
+	r.readBack(names...)
 	c.start(successor)
 }
 
@@ -135,7 +135,7 @@ func lateMessage() Scenario {
 	return Scenario{
 		Name:     "late-message",
 		Question: "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
-		Cells:    staged("entries were overtaken", overtakeMessage),
+		Cells:    scriptedCell("entries were overtaken", overtakeMessage),
 		Hints:    guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
 	}
 }
@@ -150,11 +150,11 @@ func overtakeMessage(c *cluster, names []string) {
 	c.node(third).kill()
 
 	r.recordFault(nodeName(old), "one of its messages to "+nodeName(follower)+" is held back")
-	deliver := c.detainEntries(nodeLink{old, follower}, large)
+	deliver := c.holdBackEntries(nodeLink{old, follower}, large)
 	r.load("faults", 1, func(w *worker) {
-		w.among = []int{old, follower}
+		w.knownNodes = []int{old, follower}
 		if w.put("large", check.MakeValue(w.n, 1, large), nil).Outcome != history.OK {
-			c.unstaged("a later message overtakes the one that is held back")
+			c.recordMissedMoment("a later message overtakes the one that is held back")
 		}
 		overwrite(len(names), 0)(w)
 	})
@@ -164,7 +164,7 @@ func overtakeMessage(c *cluster, names []string) {
 	deliver()
 	c.start(third)
 	c.awaitLeader()
-	r.quiet(names...)
+	r.readBack(names...)
 	c.start(old)
 }
 
@@ -172,7 +172,7 @@ func figure8() Scenario {
 	return Scenario{
 		Name:     "figure-8",
 		Question: "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
-		Cells:    staged("an entry of an earlier term reached a quorum", overwriteOnQuorum),
+		Cells:    scriptedCell("an entry of an earlier term reached a quorum", overwriteOnQuorum),
 		Hints:    guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
 	}
 }
@@ -203,7 +203,7 @@ func overwriteOnQuorum(c *cluster, names []string) {
 	// A request from a client would add an entry of the new term, and commit x for good.
 	c.awaitCopy(nodeLink{first, third})
 	if missed() {
-		r.gap("the leader did not copy its entry of an earlier term before it was cut off again")
+		r.recordGap("the leader did not copy its entry of an earlier term before it was cut off again")
 	}
 	r.recordFault(nodeName(first), "it leads again and has copied its write to "+nodeName(third)+"; it is cut off")
 	net.connect(second, third)
@@ -226,7 +226,7 @@ func overwriteOnQuorum(c *cluster, names []string) {
 // readAt has a client that knows only the given nodes read the keys.
 func (c *cluster) readAt(names []string, among ...int) {
 	c.r.load("faults", 1, func(w *worker) {
-		w.among = among
+		w.knownNodes = among
 		for _, k := range names {
 			w.get(k)
 		}
@@ -251,7 +251,7 @@ func (w wiring) connect(a, b int) {
 	for _, other := range w.c.group.Except(a, b) {
 		for _, link := range w.c.linksOf(other) {
 			if w.cut[link] == nil {
-				w.cut[link] = w.c.disturb("nothing arrives", []nodeLink{link}, freeze)
+				w.cut[link] = w.c.faultLinks("nothing arrives", []nodeLink{link}, freeze)
 			}
 		}
 	}

@@ -15,29 +15,29 @@ import (
 // The scenarios in this file ask what a follower of the reader's store holds. Nobody can look into
 // a follower, so they leave the leader no other way to a quorum, and then let the follower take over.
 
-// A replacement puts heir in the place of the leader, which is lost for good. The third node is
+// A replacement puts successor in the place of the leader, which is lost for good. The third node is
 // down when it is called.
-type replacement func(c *cluster, heir, third int)
+type replacement func(c *cluster, successor, third int)
 
-// replaceByHand is for stores that cannot elect: a new machine gets a copy of the heir's disk.
-func replaceByHand(c *cluster, heir, third int) {
+// replaceByHand is for stores that cannot elect: a new machine gets a copy of the successor's disk.
+func replaceByHand(c *cluster, successor, third int) {
 	c.killAll()
 	dir := c.node(c.leader).dir
-	c.r.note(nodeName(c.leader), "a new machine starts with a copy of %s's directory", nodeName(heir))
+	c.r.note(nodeName(c.leader), "a new machine starts with a copy of %s's directory", nodeName(successor))
 	c.r.must(os.RemoveAll(dir))
-	c.r.must(os.CopyFS(dir, os.DirFS(c.node(heir).dir)))
+	c.r.must(os.CopyFS(dir, os.DirFS(c.node(successor).dir)))
 	if c.tap != nil {
 		c.tap.Restarted(c.leader, true)
 	}
-	c.start(heir)
+	c.start(successor)
 	c.start(third)
 	c.start(c.leader)
 }
 
 // replaceByElection leaves it to the other two nodes. The one that is behind asks first.
-func replaceByElection(c *cluster, heir, third int) {
+func replaceByElection(c *cluster, successor, third int) {
 	c.killAll()
-	c.startWhenAsked(c.nextVote(heir, third), 1)
+	c.startWhenAsked(c.nextVote(successor, third), 1)
 }
 
 func (c *cluster) killAll() {
@@ -58,7 +58,7 @@ func leaderBurns(replace replacement) Scenario {
 		Question: "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Cells: []Cell{{
 			Patience: opTimeout, Run: func(r *Run) { r.burnLeader(replace) },
-			Checkers: []check.Checker{check.Witness("quorum"), check.Durable, lin, check.Versions, undisturbed, livenessChecker(4)},
+			Checkers: []check.Checker{check.Witness("quorum"), check.Durable, linearizable, check.Versions, answeredWithoutFaults, livenessChecker(4)},
 		}},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
@@ -76,40 +76,40 @@ func (r *Run) burnLeader(replace replacement) {
 	c, names := r.cluster(), keys(100)
 	c.findLeader()
 	leader := c.leader
-	heir, third := c.followers()
+	successor, third := c.followers()
 	r.recordFault(nodeName(third), "kill -9")
 	c.node(third).kill()
 	if !c.hasQuorum("quorum", "%s is down, but the other two are a quorum", nodeName(third)) {
 		return
 	}
-	c.leader = leader // the heir may have answered for it
+	c.leader = leader // the successor may have answered for it
 
-	faults := r.spread(3, workers*each/2, Fault{Node: nodeName(heir), Text: "its replies to the leader are lost", Do: func() {
-		c.links[nodeLink{c.leader, heir}].DropReply(2)
+	faults := r.spreadFaults(3, workers*each/2, Fault{Node: nodeName(successor), Text: "its replies to the leader are lost", Do: func() {
+		c.links[nodeLink{c.leader, successor}].DropReply(2)
 	}})
-	faults = append(faults, Fault{At: r.midway(workers * each), Node: nodeName(c.leader), Text: "the leader is cut off, and then burns", Do: func() {
+	faults = append(faults, Fault{At: r.lateFaultPoint(workers * each), Node: nodeName(c.leader), Text: "the leader is cut off, and then burns", Do: func() {
 		reconnect := c.isolate(c.leader)
-		r.idle(100 * time.Millisecond) // no other node has what it acknowledges now
+		r.sleep(100 * time.Millisecond) // no other node has what it acknowledges now
 		c.kill()
 		c.breakLinks(c.leader)
 		reconnect()
-		replace(c, heir, third)
+		replace(c, successor, third)
 		c.awaitLeader()
 	}})
-	r.load("faults", workers, mixed(each, names), faults...)
-	r.recovers(workers, names...)
+	r.load("faults", workers, mixedOps(each, names), faults...)
+	r.checkRecovery(workers, names...)
 }
 
 // hasQuorum reports whether a leader can commit, and records the answer for checker. The other
 // arguments say why it must be able to.
 func (c *cluster) hasQuorum(checker, format string, args ...any) bool {
-	err := c.leads()
-	c.r.proceed()
+	err := c.waitForLeader()
+	c.r.exitIfAborted()
 	why := fmt.Sprintf(format, args...)
 	if err != nil {
 		why += "; yet " + err.Error()
 	}
-	c.r.inTime(checker, err == nil, "%s", why)
+	c.r.expectInTime(checker, err == nil, "%s", why)
 	return err == nil
 }
 
@@ -125,7 +125,7 @@ func followerReturns(replace replacement) Scenario {
 		Name:     "follower-returns",
 		Question: "A follower misses some writes and comes back: does it catch up?",
 		Cells: []Cell{{
-			Patience: opTimeout, Checkers: caughtUp(),
+			Patience: opTimeout, Checkers: catchUpCheckers(),
 			Run: func(r *Run) {
 				r.catchUp(replace, func() {
 					r.load("warm-up", 2, overwrite(35, 0))
@@ -149,13 +149,13 @@ func longGone(replace replacement) Scenario {
 		Name:     "long-gone",
 		Question: "A follower comes back after months, when the log has been cut: does it catch up?",
 		Cells: []Cell{{
-			Patience: opTimeout, Checkers: with(caughtUp(), check.Witness("bounds")),
+			Patience: opTimeout, Checkers: with(catchUpCheckers(), check.Witness("bounds")),
 			Run: func(r *Run) {
 				r.load("warm-up", 1, func(w *worker) { w.put("doomed", w.value(), nil) })
 				r.load("warm-up", 8, overwrite(16, 0)) // so that every node has it in a snapshot of its own
 				r.catchUp(replace, func() {
 					r.load("warm-up", 1, func(w *worker) { w.delete("doomed", nil) })
-					r.ageStore()
+					r.writeBeyondLogLimit()
 					r.writeUnnumbered()
 				})
 			},
@@ -171,8 +171,8 @@ func longGone(replace replacement) Scenario {
 	}
 }
 
-func caughtUp() []check.Checker {
-	return []check.Checker{check.Witness("catch-up"), check.Durable, lin, check.Versions, check.Witness("numbers"), undisturbed}
+func catchUpCheckers() []check.Checker {
+	return []check.Checker{check.Witness("catch-up"), check.Durable, linearizable, check.Versions, check.Witness("numbers"), answeredWithoutFaults}
 }
 
 // writeUnnumbered writes a few keys without a session. A follower that applies one of these writes
@@ -189,7 +189,7 @@ func (r *Run) writeUnnumbered() {
 func (r *Run) restartLeader() {
 	c := r.cluster()
 	r.recordFault(nodeName(c.leader), "kill -9 of the leader, and restart")
-	c.bounce(c.leader)
+	c.killAndRestart(c.leader)
 }
 
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the
@@ -210,7 +210,7 @@ func (r *Run) catchUp(replace replacement, write func()) {
 	if !c.hasQuorum("catch-up", "%s is back and %s is down, so the leader needs %[1]s for a quorum", nodeName(late), nodeName(other)) {
 		return
 	}
-	r.load("warm-up", 4, mixed(30, []string{"more"})) // it may take a snapshot of what it has made of all this
+	r.load("warm-up", 4, mixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this
 
 	r.recordFault(nodeName(leader), "the leader burns")
 	c.leader = leader
@@ -223,7 +223,7 @@ func (r *Run) catchUp(replace replacement, write func()) {
 // readBackAndWrite reads the keys before anything is written over them. Then it writes them, which
 // shows where the versions go on.
 func (r *Run) readBackAndWrite(names []string) {
-	r.quiet(names...)
+	r.readBack(names...)
 	r.load("warm-up", 1, overwrite(len(names), 0))
 }
 
@@ -245,17 +245,17 @@ func (r *Run) rememberSession() (again func()) {
 	g := &prober{}
 	last := httpRequest{http.MethodDelete, "/kv/seats", "", "Idempotency-Key: SESSION/2"}
 	for _, q := range []probe{
-		{httpRequest{http.MethodPost, "/sessions", "", ""}, g.opened},
-		{httpRequest{http.MethodPut, "/kv/seats", "40", "Idempotency-Key: SESSION/1"}, g.done},
-		{last, g.done},
+		{httpRequest{http.MethodPost, "/sessions", "", ""}, g.expectSession},
+		{httpRequest{http.MethodPut, "/kv/seats", "40", "Idempotency-Key: SESSION/1"}, g.expectWritten},
+		{last, g.expectWritten},
 	} {
-		if !r.question("numbers", g, q) {
-			r.over.Store(true) // the history knows nothing of a key that these requests may have left
-			r.proceed()
+		if !r.runProbe("numbers", g, q) {
+			r.aborted.Store(true) // the history knows nothing of a key that these requests may have left
+			r.exitIfAborted()
 		}
 	}
 	return func() {
-		if r.question("numbers", g, probe{last, g.again}) {
+		if r.runProbe("numbers", g, probe{last, g.expectSameAnswer}) {
 			r.expect("numbers", true, describe.AsPromised)
 		}
 	}
@@ -267,7 +267,7 @@ func boundedLog() Scenario {
 		Question: monthsOfWrites().Question,
 		Cells: []Cell{{
 			Patience: opTimeout, Run: ageAndRestart,
-			Checkers: []check.Checker{check.Witness("bounds"), check.Durable, check.Versions, check.Witness("numbers"), undisturbed},
+			Checkers: []check.Checker{check.Witness("bounds"), check.Durable, check.Versions, check.Witness("numbers"), answeredWithoutFaults},
 		}},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
@@ -283,7 +283,7 @@ func boundedLog() Scenario {
 func ageAndRestart(r *Run) {
 	c := r.cluster()
 	remembered := r.rememberSession()
-	r.ageStore()
+	r.writeBeyondLogLimit()
 	r.recordFault("store", "kill -9 of every node, and restart")
 	c.killAll()
 	for i := range c.nodes {
@@ -294,8 +294,8 @@ func ageAndRestart(r *Run) {
 	r.readBackAndWrite(keys(4))
 }
 
-// ageStore writes far more than a node may keep, and checks the disk of every node that runs.
-func (r *Run) ageStore() {
+// writeBeyondLogLimit writes far more than a node may keep, and checks the disk of every node that runs.
+func (r *Run) writeBeyondLogLimit() {
 	const workers, each, size = 8, 80, 8 << 10
 	const live = 4 * size
 	const limit = 10*live + 4<<20
@@ -309,7 +309,7 @@ func (r *Run) ageStore() {
 			used = r.sizeOf(n.dir)
 			return used <= limit
 		})
-		r.proceed()
+		r.exitIfAborted()
 		r.expect("bounds", err == nil, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
 			workers*each, n.name, used>>10, live>>10)
 		if err != nil {

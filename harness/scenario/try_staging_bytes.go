@@ -21,7 +21,7 @@ func (c *cluster) killVoterByBytes(net wiring) vote {
 	c.startWhenAskedByBytes(voter, first, 1)
 	c.links[nodeLink{first, voter}].Delay(real.ToServer, 50*time.Millisecond) // time to kill the voter
 	r.within(opTimeout, "", func() bool { return c.bytesSent(voter, first) > answers })
-	r.idle(10 * time.Millisecond) // the vote arrives
+	r.sleep(10 * time.Millisecond) // the vote arrives
 	r.recordFault(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first))
 	net.connect(old, voter)
 	c.node(voter).kill()
@@ -44,17 +44,17 @@ func (c *cluster) startWhenAskedByBytes(voter, candidate, elections int) {
 	c.r.must(link.Pass())
 }
 
-func (c *cluster) awaitNewsByBytes(old, other int, reconnect func()) {
+func (c *cluster) awaitLaterTermByBytes(old, other int, reconnect func()) {
 	before := c.bytesSent(other, old)
 	reconnect()
 	c.r.within(opTimeout, "", func() bool { return c.bytesSent(other, old) > before })
 }
 
-func (c *cluster) detainByBytes(link nodeLink, size int) (deliver func()) {
+func (c *cluster) holdBackByBytes(link nodeLink, size int) (deliver func()) {
 	release := c.links[link].Detain(size / 2)
 	return func() {
 		release()
-		c.r.idle(50 * time.Millisecond)
+		c.r.sleep(50 * time.Millisecond)
 	}
 }
 

@@ -17,23 +17,23 @@ func keys(n int) []string {
 	return out
 }
 
-// mixed is the everyday workload: n operations of every kind on a few keys. Some of the writes have
+// mixedOps is the everyday workload: n operations of every kind on a few keys. Some of the writes have
 // a condition, which may or may not hold.
-func mixed(n int, keys []string) func(*worker) {
+func mixedOps(n int, keys []string) func(*worker) {
 	return func(w *worker) {
-		step := w.mix(keys)
-		for i := 0; w.more(i, n); i++ {
+		step := w.mixedStep(keys)
+		for i := 0; w.hasMoreWork(i, n); i++ {
 			step(i)
 		}
 	}
 }
 
-// mix returns a function that does step i of mixed.
-func (w *worker) mix(keys []string) func(i int) {
+// mixedStep returns a function that does step i of mixedOps.
+func (w *worker) mixedStep(keys []string) func(i int) {
 	seen := map[string]uint64{} // the last version that this worker saw of each key
 	return func(i int) {
-		if w.traces && i%4 == 3 {
-			w.put(fmt.Sprintf("only%d-%d", w.n, w.asks), w.value(), nil)
+		if w.writesUniqueKeys && i%4 == 3 {
+			w.put(fmt.Sprintf("only%d-%d", w.n, w.valuesMade), w.value(), nil)
 			return
 		}
 		key := keys[w.rng.IntN(len(keys))]
@@ -61,7 +61,7 @@ func (w *worker) mix(keys []string) func(i int) {
 // increments adds one to a counter, n times.
 func increments(n int, key string) func(*worker) {
 	return func(w *worker) {
-		for i := 0; w.more(i, n); i++ {
+		for i := 0; w.hasMoreWork(i, n); i++ {
 			w.add(key, 1)
 		}
 	}
@@ -73,7 +73,7 @@ func (w *worker) add(key string, amount int) {
 	for w.r.ctx.Err() == nil {
 		got, n := w.get(key), 0
 		if got.Outcome != history.OK {
-			w.r.idle(time.Millisecond)
+			w.r.sleep(time.Millisecond)
 			continue
 		}
 		fmt.Sscan(got.Value, &n)
@@ -84,9 +84,9 @@ func (w *worker) add(key string, amount int) {
 	}
 }
 
-// everything is like mixed, but adds scans, empty values, conditions on old versions, and keys that
+// allKindsOfOps is like mixedOps, but adds scans, empty values, conditions on old versions, and keys that
 // come back after a delete.
-func everything(n int, odd string) func(*worker) {
+func allKindsOfOps(n int, odd string) func(*worker) {
 	return func(w *worker) {
 		names := append(keys(4), "k 5", odd)
 		old := map[string]uint64{}
@@ -124,25 +124,25 @@ func everything(n int, odd string) func(*worker) {
 // checksummed writes and reads values of size bytes. Each value shows whether it was written whole.
 func checksummed(n, size int, keys []string) func(*worker) {
 	return func(w *worker) {
-		for i := 0; w.more(i, n); i++ {
+		for i := 0; w.hasMoreWork(i, n); i++ {
 			key := keys[w.rng.IntN(len(keys))]
 			if w.rng.IntN(2) == 0 {
 				w.get(key)
 				continue
 			}
-			w.asks++
-			w.put(key, check.MakeValue(w.n, w.asks, size), nil)
+			w.valuesMade++
+			w.put(key, check.MakeValue(w.n, w.valuesMade, size), nil)
 		}
 	}
 }
 
-// filling writes values large enough that the log soon spans many pages.
-func filling(n int) func(*worker) {
+// logFillingWrites writes values large enough that the log soon spans many pages.
+func logFillingWrites(n int) func(*worker) {
 	names := keys(8)
 	return func(w *worker) {
-		for i := 0; w.more(i, n); i++ {
-			w.asks++
-			w.put(names[w.rng.IntN(len(names))], check.MakeValue(w.n, w.asks, 400), nil)
+		for i := 0; w.hasMoreWork(i, n); i++ {
+			w.valuesMade++
+			w.put(names[w.rng.IntN(len(names))], check.MakeValue(w.n, w.valuesMade, 400), nil)
 		}
 	}
 }

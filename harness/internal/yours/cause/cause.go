@@ -16,8 +16,8 @@ const Gap = "gap"
 
 // The judge's instruments that can keep a right store from starting.
 const (
-	Crowd  = "crowd"  // several starts at once
-	Filter = "filter" // the filter that watches system calls, under which no program may gain rights
+	ConcurrentStarts = "crowd"  // several starts at once
+	SyscallFilter    = "filter" // the filter that watches system calls, under which no program may gain rights
 )
 
 // What a store answered in place of the right answer.

@@ -12,9 +12,9 @@ import (
 
 // spared says, for each instrument, why a run that it has spoilt does not count.
 var spared = map[string]string{
-	cause.Crowd: "is asked again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
+	cause.ConcurrentStarts: "is asked again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
 		"From here on, starts and questions run one at a time, which takes longer.",
-	cause.Filter: "is asked again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
+	cause.SyscallFilter: "is asked again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
 		"From here on, the judge does not cut the power, so a missing sync may go unnoticed.",
 }
 
@@ -73,7 +73,7 @@ func (c *climb) spare(ctx context.Context, v verdict, crowded bool) (why string)
 		return ""
 	}
 	c.runner = c.runner.Without(instrument)
-	c.inTurn = c.inTurn || instrument == cause.Crowd
+	c.inTurn = c.inTurn || instrument == cause.ConcurrentStarts
 	return spared[instrument]
 }
 

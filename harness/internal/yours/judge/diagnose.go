@@ -23,17 +23,17 @@ func hintForCrash(f check.Finding, h history.History) string {
 	_, lastWords, _ := strings.Cut(f.Reason, "\n")
 	switch {
 	case printed.BrokenConnection.In(lastWords):
-		return uncaught
+		return hintBrokenConnection
 	case printed.Race.In(lastWords):
-		return raced
+		return hintRace
 	case again && printed.FileInTheWay.In(lastWords):
-		return leftovers
+		return hintStaleLockFile
 	case hintByLoss(f, h) != "":
 		return hintByLoss(f, h)
-	case again && cutShort(h):
-		return halfAnEntry
+	case again && wroteToFullDisk(h):
+		return hintTornWrite
 	case again && printed.Unparsable.In(lastWords):
-		return unreadable
+		return hintUnparsableFile
 	}
 	return ""
 }
@@ -41,11 +41,11 @@ func hintForCrash(f check.Finding, h history.History) string {
 // hintForServer returns the cause that the run of one server points to, whichever question was asked, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
-	case f.Checker == "durability" && cutShort(h):
-		return halfAnEntry
+	case f.Checker == "durability" && wroteToFullDisk(h):
+		return hintTornWrite
 	case forgotSession(f, h):
-		return forgotten + " " + replaySessions
-	case f.Checker == "durability" && struck(h):
+		return hintForgottenSession + " " + hintReplaySessions
+	case f.Checker == "durability" && hadFault(h):
 		return hintForDurability(f, h)
 	}
 	return ""
@@ -55,7 +55,7 @@ func hintForServer(f check.Finding, h history.History) string {
 // did not come, has too many causes.
 func (t *options) hintForCluster(own guide.Hints, f check.Finding, out scenario.Outcome) string {
 	h := out.History
-	if !slices.Contains(seeWrongData, f.Checker) {
+	if !slices.Contains(wrongDataCheckers, f.Checker) {
 		return ""
 	}
 	checked := rulesChecked(h)
@@ -64,23 +64,23 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out scenario.
 	hint := own.WrongData
 	switch {
 	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "alone" && slices.Contains(f.Ops, op.ID) }):
-		return tooEarly
+		return hintReadBeforeReplay
 	case hint != "":
-	case !struck(h):
+	case !hadFault(h):
 		return checkerHints[f.Checker]
 	case own.Rule != "" && checked:
-		return unseen
+		return hintNoRuleBroken
 	case own.Rule != "":
-		return unshown + " " + own.Rule
+		return hintMessagesUnread + " " + own.Rule
 	case lost:
-		hint = majority
+		hint = hintQuorum
 	case f.Checker == "linearizability" && blamesRead(f, h):
 		return own.StaleRead
 	}
 
 	elects := t.step == 0 || t.step >= 7
-	if elects && lost && !checked && (hint == majority || own.EndsInElection) {
-		hint += " " + laggard
+	if elects && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
+		hint += " " + hintStaleCandidate
 	}
 	return hint
 }
@@ -92,13 +92,13 @@ func rulesChecked(h history.History) bool {
 	return slices.ContainsFunc(h.Events, message) && !slices.ContainsFunc(h.Events, gaveUp)
 }
 
-// seeWrongData holds the checkers that object to what an answer says, and not to when it came.
-var seeWrongData = []string{"durability", "linearizability", "versions", "counter", "sessions", "retried", "numbers", "bank"}
+// wrongDataCheckers holds the checkers that object to what an answer says, and not to when it came.
+var wrongDataCheckers = []string{"durability", "linearizability", "versions", "counter", "sessions", "retried", "numbers", "bank"}
 
 // forgotSession reports whether the store, after a fault, denied a session that it had opened.
 func forgotSession(f check.Finding, h history.History) bool {
 	denied := func(op history.Op) bool { return strings.Contains(op.Error, meanings[http.StatusGone]) }
-	return struck(h) && (f.Cause == cause.SessionForgotten || slices.ContainsFunc(h.Ops, denied))
+	return hadFault(h) && (f.Cause == cause.SessionForgotten || slices.ContainsFunc(h.Ops, denied))
 }
 
 // hintForDurability looks at the operations of a violation of durability: the read that went wrong and,
@@ -108,16 +108,16 @@ func hintForDurability(f check.Finding, h history.History) string {
 		switch {
 		case !slices.Contains(f.Ops, op.ID):
 		case op.Kind == history.Delete:
-			return undeleted
-		case madeUp(op, h):
-			return mangled
+			return hintLostDelete
+		case readUnwrittenValue(op, h):
+			return hintMangledValue
 		}
 	}
-	return unwritten
+	return hintUnwritten
 }
 
-// madeUp reports whether read returned a value that nobody has put.
-func madeUp(read history.Op, h history.History) bool {
+// readUnwrittenValue reports whether read returned a value that nobody has put.
+func readUnwrittenValue(read history.Op, h history.History) bool {
 	put := map[string]bool{}
 	for _, op := range h.Ops {
 		if op.Kind == history.Put {
@@ -130,8 +130,8 @@ func madeUp(read history.Op, h history.History) bool {
 	return slices.ContainsFunc(read.Items, func(it history.Item) bool { return !put[it.Value] })
 }
 
-// struck reports whether any fault was injected.
-func struck(h history.History) bool {
+// hadFault reports whether any fault was injected.
+func hadFault(h history.History) bool {
 	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault })
 }
 
@@ -151,8 +151,8 @@ func blamesRead(f check.Finding, h history.History) bool {
 	return slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Get && slices.Contains(f.Ops, op.ID) })
 }
 
-// cutShort reports whether the store was given writes while its disk filled up.
-func cutShort(h history.History) bool {
+// wroteToFullDisk reports whether the store was given writes while its disk filled up.
+func wroteToFullDisk(h history.History) bool {
 	full := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault && e.Node == "disk" })
 	return full && slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "faults" })
 }

@@ -37,11 +37,11 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		finding  check.Finding
 		want     string
 	}{
-		{"kill", crash("TypeError: fetch failed"), uncaught},
-		{"kill", crash("mkdir lock: file exists"), leftovers},
-		{"kill", crash("unexpected end of JSON input"), unreadable},
+		{"kill", crash("TypeError: fetch failed"), hintBrokenConnection},
+		{"kill", crash("mkdir lock: file exists"), hintStaleLockFile},
+		{"kill", crash("unexpected end of JSON input"), hintUnparsableFile},
 		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
-		{"contention", crash("fatal error: concurrent map writes"), raced},
+		{"contention", crash("fatal error: concurrent map writes"), hintRace},
 		{"contention", crash("out of memory"), ""},
 		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, questionNamed(t, "lost-reply").Hints.ByChecker["linearizability"]},
 		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
@@ -61,14 +61,14 @@ func TestAQuestionGetsItsOwnHints(t *testing.T) {
 		{"contention", "race", "one atomic step"},
 		{"one-map", "counter", "Three nodes must act as one"},
 		{"leader-burns", "quorum", "must not wait for every follower"},
-		{"leader-burns", "durability", "must keep it once. " + laggard},
+		{"leader-burns", "durability", "must keep it once. " + hintStaleCandidate},
 		{"long-gone", "bounds", "A follower that is down"},
 		{"long-gone", "linearizability", "must send its snapshot"},
 		{"months-of-writes", "numbers", "load it first"},
-		{"figure-8", "linearizability", unshown + " An entry of an earlier term"},
+		{"figure-8", "linearizability", hintMessagesUnread + " An entry of an earlier term"},
 		{"split", "linearizability", "split brain"},
 		{"leader-paused", "linearizability", "split brain"},
-		{"split", "durability", majority + " " + laggard},
+		{"split", "durability", hintQuorum + " " + hintStaleCandidate},
 		{"leader-dies", "linearizability", ""},
 		{"first-read", "linearizability", "one of its own term"},
 	} {

@@ -27,7 +27,7 @@ func losses(f check.Finding, h history.History) []history.Event {
 		}
 		text := strings.TrimPrefix(e.Text, power.Note)
 		kind := e.Node + " " + strings.Map(dropDigit, text)
-		if e.Kind == history.Note && rankOf(e) >= 0 && !seen[kind] {
+		if e.Kind == history.Note && lossRank(e) >= 0 && !seen[kind] {
 			seen[kind] = true
 			e.Text = text
 			all = append(all, e)
@@ -60,15 +60,15 @@ var lossHints = []lossHint{
 
 const syncDirectory = "A file's name is stored in its directory. After you create, rename or remove a file, open the directory and call SYNC on that, too."
 
-// rankOf returns the index of an event's kind of loss in lossHints, or -1 if it is not a loss.
-func rankOf(e history.Event) int {
+// lossRank returns the index of an event's kind of loss in lossHints, or -1 if it is not a loss.
+func lossRank(e history.Event) int {
 	return slices.IndexFunc(lossHints, func(l lossHint) bool { return l.cause == e.Code })
 }
 
 // likeliestFirst returns the losses of a run in the order of lossHints.
 func likeliestFirst(f check.Finding, h history.History) []history.Event {
 	all := losses(f, h)
-	slices.SortStableFunc(all, func(a, b history.Event) int { return rankOf(a) - rankOf(b) })
+	slices.SortStableFunc(all, func(a, b history.Event) int { return lossRank(a) - lossRank(b) })
 	return all
 }
 
@@ -78,7 +78,7 @@ func hintByLoss(f check.Finding, h history.History) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return lossHints[rankOf(all[0])].hint
+	return lossHints[lossRank(all[0])].hint
 }
 
 // quoteLosses returns the lines that say which file lost what. There are none if no file lost anything.

@@ -163,9 +163,9 @@ func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
 		events        []history.Event
 		want          string
 	}{
-		{"a lost write, and no message was read", "durability", nil, unshown + " " + vote.Hints.Rule},
-		{"a lost write, and not all were read", "durability", []history.Event{message, unchecked}, unshown + " " + vote.Hints.Rule},
-		{"a lost write, and no rule was broken", "durability", []history.Event{message}, unseen},
+		{"a lost write, and no message was read", "durability", nil, hintMessagesUnread + " " + vote.Hints.Rule},
+		{"a lost write, and not all were read", "durability", []history.Event{message, unchecked}, hintMessagesUnread + " " + vote.Hints.Rule},
+		{"a lost write, and no rule was broken", "durability", []history.Event{message}, hintNoRuleBroken},
 		{"a lost write after a panic", "durability", []history.Event{panics}, ""},
 		{"a broken rule", raftwatch.Checker, []history.Event{message}, ""},
 		{"slow answers", "liveness", nil, ""},

@@ -13,18 +13,18 @@ import (
 // node did not act in time. Where the messages leave something open, no rule is broken.
 type rules struct {
 	group   topology.Group
-	nodes   map[int]*knowledge
-	leaders map[int]int   // keyed by term
-	terms   map[int]*term // keyed by number
+	nodes   map[int]*nodeState
+	leaders map[int]int        // keyed by term
+	terms   map[int]*termState // keyed by number
 
-	mayCommit int                // the last index that some leader was entitled to commit
-	committed map[int]commitment // keyed by index
-	replayed  bool               // whether a leader without terms has just restarted
-	unfit     error              // why these messages do not match the pages after all
+	maxCommit       int                // the last index that some leader was entitled to commit
+	committed       map[int]commitment // keyed by index
+	leaderRestarted bool               // whether a leader without terms has just restarted
+	unreadable      error              // why these messages do not match the pages after all
 }
 
-// term is what is known about one term.
-type term struct {
+// termState is what is known about one term.
+type termState struct {
 	votedFor map[int]int          // keyed by voter
 	votes    map[int]map[int]bool // for each candidate, the other nodes whose votes have reached it
 	termAt   map[int]int          // for each index, the term of the leader's entry there
@@ -37,8 +37,8 @@ type term struct {
 // commitment says that an entry of term entry was committed by the leader of term by.
 type commitment struct{ entry, by int }
 
-// knowledge is what is known about one node.
-type knowledge struct {
+// nodeState is what is known about one node.
+type nodeState struct {
 	term        int // it has seen this term
 	termAtStart int // it had seen this term when it was last started
 
@@ -49,43 +49,43 @@ type knowledge struct {
 
 	leaderTerm int         // the latest term of a leader that has written to it
 	commit     int         // the highest commit index that it may have heard of
-	got        map[int]int // for each term, the last index of an entry that it may have; anyTerm if the term was not given
+	mayHave    map[int]int // for each term, the last index of an entry that it may have; anyTerm if the term was not given
 
-	steady    int   // how many of its leader's messages it has accepted without a pause
-	lastBeat  int64 // when the last of them was sent
-	slowUntil int64 // until then, it may begin an election that it decided on earlier
+	heartbeatStreak int   // how many of its leader's messages it has accepted without a pause
+	lastHeartbeat   int64 // when the last of them was sent
+	slowUntil       int64 // until then, it may begin an election that it decided on earlier
 }
 
 // anyTerm stands for the term of an entry whose message does not give one.
 const anyTerm = 0
 
-// calm is shorter than any sensible election timeout. The paper's shortest is 150 ms.
-const calm = 100 * time.Millisecond
+// minElectionTimeout is shorter than any sensible election timeout. The paper's shortest is 150 ms.
+const minElectionTimeout = 100 * time.Millisecond
 
 func newRules(g topology.Group) *rules {
-	r := &rules{group: g, nodes: map[int]*knowledge{}, leaders: map[int]int{}, terms: map[int]*term{}, committed: map[int]commitment{}}
+	r := &rules{group: g, nodes: map[int]*nodeState{}, leaders: map[int]int{}, terms: map[int]*termState{}, committed: map[int]commitment{}}
 	for i := 1; i <= g.Nodes; i++ {
-		r.nodes[i] = &knowledge{got: map[int]int{}}
+		r.nodes[i] = &nodeState{mayHave: map[int]int{}}
 	}
 	return r
 }
 
-func (r *rules) term(n int) *term {
+func (r *rules) term(n int) *termState {
 	if r.terms[n] == nil {
-		r.terms[n] = &term{votedFor: map[int]int{}, votes: map[int]map[int]bool{}, termAt: map[int]int{}, sentUpTo: map[int]int{}, acked: map[int]int{}}
+		r.terms[n] = &termState{votedFor: map[int]int{}, votes: map[int]map[int]bool{}, termAt: map[int]int{}, sentUpTo: map[int]int{}, acked: map[int]int{}}
 	}
 	return r.terms[n]
 }
 
 func (r *rules) restarted(node int, wiped bool) {
-	r.nodes[node].steady = 0
+	r.nodes[node].heartbeatStreak = 0
 	r.nodes[node].termAtStart = r.nodes[node].term
-	r.replayed = r.replayed || r.leaders[0] == node
+	r.leaderRestarted = r.leaderRestarted || r.leaders[0] == node
 	if !wiped {
 		return
 	}
 
-	r.nodes[node] = &knowledge{got: r.nodes[node].got} // it may have been given a copy of another disk
+	r.nodes[node] = &nodeState{mayHave: r.nodes[node].mayHave} // it may have been given a copy of another disk
 	for _, t := range r.terms {
 		delete(t.votedFor, node)
 	}

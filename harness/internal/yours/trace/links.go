@@ -8,15 +8,15 @@ import (
 	"zeyrho/harness/history"
 )
 
-// atOnce is the time within which the harness cuts or repairs the links of one fault.
-const atOnce = int64(2 * time.Millisecond)
+// sameFaultWindow is the time within which the harness cuts or repairs the links of one fault.
+const sameFaultWindow = int64(2 * time.Millisecond)
 
 // Align gives the same instant to faults on links that began together, and likewise to those that
 // ended together. On a real clock, they are recorded one after another.
 func Align(events []history.Event) {
 	var instants []int64
 	align := func(t int64) int64 {
-		if i := slices.IndexFunc(instants, func(o int64) bool { return max(t-o, o-t) < atOnce }); i >= 0 {
+		if i := slices.IndexFunc(instants, func(o int64) bool { return max(t-o, o-t) < sameFaultWindow }); i >= 0 {
 			return instants[i]
 		}
 		instants = append(instants, t)

@@ -40,11 +40,11 @@ func (d *Dialect) learn(first []byte) {
 // the receiver speaks first. It reports whether the connection goes on.
 func (r *relay) awaitFirstBytes() bool {
 	const (
-		enough = len("POST /sessions ") // to tell; no request in HTTP is shorter
-		glance = 100 * time.Millisecond
+		prefixLength = len("POST /sessions ") // to tell; no request in HTTP is shorter
+		peekTimeout  = 100 * time.Millisecond
 	)
-	for wait := time.Second; r.dialect.known.Load() == unknown; wait = glance {
-		first, open := r.sender.peek(enough, wait)
+	for wait := time.Second; r.dialect.known.Load() == unknown; wait = peekTimeout {
+		first, open := r.sender.peek(prefixLength, wait)
 		if len(first) > 0 {
 			r.dialect.learn(first)
 			return true
@@ -53,7 +53,7 @@ func (r *relay) awaitFirstBytes() bool {
 			return false
 		}
 
-		greeting, open := r.receiver.peek(1, glance)
+		greeting, open := r.receiver.peek(1, peekTimeout)
 		if len(greeting) > 0 {
 			r.dialect.learn(greeting)
 		} else if !open {

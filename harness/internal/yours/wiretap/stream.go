@@ -11,24 +11,24 @@ import (
 	"time"
 )
 
-// longest is the size of the longest message that is read, in bytes.
-const longest = 256 << 20
+// maxMessageSize is the size of the longest message that is read, in bytes.
+const maxMessageSize = 256 << 20
 
 var errTooLong = errors.New("a message is longer than 256 MiB")
 
 // stream is a connection from which HTTP is parsed. It keeps the bytes, so that they can be passed on
 // unchanged: a server that a reader has written may understand only its own client.
 type stream struct {
-	conn   *net.TCPConn
-	parser *bufio.Reader // reads from the stream itself
-	raw    []byte        // read from conn, and not yet taken
-	forget func() bool   // stops watching the network's context
+	conn         *net.TCPConn
+	parser       *bufio.Reader // reads from the stream itself
+	raw          []byte        // read from conn, and not yet taken
+	stopWatching func() bool   // stops watching the network's context
 }
 
 func (n *Network) newStream(conn net.Conn) *stream {
 	s := &stream{conn: conn.(*net.TCPConn)}
 	s.parser = bufio.NewReader(s)
-	s.forget = context.AfterFunc(n.ctx, func() { conn.Close() })
+	s.stopWatching = context.AfterFunc(n.ctx, func() { conn.Close() })
 	return s
 }
 
@@ -45,7 +45,7 @@ func (n *Network) dial(address string) (*stream, error) {
 
 // Read implements io.Reader.
 func (s *stream) Read(b []byte) (int, error) {
-	if len(s.raw) > longest {
+	if len(s.raw) > maxMessageSize {
 		return 0, errTooLong
 	}
 	n, err := s.conn.Read(b)
@@ -115,7 +115,7 @@ func (s *stream) ask(q request) (response, error) {
 
 // close ends the connection in good order.
 func (s *stream) close() {
-	s.forget()
+	s.stopWatching()
 	s.conn.Close()
 }
 
