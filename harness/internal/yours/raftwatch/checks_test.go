@@ -162,6 +162,11 @@ func TestChecksOfTheElectionTimer(t *testing.T) {
 		{"after few heartbeats", 3, 2, 2, words, func(p *play, times int) { p.beat(times, 50); timeOut(p, 2) }},
 		{"after rare heartbeats", 100, 101, 2, words, func(p *play, apart int) { p.beat(3, apart); timeOut(p, 2) }},
 		{"in a later election", 2, 3, 2, words, func(p *play, term int) { p.beat(3, 50); timeOut(p, term) }},
+		{"in a term that it has heard of", 1, 2, 2, words, func(p *play, heardOf int) {
+			p.beat(3, 50)
+			p.answer(1, 2, appending(1, at(9, 1), 3), raftwatch.Reply{Term: heardOf})
+			timeOut(p, 2)
+		}},
 		{"after a restart", 3, 2, 2, words, func(p *play, node int) { p.beat(3, 50); p.Restarted(node, false); timeOut(p, 2) }},
 		{"after a hold-up", 3, 2, 2, words, func(p *play, node int) { p.beat(3, 50); p.SlowUntil(node, int64(p.now)); timeOut(p, 2) }},
 	})
@@ -209,6 +214,46 @@ func TestChecksOfAReply(t *testing.T) {
 	})
 }
 
+func TestWhatBindsANodeToAnEntry(t *testing.T) {
+	const words = "but it has acknowledged"
+	withNumber, _ := raftwatch.ReadReply([]byte(`{"Term":1,"Success":true,"MatchIndex":4}`))
+	testBoundaries(t, inTerm1, []boundary{
+		{"a shorter message takes nothing back", 2, 3, 2, words, func(p *play, last int) {
+			p.call(1, 2, appending(1, at(1, 1), 0), true)
+			p.Sent(2, 3, asking(2, at(last, 1)))
+		}},
+		{"entries that overlap the commit index", 3, 4, 2, words, func(p *play, last int) {
+			p.call(1, 2, appending(1, at(2, 1), 3, at(3, 1), at(4, 1)), true)
+			p.Sent(2, 3, asking(2, at(last, 1)))
+		}},
+		{"a reply with a number may be about the commit index", 0, 3, 2, words, func(p *play, commit int) {
+			p.answer(1, 2, appending(1, at(2, 1), commit, at(3, 1), at(4, 1)), withNumber)
+			p.Sent(2, 3, asking(2, at(3, 1)))
+		}},
+		{"a later leader may have cut its log", 1, 2, 2, words, func(p *play, reached int) {
+			p.vote(3, 1, 2, at(2, 1))
+			p.Sent(3, reached, appending(2, at(2, 1), 0, at(3, 2))).Delivering()
+			p.Sent(2, 3, asking(3, at(2, 1)))
+		}},
+		{"a leader's own copy, if the quorum needed it", 2, 3, 1, words, func(p *play, follower int) {
+			p.call(1, follower, appending(1, at(0, 0), 0, at(1, 1), at(2, 1), at(3, 1)), true)
+			p.Sent(1, 2, appending(1, at(3, 1), 3))
+			p.Sent(1, 2, asking(2, at(2, 1)))
+		}},
+		{"a late request was written before the entry", 2, 1, 1, words, func(p *play, term int) {
+			p.Sent(1, 2, appending(1, at(3, 1), 3))
+			p.Sent(1, 3, asking(term, at(0, 0)))
+		}},
+		{"a later leader may overtake a request for a vote", 1, 2, 2, "up to date", func(p *play, reached int) {
+			p.vote(3, 1, 2, at(2, 1))
+			slow := p.Sent(1, 2, asking(3, at(2, 1)))
+			slow.Delivering()
+			p.Sent(3, reached, appending(2, at(2, 1), 0, at(3, 2))).Delivering()
+			slow.Answered(raftwatch.Reply{Term: 3, Success: true})
+		}},
+	})
+}
+
 func TestChecksWithoutTerms(t *testing.T) {
 	testBoundaries(t, withoutTerms, []boundary{
 		{"no gaps", 4, 3, 2, ". A follower must refuse entries that would leave a gap", func(p *play, prev int) { p.call(1, 2, appending(0, at(prev, 0), 0), true) }},
@@ -252,7 +297,12 @@ func TestAQuorumIsMostOfTheMembers(t *testing.T) {
 		}},
 	})
 	testBoundaries(t, func() *play { return newPlay(topology.NewGroup("", 5)) }, []boundary{
-		{"five members", 2, 3, 1, "only 2 of 5", func(p *play, follower int) {
+		{"each of five members votes once", 2, 3, 1, "with 2 of 5 votes", func(p *play, voter int) {
+			p.vote(1, 2, 1, at(0, 0))
+			p.vote(1, voter, 1, at(0, 0))
+			p.Sent(1, 2, appending(1, at(0, 0), 0))
+		}},
+		{"each of five members has one copy", 2, 3, 1, "only 2 of 5", func(p *play, follower int) {
 			p.call(1, 2, appending(0, at(0, 0), 0, at(1, 0)), true)
 			p.call(1, follower, appending(0, at(0, 0), 0, at(1, 0)), true)
 			p.Sent(1, 2, appending(0, at(1, 0), 1))
