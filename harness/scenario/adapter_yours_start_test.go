@@ -1,0 +1,32 @@
+package scenario
+
+import (
+	"net"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/real"
+)
+
+func TestTheFirstNodeDecidesWhetherPeerPortIsUsed(t *testing.T) {
+	r := unstartedRun(t, Cell{Column: YourServer})
+	process, err := r.world.Start(real.Spec{Name: "n1", Path: "/bin/sleep", Args: []string{"60"}})
+	require.NoError(t, err)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer listener.Close()
+	open, closed := listener.Addr().String(), r.freePort()
+	locate := func(p *peerPortProbe, peerAddr string) string {
+		s := &serverProc{r: r, server: process, addr: "PORT", peerAddr: peerAddr}
+		p.locate(s, 0, 0)
+		return s.peerAddr
+	}
+
+	var used, unused peerPortProbe
+	assert.Equal(t, open, locate(&used, open))
+	assert.Equal(t, "PORT", locate(&used, closed))
+	assert.Equal(t, "PORT", locate(&unused, closed))
+	assert.Equal(t, "PORT", locate(&unused, open))
+}
