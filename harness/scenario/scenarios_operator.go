@@ -162,7 +162,7 @@ func (o *operator) copyFirstGroup() string {
 	older := o.a.dir + "-copy"
 	o.stop(o.a)
 	o.r.must(os.CopyFS(older, os.DirFS(o.a.dir)))
-	o.start(o.a, hasty...)
+	o.start(o.a, shortElectionFlags...)
 	return older
 }
 
