@@ -88,8 +88,11 @@ func TestAPortThatDoesNotRefuseIsGivenUp(t *testing.T) {
 
 func TestTheUnitOfUlimitIsMeasured(t *testing.T) {
 	for shell, want := range map[string]int{"dash": 512, "bash": 1024} {
-		if _, err := exec.LookPath(shell); err == nil {
-			assert.Equal(t, want, measureBlock(shell), shell)
-		}
+		t.Run(shell, func(t *testing.T) {
+			if _, err := exec.LookPath(shell); err != nil {
+				t.Skip(err)
+			}
+			assert.Equal(t, want, measureBlock(shell))
+		})
 	}
 }
