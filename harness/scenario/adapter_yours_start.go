@@ -106,7 +106,7 @@ func (y *yoursAdapter) awaitReady(s *serverProc) {
 		s.r.rec.Sample(s.name, startSample, took.Seconds())
 	}
 	if s.peerConfig != nil {
-		y.peerPort.locate(s, time.Second+y.startSlack(), opTimeout)
+		y.peerPort.locate(s, time.Second+y.startSlack(), opTimeout) // if it fails, the run shows what follows
 	}
 	go func(p *real.Process) { // do not keep waiting for a store that has exited
 		if _, err := p.Wait(s.r.ctx); err == nil && y.unexpectedExit(s.r, p) != "" {
@@ -122,8 +122,9 @@ type peerPortProbe struct {
 }
 
 // locate sets s.peerAddr to the address at which s listens for other nodes. The very first node decides for
-// all, and has firstLimit to open its PEER_PORT. If it did, any other node has limit to do so.
-func (p *peerPortProbe) locate(s *serverProc, firstLimit, limit time.Duration) {
+// all, and has firstLimit to open its PEER_PORT. If it did, any other node has limit to do so. If that node
+// fails to, it is given its PORT, and the error says why.
+func (p *peerPortProbe) locate(s *serverProc, firstLimit, limit time.Duration) (err error) {
 	opens := func(limit time.Duration) (open bool) {
 		s.r.within(limit, "", func() bool {
 			open = accepts(s.peerAddr)
@@ -132,9 +133,17 @@ func (p *peerPortProbe) locate(s *serverProc, firstLimit, limit time.Duration) {
 		return open
 	}
 	p.once.Do(func() { p.used = opens(firstLimit) })
-	if !p.used || !opens(limit) {
-		s.peerAddr = s.addr
+	switch {
+	case !p.used:
+	case opens(limit):
+		return nil
+	case s.server.Ended():
+		err = fmt.Errorf("it %v", s.server.Exit())
+	default:
+		err = fmt.Errorf("nobody is listening at %s, which is its PEER_PORT, after %v", s.peerAddr, limit.Round(time.Second))
 	}
+	s.peerAddr = s.addr
+	return err
 }
 
 // startSample is the name of the sample that records how many seconds a start took.

@@ -29,4 +29,11 @@ func TestTheFirstNodeDecidesWhetherPeerPortIsUsed(t *testing.T) {
 	assert.Equal(t, "PORT", locate(&used, closed))
 	assert.Equal(t, "PORT", locate(&unused, closed))
 	assert.Equal(t, "PORT", locate(&unused, open))
+
+	deaf := func() *serverProc { return &serverProc{r: r, server: process, peerAddr: closed} }
+	assert.NoError(t, unused.locate(deaf(), 0, 0))
+	assert.ErrorContains(t, used.locate(deaf(), 0, 0), "which is its PEER_PORT")
+	process.Kill()
+	err = used.locate(deaf(), 0, opTimeout)
+	assert.EqualError(t, err, "it "+process.Exit().String())
 }
