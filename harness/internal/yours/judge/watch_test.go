@@ -2,6 +2,7 @@ package judge
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -47,7 +48,7 @@ func TestWatchSeesWhatThePersonChangesAndNothingElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
 		started := make(chan int, 100)
-		go watching(t.Context(), []string{"python3", "store.py"}, func() (int, error) {
+		go watching(t.Context(), io.Discard, []string{"python3", "store.py"}, func() (int, error) {
 			runs++
 			started <- runs
 			extend(t, "store.log")
