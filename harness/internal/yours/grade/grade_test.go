@@ -94,7 +94,7 @@ func TestNamesAndMessagesStayTextInMarkdown(t *testing.T) {
 
 func TestAStoreThatWasNotJudgedToTheEndGetsAnotherTurn(t *testing.T) {
 	for verdict, kept := range map[string]bool{"level 0": true, NotJudged: false, TooSlow: false} {
-		l, folder := Ledger{dir: t.TempDir()}, t.TempDir()
+		l, folder := Checkpoint{dir: t.TempDir()}, t.TempDir()
 		judge := func() (Sheet, error) { return Sheet{Verdict: verdict}, nil }
 		_, _, err := l.Judge(folder, judge)
 		require.NoError(t, err)
@@ -120,8 +120,8 @@ func TestASheetIsUsedAgainOnlyIfNothingHasChanged(t *testing.T) {
 		return func() { require.NoError(t, os.WriteFile(name, []byte(text), 0o644)) }
 	}
 	var settings []string
-	open := func() Ledger {
-		l, err := OpenLedger("ledger", "program", []string{"sh", "../start.sh"}, settings, func(name string) bool { return filepath.Ext(name) == ".py" })
+	open := func() Checkpoint {
+		l, err := OpenCheckpoint("checkpoint", "program", []string{"sh", "../start.sh"}, settings, func(name string) bool { return filepath.Ext(name) == ".py" })
 		require.NoError(t, err)
 		return l
 	}

@@ -13,20 +13,20 @@ import (
 	"slices"
 )
 
-// Ledger keeps the sheets of a run until the run is complete, so that an interrupted run can go on.
+// Checkpoint keeps the sheets of a run until the run is complete, so that an interrupted run can go on.
 // A sheet is used again only for the same program, the same settings and the same files.
-type Ledger struct {
+type Checkpoint struct {
 	dir      string   // holds a file for each store
-	named    []string // the words of the command, some of which may be files outside a store's folder
+	command  []string // the words of the command, some of which may be files outside a store's folder
 	isSource func(name string) bool
 }
 
-// OpenLedger returns the ledger, below dir, of the run in which program judges the stores that command
+// OpenCheckpoint returns the checkpoint, below dir, of the run in which program judges the stores that command
 // starts. The settings are everything else that decides a verdict. isSource tells what a person
 // writes from what a store's build leaves in its folder.
-func OpenLedger(dir, program string, command, settings []string, isSource func(name string) bool) (Ledger, error) {
+func OpenCheckpoint(dir, program string, command, settings []string, isSource func(name string) bool) (Checkpoint, error) {
 	sum, err := checksum(program)
-	return Ledger{dir: filepath.Join(dir, digest(sum, command, settings)), named: command, isSource: isSource}, err
+	return Checkpoint{dir: filepath.Join(dir, digest(sum, command, settings)), command: command, isSource: isSource}, err
 }
 
 // entry is the file of one store.
@@ -38,10 +38,10 @@ type entry struct {
 // Judge returns the sheet that an interrupted run has left for folder. If there is none, it calls judge
 // and keeps the result. It does not keep NotJudged or TooSlow: the cause may be a missing compiler or a
 // busy machine, and the teacher may have interrupted the run to put that right.
-func (l Ledger) Judge(folder string, judge func() (Sheet, error)) (s Sheet, resumed bool, err error) {
-	before, unreadable := l.files(folder)
+func (c Checkpoint) Judge(folder string, judge func() (Sheet, error)) (s Sheet, resumed bool, err error) {
+	before, unreadable := c.files(folder)
 	var kept entry
-	text, _ := os.ReadFile(l.fileOf(folder)) // a missing or torn file is not valid JSON
+	text, _ := os.ReadFile(c.fileOf(folder)) // a missing or torn file is not valid JSON
 	if json.Unmarshal(text, &kept) == nil && unreadable == nil && maps.Equal(kept.Files, before) {
 		return kept.Sheet, true, nil
 	}
@@ -50,28 +50,28 @@ func (l Ledger) Judge(folder string, judge func() (Sheet, error)) (s Sheet, resu
 	if err != nil || unreadable != nil || s.Verdict == NotJudged || s.Verdict == TooSlow {
 		return s, false, err
 	}
-	after, unreadable := l.files(folder)
-	if unreadable != nil || !l.sameStore(before, after) {
+	after, unreadable := c.files(folder)
+	if unreadable != nil || !c.sameStore(before, after) {
 		return s, false, nil // nobody knows which version was judged
 	}
 	text, err = json.Marshal(entry{after, s})
-	return s, false, errors.Join(err, os.MkdirAll(l.dir, 0o755), os.WriteFile(l.fileOf(folder), text, 0o644))
+	return s, false, errors.Join(err, os.MkdirAll(c.dir, 0o755), os.WriteFile(c.fileOf(folder), text, 0o644))
 }
 
 // Forget removes the sheets of a complete run, so that the next run judges them afresh.
-func (l Ledger) Forget(folders []string) {
+func (c Checkpoint) Forget(folders []string) {
 	for _, folder := range folders {
-		os.Remove(l.fileOf(folder))
+		os.Remove(c.fileOf(folder))
 	}
-	os.Remove(l.dir) // stays if a run on other folders was interrupted
+	os.Remove(c.dir) // stays if a run on other folders was interrupted
 }
 
-func (l Ledger) fileOf(folder string) string { return filepath.Join(l.dir, digest(folder)+".json") }
+func (c Checkpoint) fileOf(folder string) string { return filepath.Join(c.dir, digest(folder)+".json") }
 
 // sameStore reports whether every file is still as it was, and no source has been added.
-func (l Ledger) sameStore(before, after map[string]string) bool {
+func (c Checkpoint) sameStore(before, after map[string]string) bool {
 	for name := range after {
-		if before[name] == "" && l.isSource(name) {
+		if before[name] == "" && c.isSource(name) {
 			return false
 		}
 	}
@@ -85,13 +85,13 @@ func (l Ledger) sameStore(before, after map[string]string) bool {
 
 // files returns a checksum for each file in folder, and for each that the command names. It fails if it
 // cannot see them all, as when a link leads to a folder elsewhere.
-func (l Ledger) files(folder string) (map[string]string, error) {
+func (c Checkpoint) files(folder string) (map[string]string, error) {
 	root, err := filepath.EvalSymlinks(folder)
 	if err != nil {
 		return nil, err
 	}
 	sums := map[string]string{}
-	for _, word := range l.named {
+	for _, word := range c.command {
 		if !filepath.IsAbs(word) {
 			word = filepath.Join(root, word)
 		}

@@ -44,14 +44,14 @@ func TestASkippedQuestionHidesNoCrash(t *testing.T) {
 
 func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 	skipped := history.Event{Kind: raftrules.Name, Code: string(raftrules.Skipped)}
-	all := tally{
+	all := verdictList{
 		decided("hello", nil),
 		decided("on-the-disk", nil, history.Event{Kind: scenario.Absent, Node: string(sight.Blind)}),
 		decided("rules", nil, skipped, skipped, history.Event{Kind: raftrules.Name, Code: string(raftrules.Kept)}),
 		decided("forgotten-vote", nil, history.Event{Kind: cause.Gap, Text: "no vote was seen"}),
 		decided("five-nodes", nil, history.Event{Kind: scenario.Absent}),
 	}
-	c := &climb{options: &options{step: 8}}
+	c := &judgeRun{options: &options{step: 8}}
 	assert.Equal(t, "Your store keeps the promises of stages 01 to 08.", c.summary(all[:1]))
 	assert.Equal(t, "Your store keeps the promises of stages 01 to 08, as far as they could be asked. "+
 		"Not asked: on-the-disk (fsync was not checked), 2 rules (ONLY=rules lists them), five-nodes. Asked only in part: forgotten-vote.", c.summary(all))

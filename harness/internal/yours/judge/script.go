@@ -23,7 +23,7 @@ func (t *options) script() string {
 	}
 	path := t.command[1]
 	if !filepath.IsAbs(path) {
-		path = filepath.Join(t.in, path)
+		path = filepath.Join(t.workDir, path)
 	}
 	text, _ := os.ReadFile(path)
 	return string(text)
@@ -88,7 +88,7 @@ const watchesOneFile = "if [ ! store -nt store.rs ]; then"
 // outdateProgram makes a script with watchesOneFile compile at its next start. It gives the program
 // the date of store.rs.
 func (t *options) outdateProgram(script string) error {
-	program := filepath.Join(t.in, "store")
+	program := filepath.Join(t.workDir, "store")
 	source, err := os.Stat(program + ".rs")
 	if err == nil {
 		err = os.Chtimes(program, time.Time{}, source.ModTime())

@@ -12,10 +12,10 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// This file says what a climb has shown, and what it could not ask.
+// This file says what a run has shown, and what it could not ask.
 
-// gaps returns a sentence for each part of a green question that could not be asked.
-func (v verdict) gaps() (all []string) {
+// partsNotAsked returns a sentence for each part of a green question that could not be asked.
+func (v verdict) partsNotAsked() (all []string) {
 	if v.result != grade.Pass {
 		return nil
 	}
@@ -39,8 +39,8 @@ func (v verdict) skippedRules() string {
 	return describe.Plural(n, "rule") + " (ONLY=rules lists them)"
 }
 
-// unasked returns the sentences about what could not be asked, each with a space before it, or "".
-func (all tally) unasked() (text string) {
+// describeNotAsked returns the sentences about what could not be asked, each with a space before it, or "".
+func (all verdictList) describeNotAsked() (text string) {
 	var skipped, partly []string
 	for _, v := range all {
 		switch {
@@ -50,7 +50,7 @@ func (all tally) unasked() (text string) {
 			skipped = append(skipped, v.Name+" (fsync was not checked)")
 		case v.skippedRules() != "":
 			skipped = append(skipped, v.skippedRules())
-		case v.gaps() != nil:
+		case v.partsNotAsked() != nil:
 			partly = append(partly, v.Name)
 		}
 	}
@@ -63,29 +63,29 @@ func (all tally) unasked() (text string) {
 	return text
 }
 
-// summary is the last line of a climb by stages in which no promise was broken.
-func (c *climb) summary(all tally) string {
-	if c.challenge != "" {
-		return c.challengeSummary(all) + all.unasked()
+// summary is the last line of a run by stages in which no promise was broken.
+func (j *judgeRun) summary(all verdictList) string {
+	if j.challenge != "" {
+		return j.challengeSummary(all) + all.describeNotAsked()
 	}
-	stages := fmt.Sprintf("stages 01 to %02d", c.step)
-	if c.step == 1 {
+	stages := fmt.Sprintf("stages 01 to %02d", j.step)
+	if j.step == 1 {
 		stages = "stage 01"
 	}
-	text := fmt.Sprintf("Your store keeps the promises of %s%s.", stages, all.reservation())
+	text := fmt.Sprintf("Your store keeps the promises of %s%s.", stages, all.caveat())
 	if all.has(grade.Inconclusive) {
 		text = fmt.Sprintf("No promise of %s was broken, but a question marked ? is still open.", stages)
 	}
-	text += all.unasked()
-	if c.step < scenario.LastChapter {
-		text += fmt.Sprintf(" Next: stage %02d.", c.step+1)
+	text += all.describeNotAsked()
+	if j.step < scenario.LastChapter {
+		text += fmt.Sprintf(" Next: stage %02d.", j.step+1)
 	}
 	return text
 }
 
-// reservation returns the words that end a claim about promises, if not everything could be asked.
-func (all tally) reservation() string {
-	if all.unasked() == "" {
+// caveat returns the words that end a claim about promises, if not everything could be asked.
+func (all verdictList) caveat() string {
+	if all.describeNotAsked() == "" {
 		return ""
 	}
 	return ", as far as they could be asked"
@@ -94,11 +94,11 @@ func (all tally) reservation() string {
 // remarks returns what a sheet must say about a green question, or "".
 func (v verdict) remarks() string {
 	var lines []string
-	for _, why := range v.earlier {
+	for _, why := range v.retryReasons {
 		lines = append(lines, "It "+strings.TrimSuffix(why, ".")+".")
 	}
 	if rules := v.skippedRules(); rules != "" {
 		lines = append(lines, "Not asked: "+rules+".")
 	}
-	return strings.Join(slices.Concat(lines, v.gaps()), " ")
+	return strings.Join(slices.Concat(lines, v.partsNotAsked()), " ")
 }

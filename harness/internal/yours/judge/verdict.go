@@ -16,11 +16,11 @@ import (
 type verdict struct {
 	question
 	scenario.Outcome
-	runner  *scenario.Runner // the runner that asked
-	result  grade.Result
-	finding check.Finding // the finding that decides; zero if the question could not be asked
-	lacks   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
-	earlier []string      // for each earlier run that does not count, a sentence that says why
+	runner       *scenario.Runner // the runner that asked
+	result       grade.Result
+	finding      check.Finding // the finding that decides; zero if the question could not be asked
+	skipReason   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
+	retryReasons []string      // for each earlier run that does not count, a sentence that says why
 }
 
 // decide returns the verdict on one run of q.
@@ -29,7 +29,7 @@ func decide(q question, out scenario.Outcome) verdict {
 	f := deciding(out.Findings)
 	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == "crash")
 	if absent := eventsOf(out.History, scenario.Absent); absent != nil && !wrongAnyway {
-		v.result, v.lacks = grade.Skipped, absent[0].Text
+		v.result, v.skipReason = grade.Skipped, absent[0].Text
 		if absent[0].Node == string(sight.Blind) {
 			v.result = grade.Unchecked
 		}
@@ -102,21 +102,21 @@ func brokeRule(f check.Finding) bool {
 	return f.Checker == raftwatch.Checker && f.Verdict == check.Violation
 }
 
-// tally holds the verdicts that count. A planned failure does not.
-type tally []verdict
+// verdictList holds the verdicts that count. A planned failure does not.
+type verdictList []verdict
 
-func (all tally) has(r grade.Result) bool {
+func (all verdictList) has(r grade.Result) bool {
 	return slices.ContainsFunc(all, func(v verdict) bool { return v.result == r })
 }
 
 // ofChallenge returns the verdicts on a challenge's own questions.
-func (all tally) ofChallenge() tally {
+func (all verdictList) ofChallenge() verdictList {
 	return slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return !v.isChallenge() })
 }
 
 // status returns the exit status for the worst verdict. A challenge is open until all its questions
 // have been asked.
-func (all tally) status() int {
+func (all verdictList) status() int {
 	switch {
 	case all.has(grade.Fail):
 		return cmdline.ExitViolation

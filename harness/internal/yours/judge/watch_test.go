@@ -38,7 +38,7 @@ func TestWatchFollowsWhatTheCommandNames(t *testing.T) {
 		"sh|-c|cd /; python3 ~/mine/store.py >/dev/null 2>&1": {".", mine},
 		"python3|" + home + "/loose.py":                       {".", home + "/loose.py"},
 	} {
-		assert.Equal(t, want, watched(strings.Split(command, "|")), command)
+		assert.Equal(t, want, pathsToWatch(strings.Split(command, "|")), command)
 	}
 }
 
@@ -48,7 +48,7 @@ func TestWatchSeesWhatThePersonChangesAndNothingElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
 		started := make(chan int, 100)
-		go watching(t.Context(), io.Discard, []string{"python3", "store.py"}, func() (int, error) {
+		go rerunOnChange(t.Context(), io.Discard, []string{"python3", "store.py"}, func() (int, error) {
 			runs++
 			started <- runs
 			extend(t, "store.log")

@@ -23,50 +23,52 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// climb asks a store one question after another and prints the verdicts.
-type climb struct {
+// judgeRun asks a store one question after another and prints the verdicts.
+type judgeRun struct {
 	*options
-	p      *progress.Bar
-	warned bool // a traceback has been quoted below a green line
-	blind  bool // it has been said that this machine cannot see a sync
+	bar                *progress.Bar
+	quotedTraceback    bool // a traceback has been quoted below a green line
+	saidSyncsUnchecked bool // it has been said that this machine cannot see a sync
 
-	machine sync.RWMutex     // shared by first runs; a second run has it alone. It guards the next two
-	runner  *scenario.Runner // without the instruments that the store does not bear
-	inTurn  bool             // the store does not bear several starts at once, so every run has the machine alone
+	// runLock guards runner and oneAtATime. First attempts share it. A retry holds it exclusively, so that
+	// nothing else loads the machine.
+	runLock    sync.RWMutex
+	runner     *scenario.Runner // lacks the instruments that have kept the store from starting
+	oneAtATime bool             // the store fails if several copies start at once, so no two runs may overlap
 
-	mu   sync.Mutex
-	done int
-	now  string // the scenario whose verdict comes next
+	mu       sync.Mutex
+	finished int    // how many verdicts are in
+	next     string // the question whose verdict comes next
 }
 
-// atOnce is how many questions may run side by side.
-const atOnce = 6
+// maxConcurrent is how many questions may run side by side.
+const maxConcurrent = 6
 
 // ask prints the verdicts in order, up to the first broken promise. It returns the exit status for
 // the worst of them.
-func (c *climb) ask(ctx context.Context, questions []question) (status int, err error) {
+func (j *judgeRun) ask(ctx context.Context, questions []question) (status int, err error) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	verdicts := c.start(ctx, &running, questions)
+	verdicts := j.start(ctx, &running, questions)
 
-	var all tally
+	var all verdictList
 	for i, q := range questions {
 		if q.planned {
-			c.p.Above(c.out, "")
+			j.bar.Above(j.out, "")
 		}
 		if q.heading != "" {
-			c.p.Above(c.out, q.heading)
+			j.bar.Above(j.out, q.heading)
 		}
-		c.await(i, q.Name)
+		j.showNext(i, q.Name)
 		var v verdict
 		select {
 		case v = <-verdicts[i]:
 		case <-ctx.Done():
 			return cmdline.ExitUsage, ctx.Err()
 		}
-		if err := c.print(v); err != nil {
+		if err := j.print(v); err != nil {
 			return cmdline.ExitUsage, err
 		}
 		if !q.planned {
@@ -76,22 +78,22 @@ func (c *climb) ask(ctx context.Context, questions []question) (status int, err 
 			return all.status(), nil
 		}
 	}
-	if c.step > 0 && c.only == "" {
-		c.p.Above(c.out, c.summary(all))
+	if j.step > 0 && j.only == "" {
+		j.bar.Above(j.out, j.summary(all))
 	}
 	return all.status(), nil
 }
 
 // start runs the questions in the background and returns a channel for each verdict. It starts no
-// question that comes after one which ends the climb.
-func (c *climb) start(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
+// question that comes after one which ends the run.
+func (j *judgeRun) start(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
 	verdicts := make([]chan verdict, len(questions))
 	for i := range verdicts {
 		verdicts[i] = make(chan verdict, 1)
 	}
-	places := semaphore.NewWeighted(atOnce)
+	slots := semaphore.NewWeighted(maxConcurrent)
 	broken := make([]atomic.Bool, len(questions))
-	isMoot := func(i int) bool {
+	followsFailure := func(i int) bool {
 		for earlier := range i {
 			if broken[earlier].Load() {
 				return true
@@ -104,24 +106,24 @@ func (c *climb) start(ctx context.Context, running *sync.WaitGroup, questions []
 		for _, i := range startOrder(questions) {
 			q := questions[i]
 			needs := int64(1)
-			if q.alone {
-				needs = atOnce
+			if q.exclusive {
+				needs = maxConcurrent
 			}
-			if places.Acquire(ctx, needs) != nil {
+			if slots.Acquire(ctx, needs) != nil {
 				return
 			}
-			if isMoot(i) {
-				places.Release(needs)
+			if followsFailure(i) {
+				slots.Release(needs)
 				continue
 			}
 			running.Go(func() {
-				defer places.Release(needs)
-				v := c.judge(ctx, q)
+				defer slots.Release(needs)
+				v := j.judge(ctx, q)
 				if ctx.Err() != nil {
 					os.RemoveAll(v.Dir) // nobody will hear of this run
 					return
 				}
-				if c.ends(v) {
+				if j.endsRun(v) {
 					broken[i].Store(true)
 				}
 				verdicts[i] <- v
@@ -131,10 +133,10 @@ func (c *climb) start(ctx context.Context, running *sync.WaitGroup, questions []
 	return verdicts
 }
 
-// ends reports whether a verdict makes the later questions pointless. A sheet needs them all, unless
+// endsRun reports whether a verdict makes the later questions pointless. A sheet needs them all, unless
 // the store cannot even be talked to.
-func (c *climb) ends(v verdict) bool {
-	if c.json {
+func (j *judgeRun) endsRun(v verdict) bool {
+	if j.json {
 		return v.Traits.Prerequisite && v.result != grade.Pass
 	}
 	return v.result == grade.Fail
@@ -145,7 +147,7 @@ func (c *climb) ends(v verdict) bool {
 func startOrder(questions []question) []int {
 	var alone, together []int
 	for i, q := range questions {
-		if q.alone && !q.planned {
+		if q.exclusive && !q.planned {
 			alone = append(alone, i)
 		} else {
 			together = append(together, i)
@@ -155,17 +157,17 @@ func startOrder(questions []question) []int {
 }
 
 // print prints a verdict and keeps the run's history.
-func (c *climb) print(v verdict) error {
+func (j *judgeRun) print(v verdict) error {
 	q := v.question
-	for _, why := range v.earlier {
-		c.p.Above(c.out, "   … "+strings.Join(report.Wrap(q.Name+" "+why, width), "\n     "))
+	for _, why := range v.retryReasons {
+		j.bar.Above(j.out, "   … "+strings.Join(report.Wrap(q.Name+" "+why, width), "\n     "))
 	}
 	switch v.result {
 	case grade.Skipped:
-		c.p.Above(c.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.Name, v.lacks))
+		j.bar.Above(j.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.Name, v.skipReason))
 		return nil
 	case grade.Unchecked:
-		c.printBlind(q, v.lacks)
+		j.printSyncsUnchecked(q, v.skipReason)
 		return nil
 	}
 	look, mark := report.Good, "✓"
@@ -179,21 +181,21 @@ func (c *climb) print(v verdict) error {
 	for _, figure := range figures(v.History) {
 		text += "\n     " + figure
 	}
-	for _, gap := range v.gaps() {
+	for _, gap := range v.partsNotAsked() {
 		text += "\n     " + strings.Join(report.Wrap(gap, width), "\n     ")
 	}
-	file := filepath.Join(c.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", c.label, q.Name, c.seed))
+	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, q.Name, j.seed))
 	if q.Traits.ListsRules {
-		text += c.ruleLines(q, v, file)
+		text += j.ruleLines(q, v, file)
 	} else if v.finding.Verdict != check.Pass {
-		text += "\n" + c.explain(q, v.finding, v.Outcome, file)
+		text += "\n" + j.explain(q, v.finding, v.Outcome, file)
 	} else {
-		if c.only != "" {
+		if j.only != "" {
 			text += "\n     History: " + file
 		}
-		text += c.newTraceback(v.History)
+		text += j.newTraceback(v.History)
 	}
-	c.p.Above(c.out, text)
+	j.bar.Above(j.out, text)
 
 	if err := cmdline.WriteHistory(file, v.History); err != nil {
 		return err
@@ -207,53 +209,53 @@ func (c *climb) print(v verdict) error {
 	})
 }
 
-// printBlind says that fsync cannot be checked here. It says so once.
-func (c *climb) printBlind(q question, why string) {
+// printSyncsUnchecked says that fsync cannot be checked here. It says so once.
+func (j *judgeRun) printSyncsUnchecked(q question, why string) {
 	if q.isChallenge() {
 		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", q.Name)
-		c.p.Above(c.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", width)))
+		j.bar.Above(j.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", width)))
 		return
 	}
-	if c.blind {
+	if j.saidSyncsUnchecked {
 		return
 	}
-	c.blind = true
+	j.saidSyncsUnchecked = true
 	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", q.Name)
-	c.p.Above(c.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", width)))
+	j.bar.Above(j.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", width)))
 }
 
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One
-// mistake shows in many questions, so only the first traceback of a climb is quoted.
-func (c *climb) newTraceback(h history.History) string {
+// mistake shows in many questions, so only the first traceback of a run is quoted.
+func (j *judgeRun) newTraceback(h history.History) string {
 	tb, found := printed.FirstTraceback(h)
-	if !found || c.warned {
+	if !found || j.quotedTraceback {
 		return ""
 	}
-	c.warned = true
+	j.quotedTraceback = true
 	lines := tb.Quote()
 	lines[0] = "No promise was broken, but " + strings.Replace(lines[0], "Your", "your", 1)
 	return "\n" + indent(lines)
 }
 
-// await shows that the verdict on the i-th question comes next.
-func (c *climb) await(i int, name string) {
-	c.mu.Lock()
-	c.done, c.now = i, name
-	c.mu.Unlock()
-	c.waits("")
+// showNext shows that the verdict on the i-th question comes next.
+func (j *judgeRun) showNext(i int, name string) {
+	j.mu.Lock()
+	j.finished, j.next = i, name
+	j.mu.Unlock()
+	j.showWaiting("")
 }
 
-// waits shows what the harness is waiting for.
-func (c *climb) waits(what string) {
+// showWaiting shows what the harness is waiting for.
+func (j *judgeRun) showWaiting(what string) {
 	if strings.HasPrefix(what, scenario.Unheard) {
-		out := c.out
-		if c.json {
+		out := j.out
+		if j.json {
 			out = os.Stderr
 		}
-		c.p.Above(out, "     "+what)
+		j.bar.Above(out, "     "+what)
 		return
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.p.Show(c.done, strings.TrimSpace(c.now+"  "+what))
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.bar.Show(j.finished, strings.TrimSpace(j.next+"  "+what))
 }
