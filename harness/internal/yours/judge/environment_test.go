@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 
@@ -16,9 +17,10 @@ import (
 
 // The test plays a build daemon: it listens wherever the command asks it to.
 func TestAServerThatTheHarnessCannotKillGetsNoVerdict(t *testing.T) {
-	t.Chdir(t.TempDir())
-	require.NoError(t, syscall.Mkfifo("asked", 0o600))
-	asked, err := os.OpenFile("asked", os.O_RDWR, 0)
+	t.Parallel()
+	dir := t.TempDir()
+	require.NoError(t, syscall.Mkfifo(filepath.Join(dir, "asked"), 0o600))
+	asked, err := os.OpenFile(filepath.Join(dir, "asked"), os.O_RDWR, 0)
 	require.NoError(t, err)
 	defer asked.Close()
 	go func() {
@@ -33,12 +35,12 @@ func TestAServerThatTheHarnessCannotKillGetsNoVerdict(t *testing.T) {
 			}
 		}
 	}()
-	requireVerdict(t, cmdline.ExitInconclusive, "can neither kill nor pause it", "-scenario", "kill", "--", "sh", "-c", `printf $PORT >asked; exec sleep 60`)
+	requireVerdict(t, cmdline.ExitInconclusive, "can neither kill nor pause it", "-scenario", "kill", "-in", dir, "--", "sh", "-c", `printf $PORT >asked; exec sleep 60`)
 }
 
 func TestAScriptWithoutTheRunBitIsCalledThat(t *testing.T) {
-	t.Chdir(t.TempDir())
-	require.NoError(t, os.WriteFile("start.sh", []byte("#!/bin/sh\n"), 0o644))
-	requireVerdict(t, cmdline.ExitUsage, "chmod +x ./start.sh", "--", "./start.sh")
+	script := filepath.Join(t.TempDir(), "start.sh")
+	require.NoError(t, os.WriteFile(script, []byte("#!/bin/sh\n"), 0o644))
+	requireVerdict(t, cmdline.ExitUsage, "chmod +x "+script, "--", script)
 	requireVerdict(t, cmdline.ExitUsage, "there is no program", "--", "./stop.sh")
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,19 +15,18 @@ import (
 	"zeyrho/harness/real"
 )
 
-// tryPython runs try on a Python program, in an empty folder.
+// tryPython runs try on a Python program.
 func tryPython(t *testing.T, flags, program string, args ...string) (status int, said string) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("needs python3")
 	}
-	t.Chdir(t.TempDir())
-	t.Setenv("PYTHONUNBUFFERED", "")
-	require.NoError(t, os.WriteFile("store.py", []byte(program), 0o644))
-	return try(t, append(strings.Fields(flags+" -- python3 store.py"), args...)...)
+	file := filepath.Join(t.TempDir(), "store.py")
+	require.NoError(t, os.WriteFile(file, []byte(program), 0o644))
+	return try(t, slices.Concat(strings.Fields(flags), []string{"--", "python3", file}, args)...)
 }
 
-// answering is a server that runs its argument for each request.
-const answering = `
+// scriptedServer is a server that runs its argument for each request.
+const scriptedServer = `
 import os, socket, sys
 listener = socket.create_server(("127.0.0.1", int(os.environ["PORT"])))
 while True:
@@ -37,6 +37,7 @@ while True:
 `
 
 func TestWhatAStoreSaysIsShortAndStaysText(t *testing.T) {
+	t.Parallel()
 	for want, answer := range map[string]string{
 		"more than 16 MiB":    `c.sendall(b"HTTP/1.1 200 OK\r\n\r\n"); [c.sendall(b"x" * 2**20) for _ in range(40)]`,
 		`200 \x1b[2Jxxx`:      `c.sendall(b"HTTP/1.1 200 \x1b[2J" + b"x" * 99999 + b"\r\n\r\n")`,
@@ -45,7 +46,7 @@ func TestWhatAStoreSaysIsShortAndStaysText(t *testing.T) {
 		`red \x1b]0;title\ax`: `print("\x1b[31mred\x1b[0m \x1b]0;title\a" + "x" * 9999)`,
 	} {
 		t.Run(want, func(t *testing.T) {
-			status, said := tryPython(t, "-scenario hello", answering, answer)
+			status, said := tryPython(t, "-scenario hello", scriptedServer, answer)
 			assert.Equal(t, cmdline.ExitViolation, status)
 			assert.Contains(t, said, want)
 			assert.Less(t, len(said), 3000)
@@ -54,33 +55,32 @@ func TestWhatAStoreSaysIsShortAndStaysText(t *testing.T) {
 	}
 }
 
-func TestAScriptThatCannotStartEndsTheClimb(t *testing.T) {
-	t.Chdir(t.TempDir())
-	require.NoError(t, os.WriteFile("start.sh", []byte("#!/bin/sh\r\ntrue\r\n"), 0o755))
-	status, said := try(t, "--", "./start.sh")
+// It is not parallel: a process that another test forks could hold the new script open, and then it cannot be run.
+func TestAScriptThatCannotStartEndsTheRun(t *testing.T) {
+	script := filepath.Join(t.TempDir(), "start.sh")
+	require.NoError(t, os.WriteFile(script, []byte("#!/bin/sh\r\ntrue\r\n"), 0o755))
+	status, said := try(t, "--", script)
 	assert.Equal(t, cmdline.ExitViolation, status)
 	assert.Equal(t, 1, strings.Count(said, "carriage return"), "%s", said)
 }
 
 func builtStep(t *testing.T, step string) string {
-	root, err := real.Root(".")
-	require.NoError(t, err)
 	pkg := filepath.Join("steps", step)
-	built, err := real.Builder{Root: root}.Build(t.Context(), pkg)
+	built, err := real.Builder{Root: repository(t)}.Build(t.Context(), pkg)
 	require.NoError(t, err)
 	return built[pkg]
 }
 
 func TestAStoreBehindAScriptMayDrain(t *testing.T) {
+	t.Parallel()
 	program := builtStep(t, "04-journal")
-	t.Chdir(t.TempDir())
-	script := strings.TrimPrefix(strangers["04-journal"], "exec ") + " >>store.log 2>&1; true"
-	status, said := try(t, "-scenario", "rolling-restart", "--", "sh", "-c", script, program)
+	script := strings.TrimPrefix(stepScripts["04-journal"], "exec ") + " >>store.log 2>&1; true"
+	status, said := try(t, "-scenario", "rolling-restart", "-in", t.TempDir(), "--", "sh", "-c", script, program)
 	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
 }
 
-// late runs a node of step 07, and relays PORT to it only once that node knows a leader.
-const late = `
+// listensLate runs a node of step 07, and relays PORT to it only once that node knows a leader.
+const listensLate = `
 import http.client, os, socket, subprocess, sys, threading, time
 env = os.environ
 data = env["DIR"] + "/data"
@@ -108,9 +108,7 @@ while True:
 `
 
 func TestANodeMayWaitForAMajorityBeforeItListens(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a quarter of a minute: FULL=1")
-	}
-	status, said := tryPython(t, "-cluster -scenario all-die", late, builtStep(t, "07-failover"))
+	skipIfShort(t, "a quarter of a minute")
+	status, said := tryPython(t, "-cluster -scenario all-die", listensLate, builtStep(t, "07-failover"))
 	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
 }

@@ -18,38 +18,25 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/yours/grade"
+	"zeyrho/harness/internal/yours/sight"
 	"zeyrho/harness/scenario"
 )
 
-// harnessCommand returns this test binary as the harness, which TestMain makes of it.
-func harnessCommand(t *testing.T, args ...string) *exec.Cmd {
-	self, err := os.Executable()
-	require.NoError(t, err)
-	cmd := exec.CommandContext(t.Context(), self, args...)
-	cmd.Args[0] = "./judge" // the lines that repeat a failure begin with this
-	if _, err := os.Lstat(cmd.Args[0]); err != nil {
-		require.NoError(t, os.Symlink(self, cmd.Args[0]))
-	}
-	return cmd
-}
-
-// handIn makes a student's folder, with script as its start.sh.
-func handIn(t *testing.T, folder, script string) {
+// writeSubmission makes a student's folder in dir, with script as its start.sh.
+func writeSubmission(t *testing.T, dir, name, script string) {
+	folder := filepath.Join(dir, name)
 	require.NoError(t, os.MkdirAll(folder, 0o755))
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "start.sh"), []byte(script+"\n"), 0o644))
 }
 
-// started returns a script that starts a stage.
-func started(t *testing.T, m mistake) (script string) {
-	program := filepath.Join(t.TempDir(), "store")
-	said, err := newStage(t, m).run("build", "-o", program)
-	require.NoError(t, err, "%s", said)
-	return "exec " + scenario.Word(program)
+// startScript returns a script that starts a stage.
+func startScript(t *testing.T, m mistake) string {
+	return "exec " + scenario.Word(newStage(t, m).build(t))
 }
 
-// graded runs grade -json and returns its sheets.
-func graded(t *testing.T, args ...string) (sheets []grade.Sheet) {
-	said, err := harnessCommand(t, append(append([]string{"grade", "-json"}, args...), "--", "sh", "start.sh")...).Output()
+// runGrade runs grade -json in dir and returns its sheets.
+func runGrade(t *testing.T, dir string, args ...string) (sheets []grade.Sheet) {
+	said, err := harnessCommand(t, dir, append(append([]string{"grade", "-json"}, args...), "--", "sh", "start.sh")...).Output()
 	require.NoError(t, err)
 	for line := range strings.Lines(string(said)) {
 		var s grade.Sheet
@@ -59,8 +46,8 @@ func graded(t *testing.T, args ...string) (sheets []grade.Sheet) {
 	return sheets
 }
 
-// endless is a store that never listens and ignores SIGTERM. It notes the process that it leaves in the background.
-const endless = `trap '' TERM; sleep 600 & echo $! >>pids; wait`
+// neverListens is a store that never listens and ignores SIGTERM. It notes the process that it leaves in the background.
+const neverListens = `trap '' TERM; sleep 600 & echo $! >>pids; wait`
 
 func requireGone(t *testing.T, file string) {
 	text, err := os.ReadFile(file)
@@ -74,6 +61,8 @@ func requireGone(t *testing.T, file string) {
 }
 
 func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("needs python3")
 	}
@@ -83,16 +72,16 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		return "exec python3 " + scenario.Word(path)
 	}
 	slip := func(file, old, new string) string {
-		return started(t, mistake{Stage: 3, File: file, Old: old, New: new})
+		return startScript(t, mistake{Stage: 3, File: file, Old: old, New: new})
 	}
-	stage3 := started(t, mistake{Stage: 3})
+	stage3 := startScript(t, mistake{Stage: 3})
 	const best, noSessions, noHello, unjudged = "stage 3,4,4,1,1,1,1", "stage 2,3,4,1,1,1,0", "stage 0,0,4,0,0,0,0", "not judged,,,,,,"
 	class := []struct{ name, script, row, why string }{
-		{"stage-1", started(t, mistake{Stage: 1}), "stage 1,2,4,1,1,0,0", "✗ contention"},
-		{"stage-2", started(t, mistake{Stage: 2}), noSessions, "✗ lost-reply"},
+		{"stage-1", startScript(t, mistake{Stage: 1}), "stage 1,2,4,1,1,0,0", "✗ contention"},
+		{"stage-2", startScript(t, mistake{Stage: 2}), noSessions, "✗ lost-reply"},
 		{"stage-3", stage3, best, ""},
-		{"stage-4", started(t, mistake{Stage: 4}), best, ""},
-		{"stage-8", started(t, mistake{Stage: 8}), best, ""},
+		{"stage-4", startScript(t, mistake{Stage: 4}), best, ""},
+		{"stage-8", startScript(t, mistake{Stage: 8}), best, ""},
 		{"retries-twice", slip("session.go", "cmd.Seq == last.Seq", "false"), noSessions, "✗ lost-reply"},
 		{"no-conditions", slip("store.go", "cmd.IfVersion != nil &&", "false &&"), noHello, "412"},
 		{"no-deletes", slip("store.go", "delete(s.Items, cmd.Key)", ""), noHello, "✗ hello"},
@@ -102,26 +91,25 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		{"does-not-compile", `echo 'package main; func main() { x }' >main.go; exec go run main.go`, unjudged, "undefined: x"},
 		{"no-compiler", "exec no-such-compiler", unjudged, "not found"},
 		{"exits", "exit 0", unjudged, "did not start"},
-		{"never-ends", endless, unjudged, "nobody is listening"},
+		{"never-ends", neverListens, unjudged, "nobody is listening"},
 		{"no-script", "", unjudged, "start.sh"},
 		{"a-file", "", unjudged, "no such folder"},
 		{"=Doe, J", stage3, best, ""},
-		{`O'Neil "Zoë" $x`, started(t, mistake{Stage: 2}), noSessions, "✗ lost-reply"},
+		{`O'Neil "Zoë" $x`, startScript(t, mistake{Stage: 2}), noSessions, "✗ lost-reply"},
 		{"@says-a-formula", "echo =1+1 >&2; exit 1", unjudged, "=1+1"},
 	}
-	t.Chdir(t.TempDir())
 	args := []string{"-step", "3", "-start", "10s", "-csv", "marks.csv"}
 	for _, s := range class {
 		args = append(args, s.name)
 		if s.script != "" {
-			handIn(t, s.name, s.script)
+			writeSubmission(t, dir, s.name, s.script)
 		}
 	}
-	require.NoError(t, os.Mkdir("no-script", 0o755))
-	require.NoError(t, os.WriteFile("a-file", nil, 0o644))
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "no-script"), 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "a-file"), nil, 0o644))
 
-	sheets := graded(t, args...)
-	text, err := os.ReadFile("marks.csv")
+	sheets := runGrade(t, dir, args...)
+	text, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
 	require.NoError(t, err)
 	rows, err := csv.NewReader(strings.NewReader(string(text))).ReadAll()
 	require.NoError(t, err)
@@ -135,20 +123,21 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		assert.Equal(t, s.row, strings.Join(row[1:8], ","), "%s: %s", s.name, row[9])
 		assert.Contains(t, row[9], s.why, s.name)
 	}
-	requireGone(t, "never-ends/pids")
+	requireGone(t, filepath.Join(dir, "never-ends/pids"))
 
 	again := exec.Command("sh", "-c", rows[19][10])
+	again.Dir = dir
 	said, _ := again.Output()
 	assert.Equal(t, cmdline.ExitViolation, again.ProcessState.ExitCode())
 	assert.Contains(t, string(said), "✗ lost-reply", rows[19][10])
 }
 
 func TestAFailureDoesNotEndTheQuestionsAndAMachineWithoutSightCostsNoPoint(t *testing.T) {
-	script := started(t, mistake{Stage: 4, File: "session.go", Old: "cmd.Seq == last.Seq", New: "false"})
-	t.Chdir(t.TempDir())
-	t.Setenv("ZEYRHO_SIGHT", "blind")
-	handIn(t, "ada", script)
-	status, said := try(t, "-json", "-step", "4", "-in", "ada", "--", "sh", "start.sh")
+	t.Parallel()
+	dir := t.TempDir()
+	script := startScript(t, mistake{Stage: 4, File: "session.go", Old: "cmd.Seq == last.Seq", New: "false"})
+	writeSubmission(t, dir, "ada", script)
+	status, said := tryWithSight(t, sight.Blind, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	assert.Equal(t, cmdline.ExitViolation, status)
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
@@ -157,18 +146,20 @@ func TestAFailureDoesNotEndTheQuestionsAndAMachineWithoutSightCostsNoPoint(t *te
 }
 
 func TestATeacherLearnsWhatAFolderLacksInATableThatExcelReads(t *testing.T) {
-	t.Chdir(t.TempDir())
-	handIn(t, "Zoë/kv", "exit 1")
-	handIn(t, "bob", "exit 1")
-	sheets := graded(t, "-step", "08", "-csv", "marks.csv", "-bom", "Zoë", "bob")
+	t.Parallel()
+	dir := t.TempDir()
+	writeSubmission(t, dir, "Zoë/kv", "exit 1")
+	writeSubmission(t, dir, "bob", "exit 1")
+	sheets := runGrade(t, dir, "-step", "08", "-csv", "marks.csv", "-bom", "Zoë", "bob")
 	assert.Regexp(t, `^The command names start.sh, .* "kv/start.sh": move`, sheets[0].Why)
 	assert.NotContains(t, sheets[1].Why, "The command names")
-	marks, err := os.ReadFile("marks.csv")
+	marks, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
 	require.NoError(t, err)
 	assert.Regexp(t, "^\uFEFFstudent,.*\r\n\"Zoë\",", string(marks))
 }
 
 func TestTheFiguresOfAChallengeAreOnTheSheet(t *testing.T) {
+	t.Parallel()
 	stage := newStage(t, mistake{Stage: 8}).build(t)
 	_, said := try(t, "-json", "-challenge", "reads", "-beside", stage, "-scenario", "cheap-reads", "--", stage)
 	var s grade.Sheet
@@ -178,43 +169,47 @@ func TestTheFiguresOfAChallengeAreOnTheSheet(t *testing.T) {
 }
 
 func TestAStoreThatReachesTheLimitIsStoppedWithAllItsProcesses(t *testing.T) {
-	t.Chdir(t.TempDir())
-	handIn(t, "ada", endless)
-	s := graded(t, "-step", "1", "-limit", "3s", "ada")[0]
+	t.Parallel()
+	dir := t.TempDir()
+	writeSubmission(t, dir, "ada", neverListens)
+	s := runGrade(t, dir, "-step", "1", "-limit", "3s", "ada")[0]
 	assert.Equal(t, grade.TooSlow, s.Verdict)
 	assert.Equal(t, []int{0, 2}, []int{s.Points, s.Possible})
-	requireGone(t, "ada/pids")
+	requireGone(t, filepath.Join(dir, "ada/pids"))
 }
 
 func TestEverySeedIsAsked(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
 	// Each seed starts this store twice, and from the third start on it is a wrong one.
-	right := started(t, mistake{Stage: 1})
-	wrong := started(t, mistake{Stage: 1, File: "store.go", Old: "delete(s.Items, cmd.Key)", New: ""})
-	t.Chdir(t.TempDir())
-	handIn(t, "ada", fmt.Sprintf("echo >>starts; [ $(wc -l <starts) -le 2 ] || %s; %s", wrong, right))
-	s := graded(t, "-step", "1", "-seeds", "2", "ada")[0]
+	right := startScript(t, mistake{Stage: 1})
+	wrong := startScript(t, mistake{Stage: 1, File: "store.go", Old: "delete(s.Items, cmd.Key)", New: ""})
+	writeSubmission(t, dir, "ada", fmt.Sprintf("echo >>starts; [ $(wc -l <starts) -le 2 ] || %s; %s", wrong, right))
+	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "ada")[0]
 	assert.Equal(t, "stage 0", s.Verdict)
 	assert.Equal(t, "./judge try -step 1 -in ada -scenario hello -seed 2 -- sh start.sh", s.Again)
 }
 
 func TestAStoreDoesNotEscapeTheLaterSeedsByBeingSlow(t *testing.T) {
-	t.Chdir(t.TempDir())
-	handIn(t, "ada", endless)
-	s := graded(t, "-step", "1", "-seeds", "2", "-limit", "3s", "ada")[0]
+	t.Parallel()
+	dir := t.TempDir()
+	writeSubmission(t, dir, "ada", neverListens)
+	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "-limit", "3s", "ada")[0]
 	assert.Equal(t, grade.TooSlow, s.Verdict)
-	pids, err := os.ReadFile("ada/pids")
+	pids, err := os.ReadFile(filepath.Join(dir, "ada/pids"))
 	require.NoError(t, err)
 	assert.Len(t, strings.Fields(string(pids)), 2, "a start for each seed")
 }
 
 func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
-	store := started(t, mistake{Stage: 1, File: "store.go", Old: "delete(s.Items, cmd.Key)", New: ""}) // it fails hello, so it starts once
-	t.Chdir(t.TempDir())
+	t.Parallel()
+	dir := t.TempDir()
+	store := startScript(t, mistake{Stage: 1, File: "store.go", Old: "delete(s.Items, cmd.Key)", New: ""}) // it fails hello, so it starts once
 	for _, name := range []string{"ada", "bob"} {
-		handIn(t, name, "echo "+name+" >>../starts; "+store)
+		writeSubmission(t, dir, name, "echo "+name+" >>../starts; "+store)
 	}
-	handIn(t, "cy", endless)
-	cmd := harnessCommand(t, "grade", "-csv", "marks.csv", "ada", "bob", "cy", "--", "sh", "start.sh")
+	writeSubmission(t, dir, "cy", neverListens)
+	cmd := harnessCommand(t, dir, "grade", "-csv", "marks.csv", "ada", "bob", "cy", "--", "sh", "start.sh")
 	progress, err := cmd.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())
@@ -225,18 +220,18 @@ func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
 	}
 	require.Error(t, cmd.Wait())
 	require.Equal(t, cmdline.ExitInterrupted, cmd.ProcessState.ExitCode())
-	marks, err := os.ReadFile("marks.csv")
+	marks, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
 	require.NoError(t, err)
 	assert.Regexp(t, `(?m)^"cy","not judged",.*Its turn has not come`, string(marks))
 
 	startsAfter := func() string {
-		require.Len(t, graded(t, "ada", "bob", "cy"), 3)
-		text, err := os.ReadFile("starts")
+		require.Len(t, runGrade(t, dir, "ada", "bob", "cy"), 3)
+		text, err := os.ReadFile(filepath.Join(dir, "starts"))
 		require.NoError(t, err)
 		return strings.Join(strings.Fields(string(text)), " ")
 	}
-	handIn(t, "bob", "echo bob-changed >>../starts; exit 1")
-	handIn(t, "cy", "echo cy >>../starts; exit 1")
+	writeSubmission(t, dir, "bob", "echo bob-changed >>../starts; exit 1")
+	writeSubmission(t, dir, "cy", "echo cy >>../starts; exit 1")
 	assert.Equal(t, "ada bob bob-changed cy", startsAfter())
 	assert.Equal(t, "ada bob bob-changed cy ada bob-changed cy", startsAfter(), "after a complete run, the next starts afresh")
 }

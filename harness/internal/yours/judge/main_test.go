@@ -12,11 +12,15 @@ import (
 // The test binary also stands in for the harness, which starts itself, and for two stores.
 func TestMain(m *testing.M) {
 	if len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-") {
-		os.Exit(m.Run())
+		status, err := judge.RunTests(m)
+		if err != nil {
+			panic(err)
+		}
+		os.Exit(status)
 	}
 	switch os.Args[1] {
-	case "patient-store":
-		panic(judge.ServePatient())
+	case "retry-on-full-disk":
+		panic(judge.ServeRetryOnFullDisk())
 	case "forwarding-node":
 		panic(judge.ServeForwarding(os.Args[2] == "to-all"))
 	}

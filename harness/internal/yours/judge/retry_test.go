@@ -9,17 +9,16 @@ import (
 	"zeyrho/harness/internal/yours/sight"
 )
 
-func TestNodesThatCannotStartAtOnceStartInTurn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes five seconds: FULL=1")
-	}
+func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
+	t.Parallel()
 	// The first start of node 2 fails, as if another node had just overwritten its program.
 	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; exec "$0"`
 	program := newStage(t, mistake{Stage: 5}).build(t)
-	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "--", "sh", "-c", compiles, program)
+	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
 }
 
 func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
+	t.Parallel()
 	needSight(t, sight.Power)
 	const launcher = `[ "$(grep '^Seccomp_filters' /proc/self/status)" = "$1" ] && exec "$0"`
 	filters, err := exec.Command("grep", "^Seccomp_filters", "/proc/self/status").Output() // not our own: a probe may have left one on our first thread
@@ -32,10 +31,8 @@ func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
 
 // A second run would pass, because the files are spoilt only once.
 func TestARareFailureToRestartStaysRed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes three seconds: FULL=1")
-	}
+	t.Parallel()
 	const once = `[ -s "$DIR/wal" ] && mkdir happened && touch "$DIR/spoilt"; [ ! -e "$DIR/spoilt" ] && exec "$0"`
 	program := newStage(t, mistake{Stage: 5}).build(t)
-	requireVerdict(t, cmdline.ExitViolation, "did not start again", "-step", "5", "-scenario", "all-die", "--", "sh", "-c", once, program)
+	requireVerdict(t, cmdline.ExitViolation, "did not start again", "-step", "5", "-scenario", "all-die", "-in", t.TempDir(), "--", "sh", "-c", once, program)
 }

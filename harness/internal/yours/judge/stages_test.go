@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +15,6 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/yours/mistakes"
 	"zeyrho/harness/internal/yours/sight"
-	"zeyrho/harness/real"
 )
 
 // mistake is a change to a stage. The type is local so that tables need not name its fields.
@@ -24,13 +23,16 @@ type mistake mistakes.Change
 // stage is a stage of solutions/from-scratch, perhaps with a mistake in it.
 type stage struct {
 	dir     string
-	overlay string // the file for go's flag -overlay
+	overlay string  // the file for go's flag -overlay
+	change  mistake // only the fields that decide the program
 }
 
 func newStage(t testing.TB, m mistake) stage {
-	root, err := real.Root(".")
-	require.NoError(t, err)
-	s := stage{filepath.Join(root, "solutions", "from-scratch", fmt.Sprintf("%02d", m.Stage)), filepath.Join(t.TempDir(), "overlay.json")}
+	s := stage{
+		dir:     filepath.Join(repository(t), "solutions", "from-scratch", fmt.Sprintf("%02d", m.Stage)),
+		overlay: filepath.Join(t.TempDir(), "overlay.json"),
+		change:  mistake{Stage: m.Stage, File: m.File, Old: m.Old, New: m.New},
+	}
 	replace := map[string]string{}
 	if m.File != "" {
 		original := filepath.Join(s.dir, m.File)
@@ -46,37 +48,51 @@ func newStage(t testing.TB, m mistake) stage {
 	return s
 }
 
-func (s stage) run(verb string, flags ...string) (string, error) {
-	cmd := exec.Command("go", append([]string{verb, "-buildvcs=false", "-overlay", s.overlay}, flags...)...)
-	cmd.Dir = s.dir
-	said, err := cmd.CombinedOutput()
-	return string(said), err
+// build returns the stage's program.
+func (s stage) build(t testing.TB) string {
+	return buildOnce(t, s.change, func(program string) {
+		runGo(t, s.dir, "build", "-buildvcs=false", "-overlay", s.overlay, "-o", program)
+	})
 }
 
-// build returns the stage's program and goes to a directory in which try may keep its files.
-func (s stage) build(t testing.TB) string {
-	t.Chdir(t.TempDir())
-	program, err := filepath.Abs("store")
-	require.NoError(t, err)
-	said, err := s.run("build", "-o", program)
-	require.NoError(t, err, "%s", said)
-	return program
+// The tests that judge these changes are skipped with -short.
+func TestEveryChangeFitsItsStage(t *testing.T) {
+	all := append(slices.Clone(unscriptedMistakes), withoutLastPiece)
+	for _, c := range slices.Concat(mistakes.Mistakes, mistakes.Variants) {
+		all = append(all, mistake(c))
+	}
+	for _, c := range slices.Concat(powerCases, cacheCases) {
+		all = append(all, c.mistake)
+	}
+	for _, c := range evidenceCases {
+		all = append(all, c.mistake)
+	}
+	for _, m := range all {
+		newStage(t, m)
+	}
+	for challenge, shortcuts := range mistakes.Shortcuts {
+		for _, c := range shortcuts {
+			assert.NoError(t, mistakes.WriteAnswer(repository(t), t.TempDir(), challenge, c), c.Name)
+		}
+	}
 }
 
 func TestEveryStageKeepsItsPromisesAndShowsTheNextFailure(t *testing.T) {
 	for i, next := range []string{"contention", "lost-reply", "kill", "disk-gone", "months-of-writes", "leader-dies", "half-a-transfer", ""} {
 		step := i + 1
 		t.Run(fmt.Sprint(step), func(t *testing.T) {
-			if testing.Short() && 5 <= step && step <= 7 {
-				t.Skip("takes half a minute: FULL=1")
+			if 5 <= step && step <= 7 {
+				skipIfShort(t, "half a minute")
 			}
 			program := newStage(t, mistake{Stage: step}).build(t)
-			status, said := try(t, "-step", fmt.Sprint(step), "--", program)
+			dir := t.TempDir()
+			status, said := tryInto(t, dir, "-step", fmt.Sprint(step), "--", program)
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 			promises, breaks, _ := strings.Cut(said, "What still breaks\n")
 			assert.NotContains(t, promises, "✗")
 			if next == "" {
 				assert.Empty(t, breaks)
+				assertFaultsHappened(t, dir)
 			} else {
 				assert.Contains(t, breaks, "✗ "+next+":")
 			}
@@ -85,6 +101,7 @@ func TestEveryStageKeepsItsPromisesAndShowsTheNextFailure(t *testing.T) {
 }
 
 func TestAStageDoesNotKeepTheNextChaptersPromises(t *testing.T) {
+	t.Parallel()
 	program := newStage(t, mistake{Stage: 2}).build(t)
 	status, said := try(t, "-step", "4", "--", program)
 	assert.Equal(t, cmdline.ExitViolation, status)
@@ -96,10 +113,8 @@ func TestAStageDoesNotKeepTheNextChaptersPromises(t *testing.T) {
 func TestOtherRightAnswersPass(t *testing.T) {
 	for _, v := range mistakes.Variants {
 		t.Run(v.Name, func(t *testing.T) {
+			skipIfShort(t, "half a minute")
 			s := newStage(t, mistake(v))
-			if testing.Short() {
-				return // it fits the stage; judging it takes half a minute: FULL=1
-			}
 			status, said := try(t, "-step", fmt.Sprint(v.Stage), "--", s.build(t))
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 		})
@@ -109,20 +124,20 @@ func TestOtherRightAnswersPass(t *testing.T) {
 // finds reports whether try finds m, with the hint that fits.
 func finds(t testing.TB, m mistakes.Change, program string, seed int) (found bool, said string) {
 	status, said := try(t, "-step", fmt.Sprint(m.Stage), "-scenario", m.Scenario, "-seed", fmt.Sprint(seed), "--", program)
-	return status == cmdline.ExitViolation && strings.Contains(strings.Join(strings.Fields(said), " "), m.Hint), said
+	return status == cmdline.ExitViolation && strings.Contains(unwrapped(said), m.Hint), said
 }
 
 func TestEveryMistakeIsFound(t *testing.T) {
 	for _, m := range mistakes.Mistakes {
 		t.Run(m.Name, func(t *testing.T) {
-			s := newStage(t, mistake(m))
-			if testing.Short() {
-				return // it fits the stage; finding it takes seconds: FULL=1
+			skipIfShort(t, "seconds")
+			if m.Scenario != "rules" {
+				t.Parallel()
 			}
 			if m.Scenario == "on-the-disks" {
 				needSight(t, sight.Power)
 			}
-			program := s.build(t)
+			program := newStage(t, mistake(m)).build(t)
 			var all string
 			for seed := 1; seed <= 3; seed++ {
 				found, said := finds(t, m, program, seed)

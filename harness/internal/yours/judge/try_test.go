@@ -3,7 +3,6 @@ package judge
 import (
 	"context"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -21,10 +20,10 @@ import (
 	"zeyrho/steps/04-journal/store"
 )
 
-// patient is a store that asks its client to retry whenever its disk refuses a write.
-type patient struct{ server.Store }
+// retryOnFullDisk is a store that asks its client to retry whenever its disk refuses a write.
+type retryOnFullDisk struct{ server.Store }
 
-func (p patient) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
+func (p retryOnFullDisk) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	r, err := p.Store.Do(ctx, c)
 	if err != nil {
 		err = kv.ErrOverloaded // becomes a 503
@@ -32,8 +31,8 @@ func (p patient) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	return r, err
 }
 
-// ServePatient runs a patient store, for TestMain.
-func ServePatient() error {
+// ServeRetryOnFullDisk runs that store, for TestMain.
+func ServeRetryOnFullDisk() error {
 	d, err := disk.OpenDir(filepath.Join(os.Getenv("DIR"), "data"))
 	if err != nil {
 		return err
@@ -46,21 +45,20 @@ func ServePatient() error {
 	if err != nil {
 		return err
 	}
-	return server.New(patient{s}, server.Config{}).Run(context.Background(), l)
+	return server.New(retryOnFullDisk{s}, server.Config{}).Run(context.Background(), l)
 }
 
 func TestAFullStoreMayAskToTryAgain(t *testing.T) {
-	self, err := os.Executable()
-	require.NoError(t, err)
-	t.Chdir(t.TempDir())
-	status, said := try(t, "-scenario", "disk-full", "--", self, "patient-store")
+	t.Parallel()
+	self := testBinary(t)
+	status, said := try(t, "-scenario", "disk-full", "--", self, "retry-on-full-disk")
 	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
 	assert.Contains(t, said, "✓")
 }
 
-// strangers makes our steps look as if somebody else had written them: programs that get
+// stepScripts makes our steps look as if somebody else had written them: programs that get
 // all their settings from the environment.
-var strangers = map[string]string{
+var stepScripts = map[string]string{
 	"03-server":       `exec "$0" -serve -listen "127.0.0.1:$PORT"`,
 	"04-journal":      `exec "$0" -serve -listen "127.0.0.1:$PORT" -dir "$DIR/data"`,
 	"08-transactions": `[ -e "$DIR/data" ] || new=-new; exec "$0" -serve -listen "127.0.0.1:$PORT" -dir "$DIR/data" $new`,
@@ -70,11 +68,8 @@ var strangers = map[string]string{
 
 // Every question put to a reader's own store can be answered by one of our steps.
 func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
-	root, err := real.Root(".")
+	built, err := real.Builder{Root: repository(t)}.Build(t.Context(), "steps/03-server", "steps/04-journal", "steps/07-failover", "steps/08-transactions")
 	require.NoError(t, err)
-	built, err := real.Builder{Root: root}.Build(t.Context(), "steps/03-server", "steps/04-journal", "steps/07-failover", "steps/08-transactions")
-	require.NoError(t, err)
-	t.Chdir(t.TempDir())
 	for _, x := range []struct {
 		step, flags string
 		long        bool
@@ -94,47 +89,29 @@ func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 		{"08-transactions", "", true},
 		{"07-failover", "-cluster", true},
 	} {
-		if x.long && testing.Short() {
-			continue
-		}
 		t.Run(x.step+" "+x.flags, func(t *testing.T) {
-			status, said := try(t, append(strings.Fields(x.flags), "--", "sh", "-c", strangers[x.step], built["steps/"+x.step])...)
+			if x.long {
+				skipIfShort(t, "up to a minute")
+			} else {
+				t.Parallel()
+			}
+			status, said := try(t, append(strings.Fields(x.flags), "--", "sh", "-c", stepScripts[x.step], built["steps/"+x.step])...)
 			assert.Equal(t, cmdline.ExitOK, status, "%s", said)
 			assert.Contains(t, said, "✓")
 		})
 	}
 }
 
-// try runs the verb and returns what it prints.
-func try(t testing.TB, args ...string) (status int, said string) {
-	r, w, err := os.Pipe()
-	require.NoError(t, err)
-	stdout := os.Stdout
-	os.Stdout = w
-	defer func() { os.Stdout = stdout }()
-	heard := make(chan string)
-	go func() {
-		text, _ := io.ReadAll(r)
-		heard <- string(text)
-	}()
-	status, err = Try(t.Context(), args)
-	w.Close()
-	said = <-heard
-	if err != nil {
-		said += err.Error()
-	}
-	return status, said
-}
-
 func TestAProgramThatDoesNotStartIsHeardToTheEnd(t *testing.T) {
-	t.Chdir(t.TempDir())
-	status, said := try(t, "--", "sh", "-c", "echo no such luck >&2; exit 7")
+	t.Parallel()
+	dir := t.TempDir()
+	status, said := tryInto(t, dir, "--", "sh", "-c", "echo no such luck >&2; exit 7")
 	assert.Equal(t, cmdline.ExitViolation, status)
 	assert.Contains(t, said, "did not start: it ended with exit status 7; its last words:\n        no such luck\n")
 	assert.Equal(t, 1, strings.Count(said, "✗"), "it is said once")
-	file := filepath.Join(".build", "runs", "yours-hello-1.jsonl")
-	assert.EqualError(t, harnessCommand(t, "judge", file).Run(), fmt.Sprint("exit status ", cmdline.ExitViolation))
-	assert.NoError(t, harnessCommand(t, "view", file).Run())
+	file := historyFile(dir, "hello")
+	assert.EqualError(t, harnessCommand(t, dir, "judge", file).Run(), fmt.Sprint("exit status ", cmdline.ExitViolation))
+	assert.NoError(t, harnessCommand(t, dir, "view", file).Run())
 }
 
 func TestTryRefusesWhatMakesNoSense(t *testing.T) {

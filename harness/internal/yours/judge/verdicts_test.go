@@ -24,16 +24,8 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-// requireVerdict runs try, and requires an exit status and some words, however they are wrapped.
-func requireVerdict(t *testing.T, status int, words string, args ...string) {
-	t.Helper()
-	got, said := try(t, args...)
-	require.Equal(t, status, got, "%s", said)
-	require.Contains(t, strings.Join(strings.Fields(said), " "), words)
-}
-
 func TestDirMayBeInAnotherFolder(t *testing.T) {
-	t.Chdir(t.TempDir())
+	t.Parallel()
 	volume := t.TempDir()
 	requireVerdict(t, cmdline.ExitViolation, "try -dir "+volume+" -scenario hello", "-dir", volume, "--", "sh", "-c", `touch "$DIR/mine"`)
 	kept, err := filepath.Glob(filepath.Join(volume, ".build", "stores", "1", "runs", "*", "server", "mine"))
@@ -43,6 +35,7 @@ func TestDirMayBeInAnotherFolder(t *testing.T) {
 }
 
 func TestAStoreWithLargeFilesIsNotBlamedForThem(t *testing.T) {
+	t.Parallel()
 	const large = `dd if=/dev/zero of="$DIR/large" bs=1024 count=200 && "$0"`
 	for _, c := range []struct {
 		mistake
@@ -61,6 +54,7 @@ func TestAStoreWithLargeFilesIsNotBlamedForThem(t *testing.T) {
 }
 
 func TestSmallFilesDoNotEscapeTheFullDisk(t *testing.T) {
+	t.Parallel()
 	// Each entry goes into files of its own, and errors are ignored. A script joins them for a start.
 	const inPieces = `var err error
 		for i, rest := 0, toJSON(entries...); len(rest) > 0; i++ {
@@ -85,6 +79,7 @@ func TestSmallFilesDoNotEscapeTheFullDisk(t *testing.T) {
 }
 
 func TestHintsFollowTheEvidence(t *testing.T) {
+	t.Parallel()
 	const logs, replays = `cmd.Op != "get" &&`, "n.store.ApplyOnce(e.Command)"
 	for _, m := range []mistake{
 		{"nothing is replayed", 4, "node.go", replays, "_ = e", "ghost", "must be in a file under DIR"},
@@ -102,7 +97,7 @@ func TestHintsFollowTheEvidence(t *testing.T) {
 // the others pass every request on to it. With toAll, they also tell each other.
 func ServeForwarding(toAll bool) error {
 	if os.Getenv("ID") == "2" {
-		return ServePatient()
+		return ServeRetryOnFullDisk()
 	}
 	peers := map[string]string{}
 	for peer := range strings.SplitSeq(os.Getenv("PEERS"), ",") {
@@ -129,8 +124,8 @@ func ServeForwarding(toAll bool) error {
 }
 
 func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
-	self, err := os.Executable()
-	require.NoError(t, err)
+	t.Parallel()
+	self := testBinary(t)
 	for _, c := range []struct {
 		scenario, forwards string
 		long               bool
@@ -141,11 +136,10 @@ func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
 		{"leader-dies", "to-leader", true, cmdline.ExitViolation, "✗ leader-dies"},
 		{"leader-dies", "to-all", true, cmdline.ExitInconclusive, "cannot aim at the leader"},
 	} {
-		if c.long && testing.Short() {
-			continue
-		}
 		t.Run(c.scenario+" "+c.forwards, func(t *testing.T) {
-			t.Chdir(t.TempDir())
+			if c.long {
+				skipIfShort(t, "up to half a minute")
+			}
 			step := map[string]string{"leader-burns": "5", "leader-dies": "7"}[c.scenario]
 			requireVerdict(t, c.status, c.words, "-step", step, "-scenario", c.scenario, "--", self, "forwarding-node", c.forwards)
 		})
@@ -179,12 +173,14 @@ func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
 }
 
 func TestAForgottenSessionIsNamed(t *testing.T) {
+	t.Parallel()
 	const replays = "n.store.ApplyOnce(e.Command)"
 	program := newStage(t, mistake{Stage: 4, File: "node.go", Old: replays, New: replays + "\nclear(n.store.Sessions)"}).build(t)
 	requireVerdict(t, cmdline.ExitViolation, "it has forgotten the session", "-scenario", "lost-reply-and-kill", "--", program)
 }
 
 func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
+	t.Parallel()
 	program := newStage(t, mistake{Stage: 4}).build(t)
 	status, said := try(t, "-level", "1", "--", "sh", "-c", `echo "http: panic serving 127.0.0.1:9: nil map" >&2; exec "$0"`, program)
 	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
@@ -192,8 +188,8 @@ func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
 }
 
 func TestARedLineShowsTheRuleItsMessagesAndAPage(t *testing.T) {
-	program := newStage(t, mistake{Stage: 7, File: "election.go", Old: "nil, term, votedFor)", New: "nil, term, 0)"}).build(t)
-	status, said := try(t, "-step", "7", "-scenario", "forgotten-vote", "--", program)
+	t.Parallel()
+	status, said := try(t, "-step", "7", "-scenario", "forgotten-vote", "--", wrongStore(t, noChallenge), "forgets-its-vote")
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
 	assert.Regexp(t, `(?s)\n +figure 2: n\d votes for.*\n +✗ +[\d.]+ s  n\d → n\d  vote for me`, said)
 	assert.FileExists(t, regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(said)[1])

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// extend adds a byte to a file, which it creates if need be.
-func extend(t *testing.T, name string) {
+// appendByte adds a byte to a file, which it creates if need be.
+func appendByte(t *testing.T, name string) {
 	require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
 	text, _ := os.ReadFile(name)
 	require.NoError(t, os.WriteFile(name, append(text, 'x'), 0o644))
@@ -26,7 +26,7 @@ func TestWatchFollowsWhatTheCommandNames(t *testing.T) {
 	mine, python := filepath.Join(home, "mine"), filepath.Join(tools, "python3")
 	t.Setenv("HOME", home)
 	for _, name := range []string{mine + "/store.py", mine + "/Cargo.toml", home + "/loose.py", home + "/here/sub/store.py", python} {
-		extend(t, name)
+		appendByte(t, name)
 	}
 	t.Chdir(home + "/here")
 	for command, want := range map[string][]string{
@@ -44,16 +44,16 @@ func TestWatchFollowsWhatTheCommandNames(t *testing.T) {
 
 func TestWatchSeesWhatThePersonChangesAndNothingElse(t *testing.T) {
 	t.Chdir(t.TempDir())
-	extend(t, "store.py")
+	appendByte(t, "store.py")
 	synctest.Test(t, func(t *testing.T) {
 		runs := 0
 		started := make(chan int, 100)
 		go rerunOnChange(t.Context(), io.Discard, []string{"python3", "store.py"}, func() (int, error) {
 			runs++
 			started <- runs
-			extend(t, "store.log")
+			appendByte(t, "store.log")
 			if runs == 3 {
-				extend(t, "helper.py")
+				appendByte(t, "helper.py")
 			}
 			if runs == cap(started) {
 				return 0, errors.New("it never stops")
@@ -61,7 +61,7 @@ func TestWatchSeesWhatThePersonChangesAndNothingElse(t *testing.T) {
 			return 0, nil
 		})
 		after := func(change string) int {
-			extend(t, change)
+			appendByte(t, change)
 			<-time.After(time.Minute)
 			return len(started)
 		}
