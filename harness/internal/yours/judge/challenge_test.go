@@ -50,11 +50,11 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 }
 
 func TestEveryShortcutThroughAChallengeIsFound(t *testing.T) {
+	skipIfShort(t, "two minutes")
 	for _, challenge := range challenge.Names() {
 		require.NotEmpty(t, mistakes.Shortcuts[challenge])
 		for _, c := range mistakes.Shortcuts[challenge] {
 			t.Run(c.Name, func(t *testing.T) {
-				skipIfShort(t, "up to twenty seconds")
 				needsCountedSyncs(t, challenge)
 				args := answerTo(t, challenge, c)
 				requireVerdict(t, cmdline.ExitViolation, c.Hint, append([]string{"-scenario", c.Scenario}, args...)...)

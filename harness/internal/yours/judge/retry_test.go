@@ -11,8 +11,9 @@ import (
 
 func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	t.Parallel()
-	// The first start of node 2 fails, as if another node had just overwritten its program.
-	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; exec "$0"`
+	// The first start of node 2 fails, as if another node had just overwritten its program. So do the starts
+	// that the judge then makes side by side, to see whether that is the cause.
+	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; case $DIR in */crowd/*) exit 1; esac; exec "$0"`
 	program := newStage(t, mistake{Stage: 5}).build(t)
 	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
 }

@@ -40,6 +40,7 @@ var unscriptedMistakes = []mistake{
 }
 
 func TestRandomConversationsFindWhatNoWrittenOneAsks(t *testing.T) {
+	skipIfShort(t, "seconds for each mistake")
 	for _, m := range unscriptedMistakes {
 		t.Run(m.Name, func(t *testing.T) {
 			status, said := askRules(t, 8, m)
@@ -60,6 +61,7 @@ var evidenceCases = []rulesCase{
 }
 
 func TestARuleIsGreenOnlyWithEvidence(t *testing.T) {
+	skipIfShort(t, "seconds for each store")
 	for _, c := range evidenceCases {
 		t.Run(c.Name, func(t *testing.T) {
 			status, said := askRules(t, 8, c.mistake)

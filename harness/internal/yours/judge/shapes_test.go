@@ -28,9 +28,9 @@ func TestEveryShapeBuilds(t *testing.T) {
 }
 
 func TestRightStoresOfOtherShapesPass(t *testing.T) {
+	skipIfShort(t, "a minute for each shape")
 	for _, shape := range mistakes.Shapes {
 		t.Run(shape, func(t *testing.T) {
-			skipIfShort(t, "a minute")
 			status, said := try(t, "-step", "8", "--", buildShape(t, shape))
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 		})

@@ -111,9 +111,9 @@ func TestAStageDoesNotKeepTheNextChaptersPromises(t *testing.T) {
 }
 
 func TestOtherRightAnswersPass(t *testing.T) {
+	skipIfShort(t, "half a minute for each store")
 	for _, v := range mistakes.Variants {
 		t.Run(v.Name, func(t *testing.T) {
-			skipIfShort(t, "half a minute")
 			s := newStage(t, mistake(v))
 			status, said := try(t, "-step", fmt.Sprint(v.Stage), "--", s.build(t))
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
@@ -128,9 +128,9 @@ func finds(t testing.TB, m mistakes.Change, program string, seed int) (found boo
 }
 
 func TestEveryMistakeIsFound(t *testing.T) {
+	skipIfShort(t, "seconds for each mistake")
 	for _, m := range mistakes.Mistakes {
 		t.Run(m.Name, func(t *testing.T) {
-			skipIfShort(t, "seconds")
 			if m.Scenario != "rules" {
 				t.Parallel()
 			}
