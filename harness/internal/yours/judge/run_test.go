@@ -98,7 +98,7 @@ func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		j, out := newJudgeRun(t)
 		j.json = true
 		questions := []question{scripted("hello", c.hello), scripted("baseline", c.baseline)}
-		questions[0].exclusive = true
+		questions[0].exclusive, questions[0].Traits.Prerequisite = true, true
 		status, err := j.printSheet(t.Context(), questions)
 		require.NoError(t, err)
 		var s grade.Sheet
