@@ -1,6 +1,6 @@
 // An empty store to start from. To run it by hand: PORT=7070 sh start.sh
 #![allow(unused_variables)] // until you use them
-use std::io::{BufRead, BufReader, Read, Result, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 
 type Answer = (u16, Option<u64>, Vec<u8>); // status, version (if any), value
@@ -13,7 +13,7 @@ fn answer(method: &str, path: &str, headers: &[(String, String)], value: &[u8]) 
 }
 
 /// Reads one request, answers it, and closes the connection.
-fn serve(mut conn: TcpStream) -> Result<()> {
+fn serve(mut conn: TcpStream) -> io::Result<()> {
     let mut input = BufReader::new(conn.try_clone()?);
     let (mut first, mut headers, mut length) = (String::new(), vec![], 0);
     input.read_line(&mut first)?;
