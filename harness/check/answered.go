@@ -6,7 +6,7 @@ import (
 	"zeyrho/harness/history"
 )
 
-const answered finder = "answered"
+const answeredChecker finder = "answered"
 
 // CutShort is the error of an operation that was under way when the harness ended the run.
 // The store is not to blame for it.
@@ -25,9 +25,9 @@ func Answered(phases ...string) Checker {
 			if op.Outcome == history.Unknown {
 				what = "was left unknown"
 			}
-			return answered.violation([]int{op.ID}, "nothing was broken in the phase %q, and yet a %s of %s by client %d at %s %s: %s",
-				op.Phase, op.Kind, quote(op.Key), op.Client, at(op.Call), what, op.Error)
+			return answeredChecker.violation([]int{op.ID}, "nothing was broken in the phase %q, and yet a %s of %s by client %d at %s %s: %s",
+				op.Phase, op.Kind, quote(op.Key), op.Client, formatInstant(op.Call), what, op.Error)
 		}
-		return answered.pass()
+		return answeredChecker.pass()
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/history"
 )
 
-const bank finder = "bank"
+const bankChecker finder = "bank"
 
 // Bank returns the checker for a bank. Accounts are the keys that begin with prefix, and they hold
 // decimal numbers. Transfers move money between them, so anybody who sees all accounts at once must
@@ -21,7 +21,7 @@ func Bank(prefix string, total int64, phases ...string) Checker {
 	return func(h *history.History) Finding {
 		var good *history.Op // the last page with the right total
 		judged := false
-		for _, op := range inOrder(h.Ops) {
+		for _, op := range inCallOrder(h.Ops) {
 			whole := op.Kind == history.Scan && op.Outcome == history.OK && op.Key == prefix && op.After == "" && !op.More
 			if !whole || !slices.Contains(phases, op.Phase) {
 				continue
@@ -29,17 +29,17 @@ func Bank(prefix string, total int64, phases ...string) Checker {
 			judged = true
 			sum, err := balance(op.Items)
 			if err != nil {
-				return bank.violation([]int{op.ID}, "%s: %s", told(op), err)
+				return bankChecker.violation([]int{op.ID}, "%s: %s", describeReply(op), err)
 			}
 			if sum != total {
-				return missingMoney(h, op, sum-total, total, good)
+				return reportMissingMoney(h, op, sum-total, total, good)
 			}
 			good = op
 		}
 		if !judged {
-			return bank.inconclusive("nobody looked at all accounts of %s at once", quote(prefix))
+			return bankChecker.inconclusive("nobody looked at all accounts of %s at once", quote(prefix))
 		}
-		return bank.pass()
+		return bankChecker.pass()
 	}
 }
 
@@ -55,27 +55,27 @@ func balance(items []history.Item) (int64, error) {
 	return sum, nil
 }
 
-// missingMoney reports a page with the wrong total. It says when the total was last right, and
+// reportMissingMoney reports a page with the wrong total. It says when the total was last right, and
 // names the first write since then that did not go well, if there is one.
-func missingMoney(h *history.History, op *history.Op, more, total int64, good *history.Op) Finding {
+func reportMissingMoney(h *history.History, op *history.Op, more, total int64, good *history.Op) Finding {
 	what := fmt.Sprintf("%d came from nowhere", more)
 	if more < 0 {
 		what = fmt.Sprintf("%d was lost", -more)
 	}
 	ids, since, from := []int{op.ID}, "", int64(-1)
 	if good != nil {
-		since, from = fmt.Sprintf("; client %d still saw the right total at %s", good.Client, at(good.Return)), good.Call
+		since, from = fmt.Sprintf("; client %d still saw the right total at %s", good.Client, formatInstant(good.Return)), good.Call
 		ids = append(ids, good.ID)
 	}
-	for _, w := range inOrder(h.Ops) {
+	for _, w := range inCallOrder(h.Ops) {
 		write := w.Kind == history.Put || w.Kind == history.Delete
 		bad := w.Outcome != history.OK || w.Status == history.Conflict
-		if write && bad && from < w.Call && w.Call < op.Return && covers(op, w.Key) {
+		if write && bad && from < w.Call && w.Call < op.Return && pageCovers(op, w.Key) {
 			since += fmt.Sprintf("; the first write since then that did not go well: client %d called %s at %s (%s)",
-				w.Client, wish(w), at(w.Call), cmp.Or(string(w.Status), string(w.Outcome)))
+				w.Client, describeRequest(w), formatInstant(w.Call), cmp.Or(string(w.Status), string(w.Outcome)))
 			ids = append(ids, w.ID)
 			break
 		}
 	}
-	return bank.violation(ids, "%s: the accounts hold %d, not %d: %s%s", told(op), total+more, total, what, since)
+	return bankChecker.violation(ids, "%s: the accounts hold %d, not %d: %s%s", describeReply(op), total+more, total, what, since)
 }

@@ -47,12 +47,12 @@ func Judge(h *history.History, checkers ...Checker) []Finding {
 	if err := history.Validate(*h); err != nil {
 		return []Finding{{Checker: "history", Verdict: Inconclusive, Reason: err.Error()}}
 	}
-	if f := answersFit(h); f.Verdict != Pass {
+	if f := checkAnswersFit(h); f.Verdict != Pass {
 		return []Finding{f}
 	}
-	if n := leftOut(h); n > mostLeftOut {
+	if n := countOmittedKeys(h); n > maxOmittedKeys {
 		return []Finding{finder("history").inconclusive(
-			"its pages say %d times that a key is absent, and at most %d can be checked; record a shorter run, or scan narrower ranges", n, mostLeftOut)}
+			"its pages say %d times that a key is absent, and at most %d can be checked; record a shorter run, or scan narrower ranges", n, maxOmittedKeys)}
 	}
 	var findings []Finding
 	for _, c := range checkers {
@@ -82,9 +82,9 @@ const (
 	Quiet    = "quiet"    // the writes have stopped; everything is read once
 )
 
-// inOrder returns ops in the order of their calls. They are large, so checkers pass them
+// inCallOrder returns ops in the order of their calls. They are large, so checkers pass them
 // around as pointers into the history.
-func inOrder(ops []history.Op) []*history.Op {
+func inCallOrder(ops []history.Op) []*history.Op {
 	out := make([]*history.Op, len(ops))
 	for i := range ops {
 		out[i] = &ops[i]

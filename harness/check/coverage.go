@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	coverage finder = "coverage"
-	empty    finder = "empty"
+	coverageChecker finder = "coverage"
+	empty           finder = "empty"
 )
 
 // Need lists what must happen in a run for its verdict to mean anything.
@@ -52,9 +52,9 @@ func Coverage(need Need) Checker {
 			}
 		}
 		if len(missing) > 0 {
-			return coverage.inconclusive("too little happened: %s", strings.Join(missing, "; "))
+			return coverageChecker.inconclusive("too little happened: %s", strings.Join(missing, "; "))
 		}
-		return coverage.pass()
+		return coverageChecker.pass()
 	}
 }
 
@@ -72,7 +72,7 @@ func StartedEmpty(h *history.History) Finding {
 	if len(h.Ops) == 0 {
 		return empty.inconclusive("nothing happened")
 	}
-	first := inOrder(h.Ops)[0]
+	first := inCallOrder(h.Ops)[0]
 	switch {
 	case first.Kind != history.Scan || first.Key != "" || first.After != "" || first.Outcome != history.OK:
 		return empty.inconclusive("the run did not begin with a scan of everything")

@@ -345,7 +345,7 @@ func TestIsolationSaysWhatTheOracleSays(t *testing.T) {
 }
 
 func TestOthersSeeWhatATransactionDidToEachKey(t *testing.T) {
-	others := map[string]check.Checker{"linearizability": lin, "versions": check.Versions, "scan": check.Scans,
+	others := map[string]check.Checker{"linearizability": linChecker, "versions": check.Versions, "scan": check.Scans,
 		"durability": check.Durable, "session": check.Session, "sessions": check.Once}
 	for name, c := range others {
 		for seed := range uint64(20) {
@@ -368,11 +368,11 @@ func TestOthersSeeWhatATransactionDeletes(t *testing.T) {
 		3-4 c1 txn -> done
 		5-6 c0 get x -> absent`)
 	h.Ops[1].Version, h.Ops[1].Items, h.Ops[1].Writes = 2, []history.Item{{Key: "x", Value: "7", Version: 1}}, []history.Item{{Key: "x", Deleted: true}}
-	for _, f := range check.Judge(h, lin, check.Versions, check.Scans, check.Session, check.Once) {
+	for _, f := range check.Judge(h, linChecker, check.Versions, check.Scans, check.Session, check.Once) {
 		require.Equal(t, check.Pass, f.Verdict, f.Reason)
 	}
 	h.Ops[1].Status, h.Ops[1].Version = history.Conflict, 0
-	require.Equal(t, check.Violation, lin(h).Verdict)
+	require.Equal(t, check.Violation, linChecker(h).Verdict)
 }
 
 // A transaction should cost the same in a run that is ten times as long.

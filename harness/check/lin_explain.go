@@ -13,38 +13,38 @@ import (
 	"zeyrho/harness/history"
 )
 
-// explain puts into words why the operations on one key have no order. It finds the first reply
+// explainNoOrder puts into words why the operations on one key have no order. It finds the first reply
 // that cannot be true: up to the previous reply, some order explains everything clients had
 // been told.
-func explain(ops, replies []*history.Op, deadline time.Time) Finding {
+func explainNoOrder(ops, replies []*history.Op, deadline time.Time) Finding {
 	if soon := time.Now().Add(2 * time.Second); deadline.Before(soon) {
 		deadline = soon
 	}
 	late := false
 	first := sort.Search(len(replies), func(i int) bool {
-		result := linearizable(regOps(until(ops, replies[:i+1]), values{}), deadline)
+		result := linearizable(regOps(opsKnownAt(ops, replies[:i+1]), valueNumbers{}), deadline)
 		late = late || result == porcupine.Unknown
 		return result == porcupine.Illegal
 	})
 	if late || first == len(replies) {
-		return lin.violation(nil, "no order of the %d operations on %s explains what clients were told", len(ops), quote(ops[0].Key))
+		return linChecker.violation(nil, "no order of the %d operations on %s explains what clients were told", len(ops), quote(ops[0].Key))
 	}
-	return blame(ops, replies[:first+1])
+	return explainLastReply(ops, replies[:first+1])
 }
 
-// blame explains why the last of replies cannot be true.
-func blame(ops, replies []*history.Op) Finding {
+// explainLastReply explains why the last of replies cannot be true.
+func explainLastReply(ops, replies []*history.Op) Finding {
 	bad := replies[len(replies)-1]
-	why, witnesses := because(bad, replies[:len(replies)-1], ops)
+	why, witnesses := findContradictingOps(bad, replies[:len(replies)-1], ops)
 	if why == "" {
 		why = fmt.Sprintf("which no order of the operations on %s up to then explains", quote(bad.Key))
 	}
-	return lin.violation(append([]int{bad.ID}, witnesses...), "%s, %s", told(bad), why)
+	return linChecker.violation(append([]int{bad.ID}, witnesses...), "%s, %s", describeReply(bad), why)
 }
 
-// until returns ops as they were known when the last of replies came in: operations that were still
+// opsKnownAt returns ops as they were known when the last of replies came in: operations that were still
 // running had no outcome yet.
-func until(ops, replies []*history.Op) []*history.Op {
+func opsKnownAt(ops, replies []*history.Op) []*history.Op {
 	now := replies[len(replies)-1].Return
 	answered := make(map[int]bool)
 	for _, op := range replies {
@@ -64,23 +64,23 @@ func until(ops, replies []*history.Op) []*history.Op {
 	return out
 }
 
-// because looks for operations that are enough to contradict bad. It returns a clause that says so
+// findContradictingOps looks for operations that are enough to contradict bad. It returns a clause that says so
 // and their IDs, or "" if it finds none.
-func because(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
+func findContradictingOps(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
 	switch {
 	case bad.Status == history.Done && bad.Version == 0:
 		return "but 0 is not a version", nil
 	case bad.Status == history.Conflict && bad.Version == *bad.If:
 		return "although that is what it asked for", nil
 	}
-	if s := neverWritten(bad, ops); s != "" {
+	if s := describeUnwrittenValue(bad, ops); s != "" {
 		return s, nil
 	}
-	if put := neverDeleted(bad, earlier, ops); put != nil {
-		return sent(bad) + ", after " + had(put) + ", and nobody deleted it", []int{put.ID}
+	if put := findUndeletedPut(bad, earlier, ops); put != nil {
+		return describeSendTime(bad) + ", after " + describeEarlierReply(put) + ", and nobody deleted it", []int{put.ID}
 	}
 	for _, op := range slices.Backward(earlier) {
-		if why := contradicts(bad, op); why != "" {
+		if why := explainContradiction(bad, op); why != "" {
 			return why, []int{op.ID}
 		}
 	}
@@ -90,7 +90,7 @@ func because(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
 	})
 	if i >= 0 {
 		other := ops[i]
-		words := had(other)
+		words := describeEarlierReply(other)
 		if other.Return > bad.Return { // their versions decide which of the two is blamed
 			words = strings.Replace(words, "had been told", "was told", 1)
 		}
@@ -99,13 +99,13 @@ func because(bad *history.Op, earlier, ops []*history.Op) (string, []int) {
 	return "", nil
 }
 
-// neverDeleted finds a put that shows that the key existed, if bad was told
+// findUndeletedPut finds a put that shows that the key existed, if bad was told
 // that it did not. It returns nil if there is none.
-func neverDeleted(bad *history.Op, earlier, ops []*history.Op) *history.Op {
+func findUndeletedPut(bad *history.Op, earlier, ops []*history.Op) *history.Op {
 	deletes := func(op *history.Op) bool {
 		return op.Kind == history.Delete && op.Call <= bad.Return && (op.Outcome == history.Unknown || op.Status == history.Done)
 	}
-	if !absentFor(bad) || slices.ContainsFunc(ops, deletes) {
+	if !sawAbsent(bad) || slices.ContainsFunc(ops, deletes) {
 		return nil
 	}
 	for _, op := range slices.Backward(earlier) {
@@ -116,9 +116,9 @@ func neverDeleted(bad *history.Op, earlier, ops []*history.Op) *history.Op {
 	return nil
 }
 
-// neverWritten returns a clause that says nobody wrote the value a get returned, or "" if somebody
+// describeUnwrittenValue returns a clause that says nobody wrote the value a get returned, or "" if somebody
 // may have.
-func neverWritten(bad *history.Op, ops []*history.Op) string {
+func describeUnwrittenValue(bad *history.Op, ops []*history.Op) string {
 	if bad.Kind != history.Get || bad.Status != history.Done {
 		return ""
 	}
@@ -129,9 +129,9 @@ func neverWritten(bad *history.Op, ops []*history.Op) string {
 		}
 		switch {
 		case op.Outcome == history.Fail:
-			excuse = fmt.Sprintf("although client %d had been told at %s that its put of that value failed", op.Client, at(op.Return))
+			excuse = fmt.Sprintf("although client %d had been told at %s that its put of that value failed", op.Client, formatInstant(op.Return))
 		case op.Status == history.Conflict:
-			excuse = fmt.Sprintf("although client %d, the only one that tried to write it, was told at %s of a conflict", op.Client, at(op.Return))
+			excuse = fmt.Sprintf("although client %d, the only one that tried to write it, was told at %s of a conflict", op.Client, formatInstant(op.Return))
 		default:
 			return ""
 		}
@@ -139,9 +139,9 @@ func neverWritten(bad *history.Op, ops []*history.Op) string {
 	return cmp.Or(excuse, "although nobody had written that by then")
 }
 
-// contradicts explains how op, which was answered before bad, shows that bad cannot be true. Versions
+// explainContradiction explains how op, which was answered before bad, shows that bad cannot be true. Versions
 // give the order of writes; if they settle nothing, it returns "".
-func contradicts(bad, op *history.Op) string {
+func explainContradiction(bad, op *history.Op) string {
 	before := op.Return < bad.Call
 	write := op.Kind != history.Get && op.Status == history.Done
 	badWrite := bad.Kind != history.Get && bad.Status == history.Done
@@ -154,16 +154,16 @@ func contradicts(bad, op *history.Op) string {
 	}
 	switch {
 	case badWrite && write && op.Version == bad.Version:
-		return fmt.Sprintf("but the same version had been given to client %d at %s, for %s", op.Client, at(op.Return), wish(op))
+		return fmt.Sprintf("but the same version had been given to client %d at %s, for %s", op.Client, formatInstant(op.Return), describeRequest(op))
 	case badWrite && before && op.Version >= bad.Version:
-		return sent(bad) + ", after " + had(op) + ": versions must grow"
+		return describeSendTime(bad) + ", after " + describeEarlierReply(op) + ": versions must grow"
 	case badWrite && seen > 0 && seen < op.Version && (before || write && op.Version < bad.Version):
-		return fmt.Sprintf("but %s, so version %d was no longer there", had(op), seen)
+		return fmt.Sprintf("but %s, so version %d was no longer there", describeEarlierReply(op), seen)
 	case bad.Kind == history.Get && bad.Status == history.Done && op.Kind == history.Put && write &&
 		(op.Version == seen) != (op.Value == bad.Value):
-		return "but " + had(op)
+		return "but " + describeEarlierReply(op)
 	case !badWrite && seen > 0 && before && op.Version > seen:
-		return sent(bad) + ", after " + had(op)
+		return describeSendTime(bad) + ", after " + describeEarlierReply(op)
 	}
 	return ""
 }

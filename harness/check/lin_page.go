@@ -12,26 +12,26 @@ import (
 	"zeyrho/harness/history"
 )
 
-// mostDrawn is how many operations fit on a page that a browser can still show.
-const mostDrawn = 20_000
+// maxDrawnOps is how many operations fit on a page that a browser can still show.
+const maxDrawnOps = 20_000
 
 // WriteLinHTML writes a page that shows the operations on a key and how far
 // they could be put in order, with the events of the run above them.
 func WriteLinHTML(w io.Writer, h *history.History, key string, timeout time.Duration) error {
-	keys := byKey(h)
+	keys := opsByKey(h)
 	i := slices.IndexFunc(keys, func(ops []*history.Op) bool { return ops[0].Key == key })
 	if i < 0 {
 		return fmt.Errorf("no operation on key %q", key)
 	}
-	if n := len(keys[i]); n > mostDrawn {
-		return fmt.Errorf("key %q has %d operations, and a page holds at most %d; choose another key, or a shorter run", key, n, mostDrawn)
+	if n := len(keys[i]); n > maxDrawnOps {
+		return fmt.Errorf("key %q has %d operations, and a page holds at most %d; choose another key, or a shorter run", key, n, maxDrawnOps)
 	}
-	numbers := values{}
+	numbers := valueNumbers{}
 	ops := regOps(keys[i], numbers)
 	newPruning(ops)
-	lineUp(ops)
+	assignTurns(ops)
 	model := drawnModel(numbers.names())
-	_, info := porcupine.CheckOperationsVerbose(model, operations(ops, endOf(ops)), timeout)
+	_, info := porcupine.CheckOperationsVerbose(model, porcupineOps(ops, endOf(ops)), timeout)
 	for _, e := range h.Events {
 		if e.Kind != history.Sample {
 			info.AddAnnotations([]porcupine.Annotation{{Tag: e.Kind, Start: e.At, End: e.At, Description: e.Text, Details: e.Node}})
@@ -52,7 +52,7 @@ func drawnModel(names []string) porcupine.Model {
 		DescribeOperation: func(input, _ any) string { return input.(*regOp).String() },
 		DescribeState: func(state any) string {
 			r := state.(register)
-			if r.over {
+			if r.knownOpsDone {
 				return "the end"
 			}
 			// Porcupine's page takes a state for HTML, and everything else for text.

@@ -39,7 +39,7 @@ func searchInWindows(ops []regOp, size int, deadline time.Time) porcupine.CheckR
 	for len(ops) > size {
 		window := slices.Concat(open, ops[:size])
 		ops = ops[size:]
-		order, result := search(state, window, ops[0].Call, deadline)
+		order, result := searchOrder(state, window, ops[0].Call, deadline)
 		if result != porcupine.Ok {
 			return result
 		}
@@ -48,17 +48,17 @@ func searchInWindows(ops []regOp, size int, deadline time.Time) porcupine.CheckR
 		if len(settled) > 0 {
 			state = settled[len(settled)-1].after
 		}
-		open = stillOpen(window, len(open), settled, order[len(settled):])
+		open = opsStillOpen(window, len(open), settled, order[len(settled):])
 	}
 	window := slices.Concat(open, ops)
-	_, result := search(state, window, endOf(window), deadline)
+	_, result := searchOrder(state, window, endOf(window), deadline)
 	return result
 }
 
-// stillOpen returns the operations of a window that go on to the next. The first old of them came
+// opsStillOpen returns the operations of a window that go on to the next. The first old of them came
 // from the previous window. If a write of unknown outcome was needed in neither, it is taken never
 // to have happened.
-func stillOpen(window []regOp, old int, settled, unsettled []*placed) []regOp {
+func opsStillOpen(window []regOp, old int, settled, unsettled []*placedOp) []regOp {
 	over := make(map[*regOp]bool)
 	for i := range old {
 		over[&window[i]] = window[i].Outcome == history.Unknown
@@ -78,43 +78,43 @@ func stillOpen(window []regOp, old int, settled, unsettled []*placed) []regOp {
 	return open
 }
 
-// placed is an operation that has its place in an order. It is the state of porcupine's search.
-type placed struct {
+// placedOp is an operation that has its place in an order. It is the state of porcupine's search.
+type placedOp struct {
 	op       *regOp
 	after    register
-	previous *placed // nil before the first operation
+	previous *placedOp // nil before the first operation
 }
 
-// search returns an order in which ops can have happened to a register that begins as from. An
+// searchOrder returns an order in which ops can have happened to a register that begins as from. An
 // operation that was not answered before the instant end may be left out.
-func search(from register, ops []regOp, end int64, deadline time.Time) ([]*placed, porcupine.CheckResult) {
+func searchOrder(from register, ops []regOp, end int64, deadline time.Time) ([]*placedOp, porcupine.CheckResult) {
 	left := time.Until(deadline)
 	if left <= 0 {
 		return nil, porcupine.Unknown
 	}
-	from.used = [kinds]int{}
-	lineUp(ops)
-	var last *placed
+	from.writesByClass = [writeClassCount]int{}
+	assignTurns(ops)
+	var last *placedOp
 	model := porcupine.Model{
-		Init:  func() any { return &placed{after: from} },
-		Equal: func(a, b any) bool { return a.(*placed).after == b.(*placed).after },
+		Init:  func() any { return &placedOp{after: from} },
+		Equal: func(a, b any) bool { return a.(*placedOp).after == b.(*placedOp).after },
 		Step: func(state, input, _ any) (bool, any) {
-			previous, op := state.(*placed), input.(*regOp)
-			if op.end {
+			previous, op := state.(*placedOp), input.(*regOp)
+			if op.isEndMarker {
 				last = previous
 			}
 			after, ok := previous.after.step(*op)
 			if !ok {
 				return false, nil
 			}
-			return true, &placed{op, after, previous}
+			return true, &placedOp{op, after, previous}
 		},
 	}
-	result := porcupine.CheckOperationsTimeout(model, operations(ops, end), left)
+	result := porcupine.CheckOperationsTimeout(model, porcupineOps(ops, end), left)
 	if result != porcupine.Ok {
 		return nil, result
 	}
-	var order []*placed
+	var order []*placedOp
 	for p := last; p.previous != nil; p = p.previous {
 		order = append(order, p)
 	}
@@ -131,9 +131,9 @@ func endOf(ops []regOp) int64 {
 	return end
 }
 
-// operations converts ops for porcupine. One extra operation marks the instant end, after which
+// porcupineOps converts ops for porcupine. One extra operation marks the instant end, after which
 // nobody looks. Operations of unknown outcome last beyond it.
-func operations(ops []regOp, end int64) []porcupine.Operation {
+func porcupineOps(ops []regOp, end int64) []porcupine.Operation {
 	out := make([]porcupine.Operation, 0, len(ops)+1)
 	for i := range ops {
 		o := &ops[i]
@@ -143,5 +143,5 @@ func operations(ops []regOp, end int64) []porcupine.Operation {
 		}
 		out = append(out, p)
 	}
-	return append(out, porcupine.Operation{Input: &regOp{end: true}, Call: end, Return: end})
+	return append(out, porcupine.Operation{Input: &regOp{isEndMarker: true}, Call: end, Return: end})
 }

@@ -12,10 +12,10 @@ import (
 	"zeyrho/harness/history"
 )
 
-var lin = check.Linearizable(20 * time.Second)
+var linChecker = check.Linearizable(20 * time.Second)
 
 func TestLinearizable(t *testing.T) {
-	run(t, lin, map[string]string{
+	run(t, linChecker, map[string]string{
 		"nothing at all": `
 			1-2 c0 scan "" ->`,
 		"one after another": `
@@ -177,7 +177,7 @@ func TestLinearizable(t *testing.T) {
 }
 
 func TestTheFirstImpossibleReplyIsNamedWithItsEvidence(t *testing.T) {
-	f := judge(t, lin, `
+	f := judge(t, linChecker, `
 		1-2 c0 put y 1 -> done 1
 		3-4 c0 put x 7 -> done 2
 		5-6 c1 put x 8 -> done 3
@@ -192,11 +192,11 @@ func TestTooManyClientsOnAKeyAreNotJudged(t *testing.T) {
 		h.Ops = append(h.Ops, history.Op{ID: i, Client: i, Phase: "faults", Kind: history.Put, Key: "x", Value: fmt.Sprint(i),
 			Call: 1, Return: 2, Outcome: history.OK, Status: history.Done, Version: uint64(i + 1)})
 	}
-	f := lin(h)
+	f := linChecker(h)
 	require.Equal(t, check.Inconclusive, f.Verdict)
 	require.Equal(t, `11 operations on "x" run at the same time; more than 10 are too many to order`, f.Reason)
 	h.Ops = h.Ops[:10]
-	require.Equal(t, check.Pass, lin(h).Verdict)
+	require.Equal(t, check.Pass, linChecker(h).Verdict)
 }
 
 func TestARunOutOfTimeIsInconclusive(t *testing.T) {

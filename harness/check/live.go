@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	liveness finder = "liveness"
-	gap      finder = "gap"
+	livenessChecker finder = "liveness"
+	gap             finder = "gap"
 )
 
 // Live returns the checker for recovery: within the given time after the phase Liveness begins, the
@@ -23,9 +23,9 @@ const (
 // ask for as many clients as the run has workers.
 func Live(clients, n int, within time.Duration) Checker {
 	return func(h *history.History) Finding {
-		begin, _, ok := phase(h, Liveness)
+		begin, _, ok := phaseBounds(h, Liveness)
 		if !ok {
-			return liveness.inconclusive("the run has no phase %q", Liveness)
+			return livenessChecker.inconclusive("the run has no phase %q", Liveness)
 		}
 		done := make(map[int]int)
 		for _, op := range h.Ops {
@@ -46,20 +46,20 @@ func Live(clients, n int, within time.Duration) Checker {
 			}
 		}
 		if enough >= clients {
-			return liveness.pass()
+			return livenessChecker.pass()
 		}
 		who := ""
 		if slow >= 0 {
 			who = fmt.Sprintf("; client %d completed %d", slow, done[slow])
 		}
-		return liveness.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
-			within, at(begin), enough, describe.Plural(clients, "client"), describe.Plural(n, "operation"), who, standstill(h, begin))
+		return livenessChecker.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
+			within, formatInstant(begin), enough, describe.Plural(clients, "client"), describe.Plural(n, "operation"), who, explainStandstill(h, begin))
 	}
 }
 
-// standstill returns what a history says about why clients were not served: the last error that any
+// explainStandstill returns what a history says about why clients were not served: the last error that any
 // of them got since begin, and the notes that were made under the name Liveness.
-func standstill(h *history.History, begin int64) (text string) {
+func explainStandstill(h *history.History, begin int64) (text string) {
 	var last *history.Op
 	for i := range h.Ops {
 		op := &h.Ops[i]
@@ -79,9 +79,9 @@ func standstill(h *history.History, begin int64) (text string) {
 	return text
 }
 
-// phase returns when a phase began and ended. It ends with the next phase, or
+// phaseBounds returns when a phase began and ended. It ends with the next phase, or
 // with the last thing that happened in the run.
-func phase(h *history.History, name string) (begin, end int64, ok bool) {
+func phaseBounds(h *history.History, name string) (begin, end int64, ok bool) {
 	for _, op := range h.Ops {
 		end = max(end, op.Call)
 		if op.Outcome != history.Unknown {
@@ -107,7 +107,7 @@ func phase(h *history.History, name string) (begin, end int64, ok bool) {
 // without an ok answer to some client.
 func Gap(name string, bound time.Duration) Checker {
 	return func(h *history.History) Finding {
-		begin, end, ok := phase(h, name)
+		begin, end, ok := phaseBounds(h, name)
 		if !ok {
 			return gap.inconclusive("the run has no phase %q", name)
 		}
@@ -131,7 +131,7 @@ func Gap(name string, bound time.Duration) Checker {
 			return gap.pass()
 		}
 		text := fmt.Sprintf("in the phase %q nobody got an answer for %s from %s on, but the bound is %s",
-			name, time.Duration(longest), at(since), bound)
+			name, time.Duration(longest), formatInstant(since), bound)
 		if first.ID < 0 {
 			return gap.violation(nil, "%s; it lasted until the phase ended", text)
 		}

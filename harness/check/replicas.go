@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	replicas    finder = "replicas"
-	convergence finder = "convergence"
+	replicasChecker    finder = "replicas"
+	convergenceChecker finder = "convergence"
 )
 
 // Agree returns the checker for copies: once the writes have stopped, the given number of nodes
@@ -26,12 +26,12 @@ func Agree(nodes int) Checker {
 	return func(h *history.History) Finding {
 		all := make(map[string]map[string]history.Item)
 		seen := make(map[string]*history.Op)
-		for _, op := range inOrder(h.Ops) {
+		for _, op := range inCallOrder(h.Ops) {
 			if op.Phase != Quiet || op.Kind != history.Scan || op.Level != "stale" || op.Node == "" || op.Key != "" {
 				continue
 			}
 			if op.Outcome != history.OK {
-				return replicas.violation([]int{op.ID}, "asked at %s for everything, %s did not show its data: %s", at(op.Call), op.Node, op.Error)
+				return replicasChecker.violation([]int{op.ID}, "asked at %s for everything, %s did not show its data: %s", formatInstant(op.Call), op.Node, op.Error)
 			}
 			if op.After == "" {
 				all[op.Node] = make(map[string]history.Item)
@@ -43,36 +43,36 @@ func Agree(nodes int) Checker {
 		}
 		names := slices.Sorted(maps.Keys(all))
 		if len(names) < nodes {
-			return replicas.inconclusive("in the quiet phase, %d of %s said what they hold", len(names), describe.Plural(nodes, "node"))
+			return replicasChecker.inconclusive("in the quiet phase, %d of %s said what they hold", len(names), describe.Plural(nodes, "node"))
 		}
 		for _, name := range names[1:] {
-			if why := differ(names[0], name, all); why != "" {
-				return replicas.violation([]int{seen[names[0]].ID, seen[name].ID}, "after the writes had stopped, %s", why)
+			if why := describeDifference(names[0], name, all); why != "" {
+				return replicasChecker.violation([]int{seen[names[0]].ID, seen[name].ID}, "after the writes had stopped, %s", why)
 			}
 		}
-		return replicas.pass()
+		return replicasChecker.pass()
 	}
 }
 
-// differ describes the first key in which two nodes differ. It returns "" if there is none.
-func differ(a, b string, all map[string]map[string]history.Item) string {
+// describeDifference describes the first key in which two nodes differ. It returns "" if there is none.
+func describeDifference(a, b string, all map[string]map[string]history.Item) string {
 	both := slices.AppendSeq(slices.Collect(maps.Keys(all[a])), maps.Keys(all[b]))
 	slices.Sort(both)
 	for _, key := range both {
 		one, inA := all[a][key]
 		other, inB := all[b][key]
 		if one != other {
-			return a + " " + holds(key, one, inA) + ", and " + b + " " + holds(key, other, inB)
+			return a + " " + describeHolding(key, one, inA) + ", and " + b + " " + describeHolding(key, other, inB)
 		}
 	}
 	return ""
 }
 
-func holds(key string, it history.Item, there bool) string {
+func describeHolding(key string, it history.Item, there bool) string {
 	if !there {
 		return "had nothing in " + quote(key)
 	}
-	return "had " + shown(it.Value, it.Version) + " in " + quote(key)
+	return "had " + describeValue(it.Value, it.Version) + " in " + quote(key)
 }
 
 // Converge returns the checker for copies that catch up. Within the given time after the phase
@@ -87,7 +87,7 @@ func Converge(nodes int, within time.Duration) Checker {
 			}
 		}
 		if begin < 0 {
-			return convergence.inconclusive("the run has no phase %q", Quiet)
+			return convergenceChecker.inconclusive("the run has no phase %q", Quiet)
 		}
 		latest := make(map[string]history.Event)
 		for _, e := range h.Events {
@@ -95,22 +95,22 @@ func Converge(nodes int, within time.Duration) Checker {
 				continue
 			}
 			latest[e.Node] = e
-			if took := time.Duration(e.At - begin); len(latest) >= nodes && together(latest) {
+			if took := time.Duration(e.At - begin); len(latest) >= nodes && atSamePosition(latest) {
 				if took <= within {
-					return convergence.pass()
+					return convergenceChecker.pass()
 				}
-				return convergence.violation(nil, "the nodes held the same entries only %s after the last write, but the bound is %s", took, within)
+				return convergenceChecker.violation(nil, "the nodes held the same entries only %s after the last write, but the bound is %s", took, within)
 			}
 		}
 		if len(latest) < nodes {
-			return convergence.inconclusive("in the quiet phase, %d of %s said how far they were", len(latest), describe.Plural(nodes, "node"))
+			return convergenceChecker.inconclusive("in the quiet phase, %d of %s said how far they were", len(latest), describe.Plural(nodes, "node"))
 		}
-		return convergence.violation(nil, "after the last write (at %s) the nodes never held the same entries; in the end %s", at(begin), positionsOf(latest))
+		return convergenceChecker.violation(nil, "after the last write (at %s) the nodes never held the same entries; in the end %s", formatInstant(begin), describePositions(latest))
 	}
 }
 
-// together reports whether all nodes are at the same position, with nothing under way.
-func together(latest map[string]history.Event) bool {
+// atSamePosition reports whether all nodes are at the same position, with nothing under way.
+func atSamePosition(latest map[string]history.Event) bool {
 	var first *history.Event
 	for _, e := range latest {
 		if first == nil {
@@ -124,8 +124,8 @@ func together(latest map[string]history.Event) bool {
 	return true
 }
 
-// positionsOf describes every node's position.
-func positionsOf(latest map[string]history.Event) string {
+// describePositions describes every node's position.
+func describePositions(latest map[string]history.Event) string {
 	var lines []string
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		e := latest[name]

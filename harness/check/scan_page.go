@@ -15,10 +15,10 @@ import (
 // A page of a scan says something not only about its items, but about every key that it could have
 // shown and did not.
 
-// pageShape returns what is wrong with a page, whatever the store holds: items that are out of order,
+// checkPageShape returns what is wrong with a page, whatever the store holds: items that are out of order,
 // repeated, outside the range or too many, or an empty page with More set. It returns "" for a good
 // page. (A page may be shorter than its limit, since a store may also cap its bytes.)
-func pageShape(op *history.Op) string {
+func checkPageShape(op *history.Op) string {
 	if op.Limit > 0 && len(op.Items) > op.Limit {
 		return fmt.Sprintf("got %s", describe.Plural(len(op.Items), "key"))
 	}
@@ -40,55 +40,55 @@ func pageShape(op *history.Op) string {
 	return ""
 }
 
-// covers reports whether a page says anything about key, either present or absent.
-func covers(op *history.Op, key string) bool {
+// pageCovers reports whether a page says anything about key, either present or absent.
+func pageCovers(op *history.Op, key string) bool {
 	return strings.HasPrefix(key, op.Key) && key > op.After && (!op.More || key <= op.Items[len(op.Items)-1].Key)
 }
 
-// covered returns the keys that a page covers. The keys must be sorted.
-func covered(op *history.Op, keys []string) []string {
-	keys = inRange(keys, op.Key, op.After)
-	return keys[:sort.Search(len(keys), func(i int) bool { return !covers(op, keys[i]) })]
+// coveredKeys returns the keys that a page covers. The keys must be sorted.
+func coveredKeys(op *history.Op, keys []string) []string {
+	keys = keysInRange(keys, op.Key, op.After)
+	return keys[:sort.Search(len(keys), func(i int) bool { return !pageCovers(op, keys[i]) })]
 }
 
-// inRange returns the keys that have the prefix and are greater than after. The keys must be sorted.
-func inRange(keys []string, prefix, after string) []string {
+// keysInRange returns the keys that have the prefix and are greater than after. The keys must be sorted.
+func keysInRange(keys []string, prefix, after string) []string {
 	keys = keys[sort.Search(len(keys), func(i int) bool { return keys[i] >= prefix && keys[i] > after }):]
 	return keys[:sort.Search(len(keys), func(i int) bool { return !strings.HasPrefix(keys[i], prefix) })]
 }
 
-// mostLeftOut limits what the pages of a history may say about keys that they do not show. Each such
+// maxOmittedKeys limits what the pages of a history may say about keys that they do not show. Each such
 // key is one more read to check and takes no space in the history.
-const mostLeftOut = 10_000_000
+const maxOmittedKeys = 10_000_000
 
-// leftOut counts the keys that the pages of h cover and do not show, page by page.
-func leftOut(h *history.History) int {
+// countOmittedKeys counts the keys that the pages of h cover and do not show, page by page.
+func countOmittedKeys(h *history.History) int {
 	keys := keysOf(h)
 	n := 0
 	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Kind == history.Scan && op.Outcome == history.OK && pageShape(op) == "" {
-			n += len(covered(op, keys)) - len(op.Items)
+		if op := &h.Ops[i]; op.Kind == history.Scan && op.Outcome == history.OK && checkPageShape(op) == "" {
+			n += len(coveredKeys(op, keys)) - len(op.Items)
 		}
 	}
 	return n
 }
 
-// shows reports whether key is on a page.
-func shows(op *history.Op, key string) bool {
+// pageHasKey reports whether key is on a page.
+func pageHasKey(op *history.Op, key string) bool {
 	_, ok := slices.BinarySearchFunc(op.Items, key, func(it history.Item, k string) int { return cmp.Compare(it.Key, k) })
 	return ok
 }
 
-// reads returns what op says about single keys, as gets. A get is returned as it is. A scan becomes
+// singleKeyReads returns what op says about single keys, as gets. A get is returned as it is. A scan becomes
 // a get of every key it shows, and of every one of the sorted keys that it covers.
-func reads(op *history.Op, keys []string) []*history.Op {
+func singleKeyReads(op *history.Op, keys []string) []*history.Op {
 	if op.Outcome != history.OK {
 		return nil
 	}
 	if op.Kind == history.Get {
 		return []*history.Op{op}
 	}
-	if op.Kind != history.Scan || pageShape(op) != "" {
+	if op.Kind != history.Scan || checkPageShape(op) != "" {
 		return nil
 	}
 	one := *op
@@ -98,8 +98,8 @@ func reads(op *history.Op, keys []string) []*history.Op {
 		one.Key, one.Value, one.Version, one.Status = it.Key, it.Value, it.Version, history.Done
 		gets = append(gets, new(one))
 	}
-	for _, key := range covered(op, keys) {
-		if !shows(op, key) {
+	for _, key := range coveredKeys(op, keys) {
+		if !pageHasKey(op, key) {
 			one.Key, one.Value, one.Version, one.Status = key, "", 0, history.Absent
 			gets = append(gets, new(one))
 		}

@@ -32,14 +32,14 @@ import (
 func (y *yoursAdapter) serverSpec(s *serverProc, _ string, _ []string) real.Spec {
 	s.r.must(os.MkdirAll(s.dir, 0o755))
 	s.addr = s.r.freePort()
-	env := []string{"PORT=" + portOf(s.addr), "DIR=" + s.dir, unbuffered}
+	env := []string{"PORT=" + portOf(s.addr), "DIR=" + s.dir, unbufferedPythonEnv}
 	if s.peerConfig != nil {
 		s.peerAddr = s.r.freePort()
 		env = append(env, "PEER_PORT="+portOf(s.peerAddr))
 	}
 	if c := s.cluster; c != nil {
 		if c.tap != nil && s.server != nil {
-			c.tap.Restarted(s.id, false)
+			c.tap.RecordRestart(s.id, false)
 		}
 		c.routeLinksTo(s.id, s.peerAddr) // do this at once, because a node may want a majority before it listens on PORT
 	}
@@ -63,8 +63,8 @@ func peerEnv(id int, peers map[int]string) []string {
 	return []string{fmt.Sprint("ID=", id), "PEERS=" + strings.Join(list, ",")}
 }
 
-// unbuffered makes Python print at once. Into a pipe it prints in blocks, and kill -9 loses the last.
-const unbuffered = "PYTHONUNBUFFERED=1"
+// unbufferedPythonEnv makes Python print at once. Into a pipe it prints in blocks, and kill -9 loses the last.
+const unbufferedPythonEnv = "PYTHONUNBUFFERED=1"
 
 // keeperCommand returns the command for real.Spec.Keeper, or nil if Client is not the harness's own.
 func (y *yoursAdapter) keeperCommand() []string {
@@ -198,7 +198,7 @@ func (y *yoursAdapter) awaitStart(s *serverProc) (took time.Duration, open bool)
 	open, err := y.awaitListening(s, y.startLimit(y.startSlack()))
 	s.r.exitIfAborted()
 	if err != nil {
-		s.failsToStart(err.Error())
+		s.reportFailedStart(err.Error())
 	}
 	s.cameUp = true
 	if open {
@@ -245,8 +245,8 @@ func (y *yoursAdapter) awaitServing(s *serverProc) {
 	s.r.exitIfAborted()
 }
 
-// failsToStart ends the run because the store has not come up.
-func (s *serverProc) failsToStart(why string) {
+// reportFailedStart ends the run because the store has not come up.
+func (s *serverProc) reportFailedStart(why string) {
 	s.server.MayEnd = true // the exit is reported here, not a second time
 	e := history.Event{Kind: history.Crash, Node: s.name, Code: cause.NotStarted, Text: "did not start"}
 	if s.cameUp {

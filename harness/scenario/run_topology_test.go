@@ -76,9 +76,9 @@ func TestConnectingTwoNodesCutsOffAllOthers(t *testing.T) {
 		return links
 	}
 	net := c.rewire()
-	net.connect(1, 2)
+	net.connectOnly(1, 2)
 	assert.ElementsMatch(t, []nodeLink{{1, 2}, {2, 1}}, open())
-	net.connect(2, 5)
+	net.connectOnly(2, 5)
 	assert.ElementsMatch(t, []nodeLink{{2, 5}, {5, 2}}, open())
 	net.heal()
 	require.Len(t, open(), 20)

@@ -15,9 +15,9 @@ import (
 // challenge's. Their questions need Yours.Beside.
 func Challenges() []Level {
 	return []Level{
-		{challenge.PreVote, on(YourNodes, returningNode(), lonelyLeader(), twoSurvivors())},
-		{challenge.Reads, on(YourNodes, cheapReads(), firstRead(), oldReply())},
-		{challenge.GroupCommit, on(YourNodes, sharedSyncs(), loneClient(), syncFirst())},
+		{challenge.PreVote, inColumn(YourNodes, returningNodeQuestion(), lonelyLeaderQuestion(), twoSurvivorsQuestion())},
+		{challenge.Reads, inColumn(YourNodes, cheapReadsQuestion(), firstReadQuestion(), oldReplyQuestion())},
+		{challenge.GroupCommit, inColumn(YourNodes, sharedSyncsQuestion(), loneClientQuestion(), syncFirstQuestion())},
 	}
 }
 
@@ -39,8 +39,8 @@ func challengeCells(script func(*cluster), checkers ...check.Checker) []Cell {
 	return []Cell{{Run: run, Checkers: append(checkers, check.Witness(challengeChecker))}}
 }
 
-// onStage08 runs measure on a cluster of stage 08, as the current cell would run it on the reader's.
-func onStage08[T any](r *Run, measure func(*cluster) T) (result T) {
+// measureOnStage08 runs measure on a cluster of stage 08, as the current cell would run it on the reader's.
+func measureOnStage08[T any](r *Run, measure func(*cluster) T) (result T) {
 	yours := r.adapter.(*yoursAdapter).Yours
 	yours.Command, yours.Dir = []string{yours.Beside}, filepath.Join(r.dir, "stage-08")
 
@@ -51,7 +51,7 @@ func onStage08[T any](r *Run, measure func(*cluster) T) (result T) {
 		c.r.expect(challengeChecker, true, "it was measured")
 	})}
 	s.Cells[0].power = r.cell.power
-	out := yours.NewRunner().Execute(r.ctx, s, on(YourNodes, s)[0].Cells[0], r.seed)
+	out := yours.NewRunner().Execute(r.ctx, s, inColumn(YourNodes, s)[0].Cells[0], r.seed)
 	if !measured {
 		r.must(fmt.Errorf("stage 08 could not be measured for comparison: %s", check.All(out.Findings).Reason))
 	}
@@ -78,8 +78,8 @@ func (c *cluster) term() (term int) {
 	return term
 }
 
-// syncs returns how often each node has synced a file so far, or nil if that cannot be counted.
-func (c *cluster) syncs() (counts []int) {
+// syncCounts returns how often each node has synced a file so far, or nil if that cannot be counted.
+func (c *cluster) syncCounts() (counts []int) {
 	for _, n := range c.nodes {
 		if n.server.Power == nil {
 			return nil
@@ -97,7 +97,7 @@ func (c *cluster) syncs() (counts []int) {
 // -1 if that cannot be counted.
 func (c *cluster) mostSyncsSince(before []int) int {
 	most := -1
-	for i, now := range c.syncs() {
+	for i, now := range c.syncCounts() {
 		if before != nil {
 			most = max(most, now-before[i])
 		}

@@ -10,19 +10,19 @@ import (
 // Chapters returns what the first n chapters promise, a level for each. It also returns the failure
 // that is the reason for the next chapter; after the last chapter, there is none.
 func Chapters(n int) (promises []Level, next []Scenario) {
-	all := chapters(n)
+	all := chapterQuestions(n)
 	n = min(n, len(all))
 	switch n {
 	case 4: // this failure and the next are best seen without the feature that cures them
-		next = on(YourServer, diskGone())
+		next = inColumn(YourServer, diskGone())
 	case 7:
-		next = on(YourNodes, halfATransfer())
+		next = inColumn(YourNodes, halfATransferQuestion())
 	case len(all):
 	default:
 		next = all[n].Scenarios[:1]
 	}
 	if n >= 5 {
-		all[4].Scenarios = slices.Insert(all[4].Scenarios, 0, on(YourNodes, conversations(n))...)
+		all[4].Scenarios = slices.Insert(all[4].Scenarios, 0, inColumn(YourNodes, conversationsQuestion(n))...)
 	}
 	return all[:n], next
 }
@@ -30,30 +30,30 @@ func Chapters(n int) (promises []Level, next []Scenario) {
 // LastChapter is the number of the last chapter.
 const LastChapter = 8
 
-// chapters returns the promises of every chapter, as they are asked of a store that has come as far
+// chapterQuestions returns the promises of every chapter, as they are asked of a store that has come as far
 // as chapter n.
-func chapters(n int) []Level {
+func chapterQuestions(n int) []Level {
 	replace := replaceByHand
 	if n >= 7 {
 		replace = replaceByElection
 	}
 	return []Level{
-		{"a map", withoutRetries(on(YourServer, hello(), withoutSlashKeys(baseline())))},
-		{"concurrency", withoutRetries(on(YourServer, contentionWithRace()))},
-		{"a server", on(YourServer, retriedRequests())},
-		{"a write-ahead log", slices.Concat(durability(), on(YourServer, from(lostReplyAndKill(), "04")))},
-		{"replication", on(YourNodes, oneMap(), allDie(), leaderBurns(replace), followerReturns(replace), onTheDisks(replace))},
-		{"catching up", on(YourNodes, boundedLog(), longGone(replace))},
-		{"failover", on(YourNodes,
-			leaderDies(), split(), leaderPaused(), lostReplyAndFailover(),
-			forgottenVote(), staleLog(), lateMessage(), figure8(), fiveNodes(),
+		{"a map", withoutRetries(inColumn(YourServer, helloQuestion(), withoutSlashKeys(baseline())))},
+		{"concurrency", withoutRetries(inColumn(YourServer, contentionWithRaceQuestion()))},
+		{"a server", inColumn(YourServer, retriedRequestsQuestion())},
+		{"a write-ahead log", slices.Concat(durabilityQuestions(), inColumn(YourServer, borrowFromMatrix(lostReplyAndKill(), "04")))},
+		{"replication", inColumn(YourNodes, oneMapQuestion(), allDieQuestion(), leaderBurnsQuestion(replace), followerReturnsQuestion(replace), onTheDisksQuestion(replace))},
+		{"catching up", inColumn(YourNodes, boundedLogQuestion(), longGoneQuestion(replace))},
+		{"failover", inColumn(YourNodes,
+			leaderDiesQuestion(), splitQuestion(), leaderPausedQuestion(), lostReplyAndFailoverQuestion(),
+			forgottenVoteQuestion(), staleLogQuestion(), lateMessageQuestion(), figure8Question(), fiveNodesQuestion(),
 		)},
-		{"transactions", on(YourNodes, transactions())},
+		{"transactions", inColumn(YourNodes, transactionsQuestion())},
 	}
 }
 
-func oneMap() Scenario {
-	cell := from(contention(), "03").Cells[0]
+func oneMapQuestion() Scenario {
+	cell := borrowFromMatrix(contention(), "03").Cells[0]
 	cell.Run = func(r *Run) {
 		contended(r)
 		r.readAtFollowers()
@@ -82,10 +82,10 @@ func (r *Run) readAtFollowers() {
 	})
 }
 
-func halfATransfer() Scenario {
+func halfATransferQuestion() Scenario {
 	return Scenario{
 		Name:     "half-a-transfer",
 		Question: "Money moves between two keys, with a PUT for each: is the total always right?",
-		Cells:    from(multiKey(), "03").Cells,
+		Cells:    borrowFromMatrix(multiKey(), "03").Cells,
 	}
 }

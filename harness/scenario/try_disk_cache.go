@@ -16,8 +16,8 @@ import (
 // at a time and asks the kernel which pages exist only in memory. Some of those may be harmless, such
 // as a commit index. So it objects only if the change itself cannot be on the disk, and misses the rest.
 
-// watchCache calls synced as soon as a change is acknowledged, with the time when it was asked for.
-func (r *Run) watchCache(synced func(r *Run, op history.Op, since time.Time)) {
+// checkSyncedAtAck calls synced as soon as a change is acknowledged, with the time when it was asked for.
+func (r *Run) checkSyncedAtAck(synced func(r *Run, op history.Op, since time.Time)) {
 	if err := real.ProbeDirty(r.dir); err != nil {
 		r.must(fmt.Errorf("the harness cannot see what is on the disk: %w", err))
 	}
@@ -38,8 +38,8 @@ func (r *Run) watchCache(synced func(r *Run, op history.Op, since time.Time)) {
 	r.readBack("k")
 }
 
-// serverSynced expects that op can be on the disk.
-func (r *Run) serverSynced(op history.Op, since time.Time) {
+// expectServerSynced expects that op can be on the disk.
+func (r *Run) expectServerSynced(op history.Op, since time.Time) {
 	if why, code := r.whyNotOnDisk(r.theServer(), op, since); why != "" {
 		r.recordObservation(history.Event{Node: "synced", Code: code}, false, "a %s was acknowledged, but %s: if the power fails now, it is gone", op.Kind, why)
 		return
@@ -47,8 +47,8 @@ func (r *Run) serverSynced(op history.Op, since time.Time) {
 	r.expect("synced", true, describe.AsPromised)
 }
 
-// quorumSynced expects of a quorum of the nodes what serverSynced expects of a server.
-func (r *Run) quorumSynced(op history.Op, since time.Time) {
+// expectQuorumSynced expects of a quorum of the nodes what expectServerSynced expects of a server.
+func (r *Run) expectQuorumSynced(op history.Op, since time.Time) {
 	c := r.cluster()
 	var lacking []string
 	for _, i := range c.group.Members {

@@ -7,9 +7,9 @@ import (
 	"zeyrho/harness/check"
 )
 
-// diskFull fills the disk in the middle of a write, leaving half of the write behind. The
+// diskFullQuestion fills the disk in the middle of a write, leaving half of the write behind. The
 // store may exit because of that, but it must start again once there is space.
-func diskFull() Scenario {
+func diskFullQuestion() Scenario {
 	return Scenario{
 		Name: "disk-full", Question: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
 		Cells: []Cell{{Run: fillDisk, Checkers: []check.Checker{
@@ -20,15 +20,15 @@ func diskFull() Scenario {
 
 // fillDisk leaves the question open if the store never ran into the limit.
 func fillDisk(r *Run) {
-	if !r.fullDisk(r.limitFiles) {
+	if !r.fullDisk(r.limitFileSize) {
 		r.must(fmt.Errorf("to imitate a full disk, the harness allows no file beyond %d KiB. Your store accepted every write, even of a larger value, so its disk was never full", fileSizeLimit>>10))
 	}
 }
 
-// limitFiles restarts the store with a limit on the size of its files. Unlike a full disk, the limit
+// limitFileSize restarts the store with a limit on the size of its files. Unlike a full disk, the limit
 // also forbids writing far into a file that exists, so a store with large files may not start. That
 // is not its fault: it starts without the limit and gets it while it runs.
-func (r *Run) limitFiles(s *serverProc) {
+func (r *Run) limitFileSize(s *serverProc) {
 	s.kill()
 	s.fileLimitBlocks = fileSizeLimit / 512
 	s.launch(s.addr)

@@ -20,15 +20,15 @@ var midSyncEnds = []struct {
 	how  power.Ending
 	text string
 }{
-	{power.Torn, "the power fails during a sync, and half of the write reaches the disk"},
-	{power.Blank, "the power fails during a sync, and the file grows, but gets none of the write"},
-	{power.Holed, "the power fails during a sync, and one sector of the write does not reach the disk"},
+	{power.WritesTorn, "the power fails during a sync, and half of the write reaches the disk"},
+	{power.WritesBlank, "the power fails during a sync, and the file grows, but gets none of the write"},
+	{power.WritesHoled, "the power fails during a sync, and one sector of the write does not reach the disk"},
 	{power.PowerStaysOn, "kill -9 during a sync; the power stays on"},
 }
 
 // interruptFollower leaves the leader one follower, and ends that during a sync in each of the
 // midSyncEnds. Then the power fails everywhere, and the leader is replaced.
-func (c *cluster) interruptFollower(replace replacement) {
+func (c *cluster) interruptFollower(replace leaderReplacement) {
 	r := c.r
 	c.findLeader()
 	leader := c.leader
@@ -41,14 +41,14 @@ func (c *cluster) interruptFollower(replace replacement) {
 		if end.how == power.PowerStaysOn {
 			c.killAtRename(other)
 		}
-		if !c.putAcrossEnd(fmt.Sprint("mid-sync-", i), other, end.how, end.text) {
+		if !c.putAndEndMidSync(fmt.Sprint("mid-sync-", i), other, end.how, end.text) {
 			c.awaitLeader() // a leader may step down while it has no quorum
 		}
 	}
 
 	r.cutPower(c.node(follower), c.node(leader))
 	c.leader = leader
-	c.doWithoutLeader(replace, follower, third)
+	c.restartWithoutLeader(replace, follower, third)
 	if c.node(leader).server.Ended() {
 		c.start(leader)
 	}
@@ -84,9 +84,9 @@ func (c *cluster) killAtRename(i int) {
 	}})
 }
 
-// putAcrossEnd sends the leader a write, ends node i while it syncs that, and starts it again. It
+// putAndEndMidSync sends the leader a write, ends node i while it syncs that, and starts it again. It
 // reports whether the write was acknowledged.
-func (c *cluster) putAcrossEnd(key string, i int, how power.Ending, text string) (acknowledged bool) {
+func (c *cluster) putAndEndMidSync(key string, i int, how power.Ending, text string) (acknowledged bool) {
 	const size = 1500 // several sectors
 	r, n, addr := c.r, c.node(i), c.node(c.leader).addr
 	n.server.Power.Stall(false)

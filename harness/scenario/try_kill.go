@@ -11,14 +11,14 @@ import (
 
 // The scenarios in this file kill nodes that the reader wrote.
 
-func allDie() Scenario {
+func allDieQuestion() Scenario {
 	return Scenario{
 		Name: "all-die", Question: "Nodes are killed, one at a time and all at once: do they come back with all their data?",
 		Cells: []Cell{{Run: killNodes, Patience: opTimeout, Checkers: with(durableCheckers(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}}))}},
 	}
 }
 
-func lostReplyAndFailover() Scenario {
+func lostReplyAndFailoverQuestion() Scenario {
 	const workers, each = 4, 30
 	run := func(r *Run) {
 		c := r.cluster()
@@ -52,7 +52,7 @@ func killNodes(r *Run) {
 		follower := 2 + r.rng.IntN(c.group.Nodes-1)
 		who := [][]int{{1}, {follower}, c.group.Except()}[i%3]
 		r.rng.Shuffle(len(who), func(i, j int) { who[i], who[j] = who[j], who[i] })
-		faults = append(faults, Fault{At: at, Node: nodeName(who[0]), Text: fmt.Sprintf("kill -9, and restart: %s", names(who)), Do: func() {
+		faults = append(faults, Fault{At: at, Node: nodeName(who[0]), Text: fmt.Sprintf("kill -9, and restart: %s", nodeNames(who)), Do: func() {
 			for _, n := range who {
 				c.node(n).kill()
 			}
@@ -81,8 +81,8 @@ func (c *cluster) askLoneLeader() {
 	c.awaitLeader()
 }
 
-// names returns the names of the given nodes, separated by commas.
-func names(who []int) string {
+// nodeNames returns the names of the given nodes, separated by commas.
+func nodeNames(who []int) string {
 	var all []string
 	for _, n := range who {
 		all = append(all, nodeName(n))

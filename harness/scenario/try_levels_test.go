@@ -20,7 +20,7 @@ func TestOnChangesOnlyTheColumnAndTheExpectation(t *testing.T) {
 	given.Expect, given.FixedBy, given.Checker, given.Why = Fails, "05", "durability", "There is one copy."
 	s := Scenario{Name: "any", Question: "Why?", Cells: []Cell{given}, Hints: guide.Hints{Rule: "A rule."}}
 
-	got := on(YourNodes, s)[0]
+	got := inColumn(YourNodes, s)[0]
 	assert.Equal(t, []Cell{want}, got.Cells)
 	assert.Equal(t, s.Hints, got.Hints)
 	assert.Equal(t, given, s.Cells[0], "the original stays as it was")
@@ -33,14 +33,14 @@ func TestOnRefusesWhatItWouldHaveToDrop(t *testing.T) {
 		"Lazy":      {{Lazy: true}},
 		"two cells": {{}, {}},
 	} {
-		assert.Panics(t, func() { on(YourServer, Scenario{Cells: cells}) }, name)
+		assert.Panics(t, func() { inColumn(YourServer, Scenario{Cells: cells}) }, name)
 	}
 }
 
 func TestAQuestionWithANewNameInheritsNoHints(t *testing.T) {
-	assert.Zero(t, halfATransfer().Hints)
-	assert.Zero(t, durability()[0].Hints)
-	assert.Empty(t, oneMap().Hints.ByChecker)
+	assert.Zero(t, halfATransferQuestion().Hints)
+	assert.Zero(t, durabilityQuestions()[0].Hints)
+	assert.Empty(t, oneMapQuestion().Hints.ByChecker)
 }
 
 func TestOnlyHelloAndRulesHaveTraits(t *testing.T) {

@@ -13,23 +13,23 @@ import (
 	"zeyrho/harness/check"
 )
 
-// contentionWithRace is contention, followed by a load that is made to find a missing lock. A worker's
+// contentionWithRaceQuestion is contention, followed by a load that is made to find a missing lock. A worker's
 // requests pass through a shell and a proxy, and so they rarely meet inside the store.
-func contentionWithRace() Scenario {
-	s := from(contention(), "03")
+func contentionWithRaceQuestion() Scenario {
+	s := borrowFromMatrix(contention(), "03")
 	s.Cells[0].Checkers = with(s.Cells[0].Checkers, check.Witness("race"))
 	s.Cells[0].Run = func(r *Run) {
 		contended(r)
-		r.race()
+		r.provokeRaces()
 	}
 	return s
 }
 
-// race sends requests straight to the store, as fast as it answers. Some clients fight over one
+// provokeRaces sends requests straight to the store, as fast as it answers. Some clients fight over one
 // key, and one adds and deletes another. Others list the keys, of which there are many, so that a
 // list is nearly always under way.
 // There are too many requests for the history: the answers are checked as they come.
-func (r *Run) race() {
+func (r *Run) provokeRaces() {
 	const manyKeys, requests = 1000, 30_000
 	answers := &writeLog{r: r, byVersion: map[string]httpRequest{}, byCondition: map[string]reply{}}
 	r.hammer(manyKeys, time.Second, func(_, i int) {
@@ -46,7 +46,7 @@ func (r *Run) race() {
 	r.hammer(requests, 2*time.Second, func(client, i int) {
 		switch client {
 		case 0, 1:
-			r.listVisitor()
+			r.listTransientKey()
 		case 2:
 			answers.put(httpRequest{method: http.MethodPut, path: "/kv/visitor", body: "x"})
 			r.curl(httpRequest{method: http.MethodDelete, path: "/kv/visitor"}, r.theServer().addr)
@@ -60,9 +60,9 @@ func (r *Run) race() {
 	r.expect("race", true, "%d writes, each with a unique version", len(answers.byVersion))
 }
 
-// listVisitor lists the key that comes and goes. It is there or it is not, but it is never there in
+// listTransientKey lists the key that comes and goes. It is there or it is not, but it is never there in
 // part. This finds a missing lock even if the machine is too busy to run two threads at once.
-func (r *Run) listVisitor() {
+func (r *Run) listTransientKey() {
 	a := r.curl(httpRequest{method: http.MethodGet, path: "/kv?prefix=visitor"}, r.theServer().addr)
 	var page struct {
 		Items []struct {

@@ -20,14 +20,14 @@ import (
 func scriptedCell(moment string, script func(c *cluster, names []string)) []Cell {
 	run := func(r *Run) {
 		c, names := r.cluster(), keys(4)
-		r.load("warm-up", 1, overwrite(len(names), 0))
+		r.load("warm-up", 1, overwriteKeys(len(names), 0))
 		c.requireTraffic()
 		c.watchWrites()
 		c.findLeader()
 		r.sleep(100 * time.Millisecond) // wait for the slower follower
 		r.rec.Phase("faults")
 		script(c, names)
-		c.gapIfUnread(moment)
+		c.recordGapIfUnreadable(moment)
 		r.checkAfterHealing(3, names...)
 	}
 	return []Cell{{Run: run, Checkers: []check.Checker{check.Durable, linearizable, check.Versions, answeredWithoutFaults, livenessChecker(3)}}}
@@ -44,7 +44,7 @@ func (c *cluster) readAndWriteAt(names []string, among ...int) {
 	})
 }
 
-func forgottenVote() Scenario {
+func forgottenVoteQuestion() Scenario {
 	cells := scriptedCell("a node was asked for its vote twice in one term", voteTwice)
 	cells[0].power = true // a vote that was not synced is forgotten, too
 	return Scenario{
@@ -77,12 +77,12 @@ func voteTwice(c *cluster, names []string) {
 	c.readAndWriteAt(names, old, voter)
 
 	r.note(nodeName(first), "clients ask it, and it reaches the voter again")
-	net.connect(first, voter)
+	net.connectOnly(first, voter)
 	c.readAndWriteAt(names, first, voter)
 	net.heal()
 }
 
-func staleLog() Scenario {
+func staleLogQuestion() Scenario {
 	return Scenario{
 		Name:     "stale-log",
 		Question: "A deposed leader has the longest log, and its successor dies: does the right node take over?",
@@ -98,7 +98,7 @@ func outgrowSuccessor(c *cluster, names []string) {
 	a, b := c.followers()
 	r.recordFault(nodeName(old), "the leader is cut off, and gets writes that it cannot commit")
 	net := c.rewire()
-	net.connect(a, b)
+	net.connectOnly(a, b)
 	var writers sync.WaitGroup
 	for _, key := range keys(40)[len(names):] {
 		writers.Go(func() { c.putAt(old, key, "in vain") })
@@ -131,7 +131,7 @@ func outgrowSuccessor(c *cluster, names []string) {
 	c.start(successor)
 }
 
-func lateMessage() Scenario {
+func lateMessageQuestion() Scenario {
 	return Scenario{
 		Name:     "late-message",
 		Question: "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
@@ -156,7 +156,7 @@ func overtakeMessage(c *cluster, names []string) {
 		if w.put("large", check.MakeValue(w.n, 1, large), nil).Outcome != history.OK {
 			c.recordMissedMoment("a later message overtakes the one that is held back")
 		}
-		overwrite(len(names), 0)(w)
+		overwriteKeys(len(names), 0)(w)
 	})
 
 	r.recordFault(nodeName(old), "kill -9 of the leader; then its message arrives, and "+nodeName(third)+" is restarted")
@@ -168,7 +168,7 @@ func overtakeMessage(c *cluster, names []string) {
 	c.start(old)
 }
 
-func figure8() Scenario {
+func figure8Question() Scenario {
 	return Scenario{
 		Name:     "figure-8",
 		Question: "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
@@ -188,7 +188,7 @@ func overwriteOnQuorum(c *cluster, names []string) {
 
 	r.recordFault(nodeName(first), "the leader is cut off, and gets a write")
 	second := c.electInSilence(a, b, func() {
-		net.connect(a, b)
+		net.connectOnly(a, b)
 		c.putAt(first, x, "only at "+nodeName(first))
 	})
 	third := a + b - second
@@ -197,7 +197,7 @@ func overwriteOnQuorum(c *cluster, names []string) {
 		earlier := slices.ContainsFunc(m.Entries, func(e raftwatch.Position) bool { return e.Term < m.Term })
 		return m.From == first && earlier && reply.Success
 	})
-	net.connect(first, third)
+	net.connectOnly(first, third)
 	c.putAt(second, y, "only at "+nodeName(second))
 
 	// A request from a client would add an entry of the new term, and commit x for good.
@@ -206,18 +206,18 @@ func overwriteOnQuorum(c *cluster, names []string) {
 		r.recordGap("the leader did not copy its entry of an earlier term before it was cut off again")
 	}
 	r.recordFault(nodeName(first), "it leads again and has copied its write to "+nodeName(third)+"; it is cut off")
-	net.connect(second, third)
+	net.connectOnly(second, third)
 	c.awaitLeader(first)
 	c.readAt([]string{x, y}, second, third)
 
 	leader := c.leader
 	behind := second + third - leader
 	r.recordFault(nodeName(behind), "it is cut off, so that "+nodeName(first)+" gets ahead of it")
-	net.connect(first, leader)
+	net.connectOnly(first, leader)
 	c.awaitLeader(behind)
 
 	r.recordFault(nodeName(leader), "it is cut off, so that "+nodeName(first)+" leads once more")
-	net.connect(first, behind)
+	net.connectOnly(first, behind)
 	c.awaitLeader(leader)
 	c.readAt([]string{x, y}, first, behind)
 	net.heal()
@@ -246,8 +246,8 @@ type wiring struct {
 
 func (c *cluster) rewire() wiring { return wiring{c, map[nodeLink]func(){}} }
 
-// connect lets a and b reach each other, and cuts every other node off.
-func (w wiring) connect(a, b int) {
+// connectOnly lets a and b reach each other, and cuts every other node off.
+func (w wiring) connectOnly(a, b int) {
 	for _, other := range w.c.group.Except(a, b) {
 		for _, link := range w.c.linksOf(other) {
 			if w.cut[link] == nil {

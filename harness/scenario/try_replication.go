@@ -15,9 +15,9 @@ import (
 // The scenarios in this file ask what a follower of the reader's store holds. Nobody can look into
 // a follower, so they leave the leader no other way to a quorum, and then let the follower take over.
 
-// A replacement puts successor in the place of the leader, which is lost for good. The third node is
+// A leaderReplacement puts successor in the place of the leader, which is lost for good. The third node is
 // down when it is called.
-type replacement func(c *cluster, successor, third int)
+type leaderReplacement func(c *cluster, successor, third int)
 
 // replaceByHand is for stores that cannot elect: a new machine gets a copy of the successor's disk.
 func replaceByHand(c *cluster, successor, third int) {
@@ -27,7 +27,7 @@ func replaceByHand(c *cluster, successor, third int) {
 	c.r.must(os.RemoveAll(dir))
 	c.r.must(os.CopyFS(dir, os.DirFS(c.node(successor).dir)))
 	if c.tap != nil {
-		c.tap.Restarted(c.leader, true)
+		c.tap.RecordRestart(c.leader, true)
 	}
 	c.start(successor)
 	c.start(third)
@@ -52,12 +52,12 @@ func (c *cluster) followers() (a, b int) {
 	return a, c.group.NextMember(a)
 }
 
-func leaderBurns(replace replacement) Scenario {
+func leaderBurnsQuestion(replace leaderReplacement) Scenario {
 	return Scenario{
 		Name:     "leader-burns",
 		Question: "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Cells: []Cell{{
-			Patience: opTimeout, Run: func(r *Run) { r.burnLeader(replace) },
+			Patience: opTimeout, Run: func(r *Run) { r.destroyLeader(replace) },
 			Checkers: []check.Checker{check.Witness("quorum"), check.Durable, linearizable, check.Versions, answeredWithoutFaults, livenessChecker(4)},
 		}},
 		Hints: guide.Hints{
@@ -70,8 +70,8 @@ func leaderBurns(replace replacement) Scenario {
 	}
 }
 
-// burnLeader takes one follower down, so that the other must have every acknowledged write.
-func (r *Run) burnLeader(replace replacement) {
+// destroyLeader takes one follower down, so that the other must have every acknowledged write.
+func (r *Run) destroyLeader(replace leaderReplacement) {
 	const workers, each = 4, 40
 	c, names := r.cluster(), keys(100)
 	c.findLeader()
@@ -120,7 +120,7 @@ func (c *cluster) breakLinks(i int) {
 	}
 }
 
-func followerReturns(replace replacement) Scenario {
+func followerReturnsQuestion(replace leaderReplacement) Scenario {
 	return Scenario{
 		Name:     "follower-returns",
 		Question: "A follower misses some writes and comes back: does it catch up?",
@@ -128,7 +128,7 @@ func followerReturns(replace replacement) Scenario {
 			Patience: opTimeout, Checkers: catchUpCheckers(),
 			Run: func(r *Run) {
 				r.catchUp(replace, func() {
-					r.load("warm-up", 2, overwrite(35, 0))
+					r.load("warm-up", 2, overwriteKeys(35, 0))
 					r.restartLeader()
 				})
 			},
@@ -143,7 +143,7 @@ func followerReturns(replace replacement) Scenario {
 	}
 }
 
-func longGone(replace replacement) Scenario {
+func longGoneQuestion(replace leaderReplacement) Scenario {
 	const sendSnapshot = "If the entries that a follower lacks are no longer in the log, the leader must send its snapshot instead, and the follower must replace both its log and its store."
 	return Scenario{
 		Name:     "long-gone",
@@ -152,11 +152,11 @@ func longGone(replace replacement) Scenario {
 			Patience: opTimeout, Checkers: with(catchUpCheckers(), check.Witness("bounds")),
 			Run: func(r *Run) {
 				r.load("warm-up", 1, func(w *worker) { w.put("doomed", w.value(), nil) })
-				r.load("warm-up", 8, overwrite(16, 0)) // so that every node has it in a snapshot of its own
+				r.load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has it in a snapshot of its own
 				r.catchUp(replace, func() {
 					r.load("warm-up", 1, func(w *worker) { w.delete("doomed", nil) })
 					r.writeBeyondLogLimit()
-					r.writeUnnumbered()
+					r.writeWithoutSession()
 				})
 			},
 		}},
@@ -175,9 +175,9 @@ func catchUpCheckers() []check.Checker {
 	return []check.Checker{check.Witness("catch-up"), check.Durable, linearizable, check.Versions, check.Witness("numbers"), answeredWithoutFaults}
 }
 
-// writeUnnumbered writes a few keys without a session. A follower that applies one of these writes
+// writeWithoutSession writes a few keys without a session. A follower that applies one of these writes
 // twice, because its snapshot held more than it said, gives the key another version than the leader.
-func (r *Run) writeUnnumbered() {
+func (r *Run) writeWithoutSession() {
 	c := r.cluster()
 	c.awaitLeader()
 	for _, key := range keys(4) {
@@ -194,7 +194,7 @@ func (r *Run) restartLeader() {
 
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the
 // other. In the end, it takes over.
-func (r *Run) catchUp(replace replacement, write func()) {
+func (r *Run) catchUp(replace leaderReplacement, write func()) {
 	c := r.cluster()
 	c.findLeader()
 	leader := c.leader
@@ -224,11 +224,11 @@ func (r *Run) catchUp(replace replacement, write func()) {
 // shows where the versions go on.
 func (r *Run) readBackAndWrite(names []string) {
 	r.readBack(names...)
-	r.load("warm-up", 1, overwrite(len(names), 0))
+	r.load("warm-up", 1, overwriteKeys(len(names), 0))
 }
 
-// overwrite writes four keys in turn, n times in all, with values of at least size bytes.
-func overwrite(n, size int) func(*worker) {
+// overwriteKeys writes four keys in turn, n times in all, with values of at least size bytes.
+func overwriteKeys(n, size int) func(*worker) {
 	return func(w *worker) {
 		w.pad = size
 		for i := range n {
@@ -261,7 +261,7 @@ func (r *Run) rememberSession() (again func()) {
 	}
 }
 
-func boundedLog() Scenario {
+func boundedLogQuestion() Scenario {
 	return Scenario{
 		Name:     "months-of-writes",
 		Question: monthsOfWrites().Question,
@@ -299,7 +299,7 @@ func (r *Run) writeBeyondLogLimit() {
 	const workers, each, size = 8, 80, 8 << 10
 	const live = 4 * size
 	const limit = 10*live + 4<<20
-	r.load("warm-up", workers, overwrite(each, size))
+	r.load("warm-up", workers, overwriteKeys(each, size))
 	for _, n := range r.cluster().nodes {
 		if n.server.Ended() {
 			continue

@@ -23,7 +23,7 @@ func (c *cluster) killVoterByBytes(net wiring) vote {
 	r.within(opTimeout, "", func() bool { return c.bytesSent(voter, first) > answers })
 	r.sleep(10 * time.Millisecond) // the vote arrives
 	r.recordFault(nodeName(voter), "the voter is killed as soon as it has voted for "+nodeName(first))
-	net.connect(old, voter)
+	net.connectOnly(old, voter)
 	c.node(voter).kill()
 	return vote{candidate: first, voter: voter}
 }

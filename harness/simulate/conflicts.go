@@ -74,7 +74,7 @@ func lateCopies(r wasm.Result) (lines []string) {
 	}
 	end := cmp.Or(trace.EndOf(*r.History, f.Ops), int64(r.Simulated))
 	for _, e := range r.History.Events {
-		if e.Code == wasm.LateCopy && e.At <= end {
+		if e.Code == wasm.LateCopyCode && e.At <= end {
 			lines = append(lines, fmt.Sprintf("  %6.3f s  %s %s", time.Duration(e.At).Seconds(), e.Node, e.Text))
 		}
 	}

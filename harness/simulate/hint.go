@@ -25,7 +25,7 @@ func (s invocation) hint(ctx context.Context, r wasm.Result) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	needsHold, err := s.failureNeeds(ctx, r, wasm.GoroutineHeldUp, func(j *wasm.Job) { j.NoGoroutineHolds = true })
+	needsHold, err := s.failureNeeds(ctx, r, wasm.GoroutineHeldUpCode, func(j *wasm.Job) { j.NoGoroutineHolds = true })
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +34,7 @@ func (s invocation) hint(ctx context.Context, r wasm.Result) ([]string, error) {
 	switch tb, _ := printed.FirstTraceback(*r.History); {
 	case strings.Contains(tb.Error, "out of memory"):
 		text = "A process has 128 MiB here. Look for a slice or a map that grows in a loop."
-	case needsHold && justHeldUp(r):
+	case needsHold && wasJustHeldUp(r):
 		text = "This run passes if no goroutine is held up, so look at the line where one last was. Is what it had checked before that line still true after it?"
 	case needsLoss && strings.Contains(tb.Error, `'\x00'`):
 		text = "A power failure can keep the end of a write and lose its beginning, which then reads as zeros. If that is the log's last write, cut it off like any torn tail (piece 04.4). Any other file must be synced before it is renamed."
@@ -57,12 +57,12 @@ func (s invocation) failureNeeds(ctx context.Context, r wasm.Result, code string
 	return rerun.DecidingFinding().Verdict == check.Pass, err
 }
 
-// justHeldUp reports whether a goroutine was let go at about the time of the violation. An earlier hold may
+// wasJustHeldUp reports whether a goroutine was let go at about the time of the violation. An earlier hold may
 // merely have shifted everything after it.
-func justHeldUp(r wasm.Result) bool {
+func wasJustHeldUp(r wasm.Result) bool {
 	const about = int64(50 * time.Millisecond)
 	end := cmp.Or(trace.EndOf(*r.History, r.DecidingFinding().Ops), int64(r.Simulated))
 	return slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
-		return e.Code == wasm.GoroutineHeldUp && e.At <= end && end <= e.Until+about
+		return e.Code == wasm.GoroutineHeldUpCode && e.At <= end && end <= e.Until+about
 	})
 }

@@ -137,7 +137,7 @@ func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
 
 	var lines []string
 	job := func(i int) wasm.Job { return wasm.Job{Stage: 8, Seed: uint64(i + 1), WithHistory: true} }
-	require.NoError(t, pool.Each(t.Context(), 3, job, func(r wasm.Result) bool {
+	require.NoError(t, pool.RunEach(t.Context(), 3, job, func(r wasm.Result) bool {
 		assert.Empty(t, r.Findings)
 		for _, e := range r.History.Events {
 			lines = append(lines, e.Text)

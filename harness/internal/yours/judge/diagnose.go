@@ -22,17 +22,17 @@ func hintForCrash(f check.Finding, h history.History) string {
 	again := f.Cause == cause.NotRestarted
 	_, lastWords, _ := strings.Cut(f.Reason, "\n")
 	switch {
-	case printed.BrokenConnection.In(lastWords):
+	case printed.BrokenConnection.MatchesEndOf(lastWords):
 		return hintBrokenConnection
-	case printed.Race.In(lastWords):
+	case printed.Race.MatchesEndOf(lastWords):
 		return hintRace
-	case again && printed.FileInTheWay.In(lastWords):
+	case again && printed.FileInTheWay.MatchesEndOf(lastWords):
 		return hintStaleLockFile
 	case hintByLoss(f, h) != "":
 		return hintByLoss(f, h)
 	case again && wroteToFullDisk(h):
 		return hintTornWrite
-	case again && printed.Unparsable.In(lastWords):
+	case again && printed.Unparsable.MatchesEndOf(lastWords):
 		return hintUnparsableFile
 	}
 	return ""
@@ -59,7 +59,7 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out scenario.
 		return ""
 	}
 	checked := rulesChecked(h)
-	lost := violated(out, "durability") || violated(out, "versions") // a version that is used twice is a lost write, too
+	lost := hasViolation(out, "durability") || hasViolation(out, "versions") // a version that is used twice is a lost write, too
 
 	hint := own.WrongData
 	switch {
@@ -97,7 +97,7 @@ var wrongDataCheckers = []string{"durability", "linearizability", "versions", "c
 
 // forgotSession reports whether the store, after a fault, denied a session that it had opened.
 func forgotSession(f check.Finding, h history.History) bool {
-	denied := func(op history.Op) bool { return strings.Contains(op.Error, meanings[http.StatusGone]) }
+	denied := func(op history.Op) bool { return strings.Contains(op.Error, statusMeanings[http.StatusGone]) }
 	return hadFault(h) && (f.Cause == cause.SessionForgotten || slices.ContainsFunc(h.Ops, denied))
 }
 
@@ -135,8 +135,8 @@ func hadFault(h history.History) bool {
 	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault })
 }
 
-// beforeFaults reports whether the operations that show f had ended before the run's first fault.
-func beforeFaults(f check.Finding, h history.History) bool {
+// endedBeforeFaults reports whether the operations that show f had ended before the run's first fault.
+func endedBeforeFaults(f check.Finding, h history.History) bool {
 	faults, end := eventsOf(h, history.Fault), trace.EndOf(h, f.Ops)
 	if faults == nil || end == 0 {
 		return false
@@ -157,6 +157,6 @@ func wroteToFullDisk(h history.History) bool {
 	return full && slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "faults" })
 }
 
-func violated(out scenario.Outcome, checker string) bool {
+func hasViolation(out scenario.Outcome, checker string) bool {
 	return slices.ContainsFunc(out.Findings, func(f check.Finding) bool { return f.Checker == checker && f.Verdict == check.Violation })
 }

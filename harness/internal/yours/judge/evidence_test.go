@@ -19,7 +19,7 @@ import (
 // decided returns the verdict on a run of the question name in which no checker objected.
 func decided(name string, ops []history.Op, events ...history.Event) verdict {
 	out := scenario.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Ops: ops, Events: events}}
-	return decide(question{Scenario: scenario.Scenario{Name: name}, level: 1}, out)
+	return decideVerdict(question{Scenario: scenario.Scenario{Name: name}, level: 1}, out)
 }
 
 func TestAGreenLineNeedsEvidence(t *testing.T) {
@@ -39,7 +39,7 @@ func TestASkippedQuestionHidesNoCrash(t *testing.T) {
 		Findings: []check.Finding{{Checker: "crash", Verdict: check.Violation}},
 		History:  history.History{Events: []history.Event{{Kind: scenario.Absent}}},
 	}
-	assert.Equal(t, grade.Fail, decide(question{}, out).result)
+	assert.Equal(t, grade.Fail, decideVerdict(question{}, out).result)
 }
 
 func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
@@ -57,7 +57,7 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 		"Not asked: on-the-disk (fsync was not checked), 2 rules (ONLY=rules lists them), five-nodes. Asked only in part: forgotten-vote.", c.summary(all))
 	assert.Equal(t, cmdline.ExitOK, all.status())
 
-	why := c.score(all).Why
+	why := c.scoreSheet(all).Why
 	for _, words := range []string{"on-the-disk", "Not asked: 2 rules", "✓ forgotten-vote: Asked only in part: no vote was seen.", "five-nodes"} {
 		assert.Contains(t, why, words)
 	}

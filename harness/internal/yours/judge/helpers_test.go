@@ -139,7 +139,7 @@ func try(t testing.TB, args ...string) (status int, said string) {
 // tryInto is try, and leaves the judge's files in outputDir.
 func tryInto(t testing.TB, outputDir string, args ...string) (status int, said string) {
 	var out lockedBuffer
-	o := options{out: &out, outputDir: outputDir, harness: harnessProgram(t), buildStage08: buildStage08}
+	o := options{out: &out, outputDir: outputDir, harnessProgram: harnessProgram(t), buildStage08: buildStage08}
 	status, err := o.try(t.Context(), args)
 	if err != nil {
 		fmt.Fprint(&out, err)

@@ -88,13 +88,13 @@ func TestAQuestionGetsItsOwnHints(t *testing.T) {
 
 func TestAConflictIsExplainedOnlyIfItIsBlamed(t *testing.T) {
 	out := scenario.Outcome{History: history.History{Ops: []history.Op{{ID: 1, Status: history.Done}, {ID: 2, Status: history.Conflict}}}}
-	assert.Equal(t, "versions: why", sentence(check.Finding{Checker: "versions", Reason: "why", Ops: []int{1}}, out))
-	assert.Contains(t, sentence(check.Finding{Checker: "versions", Reason: "why", Ops: []int{2}}, out), "412")
+	assert.Equal(t, "versions: why", findingSentence(check.Finding{Checker: "versions", Reason: "why", Ops: []int{1}}, out))
+	assert.Contains(t, findingSentence(check.Finding{Checker: "versions", Reason: "why", Ops: []int{2}}, out), "412")
 }
 
 func TestAConsequenceQuotesNothing(t *testing.T) {
 	for _, introduction := range []string{guide.LastWords, guide.LastAnswers} {
 		f := check.Finding{Checker: "crash", Verdict: check.Violation, Reason: "n1 ended" + introduction + "\nquoted"}
-		assert.Equal(t, []string{"In the same run, n1 ended"}, consequence(scenario.Outcome{Findings: []check.Finding{f}}))
+		assert.Equal(t, []string{"In the same run, n1 ended"}, describeConsequence(scenario.Outcome{Findings: []check.Finding{f}}))
 	}
 }

@@ -152,7 +152,7 @@ func TestOnlyALossThatCanBeTheCauseGivesAHint(t *testing.T) {
 		at         int64
 		loss, hint string
 	}{
-		{4, cause.LostName, syncDirectory},
+		{4, cause.LostName, hintSyncDirectory},
 		{9, cause.LostName, ""},
 		{4, cause.LostTemporary, ""},
 	} {

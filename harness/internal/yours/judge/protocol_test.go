@@ -75,7 +75,7 @@ var protocolRows = map[string][]protocolRow{
 func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 	t.Parallel()
 	for name, rows := range protocolRows {
-		q := (&options{only: name}).questions()[0]
+		q := (&options{onlyScenario: name}).questions()[0]
 		for i, row := range rows {
 			for spoiler := range strings.FieldsSeq(row.spoilers) {
 				t.Run(fmt.Sprint(name, " ", i+1, " ", spoiler), func(t *testing.T) {
@@ -96,5 +96,5 @@ func askRows(t *testing.T, q question, args ...string) check.Finding {
 	store := scenario.Yours{Command: append([]string{wrongStore(t, noChallenge)}, args...), Client: []string{"false"}, Dir: t.TempDir(), Tell: func(string) {}}
 	cell := q.Cells[0]
 	cell.Bare = true
-	return decide(q, store.NewRunner().Execute(t.Context(), q.Scenario, cell, 1)).finding
+	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Scenario, cell, 1)).finding
 }

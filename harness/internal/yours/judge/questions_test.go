@@ -105,8 +105,8 @@ func findQuestion(t *testing.T, name string) (q question, flags []string) {
 		choices = choices[1:]
 	}
 	for _, o := range choices {
-		if o.only = name; o.questions() != nil {
-			return o.questions()[0], append(o.choice(), "-scenario", name)
+		if o.onlyScenario = name; o.questions() != nil {
+			return o.questions()[0], append(o.questionFlags(), "-scenario", name)
 		}
 	}
 	require.FailNow(t, "there is no question "+name)

@@ -19,8 +19,8 @@ var retryReasonFor = map[string]string{
 		"From here on, the judge does not cut the power, so a missing sync may go unnoticed.",
 }
 
-// judge returns the verdict on a question. Every run but the first has the machine to itself.
-func (j *judgeRun) judge(ctx context.Context, q question) verdict {
+// judgeQuestion returns the verdict on a question. Every run but the first has the machine to itself.
+func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
 	v, concurrent := j.askConcurrently(ctx, q)
 	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() {
 		return v
@@ -58,7 +58,7 @@ func (j *judgeRun) askConcurrently(ctx context.Context, q question) (v verdict, 
 
 // askOnce runs q. The caller holds j.runLock.
 func (j *judgeRun) askOnce(ctx context.Context, q question) verdict {
-	v := decide(q, j.runner.Execute(ctx, q.Scenario, q.Cells[0], j.seed))
+	v := decideVerdict(q, j.runner.Execute(ctx, q.Scenario, q.Cells[0], j.seed))
 	v.runner = j.runner
 	return v
 }

@@ -26,7 +26,7 @@ import (
 // judgeRun asks a store one question after another and prints the verdicts.
 type judgeRun struct {
 	*options
-	bar                *progress.Bar
+	progressBar        *progress.Bar
 	quotedTraceback    bool // a traceback has been quoted below a green line
 	saidSyncsUnchecked bool // it has been said that this machine cannot see a sync
 
@@ -36,30 +36,30 @@ type judgeRun struct {
 	runner     *scenario.Runner // lacks the instruments that have kept the store from starting
 	oneAtATime bool             // the store fails if several copies start at once, so no two runs may overlap
 
-	mu       sync.Mutex
-	finished int    // how many verdicts are in
-	next     string // the question whose verdict comes next
+	mu            sync.Mutex
+	finishedCount int    // how many verdicts are in
+	nextQuestion  string // the question whose verdict comes next
 }
 
 // maxConcurrent is how many questions may run side by side.
 const maxConcurrent = 6
 
-// ask prints the verdicts in order, up to the first broken promise. It returns the exit status for
+// askQuestions prints the verdicts in order, up to the first broken promise. It returns the exit status for
 // the worst of them.
-func (j *judgeRun) ask(ctx context.Context, questions []question) (status int, err error) {
+func (j *judgeRun) askQuestions(ctx context.Context, questions []question) (status int, err error) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	verdicts := j.start(ctx, &running, questions)
+	verdicts := j.startQuestions(ctx, &running, questions)
 
 	var all verdictList
 	for i, q := range questions {
-		if q.planned {
-			j.bar.Above(j.out, "")
+		if q.failsByDesign {
+			j.progressBar.Above(j.out, "")
 		}
 		if q.heading != "" {
-			j.bar.Above(j.out, q.heading)
+			j.progressBar.Above(j.out, q.heading)
 		}
 		j.showNext(i, q.Name)
 		var v verdict
@@ -68,25 +68,25 @@ func (j *judgeRun) ask(ctx context.Context, questions []question) (status int, e
 		case <-ctx.Done():
 			return cmdline.ExitUsage, ctx.Err()
 		}
-		if err := j.print(v); err != nil {
+		if err := j.printVerdict(v); err != nil {
 			return cmdline.ExitUsage, err
 		}
-		if !q.planned {
+		if !q.failsByDesign {
 			all = append(all, v)
 		}
 		if all.has(grade.Fail) {
 			return all.status(), nil
 		}
 	}
-	if j.step > 0 && j.only == "" {
-		j.bar.Above(j.out, j.summary(all))
+	if j.step > 0 && j.onlyScenario == "" {
+		j.progressBar.Above(j.out, j.summary(all))
 	}
 	return all.status(), nil
 }
 
-// start runs the questions in the background and returns a channel for each verdict. It starts no
+// startQuestions runs the questions in the background and returns a channel for each verdict. It starts no
 // question that comes after one which ends the run.
-func (j *judgeRun) start(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
+func (j *judgeRun) startQuestions(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
 	verdicts := make([]chan verdict, len(questions))
 	for i := range verdicts {
 		verdicts[i] = make(chan verdict, 1)
@@ -118,7 +118,7 @@ func (j *judgeRun) start(ctx context.Context, running *sync.WaitGroup, questions
 			}
 			running.Go(func() {
 				defer slots.Release(needs)
-				v := j.judge(ctx, q)
+				v := j.judgeQuestion(ctx, q)
 				if ctx.Err() != nil {
 					os.RemoveAll(v.Dir) // nobody will hear of this run
 					return
@@ -136,7 +136,7 @@ func (j *judgeRun) start(ctx context.Context, running *sync.WaitGroup, questions
 // endsRun reports whether a verdict makes the later questions pointless. A sheet needs them all, unless
 // the store cannot even be talked to.
 func (j *judgeRun) endsRun(v verdict) bool {
-	if j.json {
+	if j.printJSON {
 		return v.Traits.Prerequisite && v.result != grade.Pass
 	}
 	return v.result == grade.Fail
@@ -147,7 +147,7 @@ func (j *judgeRun) endsRun(v verdict) bool {
 func startOrder(questions []question) []int {
 	var alone, together []int
 	for i, q := range questions {
-		if q.exclusive && !q.planned {
+		if q.exclusive && !q.failsByDesign {
 			alone = append(alone, i)
 		} else {
 			together = append(together, i)
@@ -156,15 +156,15 @@ func startOrder(questions []question) []int {
 	return append(alone, together...)
 }
 
-// print prints a verdict and keeps the run's history.
-func (j *judgeRun) print(v verdict) error {
+// printVerdict prints a verdict and keeps the run's history.
+func (j *judgeRun) printVerdict(v verdict) error {
 	q := v.question
 	for _, why := range v.retryReasons {
-		j.bar.Above(j.out, "   … "+strings.Join(report.Wrap(q.Name+" "+why, width), "\n     "))
+		j.progressBar.Above(j.out, "   … "+strings.Join(report.Wrap(q.Name+" "+why, wrapWidth), "\n     "))
 	}
 	switch v.result {
 	case grade.Skipped:
-		j.bar.Above(j.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.Name, v.skipReason))
+		j.progressBar.Above(j.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.Name, v.skipReason))
 		return nil
 	case grade.Unchecked:
 		j.printSyncsUnchecked(q, v.skipReason)
@@ -178,33 +178,33 @@ func (j *judgeRun) print(v verdict) error {
 		look, mark = report.Inconclusive, "?"
 	}
 	text := report.Paint(look, fmt.Sprintf("   %s %s: %s", mark, q.Name, q.Question))
-	for _, figure := range figures(v.History) {
+	for _, figure := range measurementsOf(v.History) {
 		text += "\n     " + figure
 	}
 	for _, gap := range v.partsNotAsked() {
-		text += "\n     " + strings.Join(report.Wrap(gap, width), "\n     ")
+		text += "\n     " + strings.Join(report.Wrap(gap, wrapWidth), "\n     ")
 	}
 	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, q.Name, j.seed))
 	if q.Traits.ListsRules {
 		text += j.ruleLines(q, v, file)
 	} else if v.finding.Verdict != check.Pass {
-		text += "\n" + j.explain(q, v.finding, v.Outcome, file)
+		text += "\n" + j.explainVerdict(q, v.finding, v.Outcome, file)
 	} else {
-		if j.only != "" {
+		if j.onlyScenario != "" {
 			text += "\n     History: " + file
 		}
 		text += j.newTraceback(v.History)
 	}
-	j.bar.Above(j.out, text)
+	j.progressBar.Above(j.out, text)
 
 	if err := cmdline.WriteHistory(file, v.History); err != nil {
 		return err
 	}
-	if v.finding.Verdict != check.Violation || q.planned {
-		os.Remove(pageOf(file)) // the page of an earlier run would mislead
+	if v.finding.Verdict != check.Violation || q.failsByDesign {
+		os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
 		return nil
 	}
-	return cmdline.WriteTo(pageOf(file), func(w io.Writer) error {
+	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
 		return page.Write(w, &v.History, v.Findings, page.Options{Question: q.Question})
 	})
 }
@@ -213,7 +213,7 @@ func (j *judgeRun) print(v verdict) error {
 func (j *judgeRun) printSyncsUnchecked(q question, why string) {
 	if q.isChallenge() {
 		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", q.Name)
-		j.bar.Above(j.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", width)))
+		j.progressBar.Above(j.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", wrapWidth)))
 		return
 	}
 	if j.saidSyncsUnchecked {
@@ -221,7 +221,7 @@ func (j *judgeRun) printSyncsUnchecked(q question, why string) {
 	}
 	j.saidSyncsUnchecked = true
 	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", q.Name)
-	j.bar.Above(j.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", width)))
+	j.progressBar.Above(j.out, line+"\n"+indent(report.Wrap("The reason: "+why+".", wrapWidth)))
 }
 
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One
@@ -240,7 +240,7 @@ func (j *judgeRun) newTraceback(h history.History) string {
 // showNext shows that the verdict on the i-th question comes next.
 func (j *judgeRun) showNext(i int, name string) {
 	j.mu.Lock()
-	j.finished, j.next = i, name
+	j.finishedCount, j.nextQuestion = i, name
 	j.mu.Unlock()
 	j.showWaiting("")
 }
@@ -249,13 +249,13 @@ func (j *judgeRun) showNext(i int, name string) {
 func (j *judgeRun) showWaiting(what string) {
 	if strings.HasPrefix(what, scenario.Unheard) {
 		out := j.out
-		if j.json {
+		if j.printJSON {
 			out = os.Stderr
 		}
-		j.bar.Above(out, "     "+what)
+		j.progressBar.Above(out, "     "+what)
 		return
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.bar.Show(j.finished, strings.TrimSpace(j.next+"  "+what))
+	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextQuestion+"  "+what))
 }

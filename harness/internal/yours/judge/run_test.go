@@ -38,7 +38,7 @@ func scripted(name, marks string) question {
 // newJudgeRun returns a run of stage 01 on a right store, and what it prints.
 func newJudgeRun(t *testing.T) (*judgeRun, *lockedBuffer) {
 	out := new(lockedBuffer)
-	j := &judgeRun{options: &options{step: 1, seed: 1, out: out, outputDir: t.TempDir()}, bar: progress.New(0)}
+	j := &judgeRun{options: &options{step: 1, seed: 1, out: out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
 	j.runner = scenario.Yours{Command: []string{newStage(t, mistake{Stage: 1}).build(t)}, Dir: t.TempDir(), Tell: func(string) {}}.NewRunner()
 	return j, out
 }
@@ -51,7 +51,7 @@ func TestOnlyAnInconclusiveRunIsRepeatedAndOnlyOnce(t *testing.T) {
 		for _, oneAtATime := range []bool{false, true} {
 			j, _ := newJudgeRun(t)
 			j.oneAtATime = oneAtATime
-			v := j.judge(t.Context(), scripted("q", marks))
+			v := j.judgeQuestion(t.Context(), scripted("q", marks))
 			assert.Equal(t, want, v.result, marks)
 			assert.Equal(t, strings.HasPrefix(marks, "?"), len(v.retryReasons) == 1, marks)
 		}
@@ -73,8 +73,8 @@ func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 	} {
 		j, out := newJudgeRun(t)
 		questions := []question{scripted("a", c.first), scripted("b", c.second), scripted("c", c.planned)}
-		questions[2].planned = true
-		status, err := j.ask(t.Context(), questions)
+		questions[2].failsByDesign = true
+		status, err := j.askQuestions(t.Context(), questions)
 		require.NoError(t, err)
 		assert.Equal(t, c.status, status, "%s", out)
 		assert.Regexp(t, c.lines, unwrapped(out.String()))
@@ -96,7 +96,7 @@ func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		{"??", "✓", cmdline.ExitInconclusive, "not judged, 0 of 0: not asked, not asked", "as scripted"},
 	} {
 		j, out := newJudgeRun(t)
-		j.json = true
+		j.printJSON = true
 		questions := []question{scripted("hello", c.hello), scripted("baseline", c.baseline)}
 		questions[0].exclusive, questions[0].Traits.Prerequisite = true, true
 		status, err := j.printSheet(t.Context(), questions)
@@ -127,14 +127,14 @@ func TestTheFindingThatExplainsTheOthersDecides(t *testing.T) {
 		{[]check.Finding{tooLittle, trouble}, trouble, grade.Inconclusive},
 		{[]check.Finding{{Verdict: check.Pass}, tooLittle}, tooLittle, grade.Inconclusive},
 	} {
-		v := decide(question{}, scenario.Outcome{Findings: c.findings})
+		v := decideVerdict(question{}, scenario.Outcome{Findings: c.findings})
 		assert.Equal(t, c.decides, v.finding)
 		assert.Equal(t, c.result, v.result)
 	}
 
 	skipped := history.History{Events: []history.Event{{Kind: scenario.Absent}}}
-	assert.Equal(t, grade.Fail, decide(question{}, scenario.Outcome{Findings: []check.Finding{rule}, History: skipped}).result)
-	assert.Equal(t, grade.Skipped, decide(question{}, scenario.Outcome{Findings: []check.Finding{tooLittle}, History: skipped}).result)
+	assert.Equal(t, grade.Fail, decideVerdict(question{}, scenario.Outcome{Findings: []check.Finding{rule}, History: skipped}).result)
+	assert.Equal(t, grade.Skipped, decideVerdict(question{}, scenario.Outcome{Findings: []check.Finding{tooLittle}, History: skipped}).result)
 }
 
 func TestOnlyWhatFollowsTheLastFaultIsEvidence(t *testing.T) {
@@ -176,9 +176,9 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 		"Asked only in part: no vote was seen.":                 {Kind: cause.Gap, Text: "no vote was seen"},
 	} {
 		var out lockedBuffer
-		j := &judgeRun{options: &options{out: &out, outputDir: t.TempDir()}, bar: progress.New(0)}
+		j := &judgeRun{options: &options{out: &out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
 		outcome := scenario.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Events: []history.Event{e}}}
-		require.NoError(t, j.print(decide(scripted("hello", "✓"), outcome)))
+		require.NoError(t, j.printVerdict(decideVerdict(scripted("hello", "✓"), outcome)))
 		assert.Contains(t, out.String(), want)
 	}
 }

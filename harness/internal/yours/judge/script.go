@@ -15,9 +15,9 @@ import (
 // This file is about the command sh start.sh. People save that script with any editor, and a teacher
 // types one command for a whole class, so the judge runs the script as its author meant it.
 
-// script returns the text of the script in a command such as sh start.sh. It returns "" for any other
+// scriptText returns the text of the script in a command such as sh start.sh. It returns "" for any other
 // command, and for a script that cannot be read, about which sh will complain.
-func (t *options) script() string {
+func (t *options) scriptText() string {
 	if len(t.command) != 2 || t.command[0] != "sh" {
 		return ""
 	}
@@ -29,19 +29,19 @@ func (t *options) script() string {
 	return string(text)
 }
 
-// prepare returns the command that starts the store's present code from the current folder. It says
+// prepareCommand returns the command that starts the store's present code from the current folder. It says
 // on standard error where that differs from what the reader would get by hand.
-func (t *options) prepare() ([]string, error) {
-	text := t.script()
+func (t *options) prepareCommand() ([]string, error) {
+	text := t.scriptText()
 	if text == "" {
-		return t.inFolder(t.command), nil
+		return t.commandInFolder(t.command), nil
 	}
 	name := t.command[1]
 	if strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff") {
 		return nil, fmt.Errorf("%s is saved as UTF-16, which no shell can read: save it as UTF-8, without a byte order mark", name)
 	}
 	if strings.Contains(text, watchesOneFile) {
-		if err := t.outdateProgram(name); err != nil {
+		if err := t.forceRecompile(name); err != nil {
 			return nil, err
 		}
 	}
@@ -53,7 +53,7 @@ func (t *options) prepare() ([]string, error) {
 			"To run it by hand, save it with LF and without the mark.\n", name)
 		shell = append(shell, "-c", plain)
 	}
-	return t.inFolder(append(shell, name)), nil
+	return t.commandInFolder(append(shell, name)), nil
 }
 
 // shellOf returns the shell that a script's first line names, with its flags. It returns sh if the
@@ -85,9 +85,9 @@ func shellOf(name, text string) []string {
 // compiles only after a change to store.rs, whatever has happened to the other files.
 const watchesOneFile = "if [ ! store -nt store.rs ]; then"
 
-// outdateProgram makes a script with watchesOneFile compile at its next start. It gives the program
+// forceRecompile makes a script with watchesOneFile compile at its next start. It gives the program
 // the date of store.rs.
-func (t *options) outdateProgram(script string) error {
+func (t *options) forceRecompile(script string) error {
 	program := filepath.Join(t.workDir, "store")
 	source, err := os.Stat(program + ".rs")
 	if err == nil {

@@ -136,6 +136,6 @@ func TestTheLanguageIsGuessedFromTheCommand(t *testing.T) {
 		"python3 store.py": "python", "node store.js": "javascript", "cargo run --release": "rust", "java Store.java": "java",
 		"go run ./store": "go", "./store": "", "sh run.sh": "",
 	} {
-		assert.Equal(t, want, guess(strings.Fields(command)), command)
+		assert.Equal(t, want, guessLanguage(strings.Fields(command)), command)
 	}
 }

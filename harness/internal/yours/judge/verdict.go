@@ -23,10 +23,10 @@ type verdict struct {
 	retryReasons []string      // for each earlier run that does not count, a sentence that says why
 }
 
-// decide returns the verdict on one run of q.
-func decide(q question, out scenario.Outcome) verdict {
+// decideVerdict returns the verdict on one run of q.
+func decideVerdict(q question, out scenario.Outcome) verdict {
 	v := verdict{question: q, Outcome: out}
-	f := deciding(out.Findings)
+	f := decidingFinding(out.Findings)
 	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == "crash")
 	if absent := eventsOf(out.History, scenario.Absent); absent != nil && !wrongAnyway {
 		v.result, v.skipReason = grade.Skipped, absent[0].Text
@@ -83,9 +83,9 @@ func eventsOf(h history.History, kind string) (all []history.Event) {
 	return all
 }
 
-// deciding returns the finding to report. A broken rule comes first and then a crash, because they
+// decidingFinding returns the finding to report. A broken rule comes first and then a crash, because they
 // explain most others.
-func deciding(all []check.Finding) check.Finding {
+func decidingFinding(all []check.Finding) check.Finding {
 	if i := slices.IndexFunc(all, brokeRule); i >= 0 {
 		return all[i]
 	}

@@ -15,9 +15,9 @@ import (
 // This file works out what a reported call will make durable. A call that the kernel will refuse makes
 // nothing durable. Nor does sync_file_range, which is therefore not reported: see its manual page.
 
-// inspect notes what a call is about to do, and reports whether it must be held for ever. The error says why
+// inspectCall notes what a call is about to do, and reports whether it must be held for ever. The error says why
 // it could not look into the caller.
-func (s *Supply) inspect(c call) (held bool, err error) {
+func (s *Supply) inspectCall(c call) (held bool, err error) {
 	if c.arch != arch {
 		s.noteError(errors.New("the program was built for another architecture than the harness"))
 		return false, nil
@@ -72,7 +72,7 @@ func (s *Supply) inspectMsync(c call) (held bool, err error) {
 		return false, nil
 	}
 
-	mappings, err := os.ReadFile(c.proc("maps"))
+	mappings, err := os.ReadFile(c.procPath("maps"))
 	for line := range strings.Lines(string(mappings)) {
 		var start, end, offset, number uint64
 		var permissions, device string
@@ -82,7 +82,7 @@ func (s *Supply) inspectMsync(c call) (held bool, err error) {
 		if first >= last || name < 0 || !strings.HasSuffix(permissions, "s") {
 			continue
 		}
-		part := span{int64(offset + first - start), int64(offset + last - start)}
+		part := byteRange{int64(offset + first - start), int64(offset + last - start)}
 		if !s.beforeMsync(mapping{number, strings.TrimSuffix(line[name:], "\n"), part}) {
 			return true, nil
 		}
@@ -104,7 +104,7 @@ func (s *Supply) inspectWrite(c call) (held bool, err error) {
 		return false, nil
 	}
 
-	w, err := c.write(d)
+	w, err := c.writeTarget(d)
 	if err != nil || w.span.from < 0 || w.span.from >= w.span.to {
 		return false, err
 	}
@@ -112,32 +112,32 @@ func (s *Supply) inspectWrite(c call) (held bool, err error) {
 	return held, err
 }
 
-// write returns where one of the writeCalls will write.
-func (c call) write(d descriptor) (w write, err error) {
+// writeTarget returns where one of the writeCalls will write.
+func (c call) writeTarget(d descriptor) (w syncWrite, err error) {
 	length, offset := int64(c.args[2]), int64(c.args[3])
 	switch c.number {
 	case unix.SYS_SENDFILE, unix.SYS_SPLICE, unix.SYS_COPY_FILE_RANGE: // they may copy less than they were asked to
-		return write{span: wholeFile}, nil
+		return syncWrite{span: wholeFile}, nil
 	case unix.SYS_WRITEV, unix.SYS_PWRITEV, unix.SYS_PWRITEV2:
 		if length, err = c.vectorLength(); err != nil {
-			return write{}, err
+			return syncWrite{}, err
 		}
 	}
 
 	version2 := c.number == unix.SYS_PWRITEV2
 	switch {
 	case length <= 0:
-		return write{}, nil
+		return syncWrite{}, nil
 	case d.flags&unix.O_APPEND != 0 || version2 && c.args[5]&unix.RWF_APPEND != 0: // whatever the offset
 		info, err := os.Stat(d.path)
 		if err != nil {
-			return write{}, err
+			return syncWrite{}, err
 		}
-		return write{span: span{info.Size(), maxOffset}}, nil
+		return syncWrite{span: byteRange{info.Size(), maxOffset}}, nil
 	case c.number == unix.SYS_WRITE || c.number == unix.SYS_WRITEV || version2 && offset == -1:
-		return write{span: span{d.position, d.position + length}, length: length}, nil
+		return syncWrite{span: byteRange{d.position, d.position + length}, length: length}, nil
 	}
-	return write{span: span{offset, offset + length}}, nil
+	return syncWrite{span: byteRange{offset, offset + length}}, nil
 }
 
 // vectorLength returns how many bytes a call such as writev asks to write.
@@ -146,7 +146,7 @@ func (c call) vectorLength() (length int64, err error) {
 	if c.args[2] > maxVectors {
 		return 0, nil
 	}
-	memory, err := os.Open(c.proc("mem"))
+	memory, err := os.Open(c.procPath("mem"))
 	if err != nil {
 		return 0, err
 	}
@@ -162,8 +162,8 @@ func (c call) vectorLength() (length int64, err error) {
 	return length, nil
 }
 
-// proc returns the path of a file that describes the caller.
-func (c call) proc(name string) string { return fmt.Sprintf("/proc/%d/%s", c.thread, name) }
+// procPath returns the path of a file that describes the caller.
+func (c call) procPath(name string) string { return fmt.Sprintf("/proc/%d/%s", c.thread, name) }
 
 // descriptor is a file descriptor of the caller.
 type descriptor struct {
@@ -175,8 +175,8 @@ type descriptor struct {
 // descriptor returns the descriptor that is the i-th argument.
 func (c call) descriptor(i int) (descriptor, error) {
 	fd := int32(c.args[i])
-	d := descriptor{path: c.proc(fmt.Sprint("fd/", fd))}
-	info, err := os.ReadFile(c.proc(fmt.Sprint("fdinfo/", fd)))
+	d := descriptor{path: c.procPath(fmt.Sprint("fd/", fd))}
+	info, err := os.ReadFile(c.procPath(fmt.Sprint("fdinfo/", fd)))
 	if err == nil {
 		_, err = fmt.Sscanf(string(info), "pos: %d\nflags: %o", &d.position, &d.flags)
 	}

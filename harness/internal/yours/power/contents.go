@@ -16,13 +16,13 @@ var pageSize = int64(os.Getpagesize())
 
 var zeros = make([]byte, pageSize)
 
-// span is the bytes of a file from one offset up to another.
-type span struct{ from, to int64 }
+// byteRange is the bytes of a file from one offset up to another.
+type byteRange struct{ from, to int64 }
 
 // maxOffset is an offset beyond the end of every file.
 const maxOffset = math.MaxInt64 / 4
 
-var wholeFile = span{0, maxOffset}
+var wholeFile = byteRange{0, maxOffset}
 
 // contents is what a file holds. Databases reserve many megabytes that they have not written yet, so
 // pages of zeros are left out.
@@ -31,13 +31,13 @@ type contents struct {
 	Pages map[int64][]byte // by offset; the last page is filled up with zeros
 }
 
-func read(f *os.File) (c contents, err error) {
+func readContents(f *os.File) (c contents, err error) {
 	err = c.update(f, wholeFile)
 	return c, err
 }
 
 // update gives c the size of f, and those pages of f that s touches.
-func (c *contents) update(f *os.File, s span) error {
+func (c *contents) update(f *os.File, s byteRange) error {
 	info, err := f.Stat()
 	if err != nil {
 		return err
@@ -93,13 +93,13 @@ func nextData(f *os.File, offset, limit int64) (start, end int64) {
 
 // resized returns a copy of c that is cut off, or filled up with zeros.
 func (c contents) resized(size int64) contents {
-	c = c.zeroed(span{size, maxOffset})
+	c = c.zeroed(byteRange{size, maxOffset})
 	c.Size = size
 	return c
 }
 
 // zeroed returns a copy of c with zeros in s.
-func (c contents) zeroed(s span) contents {
+func (c contents) zeroed(s byteRange) contents {
 	result := contents{c.Size, make(map[int64][]byte, len(c.Pages))}
 	for at, page := range c.Pages {
 		if from, to := max(s.from-at, 0), min(s.to-at, pageSize); from < to {

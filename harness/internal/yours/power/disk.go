@@ -1,7 +1,7 @@
 // Package power answers: what would be left of a real program's files if the power failed now?
 //
 // Linux tells a Supply about every sync of the program, and the Supply notes what that sync has made
-// durable. When the program has been killed, Fail rewrites its directory so that it holds nothing else.
+// durable. When the program has been killed, CutPower rewrites its directory so that it holds nothing else.
 // This needs no root, no special file system and no help from the program.
 //
 // It keeps to what fsync(2) promises, which is less than most file systems do:
@@ -47,7 +47,7 @@ func (d *disk) find(path string) (*inode, error) {
 	if known := d.inodes[fileIDOf(info)]; known != nil {
 		return known, open.Close()
 	}
-	n := &inode{open: open, access: accessOf(info)}
+	n := &inode{openFile: open, access: permissionsOf(info)}
 	d.inodes[fileIDOf(info)] = n
 	return n, nil
 }
@@ -70,13 +70,13 @@ func (d *disk) walk(visit func(path string, n *inode) error) error {
 		if n == nil {
 			return err
 		}
-		n.inside = true
+		n.belowRoot = true
 		return visit(path, n)
 	})
 }
 
-// scan adds everything below the root to d.inodes.
-func (d *disk) scan() error { return d.walk(func(string, *inode) error { return nil }) }
+// trackAllFiles adds everything below the root to d.inodes.
+func (d *disk) trackAllFiles() error { return d.walk(func(string, *inode) error { return nil }) }
 
 // locate is find for a path that may lead anywhere. A file outside the root is returned too, because the
 // program may move it inside after its sync.
@@ -85,10 +85,10 @@ func (d *disk) locate(path string) (*inode, error) {
 	if err != nil {
 		return nil, ignoreGone(err)
 	}
-	if n := d.inodes[fileIDOf(info)]; n != nil && n.inside {
+	if n := d.inodes[fileIDOf(info)]; n != nil && n.belowRoot {
 		return n, nil
 	}
-	if err := d.scan(); err != nil {
+	if err := d.trackAllFiles(); err != nil {
 		return nil, err
 	}
 	if info.IsDir() {
@@ -100,9 +100,9 @@ func (d *disk) locate(path string) (*inode, error) {
 
 // byInodeNumber returns the file below the root that has this inode number, or nil.
 func (d *disk) byInodeNumber(number uint64) (*inode, error) {
-	err := d.scan()
+	err := d.trackAllFiles()
 	for id, n := range d.inodes {
-		if id.Number == number && n.inside {
+		if id.Number == number && n.belowRoot {
 			return n, err
 		}
 	}

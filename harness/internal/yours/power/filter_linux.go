@@ -36,55 +36,55 @@ var writeCalls = map[int32]int{
 const syncWriteFlags = unix.RWF_DSYNC | unix.RWF_SYNC
 
 var (
-	allow  = unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
-	report = unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_USER_NOTIF}
+	allowCall  = unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
+	reportCall = unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_USER_NOTIF}
 )
 
-func load(offset uint32) unix.SockFilter {
+func loadWord(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 }
 
-// when returns instructions that run then, which must return, if the loaded word passes a test.
-func when(test uint16, value uint32, then ...unix.SockFilter) []unix.SockFilter {
+// ifEquals returns instructions that run then, which must return, if the loaded word passes a test.
+func ifEquals(test uint16, value uint32, then ...unix.SockFilter) []unix.SockFilter {
 	jump := unix.SockFilter{Code: unix.BPF_JMP | test | unix.BPF_K, K: value, Jf: uint8(len(then))}
 	return append([]unix.SockFilter{jump}, then...)
 }
 
 // reportIfSet returns instructions that report a call if one of its arguments has any of these bits.
 func reportIfSet(call, argument, bits uint32) []unix.SockFilter {
-	check := slices.Concat([]unix.SockFilter{load(offsetArguments + 8*argument)}, when(unix.BPF_JSET, bits, report), []unix.SockFilter{allow})
-	return when(unix.BPF_JEQ, call, check...)
+	check := slices.Concat([]unix.SockFilter{loadWord(offsetArguments + 8*argument)}, ifEquals(unix.BPF_JSET, bits, reportCall), []unix.SockFilter{allowCall})
+	return ifEquals(unix.BPF_JEQ, call, check...)
 }
 
-// filter returns the program that chooses which calls are reported. They are as few as possible, because a
+// seccompFilter returns the program that chooses which calls are reported. They are as few as possible, because a
 // signal can make a reported call fail with EINTR until the supply has received it.
-func filter(writes bool) []unix.SockFilter {
-	// Calls of another architecture have other numbers. They are reported, and make Fail return an error.
-	f := []unix.SockFilter{load(offsetArch), {Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: arch, Jt: 1}, report, load(offsetNumber)}
+func seccompFilter(writes bool) []unix.SockFilter {
+	// Calls of another architecture have other numbers. They are reported, and make CutPower return an error.
+	f := []unix.SockFilter{loadWord(offsetArch), {Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: arch, Jt: 1}, reportCall, loadWord(offsetNumber)}
 
 	always := slices.AppendSeq([]int32{unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_SYNC, unix.SYS_SYNCFS}, maps.Keys(refusedCalls))
 	if writes {
 		always = slices.AppendSeq(always, maps.Keys(writeCalls))
 	}
 	for _, call := range always {
-		f = append(f, when(unix.BPF_JEQ, uint32(call), report)...)
+		f = append(f, ifEquals(unix.BPF_JEQ, uint32(call), reportCall)...)
 	}
 	return slices.Concat(f,
 		reportIfSet(unix.SYS_OPENAT, 2, unix.O_DSYNC), // O_SYNC includes it
 		reportIfSet(unix.SYS_MSYNC, 2, unix.MS_SYNC),
 		reportIfSet(unix.SYS_PWRITEV2, 5, syncWriteFlags),
 		legacyCallFilter(),
-		[]unix.SockFilter{allow},
+		[]unix.SockFilter{allowCall},
 	)
 }
 
-// install puts the filter on the calling thread, for good, and so on every process that this thread
+// installFilter puts the filter on the calling thread, for good, and so on every process that this thread
 // starts. It returns the descriptor from which the reports are read.
-func install(writes bool) (listener int, err error) {
+func installFilter(writes bool) (listener int, err error) {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return 0, os.NewSyscallError("prctl", err)
 	}
-	f := filter(writes)
+	f := seccompFilter(writes)
 	program := unix.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
 	try := func(flags uintptr) (uintptr, unix.Errno) {
 		fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&program)))
@@ -112,7 +112,7 @@ func Probe() error {
 	result := make(chan error, 2)
 	go func() {
 		runtime.LockOSThread() // never unlocked, so the thread ends with this goroutine
-		listener, err := install(false)
+		listener, err := installFilter(false)
 		if err != nil {
 			result <- err
 			return
@@ -120,7 +120,7 @@ func Probe() error {
 
 		go func() {
 			defer unix.Close(listener)
-			c, err := receive(listener)
+			c, err := receiveCall(listener)
 			if err == nil {
 				err = respond(listener, c, 0)
 			}

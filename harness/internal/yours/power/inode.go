@@ -14,24 +14,24 @@ func fileIDOf(info fs.FileInfo) fileID {
 	return fileID{uint64(stat.Dev), stat.Ino}
 }
 
-// access is who owns a file, and who may use it.
-type access struct {
+// permissions is who owns a file, and who may use it.
+type permissions struct {
 	Mode        fs.FileMode
 	User, Group int
 }
 
-func accessOf(info fs.FileInfo) access {
+func permissionsOf(info fs.FileInfo) permissions {
 	stat := info.Sys().(*syscall.Stat_t)
-	return access{info.Mode(), int(stat.Uid), int(stat.Gid)}
+	return permissions{info.Mode(), int(stat.Uid), int(stat.Gid)}
 }
 
 // inode is a file or a directory that the disk tracks.
 type inode struct {
-	// open keeps its number from being used again, and its contents within reach. It is nil if an
+	// openFile keeps its number from being used again, and its contents within reach. It is nil if an
 	// earlier run of the program has removed the file.
-	open   *os.File
-	access access
-	inside bool // whether it has been seen below the disk's root
+	openFile  *os.File
+	access    permissions
+	belowRoot bool // whether it has been seen below the disk's root
 
 	contents contents          // a file's, as of its last sync
 	entries  map[string]*inode // a directory's files, as of its last sync
@@ -42,17 +42,17 @@ type inode struct {
 	syncedInEarlierRun bool               // whether its last sync came before this run
 }
 
-// emptied reports whether the file's durable contents have been cut off since its last sync.
-func (n *inode) emptied() bool { return n.wasEmpty || n.detector.truncated() }
+// isTruncated reports whether the file's durable contents have been cut off since its last sync.
+func (n *inode) isTruncated() bool { return n.wasEmpty || n.detector.truncated() }
 
 // sync makes the size of a file durable, and the pages that s touches.
-func (n *inode) sync(s span) error {
-	if n.emptied() {
+func (n *inode) sync(s byteRange) error {
+	if n.isTruncated() {
 		n.detector.remove()
 		n.detector, n.wasEmpty, n.contents = nil, false, contents{}
 	}
 	n.synced, n.syncedInEarlierRun = true, false
-	if err := n.contents.update(n.open, s); err != nil {
+	if err := n.contents.update(n.openFile, s); err != nil {
 		return err
 	}
 	return n.armDetector()
@@ -60,21 +60,21 @@ func (n *inode) sync(s span) error {
 
 func (n *inode) armDetector() (err error) {
 	if n.detector == nil && n.contents.Size > 0 {
-		n.detector, err = newTruncationDetector(n.open)
+		n.detector, err = newTruncationDetector(n.openFile)
 	}
 	return err
 }
 
 // hasName reports whether any directory has the file now.
 func (n *inode) hasName() bool {
-	info, err := n.open.Stat()
+	info, err := n.openFile.Stat()
 	return err == nil && info.Sys().(*syscall.Stat_t).Nlink > 0
 }
 
-// currentAccess is n.access with the program's changes since the disk first saw n.
-func (n *inode) currentAccess() access {
-	if info, err := n.open.Stat(); err == nil {
-		return accessOf(info)
+// currentPermissions is n.permissions with the program's changes since the disk first saw n.
+func (n *inode) currentPermissions() permissions {
+	if info, err := n.openFile.Stat(); err == nil {
+		return permissionsOf(info)
 	}
 	return n.access
 }

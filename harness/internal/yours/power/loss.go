@@ -12,8 +12,8 @@ type Loss struct {
 	Text  string // a sentence that begins with the file's name
 }
 
-// of returns l as the loss of the named file.
-func (l Loss) of(name string) Loss {
+// withFileName returns l as the loss of the named file.
+func (l Loss) withFileName(name string) Loss {
 	if temporaryName.MatchString(name) {
 		l.Cause = cause.LostTemporary
 	}

@@ -23,21 +23,21 @@ func TestEveryKindOfLossHasItsCause(t *testing.T) {
 		how                 Ending
 		script, cause, text string
 	}{
-		{Clean, "append a xy", cause.LostWrites, "a has lost its last 2 bytes"},
-		{Clean, "patch a x", cause.LostWrites, "a has lost its changes"},
-		{Clean, "overwrite a x", cause.LostByRewrite, "a is empty: it was overwritten"},
-		{Clean, "append b x; sync .", cause.LostContents, "b is empty: its name reached the disk"},
-		{Clean, "append b xy; rename b a; sync .", cause.LostContents, "a is empty: its name reached the disk, but its 2 bytes"},
-		{Clean, "append b x; sync b", cause.LostName, "b is gone"},
-		{Clean, "remove a", cause.LostName, "a is back"},
-		{Clean, "append b x; sync b; rename b a", cause.LostName, "a is the earlier file"},
-		{Clean, "append a.new x", cause.LostTemporary, "a.new is gone"},
-		{Clean, "append a.tmp x", cause.LostTemporary, "a.tmp is gone"},
-		{Clean, "append temp1 x", cause.LostTemporary, "temp1 is gone"},
-		{Torn, "append a x", cause.LostWrites, "a has lost its last 1 bytes"},
-		{Torn, "append a wxyz", cause.LostPart, "a ends in a torn write: it has 2 of the 4 bytes"},
-		{Blank, "append a wxyz", cause.LostPart, "a ends in 4 zeros"},
-		{Holed, "append a " + long, cause.LostPart, "a has 509 zeros from byte 3 on"},
+		{WritesLost, "append a xy", cause.LostWrites, "a has lost its last 2 bytes"},
+		{WritesLost, "patch a x", cause.LostWrites, "a has lost its changes"},
+		{WritesLost, "overwrite a x", cause.LostByRewrite, "a is empty: it was overwritten"},
+		{WritesLost, "append b x; sync .", cause.LostContents, "b is empty: its name reached the disk"},
+		{WritesLost, "append b xy; rename b a; sync .", cause.LostContents, "a is empty: its name reached the disk, but its 2 bytes"},
+		{WritesLost, "append b x; sync b", cause.LostName, "b is gone"},
+		{WritesLost, "remove a", cause.LostName, "a is back"},
+		{WritesLost, "append b x; sync b; rename b a", cause.LostName, "a is the earlier file"},
+		{WritesLost, "append a.new x", cause.LostTemporary, "a.new is gone"},
+		{WritesLost, "append a.tmp x", cause.LostTemporary, "a.tmp is gone"},
+		{WritesLost, "append temp1 x", cause.LostTemporary, "temp1 is gone"},
+		{WritesTorn, "append a x", cause.LostWrites, "a has lost its last 1 bytes"},
+		{WritesTorn, "append a wxyz", cause.LostPart, "a ends in a torn write: it has 2 of the 4 bytes"},
+		{WritesBlank, "append a wxyz", cause.LostPart, "a ends in 4 zeros"},
+		{WritesHoled, "append a " + long, cause.LostPart, "a has 509 zeros from byte 3 on"},
 	} {
 		t.Run(c.text, func(t *testing.T) {
 			s, dir := newSupply(t, nil)
@@ -51,7 +51,7 @@ func TestEveryKindOfLossHasItsCause(t *testing.T) {
 // requireLoss makes the power fail and requires that exactly one file loses something.
 func requireLoss(t *testing.T, s *Supply, wantCause, wantText string) {
 	t.Helper()
-	losses, err := s.Fail()
+	losses, err := s.CutPower()
 	require.NoError(t, err)
 	require.Len(t, losses, 1)
 	assert.Equal(t, wantCause, losses[0].Cause)
@@ -63,7 +63,7 @@ func TestALossFromBeforeARestartHasACauseOfItsOwn(t *testing.T) {
 		s, dir := newSupply(t, nil)
 		runScript(t, s, dir, "append a x")
 		s.EndWith(PowerStaysOn)
-		losses, err := s.Fail()
+		losses, err := s.CutPower()
 		require.NoError(t, err)
 		require.Empty(t, losses)
 
@@ -77,7 +77,7 @@ func TestALossFromBeforeARestartHasACauseOfItsOwn(t *testing.T) {
 func TestAFileThatTheProgramLeftEmptyHasLostNothing(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	require.NoError(t, os.Truncate(filepath.Join(dir, "a"), 0))
-	losses, err := s.Fail()
+	losses, err := s.CutPower()
 	require.NoError(t, err)
 	assert.Empty(t, losses)
 }
@@ -85,7 +85,7 @@ func TestAFileThatTheProgramLeftEmptyHasLostNothing(t *testing.T) {
 func TestReservedSpaceIsNotTorn(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	require.NoError(t, os.Truncate(filepath.Join(dir, "a"), 3*pageSize))
-	s.EndWith(Torn)
+	s.EndWith(WritesTorn)
 	requireLoss(t, s, cause.LostWrites, "a has lost its last")
 }
 
@@ -110,7 +110,7 @@ func TestOnlySyncsInsideTheDirectoryAreCountedAndSlowed(t *testing.T) {
 		s, dir := newSupply(t, func() {})
 		syncs := 0
 		s.OnSync = func() { syncs++ }
-		s.Slow(time.Second)
+		s.SlowSyncs(time.Second)
 		began := time.Now()
 		runScript(t, s, dir, "sync a; sync .; append ../b x; sync ../b")
 		assert.Equal(t, 2*time.Second, time.Since(began))

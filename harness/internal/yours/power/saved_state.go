@@ -15,7 +15,7 @@ type savedState struct {
 // savedInode is an inode in a savedState.
 type savedInode struct {
 	Identity        fileID // zero if the file has no name left, because its number may be used again
-	Access          access
+	Access          permissions
 	Contents        contents
 	Entries         map[string]int // indexes into savedState.Inodes
 	Synced, Emptied bool
@@ -55,8 +55,8 @@ func (d *disk) saveInodes() (all []savedInode) {
 		if i, ok := indexes[n]; ok {
 			return i
 		}
-		a := savedInode{Access: n.currentAccess(), Contents: n.contents, Entries: map[string]int{}, Synced: n.synced, Emptied: n.emptied()}
-		if info, err := n.open.Stat(); err == nil && n.hasName() {
+		a := savedInode{Access: n.currentPermissions(), Contents: n.contents, Entries: map[string]int{}, Synced: n.synced, Emptied: n.isTruncated()}
+		if info, err := n.openFile.Stat(); err == nil && n.hasName() {
 			a.Identity = fileIDOf(info)
 		}
 		for name, file := range n.entries {
@@ -74,7 +74,7 @@ func (d *disk) saveInodes() (all []savedInode) {
 
 // restore makes d treat as durable exactly what an earlier disk did. Nobody may have touched the files since.
 func (d *disk) restore(saved []savedInode) error {
-	if err := d.scan(); err != nil {
+	if err := d.trackAllFiles(); err != nil {
 		return err
 	}
 	inodes := make([]*inode, len(saved))
@@ -89,7 +89,7 @@ func (d *disk) restore(saved []savedInode) error {
 		for name, file := range a.Entries {
 			n.entries[name] = inodes[file]
 		}
-		if n.open == nil {
+		if n.openFile == nil {
 			continue
 		}
 		if err := n.armDetector(); err != nil {

@@ -19,41 +19,41 @@ type Supply struct {
 
 	watchWrites bool
 
-	mu             sync.Mutex
-	disk           *disk
-	usesSyncWrites bool              // whether the program has asked for writes that need no sync
-	writes         map[uint32]*write // by thread: such writes that may still be under way
-	stallAt        Moment
-	ending         Ending
-	stalled        bool
-	refused        []string // calls that the program was told do not exist
-	watchErr       error    // the first error in watching; after it, disk may be wrong
+	mu               sync.Mutex
+	disk             *disk
+	usesSyncWrites   bool                  // whether the program has asked for writes that need no sync
+	writes           map[uint32]*syncWrite // by thread: such writes that may still be under way
+	stallAt          StallPoint
+	ending           Ending
+	stalled          bool
+	refusedCallNames []string // calls that the program was told do not exist
+	watchErr         error    // the first error in watching; after it, disk may be wrong
 }
 
-// Note begins a note in a history that says what a power failure has done to a file.
-const Note = "after the power failure, "
+// LossNotePrefix begins a note in a history that says what a power failure has done to a file.
+const LossNotePrefix = "after the power failure, "
 
-// Moment selects which sync will be the first that never ends.
-type Moment byte
+// StallPoint selects which sync will be the first that never ends.
+type StallPoint byte
 
-// The moments. The zero Moment is never.
+// The stall points. The zero StallPoint is never.
 const (
-	NextSync Moment = 'n'
+	NextSync StallPoint = 'n'
 	// RiskySync is the next sync at which a power failure would empty a file.
-	RiskySync Moment = 'b'
+	RiskySync StallPoint = 'b'
 	// DirSync is the next sync of a directory.
-	DirSync Moment = 'd'
+	DirSync StallPoint = 'd'
 )
 
 // Ending selects what the end of the program does to the writes that it has not synced.
 type Ending byte
 
-// The endings. Torn, Blank and Holed differ from Clean only for a file that has merely been appended to.
+// The endings. WritesTorn, WritesBlank and WritesHoled differ from WritesLost only for a file that has merely been appended to.
 const (
-	Clean        Ending = iota // they are lost
-	Torn                       // their first half is left
-	Blank                      // the file has grown a little, within its last sector, but holds only zeros there
-	Holed                      // they are left, except for their first sector; if that is all, as Torn
+	WritesLost   Ending = iota // they are lost
+	WritesTorn                 // their first half is left
+	WritesBlank                // the file has grown a little, within its last sector, but holds only zeros there
+	WritesHoled                // they are left, except for their first sector; if that is all, as WritesTorn
 	PowerStaysOn               // they are left, and still not durable in the program's next run
 )
 
@@ -70,7 +70,7 @@ func New(dir string, onStall func()) (*Supply, error) {
 	}
 
 	d := &disk{root: dir, inodes: map[fileID]*inode{}}
-	s := &Supply{disk: d, onStall: onStall, watchWrites: previous.WatchWrites, writes: map[uint32]*write{}}
+	s := &Supply{disk: d, onStall: onStall, watchWrites: previous.WatchWrites, writes: map[uint32]*syncWrite{}}
 	if previous.Inodes != nil {
 		return s, d.restore(previous.Inodes)
 	}
@@ -84,33 +84,33 @@ func (s *Supply) WatchesWrites() bool { return s.watchWrites }
 
 // Stall lets the disk stop at that moment. No sync ends from then on, so whatever the program still
 // acknowledges, it has not synced.
-func (s *Supply) Stall(when Moment) {
+func (s *Supply) Stall(when StallPoint) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stallAt = when
 }
 
-// Slow makes every later sync take that much longer. Syncs wait for each other, as on one disk.
-func (s *Supply) Slow(by time.Duration) { s.syncDelay.Store(int64(by)) }
+// SlowSyncs makes every later sync take that much longer. Syncs wait for each other, as on one disk.
+func (s *Supply) SlowSyncs(by time.Duration) { s.syncDelay.Store(int64(by)) }
 
-// EndWith chooses what Fail does. The default is Clean.
+// EndWith chooses what CutPower does. The default is WritesLost.
 func (s *Supply) EndWith(how Ending) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ending = how
 }
 
-// Refused returns the names of the calls that the program tried and was denied, because they could sync unseen.
-func (s *Supply) Refused() []string {
+// RefusedCalls returns the names of the calls that the program tried and was denied, because they could sync unseen.
+func (s *Supply) RefusedCalls() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clone(s.refused)
+	return slices.Clone(s.refusedCallNames)
 }
 
-// Fail leaves only the durable data in the directory and returns a Loss for each file that lost
-// something. The program must have ended. If the supply has missed anything that the program did, Fail
+// CutPower leaves only the durable data in the directory and returns a Loss for each file that lost
+// something. The program must have ended. If the supply has missed anything that the program did, CutPower
 // returns an error and changes nothing.
-func (s *Supply) Fail() (losses []Loss, err error) {
+func (s *Supply) CutPower() (losses []Loss, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for thread := range s.writes {
@@ -126,7 +126,7 @@ func (s *Supply) Fail() (losses []Loss, err error) {
 	next := savedState{WatchWrites: s.watchWrites || s.usesSyncWrites}
 	if s.ending == PowerStaysOn {
 		next.Inodes = s.disk.saveInodes()
-	} else if losses, err = s.disk.fail(s.ending); err != nil {
+	} else if losses, err = s.disk.loseUnsyncedData(s.ending); err != nil {
 		return nil, err
 	}
 	return losses, next.save(s.disk.root)
@@ -146,15 +146,15 @@ func (s *Supply) beforeSyncAll() bool {
 
 // mapping is a part of a file that the program has in its memory.
 type mapping struct {
-	number uint64 // the file's inode number; some file systems give stat another
-	path   string // leads to the file, unless it has been removed or the program sees other mounts
-	span   span
+	inodeNumber uint64 // the file's inode number; some file systems give stat another
+	path        string // leads to the file, unless it has been removed or the program sees other mounts
+	span        byteRange
 }
 
 // beforeMsync is like beforeSync, for a part of a file.
 func (s *Supply) beforeMsync(m mapping) bool {
 	s.mu.Lock()
-	n, err := s.disk.byInodeNumber(m.number)
+	n, err := s.disk.byInodeNumber(m.inodeNumber)
 	s.noteErrorLocked(err)
 	s.mu.Unlock()
 
@@ -171,7 +171,7 @@ func (s *Supply) locate(path string) (n *inode, inside bool) {
 	defer s.mu.Unlock()
 	n, err := s.disk.locate(path)
 	s.noteErrorLocked(err)
-	return n, n != nil && n.inside
+	return n, n != nil && n.belowRoot
 }
 
 // admitSync reports whether a sync may end and, if so, calls save with s.mu held. Only a sync inside the
@@ -210,8 +210,8 @@ func (s *Supply) shouldStall(ofDirectory bool) bool {
 func (s *Supply) noteRefused(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !slices.Contains(s.refused, name) {
-		s.refused = append(s.refused, name)
+	if !slices.Contains(s.refusedCallNames, name) {
+		s.refusedCallNames = append(s.refusedCallNames, name)
 	}
 }
 

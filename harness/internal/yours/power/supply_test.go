@@ -103,7 +103,7 @@ func TestOnlyWhatWasSyncedIsLeft(t *testing.T) {
 		t.Run(c.script, func(t *testing.T) {
 			s, dir := newSupply(t, nil)
 			require.True(t, runScript(t, s, dir, c.script))
-			losses, err := s.Fail()
+			losses, err := s.CutPower()
 			require.NoError(t, err)
 
 			assert.Equal(t, c.want, filesOf(t, dir))
@@ -119,18 +119,18 @@ func TestAnAppendCanBeLeftInPart(t *testing.T) {
 		how          Ending
 		script, want string
 	}{
-		{Torn, "append a wxyz", "oldwx"},
-		{Blank, "append a wxyz", "old\x00\x00\x00\x00"},
-		{Blank, "append a " + long, "old" + strings.Repeat("\x00", 508)},
-		{Holed, "append a wxyz", "oldwx"},
-		{Holed, "append a " + long, "old" + strings.Repeat("\x00", 509) + long[509:]},
-		{Torn, "patch a " + long, "old"},
-		{Holed, "append a wxyz; sync a", "oldwxyz"},
+		{WritesTorn, "append a wxyz", "oldwx"},
+		{WritesBlank, "append a wxyz", "old\x00\x00\x00\x00"},
+		{WritesBlank, "append a " + long, "old" + strings.Repeat("\x00", 508)},
+		{WritesHoled, "append a wxyz", "oldwx"},
+		{WritesHoled, "append a " + long, "old" + strings.Repeat("\x00", 509) + long[509:]},
+		{WritesTorn, "patch a " + long, "old"},
+		{WritesHoled, "append a wxyz; sync a", "oldwxyz"},
 	} {
 		s, dir := newSupply(t, nil)
 		runScript(t, s, dir, c.script)
 		s.EndWith(c.how)
-		_, err := s.Fail()
+		_, err := s.CutPower()
 		require.NoError(t, err)
 		assert.Equal(t, files{"a": c.want}, filesOf(t, dir), "%.20s", c.script)
 	}
@@ -154,14 +154,14 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 			runScript(t, s, dir, c.before)
 			written := filesOf(t, dir)
 			s.EndWith(PowerStaysOn)
-			_, err := s.Fail()
+			_, err := s.CutPower()
 			require.NoError(t, err)
 			require.Equal(t, written, filesOf(t, dir))
 
 			s, err = New(dir, nil)
 			require.NoError(t, err)
 			runScript(t, s, dir, c.after)
-			_, err = s.Fail()
+			_, err = s.CutPower()
 			require.NoError(t, err)
 			assert.Equal(t, c.want, filesOf(t, dir))
 		})
@@ -171,7 +171,7 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 func TestAFileMayBeSyncedUnderANameOutsideTheDirectory(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append ../b x; sync ../b; rename ../b a; sync .")
-	_, err := s.Fail()
+	_, err := s.CutPower()
 	require.NoError(t, err)
 	assert.Equal(t, files{"a": "x"}, filesOf(t, dir))
 }
@@ -180,7 +180,7 @@ func TestASyncOfEverythingSavesNamesAndContents(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append b x; remove a")
 	require.True(t, s.beforeSyncAll())
-	_, err := s.Fail()
+	_, err := s.CutPower()
 	require.NoError(t, err)
 	assert.Equal(t, files{"b": "x"}, filesOf(t, dir))
 }
@@ -194,7 +194,7 @@ func TestAStalledDiskEndsNoSync(t *testing.T) {
 	assert.False(t, s.beforeSyncAll())
 	assert.Equal(t, 1, stalls)
 
-	_, err := s.Fail()
+	_, err := s.CutPower()
 	require.NoError(t, err)
 	assert.Equal(t, files{"a": "old"}, filesOf(t, dir))
 }
@@ -210,7 +210,7 @@ func TestASupplyThatMissedACallChangesNothing(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append a x")
 	s.noteError(os.ErrPermission)
-	_, err := s.Fail()
+	_, err := s.CutPower()
 	assert.ErrorIs(t, err, os.ErrPermission)
 	assert.Equal(t, files{"a": "oldx"}, filesOf(t, dir))
 }
@@ -224,7 +224,7 @@ func TestAFileWithHolesComesBackAsItWas(t *testing.T) {
 	want := filesOf(t, dir)
 	runScript(t, s, dir, "sync a; append a y")
 
-	_, err := s.Fail()
+	_, err := s.CutPower()
 	require.NoError(t, err)
 	assert.True(t, want["a"] == filesOf(t, dir)["a"], "the contents differ")
 	info, err := os.Stat(path)

@@ -15,15 +15,15 @@ import (
 // be watched, and so no signal can interrupt them.
 type truncationDetector []byte
 
-const mark = "\x00no file begins with this mark\x00"
+const truncationMark = "\x00no file begins with this mark\x00"
 
 // newTruncationDetector returns a detector for f. It reports a truncation at once if f is empty.
 func newTruncationDetector(f *os.File) (truncationDetector, error) {
-	page, err := unix.Mmap(int(f.Fd()), 0, len(mark), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE)
+	page, err := unix.Mmap(int(f.Fd()), 0, len(truncationMark), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE)
 	if err != nil {
 		return nil, &os.PathError{Op: "mmap", Path: f.Name(), Err: err}
 	}
-	ignoringFaults(func() { copy(page, mark) })
+	ignoringFaults(func() { copy(page, truncationMark) })
 	return page, nil
 }
 
@@ -31,7 +31,7 @@ func newTruncationDetector(f *os.File) (truncationDetector, error) {
 func (t truncationDetector) truncated() bool {
 	intact := t == nil
 	if !intact {
-		ignoringFaults(func() { intact = string(t) == mark })
+		ignoringFaults(func() { intact = string(t) == truncationMark })
 	}
 	return !intact
 }

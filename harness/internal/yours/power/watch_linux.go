@@ -16,7 +16,7 @@ import (
 // locked its goroutine to that thread, and must never unlock it. It should do nothing else there, because
 // the calls of that thread are reported too.
 func (s *Supply) Watch() error {
-	listener, err := install(s.watchWrites)
+	listener, err := installFilter(s.watchWrites)
 	if err != nil {
 		return err
 	}
@@ -30,7 +30,7 @@ func (s *Supply) Watch() error {
 func (s *Supply) listen(listener int, starter uint32) {
 	defer unix.Close(listener)
 	for {
-		c, err := receive(listener)
+		c, err := receiveCall(listener)
 		if errors.Is(err, io.EOF) {
 			return
 		}
@@ -48,7 +48,7 @@ func (s *Supply) listen(listener int, starter uint32) {
 			_ = respond(listener, c, unix.ENOSYS) // it fails if the caller has been killed
 			continue
 		}
-		held, err := s.inspect(c)
+		held, err := s.inspectCall(c)
 		// A call with nonsense for arguments does nothing, and a caller that has died refuses every look.
 		if errors.Is(err, os.ErrPermission) && isWaiting(listener, c) {
 			s.noteError(fmt.Errorf("the harness may not look at which files the program uses: %w", err))
@@ -70,8 +70,8 @@ type call struct {
 	args   [6]uint64
 }
 
-// receive waits for the next call. It returns io.EOF if every thread with the filter has ended.
-func receive(listener int) (call, error) {
+// receiveCall waits for the next call. It returns io.EOF if every thread with the filter has ended.
+func receiveCall(listener int) (call, error) {
 	for {
 		ready := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}}
 		_, err := unix.Poll(ready, -1)

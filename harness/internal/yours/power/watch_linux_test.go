@@ -174,7 +174,7 @@ func TestEveryWayToSyncIsSeen(t *testing.T) {
 			start(t, s, cmd)
 			require.NoError(t, cmd.Wait())
 
-			_, err := s.Fail()
+			_, err := s.CutPower()
 			require.NoError(t, err)
 			assert.Equal(t, files{"a": want}, filesOf(t, dir))
 		})
@@ -196,7 +196,7 @@ func TestOnlyTheWritesThroughADescriptorWithODSYNCAreSafe(t *testing.T) {
 				cmd := command(t, dir, program)
 				start(t, s, cmd)
 				require.NoError(t, cmd.Wait())
-				_, err = s.Fail()
+				_, err = s.CutPower()
 				require.NoError(t, err)
 			}
 			assert.Equal(t, want, strings.TrimRight(filesOf(t, dir)["a"], "\x00"))
@@ -209,7 +209,7 @@ func TestARefusedCallIsNamed(t *testing.T) {
 	cmd := command(t, dir, "refused calls")
 	start(t, s, cmd)
 	require.NoError(t, cmd.Wait())
-	assert.Equal(t, []string{"io_uring_setup", "io_setup", "openat2"}, s.Refused())
+	assert.Equal(t, []string{"io_uring_setup", "io_setup", "openat2"}, s.RefusedCalls())
 }
 
 func TestAStalledProgramCanBeKilled(t *testing.T) {
@@ -222,7 +222,7 @@ func TestAStalledProgramCanBeKilled(t *testing.T) {
 	require.NoError(t, cmd.Process.Kill())
 	require.ErrorContains(t, cmd.Wait(), "killed")
 
-	_, err := s.Fail()
+	_, err := s.CutPower()
 	require.NoError(t, err)
 	assert.Equal(t, files{"a": "old"}, filesOf(t, dir))
 }
@@ -247,7 +247,7 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 		require.NoError(t, cmd.Process.Kill())
 		require.ErrorContains(t, cmd.Wait(), "killed")
 
-		losses, err := s.Fail()
+		losses, err := s.CutPower()
 		require.NoError(t, err)
 		require.Zero(t, len(losses))
 	}
@@ -257,18 +257,18 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append b x")
-	held, err := s.inspect(call{number: unix.SYS_SYNC, arch: arch})
+	held, err := s.inspectCall(call{number: unix.SYS_SYNC, arch: arch})
 	require.NoError(t, err)
 	assert.False(t, held)
-	_, err = s.Fail()
+	_, err = s.CutPower()
 	require.NoError(t, err)
 	assert.Equal(t, files{"a": "old", "b": "x"}, filesOf(t, dir))
 }
 
 func TestAProgramOfAnotherArchitectureIsNotJudged(t *testing.T) {
 	s, _ := newSupply(t, nil)
-	_, err := s.inspect(call{arch: unix.AUDIT_ARCH_I386})
+	_, err := s.inspectCall(call{arch: unix.AUDIT_ARCH_I386})
 	require.NoError(t, err)
-	_, err = s.Fail()
+	_, err = s.CutPower()
 	assert.ErrorContains(t, err, "another architecture")
 }

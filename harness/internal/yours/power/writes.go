@@ -4,10 +4,10 @@ package power
 // The kernel reports a call before it is carried out, and never its result. So the supply notes where a
 // write will go, and reads those pages from the file once the thread is known to be past it.
 
-// write is a write that syncs itself.
-type write struct {
+// syncWrite is a write that syncs itself.
+type syncWrite struct {
 	file   *inode
-	span   span
+	span   byteRange
 	length int64 // 0 unless it goes to the descriptor's position, which other threads may move first
 }
 
@@ -23,7 +23,7 @@ func (s *Supply) noteSyncWrites() {
 
 // beforeSyncWrite is called before a thread makes w, to the file at path. It reports whether that write may
 // happen.
-func (s *Supply) beforeSyncWrite(thread uint32, path string, w write) bool {
+func (s *Supply) beforeSyncWrite(thread uint32, path string, w syncWrite) bool {
 	n, inside := s.locate(path)
 	return n == nil || s.admitSync(inside, false, func() error {
 		w.file = n

@@ -13,9 +13,9 @@ var (
 	errorDetail = regexp.MustCompile(`^(\s|[}\]]$|Node\.js v\d)`)
 )
 
-// FatalError returns the index of the line that names the error with which a program's output ends, if
+// FatalErrorIndex returns the index of the line that names the error with which a program's output ends, if
 // its details follow that line. Otherwise it returns -1.
-func FatalError(lines []string) int {
+func FatalErrorIndex(lines []string) int {
 	if i := slices.IndexFunc(lines, goCrash.MatchString); i >= 0 {
 		return i
 	}
@@ -32,10 +32,10 @@ func FatalError(lines []string) int {
 // ErrorPattern recognises one kind of fatal error in a program's output.
 type ErrorPattern struct{ pattern *regexp.Regexp }
 
-// In reports whether the error with which output ends matches s. What was logged before does not count.
-func (s ErrorPattern) In(output string) bool {
+// MatchesEndOf reports whether the error with which output ends matches s. What was logged before does not count.
+func (s ErrorPattern) MatchesEndOf(output string) bool {
 	lines := strings.Split(output, "\n")
-	begin := FatalError(lines)
+	begin := FatalErrorIndex(lines)
 	if begin < 0 {
 		begin = max(0, len(lines)-2) // Rust adds a note
 	}

@@ -20,7 +20,7 @@ func TestEachFatalErrorMatchesItsOwnPatternOnly(t *testing.T) {
 	} {
 		for _, line := range lines {
 			for name, pattern := range patterns {
-				assert.Equal(t, name == want, pattern.In("listening\n"+line), "%s in %q", name, line)
+				assert.Equal(t, name == want, pattern.MatchesEndOf("listening\n"+line), "%s in %q", name, line)
 			}
 		}
 	}
@@ -36,6 +36,6 @@ func TestOnlyTheErrorThatEndsTheOutputIsMatched(t *testing.T) {
 		"Error: write EPIPE\n    at f (s.js:7)\n    at s.js:9":  true,
 		"write EPIPE\n    and then\n    something else":         false,
 	} {
-		assert.Equal(t, want, BrokenConnection.In(output), output)
+		assert.Equal(t, want, BrokenConnection.MatchesEndOf(output), output)
 	}
 }

@@ -88,7 +88,7 @@ func TestTheFatalErrorIsTheOneThatEndsTheOutput(t *testing.T) {
 		python + "KeyError: 3":              -1,
 		"listening\npanic: nil map\nmain()": 1,
 	} {
-		assert.Equal(t, want, FatalError(strings.Split(output, "\n")), output)
+		assert.Equal(t, want, FatalErrorIndex(strings.Split(output, "\n")), output)
 	}
 }
 

@@ -34,7 +34,7 @@ func FirstTraceback(h history.History) (first Traceback, found bool) {
 		}
 		at := all[begin].At
 		if !found || at < first.At || at == first.At && node < first.Node {
-			first, found = shorten(all[begin:end]), true
+			first, found = shortenTraceback(all[begin:end]), true
 		}
 	}
 	return first, found
@@ -47,10 +47,10 @@ var (
 	pythonChain   = regexp.MustCompile(`^(During handling of the above|The above exception was)`)
 
 	// The other languages name the error first.
-	goPanic       = regexp.MustCompile(`^(panic|fatal error): |http: panic serving `)
-	rustPanic     = regexp.MustCompile(`^thread '.*' .*panicked at `)
-	exceptionLine = regexp.MustCompile(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
-	frame         = regexp.MustCompile(`^\s+at \S.*(\)|:\d+)( \{)?$`)
+	goPanic        = regexp.MustCompile(`^(panic|fatal error): |http: panic serving `)
+	rustPanic      = regexp.MustCompile(`^thread '.*' .*panicked at `)
+	exceptionLine  = regexp.MustCompile(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
+	stackFrameLine = regexp.MustCompile(`^\s+at \S.*(\)|:\d+)( \{)?$`)
 
 	// goFileLine matches the second line of a frame of Go, and goLibrary a function that is not the reader's.
 	goFileLine = regexp.MustCompile(`^\t.*\.(go|s):\d+`)
@@ -97,8 +97,8 @@ func tracebackAtStart(lines []history.Event) (n int, cause string) {
 	case rustPanic.MatchString(first): // the message is on the next line
 		n = min(len(lines), 2)
 		return n, first + lines[n-1].Text
-	case exceptionLine.MatchString(first) && !frame.MatchString(first):
-		for n = 1; n < len(lines) && frame.MatchString(lines[n].Text); n++ {
+	case exceptionLine.MatchString(first) && !stackFrameLine.MatchString(first):
+		for n = 1; n < len(lines) && stackFrameLine.MatchString(lines[n].Text); n++ {
 		}
 		if n > 1 {
 			return n, first
@@ -107,8 +107,8 @@ func tracebackAtStart(lines []history.Event) (n int, cause string) {
 	return 0, ""
 }
 
-// shorten keeps the error of a traceback, and its innermost frames.
-func shorten(events []history.Event) Traceback {
+// shortenTraceback keeps the error of a traceback, and its innermost frames.
+func shortenTraceback(events []history.Event) Traceback {
 	var lines []string
 	for _, e := range events {
 		lines = append(lines, e.Text)

@@ -13,25 +13,25 @@ import (
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
-// key is the key that clients write and read.
-const key = "/kv/seats"
+// clientKey is the key that clients write and read.
+const clientKey = "/kv/seats"
 
 // request is a client's request to the node. It runs in the background.
 type request struct {
-	began  time.Time
-	answer atomic.Int64 // the HTTP status; 0 until there is one, and hungUp if there never will be
+	began      time.Time
+	httpStatus atomic.Int64 // the HTTP status; 0 until there is one, and hungUp if there never will be
 }
 
 const hungUp = -1
 
-func (r *request) status() int     { return int(r.answer.Load()) }
+func (r *request) status() int     { return int(r.httpStatus.Load()) }
 func (r *request) succeeded() bool { return r.status()/100 == 2 }
 func (r *request) failed() bool    { return r.status() != 0 && !r.succeeded() }
 
-// request sends the node a PUT or a GET.
-func (c *conversation) request(method string) *request {
+// sendClientRequest sends the node a PUT or a GET.
+func (c *conversation) sendClientRequest(method string) *request {
 	r := &request{began: time.Now()}
-	name, url := raftwatch.Name(c.id), "http://"+c.clients+key
+	name, url := raftwatch.NodeName(c.nodeID), "http://"+c.clients+clientKey
 	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + method})
 	c.tasks.Go(func() {
 		value := ""
@@ -40,20 +40,20 @@ func (c *conversation) request(method string) *request {
 		}
 		status, _, err := c.exchange(c.ctx, method, url, value)
 		if err != nil {
-			r.answer.Store(hungUp)
+			r.httpStatus.Store(hungUp)
 			return
 		}
 		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", method, status)})
-		r.answer.Store(int64(status))
+		r.httpStatus.Store(int64(status))
 	})
 	return r
 }
 
-func (c *conversation) put() *request { return c.request(http.MethodPut) }
+func (c *conversation) put() *request { return c.sendClientRequest(http.MethodPut) }
 
-// retry returns write, or a new one if write is nil or has failed. A node may refuse clients for a
+// retryWrite returns write, or a new one if write is nil or has failed. A node may refuse clients for a
 // while after it has won.
-func (c *conversation) retry(write *request) *request {
+func (c *conversation) retryWrite(write *request) *request {
 	if write == nil || write.failed() && time.Since(write.began) > 2*pollInterval {
 		return c.put()
 	}

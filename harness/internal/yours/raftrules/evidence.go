@@ -14,14 +14,14 @@ import (
 // next election: a node that had taken the lead would not begin one. It answers the node's requests for
 // votes in that term with answer.
 func (c *conversation) requireNoLeadership(term int, answer func(*call), format string, args ...any) {
-	c.until(noSecondElection, func(m *call) bool {
+	c.awaitOrFail(noSecondElectionComplaint, func(m *call) bool {
 		if m != nil && m.FromLeader() && m.Term >= term {
 			c.end(Broken, format, args...)
 		}
-		if m.is(raftwatch.RequestVote) && m.Term == term {
+		if m.isKind(raftwatch.RequestVote) && m.Term == term {
 			answer(m)
 		}
-		return m.is(raftwatch.RequestVote) && m.Term > term
+		return m.isKind(raftwatch.RequestVote) && m.Term > term
 	})
 }
 
@@ -29,7 +29,7 @@ func (c *conversation) requireNoLeadership(term int, answer func(*call), format 
 // includes the entry of write, if there is one.
 func (c *conversation) requireNoCommitAfter(index int, write *request, although string) {
 	led := false
-	c.watch(func(m *call) {
+	c.watchMessages(func(m *call) {
 		if c.isFromCurrentLeader(m) {
 			led = true
 			c.require(m.Commit <= index, "says that entry %d is committed, although %s", m.Commit, although)
@@ -49,9 +49,9 @@ func (c *conversation) requirePromptCommit(index int, write *request, led bool) 
 	var acknowledged time.Time // when the leader was first given a reason to commit
 	ownTerm := false           // whether that was an entry of its own term, which not every leader waits for
 	gaveUp := false
-	shown := c.within(maxWait, func(m *call) bool {
-		write = c.retry(write)
-		gaveUp = m.is(raftwatch.RequestVote) && m.Term > c.term
+	shown := c.happensWithin(maxWait, func(m *call) bool {
+		write = c.retryWrite(write)
+		gaveUp = m.isKind(raftwatch.RequestVote) && m.Term > c.term
 		if !c.isFromCurrentLeader(m) {
 			return gaveUp || watchesClient && write.succeeded()
 		}
@@ -66,21 +66,21 @@ func (c *conversation) requirePromptCommit(index int, write *request, led bool) 
 	took := time.Since(acknowledged)
 	switch {
 	case gaveUp && !led:
-		c.timerInterfered()
+		c.abandonForTimer()
 	case gaveUp:
 	case !shown && c.repliesHaveExtraFields():
-		c.end(Skipped, cannotFillIn)
+		c.end(Skipped, cannotFillInReason)
 	case !shown:
-		c.needs(false, "a leader that commits")
+		c.skipUnlessPrerequisite(false, "a leader that commits")
 	case acknowledged.IsZero(): // it committed too early, but only after the watch
-		c.tooSlow(2 * c.watchTime)
+		c.abandonAsTooSlow(2 * c.watchTime)
 	case 2*took > c.watchTime:
-		c.tooSlow(took)
+		c.abandonAsTooSlow(took)
 	}
 }
 
-// tooSlow gives up this attempt, because the node takes that long to act on a reply.
-func (c *conversation) tooSlow(took time.Duration) {
+// abandonAsTooSlow gives up this attempt, because the node takes that long to act on a reply.
+func (c *conversation) abandonAsTooSlow(took time.Duration) {
 	c.watchTime = 3 * took
 	c.retryable = c.watchTime <= maxWait
 	c.end(Unknown, "your node took %v to act on a reply, longer than the judge had watched it", took.Round(10*time.Millisecond))

@@ -46,9 +46,9 @@ func editReplies(edit func(n *raft, reply []byte) []byte) func(*raft) {
 
 // withLogEnd makes a follower say where its log ends, in a field that the pages do not know.
 var withLogEnd = editReplies(func(n *raft, reply []byte) []byte {
-	o := parse(reply)
-	o["Tail"] = encode(n.lastIndex())
-	return encode(o)
+	o := parseObject(reply)
+	o["Tail"] = encodeJSON(n.lastIndex())
+	return encodeJSON(o)
 })
 
 func withNoOp(n *raft) {
@@ -87,7 +87,7 @@ func TestOtherRightNodesGetNoRedLine(t *testing.T) {
 			results, err := askAll(t, 7, change)
 			require.NoError(t, err)
 			for _, r := range results {
-				assert.False(t, r.Verdict == Broken || r.Open(), "%s %s: %s", r.Verdict, r.Name, r.Saw)
+				assert.False(t, r.Verdict == Broken || r.BlocksGreenVerdict(), "%s %s: %s", r.Verdict, r.Name, r.Observed)
 			}
 		})
 	}
@@ -120,7 +120,7 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
 		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
 		{"an earlier term is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
-		{"two disks of three are enough", both(neverCommits, withLogEnd), Skipped, false, cannotFillIn},
+		{"two disks of three are enough", both(neverCommits, withLogEnd), Skipped, false, cannotFillInReason},
 		{"a refusal is no vote", withoutElections, Skipped, true, "needs elections"},
 		{"one disk is not enough", neverCommits, Skipped, true, "needs a leader that commits"},
 		{"an earlier term is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
@@ -130,8 +130,8 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 		t.Run(c.rule, func(t *testing.T) {
 			result := askOne(t, c.rule, c.change)
 			assert.Equal(t, c.verdict, result.Verdict)
-			assert.Equal(t, c.open, result.Open())
-			assert.Contains(t, result.Saw, c.why)
+			assert.Equal(t, c.open, result.BlocksGreenVerdict())
+			assert.Contains(t, result.Observed, c.why)
 		})
 	}
 }
@@ -141,7 +141,7 @@ func TestANodeThatStallsOnceIsAskedAgain(t *testing.T) {
 	var stalled atomic.Bool
 	results, err := askAll(t, 5, both(withoutElections, func(n *raft) {
 		n.do.onAppend = func(a appendArgs) reply {
-			const ofAWrittenRule = 9 // see commitsOnlyWhatItHas
+			const ofAWrittenRule = 9 // see askCommitsOnlyWhatItHas
 			if a.LeaderCommit == ofAWrittenRule && a.end() == 1 && !stalled.Swap(true) {
 				n.hang()
 			}
@@ -163,7 +163,7 @@ func TestARunThatEndsEarlyBlamesNoNode(t *testing.T) {
 			s.ctx = ctx
 			results, err := s.askAll()
 			require.NoError(t, err)
-			assert.Equal(t, Unknown, results[0].Verdict, "after %v: %s", budget, results[0].Saw)
+			assert.Equal(t, Unknown, results[0].Verdict, "after %v: %s", budget, results[0].Observed)
 		})
 	}
 }
@@ -172,19 +172,19 @@ func TestTheRandomLineNeedsEvidence(t *testing.T) {
 	all := activity{accepted: true, committed: true}
 	for want, tried := range map[Verdict][][]trial{
 		Kept: {
-			{{Result: Result{Verdict: Kept}, seen: activity{accepted: true}}, {Result: Result{Verdict: Kept}, seen: activity{committed: true}}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: activity{accepted: true}}, {Result: Result{Verdict: Kept}, nodeActivity: activity{committed: true}}},
 		},
 		Unknown: {
-			{{Result: Result{Verdict: Kept}, seen: activity{accepted: true}}},
-			{{Result: Result{Verdict: Kept}, seen: activity{committed: true}}},
-			{{Result: Result{Verdict: Kept}, seen: all}, {Result: Result{Verdict: Unknown}, seen: all}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: activity{accepted: true}}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: activity{committed: true}}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: all}, {Result: Result{Verdict: Unknown}, nodeActivity: all}},
 		},
 		Skipped: {
-			{{Result: Result{Verdict: Kept}, seen: all}, {Result: Result{Verdict: Skipped}, seen: all}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: all}, {Result: Result{Verdict: Skipped}, nodeActivity: all}},
 		},
 	} {
 		for _, trials := range tried {
-			assert.Equal(t, want, new(session).summarise(trials).Verdict, "%+v", trials)
+			assert.Equal(t, want, new(session).summariseTrials(trials).Verdict, "%+v", trials)
 		}
 	}
 }
@@ -206,7 +206,7 @@ func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
 	}
 	for _, lacks := range slices.Sorted(maps.Keys(foreign)) {
 		_, err := askAll(t, 7, foreign[lacks])
-		var got Foreign
+		var got ForeignProtocolError
 		require.ErrorAs(t, err, &got, lacks)
 		assert.Contains(t, got.Lacks, lacks)
 	}

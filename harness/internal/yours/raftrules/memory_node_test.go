@@ -130,7 +130,7 @@ func (p *process) hang() {
 
 // rpc sends a request and reports whether a reply came within a second. It does not hold the lock while it waits.
 func (p *process) rpc(addr string, kind raftwatch.Kind, args any) (r reply, ok bool) {
-	body := bytes.NewReader(encode(args))
+	body := bytes.NewReader(encodeJSON(args))
 	<-p.lock
 	defer p.acquire()
 	ctx, cancel := context.WithTimeout(p.ctx, time.Second)
@@ -163,7 +163,7 @@ func handle[A any](n *raft, body []byte, f func(A) reply) (answer []byte) {
 	if err := json.Unmarshal(body, &args); err != nil {
 		panic(err)
 	}
-	n.run(func() { answer = encode(f(args)) })
+	n.run(func() { answer = encodeJSON(f(args)) })
 	if answer == nil {
 		panic(http.ErrAbortHandler)
 	}

@@ -399,5 +399,5 @@ func (n *raft) onVoteRequest(a voteArgs) reply {
 }
 
 func (n *raft) isUpToDate(a voteArgs) bool {
-	return !at(a.LastLogIndex, a.LastLogTerm).Before(at(n.lastIndex(), n.at(n.lastIndex()).Term))
+	return !entryAt(a.LastLogIndex, a.LastLogTerm).Before(entryAt(n.lastIndex(), n.at(n.lastIndex()).Term))
 }

@@ -12,8 +12,8 @@ import (
 
 // The moves in this file belong to a played leader or candidate: they send the node a message.
 
-// post sends m as node from and returns the answer as it comes.
-func (c *conversation) post(from int, m raftwatch.Message) (status int, body []byte, err error) {
+// postRaw sends m as node from and returns the answer as it comes.
+func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
 	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
 	defer cancel()
 	return c.exchange(ctx, http.MethodPost, "http://"+c.nodes+raftwatch.Path+string(m.Kind), string(c.encodeRequest(from, m)))
@@ -21,15 +21,15 @@ func (c *conversation) post(from int, m raftwatch.Message) (status int, body []b
 
 // send sends m as node from and returns the reply.
 func (c *conversation) send(from int, m raftwatch.Message) raftwatch.Reply {
-	arrived := c.message(from, c.id, m.String())
-	status, body, err := c.post(from, m)
+	arrived := c.recordMessage(from, c.nodeID, m.String())
+	status, body, err := c.postRaw(from, m)
 	arrived()
 	if errors.Is(err, context.DeadlineExceeded) {
-		c.unrelated = true
-		c.timeOut("does not reply to this " + string(m.Kind))
+		c.failureUnrelated = true
+		c.endOnTimeout("does not reply to this " + string(m.Kind))
 	}
 	if err != nil {
-		c.watch(func(*call) {}) // it may be about to exit, which says more
+		c.watchMessages(func(*call) {}) // it may be about to exit, which says more
 		c.failUnrelated("hung up on this %s instead of replying", m.Kind)
 	}
 	if status != http.StatusOK {
@@ -37,23 +37,23 @@ func (c *conversation) send(from int, m raftwatch.Message) raftwatch.Reply {
 	}
 	r, err := raftwatch.ReadReply(body)
 	if err != nil {
-		c.unreadable = true
+		c.replyUnreadable = true
 		c.failUnrelated("answered this %s with %.60q, which the judge cannot read as %v", m.Kind, body, err)
 	}
-	if m.Kind == raftwatch.InstallSnapshot && parse(body).get("success") == nil { // as in the paper
+	if m.Kind == raftwatch.InstallSnapshot && parseObject(body).get("success") == nil { // as in the paper
 		r.Success = r.Term <= m.Term
 	}
-	c.message(c.id, from, r.Describe(m))()
-	c.played.knows(r.Term)
+	c.recordMessage(c.nodeID, from, r.Describe(m))()
+	c.playedPeers.noteTerm(r.Term)
 	return r
 }
 
-// newTerm moves the played nodes to a term that the node has not seen and returns it. It is 0 at
+// beginNewTerm moves the played nodes to a term that the node has not seen and returns it. It is 0 at
 // the stages without terms.
-func (c *conversation) newTerm() int {
-	c.follower()
-	c.leads = false
-	if c.terms() {
+func (c *conversation) beginNewTerm() int {
+	c.startAsFollower()
+	c.nodeLeads = false
+	if c.hasTerms() {
 		c.term = (c.term/termJump + 1) * termJump
 	}
 	return c.term
@@ -64,29 +64,29 @@ func (c *conversation) newTerm() int {
 func (c *conversation) sendAsLeader(m raftwatch.Message) bool {
 	for range maxAttempts {
 		m.Term = c.term
-		r := c.send(c.first(), m)
-		if r.Term <= m.Term || !c.terms() {
+		r := c.send(c.firstPeer(), m)
+		if r.Term <= m.Term || !c.hasTerms() {
 			return r.Success
 		}
 		c.term = r.Term
-		c.newTerm()
+		c.beginNewTerm()
 	}
-	c.timerInterfered()
+	c.abandonForTimer()
 	return false
 }
 
-// at returns the position of an entry.
-func at(index, term int) raftwatch.Position { return raftwatch.Position{Index: index, Term: term} }
+// entryAt returns the position of an entry.
+func entryAt(index, term int) raftwatch.Position { return raftwatch.Position{Index: index, Term: term} }
 
 // logStart is the position before the first entry.
 var logStart raftwatch.Position
 
 // appendRequest returns an AppendEntries with count entries of a term, which follow prev.
 func (c *conversation) appendRequest(prev raftwatch.Position, count, term int) raftwatch.Message {
-	c.needs(c.knows(anEntry), "a leader that sends entries, to see how your store writes them")
+	c.skipUnlessPrerequisite(c.hasSample(entrySample), "a leader that sends entries, to see how your store writes them")
 	m := raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev}
 	for i := range count {
-		m.Entries = append(m.Entries, at(prev.Index+1+i, term))
+		m.Entries = append(m.Entries, entryAt(prev.Index+1+i, term))
 	}
 	return m
 }
@@ -125,27 +125,27 @@ func voteRequest(term int, last raftwatch.Position) raftwatch.Message {
 	return raftwatch.Message{Kind: raftwatch.RequestVote, Term: term, Last: last}
 }
 
-// votes reports whether the node votes for a candidate in the played nodes' term. A node may ignore
+// grantsVote reports whether the node votes for a candidate in the played nodes' term. A node may ignore
 // candidates while it believes in a leader (section 6 of the paper), so they ask until it listens.
-func (c *conversation) votes(candidate int, last raftwatch.Position) bool {
+func (c *conversation) grantsVote(candidate int, last raftwatch.Position) bool {
 	for began := time.Now(); time.Since(began) < maxWait; {
 		r := c.send(candidate, voteRequest(c.term, last))
 		if r.Term > c.term {
-			c.timerInterfered()
+			c.abandonForTimer()
 		}
 		if r.Success || r.Term == c.term {
 			return r.Success
 		}
-		c.watch(func(*call) {})
+		c.watchMessages(func(*call) {})
 	}
-	c.timeOut("does not adopt the later term of a RequestVote")
+	c.endOnTimeout("does not adopt the later term of a RequestVote")
 	return false
 }
 
-// sampleSnapshot waits for the store's own InstallSnapshot and returns it.
-func (c *conversation) sampleSnapshot() raftwatch.Message {
+// awaitSampleSnapshot waits for the store's own InstallSnapshot and returns it.
+func (c *conversation) awaitSampleSnapshot() raftwatch.Message {
 	<-c.snapshotTaken
-	c.applies(c.snapshot != nil, "needs a leader that sends its snapshot")
-	c.applies(!c.snapshot.Partial, "needs a snapshot that fits into one message")
+	c.skipUnlessApplicable(c.snapshot != nil, "needs a leader that sends its snapshot")
+	c.skipUnlessApplicable(!c.snapshot.Partial, "needs a snapshot that fits into one message")
 	return c.snapshot.Message
 }

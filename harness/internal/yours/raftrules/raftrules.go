@@ -64,43 +64,43 @@ const (
 
 // Result is the outcome of the conversation about one rule.
 type Result struct {
-	Piece   string // the page and the piece that teach the rule, such as "07.4"
-	Name    string // the rule in a few words
-	Rule    string // the rule in a sentence, with its reason
-	Verdict Verdict
-	Saw     string          // what happened, unless the rule was kept
-	Events  []history.Event // the conversation
-	Node    Node            // nil if none was started
-	Timed   bool            // the verdict rests on the clock
+	Piece        string // the page and the piece that teach the rule, such as "07.4"
+	Name         string // the rule in a few words
+	Rule         string // the rule in a sentence, with its reason
+	Verdict      Verdict
+	Observed     string          // what happened, unless the rule was kept
+	Events       []history.Event // the conversation
+	Node         Node            // nil if none was started
+	RestsOnClock bool            // the verdict rests on the clock
 
 	lacksPrerequisite bool // it was skipped for want of something that every right store has
 }
 
-// Open reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
-func (r Result) Open() bool { return r.Verdict == Unknown || r.lacksPrerequisite }
+// BlocksGreenVerdict reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
+func (r Result) BlocksGreenVerdict() bool { return r.Verdict == Unknown || r.lacksPrerequisite }
 
-// Foreign is the error for a store that does not speak the messages of the pages.
-type Foreign struct{ Lacks string }
+// ForeignProtocolError is the error for a store that does not speak the messages of the pages.
+type ForeignProtocolError struct{ Lacks string }
 
-func (f Foreign) Error() string { return "the store has no " + f.Lacks }
+func (f ForeignProtocolError) Error() string { return "the store has no " + f.Lacks }
 
 const (
-	maxNodes    = 40 // nodes that run side by side; they mostly wait for their timers
-	maxAttempts = 4  // how often a conversation is begun if a timer keeps getting in its way
+	maxConcurrentNodes = 40 // nodes that run side by side; they mostly wait for their timers
+	maxAttempts        = 4  // how often a conversation is begun if a timer keeps getting in its way
 )
 
 // Ask returns a result for each rule of the stage, in the order of the pages, and then one for the
-// random conversations. If no node can be started, it returns only that result. The error is a Foreign.
+// random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	return j.newSession(ctx, newLoopback()).askAll()
 }
 
 func (j Judge) newSession(ctx context.Context, n network) *session {
-	return &session{Judge: j, ctx: ctx, network: n, slots: make(chan struct{}, maxNodes), snapshotTaken: make(chan struct{})}
+	return &session{Judge: j, ctx: ctx, network: n, nodeSlots: make(chan struct{}, maxConcurrentNodes), snapshotTaken: make(chan struct{})}
 }
 
 func (s *session) askAll() ([]Result, error) {
-	if failed, err := s.learn(); err != nil || failed != nil {
+	if failed, err := s.learnDialect(); err != nil || failed != nil {
 		return failed, err
 	}
 
@@ -111,11 +111,11 @@ func (s *session) askAll() ([]Result, error) {
 	var all sync.WaitGroup
 	for i, r := range slices.Backward(asked) { // the later conversations are the longer ones
 		all.Go(func() {
-			results[i] = s.ask(r)
+			results[i] = s.askRule(r)
 			if r.takesSnapshot {
 				close(s.snapshotTaken)
 			}
-			if results[i].Verdict == Broken && !results[i].Timed {
+			if results[i].Verdict == Broken && !results[i].RestsOnClock {
 				stopRandom()
 			}
 		})
@@ -127,36 +127,36 @@ func (s *session) askAll() ([]Result, error) {
 	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
 	// again alone, until it is certain that there is a red line and which is the first.
 	for i, r := range asked {
-		if results[i].Timed {
-			results[i] = s.ask(r)
+		if results[i].RestsOnClock {
+			results[i] = s.askRule(r)
 		}
 		if results[i].Verdict == Broken {
-			return append(results, s.randomLine(Skipped, "needs the rules above")), nil
+			return append(results, s.randomResult(Skipped, "needs the rules above")), nil
 		}
 	}
-	return append(results, s.summarise(tried)), nil
+	return append(results, s.summariseTrials(tried)), nil
 }
 
 // session is what all conversations with one store share.
 type session struct {
 	Judge
 	dialect
-	ctx     context.Context
-	network network
-	slots   chan struct{} // holds a token for each node that runs
+	ctx       context.Context
+	network   network
+	nodeSlots chan struct{} // holds a token for each node that runs
 
 	snapshotTaken chan struct{} // closed once the next two fields are final
 	cutsLog       bool
 	snapshot      *call // an InstallSnapshot that the store has sent, or nil
 }
 
-// terms reports whether messages have terms. A store may have come further than the stage that is asked.
-func (s *session) terms() bool { return s.Stage >= 7 || s.elects }
+// hasTerms reports whether messages have terms. A store may have come further than the stage that is asked.
+func (s *session) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
 
-// ask holds the conversation about r, again if it could not be told.
-func (s *session) ask(r rule) Result {
+// askRule holds the conversation about r, again if it could not be told.
+func (s *session) askRule(r rule) Result {
 	var result Result
-	watchTime := firstWatch
+	watchTime := initialWatchTime
 	for range maxAttempts {
 		c := s.newConversation(s.ctx)
 		c.skipsQueue, c.watchTime = r.takesSnapshot, watchTime

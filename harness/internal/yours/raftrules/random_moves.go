@@ -17,10 +17,10 @@ type move struct {
 
 // script is all that a seed decides about one conversation.
 type script struct {
-	size     int
-	leads    bool // where there are no elections: whether the node is number 1
-	snapshot bool // whether the peers begin with the entries of the store's snapshot
-	moves    []move
+	clusterSize        int
+	nodeLeads          bool // where there are no elections: whether the node is number 1
+	beginsWithSnapshot bool // whether the peers begin with the entries of the store's snapshot
+	moves              []move
 }
 
 // action is what a move does.
@@ -33,32 +33,32 @@ var actionWeights = []struct {
 }{
 	{7, (*cluster).holdElection},
 	{1, (*cluster).campaignAlone},
-	{2, (*cluster).rivalAlone},
+	{2, (*cluster).campaignAsLoneRival},
 	{20, (*cluster).replicate},
 	{12, (*cluster).deliverLate},
-	{3, (*cluster).repeatRecent},
-	{8, (*cluster).answerOne},
-	{3, (*cluster).releaseOne},
-	{3, (*cluster).cooperate},
+	{3, (*cluster).repeatRecentRequests},
+	{8, (*cluster).answerOneRequest},
+	{3, (*cluster).releaseOneReply},
+	{3, (*cluster).answerPromptly},
 	{3, (*cluster).write},
 }
 
-// openings lists how an election of the node may go on: it wins, it beats a rival, it loses to one, or its
+// electionOpenings lists how an election of the node may go on: it wins, it beats a rival, it loses to one, or its
 // requests are late.
-var openings = [][]action{
-	{(*cluster).cooperate, (*cluster).write, (*cluster).cooperate},
-	{(*cluster).rivalAlone, (*cluster).cooperate, (*cluster).repeatRecent, (*cluster).write},
-	{(*cluster).rival, (*cluster).repeatRecent},
-	{(*cluster).holdElection, (*cluster).campaignAlone, (*cluster).cooperate, (*cluster).repeatRecent, (*cluster).rival},
+var electionOpenings = [][]action{
+	{(*cluster).answerPromptly, (*cluster).write, (*cluster).answerPromptly},
+	{(*cluster).campaignAsLoneRival, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).write},
+	{(*cluster).campaignAsRival, (*cluster).repeatRecentRequests},
+	{(*cluster).holdElection, (*cluster).campaignAlone, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).campaignAsRival},
 }
 
 // drawScript returns a few rounds of moves. Each but the first begins with an election of the node,
 // which is what takes time.
 func drawScript(rng *rand.Rand, size int) script {
 	const perRound = 20
-	s := script{size: size, leads: rng.IntN(2) == 0, snapshot: rng.IntN(4) == 0}
+	s := script{clusterSize: size, nodeLeads: rng.IntN(2) == 0, beginsWithSnapshot: rng.IntN(4) == 0}
 	rounds := 5
-	if s.snapshot { // it has to wait for the snapshot
+	if s.beginsWithSnapshot { // it has to wait for the snapshot
 		rounds = 3
 	}
 
@@ -66,7 +66,7 @@ func drawScript(rng *rand.Rand, size int) script {
 	for round := range rounds {
 		if round > 0 {
 			actions = append(actions, (*cluster).awaitElection)
-			actions = append(actions, pick(rng, openings)...)
+			actions = append(actions, pick(rng, electionOpenings)...)
 		}
 		pool := drawActions(rng)
 		for range perRound {
@@ -74,7 +74,7 @@ func drawScript(rng *rand.Rand, size int) script {
 		}
 	}
 	if rng.IntN(2) == 0 { // no more than one, because a start costs as much as all other moves
-		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crash, (*cluster).repeatRecent)
+		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crashAndRestart, (*cluster).repeatRecentRequests)
 	}
 	for _, do := range actions {
 		s.moves = append(s.moves, move{do, rng.Uint64()})
@@ -94,56 +94,56 @@ func drawActions(rng *rand.Rand) (pool []action) {
 
 func pick[T any](rng *rand.Rand, from []T) T { return from[rng.IntN(len(from))] }
 
-// takeOne removes an element from a list that is not empty, and returns it.
-func takeOne[T any](rng *rand.Rand, from *[]T) T {
+// removeRandom removes an element from a list that is not empty, and returns it.
+func removeRandom[T any](rng *rand.Rand, from *[]T) T {
 	i := rng.IntN(len(*from))
 	one := (*from)[i]
 	*from = slices.Delete(*from, i, i+1)
 	return one
 }
 
-// others returns each peer but p, with a chance of that many in four.
-func (k *cluster) others(rng *rand.Rand, p *peer, inFour int) []*peer {
+// drawOtherPeers returns each peer but p, with a chance of that many in four.
+func (k *cluster) drawOtherPeers(rng *rand.Rand, p *peer, inFour int) []*peer {
 	return slices.DeleteFunc(slices.Clone(k.peers), func(q *peer) bool { return rng.IntN(4) >= inFour || q == p })
 }
 
 // sendOrDelay sends the node a peer's request, which may also arrive later, or only then. It reports whether
 // the node has refused it.
 func (k *cluster) sendOrDelay(rng *rand.Rand, from *peer, m raftwatch.Message) (refused bool) {
-	watched := k.checker.Sent(from.id, k.id, m)
-	k.check()
-	k.sent = append(k.sent, watched)
-	return rng.IntN(5) > 0 && !k.deliver(watched)
+	watched := k.checker.RecordSent(from.id, k.nodeID, m)
+	k.endIfRuleBroken()
+	k.peerRequests = append(k.peerRequests, watched)
+	return rng.IntN(5) > 0 && !k.deliverToNode(watched)
 }
 
 // holdElection lets a peer's timer run out. Its term is close to the node's, because that is where the
 // rules differ.
 func (k *cluster) holdElection(rng *rand.Rand) { k.campaign(rng, rng.IntN(3), 3) }
 
-// rival lets a peer campaign in the node's own term, if it can, and reach all other peers.
-func (k *cluster) rival(rng *rand.Rand) { k.campaign(rng, 0, 4) }
+// campaignAsRival lets a peer campaign in the node's own term, if it can, and reach all other peers.
+func (k *cluster) campaignAsRival(rng *rand.Rand) { k.campaign(rng, 0, 4) }
 
-// rivalAlone is like rival, for a peer that reaches only the node.
-func (k *cluster) rivalAlone(rng *rand.Rand) { k.campaign(rng, 0, 0) }
+// campaignAsLoneRival is like campaignAsRival, for a peer that reaches only the node.
+func (k *cluster) campaignAsLoneRival(rng *rand.Rand) { k.campaign(rng, 0, 0) }
 
 // campaignAlone lets a peer that reaches only the node campaign in a later term.
 func (k *cluster) campaignAlone(rng *rand.Rand) { k.campaign(rng, 2, 0) }
 
 // campaign has a peer ask for votes, that many terms ahead of the node. It reaches inFour of four peers.
 func (k *cluster) campaign(rng *rand.Rand, ahead, inFour int) {
-	if !k.elects {
+	if !k.holdsElections {
 		return
 	}
 	p := pick(rng, k.peers)
-	if rival := pick(rng, k.peers); p.last().Before(rival.last()) { // most elections should have a winner
+	if rival := pick(rng, k.peers); p.lastEntry().Before(rival.lastEntry()) { // most elections should have a winner
 		p = rival
 	}
 	if p.leads() { // it has given up, for want of a quorum
-		p.match = nil
+		p.matchIndex = nil
 	}
-	k.checker.Restarted(p.id, false) // to the checker, that explains a timer that runs out at any moment
-	m := p.campaign(max(p.term+1, k.checker.Term(k.id)+ahead))
-	for _, voter := range k.others(rng, p, inFour) {
+	k.checker.RecordRestart(p.id, false) // to the checker, that explains a timer that runs out at any moment
+	m := p.campaign(max(p.term+1, k.checker.Term(k.nodeID)+ahead))
+	for _, voter := range k.drawOtherPeers(rng, p, inFour) {
 		k.exchangeBetween(p, voter, m)
 	}
 	k.sendOrDelay(rng, p, m)
@@ -162,31 +162,31 @@ func (k *cluster) replicate(rng *rand.Rand) {
 
 func (k *cluster) replicateFrom(rng *rand.Rand, p *peer) {
 	p.propose(rng.IntN(4))
-	for _, follower := range k.others(rng, p, 2) {
+	for _, follower := range k.drawOtherPeers(rng, p, 2) {
 		if p.leads() {
-			k.exchangeBetween(p, follower, p.entries(0, p.last().Index))
+			k.exchangeBetween(p, follower, p.appendRequest(0, p.lastEntry().Index))
 		}
 	}
 	if !p.leads() {
 		return
 	}
 
-	guess := max(0, p.last().Index-rng.IntN(5))
+	guess := max(0, p.lastEntry().Index-rng.IntN(5))
 	if k.sendOrDelay(rng, p, k.drawAppend(rng, p, guess)) && p.leads() {
-		k.sendOrDelay(rng, p, k.drawAppend(rng, p, p.match[k.id]))
+		k.sendOrDelay(rng, p, k.drawAppend(rng, p, p.matchIndex[k.nodeID]))
 	}
 }
 
 // drawAppend returns a message of the leader p for a follower whose log may end at prev.
 func (k *cluster) drawAppend(rng *rand.Rand, p *peer, prev int) raftwatch.Message {
-	if k.base != nil && p.commit >= k.base.Last.Index && (prev < k.base.Last.Index || rng.IntN(4) == 0) {
-		return inTerm(p.term, *k.base)
+	if k.baseSnapshot != nil && p.commitIndex >= k.baseSnapshot.Last.Index && (prev < k.baseSnapshot.Last.Index || rng.IntN(4) == 0) {
+		return inTerm(p.term, *k.baseSnapshot)
 	}
-	last := min(p.last().Index, prev+maxBatch)
+	last := min(p.lastEntry().Index, prev+maxBatch)
 	if rng.IntN(3) == 0 {
 		last = prev + rng.IntN(last-prev+1)
 	}
-	m := p.entries(prev, last)
+	m := p.appendRequest(prev, last)
 	if rng.IntN(2) == 0 { // it was made before the leader knew what is committed
 		m.Commit = rng.IntN(m.Commit + 1)
 	}
@@ -195,9 +195,9 @@ func (k *cluster) drawAppend(rng *rand.Rand, p *peer, prev int) raftwatch.Messag
 
 // deliverLate lets an earlier request of a peer arrive, for the first time or again. Most are recent.
 func (k *cluster) deliverLate(rng *rand.Rand) {
-	if len(k.sent) > 0 {
-		reach := min(len(k.sent), pick(rng, []int{3, 3, 8, len(k.sent)}))
-		k.deliver(pick(rng, k.sent[len(k.sent)-reach:]).Again())
+	if len(k.peerRequests) > 0 {
+		reach := min(len(k.peerRequests), pick(rng, []int{3, 3, 8, len(k.peerRequests)}))
+		k.deliverToNode(pick(rng, k.peerRequests[len(k.peerRequests)-reach:]).Duplicate())
 		k.probeAcknowledged()
 	}
 }
@@ -206,62 +206,62 @@ func (k *cluster) deliverLate(rng *rand.Rand) {
 // that, the next entries would cover up a loss.
 func (k *cluster) probeAcknowledged() {
 	for _, p := range k.peers {
-		if p.leads() && p.match[k.id] > 0 {
-			k.deliver(k.checker.Sent(p.id, k.id, inTerm(p.term, heartbeat(p.at(p.match[k.id]), 0))))
+		if p.leads() && p.matchIndex[k.nodeID] > 0 {
+			k.deliverToNode(k.checker.RecordSent(p.id, k.nodeID, inTerm(p.term, heartbeat(p.entryAt(p.matchIndex[k.nodeID]), 0))))
 		}
 	}
 }
 
-// repeatRecent lets the last few requests of the peers arrive again, newest first.
-func (k *cluster) repeatRecent(*rand.Rand) {
-	for _, late := range slices.Backward(k.sent[max(0, len(k.sent)-4):]) {
-		k.deliver(late.Again())
+// repeatRecentRequests lets the last few requests of the peers arrive again, newest first.
+func (k *cluster) repeatRecentRequests(*rand.Rand) {
+	for _, late := range slices.Backward(k.peerRequests[max(0, len(k.peerRequests)-4):]) {
+		k.deliverToNode(late.Duplicate())
 	}
 	k.probeAcknowledged()
 }
 
-// answerOne lets a request of the node arrive. Its reply may be late.
-func (k *cluster) answerOne(rng *rand.Rand) {
-	if len(k.pending) == 0 {
+// answerOneRequest lets a request of the node arrive. Its reply may be late.
+func (k *cluster) answerOneRequest(rng *rand.Rand) {
+	if len(k.pendingRequests) == 0 {
 		return
 	}
-	x := takeOne(rng, &k.pending)
-	if !k.answer(&x) {
+	x := removeRandom(rng, &k.pendingRequests)
+	if !k.answerRequest(&x) {
 		return
 	}
-	k.held = append(k.held, x)
+	k.heldReplies = append(k.heldReplies, x)
 	if rng.IntN(2) == 0 {
-		k.releaseOne(rng)
+		k.releaseOneReply(rng)
 	}
 }
 
-// releaseOne lets a late reply arrive, and gives the node a moment for it.
-func (k *cluster) releaseOne(rng *rand.Rand) {
-	k.held = slices.DeleteFunc(k.held, func(x exchange) bool { return !x.wire.awaited() })
-	if len(k.held) > 0 {
-		k.release(takeOne(rng, &k.held))
-		k.listen(pollInterval, func(*call) bool { return false })
+// releaseOneReply lets a late reply arrive, and gives the node a moment for it.
+func (k *cluster) releaseOneReply(rng *rand.Rand) {
+	k.heldReplies = slices.DeleteFunc(k.heldReplies, func(x exchange) bool { return !x.wire.isAwaited() })
+	if len(k.heldReplies) > 0 {
+		k.releaseReply(removeRandom(rng, &k.heldReplies))
+		k.takeRequestsFor(pollInterval, func(*call) bool { return false })
 	}
 }
 
-// cooperate has some peers answer at once for a while, so that the node can win and commit.
-func (k *cluster) cooperate(rng *rand.Rand) {
-	some := k.others(rng, nil, 3)
+// answerPromptly has some peers answer at once for a while, so that the node can win and commit.
+func (k *cluster) answerPromptly(rng *rand.Rand) {
+	some := k.drawOtherPeers(rng, nil, 3)
 	answerAll := func(*call) bool {
 		var rest []exchange
-		for _, x := range k.pending {
+		for _, x := range k.pendingRequests {
 			if !slices.Contains(some, k.peer(x.wire.to)) {
 				rest = append(rest, x)
-			} else if k.answer(&x) {
-				k.release(x)
+			} else if k.answerRequest(&x) {
+				k.releaseReply(x)
 			}
 		}
-		k.pending = rest
+		k.pendingRequests = rest
 		return false
 	}
-	if len(k.pending) > 0 {
+	if len(k.pendingRequests) > 0 {
 		answerAll(nil)
-		k.listen(4*pollInterval, answerAll)
+		k.takeRequestsFor(4*pollInterval, answerAll)
 	}
 }
 
@@ -269,32 +269,32 @@ func (k *cluster) cooperate(rng *rand.Rand) {
 func (k *cluster) write(*rand.Rand) {
 	if k.mayLead() {
 		k.put()
-		k.listen(2*pollInterval, func(m *call) bool { return len(m.Entries) > 0 })
+		k.takeRequestsFor(2*pollInterval, func(m *call) bool { return len(m.Entries) > 0 })
 	}
 }
 
 // mayLead reports whether the node has led its latest term.
 func (k *cluster) mayLead() bool {
-	if !k.elects {
-		return k.id == 1
+	if !k.holdsElections {
+		return k.nodeID == 1
 	}
 	leader, term := k.checker.Leader()
-	return leader == k.id && term == k.checker.Term(k.id)
+	return leader == k.nodeID && term == k.checker.Term(k.nodeID)
 }
 
-// crash kills the node and starts it again.
-func (k *cluster) crash(*rand.Rand) {
+// crashAndRestart kills the node and starts it again.
+func (k *cluster) crashAndRestart(*rand.Rand) {
 	k.node.Kill()
 	k.takeQueued()
-	k.checker.Restarted(k.id, false)
-	k.restart(k.id)
+	k.checker.RecordRestart(k.nodeID, false)
+	k.restartNode(k.nodeID)
 }
 
 // awaitElection waits for the node's timer to run out. A leader has none.
 func (k *cluster) awaitElection(*rand.Rand) {
-	if !k.elects || k.mayLead() {
+	if !k.holdsElections || k.mayLead() {
 		return
 	}
-	before := k.checker.Term(k.id)
-	k.listen(max(time.Second, 2*k.timeout), func(m *call) bool { return m.Term > before || k.mayLead() })
+	before := k.checker.Term(k.nodeID)
+	k.takeRequestsFor(max(time.Second, 2*k.electionTimeout), func(m *call) bool { return m.Term > before || k.mayLead() })
 }

@@ -12,8 +12,8 @@ import (
 func (s *session) shrinkInTime(t trial) trial {
 	ctx, cancel := context.WithTimeout(s.ctx, 9*time.Second)
 	defer cancel()
-	for !t.Timed && ctx.Err() == nil {
-		smaller, found := shrink(t, func(all []script) []trial { return s.tryScripts(ctx, all) })
+	for !t.RestsOnClock && ctx.Err() == nil {
+		smaller, found := shrinkTrial(t, func(all []script) []trial { return s.tryScripts(ctx, all) })
 		if !found {
 			break
 		}
@@ -22,14 +22,14 @@ func (s *session) shrinkInTime(t trial) trial {
 	return t
 }
 
-// shrink returns a smaller trial that fails like t, if it finds one. A conversation takes seconds, so it
+// shrinkTrial returns a smaller trial that fails like t, if it finds one. A conversation takes seconds, so it
 // leaves out each of several stretches of moves side by side, and then all those that it could do without.
-func shrink(t trial, try func([]script) []trial) (smaller trial, found bool) {
+func shrinkTrial(t trial, try func([]script) []trial) (smaller trial, found bool) {
 	const stretches = 20
 	length := (len(t.moves) + stretches - 1) / stretches
 	var singly []script
 	for start := 0; start < len(t.moves); start += length {
-		singly = append(singly, t.without([]int{start}, length))
+		singly = append(singly, t.withoutMoves([]int{start}, length))
 	}
 
 	tried := try(singly)
@@ -38,12 +38,12 @@ func shrink(t trial, try func([]script) []trial) (smaller trial, found bool) {
 	for i, one := range tried {
 		if one.failsLike(t) {
 			needless = append(needless, i*length)
-			together = append(together, t.without(needless, length))
+			together = append(together, t.withoutMoves(needless, length))
 		}
 	}
-	if t.size > 3 {
-		fewer := t.without(needless, length)
-		fewer.size = 3
+	if t.clusterSize > 3 {
+		fewer := t.withoutMoves(needless, length)
+		fewer.clusterSize = 3
 		together = append(together, fewer)
 	}
 
@@ -52,12 +52,12 @@ func shrink(t trial, try func([]script) []trial) (smaller trial, found bool) {
 	if len(tried) == 0 {
 		return t, false
 	}
-	return shortest(tried), true
+	return shortestTrial(tried), true
 }
 
-// shortest returns the trial with the fewest moves, and among those the one with the fewest nodes.
-func shortest(tried []trial) trial {
-	return slices.MinFunc(tried, func(a, b trial) int { return cmp.Or(len(a.moves)-len(b.moves), a.size-b.size) })
+// shortestTrial returns the trial with the fewest moves, and among those the one with the fewest nodes.
+func shortestTrial(tried []trial) trial {
+	return slices.MinFunc(tried, func(a, b trial) int { return cmp.Or(len(a.moves)-len(b.moves), a.clusterSize-b.clusterSize) })
 }
 
 // failsLike reports whether t has failed in the same way as other.
@@ -65,11 +65,11 @@ func (t trial) failsLike(other trial) bool {
 	if t.breach != nil && other.breach != nil {
 		return t.breach.Rule == other.breach.Rule
 	}
-	return t.Verdict == Broken && !t.Timed && t.breach == other.breach
+	return t.Verdict == Broken && !t.RestsOnClock && t.breach == other.breach
 }
 
-// without returns s without the stretches of moves that begin at starts.
-func (s script) without(starts []int, length int) script {
+// withoutMoves returns s without the stretches of moves that begin at starts.
+func (s script) withoutMoves(starts []int, length int) script {
 	all := s.moves
 	s.moves = nil
 	for i, m := range all {

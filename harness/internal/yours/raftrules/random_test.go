@@ -25,7 +25,7 @@ func TestASeedDecidesTheScripts(t *testing.T) {
 
 	var sizes []int
 	for _, s := range draw(1) {
-		sizes = append(sizes, s.size)
+		sizes = append(sizes, s.clusterSize)
 	}
 	assert.Equal(t, []int{2, 3, 4, 5}, slices.Compact(slices.Sorted(slices.Values(sizes))))
 }
@@ -48,13 +48,13 @@ func TestAFailureShrinksToTheMovesThatItNeeds(t *testing.T) {
 	failed := try([]script{whole})[0]
 	for range 2 {
 		var found bool
-		failed, found = shrink(failed, try)
+		failed, found = shrinkTrial(failed, try)
 		require.True(t, found)
 	}
 	assert.Equal(t, needed, seedsOf(failed.script))
-	assert.Equal(t, 3, failed.size)
+	assert.Equal(t, 3, failed.clusterSize)
 
-	_, found := shrink(failed, try)
+	_, found := shrinkTrial(failed, try)
 	assert.False(t, found)
 }
 
@@ -65,7 +65,7 @@ func TestPlayedPeersKeepTheRules(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		c := (&session{Judge: Judge{Now: func() int64 { return 0 }}}).newConversation(t.Context())
-		c.size = 2 + int(seed%4)
+		c.clusterSize = 2 + int(seed%4)
 		k := newCluster(c, 0) // no node is left out
 		c.run(func(*conversation) {
 			for range 200 {
@@ -75,18 +75,18 @@ func TestPlayedPeersKeepTheRules(t *testing.T) {
 					p.propose(rng.IntN(3))
 					m = k.drawAppend(rng, p, rng.IntN(len(p.log)))
 				} else if rng.IntN(4) == 0 {
-					k.checker.Restarted(p.id, false)
+					k.checker.RecordRestart(p.id, false)
 					m = p.campaign(p.term + 1)
 				} else {
 					continue
 				}
-				for _, other := range k.others(rng, p, 3) {
+				for _, other := range k.drawOtherPeers(rng, p, 3) {
 					k.exchangeBetween(p, other, m)
 				}
 			}
 		})
 		require.Equal(t, Kept, c.verdict, "seed %d: %s", seed, c.observed)
-		committed += min(1, k.peers[0].commit)
+		committed += min(1, k.peers[0].commitIndex)
 	}
 	assert.Greater(t, committed, 100, "most runs must get as far as a commit")
 }

@@ -22,7 +22,7 @@ import (
 // mistake is a change to the right node, and what the judge must say about it.
 type mistake struct {
 	name     string
-	observed string // a part of Result.Saw
+	observed string // a part of Result.Observed
 	change   func(*raft)
 }
 
@@ -59,14 +59,14 @@ func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
 	i := slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
 	require.GreaterOrEqual(t, i, 0, "there is no rule %q", name)
 	inSession(t, 7, change, func(t *testing.T, s *session) {
-		failed, err := s.learn()
+		failed, err := s.learnDialect()
 		require.NoError(t, err)
 		require.Empty(t, failed)
 		if mayNeedSnapshot := rules[i].stage == 6 || strings.Contains(name, "snapshot") || name == "an earlier term is refused"; mayNeedSnapshot && !rules[i].takesSnapshot {
-			s.ask(rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
+			s.askRule(rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
 		}
 		close(s.snapshotTaken)
-		result = s.ask(rules[i])
+		result = s.askRule(rules[i])
 	})
 	return result
 }
@@ -80,7 +80,7 @@ func askAll(t *testing.T, stage int, change func(*raft)) (results []Result, err 
 func notKept(results []Result) (lines []string) {
 	for _, r := range results {
 		if r.Verdict != Kept {
-			lines = append(lines, string(r.Verdict)+" "+r.Piece+" "+r.Name+": "+r.Saw)
+			lines = append(lines, string(r.Verdict)+" "+r.Piece+" "+r.Name+": "+r.Observed)
 		}
 	}
 	return lines
@@ -118,8 +118,8 @@ func TestEveryLineIsRedForItsMistakes(t *testing.T) {
 				ran = true
 				result := askOne(t, name, m.change)
 				assert.Equal(t, Broken, result.Verdict)
-				assert.Contains(t, result.Saw, m.observed)
-				said = append(said, result.Saw)
+				assert.Contains(t, result.Observed, m.observed)
+				said = append(said, result.Observed)
 			})
 			complete = complete && ran
 		}
@@ -140,7 +140,7 @@ var formatVerb = regexp.MustCompile(`%[\\.0-9]*[a-z]`)
 
 // complaints returns the texts that the conversations pass to the functions that can turn a line red.
 func complaints(t *testing.T) (texts []string) {
-	blames := []string{"require", "until", "untilIfUnderstood", "failUnrelated", "timeOut", "requireNoLeadership", "requireNoCommitAfter"}
+	blames := []string{"require", "awaitOrFail", "awaitIfUnderstood", "failUnrelated", "endOnTimeout", "requireNoLeadership", "requireNoCommitAfter"}
 	files, err := filepath.Glob("*.go")
 	require.NoError(t, err)
 	for _, name := range files {

@@ -7,18 +7,18 @@ type Rule struct{ Piece, Name string }
 
 // The rules that a Watch checks.
 var (
-	keepsEntries    = Rule{"05.3", "a follower keeps what it acknowledges"}
-	noGaps          = Rule{"05.3", "a log has no gaps"}
-	commitsOnQuorum = Rule{"05.5", "only what a quorum has is committed"}
-	termsOnlyGrow   = Rule{"07.2", "a node's term never goes back"}
-	oneVote         = Rule{"07.3", "one vote per term"}
-	leadsByQuorum   = Rule{"07.4", "a node leads only a term that it has won"}
-	resetsTimer     = Rule{"07.4", "a heartbeat resets the timer"}
-	describesLog    = Rule{"07.5", "a candidate says where its log ends"}
-	matchesPrev     = Rule{"07.6", "the previous entry must match in its term"}
-	keepsCommitted  = Rule{"07.6", "a committed entry never changes"}
-	comparesLogs    = Rule{"07.7", "only a log that is up to date gets the vote"}
-	commitsOwnTerm  = Rule{"07.8", "an earlier term is not committed by counting"}
+	ruleKeepsEntries    = Rule{"05.3", "a follower keeps what it acknowledges"}
+	ruleNoGaps          = Rule{"05.3", "a log has no gaps"}
+	ruleCommitsOnQuorum = Rule{"05.5", "only what a quorum has is committed"}
+	ruleTermsOnlyGrow   = Rule{"07.2", "a node's term never goes back"}
+	ruleOneVote         = Rule{"07.3", "one vote per term"}
+	ruleLeadsByQuorum   = Rule{"07.4", "a node leads only a term that it has won"}
+	ruleResetsTimer     = Rule{"07.4", "a heartbeat resets the timer"}
+	ruleDescribesLog    = Rule{"07.5", "a candidate says where its log ends"}
+	ruleMatchesPrev     = Rule{"07.6", "the previous entry must match in its term"}
+	ruleKeepsCommitted  = Rule{"07.6", "a committed entry never changes"}
+	ruleComparesLogs    = Rule{"07.7", "only a log that is up to date gets the vote"}
+	ruleCommitsOwnTerm  = Rule{"07.8", "an earlier term is not committed by counting"}
 )
 
 // Breach is a broken rule.
@@ -28,9 +28,9 @@ type Breach struct {
 	Text string // a sentence about what happened, followed by the rule
 }
 
-// Timed reports whether r rests on the clock, so that a node on a busy machine may seem to break it.
-func (r Rule) Timed() bool { return r == resetsTimer }
+// RestsOnClock reports whether r rests on the clock, so that a node on a busy machine may seem to break it.
+func (r Rule) RestsOnClock() bool { return r == ruleResetsTimer }
 
-func (r Rule) broken(format string, args ...any) *Breach {
+func (r Rule) breachBy(format string, args ...any) *Breach {
 	return &Breach{Rule: r, Text: fmt.Sprintf(format, args...)}
 }

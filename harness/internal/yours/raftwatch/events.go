@@ -25,7 +25,7 @@ func IsReply(e history.Event) bool {
 }
 
 func (c *Call) requestEvent() history.Event {
-	e := history.Event{Kind: history.Message, Node: Name(c.From), To: Name(c.To), Text: c.String(), Code: string(c.Kind), Epoch: epoch(c.Term)}
+	e := history.Event{Kind: history.Message, Node: NodeName(c.From), To: NodeName(c.To), Text: c.String(), Code: string(c.Kind), Epoch: epoch(c.Term)}
 	if c.Kind == AppendEntries && len(c.Entries) == 0 {
 		e.Code = Heartbeat
 	}
@@ -33,10 +33,10 @@ func (c *Call) requestEvent() history.Event {
 }
 
 func (c *Call) replyEvent() history.Event {
-	e := history.Event{Kind: history.Message, Node: Name(c.To), To: Name(c.From), Text: c.reply.Describe(c.Message), Epoch: epoch(c.reply.Term)}
+	e := history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: c.reply.Describe(c.Message), Epoch: epoch(c.reply.Term)}
 	vote := c.Kind == RequestVote || c.Kind == PreVote
 	switch {
-	case !c.Known():
+	case !c.IsRaft():
 		e.Code = Replied
 	case vote && c.reply.Success:
 		e.Code = Granted

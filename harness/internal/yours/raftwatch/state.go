@@ -20,7 +20,7 @@ type rules struct {
 	maxCommit       int                // the last index that some leader was entitled to commit
 	committed       map[int]commitment // keyed by index
 	leaderRestarted bool               // whether a leader without terms has just restarted
-	unreadable      error              // why these messages do not match the pages after all
+	whyUnreadable   error              // why these messages do not match the pages after all
 }
 
 // termState is what is known about one term.
@@ -31,25 +31,25 @@ type termState struct {
 	sentUpTo map[int]int          // for each follower, the last index that the leader has sent it
 	acked    map[int]int          // for each follower, the last index that the leader knows it to have
 
-	announced int // the highest commit index that the leader has sent
+	announcedCommit int // the highest commit index that the leader has sent
 }
 
 // commitment says that an entry of term entry was committed by the leader of term by.
-type commitment struct{ entry, by int }
+type commitment struct{ entryTerm, leaderTerm int }
 
 // nodeState is what is known about one node.
 type nodeState struct {
 	term        int // it has seen this term
 	termAtStart int // it had seen this term when it was last started
 
-	// Its log holds acked, which it acknowledged in term ackedIn. Only a later leader may replace that
+	// Its log holds acked, which it acknowledged in term ackedInTerm. Only a later leader may replace that
 	// entry, so acked is zero once such a leader has written to the node.
-	acked   Position
-	ackedIn int
+	acked       Position
+	ackedInTerm int
 
-	leaderTerm int         // the latest term of a leader that has written to it
-	commit     int         // the highest commit index that it may have heard of
-	mayHave    map[int]int // for each term, the last index of an entry that it may have; anyTerm if the term was not given
+	leaderTerm  int         // the latest term of a leader that has written to it
+	commit      int         // the highest commit index that it may have heard of
+	mayHaveUpTo map[int]int // for each term, the last index of an entry that it may have; anyTerm if the term was not given
 
 	heartbeatStreak int   // how many of its leader's messages it has accepted without a pause
 	lastHeartbeat   int64 // when the last of them was sent
@@ -65,7 +65,7 @@ const minElectionTimeout = 100 * time.Millisecond
 func newRules(g topology.Group) *rules {
 	r := &rules{group: g, nodes: map[int]*nodeState{}, leaders: map[int]int{}, terms: map[int]*termState{}, committed: map[int]commitment{}}
 	for i := 1; i <= g.Nodes; i++ {
-		r.nodes[i] = &nodeState{mayHave: map[int]int{}}
+		r.nodes[i] = &nodeState{mayHaveUpTo: map[int]int{}}
 	}
 	return r
 }
@@ -77,7 +77,7 @@ func (r *rules) term(n int) *termState {
 	return r.terms[n]
 }
 
-func (r *rules) restarted(node int, wiped bool) {
+func (r *rules) noteRestart(node int, wiped bool) {
 	r.nodes[node].heartbeatStreak = 0
 	r.nodes[node].termAtStart = r.nodes[node].term
 	r.leaderRestarted = r.leaderRestarted || r.leaders[0] == node
@@ -85,7 +85,7 @@ func (r *rules) restarted(node int, wiped bool) {
 		return
 	}
 
-	r.nodes[node] = &nodeState{mayHave: r.nodes[node].mayHave} // it may have been given a copy of another disk
+	r.nodes[node] = &nodeState{mayHaveUpTo: r.nodes[node].mayHaveUpTo} // it may have been given a copy of another disk
 	for _, t := range r.terms {
 		delete(t.votedFor, node)
 	}

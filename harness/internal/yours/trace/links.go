@@ -11,9 +11,9 @@ import (
 // sameFaultWindow is the time within which the harness cuts or repairs the links of one fault.
 const sameFaultWindow = int64(2 * time.Millisecond)
 
-// Align gives the same instant to faults on links that began together, and likewise to those that
+// AlignLinkFaults gives the same instant to faults on links that began together, and likewise to those that
 // ended together. On a real clock, they are recorded one after another.
-func Align(events []history.Event) {
+func AlignLinkFaults(events []history.Event) {
 	var instants []int64
 	align := func(t int64) int64 {
 		if i := slices.IndexFunc(instants, func(o int64) bool { return max(t-o, o-t) < sameFaultWindow }); i >= 0 {
@@ -36,11 +36,11 @@ func Align(events []history.Event) {
 // linkLines returns a line for the links that were broken together, and one for those repaired together.
 func linkLines(events []history.Event, until int64) (lines []line) {
 	faults := slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool { return e.Kind != history.Fault || e.To == "" })
-	Align(faults)
+	AlignLinkFaults(faults)
 
 	ways := map[line][][2]string{}
 	add := func(at int64, text string, e history.Event) {
-		l := line{at: at, text: text, landmark: true}
+		l := line{at: at, text: text, isLandmark: true}
 		if ways[l] == nil {
 			lines = append(lines, l)
 		}
@@ -54,13 +54,13 @@ func linkLines(events []history.Event, until int64) (lines []line) {
 	}
 
 	for i, l := range lines {
-		lines[i].who, lines[i].text = "network", l.text+": "+Links(ways[l])
+		lines[i].who, lines[i].text = "network", l.text+": "+FormatLinks(ways[l])
 	}
 	return lines
 }
 
-// Links formats links between nodes: n1 ⇄ n2 for both directions, n1 → n2 for one.
-func Links(ways [][2]string) string {
+// FormatLinks formats links between nodes: n1 ⇄ n2 for both directions, n1 → n2 for one.
+func FormatLinks(ways [][2]string) string {
 	var parts []string
 	for i, w := range ways {
 		back := [2]string{w[1], w[0]}

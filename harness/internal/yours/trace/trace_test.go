@@ -36,17 +36,17 @@ var heartbeat = raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 1}
 
 func (c *cluster) send(from, to int, m raftwatch.Message) *raftwatch.Call {
 	c.now += 10 * time.Millisecond
-	return c.Sent(from, to, m)
+	return c.RecordSent(from, to, m)
 }
 
 func answer(call *raftwatch.Call, r raftwatch.Reply) *raftwatch.Call {
-	call.Delivering()
-	call.Answered(r)
+	call.RecordDelivery()
+	call.RecordReply(r)
 	return call
 }
 
 func (c *cluster) exchange(from, to int, m raftwatch.Message) {
-	answer(c.send(from, to, m), raftwatch.Reply{Term: m.Term, Success: true}).Heard()
+	answer(c.send(from, to, m), raftwatch.Reply{Term: m.Term, Success: true}).RecordReplyArrived()
 }
 
 func (c *cluster) lines(o trace.Options) string {
@@ -89,7 +89,7 @@ func TestRepliesFindTheirMessagesAndFaultsComeBetween(t *testing.T) {
    1.032 s  network  ⚡ cut: n1 ⇄ n3
    1.042 s  n1 → n3  heartbeat after 0, commit 0, term 1  ⇒ lost
    1.052 s  n1 → n2  heartbeat after 0, commit 0, term 1  ⇒ no reply`, c.lines(trace.Options{}))
-	assert.Contains(t, c.lines(trace.Options{Prints: true}), "n2       prints: hm")
+	assert.Contains(t, c.lines(trace.Options{ShowPrints: true}), "n2       prints: hm")
 	assert.NotContains(t, c.lines(trace.Options{Until: int64(time.Second)}), "append")
 }
 

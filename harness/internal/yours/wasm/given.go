@@ -26,8 +26,8 @@ var replacedFuncs = map[string][]string{
 	"must":         {"66f5bcc2"},
 }
 
-// replacedIn returns the functions of the given file that the guest does without, or has its own of.
-func replacedIn(given *sourceFile) (all []*ast.FuncDecl) {
+// replacedFuncsIn returns the functions of the given file that the guest does without, or has its own of.
+func replacedFuncsIn(given *sourceFile) (all []*ast.FuncDecl) {
 	for _, d := range given.tree.Decls {
 		if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && replacedFuncs[f.Name.Name] != nil {
 			all = append(all, f)
@@ -36,9 +36,9 @@ func replacedIn(given *sourceFile) (all []*ast.FuncDecl) {
 	return all
 }
 
-// editedIn returns the names of the replaced functions that the reader has changed.
-func editedIn(given *sourceFile) (names []string) {
-	for _, f := range replacedIn(given) {
+// editedFuncsIn returns the names of the replaced functions that the reader has changed.
+func editedFuncsIn(given *sourceFile) (names []string) {
+	for _, f := range replacedFuncsIn(given) {
 		if !slices.Contains(replacedFuncs[f.Name.Name], checksum(given.textOf(f))) {
 			names = append(names, f.Name.Name)
 		}
@@ -66,8 +66,8 @@ func checksum(code []byte) string {
 // its number.
 func (f *sourceFile) dropReplaced() error {
 	before := f.usedPackages()
-	for _, function := range replacedIn(f) {
-		blank(f.textOf(function))
+	for _, function := range replacedFuncsIn(f) {
+		overwriteWithSpaces(f.textOf(function))
 	}
 	if err := f.parse(f.text); err != nil {
 		return err
@@ -80,12 +80,12 @@ func (f *sourceFile) dropReplaced() error {
 			continue
 		}
 		for _, spec := range imports.Specs {
-			switch name := pathOf(spec.(*ast.ImportSpec)); {
+			switch name := importPath(spec.(*ast.ImportSpec)); {
 			case after[name] || !before[name]:
 			case imports.Lparen.IsValid():
-				blank(f.textOf(spec))
+				overwriteWithSpaces(f.textOf(spec))
 			default:
-				blank(f.textOf(imports))
+				overwriteWithSpaces(f.textOf(imports))
 			}
 		}
 	}
@@ -103,7 +103,7 @@ func (f *sourceFile) usedPackages() map[string]bool {
 	return used
 }
 
-func blank(text []byte) {
+func overwriteWithSpaces(text []byte) {
 	for i := range text {
 		if text[i] != '\n' {
 			text[i] = ' '

@@ -13,22 +13,22 @@ import (
 // names the reader's own. It goes by names and not by types: a call too many does no harm, because Go may
 // stop a goroutine anywhere.
 type instrumenter struct {
-	guest       string          // the import path of the guest package
-	started     map[string]bool // the names of the functions that run as goroutines
-	sleepInSync bool            // see syncs.go
+	guestImportPath string          // the import path of the guest package
+	goroutineFuncs  map[string]bool // the names of the functions that run as goroutines
+	sleepInSync     bool            // see syncs.go
 }
 
 // edits are the changes to one file.
 type edits struct {
-	file   *sourceFile
-	before map[token.Pos]string // what is inserted before each position
+	file       *sourceFile
+	insertions map[token.Pos]string // what is inserted before each position
 }
 
 func (in instrumenter) instrument(f *sourceFile) []byte {
 	e := edits{f, map[token.Pos]string{}}
 	for n := range ast.Preorder(f.tree) {
 		e.addYieldPoints(statementsOf(n))
-		for _, body := range in.goroutinesAt(n) {
+		for _, body := range in.goroutineBodiesAt(n) {
 			e.addYieldPoint(body.Lbrace+1, body.Lbrace, "the start of "+describeFunction(n))
 		}
 		switch n := n.(type) {
@@ -38,18 +38,18 @@ func (in instrumenter) instrument(f *sourceFile) []byte {
 			in.wrapCall(e, n)
 		}
 	}
-	if len(e.before) > 0 {
-		e.before[f.tree.Name.End()] = fmt.Sprintf("; import %s %q", guestPackage, in.guest)
+	if len(e.insertions) > 0 {
+		e.insertions[f.tree.Name.End()] = fmt.Sprintf("; import %s %q", guestPackage, in.guestImportPath)
 	}
 
 	var text []byte
 	for i, b := range f.text {
-		text = append(text, e.before[f.positions.Pos(i)]...)
+		text = append(text, e.insertions[f.positions.Pos(i)]...)
 		text = append(text, b)
 	}
 	for _, spec := range f.tree.Imports {
-		if pathOf(spec) == "os/signal" {
-			text = bytes.Replace(text, []byte(spec.Path.Value), []byte(strconv.Quote(in.guest+"/signal")), 1)
+		if importPath(spec) == "os/signal" {
+			text = bytes.Replace(text, []byte(spec.Path.Value), []byte(strconv.Quote(in.guestImportPath+"/signal")), 1)
 		}
 	}
 	return text
@@ -58,7 +58,7 @@ func (in instrumenter) instrument(f *sourceFile) []byte {
 // addYieldPoint lets the simulator hold up a goroutine before a position. It names the place by the line of
 // what.
 func (e edits) addYieldPoint(before, line token.Pos, what string) {
-	e.before[before] += fmt.Sprintf("%s.Reach(%q); ", guestPackage, e.file.place(line)+", "+what)
+	e.insertions[before] += fmt.Sprintf("%s.Reach(%q); ", guestPackage, e.file.fileAndLine(line)+", "+what)
 }
 
 // statementsOf returns the statements that lie directly in n.
@@ -109,47 +109,47 @@ func blockingOp(n ast.Node) string {
 			return "before a receive"
 		}
 	case *ast.CallExpr:
-		if name := lastName(n.Fun); name == "Lock" || name == "RLock" {
+		if name := unqualifiedName(n.Fun); name == "Lock" || name == "RLock" {
 			return "before " + name
 		}
 	}
 	return ""
 }
 
-// lastName returns f for f, x.f and f[T]. For anything else it returns "".
-func lastName(x ast.Expr) string {
+// unqualifiedName returns f for f, x.f and f[T]. For anything else it returns "".
+func unqualifiedName(x ast.Expr) string {
 	switch x := ast.Unparen(x).(type) {
 	case *ast.Ident:
 		return x.Name
 	case *ast.SelectorExpr:
 		return x.Sel.Name
 	case *ast.IndexExpr:
-		return lastName(x.X)
+		return unqualifiedName(x.X)
 	case *ast.IndexListExpr:
-		return lastName(x.X)
+		return unqualifiedName(x.X)
 	}
 	return ""
 }
 
-// startedAt returns the function that n starts as a goroutine, or nil.
-func startedAt(n ast.Node) ast.Expr {
+// goroutineFuncAt returns the function that n starts as a goroutine, or nil.
+func goroutineFuncAt(n ast.Node) ast.Expr {
 	switch n := n.(type) {
 	case *ast.GoStmt:
 		return n.Call.Fun
 	case *ast.CallExpr:
-		if name := lastName(n.Fun); len(n.Args) > 0 && (name == "Go" || name == "AfterFunc") {
+		if name := unqualifiedName(n.Fun); len(n.Args) > 0 && (name == "Go" || name == "AfterFunc") {
 			return n.Args[len(n.Args)-1]
 		}
 	}
 	return nil
 }
 
-// startedBy returns the names of the functions that these files start as goroutines.
-func startedBy(files []*sourceFile) map[string]bool {
+// goroutineFuncsIn returns the names of the functions that these files start as goroutines.
+func goroutineFuncsIn(files []*sourceFile) map[string]bool {
 	names := map[string]bool{}
 	for _, f := range files {
 		for n := range ast.Preorder(f.tree) {
-			if name := lastName(startedAt(n)); name != "" {
+			if name := unqualifiedName(goroutineFuncAt(n)); name != "" {
 				names[name] = true
 			}
 		}
@@ -157,23 +157,23 @@ func startedBy(files []*sourceFile) map[string]bool {
 	return names
 }
 
-// goroutinesAt returns the bodies of the functions that n declares, and that run as goroutines.
-func (in instrumenter) goroutinesAt(n ast.Node) (bodies []*ast.BlockStmt) {
+// goroutineBodiesAt returns the bodies of the functions that n declares, and that run as goroutines.
+func (in instrumenter) goroutineBodiesAt(n ast.Node) (bodies []*ast.BlockStmt) {
 	addLiteral := func(x ast.Expr) {
 		if literal, ok := ast.Unparen(x).(*ast.FuncLit); ok {
 			bodies = append(bodies, literal.Body)
 		}
 	}
-	addLiteral(startedAt(n))
+	addLiteral(goroutineFuncAt(n))
 
 	switch n := n.(type) {
 	case *ast.FuncDecl:
-		if in.started[n.Name.Name] && n.Body != nil {
+		if in.goroutineFuncs[n.Name.Name] && n.Body != nil {
 			bodies = append(bodies, n.Body)
 		}
 	case *ast.AssignStmt:
 		for i, value := range n.Rhs {
-			if in.started[lastName(n.Lhs[i])] {
+			if in.goroutineFuncs[unqualifiedName(n.Lhs[i])] {
 				addLiteral(value)
 			}
 		}
@@ -192,7 +192,7 @@ func describeFunction(n ast.Node) string {
 // addLastCase makes the choice of a select depend on the seed alone: see guest/random.go.txt.
 func (e edits) addLastCase(s *ast.SelectStmt) {
 	if len(s.Body.List) > 1 {
-		e.before[s.Body.Rbrace] += fmt.Sprintf("; case <-%s.LastCase(): for {}", guestPackage)
+		e.insertions[s.Body.Rbrace] += fmt.Sprintf("; case <-%s.LastCase(): for {}", guestPackage)
 	}
 }
 
@@ -211,6 +211,6 @@ func (in instrumenter) wrapCall(e edits, call *ast.CallExpr) {
 	default:
 		return
 	}
-	e.before[f.Pos()] += guestPackage + "." + wrapper + "("
-	e.before[f.End()] += ")"
+	e.insertions[f.Pos()] += guestPackage + "." + wrapper + "("
+	e.insertions[f.End()] += ")"
 }

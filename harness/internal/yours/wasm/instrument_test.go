@@ -40,7 +40,7 @@ func TestCallsAreAddedWithoutMovingALine(t *testing.T) {
 		`println("mu.Lock()")`:            `println("mu.Lock()")`,
 	} {
 		f := parsed(t, "package main; import \"os\"\nfunc main() {\n"+code+"\n}\n")
-		in := instrumenter{guest: "store/zeyrhosim", started: startedBy([]*sourceFile{f}), sleepInSync: true}
+		in := instrumenter{guestImportPath: "store/zeyrhosim", goroutineFuncs: goroutineFuncsIn([]*sourceFile{f}), sleepInSync: true}
 		got := string(in.instrument(f))
 		parsed(t, got)
 
@@ -64,8 +64,8 @@ func TestOnlyAChangeToTheCodeOfTheGivenFileCountsAsAnEdit(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("../../../../solutions/from-scratch/01", givenFile))
 	require.NoError(t, err)
 	given := parsed(t, string(text))
-	assert.Len(t, replacedIn(given), len(replacedFuncs))
-	for _, f := range replacedIn(given) {
+	assert.Len(t, replacedFuncsIn(given), len(replacedFuncs))
+	for _, f := range replacedFuncsIn(given) {
 		assert.Contains(t, replacedFuncs[f.Name.Name], checksum(given.textOf(f)), "add the new checksum of %s, and keep the old", f.Name)
 	}
 
@@ -78,11 +78,11 @@ func TestOnlyAChangeToTheCodeOfTheGivenFileCountsAsAnEdit(t *testing.T) {
 		{`json:"key"`, `json:"name"`, nil},
 		{"return false\n", "return true\n", []string{"rpc"}},
 	} {
-		assert.Equal(t, c.edited, editedIn(parsed(t, strings.ReplaceAll(string(text), c.old, c.new))), "%q", c.new)
+		assert.Equal(t, c.edited, editedFuncsIn(parsed(t, strings.ReplaceAll(string(text), c.old, c.new))), "%q", c.new)
 	}
 
 	require.NoError(t, given.dropReplaced())
-	assert.Empty(t, replacedIn(given))
+	assert.Empty(t, replacedFuncsIn(given))
 	assert.NoError(t, given.checkNetwork())
 	assert.Equal(t, bytes.Index(text, []byte("func toJSON")), bytes.Index(given.text, []byte("func toJSON")))
 }

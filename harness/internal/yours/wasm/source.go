@@ -19,12 +19,12 @@ import (
 
 // This file reads the program that Go would build: go list says which files belong to it.
 
-// store is the source of a reader's program.
-type store struct {
-	module  module
-	files   []*sourceFile // of all its own packages
-	given   *sourceFile   // nil if package main has no givenFile
-	library string        // says which library can use the network; "" if none can
+// storeSource is the source of a reader's program.
+type storeSource struct {
+	module         module
+	files          []*sourceFile // of all its own packages
+	givenFile      *sourceFile   // nil if package main has no givenFile
+	networkLibrary string        // says which library can use the network; "" if none can
 }
 
 type module struct {
@@ -40,34 +40,34 @@ type listedPackage struct {
 	DepOnly          bool    // false for package main
 }
 
-func readStore(ctx context.Context, dir string) (store, error) {
+func readStore(ctx context.Context, dir string) (storeSource, error) {
 	list := goCommand(ctx, dir, wasmEnv, "list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module,DepOnly", ".")
 	text, err := list.Output()
 	if err != nil {
-		return store{}, fmt.Errorf("go list: %w", err)
+		return storeSource{}, fmt.Errorf("go list: %w", err)
 	}
 
-	var s store
+	var s storeSource
 	for packages := json.NewDecoder(bytes.NewReader(text)); packages.More(); {
 		var p listedPackage
 		if err := packages.Decode(&p); err != nil {
-			return store{}, fmt.Errorf("go list: %w", err)
+			return storeSource{}, fmt.Errorf("go list: %w", err)
 		}
 		switch {
 		case p.Module == nil:
 		case p.Module.Main:
-			if err := s.add(p, dir); err != nil {
-				return store{}, err
+			if err := s.addPackage(p, dir); err != nil {
+				return storeSource{}, err
 			}
 		case slices.ContainsFunc(p.Imports, func(name string) bool { return networkAPIs[name] != nil }):
-			s.library = "package " + p.ImportPath + " can use the network"
+			s.networkLibrary = "package " + p.ImportPath + " can use the network"
 		}
 	}
 	return s, nil
 }
 
-// add reads one of the store's own packages. Its files are named as they are seen from dir.
-func (s *store) add(p listedPackage, dir string) error {
+// addPackage reads one of the store's own packages. Its files are named as they are seen from dir.
+func (s *storeSource) addPackage(p listedPackage, dir string) error {
 	for _, name := range p.GoFiles {
 		f := &sourceFile{path: filepath.Join(p.Dir, name)}
 		f.name, _ = filepath.Rel(dir, f.path) // both are absolute
@@ -80,7 +80,7 @@ func (s *store) add(p listedPackage, dir string) error {
 		}
 		s.files = append(s.files, f)
 		if !p.DepOnly && name == givenFile {
-			s.module, s.given = *p.Module, f
+			s.module, s.givenFile = *p.Module, f
 		}
 	}
 	return nil
@@ -109,8 +109,8 @@ func (f *sourceFile) textOf(n ast.Node) []byte {
 	return f.text[f.positions.Offset(n.Pos()):f.positions.Offset(n.End())]
 }
 
-// place returns the file and the line of a position.
-func (f *sourceFile) place(at token.Pos) string {
+// fileAndLine returns the file and the line of a position.
+func (f *sourceFile) fileAndLine(at token.Pos) string {
 	return fmt.Sprintf("%s:%d", filepath.ToSlash(f.name), f.positions.Line(at))
 }
 
@@ -121,22 +121,22 @@ func (f *sourceFile) packageOf(selector *ast.SelectorExpr) string {
 		return ""
 	}
 	for _, spec := range f.tree.Imports {
-		if nameOf(spec) == name.Name {
-			return pathOf(spec)
+		if importName(spec) == name.Name {
+			return importPath(spec)
 		}
 	}
 	return ""
 }
 
-// nameOf returns the name by which a file knows a package of the standard library.
-func nameOf(spec *ast.ImportSpec) string {
+// importName returns the name by which a file knows a package of the standard library.
+func importName(spec *ast.ImportSpec) string {
 	if spec.Name != nil {
 		return spec.Name.Name
 	}
-	return path.Base(strings.TrimSuffix(pathOf(spec), "/v2"))
+	return path.Base(strings.TrimSuffix(importPath(spec), "/v2"))
 }
 
-func pathOf(spec *ast.ImportSpec) string {
+func importPath(spec *ast.ImportSpec) string {
 	imported, _ := strconv.Unquote(spec.Path.Value) // the parser has checked it
 	return imported
 }
@@ -172,7 +172,7 @@ func (f *sourceFile) networkUse() string {
 		}
 		from := f.packageOf(selector)
 		if names := networkAPIs[from]; names != nil && names.MatchString(selector.Sel.Name) {
-			return fmt.Sprintf("%s uses %s of package %s", f.place(n.Pos()), selector.Sel.Name, from)
+			return fmt.Sprintf("%s uses %s of package %s", f.fileAndLine(n.Pos()), selector.Sel.Name, from)
 		}
 	}
 	return ""

@@ -39,7 +39,7 @@ func (w *world) checkSteppedDown(p *process, m message) {
 	if m.call == nil || !m.FromLeader() || m.Term >= d.term || w.now < max(d.at, p.node.pausedUntil, p.node.goroutinesHeldUntil)+stepDownGrace {
 		return
 	}
-	if w.over || w.watch.Broken() || w.watch.Err() != nil {
+	if w.ended || w.watch.Broken() || w.watch.Err() != nil {
 		return
 	}
 

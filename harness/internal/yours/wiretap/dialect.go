@@ -15,24 +15,24 @@ import (
 type Dialect struct{ known atomic.Int32 }
 
 const (
-	unknown int32 = iota
-	ours
-	foreign
+	dialectUnknown int32 = iota
+	dialectOurs
+	dialectForeign
 )
 
-// Foreign reports whether the store is known to speak something else.
-func (d *Dialect) Foreign() bool { return d.known.Load() == foreign }
+// IsForeign reports whether the store is known to speak something else.
+func (d *Dialect) IsForeign() bool { return d.known.Load() == dialectForeign }
 
-// forwarded matches the beginning of a client's request.
-var forwarded = regexp.MustCompile(`^(GET|PUT|POST|DELETE) /(kv|sessions|txn)\b`)
+// clientRequestStart matches the beginning of a client's request.
+var clientRequestStart = regexp.MustCompile(`^(GET|PUT|POST|DELETE) /(kv|sessions|txn)\b`)
 
 // learn decides by the first bytes of a connection.
 func (d *Dialect) learn(first []byte) {
 	switch {
 	case bytes.HasPrefix(first, []byte("POST "+raftwatch.Path)):
-		d.known.CompareAndSwap(unknown, ours)
-	case !forwarded.Match(first):
-		d.known.CompareAndSwap(unknown, foreign)
+		d.known.CompareAndSwap(dialectUnknown, dialectOurs)
+	case !clientRequestStart.Match(first):
+		d.known.CompareAndSwap(dialectUnknown, dialectForeign)
 	}
 }
 
@@ -43,7 +43,7 @@ func (r *relay) awaitFirstBytes() bool {
 		prefixLength = len("POST /sessions ") // to tell; no request in HTTP is shorter
 		peekTimeout  = 100 * time.Millisecond
 	)
-	for wait := time.Second; r.dialect.known.Load() == unknown; wait = peekTimeout {
+	for wait := time.Second; r.dialect.known.Load() == dialectUnknown; wait = peekTimeout {
 		first, open := r.sender.peek(prefixLength, wait)
 		if len(first) > 0 {
 			r.dialect.learn(first)

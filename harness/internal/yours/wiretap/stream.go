@@ -32,11 +32,11 @@ func (n *Network) newStream(conn net.Conn) *stream {
 	return s
 }
 
-// dialLimit matters where a closed port does not refuse, as in WSL2 with mirrored networking.
-const dialLimit = 5 * time.Second
+// dialTimeout matters where a closed port does not refuse, as in WSL2 with mirrored networking.
+const dialTimeout = 5 * time.Second
 
 func (n *Network) dial(address string) (*stream, error) {
-	conn, err := (&net.Dialer{Timeout: dialLimit}).DialContext(n.ctx, "tcp", address)
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(n.ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +53,8 @@ func (s *stream) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// take returns the bytes that have been parsed since the last call.
-func (s *stream) take() []byte {
+// takeParsedBytes returns the bytes that have been parsed since the last call.
+func (s *stream) takeParsedBytes() []byte {
 	parsed := len(s.raw) - s.parser.Buffered()
 	raw := s.raw[:parsed:parsed]
 	s.raw = append([]byte(nil), s.raw[parsed:]...)
@@ -91,7 +91,7 @@ func (s *stream) readRequest() (request, error) {
 	if err != nil {
 		return request{}, err
 	}
-	return request{parsed, body, s.take()}, nil
+	return request{parsed, body, s.takeParsedBytes()}, nil
 }
 
 // response is a response as it was parsed, and as it was sent.
@@ -100,8 +100,8 @@ type response struct {
 	body, raw []byte
 }
 
-// ask sends q and reads the response.
-func (s *stream) ask(q request) (response, error) {
+// roundTrip sends q and reads the response.
+func (s *stream) roundTrip(q request) (response, error) {
 	if _, err := s.conn.Write(q.raw); err != nil {
 		return response{}, err
 	}
@@ -110,7 +110,7 @@ func (s *stream) ask(q request) (response, error) {
 		return response{}, err
 	}
 	body, err := io.ReadAll(parsed.Body)
-	return response{parsed, body, s.take()}, err
+	return response{parsed, body, s.takeParsedBytes()}, err
 }
 
 // close ends the connection in good order.
@@ -119,8 +119,8 @@ func (s *stream) close() {
 	s.conn.Close()
 }
 
-// reset breaks the connection, so that nobody mistakes that for the end of a response.
-func (s *stream) reset() {
+// abortConnection breaks the connection, so that nobody mistakes that for the end of a response.
+func (s *stream) abortConnection() {
 	s.conn.SetLinger(0)
 	s.close()
 }
@@ -132,8 +132,8 @@ func (s *stream) copyTo(to *stream) {
 		_, err = io.Copy(to.conn, s.conn)
 	}
 	if err != nil {
-		s.reset()
-		to.reset()
+		s.abortConnection()
+		to.abortConnection()
 		return
 	}
 	to.conn.CloseWrite()
