@@ -108,8 +108,17 @@ func (m Map) Status() map[string]any {
 	return status
 }
 
-// save makes s the state, and carries out the commands in the same entry.
+// save makes s the state, and carries out the commands in the same entry. If that is a take, the keys
+// that this group once set aside come back with their range.
 func (m *Map) save(v kv.Version, s State, commands ...kv.Command) kv.Result {
+	if s.Step == Take && !m.State.reached(s.Move.Number(), Take) {
+		commands = append(commands, m.bringBack(&s)...)
+	}
+	return m.write(v, s, commands...)
+}
+
+// write is save, and brings no key back.
+func (m *Map) write(v kv.Version, s State, commands ...kv.Command) kv.Result {
 	m.setState(s)
 	text, _ := json.Marshal(s) // strings and numbers always have a JSON form
 	return m.Try(v, mvcc.Txn{}, append(commands, kv.Put(stateKey, text))...)

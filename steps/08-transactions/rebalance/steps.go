@@ -98,8 +98,7 @@ func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	}
 	next.Layout = next.Move.Layout
 	next.Changed = now
-	unlisted := m.bringBack(&next) // nothing, unless this group was once restored from a copy
-	return m.save(now, next, append(m.clearTransit(), unlisted...)...)
+	return m.save(now, next, m.clearTransit()...)
 }
 
 // applyDrop deletes the frozen keys. From now on the giver sends clients to the taker.
