@@ -25,7 +25,9 @@ check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_stat
 packages=$(tested .)
 find_race
 run '' "$(without_race "$packages" | grep -E "$contributors")"
-run "$race" "$(with_race "$packages")"
+judge=zeyrho/harness/internal/yours/judge # its verdicts need a machine that is not busy, so it runs alone
+run "$race" "$(with_race "$packages" | grep -vx $judge)"
+run "$race" $judge
 
 # Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
 # that a test was skipped because its verdict is a ?.
