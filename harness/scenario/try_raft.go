@@ -64,7 +64,7 @@ func voteTwice(c *cluster, names []string) {
 	given := c.killVoter(net)
 	first, voter := given.candidate, given.voter
 
-	missed := c.watchFor(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+	missed := c.watchForMessage(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
 		inThatTerm := m.Kind == raftwatch.RequestVote && m.Term == given.term
 		stoppedEarly := m.Kind == raftwatch.PreVote && !reply.Success
 		return m.From == old && m.To == voter && reply.Term <= given.term && (inThatTerm || stoppedEarly)
@@ -106,7 +106,7 @@ func outgrowSuccessor(c *cluster, names []string) {
 	writers.Wait()
 	c.awaitNewLeader()
 	var copied atomic.Int64 // how far the successor has copied its log
-	missed := c.watchFor(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+	missed := c.watchForMessage(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
 		if m.FromLeader() && reply.Success && len(m.Entries) > 0 {
 			copied.Store(int64(m.End().Index))
 		}
@@ -193,7 +193,7 @@ func overwriteOnQuorum(c *cluster, names []string) {
 	})
 	third := a + b - second
 	r.recordFault(nodeName(second), "the next leader is cut off, too, and gets another write")
-	missed := c.watchFor(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+	missed := c.watchForMessage(func(m *raftwatch.Call, reply raftwatch.Reply) bool {
 		earlier := slices.ContainsFunc(m.Entries, func(e raftwatch.Position) bool { return e.Term < m.Term })
 		return m.From == first && earlier && reply.Success
 	})

@@ -29,7 +29,7 @@ func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
 	if !concurrent {
-		v = j.askOnce(ctx, q)
+		v = j.runQuestionOnce(ctx, q)
 	}
 	othersRan, retried := concurrent && !q.exclusive, false
 	for ctx.Err() == nil {
@@ -40,7 +40,7 @@ func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
 			break
 		}
 		reasons := append(v.retryReasons, why)
-		v, othersRan = j.askOnce(ctx, q), false
+		v, othersRan = j.runQuestionOnce(ctx, q), false
 		v.retryReasons = reasons
 	}
 	return v
@@ -53,11 +53,11 @@ func (j *judgeRun) askConcurrently(ctx context.Context, q question) (v verdict, 
 	if j.oneAtATime {
 		return v, false
 	}
-	return j.askOnce(ctx, q), true
+	return j.runQuestionOnce(ctx, q), true
 }
 
-// askOnce runs q. The caller holds j.runLock.
-func (j *judgeRun) askOnce(ctx context.Context, q question) verdict {
+// runQuestionOnce runs q. The caller holds j.runLock.
+func (j *judgeRun) runQuestionOnce(ctx context.Context, q question) verdict {
 	v := decideVerdict(q, j.runner.Execute(ctx, q.Scenario, q.Cells[0], j.seed))
 	v.runner = j.runner
 	return v

@@ -43,7 +43,7 @@ func (c *contents) update(f *os.File, s byteRange) error {
 		return err
 	}
 	*c = c.resized(info.Size())
-	from, to := pageOf(s.from), min(s.to, c.Size)
+	from, to := pageStart(s.from), min(s.to, c.Size)
 	maps.DeleteFunc(c.Pages, func(at int64, _ []byte) bool { return from <= at && at < to })
 
 	for from < to {
@@ -51,7 +51,7 @@ func (c *contents) update(f *os.File, s byteRange) error {
 		if start == end {
 			break
 		}
-		start, from = pageOf(start), pageOf(end+pageSize-1)
+		start, from = pageStart(start), pageStart(end+pageSize-1)
 		data := make([]byte, from-start)
 		_, err := f.ReadAt(data[:min(from, c.Size)-start], start)
 		if err != nil && !errors.Is(err, io.EOF) { // the program may be cutting the file
@@ -64,8 +64,8 @@ func (c *contents) update(f *os.File, s byteRange) error {
 	return nil
 }
 
-// pageOf returns the offset of the page that holds a byte.
-func pageOf(offset int64) int64 { return offset - offset%pageSize }
+// pageStart returns the offset of the page that holds a byte.
+func pageStart(offset int64) int64 { return offset - offset%pageSize }
 
 func (c contents) setPage(at int64, page []byte) {
 	if bytes.Equal(page, zeros) {
@@ -117,7 +117,7 @@ func (c contents) equal(other contents) bool {
 
 // extends reports whether c is earlier with something appended. Space that was only reserved does not count.
 func (c contents) extends(earlier contents) bool {
-	return c.Size > earlier.Size && c.Pages[pageOf(c.Size-1)] != nil && c.resized(earlier.Size).equal(earlier)
+	return c.Size > earlier.Size && c.Pages[pageStart(c.Size-1)] != nil && c.resized(earlier.Size).equal(earlier)
 }
 
 func (c contents) writeTo(f *os.File) error {

@@ -148,7 +148,7 @@ func (k *cluster) campaign(rng *rand.Rand, ahead, inFour int) {
 	}
 	k.sendOrDelay(rng, p, m)
 	if p.leads() {
-		k.replicateFrom(rng, p)
+		k.proposeAndReplicate(rng, p)
 	}
 }
 
@@ -156,11 +156,11 @@ func (k *cluster) campaign(rng *rand.Rand, ahead, inFour int) {
 func (k *cluster) replicate(rng *rand.Rand) {
 	leaders := slices.DeleteFunc(slices.Clone(k.peers), func(p *peer) bool { return !p.leads() })
 	if len(leaders) > 0 {
-		k.replicateFrom(rng, pick(rng, leaders))
+		k.proposeAndReplicate(rng, pick(rng, leaders))
 	}
 }
 
-func (k *cluster) replicateFrom(rng *rand.Rand, p *peer) {
+func (k *cluster) proposeAndReplicate(rng *rand.Rand, p *peer) {
 	p.propose(rng.IntN(4))
 	for _, follower := range k.drawOtherPeers(rng, p, 2) {
 		if p.leads() {
