@@ -33,7 +33,7 @@ func (y *yoursAdapter) serverSpec(s *serverProc, _ string, _ []string) real.Spec
 	s.r.must(os.MkdirAll(s.dir, 0o755))
 	s.addr = s.r.freePort()
 	env := []string{"PORT=" + portOf(s.addr), "DIR=" + s.dir, unbufferedPythonEnv}
-	if s.setUpPeers != nil {
+	if s.peerConfig != nil {
 		s.peerAddr = s.r.freePort()
 		env = append(env, "PEER_PORT="+portOf(s.peerAddr))
 	}
@@ -45,7 +45,7 @@ func (y *yoursAdapter) serverSpec(s *serverProc, _ string, _ []string) real.Spec
 	}
 	port, err := strconv.Atoi(portOf(s.addr))
 	s.r.must(err)
-	spec := real.Spec{Name: s.name, Path: y.Command[0], Args: y.Command[1:], Env: append(env, s.setUpPeers...), Keeper: y.keeperCommand(), Port: port, Prints: s.notePrint}
+	spec := real.Spec{Name: s.name, Path: y.Command[0], Args: y.Command[1:], Env: append(env, s.peerConfig...), Keeper: y.keeperCommand(), Port: port, Prints: s.notePrint}
 	if s.r.cell.power {
 		if best, _ := s.r.syncVisibility(); best == sight.Power {
 			spec.PowerDir = s.dir
@@ -92,7 +92,7 @@ const slowStart = 3 * time.Second
 func (y *yoursAdapter) awaitReady(s *serverProc) {
 	took, open := y.awaitStart(s)
 	switch compiled := y.startSlack() == 0 && took > slowStart; {
-	case compiled && s.setUpPeers != nil: // the other nodes would take a second start for a failure
+	case compiled && s.peerConfig != nil: // the other nodes would take a second start for a failure
 		took = slowStart
 	case compiled: // time a second start instead
 		s.kill()
@@ -105,7 +105,7 @@ func (y *yoursAdapter) awaitReady(s *serverProc) {
 		y.mu.Unlock()
 		s.r.rec.Sample(s.name, startSample, took.Seconds())
 	}
-	if s.setUpPeers != nil {
+	if s.peerConfig != nil {
 		y.peerPort.locate(s, time.Second+y.startSlack(), opTimeout) // if it fails, the run shows what follows
 	}
 	go func(p *real.Process) { // do not keep waiting for a store that has exited
@@ -204,7 +204,7 @@ func (y *yoursAdapter) awaitStart(s *serverProc) (took time.Duration, open bool)
 	if open {
 		y.requireOwnProcess(s)
 	}
-	if s.setUpPeers == nil { // a node of a cluster cannot serve before the others have started
+	if s.peerConfig == nil { // a node of a cluster cannot serve before the others have started
 		y.awaitServing(s)
 	}
 	return time.Since(s.began), open
@@ -229,7 +229,7 @@ var errServerNotOurs = errors.New("the server that listens on PORT is not one of
 // needsMajority reports whether s seems to wait for the other nodes before it listens on PORT: it
 // has had time to start, it listens on PEER_PORT, and it can reach nobody.
 func (y *yoursAdapter) needsMajority(s *serverProc) bool {
-	if s.setUpPeers == nil || time.Since(s.began) < time.Second+y.startSlack() {
+	if s.peerConfig == nil || time.Since(s.began) < time.Second+y.startSlack() {
 		return false
 	}
 	return (s.cluster == nil || s.cluster.isIsolated(s.id)) && accepts(s.peerAddr)

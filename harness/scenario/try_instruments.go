@@ -114,7 +114,7 @@ func (r *Run) loneServer(name string) *serverProc {
 		return r.newServer(name)
 	}
 	n := all[max(0, slices.IndexFunc(all, func(n *serverProc) bool { return n.name == name }))]
-	n.setUpPeers = r.adapter.setUpPeers(n.cluster, n.id)
+	n.peerConfig = r.adapter.setUpPeers(n.cluster, n.id)
 	return n
 }
 
