@@ -55,6 +55,9 @@ func (s *runner) withVerdict(mutants []mutant.Mutant, verdicts ...verdict) []mut
 
 // askLikely asks the questions that suit m. If one found it in an earlier run, that one comes first.
 func (s *runner) askLikely(ctx context.Context, m mutant.Mutant) (outcome, error) {
+	if s.listed[m.Name] != "" && !s.quick { // it is expected to pass them, and the full run asks them too
+		return outcome{Verdict: pending}, nil
+	}
 	names := likelyQuestions[m.File]
 	if earlier := s.saved.get(m.Name).Question; isQuestion(earlier) {
 		others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == earlier })
