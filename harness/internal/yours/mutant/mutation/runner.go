@@ -33,7 +33,7 @@ func (s *runner) run(ctx context.Context, mutants []mutant.Mutant) (status int, 
 		return 0, err
 	}
 	if !s.quick { // a full run asks several questions at once, so it gets the machine to itself
-		if err := s.round(ctx, "The whole climb", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
+		if err := s.round(ctx, "All questions", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
 			return 0, err
 		}
 	}

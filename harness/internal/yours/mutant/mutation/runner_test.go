@@ -100,7 +100,7 @@ func TestNothingIsFoundByAQuestionThatTheStageFails(t *testing.T) {
 func TestAListedMutantMayBeGreenAndIsReportedIfFound(t *testing.T) {
 	b := newFixture(t)
 	b.listed = map[string]string{"m": "It is fine."}
-	b.expect(cmdline.ExitOK, passes, passes)
+	b.expect(cmdline.ExitOK, passes) // only the full run
 	assert.NotContains(t, b.out.String(), "but found")
 
 	b.again = true
