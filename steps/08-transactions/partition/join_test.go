@@ -31,10 +31,7 @@ import (
 func unstarted(t *testing.T, borders ...string) *served {
 	s := &served{t: t}
 	for i, from := range borders {
-		l, err := server.Listen("127.0.0.1:0")
-		require.NoError(t, err)
-		defer l.Close()
-		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + l.Addr().String()})
+		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + reserveAddress(t)})
 	}
 	s.Client = s.dial(client.Config{}, "")
 	return s
@@ -93,6 +90,7 @@ func (s *served) soon(group int, what string, want int) (body string) {
 
 // Group g1 has taken "gina" from g0. Then g0 loses its disk, and the file still gives it that key.
 func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
+	t.Parallel()
 	s, kept := unstarted(t, "", "m"), script.NewMemory()
 	stopFirst, stopSecond := s.start(0, script.NewMemory()), s.start(1, kept)
 	give(t, s, "gina")
@@ -118,6 +116,7 @@ func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
 }
 
 func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
+	t.Parallel()
 	s := unstarted(t, "", "m", "t")
 	all := s.groups
 	s.groups = all[:2]
@@ -146,6 +145,7 @@ func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
 
 // The new group was started with a map that lists only itself, so it has founded a store of its own.
 func TestNoKeysAreFrozenForAGroupOfAnotherStore(t *testing.T) {
+	t.Parallel()
 	s := unstarted(t, "", "")
 	alone := &served{t: t, groups: s.groups[1:]}
 	s.groups = s.groups[:1]

@@ -27,6 +27,7 @@ var byHand = []struct {
 }
 
 func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
+	t.Parallel()
 	for last := range byHand {
 		t.Run(fmt.Sprint(last+1, " steps"), func(t *testing.T) {
 			t.Parallel()
@@ -65,6 +66,7 @@ func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
 
 // Each try of this client ends long before its server would finish a move or settle a transaction.
 func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
+	t.Parallel()
 	for name, hold := range map[string]func(*served){
 		"a move": func(s *served) {
 			for _, step := range byHand[:2] {

@@ -42,6 +42,7 @@ func restoreAfter(t *testing.T, line string, victim int) *served {
 }
 
 func TestAGiverThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
+	t.Parallel()
 	s := restoreAfter(t, "move g1 p", 1)
 	status, body, _ := s.ask(1, "PUT /kv/nina", "twice") // its very first request
 	require.Equal(t, 500, status)
@@ -63,6 +64,7 @@ func TestAGiverThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
 // The keys are lost with the taker's log. Nobody may be told that they are absent before a person has
 // agreed to that.
 func TestATakerThatHasGoneBackInTimeSaysSo(t *testing.T) {
+	t.Parallel()
 	s := restoreAfter(t, "move g1 p", 0)
 	require.Contains(t, s.soon(0, "GET /kv/nina", 500), `the keys from \"m\" up to \"p\"`)
 	require.Equal(t, 200, s.status(0, "GET /kv/alice"))
@@ -73,6 +75,7 @@ func TestATakerThatHasGoneBackInTimeSaysSo(t *testing.T) {
 
 // The copy is from before g1 existed, and the map of g0 does not list it either.
 func TestAGroupHearsOfANewerGroupThatItHasForgotten(t *testing.T) {
+	t.Parallel()
 	both := unstarted(t, "", "m")
 	first := &served{t: t, groups: both.groups[:1]}
 	first.Client = first.dial(client.Config{}, "")
@@ -91,6 +94,7 @@ func TestAGroupHearsOfANewerGroupThatItHasForgotten(t *testing.T) {
 }
 
 func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
+	t.Parallel()
 	both := unstarted(t, "", "m")
 	first := &served{t: t, groups: both.groups[:1]}
 	first.Client = first.dial(client.Config{}, "")
@@ -120,6 +124,7 @@ func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
 
 // The first group loses its disk, and with it the plan. No key is disputed, but a person must agree.
 func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
+	t.Parallel()
 	s := unstarted(t, "", "m")
 	stop := s.start(0, script.NewMemory())
 	s.start(1, script.NewMemory())
@@ -158,6 +163,7 @@ func twoStores(t *testing.T) *served {
 }
 
 func TestARejoinEndsTheWarningsOfBothStores(t *testing.T) {
+	t.Parallel()
 	s := twoStores(t)
 	require.Equal(t, "ok, g0 has the keys before \"c\"\n", s.enter("rejoin g0"))
 	require.NotContains(t, s.enter("groups"), "warning")
@@ -166,6 +172,7 @@ func TestARejoinEndsTheWarningsOfBothStores(t *testing.T) {
 
 // Both groups warn, so a person may tell both to rejoin. They must not swap stores.
 func TestASecondRejoinDoesNotFollowAStoreThatWasGivenUp(t *testing.T) {
+	t.Parallel()
 	s := twoStores(t)
 	for group, name := range []string{"g0", "g1"} {
 		status, body, _ := s.ask(group, "POST /rejoin", fmt.Sprintf(`{"group": %q}`, name))
@@ -176,6 +183,7 @@ func TestASecondRejoinDoesNotFollowAStoreThatWasGivenUp(t *testing.T) {
 }
 
 func TestTheWarningsSayWhatEachRejoinWouldCostAndAWrongOneCanBeUndone(t *testing.T) {
+	t.Parallel()
 	s, right, kept := unstarted(t, "", "m"), script.NewMemory(), script.NewMemory()
 	stopFirst, stopSecond := s.start(0, right), s.start(1, kept)
 	give(t, s, "gina", "zoe")
@@ -203,6 +211,7 @@ func TestTheWarningsSayWhatEachRejoinWouldCostAndAWrongOneCanBeUndone(t *testing
 }
 
 func TestAWarningEndsWhenTheOtherGroupIsRestoredToo(t *testing.T) {
+	t.Parallel()
 	s := unstarted(t, "", "m")
 	var disks, copies [2]*script.Memory
 	var stops [2]func()
