@@ -35,13 +35,10 @@ func (c *conversation) send(from int, m raftwatch.Message) raftwatch.Reply {
 	if status != http.StatusOK {
 		c.failUnrelated("answered POST %s%s with status %d", raftwatch.Path, m.Kind, status)
 	}
-	r, err := raftwatch.ReadReply(body)
+	r, err := m.ReadReply(body)
 	if err != nil {
 		c.replyUnreadable = true
 		c.failUnrelated("answered this %s with %.60q, which the judge cannot read as %v", m.Kind, body, err)
-	}
-	if m.Kind == raftwatch.InstallSnapshot && parseObject(body).get("success") == nil { // as in the paper
-		r.Success = r.Term <= m.Term
 	}
 	c.recordMessage(c.nodeID, from, r.Describe(m))()
 	c.playedPeers.noteTerm(r.Term)

@@ -92,6 +92,16 @@ func TestChecksOfALeader(t *testing.T) {
 			p.call(2, 3, asking(2, at(3, 1)), granted == 1)
 			p.RecordSent(2, 3, appending(2, at(3, 1), 0))
 		}},
+		{"a message leaves out no entry", 5, 0, 1, "leaves out entry 5", func(p *play, leftOut int) {
+			m := appending(1, at(3, 1), 0, at(4, 1), at(5, 1))
+			m.LeftOut = leftOut
+			p.RecordSent(1, 2, m)
+		}},
+		{"a leader gives an entry one term", 2, 1, 1, "has called it 3@1 before", func(p *play, term int) {
+			p.vote(1, 2, 2, at(3, 1))
+			p.RecordSent(1, 2, appending(2, at(3, 1), 0))
+			p.RecordSent(1, 3, appending(2, at(3, term), 0))
+		}},
 		{"a commit index needs a quorum", 4, 3, 1, "only 1 of 3", func(p *play, commit int) { p.RecordSent(1, 2, appending(1, at(3, 1), commit, at(4, 1))) }},
 		{"a snapshot needs a quorum", 4, 3, 1, "only 1 of 3", func(p *play, last int) { p.RecordSent(1, 3, snapshot(1, at(last, 1))) }},
 		{"a reply acknowledges only its own message", 5, 4, 1, "only 1 of 3", func(p *play, commit int) {
@@ -100,7 +110,7 @@ func TestChecksOfALeader(t *testing.T) {
 			p.RecordSent(1, 2, appending(1, at(5, 1), commit))
 		}},
 		{"a reply with a number acknowledges at most what was sent", 6, 5, 1, "only 1 of 3", func(p *play, commit int) {
-			reply, _ := raftwatch.ReadReply([]byte(`{"Term":1,"Success":true,"MatchIndex":5}`))
+			reply, _ := raftwatch.Message{}.ReadReply([]byte(`{"Term":1,"Success":true,"MatchIndex":5}`))
 			p.RecordSent(1, 2, appending(1, at(3, 1), 3, at(4, 1), at(5, 1)))
 			p.answer(1, 2, appending(1, at(3, 1), 3), reply).RecordReplyArrived()
 			p.RecordSent(1, 2, appending(1, at(5, 1), commit))
@@ -216,7 +226,7 @@ func TestChecksOfAReply(t *testing.T) {
 
 func TestWhatBindsANodeToAnEntry(t *testing.T) {
 	const words = "but it has acknowledged"
-	withNumber, _ := raftwatch.ReadReply([]byte(`{"Term":1,"Success":true,"MatchIndex":4}`))
+	withNumber, _ := raftwatch.Message{}.ReadReply([]byte(`{"Term":1,"Success":true,"MatchIndex":4}`))
 	testBoundaries(t, inTerm1, []boundary{
 		{"a shorter message takes nothing back", 2, 3, 2, words, func(p *play, last int) {
 			p.call(1, 2, appending(1, at(1, 1), 0), true)

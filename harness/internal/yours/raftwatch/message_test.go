@@ -40,9 +40,31 @@ func TestAMessageThatMayMeanSomethingElseIsNotRead(t *testing.T) {
 		require.Error(t, err, c.body)
 	}
 
-	_, err := raftwatch.ReadReply([]byte(`{"Term":3,"OK":true}`))
+	vote := raftwatch.Message{Kind: raftwatch.RequestVote}
+	_, err := vote.ReadReply([]byte(`{"Term":3,"OK":true}`))
 	require.Error(t, err)
-	reply, err := raftwatch.ReadReply([]byte(`{"term":3,"voteGranted":true}`))
+	reply, err := vote.ReadReply([]byte(`{"term":3,"voteGranted":true}`))
 	require.NoError(t, err)
 	require.True(t, reply.Success)
+}
+
+func TestTheReplyToASnapshotMayHoldOnlyATerm(t *testing.T) {
+	snapshot := raftwatch.Message{Kind: raftwatch.InstallSnapshot, Term: 3}
+	for body, accepted := range map[string]bool{`{"Term":3}`: true, `{"Term":4}`: false, `{"Term":3,"Success":false}`: false} {
+		reply, err := snapshot.ReadReply([]byte(body))
+		require.NoError(t, err)
+		require.Equal(t, accepted, reply.Success, body)
+	}
+}
+
+func TestAGapBetweenEntriesIsNoticed(t *testing.T) {
+	for entries, leftOut := range map[string]int{
+		`{"Index":5},{"Index":6},{"Index":8}`: 7,
+		`{"Index":5},{"Index":6},{"Index":7}`: 0,
+		`{"Index":40},{"Index":90}`:           0, // the field means something else
+	} {
+		m, err := raftwatch.Read("AppendEntries", []byte(`{"PrevLogIndex":4,"Entries":[`+entries+`]}`))
+		require.NoError(t, err)
+		require.Equal(t, leftOut, m.LeftOut, entries)
+	}
 }
