@@ -23,29 +23,53 @@ func inExecute(code string) edit {
 // inMain runs code whenever stage 04 starts.
 func inMain(code string) edit { return edit{"main.go", "\tn := NewNode()", code + "\nn := NewNode()"} }
 
+// stage04 holds the variants of stage 04 that the short tests need.
+var stage04 = newVariants(4, map[string][]edit{
+	"a loop":             {inExecute("for {}")},
+	"a deadlock":         {inExecute("n.mu.Lock()")},
+	"endless output":     {inExecute(`for { println("hello") }`)},
+	"endless allocation": {inExecute("var all [][]byte\nfor { all = append(all, make([]byte, 1<<20)) }")},
+	"endless writing":    {inMain(`f, _ := os.Create("x"); for { f.WriteAt(make([]byte, 1<<16), 0) }`)},
+	"a panic":            {inExecute("_ = n.log.entries[99]")},
+	"an exit":            {inMain("os.Exit(0)")},
+	"a missing call":     {inMain(`os.Symlink("wal", "link")`)},
+	"a slow start":       {{"slow.go", "", "package main\n\nimport \"time\"\n\nfunc dawdle() { time.Sleep(9 * time.Second) }\n"}, inMain("dawdle()")},
+
+	"files in folders":         {inMain(usesFiles)},
+	"a lost update":            {losesUpdates},
+	"no sync of the directory": {{"wal.go", `fsync(".")`, ""}},
+})
+
 func TestItIsSafeToBeWrong(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
-		edit
 		status int
 		says   string
 	}{
-		"a loop":             {inExecute("for {}"), exitInconclusive, "computes and never waits"},
-		"a deadlock":         {inExecute("n.mu.Lock()"), exitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
-		"endless output":     {inExecute(`for { println("hello") }`), exitInconclusive, "prints without end"},
-		"endless allocation": {inExecute("var all [][]byte\nfor { all = append(all, make([]byte, 1<<20)) }"), exitViolation, "out of memory.*128 MiB"},
-		"endless writing":    {inMain(`f, _ := os.Create("x"); for { f.WriteAt(make([]byte, 1<<16), 0) }`), exitInconclusive, "writes so much without a sync"},
-		"a panic":            {inExecute("_ = n.log.entries[99]"), exitViolation, `index out of range.*node.go:\d+`},
-		"an exit":            {inMain("os.Exit(0)"), exitViolation, "ended, although nobody had told it to"},
-		"a missing call":     {inMain(`os.Symlink("wal", "link")`), exitInconclusive, "path_symlink, which the simulator lacks"},
-		"a typo":             {inMain("nonsense()"), exitError, `does not compile.*main.go:\d+:\d+: undefined: nonsense`},
-		"a slow start":       {edit{"slow.go", "", "package main\n\nimport \"time\"\n\nfunc init() { time.Sleep(9 * time.Second) }\n"}, exitInconclusive, "answered almost nothing"},
+		"a loop":             {exitInconclusive, "computes and never waits"},
+		"a deadlock":         {exitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
+		"endless output":     {exitInconclusive, "prints without end"},
+		"endless allocation": {exitViolation, "out of memory.*128 MiB"},
+		"endless writing":    {exitInconclusive, "writes so much without a sync"},
+		"a panic":            {exitViolation, `index out of range.*node.go:\d+`},
+		"an exit":            {exitViolation, "ended, although nobody had told it to"},
+		"a missing call":     {exitInconclusive, "path_symlink, which the simulator lacks"},
+		"a slow start":       {exitInconclusive, "answered almost nothing"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			status, output := simulate(t, 4, copyStage(t, 4, c.edit), "-seeds", "1")
+			t.Parallel()
+			status, output := simulate(t, 4, stage04.store(t, name), "-seeds", "1")
 			assert.Equal(t, c.status, status, output)
 			assert.Regexp(t, c.says, oneLine(output))
 		})
 	}
+}
+
+func TestACompileErrorNamesTheReadersFile(t *testing.T) {
+	t.Parallel()
+	status, output := simulate(t, 4, copyStage(t, 4, inMain("nonsense()")))
+	assert.Equal(t, exitError, status, output)
+	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, oneLine(output))
 }
 
 const usesFiles = `
@@ -67,11 +91,13 @@ const usesFiles = `
 	must(os.RemoveAll("a"))`
 
 func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
-	status, output := simulate(t, 4, copyStage(t, 4, inMain(usesFiles)), "-seeds", "2")
+	t.Parallel()
+	status, output := simulate(t, 4, stage04.store(t, "files in folders"), "-seeds", "2")
 	assert.Equal(t, exitOK, status, output)
 }
 
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
+	t.Parallel()
 	refuses := edit{"main.go", "serve(n.Execute)", `serve(func(c Command) Result {
 		if c.Op == "txn" {
 			return Result{Status: Conflict}
@@ -84,18 +110,20 @@ func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 }
 
 func TestAStoreWithOtherMessagesIsJudgedByItsAnswers(t *testing.T) {
-	dir := copyStage(t, 5)
+	t.Parallel()
+	s := copyStage(t, 5)
 	for _, name := range []string{"main.go", "replication.go"} {
-		text, err := os.ReadFile(filepath.Join(dir, name))
+		text, err := os.ReadFile(filepath.Join(s.dir, name))
 		require.NoError(t, err)
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), bytes.ReplaceAll(text, []byte(`"AppendEntries"`), []byte(`"Copy"`)), 0o644))
+		require.NoError(t, os.WriteFile(filepath.Join(s.dir, name), bytes.ReplaceAll(text, []byte(`"AppendEntries"`), []byte(`"Copy"`)), 0o644))
 	}
-	status, output := simulate(t, 5, dir, "-seeds", "4")
+	status, output := simulate(t, 5, s, "-seeds", "4")
 	assert.Equal(t, exitOK, status, output)
 	assert.Contains(t, output, "Only its answers were judged")
 }
 
 func TestItLooksAtTheProgramThatGoBuilds(t *testing.T) {
+	t.Parallel()
 	const dials = "package transport\n\nimport \"net\"\n\nvar Dial = net.Dial\n"
 	unusual := []edit{
 		{"transport/dial.go", "", dials}, // nobody imports it
@@ -129,11 +157,8 @@ func TestItLooksAtTheProgramThatGoBuilds(t *testing.T) {
 }
 
 func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
-	dir := writeShape(t, mistakes.Forwarding)
-	compiled, err := wasm.Compile(t.Context(), dir, t.TempDir(), "")
-	require.NoError(t, err)
-	pool := wasm.NewPool(compiled, 2)
-	defer pool.Close()
+	t.Parallel()
+	pool := writeShape(t, mistakes.Forwarding).pool(t, 1)
 
 	var lines []string
 	job := func(i int) wasm.Job { return wasm.Job{Stage: 8, Seed: uint64(i + 1), WithHistory: true} }
