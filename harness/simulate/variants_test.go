@@ -127,7 +127,7 @@ func (v *variants) store(t testing.TB, name string) store {
 			sources = append(sources, readSource(t, copyStage(t, v.stage, v.edits[name]...)))
 		}
 		v.combined = combine(t, readSource(t, copyStage(t, v.stage)), sources)
-		writeSource(t, v.combined).pool(t, 1)
+		writeSource(t, v.combined).compile(t)
 	})
 	return writeSource(t, v.combined).variant(slices.Index(names, name))
 }

@@ -70,6 +70,16 @@ func TestACompileErrorNamesTheReadersFile(t *testing.T) {
 	status, output := simulate(t, 4, copyStage(t, 4, inMain("nonsense()")))
 	assert.Equal(t, exitError, status, output)
 	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, oneLine(output))
+
+	status, output = simulate(t, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Flock\n"}))
+	assert.Equal(t, exitInconclusive, status, output)
+	assert.Regexp(t, `not for WebAssembly.* lock.go:5:\d+: undefined`, oneLine(output))
+}
+
+func TestTheRaceDetectorInGOFLAGSIsLeftOut(t *testing.T) {
+	t.Setenv("GOFLAGS", "-race")
+	status, output := simulate(t, 4, copyStage(t, 4), "-seeds", "1")
+	assert.Equal(t, exitOK, status, output)
 }
 
 const usesFiles = `
@@ -96,15 +106,16 @@ func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
 	assert.Equal(t, exitOK, status, output)
 }
 
+var refusesTransfers = edit{"main.go", "serve(n.Execute)", `serve(func(c Command) Result {
+	if c.Op == "txn" {
+		return Result{Status: Conflict}
+	}
+	return n.Execute(c)
+})`}
+
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 	t.Parallel()
-	refuses := edit{"main.go", "serve(n.Execute)", `serve(func(c Command) Result {
-		if c.Op == "txn" {
-			return Result{Status: Conflict}
-		}
-		return n.Execute(c)
-	})`}
-	status, output := simulate(t, 8, copyStage(t, 8, refuses), "-seed", "1")
+	status, output := simulate(t, 8, stage08.store(t, "refuses transfers"), "-seed", "1")
 	assert.Equal(t, exitInconclusive, status, output)
 	assert.Contains(t, output, "no transfer succeeded")
 }

@@ -19,6 +19,7 @@ type goroutineHold struct {
 	until        time.Duration
 	rng          *rand.Rand
 	stopsAtPlace map[string]bool // for each place that has been reached, whether goroutines stop there
+	betweenLocks bool            // if set, exactly those goroutines stop that have held a lock and take one again
 }
 
 // releaseWindow is the time over which the goroutines of a hold are let go, so that their order is drawn too.
@@ -28,9 +29,31 @@ const releaseWindow = 3 * time.Millisecond
 func (n *node) startGoroutineHold(d time.Duration, rng *rand.Rand) {
 	w := n.world
 	n.goroutineHold = goroutineHold{until: w.now + d, rng: rng, stopsAtPlace: map[string]bool{}}
-	n.goroutinesHeldUntil = max(n.goroutinesHeldUntil, n.goroutineHold.until+releaseWindow)
-	if w.watch != nil {
+	n.noteGoroutinesHeld(n.goroutineHold.until)
+}
+
+// noteGoroutinesHeld notes that some goroutines of n may not run before until. Rules that count on time allow
+// for that.
+func (n *node) noteGoroutinesHeld(until time.Duration) {
+	n.goroutinesHeldUntil = max(n.goroutinesHeldUntil, until+releaseWindow)
+	if w := n.world; w.watch != nil {
 		w.watch.SlowUntil(n.id, int64(n.goroutinesHeldUntil))
+	}
+}
+
+// deposeBetweenLocks cuts a leader off for about one election. Goroutines that lock again wait until it has
+// heard from its successor, so the role and the term that they have read are then out of date.
+func (n *node) deposeBetweenLocks(rng *rand.Rand) {
+	const timeToHear = 60 * time.Millisecond // longer than the time between two heartbeats
+	w := n.world
+	d := randomBetween(rng, 750*time.Millisecond, 950*time.Millisecond)
+	for _, other := range w.otherNodes(n) {
+		w.cutLink(n, other, d)
+		w.delayLink(other, n, d) // a lost message would keep its successor waiting
+	}
+	if !w.job.NoGoroutineHolds {
+		n.startGoroutineHold(min(d+timeToHear, faultPhaseDuration-w.now), rng)
+		n.goroutineHold.betweenLocks = true
 	}
 }
 
@@ -39,20 +62,24 @@ func (n *node) startGoroutineHold(d time.Duration, rng *rand.Rand) {
 func (p *process) reachYieldPoint(a []uint64) errno {
 	var held time.Duration
 	if n := p.node; n.world.now < n.goroutineHold.until {
-		held = time.Duration(float64(n.holdDurationAt(string(p.memoryBytes(a[0], a[1])))) * n.clockSpeed)
+		place, locksAgain := string(p.memoryBytes(a[0], a[1])), uint32(a[2]) != 0
+		held = time.Duration(float64(n.holdDurationAt(place, locksAgain)) * n.clockSpeed)
 	}
-	p.put64(a[2], int64(held))
+	p.put64(a[3], int64(held))
 	return success
 }
 
 // holdDurationAt returns how long a goroutine stops at a place. Places are drawn in the order in which they are
 // reached, and not by their names, which change when the reader adds a line.
-func (n *node) holdDurationAt(place string) time.Duration {
+func (n *node) holdDurationAt(place string, locksAgain bool) time.Duration {
 	h, w := n.goroutineHold, n.world
+	if h.betweenLocks && !locksAgain {
+		return 0
+	}
 	left := h.until - w.now
 	stops, known := h.stopsAtPlace[place]
 	if !known {
-		stops = h.rng.IntN(3) == 0
+		stops = h.betweenLocks || h.rng.IntN(3) == 0
 		h.stopsAtPlace[place] = stops
 	}
 	if !stops {

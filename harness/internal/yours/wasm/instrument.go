@@ -15,7 +15,6 @@ import (
 type instrumenter struct {
 	guestImportPath string          // the import path of the guest package
 	goroutineFuncs  map[string]bool // the names of the functions that run as goroutines
-	sleepInSync     bool            // see syncs.go
 }
 
 // edits are the changes to one file.
@@ -35,7 +34,7 @@ func (in instrumenter) instrument(f *sourceFile) []byte {
 		case *ast.SelectStmt:
 			e.addLastCase(n)
 		case *ast.CallExpr:
-			in.wrapCall(e, n)
+			e.wrapCall(n)
 		}
 	}
 	if len(e.insertions) > 0 {
@@ -58,7 +57,11 @@ func (in instrumenter) instrument(f *sourceFile) []byte {
 // addYieldPoint lets the simulator hold up a goroutine before a position. It names the place by the line of
 // what.
 func (e edits) addYieldPoint(before, line token.Pos, what string) {
-	e.insertions[before] += fmt.Sprintf("%s.Reach(%q); ", guestPackage, e.file.fileAndLine(line)+", "+what)
+	reach := "Reach"
+	if what == beforeLock || what == beforeRLock {
+		reach = "ReachLock"
+	}
+	e.insertions[before] += fmt.Sprintf("%s.%s(%q); ", guestPackage, reach, e.file.fileAndLine(line)+", "+what)
 }
 
 // statementsOf returns the statements that lie directly in n.
@@ -98,6 +101,12 @@ func firstBlockingOp(statement ast.Stmt) (at token.Pos, what string) {
 	return at, what
 }
 
+// The names of the places at which a goroutine takes a lock.
+const (
+	beforeLock  = "before Lock"
+	beforeRLock = "before RLock"
+)
+
 func blockingOp(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
@@ -109,8 +118,8 @@ func blockingOp(n ast.Node) string {
 			return "before a receive"
 		}
 	case *ast.CallExpr:
-		if name := unqualifiedName(n.Fun); name == "Lock" || name == "RLock" {
-			return "before " + name
+		if what := "before " + unqualifiedName(n.Fun); what == beforeLock || what == beforeRLock {
+			return what
 		}
 	}
 	return ""
@@ -197,14 +206,14 @@ func (e edits) addLastCase(s *ast.SelectStmt) {
 }
 
 // wrapCall turns f(x) into guest.Wrapper(f)(x), if the guest has something to do before f.
-func (in instrumenter) wrapCall(e edits, call *ast.CallExpr) {
+func (e edits) wrapCall(call *ast.CallExpr) {
 	f, ok := call.Fun.(*ast.SelectorExpr)
 	if !ok {
 		return
 	}
 	var wrapper string
 	switch {
-	case in.sleepInSync && f.Sel.Name == "Sync" && len(call.Args) == 0:
+	case f.Sel.Name == "Sync" && len(call.Args) == 0: // see syncs.go
 		wrapper = "Sync"
 	case e.file.packageOf(f) == "os" && slices.Contains([]string{"CreateTemp", "MkdirTemp"}, f.Sel.Name):
 		wrapper = "Shuffled"

@@ -19,8 +19,8 @@ func parsed(t *testing.T, text string) *sourceFile {
 
 func TestCallsAreAddedWithoutMovingALine(t *testing.T) {
 	for code, want := range map[string]string{
-		"mu.Lock()":                       `R("a.go:3, before Lock"); mu.Lock()`,
-		"mu.RLock()":                      `R("a.go:3, before RLock"); mu.RLock()`,
+		"mu.Lock()":                       `L("a.go:3, before Lock"); mu.Lock()`,
+		"mu.RLock()":                      `L("a.go:3, before RLock"); mu.RLock()`,
 		"defer mu.Lock()":                 "defer mu.Lock()",
 		"c <- 1":                          `R("a.go:3, before a send"); c <- 1`,
 		"if x :=\n<-c; x {}":              `R("a.go:4, before a receive"); if x :=` + "\n<-c; x {}",
@@ -40,12 +40,12 @@ func TestCallsAreAddedWithoutMovingALine(t *testing.T) {
 		`println("mu.Lock()")`:            `println("mu.Lock()")`,
 	} {
 		f := parsed(t, "package main; import \"os\"\nfunc main() {\n"+code+"\n}\n")
-		in := instrumenter{guestImportPath: "store/zeyrhosim", goroutineFuncs: goroutineFuncsIn([]*sourceFile{f}), sleepInSync: true}
+		in := instrumenter{guestImportPath: "store/zeyrhosim", goroutineFuncs: goroutineFuncsIn([]*sourceFile{f})}
 		got := string(in.instrument(f))
 		parsed(t, got)
 
 		head, body, _ := strings.Cut(got, "\nfunc main() {\n")
-		assert.Equal(t, want+"\n}\n", strings.ReplaceAll(body, "zeyrhosim.Reach", "R"))
+		assert.Equal(t, want+"\n}\n", strings.NewReplacer("zeyrhosim.ReachLock", "L", "zeyrhosim.Reach", "R").Replace(body))
 		assert.Equal(t, code != want, strings.Contains(head, "store/zeyrhosim"), "the import for %s", code)
 	}
 }

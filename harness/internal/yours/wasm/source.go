@@ -41,10 +41,13 @@ type listedPackage struct {
 }
 
 func readStore(ctx context.Context, dir string) (storeSource, error) {
-	list := goCommand(ctx, dir, wasmEnv, "list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module,DepOnly", ".")
+	args := []string{"list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Module,DepOnly"}
+	list := goCommand(ctx, dir, wasmEnv, append(args, buildFlags...)...)
+	var complaint strings.Builder
+	list.Stderr = &complaint
 	text, err := list.Output()
 	if err != nil {
-		return storeSource{}, fmt.Errorf("go list: %w", err)
+		return storeSource{}, fmt.Errorf("go list: %w\n%s", err, complaint.String())
 	}
 
 	var s storeSource
