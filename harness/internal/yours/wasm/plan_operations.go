@@ -70,12 +70,3 @@ func (j Job) drawLeaderFaults(rng *rand.Rand) (all []fault) {
 	}
 	return all
 }
-
-// drawLoneOperationFaults draws the faults inside operations for a node that has no peers.
-func (j Job) drawLoneOperationFaults(rng *rand.Rand) []fault {
-	all := drawPowerCuts(rng, onRewriting, 40, 0.1)
-	if !j.DiskOnly {
-		all = append(all, fault{kind: stallSyncs, at: randomBetween(rng, 0, faultPhaseDuration)})
-	}
-	return all
-}
