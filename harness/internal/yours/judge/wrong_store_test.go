@@ -15,7 +15,7 @@ import (
 const noChallenge = ""
 
 // wrongStore returns a program that makes the mistakes that its arguments name, and no others. It is
-// built on our answer to a challenge. The names are in switches and in testdata/wrong/switches.go.
+// built on our answer to a challenge. The names are in switches and in testdata/wrong.
 func wrongStore(t testing.TB, challenge string) string {
 	return buildOnce(t, "wrong store "+challenge, func(program string) {
 		dir := filepath.Join(t.TempDir(), "mine")
@@ -50,6 +50,16 @@ var switches = map[string][]mistakes.Change{
 
 		replacing("wal.go", "l.file.Sync()", "syncLog(l.file)"),
 		replacing("wal.go", "must(file.Truncate(int64(whole)))", `if !wrong("keeps-a-torn-tail") { must(file.Truncate(int64(whole))) }`),
+		replacing("wal.go", "data = cutAtHole(data)", "data = repairWrongly(data)"),
+		inserting("wal.go", "l.joinSnapshotFile(); ", "return l\n"),
+		inserting("wal.go", "if l.truncateInPlace(index) { return }; ", "l.Replace(l.entries[:"),
+		replacing("wal.go", `replaceFile("wal", toJSON(entries...))`, "replaceLog(entries)"),
+		replacing("wal.go", "must(os.WriteFile(", "if replaceWrongly(name, data) { return }; must(writeTemporary("),
+		replacing("wal.go", "os.Rename(", "renameWrongly("),
+		inserting("wal.go", "if skipsSync(name) { return }; ", "file, err := os.Open(name)"),
+		replacing("election.go", `readFile("vote")`, "readVote()"),
+		inserting("replication.go", "defer beginAppend()(); ", "if !n.follow(args.Term) {"),
+		replacing("snapshot.go", "n.log.Replace([]Entry{args.LastIncluded})", "installing = true; n.log.Replace([]Entry{args.LastIncluded}); installing = false"),
 		inserting("snapshot.go", `wrong("never-compacts") || `, "n.commitIndex-n.log.First().Index < snapshotEvery"),
 
 		inserting("replication.go", `if wrong("quorum-is-everybody") { return nodes }; if wrong("quorum-is-two") { return 2 }; `, "return nodes/2 + 1"),

@@ -15,11 +15,13 @@ import (
 // This file works out what a reported call will make durable. A call that the kernel will refuse makes
 // nothing durable. Nor does sync_file_range, which is therefore not reported: see its manual page.
 
+var errOtherArchitecture = errors.New("the program was built for another architecture than the harness")
+
 // inspectCall notes what a call is about to do, and reports whether it must be held for ever. The error says why
 // it could not look into the caller.
 func (s *Supply) inspectCall(c call) (held bool, err error) {
 	if c.arch != arch {
-		s.noteError(errors.New("the program was built for another architecture than the harness"))
+		s.noteError(errOtherArchitecture)
 		return false, nil
 	}
 	s.callReturned(c.thread)
@@ -65,11 +67,21 @@ func shareFileSystem(a, b string) bool {
 	return fileA.Dev == fileB.Dev || severalDevices && fsA.Type == fsB.Type
 }
 
-// inspectMsync syncs those parts of the caller's shared mappings that lie in the call's range.
 func (s *Supply) inspectMsync(c call) (held bool, err error) {
+	all, err := c.syncedMappings()
+	for _, m := range all {
+		if !s.beforeMsync(m) {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// syncedMappings returns those parts of the caller's shared mappings that an msync syncs.
+func (c call) syncedMappings() (all []mapping, err error) {
 	from, to, flags := c.args[0], c.args[0]+c.args[1], uint32(c.args[2])
 	if from%uint64(pageSize) != 0 || flags&^unix.MS_INVALIDATE != unix.MS_SYNC {
-		return false, nil
+		return nil, nil
 	}
 
 	mappings, err := os.ReadFile(c.procPath("maps"))
@@ -83,11 +95,9 @@ func (s *Supply) inspectMsync(c call) (held bool, err error) {
 			continue
 		}
 		part := byteRange{int64(offset + first - start), int64(offset + last - start)}
-		if !s.beforeMsync(mapping{number, strings.TrimSuffix(line[name:], "\n"), part}) {
-			return true, nil
-		}
+		all = append(all, mapping{number, strings.TrimSuffix(line[name:], "\n"), part})
 	}
-	return false, err
+	return all, err
 }
 
 // inspectWrite asks the descriptor whether it syncs, so it does not matter how the caller came by it.
@@ -172,11 +182,13 @@ type descriptor struct {
 	flags    int
 }
 
+// descriptorPath returns the path of the descriptor that is the i-th argument.
+func (c call) descriptorPath(i int) string { return c.procPath(fmt.Sprint("fd/", int32(c.args[i]))) }
+
 // descriptor returns the descriptor that is the i-th argument.
 func (c call) descriptor(i int) (descriptor, error) {
-	fd := int32(c.args[i])
-	d := descriptor{path: c.procPath(fmt.Sprint("fd/", fd))}
-	info, err := os.ReadFile(c.procPath(fmt.Sprint("fdinfo/", fd)))
+	d := descriptor{path: c.descriptorPath(i)}
+	info, err := os.ReadFile(c.procPath(fmt.Sprint("fdinfo/", int32(c.args[i]))))
 	if err == nil {
 		_, err = fmt.Sscanf(string(info), "pos: %d\nflags: %o", &d.position, &d.flags)
 	}

@@ -67,6 +67,30 @@ func (c *contents) update(f *os.File, s byteRange) error {
 // pageStart returns the offset of the page that holds a byte.
 func pageStart(offset int64) int64 { return offset - offset%pageSize }
 
+// sectorStart returns the offset of the sector that holds a byte.
+func sectorStart(offset int64) int64 { return offset - offset%sectorSize }
+
+// sector returns the sector that begins at offset.
+func (c contents) sector(offset int64) []byte {
+	page := c.Pages[pageStart(offset)]
+	if page == nil {
+		page = zeros
+	}
+	return page[offset%pageSize:][:sectorSize]
+}
+
+// withSectors returns a copy of c in which these sectors are replaced. Its size stays.
+func (c contents) withSectors(sectors map[int64][]byte) contents {
+	c = c.resized(c.Size)
+	for offset, sector := range sectors {
+		page := make([]byte, pageSize)
+		copy(page, c.Pages[pageStart(offset)])
+		copy(page[offset%pageSize:], sector)
+		c.setPage(pageStart(offset), page)
+	}
+	return c
+}
+
 func (c contents) setPage(at int64, page []byte) {
 	if bytes.Equal(page, zeros) {
 		delete(c.Pages, at)

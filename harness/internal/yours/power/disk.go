@@ -11,6 +11,9 @@
 //   - If a file was emptied, or replaced by a file that was never synced, that may have
 //     reached the disk although the new contents have not. Then the file is empty.
 //
+// That is one power failure, at the program's end. For one between any two calls, the Supply makes a
+// Recording of every change instead, and Recording.Crashes works out what each of them could leave.
+//
 // Files are known by their inodes, so it does not matter under which path the program sees them.
 package power
 

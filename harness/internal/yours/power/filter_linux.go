@@ -32,6 +32,12 @@ var writeCalls = map[int32]int{
 	unix.SYS_SENDFILE: 0, unix.SYS_SPLICE: 2, unix.SYS_COPY_FILE_RANGE: 2,
 }
 
+// changeCalls holds the other calls that change a file or a directory, apart from open.
+var changeCalls = []int32{
+	unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2, unix.SYS_UNLINKAT, unix.SYS_LINKAT, unix.SYS_MKDIRAT,
+	unix.SYS_TRUNCATE, unix.SYS_FTRUNCATE, unix.SYS_FALLOCATE,
+}
+
 // syncWriteFlags holds the flags with which pwritev2 syncs.
 const syncWriteFlags = unix.RWF_DSYNC | unix.RWF_SYNC
 
@@ -58,33 +64,38 @@ func reportIfSet(call, argument, bits uint32) []unix.SockFilter {
 
 // seccompFilter returns the program that chooses which calls are reported. They are as few as possible, because a
 // signal can make a reported call fail with EINTR until the supply has received it.
-func seccompFilter(writes bool) []unix.SockFilter {
+func seccompFilter(writes, allChanges bool) []unix.SockFilter {
 	// Calls of another architecture have other numbers. They are reported, and make CutPower return an error.
 	f := []unix.SockFilter{loadWord(offsetArch), {Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: arch, Jt: 1}, reportCall, loadWord(offsetNumber)}
 
 	always := slices.AppendSeq([]int32{unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_SYNC, unix.SYS_SYNCFS}, maps.Keys(refusedCalls))
-	if writes {
+	if writes || allChanges {
 		always = slices.AppendSeq(always, maps.Keys(writeCalls))
+	}
+	openFlags := uint32(unix.O_DSYNC) // O_SYNC includes it
+	if allChanges {
+		always = slices.Concat(always, changeCalls, legacyChangeCalls)
+		openFlags = unix.O_CREAT | unix.O_TRUNC
 	}
 	for _, call := range always {
 		f = append(f, ifEquals(unix.BPF_JEQ, uint32(call), reportCall)...)
 	}
 	return slices.Concat(f,
-		reportIfSet(unix.SYS_OPENAT, 2, unix.O_DSYNC), // O_SYNC includes it
+		reportIfSet(unix.SYS_OPENAT, 2, openFlags),
 		reportIfSet(unix.SYS_MSYNC, 2, unix.MS_SYNC),
 		reportIfSet(unix.SYS_PWRITEV2, 5, syncWriteFlags),
-		legacyCallFilter(),
+		legacyCallFilter(openFlags),
 		[]unix.SockFilter{allowCall},
 	)
 }
 
 // installFilter puts the filter on the calling thread, for good, and so on every process that this thread
 // starts. It returns the descriptor from which the reports are read.
-func installFilter(writes bool) (listener int, err error) {
+func installFilter(writes, allChanges bool) (listener int, err error) {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return 0, os.NewSyscallError("prctl", err)
 	}
-	f := seccompFilter(writes)
+	f := seccompFilter(writes, allChanges)
 	program := unix.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
 	try := func(flags uintptr) (uintptr, unix.Errno) {
 		fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&program)))
@@ -112,7 +123,7 @@ func Probe() error {
 	result := make(chan error, 2)
 	go func() {
 		runtime.LockOSThread() // never unlocked, so the thread ends with this goroutine
-		listener, err := installFilter(false)
+		listener, err := installFilter(false, false)
 		if err != nil {
 			result <- err
 			return

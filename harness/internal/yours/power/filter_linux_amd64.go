@@ -5,4 +5,9 @@ import "golang.org/x/sys/unix"
 const arch = unix.AUDIT_ARCH_X86_64
 
 // legacyCallFilter returns the part of the filter for the calls that only this architecture has.
-func legacyCallFilter() []unix.SockFilter { return reportIfSet(unix.SYS_OPEN, 1, unix.O_DSYNC) }
+func legacyCallFilter(openFlags uint32) []unix.SockFilter {
+	return reportIfSet(unix.SYS_OPEN, 1, openFlags)
+}
+
+// legacyChangeCalls holds the changeCalls that only this architecture has.
+var legacyChangeCalls = []int32{unix.SYS_CREAT, unix.SYS_RENAME, unix.SYS_UNLINK, unix.SYS_LINK, unix.SYS_MKDIR, unix.SYS_RMDIR}

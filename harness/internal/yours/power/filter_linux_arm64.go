@@ -4,4 +4,6 @@ import "golang.org/x/sys/unix"
 
 const arch = unix.AUDIT_ARCH_AARCH64
 
-func legacyCallFilter() []unix.SockFilter { return nil }
+func legacyCallFilter(uint32) []unix.SockFilter { return nil }
+
+var legacyChangeCalls []int32

@@ -18,6 +18,7 @@ type Supply struct {
 	syncDelay atomic.Int64 // how long a sync is held up, in nanoseconds
 
 	watchWrites bool
+	recorder    *recorder // nil unless Record was called
 
 	mu               sync.Mutex
 	disk             *disk
@@ -82,6 +83,20 @@ func New(dir string, onStall func()) (*Supply, error) {
 // The run that opens the first keeps everything that it has written to any file.
 func (s *Supply) WatchesWrites() bool { return s.watchWrites }
 
+// Record makes the supply write a Recording into the file at path, in place of everything else that it does:
+// no sync stalls, and CutPower leaves the files alone. Call it before Watch.
+func (s *Supply) Record(path string) (err error) {
+	s.recorder, err = newRecorder(s.disk.root, path)
+	return err
+}
+
+// Flush returns when the recording has everything that the program has done so far.
+func (s *Supply) Flush() {
+	if s.recorder != nil {
+		s.recorder.look()
+	}
+}
+
 // Stall lets the disk stop at that moment. No sync ends from then on, so whatever the program still
 // acknowledges, it has not synced.
 func (s *Supply) Stall(when StallPoint) {
@@ -90,7 +105,7 @@ func (s *Supply) Stall(when StallPoint) {
 	s.stallAt = when
 }
 
-// SlowSyncs makes every later sync take that much longer. Syncs wait for each other, as on one disk.
+// SlowSyncs makes every later sync take that much longer. Unless they are recorded, syncs wait for each other, as on one disk.
 func (s *Supply) SlowSyncs(by time.Duration) { s.syncDelay.Store(int64(by)) }
 
 // EndWith chooses what CutPower does. The default is WritesLost.
@@ -119,7 +134,7 @@ func (s *Supply) CutPower() (losses []Loss, err error) {
 	if s.usesSyncWrites && !s.watchWrites {
 		s.noteErrorLocked(s.disk.syncContents())
 	}
-	if s.watchErr != nil {
+	if s.watchErr != nil || s.recorder != nil {
 		return nil, s.watchErr
 	}
 
@@ -224,6 +239,9 @@ func (s *Supply) noteErrorLocked(err error) {
 
 // noteError notes that the supply could not find out what the program is doing.
 func (s *Supply) noteError(err error) {
+	if s.recorder != nil {
+		s.recorder.fail(err)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.noteErrorLocked(err)

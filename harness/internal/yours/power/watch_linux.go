@@ -16,7 +16,7 @@ import (
 // locked its goroutine to that thread, and must never unlock it. It should do nothing else there, because
 // the calls of that thread are reported too.
 func (s *Supply) Watch() error {
-	listener, err := installFilter(s.watchWrites)
+	listener, err := installFilter(s.watchWrites, s.recorder != nil)
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,12 @@ func (s *Supply) listen(listener int, starter uint32) {
 			_ = respond(listener, c, unix.ENOSYS) // it fails if the caller has been killed
 			continue
 		}
-		held, err := s.inspectCall(c)
+		var held bool
+		if s.recorder != nil {
+			held, err = s.recordCall(c, func() { _ = respond(listener, c, 0) })
+		} else {
+			held, err = s.inspectCall(c)
+		}
 		// A call with nonsense for arguments does nothing, and a caller that has died refuses every look.
 		if errors.Is(err, os.ErrPermission) && isWaiting(listener, c) {
 			s.noteError(fmt.Errorf("the harness may not look at which files the program uses: %w", err))

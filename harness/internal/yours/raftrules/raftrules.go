@@ -17,11 +17,13 @@ package raftrules
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"sync"
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/yours/raftwatch"
 )
 
 // Name is the name of the question, and of its checker. It is also the kind of event that holds the
@@ -148,6 +150,9 @@ type session struct {
 	snapshotTaken chan struct{} // closed once the next two fields are final
 	cutsLog       bool
 	snapshot      *call // an InstallSnapshot that the store has sent, or nil
+
+	// The entries and the InstallSnapshots of a whole log, if the store has shown one. They are sent in place of the samples.
+	ownEntries, ownSnapshots map[raftwatch.Position]json.RawMessage
 }
 
 // hasTerms reports whether messages have terms. A store may have come further than the stage that is asked.

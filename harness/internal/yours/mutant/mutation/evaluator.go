@@ -19,7 +19,7 @@ var likelyQuestions = map[string][]string{
 	"txn.go":         {"multi-key"},
 	"main.go":        {"hello", "ghost", raftrules.Name, "one-map"},
 	"node.go":        {"hello", "ghost", raftrules.Name, "months-of-writes"},
-	"wal.go":         {"hello", "ghost", "disk-full", "on-the-disk", raftrules.Name, "on-the-disks", "figure-8"},
+	"wal.go":         {"hello", "ghost", "disk-full", "on-the-disk", "stray-zero", "crash-point", raftrules.Name, "on-the-disks", "crash-points", "figure-8"},
 	"election.go":    {"hello", raftrules.Name, "leader-dies"},
 	"replication.go": {"hello", raftrules.Name, "one-map", "months-of-writes", "long-gone"},
 	"snapshot.go":    {raftrules.Name, "months-of-writes", "long-gone"},

@@ -52,7 +52,7 @@ func newWrongNode() *Node {
 
 func syncLog(file *os.File) error {
 	leads := theNode != nil && theNode.role == leader
-	if leads && wrong("leader-does-not-sync") || !leads && wrong("follower-does-not-sync") {
+	if leads && wrong("leader-does-not-sync") || !leads && wrong("follower-does-not-sync") || syncInBackground(file) {
 		return nil
 	}
 	return file.Sync()
