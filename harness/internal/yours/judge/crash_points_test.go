@@ -14,7 +14,7 @@ func TestEachKindOfMistakeAboutTheDiskIsFoundAtItsCrashPoint(t *testing.T) {
 	skipIfShort(t, "seconds for each mistake")
 	needSight(t, sight.Power)
 	for mistake, words := range map[string]string{
-		"overwrites-its-vote":             "after the truncation of `vote`",
+		"overwrites-its-vote":             "before a write to `vote`",
 		"entries-before-term":             "although its log has entry",
 		"counts-its-copy-before-its-sync": "and wait for it to return",
 		"truncation-is-not-synced":        "the truncation of `wal` was lost",

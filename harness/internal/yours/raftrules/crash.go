@@ -323,6 +323,9 @@ func (c *recordedConversation) cases(rng *rand.Rand) []crashCase {
 		if found && old.last().Kind == "" {
 			crash.Kind = ""
 		}
+		if len(earlier) > 0 { // the same repair follows many failures
+			crash.Kind = cmp.Or(crash.Kind, crash.When)
+		}
 		if !found || held.answers > old.answers || len(crash.Losses) < len(old.last().Losses) {
 			byImage[hash] = crashCase{append(slices.Clip(earlier), PowerFailure{crash, held.operation}), held}
 		}
