@@ -99,6 +99,7 @@ nav:
       - Real systems: real-systems.md
   - Go deeper:
       - The theory: theory.md
+      - Bring your own Raft: your-own-raft.md
       - A failure is a seed: from-scratch/simulator.md
       - Challenges:
           - Pre-vote: challenges/pre-vote.md

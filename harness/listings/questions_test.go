@@ -23,7 +23,7 @@ type asked map[string][]string
 
 // askedByTry returns the questions of all levels, stages and challenges.
 func askedByTry() asked {
-	levels := slices.Concat(scenario.Levels(false), scenario.Levels(true), scenario.Challenges())
+	levels := slices.Concat(scenario.Levels(false), scenario.Levels(true), scenario.Challenges(), scenario.AnyRaft())
 	for n := 1; n <= scenario.LastChapter; n++ {
 		promises, next := scenario.Chapters(n)
 		levels = append(levels, promises...)

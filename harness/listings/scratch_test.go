@@ -63,6 +63,21 @@ func TestScratchStartsAFolder(t *testing.T) {
 	assert.Contains(t, said, "There is no func main")
 }
 
+func TestScratchGivesEverythingAroundARaft(t *testing.T) {
+	mine := t.TempDir()
+	said, ok := typeMake(t, "scratch", "FROM=raft", "MINE="+mine)
+	require.True(t, ok, said)
+	assert.Contains(t, said, "make judge-raft MINE="+mine)
+	for _, name := range []string{"http.go", "store.go", "session.go"} {
+		assert.Equal(t, stageFiles(t, stages+"07")[name], stageFiles(t, mine)[name], "exercises/your-own-raft/%s must be stage 07's", name)
+	}
+
+	said, ok = typeMake(t, "judge-raft", "MINE="+mine, "MAP=Success=OK")
+	assert.False(t, ok)
+	assert.Contains(t, said, "no Raft is connected yet: edit connect.go")
+	assert.Contains(t, said, "make judge-raft MINE="+mine+" MAP=Success=OK ONLY=messages")
+}
+
 func TestScratchOverwritesNothing(t *testing.T) {
 	for _, name := range []string{"http.go", "store.go", "go.mod"} {
 		mine := t.TempDir()

@@ -65,7 +65,7 @@ archive() ( # TARGET: builds and packs it
 	go build $portable -buildvcs=false -ldflags '-s -w' -o "$work/bundle/stage-08" ./solutions/from-scratch/08
 	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/zeyrho
 	cp LICENSE "$work/$name"
-	cp docs/download.md docs/your-own-store.md "$work/$name/docs"
+	cp docs/download.md docs/your-own-store.md docs/your-own-raft.md "$work/$name/docs"
 	licences >"$work/$name/LICENSES-THIRD-PARTY"
 	COPYFILE_DISABLE=1 tar -czf "$work/archives/$name.tar.gz" -C "$work" "$name" # macOS would add ._ files
 )

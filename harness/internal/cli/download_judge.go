@@ -16,15 +16,17 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-const judgeHelp = `usage: %[1]s judge-N [ONLY=QUESTION] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER]
+const judgeHelp = `usage: %[1]s judge-N [ONLY=QUESTION] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
 
 Judges your store as stage N, from 1 to 8. It starts the store with sh start.sh,
 a script that %[1]s new writes. N may also be a challenge: %[2]s.
+judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
 
   ONLY=kill               ask one question
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
   RUN='python3 store.py'  start the store with this command; it may use $PORT and $DIR
   DATA=/volume            put the store's DIR below this folder
+  MAP=Success=OK          read the nodes' messages with these settings, which judge-raft proposes
 
 For another seed, JSON and more: %[1]s try -h
 `
@@ -42,7 +44,7 @@ func (d Download) judgeStage(which string) func(context.Context, []string) (int,
 		}
 		typed := cmdline.Harness() + " judge-" + which
 		for _, arg := range args {
-			if name, value, _ := strings.Cut(arg, "="); name != "ONLY" {
+			if name, value, _ := strings.Cut(arg, "="); name != "ONLY" && name != "MAP" {
 				typed += " " + name + "=" + scenario.Word(value)
 			}
 		}
@@ -53,12 +55,14 @@ func (d Download) judgeStage(which string) func(context.Context, []string) (int,
 // tryFlags translates judge-N and its variables into the arguments of try.
 func tryFlags(which string, args []string) ([]string, error) {
 	flags := []string{"-step", strings.TrimPrefix(which, "0")}
-	if slices.Contains(challenge.Names(), which) {
+	if which == "raft" {
+		flags = []string{"-raft"}
+	} else if slices.Contains(challenge.Names(), which) {
 		flags = []string{"-challenge", which}
 	} else if !regexp.MustCompile(`^0?[1-8]$`).MatchString(which) {
-		return nil, fmt.Errorf("there is no stage %q. Type judge-1 to judge-8, or name a challenge: %s", which, challenge.List())
+		return nil, fmt.Errorf("there is no stage %q. Type judge-1 to judge-8 or judge-raft, or name a challenge: %s", which, challenge.List())
 	}
-	values, err := variables(args, "ONLY", "MINE", "RUN", "DATA")
+	values, err := variables(args, "ONLY", "MINE", "RUN", "DATA", "MAP")
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +71,9 @@ func tryFlags(which string, args []string) ([]string, error) {
 	}
 	if data := values["DATA"]; data != "" {
 		flags = append(flags, "-dir", expandHome(data))
+	}
+	if settings := values["MAP"]; settings != "" {
+		flags = append(flags, "-map", settings)
 	}
 	run := values["RUN"]
 	mine, typed := values["MINE"]

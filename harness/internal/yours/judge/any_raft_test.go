@@ -1,0 +1,101 @@
+package judge
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/cmdline"
+)
+
+// weekendMap is the map for the Raft in testdata/weekend.
+const weekendMap = "nodes-from=0,indexes-from=0,empty-term=-1,RequestVote=Vote,AppendEntries=Replicate,InstallSnapshot=SendSnapshot," +
+	"LastLogTerm=LastTerm,LastLogIndex=LastIndex,CandidateID=Who,VoteGranted=Granted,LeaderCommit=CommitIndex,PrevLogTerm=PrevTerm," +
+	"PrevLogIndex=PrevIndex,Entries=Records,AppendEntries.LeaderID=Leader,AppendEntriesReply.Success=OK," +
+	"LastIncludedTerm=SnapTerm,LastIncludedIndex=SnapIndex"
+
+// weekendRaft connects that Raft to what make scratch FROM=raft gives, and returns the program. edits
+// holds pairs of a text in the Raft and its replacement.
+func weekendRaft(t *testing.T, edits ...string) string {
+	return buildOnce(t, "weekend "+strings.Join(edits, " "), func(program string) {
+		dir := t.TempDir()
+		require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(repository(t), "exercises", "your-own-raft"))))
+		require.NoError(t, os.Remove(filepath.Join(dir, "connect.go")))
+		require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "weekend"))))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module store\n\ngo 1.26.0\n"), 0o644))
+
+		file := filepath.Join(dir, "weekend", "weekend.go")
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		for edit := range slices.Chunk(edits, 2) {
+			require.Contains(t, string(text), edit[0])
+		}
+		require.NoError(t, os.WriteFile(file, []byte(strings.NewReplacer(edits...).Replace(string(text))), 0o644))
+		runGo(t, dir, "build", "-buildvcs=false", "-o", program)
+	})
+}
+
+func TestAnyRaftIsToldItsMapBeforeAnythingElseIsAsked(t *testing.T) {
+	t.Parallel()
+	status, said := try(t, "-raft", "-typed", "make judge-raft", "-scenario", "rules", "--", weekendRaft(t))
+	require.Equal(t, cmdline.ExitInconclusive, status, "%s", said)
+	assert.Contains(t, said, "? messages")
+	assert.Contains(t, said, "In AppendEntries, PrevIndex looks like PrevLogIndex")
+	assert.Contains(t, said, "make judge-raft MAP="+weekendMap+"\n")
+	assert.NotContains(t, said, "rules")
+	assert.NotContains(t, said, "once more")
+}
+
+func TestAClusterIsWatchedThroughItsMap(t *testing.T) {
+	t.Parallel()
+	acceptsGaps := weekendRaft(t, "if !current || args.PrevIndex > n.last() ||", "if current && args.PrevIndex > n.last() {\nreply.OK = true\nreturn\n}\nif !current ||")
+	status, said := try(t, "-raft", "-map", weekendMap, "-scenario", "long-gone", "--", acceptsGaps)
+	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	assert.Contains(t, unwrapped(said), "but nobody has ever sent it that entry")
+	assert.Contains(t, said, "-raft -map "+weekendMap+" -scenario long-gone")
+}
+
+func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
+	skipIfShort(t, "a minute")
+	status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t))
+	require.Equal(t, cmdline.ExitOK, status, "%s", said)
+	assert.NotContains(t, said, "✗")
+	assert.Contains(t, said, "Nothing was found in your Raft, in 18 questions.")
+}
+
+func TestABugInAnyRaftIsNamed(t *testing.T) {
+	skipIfShort(t, "a minute")
+	for line, edit := range map[string][]string{
+		"the vote survives a restart":                  {"args.Who, true\n\t\tn.persist()", "args.Who, true"},
+		"an earlier term is not committed by counting": {" && n.termAt(onQuorum) == n.Term", ""},
+		"a late snapshot takes nothing away":           {"kept = n.Log[args.SnapIndex-n.Base:]", ""},
+	} {
+		t.Run(line, func(t *testing.T) {
+			status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t, edit...))
+			require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+			assert.Regexp(t, `✗ \S+ `+line, said)
+		})
+	}
+}
+
+func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {
+	skipIfShort(t, "five seconds")
+	program := weekendRaft(t, "PrevIndex", "A", "PrevTerm", "B")
+	settings := strings.Replace(weekendMap, "PrevLogTerm=PrevTerm,PrevLogIndex=PrevIndex,", "", 1)
+	status, said := try(t, "-raft", "-map", settings, "-scenario", "rules", "--", program)
+	require.Equal(t, cmdline.ExitOK, status, "%s", said)
+	assert.Contains(t, unwrapped(said), `AppendEntries has no field PrevLogIndex, but it has "A", "B". If it is one of these: PrevLogIndex=NAME`)
+	assert.Contains(t, said, "– rules: skipped")
+}
+
+func TestFlagsThatDoNotGoWithAnyRaftAreRefused(t *testing.T) {
+	t.Parallel()
+	requireVerdict(t, cmdline.ExitUsage, "-raft chooses the questions by itself", "-raft", "-step", "7", "--", "true")
+	requireVerdict(t, cmdline.ExitUsage, `nothing called "OK"`, "-raft", "-map", "OK=Success", "--", "true")
+	requireVerdict(t, cmdline.ExitUsage, "choose from messages, rules, hello", "-raft", "-scenario", "kill", "--", "true")
+}
