@@ -6,6 +6,8 @@ import (
 	"log"
 	"net"
 	"net/http"
+
+	"zeyrho/harness/internal/yours/mapping"
 )
 
 // network carries HTTP between the judge and a node. Tests replace it with one that needs no sockets,
@@ -14,6 +16,20 @@ type network interface {
 	http.RoundTripper
 	// listen returns a new address, and a function that serves it with handler until ctx ends.
 	listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error)
+}
+
+// mapped is a network on which the judge's end speaks the form of the pages, and the node its own.
+type mapped struct {
+	network
+	mapping.Map
+}
+
+func (m mapped) RoundTrip(r *http.Request) (*http.Response, error) {
+	return m.Map.RoundTrip(m.network, r)
+}
+
+func (m mapped) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
+	return m.network.listen(ctx, m.Handler(handler))
 }
 
 // loopback is the network of a real node.

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/yours/mapping"
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
@@ -51,6 +52,8 @@ type Judge struct {
 	Seed    uint64       // decides the moves of the random conversations
 	NewNode func() Node  // returns a node with an empty directory
 	Now     func() int64 // the clock of the run's history
+
+	Map mapping.Map // how the store's messages differ from those of the pages
 }
 
 // Verdict is the outcome of checking a rule. Its value is the mark that begins the rule's line.
@@ -94,7 +97,7 @@ const (
 // Ask returns a result for each rule of the stage, in the order of the pages, and then one for the
 // random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
-	return j.newSession(ctx, newLoopback()).askAll()
+	return j.newSession(ctx, mapped{newLoopback(), j.Map}).askAll()
 }
 
 func (j Judge) newSession(ctx context.Context, n network) *session {
