@@ -266,9 +266,9 @@ func (in *inferrer) checkReadable() {
 	for _, kind := range kinds {
 		for _, e := range in.byPath[in.Map.path(kind)] {
 			_, body := in.Map.RequestToPages(e.Path, e.Request)
-			_, err := raftwatch.Read(string(kind), body)
+			m, err := raftwatch.Read(string(kind), body)
 			if err == nil && e.Reply != nil {
-				_, err = raftwatch.ReadReply(in.Map.ReplyToPages(e.Path, e.Reply))
+				_, err = m.ReadReply(in.Map.ReplyToPages(e.Path, e.Reply))
 			}
 			if err != nil {
 				in.noteUnreadable("POST %s cannot be read as %v. If a field has another name: OURS=YOURS", e.Path, err)

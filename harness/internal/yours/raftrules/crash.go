@@ -80,7 +80,7 @@ type caseKey struct {
 }
 
 func (j Judge) newCrashRun(ctx context.Context) *crashRun {
-	return &crashRun{session: j.newSession(ctx, newLoopback()), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
+	return &crashRun{session: j.newSession(ctx, mapped{newLoopback(), j.Map}), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
 }
 
 // ask runs the scripts and tries their images, and those of the conversations in earlier.
