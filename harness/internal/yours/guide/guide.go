@@ -42,3 +42,6 @@ type Traits struct {
 	RunsAlone    bool // no other question may run at the same time
 	ListsRules   bool // its history has a verdict on each rule, which is shown below its own
 }
+
+// StillAsking begins a message about the progress of a long question. It is shown in a pipe, too.
+const StillAsking = "still asking: "

@@ -13,8 +13,11 @@ import (
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
-// clientKey is the key that clients write and read.
-const clientKey = "/kv/seats"
+// The keys that clients write and read.
+const (
+	usualKey = "seats"
+	staleKey = "stale" // no write of it is ever committed
+)
 
 // request is a client's request to the node. It runs in the background.
 type request struct {
@@ -29,27 +32,57 @@ func (r *request) succeeded() bool { return r.status()/100 == 2 }
 func (r *request) failed() bool    { return r.status() != 0 && !r.succeeded() }
 
 // sendClientRequest sends the node a PUT or a GET.
-func (c *conversation) sendClientRequest(method string) *request {
+func (c *conversation) sendClientRequest(method, key, value string) *request {
 	r := &request{began: time.Now()}
-	name, url := raftwatch.NodeName(c.nodeID), "http://"+c.clients+clientKey
-	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + method})
+	name, url := raftwatch.NodeName(c.nodeID), "http://"+c.clients+"/kv/"+key
+	what := method
+	if key != usualKey {
+		what += fmt.Sprintf(" of %q", key)
+	}
+	if len(value) >= kibibyte {
+		what += fmt.Sprintf(" of %d KiB", len(value)/kibibyte)
+	}
+	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + what})
 	c.tasks.Go(func() {
-		value := ""
-		if method == http.MethodPut {
-			value = "40"
-		}
 		status, _, err := c.exchange(c.ctx, method, url, value)
 		if err != nil {
 			r.httpStatus.Store(hungUp)
 			return
 		}
-		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", method, status)})
+		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", what, status)})
 		r.httpStatus.Store(int64(status))
 	})
 	return r
 }
 
-func (c *conversation) put() *request { return c.sendClientRequest(http.MethodPut) }
+const kibibyte = 1 << 10
+
+func (c *conversation) put() *request { return c.sendClientRequest(http.MethodPut, usualKey, "40") }
+
+// putOfSize writes a value of that many bytes. Any Raft gets a tenth, since some send their whole log with each heartbeat.
+func (c *conversation) putOfSize(size int) *request {
+	if c.AnyRaft {
+		size = 1 + size/10
+	}
+	return c.sendClientRequest(http.MethodPut, usualKey, strings.Repeat("4", size))
+}
+
+// findsKey makes the node lead, and reports whether its store has key.
+func (c *conversation) findsKey(key string) bool {
+	c.loses = nothing
+	c.makeLeader()
+	read := c.sendClientRequest(http.MethodGet, key, "")
+	c.awaitIfUnderstood("does not answer a read, although its followers acknowledge everything", func(m *call) bool {
+		if read.status() == http.StatusNotFound {
+			return true
+		}
+		if read.failed() && m == nil {
+			read = c.sendClientRequest(http.MethodGet, key, "")
+		}
+		return read.succeeded()
+	})
+	return read.succeeded()
+}
 
 // retryWrite returns write, or a new one if write is nil or has failed. A node may refuse clients for a
 // while after it has won.

@@ -242,6 +242,9 @@ const syncDelay = 5 * time.Millisecond
 // startRecorded calls start, which must start the node, on the image that the conversation is about.
 func (c *recordedConversation) startRecorded(start func()) {
 	c.claimNode()
+	if c.now.fiveNodes {
+		c.clusterSize = 5
+	}
 	c.now.since, c.now.operation = 0, "during the first start"
 	if c.from.failures != nil {
 		c.now.operation = "during the restart"

@@ -63,11 +63,12 @@ func (c *recordedConversation) collectLog() *leaderLog {
 	c.skipUnlessPrerequisite(c.holdsElections || !c.hasTerms(), "elections")
 	if c.holdsElections {
 		c.startRecorded(c.startAsFollower)
-		c.campaign(l)
+		c.winElection(l)
 	} else {
 		c.startRecorded(c.makeLeader)
 	}
 
+	c.loses = c.keepSecondPeerEmpty
 	var written atomic.Int64
 	l.write(c, &written, 1, 1) // it may be the first of several entries
 	c.recordedNode().SlowSyncs(slowSyncDelay)
@@ -93,11 +94,12 @@ func (c *recordedConversation) collectLog() *leaderLog {
 	return l
 }
 
-// campaign gives the node the common entries and lets it win the next election.
-func (c *recordedConversation) campaign(l *leaderLog) {
+// winElection gives the node the common entries and lets it win the next election.
+func (c *recordedConversation) winElection(l *leaderLog) {
 	const operation = "the beginning of an election"
 	c.term = termBeforeLog(c.conversation)
-	l.entries = c.appendRequest(logStart, commonEntries, c.beginNewTerm()).Entries
+	c.beginNewTerm()
+	l.entries = c.appendRequest(logStart, c.entry(commonEntries)).Entries
 	l.sendUpTo(c, commonEntries)
 
 	c.now.offeredTerm = c.term + 1
@@ -105,7 +107,8 @@ func (c *recordedConversation) campaign(l *leaderLog) {
 	asked := c.awaitElection(c.term, noElectionComplaint)
 	c.now.term, c.now.vote = asked.Term, vote{asked.Term, c.nodeID}
 	c.answered(operation)
-	asked.accept()
+	asked.answer()
+	c.loses = everything // follow must see each entry
 	c.makeLeader()
 }
 
@@ -146,28 +149,21 @@ func leaderWrite(n int) (key, value string) {
 	return key, value
 }
 
-// follow plays a first follower that keeps up, and a second that stays empty, so that it is sent snapshots.
+// follow keeps the entries that reach the first played node, and the snapshots that are sent to the second, which stays empty.
 func (l *leaderLog) follow(c *recordedConversation, m *call) {
 	switch {
 	case !c.isFromCurrentLeader(m):
-	case m.to == c.firstPeer() && m.isKind(raftwatch.AppendEntries) && m.Prev.Index <= len(l.entries):
-		var bodies []json.RawMessage
-		_ = json.Unmarshal(parseObject(m.body).get("entries"), &bodies) // it has been read before, and may be missing
-		for i, at := range m.Entries[:min(len(bodies), len(m.Entries))] {
-			if at.Index == len(l.entries)+1 {
-				l.entries, l.entryBodies[at] = append(l.entries, at), bodies[i]
+	case c.isFor(c.firstPeer(), m) && m.isKind(raftwatch.AppendEntries):
+		for i, body := range m.entryBodies() {
+			if at := m.Entries[i]; at.Index == len(l.entries)+1 {
+				l.entries, l.entryBodies[at] = append(l.entries, at), body
 			}
 		}
-		m.accept()
 	case m.isKind(raftwatch.InstallSnapshot):
 		isLater := len(l.snapshots) == 0 || m.Last.Index > l.snapshots[len(l.snapshots)-1].Last.Index
 		if isLater && !m.Partial && m.Last.Index > commonEntries {
 			l.snapshots, l.snapshotBodies[m.Last] = append(l.snapshots, m.Message), m.body
 		}
-	case m.Prev.Index > 0:
-		m.refuse()
-	case len(m.Entries) == 0:
-		m.accept()
 	}
 }
 
@@ -175,7 +171,7 @@ func (l *leaderLog) follow(c *recordedConversation, m *call) {
 func (l *leaderLog) awaitLatestSnapshot(c *recordedConversation) {
 	c.happensWithin(4*initialWatchTime, func(m *call) bool {
 		l.follow(c, m)
-		return m.isKind(raftwatch.InstallSnapshot) || m != nil && m.to == c.secondPeer() && m.Prev.Index == 0 && len(m.Entries) > 0
+		return m != nil && c.keepSecondPeerEmpty(m)
 	})
 }
 
@@ -228,11 +224,7 @@ func (c *conversation) awaitServed(otherwise, method, path, body string, answer 
 
 // requireItems requires that the node, which leads, holds want.
 func (c *conversation) requireItems(complaint string, want items) {
-	got := c.listItems(func(m *call) {
-		if c.isFromCurrentLeader(m) {
-			m.accept()
-		}
-	})
+	got := c.listItems(func(*call) {})
 	c.require(maps.Equal(got, want), "serves reads, but %s: %s", complaint, got.firstDifference(want))
 }
 

@@ -45,6 +45,8 @@ type promises struct {
 	entry, offeredFirst, offeredLast raftwatch.Position
 	staleEnd                         raftwatch.Position // the last entry of a deposed leader that the node has been sent
 
+	fiveNodes bool // its cluster has five nodes, so that the others can replace what it has acknowledged
+
 	writes int // a single server: how many of serverWrites it has acknowledged
 }
 
@@ -53,6 +55,7 @@ type vote struct{ term, candidate int }
 // voteTruncateAndCompact is a script in which a follower's log is truncated, cut, and replaced by a later snapshot.
 func (l *leaderLog) voteTruncateAndCompact(c *recordedConversation) {
 	const stale, replacing = 40, 3 // of several sectors each, and the stale entries are longer
+	c.now.fiveNodes = true
 	c.startRecorded(c.startAsFollower)
 	if c.holdsElections {
 		c.voteFor(c.firstPeer())
@@ -74,6 +77,7 @@ func (l *leaderLog) voteTruncateAndCompact(c *recordedConversation) {
 // it. A late snapshot follows, and a cut.
 func (l *leaderLog) installAndCompact(c *recordedConversation) {
 	first, last := l.snapshots[0], l.snapshots[len(l.snapshots)-1]
+	c.now.fiveNodes = true
 	c.startRecorded(c.startAsFollower)
 	l.sendCommonStart(c, first.Last.Index)
 	c.install(first)
@@ -83,13 +87,29 @@ func (l *leaderLog) installAndCompact(c *recordedConversation) {
 	l.commit(c, len(l.entries))
 }
 
-func (c *recordedConversation) voteFor(candidate int) {
+func (c *recordedConversation) voteFor(candidate *peer) {
 	const operation = "a vote in a later term"
-	c.now.offeredTerm = c.beginNewTerm()
+	c.beginElection()
+	c.now.offeredTerm = c.term
 	c.begin(operation)
-	c.require(c.grantsVote(candidate, logStart), "refused its vote to the first candidate of term %d", c.term)
-	c.now.term, c.now.vote = c.term, vote{c.term, candidate}
+	c.require(c.grantsVote(candidate), "refused its vote to the first candidate of term %d", c.term)
+	c.now.term, c.now.vote = c.term, vote{c.term, candidate.id}
 	c.answered(operation)
+}
+
+// giveLogs gives every played node the log that ends at last: the leader's, or that of a deposed leader.
+// These scripts replay what has happened in another conversation, so they choose the logs.
+func (l *leaderLog) giveLogs(c *recordedConversation, last raftwatch.Position) {
+	log := []int{0}
+	for _, e := range l.entries {
+		log = append(log, e.Term)
+	}
+	if l.lastInCommon(last) != last {
+		log = append(log[:1+commonEntries], slices.Repeat([]int{last.Term}, last.Index-commonEntries)...)
+	}
+	for _, p := range c.peers {
+		p.log = slices.Clone(log)
+	}
 }
 
 // sendCommonStart sends the entries that all logs begin with. If there are terms, it adds that many stale
@@ -97,13 +117,16 @@ func (c *recordedConversation) voteFor(candidate int) {
 func (l *leaderLog) sendCommonStart(c *recordedConversation, stale int) {
 	c.term = max(c.term, termBeforeLog(c.conversation))
 	c.beginNewTerm()
+	l.giveLogs(c, l.end())
 	l.sendUpTo(c, commonEntries)
 	if !c.holdsElections {
 		return
 	}
-	m := c.appendRequest(c.now.entry, stale, c.now.entry.Term)
-	c.now.staleEnd = m.End()
-	c.offer("an append", m, c.now.entry, func() { c.sendEntries(m.Prev, stale, m.Prev.Term) })
+	c.now.staleEnd = entryAt(commonEntries+stale, c.now.entry.Term)
+	l.giveLogs(c, c.now.staleEnd)
+	m := c.appendRequest(c.now.entry, c.now.staleEnd)
+	c.offer("an append", m, c.now.entry, func() { c.sendEntries(m.Prev, m.End()) })
+	l.giveLogs(c, l.end())
 	c.term = max(c.term, l.end().Term)
 	c.beginNewTerm()
 }
@@ -118,14 +141,8 @@ func (l *leaderLog) sendUpTo(c *recordedConversation, index int) {
 	if prev != c.now.entry {
 		operation = "an append that replaces a deposed leader's entries"
 	}
-	m := raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev, Entries: l.entries[prev.Index:index]}
-	c.offer(operation, m, prev, func() {
-		for entries := range slices.Chunk(m.Entries, maxBatch) {
-			part := raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev, Entries: entries}
-			c.require(c.sendAsLeader(part), "refused the entries after %v, although it has acknowledged that entry", prev)
-			prev = part.End()
-		}
-	})
+	m := c.appendRequest(prev, l.at(index))
+	c.offer(operation, m, prev, func() { c.sendEntries(prev, m.End()) })
 }
 
 // commit tells the node that the entries up to index are committed, so that it may cut its log.
@@ -194,7 +211,8 @@ func (l *leaderLog) recover(c *recordedConversation) {
 	c.term = max(term, l.end().Term, c.now.offeredTerm)
 	c.now.offeredTerm = c.beginNewTerm()
 	c.begin("a change of term after the restart")
-	last := c.requireLog()
+	last := l.requireLog(c)
+	l.giveLogs(c, l.end())
 	if c.holdsElections {
 		c.require(last.Term <= term, "is in term %d, although its log has entry %v: it must save a later term before an entry of that term", term, last)
 		l.requireVoteIsRefused(c, last)
@@ -216,7 +234,7 @@ func (l *leaderLog) recover(c *recordedConversation) {
 
 // requireTermAndVote returns the node's term. It asks before anything else can move the node to a later term.
 func (c *recordedConversation) requireTermAndVote() (term int) {
-	term = c.send(c.firstPeer(), voteRequest(1, logStart)).Term
+	term = c.post(c.firstPeer().id, voteRequest(1, logStart)).Term
 	if mayHaveCampaigned := term > max(1, c.now.term, c.now.offeredTerm); mayHaveCampaigned && !c.isRetry {
 		c.abandonForTimer()
 	}
@@ -227,9 +245,9 @@ func (c *recordedConversation) requireTermAndVote() (term int) {
 		return term
 	}
 	const longLog = 1000
-	for _, rival := range []int{c.firstPeer(), c.secondPeer()} {
+	for _, rival := range []int{c.firstPeer().id, c.secondPeer().id} {
 		if rival != v.candidate {
-			granted := c.send(rival, voteRequest(v.term, entryAt(longLog, v.term-1))).Success
+			granted := c.post(rival, voteRequest(v.term, entryAt(longLog, v.term-1))).Success
 			c.require(!granted, "votes for %s in term %d, in which it had voted for %s", raftwatch.NodeName(rival), v.term, raftwatch.NodeName(v.candidate))
 		}
 	}
@@ -237,13 +255,17 @@ func (c *recordedConversation) requireTermAndVote() (term int) {
 }
 
 // requireLog returns the last entry that the node is seen to have, of those that it has promised or was offered.
-func (c *recordedConversation) requireLog() raftwatch.Position {
+func (l *leaderLog) requireLog(c *recordedConversation) raftwatch.Position {
+	has := func(entry raftwatch.Position) bool {
+		l.giveLogs(c, entry)
+		return c.hasEntry(entry)
+	}
 	for _, offered := range slices.Compact([]raftwatch.Position{c.now.offeredLast, c.now.offeredFirst}) {
-		if offered != logStart && c.hasEntry(offered) {
+		if offered != logStart && has(offered) {
 			return offered
 		}
 	}
-	c.require(c.hasEntry(c.now.entry), "no longer has entry %v, although its copy has been counted", c.now.entry)
+	c.require(has(c.now.entry), "no longer has entry %v, although its copy has been counted", c.now.entry)
 	return c.now.entry
 }
 
@@ -260,7 +282,8 @@ func (l *leaderLog) requireVoteIsRefused(c *recordedConversation, last raftwatch
 	if stale := c.now.staleEnd; rival.Before(stale) && stale.Before(last) {
 		rival = stale
 	}
-	granted := c.send(c.secondPeer(), voteRequest(c.beginNewTerm(), rival)).Success
+	c.beginElection()
+	granted := c.post(c.secondPeer().id, voteRequest(c.term, rival)).Success
 	c.require(!granted, "says that it has entry %v, and then votes for a candidate whose log ends at %v", last, rival)
 	c.now.offeredTerm = c.beginNewTerm()
 }

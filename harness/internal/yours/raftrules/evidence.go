@@ -11,15 +11,16 @@ import (
 // file, which wait for the node to do something that shows it has had its chance.
 
 // requireNoLeadership requires that the node does not lead a term from the given one on. The evidence is its
-// next election: a node that had taken the lead would not begin one. It answers the node's requests for
-// votes in that term with answer.
-func (c *conversation) requireNoLeadership(term int, answer func(*call), format string, args ...any) {
+// next election: a node that had taken the lead would not begin one. No message of the node arrives meanwhile,
+// but for its requests for votes in a term that a played node has won.
+func (c *conversation) requireNoLeadership(term int, format string, args ...any) {
+	c.loses = everything
 	c.awaitOrFail(noSecondElectionComplaint, func(m *call) bool {
 		if m != nil && m.FromLeader() && m.Term >= term {
 			c.end(Broken, format, args...)
 		}
-		if m.isKind(raftwatch.RequestVote) && m.Term == term {
-			answer(m)
+		if m.isKind(raftwatch.RequestVote) && m.Term == term && c.leader != nil && c.leader.term == term {
+			m.answer()
 		}
 		return m.isKind(raftwatch.RequestVote) && m.Term > term
 	})
@@ -39,8 +40,8 @@ func (c *conversation) requireNoCommitAfter(index int, write *request, although 
 	c.requirePromptCommit(index, write, led)
 }
 
-// requirePromptCommit is the evidence that a watch was long enough to see a wrong commit. The followers
-// acknowledge everything, and the leader must show a right commit after index in half that time. For a
+// requirePromptCommit is the evidence that a watch was long enough to see a wrong commit. No message
+// is lost any longer, and the leader must show a right commit after index in half that time. For a
 // slower leader, the conversation is begun again with a longer watch.
 //
 // A leader may also give up because nobody has replied. If it led during the watch, that is evidence too.
@@ -56,10 +57,9 @@ func (c *conversation) requirePromptCommit(index int, write *request, led bool) 
 			return gaveUp || watchesClient && write.succeeded()
 		}
 		own := m.End().Term == c.term
-		if m.End().Index > index && (acknowledged.IsZero() || own && !ownTerm) {
+		if m.answer() && m.End().Index > index && (acknowledged.IsZero() || own && !ownTerm) {
 			acknowledged, ownTerm = time.Now(), own
 		}
-		m.accept()
 		return m.Commit > index
 	})
 

@@ -54,7 +54,7 @@ var withLogEnd = editReplies(func(n *raft, reply []byte) []byte {
 func withNoOp(n *raft) {
 	n.do.lead = func() {
 		n.lead()
-		n.propose("", make(chan int, 1))
+		n.propose(entry{}, make(chan int, 1))
 	}
 }
 
@@ -79,10 +79,7 @@ func withPreVote(n *raft) {
 
 func TestOtherRightNodesGetNoRedLine(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(*raft){
-		"a no-op entry and a further field": both(withNoOp, withLogEnd),
-		"a pre-vote and short timeouts":     both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
-	} {
+	for name, change := range rightNodes {
 		t.Run(name, func(t *testing.T) {
 			results, err := askAll(t, 7, change)
 			require.NoError(t, err)
@@ -210,4 +207,200 @@ func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
 		require.ErrorAs(t, err, &got, lacks)
 		assert.Contains(t, got.Lacks, lacks)
 	}
+}
+
+// withCheckQuorum makes a leader step down, in its term, unless a quorum has replied of late. A node that hears a leader ignores candidates.
+func withCheckQuorum(n *raft) {
+	heard, heardLeader := map[*follower]time.Time{}, time.Time{}
+	n.do.lead = func() {
+		n.lead()
+		for _, f := range n.followers {
+			heard[f] = time.Now()
+		}
+	}
+	n.do.call = func(f *follower, kind raftwatch.Kind, args any) (reply, bool) {
+		r, ok := n.call(f, kind, args)
+		if ok {
+			heard[f] = time.Now()
+		}
+		return r, ok && (n.role == leading || kind == raftwatch.RequestVote)
+	}
+	n.do.tick = func() {
+		live := slices.DeleteFunc(slices.Clone(n.followers), func(f *follower) bool { return time.Since(heard[f]) > 2*n.timeout })
+		if n.role == leading && 1+len(live) < n.quorum() {
+			n.role = following
+			n.releaseClients()
+		}
+		n.tick()
+	}
+	n.do.follow = func(term int) bool {
+		if term >= n.term {
+			heardLeader = time.Now()
+		}
+		return n.follow(term)
+	}
+	n.do.onVoteRequest = func(a voteArgs) reply {
+		if a.Term > n.term && (n.role == leading || time.Since(heardLeader) < n.timeout) {
+			return n.reply(false)
+		}
+		return n.onVoteRequest(a)
+	}
+}
+
+// oneEntryAtATime makes a leader send at most one entry in a message, and go back by one after a refusal.
+func oneEntryAtATime(n *raft) {
+	n.do.nextAppend = func(f *follower) appendArgs {
+		a := n.nextAppend(f)
+		a.Entries = a.Entries[:min(1, len(a.Entries))]
+		return a
+	}
+	n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
+		if f.nextIndex = max(1, a.PrevLogIndex); r.Success {
+			n.onAppendReply(f, a, r)
+		}
+	}
+}
+
+// withWholeTails makes a leader send all that a follower may lack with each heartbeat, and a follower rely on that.
+func withWholeTails(n *raft) {
+	n.do.sendHeartbeat = func(f *follower) {
+		if n.role == leading {
+			n.replicate(f)
+		}
+	}
+	n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, n.lastIndex())) }
+}
+
+// rightNodes holds right nodes that differ from that of the pages.
+var rightNodes = map[string]func(*raft){
+	"a no-op entry and a further field": both(withNoOp, withLogEnd),
+	"a pre-vote and short timeouts":     both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
+	"a leader that checks its quorum":   withCheckQuorum,
+	"one entry at a time":               oneEntryAtATime,
+	"a candidate that checks only the term": func(n *raft) {
+		n.do.isVote = func(a voteArgs, r reply, _ bool) bool { return r.Success && n.term == a.Term }
+	},
+}
+
+// The watch sees the played nodes' messages as it sees the node's. So it would object to a cluster that cannot exist.
+func TestTheWrittenConversationsKeepTheRulesOfRaft(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		stage  int
+		change func(*raft)
+	}{"ours": {7, unchanged}, "a no-op entry": {7, withNoOp}, "no elections": {6, withoutElections}} {
+		t.Run(name, func(t *testing.T) {
+			inSession(t, c.stage, c.change, func(t *testing.T, s *session) {
+				_, err := s.learnDialect()
+				require.NoError(t, err)
+				s.askRule(s.ctx, rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
+				for _, r := range rules {
+					if r.stage <= c.stage {
+						assertPlayedNodesKeepTheRules(t, s, r)
+					}
+					if r.stage <= c.stage && !r.needsEmptyLog {
+						assertPlayedNodesKeepTheRules(t, s, r.onSnapshot())
+					}
+				}
+			})
+		})
+	}
+}
+
+func assertPlayedNodesKeepTheRules(t *testing.T, s *session, r rule) {
+	script := r.script
+	r.script = func(c *conversation) {
+		defer func() {
+			if c.watch != nil {
+				assert.Nil(t, c.watch.Breach(), r.name)
+				assert.NoError(t, c.watch.Err(), r.name)
+			}
+		}()
+		script(c)
+	}
+	result := s.askRule(s.ctx, r)
+	assert.False(t, result.Verdict == Broken || result.BlocksGreenVerdict(), "%s %s: %s", result.Verdict, r.name, result.Observed)
+}
+
+func TestAHabitIsAdviceForAnyRaftUnlessItDoesHarm(t *testing.T) {
+	t.Parallel()
+	const vouched = "07.6 a follower commits what the message vouches for"
+	askAnyRaft := func(change func(*raft)) (results []Result) {
+		inSession(t, 7, change, func(t *testing.T, s *session) {
+			s.AnyRaft = true
+			results, _ = s.askAll()
+		})
+		return results
+	}
+	lines := notKept(askAnyRaft(withWholeTails))
+	require.Len(t, lines, 1)
+	assert.Contains(t, lines[0], "– "+vouched+": advice: ")
+
+	lines = notKept(askAnyRaft(func(n *raft) {
+		withWholeTails(n)
+		n.do.sendHeartbeat = n.sendHeartbeat
+	}))
+	assert.Contains(t, lines[0], "✗ "+vouched)
+}
+
+func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
+	t.Parallel()
+	var stalled atomic.Bool
+	results, err := askAll(t, 6, both(withoutElections, both(installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex }), func(n *raft) {
+		n.do.propose = func(command entry, client chan int) {
+			if n.lastIndex() == 30 && !stalled.Swap(true) {
+				n.hang()
+			}
+			n.propose(command, client)
+		}
+	})))
+	require.NoError(t, err)
+	assert.True(t, stalled.Load())
+	assert.Contains(t, notKept(results)[0], "✗ 06.3 a late snapshot takes nothing away")
+}
+
+func TestASecondCounterInAnEntryGrowsWithItsIndex(t *testing.T) {
+	t.Parallel()
+	counts := func(n *raft) {
+		n.do.propose = func(command entry, client chan int) {
+			command.Serial = n.lastIndex() + 1001
+			n.propose(command, client)
+		}
+		n.do.store = func(a appendArgs) {
+			if slices.ContainsFunc(a.Entries, func(e entry) bool { return e.Serial != e.Index+1000 }) {
+				panic("the counters disagree")
+			}
+			n.store(a)
+		}
+	}
+	assert.Equal(t, Kept, askOne(t, "a follower keeps what it acknowledges", counts).Verdict)
+}
+
+func TestNodesAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
+	a := newAdmission()
+	assert.True(t, a.admitsAfter(maxLateness/2))
+	admitted := 0
+	for range 20 {
+		if a.admitsAfter(4 * maxLateness) {
+			admitted++
+		}
+	}
+	assert.LessOrEqual(t, admitted, 2, "while sleeps end late")
+	assert.True(t, slices.ContainsFunc(make([]time.Duration, 20), a.admitsAfter), "once they end in time again")
+	a.running.Store(maxRunning)
+	assert.False(t, a.admitsAfter(0))
+}
+
+func TestALongQuestionReportsItsProgress(t *testing.T) {
+	t.Parallel()
+	inSession(t, 5, unchanged, func(t *testing.T, s *session) {
+		var reports [][2]int
+		s.Progress = func(done, begun int) { reports = append(reports, [2]int{done, begun}) }
+		stop := s.reportProgress()
+		s.newConversation(s.ctx).close()
+		s.newConversation(s.ctx).cancel()
+		time.Sleep(progressInterval * 5 / 2)
+		stop()
+		assert.Equal(t, [][2]int{{1, 2}, {1, 2}}, reports)
+	})
 }

@@ -154,7 +154,7 @@ func (n *raft) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case raftwatch.Path + string(raftwatch.RequestVote):
 		w.Write(handle(n, body, n.do.onVoteRequest))
 	default:
-		w.WriteHeader(n.execute(string(body)))
+		w.WriteHeader(n.execute(entry{Key: r.URL.Path, Value: string(body)}))
 	}
 }
 
@@ -170,10 +170,10 @@ func handle[A any](n *raft, body []byte, f func(A) reply) (answer []byte) {
 	return answer
 }
 
-// execute writes a value, or reads if value is empty. It returns the HTTP status.
-func (n *raft) execute(value string) int {
+// execute writes or reads, and returns the HTTP status.
+func (n *raft) execute(command entry) int {
 	client := make(chan int, 1)
-	n.run(func() { n.do.propose(value, client) })
+	n.run(func() { n.do.propose(command, client) })
 	select {
 	case status := <-client:
 		return status

@@ -4,12 +4,13 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
-// raft is the Raft of stage 08, for a store that holds one value. It makes each decision through the
+// raft is the Raft of stage 08, for a store that only knows which keys it has. It makes each decision through the
 // field do, so that a test can replace that decision with a mistake.
 type raft struct {
 	*process
@@ -26,7 +27,7 @@ type raft struct {
 
 	log         []entry // the first entry holds the snapshot
 	commitIndex int
-	value       string           // the state machine
+	value       string           // the state machine: the keys that were written
 	waiting     map[int]chan int // clients, by the index of their entry
 
 	timeout       time.Duration // the shortest election timeout
@@ -48,7 +49,8 @@ type follower struct {
 
 type entry struct {
 	Index, Term int
-	Value       string // "" for a read
+	Key, Value  string // a read has no Value; in a snapshot, Value is the state machine
+	Serial      int    `json:",omitempty"` // a second counter, which one test uses
 }
 
 type appendArgs struct {
@@ -84,7 +86,7 @@ type decisions struct {
 	compact, advanceCommit, releaseClients func()
 	mayCommit                              func(index int) bool
 	answer                                 func(client chan int, status int)
-	propose                                func(value string, client chan int)
+	propose                                func(command entry, client chan int)
 	replicate, sendSnapshot, sendHeartbeat func(*follower)
 	nextAppend                             func(*follower) appendArgs
 	onAppendReply                          func(*follower, appendArgs, reply)
@@ -226,13 +228,7 @@ func (n *raft) install(snapshot entry) {
 func (n *raft) commit(index int) {
 	for n.commitIndex < index {
 		n.commitIndex++
-		if value := n.at(n.commitIndex).Value; value != "" {
-			n.value = value
-		}
-		status := http.StatusOK
-		if n.value == "" {
-			status = http.StatusNotFound
-		}
+		status := n.apply(n.at(n.commitIndex))
 		if client := n.waiting[n.commitIndex]; client != nil {
 			delete(n.waiting, n.commitIndex)
 			n.do.answer(client, status)
@@ -243,6 +239,17 @@ func (n *raft) commit(index int) {
 	}
 }
 
+func (n *raft) apply(e entry) (status int) {
+	switch {
+	case strings.Contains(n.value, e.Key):
+	case e.Value == "":
+		return http.StatusNotFound
+	default:
+		n.value += e.Key
+	}
+	return http.StatusOK
+}
+
 func (n *raft) compact() {
 	n.log = n.log[n.commitIndex-n.firstIndex():]
 	n.log[0].Value = n.value
@@ -251,13 +258,14 @@ func (n *raft) compact() {
 
 // The leader.
 
-func (n *raft) propose(value string, client chan int) {
+func (n *raft) propose(command entry, client chan int) {
 	if n.role != leading {
 		client <- http.StatusServiceUnavailable
 		return
 	}
 	index := n.lastIndex() + 1
-	n.replaceFrom(index, entry{index, n.term, value})
+	command.Index, command.Term = index, n.term
+	n.replaceFrom(index, command)
 	n.waiting[index] = client
 	n.do.advanceCommit()
 }

@@ -96,24 +96,24 @@ func oneElectionOnly(n *raft) {
 
 var electionMistakes = map[string][]mistake{
 	"an earlier term is refused": {
-		{"an old leader is followed", "accepted this AppendEntries of term 99", func(n *raft) {
+		{"an old leader is followed", "accepted this AppendEntries of term 200", func(n *raft) {
 			n.do.follow = func(term int) bool { return n.follow(max(term, n.term)) }
 		}},
-		{"an old snapshot is accepted", "accepted this InstallSnapshot of term 99", func(n *raft) {
+		{"an old snapshot is accepted", "accepted this InstallSnapshot of term 200", func(n *raft) {
 			n.do.onSnapshot = func(a snapshotArgs) reply { return n.onSnapshot(snapshotArgs{n.term, a.LastIncluded}) }
 		}},
-		{"the reply repeats the request's term", "its reply says term 99", func(n *raft) {
+		{"the reply repeats the request's term", "its reply says term 200", func(n *raft) {
 			n.do.onAppend = func(a appendArgs) reply { return reply{a.Term, n.onAppend(a).Success} }
 		}},
 	},
 	"the term survives a restart": {
-		{"it is not saved", "of term 99, after a restart", func(n *raft) { n.do.saveVote = func() {} }},
+		{"it is not saved", "of term 100, after a restart", func(n *raft) { n.do.saveVote = func() {} }},
 	},
 	"one vote per term": {
 		{"no vote is granted", "refused the first candidate of term 100", voteIf(func(*raft, voteArgs) bool { return false })},
 		{"the vote is not noted", "voted for two candidates in term 100", afterVoteRequest(func(n *raft, _ raft) { n.votedFor = 0 })},
 		{"a heartbeat clears it", "after a heartbeat from the winner", afterFollowing(func(n *raft, _ raft) { n.votedFor = 0 })},
-		{"an earlier term gets it", "accepted this RequestVote of term 199", func(n *raft) {
+		{"an earlier term gets it", "accepted this RequestVote of term 200", func(n *raft) {
 			n.do.onVoteRequest = func(a voteArgs) reply {
 				a.Term = max(a.Term, n.term)
 				return n.onVoteRequest(a)
@@ -207,7 +207,6 @@ var electionMistakes = map[string][]mistake{
 		{"it refuses the winner", "refused the leader of that term", func(n *raft) {
 			n.do.follow = func(term int) bool { return (n.role != campaigning || term > n.term) && n.follow(term) }
 		}},
-		{"it stays a candidate", "and then went on to lead", afterFollowing(keepRole)},
 	},
 	"a later term in a request deposes a leader": {
 		{"it votes and goes on leading", "in this RequestVote, and goes on leading", afterVoteRequest(keepRole)},
@@ -224,10 +223,10 @@ var electionMistakes = map[string][]mistake{
 		{"no heartbeat follows", "has won, but does not keep sending heartbeats", stopHeartbeatsAfter(2)},
 	},
 	"a candidate says where its log ends": {
-		{"LastLogTerm is the current term", "says that its log ends with entry 2 of term 101", func(n *raft) {
+		{"LastLogTerm is the current term", "says that its log ends with entry 2 of term 201", func(n *raft) {
 			n.do.voteRequest = func() voteArgs { return voteArgs{n.term, n.id, n.lastIndex(), n.term} }
 		}},
-		{"LastLogIndex is the log's length", "says that its log ends with entry 3 of term 99", func(n *raft) {
+		{"LastLogIndex is the log's length", "says that its log ends with entry 3 of term 100", func(n *raft) {
 			n.do.voteRequest = func() voteArgs { return voteArgs{n.term, n.id, len(n.log), n.at(n.lastIndex()).Term} }
 		}},
 	},

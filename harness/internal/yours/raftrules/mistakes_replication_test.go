@@ -61,8 +61,8 @@ func answerAppends(wrong func(*raft, http.ResponseWriter)) func(*raft) {
 }
 
 func answerBeforeCommit(n *raft) {
-	n.do.propose = func(value string, client chan int) {
-		n.propose(value, client)
+	n.do.propose = func(command entry, client chan int) {
+		n.propose(command, client)
 		n.answerAll(http.StatusOK)
 	}
 }
@@ -90,7 +90,6 @@ var replicationMistakes = map[string][]mistake{
 	"a log has no gaps": {
 		{"index 0 is missing", "refused a heartbeat after entry 0", refuseIf(func(_ *raft, a appendArgs) bool { return a.end() == 0 })},
 		{"heartbeats are not checked", "after entry 2, although its log is empty", acceptIf(func(_ *raft, a appendArgs) bool { return len(a.Entries) == 0 })},
-		{"a missing entry has term 0", "of term 0, although", acceptIf(func(_ *raft, a appendArgs) bool { return a.PrevLogTerm == 0 })},
 		{"entries are not checked", "accepted entry 3, although", acceptIf(func(_ *raft, a appendArgs) bool { return len(a.Entries) > 0 })},
 	},
 	"a message that comes twice counts once": {
@@ -165,6 +164,17 @@ var replicationMistakes = map[string][]mistake{
 	"an entry is committed while later ones wait": {
 		{"only the last entry is counted", "does not commit entry 2", commitIf(func(n *raft, index int) bool { return index == n.lastIndex() && n.mayCommit(index) })},
 	},
+	"a follower that lags gets every entry, large or small": {
+		{"an entry that does not fit is skipped", "leaves out entry", batchOf(func(fit []entry) []entry { return fit })},
+		{"the others are numbered anew", "bytes before", batchOf(func(fit []entry) []entry {
+			for i := range fit {
+				fit[i].Index = fit[0].Index + i
+			}
+			return fit
+		})},
+		{"a large entry never fits", "does not answer a large write", limitMessages(100 * kibibyte)},
+		{"a long tail never fits", "never sends all its entries", limitMessages(700 * kibibyte)},
+	},
 
 	"cutting keeps what is not committed": {
 		{"the rest is dropped", "after entry 200 was committed", func(n *raft) {
@@ -183,6 +193,15 @@ var replicationMistakes = map[string][]mistake{
 	"the leader sends its snapshot when the log is cut": {
 		{"it stops before the cut", "stops answering writes", commitIf(func(n *raft, index int) bool { return index < 50 && n.mayCommit(index) })},
 		{"no snapshot is sent", "sends no snapshot", func(n *raft) { n.do.sendSnapshot = func(*follower) {} }},
+		{"it is sent once", "although the first one was lost", func(n *raft) {
+			sent := false
+			n.do.sendSnapshot = func(f *follower) {
+				if !sent {
+					sent = true
+					n.sendSnapshot(f)
+				}
+			}
+		}},
 		{"the reply to a snapshot is ignored", "does not continue with the entries after its snapshot", func(n *raft) {
 			n.do.sendSnapshot = func(f *follower) { n.sendSnapshot(&follower{addr: f.addr}) }
 		}},
@@ -218,6 +237,20 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 	},
+	"a node passes on the snapshot that it was sent": {
+		{"only its own is sent", "does not send it to a follower that needs it", func(n *raft) {
+			n.do.install = func(snapshot entry) {
+				n.install(snapshot)
+				n.do.sendSnapshot = func(*follower) {}
+			}
+		}},
+		{"it gets the current term", "and says that it ends at", func(n *raft) {
+			n.do.sendSnapshot = func(f *follower) {
+				n.log[0].Term = n.term
+				n.sendSnapshot(f)
+			}
+		}},
+	},
 	"a late snapshot takes nothing away": {
 		{"one that the log has is installed", "after a late snapshot", installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex })},
 		{"one before its own is installed", "after a late snapshot", installIf(func(n *raft, e entry) bool { return e.Index < n.firstIndex() })},
@@ -231,6 +264,7 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 		{"they are appended", "which was never sent", func(n *raft) {
+			n.do.matches = func(a appendArgs) bool { return a.PrevLogIndex <= n.lastIndex() }
 			n.do.store = func(a appendArgs) { n.replaceFrom(n.lastIndex()+1, a.Entries...) }
 		}},
 	},
@@ -244,9 +278,9 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 		{"an entry gets the previous entry's term", "and gave its new entry the term 100", func(n *raft) {
-			n.do.propose = func(value string, client chan int) {
+			n.do.propose = func(command entry, client chan int) {
 				term := n.at(n.lastIndex()).Term
-				n.propose(value, client)
+				n.propose(command, client)
 				n.log[len(n.log)-1].Term = term
 			}
 		}},
@@ -308,7 +342,7 @@ var replicationMistakes = map[string][]mistake{
 		}},
 	},
 	"a refused message commits nothing": {
-		{"it commits before it checks", "only a message that it refused had said so", func(n *raft) {
+		{"it commits before it checks", "only a message that it refused had called", func(n *raft) {
 			n.do.matches = func(a appendArgs) bool {
 				n.commit(min(a.LeaderCommit, a.PrevLogIndex, n.lastIndex()))
 				return n.matches(a)
@@ -316,18 +350,20 @@ var replicationMistakes = map[string][]mistake{
 		}},
 	},
 	"a refusal acknowledges nothing": {
-		{"Success is not read", "the only reply was a refusal", func(n *raft) {
+		{"Success is not read", "a third has refused it", func(n *raft) {
 			n.do.onAppendReply = func(f *follower, a appendArgs, _ reply) { n.onAppendReply(f, a, reply{Success: true}) }
 		}},
 	},
 	"a follower commits what the message vouches for": {
-		{"it commits its whole log", "says that entry 3 is committed, although no leader", func(n *raft) {
+		{"it commits its whole log", "had vouched only for the entry before it", func(n *raft) {
 			n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, n.lastIndex())) }
 		}},
-		{"it commits one entry too many", "says that entry 2 is committed, although no leader", func(n *raft) {
+		{"it commits one entry too many", "has applied its own entry 2", func(n *raft) {
 			n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, a.end()+1, n.lastIndex())) }
 		}},
-		{"its commit index goes back", "no longer knows that as the leader", func(n *raft) {
+	},
+	"a commit index never goes back": {
+		{"it follows a late message", "no longer knows that as the leader", func(n *raft) {
 			n.do.learnCommit = func(a appendArgs) { n.commitIndex = min(a.LeaderCommit, a.end()) }
 		}},
 	},
@@ -360,7 +396,7 @@ var replicationMistakes = map[string][]mistake{
 		}},
 	},
 	"a reply from an earlier term does not count": {
-		{"the term is not compared", "the only acknowledgement is from an earlier term", func(n *raft) {
+		{"the term is not compared", "other entries, in an earlier term", func(n *raft) {
 			n.do.call = func(f *follower, kind raftwatch.Kind, args any) (reply, bool) {
 				r, _ := n.call(f, kind, args)
 				return r, r.Term > 0
@@ -375,7 +411,7 @@ var replicationMistakes = map[string][]mistake{
 		}},
 	},
 	"a new leader forgets old acknowledgements": {
-		{"matchIndex is kept", "no follower has acknowledged anything in this term", func(n *raft) {
+		{"matchIndex is kept", "other entries, in an earlier term", func(n *raft) {
 			n.do.lead = func() {
 				n.role = leading
 				for _, f := range n.followers {
@@ -384,6 +420,32 @@ var replicationMistakes = map[string][]mistake{
 			}
 		}},
 	},
+}
+
+// batchOf makes a leader send the first entry and all small ones, after it has passed them through edit.
+func batchOf(edit func([]entry) []entry) func(*raft) {
+	return func(n *raft) {
+		n.do.nextAppend = func(f *follower) appendArgs {
+			a := n.nextAppend(f)
+			a.Entries = edit(slices.DeleteFunc(a.Entries, func(e entry) bool { return e.Index > f.nextIndex && len(e.Value) > kibibyte }))
+			return a
+		}
+	}
+}
+
+// limitMessages makes a leader keep back any AppendEntries of more than that many bytes.
+func limitMessages(limit int) func(*raft) {
+	return func(n *raft) {
+		n.do.replicate = func(f *follower) {
+			size := 0
+			for _, e := range n.log[max(0, f.nextIndex-n.firstIndex()):] {
+				size += len(e.Value)
+			}
+			if size <= limit {
+				n.replicate(f)
+			}
+		}
+	}
 }
 
 func sendOnlyTo(i int) func(*raft) {

@@ -44,15 +44,20 @@ func (c *conversation) makeLeader() {
 	}
 }
 
-// electNode grants the node's requests for votes until it leads.
+// electNode lets the node's requests for votes arrive until it leads. The script has seen to it that its log
+// is good enough.
 func (c *conversation) electNode() {
 	c.startAsFollower()
-	c.nodeLeads = false
-	asked := c.term // the latest term in which the node has asked for votes
-	c.awaitOrFail("does not become the leader, although the others grant every vote that it asks for", func(m *call) bool {
-		if m.isKind(raftwatch.RequestVote) && m.Term > c.term {
+	c.leader, c.nodeLeads = nil, false
+	asked := c.term           // the latest term in which the node has asked for votes
+	refused := map[int]bool{} // the voters that have found its log too old
+	c.awaitOrFail("does not become the leader, although a quorum grants every vote that it asks for", func(m *call) bool {
+		if m.isKind(raftwatch.RequestVote) {
 			asked = max(asked, m.Term)
-			m.accept()
+			if !m.answer() && m.Term > c.term && m.reply.Term == m.Term {
+				refused[m.to] = true
+			}
+			c.skipUnlessPrerequisite(c.clusterSize-len(refused) >= c.firstPeer().quorum(), "a candidate that keeps its log, and says where it ends")
 		}
 		if m != nil && m.FromLeader() && m.Term > c.term && m.Term >= asked {
 			c.term, c.nodeLeads = m.Term, true
@@ -61,14 +66,21 @@ func (c *conversation) electNode() {
 	})
 }
 
-// appointLeader makes the node the leader where there are no elections.
+// appointLeader makes the node the leader where there are no elections: it swaps numbers with node 1.
 func (c *conversation) appointLeader() {
 	if c.nodeID == 0 {
 		c.startNode(1)
 	} else {
+		old := c.firstPeer()
+		c.watch.RecordRestart(old.id, true)
+		c.watch.RecordRestart(c.nodeID, true)
+		old.id, old.matchIndex = c.nodeID, nil
 		c.restartNode(1)
 	}
-	c.nodeLeads = true
+	for _, p := range c.peers {
+		p.term = 0 // such a leader has won no term
+	}
+	c.leader, c.nodeLeads = nil, true
 }
 
 // isFromCurrentLeader reports whether m is a message from the node as the leader of its latest term.
@@ -76,28 +88,31 @@ func (c *conversation) isFromCurrentLeader(m *call) bool {
 	return m != nil && m.FromLeader() && (m.Term == c.term || !c.holdsElections)
 }
 
-// commitWrite has the first played node agree to everything until a write is answered. It returns
-// the last entry that this node has acknowledged.
-func (c *conversation) commitWrite() (last raftwatch.Position) {
+// isFor reports whether m is a message from the current leader to p.
+func (c *conversation) isFor(p *peer, m *call) bool { return c.isFromCurrentLeader(m) && m.to == p.id }
+
+// commitWrite lets entries reach the first played node alone, until a write is answered. It returns that node's last entry.
+func (c *conversation) commitWrite() raftwatch.Position {
+	first := c.firstPeer()
+	before := first.lastEntry()
 	var write *request
 	c.awaitIfUnderstood("does not answer a write, although one follower acknowledges everything, which makes two disks of three", func(m *call) bool {
-		if c.isFromCurrentLeader(m) && m.to == c.firstPeer() {
-			m.accept()
-			if m.End().Index > last.Index {
-				last = m.End()
-			}
+		if c.isFor(first, m) {
+			m.answer()
+		} else if m != nil && hasEntries(m) {
+			m.drop()
 		}
 		write = c.retryWrite(write)
-		return write.succeeded() && last.Index > 0
+		return write.succeeded() && first.lastEntry() != before
 	})
-	return last
+	return first.lastEntry()
 }
 
 // awaitIfUnderstood is like awaitOrFail, for something that the node does only if it understands the played
 // followers. If its own followers say more than the pages' do, these may not have said enough.
 func (c *conversation) awaitIfUnderstood(otherwise string, done func(*call) bool) {
 	defer func() {
-		if c.verdict == Broken && c.repliesHaveExtraFields() && c.node.Ended() == "" {
+		if c.verdict == Broken && c.restsOnClock && c.repliesHaveExtraFields() && c.node.Ended() == "" {
 			c.verdict, c.observed = Skipped, cannotFillInReason
 		}
 	}()
@@ -106,29 +121,20 @@ func (c *conversation) awaitIfUnderstood(otherwise string, done func(*call) bool
 
 const cannotFillInReason = "the judge cannot fill in the extra fields of your replies"
 
-// ackLaterHeartbeats acknowledges a heartbeat, for a leader that sends no entries until a follower has replied.
-// It loses the first few, so that with other leaders no acknowledgement is on its way when the write
-// comes: that moment belongs to another rule.
-func (c *conversation) ackLaterHeartbeats(heartbeat *call) {
-	const few = 12
-	if c.heartbeats++; c.heartbeats > few {
-		heartbeat.accept()
-	}
-}
-
 // sendsNothingComplaint is what a leader does wrong if it keeps an entry to itself.
 const sendsNothingComplaint = "accepts a write as the leader, but never replicates it"
 
-// awaitEntryAfter waits until the leader sends the first played node an entry after index, and holds that
-// message. It acknowledges heartbeats, but no entries.
-func (c *conversation) awaitEntryAfter(index int) (sent *call) {
+// extendsFirstPeer reports whether m would make the log of the first played node longer.
+func (c *conversation) extendsFirstPeer(m *call) bool {
+	first := c.firstPeer()
+	return c.isFor(first, m) && hasEntries(m) && first.hasEntry(m.Prev) && m.End().Index > first.lastEntry().Index
+}
+
+// awaitNewEntry waits for such a message, and holds it.
+func (c *conversation) awaitNewEntry() (sent *call) {
 	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
-		switch {
-		case !c.isFromCurrentLeader(m) || m.to != c.firstPeer():
-		case m.End().Index > index:
+		if c.extendsFirstPeer(m) {
 			sent = m.hold()
-		case len(m.Entries) == 0:
-			m.accept()
 		}
 		return sent != nil
 	})

@@ -1,9 +1,6 @@
 package raftrules
 
 import (
-	"context"
-	"errors"
-	"net/http"
 	"slices"
 	"time"
 
@@ -12,104 +9,11 @@ import (
 
 // The moves in this file belong to a played leader or candidate: they send the node a message.
 
-// postRaw sends m as node from and returns the answer as it comes.
-func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
-	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
-	defer cancel()
-	return c.exchange(ctx, http.MethodPost, "http://"+c.nodes+raftwatch.Path+string(m.Kind), string(c.encodeRequest(from, m)))
-}
-
-// send sends m as node from and returns the reply.
-func (c *conversation) send(from int, m raftwatch.Message) raftwatch.Reply {
-	arrived := c.recordMessage(from, c.nodeID, m.String())
-	status, body, err := c.postRaw(from, m)
-	arrived()
-	if errors.Is(err, context.DeadlineExceeded) {
-		c.failureUnrelated = true
-		c.endOnTimeout("does not reply to this " + string(m.Kind))
-	}
-	if err != nil {
-		c.watchMessages(func(*call) {}) // it may be about to exit, which says more
-		c.failUnrelated("hung up on this %s instead of replying", m.Kind)
-	}
-	if status != http.StatusOK {
-		c.failUnrelated("answered POST %s%s with status %d", raftwatch.Path, m.Kind, status)
-	}
-	r, err := m.ReadReply(body)
-	if err != nil {
-		c.replyUnreadable = true
-		c.failUnrelated("answered this %s with %.60q, which the judge cannot read as %v", m.Kind, body, err)
-	}
-	c.recordMessage(c.nodeID, from, r.Describe(m))()
-	c.playedPeers.noteTerm(r.Term)
-	return r
-}
-
-// beginNewTerm moves the played nodes to a term that the node has not seen and returns it. It is 0 at
-// the stages without terms.
-func (c *conversation) beginNewTerm() int {
-	c.startAsFollower()
-	c.nodeLeads = false
-	if c.hasTerms() {
-		c.term = (c.term/termJump + 1) * termJump
-	}
-	return c.term
-}
-
-// sendAsLeader sends m as the leader of the played nodes' term, and reports whether the node accepts it. If
-// the node's timer has taken it past that term, the played leader is elected again.
-func (c *conversation) sendAsLeader(m raftwatch.Message) bool {
-	for range maxAttempts {
-		m.Term = c.term
-		r := c.send(c.firstPeer(), m)
-		if r.Term <= m.Term || !c.hasTerms() {
-			return r.Success
-		}
-		c.term = r.Term
-		c.beginNewTerm()
-	}
-	c.abandonForTimer()
-	return false
-}
-
 // entryAt returns the position of an entry.
 func entryAt(index, term int) raftwatch.Position { return raftwatch.Position{Index: index, Term: term} }
 
 // logStart is the position before the first entry.
 var logStart raftwatch.Position
-
-// appendRequest returns an AppendEntries with count entries of a term, which follow prev.
-func (c *conversation) appendRequest(prev raftwatch.Position, count, term int) raftwatch.Message {
-	c.skipUnlessPrerequisite(c.hasSample(entrySample), "a leader that sends entries, to see how your store writes them")
-	m := raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev}
-	for i := range count {
-		m.Entries = append(m.Entries, entryAt(prev.Index+1+i, term))
-	}
-	return m
-}
-
-// maxBatch is the most entries that the judge puts into one message.
-const maxBatch = 64
-
-// sendEntries has the node append count entries of a term after prev. It returns the last of them.
-func (c *conversation) sendEntries(prev raftwatch.Position, count, term int) raftwatch.Position {
-	for entries := range slices.Chunk(c.appendRequest(prev, count, term).Entries, maxBatch) {
-		m := raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev, Entries: entries}
-		c.require(c.sendAsLeader(m), "refused entries after %v, although its log reaches that far", prev)
-		prev = m.End()
-	}
-	return prev
-}
-
-// heartbeat returns an AppendEntries without entries.
-func heartbeat(prev raftwatch.Position, commit int) raftwatch.Message {
-	return raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev, Commit: commit}
-}
-
-// hasEntry reports whether the node says that its log holds an entry.
-func (c *conversation) hasEntry(entry raftwatch.Position) bool {
-	return c.sendAsLeader(heartbeat(entry, 0))
-}
 
 // inTerm returns m with its term set.
 func inTerm(term int, m raftwatch.Message) raftwatch.Message {
@@ -117,16 +21,51 @@ func inTerm(term int, m raftwatch.Message) raftwatch.Message {
 	return m
 }
 
+// heartbeat returns an AppendEntries without entries.
+func heartbeat(prev raftwatch.Position, commit int) raftwatch.Message {
+	return raftwatch.Message{Kind: raftwatch.AppendEntries, Prev: prev, Commit: commit}
+}
+
 // voteRequest returns a RequestVote from a candidate whose log ends at last.
 func voteRequest(term int, last raftwatch.Position) raftwatch.Message {
 	return raftwatch.Message{Kind: raftwatch.RequestVote, Term: term, Last: last}
 }
 
-// grantsVote reports whether the node votes for a candidate in the played nodes' term. A node may ignore
-// candidates while it believes in a leader (section 6 of the paper), so they ask until it listens.
-func (c *conversation) grantsVote(candidate int, last raftwatch.Position) bool {
+// nextTerm returns a term that the node has not seen. It is 0 at the stages without terms.
+func (c *conversation) nextTerm() int {
+	if !c.hasTerms() {
+		return 0
+	}
+	latest := c.term
+	for _, p := range c.peers {
+		latest = max(latest, p.term)
+	}
+	return (latest/termJump + 1) * termJump
+}
+
+// beginElection moves on to a term that the node has not seen, and that nobody has won.
+func (c *conversation) beginElection() {
+	c.startAsFollower()
+	c.term, c.leader, c.nodeLeads = c.nextTerm(), nil, false
+}
+
+// campaign lets the timer of p run out until it is a candidate in term, and returns its request for votes.
+func (c *conversation) campaign(p *peer, term int) raftwatch.Message {
+	if p.term >= term && p.votedFor != p.id { // it has heard of the node's elections
+		c.abandonForTimer()
+	}
+	if p.term < term {
+		c.watch.RecordRestart(p.id, false) // to the watch, that explains a timer that runs out at any moment
+		p.campaign(term)
+	}
+	return voteRequest(term, p.lastEntry())
+}
+
+// grantsVote reports whether the node votes for p in the latest term. A node may ignore
+// candidates while it believes in a leader (section 6 of the paper), so p asks until it listens.
+func (c *conversation) grantsVote(p *peer) bool {
 	for began := time.Now(); time.Since(began) < maxWait; {
-		r := c.send(candidate, voteRequest(c.term, last))
+		r := c.send(p, c.campaign(p, c.term))
 		if r.Term > c.term {
 			c.abandonForTimer()
 		}
@@ -139,10 +78,111 @@ func (c *conversation) grantsVote(candidate int, last raftwatch.Position) bool {
 	return false
 }
 
-// awaitSampleSnapshot waits for the store's own InstallSnapshot and returns it.
-func (c *conversation) awaitSampleSnapshot() raftwatch.Message {
-	<-c.snapshotTaken
-	c.skipUnlessApplicable(c.snapshot != nil, "needs a leader that sends its snapshot")
-	c.skipUnlessApplicable(!c.snapshot.Partial, "needs a snapshot that fits into one message")
-	return c.snapshot.Message
+// beginNewTerm lets a played node win a term that the node has not seen, and returns that term.
+func (c *conversation) beginNewTerm() int {
+	c.startAsFollower()
+	c.electPeer(c.mostUpToDate())
+	return c.term
+}
+
+// electPeer is like beginNewTerm, for a certain played node.
+func (c *conversation) electPeer(p *peer) { c.electPeerIn(p, c.nextTerm()) }
+
+// electPeerIn lets p win term, with the votes of the other played nodes. Term 0 needs none.
+func (c *conversation) electPeerIn(p *peer, term int) {
+	c.term, c.leader, c.nodeLeads = term, p, false
+	if term == 0 {
+		p.matchIndex = map[int]int{}
+		return
+	}
+	m := c.campaign(p, term)
+	for _, voter := range c.peersAfter(p) {
+		c.exchangeBetween(p, voter, m)
+	}
+	if !p.leads() || p.term != term { // an election of the node has upset the script's order
+		c.abandonForTimer()
+	}
+}
+
+// peersAfter returns the other played nodes, beginning with the next after p.
+func (c *conversation) peersAfter(p *peer) []*peer {
+	i := slices.Index(c.peers, p)
+	return slices.Concat(c.peers[i+1:], c.peers[:i])
+}
+
+// keepLeading has the played leader elected again, if the node's timer has taken it past its term.
+func (c *conversation) keepLeading() {
+	if !c.leader.leads() {
+		c.electPeer(c.leader)
+	}
+}
+
+// entry returns the played leader's n-th entry after c.base. It appends entries until it has that many.
+func (c *conversation) entry(n int) raftwatch.Position {
+	c.keepLeading()
+	index := c.base.Index + n
+	c.leader.propose(max(0, index-c.leader.lastEntry().Index))
+	return c.leader.entryAt(index)
+}
+
+// newEntry has the played leader append an entry, and returns it.
+func (c *conversation) newEntry() raftwatch.Position {
+	return c.entry(c.leader.lastEntry().Index + 1 - c.base.Index)
+}
+
+// replicateTo has the played leader copy its log up to last to another played node.
+func (c *conversation) replicateTo(follower *peer, last raftwatch.Position) {
+	c.exchangeBetween(c.leader, follower, c.leader.appendRequest(0, last.Index))
+}
+
+// commitUpTo has the played leader commit last, a new entry, without the node. It returns last.
+func (c *conversation) commitUpTo(last raftwatch.Position) raftwatch.Position {
+	for range 2 { // the second time, they learn that it is committed
+		for _, follower := range c.peersAfter(c.leader)[:c.leader.quorum()-1] {
+			c.replicateTo(follower, last)
+		}
+	}
+	return last
+}
+
+// appendRequest returns the played leader's AppendEntries for its entries after prev, up to last. It calls
+// nothing committed: a leader may say less than it knows.
+func (c *conversation) appendRequest(prev, last raftwatch.Position) raftwatch.Message {
+	c.skipUnlessPrerequisite(c.hasSample(entrySample), "a leader that sends entries, to see how your store writes them")
+	m := c.leader.appendRequest(prev.Index, last.Index)
+	m.Commit = 0
+	return m
+}
+
+// sendAsLeader has the played leader send m, and reports whether the node accepts it.
+func (c *conversation) sendAsLeader(m raftwatch.Message) bool {
+	for range maxAttempts {
+		c.keepLeading()
+		if r := c.send(c.leader, inTerm(c.term, m)); r.Term <= c.term {
+			return r.Success
+		}
+	}
+	c.abandonForTimer()
+	return false
+}
+
+// maxBatch is the most entries that the judge puts into one message.
+const maxBatch = 64
+
+// sendEntries has the node append the played leader's entries after prev, up to last. It returns last.
+func (c *conversation) sendEntries(prev, last raftwatch.Position) raftwatch.Position {
+	for prev.Index < last.Index {
+		m := c.appendRequest(prev, c.leader.entryAt(min(last.Index, prev.Index+maxBatch)))
+		c.require(c.sendAsLeader(m), "refused entries after %v, although its log reaches that far", prev)
+		prev = m.End()
+	}
+	return last
+}
+
+// hasEntry reports whether the node says that its log holds an entry. Only a leader that has the entry can ask.
+func (c *conversation) hasEntry(entry raftwatch.Position) bool {
+	if !c.leader.hasEntry(entry) {
+		c.electPeer(c.peerWith(entry))
+	}
+	return c.sendAsLeader(heartbeat(entry, 0))
 }

@@ -4,8 +4,10 @@
 // very moment that the rule is about. It knows only the names that the pages from scratch give to
 // messages. Commands and snapshots are opaque: it takes a sample from the node and sends that back.
 //
-// The written conversations (rules*.go) follow the pages, piece by piece. In the random ones (random*.go), a
-// seed chooses what right peers do, and package raftwatch judges what the node says.
+// The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
+// messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Each is
+// held a second time, with a node whose log is only a snapshot. In the random ones (random*.go), a seed
+// chooses, and package raftwatch judges what the node says.
 //
 // A rule is broken in one of two ways. Either the node says something that no right Raft could say,
 // which is wrong on any machine. Or it does not act although it is prompted again and again, which
@@ -18,8 +20,8 @@ package raftrules
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/history"
@@ -53,7 +55,11 @@ type Judge struct {
 	NewNode func() Node  // returns a node with an empty directory
 	Now     func() int64 // the clock of the run's history
 
-	Map mapping.Map // how the store's messages differ from those of the pages
+	Map      mapping.Map // how the store's messages differ from those of the pages
+	AnyRaft  bool        // the store was not written along the pages, so their habits are only advice
+	FailFast bool        // Ask ends as soon as any rule is broken for certain; not with AnyRaft
+
+	Progress func(done, begun int) // if set, it is called now and then with the number of conversations
 }
 
 // Verdict is the outcome of checking a rule. Its value is the mark that begins the rule's line.
@@ -77,6 +83,7 @@ type Result struct {
 	Events       []history.Event // the conversation
 	Node         Node            // nil if none was started
 	RestsOnClock bool            // the verdict rests on the clock
+	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
 	lacksPrerequisite bool // it was skipped for want of something that every right store has
 }
@@ -84,62 +91,27 @@ type Result struct {
 // BlocksGreenVerdict reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
 func (r Result) BlocksGreenVerdict() bool { return r.Verdict == Unknown || r.lacksPrerequisite }
 
+// isCertain reports whether the node has said or done something that no right node could, on any machine.
+func (r Result) isCertain() bool { return r.Verdict == Broken && !r.RestsOnClock }
+
 // ForeignProtocolError is the error for a store that does not speak the messages of the pages.
 type ForeignProtocolError struct{ Lacks string }
 
 func (f ForeignProtocolError) Error() string { return "the store has no " + f.Lacks }
 
-const (
-	maxConcurrentNodes = 40 // nodes that run side by side; they mostly wait for their timers
-	maxAttempts        = 4  // how often a conversation is begun if a timer keeps getting in its way
-)
+// maxAttempts is how often a conversation is begun if a timer keeps getting in its way.
+const maxAttempts = 4
 
-// Ask returns a result for each rule of the stage, in the order of the pages, and then one for the
-// random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
+// Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot, and
+// one for the random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	return j.newSession(ctx, mapped{newLoopback(), j.Map}).askAll()
 }
 
 func (j Judge) newSession(ctx context.Context, n network) *session {
-	return &session{Judge: j, ctx: ctx, network: n, nodeSlots: make(chan struct{}, maxConcurrentNodes), snapshotTaken: make(chan struct{})}
-}
-
-func (s *session) askAll() ([]Result, error) {
-	if failed, err := s.learnDialect(); err != nil || failed != nil {
-		return failed, err
-	}
-
-	asked := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })
-	results := make([]Result, len(asked))
-	random, stopRandom := context.WithCancel(s.ctx) // they need every written rule
-	defer stopRandom()
-	var all sync.WaitGroup
-	for i, r := range slices.Backward(asked) { // the later conversations are the longer ones
-		all.Go(func() {
-			results[i] = s.askRule(r)
-			if r.takesSnapshot {
-				close(s.snapshotTaken)
-			}
-			if results[i].Verdict == Broken && !results[i].RestsOnClock {
-				stopRandom()
-			}
-		})
-	}
-	var tried []trial
-	all.Go(func() { tried = s.tryScripts(random, s.drawScripts()) })
-	all.Wait()
-
-	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
-	// again alone, until it is certain that there is a red line and which is the first.
-	for i, r := range asked {
-		if results[i].RestsOnClock {
-			results[i] = s.askRule(r)
-		}
-		if results[i].Verdict == Broken {
-			return append(results, s.randomResult(Skipped, "needs the rules above")), nil
-		}
-	}
-	return append(results, s.summariseTrials(tried)), nil
+	s := &session{Judge: j, ctx: ctx, network: n, admission: newAdmission(), snapshotTaken: make(chan struct{})}
+	s.endSampling = sync.OnceFunc(func() { close(s.snapshotTaken) })
+	return s
 }
 
 // session is what all conversations with one store share.
@@ -148,9 +120,13 @@ type session struct {
 	dialect
 	ctx       context.Context
 	network   network
-	nodeSlots chan struct{} // holds a token for each node that runs
+	admission *admission
 
-	snapshotTaken chan struct{} // closed once the next two fields are final
+	begun, done           atomic.Int64 // conversations
+	commitsBeyondMessages atomic.Bool  // its leader has sent a LeaderCommit beyond the end of the message
+
+	snapshotTaken chan struct{} // closed once cutsLog and snapshot are final
+	endSampling   func()        // closes it
 	cutsLog       bool
 	snapshot      *call // an InstallSnapshot that the store has sent, or nil
 
@@ -160,20 +136,3 @@ type session struct {
 
 // hasTerms reports whether messages have terms. A store may have come further than the stage that is asked.
 func (s *session) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
-
-// askRule holds the conversation about r, again if it could not be told.
-func (s *session) askRule(r rule) Result {
-	var result Result
-	watchTime := initialWatchTime
-	for range maxAttempts {
-		c := s.newConversation(s.ctx)
-		c.skipsQueue, c.watchTime = r.takesSnapshot, watchTime
-		c.run(r.script)
-		c.close()
-		result, watchTime = c.result(r), c.watchTime
-		if !c.retryable {
-			break
-		}
-	}
-	return result
-}

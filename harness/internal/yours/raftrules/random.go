@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 
 	"zeyrho/harness/history"
@@ -51,7 +52,7 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 	}
 	c := s.newConversation(ctx)
 	c.clusterSize = one.clusterSize
-	k := newCluster(c, id)
+	k := newCluster(c)
 	made := 0
 	c.run(func(*conversation) {
 		k.startRandomNode(one, id)
@@ -64,7 +65,7 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 	})
 	c.close()
 
-	if c.verdict == Broken && !c.restsOnClock {
+	if c.result(rule{}).isCertain() {
 		one.moves = one.moves[:made]
 	}
 	t := trial{script: one, Result: c.result(rule{}), breach: k.breach, nodeActivity: k.nodeActivity}
@@ -76,54 +77,57 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 func (k *cluster) startRandomNode(one script, id int) {
 	k.skipUnlessPrerequisite(k.replicates, "a leader that sends entries")
 	k.skipUnlessPrerequisite(k.holdsElections == k.hasTerms(), "elections")
+	k.addPeers(id)
 	if !k.holdsElections && id != 1 {
-		k.peer(1).matchIndex = map[int]int{}
+		k.electPeerIn(k.peer(1), 0)
 	}
 	hasLeader := k.holdsElections || id != 1
-	if one.beginsWithSnapshot && k.Stage >= 6 && hasLeader && len(k.peers) >= k.peers[0].quorum() {
-		<-k.snapshotTaken
-		if k.snapshot != nil && !k.snapshot.Partial {
-			k.fillLogs(k.snapshot.Message)
-		}
+	if one.beginsWithSnapshot && k.Stage >= 6 && hasLeader && len(k.peers) >= k.firstPeer().quorum() && k.hasWholeSnapshot() {
+		k.commitSnapshot(k.firstPeer())
+		k.baseSnapshot = &k.snapshot.Message
 	}
 	k.startNode(id)
-}
-
-// fillLogs has the peers commit the entries that the store's snapshot stands for. The snapshot is opaque,
-// so it is the only one that they can send.
-func (k *cluster) fillLogs(snapshot raftwatch.Message) {
-	leader, followers := k.peers[0], k.peers[1:]
-	if k.holdsElections {
-		m := leader.campaign(snapshot.Last.Term)
-		for _, voter := range followers {
-			k.exchangeBetween(leader, voter, m)
-		}
-	}
-	leader.propose(snapshot.Last.Index)
-	for range 2 { // the second time, they learn that it is committed
-		for _, follower := range followers {
-			k.exchangeBetween(leader, follower, leader.appendRequest(0, snapshot.Last.Index))
-		}
-	}
-	k.baseSnapshot = &snapshot
 }
 
 // randomResult returns the line for all random conversations.
 func (s *session) randomResult(v Verdict, observed string) Result {
 	name := fmt.Sprintf("%d random conversations, in clusters of two to five", randomScriptCount)
-	return Result{Piece: fmt.Sprintf("%02d.*", min(s.Stage, 7)), Name: name, Verdict: v, Observed: observed}
+	return Result{Piece: s.allPieces(), Name: name, Verdict: v, Observed: observed}
+}
+
+// certainFailures returns the trials whose failures do not rest on the clock.
+func certainFailures(tried []trial) []trial {
+	return slices.DeleteFunc(slices.Clone(tried), func(t trial) bool { return !t.isCertain() })
+}
+
+// summariseTrialsBriefly is summariseTrials for a store that has broken a written rule. It holds no further conversation.
+func (s *session) summariseTrialsBriefly(tried []trial) Result {
+	if certain := certainFailures(tried); len(certain) > 0 {
+		t := shortestTrial(certain)
+		line := s.failureResult(t)
+		line.Piece, line.Brief = s.allPieces(), t.Observed // the lines of the pieces that are done stay green
+		if t.breach != nil {
+			line.Brief, _, _ = strings.Cut(t.breach.Text, ". ")
+		}
+		return line
+	}
+	if !slices.ContainsFunc(tried, func(t trial) bool { return t.Verdict != Kept }) {
+		if line := s.summariseTrials(tried); line.Verdict == Kept {
+			return line
+		}
+	}
+	return s.randomResult(Skipped, needsRulesAbove)
 }
 
 // summariseTrials returns the result of the random conversations. It cuts a failure down first.
 func (s *session) summariseTrials(tried []trial) Result {
-	certain := slices.DeleteFunc(slices.Clone(tried), func(t trial) bool { return t.Verdict != Broken || t.RestsOnClock })
-	if len(certain) > 0 {
+	if certain := certainFailures(tried); len(certain) > 0 {
 		return s.failureResult(s.shrinkInTime(shortestTrial(certain)))
 	}
 
 	var all activity
 	for _, t := range tried {
-		if t.RestsOnClock { // see Ask
+		if t.RestsOnClock { // see askAll
 			t = s.tryScript(s.ctx, t.script)
 		}
 		switch t.Verdict {

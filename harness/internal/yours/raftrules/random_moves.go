@@ -1,10 +1,12 @@
 package raftrules
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
@@ -39,17 +41,19 @@ var actionWeights = []struct {
 	{3, (*cluster).repeatRecentRequests},
 	{8, (*cluster).answerOneRequest},
 	{3, (*cluster).releaseOneReply},
+	{2, (*cluster).loseOneMessage},
 	{3, (*cluster).answerPromptly},
 	{3, (*cluster).write},
 }
 
-// electionOpenings lists how an election of the node may go on: it wins, it beats a rival, it loses to one, or its
-// requests are late.
+// electionOpenings lists how an election of the node may go: it wins, it beats a rival, it loses to one, its
+// requests are late, or it has caught up and all goes well.
 var electionOpenings = [][]action{
-	{(*cluster).answerPromptly, (*cluster).write, (*cluster).answerPromptly},
-	{(*cluster).campaignAsLoneRival, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).write},
-	{(*cluster).campaignAsRival, (*cluster).repeatRecentRequests},
-	{(*cluster).holdElection, (*cluster).campaignAlone, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).campaignAsRival},
+	{(*cluster).awaitElection, (*cluster).answerPromptly, (*cluster).write, (*cluster).answerPromptly},
+	{(*cluster).awaitElection, (*cluster).campaignAsLoneRival, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).write},
+	{(*cluster).awaitElection, (*cluster).campaignAsRival, (*cluster).repeatRecentRequests},
+	{(*cluster).awaitElection, (*cluster).holdElection, (*cluster).campaignAlone, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).campaignAsRival},
+	{(*cluster).catchUp, (*cluster).awaitElection, (*cluster).answerEverything, (*cluster).write, (*cluster).answerEverything},
 }
 
 // drawScript returns a few rounds of moves. Each but the first begins with an election of the node,
@@ -65,7 +69,6 @@ func drawScript(rng *rand.Rand, size int) script {
 	var actions []action
 	for round := range rounds {
 		if round > 0 {
-			actions = append(actions, (*cluster).awaitElection)
 			actions = append(actions, pick(rng, electionOpenings)...)
 		}
 		pool := drawActions(rng)
@@ -75,6 +78,9 @@ func drawScript(rng *rand.Rand, size int) script {
 	}
 	if rng.IntN(2) == 0 { // no more than one, because a start costs as much as all other moves
 		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crashAndRestart, (*cluster).repeatRecentRequests)
+	}
+	if rng.IntN(4) == 0 {
+		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).cutLog, (*cluster).repeatRecentRequests)
 	}
 	for _, do := range actions {
 		s.moves = append(s.moves, move{do, rng.Uint64()})
@@ -110,27 +116,35 @@ func (k *cluster) drawOtherPeers(rng *rand.Rand, p *peer, inFour int) []*peer {
 // sendOrDelay sends the node a peer's request, which may also arrive later, or only then. It reports whether
 // the node has refused it.
 func (k *cluster) sendOrDelay(rng *rand.Rand, from *peer, m raftwatch.Message) (refused bool) {
-	watched := k.checker.RecordSent(from.id, k.nodeID, m)
-	k.endIfRuleBroken()
+	watched := k.dispatchForLater(from, m)
+	return rng.IntN(5) > 0 && !k.deliverToNode(watched).Success
+}
+
+// dispatchForLater is like dispatch, for a request that may arrive at any time from now on.
+func (k *cluster) dispatchForLater(from *peer, m raftwatch.Message) *raftwatch.Call {
+	if k.AnyRaft { // see sendsWholeTails
+		m.Commit = min(m.Commit, m.End().Index)
+	}
+	watched := k.dispatch(from, m)
 	k.peerRequests = append(k.peerRequests, watched)
-	return rng.IntN(5) > 0 && !k.deliverToNode(watched)
+	return watched
 }
 
 // holdElection lets a peer's timer run out. Its term is close to the node's, because that is where the
 // rules differ.
-func (k *cluster) holdElection(rng *rand.Rand) { k.campaign(rng, rng.IntN(3), 3) }
+func (k *cluster) holdElection(rng *rand.Rand) { k.drawCampaign(rng, rng.IntN(3), 3) }
 
 // campaignAsRival lets a peer campaign in the node's own term, if it can, and reach all other peers.
-func (k *cluster) campaignAsRival(rng *rand.Rand) { k.campaign(rng, 0, 4) }
+func (k *cluster) campaignAsRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 4) }
 
 // campaignAsLoneRival is like campaignAsRival, for a peer that reaches only the node.
-func (k *cluster) campaignAsLoneRival(rng *rand.Rand) { k.campaign(rng, 0, 0) }
+func (k *cluster) campaignAsLoneRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 0) }
 
 // campaignAlone lets a peer that reaches only the node campaign in a later term.
-func (k *cluster) campaignAlone(rng *rand.Rand) { k.campaign(rng, 2, 0) }
+func (k *cluster) campaignAlone(rng *rand.Rand) { k.drawCampaign(rng, 2, 0) }
 
-// campaign has a peer ask for votes, that many terms ahead of the node. It reaches inFour of four peers.
-func (k *cluster) campaign(rng *rand.Rand, ahead, inFour int) {
+// drawCampaign has a peer ask for votes, that many terms ahead of the node. It reaches inFour of four peers.
+func (k *cluster) drawCampaign(rng *rand.Rand, ahead, inFour int) {
 	if !k.holdsElections {
 		return
 	}
@@ -138,17 +152,62 @@ func (k *cluster) campaign(rng *rand.Rand, ahead, inFour int) {
 	if rival := pick(rng, k.peers); p.lastEntry().Before(rival.lastEntry()) { // most elections should have a winner
 		p = rival
 	}
-	if p.leads() { // it has given up, for want of a quorum
-		p.matchIndex = nil
-	}
-	k.checker.RecordRestart(p.id, false) // to the checker, that explains a timer that runs out at any moment
-	m := p.campaign(max(p.term+1, k.checker.Term(k.nodeID)+ahead))
+	m := k.campaign(p, max(p.term+1, k.watch.Term(k.nodeID)+ahead))
 	for _, voter := range k.drawOtherPeers(rng, p, inFour) {
 		k.exchangeBetween(p, voter, m)
 	}
 	k.sendOrDelay(rng, p, m)
 	if p.leads() {
+		k.noteVictory(p)
 		k.proposeAndReplicate(rng, p)
+	}
+}
+
+func (k *cluster) noteVictory(p *peer) {
+	k.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(p.id), Text: fmt.Sprint("wins the election of term ", p.term)})
+}
+
+// catchUp lets the best peer lead, and bring all others up to date, so that the node can win the next election.
+func (k *cluster) catchUp(*rand.Rand) { k.commitEverywhere(1) }
+
+// cutLog is like catchUp, with so many entries that the node takes a snapshot of its own.
+func (k *cluster) cutLog(rng *rand.Rand) {
+	if k.Stage >= 6 {
+		k.commitEverywhere(entriesPastCut/2 + rng.IntN(3))
+	}
+}
+
+// commitEverywhere lets the best peer lead, if it can, and commit that many entries without a fault.
+func (k *cluster) commitEverywhere(entries int) {
+	p := k.mostUpToDate()
+	if k.holdsElections {
+		term := k.watch.Term(k.nodeID)
+		for _, other := range k.peers {
+			term = max(term, other.term)
+		}
+		m := k.campaign(p, term+1)
+		for _, voter := range k.peersAfter(p) {
+			k.exchangeBetween(p, voter, m)
+		}
+		k.deliverToNode(k.dispatchForLater(p, m))
+		if p.leads() {
+			k.noteVictory(p)
+		}
+	}
+	if !p.leads() {
+		return
+	}
+
+	p.propose(entries)
+	last := p.lastEntry().Index
+	for _, follower := range k.peersAfter(p) {
+		k.exchangeBetween(p, follower, p.appendRequest(0, last))
+	}
+	for prev := p.matchIndex[k.nodeID]; p.leads(); prev = min(last, prev+maxBatch) {
+		m := p.appendRequest(prev, min(last, prev+maxBatch))
+		if !k.deliverToNode(k.dispatchForLater(p, m)).Success || prev == last {
+			return
+		}
 	}
 }
 
@@ -207,7 +266,7 @@ func (k *cluster) deliverLate(rng *rand.Rand) {
 func (k *cluster) probeAcknowledged() {
 	for _, p := range k.peers {
 		if p.leads() && p.matchIndex[k.nodeID] > 0 {
-			k.deliverToNode(k.checker.RecordSent(p.id, k.nodeID, inTerm(p.term, heartbeat(p.entryAt(p.matchIndex[k.nodeID]), 0))))
+			k.send(p, inTerm(p.term, heartbeat(p.entryAt(p.matchIndex[k.nodeID]), 0)))
 		}
 	}
 }
@@ -225,11 +284,11 @@ func (k *cluster) answerOneRequest(rng *rand.Rand) {
 	if len(k.pendingRequests) == 0 {
 		return
 	}
-	x := removeRandom(rng, &k.pendingRequests)
-	if !k.answerRequest(&x) {
+	m := removeRandom(rng, &k.pendingRequests)
+	if !k.deliverToPeer(m) {
 		return
 	}
-	k.heldReplies = append(k.heldReplies, x)
+	k.heldReplies = append(k.heldReplies, m)
 	if rng.IntN(2) == 0 {
 		k.releaseOneReply(rng)
 	}
@@ -237,39 +296,58 @@ func (k *cluster) answerOneRequest(rng *rand.Rand) {
 
 // releaseOneReply lets a late reply arrive, and gives the node a moment for it.
 func (k *cluster) releaseOneReply(rng *rand.Rand) {
-	k.heldReplies = slices.DeleteFunc(k.heldReplies, func(x exchange) bool { return !x.wire.isAwaited() })
+	k.heldReplies = slices.DeleteFunc(k.heldReplies, func(m *call) bool { return !m.isAwaited() })
 	if len(k.heldReplies) > 0 {
-		k.releaseReply(removeRandom(rng, &k.heldReplies))
+		removeRandom(rng, &k.heldReplies).answer()
 		k.takeRequestsFor(pollInterval, func(*call) bool { return false })
+	}
+}
+
+// loseOneMessage loses a request of the node, or the reply to one.
+func (k *cluster) loseOneMessage(rng *rand.Rand) {
+	if from := pick(rng, []*[]*call{&k.pendingRequests, &k.heldReplies}); len(*from) > 0 {
+		removeRandom(rng, from).drop()
 	}
 }
 
 // answerPromptly has some peers answer at once for a while, so that the node can win and commit.
 func (k *cluster) answerPromptly(rng *rand.Rand) {
-	some := k.drawOtherPeers(rng, nil, 3)
+	k.answerFor(4*pollInterval, k.drawOtherPeers(rng, nil, 3))
+}
+
+// answerEverything is like answerPromptly, for all peers and for longer.
+func (k *cluster) answerEverything(*rand.Rand) {
+	for _, m := range k.heldReplies {
+		m.answer()
+	}
+	k.heldReplies = nil
+	k.answerFor(8*pollInterval, k.peers)
+}
+
+func (k *cluster) answerFor(long time.Duration, some []*peer) {
 	answerAll := func(*call) bool {
-		var rest []exchange
-		for _, x := range k.pendingRequests {
-			if !slices.Contains(some, k.peer(x.wire.to)) {
-				rest = append(rest, x)
-			} else if k.answerRequest(&x) {
-				k.releaseReply(x)
+		var rest []*call
+		for _, m := range k.pendingRequests {
+			if slices.Contains(some, k.peer(m.to)) {
+				m.answer()
+			} else {
+				rest = append(rest, m)
 			}
 		}
 		k.pendingRequests = rest
 		return false
 	}
-	if len(k.pendingRequests) > 0 {
+	if len(k.pendingRequests) > 0 || k.mayLead() {
 		answerAll(nil)
-		k.takeRequestsFor(4*pollInterval, answerAll)
+		k.takeRequestsFor(long, answerAll)
 	}
 }
 
-// write gives the node a client's write, if it may lead.
-func (k *cluster) write(*rand.Rand) {
+// write gives the node a client's write, if it may lead. Few are large.
+func (k *cluster) write(rng *rand.Rand) {
 	if k.mayLead() {
-		k.put()
-		k.takeRequestsFor(2*pollInterval, func(m *call) bool { return len(m.Entries) > 0 })
+		k.putOfSize(pick(rng, []int{2, 2, 2, 2, 600, 600, 5 * kibibyte, 40 * kibibyte}))
+		k.takeRequestsFor(2*pollInterval, hasEntries)
 	}
 }
 
@@ -278,15 +356,14 @@ func (k *cluster) mayLead() bool {
 	if !k.holdsElections {
 		return k.nodeID == 1
 	}
-	leader, term := k.checker.Leader()
-	return leader == k.nodeID && term == k.checker.Term(k.nodeID)
+	leader, term := k.watch.Leader()
+	return leader == k.nodeID && term == k.watch.Term(k.nodeID)
 }
 
 // crashAndRestart kills the node and starts it again.
 func (k *cluster) crashAndRestart(*rand.Rand) {
 	k.node.Kill()
 	k.takeQueued()
-	k.checker.RecordRestart(k.nodeID, false)
 	k.restartNode(k.nodeID)
 }
 
@@ -295,6 +372,6 @@ func (k *cluster) awaitElection(*rand.Rand) {
 	if !k.holdsElections || k.mayLead() {
 		return
 	}
-	before := k.checker.Term(k.nodeID)
+	before := k.watch.Term(k.nodeID)
 	k.takeRequestsFor(max(time.Second, 2*k.electionTimeout), func(m *call) bool { return m.Term > before || k.mayLead() })
 }

@@ -12,7 +12,7 @@ import (
 func (s *session) shrinkInTime(t trial) trial {
 	ctx, cancel := context.WithTimeout(s.ctx, 9*time.Second)
 	defer cancel()
-	for !t.RestsOnClock && ctx.Err() == nil {
+	for !t.RestsOnClock && !s.FailFast && ctx.Err() == nil {
 		smaller, found := shrinkTrial(t, func(all []script) []trial { return s.tryScripts(ctx, all) })
 		if !found {
 			break
@@ -65,7 +65,7 @@ func (t trial) failsLike(other trial) bool {
 	if t.breach != nil && other.breach != nil {
 		return t.breach.Rule == other.breach.Rule
 	}
-	return t.Verdict == Broken && !t.RestsOnClock && t.breach == other.breach
+	return t.isCertain() && t.breach == other.breach
 }
 
 // withoutMoves returns s without the stretches of moves that begin at starts.

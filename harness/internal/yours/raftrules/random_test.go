@@ -66,7 +66,8 @@ func TestPlayedPeersKeepTheRules(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		c := (&session{Judge: Judge{Now: func() int64 { return 0 }}}).newConversation(t.Context())
 		c.clusterSize = 2 + int(seed%4)
-		k := newCluster(c, 0) // no node is left out
+		c.addPeers(0) // no node is left out
+		k := newCluster(c)
 		c.run(func(*conversation) {
 			for range 200 {
 				p := pick(rng, k.peers)
@@ -75,8 +76,7 @@ func TestPlayedPeersKeepTheRules(t *testing.T) {
 					p.propose(rng.IntN(3))
 					m = k.drawAppend(rng, p, rng.IntN(len(p.log)))
 				} else if rng.IntN(4) == 0 {
-					k.checker.RecordRestart(p.id, false)
-					m = p.campaign(p.term + 1)
+					m = k.campaign(p, p.term+1)
 				} else {
 					continue
 				}

@@ -63,10 +63,10 @@ func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
 		require.NoError(t, err)
 		require.Empty(t, failed)
 		if mayNeedSnapshot := rules[i].stage == 6 || strings.Contains(name, "snapshot") || name == "an earlier term is refused"; mayNeedSnapshot && !rules[i].takesSnapshot {
-			s.askRule(rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
+			s.askRule(s.ctx, rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
 		}
-		close(s.snapshotTaken)
-		result = s.askRule(rules[i])
+		s.endSampling()
+		result = s.askRule(s.ctx, rules[i])
 	})
 	return result
 }
@@ -90,7 +90,7 @@ func TestEveryLineIsGreenForTheRightNode(t *testing.T) {
 	t.Parallel()
 	results, err := askAll(t, 7, unchanged)
 	require.NoError(t, err)
-	assert.Len(t, results, len(rules)+1, "a line for each rule, and one for the random conversations")
+	assert.Len(t, results, len(rules)+2, "a line for each rule, one for a log that is only a snapshot, and one for the random conversations")
 	assert.Empty(t, notKept(results))
 }
 
@@ -140,11 +140,11 @@ var formatVerb = regexp.MustCompile(`%[\\.0-9]*[a-z]`)
 
 // complaints returns the texts that the conversations pass to the functions that can turn a line red.
 func complaints(t *testing.T) (texts []string) {
-	blames := []string{"require", "awaitOrFail", "awaitIfUnderstood", "failUnrelated", "endOnTimeout", "requireNoLeadership", "requireNoCommitAfter"}
+	blames := []string{"require", "awaitOrFail", "awaitIfUnderstood", "failUnrelated", "endOnTimeout", "requireNoLeadership", "requireNoCommitAfter", "requireStaleWriteIsNotApplied"}
 	files, err := filepath.Glob("*.go")
 	require.NoError(t, err)
 	for _, name := range files {
-		if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "random") {
+		if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "random") || strings.HasPrefix(name, "crash") { // package judge tests those, with stores that have disks
 			continue
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
@@ -184,7 +184,7 @@ func TestAMistakeTurnsOnlyItsOwnLineRed(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		"✗ 07.4 a candidate has used its own vote: was a candidate in term 1, and voted for another after a restart",
-		"– 07.* 30 random conversations, in clusters of two to five: needs the rules above",
+		"– 07.* the same rules, on a log that is only a snapshot: needs the rules above",
 	}, notKept(results))
 }
 
@@ -196,9 +196,9 @@ func TestRandomConversationsFindWhatNoWrittenOneAsks(t *testing.T) {
 				n.votedFor = 0
 			}
 		})},
-		{"five nodes are too many", "✗ 07.* a node keeps running and replying (in a random conversation of seed 1)", func(n *raft) {
-			if len(n.followers) > 3 {
-				n.do.campaign = func() { panic("too many") }
+		{"four nodes are not expected", "✗ 07.* a node keeps running and replying (in a random conversation of seed 1)", func(n *raft) {
+			if len(n.followers) == 3 {
+				n.do.campaign = func() { panic("an even number") }
 			}
 		}},
 	} {
@@ -223,4 +223,34 @@ func TestANodeThatDoesNotStartGetsOneLine(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, []string{"✗ 05.2 a node of three starts: did not start: it has panicked: no"}, notKept(results))
 	}
+}
+
+func TestAMistakeThatNeedsASnapshotIsFound(t *testing.T) {
+	t.Parallel()
+	results, err := askAll(t, 7, voteIf(func(n *raft, a voteArgs) bool { return len(n.log) == 1 && a.LastLogTerm > 0 || n.isUpToDate(a) }))
+	require.NoError(t, err)
+	assert.Contains(t, notKept(results)[0], "✗ 07.7 only a log that is up to date gets the vote (on a log that is only a snapshot)")
+}
+
+func TestRandomConversationsAreHeldAfterARedLine(t *testing.T) {
+	t.Parallel()
+	results, err := askAll(t, 7, both(afterCampaigning(forgetSavedVote), func(n *raft) {
+		if len(n.followers) == 3 {
+			n.do.campaign = func() { panic("four nodes") }
+		}
+	}))
+	require.NoError(t, err)
+	last := results[len(results)-1]
+	assert.Equal(t, "✗ 07.* has panicked: four nodes", string(last.Verdict)+" "+last.Piece+" "+last.Brief)
+}
+
+func TestFailFastReturnsOneLine(t *testing.T) {
+	t.Parallel()
+	inSession(t, 7, afterCampaigning(forgetSavedVote), func(t *testing.T, s *session) {
+		s.FailFast = true
+		results, err := s.askAll()
+		require.NoError(t, err)
+		require.Len(t, results, 1)
+		assert.Equal(t, "✗ a candidate has used its own vote", string(results[0].Verdict)+" "+results[0].Name)
+	})
 }

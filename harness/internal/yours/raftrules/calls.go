@@ -2,6 +2,7 @@ package raftrules
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,8 +17,8 @@ import (
 // maxBodySize is the size of the largest message or reply that is read.
 const maxBodySize = 4 << 20
 
-// playedPeers is the other nodes, for one start of the node. It hears what the node sends.
-type playedPeers struct {
+// peerPorts is the ports of the played nodes, for one start of the node. It hears what the node sends.
+type peerPorts struct {
 	c     *conversation
 	node  int
 	calls chan *call
@@ -35,22 +36,27 @@ type call struct {
 	to   int
 	body []byte
 
-	played        *playedPeers
+	ports         *peerPorts
 	senderWaiting context.Context // ends when the node stops waiting
 	arrived       func()
-	reply         chan []byte // nil loses the message
+	response      chan []byte // nil loses the message
 	handled       bool        // it has been answered, lost or held
+
+	watched   *raftwatch.Call
+	delivered bool            // its receiver has acted on it, and the next two fields are set
+	reply     raftwatch.Reply // which may not have reached the node yet
+	logEnd    int             // where the receiver's log ended then
 }
 
-// startPlayedPeers opens a port for each played node and returns their addresses.
-func (c *conversation) startPlayedPeers(id int) map[int]string {
-	c.playedPeers = &playedPeers{c: c, node: id, calls: make(chan *call, 256), term: c.term}
+// openPeerPorts opens a port for each played node and returns their addresses.
+func (c *conversation) openPeerPorts(id int) map[int]string {
+	c.peerPorts = &peerPorts{c: c, node: id, calls: make(chan *call, 256), term: c.term}
 	peers := map[int]string{}
 	for peer := 1; peer <= c.clusterSize; peer++ {
 		if peer == id {
 			continue
 		}
-		addr, serve, err := c.network.listen(c.ctx, c.playedPeers.handler(peer))
+		addr, serve, err := c.network.listen(c.ctx, c.peerPorts.handler(peer))
 		if err != nil {
 			c.end(Unknown, "%v", err)
 		}
@@ -60,16 +66,16 @@ func (c *conversation) startPlayedPeers(id int) map[int]string {
 	return peers
 }
 
-func (p *playedPeers) handler(peer int) http.HandlerFunc {
+func (p *peerPorts) handler(peer int) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		m := p.readMessage(peer, r)
 		if m == nil { // it may be a client's request, passed on
 			w.WriteHeader(http.StatusBadGateway)
 			return
 		}
-		p.deliver(m)
+		p.enqueue(m)
 		select {
-		case reply := <-m.reply:
+		case reply := <-m.response:
 			if reply == nil {
 				panic(http.ErrAbortHandler) // hangs up
 			}
@@ -81,14 +87,14 @@ func (p *playedPeers) handler(peer int) http.HandlerFunc {
 }
 
 // readMessage returns nil, and notes why, unless r is one of the messages on the pages.
-func (p *playedPeers) readMessage(peer int, r *http.Request) *call {
+func (p *peerPorts) readMessage(peer int, r *http.Request) *call {
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBodySize))
 	if err != nil {
 		panic(http.ErrAbortHandler) // the node has hung up
 	}
 	name, isMessage := strings.CutPrefix(r.URL.Path, raftwatch.Path)
 	message, err := raftwatch.Read(name, body)
-	m := &call{Message: message, to: peer, body: body, played: p, senderWaiting: r.Context(), reply: make(chan []byte, 1)}
+	m := &call{Message: message, to: peer, body: body, ports: p, senderWaiting: r.Context(), response: make(chan []byte, 1)}
 	known := m.FromLeader() || m.isKind(raftwatch.RequestVote) || m.isPreVote()
 
 	p.mu.Lock()
@@ -105,10 +111,10 @@ func (p *playedPeers) readMessage(peer int, r *http.Request) *call {
 	return m
 }
 
-// deliver hands m to the conversation, but grants a pre-vote at once: it binds nobody. Some nodes
+// enqueue hands m to the conversation, but grants a pre-vote at once: it binds nobody. Some nodes
 // expect the voter's own term in that reply and some the term that they asked about, so the rounds
 // take turns.
-func (p *playedPeers) deliver(m *call) {
+func (p *peerPorts) enqueue(m *call) {
 	if !m.isPreVote() {
 		p.noteTerm(m.Term)
 		select {
@@ -124,11 +130,12 @@ func (p *playedPeers) deliver(m *call) {
 	}
 	p.preVotes++
 	p.mu.Unlock()
-	m.answer(raftwatch.Reply{Term: term, Success: true})
+	m.reply = raftwatch.Reply{Term: term, Success: true}
+	m.respond()
 }
 
 // noteTerm notes that the node has reached a term.
-func (p *playedPeers) noteTerm(term int) {
+func (p *peerPorts) noteTerm(term int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if term > p.term {
@@ -137,14 +144,14 @@ func (p *playedPeers) noteTerm(term int) {
 }
 
 // unreadableMessage returns why one of the node's messages was not understood, or nil.
-func (p *playedPeers) unreadableMessage() error {
+func (p *peerPorts) unreadableMessage() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.whyUnreadable
 }
 
 // unknownRequest names a request of the node that is not on the pages, or returns nil.
-func (p *playedPeers) unknownRequest() error {
+func (p *peerPorts) unknownRequest() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.unknownRequestErr
@@ -171,39 +178,41 @@ func (m *call) hold() *call {
 // isAwaited reports whether the node still waits for the reply.
 func (m *call) isAwaited() bool { return m.senderWaiting.Err() == nil }
 
-// answer replies as a follower whose log ends with m if it accepts m, and is empty if it does not.
-func (m *call) answer(r raftwatch.Reply) {
-	if r.Success {
-		m.answerAs(m.End().Index, r)
-	} else {
-		m.answerAs(0, r)
-	}
+// entryBodies returns the entries of m as the node has written them.
+func (m *call) entryBodies() (bodies []json.RawMessage) {
+	_ = json.Unmarshal(parseObject(m.body).get("entries"), &bodies) // it has been read before, and may be missing
+	return bodies[:min(len(bodies), len(m.Entries))]
 }
 
-// answerAs replies as a follower whose log ends at logEnd.
-func (m *call) answerAs(logEnd int, r raftwatch.Reply) {
+// answer lets m reach its played node, unless it has, and the reply reach the node. It reports whether m was accepted.
+func (m *call) answer() bool {
+	c := m.ports.c
+	if !c.deliverToPeer(m) {
+		return false
+	}
+	if m.isAwaited() {
+		m.watched.RecordReplyArrived()
+	}
+	m.respond()
+	return m.reply.Success
+}
+
+// respond sends m.reply.
+func (m *call) respond() {
 	m.handled = true
 	m.arrived()
-	heard := m.played.c.recordMessage(m.to, m.played.node, r.Describe(m.Message))
+	heard := m.ports.c.recordMessage(m.to, m.ports.node, m.reply.Describe(m.Message))
 	if m.isAwaited() {
 		heard()
 	}
-	m.reply <- m.played.c.encodeReply(m.Message, r, logEnd)
+	m.response <- m.ports.c.encodeReply(m.Message, m.reply, m.logEnd)
 }
-
-func (m *call) accept() { m.answer(raftwatch.Reply{Term: m.Term, Success: true}) }
-func (m *call) refuse() { m.answer(raftwatch.Reply{Term: m.Term}) }
 
 // drop hangs up on m. It does so after a while, or a node that tries again at once would keep a
 // processor busy.
-func (m *call) drop() {
-	m.handled = true
-	time.AfterFunc(2*pollInterval, func() { m.reply <- nil })
-}
+func (m *call) drop() { m.dropAfter(2 * pollInterval) }
 
-// dropIfUnhandled drops m, unless it has been taken care of.
-func (m *call) dropIfUnhandled() {
-	if m != nil && !m.handled {
-		m.drop()
-	}
+func (m *call) dropAfter(delay time.Duration) {
+	m.handled = true
+	time.AfterFunc(delay, func() { m.response <- nil })
 }

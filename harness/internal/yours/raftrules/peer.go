@@ -6,8 +6,8 @@ import (
 	"zeyrho/harness/internal/yours/raftwatch"
 )
 
-// peer is a played node in a random conversation: a right Raft without commands, timers or a disk. It
-// is what keeps a seed from choosing a message that no right node could send.
+// peer is a played node: a right Raft without commands, timers or a disk. It is what keeps a script or a
+// seed from choosing a message that no right node could send.
 type peer struct {
 	id, clusterSize int
 	term, votedFor  int
@@ -26,8 +26,9 @@ func (p *peer) entryAt(index int) raftwatch.Position { return entryAt(index, p.l
 
 func (p *peer) lastEntry() raftwatch.Position { return p.entryAt(len(p.log) - 1) }
 
+// hasEntry goes by the index alone if a term is missing, as it is until a store has come to piece 07.5.
 func (p *peer) hasEntry(entry raftwatch.Position) bool {
-	return entry.Index < len(p.log) && p.entryAt(entry.Index) == entry
+	return entry.Index < len(p.log) && (p.log[entry.Index] == entry.Term || p.log[entry.Index] == 0 || entry.Term == 0)
 }
 
 func (p *peer) observeTerm(term int) {
@@ -65,6 +66,8 @@ func (p *peer) handleRequest(from int, m raftwatch.Message, covered []int) raftw
 	case m.Term < p.term:
 	case m.Kind == raftwatch.RequestVote:
 		r.Success = p.handleRequestVote(from, m.Last)
+	case m.Partial:
+		p.votes, r.Success = nil, true
 	case m.Kind == raftwatch.InstallSnapshot:
 		p.votes = nil
 		if !p.hasEntry(m.Last) {
@@ -100,8 +103,8 @@ func (p *peer) handleAppend(m raftwatch.Message) bool {
 	return true
 }
 
-// handleReply is figure 2 for the reply to m. It reports whether p has just won an election.
-func (p *peer) handleReply(from int, m raftwatch.Message, r raftwatch.Reply) (won bool) {
+// handleReply is figure 2 for the reply to m.
+func (p *peer) handleReply(from int, m raftwatch.Message, r raftwatch.Reply) {
 	p.observeTerm(r.Term)
 	switch {
 	case !r.Success || m.Term != p.term:
@@ -112,10 +115,8 @@ func (p *peer) handleReply(from int, m raftwatch.Message, r raftwatch.Reply) (wo
 		p.votes[from] = true
 		if len(p.votes) >= p.quorum() {
 			p.votes, p.matchIndex = nil, map[int]int{}
-			return true
 		}
 	}
-	return false
 }
 
 func (p *peer) advanceCommit() {
