@@ -298,7 +298,7 @@ func TestTheWrittenConversationsKeepTheRulesOfRaft(t *testing.T) {
 					if r.stage <= c.stage {
 						assertPlayedNodesKeepTheRules(t, s, r)
 					}
-					if r.stage <= c.stage && !r.needsEmptyLog {
+					if r.stage <= c.stage && !r.askedOnce {
 						assertPlayedNodesKeepTheRules(t, s, r.onSnapshot())
 					}
 				}

@@ -16,7 +16,7 @@ import (
 // round holds the outcomes of conversations that were held side by side.
 type round struct {
 	written    []Result // one for each rule
-	onSnapshot []Result // likewise; zero for a rule that needs an empty log
+	onSnapshot []Result // likewise; zero for a rule that is asked once
 	tried      []trial
 }
 
@@ -88,7 +88,7 @@ func (s *session) askSideBySide(asked []rule) round {
 				}
 			}
 		})
-		if s.Stage >= 6 && !r.needsEmptyLog {
+		if s.Stage >= 6 && !r.askedOnce {
 			running.Go(func() { all.onSnapshot[i] = s.askRule(repeats, r.onSnapshot()) })
 		}
 	}
