@@ -83,8 +83,8 @@ type saved struct{ State, Snapshot []byte }
 
 const stateFile = "raft-state"
 
-// Save replaces your Raft's state and its snapshot, which may be nil. When it returns, both are on
-// the disk. A power failure leaves the old pair or the new pair, never a mixture.
+// Save replaces your Raft's state and its snapshot. Pass the current snapshot every time: nil removes it.
+// When Save returns, both are on the disk. A power failure leaves the old pair or the new pair, never a mixture.
 func (h *Host) Save(state, snapshot []byte) {
 	h.saving.Lock()
 	defer h.saving.Unlock()

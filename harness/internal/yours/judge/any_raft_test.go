@@ -65,7 +65,7 @@ func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 	status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t))
 	require.Equal(t, cmdline.ExitOK, status, "%s", said)
 	assert.NotContains(t, said, "✗")
-	assert.Contains(t, said, "Nothing was found in your Raft, in 18 questions.")
+	assert.Contains(t, said, "Nothing was found in your Raft, in 19 questions.")
 }
 
 func TestABugInAnyRaftIsNamed(t *testing.T) {

@@ -15,7 +15,6 @@ func TestEachKindOfMistakeAboutTheDiskIsFoundAtItsCrashPoint(t *testing.T) {
 	needSight(t, sight.Power)
 	for mistake, words := range map[string]string{
 		"overwrites-its-vote":             "before a write to `vote`",
-		"entries-before-term":             "although its log has entry",
 		"counts-its-copy-before-its-sync": "and wait for it to return",
 		"truncation-is-not-synced":        "the truncation of `wal` was lost",
 		"removes-before-renaming":         "after the removal of",
@@ -42,6 +41,13 @@ func TestOtherRightDesignsSurviveTheirCrashPoints(t *testing.T) {
 	designs := strings.Fields("right-snapshot-file right-truncates-in-place right-term-before-vote")
 	args := []string{"-step", "8", "-scenario", "crash-points", "--", wrongStore(t, noChallenge)}
 	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", append(args, designs...)...)
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", append(args, "right-entries-before-term")...)
+}
+
+func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
+	skipIfShort(t, "seconds")
+	needSight(t, sight.Power)
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", newStage(t, mistake{Stage: 8}).build(t))
 }
 
 func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {

@@ -22,6 +22,7 @@ const (
 // request is a client's request to the node. It runs in the background.
 type request struct {
 	began      time.Time
+	hangUp     func()
 	httpStatus atomic.Int64 // the HTTP status; 0 until there is one, and hungUp if there never will be
 }
 
@@ -33,7 +34,8 @@ func (r *request) failed() bool    { return r.status() != 0 && !r.succeeded() }
 
 // sendClientRequest sends the node a PUT or a GET.
 func (c *conversation) sendClientRequest(method, key, value string) *request {
-	r := &request{began: time.Now()}
+	ctx, hangUp := context.WithCancel(c.ctx)
+	r := &request{began: time.Now(), hangUp: hangUp}
 	name, url := raftwatch.NodeName(c.nodeID), "http://"+c.clients+"/kv/"+key
 	what := method
 	if key != usualKey {
@@ -44,7 +46,7 @@ func (c *conversation) sendClientRequest(method, key, value string) *request {
 	}
 	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + what})
 	c.tasks.Go(func() {
-		status, _, err := c.exchange(c.ctx, method, url, value)
+		status, _, err := c.exchange(ctx, method, url, value)
 		if err != nil {
 			r.httpStatus.Store(hungUp)
 			return

@@ -22,9 +22,10 @@ type playedCluster struct {
 	nodeLeads bool               // whether the node is taken to lead that term
 	base      raftwatch.Position // where the node's log ends when the script begins
 
-	maxCommit    int // the highest commit index that the node may have
-	nodeActivity activity
-	afterMessage func() // if set, it is called whenever watch has seen a message
+	maxCommit        int // the highest commit index that the node may have
+	nodeActivity     activity
+	leaderWasRefused bool   // a played follower has refused the node's entries for want of earlier ones
+	afterMessage     func() // if set, it is called whenever watch has seen a message
 }
 
 // activity is what a node has been seen to do.
@@ -100,8 +101,10 @@ func (c *conversation) settle(m *call) {
 // noteRequest notes that the node has sent m.
 func (c *conversation) noteRequest(m *call) {
 	m.watched = c.watch.RecordSent(c.nodeID, m.to, m.Message)
-	c.nodeActivity.committed = c.nodeActivity.committed || m.Commit > c.maxCommit
-	c.maxCommit = max(c.maxCommit, m.Commit)
+	if m.Commit > c.maxCommit {
+		c.nodeActivity.committed, c.maxCommit = true, m.Commit
+		c.understandsAcks.Store(true)
+	}
 	if m.isKind(raftwatch.AppendEntries) && m.Commit > m.End().Index {
 		c.commitsBeyondMessages.Store(true)
 	}
@@ -127,9 +130,15 @@ func (c *conversation) deliverToPeer(m *call) bool {
 		request.Last = p.lastEntry()
 	}
 
+	if lost, found := p.committedEntryReplacedBy(request); found {
+		m.arrived()
+		c.failUnrelated("leads, and replaces entry %v, which is committed", lost)
+	}
+
 	m.watched.RecordDelivery()
 	m.reply = p.handleRequest(c.nodeID, request, covered)
 	m.delivered, m.logEnd = true, p.lastEntry().Index
+	c.leaderWasRefused = c.leaderWasRefused || m.FromLeader() && !m.reply.Success && m.reply.Term == m.Term
 	m.watched.RecordReply(m.reply)
 	c.noteMessage()
 	return true

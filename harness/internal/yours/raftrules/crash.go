@@ -97,7 +97,7 @@ func (r *crashRun) ask(q crashQuestion, earlier ...*recordedConversation) CrashR
 
 	r.began = time.Now()
 	recoveries, kept := r.tryCases(r.chooseCases(append(earlier, scripts...), q.maxImages), q.recover)
-	if kept && r.hasTimeLeft() {
+	if kept { // if the time is up, this notes a gap
 		_, kept = r.tryCases(r.chooseCases(recoveries, q.maxRecoveryImages), q.recover)
 	}
 	if kept {
@@ -132,7 +132,7 @@ func (r *crashRun) endsQuestion(c *recordedConversation) bool {
 }
 
 // chooseCases returns at most limit of the new cases that the conversations give. It takes each kind of
-// crash before it takes a second of any. Those that lose nothing come first, since they are the easiest to follow.
+// crash before it takes a second of any. Among equals, those that lose nothing come first: they are the easiest to follow.
 func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int) []crashCase {
 	var found []crashCase
 	for _, c := range conversations {
@@ -157,7 +157,7 @@ func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int)
 	order = order[:min(limit, len(order))]
 	slices.SortFunc(order, func(a, b int) int {
 		x, y := found[a].last(), found[b].last()
-		return cmp.Or(cmp.Compare(len(x.Losses), len(y.Losses)), cmp.Compare(rank[a], rank[b]), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(max(1, rank[a]), max(1, rank[b])), cmp.Compare(len(x.Losses), len(y.Losses)), cmp.Compare(a, b))
 	})
 
 	chosen := make([]crashCase, len(order))

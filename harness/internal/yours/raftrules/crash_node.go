@@ -214,7 +214,6 @@ func (l *leaderLog) recover(c *recordedConversation) {
 	last := l.requireLog(c)
 	l.giveLogs(c, l.end())
 	if c.holdsElections {
-		c.require(last.Term <= term, "is in term %d, although its log has entry %v: it must save a later term before an entry of that term", term, last)
 		l.requireVoteIsRefused(c, last)
 	}
 
@@ -275,15 +274,15 @@ func (l *leaderLog) requireVoteIsRefused(c *recordedConversation, last raftwatch
 	if last == logStart {
 		return
 	}
-	rival := l.at(last.Index - 1)
-	if l.lastInCommon(last) != last {
-		rival = entryAt(last.Index-1, last.Term)
+	rival := entryAt(last.Index-1, last.Term)
+	if l.lastInCommon(last) == last {
+		rival = l.at(last.Index - 1)
 	}
 	if stale := c.now.staleEnd; rival.Before(stale) && stale.Before(last) {
 		rival = stale
 	}
 	c.beginElection()
-	granted := c.post(c.secondPeer().id, voteRequest(c.term, rival)).Success
+	granted := c.askUntilHeard(func() raftwatch.Reply { return c.post(c.secondPeer().id, voteRequest(c.term, rival)) })
 	c.require(!granted, "says that it has entry %v, and then votes for a candidate whose log ends at %v", last, rival)
 	c.now.offeredTerm = c.beginNewTerm()
 }

@@ -68,7 +68,7 @@ func (c *conversation) requirePromptCommit(index int, write *request, led bool) 
 	case gaveUp && !led:
 		c.abandonForTimer()
 	case gaveUp:
-	case !shown && c.repliesHaveExtraFields():
+	case !shown && c.mayMisunderstand():
 		c.end(Skipped, cannotFillInReason)
 	case !shown:
 		c.skipUnlessPrerequisite(false, "a leader that commits")

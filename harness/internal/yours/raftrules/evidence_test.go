@@ -276,7 +276,15 @@ var rightNodes = map[string]func(*raft){
 	"a no-op entry and a further field": both(withNoOp, withLogEnd),
 	"a pre-vote and short timeouts":     both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
 	"a leader that checks its quorum":   withCheckQuorum,
-	"one entry at a time":               oneEntryAtATime,
+	"a leader that begins after its commit index": func(n *raft) {
+		n.do.lead = func() {
+			n.lead()
+			for _, f := range n.followers {
+				f.nextIndex = n.commitIndex + 1
+			}
+		}
+	},
+	"one entry at a time": oneEntryAtATime,
 	"a candidate that checks only the term": func(n *raft) {
 		n.do.isVote = func(a voteArgs, r reply, _ bool) bool { return r.Success && n.term == a.Term }
 	},
@@ -403,4 +411,15 @@ func TestALongQuestionReportsItsProgress(t *testing.T) {
 		stop()
 		assert.Equal(t, [][2]int{{1, 2}, {1, 2}}, reports)
 	})
+}
+
+func TestAFurtherFieldExcusesOnlyWhatItCanExplain(t *testing.T) {
+	t.Parallel()
+	result := askOne(t, "a snapshot replaces the log and the store", both(withLogEnd, func(n *raft) {
+		n.do.install = func(snapshot entry) {
+			n.install(snapshot)
+			n.do.answer = func(chan int, int) {}
+		}
+	}))
+	assert.Equal(t, Broken, result.Verdict, result.Observed)
 }

@@ -193,6 +193,9 @@ var replicationMistakes = map[string][]mistake{
 	"the leader sends its snapshot when the log is cut": {
 		{"it stops before the cut", "stops answering writes", commitIf(func(n *raft, index int) bool { return index < 50 && n.mayCommit(index) })},
 		{"no snapshot is sent", "sends no snapshot", func(n *raft) { n.do.sendSnapshot = func(*follower) {} }},
+		{"it does not say where it ends", "says that its snapshot ends at 0", func(n *raft) {
+			n.do.sendSnapshot = func(f *follower) { n.call(f, raftwatch.InstallSnapshot, snapshotArgs{Term: n.term}) }
+		}},
 		{"it is sent once", "although the first one was lost", func(n *raft) {
 			sent := false
 			n.do.sendSnapshot = func(f *follower) {
@@ -207,10 +210,19 @@ var replicationMistakes = map[string][]mistake{
 		}},
 	},
 	"a follower that is just behind the cut gets the snapshot": {
-		{"that one case is left out", "stops sending to a follower that lacks just the last entry", func(n *raft) {
+		{"that one case is left out", "to a follower that lacks just the last entry", func(n *raft) {
 			n.do.sendSnapshot = func(f *follower) {
 				if f.nextIndex == 1 {
 					n.sendSnapshot(f)
+				}
+			}
+		}},
+		{"it gets the entries after the cut instead", "to a follower that lacks just the last entry", func(n *raft) {
+			n.do.sendSnapshot = func(f *follower) {
+				if f.matchIndex == 0 {
+					n.sendSnapshot(f)
+				} else {
+					n.call(f, raftwatch.AppendEntries, n.nextAppend(&follower{nextIndex: n.firstIndex() + 1}))
 				}
 			}
 		}},
@@ -228,6 +240,15 @@ var replicationMistakes = map[string][]mistake{
 			n.do.install = func(snapshot entry) {
 				n.do.saveLog = func() {}
 				n.install(snapshot)
+			}
+		}},
+		{"its entries count from 1 again", "which is committed", func(n *raft) {
+			n.do.install = func(snapshot entry) {
+				n.install(snapshot)
+				n.do.lead = func() {
+					n.log, n.commitIndex = []entry{{}}, 0
+					n.lead()
+				}
 			}
 		}},
 		{"no read is answered after it", "does not answer a read", func(n *raft) {

@@ -31,6 +31,17 @@ func (p *peer) hasEntry(entry raftwatch.Position) bool {
 	return entry.Index < len(p.log) && (p.log[entry.Index] == entry.Term || p.log[entry.Index] == 0 || entry.Term == 0)
 }
 
+// committedEntryReplacedBy returns an entry that p knows to be committed, and would lose by accepting m.
+func (p *peer) committedEntryReplacedBy(m raftwatch.Message) (lost raftwatch.Position, found bool) {
+	i := slices.IndexFunc(m.Entries, func(e raftwatch.Position) bool {
+		return e.Index <= min(p.commitIndex, p.lastEntry().Index) && !p.hasEntry(e)
+	})
+	if i < 0 || m.Term < p.term || !p.hasEntry(m.Prev) {
+		return lost, false
+	}
+	return p.entryAt(m.Entries[i].Index), true
+}
+
 func (p *peer) observeTerm(term int) {
 	if term > p.term {
 		p.term, p.votedFor = term, 0

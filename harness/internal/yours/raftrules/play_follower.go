@@ -109,14 +109,20 @@ func (c *conversation) commitWrite() raftwatch.Position {
 }
 
 // awaitIfUnderstood is like awaitOrFail, for something that the node does only if it understands the played
-// followers. If its own followers say more than the pages' do, these may not have said enough.
+// followers.
 func (c *conversation) awaitIfUnderstood(otherwise string, done func(*call) bool) {
 	defer func() {
-		if c.verdict == Broken && c.restsOnClock && c.repliesHaveExtraFields() && c.node.Ended() == "" {
+		if c.verdict == Broken && c.restsOnClock && c.mayMisunderstand() && c.node.Ended() == "" {
 			c.verdict, c.observed = Skipped, cannotFillInReason
 		}
 	}()
 	c.awaitOrFail(otherwise, done)
+}
+
+// mayMisunderstand reports whether the played followers may not have said enough, because the store's own say more
+// than the pages' do. A store that has committed on their acknowledgements understands those.
+func (c *conversation) mayMisunderstand() bool {
+	return c.repliesHaveExtraFields() && (c.leaderWasRefused || !c.understandsAcks.Load())
 }
 
 const cannotFillInReason = "the judge cannot fill in the extra fields of your replies"

@@ -61,11 +61,16 @@ func (c *conversation) campaign(p *peer, term int) raftwatch.Message {
 	return voteRequest(term, p.lastEntry())
 }
 
-// grantsVote reports whether the node votes for p in the latest term. A node may ignore
-// candidates while it believes in a leader (section 6 of the paper), so p asks until it listens.
+// grantsVote reports whether the node votes for p in the latest term.
 func (c *conversation) grantsVote(p *peer) bool {
+	return c.askUntilHeard(func() raftwatch.Reply { return c.send(p, c.campaign(p, c.term)) })
+}
+
+// askUntilHeard reports whether the node grants the request that ask sends. A node may ignore candidates while it
+// believes in a leader (section 6 of the paper), so the request is repeated until it listens.
+func (c *conversation) askUntilHeard(ask func() raftwatch.Reply) bool {
 	for began := time.Now(); time.Since(began) < maxWait; {
-		r := c.send(p, c.campaign(p, c.term))
+		r := ask()
 		if r.Term > c.term {
 			c.abandonForTimer()
 		}

@@ -85,6 +85,7 @@ type Result struct {
 	RestsOnClock bool            // the verdict rests on the clock
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
+	failureUnrelated  bool // the node has ended, or has not replied
 	lacksPrerequisite bool // it was skipped for want of something that every right store has
 }
 
@@ -123,6 +124,7 @@ type session struct {
 	admission *admission
 
 	begun, done           atomic.Int64 // conversations
+	understandsAcks       atomic.Bool  // its leader has committed an entry that played followers have acknowledged
 	commitsBeyondMessages atomic.Bool  // its leader has sent a LeaderCommit beyond the end of the message
 
 	snapshotTaken chan struct{} // closed once cutsLog and snapshot are final

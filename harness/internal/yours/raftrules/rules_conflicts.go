@@ -129,7 +129,11 @@ func askRefusalAcknowledgesNothing(c *conversation) {
 	var write *request
 	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
 		write = c.retryWrite(write)
-		if !c.isFor(second, m) || second.hasEntry(m.Prev) || first.lastEntry().Term != c.term {
+		if !c.isFor(second, m) || first.lastEntry().Term != c.term {
+			return false
+		}
+		if second.hasEntry(m.Prev) {
+			c.skipUnlessApplicable(m.End().Term != c.term, "your leader begins so far back that no follower refuses it")
 			return false
 		}
 		probes++
@@ -155,7 +159,7 @@ func askDeposedLeaderDoesNotGuess(c *conversation) {
 	c.loses = func(m *call) bool { return m.to == sent.to || hasEntries(m) }
 	replaced := c.put()
 	appended := c.happensWithin(maxWait, func(m *call) bool { return c.isFromCurrentLeader(m) && m.End().Index > sent.End().Index })
-	c.skipUnlessApplicable(appended, "needs a leader that sends an entry before the previous one is acknowledged")
+	c.skipUnlessApplicable(appended, needsSeveralEntries)
 
 	c.loses = everything
 	c.beginNewTerm()
@@ -172,13 +176,14 @@ func askDeposedLeaderDoesNotGuess(c *conversation) {
 // askGoneClientBlocksNobody lets a write wait until the node gives up on it, commits it after all, and deposes the node.
 func askGoneClientBlocksNobody(c *conversation) {
 	c.startForElection()
-	c.loses = hasEntries
-	c.makeLeader()
+	c.leadWithOneWrite()
 	write, gaveUp := c.put(), false
+	c.awaitNewEntry().drop()
 	c.happensWithin(maxWait+initialWatchTime, func(m *call) bool { // the pages give a client five seconds
 		gaveUp = m.isKind(raftwatch.RequestVote) && m.Term > c.term
 		return gaveUp || write.status() != 0
 	})
+	write.hangUp()
 	if gaveUp {
 		c.electNode()
 	}

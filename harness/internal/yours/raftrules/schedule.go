@@ -47,7 +47,7 @@ func (s *session) askRules(asked []rule) []Result {
 				return s.askRules(asked)
 			}
 		}
-		if result.Verdict == Broken && s.isAdvice(r) {
+		if result.Verdict == Broken && s.isAdvice(r, *result) {
 			*result = Result{Piece: result.Piece, Name: r.name, Verdict: Skipped, Observed: "advice: your node " + result.Observed + ". " + r.sentence}
 		}
 		if result.Verdict == Broken && s.AnyRaft { // its author has no page that says which line to look at next
@@ -157,9 +157,9 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 			result = s.askRule(s.ctx, r.onSnapshot())
 		}
 		switch {
-		case result.Verdict == Broken && !s.isAdvice(r):
+		case result.Verdict == Broken && !s.isAdvice(r, result):
 			return result
-		case result.BlocksGreenVerdict():
+		case result.BlocksGreenVerdict(), result.Observed == cannotFillInReason && !line.BlocksGreenVerdict():
 			line.Verdict, line.Observed, line.lacksPrerequisite = result.Verdict, r.name+": "+result.Observed, result.lacksPrerequisite
 		}
 	}
@@ -168,8 +168,10 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 
 func isBroken(r Result) bool { return r.Verdict == Broken }
 
-// isAdvice reports whether this store may break r.
-func (s *session) isAdvice(r rule) bool { return s.AnyRaft && r.isHabit != nil && r.isHabit(s) }
+// isAdvice reports whether this store may break r as it has.
+func (s *session) isAdvice(r rule, broken Result) bool {
+	return s.AnyRaft && r.isHabit != nil && r.isHabit(s, broken)
+}
 
 // progressInterval is longer than all conversations take on a quiet machine.
 const progressInterval = 20 * time.Second

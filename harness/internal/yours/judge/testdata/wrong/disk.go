@@ -33,7 +33,7 @@ func replaceWrongly(name string, data []byte) bool {
 		replaceFile("term", term)
 		replaceFile("voted", votedFor)
 		return true
-	case name == "vote" && appending && wrong("entries-before-term"):
+	case name == "vote" && appending && wrong("right-entries-before-term"):
 		postponedVote = data
 		return true
 	case name == "vote" && wrong("overwrites-its-vote"):
