@@ -16,7 +16,7 @@ import (
 // The keys that clients write and read.
 const (
 	usualKey = "seats"
-	staleKey = "stale" // no write of it is ever committed
+	otherKey = "other" // no sample holds it, so a read shows whether one certain write was applied
 )
 
 // request is a client's request to the node. It runs in the background.
@@ -69,17 +69,23 @@ func (c *conversation) putOfSize(size int) *request {
 	return c.sendClientRequest(http.MethodPut, usualKey, strings.Repeat("4", size))
 }
 
+func (c *conversation) get(key string) *request { return c.sendClientRequest(http.MethodGet, key, "") }
+
 // findsKey makes the node lead, and reports whether its store has key.
 func (c *conversation) findsKey(key string) bool {
 	c.loses = nothing
 	c.makeLeader()
-	read := c.sendClientRequest(http.MethodGet, key, "")
+	return c.awaitRead(key, c.get(key))
+}
+
+// awaitRead reports whether the leader finds key. It repeats read if that fails.
+func (c *conversation) awaitRead(key string, read *request) bool {
 	c.awaitIfUnderstood("does not answer a read, although its followers acknowledge everything", func(m *call) bool {
 		if read.status() == http.StatusNotFound {
 			return true
 		}
 		if read.failed() && m == nil {
-			read = c.sendClientRequest(http.MethodGet, key, "")
+			read = c.get(key)
 		}
 		return read.succeeded()
 	})

@@ -54,7 +54,7 @@ type vote struct{ term, candidate int }
 
 // voteTruncateAndCompact is a script in which a follower's log is truncated, cut, and replaced by a later snapshot.
 func (l *leaderLog) voteTruncateAndCompact(c *recordedConversation) {
-	const stale, replacing = 40, 3 // of several sectors each, and the stale entries are longer
+	const stale, replacing = 60, 3 // of several sectors each, and the stale entries are longer
 	c.now.fiveNodes = true
 	c.startRecorded(c.startAsFollower)
 	if c.holdsElections {
@@ -125,7 +125,12 @@ func (l *leaderLog) sendCommonStart(c *recordedConversation, stale int) {
 	c.now.staleEnd = entryAt(commonEntries+stale, c.now.entry.Term)
 	l.giveLogs(c, c.now.staleEnd)
 	m := c.appendRequest(c.now.entry, c.now.staleEnd)
-	c.offer("an append", m, c.now.entry, func() { c.sendEntries(m.Prev, m.End()) })
+	c.offer("an append", m, c.now.entry, func() {
+		prev := m.Prev
+		for part := range slices.Chunk(m.Entries, (stale+2)/3) { // a log in segments may begin a new one only between appends
+			prev = c.sendEntries(prev, part[len(part)-1])
+		}
+	})
 	l.giveLogs(c, l.end())
 	c.term = max(c.term, l.end().Term)
 	c.beginNewTerm()

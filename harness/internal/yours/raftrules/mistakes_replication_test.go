@@ -431,6 +431,25 @@ var replicationMistakes = map[string][]mistake{
 			commitAfter(900 * time.Millisecond)(n)
 		}},
 	},
+	"a new leader's first read sees every committed write": {
+		{"it reads its own store", "as the next leader does not find its key", func(n *raft) {
+			n.do.propose = func(command entry, client chan int) {
+				if command.Value == "" {
+					client <- n.apply(command)
+					return
+				}
+				n.propose(command, client)
+			}
+		}},
+		{"it commits one write only", "does not answer a second write", func(n *raft) {
+			n.do.propose = func(command entry, client chan int) {
+				n.propose(command, client)
+				if n.commitIndex > 0 {
+					n.hang()
+				}
+			}
+		}},
+	},
 	"a new leader forgets old acknowledgements": {
 		{"matchIndex is kept", "other entries, in an earlier term", func(n *raft) {
 			n.do.lead = func() {

@@ -71,7 +71,7 @@ func askReplacesEntries(c *conversation) {
 func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func(common, theirs raftwatch.Position)) {
 	c.skipUnlessEntriesHaveTerms()
 	common := c.leadWithOneWrite()
-	stale := c.sendClientRequest(http.MethodPut, staleKey, "40")
+	stale := c.sendClientRequest(http.MethodPut, otherKey, "40")
 	c.awaitNewEntry().drop()
 
 	c.beginNewTerm()
@@ -82,7 +82,7 @@ func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func
 	c.sendAsLeader(heartbeat(theirs, theirs.Index))
 
 	answered := c.happensWithin(initialWatchTime, func(*call) bool { return stale.status() != 0 })
-	found := c.findsKey(staleKey)
+	found := c.findsKey(otherKey)
 	c.skipUnlessApplicable(!found || answered || !stale.succeeded(), "your node proposes a write again once it has been replaced")
 	c.require(!found, "has applied its own entry %d, which was replaced by %v, although %s", theirs.Index, theirs, although)
 }
@@ -275,4 +275,25 @@ func askFigure8(c *conversation) {
 	c.skipUnlessApplicable(acknowledged, "your leader says nothing about its log until a client writes")
 	c.watchMessages(listen)
 	c.requirePromptCommit(old.Index, nil, true)
+}
+
+// askFirstReadIsFresh restarts a leader, which may forget what it has committed. When it leads again, heartbeats
+// confirm that, but for a while no entry arrives.
+func askFirstReadIsFresh(c *conversation) {
+	c.startForElection()
+	c.leadWithOneWrite()
+	c.loses = nothing
+	write := c.sendClientRequest(http.MethodPut, otherKey, "40")
+	c.awaitIfUnderstood("does not answer a second write", func(*call) bool { return write.status() != 0 })
+	if !write.succeeded() {
+		c.abandonForTimer()
+	}
+
+	c.restartNode(c.nodeID)
+	c.loses = hasEntries
+	c.makeLeader()
+	read := c.get(otherKey)
+	c.happensWithin(c.watchTime, func(*call) bool { return read.status() != 0 })
+	c.loses = nothing
+	c.require(c.awaitRead(otherKey, read), "has acknowledged a write, and as the next leader does not find its key")
 }

@@ -75,7 +75,9 @@ func (s *session) askSideBySide(asked []rule) round {
 	defer stopRepeats()
 
 	var running sync.WaitGroup
-	for i, r := range slices.Backward(asked) { // the later conversations are the longer ones
+	running.Go(func() { all.tried = s.tryScripts(ctx, s.drawScripts()) })
+	time.Sleep(pace) // the longer conversations queue first: the random ones, and then the later rules
+	for i, r := range slices.Backward(asked) {
 		running.Go(func() {
 			all.written[i] = s.askRule(ctx, r)
 			if r.takesSnapshot {
@@ -92,7 +94,6 @@ func (s *session) askSideBySide(asked []rule) round {
 			running.Go(func() { all.onSnapshot[i] = s.askRule(repeats, r.onSnapshot()) })
 		}
 	}
-	running.Go(func() { all.tried = s.tryScripts(ctx, s.drawScripts()) })
 	running.Wait()
 	return all
 }
