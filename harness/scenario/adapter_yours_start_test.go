@@ -35,5 +35,5 @@ func TestTheFirstNodeDecidesWhetherPeerPortIsUsed(t *testing.T) {
 	assert.ErrorContains(t, used.locate(deaf(), 0, 0), "which is its PEER_PORT")
 	process.Kill()
 	err = used.locate(deaf(), 0, opTimeout)
-	assert.EqualError(t, err, "it "+process.Exit().String())
+	assert.EqualError(t, err, "it was killed by SIGKILL")
 }

@@ -273,20 +273,17 @@ func withWholeTails(n *raft) {
 
 // rightNodes holds right nodes that differ from that of the pages.
 var rightNodes = map[string]func(*raft){
-	"a no-op entry and a further field": both(withNoOp, withLogEnd),
-	"a pre-vote and short timeouts":     both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
-	"a leader that checks its quorum":   withCheckQuorum,
-	"a leader that begins after its commit index": func(n *raft) {
+	"a no-op entry and a further field":              both(withNoOp, withLogEnd),
+	"a pre-vote and short timeouts":                  both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
+	"a check of the quorum, and one entry at a time": both(withCheckQuorum, oneEntryAtATime),
+	"a candidate that checks only the term, and a leader that begins after its commit index": func(n *raft) {
+		n.do.isVote = func(a voteArgs, r reply, _ bool) bool { return r.Success && n.term == a.Term }
 		n.do.lead = func() {
 			n.lead()
 			for _, f := range n.followers {
 				f.nextIndex = n.commitIndex + 1
 			}
 		}
-	},
-	"one entry at a time": oneEntryAtATime,
-	"a candidate that checks only the term": func(n *raft) {
-		n.do.isVote = func(a voteArgs, r reply, _ bool) bool { return r.Success && n.term == a.Term }
 	},
 }
 
@@ -333,12 +330,8 @@ func assertPlayedNodesKeepTheRules(t *testing.T, s *session, r rule) {
 func TestAHabitIsAdviceForAnyRaftUnlessItDoesHarm(t *testing.T) {
 	t.Parallel()
 	const vouched = "07.6 a follower commits what the message vouches for"
-	askAnyRaft := func(change func(*raft)) (results []Result) {
-		inSession(t, 7, change, func(t *testing.T, s *session) {
-			s.AnyRaft = true
-			results, _ = s.askAll()
-		})
-		return results
+	askAnyRaft := func(change func(*raft)) []Result {
+		return askSome(t, Judge{Stage: 7, AnyRaft: true}, change, "vouches for", "goes back when it is refused")
 	}
 	lines := notKept(askAnyRaft(withWholeTails))
 	require.Len(t, lines, 1)
@@ -354,15 +347,14 @@ func TestAHabitIsAdviceForAnyRaftUnlessItDoesHarm(t *testing.T) {
 func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
 	t.Parallel()
 	var stalled atomic.Bool
-	results, err := askAll(t, 6, both(withoutElections, both(installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex }), func(n *raft) {
+	results := askSome(t, Judge{Stage: 6}, both(withoutElections, both(installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex }), func(n *raft) {
 		n.do.propose = func(command entry, client chan int) {
 			if n.lastIndex() == 30 && !stalled.Swap(true) {
 				n.hang()
 			}
 			n.propose(command, client)
 		}
-	})))
-	require.NoError(t, err)
+	})), "a late snapshot")
 	assert.True(t, stalled.Load())
 	assert.Contains(t, notKept(results)[0], "✗ 06.3 a late snapshot takes nothing away")
 }
@@ -407,7 +399,7 @@ func TestALongQuestionReportsItsProgress(t *testing.T) {
 		stop := s.reportProgress()
 		s.newConversation(s.ctx).close()
 		s.newConversation(s.ctx).cancel()
-		time.Sleep(progressInterval * 5 / 2)
+		wait(s.ctx, progressInterval*5/2)
 		stop()
 		assert.Equal(t, [][2]int{{1, 2}, {1, 2}}, reports)
 	})

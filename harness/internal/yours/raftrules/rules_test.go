@@ -76,6 +76,20 @@ func askAll(t *testing.T, stage int, change func(*raft)) (results []Result, err 
 	return results, err
 }
 
+// askSome is a cheaper askAll. It asks for a snapshot, and the rules whose names hold one of parts. It has no random conversations.
+func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (results []Result) {
+	asked := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool {
+		return !r.takesSnapshot && !slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(r.name, part) })
+	})
+	inSession(t, j.Stage, change, func(t *testing.T, s *session) {
+		s.AnyRaft, s.FailFast = j.AnyRaft, j.FailFast
+		_, err := s.learnDialect()
+		require.NoError(t, err)
+		results = s.askRules(asked, nil)
+	})
+	return slices.DeleteFunc(results, func(r Result) bool { return strings.Contains(r.Name, "random") })
+}
+
 // notKept returns a line for each result that is not green.
 func notKept(results []Result) (lines []string) {
 	for _, r := range results {
@@ -178,13 +192,19 @@ func stringLiterals(args []ast.Expr) (texts []string) {
 	return texts
 }
 
+// The random conversations go on after that line, and find a second mistake.
 func TestAMistakeTurnsOnlyItsOwnLineRed(t *testing.T) {
 	t.Parallel()
-	results, err := askAll(t, 7, afterCampaigning(forgetSavedVote))
+	results, err := askAll(t, 7, both(afterCampaigning(forgetSavedVote), func(n *raft) {
+		if len(n.followers) == 3 {
+			n.do.campaign = func() { panic("four nodes") }
+		}
+	}))
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		"✗ 07.4 a candidate has used its own vote: was a candidate in term 1, and voted for another after a restart",
 		"– 07.* the same rules, on a log that is only a snapshot: needs the rules above",
+		"✗ 07.* a node keeps running and replying (in a random conversation of seed 1): has panicked: four nodes",
 	}, notKept(results))
 }
 
@@ -203,9 +223,13 @@ func TestRandomConversationsFindWhatNoWrittenOneAsks(t *testing.T) {
 		}},
 	} {
 		t.Run(m.name, func(t *testing.T) {
-			results, err := askAll(t, 7, m.change)
-			require.NoError(t, err)
-			lines := notKept(results)
+			var lines []string
+			inSession(t, 7, m.change, func(t *testing.T, s *session) {
+				_, err := s.learnDialect()
+				require.NoError(t, err)
+				s.endSampling()
+				lines = notKept([]Result{s.summariseTrials(s.tryScripts(s.ctx, s.drawScripts()))})
+			})
 			require.Len(t, lines, 1)
 			assert.Contains(t, lines[0], m.observed)
 		})
@@ -227,30 +251,14 @@ func TestANodeThatDoesNotStartGetsOneLine(t *testing.T) {
 
 func TestAMistakeThatNeedsASnapshotIsFound(t *testing.T) {
 	t.Parallel()
-	results, err := askAll(t, 7, voteIf(func(n *raft, a voteArgs) bool { return len(n.log) == 1 && a.LastLogTerm > 0 || n.isUpToDate(a) }))
-	require.NoError(t, err)
+	forgetsItsSnapshot := voteIf(func(n *raft, a voteArgs) bool { return len(n.log) == 1 && a.LastLogTerm > 0 || n.isUpToDate(a) })
+	results := askSome(t, Judge{Stage: 7}, forgetsItsSnapshot, "gets the vote")
 	assert.Contains(t, notKept(results)[0], "✗ 07.7 only a log that is up to date gets the vote (on a log that is only a snapshot)")
-}
-
-func TestRandomConversationsAreHeldAfterARedLine(t *testing.T) {
-	t.Parallel()
-	results, err := askAll(t, 7, both(afterCampaigning(forgetSavedVote), func(n *raft) {
-		if len(n.followers) == 3 {
-			n.do.campaign = func() { panic("four nodes") }
-		}
-	}))
-	require.NoError(t, err)
-	last := results[len(results)-1]
-	assert.Equal(t, "✗ 07.* has panicked: four nodes", string(last.Verdict)+" "+last.Piece+" "+last.Brief)
 }
 
 func TestFailFastReturnsOneLine(t *testing.T) {
 	t.Parallel()
-	inSession(t, 7, afterCampaigning(forgetSavedVote), func(t *testing.T, s *session) {
-		s.FailFast = true
-		results, err := s.askAll()
-		require.NoError(t, err)
-		require.Len(t, results, 1)
-		assert.Equal(t, "✗ a candidate has used its own vote", string(results[0].Verdict)+" "+results[0].Name)
-	})
+	results := askSome(t, Judge{Stage: 7, FailFast: true}, afterCampaigning(forgetSavedVote), "its own vote", "a client that has left")
+	require.Len(t, results, 1)
+	assert.Equal(t, "✗ a candidate has used its own vote", string(results[0].Verdict)+" "+results[0].Name)
 }

@@ -26,11 +26,11 @@ func (s *session) askAll() ([]Result, error) {
 		return failed, err
 	}
 
-	return s.askRules(slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })), nil
+	return s.askRules(slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage }), s.drawScripts()), nil
 }
 
-func (s *session) askRules(asked []rule) []Result {
-	all := s.askSideBySide(asked)
+func (s *session) askRules(asked []rule, scripts []script) []Result {
+	all := s.askSideBySide(asked, scripts)
 	if i := slices.IndexFunc(all.written, Result.isCertain); i >= 0 && s.FailFast {
 		return all.written[i : i+1]
 	}
@@ -44,7 +44,7 @@ func (s *session) askRules(asked []rule) []Result {
 			lackedSnapshot := s.snapshot == nil
 			*result = s.askRule(s.ctx, r)
 			if lackedSnapshot && s.snapshot != nil { // many others needed it
-				return s.askRules(asked)
+				return s.askRules(asked, scripts)
 			}
 		}
 		if result.Verdict == Broken && s.isAdvice(r, *result) {
@@ -67,7 +67,7 @@ func (s *session) askRules(asked []rule) []Result {
 }
 
 // askSideBySide holds all conversations, as many at once as the machine can serve.
-func (s *session) askSideBySide(asked []rule) round {
+func (s *session) askSideBySide(asked []rule, scripts []script) round {
 	all := round{written: make([]Result, len(asked)), onSnapshot: make([]Result, len(asked))}
 	ctx, stopAll := context.WithCancel(s.ctx)
 	defer stopAll()
@@ -75,7 +75,7 @@ func (s *session) askSideBySide(asked []rule) round {
 	defer stopRepeats()
 
 	var running sync.WaitGroup
-	running.Go(func() { all.tried = s.tryScripts(ctx, s.drawScripts()) })
+	running.Go(func() { all.tried = s.tryScripts(ctx, scripts) })
 	time.Sleep(pace) // the longer conversations queue first: the random ones, and then the later rules
 	for i, r := range slices.Backward(asked) {
 		running.Go(func() {
