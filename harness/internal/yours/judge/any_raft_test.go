@@ -53,11 +53,11 @@ func TestAnyRaftIsToldItsMapBeforeAnythingElseIsAsked(t *testing.T) {
 
 func TestAClusterIsWatchedThroughItsMap(t *testing.T) {
 	t.Parallel()
-	acceptsGaps := weekendRaft(t, "if !current || args.PrevIndex > n.last() ||", "if current && args.PrevIndex > n.last() {\nreply.OK = true\nreturn\n}\nif !current ||")
-	status, said := try(t, "-raft", "-map", weekendMap, "-scenario", "long-gone", "--", acceptsGaps)
+	commitsAtOnce := weekendRaft(t, "n.Base:]), n.commit}", "n.Base:]), n.last()}")
+	status, said := try(t, "-raft", "-map", weekendMap, "-scenario", "one-map", "--", commitsAtOnce)
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
-	assert.Contains(t, unwrapped(said), "but nobody has ever sent it that entry")
-	assert.Contains(t, said, "-raft -map "+weekendMap+" -scenario long-gone")
+	assert.Contains(t, unwrapped(said), "but only 1 of 3 nodes are known to have it")
+	assert.Contains(t, said, "-raft -map "+weekendMap+" -scenario one-map")
 }
 
 func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
