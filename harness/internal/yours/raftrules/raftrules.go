@@ -57,7 +57,7 @@ type Judge struct {
 
 	Map      mapping.Map // how the store's messages differ from those of the pages
 	AnyRaft  bool        // the store was not written along the pages, so their habits are only advice
-	FailFast bool        // Ask ends as soon as any rule is broken for certain; not with AnyRaft
+	FailFast bool        // Ask ends as soon as any written rule is broken; not with AnyRaft
 
 	Progress func(done, begun int) // if set, it is called now and then with the number of conversations
 }
@@ -106,7 +106,13 @@ const maxAttempts = 4
 // Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot, and
 // one for the random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
-	return j.newSession(ctx, mapped{newLoopback(), j.Map}).askAll()
+	n := mapped{newLoopback(), j.Map}
+	if j.FailFast {
+		if first, found := j.newSession(ctx, n).askUntilBroken(); found {
+			return []Result{first}, nil
+		}
+	}
+	return j.newSession(ctx, n).askAll()
 }
 
 func (j Judge) newSession(ctx context.Context, n network) *session {

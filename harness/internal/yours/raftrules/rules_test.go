@@ -82,7 +82,7 @@ func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (result
 		return !r.takesSnapshot && !slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(r.name, part) })
 	})
 	inSession(t, j.Stage, change, func(t *testing.T, s *session) {
-		s.AnyRaft, s.FailFast = j.AnyRaft, j.FailFast
+		s.AnyRaft = j.AnyRaft
 		_, err := s.learnDialect()
 		require.NoError(t, err)
 		results = s.askRules(asked, nil)
@@ -256,9 +256,23 @@ func TestAMistakeThatNeedsASnapshotIsFound(t *testing.T) {
 	assert.Contains(t, notKept(results)[0], "✗ 07.7 only a log that is up to date gets the vote (on a log that is only a snapshot)")
 }
 
-func TestFailFastReturnsOneLine(t *testing.T) {
+func TestTheShortCutFindsAMistakeAndInventsNone(t *testing.T) {
 	t.Parallel()
-	results := askSome(t, Judge{Stage: 7, FailFast: true}, afterCampaigning(forgetSavedVote), "its own vote", "a client that has left")
-	require.Len(t, results, 1)
-	assert.Equal(t, "✗ a candidate has used its own vote", string(results[0].Verdict)+" "+results[0].Name)
+	for want, change := range map[string]func(*raft){
+		"a log has no gaps": acceptIf(func(_ *raft, a appendArgs) bool { return a.PrevLogIndex == 2 && len(a.Entries) == 1 }),
+		"the leader goes back when it is refused": func(n *raft) {
+			n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
+				if r.Success {
+					n.onAppendReply(f, a, r)
+				}
+			}
+		},
+		"": unchanged,
+	} {
+		inSession(t, 5, both(withoutElections, change), func(t *testing.T, s *session) {
+			first, found := s.askUntilBroken()
+			assert.Equal(t, want != "", found)
+			assert.Equal(t, want, first.Name)
+		})
+	}
 }

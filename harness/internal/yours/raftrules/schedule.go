@@ -26,14 +26,41 @@ func (s *session) askAll() ([]Result, error) {
 		return failed, err
 	}
 
-	return s.askRules(slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage }), s.drawScripts()), nil
+	return s.askRules(s.rulesOfStage(), s.drawScripts()), nil
+}
+
+func (s *session) rulesOfStage() []rule {
+	return slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })
+}
+
+// askUntilBroken is a short cut for a store that probably has a mistake. It holds only the written conversations, and
+// returns the first that ends with a broken rule.
+func (s *session) askUntilBroken() (first Result, found bool) {
+	if failed, err := s.learnDialect(); err != nil || failed != nil {
+		return first, false
+	}
+	ctx, stop := context.WithCancel(s.ctx)
+	defer stop()
+	var broken rule
+	var once sync.Once
+	var running sync.WaitGroup
+	for _, r := range s.rulesOfStage() {
+		running.Go(func() {
+			if result := s.askRule(ctx, r); result.Verdict == Broken {
+				once.Do(func() { first, broken = result, r })
+				stop()
+			}
+		})
+	}
+	running.Wait()
+	if first.RestsOnClock {
+		first = s.askRule(s.ctx, broken)
+	}
+	return first, first.Verdict == Broken
 }
 
 func (s *session) askRules(asked []rule, scripts []script) []Result {
 	all := s.askSideBySide(asked, scripts)
-	if i := slices.IndexFunc(all.written, Result.isCertain); i >= 0 && s.FailFast {
-		return all.written[i : i+1]
-	}
 
 	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
 	// again alone, until it is certain that there is a red line and which is the first.
@@ -69,25 +96,17 @@ func (s *session) askRules(asked []rule, scripts []script) []Result {
 // askSideBySide holds all conversations, as many at once as the machine can serve.
 func (s *session) askSideBySide(asked []rule, scripts []script) round {
 	all := round{written: make([]Result, len(asked)), onSnapshot: make([]Result, len(asked))}
-	ctx, stopAll := context.WithCancel(s.ctx)
-	defer stopAll()
-	repeats, stopRepeats := context.WithCancel(ctx) // they would only show the same mistake again
+	repeats, stopRepeats := context.WithCancel(s.ctx) // they would only show the same mistake again
 	defer stopRepeats()
 
 	var running sync.WaitGroup
-	running.Go(func() { all.tried = s.tryScripts(ctx, scripts) })
+	running.Go(func() { all.tried = s.tryScripts(s.ctx, scripts) })
 	time.Sleep(pace) // the longer conversations queue first: the random ones, and then the later rules
 	for i, r := range slices.Backward(asked) {
 		running.Go(func() {
-			all.written[i] = s.askRule(ctx, r)
-			if r.takesSnapshot {
-				s.endSampling()
-			}
+			all.written[i] = s.askRule(s.ctx, r)
 			if mayBeAdvice := s.AnyRaft && r.isHabit != nil; all.written[i].isCertain() && !mayBeAdvice {
 				stopRepeats()
-				if s.FailFast {
-					stopAll()
-				}
 			}
 		})
 		if s.Stage >= 6 && !r.askedOnce {
@@ -100,6 +119,9 @@ func (s *session) askSideBySide(asked []rule, scripts []script) round {
 
 // askRule holds the conversation about r, again if it could not be told.
 func (s *session) askRule(ctx context.Context, r rule) Result {
+	if r.takesSnapshot {
+		defer s.endSampling()
+	}
 	var result Result
 	watchTime := initialWatchTime
 	for range maxAttempts {
