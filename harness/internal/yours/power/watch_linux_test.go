@@ -56,11 +56,15 @@ var programs = map[string]func(a *os.File){
 	"private msync":          func(a *os.File) { unix.Msync(mapNew(a, unix.MAP_PRIVATE), unix.MS_SYNC) },
 	"msync of the next page": func(a *os.File) { unix.Msync(mapNew(a, unix.MAP_SHARED)[pageSize:], unix.MS_SYNC) },
 	"unused O_DSYNC":         func(a *os.File) { openDSYNC(0); a.WriteString("new") },
-	"O_DSYNC, then plain":    func(a *os.File) { openDSYNC(0).WriteString("new"); a.WriteString("bad") },
 	"O_DSYNC and O_APPEND":   func(*os.File) { openDSYNC(os.O_APPEND).WriteString("er") },
 	"O_DSYNC, pwrite":        func(*os.File) { openDSYNC(0).WriteAt([]byte("new"), 0) },
 	"O_DSYNC, writev":        func(*os.File) { unix.Writev(int(openDSYNC(0).Fd()), [][]byte{[]byte("n"), []byte("ew")}) },
 	"O_DSYNC, next page":     func(a *os.File) { a.WriteString("new"); openDSYNC(0).WriteAt([]byte{0}, pageSize) },
+	"O_DSYNC, then plain": func(a *os.File) {
+		runtime.LockOSThread() // only a thread's own next call shows that its write has returned
+		openDSYNC(0).WriteString("new")
+		a.WriteString("bad")
+	},
 	"O_DSYNC, inherited": func(*os.File) {
 		child := exec.Command("sh", "-c", "printf new")
 		child.Stdout = openDSYNC(0)
