@@ -83,7 +83,7 @@ func (j Judge) newCrashRun(ctx context.Context) *crashRun {
 	return &crashRun{session: j.newSession(ctx, mapped{newLoopback(), j.Map}), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
 }
 
-// ask runs the scripts and tries their images, and those of the conversations in earlier.
+// ask runs the scripts and tries their images, and the images of the conversations in earlier.
 func (r *crashRun) ask(q crashQuestion, earlier ...*recordedConversation) CrashResult {
 	scripts := make([]*recordedConversation, len(q.scripts))
 	var all sync.WaitGroup

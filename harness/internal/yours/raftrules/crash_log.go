@@ -29,7 +29,7 @@ type leaderLog struct {
 // commonEntries is how many entries the leader has in common with a deposed leader.
 const commonEntries = 3
 
-// termBeforeLog is the latest term before that of the common entries. The earlier terms are for votes.
+// termBeforeLog is the latest term before the common entries' term. The earlier terms are for votes.
 func termBeforeLog(c *conversation) int {
 	if c.holdsElections {
 		return 2 * termJump

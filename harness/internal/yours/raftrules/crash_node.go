@@ -97,7 +97,7 @@ func (c *recordedConversation) voteFor(candidate *peer) {
 	c.answered(operation)
 }
 
-// giveLogs gives every played node the log that ends at last: the leader's, or that of a deposed leader.
+// giveLogs gives every played node the log that ends at last: the leader's, or a deposed leader's.
 // These scripts replay what has happened in another conversation, so they choose the logs.
 func (l *leaderLog) giveLogs(c *recordedConversation, last raftwatch.Position) {
 	log := []int{0}

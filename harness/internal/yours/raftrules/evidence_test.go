@@ -271,7 +271,7 @@ func withWholeTails(n *raft) {
 	n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, n.lastIndex())) }
 }
 
-// rightNodes holds right nodes that differ from that of the pages.
+// rightNodes holds right nodes that differ from the pages' node.
 var rightNodes = map[string]func(*raft){
 	"a no-op entry and a further field":              both(withNoOp, withLogEnd),
 	"a pre-vote and short timeouts":                  both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),

@@ -36,11 +36,14 @@ func (c *conversation) nextTerm() int {
 	if !c.hasTerms() {
 		return 0
 	}
-	latest := c.term
+	return (max(c.term, c.latestPeerTerm())/termJump + 1) * termJump
+}
+
+func (c *conversation) latestPeerTerm() (latest int) {
 	for _, p := range c.peers {
 		latest = max(latest, p.term)
 	}
-	return (latest/termJump + 1) * termJump
+	return latest
 }
 
 // beginElection moves on to a term that the node has not seen, and that nobody has won.
@@ -59,6 +62,15 @@ func (c *conversation) campaign(p *peer, term int) raftwatch.Message {
 		p.campaign(term)
 	}
 	return voteRequest(term, p.lastEntry())
+}
+
+// campaignAmong is like campaign, and lets the request reach those played nodes.
+func (c *conversation) campaignAmong(voters []*peer, p *peer, term int) raftwatch.Message {
+	m := c.campaign(p, term)
+	for _, voter := range voters {
+		c.exchangeBetween(p, voter, m)
+	}
+	return m
 }
 
 // grantsVote reports whether the node votes for p in the latest term.
@@ -100,10 +112,7 @@ func (c *conversation) electPeerIn(p *peer, term int) {
 		p.matchIndex = map[int]int{}
 		return
 	}
-	m := c.campaign(p, term)
-	for _, voter := range c.peersAfter(p) {
-		c.exchangeBetween(p, voter, m)
-	}
+	c.campaignAmong(c.peersAfter(p), p, term)
 	if !p.leads() || p.term != term { // an election of the node has upset the script's order
 		c.abandonForTimer()
 	}

@@ -5,7 +5,7 @@
 // messages. Commands and snapshots are opaque: it takes a sample from the node and sends that back.
 //
 // The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
-// messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Each is
+// messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Most are
 // held a second time, with a node whose log is only a snapshot. In the random ones (random*.go), a seed
 // chooses, and package raftwatch judges what the node says.
 //

@@ -65,10 +65,11 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 	})
 	c.close()
 
-	if c.result(rule{}).isCertain() {
+	result := c.result(rule{})
+	if result.isCertain() {
 		one.moves = one.moves[:made]
 	}
-	t := trial{script: one, Result: c.result(rule{}), breach: k.breach, nodeActivity: k.nodeActivity}
+	t := trial{script: one, Result: result, breach: k.breach, nodeActivity: k.nodeActivity}
 	t.Events = slices.DeleteFunc(t.Events, func(e history.Event) bool { return e.Kind == history.Message && e.Until == 0 })
 	return t
 }
@@ -127,7 +128,7 @@ func (s *session) summariseTrials(tried []trial) Result {
 
 	var all activity
 	for _, t := range tried {
-		if t.RestsOnClock { // see askAll
+		if t.RestsOnClock { // see askRules
 			t = s.tryScript(s.ctx, t.script)
 		}
 		switch t.Verdict {

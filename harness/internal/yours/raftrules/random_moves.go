@@ -152,10 +152,7 @@ func (k *cluster) drawCampaign(rng *rand.Rand, ahead, inFour int) {
 	if rival := pick(rng, k.peers); p.lastEntry().Before(rival.lastEntry()) { // most elections should have a winner
 		p = rival
 	}
-	m := k.campaign(p, max(p.term+1, k.watch.Term(k.nodeID)+ahead))
-	for _, voter := range k.drawOtherPeers(rng, p, inFour) {
-		k.exchangeBetween(p, voter, m)
-	}
+	m := k.campaignAmong(k.drawOtherPeers(rng, p, inFour), p, max(p.term+1, k.watch.Term(k.nodeID)+ahead))
 	k.sendOrDelay(rng, p, m)
 	if p.leads() {
 		k.noteVictory(p)
@@ -181,14 +178,7 @@ func (k *cluster) cutLog(rng *rand.Rand) {
 func (k *cluster) commitEverywhere(entries int) {
 	p := k.mostUpToDate()
 	if k.holdsElections {
-		term := k.watch.Term(k.nodeID)
-		for _, other := range k.peers {
-			term = max(term, other.term)
-		}
-		m := k.campaign(p, term+1)
-		for _, voter := range k.peersAfter(p) {
-			k.exchangeBetween(p, voter, m)
-		}
+		m := k.campaignAmong(k.peersAfter(p), p, max(k.watch.Term(k.nodeID), k.latestPeerTerm())+1)
 		k.deliverToNode(k.dispatchForLater(p, m))
 		if p.leads() {
 			k.noteVictory(p)

@@ -77,7 +77,7 @@ func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func
 	c.beginNewTerm()
 	theirs := c.commitUpTo(c.newEntry())
 	tempt(common, theirs)
-	c.happensWithin(2*pollInterval, func(*call) bool { return false }) // it may apply entries in the background
+	c.pause() // it may apply entries in the background
 	c.sendEntries(common, theirs)
 	c.sendAsLeader(heartbeat(theirs, theirs.Index))
 
@@ -139,7 +139,7 @@ func askRefusalAcknowledgesNothing(c *conversation) {
 		probes++
 		return (m.End().Term == c.term || probes >= enoughProbes) && !m.answer()
 	})
-	c.happensWithin(2*pollInterval, func(*call) bool { return false })
+	c.pause()
 	c.put() // a leader counts again when its log grows
 	c.requireNoCommitAfter(c.base.Index, write, "only two of five nodes have it: a third has refused it")
 }
@@ -242,7 +242,7 @@ func askIgnoresOldReply(c *conversation) {
 
 func askForgetsOldAcks(c *conversation) {
 	c.copyToFirstPeer().answer()
-	c.happensWithin(2*pollInterval, func(*call) bool { return false })
+	c.pause()
 	c.requireNoCommitAfter(c.base.Index, c.overwriteEntries(), oldAcknowledgement)
 }
 
