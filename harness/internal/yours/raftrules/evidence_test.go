@@ -94,6 +94,15 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 	t.Parallel()
 	cutsLate := func(n *raft) { n.snapshotEvery = 500 }
 	neverCommits := commitIf(func(*raft, int) bool { return false })
+	refusesLargeValues := func(n *raft) {
+		n.do.propose = func(command entry, client chan int) {
+			if len(command.Value) > kibibyte {
+				client <- http.StatusInternalServerError
+				return
+			}
+			n.propose(command, client)
+		}
+	}
 	waitsForReplies := func(n *raft) {
 		busy := map[*follower]bool{}
 		n.do.sendHeartbeat = func(f *follower) {
@@ -115,6 +124,7 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 		{"cutting keeps what is not committed", cutsLate, Skipped, false, "is not cut within 200 writes"},
 		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not cut within 200 writes"},
 		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
+		{"a follower that lags gets every entry, large or small", refusesLargeValues, Skipped, false, "answers a large write with 500"},
 		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
 		{"an earlier term is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
 		{"two disks of three are enough", both(neverCommits, withLogEnd), Skipped, false, cannotFillInReason},

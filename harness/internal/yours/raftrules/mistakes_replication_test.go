@@ -173,6 +173,9 @@ var replicationMistakes = map[string][]mistake{
 			return fit
 		})},
 		{"a large entry never fits", "does not answer a large write", limitMessages(100 * kibibyte)},
+		{"a large entry never fits, and its client is told", "commits nothing after some large writes", both(limitMessages(100*kibibyte), func(n *raft) {
+			n.every(time.Second, func() { n.do.releaseClients() })
+		})},
 		{"a long tail never fits", "never sends all its entries", limitMessages(700 * kibibyte)},
 	},
 
