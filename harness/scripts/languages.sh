@@ -50,7 +50,11 @@ requests() {
 }
 
 judge() {
-	check python '' env ONLY= RUN="python3 $python/main.py" sh "$here/judge.sh" 8
+	# The judge starts a store hundreds of times. So leave out a launcher such as pyenv's, and the installed
+	# packages, and keep the compiled modules.
+	interpreter=$(python3 -c 'import shlex, sys; print(shlex.quote(sys.executable))')
+	check python '' env ONLY= PYTHONDONTWRITEBYTECODE= PYTHONPYCACHEPREFIX="$PWD/.build/python" \
+		RUN="$interpreter -S $python/main.py" sh "$here/judge.sh" 8
 	check javascript '' env ONLY= RUN="node $javascript/main.js" sh "$here/judge.sh" 8
 }
 

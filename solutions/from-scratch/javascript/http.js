@@ -2,7 +2,8 @@
 
 import { isUtf8 } from "node:buffer";
 import { randomUUID } from "node:crypto";
-import { createServer } from "node:http";
+import { createServer, request as httpRequest } from "node:http";
+import { text as readText } from "node:stream/consumers";
 
 /** @import { IncomingHttpHeaders, IncomingMessage } from "node:http" */
 
@@ -368,12 +369,14 @@ export function handle(name, Kind, f) {
  */
 export async function rpc(addr, name, args, Kind) {
   try {
-    const response = await fetch(`http://${addr}/rpc/${name}`, {
-      method: "POST",
-      body: toJSON([args]),
-      signal: AbortSignal.timeout(1000),
+    // fetch would do too, but it costs several times as much processor time.
+    const options = { method: "POST", signal: AbortSignal.timeout(1000) };
+    const response = await new Promise((resolve, reject) => {
+      httpRequest(`http://${addr}/rpc/${name}`, options, resolve)
+        .on("error", reject)
+        .end(toJSON([args]));
     });
-    return decode(Kind, await response.text());
+    return decode(Kind, await readText(response));
   } catch {
     return undefined;
   }
