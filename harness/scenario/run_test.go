@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -41,6 +42,22 @@ func TestAnAssertionThatQuotesAMissingAnswerIsLate(t *testing.T) {
 		r.expect("refusal", false, "it got %v", c.quoted)
 		assert.Equal(t, c.late, r.rec.History().Events[0].Late, "%v", c.quoted)
 	}
+}
+
+func TestALoadEndsWithItsRunAlthoughAWorkerWaitsForAFault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		r := &Run{ctx: ctx, rec: history.NewRecorder(history.Header{})}
+		waitForFault := func(*worker) {
+			for r.faultsPending.Load() {
+				<-time.After(time.Millisecond)
+			}
+		}
+		began := time.Now()
+		r.tryLoad("faults", 1, waitForFault, Fault{At: 1, Do: func() { t.Error("its moment never came") }})
+		assert.Less(t, time.Since(began), 2*time.Second)
+	})
 }
 
 // The test holds the watcher up by taking the lock that it needs for its look.
