@@ -48,6 +48,7 @@ var switches = map[string][]mistakes.Change{
 		replacing("http.go", `addr+"/rpc/"`, `addr+choose("has-its-own-messages", "/rpc/", "/own/")`),
 		replacing("session.go", "return last.Result", "return answerRetry(cmd, last.Result)"),
 
+		inserting("wal.go", "padToLimit(l.file, entries); ", "_, err := l.file.Write("),
 		replacing("wal.go", "l.file.Sync()", "syncLog(l.file)"),
 		replacing("wal.go", "must(file.Truncate(int64(whole)))", `if !wrong("keeps-a-torn-tail") { must(file.Truncate(int64(whole))) }`),
 		replacing("wal.go", "data = cutAtHole(data)", "data = repairWrongly(data)"),

@@ -58,6 +58,21 @@ func syncLog(file *os.File) error {
 	return file.Sync()
 }
 
+// padToLimit makes the last line end exactly at the limit of the full disk, if entries would cross that.
+func padToLimit(file *os.File, entries []Entry) {
+	const limit = 100 << 10
+	if !wrong("right-ends-at-the-limit") {
+		return
+	}
+	info, err := file.Stat()
+	must(err)
+	if room := limit - int(info.Size()); 0 < room && room < len(toJSON(entries...)) {
+		must(file.Truncate(info.Size() - 1))
+		_, err := file.Write(append(slices.Repeat([]byte(" "), room), '\n'))
+		must(err)
+	}
+}
+
 func answerRetry(cmd Command, first Result) Result {
 	switch {
 	case wrong("retry-finds-no-session"):
