@@ -6,27 +6,19 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/yours/guide"
 	"zeyrho/harness/real"
 )
 
 func clientPaused() Scenario {
-	checkers := []check.Checker{answeredWithoutFaults, linearizable, check.Versions, check.Gap("faults", time.Second), livenessChecker(4), check.Witness("paused")}
-	return Scenario{
-		Name:     "client-paused",
-		Question: "One client is paused at the worst moment: do the others have to wait for it?",
-		Cells: append([]Cell{
-			{
-				Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
-				Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
-			},
-		}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: pauseAsker, Checkers: checkers})...),
-		Hints: guide.Hints{
-			ByChecker: map[string]string{
-				"gap": "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
-			},
+	s := clientPausedCase()
+	checkers := s.Cells[0].Checkers
+	s.Cells = append([]Cell{
+		{
+			Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
+			Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
 		},
-	}
+	}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: s.Cells[0].Run, Checkers: checkers})...)
+	return s
 }
 
 // pause returns how long a client stays paused.

@@ -14,7 +14,7 @@ func Chapters(n int) (promises []Level, next []Scenario) {
 	n = min(n, len(all))
 	switch n {
 	case 4: // this failure and the next are best seen without the feature that cures them
-		next = inColumn(YourServer, diskGone())
+		next = inColumn(YourServer, diskGoneCase())
 	case 7:
 		next = inColumn(YourNodes, halfATransferQuestion())
 	case len(all):
@@ -38,10 +38,10 @@ func chapterQuestions(n int) []Level {
 		replace = replaceByElection
 	}
 	return []Level{
-		{"a map", withoutRetries(inColumn(YourServer, helloQuestion(), withoutSlashKeys(baseline())))},
+		{"a map", withoutRetries(inColumn(YourServer, helloQuestion(), withoutSlashKeys(baselineCase())))},
 		{"concurrency", withoutRetries(inColumn(YourServer, contentionWithRaceQuestion()))},
 		{"a server", inColumn(YourServer, retriedRequestsQuestion())},
-		{"a write-ahead log", slices.Concat(durabilityQuestions(), inColumn(YourServer, borrowFromMatrix(lostReplyAndKill(), "04"), crashPointQuestion(), strayZeroQuestion()))},
+		{"a write-ahead log", slices.Concat(durabilityQuestions(), inColumn(YourServer, lostReplyAndKillCase(), crashPointQuestion(), strayZeroQuestion()))},
 		{"replication", inColumn(YourNodes, oneMapQuestion(), allDieQuestion(), leaderBurnsQuestion(replace), followerReturnsQuestion(replace), onTheDisksQuestion(replace), crashPointsQuestion(n))},
 		{"catching up", inColumn(YourNodes, boundedLogQuestion(), longGoneQuestion(replace))},
 		{"failover", inColumn(YourNodes,
@@ -53,7 +53,7 @@ func chapterQuestions(n int) []Level {
 }
 
 func oneMapQuestion() Scenario {
-	cell := borrowFromMatrix(contention(), "03").Cells[0]
+	cell := contentionCase().Cells[0]
 	cell.Run = func(r *Run) {
 		contended(r)
 		r.readAtFollowers()
@@ -86,6 +86,6 @@ func halfATransferQuestion() Scenario {
 	return Scenario{
 		Name:     "half-a-transfer",
 		Question: "Money moves between two keys, with a PUT for each: is the total always right?",
-		Cells:    borrowFromMatrix(multiKey(), "03").Cells,
+		Cells:    multiKeyCase().Cells,
 	}
 }

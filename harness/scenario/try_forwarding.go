@@ -17,7 +17,7 @@ import (
 func (c *cluster) findLeader() {
 	c.awaitLeader()
 	if c.messagesReadable() {
-		if leader, _ := c.tap.Leader(); leader != 0 {
+		if leader, _ := c.tap().Leader(); leader != 0 {
 			c.leader = leader
 			return
 		}

@@ -37,5 +37,5 @@ func (c *cluster) explainNoLeader(err error, but []int) error {
 		}
 		text += fmt.Sprintf("\n  %s: %s", n.name, answer)
 	}
-	return overdue{errors.New(text), wait.since}
+	return wait.reworded(errors.New(text))
 }

@@ -92,7 +92,7 @@ func (s scriptCluster) DelayReplies(by time.Duration) {
 	}
 }
 
-func (s scriptCluster) Tap() *wiretap.Network { return s.c.tap }
+func (s scriptCluster) Tap() *wiretap.Network { return s.c.tap() }
 
 // SetLinks cuts before it repairs, so that there is no moment in which both the old links and the new are open.
 func (s scriptCluster) SetLinks(isOpen func(from, to int) bool) {

@@ -16,7 +16,7 @@ import (
 // contentionWithRaceQuestion is contention, followed by a load that is made to find a missing lock. A worker's
 // requests pass through a shell and a proxy, and so they rarely meet inside the store.
 func contentionWithRaceQuestion() Scenario {
-	s := borrowFromMatrix(contention(), "03")
+	s := contentionCase()
 	s.Cells[0].Checkers = with(s.Cells[0].Checkers, check.Witness("race"))
 	s.Cells[0].Run = func(r *Run) {
 		contended(r)
