@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/yours/guide"
+	"zeyrho/harness/internal/guide"
 )
 
 // The cases in this file are put to our steps and to a reader's store alike. Each has one cell, in no column.

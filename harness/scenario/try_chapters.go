@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/yours/guide"
+	"zeyrho/harness/internal/guide"
 )
 
 // Chapters returns what the first n chapters promise, a level for each. It also returns the failure

@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/yours/cause"
 	"zeyrho/harness/real"
 )
 

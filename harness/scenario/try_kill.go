@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/yours/guide"
+	"zeyrho/harness/internal/guide"
 )
 
 // The scenarios in this file kill nodes that the reader wrote.

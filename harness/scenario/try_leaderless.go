@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/yours/guide"
+	"zeyrho/harness/internal/guide"
 )
 
 // noteProbe remembers what a node said when it was asked whether it leads.

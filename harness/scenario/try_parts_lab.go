@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/topology"
-	"zeyrho/harness/internal/yours/cause"
 	"zeyrho/harness/internal/yours/script"
 	"zeyrho/harness/internal/yours/wiretap"
 	"zeyrho/harness/real"

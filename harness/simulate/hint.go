@@ -9,9 +9,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/yours/cause"
-	"zeyrho/harness/internal/yours/printed"
+	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/yours/trace"
 	"zeyrho/harness/internal/yours/wasm"
 )

@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/yours/guide"
+	"zeyrho/harness/internal/guide"
 	"zeyrho/harness/scenario"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/yours/cause"
-	"zeyrho/harness/internal/yours/guide"
-	"zeyrho/harness/internal/yours/printed"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/guide"
+	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/yours/raftwatch"
 	"zeyrho/harness/internal/yours/trace"
 	"zeyrho/harness/scenario"

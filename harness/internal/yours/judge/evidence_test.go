@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/cause"
 	"zeyrho/harness/internal/yours/grade"
 	"zeyrho/harness/internal/yours/mistakes"
 	"zeyrho/harness/internal/yours/raftrules"

@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/yours/cause"
-	"zeyrho/harness/internal/yours/excerpt"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/yours/power"
 	"zeyrho/harness/internal/yours/trace"
 	"zeyrho/harness/report"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/yours/challenge"
 	"zeyrho/harness/internal/yours/grade"
 	"zeyrho/harness/internal/yours/part"

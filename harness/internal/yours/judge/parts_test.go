@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/guide"
 	"zeyrho/harness/internal/yours/challenge"
-	"zeyrho/harness/internal/yours/guide"
 	"zeyrho/harness/internal/yours/mistakes"
 	"zeyrho/harness/internal/yours/part"
 	"zeyrho/harness/scenario"

@@ -14,8 +14,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/cause"
 	"zeyrho/harness/internal/yours/sight"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/progress"
-	"zeyrho/harness/internal/yours/cause"
 	"zeyrho/harness/internal/yours/grade"
 	"zeyrho/harness/internal/yours/raftwatch"
 	"zeyrho/harness/internal/yours/sight"

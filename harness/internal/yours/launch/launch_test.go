@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/ports"
+	"zeyrho/harness/internal/ports"
 )
 
 // The pages of both parts run the launcher with our answers: see harness/listings. These tests are for the rest.

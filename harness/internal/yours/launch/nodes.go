@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"zeyrho/harness/internal/yours/excerpt"
-	"zeyrho/harness/internal/yours/ports"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/ports"
 	"zeyrho/harness/real"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/cause"
 )
 
 // This file works out what a power failure between two changes of a Recording may leave. Of the changes

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/cause"
 )
 
 func syncPath(path string) { readOnly(path, 0).Sync() }

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/cause"
 )
 
 // This file rewrites a directory as a power failure would leave it.

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/cause"
 )
 
 // The judge chooses its hint by the cause of a loss.

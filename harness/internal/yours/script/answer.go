@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/yours/excerpt"
+	"zeyrho/harness/internal/excerpt"
 )
 
 // Answer is what a node has said.

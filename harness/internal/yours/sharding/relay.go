@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/yours/excerpt"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/yours/script"
 )
 

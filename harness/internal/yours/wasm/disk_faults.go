@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/yours/cause"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/yours/raftwatch"
 	"zeyrho/harness/simdisk"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/ports"
+	"zeyrho/harness/internal/ports"
 )
 
 // Among 600 ports drawn at random, two would almost certainly be the same.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/yours/excerpt"
+	"zeyrho/harness/internal/excerpt"
 )
 
 func TestAnExcerptIsOneShortLineOfText(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/yours/excerpt"
+	"zeyrho/harness/internal/excerpt"
 )
 
 // maxLines is how many of a node's last lines are kept. Each is cut to the length of an excerpt.
