@@ -6,7 +6,7 @@ import (
 	"context"
 	"fmt"
 
-	"zeyrho/harness/internal/ours/bubble"
+	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/08-transactions/rebalance"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/ours/bubble"
+	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"

@@ -10,7 +10,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/ours/bubble"
+	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"

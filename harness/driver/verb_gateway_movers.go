@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/ours/bubble"
+	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"

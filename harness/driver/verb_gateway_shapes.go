@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/ours/bubble"
+	"zeyrho/harness/internal/matrix/bubble"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/txn"

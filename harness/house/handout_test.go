@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/challenge"
+	"zeyrho/harness/internal/judge/challenge"
 )
 
-const answersDir = "harness/internal/yours/mistakes"
+const answersDir = "harness/internal/mistakes"
 
 // runIn runs a command in dir, and returns what it prints and its exit status.
 func runIn(t *testing.T, dir string, command ...string) (said string, status int) {

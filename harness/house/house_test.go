@@ -99,9 +99,9 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a step without README":         {house.Recipes, "steps/02-concurrency/README.md", "", "02-concurrency/README.md: every step has one"},
 		"a test from within":            {house.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
 		"a test that sleeps":            {house.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
-		"yours imports ours":            {house.Wings, "harness/internal/yours/judge/a.go", `package judge; import _ "zeyrho/harness/internal/ours/audit"`, "from outside ours"},
-		"a shared package takes a side": {house.Wings, "harness/internal/describe/a.go", `package describe; import _ "zeyrho/harness/internal/yours/trace"`, "from outside yours"},
-		"the judge uses our Raft":       {house.Wings, "harness/internal/yours/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "not judged by the code of ours"},
+		"yours imports ours":            {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/harness/internal/matrix/audit"`, "from outside ours"},
+		"a shared package takes a side": {house.Wings, "harness/internal/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "from outside yours"},
+		"the judge uses our Raft":       {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "not judged by the code of ours"},
 		"an init function":              {house.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -119,12 +119,12 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 
 func TestTheSimulatorsImportsAreFollowedThroughOtherPackages(t *testing.T) {
 	for dir, forbidden := range map[string]bool{
-		"harness/report":              true,
-		"harness/scenario":            true,
-		"harness/internal/ours/audit": true,
-		"steps/05-replication/node":   true,
-		"steps/04-journal/disk":       false,
-		"harness/internal/a":          false, // a cycle
+		"harness/report":                true,
+		"harness/scenario":              true,
+		"harness/internal/matrix/audit": true,
+		"steps/05-replication/node":     true,
+		"steps/04-journal/disk":         false,
+		"harness/internal/a":            false, // a cycle
 	} {
 		for file, compiled := range map[string]bool{
 			"harness/simulate/b.go":        true,

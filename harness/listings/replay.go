@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/part"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/part"
 )
 
 // These tests are for what the pages from scratch rest on: the stages and the two verbs of make.

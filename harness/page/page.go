@@ -16,8 +16,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/printed"
-	"zeyrho/harness/internal/yours/raftwatch"
 )
 
 //go:embed assets

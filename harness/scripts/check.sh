@@ -26,7 +26,7 @@ packages=$(tested .)
 find_race
 # These two run the judge. Its verdicts need a machine that is not busy, so each runs alone.
 listings=zeyrho/harness/listings
-judge=zeyrho/harness/internal/yours/judge
+judge=zeyrho/harness/internal/judge
 run '' "$(without_race "$packages" | grep -E "$contributors" | grep -vx $listings)"
 run '' $listings
 run "$race" "$(with_race "$packages" | grep -vx $judge)"

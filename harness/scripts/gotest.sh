@@ -3,7 +3,7 @@
 
 # The packages whose tests belong to make check. They look at the repository and its documents,
 # build programs and run them, or search for a long time. Every other package belongs to make test.
-contributors='^zeyrho/(exercises|harness/(bench|exercise|house|internal/cli|internal/pictures|internal/yours/judge|listings|search|simulate|site|zeyrho|zoo))(/|$)'
+contributors='^zeyrho/(exercises|harness/(bench|exercise|house|internal/cli|internal/pictures|internal/judge|listings|search|simulate|site|zeyrho|zoo))(/|$)'
 
 # Slow tests are left out (in Go: testing.Short) unless FULL is set.
 short=-short
@@ -41,7 +41,7 @@ gets_race() {
 	# These get ten times slower, because they copy a lot of data or check the types of programs.
 	*/journal | */node | */snapshot | */tree | */mutant) [ -z "$short" ] ;;
 	# The judge.
-	zeyrho/harness/internal/yours/* | zeyrho/harness/scenario | zeyrho/harness/real) true ;;
+	zeyrho/harness/internal/judge* | zeyrho/harness/internal/power | zeyrho/harness/internal/mistakes* | zeyrho/harness/internal/rig | zeyrho/harness/real) true ;;
 	zeyrho/harness*) [ -z "$short" ] ;;
 	*) true ;;
 	esac

@@ -25,8 +25,8 @@ case $to in
 esac
 
 # The answers, and the tests that quote them or do not compile without them.
-answers=harness/internal/yours/mistakes
-set -- ":!$answers" ':!harness/internal/yours/judge/*_test.go' ':!harness/internal/yours/judge/testdata/wrong' \
+answers=harness/internal/mistakes
+set -- ":!$answers" ':!harness/internal/judge/*_test.go' ':!harness/internal/judge/testdata/wrong' \
 	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
 
 unset CDPATH GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE # a hook sets those of git, and they name this clone

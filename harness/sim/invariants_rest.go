@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/ours/private"
+	"zeyrho/harness/internal/matrix/private"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/twophase"
 	"zeyrho/steps/08-transactions/txn"

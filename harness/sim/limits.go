@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/ours/limits"
+	"zeyrho/harness/internal/limits"
 )
 
 // hasSmallLimits reports whether the runs of a cell draw their limits. A cell that is red as planned

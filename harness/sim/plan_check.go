@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/ours/limits"
+	"zeyrho/harness/internal/limits"
 	"zeyrho/harness/internal/strictjson"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"

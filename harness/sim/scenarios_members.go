@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/ours/recipe"
+	"zeyrho/harness/internal/matrix/recipe"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"

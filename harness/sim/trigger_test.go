@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/ours/private"
+	"zeyrho/harness/internal/matrix/private"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"

@@ -11,9 +11,9 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/ink"
-	"zeyrho/harness/internal/yours/raftwatch"
-	"zeyrho/harness/internal/yours/trace"
-	"zeyrho/harness/internal/yours/wasm"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/simulator"
 )
 
 // contextOps is how many of the last operations on its key are shown with one that is blamed.
@@ -21,7 +21,7 @@ const contextOps = 4
 
 // conflictingOps returns the clients' operations that a violation is about: the answer that cannot be true,
 // those that contradict it, and the last few on the same key. It returns nil if no operation is to blame.
-func conflictingOps(r wasm.Result) []string {
+func conflictingOps(r simulator.Result) []string {
 	ids := r.DecidingFinding().Ops
 	if len(ids) == 0 {
 		return nil
@@ -67,14 +67,14 @@ func keysOf(op history.Op) (keys []string) {
 
 // lateCopies returns the last copies of clients' writes that arrived before the violation, if a client's
 // answer has shown it.
-func lateCopies(r wasm.Result) (lines []string) {
+func lateCopies(r simulator.Result) (lines []string) {
 	f := r.DecidingFinding()
 	if f.Verdict != check.Violation || f.Checker == raftwatch.Checker {
 		return nil
 	}
 	end := cmp.Or(trace.EndOf(*r.History, f.Ops), int64(r.Simulated))
 	for _, e := range r.History.Events {
-		if e.Code == wasm.LateCopyCode && e.At <= end {
+		if e.Code == simulator.LateCopyCode && e.At <= end {
 			lines = append(lines, fmt.Sprintf("  %6.3f s  %s %s", time.Duration(e.At).Seconds(), e.Node, e.Text))
 		}
 	}
@@ -86,11 +86,11 @@ func lateCopies(r wasm.Result) (lines []string) {
 
 // lastRequests returns the operator's last requests before a violation. A search shows only the end of the
 // story, and they may have come long before that.
-func lastRequests(r wasm.Result) (lines []string) {
+func lastRequests(r simulator.Result) (lines []string) {
 	f := r.DecidingFinding()
 	end := cmp.Or(trace.EndOf(*r.History, f.Ops), int64(r.Simulated))
 	for _, e := range r.History.Events {
-		if e.Code == wasm.RequestCode && e.At <= end && f.Verdict == check.Violation {
+		if e.Code == simulator.RequestCode && e.At <= end && f.Verdict == check.Violation {
 			lines = append(lines, fmt.Sprintf("  %6.3f s  %s %s", time.Duration(e.At).Seconds(), e.Node, e.Text))
 		}
 	}

@@ -11,21 +11,21 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/printed"
-	"zeyrho/harness/internal/yours/trace"
-	"zeyrho/harness/internal/yours/wasm"
+	"zeyrho/harness/internal/simulator"
 )
 
 // hint names the usual cause of a violation, where there is evidence of it.
-func (s invocation) hint(ctx context.Context, r wasm.Result) ([]string, error) {
-	if f := r.DecidingFinding(); f.Verdict != check.Violation || f.Checker == wasm.ChallengeChecker {
+func (s invocation) hint(ctx context.Context, r simulator.Result) ([]string, error) {
+	if f := r.DecidingFinding(); f.Verdict != check.Violation || f.Checker == simulator.ChallengeChecker {
 		return nil, nil
 	}
-	needsLoss, err := s.failureNeeds(ctx, r, cause.LostWrites, func(j *wasm.Job) { j.KeepsWrites = true })
+	needsLoss, err := s.failureNeeds(ctx, r, cause.LostWrites, func(j *simulator.Job) { j.KeepsWrites = true })
 	if err != nil {
 		return nil, err
 	}
-	needsHold, err := s.failureNeeds(ctx, r, wasm.GoroutineHeldUpCode, func(j *wasm.Job) { j.NoGoroutineHolds = true })
+	needsHold, err := s.failureNeeds(ctx, r, simulator.GoroutineHeldUpCode, func(j *simulator.Job) { j.NoGoroutineHolds = true })
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (s invocation) hint(ctx context.Context, r wasm.Result) ([]string, error) {
 
 // failureNeeds reports whether r has an event with that code, and passes once disable has ruled such events
 // out.
-func (s invocation) failureNeeds(ctx context.Context, r wasm.Result, code string, disable func(*wasm.Job)) (bool, error) {
+func (s invocation) failureNeeds(ctx context.Context, r simulator.Result, code string, disable func(*simulator.Job)) (bool, error) {
 	if !slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Code == code }) {
 		return false, nil
 	}
@@ -60,22 +60,22 @@ func (s invocation) failureNeeds(ctx context.Context, r wasm.Result, code string
 }
 
 // wasRequestHeldUp reports whether a goroutine was held up at the instant at which its node was asked for a change.
-func wasRequestHeldUp(r wasm.Result) bool {
+func wasRequestHeldUp(r simulator.Result) bool {
 	var asked history.Event
 	return slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
-		if e.Code == wasm.RequestCode {
+		if e.Code == simulator.RequestCode {
 			asked = e
 		}
-		return e.Code == wasm.GoroutineHeldUpCode && e.Node == asked.Node && e.At == asked.At
+		return e.Code == simulator.GoroutineHeldUpCode && e.Node == asked.Node && e.At == asked.At
 	})
 }
 
 // wasJustHeldUp reports whether a goroutine was let go at about the time of the violation. An earlier hold may
 // merely have shifted everything after it.
-func wasJustHeldUp(r wasm.Result) bool {
+func wasJustHeldUp(r simulator.Result) bool {
 	const about = int64(50 * time.Millisecond)
 	end := cmp.Or(trace.EndOf(*r.History, r.DecidingFinding().Ops), int64(r.Simulated))
 	return slices.ContainsFunc(r.History.Events, func(e history.Event) bool {
-		return e.Code == wasm.GoroutineHeldUpCode && e.At <= end && end <= e.Until+about
+		return e.Code == simulator.GoroutineHeldUpCode && e.At <= end && end <= e.Until+about
 	})
 }

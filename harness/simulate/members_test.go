@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/part"
-	"zeyrho/harness/internal/yours/wasm"
+	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/simulator"
 )
 
 const bugOf2015 = "no commit in its own term"
@@ -150,7 +150,7 @@ var members = func() *variants {
 }()
 
 func simulateMembers(t *testing.T, s store, flags ...string) (int, string) {
-	status, output := simulate(t, wasm.LastStage, s, append(flags, "-part", part.Members)...)
+	status, output := simulate(t, simulator.LastStage, s, append(flags, "-part", part.Members)...)
 	t.Log(output)
 	return status, oneLine(output)
 }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/mutant"
+	"zeyrho/harness/internal/mistakes/mutant"
 )
 
 // Compiling a store takes as long as several seeds. So stores that differ only inside functions are compiled

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"zeyrho/harness/internal/yours/mistakes"
-	"zeyrho/harness/internal/yours/trace"
-	"zeyrho/harness/internal/yours/wasm"
+	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/simulator"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -172,8 +172,8 @@ func TestAForwardedWriteIsNeitherRepeatedNorCalledRefused(t *testing.T) {
 	pool := writeShape(t, mistakes.Forwarding).pool(t, 1)
 
 	var lines []string
-	job := func(i int) wasm.Job { return wasm.Job{Stage: 8, Seed: uint64(i + 1), WithHistory: true} }
-	require.NoError(t, pool.RunEach(t.Context(), 3, job, func(r wasm.Result) bool {
+	job := func(i int) simulator.Job { return simulator.Job{Stage: 8, Seed: uint64(i + 1), WithHistory: true} }
+	require.NoError(t, pool.RunEach(t.Context(), 3, job, func(r simulator.Result) bool {
 		assert.Empty(t, r.Findings)
 		for _, e := range r.History.Events {
 			lines = append(lines, e.Text)

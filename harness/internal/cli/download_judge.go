@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/challenge"
-	"zeyrho/harness/internal/yours/judge"
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/scenario"
 )
 

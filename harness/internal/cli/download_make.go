@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/challenge"
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/part"
 )
 
 // This file lets the download take the Makefile's words, so that a reader types ./zeyrho for make.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/launch"
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/launch"
+	"zeyrho/harness/internal/judge/part"
 )
 
 const runPartHelp = `usage: %[1]s run-%[2]s [MINE=FOLDER] [RUN=COMMAND] [PORT=NUMBER]

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/yours/challenge"
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/part"
 )
 
 // inAStore makes the current folder one that has a start.sh.

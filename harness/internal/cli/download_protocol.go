@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/part"
 )
 
 // firstSection begins the page's reference part. The part before it is about getting started.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cli"
-	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/judge/part"
 )
 
 // protocol returns what the verb protocol prints.

@@ -1,0 +1,35 @@
+package cmdline
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
+)
+
+// UntilInterrupted returns a context that ends when a signal asks this process to stop.
+func UntilInterrupted() (context.Context, context.CancelFunc) {
+	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // SIGHUP means that the terminal was closed, unless we run under nohup
+		ends = append(ends, syscall.SIGHUP)
+	}
+	return signal.NotifyContext(context.Background(), ends...)
+}
+
+// Conclude reports how a verb has ended, and returns the exit status.
+func Conclude(ctx context.Context, program, verb string, status int, err error) int {
+	switch {
+	case errors.Is(err, flag.ErrHelp):
+		return ExitOK
+	case ctx.Err() != nil:
+		fmt.Fprintf(os.Stderr, "\n%s: interrupted; every process that it started has been ended\n", program)
+		return ExitInterrupted
+	case err != nil:
+		fmt.Fprintf(os.Stderr, "%s %s: %v\n", program, verb, err)
+		return max(status, ExitUsage)
+	}
+	return status
+}

@@ -1,0 +1,104 @@
+package judge
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file holds what is particular to -raft and -map, which are for a Raft that was not written along the pages.
+
+// checkAnyRaft refuses flags that do not go with -raft.
+func (t *options) checkAnyRaft() error {
+	if t.anyRaft && (t.step != 0 || t.level != 0 || t.cluster || t.part != "" || t.challenge != "" || t.printJSON) {
+		return errors.New("-raft chooses the questions by itself, and gives no points: leave out -step, -level, -cluster, -part, -challenge and -json")
+	}
+	if t.anyRaft && t.failFast {
+		return errors.New("-raft needs all conversations to tell a habit from a mistake: leave out -failfast")
+	}
+	return nil
+}
+
+// proposedMap returns the map that the store's messages call for, if that is not the one that was given.
+func (v verdict) proposedMap() (settings string, proposed bool) {
+	if proposals := eventsOf(v.History, cause.MapProposal); proposals != nil && v.result == grade.Inconclusive {
+		return proposals[0].Text, true
+	}
+	return "", false
+}
+
+func (v verdict) proposesMap() bool {
+	_, proposed := v.proposedMap()
+	return proposed
+}
+
+// mapRemarks returns a list of what the judge has to say about the store's names, or nil.
+func (v verdict) mapRemarks() (lines []string) {
+	for _, e := range eventsOf(v.History, cause.MapRemark) {
+		for i, line := range describe.Wrap(e.Text, wrapWidth-2) {
+			if i == 0 {
+				lines = append(lines, "- "+line)
+			} else {
+				lines = append(lines, "  "+line)
+			}
+		}
+	}
+	return lines
+}
+
+// explainProposal says what the judge cannot read, and gives the command with which it can.
+func (t *options) explainProposal(v verdict, settings string) string {
+	const (
+		intro = "Not yet. Your Raft has its own names or numbers. That is no mistake, but the judge must know them before it can blame anything:"
+		outro = "Check that against your code. Then ask again with all of it:"
+	)
+	again := "MAP=" + settings
+	if t.typedCommand == "" {
+		again = "-map " + rig.Word(settings)
+	} else {
+		again = strings.TrimSpace(t.typedCommand + " " + again)
+	}
+	return indent(describe.Wrap(intro, wrapWidth), v.mapRemarks(), []string{outro}, []string{again})
+}
+
+// explainUnreadable returns what follows a question that was skipped because no map fits, or "".
+func (v verdict) explainUnreadable() string {
+	const outro = "Add such a setting to MAP (for try, -map). Until then, the judge goes by what your store tells its clients, and cannot name a broken rule."
+	if v.mapRemarks() == nil {
+		return ""
+	}
+	return "\n" + indent(v.mapRemarks(), describe.Wrap(outro, wrapWidth))
+}
+
+// typedWithMap returns the verb that the reader typed, with the map that was given.
+func (t *options) typedWithMap() string {
+	if settings := t.messageMap.String(); settings != "" {
+		return t.typedCommand + " MAP=" + settings
+	}
+	return t.typedCommand
+}
+
+// withFirstQuestion puts the first question for any Raft before q. Under a wrong map, any other may blame a right Raft.
+func (t *options) withFirstQuestion(q question) []question {
+	first := t.allQuestions(0)[0]
+	first.heading = ""
+	if !t.anyRaft || q.Name == first.Name {
+		return []question{q}
+	}
+	return []question{first, q}
+}
+
+// anyRaftSummary is the last line of a run with -raft in which no promise was broken.
+func anyRaftSummary(all verdictList) string {
+	asked := slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return v.result == grade.Skipped || v.result == grade.Unchecked })
+	if all.has(grade.Inconclusive) {
+		return "Nothing was found in your Raft, but a question marked ? is still open." + all.describeNotAsked()
+	}
+	return fmt.Sprintf("Nothing was found in your Raft, in %d questions.%s", len(asked), all.describeNotAsked())
+}

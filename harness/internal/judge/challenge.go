@@ -1,0 +1,94 @@
+package judge
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/real"
+)
+
+// challengeLevel returns the level of the challenge that the flags name, if they name one.
+func (t *options) challengeLevel() (stages.Level, bool) {
+	return levelNamed(stages.Challenges(), t.challenge)
+}
+
+// checkChallenge refuses a -challenge that makes no sense. One that does implies the last chapter.
+func (t *options) checkChallenge() error {
+	if t.challenge == "" {
+		return nil
+	}
+	if err := challenge.Check(t.challenge); err != nil {
+		return err
+	}
+	if t.step != 0 && t.step != stages.LastChapter || t.cluster || t.level != 0 {
+		return fmt.Errorf("a challenge comes on top of stage %02d: leave out -step, -level and -cluster", stages.LastChapter)
+	}
+	if _, err := exec.LookPath(t.referencePath); t.referencePath != "" && err != nil {
+		return fmt.Errorf("-beside: %w", err)
+	}
+	t.step = stages.LastChapter
+	return nil
+}
+
+// stage08Builder writes the program of stage 08 to a file. The download replaces it with one that needs no Go.
+type stage08Builder func(ctx context.Context, file string) error
+
+// buildStage08 compiles it from the clone that holds the current folder or this program.
+func buildStage08(ctx context.Context, file string) error {
+	root, err := real.Root(".")
+	if self, selfErr := os.Executable(); err != nil && selfErr == nil {
+		root, err = real.Root(filepath.Dir(self))
+	}
+	if err != nil {
+		return fmt.Errorf("a challenge compares your store with stage 08. Run it in the clone, or name that program with -beside: %w", err)
+	}
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", file, "./solutions/from-scratch/08")
+	cmd.Dir = root
+	if said, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("build stage 08, to compare your store with it: %w\n%s", err, said)
+	}
+	return nil
+}
+
+// referenceProgram returns the program that a challenge measures too. If it has to be made, it goes into dir.
+func (t *options) referenceProgram(ctx context.Context, dir string) (string, error) {
+	if !slices.Contains(challenge.OfOneGroup(), t.challenge) || t.referencePath != "" {
+		return t.referencePath, nil
+	}
+	file := filepath.Join(dir, "stage-08")
+	return file, t.buildStage08(ctx, file)
+}
+
+// measurementsOf returns the measurements of a run.
+func measurementsOf(h history.History) (all []string) {
+	for _, e := range h.Events {
+		if e.Kind == stages.Figure {
+			all = append(all, e.Text)
+		}
+	}
+	return all
+}
+
+// isChallenge reports whether q comes after the stages, in a challenge or a part.
+func (q question) isChallenge() bool { return q.level > stages.LastChapter }
+
+// challengeSummary is the last line of a challenge in which no promise was broken.
+func (j *judgeRun) challengeSummary(all verdictList) string {
+	switch {
+	case all.ofChallenge().has(grade.Unchecked):
+		return fmt.Sprintf("No promise was broken, but syncs could not be counted here, so the challenge %s is still open. For a store in Go, make sim-%[1]s counts them.", j.challenge)
+	case all.ofChallenge().has(grade.Skipped):
+		return fmt.Sprintf("No promise was broken, but the challenge %s is still open. One of its questions steers single messages, so your nodes must send those of the pages.", j.challenge)
+	case all.has(grade.Inconclusive):
+		return fmt.Sprintf("No promise was broken, but a question marked ? is still open, and so is the challenge %s.", j.challenge)
+	}
+	return fmt.Sprintf("Your store meets the challenge %s, and keeps the promises of all stages%s.", j.challenge, all.caveat())
+}

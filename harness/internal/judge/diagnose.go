@@ -1,0 +1,162 @@
+package judge
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file chooses among the hints of hints.go by what the history of a run shows.
+
+// hintForCrash returns the cause that a store's last words or its files point to, or "".
+func hintForCrash(f check.Finding, h history.History) string {
+	again := f.Cause == cause.NotRestarted
+	_, lastWords, _ := strings.Cut(f.Reason, "\n")
+	switch {
+	case printed.BrokenConnection.MatchesEndOf(lastWords):
+		return hintBrokenConnection
+	case printed.Race.MatchesEndOf(lastWords):
+		return hintRace
+	case again && printed.FileInTheWay.MatchesEndOf(lastWords):
+		return hintStaleLockFile
+	case hintByLoss(f, h) != "":
+		return hintByLoss(f, h)
+	case again && wroteToFullDisk(h):
+		return hintTornWrite
+	case again && printed.Unparsable.MatchesEndOf(lastWords):
+		return hintUnparsableFile
+	}
+	return ""
+}
+
+// hintForServer returns the cause that the run of one server points to, whichever question was asked, or "".
+func hintForServer(f check.Finding, h history.History) string {
+	switch {
+	case f.Checker == "durability" && wroteToFullDisk(h):
+		return hintTornWrite
+	case forgotSession(f, h):
+		return hintForgottenSession + " " + hintReplaySessions
+	case f.Checker == "durability" && hadFault(h):
+		return hintForDurability(f, h)
+	}
+	return ""
+}
+
+// hintForCluster returns the cause of a wrong answer from a cluster, or "". An answer that was late, or
+// did not come, has too many causes.
+func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outcome) string {
+	h := out.History
+	if !slices.Contains(wrongDataCheckers, f.Checker) {
+		return ""
+	}
+	checked := rulesChecked(h)
+	lost := hasViolation(out, "durability") || hasViolation(out, "versions") // a version that is used twice is a lost write, too
+
+	hint := own.WrongData
+	switch {
+	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "alone" && slices.Contains(f.Ops, op.ID) }):
+		return hintReadBeforeReplay
+	case hint != "":
+	case !hadFault(h):
+		return checkerHints[f.Checker]
+	case own.Rule != "" && checked:
+		return hintNoRuleBroken
+	case own.Rule != "":
+		return hintMessagesUnread + " " + own.Rule
+	case lost:
+		hint = hintQuorum
+	case f.Checker == "linearizability" && blamesRead(f, h):
+		return own.StaleRead
+	}
+
+	elects := t.step == 0 || t.step >= 7
+	if elects && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
+		hint += " " + hintStaleCandidate
+	}
+	return hint
+}
+
+// rulesChecked reports whether the nodes' messages were checked against figure 2 throughout the run.
+func rulesChecked(h history.History) bool {
+	message := func(e history.Event) bool { return e.Kind == history.Message }
+	gaveUp := func(e history.Event) bool { return e.Kind == history.Note && e.Node == raftwatch.Checker }
+	return slices.ContainsFunc(h.Events, message) && !slices.ContainsFunc(h.Events, gaveUp)
+}
+
+// wrongDataCheckers holds the checkers that object to what an answer says, and not to when it came.
+var wrongDataCheckers = []string{"durability", "linearizability", "versions", "counter", "sessions", "retried", "numbers", "bank"}
+
+// forgotSession reports whether the store, after a fault, denied a session that it had opened.
+func forgotSession(f check.Finding, h history.History) bool {
+	denied := func(op history.Op) bool { return strings.Contains(op.Error, statusMeanings[http.StatusGone]) }
+	return hadFault(h) && (f.Cause == cause.SessionForgotten || slices.ContainsFunc(h.Ops, denied))
+}
+
+// hintForDurability looks at the operations of a violation of durability: the read that went wrong and,
+// if there is one, the write that it should have seen.
+func hintForDurability(f check.Finding, h history.History) string {
+	for _, op := range h.Ops {
+		switch {
+		case !slices.Contains(f.Ops, op.ID):
+		case op.Kind == history.Delete:
+			return hintLostDelete
+		case readUnwrittenValue(op, h):
+			return hintMangledValue
+		}
+	}
+	return hintUnwritten
+}
+
+// readUnwrittenValue reports whether read returned a value that nobody has put.
+func readUnwrittenValue(read history.Op, h history.History) bool {
+	put := map[string]bool{}
+	for _, op := range h.Ops {
+		if op.Kind == history.Put {
+			put[op.Value] = true
+		}
+	}
+	if read.Kind == history.Get && read.Status == history.Done {
+		return !put[read.Value]
+	}
+	return slices.ContainsFunc(read.Items, func(it history.Item) bool { return !put[it.Value] })
+}
+
+// hadFault reports whether any fault was injected.
+func hadFault(h history.History) bool {
+	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault })
+}
+
+// endedBeforeFaults reports whether the operations that show f had ended before the run's first fault.
+func endedBeforeFaults(f check.Finding, h history.History) bool {
+	faults, end := eventsOf(h, history.Fault), trace.EndOf(h, f.Ops)
+	if faults == nil || end == 0 {
+		return false
+	}
+	// An operation that was under way then may be what makes f inexplicable, so it must have ended too.
+	meetsFault := func(op history.Op) bool { return op.Call <= end && max(op.Call, op.Return) >= faults[0].At }
+	return end < faults[0].At && !slices.ContainsFunc(h.Ops, meetsFault)
+}
+
+// blamesRead reports whether a read is among the operations that show f.
+func blamesRead(f check.Finding, h history.History) bool {
+	return slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Get && slices.Contains(f.Ops, op.ID) })
+}
+
+// wroteToFullDisk reports whether the store was given writes while its disk filled up.
+func wroteToFullDisk(h history.History) bool {
+	full := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault && e.Node == "disk" })
+	return full && slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "faults" })
+}
+
+func hasViolation(out rig.Outcome, checker string) bool {
+	return slices.ContainsFunc(out.Findings, func(f check.Finding) bool { return f.Checker == checker && f.Verdict == check.Violation })
+}

@@ -1,0 +1,81 @@
+package judge
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/rig"
+)
+
+// decided returns the verdict on a run of the question name in which no checker objected.
+func decided(name string, ops []history.Op, events ...history.Event) verdict {
+	out := rig.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Ops: ops, Events: events}}
+	return decideVerdict(question{Scenario: rig.Scenario{Name: name}, level: 1}, out)
+}
+
+func TestAGreenLineNeedsEvidence(t *testing.T) {
+	kill := history.Event{Kind: history.Fault, At: 5}
+	kept := history.Op{Kind: history.Put, Return: 1, Outcome: history.OK, Status: history.Done}
+	refused := history.Op{Kind: history.Put, Return: 1, Outcome: history.Fail}
+	read := history.Op{Kind: history.Get, Return: 9, Outcome: history.OK}
+	unanswered := history.Op{Kind: history.Get, Return: 9, Outcome: history.Unknown}
+
+	assert.Equal(t, grade.Pass, decided("kill", []history.Op{kept, read}, kill).result)
+	assert.Equal(t, grade.Inconclusive, decided("kill", []history.Op{refused, read}, kill).result)
+	assert.Equal(t, grade.Inconclusive, decided("kill", []history.Op{kept, unanswered}, kill).result)
+}
+
+func TestASkippedQuestionHidesNoCrash(t *testing.T) {
+	out := rig.Outcome{
+		Findings: []check.Finding{{Checker: "crash", Verdict: check.Violation}},
+		History:  history.History{Events: []history.Event{{Kind: stages.Absent}}},
+	}
+	assert.Equal(t, grade.Fail, decideVerdict(question{}, out).result)
+}
+
+func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
+	skipped := history.Event{Kind: raftrules.Name, Code: string(raftrules.Skipped)}
+	all := verdictList{
+		decided("hello", nil),
+		decided("on-the-disk", nil, history.Event{Kind: stages.Absent, Node: string(sight.Blind)}),
+		decided("rules", nil, skipped, skipped, history.Event{Kind: raftrules.Name, Code: string(raftrules.Kept)}),
+		decided("forgotten-vote", nil, history.Event{Kind: cause.Gap, Text: "no vote was seen"}),
+		decided("five-nodes", nil, history.Event{Kind: stages.Absent}),
+	}
+	c := &judgeRun{options: &options{step: 8}}
+	assert.Equal(t, "Your store keeps the promises of stages 01 to 08.", c.summary(all[:1]))
+	assert.Equal(t, "Your store keeps the promises of stages 01 to 08, as far as they could be asked. "+
+		"Not asked: on-the-disk (fsync was not checked), 2 rules (ONLY=rules lists them), five-nodes. Asked only in part: forgotten-vote.", c.summary(all))
+	assert.Equal(t, cmdline.ExitOK, all.status())
+
+	why := c.scoreSheet(all).Why
+	for _, words := range []string{"on-the-disk", "Not asked: 2 rules", "✓ forgotten-vote: Asked only in part: no vote was seen.", "five-nodes"} {
+		assert.Contains(t, why, words)
+	}
+}
+
+func TestAVoteThatCannotBeStagedIsNotGreen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes ten seconds: FULL=1")
+	}
+	m := mistake{Stage: 7, File: "node.go", Old: "n.restoreVote()", New: "n.restoreVote()\nn.persist(n.currentTerm+myID*10, 0)"}
+	requireVerdict(t, cmdline.ExitInconclusive, "still in the term of its vote", "-step", "7", "-scenario", "forgotten-vote", "--", newStage(t, m).build(t))
+}
+
+func TestAReplyThatNobodyAwaitsIsNotGreen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes ten seconds: FULL=1")
+	}
+	impatient := mistakes.Change{File: "http.go", Old: "http.Client{Timeout: time.Second}", New: "http.Client{Timeout: 200 * time.Millisecond}"}
+	requireVerdict(t, cmdline.ExitInconclusive, "still waits for a reply", append([]string{"-scenario", "old-reply"}, answerTo(t, "reads", impatient)...)...)
+}

@@ -1,0 +1,228 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/rig"
+)
+
+// wrapWidth is where the text below a verdict is wrapped.
+const wrapWidth = 74
+
+// findingSentence presents a finding to somebody who knows HTTP statuses but not our terms. Any lines after
+// the first are shown verbatim.
+func findingSentence(f check.Finding, out rig.Outcome) string {
+	text := f.Reason
+	switch f.Checker {
+	case "harness", "crash", guide.ScriptChecker:
+		return text
+	case raftwatch.Checker:
+		text += "."
+	case "hello", "numbers", "txn", "txns": // these quote a request and its answer
+		return "\n" + text
+	case "liveness":
+		text += describeLatency(out.History)
+	case "answered":
+		text = describe.Unpadded(text)
+		if _, found := printed.FirstTraceback(out.History); !found {
+			text += out.Said
+		}
+	default:
+		if involvesConflict(f, out.History) {
+			text += " (a conflict is the answer 412)"
+		}
+	}
+	return raftwatch.Heading(f.Checker) + ": " + text
+}
+
+// involvesConflict reports whether an operation that shows f met a conflict, or may have been due one
+// according to the model.
+func involvesConflict(f check.Finding, h history.History) bool {
+	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {
+		return slices.Contains(f.Ops, op.ID) && (op.Status == history.Conflict || f.Checker == "model" && op.If != nil)
+	})
+}
+
+// describeLatency says why clients got too little done after healing: how long an answer took, and the last error.
+// It is formatted to end a sentence.
+func describeLatency(h history.History) (text string) {
+	var took []time.Duration
+	var failed history.Op
+	for _, op := range h.Ops {
+		switch {
+		case op.Phase != check.Liveness, op.Error == check.CutShort:
+		case op.Outcome == history.OK:
+			took = append(took, time.Duration(op.Return-op.Call))
+		default:
+			failed = op
+		}
+	}
+
+	if len(took) > 0 {
+		slices.Sort(took)
+		text = fmt.Sprintf(". A typical answer took %v, and the slowest %v", took[len(took)/2].Round(time.Millisecond), slices.Max(took).Round(time.Millisecond))
+	}
+	if failed.Error != "" {
+		text += ". The last error: " + excerpt.Line(failed.Error)
+	}
+	return text
+}
+
+// explainVerdict describes what a checker saw, the usual cause, the messages that led to it, and what to do
+// next. A planned failure is left to the next chapter to explain.
+func (t *options) explainVerdict(q question, f check.Finding, out rig.Outcome, file string) string {
+	if q.failsByDesign {
+		return indent(describe.WrapFirst(findingSentence(f, out), wrapWidth))
+	}
+	parts := t.describeViolation(q, f, out)
+	switch {
+	case f.Verdict != check.Violation:
+	case q.Traits.IsScript && brokeRule(f):
+		parts = append(slices.Insert(parts, 0, storyLines(out.History)), lastMessages(f, out.History))
+	case q.Traits.IsScript:
+		parts = slices.Insert(parts, 0, storyLines(out.History))
+	default:
+		parts = append(parts, lastMessages(f, out.History))
+	}
+	return indent(append(parts, t.nextSteps(q, f, out, file))...)
+}
+
+// describeViolation returns the paragraphs about what a checker saw, and its usual cause.
+func (t *options) describeViolation(q question, f check.Finding, out rig.Outcome) [][]string {
+	said := findingSentence(f, out)
+	parts := [][]string{describe.WrapFirst(said, wrapWidth)}
+	if brokeRule(f) {
+		parts = append(parts, describeConsequence(out))
+	}
+	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
+		parts = append(parts, tb.Quote())
+	}
+	if f.Verdict == check.Violation {
+		parts = append(parts, quoteLosses(f, out.History))
+		if hint := t.hint(q.Scenario, f, out); hint != "" {
+			parts = append(parts, describe.Wrap(hint, wrapWidth))
+		}
+	}
+	return parts
+}
+
+// describeConsequence describes what else went wrong in a run in which a rule was broken, if anything did.
+func describeConsequence(out rig.Outcome) []string {
+	f := decidingFinding(slices.DeleteFunc(slices.Clone(out.Findings), brokeRule))
+	if f.Verdict != check.Violation {
+		return nil
+	}
+	said := findingSentence(f, out)
+	if !strings.HasPrefix(said, "\n") {
+		said = guide.WithoutQuote(said)
+	}
+	return describe.WrapFirst("In the same run, "+said, wrapWidth)
+}
+
+// lastMessages returns the messages before a violation, or nil if none were read.
+func lastMessages(f check.Finding, h history.History) []string {
+	if f.Cause == cause.CrashPoint { // the judge has played the other nodes
+		h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return lossRank(e) >= 0 })
+		lines := transcript(h)
+		if lines != nil {
+			lines[0] = "The conversation after the restart (5@2 is entry 5, of term 2):"
+		}
+		return lines
+	}
+	lines := trace.Lines(h, trace.Options{Until: trace.EndOf(h, f.Ops)})
+	if lines == nil {
+		return nil
+	}
+
+	heading := "The last messages that matter, each ⇒ its reply"
+	if _, rule, broken := trace.BreachIndexes(h.Events); broken {
+		heading = h.Events[rule].To + "'s last messages that matter, each ⇒ its reply"
+	}
+	if strings.Contains(strings.Join(lines, ""), "@") {
+		heading += " (5@2 is entry 5, of term 2)"
+	}
+	return append([]string{heading + ":"}, lines...)
+}
+
+// nextSteps explains how to repeat a run and where to look at it.
+func (t *options) nextSteps(q question, f check.Finding, out rig.Outcome, file string) []string {
+	lines := []string{"Again:    " + t.rerunCommand(q.Scenario), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
+	if f.Verdict == check.Violation {
+		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
+	}
+	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
+	if blamed >= 0 && f.Checker == "linearizability" {
+		key := rig.Quoted(out.History.Ops[blamed].Key)
+		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s", cmdline.Harness(), cmdline.Output("key.html"), key, file))
+	}
+	return lines
+}
+
+// historyPagePath returns where the page of a history belongs.
+func historyPagePath(file string) string { return strings.TrimSuffix(file, ".jsonl") + ".html" }
+
+// indent joins paragraphs below a verdict. Empty ones are left out.
+func indent(paragraphs ...[]string) string {
+	var text strings.Builder
+	for _, lines := range paragraphs {
+		if len(lines) > 0 {
+			text.WriteString("\n        " + strings.Join(lines, "\n        ") + "\n")
+		}
+	}
+	return text.String()
+}
+
+// rerunCommand returns the command that repeats one scenario.
+func (t *options) rerunCommand(s rig.Scenario) string {
+	if t.typedCommand != "" {
+		return t.typedWithMap() + " ONLY=" + s.Name
+	}
+	words := []string{cmdline.Harness(), "try"}
+	for _, word := range slices.Concat(t.questionFlags(), []string{"-scenario", s.Name, "-seed", fmt.Sprint(t.seed), "--"}, t.command) {
+		words = append(words, rig.Word(word))
+	}
+	return strings.Join(words, " ")
+}
+
+// questionFlags returns the flags that say which questions there are, and where the store and its files are.
+func (t *options) questionFlags() (words []string) {
+	if t.cluster {
+		words = append(words, "-cluster")
+	}
+	if t.anyRaft {
+		words = append(words, "-raft")
+	}
+	if settings := t.messageMap.String(); settings != "" {
+		words = append(words, "-map", settings)
+	}
+	if t.challenge != "" {
+		words = append(words, "-challenge", t.challenge)
+	} else if t.part != "" {
+		words = append(words, "-part", t.part)
+	} else if t.step > 0 {
+		words = append(words, "-step", fmt.Sprint(t.step))
+	}
+	if t.referencePath != "" {
+		words = append(words, "-beside", t.referencePath)
+	}
+	if t.dataDir != "" {
+		words = append(words, "-dir", t.dataDir)
+	}
+	if t.workDir != "" {
+		words = append(words, "-in", t.workDir)
+	}
+	return words
+}

@@ -1,0 +1,135 @@
+package judge
+
+import (
+	"cmp"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/rig"
+)
+
+// syncCalls holds each language's name for the function that waits until a file is on the disk.
+var syncCalls = map[string]string{
+	"python": "os.fsync", "javascript": "fs.fsyncSync", "rust": "File::sync_all", "java": "FileChannel.force", "go": "File.Sync",
+}
+
+func languages() []string { return slices.Sorted(maps.Keys(syncCalls)) }
+
+// languageMarkers are the programs and the file extensions that give a language away.
+var languageMarkers = map[string]string{
+	"python": "python", "python3": "python", ".py": "python", "node": "javascript", "npm": "javascript", "npx": "javascript", "deno": "javascript", "bun": "javascript",
+	".js": "javascript", ".mjs": "javascript", ".ts": "javascript", "cargo": "rust", ".rs": "rust", "java": "java", ".java": "java", ".jar": "java", "mvn": "java", "gradle": "java",
+	"go": "go", ".go": "go",
+}
+
+// guessLanguage returns the language that a command's program or file names suggest, or "".
+func guessLanguage(command []string) string {
+	for _, word := range command {
+		if lang := cmp.Or(languageMarkers[filepath.Base(word)], languageMarkers[filepath.Ext(word)]); lang != "" {
+			return lang
+		}
+		if strings.Contains(word, "target/release/") || strings.Contains(word, "target/debug/") {
+			return "rust"
+		}
+	}
+	return ""
+}
+
+// checkerHints holds the hints that fit a checker in any question. A question's own are in its rig.Scenario.
+var checkerHints = map[string]string{
+	"versions": "There is one counter for the whole store, and every put or delete takes the next number.",
+}
+
+// causeHints holds the hints for what a finding names as its cause. They are tried first. An
+// empty one means that the cause has nothing to do with the question.
+var causeHints = map[string]string{
+	cause.NoQuorumSynced: "A node must call SYNC before it counts its own copy of an entry or tells the leader that it has one.",
+	cause.NothingWritten: hintUnwritten + " Then call SYNC.",
+	cause.Unavailable:    "Your store answered 503 for seconds. If it holds elections, no node has won one. A node on its own must elect itself: its own vote is a quorum.",
+	cause.CrashPoint:     "Apart from temporary files, everything that had been written was on the disk, so no sync is missing. The files must make sense after every single call: change what belongs together in one rename, or in an order from which a start can recover. A start must also expect a leftover temporary file.",
+	cause.Unserved:       "",
+	cause.NotEmpty:       "Each question starts your store with a new, empty DIR. Keep all of its state there and nowhere else.",
+}
+
+// The hints that the run itself points to, whichever question was asked. See diagnose.go.
+const (
+	hintUnwritten         = "The write must be in a file under DIR before the answer goes out. If you do write it there, it may still be sitting in one of your program's buffers: flush it. If it is in the file, check how the file is read at startup."
+	hintMangledValue      = "Values are bytes and need not be text. A value must come back from your files exactly as it was put, byte for byte."
+	hintLostDelete        = "A delete is a write, too. It must be in a file under DIR before the answer goes out, and it must be replayed at startup."
+	hintStaleLockFile     = "Your store's last words say that a file is in its way. After kill -9, a lock file is still there."
+	hintUnparsableFile    = "Your store's last words say that it could not parse something. After a crash, the last entry of a file may be incomplete."
+	hintRace              = "A race condition: two requests ran concurrently. Everything that touches the map, even a read, must hold one lock."
+	hintBrokenConnection  = "Your store's last words are about a broken connection. Clients hang up and other nodes die, so catch that error wherever you send or receive."
+	hintMessagesUnread    = "The judge cannot read your nodes' messages, so the run does not show the cause. The question is about this rule:"
+	hintFullSyncOnMac     = "(On a Mac, that leaves the data in the drive's cache. There, call fcntl.fcntl(fd, fcntl.F_FULLFSYNC).)"
+	hintQuorum            = "A write is committed once a quorum (a majority of the nodes) has it on disk. Don't acknowledge it any sooner."
+	hintStaleCandidate    = "Also, a node whose log lacks a committed entry must not get a vote."
+	hintNoRuleBroken      = "The judge saw no message break a rule. Check what messages don't show: what a node keeps in its log, which entries it applies, and when it answers a client."
+	hintForgottenSession  = "Your store answered 410 for a session that it had opened: it has forgotten the session."
+	hintReplaySessions    = "Opening a session is a write, too. Replaying the log must reopen it under the same name, so pick the random name before the command goes into the log. Otherwise the replay also rejects the session's writes."
+	hintReplicateSessions = "Every node must know the sessions, under the same names, so they must go through the log and into the snapshot."
+	hintReadBeforeReplay  = "The leader was restarted before the others and answered a read without them. It must keep its log on disk, and must not serve reads until it has applied every previously committed entry."
+	hintTornWrite         = "A write was cut short, so a file may end with half an entry: a torn write. That entry was never acknowledged: skip it when you read the file, and truncate it before you append again. (If your language's write call can return after a partial write, check the count it returns.)"
+)
+
+// hint returns the usual cause of a violation, or "" if the run points to none.
+func (t *options) hint(s rig.Scenario, f check.Finding, out rig.Outcome) string {
+	hint := t.genericHint(s, f, out)
+	if t.lang == "python" && strings.Contains(hint, "SYNC") {
+		return strings.ReplaceAll(hint, "SYNC", syncCalls[t.lang]) + " " + hintFullSyncOnMac
+	}
+	all := strings.Join(slices.Sorted(maps.Values(syncCalls)), ", ")
+	return strings.ReplaceAll(hint, "SYNC", cmp.Or(syncCalls[t.lang], "fsync ("+all+")"))
+}
+
+// genericHint is hint, with SYNC in place of the language's own word. It goes from the best evidence to
+// the weakest, and stops where the run shows no more.
+func (t *options) genericHint(s rig.Scenario, f check.Finding, out rig.Outcome) string {
+	h := out.History
+	if f.Checker == "crash" && f.Cause != cause.NotEmpty {
+		return hintForCrash(f, h)
+	}
+
+	_, traceback := printed.FirstTraceback(h)
+	byCause, named := causeHints[f.Cause]
+	wrong := slices.Contains(wrongDataCheckers, f.Checker)
+	switch {
+	case (wrong || brokeRule(f) || f.Cause == cause.CrashPoint) && hintByLoss(f, h) != "":
+		return hintByLoss(f, h)
+	case brokeRule(f): // it names its own cause
+		return ""
+	case s.Traits.IsScript && !named:
+		return scriptHint(h)
+	case named:
+		return byCause
+	case traceback: // better evidence than any guess
+		return ""
+	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the question is about
+		return checkerHints[f.Checker]
+	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
+		return s.Hints.Challenge
+	}
+
+	symptom := s.Hints.ByChecker[f.Checker]
+	if h.Header.Column != rig.YourNodes {
+		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
+	}
+	if forgotSession(f, h) {
+		return hintForgottenSession + " " + cmp.Or(s.Hints.WrongData, hintReplicateSessions)
+	}
+	return cmp.Or(symptom, t.hintForCluster(s.Hints, f, out))
+}
+
+// scriptHint returns the hint that a script has chosen, or "".
+func scriptHint(h history.History) string {
+	if hints := eventsOf(h, cause.Hint); hints != nil {
+		return hints[0].Text
+	}
+	return ""
+}

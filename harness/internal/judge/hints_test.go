@@ -1,0 +1,101 @@
+package judge
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig"
+)
+
+// questionNamed returns the question of that name, as the stages or the challenges ask it.
+func questionNamed(t *testing.T, name string) rig.Scenario {
+	t.Helper()
+	stages, _ := stages.Chapters(stages.LastChapter)
+	for _, level := range append(stages, stages.Challenges()...) {
+		for _, s := range level.Scenarios {
+			if s.Name == name {
+				return s
+			}
+		}
+	}
+	require.FailNow(t, "there is no such question", name)
+	return rig.Scenario{}
+}
+
+func TestAHintNeedsEvidence(t *testing.T) {
+	crash := func(words string) check.Finding {
+		return check.Finding{Checker: "crash", Cause: cause.NotRestarted, Reason: "its last words:\n" + words}
+	}
+	for _, c := range []struct {
+		question string
+		finding  check.Finding
+		want     string
+	}{
+		{"kill", crash("TypeError: fetch failed"), hintBrokenConnection},
+		{"kill", crash("mkdir lock: file exists"), hintStaleLockFile},
+		{"kill", crash("unexpected end of JSON input"), hintUnparsableFile},
+		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
+		{"contention", crash("fatal error: concurrent map writes"), hintRace},
+		{"contention", crash("out of memory"), ""},
+		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, questionNamed(t, "lost-reply").Hints.ByChecker["linearizability"]},
+		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
+		{"cheap-reads", check.Finding{Checker: "challenge"}, questionNamed(t, "cheap-reads").Hints.Challenge},
+		{"cheap-reads", check.Finding{Checker: "challenge", Cause: cause.Unserved}, ""},
+		{"cheap-reads", check.Finding{Checker: "overdue"}, ""},
+	} {
+		h := history.History{Ops: []history.Op{{ID: 1, Return: 1}, {ID: 2, Call: 6, Return: 9}}, Events: []history.Event{{Kind: history.Fault, At: 5}}}
+		assert.Equal(t, c.want, new(options).genericHint(questionNamed(t, c.question), c.finding, rig.Outcome{History: h}), "%s: %+v", c.question, c.finding)
+	}
+}
+
+func TestAQuestionGetsItsOwnHints(t *testing.T) {
+	for _, c := range []struct{ question, checker, want string }{
+		{"ghost", "versions", "the highest ever handed out"},
+		{"kill", "versions", "one counter for the whole store"},
+		{"contention", "race", "one atomic step"},
+		{"one-map", "counter", "Three nodes must act as one"},
+		{"leader-burns", "quorum", "must not wait for every follower"},
+		{"leader-burns", "durability", "must keep it once. " + hintStaleCandidate},
+		{"long-gone", "bounds", "A follower that is down"},
+		{"long-gone", "linearizability", "must send its snapshot"},
+		{"months-of-writes", "numbers", "load it first"},
+		{"figure-8", "linearizability", hintMessagesUnread + " An entry of an earlier term"},
+		{"split", "linearizability", "split brain"},
+		{"leader-paused", "linearizability", "split brain"},
+		{"split", "durability", hintQuorum + " " + hintStaleCandidate},
+		{"leader-dies", "linearizability", ""},
+		{"first-read", "linearizability", "one of its own term"},
+	} {
+		s := questionNamed(t, c.question)
+		f := check.Finding{Checker: c.checker, Verdict: check.Violation, Ops: []int{1}}
+		h := history.History{
+			Header: history.Header{Column: s.Cells[0].Column},
+			Ops:    []history.Op{{ID: 1, Kind: history.Get, Call: 6, Return: 9}},
+			Events: []history.Event{{Kind: history.Fault, At: 5}},
+		}
+		s.Name = "any other name"
+		got := new(options).genericHint(s, f, rig.Outcome{Findings: []check.Finding{f}, History: h})
+		assert.Contains(t, got, c.want, "%s, %s", c.question, c.checker)
+		assert.Equal(t, c.want == "", got == "", "%s, %s: %s", c.question, c.checker, got)
+	}
+}
+
+func TestAConflictIsExplainedOnlyIfItIsBlamed(t *testing.T) {
+	out := rig.Outcome{History: history.History{Ops: []history.Op{{ID: 1, Status: history.Done}, {ID: 2, Status: history.Conflict}}}}
+	assert.Equal(t, "versions: why", findingSentence(check.Finding{Checker: "versions", Reason: "why", Ops: []int{1}}, out))
+	assert.Contains(t, findingSentence(check.Finding{Checker: "versions", Reason: "why", Ops: []int{2}}, out), "412")
+}
+
+func TestAConsequenceQuotesNothing(t *testing.T) {
+	for _, introduction := range []string{guide.LastWords, guide.LastAnswers} {
+		f := check.Finding{Checker: "crash", Verdict: check.Violation, Reason: "n1 ended" + introduction + "\nquoted"}
+		assert.Equal(t, []string{"In the same run, n1 ended"}, describeConsequence(rig.Outcome{Findings: []check.Finding{f}}))
+	}
+}

@@ -1,0 +1,106 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/power"
+)
+
+// lossNotes returns the notes about what power failures have done to files, without their common beginning.
+// It leaves out those that came too late to have caused f. Of the notes that say the same about one
+// file, it keeps the first.
+func lossNotes(f check.Finding, h history.History) []history.Event {
+	until := trace.EndOf(h, f.Ops)
+	var all []history.Event
+	seen := map[string]bool{}
+	for _, e := range h.Events {
+		if until > 0 && e.At > until {
+			continue
+		}
+		text := strings.TrimPrefix(e.Text, power.LossNotePrefix)
+		kind := e.Node + " " + strings.Map(dropDigit, text)
+		if e.Kind == history.Note && lossRank(e) >= 0 && !seen[kind] {
+			seen[kind] = true
+			e.Text = text
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+func dropDigit(r rune) rune {
+	if '0' <= r && r <= '9' {
+		return -1
+	}
+	return r
+}
+
+// lossHint is the hint for one kind of loss.
+type lossHint struct{ cause, hint string }
+
+// lossHints lists the kinds of loss, the likeliest cause of a failure first. Lost writes fit a right store
+// too, whose sync the power failure has cut short, so they say less, and a torn write less still. A temporary file says nothing.
+var lossHints = []lossHint{
+	{cause.LostContents, "A new file's name may reach the disk before its contents. Call SYNC on the file before you answer, and before you rename it."},
+	{cause.LostByRewrite, "Never overwrite an essential file in place. Write a new file, call SYNC on it, rename it, and then sync the directory."},
+	{cause.LostName, hintSyncDirectory},
+	{cause.LostTruncation, "A truncation is a change like any other, and a later write may reach the disk without it. Call SYNC after you truncate a file, before you write to it again."},
+	{cause.LostInherited, "A program may be killed between a write and its sync. The next run reads that entry from the page cache and assumes it is durable. Call SYNC on the log when you open it."},
+	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts."},
+	{cause.LostPart, "An unsynced write may be torn: its end may be missing, or a sector may be all zeros. When you open the log, truncate the file itself at the start of that entry. Otherwise the next entry is glued to the stump. If you already do, check the length: it counts bytes, newlines included."},
+	{cause.LostTemporary, ""},
+}
+
+const hintSyncDirectory = "A file's name is stored in its directory. After you create, rename or remove a file, open the directory and call SYNC on that, too."
+
+// lossRank returns the index of an event's kind of loss in lossHints, or -1 if it is not a loss.
+func lossRank(e history.Event) int {
+	return slices.IndexFunc(lossHints, func(l lossHint) bool { return l.cause == e.Code })
+}
+
+// lossesByLikelihood returns the losses of a run in the order of lossHints.
+func lossesByLikelihood(f check.Finding, h history.History) []history.Event {
+	all := lossNotes(f, h)
+	slices.SortStableFunc(all, func(a, b history.Event) int { return lossRank(a) - lossRank(b) })
+	return all
+}
+
+// hintByLoss returns the cause that the power failures of a run point to, or "".
+func hintByLoss(f check.Finding, h history.History) string {
+	all := lossesByLikelihood(f, h)
+	if len(all) == 0 {
+		return ""
+	}
+	return lossHints[lossRank(all[0])].hint
+}
+
+// quoteLosses returns the lines that say which file lost what. There are none if no file lost anything.
+func quoteLosses(f check.Finding, h history.History) []string {
+	const most = 4
+	all := lossesByLikelihood(f, h)
+	if len(all) == 0 {
+		return nil
+	}
+
+	lines := []string{"What the power failures did to your files:"}
+	for _, e := range all[:min(len(all), most)] {
+		text := excerpt.Line(e.Text)
+		if e.Node != "server" {
+			text = fmt.Sprintf("on %s, %s", e.Node, text)
+		}
+		bullet := "  - "
+		for _, line := range describe.Wrap(text, wrapWidth-len(bullet)) {
+			lines = append(lines, bullet+line)
+			bullet = "    "
+		}
+	}
+	return lines
+}

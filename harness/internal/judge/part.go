@@ -1,0 +1,142 @@
+package judge
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/stages"
+)
+
+// This file holds what is particular to -part: the parts after stage 08, whose questions are scripts.
+
+// partLevel returns the level of the part that the flags name, if they name one.
+func (t *options) partLevel() (stages.Level, bool) { return levelNamed(stages.Parts(), t.part) }
+
+func levelNamed(levels []stages.Level, name string) (stages.Level, bool) {
+	i := slices.IndexFunc(levels, func(l stages.Level) bool { return l.Name == name })
+	if i < 0 {
+		return stages.Level{}, false
+	}
+	return levels[i], true
+}
+
+// checkPart refuses a -part that makes no sense. One that does implies the last chapter.
+func (t *options) checkPart() error {
+	if needed := challenge.Needs(t.challenge); t.challenge != "" && t.part != "" && t.part != needed {
+		return errors.New("a challenge brings the parts that it needs: leave out -part")
+	} else if needed != "" {
+		t.part = needed
+	}
+	if t.part == "" {
+		return nil
+	}
+	if err := part.Check(t.part); err != nil {
+		return err
+	}
+	if t.step != 0 && t.step != stages.LastChapter || t.cluster || t.level != 0 {
+		return fmt.Errorf("a part comes on top of stage %02d: leave out -step, -level and -cluster", stages.LastChapter)
+	}
+	t.step = stages.LastChapter
+	return t.checkPieces()
+}
+
+// pieceRange selects the questions of some pieces of a part's page. The zero value selects nothing.
+type pieceRange struct{ first, last int }
+
+func (p pieceRange) has(piece int) bool { return piece > 0 && p.first <= piece && piece <= p.last }
+
+var piecesSyntax = regexp.MustCompile(`^(\d{1,3})(?:-(\d{1,3}))?$`)
+
+// checkPieces takes a -scenario such as 3 or 1-6 for a range of pieces.
+func (t *options) checkPieces() error {
+	m := piecesSyntax.FindStringSubmatch(t.onlyScenario)
+	if m == nil {
+		return nil
+	}
+	first, _ := strconv.Atoi(m[1]) // at most three digits
+	last, err := strconv.Atoi(m[2])
+	if err != nil {
+		last = first
+	}
+	if first < 1 || first > last || last > t.lastPiece() {
+		return fmt.Errorf("-scenario %s: the pieces of %s are 1 to %d. Name one, or a range such as 1-3", t.onlyScenario, t.part, t.lastPiece())
+	}
+	if t.printJSON {
+		return errors.New("-json gives the verdict on everything, or on one question: name a question, and not a piece")
+	}
+	t.pieces, t.onlyScenario = pieceRange{first, last}, ""
+	return nil
+}
+
+func (t *options) lastPiece() int {
+	level, _ := t.partLevel()
+	return level.Scenarios[len(level.Scenarios)-1].Traits.Piece
+}
+
+// questionsOfPieces returns the questions of the pieces that the flags select.
+func (t *options) questionsOfPieces() (chosen []question) {
+	for _, q := range t.allQuestions(0) {
+		if t.pieces.has(q.Traits.Piece) {
+			q.heading = ""
+			chosen = append(chosen, q)
+		}
+	}
+	return chosen
+}
+
+// title returns what q's line begins with.
+func (q question) title() string {
+	if q.Traits.Piece == 0 {
+		return q.Name
+	}
+	return fmt.Sprint(q.Traits.Piece, " ", q.Name)
+}
+
+// partSummary is the last line of a part in which no promise was broken.
+func (j *judgeRun) partSummary(all verdictList) string {
+	if all.has(grade.Inconclusive) || all.ofChallenge().has(grade.Skipped) {
+		return fmt.Sprintf("No promise was broken, but a question marked ? or – is still open, and so is the part %s.", j.part)
+	}
+	return fmt.Sprintf("Your store has %s, and keeps the promises of all stages%s.", j.part, all.caveat())
+}
+
+// storyLines returns the end of a script's story, or nil if it has none.
+func storyLines(h history.History) []string {
+	const most = 20
+	var events []history.Event
+	width := 0
+	for _, e := range h.Events {
+		if e.Code == cause.Story {
+			events = append(events, e)
+		}
+	}
+	if events == nil {
+		return nil
+	}
+
+	lines := []string{"What happened, each request ⇒ its answer:"}
+	if len(events) > most {
+		events, lines = events[len(events)-most:], append(lines, "  …")
+	}
+	who := func(e history.Event) string {
+		if e.Kind == history.Message {
+			return e.Node + " → " + e.To
+		}
+		return e.Node
+	}
+	for _, e := range events {
+		width = max(width, len([]rune(who(e))))
+	}
+	for _, e := range events {
+		lines = append(lines, fmt.Sprintf("  %*s  %s", width, who(e), e.Text))
+	}
+	return lines
+}

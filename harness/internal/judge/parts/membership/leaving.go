@@ -1,0 +1,181 @@
+package membership
+
+import (
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+)
+
+// This file holds the questions of piece 5, about nodes that leave, and the replacement of all of them.
+
+func leaderLeaves(s *script.Script) {
+	c := start(s, 4, 4)
+	leader, others := c.nextAct()
+	c.Split(c.g, side(leader, others[0]))
+	if a := c.AskAmong(c.g, side(leader), c.setMembers(others), commitTime); a.Status == http.StatusOK {
+		c.Suspect("A leader that is removing itself goes on leading, but must not count its own disk.", func() {
+			c.Fail("%s answered 200, but of the members %s only %s can have that entry. It is lost if the other two take over.", c.names(leader), listText(others), c.names(others[0]))
+		})
+	}
+	c.Heal(c.g)
+	c.change(c.members) // whether or not that change has been made since
+
+	leader, others = c.nextAct()
+	c.change(others)
+	c.Kill(c.g, leader)
+	leader, _ = c.settle(others...)
+	c.Kill(c.g, leader)
+	c.serves(without(others, leader)...)
+}
+
+func halfRemoved(s *script.Script) {
+	c := start(s, 2, 1)
+	for _, list := range [][]int{{1, 2}, {2}, {1, 2}} { // so that the leader is not on the first list
+		c.change(list)
+	}
+	leader, others := c.nextAct()
+	c.Split(c.g)
+	c.attempt(leader, others)
+	c.restart(leader)
+	c.Heal(c.g)
+	c.Suspect("The other node lacks the last entry, so it cannot win. A node must go on standing for election, and leading, until its removal is committed: while the committed list or any later one names it.", func() {
+		c.serves(1, 2)
+	})
+}
+
+// ownVote leaves the leader's removal in every log, and nobody knowing it to be committed. Then the leader and one
+// follower are no quorum of either list.
+func ownVote(s *script.Script) {
+	c := start(s, 4, 4)
+	leader, others := c.nextAct()
+	tap := c.g.Tap()
+	if tap == nil {
+		c.Gap("the judge cannot read your nodes' messages, so it cannot tell whether a node has been elected")
+		return
+	}
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate { return wiretap.Fate{LoseReply: len(m.Entries) > 0} })
+	c.Note("network", "loses the replies to all entries")
+	c.attempt(leader, others)
+	pair := side(leader, others[0])
+	c.Kill(c.g, pair...)
+	c.Split(c.g, pair, others[1:])
+
+	_, term := tap.Leader()
+	var elected atomic.Int64
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+		if m.FromLeader() && m.Term > term && slices.Contains(pair, m.From) {
+			elected.Store(int64(m.From))
+		}
+		return wiretap.Fate{}
+	})
+	c.Revive(c.g, pair...)
+	if c.Within(electionTime, func() bool { return elected.Load() != 0 }) {
+		c.Suspect("Only the votes of members count. That goes for a candidate's own vote, and for a node whose removal is under way.", func() {
+			c.Fail("%s has been elected by %s, who are a majority neither of %s nor of %s.", c.names(int(elected.Load())), c.names(pair...), listText(c.members), listText(others))
+		})
+	}
+	c.Heal(c.g)
+	c.serves(c.g.All()...)
+}
+
+func removedReturns(s *script.Script) {
+	const calm, tries = 2 * time.Second, 4 // a busy machine may cause an election too
+	c := start(s, 3, 3)
+	leader, followers := c.nextAct()
+	removed, rest := followers[1], side(leader, followers[0])
+	c.Split(c.g, rest)
+	c.change(rest, rest...)
+	c.Sleep(electionTime / 2)
+	c.Note(c.names(removed), "knows nothing of that, and stands for election")
+	c.Heal(c.g)
+
+	for range tries {
+		c.serves(rest...)
+		leader := c.g.Leader()
+		fails := func() bool {
+			c.Sleep(20 * time.Millisecond)
+			return !c.Send(c.g, leader, probe, c.Limit()).OK()
+		}
+		if !c.Within(calm, fails) {
+			return
+		}
+		c.Note(c.names(leader), "is deposed")
+	}
+	c.Suspect("A removed node that hears from no leader stands for election again and again. Go on sending it the log, or let voters ignore candidates while they have a leader.", func() {
+		c.FailLate(calm, "Since %s came back, %d leaders in a row have each lasted less than %v.", c.names(removed), tries, calm)
+	})
+}
+
+func downToOne(s *script.Script) {
+	c := start(s, 3, 3)
+	c.write("tom", "100", c.members...)
+	const alone = "One member is a quorum by itself. It must win without any reply, and commit without any."
+	for _, hint := range []string{"Once its removal is committed, a leader must step down, so that the members elect one of their own.", alone} {
+		leader, rest := c.settle(c.members...)
+		c.change(rest)
+		c.Suspect(hint, func() { c.settle(rest...) })
+		c.Kill(c.g, leader)
+	}
+	c.restart(c.members...)
+	c.Suspect(alone, func() { c.expect("tom", "100", c.members...) })
+	c.write("tom", "150", c.members...)
+	if a := c.AskAmong(c.g, c.members, c.setMembers([]int{}), c.Limit()); a.Status != http.StatusBadRequest {
+		c.Fail("The last member answered its own removal with %s. An empty list must get 400.", a)
+	}
+
+	last, removed := c.members[0], c.g.Except(c.members...)
+	c.Revive(c.g, removed...)
+	for _, node := range removed {
+		c.change(with(c.members, node))
+	}
+	c.settle()
+	c.Kill(c.g, last)
+	c.Suspect("A node that was removed and added again must stand for election, vote and count like any other.", func() { c.expect("tom", "150", removed...) })
+
+	c.change(removed)
+	leader, heir := c.settle(removed...)
+	c.change(heir, removed...)
+	c.Sleep(newsTime)
+	c.Kill(c.g, leader)
+	c.restart(heir...)
+	c.Suspect("The last member may never have heard that the change is committed. After a restart, it must use the last list in its log.", func() { c.expect("tom", "150", heir...) })
+}
+
+func replaceAll(s *script.Script) {
+	c := start(s, 6, 3, 4, 5, 6)
+	c.write("tom", "100", c.members...)
+	c.ForceSnapshot(c.g, "filler")
+	c.Kill(c.g, 1, 2, 3)
+	c.Revive(c.g, 1, 2)
+	c.Suspect("No client has written since the election. A new leader must append an entry by itself, or it never commits one of its term.", func() {
+		c.changeWhileIdle(c.members, 1, 2)
+	})
+	for _, old := range []int{3, 2, 1} {
+		c.Revive(c.g, old+3)
+		c.changeWhileIdle(with(c.members, old+3), c.members...)
+		if old == 3 {
+			c.Sleep(electionTime / 2) // only heartbeats show who is running
+		}
+		c.changeWhileIdle(without(c.members, old), c.members...)
+		c.settle(c.members...)
+		if old != 3 {
+			c.Kill(c.g, old)
+		}
+	}
+	c.expect("tom", "100", 4, 5, 6)
+	c.write("tom", "150", 4, 5, 6)
+	c.settle(4, 5, 6)
+
+	c.Kill(c.g, 4, 5, 6)
+	c.Split(c.g, side(1, 2, 3), side(4, 5, 6))
+	c.Revive(c.g, 1, 2, 3, 4, 5)
+	c.Suspect("The old machines have gone back to an earlier list. Each must use the last list in its log.", func() { c.servesNot(electionTime, 1, 2, 3) })
+	c.expect("tom", "150", 4, 5)
+	c.Heal(c.g)
+	c.expect("tom", "150", 4, 5)
+}

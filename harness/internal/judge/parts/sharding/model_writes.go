@@ -1,0 +1,139 @@
+package sharding
+
+import (
+	"fmt"
+	"net/http"
+
+	"zeyrho/harness/internal/judge/parts/script"
+)
+
+// write is a put, a delete or a transaction. It may be sent more than once if it has a session.
+type write struct {
+	request script.Request
+	effect  script.Txn
+	needs   string // for a delete, the key that must exist
+
+	session *session // nil if it has none
+	number  int
+	first   *script.Answer // nil until a group that serves its keys has answered
+}
+
+// session is a client that numbers its writes.
+type session struct {
+	name, alias string
+	writes      []*write
+}
+
+func putOf(key, value string) *write {
+	return &write{request: script.Put(key, value), effect: script.Txn{Put: map[string]string{key: value}}}
+}
+
+func deleteOf(key string) *write {
+	return &write{request: script.Delete(key), effect: script.Txn{Delete: []string{key}}, needs: key}
+}
+
+func txnOf(t script.Txn) *write { return &write{request: script.Transact(t), effect: t} }
+
+// onCondition makes a put a compare-and-set.
+func (w *write) onCondition(version int) *write {
+	w.request = w.request.If(version)
+	w.effect.If = map[string]int{w.effect.Keys()[0]: version}
+	return w
+}
+
+// openSession opens a session at g.
+func (m *model) openSession(g *script.Group) *session {
+	m.sessions++
+	s := &session{alias: fmt.Sprint("s", m.sessions)}
+	q := script.OpenSession()
+	q.Text = "open session " + s.alias
+	s.name = m.Expect(g, q, http.StatusCreated, http.StatusOK).Session
+	return s
+}
+
+// next makes w the session's next write.
+func (s *session) next(w *write) *write {
+	s.writes = append(s.writes, w)
+	w.session, w.number = s, len(s.writes)
+	w.request = w.request.Numbered(s.name, s.alias, w.number)
+	return w
+}
+
+// put writes a new value at the group that serves the key.
+func (m *model) put(key string) { m.send(m.shardOf(key).owner, putOf(key, m.newValue())) }
+
+// send sends a write to g, for the first time or again.
+func (m *model) send(g *script.Group, w *write) {
+	a := m.Ask(g, w.request)
+	switch {
+	case a.Status == http.StatusGone:
+		m.Fail("%s answered “%s” with 410. A session is good at every group, whichever of them has opened it.", g.Name, w.request.Text)
+	case w.first != nil:
+		m.judgeCopy(g, w, a)
+	case m.judgeRefusal(g, w.request, a, w.effect.Keys()...):
+		if w.session == nil {
+			m.Omit(a.Line)
+		}
+	default:
+		w.first = &a
+		m.judgeOutcome(g, w, a)
+	}
+}
+
+// judgeCopy judges the answer to a write that has been answered before.
+func (m *model) judgeCopy(g *script.Group, w *write, a script.Answer) {
+	repeats := a.Status == w.first.Status && (!a.OK() || a.Version == w.first.Version)
+	refuses := a.Status == wrongGroup && m.elsewhere(g, w.effect.Keys()...) != nil
+	isStraggler := w.number < len(w.session.writes)
+	switch {
+	case repeats, refuses, isStraggler && a.Status == http.StatusConflict:
+	case isStraggler:
+		m.Fail("%s answered a late copy of “%s” with %s. The first answer was %s. A copy must get that answer or 409, and change nothing.", g.Name, w.request.Text, a, w.first)
+	default:
+		m.Fail("%s answered a retry of “%s” with %s, but the first answer was %s. A retry must get the first answer, and change nothing.", g.Name, w.request.Text, a, w.first)
+	}
+}
+
+// judgeOutcome judges the first answer of a group that serves all keys of w.
+func (m *model) judgeOutcome(g *script.Group, w *write, a script.Answer) {
+	want, why := http.StatusOK, "it must succeed"
+	for key, version := range w.effect.If {
+		if now := m.shardOf(key).items[key].Version; now != version {
+			want, why = http.StatusPreconditionFailed, "its condition does not hold, so the answer must be 412"
+		}
+	}
+	if w.needs != "" && m.shardOf(w.needs).items[w.needs].Version == 0 {
+		want, why = http.StatusNotFound, "there is no such key, so the answer must be 404"
+	}
+	switch {
+	case want == http.StatusOK && a.OK():
+		m.noteWritten(g, w.effect, a.Version)
+	case a.Status != want:
+		m.Fail("%s answered “%s” with %s, but %s.", g.Name, w.request.Text, a, why)
+	}
+}
+
+// noteWritten notes a write that g has acknowledged.
+func (m *model) noteWritten(g *script.Group, effect script.Txn, version int) {
+	effect.If = nil
+	for _, key := range effect.Keys() {
+		sh := m.shardOf(key)
+		if version <= sh.highest[key] && !m.ignoresCounter {
+			m.Fail("%s gave %s version %d, but that key has already had version %d. A key's versions must only grow, or an old If-Match may hold again.", g.Name, key, version, sh.highest[key])
+		}
+		sh.highest[key] = version
+		delete(sh.items, key)
+		if value, isPut := effect.Put[key]; isPut {
+			sh.items[key] = script.Item{Key: key, Value: []byte(value), Version: version}
+		}
+	}
+}
+
+// advanceCounter has g hand out n versions, to a key that no script looks at.
+func (m *model) advanceCounter(g *script.Group, n int) {
+	key := m.fillerKey(g)
+	for range n {
+		m.Omit(m.Expect(g, script.Put(key, "x").Harmless(), http.StatusOK).Line)
+	}
+	m.Note(g.Name, "gets %d writes of another shard", n)
+}

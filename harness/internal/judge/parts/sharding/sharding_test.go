@@ -1,0 +1,60 @@
+package sharding
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/internal/judge/parts/script"
+)
+
+// The questions themselves are tested against running stores, in ../judge/parts_test.go.
+
+func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
+	var taken []int
+	var actions []action
+	for i := range 150 {
+		actions = append(actions, func(*conversation) {
+			if i == 3 || i == 70 || i == 149 {
+				taken = append(taken, i)
+			}
+		})
+	}
+	play := func(actions []action) *script.Failure {
+		taken = nil
+		for _, act := range actions {
+			act(nil)
+		}
+		switch len(taken) {
+		case 3:
+			return &script.Failure{Story: make([]script.Line, len(actions))}
+		case 2: // not the failure that is being shrunk
+			return &script.Failure{Waited: time.Second}
+		}
+		return nil
+	}
+	assert.Len(t, shrink(actions, play(actions), play).Story, 3)
+}
+
+func TestATimeoutIsNotShrunk(t *testing.T) {
+	late := &script.Failure{Waited: time.Second}
+	assert.Same(t, late, shrink(make([]action, 10), late, nil))
+}
+
+func TestAMoversStepsChooseTheHint(t *testing.T) {
+	taken := func(do string, move int, group string) passage {
+		return passage{step{do, "t", move}, group, http.StatusOK}
+	}
+	frozen, installed := taken(freeze, 1, "a"), taken(install, 1, "b")
+	for want, passages := range map[string][]passage{
+		`^suspicion$`: {frozen, frozen, installed, taken(drop, 1, "a"), taken(freeze, 2, "b"), installed, taken(install, 2, "c")},
+		`^Move 1 has frozen the shard.* suspicion$`:     {frozen},
+		`^Move 1 was sent to two destinations, b and c`: {frozen, installed, taken(install, 1, "c")},
+		`^The drop of move 1 came before`:               {frozen, taken(drop, 1, "a")},
+		`^Move 2 began before move 1 had ended`:         {frozen, taken(freeze, 2, "b")},
+	} {
+		assert.Regexp(t, want, diagnose(passages, "suspicion"))
+	}
+}

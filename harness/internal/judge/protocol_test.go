@@ -1,0 +1,100 @@
+package judge
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/judge/stages"
+)
+
+// The ways to spoil each kind of answer. They are arguments of wrongStore.
+const (
+	statusOnly   = "status"
+	newVersion   = "status etag-unquoted etag-repeated"
+	knownVersion = "status etag-too-high"
+	valueRead    = "status etag-too-high body"
+	pageOfKeys   = "body more"
+	jsonBody     = "status body"
+)
+
+type protocolRow struct{ method, path, header, spoilers string }
+
+// protocolRows repeats the tables of scenario/try_protocol.go, by the question that begins with them.
+var protocolRows = map[string][]protocolRow{
+	"hello": {
+		{"GET", "/kv/seats", "", statusOnly},
+		{"PUT", "/kv/seats", "", newVersion},
+		{"GET", "/kv/seats", "", valueRead},
+		{"PUT", "/kv/seats", `If-Match: "1"`, newVersion},
+		{"PUT", "/kv/seats", `If-Match: "1"`, knownVersion},
+		{"DELETE", "/kv/seats", `If-Match: "1"`, knownVersion},
+		{"PUT", "/kv/seats", "If-None-Match: *", knownVersion},
+		{"GET", "/kv/seats", "", valueRead},
+		{"PUT", "/kv/a%20b", "If-None-Match: *", newVersion},
+		{"GET", "/kv?limit=1", "", pageOfKeys},
+		{"GET", "/kv?prefix=a&after=a", "", pageOfKeys},
+		{"DELETE", "/kv/a%20b", "", newVersion},
+		{"DELETE", "/kv/a%20b", "", statusOnly},
+		{"DELETE", "/kv/a%20b", `If-Match: "3"`, statusOnly},
+		{"PUT", "/kv/k%C3%A4se", "", newVersion},
+		{"GET", "/kv/k%C3%A4se", "", valueRead},
+		{"GET", "/kv?prefix=k%C3%A4", "", pageOfKeys},
+		{"PUT", "/kv/seats", "", newVersion},
+		{"GET", "/kv/seats", "", valueRead},
+		{"PUT", "/kv/large", "", statusOnly},
+		{"GET", "/kv/large", "", "body"},
+	},
+	"lost-reply": {
+		{"POST", "/sessions", "", jsonBody},
+		{"PUT", "/kv/seats", "/1'", newVersion},
+		{"PUT", "/kv/seats", "/2'", newVersion},
+		{"PUT", "/kv/seats", "/2'", knownVersion},
+		{"PUT", "/kv/seats", "/1'", statusOnly},
+		{"PUT", "/kv/seats", "nobody/1", statusOnly},
+		{"GET", "/kv/seats", "", valueRead},
+		{"DELETE", "/kv/seats", "", newVersion},
+	},
+	"multi-key": {
+		{"PUT", "/kv/alice", "", newVersion},
+		{"POST", "/txn", "", jsonBody},
+		{"GET", "/kv/alice", "", statusOnly},
+		{"GET", "/kv/bob", "", valueRead},
+		{"POST", "/txn", "", statusOnly},
+		{"GET", "/kv/carol", "", statusOnly},
+		{"GET", "/kv/bob", "", valueRead}, // after a restart
+		{"GET", "/kv/alice", "", statusOnly},
+		{"DELETE", "/kv/bob", "", newVersion},
+	},
+}
+
+func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
+	t.Parallel()
+	for name, rows := range protocolRows {
+		q := (&options{onlyScenario: name}).questions()[0]
+		for i, row := range rows {
+			for spoiler := range strings.FieldsSeq(row.spoilers) {
+				t.Run(fmt.Sprint(name, " ", i+1, " ", spoiler), func(t *testing.T) {
+					f := askRows(t, q, "spoils", fmt.Sprint("answer-", i+1), spoiler)
+					require.Equal(t, check.Violation, f.Verdict, f.Reason)
+					asked, _, _ := strings.Cut(f.Reason, "\n")
+					assert.Contains(t, asked, strings.TrimPrefix("-X "+row.method+" ", "-X GET ")+"'http://127.0.0.1:7070"+row.path+"'")
+					assert.Contains(t, asked, row.header)
+				})
+			}
+		}
+	}
+}
+
+// askRows asks the wrong store q, and returns the finding that decides. A wrong answer ends the run
+// before it needs a client, so none is started.
+func askRows(t *testing.T, q question, args ...string) check.Finding {
+	store := stages.Yours{Command: append([]string{wrongStore(t, noChallenge)}, args...), Client: []string{"false"}, Dir: t.TempDir(), Tell: func(string) {}}
+	cell := q.Cells[0]
+	cell.Bare = true
+	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Scenario, cell, 1)).finding
+}

@@ -1,0 +1,279 @@
+package mapping
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// Inference is what samples say about a store's messages.
+type Inference struct {
+	Map        Map              // the given map, with the changes that the samples call for
+	Changes    []string         // a sentence for each change, which ends with its setting
+	Unreadable []string         // a sentence for each thing that Map still leaves unreadable
+	Unseen     []raftwatch.Kind // those of Raft's three messages that were not sent
+	OtherPaths []string         // requests that are none of Raft's messages
+}
+
+// Infer compares the samples with a given map. Where a name in that map fits them, it stays. For any other
+// message or field it makes a guess, but only if exactly one candidate fits.
+func (s *Samples) Infer(given Map) Inference {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	in := &inferrer{Inference: Inference{Map: given.clone()}, byPath: s.byPath}
+	in.inferPaths()
+	for _, kind := range []raftwatch.Kind{raftwatch.RequestVote, raftwatch.AppendEntries, raftwatch.InstallSnapshot} {
+		exchanges := in.byPath[in.Map.path(kind)]
+		if exchanges == nil {
+			in.Unseen = append(in.Unseen, kind)
+		}
+		in.inferNames(requestOf(kind), requests(exchanges))
+		in.inferNames(replyTo(kind), replies(exchanges))
+		if kind == raftwatch.AppendEntries {
+			in.inferNames(entry, in.entries(exchanges))
+		}
+	}
+	in.inferOffsets()
+	if in.Unreadable == nil {
+		in.checkReadable()
+	}
+	return in.Inference
+}
+
+type inferrer struct {
+	Inference
+	byPath map[string][]Exchange
+}
+
+func (in *inferrer) noteChange(format string, args ...any) {
+	in.Changes = append(in.Changes, fmt.Sprintf(format, args...))
+}
+
+func (in *inferrer) noteUnreadable(format string, args ...any) {
+	in.Unreadable = append(in.Unreadable, fmt.Sprintf(format, args...))
+}
+
+// pathGuesses holds what the last part of each message's path usually contains. An earlier guess takes precedence.
+var pathGuesses = []struct {
+	kind raftwatch.Kind
+	like *regexp.Regexp
+}{
+	{raftwatch.PreVote, regexp.MustCompile(`prevote[^/.]*$`)},
+	{raftwatch.RequestVote, regexp.MustCompile(`(vote|elect|ballot)[^/.]*$`)},
+	{raftwatch.InstallSnapshot, regexp.MustCompile(`(snap|install)[^/.]*$`)},
+	{raftwatch.AppendEntries, regexp.MustCompile(`(append|entr|replicat|log)[^/.]*$`)},
+}
+
+func (in *inferrer) inferPaths() {
+	in.OtherPaths = slices.DeleteFunc(slices.Sorted(maps.Keys(in.byPath)), func(path string) bool {
+		_, known := findKind(path, in.Map.path)
+		return known
+	})
+	var missing []raftwatch.Kind
+	for _, guess := range pathGuesses {
+		if in.byPath[in.Map.path(guess.kind)] != nil {
+			continue
+		}
+		path, found := only(in.OtherPaths, func(path string) bool { return guess.like.MatchString(raftwatch.FoldName(path)) })
+		if !found {
+			missing = append(missing, guess.kind)
+			continue
+		}
+		in.Map.setPath(guess.kind, path)
+		in.OtherPaths = slices.DeleteFunc(in.OtherPaths, func(other string) bool { return other == path })
+		in.noteChange("POST %s looks like %s: %[2]s=%s", path, guess.kind, shortPath(path))
+	}
+	for _, kind := range missing {
+		if len(in.OtherPaths) > 0 && (kind == raftwatch.RequestVote || kind == raftwatch.AppendEntries) {
+			in.noteUnreadable("No message is called %s. Your nodes send %s. If it is one of these: %[1]s=PATH", kind, quoteAll(in.OtherPaths))
+		}
+	}
+}
+
+// only returns the one name that fits and that a Map can hold. It returns false if there are none, or several.
+func only(names []string, fits func(string) bool) (string, bool) {
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !validName.MatchString(name) || !fits(name) })
+	if len(names) != 1 {
+		return "", false
+	}
+	return names[0], true
+}
+
+// quoteAll lists names that a store has chosen.
+func quoteAll(names []string) string {
+	const most = 8
+	var quoted []string
+	for _, name := range names[:min(len(names), most)] {
+		quoted = append(quoted, fmt.Sprintf("%.40q", name))
+	}
+	return strings.Join(quoted, ", ")
+}
+
+// sample is a JSON object, and the node whose request it belongs to.
+type sample struct {
+	jsonObject
+	from int
+}
+
+func requests(exchanges []Exchange) (all []sample) {
+	for _, e := range exchanges {
+		all = append(all, sample{parseObject(e.Request), e.From})
+	}
+	return all
+}
+
+func replies(exchanges []Exchange) (all []sample) {
+	for _, e := range exchanges {
+		all = append(all, sample{parseObject(e.Reply), e.From})
+	}
+	return all
+}
+
+// entries returns the last entry of each AppendEntries.
+func (in *inferrer) entries(exchanges []Exchange) (all []sample) {
+	for _, request := range requests(exchanges) {
+		if last := in.lastEntry(request); last != nil {
+			all = append(all, sample{parseObject(last), request.from})
+		}
+	}
+	return all
+}
+
+func (in *inferrer) lastEntry(request sample) json.RawMessage {
+	var entries []json.RawMessage
+	if json.Unmarshal(request.get(in.Map.name(field{"AppendEntries", "Entries"})), &entries) != nil || len(entries) == 0 {
+		return nil
+	}
+	return entries[len(entries)-1]
+}
+
+// get returns the value of a field, or nil.
+func (o jsonObject) get(name string) json.RawMessage { return o[o.spelling(name)] }
+
+// inferNames finds the store's names for the fields of one kind of object.
+func (in *inferrer) inferNames(of object, samples []sample) {
+	spelt := jsonObject{}
+	for _, s := range samples {
+		maps.Copy(spelt, s.jsonObject)
+	}
+	take := func(name string) bool {
+		found := spelt.spelling(name)
+		delete(spelt, found)
+		return found != ""
+	}
+	missing := fieldsWhere(func(f field) bool { return f.of == of && !take(in.Map.name(f)) })
+	unknown := func() []string { return slices.Sorted(maps.Keys(spelt)) }
+
+	var unguessed []field
+	for _, f := range missing {
+		name, found := only(unknown(), func(name string) bool { return sameName(name, f.name) })
+		if !found {
+			name, found = only(unknown(), func(name string) bool { return looksLike(f, name, samples) })
+		}
+		if !found {
+			unguessed = append(unguessed, f)
+			continue
+		}
+		take(name)
+		if f.name == "VoteGranted" && sameName(name, "Success") && in.Map.names[f] == "" { // the judge reads both
+			continue
+		}
+		in.Map.setName(f, name)
+		in.noteChange("In %s, %s looks like %s: %s=%[2]s", of, name, f.name, f.setting())
+	}
+
+	for _, f := range unguessed { // if no field is left that it could be, it is zero, as on the pages
+		candidates := slices.DeleteFunc(unknown(), func(name string) bool { return !hasType(samples, name, guesses[f.name].begins) })
+		if len(candidates) > 0 && isNeeded(f) {
+			in.noteUnreadable("%s has no field %s, but it has %s. If it is one of these: %s=NAME", of, f.name, quoteAll(candidates), f.setting())
+		}
+	}
+}
+
+// isNeeded reports whether the judge would misread a store that has f under an unknown name. A store may
+// do without the others, or raftwatch.Read notices that they are missing.
+func isNeeded(f field) bool {
+	switch f.of {
+	case "InstallSnapshot":
+		return f.name == "Term"
+	case "InstallSnapshotReply":
+		return false
+	}
+	return f.name != "LeaderID" && f.name != "Index"
+}
+
+// inferOffsets finds where the store begins to count. Without a sample that shows it, the given setting stays.
+func (in *inferrer) inferOffsets() {
+	votes := requests(in.byPath[in.Map.path(raftwatch.RequestVote)])
+	if offset, consistent := senderOffset(votes, in.Map.name(field{"RequestVote", "CandidateID"})); consistent {
+		in.setOffset(&in.Map.nodesFromZero, offset == -1, fmt.Sprintf("The node with ID=%d calls itself %d", votes[0].from, votes[0].from+offset))
+	}
+
+	appends := requests(in.byPath[in.Map.path(raftwatch.AppendEntries)])
+	appends = slices.DeleteFunc(appends, func(request sample) bool { return in.lastEntry(request) == nil })
+	if prev, seen := lowest(appends, in.Map.name(field{"AppendEntries", "PrevLogIndex"})); seen && (prev == 0 || prev == -1) {
+		in.setOffset(&in.Map.indexesFromZero, prev == -1, fmt.Sprintf("The first entry comes after index %d", prev))
+	}
+	if term, seen := lowest(appends, in.Map.name(field{"AppendEntries", "PrevLogTerm"})); seen && (term == 0 || term == -1) {
+		in.setOffset(&in.Map.emptyTermMinusOne, term == -1, fmt.Sprintf("An empty log ends in term %d", term))
+	}
+}
+
+func (in *inferrer) setOffset(isLowered *bool, lowered bool, evidence string) {
+	for _, o := range in.Map.offsets() {
+		if o.isLowered != isLowered || *isLowered == lowered {
+			continue
+		}
+		*isLowered = lowered
+		value := o.pages
+		if lowered {
+			value = o.lowered
+		}
+		in.noteChange("%s: %s=%s", evidence, o.name, value)
+	}
+}
+
+// lowest returns the lowest number in a field, and whether any sample has the field. Where it is left out, it is zero.
+func lowest(samples []sample, name string) (n int, seen bool) {
+	for i, s := range samples {
+		value, _, ok := readNumber(s.get(name))
+		seen = seen || ok
+		if i == 0 || value < n {
+			n = value
+		}
+	}
+	return n, seen
+}
+
+// senderOffset reports whether a field always holds its sender's ID plus offset, which is 0 or -1.
+func senderOffset(samples []sample, name string) (offset int, consistent bool) {
+	offsets, seen := map[int]bool{}, false
+	for _, s := range samples {
+		n, _, ok := readNumber(s.get(name))
+		offset, seen = n-s.from, seen || ok
+		offsets[offset] = true
+	}
+	return offset, seen && len(offsets) == 1 && (offset == 0 || offset == -1)
+}
+
+// checkReadable translates the samples, and notes the first of each kind that the judge cannot read.
+func (in *inferrer) checkReadable() {
+	for _, kind := range kinds {
+		for _, e := range in.byPath[in.Map.path(kind)] {
+			_, body := in.Map.RequestToPages(e.Path, e.Request)
+			m, err := raftwatch.Read(string(kind), body)
+			if err == nil && e.Reply != nil {
+				_, err = m.ReadReply(in.Map.ReplyToPages(e.Path, e.Reply))
+			}
+			if err != nil {
+				in.noteUnreadable("POST %s cannot be read as %v. If a field has another name: OURS=YOURS", e.Path, err)
+				break
+			}
+		}
+	}
+}

@@ -1,0 +1,227 @@
+package raftrules
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// playedCluster is the played nodes of a conversation, and the network between them and the node. They
+// answer as right nodes do. A script decides whose timer runs out, and which messages are late or lost.
+type playedCluster struct {
+	peers []*peer
+	watch *raftwatch.Watch // sees every message, those between two played nodes too
+	loses func(*call) bool // picks the node's messages that are lost, unless the script takes care of them
+
+	term      int                // the latest term in which a played node has led or asked, or the node has won
+	leader    *peer              // the played node that has won that term, or nil
+	nodeLeads bool               // whether the node is taken to lead that term
+	base      raftwatch.Position // where the node's log ends when the script begins
+
+	maxCommit        int // the highest commit index that the node may have
+	nodeActivity     activity
+	leaderWasRefused bool   // a played follower has refused the node's entries for want of earlier ones
+	afterMessage     func() // if set, it is called whenever watch has seen a message
+}
+
+// activity is what a node has been seen to do.
+type activity struct {
+	accepted  bool // it has acknowledged entries
+	committed bool // it has committed entries as the leader
+}
+
+// addPeers makes the played nodes around the node with that number, unless they exist.
+func (c *conversation) addPeers(id int) {
+	if c.watch != nil {
+		return
+	}
+	c.watch = raftwatch.NewWatch(history.NewRecorder(history.Header{}), c.clusterSize)
+	for other := 1; other <= c.clusterSize; other++ {
+		if other != id {
+			c.peers = append(c.peers, &peer{id: other, clusterSize: c.clusterSize, log: []int{0}})
+		}
+	}
+}
+
+func (c *conversation) firstPeer() *peer  { return c.peers[0] }
+func (c *conversation) secondPeer() *peer { return c.peers[1] }
+func (c *conversation) lastPeer() *peer   { return c.peers[len(c.peers)-1] }
+
+// peer returns the played node with that number.
+func (c *conversation) peer(id int) *peer {
+	return c.peers[slices.IndexFunc(c.peers, func(p *peer) bool { return p.id == id })]
+}
+
+// peerWith returns a played node whose log has entry, or nil.
+func (c *conversation) peerWith(entry raftwatch.Position) *peer {
+	if i := slices.IndexFunc(c.peers, func(p *peer) bool { return p.hasEntry(entry) }); i >= 0 {
+		return c.peers[i]
+	}
+	return nil
+}
+
+// mostUpToDate returns the first of the played nodes whose logs are the most up to date.
+func (c *conversation) mostUpToDate() *peer {
+	best := c.firstPeer()
+	for _, p := range c.peers {
+		if best.lastEntry().Before(p.lastEntry()) {
+			best = p
+		}
+	}
+	return best
+}
+
+func (c *conversation) noteMessage() {
+	if c.afterMessage != nil {
+		c.afterMessage()
+	}
+}
+
+// The values for playedCluster.loses.
+func nothing(*call) bool      { return false }
+func everything(*call) bool   { return true }
+func hasEntries(m *call) bool { return len(m.Entries) > 0 }
+
+// settle answers or loses a message that the script has left alone. A request for votes is always lost,
+// because the script decides when the node wins.
+func (c *conversation) settle(m *call) {
+	switch {
+	case m == nil || m.handled:
+	case m.isKind(raftwatch.RequestVote) || c.loses(m):
+		m.drop()
+	default:
+		m.answer()
+	}
+}
+
+// noteRequest notes that the node has sent m.
+func (c *conversation) noteRequest(m *call) {
+	m.watched = c.watch.RecordSent(c.nodeID, m.to, m.Message)
+	if m.Commit > c.maxCommit {
+		c.nodeActivity.committed, c.maxCommit = true, m.Commit
+		c.understandsAcks.Store(true)
+	}
+	if m.isKind(raftwatch.AppendEntries) && m.Commit > m.End().Index {
+		c.commitsBeyondMessages.Store(true)
+	}
+}
+
+// deliverToPeer lets m reach its played node, unless it has, and keeps the reply back. If that cannot be,
+// it loses m and returns false.
+func (c *conversation) deliverToPeer(m *call) bool {
+	if m.hold().delivered {
+		return true
+	}
+	p, request := c.peer(m.to), m.Message
+	var covered []int
+	if m.isKind(raftwatch.InstallSnapshot) { // it is committed, so some played node has its entries
+		source := c.peerWith(m.Last)
+		if source == nil {
+			m.drop()
+			return false
+		}
+		covered = source.log[:m.Last.Index+1]
+	}
+	if m.isKind(raftwatch.RequestVote) && !c.entriesHaveTerms() { // such a store says nothing about its log yet
+		request.Last = p.lastEntry()
+	}
+
+	if lost, found := p.committedEntryReplacedBy(request); found {
+		m.arrived()
+		c.failUnrelated("leads, and replaces entry %v, which is committed", lost)
+	}
+
+	m.watched.RecordDelivery()
+	m.reply = p.handleRequest(c.nodeID, request, covered)
+	m.delivered, m.logEnd = true, p.lastEntry().Index
+	c.leaderWasRefused = c.leaderWasRefused || m.FromLeader() && !m.reply.Success && m.reply.Term == m.Term
+	m.watched.RecordReply(m.reply)
+	c.noteMessage()
+	return true
+}
+
+// exchangeBetween passes m from one played node to another, and the reply back.
+func (c *conversation) exchangeBetween(from, to *peer, m raftwatch.Message) {
+	watched := c.watch.RecordSent(from.id, to.id, m)
+	watched.RecordDelivery()
+	c.returnReply(watched, to.handleRequest(from.id, m, nil))
+}
+
+// returnReply passes the reply to a played node's request back to that node.
+func (c *conversation) returnReply(watched *raftwatch.Call, r raftwatch.Reply) {
+	watched.RecordReply(r)
+	watched.RecordReplyArrived()
+	c.peer(watched.From).handleReply(watched.To, watched.Message, r)
+	c.noteMessage()
+}
+
+// dispatch lets a played node send the node m, which does not arrive yet.
+func (c *conversation) dispatch(from *peer, m raftwatch.Message) *raftwatch.Call {
+	watched := c.watch.RecordSent(from.id, c.nodeID, m)
+	c.noteMessage()
+	return watched
+}
+
+// deliverToNode lets a dispatched request arrive, and passes the reply back.
+func (c *conversation) deliverToNode(watched *raftwatch.Call) raftwatch.Reply {
+	watched.RecordDelivery()
+	r := c.post(watched.From, watched.Message)
+	if !c.hasTerms() {
+		r.Term = 0
+	}
+	c.nodeActivity.accepted = c.nodeActivity.accepted || r.Success && len(watched.Entries) > 0
+
+	// Such a node may answer with its commit index, and take none of the entries.
+	mayHaveSkipped := c.repliesHaveExtraFields() && watched.Kind == raftwatch.AppendEntries && watched.Prev.Index < c.maxCommit
+	c.maxCommit = max(c.maxCommit, watched.Commit, watched.Last.Index)
+	if mayHaveSkipped && r.Success {
+		watched.RecordReply(r)
+		c.noteMessage()
+	} else {
+		c.returnReply(watched, r)
+	}
+	return r
+}
+
+// send lets a played node send the node m, and returns the reply.
+func (c *conversation) send(from *peer, m raftwatch.Message) raftwatch.Reply {
+	return c.deliverToNode(c.dispatch(from, m))
+}
+
+// post sends m over the network and returns the reply. It ends the conversation if there is none.
+func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
+	arrived := c.recordMessage(from, c.nodeID, m.String())
+	status, body, err := c.postRaw(from, m)
+	arrived()
+	if errors.Is(err, context.DeadlineExceeded) {
+		c.failureUnrelated = true
+		c.endOnTimeout("does not reply to this " + string(m.Kind))
+	}
+	if err != nil {
+		c.loses = everything
+		c.watchMessages(func(*call) {}) // it may be about to exit, which says more
+		c.failUnrelated("hung up on this %s instead of replying", m.Kind)
+	}
+	if status != http.StatusOK {
+		c.failUnrelated("answered POST %s%s with status %d", raftwatch.Path, m.Kind, status)
+	}
+	r, err := m.ReadReply(body)
+	if err != nil {
+		c.replyUnreadable = true
+		c.failUnrelated("answered this %s with %.60q, which the judge cannot read as %v", m.Kind, body, err)
+	}
+	c.recordMessage(c.nodeID, from, r.Describe(m))()
+	c.peerPorts.noteTerm(r.Term)
+	return r
+}
+
+// postRaw is like post, but returns the answer as it comes.
+func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
+	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
+	defer cancel()
+	return c.exchange(ctx, http.MethodPost, "http://"+c.nodes+raftwatch.Path+string(m.Kind), string(c.encodeRequest(from, m)))
+}

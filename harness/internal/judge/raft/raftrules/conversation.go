@@ -1,0 +1,291 @@
+package raftrules
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+const (
+	// maxWait is how long a node may take to do what it must. It allows for election timeouts of
+	// up to two seconds, twice over.
+	maxWait = 5 * time.Second
+	// initialWatchTime is how long a node is given, at first, to do what it must not.
+	initialWatchTime = 250 * time.Millisecond
+	// pollInterval is how often a wait looks at something other than the node's messages.
+	pollInterval = 20 * time.Millisecond
+	// enoughMessages is how many messages, within maxWait, show that a node and the judge both get to run.
+	enoughMessages = 50
+	// termJump is how far the played nodes jump ahead, so that a node's own elections do not get there first.
+	termJump = 100
+)
+
+// conversation is one node, and the others that are played for it. Only one goroutine speaks.
+type conversation struct {
+	*session
+	ctx        context.Context
+	cancel     func()
+	rec        *history.Recorder
+	client     http.Client
+	tasks      sync.WaitGroup // the played nodes' servers, and clients
+	skipsQueue bool           // others wait for it, so it does not wait to be admitted
+
+	clusterSize int           // how many nodes the cluster has
+	watchTime   time.Duration // how long watchMessages takes
+
+	node           Node
+	nodeID         int       // the node's number; 0 while it does not run
+	started        time.Time // when its latest start began
+	clients, nodes string
+	peerPorts      *peerPorts
+	playedCluster
+
+	verdict           Verdict
+	observed          string
+	lacksPrerequisite bool // see skipUnlessPrerequisite
+	replyUnreadable   bool // a reply could not be read, which has nothing to do with the rule
+	failureUnrelated  bool // what went wrong need not be the rule's doing
+	restsOnClock      bool // the node did not act in time
+	retryable         bool // a timer got in the way, so another attempt may tell more
+}
+
+func (s *session) newConversation(ctx context.Context) *conversation {
+	c := &conversation{session: s, rec: history.NewRecorderBy(history.Header{}, s.Now), clusterSize: 3, watchTime: initialWatchTime, verdict: Kept}
+	c.loses = nothing
+	s.begun.Add(1)
+	c.ctx, c.cancel = context.WithCancel(ctx)
+	c.client = http.Client{
+		Transport:     s.network,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	return c
+}
+
+// run calls script in a goroutine of its own, which end can end.
+func (c *conversation) run(script func(*conversation)) {
+	var speaker sync.WaitGroup
+	speaker.Go(func() { script(c) })
+	speaker.Wait()
+}
+
+// close kills the node before anybody hangs up on it, so that it has nothing to complain about.
+func (c *conversation) close() {
+	if c.node != nil {
+		c.node.Kill()
+	}
+	c.cancel()
+	c.tasks.Wait()
+	c.done.Add(1)
+	if c.node != nil && !c.skipsQueue {
+		c.admission.leave()
+	}
+}
+
+func (c *conversation) result(r rule) Result {
+	sentence := r.sentence
+	if c.failureUnrelated && sentence != "" {
+		sentence = "That happened while the judge asked about this rule: " + sentence
+	}
+	if c.replyUnreadable {
+		sentence = ""
+	}
+	return Result{
+		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence,
+		Verdict: c.verdict, Observed: c.observed, Events: c.rec.History().Events, Node: c.node,
+		RestsOnClock: c.restsOnClock || c.verdict == Unknown, failureUnrelated: c.failureUnrelated, lacksPrerequisite: c.lacksPrerequisite,
+	}
+}
+
+// end ends the conversation with a verdict. Once the run is over, the judge kills nodes and hangs up,
+// so nothing that happens then is the node's fault.
+func (c *conversation) end(v Verdict, format string, args ...any) {
+	c.verdict, c.observed = v, fmt.Sprintf(format, args...)
+	if v == Broken && c.ctx.Err() != nil {
+		c.verdict, c.observed = Unknown, context.Cause(c.ctx).Error()
+	}
+	runtime.Goexit()
+}
+
+// require ends the conversation with a broken rule, unless ok is set. The text continues "Your node".
+func (c *conversation) require(ok bool, format string, args ...any) {
+	if !ok {
+		c.end(Broken, format, args...)
+	}
+}
+
+// failUnrelated is like require, for a node that has ended or does not reply. Nothing shows that the rule is the cause.
+func (c *conversation) failUnrelated(format string, args ...any) {
+	c.failureUnrelated = true
+	if strings.Contains(c.node.Ended(), "SIGKILL") { // a machine that is short of memory does that, so it must happen again alone
+		c.restsOnClock = true
+	}
+	c.end(Broken, format, args...)
+}
+
+// skipUnlessPrerequisite skips the rule, unless the store has what its conversation builds on. Every right store has that.
+func (c *conversation) skipUnlessPrerequisite(has bool, what string) {
+	if !has {
+		c.lacksPrerequisite = true
+		c.end(Skipped, "needs %s", what)
+	}
+}
+
+// skipUnlessApplicable skips the rule, unless it can be asked of this store. A right store may give either answer.
+func (c *conversation) skipUnlessApplicable(can bool, otherwise string) {
+	if !can {
+		c.end(Skipped, "%s", otherwise)
+	}
+}
+
+// abandonForTimer gives up this attempt: the node's timer ran out before the moment that the rule is about.
+func (c *conversation) abandonForTimer() {
+	c.retryable = true
+	c.end(Unknown, "your node's timer kept running out first")
+}
+
+// endOnTimeout ends the conversation because the node has not done something for as long as maxWait.
+func (c *conversation) endOnTimeout(what string) {
+	c.endIfMachineStarved(maxWait)
+	c.failAsLate(what)
+}
+
+// endIfMachineStarved ends the conversation without a verdict if the machine has been too busy for the last while.
+func (c *conversation) endIfMachineStarved(last time.Duration) {
+	if c.node.Starved(last) {
+		c.end(Unknown, "this machine was too busy to tell")
+	}
+}
+
+// failAsLate is like endOnTimeout, for a node that is known to have been running.
+func (c *conversation) failAsLate(what string) {
+	c.restsOnClock = true
+	c.end(Broken, "%s (the judge waited %v)", what, maxWait)
+}
+
+// endIfStopped ends the conversation if the run or the node has ended.
+func (c *conversation) endIfStopped() {
+	if c.ctx.Err() != nil {
+		c.end(Unknown, "%v", context.Cause(c.ctx))
+	}
+	if how := c.node.Ended(); how != "" {
+		c.failUnrelated("%s", how)
+	}
+}
+
+// startNode starts the node as number id, on whatever its directory holds.
+func (c *conversation) startNode(id int) {
+	c.claimNode()
+	c.addPeers(id)
+	c.startInClusterOf(id, c.openPeerPorts(id))
+}
+
+// claimNode gives the conversation its node, unless it has one.
+func (c *conversation) claimNode() {
+	if c.node == nil {
+		if !c.skipsQueue {
+			c.admission.enter(c.ctx)
+		}
+		c.node = c.NewNode()
+		c.endIfStopped() // it may have waited long for its place
+	}
+}
+
+func (c *conversation) startInClusterOf(id int, peers map[int]string) {
+	c.claimNode()
+	var err error
+	c.nodeID, c.nodeLeads, c.started = id, false, time.Now()
+	c.clients, c.nodes, err = c.node.Start(id, peers)
+	c.restsOnClock = err != nil && c.node.Ended() == ""
+	if c.restsOnClock && c.node.Starved(time.Since(c.started)) {
+		c.end(Unknown, "this machine was too busy to start your node")
+	}
+	if err != nil {
+		c.failUnrelated("%v", err)
+	}
+}
+
+// startAsFollower starts the node, unless it runs.
+func (c *conversation) startAsFollower() {
+	if c.nodeID == 0 {
+		c.startNode(c.followerID())
+	}
+}
+
+// followerID returns the number with which the node starts as a follower. Where there are no elections, node 1 would lead.
+func (s *session) followerID() int {
+	if s.holdsElections {
+		return 1
+	}
+	return 2
+}
+
+// restartNode kills the node and starts it again as number id.
+func (c *conversation) restartNode(id int) {
+	c.node.Kill()
+	c.rec.Event(history.Event{Kind: history.Fault, Node: raftwatch.NodeName(c.nodeID), Text: "kill -9, and a restart as " + raftwatch.NodeName(id)})
+	c.watch.RecordRestart(c.nodeID, false)
+	c.startNode(id)
+}
+
+// happensWithin passes each of the node's messages to done, and nil now and then, until done returns true.
+// It reports whether that happened within limit. A message that done leaves alone is settled.
+func (c *conversation) happensWithin(limit time.Duration, done func(*call) bool) bool {
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	for polls := limit / pollInterval; polls > 0; { // no clock: time in which the judge did not run must not count
+		var m *call
+		select {
+		case m = <-c.peerPorts.calls:
+			c.noteRequest(m)
+		case <-ticker.C:
+			polls--
+			c.endIfStopped()
+		}
+		happened := done(m)
+		c.settle(m)
+		if happened {
+			return true
+		}
+	}
+	return false
+}
+
+// awaitOrFail is like happensWithin, for something that the node must do. A leader that begins an election has
+// given up for want of replies, as it may.
+func (c *conversation) awaitOrFail(otherwise string, done func(*call) bool) {
+	prompt := 0 // a leader's messages that arrived while it was still waiting for the reply
+	happened := c.happensWithin(maxWait, func(m *call) bool {
+		if m != nil && m.FromLeader() && m.isAwaited() {
+			prompt++
+		}
+		if c.nodeLeads && m.isKind(raftwatch.RequestVote) && m.Term > c.term {
+			c.abandonForTimer()
+		}
+		return done(m)
+	})
+	switch {
+	case happened:
+	case prompt >= enoughMessages: // however busy the machine is, the node has had its turns
+		c.failAsLate(otherwise)
+	default:
+		c.endOnTimeout(otherwise)
+	}
+}
+
+// watchMessages passes the node's messages to check for a while. That nothing happens then proves nothing: see evidence.go.
+func (c *conversation) watchMessages(check func(*call)) {
+	c.happensWithin(c.watchTime, func(m *call) bool {
+		check(m)
+		return false
+	})
+}
+
+// pause gives the node a moment to act on what it has just heard.
+func (c *conversation) pause() { c.happensWithin(2*pollInterval, func(*call) bool { return false }) }

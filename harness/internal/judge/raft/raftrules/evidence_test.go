@@ -1,0 +1,427 @@
+package raftrules
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// The tests in this file hold the judge to its own rules: a ✓ needs evidence, and a ✗ must not be the judge's doing.
+
+// both returns a change that makes two changes.
+func both(first, second func(*raft)) func(*raft) {
+	return func(n *raft) {
+		first(n)
+		second(n)
+	}
+}
+
+func onABusyMachine(n *raft) { n.starved = true }
+
+// editReplies makes the node pass each reply to an AppendEntries through edit.
+func editReplies(edit func(n *raft, reply []byte) []byte) func(*raft) {
+	return func(n *raft) {
+		n.do.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != raftwatch.Path+string(raftwatch.AppendEntries) {
+				n.ServeHTTP(w, r)
+				return
+			}
+			recorder := httptest.NewRecorder()
+			n.ServeHTTP(recorder, r)
+			n.run(func() { w.Write(edit(n, recorder.Body.Bytes())) })
+		})
+	}
+}
+
+// withLogEnd makes a follower say where its log ends, in a field that the pages do not know.
+var withLogEnd = editReplies(func(n *raft, reply []byte) []byte {
+	o := parseObject(reply)
+	o["Tail"] = encodeJSON(n.lastIndex())
+	return encodeJSON(o)
+})
+
+func withNoOp(n *raft) {
+	n.do.lead = func() {
+		n.lead()
+		n.propose(entry{}, make(chan int, 1))
+	}
+}
+
+// withPreVote makes a node campaign only once a peer has agreed.
+func withPreVote(n *raft) {
+	n.do.campaign = func() {
+		n.resetTimer()
+		if len(n.followers) == 0 {
+			n.campaign()
+		}
+		deadline, a := n.deadline, n.voteRequest()
+		a.Term++
+		for _, f := range n.followers {
+			n.after(0, func() {
+				if r, _ := n.rpc(f.addr, raftwatch.PreVote, a); r.Success && n.deadline == deadline {
+					n.campaign()
+				}
+			})
+		}
+	}
+}
+
+func TestOtherRightNodesGetNoRedLine(t *testing.T) {
+	t.Parallel()
+	for name, change := range rightNodes {
+		t.Run(name, func(t *testing.T) {
+			results, err := askAll(t, 7, change)
+			require.NoError(t, err)
+			for _, r := range results {
+				assert.False(t, r.Verdict == Broken || r.BlocksGreenVerdict(), "%s %s: %s", r.Verdict, r.Name, r.Observed)
+			}
+		})
+	}
+}
+
+func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
+	t.Parallel()
+	cutsLate := func(n *raft) { n.snapshotEvery = 500 }
+	neverCommits := commitIf(func(*raft, int) bool { return false })
+	refusesLargeValues := func(n *raft) {
+		n.do.propose = func(command entry, client chan int) {
+			if len(command.Value) > kibibyte {
+				client <- http.StatusInternalServerError
+				return
+			}
+			n.propose(command, client)
+		}
+	}
+	waitsForReplies := func(n *raft) {
+		busy := map[*follower]bool{}
+		n.do.sendHeartbeat = func(f *follower) {
+			if !busy[f] {
+				busy[f] = true
+				n.sendHeartbeat(f)
+				busy[f] = false
+			}
+		}
+	}
+	for _, c := range []struct {
+		rule    string
+		change  func(*raft)
+		verdict Verdict
+		open    bool
+		why     string
+	}{
+		{neverRed, cutsLate, Skipped, false, "is not cut within 200 writes"},
+		{"cutting keeps what is not committed", cutsLate, Skipped, false, "is not cut within 200 writes"},
+		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not cut within 200 writes"},
+		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
+		{"a follower that lags gets every entry, large or small", refusesLargeValues, Skipped, false, "answers a large write with 500"},
+		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
+		{"an earlier term is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
+		{"two disks of three are enough", both(neverCommits, withLogEnd), Skipped, false, cannotFillInReason},
+		{"a refusal is no vote", withoutElections, Skipped, true, "needs elections"},
+		{"one disk is not enough", neverCommits, Skipped, true, "needs a leader that commits"},
+		{"an earlier term is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
+		{"one disk is not enough", commitAfter(3 * time.Second), Unknown, true, "longer than the judge had watched it"},
+		{"a lost election is followed by another", both(oneElectionOnly, onABusyMachine), Unknown, true, "too busy to tell"},
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			result := askOne(t, c.rule, c.change)
+			assert.Equal(t, c.verdict, result.Verdict)
+			assert.Equal(t, c.open, result.BlocksGreenVerdict())
+			assert.Contains(t, result.Observed, c.why)
+		})
+	}
+}
+
+func TestANodeThatStallsOnceIsAskedAgain(t *testing.T) {
+	t.Parallel()
+	var stalled atomic.Bool
+	results, err := askAll(t, 5, both(withoutElections, func(n *raft) {
+		n.do.onAppend = func(a appendArgs) reply {
+			const ofAWrittenRule = 9 // see askCommitsOnlyWhatItHas
+			if a.LeaderCommit == ofAWrittenRule && a.end() == 1 && !stalled.Swap(true) {
+				n.hang()
+			}
+			return n.onAppend(a)
+		}
+	}))
+	require.NoError(t, err)
+	assert.True(t, stalled.Load())
+	assert.Empty(t, notKept(results))
+}
+
+func TestARunThatEndsEarlyBlamesNoNode(t *testing.T) {
+	t.Parallel()
+	neverReplies := answerAppends(func(n *raft, _ http.ResponseWriter) { <-n.ctx.Done() })
+	for _, budget := range []time.Duration{maxWait / 2, 3 * maxWait / 2} { // during the first wait, and before it can be repeated
+		inSession(t, 5, both(withoutElections, neverReplies), func(t *testing.T, s *session) {
+			ctx, cancel := context.WithTimeout(s.ctx, budget)
+			defer cancel()
+			s.ctx = ctx
+			results, err := s.askAll()
+			require.NoError(t, err)
+			assert.Equal(t, Unknown, results[0].Verdict, "after %v: %s", budget, results[0].Observed)
+		})
+	}
+}
+
+func TestTheRandomLineNeedsEvidence(t *testing.T) {
+	all := activity{accepted: true, committed: true}
+	for want, tried := range map[Verdict][][]trial{
+		Kept: {
+			{{Result: Result{Verdict: Kept}, nodeActivity: activity{accepted: true}}, {Result: Result{Verdict: Kept}, nodeActivity: activity{committed: true}}},
+		},
+		Unknown: {
+			{{Result: Result{Verdict: Kept}, nodeActivity: activity{accepted: true}}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: activity{committed: true}}},
+			{{Result: Result{Verdict: Kept}, nodeActivity: all}, {Result: Result{Verdict: Unknown}, nodeActivity: all}},
+		},
+		Skipped: {
+			{{Result: Result{Verdict: Kept}, nodeActivity: all}, {Result: Result{Verdict: Skipped}, nodeActivity: all}},
+		},
+	} {
+		for _, trials := range tried {
+			assert.Equal(t, want, new(session).summariseTrials(trials).Verdict, "%+v", trials)
+		}
+	}
+}
+
+func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
+	t.Parallel()
+	sendsOnly := func(kind raftwatch.Kind, args any) func(*raft) {
+		return func(n *raft) {
+			n.do.requestVotes = func(voteArgs) { n.after(0, func() { n.rpc(n.followers[0].addr, kind, args) }) }
+		}
+	}
+	foreign := map[string]func(*raft){
+		"POST /rpc/AppendEntries":      func(n *raft) { n.do.handler = http.NotFoundHandler() },
+		`it sends POST "/rpc/Ballot"`:  sendsOnly("Ballot", 1),
+		`have no field "lastposition"`: sendsOnly(raftwatch.RequestVote, map[string]int{"Term": 1, "LastPosition": 1}),
+		"replies like those on the pages": both(func(n *raft) { n.do.tick = func() {} }, editReplies(func(_ *raft, reply []byte) []byte {
+			return bytes.Replace(reply, []byte("Success"), []byte("Fine"), 1)
+		})),
+	}
+	for _, lacks := range slices.Sorted(maps.Keys(foreign)) {
+		_, err := askAll(t, 7, foreign[lacks])
+		var got ForeignProtocolError
+		require.ErrorAs(t, err, &got, lacks)
+		assert.Contains(t, got.Lacks, lacks)
+	}
+}
+
+// withCheckQuorum makes a leader step down, in its term, unless a quorum has replied of late. A node that hears a leader ignores candidates.
+func withCheckQuorum(n *raft) {
+	heard, heardLeader := map[*follower]time.Time{}, time.Time{}
+	n.do.lead = func() {
+		n.lead()
+		for _, f := range n.followers {
+			heard[f] = time.Now()
+		}
+	}
+	n.do.call = func(f *follower, kind raftwatch.Kind, args any) (reply, bool) {
+		r, ok := n.call(f, kind, args)
+		if ok {
+			heard[f] = time.Now()
+		}
+		return r, ok && (n.role == leading || kind == raftwatch.RequestVote)
+	}
+	n.do.tick = func() {
+		live := slices.DeleteFunc(slices.Clone(n.followers), func(f *follower) bool { return time.Since(heard[f]) > 2*n.timeout })
+		if n.role == leading && 1+len(live) < n.quorum() {
+			n.role = following
+			n.releaseClients()
+		}
+		n.tick()
+	}
+	n.do.follow = func(term int) bool {
+		if term >= n.term {
+			heardLeader = time.Now()
+		}
+		return n.follow(term)
+	}
+	n.do.onVoteRequest = func(a voteArgs) reply {
+		if a.Term > n.term && (n.role == leading || time.Since(heardLeader) < n.timeout) {
+			return n.reply(false)
+		}
+		return n.onVoteRequest(a)
+	}
+}
+
+// oneEntryAtATime makes a leader send at most one entry in a message, and go back by one after a refusal.
+func oneEntryAtATime(n *raft) {
+	n.do.nextAppend = func(f *follower) appendArgs {
+		a := n.nextAppend(f)
+		a.Entries = a.Entries[:min(1, len(a.Entries))]
+		return a
+	}
+	n.do.onAppendReply = func(f *follower, a appendArgs, r reply) {
+		if f.nextIndex = max(1, a.PrevLogIndex); r.Success {
+			n.onAppendReply(f, a, r)
+		}
+	}
+}
+
+// withWholeTails makes a leader send all that a follower may lack with each heartbeat, and a follower rely on that.
+func withWholeTails(n *raft) {
+	n.do.sendHeartbeat = func(f *follower) {
+		if n.role == leading {
+			n.replicate(f)
+		}
+	}
+	n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, n.lastIndex())) }
+}
+
+// rightNodes holds right nodes that differ from the pages' node.
+var rightNodes = map[string]func(*raft){
+	"a no-op entry and a further field":              both(withNoOp, withLogEnd),
+	"a pre-vote and short timeouts":                  both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
+	"a check of the quorum, and one entry at a time": both(withCheckQuorum, oneEntryAtATime),
+	"a candidate that checks only the term, and a leader that begins after its commit index": func(n *raft) {
+		n.do.isVote = func(a voteArgs, r reply, _ bool) bool { return r.Success && n.term == a.Term }
+		n.do.lead = func() {
+			n.lead()
+			for _, f := range n.followers {
+				f.nextIndex = n.commitIndex + 1
+			}
+		}
+	},
+}
+
+// The watch sees the played nodes' messages as it sees the node's. So it would object to a cluster that cannot exist.
+func TestTheWrittenConversationsKeepTheRulesOfRaft(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		stage  int
+		change func(*raft)
+	}{"ours": {7, unchanged}, "a no-op entry": {7, withNoOp}, "no elections": {6, withoutElections}} {
+		t.Run(name, func(t *testing.T) {
+			inSession(t, c.stage, c.change, func(t *testing.T, s *session) {
+				_, err := s.learnDialect()
+				require.NoError(t, err)
+				s.askRule(s.ctx, rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
+				for _, r := range rules {
+					if r.stage <= c.stage {
+						assertPlayedNodesKeepTheRules(t, s, r)
+					}
+					if r.stage <= c.stage && !r.askedOnce {
+						assertPlayedNodesKeepTheRules(t, s, r.onSnapshot())
+					}
+				}
+			})
+		})
+	}
+}
+
+func assertPlayedNodesKeepTheRules(t *testing.T, s *session, r rule) {
+	script := r.script
+	r.script = func(c *conversation) {
+		defer func() {
+			if c.watch != nil {
+				assert.Nil(t, c.watch.Breach(), r.name)
+				assert.NoError(t, c.watch.Err(), r.name)
+			}
+		}()
+		script(c)
+	}
+	result := s.askRule(s.ctx, r)
+	assert.False(t, result.Verdict == Broken || result.BlocksGreenVerdict(), "%s %s: %s", result.Verdict, r.name, result.Observed)
+}
+
+func TestAHabitIsAdviceForAnyRaftUnlessItDoesHarm(t *testing.T) {
+	t.Parallel()
+	const vouched = "07.6 a follower commits what the message vouches for"
+	askAnyRaft := func(change func(*raft)) []Result {
+		return askSome(t, Judge{Stage: 7, AnyRaft: true}, change, "vouches for", "goes back when it is refused")
+	}
+	lines := notKept(askAnyRaft(withWholeTails))
+	require.Len(t, lines, 1)
+	assert.Contains(t, lines[0], "– "+vouched+": advice: ")
+
+	lines = notKept(askAnyRaft(func(n *raft) {
+		withWholeTails(n)
+		n.do.sendHeartbeat = n.sendHeartbeat
+	}))
+	assert.Contains(t, lines[0], "✗ "+vouched)
+}
+
+func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
+	t.Parallel()
+	var stalled atomic.Bool
+	results := askSome(t, Judge{Stage: 6}, both(withoutElections, both(installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex }), func(n *raft) {
+		n.do.propose = func(command entry, client chan int) {
+			if n.lastIndex() == 30 && !stalled.Swap(true) {
+				n.hang()
+			}
+			n.propose(command, client)
+		}
+	})), "a late snapshot")
+	assert.True(t, stalled.Load())
+	assert.Contains(t, notKept(results)[0], "✗ 06.3 a late snapshot takes nothing away")
+}
+
+func TestASecondCounterInAnEntryGrowsWithItsIndex(t *testing.T) {
+	t.Parallel()
+	counts := func(n *raft) {
+		n.do.propose = func(command entry, client chan int) {
+			command.Serial = n.lastIndex() + 1001
+			n.propose(command, client)
+		}
+		n.do.store = func(a appendArgs) {
+			if slices.ContainsFunc(a.Entries, func(e entry) bool { return e.Serial != e.Index+1000 }) {
+				panic("the counters disagree")
+			}
+			n.store(a)
+		}
+	}
+	assert.Equal(t, Kept, askOne(t, "a follower keeps what it acknowledges", counts).Verdict)
+}
+
+func TestNodesAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
+	a := newAdmission()
+	assert.True(t, a.admitsAfter(maxLateness/2))
+	admitted := 0
+	for range 20 {
+		if a.admitsAfter(4 * maxLateness) {
+			admitted++
+		}
+	}
+	assert.LessOrEqual(t, admitted, 2, "while sleeps end late")
+	assert.True(t, slices.ContainsFunc(make([]time.Duration, 20), a.admitsAfter), "once they end in time again")
+	a.running.Store(maxRunning)
+	assert.False(t, a.admitsAfter(0))
+}
+
+func TestALongQuestionReportsItsProgress(t *testing.T) {
+	t.Parallel()
+	inSession(t, 5, unchanged, func(t *testing.T, s *session) {
+		var reports [][2]int
+		s.Progress = func(done, begun int) { reports = append(reports, [2]int{done, begun}) }
+		stop := s.reportProgress()
+		s.newConversation(s.ctx).close()
+		s.newConversation(s.ctx).cancel()
+		wait(s.ctx, progressInterval*5/2)
+		stop()
+		assert.Equal(t, [][2]int{{1, 2}, {1, 2}}, reports)
+	})
+}
+
+func TestAFurtherFieldExcusesOnlyWhatItCanExplain(t *testing.T) {
+	t.Parallel()
+	result := askOne(t, "a snapshot replaces the log and the store", both(withLogEnd, func(n *raft) {
+		n.do.install = func(snapshot entry) {
+			n.install(snapshot)
+			n.do.answer = func(chan int, int) {}
+		}
+	}))
+	assert.Equal(t, Broken, result.Verdict, result.Observed)
+}

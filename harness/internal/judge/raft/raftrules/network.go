@@ -1,0 +1,48 @@
+package raftrules
+
+import (
+	"context"
+	"io"
+	"log"
+	"net"
+	"net/http"
+
+	"zeyrho/harness/internal/judge/raft/mapping"
+)
+
+// network carries HTTP between the judge and a node. Tests replace it with one that needs no sockets,
+// so that they can run on a virtual clock.
+type network interface {
+	http.RoundTripper
+	// listen returns a new address, and a function that serves it with handler until ctx ends.
+	listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error)
+}
+
+// mapped is a network on which the judge's end speaks the form of the pages, and the node its own.
+type mapped struct {
+	network
+	mapping.Map
+}
+
+func (m mapped) RoundTrip(r *http.Request) (*http.Response, error) {
+	return m.Map.RoundTrip(m.network, r)
+}
+
+func (m mapped) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
+	return m.network.listen(ctx, m.Handler(handler))
+}
+
+// loopback is the network of a real node.
+type loopback struct{ *http.Transport }
+
+func newLoopback() loopback { return loopback{&http.Transport{DisableKeepAlives: true}} }
+
+func (loopback) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", nil, err
+	}
+	server := &http.Server{Handler: handler, ErrorLog: log.New(io.Discard, "", 0)}
+	context.AfterFunc(ctx, func() { server.Close() })
+	return listener.Addr().String(), func() { server.Serve(listener) }, nil
+}

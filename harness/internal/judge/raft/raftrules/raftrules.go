@@ -1,0 +1,146 @@
+// Package raftrules answers: which rule of Raft does a reader's node lack?
+//
+// For each rule it starts one node and plays the others, so that every message arrives at the
+// very moment that the rule is about. It knows only the names that the pages from scratch give to
+// messages. Commands and snapshots are opaque: it takes a sample from the node and sends that back.
+//
+// The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
+// messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Most are
+// held a second time, with a node whose log is only a snapshot. In the random ones (random*.go), a seed
+// chooses, and package raftwatch judges what the node says.
+//
+// A rule is broken in one of two ways. Either the node says something that no right Raft could say,
+// which is wrong on any machine. Or it does not act although it is prompted again and again, which
+// counts only if it happens again with no other node running, on a machine that is not busy.
+//
+// A rule is kept only if the moment that it is about came, and the node was seen to act rightly after
+// it. For a rule that forbids something, evidence.go says what counts as that.
+package raftrules
+
+import (
+	"context"
+	"encoding/json"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/mapping"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// Name is the name of the question, and of its checker. It is also the kind of event that holds the
+// line for one rule.
+const Name = "rules"
+
+// Node is a store's program with a directory of its own, which outlives each start.
+type Node interface {
+	// Start starts the program as node id and waits until it listens. peers holds the addresses of
+	// the other nodes, by their numbers. It returns the addresses for clients and for other nodes.
+	Start(id int, peers map[int]string) (clients, nodes string, err error)
+	// Kill ends the program at once, if it runs.
+	Kill()
+	// Ended describes how the program has ended by itself, or returns "".
+	Ended() string
+	// Starved reports whether the machine has been too busy, for the last while, to blame the program.
+	Starved(last time.Duration) bool
+	// Dir returns the directory.
+	Dir() string
+}
+
+// Judge holds what conversations need from outside.
+type Judge struct {
+	Stage   int          // the stage whose rules are asked, from 5 on
+	Seed    uint64       // decides the moves of the random conversations
+	NewNode func() Node  // returns a node with an empty directory
+	Now     func() int64 // the clock of the run's history
+
+	Map      mapping.Map // how the store's messages differ from those of the pages
+	AnyRaft  bool        // the store was not written along the pages, so their habits are only advice
+	FailFast bool        // Ask ends as soon as any written rule is broken; not with AnyRaft
+
+	Progress func(done, begun int) // if set, it is called now and then with the number of conversations
+}
+
+// Verdict is the outcome of checking a rule. Its value is the mark that begins the rule's line.
+type Verdict string
+
+// The verdicts.
+const (
+	Kept    Verdict = "✓"
+	Broken  Verdict = "✗"
+	Unknown Verdict = "?" // the node or the machine was too slow to tell
+	Skipped Verdict = "–" // the rule cannot be asked of this store, or is only advice
+)
+
+// Result is the outcome of the conversation about one rule.
+type Result struct {
+	Piece        string // the page and the piece that teach the rule, such as "07.4"
+	Name         string // the rule in a few words
+	Rule         string // the rule in a sentence, with its reason
+	Verdict      Verdict
+	Observed     string          // what happened, unless the rule was kept
+	Events       []history.Event // the conversation
+	Node         Node            // nil if none was started
+	RestsOnClock bool            // the verdict rests on the clock
+	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
+
+	failureUnrelated  bool // the node has ended, or has not replied
+	lacksPrerequisite bool // it was skipped for want of something that every right store has
+}
+
+// BlocksGreenVerdict reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
+func (r Result) BlocksGreenVerdict() bool { return r.Verdict == Unknown || r.lacksPrerequisite }
+
+// isCertain reports whether the node has said or done something that no right node could, on any machine.
+func (r Result) isCertain() bool { return r.Verdict == Broken && !r.RestsOnClock }
+
+// ForeignProtocolError is the error for a store that does not speak the messages of the pages.
+type ForeignProtocolError struct{ Lacks string }
+
+func (f ForeignProtocolError) Error() string { return "the store has no " + f.Lacks }
+
+// maxAttempts is how often a conversation is begun if a timer keeps getting in its way.
+const maxAttempts = 4
+
+// Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot, and
+// one for the random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
+func (j Judge) Ask(ctx context.Context) ([]Result, error) {
+	n := mapped{newLoopback(), j.Map}
+	if j.FailFast {
+		if first, found := j.newSession(ctx, n).askUntilBroken(); found {
+			return []Result{first}, nil
+		}
+	}
+	return j.newSession(ctx, n).askAll()
+}
+
+func (j Judge) newSession(ctx context.Context, n network) *session {
+	s := &session{Judge: j, ctx: ctx, network: n, admission: newAdmission(), snapshotTaken: make(chan struct{})}
+	s.endSampling = sync.OnceFunc(func() { close(s.snapshotTaken) })
+	return s
+}
+
+// session is what all conversations with one store share.
+type session struct {
+	Judge
+	dialect
+	ctx       context.Context
+	network   network
+	admission *admission
+
+	begun, done           atomic.Int64 // conversations
+	understandsAcks       atomic.Bool  // its leader has committed an entry that played followers have acknowledged
+	commitsBeyondMessages atomic.Bool  // its leader has sent a LeaderCommit beyond the end of the message
+
+	snapshotTaken chan struct{} // closed once cutsLog and snapshot are final
+	endSampling   func()        // closes it
+	cutsLog       bool
+	snapshot      *call // an InstallSnapshot that the store has sent, or nil
+
+	// The entries and the InstallSnapshots of a whole log, if the store has shown one. They are sent in place of the samples.
+	ownEntries, ownSnapshots map[raftwatch.Position]json.RawMessage
+}
+
+// hasTerms reports whether messages have terms. A store may have come further than the stage that is asked.
+func (s *session) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }

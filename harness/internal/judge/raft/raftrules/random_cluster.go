@@ -1,0 +1,77 @@
+package raftrules
+
+import (
+	"time"
+
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// cluster is a random conversation, and the messages that are on their way in it. It ends when the watch sees a broken rule.
+type cluster struct {
+	*conversation
+	baseSnapshot *raftwatch.Message // the store's snapshot, once the peers' logs begin with its entries
+
+	peerRequests    []*raftwatch.Call // the peers' requests to the node, any of which may still arrive
+	pendingRequests []*call           // the node's requests on their way to the peers
+	heldReplies     []*call           // the peers' replies on their way to the node
+
+	breach *raftwatch.Breach
+}
+
+func newCluster(c *conversation) *cluster {
+	k := &cluster{conversation: c}
+	c.afterMessage = k.endIfRuleBroken
+	return k
+}
+
+// endIfRuleBroken ends the conversation if the last message has broken a rule.
+func (k *cluster) endIfRuleBroken() {
+	if err := k.watch.Err(); err != nil {
+		k.end(Skipped, "%v", err)
+	}
+	b := k.watch.Breach()
+	switch {
+	case b == nil:
+	case b.Node != k.nodeID: // the peers keep the rules, unless they have been lied to
+		k.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
+	default:
+		k.breach, k.restsOnClock = b, b.RestsOnClock()
+		k.end(Broken, "is %s, one of %d. %s", raftwatch.NodeName(k.nodeID), k.clusterSize, b.Text)
+	}
+}
+
+// takeRequestsFor takes the node's requests for that long, or until done returns true after one of them.
+func (k *cluster) takeRequestsFor(limit time.Duration, done func(*call) bool) {
+	k.happensWithin(limit, func(m *call) bool {
+		if m == nil {
+			return false
+		}
+		k.takeRequest(m)
+		return done(m)
+	})
+}
+
+// takeQueued takes the requests that the node has sent so far.
+func (k *cluster) takeQueued() {
+	for len(k.peerPorts.calls) > 0 {
+		m := <-k.peerPorts.calls
+		k.noteRequest(m)
+		k.takeRequest(m)
+	}
+}
+
+// takeRequest puts a request of the node on its way.
+func (k *cluster) takeRequest(m *call) {
+	const room = 16
+	k.pendingRequests = append(k.pendingRequests, m.hold())
+	if campaigns := m.isKind(raftwatch.RequestVote) && m.Term > k.term; campaigns || k.watch.Broken() {
+		k.term = m.Term
+		m.arrived() // so that the transcript shows it, even if nobody answers
+	}
+	k.endIfRuleBroken()
+
+	if len(k.pendingRequests) > room {
+		k.pendingRequests[0].drop()
+		k.pendingRequests = k.pendingRequests[1:]
+	}
+}

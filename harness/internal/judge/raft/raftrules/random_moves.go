@@ -1,0 +1,367 @@
+package raftrules
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// A move is something that right peers, a network or a machine could do. It makes its own choices, from
+// a seed of its own, and does nothing if it is not possible. So any part of a script is a script too.
+type move struct {
+	do   action
+	seed uint64
+}
+
+// script is all that a seed decides about one conversation.
+type script struct {
+	clusterSize        int
+	nodeLeads          bool // where there are no elections: whether the node is number 1
+	beginsWithSnapshot bool // whether the peers begin with the entries of the store's snapshot
+	moves              []move
+}
+
+// action is what a move does.
+type action = func(*cluster, *rand.Rand)
+
+// actionWeights gives the weight of each action.
+var actionWeights = []struct {
+	weight int
+	do     action
+}{
+	{7, (*cluster).holdElection},
+	{1, (*cluster).campaignAlone},
+	{2, (*cluster).campaignAsLoneRival},
+	{20, (*cluster).replicate},
+	{12, (*cluster).deliverLate},
+	{3, (*cluster).repeatRecentRequests},
+	{8, (*cluster).answerOneRequest},
+	{3, (*cluster).releaseOneReply},
+	{2, (*cluster).loseOneMessage},
+	{3, (*cluster).answerPromptly},
+	{3, (*cluster).write},
+}
+
+// electionOpenings lists how an election of the node may go: it wins, it beats a rival, it loses to one, its
+// requests are late, or it has caught up and all goes well.
+var electionOpenings = [][]action{
+	{(*cluster).awaitElection, (*cluster).answerPromptly, (*cluster).write, (*cluster).answerPromptly},
+	{(*cluster).awaitElection, (*cluster).campaignAsLoneRival, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).write},
+	{(*cluster).awaitElection, (*cluster).campaignAsRival, (*cluster).repeatRecentRequests},
+	{(*cluster).awaitElection, (*cluster).holdElection, (*cluster).campaignAlone, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).campaignAsRival},
+	{(*cluster).catchUp, (*cluster).awaitElection, (*cluster).answerEverything, (*cluster).write, (*cluster).answerEverything},
+}
+
+// drawScript returns a few rounds of moves. Each but the first begins with an election of the node,
+// which is what takes time.
+func drawScript(rng *rand.Rand, size int) script {
+	const perRound = 20
+	s := script{clusterSize: size, nodeLeads: rng.IntN(2) == 0, beginsWithSnapshot: rng.IntN(4) == 0}
+	rounds := 5
+	if s.beginsWithSnapshot { // it has to wait for the snapshot
+		rounds = 3
+	}
+
+	var actions []action
+	for round := range rounds {
+		if round > 0 {
+			actions = append(actions, pick(rng, electionOpenings)...)
+		}
+		pool := drawActions(rng)
+		for range perRound {
+			actions = append(actions, pick(rng, pool))
+		}
+	}
+	if rng.IntN(2) == 0 { // no more than one, because a start costs as much as all other moves
+		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crashAndRestart, (*cluster).repeatRecentRequests)
+	}
+	if rng.IntN(4) == 0 {
+		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).cutLog, (*cluster).repeatRecentRequests)
+	}
+	for _, do := range actions {
+		s.moves = append(s.moves, move{do, rng.Uint64()})
+	}
+	return s
+}
+
+// drawActions returns the actions of one round, each as often as it is likely. Their weights vary from round
+// to round, because some mistakes show only if one kind of thing does not happen for a while.
+func drawActions(rng *rand.Rand) (pool []action) {
+	for _, m := range actionWeights {
+		copies := max(1, m.weight*rng.IntN(3))
+		pool = append(pool, slices.Repeat([]action{m.do}, copies)...)
+	}
+	return pool
+}
+
+func pick[T any](rng *rand.Rand, from []T) T { return from[rng.IntN(len(from))] }
+
+// removeRandom removes an element from a list that is not empty, and returns it.
+func removeRandom[T any](rng *rand.Rand, from *[]T) T {
+	i := rng.IntN(len(*from))
+	one := (*from)[i]
+	*from = slices.Delete(*from, i, i+1)
+	return one
+}
+
+// drawOtherPeers returns each peer but p, with a chance of that many in four.
+func (k *cluster) drawOtherPeers(rng *rand.Rand, p *peer, inFour int) []*peer {
+	return slices.DeleteFunc(slices.Clone(k.peers), func(q *peer) bool { return rng.IntN(4) >= inFour || q == p })
+}
+
+// sendOrDelay sends the node a peer's request, which may also arrive later, or only then. It reports whether
+// the node has refused it.
+func (k *cluster) sendOrDelay(rng *rand.Rand, from *peer, m raftwatch.Message) (refused bool) {
+	watched := k.dispatchForLater(from, m)
+	return rng.IntN(5) > 0 && !k.deliverToNode(watched).Success
+}
+
+// dispatchForLater is like dispatch, for a request that may arrive at any time from now on.
+func (k *cluster) dispatchForLater(from *peer, m raftwatch.Message) *raftwatch.Call {
+	if k.AnyRaft { // see sendsWholeTails
+		m.Commit = min(m.Commit, m.End().Index)
+	}
+	watched := k.dispatch(from, m)
+	k.peerRequests = append(k.peerRequests, watched)
+	return watched
+}
+
+// holdElection lets a peer's timer run out. Its term is close to the node's, because that is where the
+// rules differ.
+func (k *cluster) holdElection(rng *rand.Rand) { k.drawCampaign(rng, rng.IntN(3), 3) }
+
+// campaignAsRival lets a peer campaign in the node's own term, if it can, and reach all other peers.
+func (k *cluster) campaignAsRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 4) }
+
+// campaignAsLoneRival is like campaignAsRival, for a peer that reaches only the node.
+func (k *cluster) campaignAsLoneRival(rng *rand.Rand) { k.drawCampaign(rng, 0, 0) }
+
+// campaignAlone lets a peer that reaches only the node campaign in a later term.
+func (k *cluster) campaignAlone(rng *rand.Rand) { k.drawCampaign(rng, 2, 0) }
+
+// drawCampaign has a peer ask for votes, that many terms ahead of the node. It reaches inFour of four peers.
+func (k *cluster) drawCampaign(rng *rand.Rand, ahead, inFour int) {
+	if !k.holdsElections {
+		return
+	}
+	p := pick(rng, k.peers)
+	if rival := pick(rng, k.peers); p.lastEntry().Before(rival.lastEntry()) { // most elections should have a winner
+		p = rival
+	}
+	m := k.campaignAmong(k.drawOtherPeers(rng, p, inFour), p, max(p.term+1, k.watch.Term(k.nodeID)+ahead))
+	k.sendOrDelay(rng, p, m)
+	if p.leads() {
+		k.noteVictory(p)
+		k.proposeAndReplicate(rng, p)
+	}
+}
+
+func (k *cluster) noteVictory(p *peer) {
+	k.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(p.id), Text: fmt.Sprint("wins the election of term ", p.term)})
+}
+
+// catchUp lets the best peer lead, and bring all others up to date, so that the node can win the next election.
+func (k *cluster) catchUp(*rand.Rand) { k.commitEverywhere(1) }
+
+// cutLog is like catchUp, with so many entries that the node takes a snapshot of its own.
+func (k *cluster) cutLog(rng *rand.Rand) {
+	if k.Stage >= 6 {
+		k.commitEverywhere(entriesPastCut/2 + rng.IntN(3))
+	}
+}
+
+// commitEverywhere lets the best peer lead, if it can, and commit that many entries without a fault.
+func (k *cluster) commitEverywhere(entries int) {
+	p := k.mostUpToDate()
+	if k.holdsElections {
+		m := k.campaignAmong(k.peersAfter(p), p, max(k.watch.Term(k.nodeID), k.latestPeerTerm())+1)
+		k.deliverToNode(k.dispatchForLater(p, m))
+		if p.leads() {
+			k.noteVictory(p)
+		}
+	}
+	if !p.leads() {
+		return
+	}
+
+	p.propose(entries)
+	last := p.lastEntry().Index
+	for _, follower := range k.peersAfter(p) {
+		k.exchangeBetween(p, follower, p.appendRequest(0, last))
+	}
+	for prev := p.matchIndex[k.nodeID]; p.leads(); prev = min(last, prev+maxBatch) {
+		m := p.appendRequest(prev, min(last, prev+maxBatch))
+		if !k.deliverToNode(k.dispatchForLater(p, m)).Success || prev == last {
+			return
+		}
+	}
+}
+
+// replicate lets a peer that believes it leads add entries and send some.
+func (k *cluster) replicate(rng *rand.Rand) {
+	leaders := slices.DeleteFunc(slices.Clone(k.peers), func(p *peer) bool { return !p.leads() })
+	if len(leaders) > 0 {
+		k.proposeAndReplicate(rng, pick(rng, leaders))
+	}
+}
+
+func (k *cluster) proposeAndReplicate(rng *rand.Rand, p *peer) {
+	p.propose(rng.IntN(4))
+	for _, follower := range k.drawOtherPeers(rng, p, 2) {
+		if p.leads() {
+			k.exchangeBetween(p, follower, p.appendRequest(0, p.lastEntry().Index))
+		}
+	}
+	if !p.leads() {
+		return
+	}
+
+	guess := max(0, p.lastEntry().Index-rng.IntN(5))
+	if k.sendOrDelay(rng, p, k.drawAppend(rng, p, guess)) && p.leads() {
+		k.sendOrDelay(rng, p, k.drawAppend(rng, p, p.matchIndex[k.nodeID]))
+	}
+}
+
+// drawAppend returns a message of the leader p for a follower whose log may end at prev.
+func (k *cluster) drawAppend(rng *rand.Rand, p *peer, prev int) raftwatch.Message {
+	if k.baseSnapshot != nil && p.commitIndex >= k.baseSnapshot.Last.Index && (prev < k.baseSnapshot.Last.Index || rng.IntN(4) == 0) {
+		return inTerm(p.term, *k.baseSnapshot)
+	}
+	last := min(p.lastEntry().Index, prev+maxBatch)
+	if rng.IntN(3) == 0 {
+		last = prev + rng.IntN(last-prev+1)
+	}
+	m := p.appendRequest(prev, last)
+	if rng.IntN(2) == 0 { // it was made before the leader knew what is committed
+		m.Commit = rng.IntN(m.Commit + 1)
+	}
+	return m
+}
+
+// deliverLate lets an earlier request of a peer arrive, for the first time or again. Most are recent.
+func (k *cluster) deliverLate(rng *rand.Rand) {
+	if len(k.peerRequests) > 0 {
+		reach := min(len(k.peerRequests), pick(rng, []int{3, 3, 8, len(k.peerRequests)}))
+		k.deliverToNode(pick(rng, k.peerRequests[len(k.peerRequests)-reach:]).Duplicate())
+		k.probeAcknowledged()
+	}
+}
+
+// probeAcknowledged has each peer that leads ask whether the node still has what it has acknowledged. Without
+// that, the next entries would cover up a loss.
+func (k *cluster) probeAcknowledged() {
+	for _, p := range k.peers {
+		if p.leads() && p.matchIndex[k.nodeID] > 0 {
+			k.send(p, inTerm(p.term, heartbeat(p.entryAt(p.matchIndex[k.nodeID]), 0)))
+		}
+	}
+}
+
+// repeatRecentRequests lets the last few requests of the peers arrive again, newest first.
+func (k *cluster) repeatRecentRequests(*rand.Rand) {
+	for _, late := range slices.Backward(k.peerRequests[max(0, len(k.peerRequests)-4):]) {
+		k.deliverToNode(late.Duplicate())
+	}
+	k.probeAcknowledged()
+}
+
+// answerOneRequest lets a request of the node arrive. Its reply may be late.
+func (k *cluster) answerOneRequest(rng *rand.Rand) {
+	if len(k.pendingRequests) == 0 {
+		return
+	}
+	m := removeRandom(rng, &k.pendingRequests)
+	if !k.deliverToPeer(m) {
+		return
+	}
+	k.heldReplies = append(k.heldReplies, m)
+	if rng.IntN(2) == 0 {
+		k.releaseOneReply(rng)
+	}
+}
+
+// releaseOneReply lets a late reply arrive, and gives the node a moment for it.
+func (k *cluster) releaseOneReply(rng *rand.Rand) {
+	k.heldReplies = slices.DeleteFunc(k.heldReplies, func(m *call) bool { return !m.isAwaited() })
+	if len(k.heldReplies) > 0 {
+		removeRandom(rng, &k.heldReplies).answer()
+		k.takeRequestsFor(pollInterval, func(*call) bool { return false })
+	}
+}
+
+// loseOneMessage loses a request of the node, or the reply to one.
+func (k *cluster) loseOneMessage(rng *rand.Rand) {
+	if from := pick(rng, []*[]*call{&k.pendingRequests, &k.heldReplies}); len(*from) > 0 {
+		removeRandom(rng, from).drop()
+	}
+}
+
+// answerPromptly has some peers answer at once for a while, so that the node can win and commit.
+func (k *cluster) answerPromptly(rng *rand.Rand) {
+	k.answerFor(4*pollInterval, k.drawOtherPeers(rng, nil, 3))
+}
+
+// answerEverything is like answerPromptly, for all peers and for longer.
+func (k *cluster) answerEverything(*rand.Rand) {
+	for _, m := range k.heldReplies {
+		m.answer()
+	}
+	k.heldReplies = nil
+	k.answerFor(8*pollInterval, k.peers)
+}
+
+func (k *cluster) answerFor(long time.Duration, some []*peer) {
+	answerAll := func(*call) bool {
+		var rest []*call
+		for _, m := range k.pendingRequests {
+			if slices.Contains(some, k.peer(m.to)) {
+				m.answer()
+			} else {
+				rest = append(rest, m)
+			}
+		}
+		k.pendingRequests = rest
+		return false
+	}
+	if len(k.pendingRequests) > 0 || k.mayLead() {
+		answerAll(nil)
+		k.takeRequestsFor(long, answerAll)
+	}
+}
+
+// write gives the node a client's write, if it may lead. Few are large.
+func (k *cluster) write(rng *rand.Rand) {
+	if k.mayLead() {
+		k.putOfSize(pick(rng, []int{2, 2, 2, 2, 600, 600, 5 * kibibyte, 40 * kibibyte}))
+		k.takeRequestsFor(2*pollInterval, hasEntries)
+	}
+}
+
+// mayLead reports whether the node has led its latest term.
+func (k *cluster) mayLead() bool {
+	if !k.holdsElections {
+		return k.nodeID == 1
+	}
+	leader, term := k.watch.Leader()
+	return leader == k.nodeID && term == k.watch.Term(k.nodeID)
+}
+
+// crashAndRestart kills the node and starts it again.
+func (k *cluster) crashAndRestart(*rand.Rand) {
+	k.node.Kill()
+	k.takeQueued()
+	k.restartNode(k.nodeID)
+}
+
+// awaitElection waits for the node's timer to run out. A leader has none.
+func (k *cluster) awaitElection(*rand.Rand) {
+	if !k.holdsElections || k.mayLead() {
+		return
+	}
+	before := k.watch.Term(k.nodeID)
+	k.takeRequestsFor(max(time.Second, 2*k.electionTimeout), func(m *call) bool { return m.Term > before || k.mayLead() })
+}

@@ -1,0 +1,220 @@
+package raftrules
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// This file decides which conversations are held, and when: first all side by side, and then alone whatever rests on the clock.
+
+// round holds the outcomes of conversations that were held side by side.
+type round struct {
+	written    []Result // one for each rule
+	onSnapshot []Result // likewise; zero for a rule that is asked once
+	tried      []trial
+}
+
+func (s *session) askAll() ([]Result, error) {
+	defer s.reportProgress()()
+	if failed, err := s.learnDialect(); err != nil || failed != nil {
+		return failed, err
+	}
+
+	return s.askRules(s.rulesOfStage(), s.drawScripts()), nil
+}
+
+func (s *session) rulesOfStage() []rule {
+	return slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })
+}
+
+// askUntilBroken is a short cut for a store that probably has a mistake. It holds only the written conversations, and
+// returns the first that ends with a broken rule.
+func (s *session) askUntilBroken() (first Result, found bool) {
+	if failed, err := s.learnDialect(); err != nil || failed != nil {
+		return first, false
+	}
+	ctx, stop := context.WithCancel(s.ctx)
+	defer stop()
+	var broken rule
+	var once sync.Once
+	var running sync.WaitGroup
+	for _, r := range s.rulesOfStage() {
+		running.Go(func() {
+			if result := s.askRule(ctx, r); result.Verdict == Broken {
+				once.Do(func() { first, broken = result, r })
+				stop()
+			}
+		})
+	}
+	running.Wait()
+	if first.RestsOnClock {
+		first = s.askRule(s.ctx, broken)
+	}
+	return first, first.Verdict == Broken
+}
+
+func (s *session) askRules(asked []rule, scripts []script) []Result {
+	all := s.askSideBySide(asked, scripts)
+
+	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
+	// again alone, until it is certain that there is a red line and which is the first.
+	red := false
+	for i, r := range asked {
+		result := &all.written[i]
+		if result.RestsOnClock && !red {
+			lackedSnapshot := s.snapshot == nil
+			*result = s.askRule(s.ctx, r)
+			if lackedSnapshot && s.snapshot != nil { // many others needed it
+				return s.askRules(asked, scripts)
+			}
+		}
+		if result.Verdict == Broken && s.isAdvice(r, *result) {
+			*result = Result{Piece: result.Piece, Name: r.name, Verdict: Skipped, Observed: "advice: your node " + result.Observed + ". " + r.sentence}
+		}
+		if result.Verdict == Broken && s.AnyRaft { // its author has no page that says which line to look at next
+			result.Brief = "your node " + result.Observed
+		}
+		red = red || result.Verdict == Broken
+	}
+
+	lines := all.written
+	if s.Stage >= 6 {
+		lines = append(lines, s.summariseOnSnapshot(asked, all))
+	}
+	if slices.ContainsFunc(lines, isBroken) {
+		return append(lines, s.summariseTrialsBriefly(all.tried))
+	}
+	return append(lines, s.summariseTrials(all.tried))
+}
+
+// askSideBySide holds all conversations, as many at once as the machine can serve.
+func (s *session) askSideBySide(asked []rule, scripts []script) round {
+	all := round{written: make([]Result, len(asked)), onSnapshot: make([]Result, len(asked))}
+	repeats, stopRepeats := context.WithCancel(s.ctx) // they would only show the same mistake again
+	defer stopRepeats()
+
+	var running sync.WaitGroup
+	running.Go(func() { all.tried = s.tryScripts(s.ctx, scripts) })
+	time.Sleep(pace) // the longer conversations queue first: the random ones, and then the later rules
+	for i, r := range slices.Backward(asked) {
+		running.Go(func() {
+			all.written[i] = s.askRule(s.ctx, r)
+			if mayBeAdvice := s.AnyRaft && r.isHabit != nil; all.written[i].isCertain() && !mayBeAdvice {
+				stopRepeats()
+			}
+		})
+		if s.Stage >= 6 && !r.askedOnce {
+			running.Go(func() { all.onSnapshot[i] = s.askRule(repeats, r.onSnapshot()) })
+		}
+	}
+	running.Wait()
+	return all
+}
+
+// askRule holds the conversation about r, again if it could not be told.
+func (s *session) askRule(ctx context.Context, r rule) Result {
+	if r.takesSnapshot {
+		defer s.endSampling()
+	}
+	var result Result
+	watchTime := initialWatchTime
+	for range maxAttempts {
+		c := s.newConversation(ctx)
+		c.skipsQueue, c.watchTime = r.takesSnapshot, watchTime
+		if r.fiveNodes {
+			c.clusterSize = 5
+			c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.followerID()), Text: "is one of five nodes"})
+		}
+		c.run(r.script)
+		c.close()
+		result, watchTime = c.result(r), c.watchTime
+		if !c.retryable || ctx.Err() != nil {
+			break
+		}
+	}
+	return result
+}
+
+// onSnapshot returns r for a node whose log is only a snapshot.
+func (r rule) onSnapshot() rule {
+	script := r.script
+	r.name += " (on a log that is only a snapshot)"
+	r.script = func(c *conversation) {
+		c.startOnSnapshot()
+		script(c)
+	}
+	return r
+}
+
+// needsRulesAbove is why a line that stands for many conversations says nothing.
+const needsRulesAbove = "needs the rules above"
+
+// allPieces is the number of such a line.
+func (s *session) allPieces() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
+
+// summariseOnSnapshot returns one line for all rules on a log that is only a snapshot.
+func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
+	line := Result{Piece: s.allPieces(), Name: "the same rules, on a log that is only a snapshot", Verdict: Skipped}
+	if slices.ContainsFunc(all.written, isBroken) {
+		line.Observed = needsRulesAbove
+		return line
+	}
+	if !s.hasWholeSnapshot() {
+		line.Observed = "needs a leader that sends its snapshot in one message"
+		return line
+	}
+
+	line.Verdict = Kept
+	for i, r := range asked {
+		result := all.onSnapshot[i]
+		if all.written[i].Verdict != Kept { // its own line says why
+			continue
+		}
+		if result.RestsOnClock {
+			result = s.askRule(s.ctx, r.onSnapshot())
+		}
+		switch {
+		case result.Verdict == Broken && !s.isAdvice(r, result):
+			return result
+		case result.BlocksGreenVerdict(), result.Observed == cannotFillInReason && !line.BlocksGreenVerdict():
+			line.Verdict, line.Observed, line.lacksPrerequisite = result.Verdict, r.name+": "+result.Observed, result.lacksPrerequisite
+		}
+	}
+	return line
+}
+
+func isBroken(r Result) bool { return r.Verdict == Broken }
+
+// isAdvice reports whether this store may break r as it has.
+func (s *session) isAdvice(r rule, broken Result) bool {
+	return s.AnyRaft && r.isHabit != nil && r.isHabit(s, broken)
+}
+
+// progressInterval is longer than all conversations take on a quiet machine.
+const progressInterval = 20 * time.Second
+
+// reportProgress calls s.Progress at each interval, until stop is called.
+func (s *session) reportProgress() (stop func()) {
+	ctx, cancel := context.WithCancel(s.ctx)
+	var reporter sync.WaitGroup
+	reporter.Go(func() {
+		for ticks := time.Tick(progressInterval); s.Progress != nil; {
+			select {
+			case <-ticks:
+				s.Progress(int(s.done.Load()), int(s.begun.Load()))
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	return func() {
+		cancel()
+		reporter.Wait()
+	}
+}

@@ -1,0 +1,112 @@
+// Package wiretap answers: what do the nodes of a reader's cluster say to each other?
+//
+// Each node is given the address of a relay in place of each of its peers. A relay passes requests and
+// replies on, byte for byte, and tells a raftwatch.Watch about them. It can also lose, delay or repeat a
+// single message. It reads them through a mapping.Map. A store that speaks something else is passed through unread.
+package wiretap
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/internal/judge/raft/mapping"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// Fate is what happens to one message. The zero Fate delivers it at once.
+type Fate struct {
+	Lose        bool            // it never arrives, and the sender's connection breaks
+	LoseReply   bool            // it arrives, and the sender's connection breaks
+	Abandon     bool            // the sender's connection breaks at once, but the message stays on its way
+	Delay       time.Duration   // how long it waits before it goes on
+	Hold        <-chan struct{} // if not nil, it also waits until this is closed
+	RepeatAfter time.Duration   // if not 0, a copy follows that much later
+
+	// OnReply, if not nil, is called with the reply before the sender gets it.
+	OnReply func(raftwatch.Reply)
+	// OnAwaitedReply, if not nil, is called after OnReply if the sender has not hung up by then.
+	OnAwaitedReply func()
+}
+
+// Policy chooses the fate of each message. It is called by many goroutines at once.
+type Policy func(*raftwatch.Call) Fate
+
+// Network is the relays of one cluster. It is safe for concurrent use.
+type Network struct {
+	*raftwatch.Watch
+	ctx      context.Context
+	dialect  *Dialect
+	samples  *mapping.Samples // nil unless the network is a Sampler's
+	policy   atomic.Pointer[Policy]
+	observer atomic.Pointer[func(*raftwatch.Call, raftwatch.Reply)]
+}
+
+// New returns a network without links. Its listeners and connections are closed when ctx ends.
+func New(ctx context.Context, w *raftwatch.Watch, d *Dialect) *Network {
+	return &Network{Watch: w, ctx: ctx, dialect: d}
+}
+
+// Link opens a relay for the messages from one node to another and returns its address. It passes
+// them on to next, which is a HOST:PORT.
+func (n *Network) Link(from, to int, next string) (string, error) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", err
+	}
+	context.AfterFunc(n.ctx, func() { l.Close() })
+
+	go func() {
+		for {
+			conn, err := l.Accept()
+			if errors.Is(err, net.ErrClosed) {
+				return
+			}
+			if err != nil { // out of descriptors, perhaps. The sender's connection waits.
+				time.Sleep(10 * time.Millisecond)
+				continue
+			}
+			r := &relay{Network: n, from: from, to: to, next: next, sender: n.newStream(conn)}
+			go r.run()
+		}
+	}()
+	return l.Addr().String(), nil
+}
+
+// MessagesReadable reports whether the nodes have sent messages, and all of them could be read.
+func (n *Network) MessagesReadable() bool {
+	return n.dialect.known.Load() == dialectOurs && n.Err() == nil
+}
+
+// SetPolicy lets p choose the fate of the messages from now on. With nil, all are delivered.
+func (n *Network) SetPolicy(p Policy) { n.policy.Store(&p) }
+
+// SetObserver has f called with every message that is answered from now on, whatever the policy. It is
+// called by many goroutines at once.
+func (n *Network) SetObserver(f func(*raftwatch.Call, raftwatch.Reply)) { n.observer.Store(&f) }
+
+func (n *Network) fateOf(c *raftwatch.Call) Fate {
+	if p := n.policy.Load(); p != nil && *p != nil {
+		return (*p)(c)
+	}
+	return Fate{}
+}
+
+// wait waits for d, and then for hold unless it is nil. It reports whether the network is still open.
+func (n *Network) wait(d time.Duration, hold <-chan struct{}) bool {
+	if d > 0 {
+		select {
+		case <-time.After(d):
+		case <-n.ctx.Done():
+		}
+	}
+	if hold != nil {
+		select {
+		case <-hold:
+		case <-n.ctx.Done():
+		}
+	}
+	return n.ctx.Err() == nil
+}

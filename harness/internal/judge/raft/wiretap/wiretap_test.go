@@ -1,0 +1,151 @@
+package wiretap_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+)
+
+// link is a relay from n1 to a server that agrees to everything.
+type link struct {
+	*wiretap.Network
+	rec     *history.Recorder
+	addr    string
+	arrived chan string // the paths of the requests that reach the server
+}
+
+func newLink(t *testing.T) *link {
+	l := &link{rec: history.NewRecorder(history.Header{}), arrived: make(chan string, 10)}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		l.arrived <- r.URL.Path
+		fmt.Fprint(w, `{"Success":true}`)
+	}))
+	t.Cleanup(server.Close)
+
+	l.Network = wiretap.New(t.Context(), raftwatch.NewWatch(l.rec, 3), new(wiretap.Dialect))
+	var err error
+	l.addr, err = l.Link(1, 2, server.Listener.Addr().String())
+	require.NoError(t, err)
+	return l
+}
+
+// post reports whether a request gets its reply.
+func (l *link) post(path string) bool {
+	resp, err := http.Post("http://"+l.addr+path, "application/json", strings.NewReader(`{"PrevLogIndex":1}`))
+	if err != nil {
+		return false
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	return err == nil && string(body) == `{"Success":true}`
+}
+
+func (l *link) always(f wiretap.Fate) { l.SetPolicy(func(*raftwatch.Call) wiretap.Fate { return f }) }
+
+func TestMessagesAreRecordedAndOtherRequestsPass(t *testing.T) {
+	l := newLink(t)
+	require.True(t, l.post("/rpc/AppendEntries"))
+	require.True(t, l.post("/kv/passed-on"))
+	require.True(t, l.MessagesReadable())
+
+	var told []string
+	for _, e := range l.rec.History().Events {
+		if e.Kind == history.Message {
+			told = append(told, fmt.Sprint(e.Node, " ", e.To, " ", e.Text, " ", e.Until > 0))
+		}
+	}
+	require.Equal(t, []string{"n1 n2 heartbeat after 1, commit 0 true", "n2 n1 ack up to 1 true"}, told)
+}
+
+func TestAMessageMeetsItsFate(t *testing.T) {
+	l := newLink(t)
+	l.always(wiretap.Fate{Lose: true})
+	require.False(t, l.post("/rpc/Lost"))
+
+	release := make(chan struct{})
+	l.always(wiretap.Fate{Abandon: true, Hold: release})
+	require.False(t, l.post("/rpc/Overtaken"))
+
+	l.always(wiretap.Fate{LoseReply: true})
+	require.False(t, l.post("/rpc/Unheard"))
+	require.Equal(t, "/rpc/Unheard", <-l.arrived)
+	close(release)
+	require.Equal(t, "/rpc/Overtaken", <-l.arrived)
+
+	l.always(wiretap.Fate{RepeatAfter: time.Millisecond})
+	require.True(t, l.post("/rpc/Forward"))
+	require.True(t, l.post("/rpc/AppendEntries"))
+	require.Equal(t, []string{"/rpc/Forward", "/rpc/AppendEntries", "/rpc/AppendEntries"}, []string{<-l.arrived, <-l.arrived, <-l.arrived})
+}
+
+func TestAForwardedRequestDoesNotDecideTheDialect(t *testing.T) {
+	l := newLink(t)
+	require.True(t, l.post("/kv/passed-on"))
+	require.False(t, l.MessagesReadable())
+	require.True(t, l.post("/rpc/AppendEntries"))
+	require.True(t, l.MessagesReadable())
+}
+
+func TestSilenceDoesNotDecideTheDialect(t *testing.T) {
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer server.Close()
+	dialect := new(wiretap.Dialect)
+	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
+	addr, err := n.Link(1, 2, server.Addr().String())
+	require.NoError(t, err)
+	sender, err := net.Dial("tcp", addr)
+	require.NoError(t, err)
+	defer sender.Close()
+
+	receiver, err := server.Accept() // the relay has noticed the silence
+	require.NoError(t, err)
+	defer receiver.Close()
+	require.False(t, dialect.IsForeign())
+
+	fmt.Fprint(receiver, "hello")
+	heard, err := io.ReadAll(io.LimitReader(sender, 5))
+	require.NoError(t, err)
+	require.Equal(t, "hello", string(heard))
+	require.True(t, dialect.IsForeign())
+}
+
+func TestAnotherProtocolPassesUnread(t *testing.T) {
+	echo, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer echo.Close()
+	go func() {
+		if conn, err := echo.Accept(); err == nil {
+			io.Copy(conn, conn)
+			conn.Close()
+		}
+	}()
+
+	dialect := new(wiretap.Dialect)
+	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
+	addr, err := n.Link(1, 2, echo.Addr().String())
+	require.NoError(t, err)
+	conn, err := net.Dial("tcp", addr)
+	require.NoError(t, err)
+	defer conn.Close()
+
+	const said = "\x00\x01 some binary protocol"
+	fmt.Fprint(conn, said)
+	require.NoError(t, conn.(*net.TCPConn).CloseWrite())
+	heard, err := io.ReadAll(conn)
+	require.NoError(t, err)
+	require.Equal(t, said, string(heard))
+	require.True(t, dialect.IsForeign())
+	require.False(t, n.MessagesReadable())
+}

@@ -1,0 +1,84 @@
+package judge
+
+import (
+	"context"
+
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/stages"
+)
+
+// This file decides when a question is asked again: if its run could not be judged, or if the judge's
+// own instruments have made it fail. Those are starting several copies of the store at once, and
+// filtering its system calls. Any other ✗ stays, since a rare bug may never show a second time.
+
+// retryReasonFor says, for each instrument, why a run that it has spoilt does not count.
+var retryReasonFor = map[string]string{
+	cause.ConcurrentStarts: "is asked again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
+		"From here on, starts and questions run one at a time, which takes longer.",
+	cause.SyscallFilter: "is asked again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
+		"From here on, the judge does not cut the power, so a missing sync may go unnoticed.",
+}
+
+// judgeQuestion returns the verdict on a question. Every run but the first has the machine to itself.
+func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
+	v, concurrent := j.askConcurrently(ctx, q)
+	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() {
+		return v
+	}
+
+	j.runLock.Lock()
+	defer j.runLock.Unlock()
+	if !concurrent {
+		v = j.runQuestionOnce(ctx, q)
+	}
+	othersRan, retried := concurrent && !q.exclusive, false
+	for ctx.Err() == nil {
+		var why string
+		if v.result == grade.Inconclusive && !retried && !v.proposesMap() {
+			why, retried = "could not be judged; trying once more", true
+		} else if why = j.disableInterference(ctx, v, othersRan); why == "" {
+			break
+		}
+		reasons := append(v.retryReasons, why)
+		v, othersRan = j.runQuestionOnce(ctx, q), false
+		v.retryReasons = reasons
+	}
+	return v
+}
+
+// askConcurrently asks q, and reports whether it has. It does not if the store needs the machine to itself.
+func (j *judgeRun) askConcurrently(ctx context.Context, q question) (v verdict, asked bool) {
+	j.runLock.RLock()
+	defer j.runLock.RUnlock()
+	if j.oneAtATime {
+		return v, false
+	}
+	return j.runQuestionOnce(ctx, q), true
+}
+
+// runQuestionOnce runs q. The caller holds j.runLock.
+func (j *judgeRun) runQuestionOnce(ctx context.Context, q question) verdict {
+	v := decideVerdict(q, j.runner.Execute(ctx, q.Scenario, q.Cells[0], j.seed))
+	v.runner = j.runner
+	return v
+}
+
+// disableInterference looks for an instrument of the judge that has caused v, and turns it off for all
+// later runs. It returns why v does not count, or "" if it does. The caller holds j.runLock exclusively.
+func (j *judgeRun) disableInterference(ctx context.Context, v verdict, othersRan bool) (why string) {
+	if !v.failedToStart() {
+		return ""
+	}
+	instrument := stages.Blame(v.runner, ctx, v.Cells[0], v.Outcome, othersRan)
+	if instrument == "" {
+		return ""
+	}
+	j.runner = stages.Without(j.runner, instrument)
+	j.oneAtATime = j.oneAtATime || instrument == cause.ConcurrentStarts
+	return retryReasonFor[instrument]
+}
+
+func (v verdict) failedToStart() bool {
+	return v.finding.Cause == cause.NotStarted || v.finding.Cause == cause.NotRestarted
+}

@@ -1,0 +1,39 @@
+package judge
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/sight"
+)
+
+func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
+	t.Parallel()
+	// The first start of node 2 fails, as if another node had just overwritten its program. So do the starts
+	// that the judge then makes side by side, to see whether that is the cause.
+	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; case $DIR in */crowd/*) exit 1; esac; exec "$0"`
+	program := newStage(t, mistake{Stage: 5}).build(t)
+	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
+}
+
+func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
+	t.Parallel()
+	needSight(t, sight.Power)
+	const launcher = `[ "$(grep '^Seccomp_filters' /proc/self/status)" = "$1" ] && exec "$0"`
+	filters, err := exec.Command("grep", "^Seccomp_filters", "/proc/self/status").Output() // not our own: a probe may have left one on our first thread
+	if err != nil {
+		t.Skip("this kernel does not count a program's filters")
+	}
+	program := newStage(t, mistake{Stage: 4}).build(t)
+	requireVerdict(t, cmdline.ExitOK, "only if the judge does not watch", "-scenario", "on-the-disk", "--", "sh", "-c", launcher, program, strings.TrimSpace(string(filters)))
+}
+
+// A second run would pass, because the files are spoilt only once.
+func TestARareFailureToRestartStaysRed(t *testing.T) {
+	t.Parallel()
+	const once = `[ -s "$DIR/wal" ] && mkdir happened && touch "$DIR/spoilt"; [ ! -e "$DIR/spoilt" ] && exec "$0"`
+	program := newStage(t, mistake{Stage: 5}).build(t)
+	requireVerdict(t, cmdline.ExitViolation, "did not start again", "-step", "5", "-scenario", "all-die", "-in", t.TempDir(), "--", "sh", "-c", once, program)
+}

@@ -1,0 +1,275 @@
+package judge
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"golang.org/x/sync/semaphore"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/ink"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/page"
+)
+
+// judgeRun asks a store one question after another and prints the verdicts.
+type judgeRun struct {
+	*options
+	progressBar        *progress.Bar
+	quotedTraceback    bool // a traceback has been quoted below a green line
+	saidSyncsUnchecked bool // it has been said that this machine cannot see a sync
+
+	// runLock guards runner and oneAtATime. First attempts share it. A retry holds it exclusively, so that
+	// nothing else loads the machine.
+	runLock    sync.RWMutex
+	runner     *rig.Runner // lacks the instruments that have kept the store from starting
+	oneAtATime bool        // the store fails if several copies start at once, so no two runs may overlap
+
+	mu            sync.Mutex
+	finishedCount int    // how many verdicts are in
+	nextQuestion  string // the question whose verdict comes next
+}
+
+// maxConcurrent is how many questions may run side by side.
+const maxConcurrent = 6
+
+// askQuestions prints the verdicts in order, up to the first broken promise. It returns the exit status for
+// the worst of them.
+func (j *judgeRun) askQuestions(ctx context.Context, questions []question) (status int, err error) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	verdicts := j.startQuestions(ctx, &running, questions)
+
+	var all verdictList
+	for i, q := range questions {
+		if q.failsByDesign {
+			j.progressBar.Above(j.out, "")
+		}
+		if q.heading != "" {
+			j.progressBar.Above(j.out, q.heading)
+		}
+		j.showNext(i, q.Name)
+		var v verdict
+		select {
+		case v = <-verdicts[i]:
+		case <-ctx.Done():
+			return cmdline.ExitUsage, ctx.Err()
+		}
+		if err := j.printVerdict(v); err != nil {
+			return cmdline.ExitUsage, err
+		}
+		if !q.failsByDesign {
+			all = append(all, v)
+		}
+		if !q.failsByDesign && j.endsRun(v) {
+			return all.status(), nil
+		}
+	}
+	if (j.step > 0 || j.anyRaft) && j.onlyScenario == "" && j.pieces == (pieceRange{}) {
+		j.progressBar.Above(j.out, j.summary(all))
+	}
+	return all.status(), nil
+}
+
+// startQuestions runs the questions in the background and returns a channel for each verdict. It starts no
+// question that comes after one which ends the run.
+func (j *judgeRun) startQuestions(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
+	verdicts := make([]chan verdict, len(questions))
+	for i := range verdicts {
+		verdicts[i] = make(chan verdict, 1)
+	}
+	slots := semaphore.NewWeighted(maxConcurrent)
+	broken := make([]atomic.Bool, len(questions))
+	followsFailure := func(i int) bool {
+		for earlier := range i {
+			if broken[earlier].Load() {
+				return true
+			}
+		}
+		return false
+	}
+
+	running.Go(func() {
+		for _, i := range startOrder(questions) {
+			q := questions[i]
+			needs := int64(1)
+			if q.exclusive {
+				needs = maxConcurrent
+			}
+			if slots.Acquire(ctx, needs) != nil {
+				return
+			}
+			if followsFailure(i) {
+				slots.Release(needs)
+				continue
+			}
+			running.Go(func() {
+				defer slots.Release(needs)
+				v := j.judgeQuestion(ctx, q)
+				if ctx.Err() != nil {
+					os.RemoveAll(v.Dir) // nobody will hear of this run
+					return
+				}
+				if j.endsRun(v) {
+					broken[i].Store(true)
+				}
+				verdicts[i] <- v
+			})
+		}
+	})
+	return verdicts
+}
+
+// endsRun reports whether a verdict makes the later questions pointless. A sheet needs them all, unless
+// the store cannot even be talked to. Any Raft is blamed only once its messages are known to be read rightly.
+func (j *judgeRun) endsRun(v verdict) bool {
+	if j.printJSON {
+		return v.Traits.Prerequisite && v.result != grade.Pass
+	}
+	return v.result == grade.Fail || j.anyRaft && v.Traits.Prerequisite && v.result == grade.Inconclusive
+}
+
+// startOrder returns the indexes of the questions, with those that run alone first. One of them in the
+// middle would leave the machine half idle while it waits for the others to end.
+func startOrder(questions []question) []int {
+	var alone, together []int
+	for i, q := range questions {
+		if q.exclusive && !q.failsByDesign {
+			alone = append(alone, i)
+		} else {
+			together = append(together, i)
+		}
+	}
+	return append(alone, together...)
+}
+
+// printVerdict prints a verdict and keeps the run's history.
+func (j *judgeRun) printVerdict(v verdict) error {
+	q := v.question
+	for _, why := range v.retryReasons {
+		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(q.Name+" "+why, wrapWidth), "\n     "))
+	}
+	switch v.result {
+	case grade.Skipped:
+		j.progressBar.Above(j.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.title(), v.skipReason)+v.explainUnreadable())
+		return nil
+	case grade.Unchecked:
+		j.printSyncsUnchecked(v)
+		return nil
+	}
+	look, mark := ink.Kept, "✓"
+	switch v.finding.Verdict {
+	case check.Violation:
+		look, mark = ink.Broken, "✗"
+	case check.Inconclusive:
+		look, mark = ink.Undecided, "?"
+	}
+	text := look.On(fmt.Sprintf("   %s %s: %s", mark, q.title(), q.Question))
+	for _, figure := range measurementsOf(v.History) {
+		text += "\n     " + figure
+	}
+	for _, gap := range v.partsNotAsked() {
+		text += "\n     " + strings.Join(describe.Wrap(gap, wrapWidth), "\n     ")
+	}
+	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, q.Name, j.seed))
+	if settings, proposed := v.proposedMap(); proposed {
+		text += "\n" + j.explainProposal(v, settings)
+	} else if q.Traits.ListsRules {
+		text += j.ruleLines(q, v, file)
+	} else if v.finding.Verdict != check.Pass {
+		text += "\n" + j.explainVerdict(q, v.finding, v.Outcome, file)
+	} else {
+		if j.onlyScenario != "" {
+			text += "\n     History: " + file
+		}
+		text += j.newTraceback(v.History)
+	}
+	j.progressBar.Above(j.out, text)
+
+	if err := cmdline.WriteHistory(file, v.History); err != nil {
+		return err
+	}
+	if v.finding.Verdict != check.Violation || q.failsByDesign {
+		os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
+		return nil
+	}
+	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
+		return page.Write(w, &v.History, v.Findings, page.Options{Question: q.Question})
+	})
+}
+
+// printSyncsUnchecked says that fsync cannot be checked here. It says so once.
+func (j *judgeRun) printSyncsUnchecked(v verdict) {
+	q, why := v.question, v.skipReason
+	if v.needsPowerFailure {
+		line := fmt.Sprintf("   – %s: not checked, because the power cannot be cut here", q.Name)
+		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
+		return
+	}
+	if q.isChallenge() {
+		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", q.Name)
+		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
+		return
+	}
+	if j.saidSyncsUnchecked {
+		return
+	}
+	j.saidSyncsUnchecked = true
+	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", q.Name)
+	j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
+}
+
+// newTraceback returns the text that follows a green line if the store has printed a traceback. One
+// mistake shows in many questions, so only the first traceback of a run is quoted.
+func (j *judgeRun) newTraceback(h history.History) string {
+	tb, found := printed.FirstTraceback(h)
+	if !found || j.quotedTraceback {
+		return ""
+	}
+	j.quotedTraceback = true
+	lines := tb.Quote()
+	lines[0] = "No promise was broken, but " + strings.Replace(lines[0], "Your", "your", 1)
+	return "\n" + indent(lines)
+}
+
+// showNext shows that the verdict on the i-th question comes next.
+func (j *judgeRun) showNext(i int, name string) {
+	j.mu.Lock()
+	j.finishedCount, j.nextQuestion = i, name
+	j.mu.Unlock()
+	j.showWaiting("")
+}
+
+// showWaiting shows what the harness is waiting for.
+func (j *judgeRun) showWaiting(what string) {
+	if strings.HasPrefix(what, stages.Unheard) {
+		out := j.out
+		if j.printJSON {
+			out = os.Stderr
+		}
+		j.progressBar.Above(out, "     "+what)
+		return
+	}
+	if strings.HasPrefix(what, guide.StillAsking) && !j.progressBar.Shown() {
+		fmt.Fprintln(os.Stderr, "     "+what)
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextQuestion+"  "+what))
+}

@@ -1,0 +1,185 @@
+package judge
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/rig"
+)
+
+// The tests in this file dictate what the checkers find, and look at what the judge makes of it.
+
+// scripted returns a question whose runs end as marks says, one mark for each run. Any further run passes.
+func scripted(name, marks string) question {
+	verdicts := map[string]check.Verdict{"✓": check.Pass, "✗": check.Violation, "?": check.Inconclusive}
+	left := strings.Split(marks, "")
+	next := func(*history.History) check.Finding {
+		f := check.Finding{Checker: "dictated", Verdict: verdicts[left[0]], Reason: "as scripted"}
+		left = append(left[1:], "✓")
+		return f
+	}
+	cell := rig.Cell{Column: rig.YourServer, World: rig.Real, Expect: rig.Pass, Bare: true, Run: func(*rig.Run) {}, Checkers: []check.Checker{next}}
+	return question{Scenario: rig.Scenario{Name: name, Question: "Well?", Cells: []rig.Cell{cell}}, level: 1}
+}
+
+// newJudgeRun returns a run of stage 01 on a right store, and what it prints.
+func newJudgeRun(t *testing.T) (*judgeRun, *lockedBuffer) {
+	out := new(lockedBuffer)
+	j := &judgeRun{options: &options{step: 1, seed: 1, out: out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
+	j.runner = stages.Yours{Command: []string{newStage(t, mistake{Stage: 1}).build(t)}, Dir: t.TempDir(), Tell: func(string) {}}.NewRunner()
+	return j, out
+}
+
+func TestOnlyAnInconclusiveRunIsRepeatedAndOnlyOnce(t *testing.T) {
+	t.Parallel()
+	for marks, want := range map[string]grade.Result{
+		"✓✗": grade.Pass, "✗✓": grade.Fail, "?✓": grade.Pass, "?✗✓": grade.Fail, "??✓": grade.Inconclusive,
+	} {
+		for _, oneAtATime := range []bool{false, true} {
+			j, _ := newJudgeRun(t)
+			j.oneAtATime = oneAtATime
+			v := j.judgeQuestion(t.Context(), scripted("q", marks))
+			assert.Equal(t, want, v.result, marks)
+			assert.Equal(t, strings.HasPrefix(marks, "?"), len(v.retryReasons) == 1, marks)
+		}
+	}
+}
+
+func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		first, second, planned string
+		status                 int
+		lines                  string
+	}{
+		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store keeps the promises of stage 01\. Next: stage 02\.$`},
+		{"?✓", "✓", "??", cmdline.ExitOK, `^… a could not be judged; trying once more ✓ a: .* \? c: .* Your store keeps`},
+		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No promise of stage 01 was broken, but a question marked \? is still open\.`},
+		{"??", "✗", "✗", cmdline.ExitViolation, `\? a: .* ✗ b: .*\(open it in a browser\)$`},
+		{"✗", "✓", "✗", cmdline.ExitViolation, `^✗ a: Well\? dictated: as scripted [^✓✗]*\(open it in a browser\)$`},
+	} {
+		j, out := newJudgeRun(t)
+		questions := []question{scripted("a", c.first), scripted("b", c.second), scripted("c", c.planned)}
+		questions[2].failsByDesign = true
+		status, err := j.askQuestions(t.Context(), questions)
+		require.NoError(t, err)
+		assert.Equal(t, c.status, status, "%s", out)
+		assert.Regexp(t, c.lines, unwrapped(out.String()))
+	}
+}
+
+func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		hello, baseline string
+		status          int
+		sheet, why      string
+	}{
+		{"✓", "✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "^$"},
+		{"✓", "?✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "✓ baseline: It could not be judged; trying once more."},
+		{"✓", "??", cmdline.ExitInconclusive, "stage 0, 1 of 1: pass, inconclusive", `(?s)\? baseline.*as scripted`},
+		{"✓", "✗", cmdline.ExitViolation, "stage 0, 1 of 2: pass, fail", "(?s)✗ baseline.*as scripted"},
+		{"✗", "✓", cmdline.ExitViolation, "stage 0, 0 of 2: fail, not asked", "✗ hello"},
+		{"??", "✓", cmdline.ExitInconclusive, "not judged, 0 of 0: not asked, not asked", "as scripted"},
+	} {
+		j, out := newJudgeRun(t)
+		j.printJSON = true
+		questions := []question{scripted("hello", c.hello), scripted("baseline", c.baseline)}
+		questions[0].exclusive, questions[0].Traits.Prerequisite = true, true
+		status, err := j.printSheet(t.Context(), questions)
+		require.NoError(t, err)
+		var s grade.Sheet
+		require.NoError(t, json.Unmarshal([]byte(out.String()), &s))
+		assert.Equal(t, c.status, status, "%s", out)
+		assert.Equal(t, c.sheet, fmt.Sprintf("%s, %d of %d: %s, %s", s.Verdict, s.Points, s.Possible, s.Questions[0].Result, s.Questions[1].Result))
+		assert.Regexp(t, c.why, s.Why)
+		assert.Equal(t, status != cmdline.ExitOK, s.Again != "", "%s", out)
+	}
+}
+
+func TestTheFindingThatExplainsTheOthersDecides(t *testing.T) {
+	rule := check.Finding{Checker: raftwatch.Checker, Verdict: check.Violation}
+	crash := check.Finding{Checker: "crash", Verdict: check.Violation}
+	lost := check.Finding{Checker: "durability", Verdict: check.Violation}
+	trouble := check.Finding{Checker: "harness", Verdict: check.Inconclusive}
+	tooLittle := check.Finding{Checker: "coverage", Verdict: check.Inconclusive}
+	for _, c := range []struct {
+		findings []check.Finding
+		decides  check.Finding
+		result   grade.Result
+	}{
+		{[]check.Finding{lost, crash, rule}, rule, grade.Fail},
+		{[]check.Finding{lost, crash}, crash, grade.Fail},
+		{[]check.Finding{trouble, tooLittle, lost}, lost, grade.Fail},
+		{[]check.Finding{tooLittle, trouble}, trouble, grade.Inconclusive},
+		{[]check.Finding{{Verdict: check.Pass}, tooLittle}, tooLittle, grade.Inconclusive},
+	} {
+		v := decideVerdict(question{}, rig.Outcome{Findings: c.findings})
+		assert.Equal(t, c.decides, v.finding)
+		assert.Equal(t, c.result, v.result)
+	}
+
+	skipped := history.History{Events: []history.Event{{Kind: stages.Absent}}}
+	assert.Equal(t, grade.Fail, decideVerdict(question{}, rig.Outcome{Findings: []check.Finding{rule}, History: skipped}).result)
+	assert.Equal(t, grade.Skipped, decideVerdict(question{}, rig.Outcome{Findings: []check.Finding{tooLittle}, History: skipped}).result)
+}
+
+func TestOnlyWhatFollowsTheLastFaultIsEvidence(t *testing.T) {
+	faults := []history.Event{{Kind: history.Fault, At: 1}, {Kind: history.Fault, At: 5}}
+	write := history.Op{Kind: history.Put, Return: 3, Outcome: history.OK, Status: history.Done}
+	conflict := history.Op{Kind: history.Put, Return: 9, Outcome: history.OK, Status: history.Conflict}
+	seenAt := func(at int64) []history.Event { return append(faults, history.Event{Kind: history.Seen, At: at}) }
+
+	assert.Contains(t, lackingEvidence(history.History{Ops: []history.Op{write}, Events: seenAt(4)}), "after the last fault")
+	assert.Empty(t, lackingEvidence(history.History{Ops: []history.Op{write}, Events: seenAt(6)}))
+	assert.Contains(t, lackingEvidence(history.History{Ops: []history.Op{conflict}, Events: faults}), "acknowledged no write")
+}
+
+func TestAChallengeIsMetOnlyIfAllItsQuestionsWereAsked(t *testing.T) {
+	const ofStage, ofChallenge = stages.LastChapter, stages.LastChapter + 1
+	j := &judgeRun{options: &options{step: stages.LastChapter, challenge: "reads"}}
+	for _, c := range []struct {
+		level  int
+		result grade.Result
+		status int
+		words  string
+	}{
+		{ofChallenge, grade.Pass, cmdline.ExitOK, "meets the challenge reads, and keeps the promises of all stages."},
+		{ofStage, grade.Skipped, cmdline.ExitOK, "all stages, as far as they could be asked. Not asked: q."},
+		{ofStage, grade.Inconclusive, cmdline.ExitInconclusive, "marked ? is still open, and so is the challenge"},
+		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is still open. One of its questions steers"},
+		{ofChallenge, grade.Unchecked, cmdline.ExitInconclusive, "syncs could not be counted here"},
+	} {
+		all := verdictList{{question: question{Scenario: rig.Scenario{Name: "q"}, level: c.level}, result: c.result}}
+		assert.Equal(t, c.status, all.status(), c.words)
+		assert.Contains(t, j.summary(all), c.words)
+	}
+}
+
+func TestALineSaysWhatWasNotAsked(t *testing.T) {
+	for want, e := range map[string]history.Event{
+		"– hello: skipped, because your store has no POST /txn": {Kind: stages.Absent, Text: "POST /txn"},
+		"– hello: not checked, because this machine cannot":     {Kind: stages.Absent, Node: string(sight.Blind)},
+		"Asked only in part: no vote was seen.":                 {Kind: cause.Gap, Text: "no vote was seen"},
+	} {
+		var out lockedBuffer
+		j := &judgeRun{options: &options{out: &out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
+		outcome := rig.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Events: []history.Event{e}}}
+		require.NoError(t, j.printVerdict(decideVerdict(scripted("hello", "✓"), outcome)))
+		assert.Contains(t, out.String(), want)
+	}
+}

@@ -1,0 +1,139 @@
+package judge
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/stages"
+)
+
+// blankSheet returns the questions that earn points, with none of them asked.
+func (t *options) blankSheet() (blank []grade.Question) {
+	for _, q := range t.questions() {
+		if !q.failsByDesign {
+			blank = append(blank, grade.Question{Name: q.Name, Level: q.level, Asks: q.Question, Result: grade.NotAsked})
+		}
+	}
+	return blank
+}
+
+// levelName is the grade.Scale of the questions that the flags select.
+func (t *options) levelName(level int) string {
+	switch {
+	case t.step == 0:
+		return fmt.Sprint("level ", level)
+	case level == stages.LastChapter+1 && t.part != "":
+		return t.part
+	case level > stages.LastChapter:
+		return "challenge met"
+	}
+	return fmt.Sprint("stage ", level)
+}
+
+// printSheet asks the questions and prints the store's sheet. If ctx ends first, the sheet has the
+// verdicts that were in by then. It returns the exit status for the worst of them.
+func (j *judgeRun) printSheet(ctx context.Context, questions []question) (status int, err error) {
+	all := j.collectVerdicts(ctx, questions)
+	j.progressBar.Clear()
+	return all.status(), j.scoreSheet(all).WriteJSON(j.out)
+}
+
+// collectVerdicts returns the verdicts on those questions that were asked to their end, in order.
+func (j *judgeRun) collectVerdicts(ctx context.Context, questions []question) (all verdictList) {
+	var running sync.WaitGroup
+	pending := j.startQuestions(ctx, &running, questions)
+	for i, q := range questions {
+		j.showNext(i, q.Name)
+		select {
+		case v := <-pending[i]:
+			all = append(all, v)
+		case <-ctx.Done():
+		}
+		if ctx.Err() != nil || j.endsRun(all[i]) {
+			break
+		}
+	}
+	running.Wait()
+	for i := range pending {
+		if len(pending[i]) > 0 { // it has overtaken one that was cut short
+			all = append(all, <-pending[i])
+		}
+	}
+	return all
+}
+
+// scoreSheet turns the verdicts into a sheet.
+func (j *judgeRun) scoreSheet(all verdictList) grade.Sheet {
+	folder, lines := cmp.Or(j.workDir, "."), j.blankSheet()
+	for _, v := range all {
+		i := slices.IndexFunc(lines, func(line grade.Question) bool { return line.Name == v.Name })
+		j.fillSheetLine(&lines[i], v)
+		if i == 0 && v.storeUnreachable() {
+			return grade.Unjudged(folder, lines, lines[0].Why, lines[0].Again)
+		}
+	}
+	sheet := j.scoreLines(folder, lines)
+	if j.onlyScenario != "" { // one question says nothing about a level
+		sheet.Verdict, sheet.Why = string(lines[0].Result), lines[0].Why
+	}
+	return sheet
+}
+
+// scoreLines is grade.Score. Its reasons also say what a ✓ leaves open.
+func (t *options) scoreLines(folder string, lines []grade.Question) grade.Sheet {
+	sheet := grade.Score(folder, lines, t.levelName)
+	for _, q := range lines {
+		if q.Result == grade.Pass && q.Why != "" {
+			sheet.Why = strings.TrimSpace(fmt.Sprintf("%s\n✓ %s: %s", sheet.Why, q.Name, q.Why))
+		}
+	}
+	return sheet
+}
+
+// storeUnreachable reports whether a run ended before anybody had talked to the store.
+func (v verdict) storeUnreachable() bool {
+	return v.failedToStart() && len(v.History.Ops) == 0 || v.Traits.Prerequisite && v.result == grade.Inconclusive
+}
+
+// fillSheetLine enters a verdict in its line of the sheet.
+func (j *judgeRun) fillSheetLine(line *grade.Question, v verdict) {
+	line.Result, line.Figures = v.result, measurementsOf(v.History)
+	switch v.result {
+	case grade.Pass:
+		line.Why = v.remarks()
+	case grade.Skipped:
+		line.Why = "Skipped, because the store has no " + v.skipReason + "."
+	case grade.Unchecked:
+		line.Why = "Not checked, because this machine cannot see a sync: " + v.skipReason + "."
+		if v.needsPowerFailure {
+			line.Why = "Not checked, because the power cannot be cut here: " + v.skipReason + "."
+		}
+	case grade.Fail, grade.Inconclusive:
+		line.Why, line.Again = j.describeFailure(v.question, v), j.rerunCommand(v.Scenario)
+	}
+}
+
+// describeFailure says what went wrong in a run. The messages that led to it are left to the line that repeats it.
+func (j *judgeRun) describeFailure(q question, v verdict) string {
+	if v.finding.Checker != raftrules.Name {
+		return strings.Join(slices.Concat(j.describeViolation(q, v.finding, v.Outcome)...), "\n")
+	}
+	var lines []string
+	for _, e := range v.History.Events {
+		if e.Kind == raftrules.Name && raftrules.Verdict(e.Code) != raftrules.Kept {
+			lines = append(lines, e.Text)
+		}
+	}
+	if v.result != grade.Fail { // those lines say why
+		return strings.Join(lines, "\n")
+	}
+	saw, _, _ := strings.Cut(v.finding.Reason, "\n")
+	return strings.Join(append(lines, describe.Wrap(saw, wrapWidth)...), "\n")
+}

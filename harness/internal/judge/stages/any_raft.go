@@ -1,0 +1,191 @@
+package stages
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file chooses the questions for a Raft that was not written along the pages. They are those of stages
+// 05 to 07, without what is only our habit: a node that serves on its own, large values, a limit on the
+// size of DIR, snapshots and sessions.
+
+// AnyRaft returns the questions for any Raft. They need Yours.AnyRaft. Every other question relies on the first.
+func AnyRaft() []Level {
+	const wholeRaft = 7 // the stage that completes it
+	rules := conversationsQuestion(wholeRaft)
+	return []Level{
+		{"one node", inColumn(rig.YourNodes, messagesQuestion(), ifMessagesReadable(rules))},
+		{"replication", inColumn(rig.YourNodes,
+			smallHelloQuestion(), oneMapQuestion(), allDieQuestion(), leaderBurnsQuestion(replaceByElection),
+			followerReturnsQuestion(replaceByElection), onTheDisksQuestion(replaceByElection), farBehindQuestion(),
+			ifMessagesReadable(crashPointsQuestion(wholeRaft)),
+		)},
+		{"failover", inColumn(rig.YourNodes,
+			leaderDiesQuestion(), splitQuestion(), leaderPausedQuestion(), ifEndpointExists("/sessions", lostReplyAndFailoverQuestion()),
+			forgottenVoteQuestion(), staleLogQuestion(), lateMessageQuestion(), figure8Question(), fiveNodesQuestion(),
+		)},
+	}
+}
+
+// ifMessagesReadable skips s if an earlier question has found that the store's messages cannot be read.
+func ifMessagesReadable(s rig.Scenario) rig.Scenario {
+	run := s.Cells[0].Run
+	s.Cells[0].Run = func(r *rig.Run) {
+		if yours(r).dialect.IsForeign() {
+			skipUnreadableMessages(r)
+			return
+		}
+		run(r)
+	}
+	return s
+}
+
+// smallHelloQuestion is hello without its large value, which a Raft that sends its whole tail with every
+// heartbeat may not commit in time.
+func smallHelloQuestion() rig.Scenario {
+	const large = "/kv/large"
+	s := helloQuestion()
+	s.Cells[0].Run = func(r *rig.Run) {
+		runProbes(r, "hello", func(g *prober) []probe {
+			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return p.Path == large })
+		})
+	}
+	s.Traits.RunsAlone = true // its requests have no session, so an election in the middle cannot be retried
+	return s
+}
+
+// writesPastCut is how many writes a store gets before the judge expects it to have cut its log.
+const writesPastCut = 256
+
+// farBehindQuestion is long-gone with small values and without a limit on the disk.
+func farBehindQuestion() rig.Scenario {
+	const workers = 8
+	s := longGoneQuestion(replaceByElection)
+	s.Cells[0].Checkers = catchUpCheckers()
+	s.Cells[0].Run = func(r *rig.Run) {
+		missed := watchForMessage(r.Cluster(), func(m *raftwatch.Call, _ raftwatch.Reply) bool { return m.Kind == raftwatch.InstallSnapshot })
+		catchUpAfterCut(r, replaceByElection, func() { r.Load("warm-up", workers, overwriteKeys(writesPastCut/workers, 0)) })
+		recordGapIfUnreadable(r.Cluster(), "a snapshot was sent")
+		if missed() {
+			recordGap(r, fmt.Sprintf("no snapshot was sent to a follower that had missed %d writes", writesPastCut))
+		}
+	}
+	return s
+}
+
+// lacksSessions reports whether the store is one that may do without sessions, and does.
+func lacksSessions(r *rig.Run) bool {
+	if !yours(r).AnyRaft {
+		return false
+	}
+	a := r.CurlLeader(rig.Request{Method: http.MethodPost, Path: "/sessions"})
+	return a.Err == nil && Lacks(a.StatusCode)
+}
+
+const messagesName = "messages"
+
+func messagesQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name:     messagesName,
+		Question: "Can the judge read what your nodes say to each other?",
+		Cells:    []rig.Cell{{Bare: true, StartsNothing: true, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)}}},
+		Traits:   guide.Traits{Prerequisite: true, RunsAlone: true},
+	}
+}
+
+// inferMap compares a cluster's messages with the map that the reader has given. It checks no rule: with a
+// wrong map, a right Raft would seem to break some.
+func inferMap(r *rig.Run) {
+	y := yours(r)
+	r.AddClusters()
+	c := r.Cluster()
+	sampler := wiretap.NewSampler(r.Ctx)
+	for i, n := range c.Nodes {
+		n.PeerConfig = linkThrough(c, sampler.Network, i+1)
+	}
+	for i := range c.Nodes { // one after another, since nothing is known yet about how the store starts
+		c.Start(i + 1)
+	}
+	provokeEveryMessage(c)
+	r.ExitIfAborted()
+
+	found := sampler.Infer(y.Map)
+	for _, text := range slices.Concat(found.Changes, found.Unreadable) {
+		r.Rec.Event(history.Event{Kind: cause.MapRemark, Text: text})
+	}
+	switch {
+	case found.Changes != nil:
+		r.Rec.Event(history.Event{Kind: cause.MapProposal, Text: found.Map.String()})
+		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "the messages need another map"})
+		return
+	case found.Unreadable != nil || sampler.HeardForeignProtocol():
+		y.dialect.SetForeign()
+		skipUnreadableMessages(r)
+		return
+	}
+	for _, kind := range found.Unseen {
+		recordGap(r, fmt.Sprintf("your nodes sent no %s", kind))
+	}
+	for _, path := range found.OtherPaths {
+		recordGap(r, fmt.Sprintf("your nodes also send POST %.40q, which the judge cannot read, and which nobody answers in rules", path))
+	}
+	r.Expect(messagesName, true, "they can be read")
+}
+
+// provokeEveryMessage has a follower miss many writes. Then the leader dies, so that there is an election between logs
+// that are not empty, and the follower needs a snapshot. It gives up in silence: the other questions say what is wrong.
+func provokeEveryMessage(c *rig.Cluster) {
+	const writers = 8
+	if !putAnywhere(c) {
+		return
+	}
+	late, _ := c.Followers()
+	c.Node(late).Kill()
+
+	var written atomic.Int64
+	deadline := time.Now().Add(2 * rig.OpTimeout)
+	var all sync.WaitGroup
+	for range writers {
+		all.Go(func() {
+			for written.Load() < writesPastCut && time.Now().Before(deadline) && putSample(c, c.Leader) {
+				written.Add(1)
+			}
+		})
+	}
+	all.Wait()
+
+	c.Start(late)
+	c.Kill()
+	putAnywhere(c)
+}
+
+// putAnywhere asks one running node after another until one accepts a write, and makes that node c.leader.
+// It reports whether any did. Unlike awaitLeader, it needs no more of the protocol than a plain PUT.
+func putAnywhere(c *rig.Cluster) bool {
+	err := c.R.Until("a node accepts a write", func() bool {
+		for i, n := range c.Nodes {
+			if !n.Process.Ended() && putSample(c, i+1) {
+				c.Leader = i + 1
+				return true
+			}
+		}
+		return false
+	})
+	return err == nil
+}
+
+func putSample(c *rig.Cluster, i int) bool {
+	return c.R.Curl(rig.Request{Method: http.MethodPut, Path: "/kv/seats", Body: "40"}, c.Node(i).Addr).OK()
+}

@@ -1,0 +1,189 @@
+package stages
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/rig"
+)
+
+// On a disk that syncs at once, no write arrives during a sync, and there is nothing to share. So these
+// questions make every sync take this long.
+const slowSync = 5 * time.Millisecond
+
+func slowDisks(c *rig.Cluster, sync time.Duration) {
+	for _, n := range c.Nodes {
+		if n.Process.Power != nil {
+			n.Process.Power.Slow(sync)
+		}
+	}
+}
+
+// syncWatchingCells returns cells for a script that is skipped unless the nodes' syncs can be counted.
+func syncWatchingCells(script func(*rig.Cluster), checkers ...check.Checker) []rig.Cell {
+	cells := challengeCells(func(c *rig.Cluster) {
+		if syncCounts(c) == nil {
+			skipUncountedSyncs(c)
+			return
+		}
+		script(c)
+	}, checkers...)
+	cells[0].Power = true
+	return cells
+}
+
+// skipUncountedSyncs skips the question, and says why.
+func skipUncountedSyncs(c *rig.Cluster) {
+	why := "your store opens a file with O_SYNC or O_DSYNC, so its syncs are not calls that could be counted"
+	if best, err := syncVisibility(c.R); best != sight.Power {
+		why = err.Error()
+	}
+	c.R.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Text: why})
+}
+
+func sharedSyncsQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name:     "shared-syncs",
+		Question: "64 clients write at once: does every node make do with one sync for four writes?",
+		Cells:    syncWatchingCells(compareSyncs),
+		Hints:    guide.Hints{Challenge: "While one sync is under way, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
+	}
+}
+
+// writeCost is what the writes of many clients have cost on the busiest node.
+type writeCost struct{ writes, syncs int }
+
+func (c writeCost) String() string {
+	return fmt.Sprintf("%.2f", float64(c.syncs)/float64(max(c.writes, 1)))
+}
+
+const writerCount, writesEach, writesPerSync = 64, 10, 4
+
+func compareSyncs(c *rig.Cluster) {
+	r := c.R
+	theirs := measureOnStage08(r, func(c *rig.Cluster) writeCost { return measureConcurrentWrites(c, slowSync) })
+	ours := measureConcurrentWrites(c, slowSync)
+	if ours.syncs < ours.writes && writesPerSync*ours.syncs > ours.writes {
+		// It shares syncs, but its language or this machine may be too slow to take four requests during one.
+		ours = measureConcurrentWrites(c, 5*slowSync)
+	}
+	if ours.syncs < 0 {
+		skipUncountedSyncs(c)
+		return
+	}
+	recordMeasurement(r, "syncs a write", ours.String(), theirs.String())
+
+	if ours.writes < writerCount*writesEach/2 {
+		recordUnserved(r, "nothing is broken, but only %d of %d writes were acknowledged", ours.writes, writerCount*writesEach)
+		return
+	}
+	r.Expect(challengeChecker, writesPerSync*ours.syncs <= ours.writes, "a node synced %d times for %d writes, and %d are allowed", ours.syncs, ours.writes, ours.writes/writesPerSync)
+}
+
+func measureConcurrentWrites(c *rig.Cluster, syncTakes time.Duration) writeCost {
+	slowDisks(c, syncTakes)
+	before := syncCounts(c)
+	var acknowledged atomic.Int64
+	var clients sync.WaitGroup
+	for client, key := range rig.Keys(writerCount) {
+		clients.Go(func() {
+			asked := c.Leader
+			for i := range writesEach {
+				for try := 0; try < 100 && c.R.Ctx.Err() == nil; try++ { // the burst may cost the leader its place
+					if c.R.PutOnce(rig.OpTimeout, c.Node(asked).Addr, key, fmt.Sprint(client, "-", i, "-", try)) {
+						acknowledged.Add(1)
+						break
+					}
+					asked = c.Group.NextMember(asked)
+					c.R.Sleep(20 * time.Millisecond)
+				}
+			}
+		})
+	}
+	clients.Wait()
+	c.R.ExitIfAborted()
+	return writeCost{int(acknowledged.Load()), mostSyncsSince(c, before)}
+}
+
+func loneClientQuestion() rig.Scenario {
+	cells := challengeCells(compareLatency)
+	cells[0].Power = true // which slows the disks down
+	return rig.Scenario{
+		Name:     "lone-client",
+		Question: "One client writes alone: is it served as quickly as by stage 08?",
+		Cells:    cells,
+		Hints:    guide.Hints{Challenge: "Do not wait for a batch to fill. Take whatever is there when the disk is free, even if that is one write."},
+	}
+}
+
+// compareLatency measures both stores in turns. Two runs of the same program differ, so a store counts
+// as slower only if it loses every round by more than noise.
+func compareLatency(c *rig.Cluster) {
+	const rounds, noise = 3, 1.25
+	var ours, theirs time.Duration
+	slower := true
+	for round := 0; round < rounds && slower; round++ {
+		theirs = measureOnStage08(c.R, timeOfWrite)
+		ours = timeOfWrite(c)
+		slower = float64(ours) > noise*float64(theirs)
+	}
+	recordMeasurement(c.R, "a lone write takes", milliseconds(ours), milliseconds(theirs))
+	c.R.ExpectInTime(challengeChecker, !slower, "in each of %d rounds, your store took over a quarter longer for a write than stage 08", rounds)
+}
+
+// timeOfWrite returns the median time that one client waits for a write.
+func timeOfWrite(c *rig.Cluster) time.Duration {
+	const writes = 40
+	slowDisks(c, slowSync)
+	findLeader(c)
+	var took []time.Duration
+	for i := range writes {
+		began := time.Now()
+		if !c.R.PutOnce(rig.OpTimeout, c.Node(c.Leader).Addr, "seats", fmt.Sprint(i)) {
+			c.R.Must(fmt.Errorf("the leader %s did not acknowledge a write, so there is nothing to time", rig.NodeName(c.Leader)))
+		}
+		took = append(took, time.Since(began))
+	}
+	return median(took)
+}
+
+func syncFirstQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name:     "sync-first",
+		Question: "One disk of a bare quorum hangs in a sync, and then the power fails: did any answer leave before that sync?",
+		Cells:    syncWatchingCells(stallEachDisk, check.Durable, rig.Linearizable, check.Versions, rig.AnsweredWithoutFaults),
+		Hints:    guide.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
+	}
+}
+
+// stallEachDisk leaves the leader one follower, and stalls first the leader's disk and then the
+// follower's. After the power failure, it does without the other of the two.
+func stallEachDisk(c *rig.Cluster) {
+	r := c.R
+	for round := range 2 {
+		findLeader(c)
+		follower, third := c.Followers()
+		stalled, other := c.Leader, follower
+		if round == 1 {
+			stalled, other = other, stalled
+		}
+		cutPower(r, c.Node(third))
+		writeUntilPowerFails(r, round, false, c.Node(stalled))
+		cutPower(r, c.Node(other))
+
+		r.Note(rig.NodeName(other), "it stays down for now")
+		c.Start(third)
+		c.Start(stalled)
+		c.AwaitLeader()
+		r.ReadBack()
+		c.Start(other)
+		awaitFollowers(c)
+	}
+	r.Expect(challengeChecker, true, "the clients' reads decide")
+}

@@ -1,0 +1,111 @@
+package stages
+
+import (
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/parts/sharding"
+	"zeyrho/harness/internal/judge/raft/mapping"
+	"zeyrho/harness/internal/rig"
+)
+
+// Challenges returns what a store can be asked after the last chapter. A level's name is the
+// challenge's. The questions that measure something need Yours.Beside.
+func Challenges() []Level {
+	return []Level{
+		{challenge.PreVote, inColumn(rig.YourNodes, returningNodeQuestion(), lonelyLeaderQuestion(), twoSurvivorsQuestion())},
+		{challenge.Reads, inColumn(rig.YourNodes, cheapReadsQuestion(), firstReadQuestion(), oldReplyQuestion())},
+		{challenge.GroupCommit, inColumn(rig.YourNodes, sharedSyncsQuestion(), loneClientQuestion(), syncFirstQuestion())},
+		{challenge.TwoPhaseCommit, scripted(sharding.TwoPhaseQuestions())},
+	}
+}
+
+// Figure is the kind of event whose text is a measurement of the store, beside that of stage 08.
+const Figure = "figure"
+
+// challengeChecker is the checker for whatever a challenge demands beyond right answers.
+const challengeChecker = "challenge"
+
+// challengeCells returns a cell that runs script on a cluster that has elected a leader.
+func challengeCells(script func(*rig.Cluster), checkers ...check.Checker) []rig.Cell {
+	run := func(r *rig.Run) {
+		c := r.Cluster()
+		findLeader(c)
+		requireTraffic(c)
+		r.Rec.Phase("faults")
+		script(c)
+	}
+	return []rig.Cell{{Run: run, Checkers: append(checkers, check.Witness(challengeChecker))}}
+}
+
+// measureOnStage08 runs measure on a cluster of stage 08, as the current cell would run it on the reader's.
+func measureOnStage08[T any](r *rig.Run, measure func(*rig.Cluster) T) (result T) {
+	yours := yours(r).Yours
+	yours.Command, yours.Dir = []string{yours.Beside}, filepath.Join(r.Dir, "stage-08")
+	yours.Map = mapping.Map{}
+
+	measured := false
+	s := rig.Scenario{Name: "stage-08", Cells: challengeCells(func(c *rig.Cluster) {
+		result = measure(c)
+		measured = true
+		c.R.Expect(challengeChecker, true, "it was measured")
+	})}
+	s.Cells[0].Power = r.Cell.Power
+	out := yours.NewRunner().Execute(r.Ctx, s, inColumn(rig.YourNodes, s)[0].Cells[0], r.Seed)
+	if !measured {
+		r.Must(fmt.Errorf("stage 08 could not be measured for comparison: %s", check.All(out.Findings).Reason))
+	}
+	return result
+}
+
+// recordUnserved records that a store did not serve the requests that a challenge was about to measure.
+func recordUnserved(r *rig.Run, format string, args ...any) {
+	r.RecordObservation(history.Event{Node: challengeChecker, Late: true, Code: cause.Unserved}, false, format, args...)
+}
+
+// recordMeasurement records a measurement.
+func recordMeasurement(r *rig.Run, what, yours, stage08 string) {
+	r.Rec.Event(history.Event{Kind: Figure, Text: fmt.Sprintf("%s: %s (stage 08: %s)", what, yours, stage08)})
+}
+
+func milliseconds(d time.Duration) string { return fmt.Sprintf("%.1f ms", d.Seconds()*1000) }
+
+// currentTerm returns the latest term that has a leader, or 0 if the messages cannot be read.
+func currentTerm(c *rig.Cluster) (term int) {
+	if messagesReadable(c) {
+		_, term = tap(c).Leader()
+	}
+	return term
+}
+
+// syncCounts returns how often each node has synced a file so far, or nil if that cannot be counted.
+func syncCounts(c *rig.Cluster) (counts []int) {
+	for _, n := range c.Nodes {
+		if n.Process.Power == nil {
+			return nil
+		}
+		count, complete := n.Process.Power.Syncs()
+		if !complete {
+			return nil
+		}
+		counts = append(counts, count)
+	}
+	return counts
+}
+
+// mostSyncsSince returns how often the busiest node has synced since syncs returned before. It returns
+// -1 if that cannot be counted.
+func mostSyncsSince(c *rig.Cluster, before []int) int {
+	most := -1
+	for i, now := range syncCounts(c) {
+		if before != nil {
+			most = max(most, now-before[i])
+		}
+	}
+	return most
+}

@@ -1,0 +1,152 @@
+package stages
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/power"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/real"
+)
+
+// The questions in this file let the power fail between any two calls to the disk. Their conversations are
+// in package raftrules.
+
+// recoveryChecker is the checker of those questions.
+const recoveryChecker = "recovery"
+
+func crashPointQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name: "crash-point", Question: "The power fails between any two calls to the disk: does the store start again, with every acknowledged write?",
+		Cells: crashPointCells(0, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
+			return j.AskServerCrashPoints(r.Ctx), nil
+		}),
+	}
+}
+
+// crashPointsQuestion is crashPointQuestion for a node of three.
+func crashPointsQuestion(stage int) rig.Scenario {
+	return rig.Scenario{
+		Name: "crash-points", Question: "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
+		Cells: crashPointCells(stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
+			return j.AskCrashPoints(r.Ctx)
+		}),
+		Traits: guide.Traits{RunsAlone: true},
+	}
+}
+
+func crashPointCells(stage int, ask func(*rig.Run, raftrules.Judge) (raftrules.CrashResult, error)) []rig.Cell {
+	run := func(r *rig.Run) {
+		r.Must(os.MkdirAll(r.Dir, 0o755))
+		if best, why := syncVisibility(r); best != sight.Power {
+			recordPowerStaysOn(r, why)
+			return
+		}
+		nodes := newLoneNodes(r)
+		newNode := func() raftrules.Node { return &recordedNode{loneNode: nodes.add().(*loneNode)} }
+		result, err := ask(r, nodes.newJudge(stage, newNode))
+		if foreign, ok := errors.AsType[raftrules.ForeignProtocolError](err); ok {
+			r.Rec.Event(history.Event{Kind: Absent, Text: foreign.Lacks})
+			return
+		}
+		recordCrashResult(r, result)
+	}
+	return []rig.Cell{{Bare: true, StartsNothing: true, Power: true, Run: run, Checkers: []check.Checker{check.Witness(recoveryChecker)}}}
+}
+
+// recordPowerStaysOn skips a question that needs a power failure.
+func recordPowerStaysOn(r *rig.Run, why error) {
+	r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Code: cause.NoPowerFailure, Text: why.Error()})
+}
+
+func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
+	subject := "Your node"
+	if r.Cell.Column == rig.YourServer {
+		subject = "Your store"
+	}
+	node, _ := result.Node.(*recordedNode)
+	switch {
+	case result.RecordingErr != nil:
+		recordPowerStaysOn(r, result.RecordingErr)
+		return
+	case result.Verdict == raftrules.Kept:
+		for _, gap := range result.Gaps {
+			recordGap(r, gap)
+		}
+		r.Expect(recoveryChecker, true, "it was started on %d of the %d different images that a power failure could leave", result.Tried, result.Found)
+		return
+	case result.Verdict == raftrules.Skipped && !result.BlocksGreenVerdict():
+		r.Rec.Event(history.Event{Kind: Absent, Text: "messages that the harness can answer (" + result.Observed + ")"})
+		return
+	case result.Verdict != raftrules.Broken:
+		r.Must(fmt.Errorf("it could not be asked: %s", result.Observed))
+	}
+
+	node.showAs(recoveryChecker, result.Events)
+	if result.Failures == nil {
+		r.RecordObservation(history.Event{Node: recoveryChecker, Code: node.failure}, false, "before any power failure: %s %s.", subject, result.Observed)
+		return
+	}
+
+	story := ""
+	for i, f := range result.Failures {
+		if i == 0 {
+			story = fmt.Sprintf("the power failed %s: %s.", f.Operation, f.When)
+		} else {
+			story += fmt.Sprintf(" After a restart, it failed again %s: %s.", f.Operation, f.When)
+		}
+		for _, loss := range f.Losses {
+			r.Rec.Event(history.Event{Kind: history.Note, Node: rig.ServerName, Code: loss.Cause, Text: power.LossNotePrefix + loss.Text})
+		}
+		r.Must(f.Restore(filepath.Join(r.Dir, fmt.Sprint("after-power-failure-", i+1))))
+	}
+	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on what was left, and %s.", story, subject, result.Observed)
+}
+
+// recordedNode is a raftrules.RecordedNode.
+type recordedNode struct {
+	*loneNode
+	recordsNext bool
+	recording   *power.Recording
+	recorded    *real.Process
+}
+
+func (n *recordedNode) RecordNextStart() { n.recordsNext = true }
+
+func (n *recordedNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {
+	records, path := n.recordsNext, n.dir+".recording"
+	n.recordsNext = false
+	clients, nodes, err = n.startWith(id, peers, func(spec *real.Spec) {
+		if records {
+			spec.Recording = path
+		} else {
+			spec.PowerDir = ""
+		}
+	})
+	if records && err == nil {
+		n.recording, n.recorded = power.NewRecording(path), n.starts[len(n.starts)-1]
+	}
+	return clients, nodes, err
+}
+
+func (n *recordedNode) Recording() (*power.Recording, error) {
+	n.recorded.Power.Flush()
+	return n.recording, n.recording.Update()
+}
+
+func (n *recordedNode) SlowSyncs(by time.Duration) { n.recorded.Power.Slow(by) }
+
+// Kill also removes the file of the recording, which has been read.
+func (n *recordedNode) Kill() {
+	n.loneNode.Kill()
+	os.Remove(n.dir + ".recording")
+}

@@ -1,0 +1,73 @@
+package stages
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file finds the leader of a cluster that the reader wrote, even if its followers pass
+// requests on and so answer as if they led.
+
+// findLeader sets c.leader to the node that really leads. All nodes must be running and connected.
+// If there is no telling, the run is inconclusive: a fault that hits a follower proves nothing.
+func findLeader(c *rig.Cluster) {
+	c.AwaitLeader()
+	if messagesReadable(c) {
+		if leader, _ := tap(c).Leader(); leader != 0 {
+			c.Leader = leader
+			return
+		}
+	}
+
+	a, b := c.Followers()
+	if c.R.Adapter.TermAsLeader(c, a) == 0 && c.R.Adapter.TermAsLeader(c, b) == 0 {
+		return
+	}
+	err := c.R.Within(rig.OpTimeout, "", func() bool {
+		hub, ok := leaderByTraffic(c)
+		if ok {
+			c.Leader = hub
+		}
+		return ok
+	})
+	c.R.ExitIfAborted()
+	if err != nil {
+		c.R.Must(errors.New("several nodes answer writes, and their traffic does not show which of them leads, so the harness cannot aim at the leader. Have the others answer writes with 503"))
+	}
+}
+
+// leaderByTraffic sends large writes that change nothing to every node, and returns the node through which the
+// traffic goes: followers talk to their leader, but hardly to each other. ok is false if no node
+// stands out.
+func leaderByTraffic(c *rig.Cluster) (node int, ok bool) {
+	const rounds, standsOut = 3, 4
+	// bypassing returns how much the other nodes have said to each other.
+	bypassing := func(i int) (sum int64) {
+		for _, from := range c.Group.Except(i) {
+			for _, to := range c.Group.Except(i, from) {
+				sum += bytesSent(c, from, to)
+			}
+		}
+		return sum
+	}
+	all, bytes := slices.Clone(c.Group.Members), map[int]int64{}
+	for _, i := range all {
+		bytes[i] = -bypassing(i)
+	}
+	for round := range rounds {
+		for _, i := range all {
+			c.R.Curl(noOpWrite(check.MakeValue(i, round, 2000)), c.Node(i).Addr)
+		}
+		c.R.Sleep(30 * time.Millisecond) // heartbeats count, too
+	}
+	for _, i := range all {
+		bytes[i] += bypassing(i)
+	}
+	slices.SortFunc(all, func(i, j int) int { return cmp.Compare(bytes[i], bytes[j]) })
+	return all[0], standsOut*bytes[all[0]] < bytes[all[1]]
+}

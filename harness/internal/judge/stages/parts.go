@@ -1,0 +1,86 @@
+package stages
+
+import (
+	"fmt"
+	"os"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/parts/membership"
+	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/parts/sharding"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/rig"
+)
+
+// Parts returns what a store is asked in the parts that follow the last chapter. A level's name is the part's.
+func Parts() []Level {
+	return []Level{{part.Members, scripted(membership.Questions())}, {part.Shards, scripted(sharding.Questions())}}
+}
+
+// scripted turns scripts into scenarios.
+func scripted(questions []script.Question) (all []rig.Scenario) {
+	for _, q := range questions {
+		all = append(all, inColumn(rig.YourNodes, rig.Scenario{
+			Name: q.Name, Question: q.Asks,
+			Cells: []rig.Cell{{
+				Bare: true, StartsNothing: true, Power: q.PowerFails,
+				Run:      func(r *rig.Run) { runScript(r, q) },
+				Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
+			}},
+			Traits: guide.Traits{IsScript: true, Piece: q.Piece, RunsAlone: q.RunsAlone},
+		})...)
+	}
+	return all
+}
+
+// runScript runs a script, and records its story and its end.
+func runScript(r *rig.Run, q script.Question) {
+	r.Must(os.MkdirAll(r.Dir, 0o755))
+	lab := &scriptLab{r: r}
+	if q.PowerFails {
+		best, why := syncVisibility(r)
+		if lab.cutsPower = best == sight.Power; !lab.cutsPower {
+			recordGap(r, fmt.Sprintf("nodes are killed, but their power cannot be cut here (%v)", why))
+		}
+	}
+
+	s := script.New(r.Ctx, lab, r.Seed)
+	defer s.Close()
+	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
+	q.Run(s)
+
+	switch f := s.Failure(); {
+	case f == nil && !s.Over():
+		r.Expect(guide.ScriptChecker, true, "every answer was right")
+	case f == nil: // the run was ended, and says why
+	case f.Unstaged:
+		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this question needs a situation that never arose: " + f.Saw})
+	default:
+		r.Sleep(exitDelay)
+		r.RecordObservation(history.Event{Node: guide.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds()}, false, "%s", f.Saw)
+		if f.Hint != "" {
+			r.Rec.Event(history.Event{Kind: cause.Hint, Text: f.Hint})
+		}
+	}
+}
+
+// exitDelay is how long a node that has just broken a connection gets to be seen dead. Its crash says more.
+const exitDelay = 100 * time.Millisecond
+
+func recordStory(r *rig.Run, lines []script.Line) {
+	const most = 200
+	var events []history.Event
+	for _, l := range lines[max(0, len(lines)-most):] {
+		e := history.Event{Kind: history.Message, Node: l.From, To: l.To, Text: l.Text, At: l.At, Until: l.Until, Code: cause.Story}
+		if l.From == "" {
+			e.Kind, e.Node, e.To = history.Note, l.To, ""
+		}
+		events = append(events, e)
+	}
+	r.Rec.Take(history.History{Events: events})
+}

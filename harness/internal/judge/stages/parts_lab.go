@@ -1,0 +1,110 @@
+package stages
+
+import (
+	"slices"
+	"time"
+
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/real"
+)
+
+// scriptLab is a script.Lab whose groups are clusters of a run.
+type scriptLab struct {
+	r         *rig.Run
+	cutsPower bool
+}
+
+func (l *scriptLab) Now() int64           { return l.r.Rec.Now() }
+func (l *scriptLab) Slack() time.Duration { return l.r.Adapter.StartSlack() }
+func (l *scriptLab) CutsPower() bool      { return l.cutsPower }
+func (l *scriptLab) Gap(what string)      { recordGap(l.r, what) }
+
+func (l *scriptLab) Start(specs ...script.Spec) (started []script.Cluster) {
+	var nodes []*rig.Server
+	for _, spec := range specs {
+		c := l.newCluster(spec)
+		for _, id := range c.Group.Except(spec.Down...) {
+			nodes = append(nodes, c.Node(id))
+		}
+		started = append(started, scriptCluster{rewire(c)})
+	}
+	startTogether(l.r, nodes)
+	return started
+}
+
+// newCluster sets up the nodes of a group, and starts none.
+func (l *scriptLab) newCluster(spec script.Spec) *rig.Cluster {
+	group, env := topology.NewGroup(spec.Name, spec.Nodes), spec.Env
+	if spec.Members > 0 {
+		group.Members = group.Members[:spec.Members]
+		env = append(slices.Clone(env), group.MembersVariable())
+	}
+	c := rig.NewCluster(l.r, group)
+	for _, n := range c.Nodes {
+		n.Env = env
+		switch {
+		case spec.Members > 0:
+			n.PeerConfig = l.r.Adapter.SetUpPeers(c, n.ID)
+		case spec.Nodes > 1:
+			n.PeerConfig = linkThrough(c, nil, n.ID)
+		}
+	}
+	return c
+}
+
+// startTogether starts nodes side by side, unless the store cannot bear that.
+func startTogether(r *rig.Run, nodes []*rig.Server) {
+	inTurn := r.Runner.IsDisabled(cause.ConcurrentStarts)
+	for _, n := range nodes {
+		n.Launch("")
+		if inTurn {
+			n.Cluster.AwaitReady(n.ID)
+		}
+	}
+	for _, n := range nodes {
+		if !inTurn {
+			n.Cluster.AwaitReady(n.ID)
+		}
+	}
+}
+
+// scriptCluster is a script.Cluster.
+type scriptCluster struct{ wiring }
+
+func (s scriptCluster) Addr(node int) string   { return s.c.Node(node).Addr }
+func (s scriptCluster) Kill(node int)          { s.c.Node(node).Kill() }
+func (s scriptCluster) DiskUse(node int) int64 { return s.c.R.SizeOf(s.c.Node(node).Dir) }
+
+func (s scriptCluster) Start(ids ...int) {
+	var nodes []*rig.Server
+	for _, id := range ids {
+		nodes = append(nodes, s.c.Node(id))
+	}
+	startTogether(s.c.R, nodes)
+}
+
+func (s scriptCluster) DelayReplies(by time.Duration) {
+	for _, link := range s.c.Links {
+		link.Delay(real.ToClient, by)
+	}
+}
+
+func (s scriptCluster) Tap() *wiretap.Network { return tap(s.c) }
+
+// SetLinks cuts before it repairs, so that there is no moment in which both the old links and the new are open.
+func (s scriptCluster) SetLinks(isOpen func(from, to int) bool) {
+	for link := range s.c.Links {
+		if !isOpen(link.From, link.To) {
+			s.cutOnce(link)
+		}
+	}
+	for link := range s.c.Links {
+		if isOpen(link.From, link.To) {
+			s.repair(link)
+		}
+	}
+}

@@ -1,0 +1,199 @@
+package stages
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/rig"
+)
+
+// The scenarios in this file cut the power of a reader's store while clients write. Where this machine
+// cannot do that, they fall back on try_disk_cache.go.
+
+func onTheDiskQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name: "on-the-disk", Question: "The power may fail right after an answer: is the change on the disk by then?",
+		Cells: diskCells(cutServersPower, expectServerSynced),
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"synced": "Writing to a file is not enough: call SYNC before you answer, for deletes as well as puts.",
+			},
+		},
+	}
+}
+
+// onTheDisksQuestion is onTheDiskQuestion for a cluster.
+func onTheDisksQuestion(replace leaderReplacement) rig.Scenario {
+	return rig.Scenario{
+		Name: "on-the-disks", Question: "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
+		Cells: diskCells(func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced),
+	}
+}
+
+// diskCells returns a cell that asks about the disk in the best way that this machine allows.
+func diskCells(cutPower func(*rig.Run), synced func(*rig.Run, history.Op, time.Time)) []rig.Cell {
+	run := func(r *rig.Run) {
+		switch best, why := syncVisibility(r); best {
+		case sight.Power:
+			cutPower(r)
+			r.Expect("synced", true, "the clients' reads decide")
+		case sight.Cache:
+			checkSyncedAtAck(r, synced)
+		default:
+			r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Text: why.Error()})
+		}
+	}
+	checkers := []check.Checker{check.Witness("synced"), check.Durable, rig.Linearizable, check.Versions, rig.AnsweredWithoutFaults}
+	return []rig.Cell{{Run: run, Checkers: checkers, Patience: rig.OpTimeout, Power: true}}
+}
+
+// syncVisibility returns how this run can find a missing sync, and why there is no better way.
+func syncVisibility(r *rig.Run) (sight.Sight, error) {
+	best, why := sight.In(r.Dir)
+	if yours, ok := r.Adapter.(*yoursAdapter); best == sight.Power && (!ok || yours.keeperCommand() == nil) {
+		return sight.Cache, errors.New("the store has no keeper")
+	}
+	if best == sight.Power && r.Runner.IsDisabled(cause.SyscallFilter) {
+		return syncVisibilityWithoutFilter(r)
+	}
+	return best, why
+}
+
+// cutServersPower cuts the power after a lone put and a lone delete, which no later sync can rescue, and
+// then several times under load.
+func cutServersPower(r *rig.Run) {
+	s := r.TheServer()
+	restart := func() {
+		s.Restart()
+		r.ReadBack("lone")
+	}
+
+	for _, change := range []func(*rig.Worker){
+		func(w *rig.Worker) { w.Put("lone", w.Value(), nil) },
+		func(w *rig.Worker) { w.Delete("lone", nil) },
+	} {
+		r.Load("warm-up", 1, change)
+		if endIfUnwatched(r, s) {
+			restart()
+			r.Load("warm-up", 1, change)
+		}
+		cutPower(r, s)
+		restart()
+	}
+	for round := range 3 {
+		writeUntilPowerFails(r, round, round == 2, s)
+		restart()
+	}
+}
+
+// cutClustersPower leaves the leader only one follower, so that both must have every acknowledged
+// write. After a power failure, it does without that follower; after another, without the leader. Each
+// time, only the disk that it relies on stalls first, so that the other may acknowledge more.
+// Before that, it ends the follower in the middle of some syncs.
+func cutClustersPower(r *rig.Run, replace leaderReplacement) {
+	c := r.Cluster()
+	watchWrites(c)
+	interruptFollower(c, replace)
+	for round, leaderBurns := range []bool{false, true} {
+		findLeader(c)
+		leader := c.Leader
+		follower, third := c.Followers()
+		cutPower(r, c.Node(third))
+		if leaderBurns {
+			writeUntilPowerFails(r, round, true, c.Node(follower), c.Node(leader))
+			restartWithoutLeader(c, replace, follower, third)
+			return
+		}
+		writeUntilPowerFails(r, round, false, c.Node(leader), c.Node(follower))
+		r.Note(rig.NodeName(follower), "it stays down for now")
+		c.Start(third)
+		c.Start(leader)
+		c.AwaitLeader()
+		r.ReadBack()
+		c.Start(follower)
+	}
+}
+
+// restartWithoutLeader starts the other two nodes after a power failure, and reads everything from them.
+func restartWithoutLeader(c *rig.Cluster, replace leaderReplacement, successor, third int) {
+	c.R.RecordFault(rig.NodeName(c.Leader), "the leader does not come back, and its disk is out of reach")
+	replace(c, successor, third)
+	c.AwaitLeader()
+	c.R.ReadBack()
+}
+
+// endIfUnwatched ends s if a power failure would prove nothing, because it has opened a file with O_DSYNC
+// and its writes are not watched yet. It reports whether it did.
+func endIfUnwatched(r *rig.Run, s *rig.Server) bool {
+	if s.Process.Power == nil || !s.Process.Power.MissesWrites() {
+		return false
+	}
+	cutPower(r, s)
+	return true
+}
+
+// watchWrites restarts the nodes whose writes must be watched and are not.
+func watchWrites(c *rig.Cluster) {
+	restarted := false
+	for i, n := range c.Nodes {
+		if endIfUnwatched(c.R, n) {
+			c.Start(i + 1)
+			restarted = true
+		}
+	}
+	if restarted {
+		findLeader(c)
+	}
+}
+
+// writeUntilPowerFails has clients put and delete keys that are new in this round. After a while the disk of
+// stalled stalls, and a moment later the power fails there and at the others. If atUnsafeSync is set, it gives
+// the store time to replace a file, and stalls the disk as soon as that is unsafe.
+func writeUntilPowerFails(r *rig.Run, round int, atUnsafeSync bool, stalled *rig.Server, others ...*rig.Server) {
+	const workers, warm, maxWrites = 6, 20, 250
+	var failed atomic.Bool
+	write := func(w *rig.Worker) {
+		for i := 0; !failed.Load() && r.Ctx.Err() == nil; i++ {
+			r.ExitIfAborted()
+			key := fmt.Sprintf("r%d-w%d-%d", round, w.N, i%8)
+			if w.Put(key, w.Value(), nil).Outcome == history.OK && w.Rand.IntN(3) == 0 && !failed.Load() {
+				w.Delete(key, nil)
+			}
+		}
+	}
+
+	fail := func() {
+		defer failed.Store(true)
+		if atUnsafeSync {
+			began := r.Rec.Counts().Ended
+			stallDisk(r, true, stalled, rig.OpTimeout, func() bool { return r.Rec.Counts().Ended-began > maxWrites })
+		}
+		stallDisk(r, false, stalled, 200*time.Millisecond, func() bool { return false })
+		r.Sleep(50 * time.Millisecond) // an answer that does not wait for its sync gets out
+		failed.Store(true)
+		cutPower(r, append(others, stalled)...)
+		r.KillClients() // otherwise they would go on waiting
+	}
+	r.Load("faults", workers, write, rig.Fault{At: warm + r.Rand.IntN(warm), Node: stalled.Name, Text: "its disk is about to stall in the middle of a sync", Do: fail})
+}
+
+// stallDisk tells the disk of s to stall and waits until it has, or enough reports true.
+func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, limit time.Duration, enough func() bool) {
+	s.Process.Power.Stall(atUnsafeSync)
+	r.Within(limit, "", func() bool { return s.Process.Power.Stalled() || enough() }) // a store may never sync
+}
+
+// cutPower ends the servers. In a cell with power, every end is a power failure.
+func cutPower(r *rig.Run, servers ...*rig.Server) {
+	for _, s := range servers {
+		r.RecordFault(s.Name, "the power fails")
+		s.Kill()
+	}
+}

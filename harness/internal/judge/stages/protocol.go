@@ -1,0 +1,268 @@
+package stages
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/rig"
+)
+
+func helloQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name: "hello", Question: "Does it speak the protocol?",
+		Cells:  []rig.Cell{{Bare: true, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")}}},
+		Traits: guide.Traits{Prerequisite: true},
+	}
+}
+
+// probe is a request and a check of its answer. expectedIfWrong returns the right answer, or ""
+// if the actual one is right.
+type probe struct {
+	rig.Request
+	expectedIfWrong func(rig.Reply) string
+}
+
+// runProbes asks one question after another, as somebody might with curl, and stops at the
+// first wrong answer. Between sets of questions it kills and restarts the store. It reports
+// whether all the answers were right.
+func runProbes(r *rig.Run, checker string, questions ...func(*prober) []probe) (ok bool) {
+	g := &prober{}
+	for i, some := range questions {
+		if i > 0 {
+			r.RecordFault("store", "kill -9, and restart")
+			r.KillAndRestart()
+		}
+		for _, q := range some(g) {
+			if !runProbe(r, checker, g, q) {
+				return false
+			}
+		}
+	}
+	r.Expect(checker, true, describe.AsPromised)
+	return true
+}
+
+// runProbe asks q and reports whether the answer is right.
+func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
+	s := r.TheServer()
+	known := strings.NewReplacer("OLD", g.previousETag, "LAST", g.lastETag, "NOW", strings.Trim(g.lastETag, `"`), "SESSION", g.session)
+	q.Header, q.Body = known.Replace(q.Header), known.Replace(q.Body)
+	a := r.CurlLeader(q.Request)
+	wrong := "an answer"
+	if a.Err == nil {
+		wrong = q.expectedIfWrong(a)
+	}
+	if wrong == "" {
+		return true
+	}
+	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", excerpt.Line(q.Request.String()), a, excerpt.Line(wrong))
+	if a.Err != nil {
+		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
+		text += lastWords(s.Process)
+	}
+	r.RecordObservation(history.Event{Node: checker, Late: rig.ShowsNoAnswer(a), Code: causeOf(a)}, false, "%s", text)
+	return false
+}
+
+// causeOf returns the cause that the status of a wrong answer names, or "".
+func causeOf(a rig.Reply) string {
+	switch {
+	case a.Err != nil:
+		return ""
+	case a.StatusCode == http.StatusServiceUnavailable:
+		return cause.Unavailable
+	case a.StatusCode == http.StatusGone:
+		return cause.SessionForgotten
+	}
+	return ""
+}
+
+// prober remembers the last two versions it was given, with their quotes, and its session.
+type prober struct{ previousETag, lastETag, session string }
+
+func (g *prober) protocolProbes() []probe {
+	const seats, two, cheese = "/kv/seats", "/kv/a%20b", "/kv/k%C3%A4se"
+	large := strings.Repeat("0123456789", 1<<20/10)
+	return []probe{
+		{rig.Request{"GET", seats, "", ""}, func(a rig.Reply) string {
+			if a.StatusCode == 404 {
+				return ""
+			}
+			return "404 Not Found: nobody has written anything, and each run gets a new, empty DIR"
+		}},
+		{rig.Request{"PUT", seats, "40", ""}, g.expectWritten},
+		{rig.Request{"GET", seats, "", ""}, g.expectValue("40")},
+		{rig.Request{"PUT", seats, "39", "If-Match: LAST"}, g.expectWritten},
+		{rig.Request{"PUT", seats, "38", "If-Match: OLD"}, g.expectConflict},
+		{rig.Request{"DELETE", seats, "", "If-Match: OLD"}, g.expectConflict},
+		{rig.Request{"PUT", seats, "38", "If-None-Match: *"}, g.expectConflict},
+		{rig.Request{"GET", seats, "", ""}, g.expectValue("39")},
+		{rig.Request{"PUT", two, "two words", "If-None-Match: *"}, g.expectWritten},
+		{rig.Request{"GET", "/kv?limit=1", "", ""}, g.expectPage("a b", "dHdvIHdvcmRz", true)},
+		{rig.Request{"GET", "/kv?prefix=a&after=a", "", ""}, g.expectPage("a b", "dHdvIHdvcmRz", false)},
+		{rig.Request{"DELETE", two, "", ""}, g.expectWritten},
+		{rig.Request{"DELETE", two, "", ""}, hasStatus(404)},
+		{rig.Request{"DELETE", two, "", "If-Match: OLD"}, hasStatus(412, 404)}, // RFC 9110, section 13.2.1, asks for 404
+		{rig.Request{"PUT", cheese, "caf\xe9", ""}, g.expectWritten},
+		{rig.Request{"GET", cheese, "", ""}, g.expectValue("caf\xe9")},
+		{rig.Request{"GET", "/kv?prefix=k%C3%A4", "", ""}, g.expectPage("käse", "Y2Fm6Q==", false)},
+		{rig.Request{"PUT", seats, "", ""}, g.expectWritten},
+		{rig.Request{"GET", seats, "", ""}, g.expectValue("")},
+		{rig.Request{"PUT", "/kv/large", large, ""}, g.expectWritten},
+		{rig.Request{"GET", "/kv/large", "", ""}, g.expectValue(large)},
+	}
+}
+
+// hasStatus accepts any of the statuses in want. The first is the one in the protocol.
+func hasStatus(want ...int) func(rig.Reply) string {
+	return func(a rig.Reply) string {
+		if slices.Contains(want, a.StatusCode) {
+			return ""
+		}
+		return fmt.Sprint(want[0], " ", http.StatusText(want[0]))
+	}
+}
+
+var etag = regexp.MustCompile(`^"[1-9][0-9]*"$`)
+
+// expectWritten expects a successful write with a higher version than the last.
+func (g *prober) expectWritten(a rig.Reply) string {
+	const asked = "204 No Content, and the version in quotes, such as ETag: "
+	tag := a.Header.Get("ETag")
+	before, _ := strconv.Atoi(strings.Trim(g.lastETag, `"`))
+	now, _ := strconv.Atoi(strings.Trim(tag, `"`))
+	switch {
+	case hasStatus(204, 200, 201)(a) != "" || !etag.MatchString(tag):
+		return fmt.Sprintf(`%s"%d"`, asked, before+1)
+	case now <= before:
+		return fmt.Sprintf(`%s"%d", because the previous change had version %d. There is one counter for the whole store`, asked, before+1, before)
+	}
+	g.previousETag, g.lastETag = g.lastETag, tag
+	return ""
+}
+
+// expectValue expects value, at the last version.
+func (g *prober) expectValue(value string) func(rig.Reply) string {
+	return func(a rig.Reply) string {
+		if a.StatusCode == 200 && a.Text == value && a.Header.Get("ETag") == g.lastETag {
+			return ""
+		}
+		text := fmt.Sprintf("200 OK, ETag: %s, as in the answer to the PUT, and the body %s", g.lastETag, rig.QuoteShort(value))
+		if len(a.Text) != len(value) {
+			text += fmt.Sprintf("; that is %d bytes, not %d", len(value), len(a.Text))
+		}
+		return text
+	}
+}
+
+// expectConflict expects a refusal because the condition does not hold.
+func (g *prober) expectConflict(a rig.Reply) string {
+	v := strings.Trim(g.lastETag, `"`)
+	if a.StatusCode == 412 && (a.Header.Get("ETag") == g.lastETag || strings.Contains(a.Text, `"version":`+v)) {
+		return ""
+	}
+	return fmt.Sprintf("412 Precondition Failed, ETag: %s, which is the key's current version; and nothing may change", g.lastETag)
+}
+
+// expectPage expects a page with one item.
+func (g *prober) expectPage(key, value string, more bool) func(rig.Reply) string {
+	return func(a rig.Reply) string {
+		want := fmt.Sprintf(`{"items":[{"key":"%s","value":"%s","version":%s}],"more":%v}`, key, value, strings.Trim(g.lastETag, `"`), more)
+		var got, right any
+		if json.Unmarshal([]byte(a.Text), &got) == nil && json.Unmarshal([]byte(want), &right) == nil && reflect.DeepEqual(got, right) {
+			return ""
+		}
+		return "200 OK, and the body " + want + ", where the value is in base64"
+	}
+}
+
+// withProbesFirst makes a scenario begin with questions and end there if an answer is wrong. Between rounds
+// of questions, the store is killed and restarted.
+func withProbesFirst(checker string, s rig.Scenario, questions ...func(*prober) []probe) rig.Scenario {
+	run := s.Cells[0].Run
+	s.Cells[0].Checkers = rig.With([]check.Checker{check.Witness(checker)}, s.Cells[0].Checkers...)
+	s.Cells[0].Run = func(r *rig.Run) {
+		if runProbes(r, checker, questions...) {
+			run(r)
+		}
+	}
+	return s
+}
+
+// sessionProbes asks what happens to a request that arrives twice, or too late.
+func (g *prober) sessionProbes() []probe {
+	const seats = "/kv/seats"
+	return []probe{
+		{rig.Request{"POST", "/sessions", "", ""}, g.expectSession},
+		{rig.Request{"PUT", seats, "40", "Idempotency-Key: SESSION/1"}, g.expectWritten},
+		{rig.Request{"PUT", seats, "39", "Idempotency-Key: SESSION/2"}, g.expectWritten},
+		{rig.Request{"PUT", seats, "39", "Idempotency-Key: SESSION/2"}, g.expectSameAnswer},
+		{rig.Request{"PUT", seats, "40", "Idempotency-Key: SESSION/1"}, hasStatus(409)},
+		{rig.Request{"PUT", seats, "41", "Idempotency-Key: nobody/1"}, hasStatus(410)},
+		{rig.Request{"GET", seats, "", ""}, g.expectValue("39")},
+		{rig.Request{"DELETE", seats, "", ""}, g.expectWritten},
+	}
+}
+
+// expectSession expects a new session.
+func (g *prober) expectSession(a rig.Reply) string {
+	var got struct{ Session string }
+	if hasStatus(201, 200)(a) != "" || json.Unmarshal([]byte(a.Text), &got) != nil || got.Session == "" {
+		return `201 Created, and the body {"session":"NAME"}`
+	}
+	g.session = got.Session
+	return ""
+}
+
+// expectSameAnswer expects the same answer that the last write got.
+func (g *prober) expectSameAnswer(a rig.Reply) string {
+	if hasStatus(204, 200, 201)(a) == "" && a.Header.Get("ETag") == g.lastETag {
+		return ""
+	}
+	return fmt.Sprintf("204 No Content, ETag: %s: the answer that this request got the first time", g.lastETag)
+}
+
+// txnProbes sends one transaction that must commit and one that must not.
+func (g *prober) txnProbes() []probe {
+	return []probe{
+		{rig.Request{"PUT", "/kv/alice", "100", ""}, g.expectWritten},
+		{rig.Request{"POST", "/txn", `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90"},"delete":["alice"]}`, ""}, g.expectCommitted},
+		{rig.Request{"GET", "/kv/alice", "", ""}, hasStatus(404)},
+		{rig.Request{"GET", "/kv/bob", "", ""}, g.expectValue("90")},
+		{rig.Request{"POST", "/txn", `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`, ""}, hasStatus(412)},
+		{rig.Request{"GET", "/kv/carol", "", ""}, hasStatus(404)},
+	}
+}
+
+// txnProbesAfterRestart asks what is left of those transactions after a restart.
+func (g *prober) txnProbesAfterRestart() []probe {
+	return []probe{
+		{rig.Request{"GET", "/kv/bob", "", ""}, g.expectValue("90")},
+		{rig.Request{"GET", "/kv/alice", "", ""}, hasStatus(404)},
+		{rig.Request{"DELETE", "/kv/bob", "", ""}, g.expectWritten},
+	}
+}
+
+// expectCommitted expects a transaction to commit with a higher version.
+func (g *prober) expectCommitted(a rig.Reply) string {
+	before, _ := strconv.ParseUint(strings.Trim(g.lastETag, `"`), 10, 64)
+	var got struct{ Version uint64 }
+	if a.StatusCode != 200 || json.Unmarshal([]byte(a.Text), &got) != nil || got.Version <= before {
+		return fmt.Sprintf(`200 OK, and the body {"version":%d}`, before+1)
+	}
+	g.previousETag, g.lastETag = g.lastETag, fmt.Sprintf(`"%d"`, got.Version)
+	return ""
+}

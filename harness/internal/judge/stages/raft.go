@@ -1,0 +1,282 @@
+package stages
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/rig"
+)
+
+// Each scenario in this file stages the one coincidence in which a classic mistake in Raft shows.
+// It steers elections by deciding whose log is ahead, and which messages arrive: see try_staging.go.
+
+// scriptedCell returns a cell that runs script on a cluster whose nodes all have the same log. moment is what
+// the script brings about.
+func scriptedCell(moment string, script func(c *rig.Cluster, names []string)) []rig.Cell {
+	run := func(r *rig.Run) {
+		c, names := r.Cluster(), rig.Keys(4)
+		r.Load("warm-up", 1, overwriteKeys(len(names), 0))
+		requireTraffic(c)
+		watchWrites(c)
+		findLeader(c)
+		r.Sleep(100 * time.Millisecond) // wait for the slower follower
+		r.Rec.Phase("faults")
+		script(c, names)
+		recordGapIfUnreadable(c, moment)
+		checkAfterHealing(r, 3, names...)
+	}
+	return []rig.Cell{{Run: run, Checkers: []check.Checker{check.Durable, rig.Linearizable, check.Versions, rig.AnsweredWithoutFaults, rig.LivenessChecker(3)}}}
+}
+
+// readAndWriteAt has a client that knows only the given nodes read and then write every key.
+func readAndWriteAt(c *rig.Cluster, names []string, among ...int) {
+	c.R.Load("faults", 1, func(w *rig.Worker) {
+		w.KnownNodes = among
+		for _, k := range names {
+			w.Get(k)
+			w.Put(k, w.Value(), nil)
+		}
+	})
+}
+
+func forgottenVoteQuestion() rig.Scenario {
+	cells := scriptedCell("a node was asked for its vote twice in one term", voteTwice)
+	cells[0].Power = true // a vote that was not synced is forgotten, too
+	return rig.Scenario{
+		Name:     "forgotten-vote",
+		Question: "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
+		Cells:    cells,
+		Hints:    guide.Hints{Rule: "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."},
+	}
+}
+
+// voteTwice has one node vote for a candidate. Before it hears from the winner again, it is killed.
+// When it has restarted, the old leader asks for its vote in the very same term. If it gets the
+// vote, there are two leaders, whose logs look alike but differ.
+func voteTwice(c *rig.Cluster, names []string) {
+	r, old := c.R, c.Leader
+	net := rewire(c)
+	given := killVoter(c, net)
+	first, voter := given.candidate, given.voter
+
+	missed := watchForMessage(c, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		inThatTerm := m.Kind == raftwatch.RequestVote && m.Term == given.term
+		stoppedEarly := m.Kind == raftwatch.PreVote && !reply.Success
+		return m.From == old && m.To == voter && reply.Term <= given.term && (inThatTerm || stoppedEarly)
+	})
+	startWhenAsked(c, vote{candidate: old, voter: voter, term: given.term}, 1)
+	c.AwaitLeader(first)
+	if missed() {
+		recordMissedMoment(c, "the voter is asked again while it is still in the term of its vote")
+	}
+	readAndWriteAt(c, names, old, voter)
+
+	r.Note(rig.NodeName(first), "clients ask it, and it reaches the voter again")
+	net.connectOnly(first, voter)
+	readAndWriteAt(c, names, first, voter)
+	net.heal()
+}
+
+func staleLogQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name:     "stale-log",
+		Question: "A deposed leader has the longest log, and its successor dies: does the right node take over?",
+		Cells:    scriptedCell("the node with the longest log asked for a vote", outgrowSuccessor),
+		Hints:    guide.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
+	}
+}
+
+// outgrowSuccessor ends with two nodes: one has the longer log, the other the later one. The node
+// with the longer log asks first.
+func outgrowSuccessor(c *rig.Cluster, names []string) {
+	r, old := c.R, c.Leader
+	a, b := c.Followers()
+	r.RecordFault(rig.NodeName(old), "the leader is cut off, and gets writes that it cannot commit")
+	net := rewire(c)
+	net.connectOnly(a, b)
+	var writers sync.WaitGroup
+	for _, key := range rig.Keys(40)[len(names):] {
+		writers.Go(func() { putAt(c, old, key, "in vain") })
+	}
+	writers.Wait()
+	c.AwaitNewLeader()
+	var copied atomic.Int64 // how far the successor has copied its log
+	missed := watchForMessage(c, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		if m.FromLeader() && reply.Success && len(m.Entries) > 0 {
+			copied.Store(int64(m.End().Index))
+		}
+		return m.From == old && !m.FromLeader() && int64(m.Last.Index) > copied.Load()
+	})
+	readAndWriteAt(c, names, a, b)
+
+	successor := c.Leader
+	survivor := a + b - successor
+	r.RecordFault(rig.NodeName(successor), "kill -9 of the new leader; the old one reaches "+rig.NodeName(survivor)+" again")
+	c.Kill()
+	awaitLaterTerm(c, old, survivor, net.heal)
+
+	r.RecordFault(rig.NodeName(old), "kill -9 of the other two, and restart")
+	killAll(c)
+	startWhenAsked(c, nextVote(c, survivor, old), 2) // in its second election at the latest, its term is new
+	c.AwaitLeader()
+	if missed() {
+		recordGap(r, "the deposed leader took too few writes to have the longest log")
+	}
+	r.ReadBack(names...)
+	c.Start(successor)
+}
+
+func lateMessageQuestion() rig.Scenario {
+	return rig.Scenario{
+		Name:     "late-message",
+		Question: "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
+		Cells:    scriptedCell("entries were overtaken", overtakeMessage),
+		Hints:    guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
+	}
+}
+
+// overtakeMessage delivers an old message after the leader has died, so that nobody can repair the
+// damage that it may do. No other node has the writes that overtook it.
+func overtakeMessage(c *rig.Cluster, names []string) {
+	const large = 2000 // more than a heartbeat
+	r, old := c.R, c.Leader
+	follower, third := c.Followers()
+	r.RecordFault(rig.NodeName(third), "kill -9")
+	c.Node(third).Kill()
+
+	r.RecordFault(rig.NodeName(old), "one of its messages to "+rig.NodeName(follower)+" is held back")
+	deliver := holdBackEntries(c, rig.NodeLink{old, follower}, large)
+	r.Load("faults", 1, func(w *rig.Worker) {
+		w.KnownNodes = []int{old, follower}
+		if w.Put("large", check.MakeValue(w.N, 1, large), nil).Outcome != history.OK {
+			recordMissedMoment(c, "a later message overtakes the one that is held back")
+		}
+		overwriteKeys(len(names), 0)(w)
+	})
+
+	r.RecordFault(rig.NodeName(old), "kill -9 of the leader; then its message arrives, and "+rig.NodeName(third)+" is restarted")
+	c.Kill()
+	deliver()
+	c.Start(third)
+	c.AwaitLeader()
+	r.ReadBack(names...)
+	c.Start(old)
+}
+
+func figure8Question() rig.Scenario {
+	return rig.Scenario{
+		Name:     "figure-8",
+		Question: "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
+		Cells:    scriptedCell("an entry of an earlier term reached a quorum", overwriteOnQuorum),
+		Hints:    guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
+	}
+}
+
+// overwriteOnQuorum plays figure 8 of the Raft paper with three nodes. The first leader's entry x
+// reaches a quorum in a later term and is still overwritten by the second leader's y. A node that
+// took x for committed has applied it in place of y. That shows when the node leads again.
+func overwriteOnQuorum(c *rig.Cluster, names []string) {
+	r, first := c.R, c.Leader
+	x, y := names[0], names[1]
+	a, b := c.Followers()
+	net := rewire(c)
+
+	r.RecordFault(rig.NodeName(first), "the leader is cut off, and gets a write")
+	second := electInSilence(c, a, b, func() {
+		net.connectOnly(a, b)
+		putAt(c, first, x, "only at "+rig.NodeName(first))
+	})
+	third := a + b - second
+	r.RecordFault(rig.NodeName(second), "the next leader is cut off, too, and gets another write")
+	missed := watchForMessage(c, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		earlier := slices.ContainsFunc(m.Entries, func(e raftwatch.Position) bool { return e.Term < m.Term })
+		return m.From == first && earlier && reply.Success
+	})
+	net.connectOnly(first, third)
+	putAt(c, second, y, "only at "+rig.NodeName(second))
+
+	// A request from a client would add an entry of the new term, and commit x for good.
+	awaitCopy(c, rig.NodeLink{first, third})
+	if missed() {
+		recordGap(r, "the leader did not copy its entry of an earlier term before it was cut off again")
+	}
+	r.RecordFault(rig.NodeName(first), "it leads again and has copied its write to "+rig.NodeName(third)+"; it is cut off")
+	net.connectOnly(second, third)
+	c.AwaitLeader(first)
+	readAt(c, []string{x, y}, second, third)
+
+	leader := c.Leader
+	behind := second + third - leader
+	r.RecordFault(rig.NodeName(behind), "it is cut off, so that "+rig.NodeName(first)+" gets ahead of it")
+	net.connectOnly(first, leader)
+	c.AwaitLeader(behind)
+
+	r.RecordFault(rig.NodeName(leader), "it is cut off, so that "+rig.NodeName(first)+" leads once more")
+	net.connectOnly(first, behind)
+	c.AwaitLeader(leader)
+	readAt(c, []string{x, y}, first, behind)
+	net.heal()
+}
+
+// readAt has a client that knows only the given nodes read the keys.
+func readAt(c *rig.Cluster, names []string, among ...int) {
+	c.R.Load("faults", 1, func(w *rig.Worker) {
+		w.KnownNodes = among
+		for _, k := range names {
+			w.Get(k)
+		}
+	})
+}
+
+// putAt sends one write to node i and waits only long enough for it to get into the node's log.
+func putAt(c *rig.Cluster, i int, key, value string) {
+	c.R.PutOnce(200*time.Millisecond, c.Node(i).Addr, key, value)
+}
+
+// wiring moves a network partition about, without a moment in which every node reaches the others.
+type wiring struct {
+	c   *rig.Cluster
+	cut map[rig.NodeLink]func() // how to repair each link that is cut
+}
+
+func rewire(c *rig.Cluster) wiring { return wiring{c, map[rig.NodeLink]func(){}} }
+
+// connectOnly lets a and b reach each other, and cuts every other node off.
+func (w wiring) connectOnly(a, b int) {
+	for _, other := range w.c.Group.Except(a, b) {
+		for _, link := range w.c.LinksOf(other) {
+			w.cutOnce(link)
+		}
+	}
+	w.repair(rig.NodeLink{a, b})
+	w.repair(rig.NodeLink{b, a})
+}
+
+// cutOnce cuts a link unless it is cut already.
+func (w wiring) cutOnce(link rig.NodeLink) {
+	if w.cut[link] == nil {
+		w.cut[link] = w.c.FaultLinks("nothing arrives", []rig.NodeLink{link}, rig.Freeze)
+	}
+}
+
+// heal repairs every link.
+func (w wiring) heal() {
+	for link := range w.cut {
+		w.repair(link)
+	}
+}
+
+// repair repairs a link if it is cut. Messages that were sent in the meantime are lost.
+func (w wiring) repair(link rig.NodeLink) {
+	if repair := w.cut[link]; repair != nil {
+		w.c.Links[link].Break()
+		repair()
+		delete(w.cut, link)
+	}
+}

@@ -1,0 +1,357 @@
+// Package judge answers: what do the verbs try and grade say about a reader's own store?
+//
+// The questions are the scenarios in ../suite. This package picks them (try.go), runs
+// them (run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
+// what could not be asked (summary.go).
+package judge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/raft/mapping"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/real"
+)
+
+// options holds the flags of try.
+type options struct {
+	command       []string
+	cluster       bool
+	level         int
+	step          int    // the last stage whose promises are asked; 0 means the levels instead
+	onlyScenario  string // the only scenario to run; "" means all
+	seed          uint64
+	lang          string
+	dataDir       string // the folder below which the store keeps its files; "" means with the other output
+	historyPrefix string // prefix of the history files, so that two judges at once do not share them
+
+	workDir      string        // the folder in which the command runs; "" means the current one
+	startTimeout time.Duration // how long the first start may take
+	printJSON    bool          // go on after a failure, and print a grade.Sheet instead of a line for each question
+	failFast     bool          // end the question rules with the first rule that it finds broken
+
+	part   string     // asked after the last stage; "" means none
+	pieces pieceRange // the only pieces of the part to ask; zero means everything
+
+	challenge     string // asked after the last stage; "" means none
+	referencePath string // the program that a challenge compares the store with; "" means that buildStage08 makes it
+	buildStage08  stage08Builder
+
+	anyRaft    bool // ask the questions for a Raft that was not written along the pages
+	messageMap mapping.Map
+
+	typedCommand string // the verb judge-N and its variables but ONLY and MAP, if that is what the reader typed
+
+	out            io.Writer // receives the verdicts
+	outputDir      string    // holds the histories and the files of the runs; "" means that cmdline.Output decides
+	harnessProgram string    // the program whose verb client the judge starts; "" means this one
+}
+
+// outputPath returns where a file or folder that the judge makes belongs.
+func (t *options) outputPath(name string) string {
+	if t.outputDir == "" {
+		return cmdline.Output(name)
+	}
+	return filepath.Join(t.outputDir, name)
+}
+
+// Try is the verb try.
+func Try(ctx context.Context, args []string) (int, error) { return TryWith(ctx, args, buildStage08) }
+
+// TryWith is Try, with another way to get the program of stage 08.
+func TryWith(ctx context.Context, args []string, stage stage08Builder) (int, error) {
+	return TryAs(ctx, "", args, stage)
+}
+
+// TryAs is TryWith for a reader who typed a command such as ./zeyrho judge-7. The lines that say
+// how to repeat a question begin with that command.
+func TryAs(ctx context.Context, typed string, args []string, stage stage08Builder) (int, error) {
+	t := options{buildStage08: stage, typedCommand: typed, out: os.Stdout}
+	return t.try(ctx, args)
+}
+
+// try reads the flags into t and does what they ask for.
+func (t *options) try(ctx context.Context, args []string) (int, error) {
+	fs := cmdline.Flags("try", `Judges a store of your own, in any language:
+
+  go run ./harness try -- python3 store.py
+
+The program is started with PORT and DIR in its environment. It must listen on PORT
+and keep its files in DIR; docs/your-own-store.md describes the protocol.
+The harness climbs level by level and stops at the first broken promise.
+
+With -step N it asks what stages 1 to N promise, and then shows the failure that
+leads to the next stage. That failure does not count: the exit status is 0.
+With -part it asks what all stages promise, and then the questions of that part.
+With -challenge it asks what all stages promise, and then the challenge's questions.
+With -raft it asks what stages 05 to 07 ask of Raft itself: see docs/your-own-raft.md.`)
+	fs.BoolVar(&t.anyRaft, "raft", false, "judge a Raft that was not written along the stages")
+	fs.Func("map", "read the nodes' messages with these `settings`, such as PrevLogIndex=PrevIndex,nodes-from=0", func(text string) (err error) {
+		t.messageMap, err = mapping.Parse(text)
+		return err
+	})
+	fs.StringVar(&t.typedCommand, "typed", t.typedCommand, "for make: begin the lines that repeat a question with this `command`")
+	fs.StringVar(&t.part, "part", "", "ask everything, and then the questions of the part `NAME`: "+part.List())
+	fs.StringVar(&t.challenge, "challenge", "", "ask everything, and then the questions of the challenge `NAME`: "+challenge.List())
+	fs.StringVar(&t.referencePath, "beside", "", "compare the figures of a challenge with this `program`; the default is our stage 08")
+	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
+	cmdline.StageVar(fs, &t.step, "ask what stages 1 to `N` promise, then show what still breaks")
+	fs.BoolVar(&t.cluster, "cluster", false, "start three nodes, which find each other through ID and PEERS")
+	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this scenario; with -part, also a piece such as 3, or pieces such as 1-6")
+	fs.Uint64Var(&t.seed, "seed", 1, "the seed that decides workloads and faults")
+	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
+	fs.StringVar(&t.workDir, "in", "", "run the command in this `folder`")
+	fs.DurationVar(&t.startTimeout, "start", 10*time.Minute, "how long the store may take to compile and listen")
+	fs.BoolVar(&t.printJSON, "json", false, "go on after a broken promise, and print the verdicts and points as one line of JSON")
+	fs.BoolVar(&t.failFast, "failfast", false, "end the question rules as soon as any rule is broken, and print only that one")
+	watch := fs.Bool("watch", false, "try again whenever you change a file in this folder, or one that the command names")
+	fs.StringVar(&t.lang, "lang", "", "give hints for `LANGUAGE`: "+strings.Join(languages(), ", ")+"; the default is guessed from the command")
+	askSyncDetection := fs.Bool("sight", false, "judge nothing, and print how this machine finds a missing sync: power, cache or blind")
+	if err := cmdline.ParseFlags(fs, args); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	if *askSyncDetection {
+		return t.printSyncDetection()
+	}
+	t.command = fs.Args()
+	if err := checkStep(fs, t.step); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	if err := t.check(); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	if *watch {
+		return rerunOnChange(ctx, t.out, t.commandInFolder(t.command), func() (int, error) { return t.run(ctx) })
+	}
+	return t.run(ctx)
+}
+
+// printSyncDetection prints, as one word, how this machine finds a missing sync.
+func (t *options) printSyncDetection() (int, error) {
+	if err := checkFolder("-dir", t.dataDir); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	best, _ := sight.In(cmp.Or(t.dataDir, ".")) // the question about the disk says why there is no better way
+	fmt.Fprintln(t.out, best)
+	return cmdline.ExitOK, nil
+}
+
+// checkStep refuses a -step that names no chapter.
+func checkStep(fs *flag.FlagSet, step int) error {
+	given := false
+	fs.Visit(func(f *flag.Flag) { given = given || f.Name == "step" })
+	if given && (step < 1 || step > stages.LastChapter) {
+		return fmt.Errorf("-step %d: the stages are 1 to %d", step, stages.LastChapter)
+	}
+	return nil
+}
+
+// check refuses arguments that make no sense, before anything is started.
+func (t *options) check() error {
+	if err := t.checkCommand(); err != nil {
+		return err
+	}
+	if t.lang == "" {
+		t.lang = guessLanguage(slices.Concat(t.command, strings.Fields(t.scriptText())))
+	} else if !slices.Contains(languages(), t.lang) {
+		return fmt.Errorf("-lang %q: choose from %s", t.lang, strings.Join(languages(), ", "))
+	}
+	return t.checkQuestions()
+}
+
+// checkCommand refuses a command that cannot be started. In another folder, the shell finds that out.
+func (t *options) checkCommand() error {
+	if len(t.command) == 0 {
+		return errors.New("which program? Name it after two dashes: try -- python3 store.py")
+	}
+	if t.workDir != "" {
+		return checkFolder("-in", t.workDir)
+	}
+	if _, err := exec.LookPath(t.command[0]); errors.Is(err, os.ErrPermission) {
+		return fmt.Errorf("%s may not be run. To allow it: chmod +x %[1]s", rig.Word(t.command[0]))
+	} else if err != nil {
+		return fmt.Errorf("there is no program %q to start: %w", t.command[0], errors.Unwrap(err))
+	}
+	return nil
+}
+
+// commandInFolder returns a command that runs command in the store's folder.
+func (t *options) commandInFolder(command []string) []string {
+	if t.workDir == "" {
+		return command
+	}
+	return slices.Concat([]string{"sh", "-c", `CDPATH= cd -P -- "$1" && shift && exec "$@"`, "sh", t.workDir}, command)
+}
+
+// checkQuestions refuses flags that choose no questions, or with which none can be asked.
+func (t *options) checkQuestions() error {
+	if err := checkFolder("-dir", t.dataDir); err != nil {
+		return err
+	}
+	if t.startTimeout <= 0 {
+		return fmt.Errorf("-start %v: a store needs some time to start", t.startTimeout)
+	}
+	if err := cmp.Or(t.checkAnyRaft(), t.checkChallenge(), t.checkPart()); err != nil {
+		return err
+	}
+	if t.step > 0 && (t.cluster || t.level != 0) {
+		return errors.New("-step chooses the questions and the number of nodes by itself: leave out -level and -cluster")
+	}
+	if t.level < 0 || t.level > len(stages.Levels(t.cluster)) {
+		return fmt.Errorf("-level %d: there are %d levels", t.level, len(stages.Levels(t.cluster)))
+	}
+	var names []string
+	for _, q := range t.allQuestions(0) {
+		names = append(names, q.Name)
+	}
+	if t.onlyScenario != "" && !slices.Contains(names, t.onlyScenario) {
+		return fmt.Errorf("-scenario %q: choose from %s", t.onlyScenario, strings.Join(names, ", "))
+	}
+	return nil
+}
+
+// checkFolder refuses a flag whose value is neither empty nor a folder.
+func checkFolder(name, value string) error {
+	if info, err := os.Stat(value); value != "" && (err != nil || !info.IsDir()) {
+		return fmt.Errorf("%s %q: there is no such folder", name, value)
+	}
+	return nil
+}
+
+// run asks the questions and returns the exit status for the worst verdict.
+func (t *options) run(ctx context.Context) (int, error) {
+	command, err := t.prepareCommand()
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	for _, name := range part.Variables { // a store would inherit them; tcsh sets GROUP by itself
+		os.Unsetenv(name)
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	dir, leave, err := real.Claim(t.outputPath("yours"))
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	defer leave()
+	if t.historyPrefix = "yours"; filepath.Base(dir) != "1" {
+		t.historyPrefix += "-" + filepath.Base(dir)
+	}
+	if t.dataDir != "" {
+		dir, leave, err = real.Claim(filepath.Join(t.dataDir, ".build", "stores")) // other folders may share it
+		if err != nil {
+			return cmdline.ExitUsage, err
+		}
+		defer leave()
+	}
+	dir, err = filepath.Abs(dir)
+	if err := errors.Join(err, os.RemoveAll(filepath.Join(dir, "runs"))); err != nil { // left over from last time
+		return cmdline.ExitUsage, err
+	}
+	reference, err := t.referenceProgram(ctx, dir)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	questions := t.questions()
+	bar := progress.New(len(questions))
+	defer bar.Clear()
+	j := &judgeRun{options: t, progressBar: bar}
+	j.runner = stages.Yours{
+		Command: command, FirstStart: t.startTimeout, Beside: reference, FailFast: t.failFast, AnyRaft: t.anyRaft, Map: t.messageMap,
+		Client: []string{cmp.Or(t.harnessProgram, self), "client"}, Dir: filepath.Join(dir, "runs"), Tell: j.showWaiting,
+	}.NewRunner()
+	if t.printJSON {
+		return j.printSheet(ctx, questions)
+	}
+	return j.askQuestions(ctx, questions)
+}
+
+// question is a scenario, and its place among the levels.
+type question struct {
+	rig.Scenario
+	level         int    // the number of its level
+	heading       string // the level that it opens; "" if it is not the first of its level
+	exclusive     bool   // no other scenario may run at the same time
+	failsByDesign bool   // its failure is the reason for the next stage
+}
+
+// allQuestions returns the questions up to level top, in order. 0 means all levels.
+func (t *options) allQuestions(top int) (all []question) {
+	levels := stages.Levels(t.cluster)
+	var next []rig.Scenario
+	if t.step > 0 {
+		levels, next = stages.Chapters(t.step)
+	}
+	if t.anyRaft {
+		levels = stages.AnyRaft()
+	}
+	if level, asked := t.partLevel(); asked {
+		levels = append(levels, level)
+	}
+	if level, asked := t.challengeLevel(); asked {
+		levels = append(levels, level)
+	}
+	if top > 0 {
+		levels = levels[:top]
+	}
+	for i, level := range levels {
+		heading := fmt.Sprintf("%d. %s", i+1, level.Name)
+		if t.part != "" && i >= stages.LastChapter { // it has a name, and no number
+			heading = level.Name
+		}
+		for _, s := range level.Scenarios {
+			exclusive := s.Traits.RunsAlone || t.runsAlone(i+1) && !s.Traits.IsScript
+			all = append(all, question{Scenario: s, level: i + 1, heading: heading, exclusive: exclusive})
+			heading = ""
+		}
+	}
+	if t.printJSON && t.onlyScenario == "" { // a planned failure earns no point
+		return all
+	}
+	for _, s := range next {
+		all = append(all, question{Scenario: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(t.step + 1), failsByDesign: true})
+	}
+	return all
+}
+
+// runsAlone reports whether the scenarios of a level run one at a time. Those of the later chapters
+// mostly wait, and so they run side by side. But the first start may compile the store, and a race
+// needs every processor. So do the measurements of a challenge.
+func (t *options) runsAlone(level int) bool {
+	return !t.anyRaft && (t.step == 0 || level <= 2 || level > stages.LastChapter)
+}
+
+// questions returns the questions that the flags select.
+func (t *options) questions() []question {
+	if t.pieces != (pieceRange{}) {
+		return t.questionsOfPieces()
+	}
+	if t.onlyScenario == "" {
+		return t.allQuestions(t.level)
+	}
+	for _, q := range t.allQuestions(0) {
+		if q.Name == t.onlyScenario {
+			return t.withFirstQuestion(question{Scenario: q.Scenario, level: q.level, exclusive: true})
+		}
+	}
+	return nil
+}

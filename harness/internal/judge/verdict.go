@@ -1,0 +1,143 @@
+package judge
+
+import (
+	"slices"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig"
+)
+
+// verdict is the outcome of a question.
+type verdict struct {
+	question
+	rig.Outcome
+	runner       *rig.Runner // the runner that asked
+	result       grade.Result
+	finding      check.Finding // the finding that decides; zero if the question could not be asked
+	skipReason   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
+	retryReasons []string      // for each earlier run that does not count, a sentence that says why
+
+	needsPowerFailure bool // it is Unchecked because the power cannot be cut
+}
+
+// decideVerdict returns the verdict on one run of q.
+func decideVerdict(q question, out rig.Outcome) verdict {
+	v := verdict{question: q, Outcome: out}
+	f := decidingFinding(out.Findings)
+	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == "crash")
+	if absent := eventsOf(out.History, stages.Absent); absent != nil && !wrongAnyway {
+		v.result, v.skipReason = grade.Skipped, absent[0].Text
+		if absent[0].Node == string(sight.Blind) {
+			v.result, v.needsPowerFailure = grade.Unchecked, absent[0].Code == cause.NoPowerFailure
+		}
+		return v
+	}
+
+	if lacking := lackingEvidence(out.History); f.Verdict == check.Pass && lacking != "" {
+		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: "no promise was broken, but " + lacking}
+	}
+	full := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.DiskFull })
+	if full >= 0 && f.Verdict != check.Pass {
+		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: out.History.Events[full].Text}
+	}
+	v.finding = f
+	switch f.Verdict {
+	case check.Pass:
+		v.result = grade.Pass
+	case check.Violation:
+		v.result = grade.Fail
+	default:
+		v.result = grade.Inconclusive
+	}
+	return v
+}
+
+// lackingEvidence says why a run in which nothing went wrong has shown nothing, or returns "". It
+// holds for every question. A script that needs more records the moment that did not come about.
+func lackingEvidence(h history.History) string {
+	isWrite := func(op history.Op) bool { return op.Kind != history.Get && op.Kind != history.Scan }
+	isKept := func(op history.Op) bool { return isWrite(op) && op.Outcome == history.OK && op.Status == history.Done }
+	if slices.ContainsFunc(h.Ops, isWrite) && !slices.ContainsFunc(h.Ops, isKept) {
+		return "your store acknowledged no write, so it had nothing to lose"
+	}
+
+	faults := eventsOf(h, history.Fault)
+	if faults == nil || len(h.Ops) == 0 {
+		return ""
+	}
+	last := faults[len(faults)-1].At
+	answered := slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Outcome == history.OK && op.Return >= last })
+	seen := slices.ContainsFunc(eventsOf(h, history.Seen), func(e history.Event) bool { return e.At >= last })
+	if !answered && !seen {
+		return "your store answered nothing after the last fault"
+	}
+	return ""
+}
+
+// eventsOf returns the events of one kind, or nil.
+func eventsOf(h history.History, kind string) (all []history.Event) {
+	for _, e := range h.Events {
+		if e.Kind == kind {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// decidingFinding returns the finding to report. A broken rule comes first and then a crash, because they
+// explain most others. A script that has failed says more than a rule, because it knows what it was staging.
+func decidingFinding(all []check.Finding) check.Finding {
+	if slices.ContainsFunc(all, failedScript) {
+		all = slices.DeleteFunc(slices.Clone(all), brokeRule)
+	}
+	if i := slices.IndexFunc(all, brokeRule); i >= 0 {
+		return all[i]
+	}
+	decides := check.All(all)
+	for _, f := range all {
+		if f.Checker == "crash" || f.Checker == "harness" && decides.Verdict != check.Violation {
+			return f
+		}
+	}
+	return decides
+}
+
+func failedScript(f check.Finding) bool {
+	return f.Checker == guide.ScriptChecker && f.Verdict == check.Violation
+}
+
+func brokeRule(f check.Finding) bool {
+	return f.Checker == raftwatch.Checker && f.Verdict == check.Violation
+}
+
+// verdictList holds the verdicts that count. A planned failure does not.
+type verdictList []verdict
+
+func (all verdictList) has(r grade.Result) bool {
+	return slices.ContainsFunc(all, func(v verdict) bool { return v.result == r })
+}
+
+// ofChallenge returns the verdicts on a challenge's own questions.
+func (all verdictList) ofChallenge() verdictList {
+	return slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return !v.isChallenge() })
+}
+
+// status returns the exit status for the worst verdict. A challenge is open until all its questions
+// have been asked.
+func (all verdictList) status() int {
+	switch {
+	case all.has(grade.Fail):
+		return cmdline.ExitViolation
+	case all.has(grade.Inconclusive), all.ofChallenge().has(grade.Skipped), all.ofChallenge().has(grade.Unchecked):
+		return cmdline.ExitInconclusive
+	}
+	return cmdline.ExitOK
+}

@@ -1,0 +1,207 @@
+package judge
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/rig"
+)
+
+func TestDirMayBeInAnotherFolder(t *testing.T) {
+	t.Parallel()
+	volume := t.TempDir()
+	requireVerdict(t, cmdline.ExitViolation, "try -dir "+volume+" -scenario hello", "-dir", volume, "--", "sh", "-c", `touch "$DIR/mine"`)
+	kept, err := filepath.Glob(filepath.Join(volume, ".build", "stores", "1", "runs", "*", "server", "mine"))
+	require.NoError(t, err)
+	assert.Len(t, kept, 1)
+	requireVerdict(t, cmdline.ExitUsage, "there is no such folder", "-dir", "nowhere", "--", "true")
+}
+
+func TestAStoreWithLargeFilesIsNotBlamedForThem(t *testing.T) {
+	t.Parallel()
+	const large = `dd if=/dev/zero of="$DIR/large" bs=1024 count=200 && "$0"`
+	for _, c := range []struct {
+		mistake
+		status int
+	}{
+		{mistake{Name: "right", Stage: 4, Hint: "✓ disk-full"}, cmdline.ExitOK},
+		{mistake{Name: "half an entry stays", Stage: 4, File: "wal.go", Old: "must(file.Truncate(int64(whole)))", Hint: "half an entry"}, cmdline.ExitViolation},
+	} {
+		t.Run(c.Name, func(t *testing.T) {
+			if runtime.GOOS != "linux" {
+				c.status, c.Hint = cmdline.ExitInconclusive, "needs larger files"
+			}
+			requireVerdict(t, c.status, c.Hint, "-scenario", "disk-full", "--", "sh", "-c", large, newStage(t, c.mistake).build(t))
+		})
+	}
+}
+
+func TestALimitThatFallsBetweenTwoEntriesStillTearsOne(t *testing.T) {
+	t.Parallel()
+	for status, mistakes := range map[int][]string{cmdline.ExitOK: nil, cmdline.ExitViolation: {"keeps-a-torn-tail"}} {
+		dir := t.TempDir()
+		args := []string{"-scenario", "disk-full", "--", wrongStore(t, noChallenge), "right-ends-at-the-limit", "never-compacts"}
+		got, said := tryInto(t, dir, append(args, mistakes...)...)
+		assert.Equal(t, status, got, "%s", said)
+		assert.Contains(t, fmt.Sprint(readHistory(t, dir, "disk-full").Events), "the limit has torn no entry")
+	}
+}
+
+func TestSmallFilesDoNotEscapeTheFullDisk(t *testing.T) {
+	t.Parallel()
+	// Each entry goes into files of its own, and errors are ignored. A script joins them for a start.
+	const inPieces = `var err error
+		for i, rest := 0, toJSON(entries...); len(rest) > 0; i++ {
+			size := min(len(rest), %d)
+			os.WriteFile("piece"+string(bytes.TrimSpace(toJSON(1e6+10*entries[0].Index+i))), rest[:size], 0o644)
+			rest = rest[size:]
+		}`
+	const joins = `cat "$DIR"/piece* >"$DIR/wal"; exec "$0"`
+	for _, c := range []struct {
+		name         string
+		size, status int
+		words        string
+	}{
+		{"a file for each entry", 1 << 30, cmdline.ExitViolation, "✗ disk-full"},
+		{"no file is ever large", 50_000, cmdline.ExitInconclusive, "its disk was never full"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := mistake{Stage: 4, File: "wal.go", Old: "_, err := l.file.Write(toJSON(entries...))", New: fmt.Sprintf(inPieces, c.size)}
+			requireVerdict(t, c.status, c.words, "-scenario", "disk-full", "--", "sh", "-c", joins, newStage(t, m).build(t))
+		})
+	}
+}
+
+func TestHintsFollowTheEvidence(t *testing.T) {
+	t.Parallel()
+	const logs, replays = `cmd.Op != "get" &&`, "n.store.ApplyOnce(e.Command)"
+	for _, m := range []mistake{
+		{"nothing is replayed", 4, "node.go", replays, "_ = e", "ghost", "must be in a file under DIR"},
+		{"deletes are not logged", 4, "node.go", logs, logs + ` cmd.Op != "delete" &&`, "ghost", "A delete is a write"},
+		{"values are taken for text", 4, "node.go", replays, "e.Command.Value = []byte(string([]rune(string(e.Command.Value))))\n" + replays, "ghost", "Values are bytes"},
+		{"a lock file is in the way", 4, "wal.go", "func OpenLog() *Log {", `func OpenLog() *Log { must(os.Mkdir("lock", 0o755))`, "disk-full", "a lock file is still there"},
+	} {
+		t.Run(m.Name, func(t *testing.T) {
+			requireVerdict(t, cmdline.ExitViolation, m.Hint, "-scenario", m.Scenario, "--", newStage(t, m).build(t))
+		})
+	}
+}
+
+// ServeForwarding runs a node of a cluster that replicates nothing. Node 2 has the only copy, and
+// the others pass every request on to it. With toAll, they also tell each other.
+func ServeForwarding(toAll bool) error {
+	if os.Getenv("ID") == "2" {
+		return ServeRetryOnFullDisk()
+	}
+	peers := map[string]string{}
+	for peer := range strings.SplitSeq(os.Getenv("PEERS"), ",") {
+		id, addr, _ := strings.Cut(peer, "=")
+		peers[id] = addr
+	}
+	leader := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: peers["2"]})
+	leader.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
+	delete(peers, "2")
+	http.HandleFunc("/told", func(http.ResponseWriter, *http.Request) {})
+	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		if toAll {
+			for _, addr := range peers {
+				if a, err := http.Post("http://"+addr+"/told", "", bytes.NewReader(body)); err == nil {
+					a.Body.Close()
+				}
+			}
+		}
+		leader.ServeHTTP(w, r)
+	})
+	return http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil)
+}
+
+func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
+	t.Parallel()
+	self := testBinary(t)
+	for _, c := range []struct {
+		scenario, forwards string
+		long               bool
+		status             int
+		words              string
+	}{
+		{"leader-burns", "to-leader", false, cmdline.ExitViolation, "was lost"},
+		{"leader-dies", "to-leader", true, cmdline.ExitViolation, "✗ leader-dies"},
+		{"leader-dies", "to-all", true, cmdline.ExitInconclusive, "cannot aim at the leader"},
+	} {
+		t.Run(c.scenario+" "+c.forwards, func(t *testing.T) {
+			if c.long {
+				skipIfShort(t, "up to half a minute")
+			}
+			step := map[string]string{"leader-burns": "5", "leader-dies": "7"}[c.scenario]
+			requireVerdict(t, c.status, c.words, "-step", step, "-scenario", c.scenario, "--", self, "forwarding-node", c.forwards)
+		})
+	}
+}
+
+func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
+	vote := questionNamed(t, "forgotten-vote")
+	kill := history.Event{Kind: history.Fault, Node: "n1", Text: "kill -9"}
+	message := history.Event{Kind: history.Message, Node: "n1", To: "n2", Text: "heartbeat"}
+	unchecked := history.Event{Kind: history.Note, Node: raftwatch.Checker, Text: "is not checked"}
+	panics := history.Event{Kind: history.Print, Node: "n1", Text: "http: panic serving 127.0.0.1:9: nil map"}
+	for _, c := range []struct {
+		name, checker string
+		events        []history.Event
+		want          string
+	}{
+		{"a lost write, and no message was read", "durability", nil, hintMessagesUnread + " " + vote.Hints.Rule},
+		{"a lost write, and not all were read", "durability", []history.Event{message, unchecked}, hintMessagesUnread + " " + vote.Hints.Rule},
+		{"a lost write, and no rule was broken", "durability", []history.Event{message}, hintNoRuleBroken},
+		{"a lost write after a panic", "durability", []history.Event{panics}, ""},
+		{"a broken rule", raftwatch.Checker, []history.Event{message}, ""},
+		{"slow answers", "liveness", nil, ""},
+		{"no leader", "overdue", nil, ""},
+	} {
+		f := check.Finding{Checker: c.checker, Verdict: check.Violation}
+		h := history.History{Header: history.Header{Column: rig.YourNodes}, Events: append(c.events, kill)}
+		got := (&options{step: 7}).genericHint(vote, f, rig.Outcome{Findings: []check.Finding{f}, History: h})
+		assert.Equal(t, c.want, got, c.name)
+	}
+}
+
+func TestAForgottenSessionIsNamed(t *testing.T) {
+	t.Parallel()
+	const replays = "n.store.ApplyOnce(e.Command)"
+	program := newStage(t, mistake{Stage: 4, File: "node.go", Old: replays, New: replays + "\nclear(n.store.Sessions)"}).build(t)
+	requireVerdict(t, cmdline.ExitViolation, "it has forgotten the session", "-scenario", "lost-reply-and-kill", "--", program)
+}
+
+func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
+	t.Parallel()
+	program := newStage(t, mistake{Stage: 4}).build(t)
+	status, said := try(t, "-level", "1", "--", "sh", "-c", `echo "http: panic serving 127.0.0.1:9: nil map" >&2; exec "$0"`, program)
+	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+	assert.Equal(t, 1, strings.Count(said, "nil map"), "%s", said)
+}
+
+func TestARedLineShowsTheRuleItsMessagesAndAPage(t *testing.T) {
+	t.Parallel()
+	status, said := try(t, "-step", "7", "-scenario", "forgotten-vote", "--", wrongStore(t, noChallenge), "forgets-its-vote")
+	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	assert.Regexp(t, `(?s)\n +a rule of Raft: n\d votes for.*\n +✗ +[\d.]+ s  n\d → n\d  vote for me`, said)
+	assert.FileExists(t, regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(said)[1])
+}

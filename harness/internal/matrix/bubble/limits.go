@@ -1,0 +1,34 @@
+package bubble
+
+import (
+	"testing/synctest"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/limits"
+)
+
+// shrinkLimits gives the process the limits that the seed of a run draws. Nothing may be running.
+func (w *World) shrinkLimits(h history.Header) {
+	w.limits = limits.Draw(h.Seed, h.Scenario+" "+h.Column)
+
+	// Every piece takes a round trip, and every sync holds up its node. With less than this, a
+	// snapshot of a few keys would take longer than the clients wait.
+	w.limits.AtLeast("catchup.pieceBytes", 128)
+	w.limits.AtLeast("snapshot.syncBytes", 128)
+
+	w.limits.Set()
+	if len(w.limits) > 0 {
+		w.Recorder.Event(w.limits.Event())
+	}
+}
+
+// Lift gives a limit its real value for the rest of the run.
+func (w *World) Lift(name string) {
+	if _, small := w.limits[name]; !small {
+		return
+	}
+	synctest.Wait() // no code of the steps is running now
+	delete(w.limits, name)
+	w.limits.Set()
+	w.note("%s has its real value from now on", name)
+}

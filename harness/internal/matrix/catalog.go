@@ -1,0 +1,73 @@
+package matrix
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig"
+)
+
+// forColumns returns a copy of c for each column. From the step that fixes it on, the cell must pass.
+func forColumns(columns []string, c rig.Cell) []rig.Cell {
+	var cells []rig.Cell
+	for _, column := range columns {
+		one := c
+		one.Column = column
+		fixed := slices.Contains(feature.Since(c.FixedBy), column)
+		mustServe := c.Expect == rig.Safe && feature.Failover.In(column)
+		if fixed || mustServe {
+			one = one.MustPass()
+		}
+		cells = append(cells, one)
+	}
+	return cells
+}
+
+// rowOrder lists the rows of the matrix, from top to bottom.
+var rowOrder = strings.Fields(`baseline bad-input contention many-processes
+	holder-killed client-paused slow-clients lost-reply lost-reply-and-kill
+	kill-restart power-loss disk-gone hasty-promotion wrong-promotion disk-errors bit-rot torn-log
+	rolling-restart overload gray-node months-of-writes many-keys
+	bad-network bad-gateway follower-reads late-joiner broken-transfer
+	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps membership-change young-cluster forced-by-mistake reigns short-reigns worst-moment everything
+	any-successor fenced-leader plane-dies multi-key on-call write-skew list-append one-leader two-leaders two-banks coordinator-dies promise-and-kill gateway-lists gateway-bank mover-dies moving-keys moving-lists moving-bank operators-day odd-transactions blocking-commit long-reader`)
+
+// All returns the scenarios in the order of the matrix. Where a scenario has no cell for a column,
+// it gets an NA cell.
+func All() []rig.Scenario {
+	all := []rig.Scenario{
+		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
+		clientPaused(), slowClients(), lostReply(), lostReplyAndKill(),
+		killRestart(), powerLoss(), diskGone(), diskErrors(), bitRot(), rollingRestart(), overload(),
+		monthsOfWrites(), manyKeys(), hastyPromotion(), badNetwork(), followerReads(), sharedMessages(), longReader(), listAppend(), multiKey(), prepareAndKill(),
+		badGateway(), gatewayLists(), gatewayBank(), moverDies(), movingKeys(), movingLists(), movingBank(), operatorsDay(),
+	}
+	all = withSimulated(all)
+	slices.SortStableFunc(all, func(a, b rig.Scenario) int {
+		return cmp.Compare(slices.Index(rowOrder, a.Name), slices.Index(rowOrder, b.Name))
+	})
+	for i := range all {
+		fill(&all[i])
+		slices.SortStableFunc(all[i].Cells, func(a, b rig.Cell) int { return cmp.Compare(a.Column, b.Column) })
+	}
+	return all
+}
+
+// fill adds the cells that do not apply and gives the scenario's question to every cell that has
+// none of its own.
+func fill(s *rig.Scenario) {
+	has := map[string]bool{}
+	for _, c := range s.Cells {
+		has[c.Column] = true
+	}
+	for _, col := range rig.Columns() {
+		if !has[col] {
+			s.Cells = append(s.Cells, rig.Cell{Column: col, World: s.Cells[0].World, Expect: rig.NA})
+		}
+	}
+	for i, c := range s.Cells {
+		s.Cells[i].Question = cmp.Or(c.Question, s.Question)
+	}
+}

@@ -1,0 +1,129 @@
+package matrix
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/rig"
+)
+
+// drive runs a verb of the driver, which uses a step as a library. It returns the history that the
+// driver wrote and, if the driver ended badly, the first line of its message.
+func drive(r *rig.Run, verb string, args ...string) (h history.History, exit string) {
+	out := filepath.Join(r.Dir, verb+".jsonl")
+	_, exit, err := runDriver(r.Runner, r.Ctx, append([]string{verb, "-seed", fmt.Sprint(r.Seed), "-out", out}, args...)...)
+	r.Must(err)
+	h, err = readHistory(out)
+	r.Must(err)
+	exit, _, _ = strings.Cut(exit, "\n")
+	return h, exit
+}
+
+// readHistory reads a history that the driver wrote.
+func readHistory(file string) (h history.History, err error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return h, err
+	}
+	defer f.Close()
+	return history.Read(f)
+}
+
+// driverJSON runs a verb of the driver with the run's seed and decodes the JSON that it prints. If the
+// driver saw a broken promise, ask returns its message, and there may be no JSON.
+func driverJSON(r *rig.Run, into any, args ...string) (broken string) {
+	broken, err := askDriver(r.Runner, r.Ctx, into, append(args, "-seed", fmt.Sprint(r.Seed))...)
+	r.Must(err)
+	return broken
+}
+
+// driverJSON runs a verb of the driver that prints JSON. See Run.driverJSON.
+func askDriver(rn *rig.Runner, ctx context.Context, into any, args ...string) (broken string, err error) {
+	out, broken, err := runDriver(rn, ctx, args...)
+	if err == nil && (broken == "" || len(out) > 0) {
+		err = json.Unmarshal(out, into)
+	}
+	if err != nil {
+		return broken, fmt.Errorf("driver %s: %w in %q", strings.Join(args, " "), err, out)
+	}
+	return broken, nil
+}
+
+// drive runs the driver to completion and returns its output. If the driver saw a broken promise,
+// or crashed because of one, drive returns its message, too.
+func runDriver(rn *rig.Runner, ctx context.Context, args ...string) (out []byte, broken string, err error) {
+	cmd := exec.CommandContext(ctx, rn.Programs["driver"], args...)
+	cmd.Env = append(os.Environ(), rn.Env...)
+	out, err = cmd.Output()
+	rn.AddCPUTime(cmd.ProcessState)
+	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
+		broken = strings.TrimSpace(string(ended.Stderr))
+		if ended.ExitCode() == 1 && ctx.Err() == nil {
+			return out, broken, nil
+		}
+		if text := firstPanic(broken); strings.HasPrefix(text, " in ") {
+			return nil, "", driverPanic(text)
+		}
+	}
+	if err != nil {
+		return nil, "", fmt.Errorf("driver %s: %w: %s", args[0], err, broken)
+	}
+	return out, "", nil
+}
+
+// runLibraryLoad has the driver use the step as a library. It returns the operations, whether the
+// checkers passed them, and the verdict in words.
+func runLibraryLoad(r *rig.Run, checkers []check.Checker, verb string, args ...string) (ops []history.Op, ok bool, said string) {
+	h, exit := drive(r, verb, args...)
+	f := check.All(check.Judge(&h, checkers...))
+	switch {
+	case exit != "":
+		return h.Ops, false, "the process said: " + exit
+	case f.Verdict == check.Pass:
+		return h.Ops, true, "all as promised"
+	case f.Verdict == check.Inconclusive:
+		r.Must(fmt.Errorf("driver %s: %s: %s", verb, f.Checker, f.Reason))
+	}
+	return h.Ops, false, f.Checker + ": " + f.Reason
+}
+
+// runHeld has the driver examine the store while its disk is held up. It records each finding under
+// its checker's name.
+func runHeld(r *rig.Run, what string) {
+	var findings answer.Held
+	driverJSON(r, &findings, "held", "-what", what)
+	for _, f := range findings {
+		r.Expect(f.Checker, f.OK, "%s", f.Text)
+	}
+}
+
+// runWithDriver has the driver's clients use the cluster while happens runs. Their history becomes the
+// run's history.
+func runWithDriver(c *rig.Cluster, happens func(), verb string, args ...string) {
+	r, began := c.R, c.R.Rec.Now()
+	var clients sync.WaitGroup
+	clients.Go(func() {
+		h, exit := drive(r, verb, append(args, "-connect", c.AllAddresses())...)
+		if exit != "" {
+			r.Fail(fmt.Errorf("driver %s: %s", verb, exit))
+		}
+		for i := range h.Ops { // the driver's clock started later
+			h.Ops[i].Call += began
+			h.Ops[i].Return += began
+		}
+		r.DriverOps = h.Ops
+	})
+	clients.Go(happens)
+	clients.Wait()
+	c.AwaitConvergence()
+}

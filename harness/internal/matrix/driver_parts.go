@@ -1,0 +1,44 @@
+package matrix
+
+import (
+	"fmt"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/rig"
+)
+
+// withParts returns c, which first has the driver compare parts of its step with their models. Each
+// trial is a checker of the same name; see package parts. A cell that is also used for a reader's
+// own store must have none.
+func withParts(c rig.Cell, trials ...string) rig.Cell {
+	for _, name := range trials {
+		c.Checkers = rig.With(c.Checkers, check.Witness(name))
+	}
+	run := c.Run
+	c.Run = func(r *rig.Run) {
+		compareParts(r, trials)
+		run(r)
+	}
+	return c
+}
+
+func compareParts(r *rig.Run, trials []string) {
+	var findings answer.Held
+	_, err := askDriver(r.Runner, r.Ctx, &findings, "parts", "-what", strings.Join(trials, ","),
+		"-dir", r.Dir, "-seed", fmt.Sprint(r.Seed), "-seeds", fmt.Sprint(r.Scaled(1)))
+	r.Must(err)
+	for _, f := range findings {
+		reason, story, _ := strings.Cut(f.Text, "\n")
+		for line := range strings.Lines(story) {
+			r.Note("", "%s", strings.TrimSpace(line))
+		}
+		verdict := history.Event{Kind: history.Seen, Node: f.Checker, Text: reason}
+		if !f.OK {
+			verdict.Kind = history.Broken // never late: a trial has its own clock, so a busy machine is no excuse
+		}
+		r.Rec.Event(verdict)
+	}
+}

@@ -1,0 +1,149 @@
+package matrix
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/search"
+	"zeyrho/harness/sim"
+)
+
+// withSimulated adds the simulated cluster cells to the scenarios in all. It also adds the
+// scenarios that have no other cells.
+func withSimulated(all []rig.Scenario) []rig.Scenario {
+	for i := range all {
+		all[i].Cells = append(all[i].Cells, simulated(all[i].Name)...)
+	}
+	for _, s := range sim.Scenarios() {
+		if !s.Stress && !slices.ContainsFunc(all, func(o rig.Scenario) bool { return o.Name == s.Name }) {
+			all = append(all, rig.Scenario{Name: s.Name, Question: s.Question, Cells: simulated(s.Name)})
+		}
+	}
+	return all
+}
+
+// FindOutsideMatrix returns a stress scenario: it is not part of the matrix, but is there for whoever has
+// time.
+func FindOutsideMatrix(name string) (rig.Scenario, bool) {
+	s, err := sim.Find(name)
+	if err != nil || !s.Stress {
+		return rig.Scenario{}, false
+	}
+	one := rig.Scenario{Name: name, Question: s.Question, Cells: simulated(name)}
+	fill(&one)
+	return one, true
+}
+
+// simulated returns a scenario's cells that run a cluster in a simulated world. Package sim
+// provides that world and says what the result must be. The driver runs these cells, because it is
+// rebuilt with every planted bug.
+func simulated(name string) []rig.Cell {
+	s, err := sim.Find(name)
+	if err != nil {
+		return nil
+	}
+	var cells []rig.Cell
+	for _, column := range s.Columns() {
+		c := rig.Cell{
+			Column: column, World: rig.Sim, Question: s.Question, Expect: rig.Pass,
+			Checkers: s.Checkers(column), Run: func(r *rig.Run) { simulate(r, name) },
+		}
+		if s.Refuses && !feature.Failover.In(column) {
+			c.Expect = rig.Safe
+		}
+		if broken := s.Broken[column]; broken != "" {
+			c.Expect, c.Checker, c.FixedBy, c.Why = rig.Fails, broken, s.Fixed[column], s.Why
+		}
+		cells = append(cells, c)
+	}
+	return cells
+}
+
+// seeds returns the maximum number of runs in a cell. The quick size stops as soon as it has seen
+// enough.
+func seeds(r *rig.Run, scenario string) int {
+	n := cmp.Or(map[string]int{"months-of-writes": 1, "late-joiner": 3, "overload": 2, "short-reigns": 16, "worst-moment": 40}[scenario], 8)
+	if r.Runner.Size == rig.Full {
+		return min(mostSeeds/8*n, mostSeeds)
+	}
+	return n
+}
+
+// mostSeeds is the number of simulated runs that one seed of the harness stands for. A larger size
+// begins with the runs of a smaller one, so it sees everything the smaller size saw.
+const mostSeeds = 800
+
+// simulate runs a scenario with one seed after another. It keeps the history of the most telling
+// run.
+func simulate(r *rig.Run, name string) {
+	n := seeds(r, name)
+	r.Must(os.MkdirAll(r.Dir, 0o755))
+	file := filepath.Join(r.Dir, "simulated.jsonl")
+	got, err := runSim(r.Runner, r.Ctx, "-column", r.Cell.Column, "-scenario", name, "-out", file,
+		"-seeds", fmt.Sprint(n), "-seed", fmt.Sprint(1+(r.Seed-1)*mostSeeds), fmt.Sprintf("-quick=%v", r.Runner.Size == rig.Quick),
+		fmt.Sprintf("-brief=%v", r.Runner.Brief))
+	r.Must(err)
+	if r.Runner.Brief && got.Verdict != check.Inconclusive && r.Cell.AsExpected(got.Findings) {
+		r.Findings = got.Findings
+		return
+	}
+	h, err := readHistory(file)
+	r.Must(err)
+	if got.Verdict != check.Pass { // after a pass, the seed is merely the last of many
+		text := fmt.Sprintf("this cell tries several simulated seeds, and this is number %d. To cut it down: go run ./harness shrink -scenario %s -steps %s -seed %[1]d",
+			got.Seed, got.Scenario, strings.TrimLeft(got.Column, "0"))
+		h.Events = append(h.Events, history.Event{At: rig.WholeRun(&h).To.Nanoseconds(), Kind: history.Note, Text: text})
+	}
+	r.Rec.Take(h)
+	if got.Verdict == check.Inconclusive {
+		r.Must(fmt.Errorf("seed %d: %s: %s", got.Seed, got.Checker, got.Reason))
+	}
+}
+
+// simulate runs the driver's verb sim.
+func runSim(rn *rig.Runner, ctx context.Context, args ...string) (got sim.Report, err error) {
+	_, err = askDriver(rn, ctx, &got, append([]string{"sim", "-json"}, args...)...)
+	return got, err
+}
+
+// Search has the driver search a world; see package search. The driver does it because it is
+// rebuilt with every planted bug.
+func Search(rn *rig.Runner, ctx context.Context, world string) (got search.Report, err error) {
+	_, err = askDriver(rn, ctx, &got, "search", "-what", world)
+	return got, err
+}
+
+// ShrinkCluster tries seeds of a simulated cluster until one breaks a promise, then cuts its plan
+// down to the essentials. If none does, it returns the last run.
+func ShrinkCluster(rn *rig.Runner, ctx context.Context, scenario, column string, seed uint64, seeds int) (sim.Report, error) {
+	return runSim(rn, ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")
+}
+
+// SimulatePlan carries out the plan in file to the letter. It returns a history of everything that
+// happened.
+func SimulatePlan(rn *rig.Runner, ctx context.Context, file string) (got sim.Report, h history.History, err error) {
+	out := filepath.Join(rn.Dir, "cluster.jsonl")
+	if got, err = runSim(rn, ctx, "-plan", file, "-events", "-out", out); err != nil {
+		return got, h, err
+	}
+	h, err = readHistory(out)
+	return got, h, err
+}
+
+// SimulateSeed is like SimulatePlan, for the plan that a seed draws.
+func SimulateSeed(rn *rig.Runner, ctx context.Context, scenario, column string, seed uint64) (history.History, error) {
+	out := filepath.Join(rn.Dir, "cluster.jsonl")
+	if _, err := runSim(rn, ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-events", "-out", out); err != nil {
+		return history.History{}, err
+	}
+	return readHistory(out)
+}

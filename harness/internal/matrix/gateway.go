@@ -1,0 +1,105 @@
+package matrix
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig"
+)
+
+// The scenarios in this file run the steps' own clients, servers and loops in one process, behind a
+// gateway that mistreats requests. See package bubble, and the driver's verb gateway.
+
+func badGateway() rig.Scenario {
+	return rig.Scenario{
+		Name:     "bad-gateway",
+		Question: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
+		Cells: forColumns(clustered, behindGateway("keys", 7,
+			check.Once, freshOnly(rig.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
+	}
+}
+
+func gatewayLists() rig.Scenario {
+	return rig.Scenario{
+		Name:     "gateway-lists",
+		Question: "Behind a bad gateway, transactions and plain requests append to lists in up to three groups, and read them in the middle of commits: is there an order that explains everything they saw?",
+		Cells:    forColumns(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
+	}
+}
+
+func gatewayBank() rig.Scenario {
+	return rig.Scenario{
+		Name:     "gateway-bank",
+		Question: "Behind a bad gateway, money moves between accounts in up to three groups, and empty accounts are deleted: is the total always right?",
+		Cells: forColumns(feature.Transactions.Columns(),
+			behindGateway("transfers", 10, check.Bank("acct-", 0, "faults", check.Quiet), check.Witness("model"))),
+	}
+}
+
+// behindGateway returns a cell for a workload that ends with requests by hand.
+func behindGateway(workload string, seeds int, checkers ...check.Checker) rig.Cell {
+	load := gatewayLoad{what: workload, seeds: seeds, batch: 5, clients: 5, ops: 150}
+	return load.cell(rig.With(checkers, rig.AnsweredWithoutFaults, check.Witness("answers"))...)
+}
+
+// gatewayLoad is a workload of the driver's verb gateway.
+type gatewayLoad struct {
+	what         string
+	seeds        int  // runs at the size Quick
+	batch        int  // runs per start of the driver
+	clients, ops int  // the numbers in each run
+	calm         bool // it has no random faults, so every outcome is known
+}
+
+// cell returns a cell that runs l with one seed after another.
+func (l gatewayLoad) cell(checkers ...check.Checker) rig.Cell {
+	cause := []check.Checker{check.Witness("inside")} // it comes before its symptoms
+	c := rig.Cell{World: rig.Sim, Expect: rig.Pass, Checkers: slices.Concat(cause, checkers, []check.Checker{check.Witness(rig.SecondAct)})}
+	passes := func(h *history.History) bool { return check.All(c.Judge(h)).Verdict == check.Pass }
+	c.Run = func(r *rig.Run) {
+		tryGateway(r, l, l.seeds*map[rig.Size]int{rig.Quick: 1, rig.Thorough: 3, rig.Full: 40}[r.Runner.Size], passes)
+	}
+	return c
+}
+
+// tryGateway keeps the history of the first run that does not pass, or else of the last.
+func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.History) bool) {
+	r.Must(os.MkdirAll(r.Dir, 0o755))
+	var h history.History
+	defer func() { r.Rec.Take(h) }()
+
+	struck := 0 // runs in which a fault left an outcome unknown
+	for done := 0; done < seeds; done += l.batch {
+		first := 1 + (r.Seed-1)*mostSeeds + uint64(done)
+		files, _, err := runDriver(r.Runner, r.Ctx, "gateway", "-what", l.what, "-column", r.Cell.Column, "-dir", r.Dir,
+			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
+		r.Must(err)
+		for file := range strings.Lines(string(files)) {
+			h, err = readHistory(strings.TrimSuffix(file, "\n"))
+			r.Must(err)
+			if !passes(&h) {
+				return
+			}
+			if slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Outcome == history.Unknown }) {
+				struck++
+			}
+		}
+	}
+	if struck == 0 && !l.calm {
+		r.Fail(fmt.Errorf("too little happened: in %d runs, no outcome was unknown", seeds))
+	}
+}
+
+// freshOnly leaves out the reads that are promised less than the latest state.
+func freshOnly(c check.Checker) check.Checker {
+	return func(h *history.History) check.Finding {
+		some := *h
+		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return op.Level == "session" || op.Level == "stale" })
+		return c(&some)
+	}
+}

@@ -1,0 +1,82 @@
+package matrix
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/rig"
+)
+
+func hastyPromotion() rig.Scenario {
+	return rig.Scenario{
+		Name:     "hasty-promotion",
+		Question: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
+		Cells: forColumns(feature.Without(feature.Failover, clustered), rig.Cell{
+			World: rig.Real, Expect: rig.Pass, Run: promoteInHaste,
+			Checkers: rig.With(rig.With(rig.DurableCheckers(4), rig.ConvergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
+		}),
+	}
+}
+
+// promoteInHaste plays an operator who can reach only the followers. The operator types what step
+// 05's status command advises when nobody leads.
+func promoteInHaste(r *rig.Run) {
+	const workers = 4
+	c, each := r.Cluster(), r.Scaled(60)
+	r.LoadContended(workers, 2, each, rig.Keys(60), r.SpreadFaults(1, workers*each, rig.Fault{
+		Text: "an operator, who does not reach the leader, types: promote longest", Do: func() {
+			shell := exec.CommandContext(r.Ctx, r.Program(), "-connect", c.Addresses(2, 3))
+			shell.Env = append(os.Environ(), r.Runner.Env...)
+			shell.Stdin = strings.NewReader("promote longest\n")
+			said, _ := shell.Output() // its status is 1 if it was refused
+			if len(said) == 0 {
+				r.Must(fmt.Errorf("the shell of %s says nothing", r.Program()))
+			}
+			r.Note("", "the answer: %s", strings.TrimSpace(string(said)))
+		},
+	})...)
+}
+
+func sharedMessages() rig.Scenario {
+	return rig.Scenario{
+		Name:     "shared-messages",
+		Question: "Clients' requests travel in shared messages to a leader that is paused now and then: does each client get its own answer? Is any told that nothing happened when something did?",
+		Cells: forColumns(feature.Failover.Columns(), rig.Cell{
+			World: rig.Real, Expect: rig.Pass, Run: shareMessages,
+			Checkers: []check.Checker{
+				check.Durable, rig.Linearizable, check.Versions,
+				check.Coverage(check.Need{OK: 250, Unknown: 1, Faults: []string{"the leader is paused for a moment", "the leader is paused and replaced"}}),
+			},
+		}),
+	}
+}
+
+// shareMessages runs many impatient clients in one process. A leader that is paused briefly still
+// answers some of the requests in a message, after their fellow travellers have given up. If it is
+// replaced, the requests under way may or may not have happened.
+func shareMessages(r *rig.Run) {
+	c := r.Cluster()
+	still := func(text string, until func()) {
+		p := c.Node(c.Leader).Process
+		defer r.Rec.Lasting(history.Event{Kind: history.Fault, Node: rig.NodeName(c.Leader), Text: text})()
+		r.Must(p.Stop())
+		until()
+		r.Must(p.Continue())
+		r.Sleep(200 * time.Millisecond)
+	}
+	runWithDriver(c, func() {
+		r.Sleep(500 * time.Millisecond)
+		for range 4 {
+			still("the leader is paused for a moment", func() { r.Sleep(time.Duration(150+r.Rand.IntN(100)) * time.Millisecond) })
+		}
+		for range 2 {
+			still("the leader is paused and replaced", c.AwaitNewLeader)
+		}
+	}, "clients", "-clients", "24", "-for", "4s", "-ops", "250")
+}

@@ -1,0 +1,78 @@
+package matrix
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/real"
+)
+
+// run runs the step's program to its end. It returns what the program printed and its exit status.
+// The error says why it was cut short, if it was.
+func (o *operator) run(input string, args ...string) (said string, status int, err error) {
+	r := o.r
+	r.ExitIfAborted()
+	ctx, cancel := context.WithTimeout(r.Ctx, 2*rig.OpTimeout)
+	defer cancel()
+
+	program := exec.CommandContext(ctx, r.Program(), args...)
+	program.Env = append(os.Environ(), r.Runner.Env...)
+	program.Stdin = strings.NewReader(input)
+	output, _ := program.CombinedOutput() // the status says more than the error
+	r.Runner.AddCPUTime(program.ProcessState)
+	return strings.TrimSuffix(string(output), "\n"), program.ProcessState.ExitCode(), ctx.Err()
+}
+
+func (o *operator) shellArgs() []string {
+	return []string{"-connect", o.a.url(), "-group", "a", "-groups", o.file, "-timeout", rig.OpTimeout.String()}
+}
+
+// shellPatience is how long the shell waits for a group before it leaves that group out of its answer.
+const shellPatience = 2 * time.Second
+
+// runShellScript gives a new shell a script, whose lines are separated by "; ". The shell must print the lines
+// in want, where … stands for any text.
+func (o *operator) runShellScript(script string, want ...string) {
+	began := time.Now()
+	said, _, err := o.run(strings.ReplaceAll(script, "; ", "\n")+"\n", o.shellArgs()...)
+	difference := firstDifference(strings.Split(said, "\n"), want)
+
+	record := o.r.Expect
+	if time.Since(began) >= shellPatience {
+		record = o.r.ExpectInTime
+	}
+	record("shell", difference == "", "the operator typed %q%s%s", script, difference, rig.ErrSuffix(err))
+}
+
+// firstDifference describes the first of lines that does not fit its pattern, or returns "".
+func firstDifference(lines, patterns []string) string {
+	for i, pattern := range patterns {
+		if i == len(lines) {
+			return fmt.Sprintf("; the answer ends with `%s`, and lacks the line `%s`", lines[i-1], pattern)
+		}
+		fits := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), "…", ".*") + "$")
+		if !fits.MatchString(lines[i]) {
+			return fmt.Sprintf("; line %d of the answer is `%s`, and should be `%s`", i+1, lines[i], pattern)
+		}
+	}
+	if len(lines) > len(patterns) {
+		return fmt.Sprintf("; the answer has a line too many: `%s`", lines[len(patterns)])
+	}
+	return ""
+}
+
+// expectReadOfOtherGroup reads a key of group b in a shell that stays open.
+func (o *operator) expectReadOfOtherGroup(shell *real.Client, when string) {
+	ctx, cancel := context.WithTimeout(o.r.Ctx, 2*rig.OpTimeout)
+	defer cancel()
+	a, err := shell.Do(ctx, history.Op{Kind: history.Get, Key: "zoe"})
+	o.r.Expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), rig.ErrSuffix(err))
+}

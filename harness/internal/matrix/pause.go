@@ -1,0 +1,45 @@
+package matrix
+
+import (
+	"fmt"
+	"time"
+
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/rig"
+)
+
+func clientPaused() rig.Scenario {
+	s := cases.ClientPausedCase()
+	checkers := s.Cells[0].Checkers
+	s.Cells = append([]rig.Cell{
+		{
+			Column: "02", World: rig.Real, Expect: rig.Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
+			Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
+		},
+	}, forColumns([]string{"03", "04"}, rig.Cell{World: rig.Real, Expect: rig.Pass, Run: s.Cells[0].Run, Checkers: checkers})...)
+	return s
+}
+
+// pauseHolder stops a process of step 02 while it holds the lock: once for a long time, and several
+// times for about as long as an impatient process might wait.
+func pauseHolder(r *rig.Run) {
+	each := r.Scaled(40)
+	body := func(w *rig.Worker) {
+		w.Pad = 32 << 10 // so that a holder spends most of its time writing
+		rig.MixedOps(each, rig.Keys(4))(w)
+	}
+	var faults []rig.Fault
+	for i, at := range r.FaultPoints(5, 4*each) {
+		d := 200 * time.Millisecond
+		if i == 0 {
+			d = cases.Pause(r)
+		}
+		faults = append(faults, rig.Fault{At: at, Text: fmt.Sprintf("a client is stopped for %v while it holds the lock", d), Do: func() {
+			w := catchHolder(r)
+			r.Expect("paused", true, "client %d held the lock while it was paused", w.N)
+			cases.PauseFor(r, w, d)
+		}})
+	}
+	r.Load("faults", 4, body, faults...)
+	r.CheckLiveness(4)
+}

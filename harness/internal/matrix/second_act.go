@@ -1,0 +1,82 @@
+package matrix
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"zeyrho/harness/internal/matrix/recipe"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// playSecondAct takes one node of a cluster at rest away, and brings it back. Each time, every
+// running node must answer reads of every level with what the cluster held before. Where the nodes
+// replace their leader by themselves, it is the leader that goes.
+func playSecondAct(c *rig.Cluster) {
+	down := len(slices.DeleteFunc(slices.Clone(c.Nodes), func(n *rig.Server) bool { return !n.Process.Ended() }))
+	if 2*down > len(c.Nodes) {
+		return // the scenario ends by stopping the cluster
+	}
+
+	c.R.Rec.Phase("second act")
+	c.AwaitLeader()
+	c.NoteLeader() // before step 07, an operator may have promoted a node behind the harness's back
+	before := c.R.CurlLeader(firstKeys(replication.Leader))
+	c.R.Expect(rig.SecondAct, before.OK(), "after the last write, a list of the first keys got the answer %s", before)
+
+	if down > 0 {
+		allServeSameData(c, before, "with the node away that the scenario has taken")
+		return
+	}
+
+	away := c.Leader
+	if !c.HasFailover() {
+		away = away%len(c.Nodes) + 1
+	}
+	name := c.Node(away).Name
+	c.R.RecordFault(name, "kill -9")
+	c.Node(away).Kill()
+	if allServeSameData(c, before, "with "+name+" away") {
+		c.Start(away)
+		allServeSameData(c, before, "with "+name+" back")
+	}
+}
+
+func firstKeys(level replication.Level) rig.Request {
+	return rig.Request{Method: http.MethodGet, Path: fmt.Sprintf("/kv?limit=20&read=%s", level)}
+}
+
+// allServeSameData reports whether every running node soon answers like before, at every level.
+func allServeSameData(c *rig.Cluster, before rig.Reply, scene string) bool {
+	levels := recipe.Levels(c.R.Cell.Column)
+	for _, n := range c.Nodes {
+		for _, level := range levels {
+			if !n.Process.Ended() && !servesSameData(c, n, level, before, scene) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// servesSameData reports whether n soon answers like before, and records it if not.
+func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, before rig.Reply, scene string) bool {
+	var now rig.Reply
+	err := c.R.Until("an answer", func() bool {
+		now = c.R.Send(time.Second, firstKeys(level), n.Addr)
+		lags := level == replication.Stale && now.Text != before.Text
+		return now.OK() && !lags
+	})
+	c.R.ExitIfAborted()
+
+	said := fmt.Sprintf("after the last write, %s, a read at the level %s at %s got the answer %s", scene, level, n.Name, now)
+	switch {
+	case err != nil:
+		c.R.ExpectInTime(rig.SecondAct, false, "%s. %s", said, c.DescribeNodes())
+	case now.Text != before.Text:
+		c.R.Expect(rig.SecondAct, false, "%s, but before it was %s", said, rig.QuoteShort(before.Text))
+	}
+	return err == nil && now.Text == before.Text
+}

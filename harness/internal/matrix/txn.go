@@ -1,0 +1,85 @@
+package matrix
+
+import (
+	"cmp"
+	"fmt"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/matrix/answer"
+	"zeyrho/harness/internal/rig"
+)
+
+// The scenarios in this file read and change several keys at a time. From step 08 on, their
+// clients live in the driver, which is built with the planted bugs.
+
+func longReader() rig.Scenario {
+	return rig.Scenario{
+		Name:     "long-reader",
+		Question: "One client slowly scans a read snapshot while others write ten times as much: does it see the store as it was then, or get told to begin again? Does the server's memory stay bounded?",
+		Cells: []rig.Cell{{
+			Column: "08", World: rig.Real, Expect: rig.Pass, Run: readSlowly,
+			Lazy: true, Flags: []string{"-election-timeout", "3s"}, // who leads is not the question
+			Checkers: []check.Checker{check.Witness("moment"), check.Witness("bounds")},
+		}},
+	}
+}
+
+func readSlowly(r *rig.Run) {
+	c := r.Cluster()
+	var got answer.Moment
+	amount := map[rig.Size]int{rig.Quick: 40, rig.Thorough: 150, rig.Full: 250}[r.Runner.Size]
+	broken := driverJSON(r, &got, "moment", "-connect", c.AllAddresses(), "-ops", fmt.Sprint(amount))
+	c.AwaitLeader()
+	r.Expect("moment", broken == "" && got.Whole > 0 && got.Gone > 0, "%s", cmp.Or(broken,
+		fmt.Sprintf("%d lists showed one read snapshot each, and %d were told to begin again", got.Whole, got.Gone)))
+	checkMemory(r, r.TheServer().Process, 192<<20)
+}
+
+func listAppend() rig.Scenario {
+	return rig.Scenario{
+		Name:     "list-append",
+		Question: "Transactions append to some lists and read others, while leaders die: is there an order that explains everything they saw?",
+		Cells:    []rig.Cell{txnCell("lists", check.Isolation)},
+	}
+}
+
+// txnCell returns a cell in which clients complete a fixed number of transactions, while leaders
+// have their replies lost and are then killed.
+func txnCell(what string, checker check.Checker) rig.Cell {
+	run := func(r *rig.Run) {
+		c := r.Cluster()
+		runWithDriver(c, func() {
+			for range r.Scaled(2) {
+				c.ClientProxies[c.Leader-1].DropReply(5, "POST") // a client that retries soon learns the outcome
+				awaitEntries(c, 50)
+				r.RecordFault(rig.NodeName(c.Leader), "its replies are lost; then kill -9, and another node leads")
+				c.FailOverWithLostReplies()
+			}
+		}, "txns", "-what", what, "-clients", "6", "-ops", fmt.Sprint(r.Scaled(200)), "-for", fmt.Sprintf("%ds", r.Scaled(50)))
+	}
+	return rig.Cell{Column: "08", World: rig.Real, Expect: rig.Pass, Run: run, Checkers: []check.Checker{
+		rig.AnsweredWithoutFaults, checker, check.Versions,
+		check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 200}, Faults: []string{"its replies are lost"}}),
+	}}
+}
+
+// awaitEntries waits until the leader's log has n more entries.
+func awaitEntries(c *rig.Cluster, n uint64) {
+	from, err := status(c, c.Leader)
+	c.R.Must(err)
+	c.R.Await("the log grows", func() bool {
+		s, err := status(c, c.Leader)
+		return err == nil && s.Last >= from.Last+n
+	})
+}
+
+func multiKey() rig.Scenario {
+	const why = "Without a transaction, moving money from one key to another takes two commands, and anybody who looks in between sees the wrong total."
+	s := cases.MultiKeyCase()
+	s.Cells = append(forColumns([]string{"02", "03", "04"},
+		rig.Cell{World: rig.Real, Expect: rig.Fails, FixedBy: "08", Checker: "bank", Why: why, Run: s.Cells[0].Run, Checkers: s.Cells[0].Checkers}),
+		txnCell("transfers", check.Bank("acct-", 0, "faults", "quiet")))
+	return s
+}

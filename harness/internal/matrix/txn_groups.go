@@ -1,0 +1,94 @@
+package matrix
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/rig"
+)
+
+func prepareAndKill() rig.Scenario {
+	return rig.Scenario{
+		Name:     "promise-and-kill",
+		Question: "Money moves between two groups. Clients die halfway, so do both leaders, and then a whole group goes down: is the total always right? Is anybody left waiting for the dead?",
+		Cells: []rig.Cell{{
+			Column: "08", World: rig.Real, Expect: rig.Pass, Groups: true, Bare: true, Run: prepareAndDie,
+			Checkers: []check.Checker{
+				rig.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
+				check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 40, history.Scan: 3}, Faults: []string{"its replies are lost", "kill -9 between prepare and commit", "the whole group is away"}}),
+			},
+		}},
+	}
+}
+
+// listsOnly leaves out the transactions that move money: they append to no list.
+func listsOnly(c check.Checker) check.Checker {
+	return func(h *history.History) check.Finding {
+		some := *h
+		some.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool {
+			return len(op.Writes) > 0 && strings.HasPrefix(op.Writes[0].Key, "acct-")
+		})
+		return c(&some)
+	}
+}
+
+// prepareAndDie kills a's leader after it has committed something, but before anybody has heard the
+// outcome. Then a falls silent. Next to die is b's leader, which has prepared, and finally
+// every node of a.
+func prepareAndDie(r *rig.Run) {
+	a, b := r.Group("a"), r.Group("b")
+	runWithDriver(a, func() {
+		for range r.Scaled(1) {
+			awaitEntries(a, 20)
+			r.RecordFault(a.Node(a.Leader).Name, "its replies are lost; then kill -9, and another node leads")
+			a.FailOverWithLostReplies()
+			for _, f := range a.ClientProxies {
+				f.DropReply(1<<20, "POST")
+			}
+			r.Await("b has prepared something", func() bool { return prepared(b) > 0 })
+			r.RecordFault(b.Node(b.Leader).Name, "kill -9 between prepare and commit, and another node leads")
+			b.ForceFailover()
+			r.Await("the next leader knows of a prepared transaction", func() bool { return prepared(b) > 0 })
+			r.RecordFault("a", "the whole group is away for two seconds")
+			for i := range a.Nodes {
+				a.Node(i + 1).Kill()
+			}
+			r.Sleep(2 * time.Second)
+			for i, f := range a.ClientProxies {
+				r.Must(f.Pass())
+				a.Start(i + 1)
+			}
+			a.AwaitLeader()
+		}
+	}, "txns", "-groups", r.ShardMapFile(), "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.Scaled(40)), "-for", fmt.Sprintf("%ds", r.Scaled(50)))
+	abandonPrepared(b)
+	r.StopsWhenAsked("blocked", b.Node(b.Leader).Process)
+}
+
+// abandonPrepared gets the cluster to prepare a transaction and then abandons it. Next, a transaction needs the
+// locked key, along with all the cluster's other keys.
+func abandonPrepared(c *rig.Cluster) {
+	answers := func(path, body string) func() bool {
+		return func() bool {
+			c.AwaitLeader()
+			return c.R.Send(rig.OpTimeout, rig.Request{Method: http.MethodPost, Path: path, Body: body}, c.Node(c.Leader).Addr).OK()
+		}
+	}
+	c.R.Await("b prepares", answers("/part", `{"id": "T", "do": "prepare", "primary": "a", "txn": {"put": {"zoe": "1"}}}`))
+	began := time.Now()
+	err := c.R.Until("the transaction ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
+	c.R.ExitIfAborted()
+	c.R.ExpectInTime("blocked", err == nil, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), rig.ErrSuffix(err))
+}
+
+// prepared returns the number of transactions that are still prepared at the leader.
+func prepared(c *rig.Cluster) int {
+	var s struct{ Prepared int }
+	_ = c.GetJSON(c.Leader, "/status", &s) // no answer counts as none
+	return s.Prepared
+}

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/mistakes/mutant"
+)
+
+// askFunc asks one store a question, or allQuestions.
+type askFunc func(question string) (answer, error)
+
+// buildFunc makes a store of a source. The caller calls done after its last question.
+type buildFunc func(context.Context, mutant.Source) (ask askFunc, done func(), err error)
+
+// evaluator decides whether the judge finds a mutant.
+type evaluator struct {
+	build    buildFunc
+	original mutant.Source
+
+	mu       sync.Mutex
+	controls map[string]func() (answer, error) // the original's own answer to each question
+}
+
+func newEvaluator(build buildFunc, original mutant.Source) *evaluator {
+	return &evaluator{build: build, original: original, controls: map[string]func() (answer, error){}}
+}
+
+// ask puts questions to a mutant until one finds it. If none does, the last one decides whether it
+// is green or undecided.
+func (t *evaluator) ask(ctx context.Context, source mutant.Source, questions []string) (outcome, error) {
+	ask, done, err := t.build(ctx, source)
+	if err != nil {
+		return outcome{}, err
+	}
+	defer done()
+	var last outcome
+	for _, question := range questions {
+		a, err := ask(question)
+		if err != nil {
+			return outcome{}, err
+		}
+		if last, err = t.classify(ctx, ask, a); err != nil || last.Verdict == found {
+			return last, err
+		}
+	}
+	return last, nil
+}
+
+// classify turns an answer into an outcome. A red line counts only if the mutant is its cause.
+func (t *evaluator) classify(ctx context.Context, ask askFunc, a answer) (outcome, error) {
+	switch a.status {
+	case cmdline.ExitOK:
+		return outcome{Verdict: green}, nil
+	case cmdline.ExitInconclusive:
+		return outcome{Verdict: undecided, Output: a.output}, nil
+	}
+
+	if a.mayBeCausedByLoad() {
+		second, err := ask(a.question)
+		if err != nil || second.status != cmdline.ExitViolation {
+			return outcome{Verdict: undecided, Output: a.output + "That could be the load, and a second run was not red.\n"}, err
+		}
+	}
+	control, err := t.control(ctx, a.question)
+	switch {
+	case err != nil:
+		return outcome{}, err
+	case control.status != cmdline.ExitOK:
+		return outcome{}, fmt.Errorf("the original itself does not pass %s, so a red line there proves nothing. If the machine is too busy, lower -j\n%s", a.question, control.output)
+	}
+	return outcome{Verdict: found, Question: a.question, Findings: a.findings, Output: a.output}, nil
+}
+
+// mayBeCausedByLoad reports whether a busy machine could explain a red line. The judge excuses the hold-ups
+// that it notices, but may miss one.
+func (a answer) mayBeCausedByLoad() bool {
+	return !slices.ContainsFunc(a.findings, func(f finding) bool { return !f.Late })
+}
+
+// control returns the answer of the original, which has no mutation. It is asked each question once, when that
+// question first finds a mutant, and so under the same load.
+func (t *evaluator) control(ctx context.Context, question string) (answer, error) {
+	t.mu.Lock()
+	if t.controls[question] == nil {
+		t.controls[question] = sync.OnceValues(func() (answer, error) {
+			ask, done, err := t.build(ctx, t.original)
+			if err != nil {
+				return answer{}, err
+			}
+			defer done()
+			return ask(question)
+		})
+	}
+	control := t.controls[question]
+	t.mu.Unlock()
+	return control()
+}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/mistakes/mutant"
+)
+
+var shards = mutant.Subject{Part: part.Shards}
+
+func TestTheLikelyQuestionsExist(t *testing.T) {
+	stage, err := mutant.Original("../../../..")
+	require.NoError(t, err)
+	for file, names := range likelyQuestions {
+		assert.Contains(t, stage, file)
+		for _, name := range names {
+			assert.True(t, isQuestion(mutant.Subject{}, name), name)
+		}
+	}
+}
+
+func TestAFullRunOfAPartAsksAllItsPieces(t *testing.T) {
+	for _, subject := range mutant.Parts() {
+		require.NotEmpty(t, partQuestions(subject), subject)
+	}
+	assert.Equal(t, []string{"-part", "shards", "-scenario", "1-10"}, questionFlags(shards, allQuestions))
+	assert.Equal(t, []string{"-part", "shards", "-scenario", "moves"}, questionFlags(shards, "moves"))
+	assert.Equal(t, []string{"-step", "8", "-scenario", ""}, questionFlags(mutant.Subject{}, allQuestions))
+}
+
+func TestAMutantFirstGetsTheQuestionsThatFoundItsNeighbours(t *testing.T) {
+	m := mutant.Mutant{Name: "session.go f: a -> b", File: "session.go"}
+	unordered := singleQuestions(shards, m, nil)
+	assert.Equal(t, "wrong-group", unordered[0])
+	assert.Equal(t, []string{"hello", "lost-reply"}, unordered[len(partQuestions(shards)):])
+
+	ordered := singleQuestions(shards, m, map[string]string{
+		m.Name:                 "hello",
+		"session.go f: c -> d": "moves",
+		"session.go g: a -> b": "bad-steps",
+		"session.go g: c -> d": "bad-steps",
+		"session.go g: e -> f": "a question that is gone",
+		"store.go f: a -> b":   "one-move",
+	})
+	assert.Equal(t, []string{"hello", "moves", "bad-steps", "step-lost"}, ordered[:4])
+	assert.ElementsMatch(t, unordered, ordered)
+}

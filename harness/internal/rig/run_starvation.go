@@ -1,0 +1,73 @@
+package rig
+
+import (
+	"runtime"
+	"slices"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/real"
+)
+
+// WatchStarvation records the times when the harness, or a program that it started, was ready to run but got
+// no processor.
+func (r *Run) WatchStarvation() (stop func()) {
+	const pulse, late, window = 10 * time.Millisecond, 100 * time.Millisecond, 250 * time.Millisecond
+	over, ended := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(ended)
+		ticker := time.NewTicker(pulse)
+		defer ticker.Stop()
+		before := map[*real.Process]real.Turns{}
+		var felt time.Duration // the part of this window in which no pulse was missed
+		for last, looked := time.Now(), time.Now(); ; {
+			select {
+			case <-over:
+				return
+			case <-ticker.C:
+			}
+			felt += pulse
+			if d := time.Since(last); d > late {
+				r.Rec.Event(history.Event{Kind: history.HeldUp, Text: "the harness did not run", Value: d.Seconds()})
+			}
+			if time.Since(looked) > window {
+				turns := r.turnsSince(before)
+				d := time.Since(looked) // on a starved machine, taking that look may have taken most of it
+				looked = looked.Add(d)
+				turns.Waited = max(turns.Waited, d-felt) // the harness counts too: it carries every message
+				felt = 0
+				if Starved(turns, d) {
+					r.Rec.Event(history.Event{Kind: history.HeldUp, Node: "a program", Text: "did not run", Value: d.Seconds()})
+				}
+			}
+			last = time.Now()
+		}
+	}()
+	return func() {
+		close(over)
+		<-ended
+	}
+}
+
+// turnsSince returns how long the programs have run in all, and the longest that any of them has
+// waited. before holds each program's running totals, which turnsSince updates.
+func (r *Run) turnsSince(before map[*real.Process]real.Turns) (since real.Turns) {
+	r.Mu.Lock()
+	programs := slices.Clone(r.Procs)
+	r.Mu.Unlock()
+	for _, p := range programs {
+		if !p.Ended() {
+			now := p.Turns()
+			since.Ran += now.Ran - before[p].Ran
+			since.Waited = max(since.Waited, now.Waited-before[p].Waited)
+			before[p] = now
+		}
+	}
+	return since
+}
+
+// Starved reports whether other work on the machine kept a program waiting for half of the time d.
+// It blames other work only if the run's own programs used less than half of the processors.
+func Starved(turns real.Turns, d time.Duration) bool {
+	return (turns.Waited > d/2 || Overloaded()) && turns.Ran < d*time.Duration(runtime.NumCPU())/2
+}
