@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"zeyrho/harness/internal/describe"
 )
 
 // Story describes a run, with one column per task and one line per event, in the order in which the
@@ -36,7 +38,7 @@ func (r *Run) Story() string {
 		})
 	}
 	if r.Err != nil {
-		fmt.Fprintf(&b, "=> %v\n", r.Err)
+		fmt.Fprintf(&b, "%s%v\n", describe.Conclusion, r.Err)
 	}
 	return b.String()
 }

@@ -6,17 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/real"
 )
 
 const (
@@ -196,37 +195,30 @@ func (c *checker) try(ctx context.Context, s *stage, b block) ([]string, error) 
 
 // startMine starts the reader's program on a free port, with more of its environment in settings.
 func (s *stage) startMine(ctx context.Context, settings string) (stop func(), err error) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return nil, err
-	}
-	s.store = free.Addr().String()
-	free.Close()
-	_, port, _ := net.SplitHostPort(s.store)
-	cmd := exec.CommandContext(ctx, filepath.Join(s.scratch, "store"))
-	cmd.Env = append(strings.Fields(s.real(settings)), "PORT="+port)
-	for _, setting := range cmd.Env {
+	node := &program.Node{Name: "store", Dir: filepath.Join(s.scratch, "store-data")}
+	for setting := range strings.FieldsSeq(s.real(settings)) {
 		if dir, ok := strings.CutPrefix(setting, "DIR="); ok {
-			err = os.MkdirAll(dir, 0o755)
+			node.Dir = dir
+		} else {
+			node.Env = append(node.Env, setting)
 		}
 	}
+	mine := program.New(program.Config{Command: []string{filepath.Join(s.scratch, "store")}, FirstStart: patience}).Hurried()
+	spec, err := mine.Spec(ctx, node)
 	if err != nil {
 		return nil, err
 	}
-	if err := cmd.Start(); err != nil {
-		return nil, err
+	world := real.NewWorld(ctx)
+	process, err := world.Start(spec)
+	if err == nil {
+		_, err = mine.Await(ctx, node, process)
 	}
-	stop = func() {
-		cmd.Process.Kill()
-		cmd.Wait()
+	if err != nil {
+		world.Close()
+		return nil, fmt.Errorf("the reader's program did not start: %w", err)
 	}
-	for end := time.Now().Add(patience); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
-		if conn, err := net.DialTimeout("tcp", s.store, time.Second); err == nil {
-			return stop, conn.Close()
-		}
-	}
-	stop()
-	return nil, errors.New("the reader's program does not listen")
+	s.store = node.Addr
+	return func() { world.Close() }, nil
 }
 
 // goFiles returns the text of each Go file in a folder, by name.

@@ -1,7 +1,6 @@
 package scenario_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -9,159 +8,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/real"
 	"zeyrho/harness/scenario"
 )
-
-// The cells that the course promises, one character per column: + means pass, ~ safe, and . does
-// not apply. A digit d means that the cell fails and step 0d fixes it.
-const promised = `
-baseline            +++++++++
-bad-input           +++++++++
-contention          2++++++++
-many-processes      2++++++++
-holder-killed       .+.......
-client-paused       .3+++++++
-slow-clients        ..+++++++
-lost-reply          ..+++++++
-lost-reply-and-kill ..4++++++
-kill-restart        4+4++++++
-power-loss          444++++++
-disk-gone           ...5+++++
-hasty-promotion     ....++...
-wrong-promotion     ....77+++
-disk-errors         ...~~~+++
-bit-rot             ...~~~+++
-torn-log            ......+++
-rolling-restart     ..+++++++
-overload            ..+++++++
-gray-node           ....~~+++
-months-of-writes    .6.66++++
-many-keys           66666++++
-bad-network         ....+++++
-bad-gateway         ....+++++
-follower-reads      ....77+++
-late-joiner         ....6++++
-broken-transfer     .....++++
-leader-dies         ....77+++
-leader-paused       ....77+++
-shared-messages     ......+++
-split               ....77+++
-one-way-split       ....~~+++
-bad-link            ......+++
-clock-jumps         ....+++++
-membership-change   ......+++
-young-cluster       ......+++
-forced-by-mistake   ......+..
-reigns              ......+++
-short-reigns        ....+++++
-worst-moment        ....+++++
-everything          ....+++++
-any-successor       ......7..
-fenced-leader       ......7..
-plane-dies          ......7++
-multi-key           .8888888+
-on-call             ........+
-write-skew          ........8
-list-append         ........+
-one-leader          ........8
-two-leaders         ........+
-two-banks           ........+
-coordinator-dies    ........+
-promise-and-kill    ........+
-gateway-lists       ........+
-gateway-bank        ........+
-mover-dies          ........+
-moving-keys         ........+
-moving-lists        ........+
-moving-bank         ........+
-operators-day       ........+
-odd-transactions    ........+
-blocking-commit     ........8
-long-reader         ........+
-`
-
-func TestEveryPromisedCellIsInTheMatrix(t *testing.T) {
-	lines := strings.Split(strings.TrimSpace(promised), "\n")
-	all := scenario.All()
-	for _, s := range all {
-		require.Contains(t, promised, "\n"+s.Name+" ", "%s has no line in promised, above", s.Name)
-	}
-	require.Equal(t, len(lines), len(all), "promised has more scenarios than there are")
-	for i, line := range lines {
-		name, marks, _ := strings.Cut(line, " ")
-		s := all[i]
-		require.Equal(t, name, s.Name)
-		for c, mark := range strings.TrimSpace(marks) {
-			column := scenario.Columns()[c]
-			found := 0
-			for _, cell := range s.Cells {
-				if cell.Column == column {
-					found++
-					assertCell(t, s.Name, cell, mark)
-				}
-			}
-			assert.Positive(t, found, "%s has no cell for %s", name, column)
-		}
-	}
-}
-
-func assertCell(t *testing.T, name string, c scenario.Cell, mark rune) {
-	t.Helper()
-	switch mark {
-	case '+':
-		assert.Equal(t, scenario.Pass, c.Expect, "%s × %s", name, c.Column)
-	case '~':
-		assert.Equal(t, scenario.Safe, c.Expect, "%s × %s", name, c.Column)
-	case '.':
-		assert.Equal(t, scenario.NA, c.Expect, "%s × %s", name, c.Column)
-		return
-	default:
-		assert.Equal(t, scenario.Fails, c.Expect, "%s × %s", name, c.Column)
-		assert.Equal(t, "0"+string(mark), c.FixedBy, "%s × %s", name, c.Column)
-		assert.NotEmpty(t, c.Checker, "%s × %s names no checker", name, c.Column)
-		assert.NotEmpty(t, c.Why, "%s × %s does not say what it means", name, c.Column)
-	}
-	assert.NotNil(t, c.Run)
-	assert.NotEmpty(t, c.Checkers)
-}
-
-func TestACellWithoutEvidenceIsNeverAsExpected(t *testing.T) {
-	nothing := &history.History{Header: history.Header{Scenario: "none", Column: "01", World: scenario.Real, Seed: 1}}
-	for _, s := range scenario.All() {
-		for _, c := range s.Cells {
-			if c.Expect != scenario.NA {
-				assert.False(t, c.AsExpected(c.Judge(nothing)), "%s × %s is content with an empty history", s.Name, c.Column)
-			}
-		}
-	}
-}
-
-func finding(checker string, v check.Verdict) check.Finding {
-	return check.Finding{Checker: checker, Verdict: v}
-}
-
-func TestWhatIsAsExpected(t *testing.T) {
-	pass := scenario.Cell{Expect: scenario.Pass}
-	fails := scenario.Cell{Expect: scenario.Fails, Checker: "durability"}
-	for _, x := range []struct {
-		what     string
-		cell     scenario.Cell
-		findings []check.Finding
-		want     bool
-	}{
-		{"all pass", pass, []check.Finding{finding("model", check.Pass)}, true},
-		{"one violation", pass, []check.Finding{finding("model", check.Pass), finding("versions", check.Violation)}, false},
-		{"inconclusive is not a pass", pass, []check.Finding{finding("model", check.Inconclusive)}, false},
-		{"nothing was checked", pass, nil, false},
-		{"the planned failure", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Pass)}, true},
-		{"the planned failure did not show", fails, []check.Finding{finding("durability", check.Pass)}, false},
-		{"another failure in its place", fails, []check.Finding{finding("model", check.Violation)}, false},
-		{"another failure as well", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Violation)}, false},
-		{"inconclusive as well", fails, []check.Finding{finding("durability", check.Violation), finding("model", check.Inconclusive)}, false},
-	} {
-		assert.Equal(t, x.want, x.cell.AsExpected(x.findings), x.what)
-	}
-}
 
 func TestTroubleOfTheHarnessIsNoPass(t *testing.T) {
 	s, err := scenario.Find("baseline")
@@ -170,7 +19,7 @@ func TestTroubleOfTheHarnessIsNoPass(t *testing.T) {
 	require.True(t, ok)
 	h := &history.History{Events: []history.Event{{Kind: "trouble", Text: "no such program"}}}
 	findings := c.Judge(h)
-	assert.Equal(t, finding("harness", check.Inconclusive).Verdict, findings[len(findings)-1].Verdict)
+	assert.Equal(t, check.Inconclusive, findings[len(findings)-1].Verdict)
 	assert.Equal(t, "no such program", findings[len(findings)-1].Reason)
 }
 
@@ -178,4 +27,43 @@ func TestAScenarioThatDoesNotExistIsNamedWithThoseThatDo(t *testing.T) {
 	_, err := scenario.Find("basline")
 	assert.ErrorContains(t, err, `no scenario "basline"`)
 	assert.ErrorContains(t, err, "baseline")
+}
+
+func TestOnceKeepsOneCellForEachColumn(t *testing.T) {
+	worlds := func(name, column string) (all []string) {
+		s, err := scenario.Find(name)
+		require.NoError(t, err)
+		for _, c := range s.Once().Cells {
+			if c.Column == column {
+				all = append(all, c.World)
+			}
+		}
+		return all
+	}
+	assert.Equal(t, []string{scenario.Real}, worlds("contention", "02"))
+	assert.Equal(t, []string{scenario.Sim}, worlds("contention", "05"))
+	assert.Equal(t, []string{scenario.Real}, worlds("baseline", "05"))
+}
+
+// Another program may wrap the Run of one of our cells, and put it to a store of its own.
+func TestATestOfTheJudgeCanBeChangedAndRun(t *testing.T) {
+	root, err := real.Root(".")
+	require.NoError(t, err)
+	const stage = "solutions/from-scratch/01"
+	programs, err := real.Builder{Root: root}.Build(t.Context(), stage)
+	require.NoError(t, err)
+	runner := scenario.Yours{Command: []string{programs[stage]}, Dir: t.TempDir()}.NewRunner()
+	defer runner.Close()
+
+	levels, _ := scenario.Chapters(1)
+	hello := levels[0].Scenarios[0]
+	cell, wrapped := hello.Cells[0], false
+	cell.Run = func(r *scenario.Run) {
+		wrapped = true
+		hello.Cells[0].Run(r)
+	}
+	out := runner.Execute(t.Context(), hello, cell, 1)
+	assert.True(t, wrapped)
+	assert.True(t, cell.AsExpected(out.Findings), "%+v", out.Findings)
+	assert.Equal(t, scenario.YourServer, out.History.Header.Column)
 }

@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // destroyDisk kills the server and removes its directory for good. A new server takes its place.
@@ -18,7 +19,7 @@ func destroyDisk(r *rig.Run) {
 		s := r.TheServer()
 		s.Kill()
 		r.Must(os.RemoveAll(s.Dir))
-		s.Restart()
+		s.Start()
 	}})
 }
 
@@ -30,16 +31,16 @@ const SectorSize = 512
 
 // FullDisk has workers write until the server's files reach a size limit set by the operating
 // system. To the server, that looks like a full disk. Then it is killed and restarted without the
-// limit. limit must leave the server running under a limit of size bytes. fullDisk reports whether the
+// limit. limit must leave the server running under a limit of size bytes. FullDisk reports whether the
 // server ran into it.
 func FullDisk(r *rig.Run, limit func(s *rig.Server, size int)) (felt bool) {
 	const workers = 3
-	r.Load("warm-up", workers, rig.MixedOps(20, rig.Keys(4)))
+	r.Load("warm-up", workers, workload.MixedOps(20, workload.Keys(4)))
 	s := r.TheServer()
 	r.RecordFault("disk", "no file may grow beyond 100 KiB")
 	limit(s, FileSizeLimit)
 	r.TryLoad("faults", workers, largeValueLoad(r.Scaled(60)))
-	written := append(rig.Keys(4), "next")
+	written := append(workload.Keys(4), "next")
 	putTooLarge := func(key string) {
 		r.PutOnce(rig.OpTimeout, s.Addr, key, check.MakeValue(0, len(written), 2*FileSizeLimit))
 		written = append(written, key)
@@ -57,13 +58,13 @@ func FullDisk(r *rig.Run, limit func(s *rig.Server, size int)) (felt bool) {
 	}
 	RestartWithLimit(s, 0)
 	r.Load("room again", 1, func(w *rig.Worker) { w.Put("next", w.Value(), nil) })
-	r.CheckLiveness(workers)
+	workload.CheckLiveness(r, workers)
 	r.KillAndRestart() // the file may have ended in half an entry, with the next entry written after it
 	r.ReadBack(written...)
 	return felt
 }
 
-// limitFellBetweenEntries reports whether dir has a log of JSON lines that ends exactly at fileSizeLimit, with a whole line.
+// limitFellBetweenEntries reports whether dir has a log of JSON lines that ends exactly at FileSizeLimit, with a whole line.
 func limitFellBetweenEntries(dir string) bool {
 	_, lines := FindJSONLines(dir)
 	log := bytes.Join(lines, nil)
@@ -83,18 +84,18 @@ func RestartWithLimit(s *rig.Server, size int) {
 	s.R.KillAndRestart()
 }
 
-// largeValueLoad is like mixedOps, with 4 KiB values that soon fill a disk. A server may then exit. Or it may
+// largeValueLoad is like workload.MixedOps, with 4 KiB values that soon fill a disk. A server may then exit. Or it may
 // answer 503, so that every write is retried for a long time; in that case it switches to reads.
 func largeValueLoad(n int) func(*rig.Worker) {
 	return func(w *rig.Worker) {
 		w.Pad = 4 << 10
-		step := w.MixedStep(rig.Keys(4))
+		step := workload.MixedStep(w, workload.Keys(4))
 		for i := 0; w.HasMoreWork(i, n); i++ {
 			switch s := w.R.TheServer().Process; {
 			case s.MayEnd && s.Ended():
 				return
-			case s.MayEnd && w.R.Setbacks.Load() > 0:
-				if w.Get(rig.Keys(4)[i%4]).Outcome != history.OK {
+			case s.MayEnd && w.R.HadSetback():
+				if w.Get(workload.Keys(4)[i%4]).Outcome != history.OK {
 					return // it serves nobody, which is no worse than if it had exited
 				}
 			default:

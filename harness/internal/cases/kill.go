@@ -1,9 +1,8 @@
 package cases
 
 import (
-	"slices"
-
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // LoadWithKills kills and restarts whatever holds the data, the given number of times.
@@ -15,35 +14,33 @@ func LoadWithKills(r *rig.Run, workers, times, n int) {
 // some lost writes are never overwritten, so the final read notices that they are gone.
 func loadWithFault(r *rig.Run, workers, times, n int, f rig.Fault) {
 	each := r.Scaled(40)
-	faults := r.SpreadFaults(times, workers*each, f)
+	faults := workload.SpreadFaults(r, times, workers*each, f)
 	if times == 1 {
-		faults[0].At = r.LateFaultPoint(workers * each)
+		faults[0].At = workload.LateFaultPoint(r, workers*each)
 	}
-	r.Load("faults", workers, rig.MixedOps(each, rig.Keys(n)), faults...)
-	r.CheckLiveness(workers)
-	r.ReadBack(rig.Keys(n)...)
+	r.Load("faults", workers, workload.MixedOps(each, workload.Keys(n)), faults...)
+	workload.CheckLiveness(r, workers)
+	r.ReadBack(workload.Keys(n)...)
 }
 
-// killKept has workers write while the server is killed and restarted, each time with the cell's
-// next sync policy, if there are any. Written data sits in the operating system's memory, which
-// outlives the process. So no policy may lose anything here. (A power loss is another matter.)
-func killKept(r *rig.Run) {
+// PlainRestart returns a fault that kills the server and starts it again as it was.
+func PlainRestart(r *rig.Run, _ int) rig.Fault {
+	return rig.Fault{Node: r.TheServer().Name, Text: "kill -9, and restart", Do: r.KillAndRestart}
+}
+
+// killOften has workers write while the server is killed and restarted. Written data sits in the operating
+// system's memory, which outlives the process. So even a server that never syncs may lose nothing here.
+func killOften(r *rig.Run, restart func(*rig.Run, int) rig.Fault) {
 	const workers = 6
 	times, each := 6, r.Scaled(40)
-	if r.Runner.Size == rig.Full {
+	if r.Size == rig.Full {
 		times = 100
 	}
 	var faults []rig.Fault
-	for i, at := range r.FaultPoints(times, workers*each) {
-		s, with, flags := r.TheServer(), "", r.Cell.Flags
-		if n := len(r.Cell.Syncs); n > 0 {
-			with = " with -sync " + r.Cell.Syncs[i%n]
-			flags = append(slices.Clone(flags), "-sync", r.Cell.Syncs[i%n])
-		}
-		faults = append(faults, rig.Fault{At: at, Node: s.Name, Text: "kill -9, and restart" + with, Do: func() {
-			s.Flags = flags
-			r.KillAndRestart()
-		}})
+	for i, at := range workload.FaultPoints(r, times, workers*each) {
+		f := restart(r, i)
+		f.At = at
+		faults = append(faults, f)
 	}
-	r.LoadContended(workers, 3, each, rig.Keys(4), faults...)
+	workload.LoadContended(r, workers, 3, each, workload.Keys(4), faults...)
 }

@@ -3,10 +3,14 @@ package cases
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/real"
 )
 
 // loseReplies loses a few replies at a time. In the end it loses all of them, for so long that a
@@ -14,11 +18,11 @@ import (
 func loseReplies(r *rig.Run) {
 	const workers = 4
 	each := r.Scaled(30)
-	faults := r.SpreadFaults(4, workers*each, rig.Fault{Node: "link", Text: "the reply to a write is lost", Do: func() {
-		r.DropReply(2) // net/http may retry once by itself; then it is our client's turn
+	faults := workload.SpreadFaults(r, 4, workers*each, rig.Fault{Node: "link", Text: "the reply to a write is lost", Do: func() {
+		dropReplies(r, 2) // net/http may retry once by itself; then it is our client's turn
 	}})
 	late := workers * each * 9 / 10
-	r.LoadContended(workers, 2, each, rig.Keys(3), append(faults,
+	workload.LoadContended(r, workers, 2, each, workload.Keys(3), append(faults,
 		rig.Fault{At: late, Node: "link", Text: "every reply to a client's writes is lost until it gives up", Do: func() { dropAllReplies(r) }},
 		rig.Fault{At: late, Node: "server", Text: "replies to a client's writes are lost, and its session is forgotten", Do: func() { evictSessions(r) }})...)
 }
@@ -39,50 +43,67 @@ const FewSessions = 8
 // evictSessions loses the replies to one worker's writes and makes the server forget the worker's session
 // before a retry gets through.
 func evictSessions(r *rig.Run) {
-	p := r.DropReply(1 << 20)
+	p := dropReplies(r, 1<<20)
 	defer p.DropReply(0)
 	for range FewSessions {
-		status, err := r.RawRequest(r.TheServer().Addr, "POST /sessions HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n")
+		status, err := curl.Raw(r.Ctx, r.TheServer().Addr, "POST /sessions HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n")
 		if err != nil || status != 201 {
-			r.Must(fmt.Errorf("open a session: status %d%s", status, rig.ErrSuffix(err)))
+			r.Must(fmt.Errorf("open a session: status %d%s", status, excerpt.Suffix(err)))
 		}
 	}
 }
 
-// dropAndKillKept loses the replies to a client's write until the server has been killed. The
+// loseRepliesAndKill loses the replies to a client's write until the server has been killed. The
 // client retries, and a new process must know the answer.
-func dropAndKillKept(r *rig.Run) {
+func loseRepliesAndKill(r *rig.Run) {
 	const workers = 4
 	each := r.Scaled(30)
-	r.LoadContended(workers, 2, each, rig.Keys(3), r.SpreadFaults(4, workers*each, rig.Fault{
-		Node: "server", Text: "the replies to a client are lost; then kill -9, and restart", Do: func() { DropUntilKilled(r) },
+	var restarts []Span
+	workload.LoadContended(r, workers, 2, each, workload.Keys(3), workload.SpreadFaults(r, 4, workers*each, rig.Fault{
+		Node: "server", Text: "the replies to a client are lost; then kill -9, and restart", Do: func() { restarts = append(restarts, DropUntilKilled(r)) },
 	})...)
-	checkRetried(r)
+	checkRetried(r, restarts)
 }
 
-func DropUntilKilled(r *rig.Run) {
-	link := r.DropReply(1 << 20)
+// DropUntilKilled loses the replies to one client, and then kills and restarts the server. It returns when the server was away.
+func DropUntilKilled(r *rig.Run) Span {
+	link := dropReplies(r, 1<<20)
 	link.Freeze() // so that the client finds nobody before the restart
-	r.RecordRestart(r.KillAndRestart)
+	away := timed(r, r.KillAndRestart)
 	r.Must(link.Pass())
+	return away
 }
 
 // checkRetried checks the writes that were under way when the server was killed. They were retried with
 // the new process, which must know their sessions. A client that gave up before then proves
 // nothing.
-func checkRetried(r *rig.Run) {
+func checkRetried(r *rig.Run, restarts []Span) {
 	told := 0
 	for _, op := range r.Rec.History().Ops {
-		across := slices.ContainsFunc(r.Restarts, func(w rig.Span) bool { return op.Call < w.From && op.Return > w.To })
+		across := slices.ContainsFunc(restarts, func(w Span) bool { return op.Call < w.from && op.Return > w.to })
 		switch {
 		case !across || op.Kind == history.Get || op.Kind == history.Scan:
 		case op.Outcome == history.OK:
 			told++
-		case strings.Contains(op.Error, "forgotten"):
+		case cause.SaysForgotten(op.Error):
 			r.Expect("retried", false, "a write that was sent again after the restart got the answer: %s", op.Error)
 		}
 	}
 	if told > 0 {
 		r.Expect("retried", true, "%d writes were sent before the server was killed and retried after its restart, and their clients learnt the outcome", told)
 	}
+}
+
+// dropReplies loses the next n replies to some worker's writes; see drop. It returns the worker's link.
+func dropReplies(r *rig.Run, n int) *real.Proxy {
+	p := r.TheServer().Proxy(r.SomeWorker().N)
+	drop(r, p, n, "PUT", "DELETE")
+	return p
+}
+
+// drop loses the next n replies on a link. It returns once two have been lost, or one if n is 1.
+func drop(r *rig.Run, p *real.Proxy, n int, methods ...string) {
+	before := p.Counts().Dropped
+	p.DropReply(n, methods...)
+	r.Must(r.Within(rig.OpTimeout, "replies are lost", func() bool { return p.Counts().Dropped >= before+min(n, 2) }))
 }

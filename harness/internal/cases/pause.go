@@ -7,12 +7,13 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
 )
 
 // Pause returns how long a client stays paused.
 func Pause(r *rig.Run) time.Duration {
-	if r.Runner.Size == rig.Full {
+	if r.Size == rig.Full {
 		return 5 * time.Second
 	}
 	return 1500 * time.Millisecond
@@ -39,7 +40,7 @@ func pauseAsker(r *rig.Run) {
 				w.ValuesMade++
 			}
 		default:
-			rig.MixedOps(r.Scaled(30), rig.Keys(4))(w) // keeps going for as long as the first worker is paused
+			workload.MixedOps(r.Scaled(30), workload.Keys(4))(w) // keeps going for as long as the first worker is paused
 		}
 	}, rig.Fault{At: 20, Text: fmt.Sprintf("a client is stopped for %v in the middle of a large put", Pause(r)), Do: func() {
 		defer paused.Store(true)
@@ -48,7 +49,7 @@ func pauseAsker(r *rig.Run) {
 		PauseFor(r, w, Pause(r))
 		r.Must(link.Pass())
 	}})
-	r.CheckLiveness(4)
+	workload.CheckLiveness(r, 4)
 }
 
 // stopMidRequest stops a worker's process when half of a request has gone out. The system's buffers

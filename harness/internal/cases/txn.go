@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 const (
@@ -43,8 +44,8 @@ func Transfers(r *rig.Run, move func(w *rig.Worker, from, to string, amount int)
 
 // transfer moves money with conditional puts, one key at a time.
 func transfer(w *rig.Worker, from, to string, amount int) {
-	w.Add(from, -amount)
-	w.Add(to, amount)
+	workload.Add(w, from, -amount)
+	workload.Add(w, to, amount)
 }
 
 func account(i int) string { return fmt.Sprintf("acct-%d", i) }

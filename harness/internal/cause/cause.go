@@ -69,5 +69,9 @@ const (
 	LostTemporary  = "lost-temporary"  // any of these, for a file whose name says that nothing depends on it
 )
 
-// RaftChecker is the name under which the first broken rule of Raft is recorded.
-const RaftChecker = "figure 2"
+// The checkers that judge every run, although no test lists them. An adapter records under these names.
+const (
+	RaftChecker      = "figure 2"   // the first broken rule of Raft, in a reader's cluster
+	RestChecker      = "rest"       // the counters of our nodes, which must be zero once all requests have ended
+	SecondActChecker = "second-act" // the second act of a run of our cluster; package sim says what that is for
+)

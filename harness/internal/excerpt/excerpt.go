@@ -29,3 +29,27 @@ func Error(err error) error {
 	}
 	return errors.New(Line(err.Error()))
 }
+
+// Quote returns text in Go's quotes, shortened if it is too long to read.
+func Quote(text string) string {
+	if len(text) > 160 {
+		return fmt.Sprintf("%q… (%d bytes)", text[:60], len(text))
+	}
+	return fmt.Sprintf("%q", text)
+}
+
+// Word quotes word for a shell, if it needs quoting. It shortens a long word to its beginning.
+func Word(word string) string {
+	if len(word) > 200 {
+		return describe.Word(word[:40]+"…") + fmt.Sprintf(" (%d bytes)", len(word))
+	}
+	return describe.Word(word)
+}
+
+// Suffix formats err for the end of a sentence. It returns "" if err is nil.
+func Suffix(err error) string {
+	if err == nil {
+		return ""
+	}
+	return ": " + err.Error()
+}

@@ -9,7 +9,6 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/rig"
 )
 
 // This file holds what is particular to -raft and -map, which are for a Raft that was not written along the pages.
@@ -60,7 +59,7 @@ func (t *options) explainProposal(v verdict, settings string) string {
 	)
 	again := "MAP=" + settings
 	if t.typedCommand == "" {
-		again = "-map " + rig.Word(settings)
+		again = "-map " + describe.Word(settings)
 	} else {
 		again = strings.TrimSpace(t.typedCommand + " " + again)
 	}

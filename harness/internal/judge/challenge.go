@@ -28,13 +28,13 @@ func (t *options) checkChallenge() error {
 	if err := challenge.Check(t.challenge); err != nil {
 		return err
 	}
-	if t.step != 0 && t.step != stages.LastChapter || t.cluster || t.level != 0 {
-		return fmt.Errorf("a challenge comes on top of stage %02d: leave out -step, -level and -cluster", stages.LastChapter)
+	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {
+		return fmt.Errorf("a challenge comes on top of stage %02d: leave out -step, -level and -cluster", stages.Last)
 	}
 	if _, err := exec.LookPath(t.referencePath); t.referencePath != "" && err != nil {
 		return fmt.Errorf("-beside: %w", err)
 	}
-	t.step = stages.LastChapter
+	t.step = stages.Last
 	return nil
 }
 
@@ -78,7 +78,7 @@ func measurementsOf(h history.History) (all []string) {
 }
 
 // isChallenge reports whether q comes after the stages, in a challenge or a part.
-func (q question) isChallenge() bool { return q.level > stages.LastChapter }
+func (q question) isChallenge() bool { return q.level > stages.Last }
 
 // challengeSummary is the last line of a challenge in which no promise was broken.
 func (j *judgeRun) challengeSummary(all verdictList) string {

@@ -41,7 +41,7 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 				runGo(t, filepath.Dir(args[len(args)-1]), "test", "-vet=off", ".")
 			})
 			t.Run("its first question", func(t *testing.T) {
-				requireVerdict(t, cmdline.ExitOK, "(stage 08: ", append([]string{"-scenario", level.Scenarios[0].Name}, args...)...)
+				requireVerdict(t, cmdline.ExitOK, "(stage 08: ", append([]string{"-scenario", level.Tests[0].Name}, args...)...)
 			})
 			t.Run("all questions", func(t *testing.T) {
 				skipIfShort(t, "a minute")
@@ -80,7 +80,7 @@ func TestAChallengeIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 
 func TestEveryQuestionOfAChallengeHasAHint(t *testing.T) {
 	for _, level := range stages.Challenges() {
-		for _, s := range level.Scenarios {
+		for _, s := range level.Tests {
 			if s.Traits.IsScript { // it chooses its hint as it runs
 				assert.True(t, slices.ContainsFunc(bugsOf(s.Name, level.Name), func(b mistakes.Bug) bool { return b.Hint != "" }), s.Name)
 			} else {

@@ -10,8 +10,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/rig"
 )
 
 // Lists of checkers that several questions share.
@@ -79,7 +79,7 @@ func TestEveryCheckerOfEveryQuestionObjectsToABadHistory(t *testing.T) {
 	for _, o := range everyChoice() {
 		for _, q := range o.questions() {
 			listed := checkersOf[q.Name]
-			if q.Name == "contention" && q.Cells[0].Column == rig.YourNodes {
+			if q.Name == "contention" && q.Column() == feature.YourNodes {
 				listed = oneMapCheckers
 			}
 			if q.Traits.IsScript {
@@ -89,7 +89,7 @@ func TestEveryCheckerOfEveryQuestionObjectsToABadHistory(t *testing.T) {
 			for name := range strings.FieldsSeq(listed) {
 				want = append(want, strings.ReplaceAll(name, "_", " "))
 			}
-			for _, f := range q.Cells[0].Judge(new(history.History)) {
+			for _, f := range q.Judge(new(history.History)) {
 				assert.Contains(t, want, f.Checker, "add it to checkersOf[%q]", q.Name)
 			}
 			for _, checker := range want {
@@ -105,7 +105,7 @@ func assertObjects(t *testing.T, q question, checker string) {
 		want = check.Inconclusive
 	}
 	for _, h := range badHistories(q.Name, checker) {
-		findings := q.Cells[0].Judge(&h)
+		findings := q.Judge(&h)
 		objects := slices.ContainsFunc(findings, func(f check.Finding) bool { return f.Checker == checker && f.Verdict == want })
 		assert.True(t, objects, "%s: %s accepts %+v\n%+v", q.Name, checker, h, findings)
 	}

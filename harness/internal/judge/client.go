@@ -13,7 +13,9 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/real"
@@ -70,23 +72,16 @@ const (
 
 // findStore returns the first of urls at which a store answers, or the very first if none does.
 func findStore(urls ...string) string {
-	transport := &http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: time.Second}
 	for _, url := range urls {
-		q, err := http.NewRequest(http.MethodGet, url+"/kv?limit=1", nil)
-		if err != nil {
-			continue
-		}
-		resp, err := transport.RoundTrip(q)
-		if err != nil {
-			continue
-		}
-		resp.Body.Close()
-		if resp.StatusCode != http.StatusForbidden { // AirPlay's answer, and never a store's
+		a := curl.OneShot().WithoutRedirects().SendWithin(context.Background(), time.Second, curl.Ping(), addrOf(url))
+		if a.Err == nil && a.StatusCode != http.StatusForbidden { // AirPlay's answer, and never a store's
 			return url
 		}
 	}
 	return urls[0]
 }
+
+func addrOf(url string) string { return strings.TrimPrefix(url, "http://") }
 
 // protocolAdapter stands between step 03's client and a store that knows the protocol's statuses
 // and ETags, but not the Problem bodies that our servers add. It handles one request at a
@@ -114,9 +109,9 @@ var problemCodes = map[int]server.Code{
 	http.StatusServiceUnavailable: server.CodeOverloaded,
 }
 
-// statusMeanings explains a status. A shell passes on only text, so the hints recognise the status by these words.
+// statusMeanings explains a status.
 var statusMeanings = map[int]string{
-	http.StatusGone:     "the session is forgotten",
+	http.StatusGone:     cause.ForgottenSession,
 	http.StatusConflict: "a later request of the session has already arrived",
 }
 
@@ -126,7 +121,7 @@ func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
 		return jsonResponse(r, http.StatusCreated, map[string]any{"session": "none"}), nil
 	}
 	r = r.Clone(r.Context())
-	r.URL.Host = strings.TrimPrefix(t.nodes[t.currentNode%len(t.nodes)], "http://")
+	r.URL.Host = addrOf(t.nodes[t.currentNode%len(t.nodes)])
 	once := t.sessionless && r.Method != http.MethodGet
 	if once {
 		r.Header.Del("Idempotency-Key")
@@ -217,16 +212,11 @@ func (t *protocolAdapter) addProblemBody(r *http.Request, resp *http.Response, o
 // awaitStore waits until the store answers again or r's context ends. That way, a client whose
 // write has an unknown outcome does not rush on to its next request.
 func (t *protocolAdapter) awaitStore(r *http.Request) {
+	client := curl.Over(t.transport).WithoutRedirects()
 	for i := 0; r.Context().Err() == nil; i++ {
-		q, err := http.NewRequestWithContext(r.Context(), http.MethodGet, t.nodes[(t.currentNode+i)%len(t.nodes)]+"/kv?limit=1", nil)
-		if err != nil {
+		a := client.Send(r.Context(), curl.Ping(), addrOf(t.nodes[(t.currentNode+i)%len(t.nodes)]))
+		if a.Err == nil && a.StatusCode == http.StatusOK {
 			return
-		}
-		if resp, err := t.transport.RoundTrip(q); err == nil {
-			resp.Body.Close()
-			if resp.StatusCode == http.StatusOK {
-				return
-			}
 		}
 		time.Sleep(20 * time.Millisecond)
 	}

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 
@@ -97,7 +96,7 @@ var wrongDataCheckers = []string{"durability", "linearizability", "versions", "c
 
 // forgotSession reports whether the store, after a fault, denied a session that it had opened.
 func forgotSession(f check.Finding, h history.History) bool {
-	denied := func(op history.Op) bool { return strings.Contains(op.Error, statusMeanings[http.StatusGone]) }
+	denied := func(op history.Op) bool { return cause.SaysForgotten(op.Error) }
 	return hadFault(h) && (f.Cause == cause.SessionForgotten || slices.ContainsFunc(h.Ops, denied))
 }
 

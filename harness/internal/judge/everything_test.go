@@ -22,15 +22,15 @@ func TestOneStoreCanHaveAllPartsAndMeetAllChallenges(t *testing.T) {
 
 	for _, level := range stages.Parts() {
 		t.Run(level.Name, func(t *testing.T) {
-			last := level.Scenarios[len(level.Scenarios)-1]
+			last := level.Tests[len(level.Tests)-1]
 			pieces := fmt.Sprint("1-", last.Traits.Piece)
-			requireVerdict(t, cmdline.ExitOK, "✓ "+question{Scenario: last}.title(), "-part", level.Name, "-scenario", pieces, "--", store)
+			requireVerdict(t, cmdline.ExitOK, "✓ "+question{Test: last}.title(), "-part", level.Name, "-scenario", pieces, "--", store)
 		})
 	}
 	for _, level := range stages.Challenges() {
 		t.Run(level.Name, func(t *testing.T) {
 			needsCountedSyncs(t, level.Name)
-			for _, s := range level.Scenarios {
+			for _, s := range level.Tests {
 				t.Run(s.Name, func(t *testing.T) {
 					requireVerdict(t, cmdline.ExitOK, "✓ "+s.Name, "-challenge", level.Name, "-scenario", s.Name, "--", store)
 				})

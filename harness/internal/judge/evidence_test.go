@@ -20,7 +20,7 @@ import (
 // decided returns the verdict on a run of the question name in which no checker objected.
 func decided(name string, ops []history.Op, events ...history.Event) verdict {
 	out := rig.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Ops: ops, Events: events}}
-	return decideVerdict(question{Scenario: rig.Scenario{Name: name}, level: 1}, out)
+	return decideVerdict(question{Test: stages.Test{Name: name}, level: 1}, out)
 }
 
 func TestAGreenLineNeedsEvidence(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
 )
@@ -112,7 +113,7 @@ func (t *options) describeViolation(q question, f check.Finding, out rig.Outcome
 	}
 	if f.Verdict == check.Violation {
 		parts = append(parts, quoteLosses(f, out.History))
-		if hint := t.hint(q.Scenario, f, out); hint != "" {
+		if hint := t.hint(q.Test, f, out); hint != "" {
 			parts = append(parts, describe.Wrap(hint, wrapWidth))
 		}
 	}
@@ -159,13 +160,13 @@ func lastMessages(f check.Finding, h history.History) []string {
 
 // nextSteps explains how to repeat a run and where to look at it.
 func (t *options) nextSteps(q question, f check.Finding, out rig.Outcome, file string) []string {
-	lines := []string{"Again:    " + t.rerunCommand(q.Scenario), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
+	lines := []string{"Again:    " + t.rerunCommand(q.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}
 	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
 	if blamed >= 0 && f.Checker == "linearizability" {
-		key := rig.Quoted(out.History.Ops[blamed].Key)
+		key := excerpt.Word(out.History.Ops[blamed].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s", cmdline.Harness(), cmdline.Output("key.html"), key, file))
 	}
 	return lines
@@ -186,13 +187,13 @@ func indent(paragraphs ...[]string) string {
 }
 
 // rerunCommand returns the command that repeats one scenario.
-func (t *options) rerunCommand(s rig.Scenario) string {
+func (t *options) rerunCommand(s stages.Test) string {
 	if t.typedCommand != "" {
 		return t.typedWithMap() + " ONLY=" + s.Name
 	}
 	words := []string{cmdline.Harness(), "try"}
 	for _, word := range slices.Concat(t.questionFlags(), []string{"-scenario", s.Name, "-seed", fmt.Sprint(t.seed), "--"}, t.command) {
-		words = append(words, rig.Word(word))
+		words = append(words, describe.Word(word))
 	}
 	return strings.Join(words, " ")
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/sight"
-	"zeyrho/harness/internal/rig"
 )
 
 // writeSubmission makes a student's folder in dir, with script as its start.sh.
@@ -31,7 +31,7 @@ func writeSubmission(t *testing.T, dir, name, script string) {
 
 // startScript returns a script that starts a stage.
 func startScript(t *testing.T, m mistake) string {
-	return "exec " + rig.Word(newStage(t, m).build(t))
+	return "exec " + describe.Word(newStage(t, m).build(t))
 }
 
 // runGrade runs grade -json in dir and returns its sheets.
@@ -69,7 +69,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 	python := func(file string) string {
 		path, err := filepath.Abs(file)
 		require.NoError(t, err)
-		return "exec python3 " + rig.Word(path)
+		return "exec python3 " + describe.Word(path)
 	}
 	slip := func(file, old, new string) string {
 		return startScript(t, mistake{Stage: 3, File: file, Old: old, New: new})

@@ -10,6 +10,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
 )
@@ -41,7 +43,7 @@ func guessLanguage(command []string) string {
 	return ""
 }
 
-// checkerHints holds the hints that fit a checker in any question. A question's own are in its rig.Scenario.
+// checkerHints holds the hints that fit a checker in any question. A question's own are in its stages.Test.
 var checkerHints = map[string]string{
 	"versions": "There is one counter for the whole store, and every put or delete takes the next number.",
 }
@@ -79,7 +81,7 @@ const (
 )
 
 // hint returns the usual cause of a violation, or "" if the run points to none.
-func (t *options) hint(s rig.Scenario, f check.Finding, out rig.Outcome) string {
+func (t *options) hint(s stages.Test, f check.Finding, out rig.Outcome) string {
 	hint := t.genericHint(s, f, out)
 	if t.lang == "python" && strings.Contains(hint, "SYNC") {
 		return strings.ReplaceAll(hint, "SYNC", syncCalls[t.lang]) + " " + hintFullSyncOnMac
@@ -90,7 +92,7 @@ func (t *options) hint(s rig.Scenario, f check.Finding, out rig.Outcome) string 
 
 // genericHint is hint, with SYNC in place of the language's own word. It goes from the best evidence to
 // the weakest, and stops where the run shows no more.
-func (t *options) genericHint(s rig.Scenario, f check.Finding, out rig.Outcome) string {
+func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) string {
 	h := out.History
 	if f.Checker == "crash" && f.Cause != cause.NotEmpty {
 		return hintForCrash(f, h)
@@ -117,7 +119,7 @@ func (t *options) genericHint(s rig.Scenario, f check.Finding, out rig.Outcome) 
 	}
 
 	symptom := s.Hints.ByChecker[f.Checker]
-	if h.Header.Column != rig.YourNodes {
+	if h.Header.Column != feature.YourNodes {
 		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
 	}
 	if forgotSession(f, h) {

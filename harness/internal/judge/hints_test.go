@@ -15,18 +15,18 @@ import (
 )
 
 // questionNamed returns the question of that name, as the stages or the challenges ask it.
-func questionNamed(t *testing.T, name string) rig.Scenario {
+func questionNamed(t *testing.T, name string) stages.Test {
 	t.Helper()
-	stages, _ := stages.Chapters(stages.LastChapter)
-	for _, level := range append(stages, stages.Challenges()...) {
-		for _, s := range level.Scenarios {
+	levels, _ := stages.UpTo(stages.Last)
+	for _, level := range append(levels, stages.Challenges()...) {
+		for _, s := range level.Tests {
 			if s.Name == name {
 				return s
 			}
 		}
 	}
 	require.FailNow(t, "there is no such question", name)
-	return rig.Scenario{}
+	return stages.Test{}
 }
 
 func TestAHintNeedsEvidence(t *testing.T) {
@@ -76,7 +76,7 @@ func TestAQuestionGetsItsOwnHints(t *testing.T) {
 		s := questionNamed(t, c.question)
 		f := check.Finding{Checker: c.checker, Verdict: check.Violation, Ops: []int{1}}
 		h := history.History{
-			Header: history.Header{Column: s.Cells[0].Column},
+			Header: history.Header{Column: s.Column()},
 			Ops:    []history.Op{{ID: 1, Kind: history.Get, Call: 6, Return: 9}},
 			Events: []history.Event{{Kind: history.Fault, At: 5}},
 		}

@@ -41,10 +41,10 @@ func (t *options) checkPart() error {
 	if err := part.Check(t.part); err != nil {
 		return err
 	}
-	if t.step != 0 && t.step != stages.LastChapter || t.cluster || t.level != 0 {
-		return fmt.Errorf("a part comes on top of stage %02d: leave out -step, -level and -cluster", stages.LastChapter)
+	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {
+		return fmt.Errorf("a part comes on top of stage %02d: leave out -step, -level and -cluster", stages.Last)
 	}
-	t.step = stages.LastChapter
+	t.step = stages.Last
 	return t.checkPieces()
 }
 
@@ -78,7 +78,7 @@ func (t *options) checkPieces() error {
 
 func (t *options) lastPiece() int {
 	level, _ := t.partLevel()
-	return level.Scenarios[len(level.Scenarios)-1].Traits.Piece
+	return level.Tests[len(level.Tests)-1].Traits.Piece
 }
 
 // questionsOfPieces returns the questions of the pieces that the flags select.

@@ -18,7 +18,6 @@ import (
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
-	"zeyrho/harness/internal/rig"
 )
 
 // This file tests every part, and every challenge that builds on one, with its table in mistakes.Tables.
@@ -88,10 +87,10 @@ func (l scriptedLevel) asking(question string, command ...string) []string {
 
 // requireAllGreen asks each of l's questions in a subtest.
 func (l scriptedLevel) requireAllGreen(t *testing.T, command ...string) {
-	for _, s := range l.Scenarios {
+	for _, s := range l.Tests {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			requireVerdict(t, cmdline.ExitOK, "✓ "+question{Scenario: s}.title()+": "+s.Question, l.asking(s.Name, command...)...)
+			requireVerdict(t, cmdline.ExitOK, "✓ "+question{Test: s}.title()+": "+s.Asks, l.asking(s.Name, command...)...)
 		})
 	}
 }
@@ -104,7 +103,7 @@ var concurrentScripts = []string{"churn", "moving-storm", "two-movers", "bank"}
 func TestOurAnswerPassesEveryScript(t *testing.T) {
 	forEachLevel(t, func(t *testing.T, l scriptedLevel) {
 		if hasRaceDetector() && testing.Short() && l.flag == "-part" {
-			l.Scenarios = slices.DeleteFunc(slices.Clone(l.Scenarios), func(s rig.Scenario) bool { return !slices.Contains(concurrentScripts, s.Name) })
+			l.Tests = slices.DeleteFunc(slices.Clone(l.Tests), func(s stages.Test) bool { return !slices.Contains(concurrentScripts, s.Name) })
 		}
 		l.requireAllGreen(t, rightProgram(t, l.Name))
 	})
@@ -135,7 +134,7 @@ func TestEveryScriptFailsAWrongStore(t *testing.T) {
 	t.Parallel()
 	forEachLevel(t, func(t *testing.T, l scriptedLevel) {
 		tested := 0
-		for _, s := range l.Scenarios {
+		for _, s := range l.Tests {
 			for i, b := range bugsOf(s.Name, l.Name) {
 				tested++
 				t.Run(s.Name+" "+b.Name, func(t *testing.T) {
@@ -152,7 +151,7 @@ func TestEveryScriptFailsAWrongStore(t *testing.T) {
 }
 
 // requireRed requires that s finds b, for the right reason. Like redCase.ask, it tries three times.
-func (l scriptedLevel) requireRed(t *testing.T, s rig.Scenario, b mistakes.Bug) {
+func (l scriptedLevel) requireRed(t *testing.T, s stages.Test, b mistakes.Bug) {
 	const attempts = 3
 	var status int
 	var said, saw, hint string
@@ -176,7 +175,7 @@ func (l scriptedLevel) requireRed(t *testing.T, s rig.Scenario, b mistakes.Bug) 
 		t.Skip("the script objects, but this machine is too busy for a ✗")
 	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
-	for _, words := range []string{"✗ " + question{Scenario: s}.title() + ": " + s.Question, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
+	for _, words := range []string{"✗ " + question{Test: s}.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
 		assert.Contains(t, unwrapped(said), unwrapped(words))
 	}
 	if check := storyChecks[s.Name]; check != nil {
@@ -220,7 +219,7 @@ func TestPiecesChooseTheirQuestions(t *testing.T) {
 func TestThePiecesOfAPartAreInOrder(t *testing.T) {
 	for _, level := range stages.Parts() {
 		last := 1
-		for _, s := range level.Scenarios {
+		for _, s := range level.Tests {
 			assert.GreaterOrEqual(t, s.Traits.Piece, last, s.Name)
 			last = s.Traits.Piece
 		}

@@ -24,7 +24,7 @@ const (
 
 type protocolRow struct{ method, path, header, spoilers string }
 
-// protocolRows repeats the tables of scenario/try_protocol.go, by the question that begins with them.
+// protocolRows repeats the tables of stages/protocol.go, by the question that begins with them.
 var protocolRows = map[string][]protocolRow{
 	"hello": {
 		{"GET", "/kv/seats", "", statusOnly},
@@ -93,8 +93,7 @@ func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 // askRows asks the wrong store q, and returns the finding that decides. A wrong answer ends the run
 // before it needs a client, so none is started.
 func askRows(t *testing.T, q question, args ...string) check.Finding {
-	store := stages.Yours{Command: append([]string{wrongStore(t, noChallenge)}, args...), Client: []string{"false"}, Dir: t.TempDir(), Tell: func(string) {}}
-	cell := q.Cells[0]
-	cell.Bare = true
-	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Scenario, cell, 1)).finding
+	store := stages.Store{Command: append([]string{wrongStore(t, noChallenge)}, args...), Client: []string{"false"}, Dir: t.TempDir()}
+	q.Bare = true
+	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Test, 1)).finding
 }

@@ -93,15 +93,15 @@ var needPowerCuts = []string{"on-the-disk", "on-the-disks", "crash-point", "cras
 
 // everyChoice returns each way to choose questions with flags.
 func everyChoice() []options {
-	all := []options{{step: 5}, {step: stages.LastChapter}} // rules is cheapest at stage 05
-	for step := 1; step < stages.LastChapter; step++ {
+	all := []options{{step: 5}, {step: stages.Last}} // rules is cheapest at stage 05
+	for step := 1; step < stages.Last; step++ {
 		all = append(all, options{step: step})
 	}
 	for _, name := range part.Names() {
-		all = append(all, options{step: stages.LastChapter, part: name})
+		all = append(all, options{step: stages.Last, part: name})
 	}
 	for _, name := range challenge.Names() {
-		all = append(all, options{step: stages.LastChapter, part: challenge.Needs(name), challenge: name})
+		all = append(all, options{step: stages.Last, part: challenge.Needs(name), challenge: name})
 	}
 	return append(all, options{}, options{cluster: true})
 }
@@ -152,12 +152,12 @@ func (c redCase) run(t *testing.T) {
 	}
 	status, said, h := c.ask(t, q, slices.Concat(flags, []string{"--", wrongStore(t, c.builtOn)}, strings.Fields(c.mistakes)))
 	require.Empty(t, c.missing(q, h), "nobody raised these objections:\n%s", said)
-	if check.All(q.Cells[0].Judge(&h)).Verdict == check.Inconclusive {
+	if check.All(q.Judge(&h)).Verdict == check.Inconclusive {
 		require.Equal(t, cmdline.ExitInconclusive, status, "%s", said)
 		t.Skip("the checkers object, but this machine is too busy for a ✗")
 	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
-	assert.Contains(t, said, fmt.Sprintf("✗ %s: %s", q.Name, q.Question))
+	assert.Contains(t, said, fmt.Sprintf("✗ %s: %s", q.Name, q.Asks))
 	assert.Contains(t, said, "-scenario "+q.Name+" -seed 1 -- ")
 	if q.Name == raftrules.Name {
 		assert.Regexp(t, `(?s)✓ 05\.\d.*✗ 05\.3 a log has no gaps.*The conversation of the first ✗.*Your node `, said)
@@ -208,7 +208,7 @@ func (c redCase) missing(q question, h history.History) (all []string) {
 func objections(q question, h history.History) map[string][]string {
 	h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return e.Kind == history.HeldUp })
 	all := map[string][]string{}
-	for _, f := range q.Cells[0].Judge(&h) {
+	for _, f := range q.Judge(&h) {
 		if f.Verdict == check.Violation {
 			all[f.Checker] = append(all[f.Checker], f.Reason)
 		}

@@ -5,7 +5,6 @@ import (
 
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/stages"
 )
 
 // This file decides when a question is asked again: if its run could not be judged, or if the judge's
@@ -59,7 +58,7 @@ func (j *judgeRun) askConcurrently(ctx context.Context, q question) (v verdict, 
 
 // runQuestionOnce runs q. The caller holds j.runLock.
 func (j *judgeRun) runQuestionOnce(ctx context.Context, q question) verdict {
-	v := decideVerdict(q, j.runner.Execute(ctx, q.Scenario, q.Cells[0], j.seed))
+	v := decideVerdict(q, j.runner.Execute(ctx, q.Test, j.seed))
 	v.runner = j.runner
 	return v
 }
@@ -70,11 +69,11 @@ func (j *judgeRun) disableInterference(ctx context.Context, v verdict, othersRan
 	if !v.failedToStart() {
 		return ""
 	}
-	instrument := stages.Blame(v.runner, ctx, v.Cells[0], v.Outcome, othersRan)
+	instrument := v.runner.Blame(ctx, v.Test, v.Outcome, othersRan)
 	if instrument == "" {
 		return ""
 	}
-	j.runner = stages.Without(j.runner, instrument)
+	j.runner = j.runner.Without(instrument)
 	j.oneAtATime = j.oneAtATime || instrument == cause.ConcurrentStarts
 	return retryReasonFor[instrument]
 }

@@ -18,11 +18,10 @@ import (
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/progress"
-	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/page"
 )
 
@@ -36,8 +35,8 @@ type judgeRun struct {
 	// runLock guards runner and oneAtATime. First attempts share it. A retry holds it exclusively, so that
 	// nothing else loads the machine.
 	runLock    sync.RWMutex
-	runner     *rig.Runner // lacks the instruments that have kept the store from starting
-	oneAtATime bool        // the store fails if several copies start at once, so no two runs may overlap
+	runner     *stages.Runner // lacks the instruments that have kept the store from starting
+	oneAtATime bool           // the store fails if several copies start at once, so no two runs may overlap
 
 	mu            sync.Mutex
 	finishedCount int    // how many verdicts are in
@@ -180,7 +179,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	case check.Inconclusive:
 		look, mark = ink.Undecided, "?"
 	}
-	text := look.On(fmt.Sprintf("   %s %s: %s", mark, q.title(), q.Question))
+	text := look.On(fmt.Sprintf("   %s %s: %s", mark, q.title(), q.Asks))
 	for _, figure := range measurementsOf(v.History) {
 		text += "\n     " + figure
 	}
@@ -210,7 +209,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		return nil
 	}
 	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
-		return page.Write(w, &v.History, v.Findings, page.Options{Question: q.Question})
+		return page.Write(w, &v.History, v.Findings, page.Options{Question: q.Asks})
 	})
 }
 
@@ -253,23 +252,23 @@ func (j *judgeRun) showNext(i int, name string) {
 	j.mu.Lock()
 	j.finishedCount, j.nextQuestion = i, name
 	j.mu.Unlock()
-	j.showWaiting("")
+	j.showWaiting(program.Notice{})
 }
 
 // showWaiting shows what the harness is waiting for.
-func (j *judgeRun) showWaiting(what string) {
-	if strings.HasPrefix(what, stages.Unheard) {
+func (j *judgeRun) showWaiting(n program.Notice) {
+	if n.Kind == program.Warning {
 		out := j.out
 		if j.printJSON {
 			out = os.Stderr
 		}
-		j.progressBar.Above(out, "     "+what)
+		j.progressBar.Above(out, "     "+n.Text)
 		return
 	}
-	if strings.HasPrefix(what, guide.StillAsking) && !j.progressBar.Shown() {
-		fmt.Fprintln(os.Stderr, "     "+what)
+	if n.Kind == program.Progress && !j.progressBar.Shown() {
+		fmt.Fprintln(os.Stderr, "     "+n.Text)
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextQuestion+"  "+what))
+	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextQuestion+"  "+n.Text))
 }

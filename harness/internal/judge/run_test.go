@@ -32,15 +32,14 @@ func scripted(name, marks string) question {
 		left = append(left[1:], "✓")
 		return f
 	}
-	cell := rig.Cell{Column: rig.YourServer, World: rig.Real, Expect: rig.Pass, Bare: true, Run: func(*rig.Run) {}, Checkers: []check.Checker{next}}
-	return question{Scenario: rig.Scenario{Name: name, Question: "Well?", Cells: []rig.Cell{cell}}, level: 1}
+	return question{Test: stages.Test{Name: name, Asks: "Well?", Bare: true, Run: func(*rig.Run) {}, Checkers: []check.Checker{next}}, level: 1}
 }
 
 // newJudgeRun returns a run of stage 01 on a right store, and what it prints.
 func newJudgeRun(t *testing.T) (*judgeRun, *lockedBuffer) {
 	out := new(lockedBuffer)
 	j := &judgeRun{options: &options{step: 1, seed: 1, out: out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
-	j.runner = stages.Yours{Command: []string{newStage(t, mistake{Stage: 1}).build(t)}, Dir: t.TempDir(), Tell: func(string) {}}.NewRunner()
+	j.runner = stages.Store{Command: []string{newStage(t, mistake{Stage: 1}).build(t)}, Dir: t.TempDir()}.NewRunner()
 	return j, out
 }
 
@@ -150,8 +149,8 @@ func TestOnlyWhatFollowsTheLastFaultIsEvidence(t *testing.T) {
 }
 
 func TestAChallengeIsMetOnlyIfAllItsQuestionsWereAsked(t *testing.T) {
-	const ofStage, ofChallenge = stages.LastChapter, stages.LastChapter + 1
-	j := &judgeRun{options: &options{step: stages.LastChapter, challenge: "reads"}}
+	const ofStage, ofChallenge = stages.Last, stages.Last + 1
+	j := &judgeRun{options: &options{step: stages.Last, challenge: "reads"}}
 	for _, c := range []struct {
 		level  int
 		result grade.Result
@@ -164,7 +163,7 @@ func TestAChallengeIsMetOnlyIfAllItsQuestionsWereAsked(t *testing.T) {
 		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is still open. One of its questions steers"},
 		{ofChallenge, grade.Unchecked, cmdline.ExitInconclusive, "syncs could not be counted here"},
 	} {
-		all := verdictList{{question: question{Scenario: rig.Scenario{Name: "q"}, level: c.level}, result: c.result}}
+		all := verdictList{{question: question{Test: stages.Test{Name: "q"}, level: c.level}, result: c.result}}
 		assert.Equal(t, c.status, all.status(), c.words)
 		assert.Contains(t, j.summary(all), c.words)
 	}

@@ -18,7 +18,7 @@ import (
 func (t *options) blankSheet() (blank []grade.Question) {
 	for _, q := range t.questions() {
 		if !q.failsByDesign {
-			blank = append(blank, grade.Question{Name: q.Name, Level: q.level, Asks: q.Question, Result: grade.NotAsked})
+			blank = append(blank, grade.Question{Name: q.Name, Level: q.level, Asks: q.Asks, Result: grade.NotAsked})
 		}
 	}
 	return blank
@@ -29,9 +29,9 @@ func (t *options) levelName(level int) string {
 	switch {
 	case t.step == 0:
 		return fmt.Sprint("level ", level)
-	case level == stages.LastChapter+1 && t.part != "":
+	case level == stages.Last+1 && t.part != "":
 		return t.part
-	case level > stages.LastChapter:
+	case level > stages.Last:
 		return "challenge met"
 	}
 	return fmt.Sprint("stage ", level)
@@ -116,7 +116,7 @@ func (j *judgeRun) fillSheetLine(line *grade.Question, v verdict) {
 			line.Why = "Not checked, because the power cannot be cut here: " + v.skipReason + "."
 		}
 	case grade.Fail, grade.Inconclusive:
-		line.Why, line.Again = j.describeFailure(v.question, v), j.rerunCommand(v.Scenario)
+		line.Why, line.Again = j.describeFailure(v.question, v), j.rerunCommand(v.Test)
 	}
 }
 

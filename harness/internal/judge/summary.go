@@ -74,16 +74,16 @@ func (j *judgeRun) summary(all verdictList) string {
 	if j.part != "" {
 		return j.partSummary(all) + all.describeNotAsked()
 	}
-	stages := fmt.Sprintf("stages 01 to %02d", j.step)
+	passed := fmt.Sprintf("stages 01 to %02d", j.step)
 	if j.step == 1 {
-		stages = "stage 01"
+		passed = "stage 01"
 	}
-	text := fmt.Sprintf("Your store keeps the promises of %s%s.", stages, all.caveat())
+	text := fmt.Sprintf("Your store keeps the promises of %s%s.", passed, all.caveat())
 	if all.has(grade.Inconclusive) {
-		text = fmt.Sprintf("No promise of %s was broken, but a question marked ? is still open.", stages)
+		text = fmt.Sprintf("No promise of %s was broken, but a question marked ? is still open.", passed)
 	}
 	text += all.describeNotAsked()
-	if j.step < stages.LastChapter {
+	if j.step < stages.Last {
 		text += fmt.Sprintf(" Next: stage %02d.", j.step+1)
 	}
 	return text

@@ -13,7 +13,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,11 +21,11 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/challenge"
 	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/progress"
-	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
 
@@ -138,7 +137,7 @@ With -raft it asks what stages 05 to 07 ask of Raft itself: see docs/your-own-ra
 		return cmdline.ExitUsage, err
 	}
 	if *watch {
-		return rerunOnChange(ctx, t.out, t.commandInFolder(t.command), func() (int, error) { return t.run(ctx) })
+		return rerunOnChange(ctx, t.out, t.storeCommand().InFolder(t.command), func() (int, error) { return t.run(ctx) })
 	}
 	return t.run(ctx)
 }
@@ -157,47 +156,27 @@ func (t *options) printSyncDetection() (int, error) {
 func checkStep(fs *flag.FlagSet, step int) error {
 	given := false
 	fs.Visit(func(f *flag.Flag) { given = given || f.Name == "step" })
-	if given && (step < 1 || step > stages.LastChapter) {
-		return fmt.Errorf("-step %d: the stages are 1 to %d", step, stages.LastChapter)
+	if given && (step < 1 || step > stages.Last) {
+		return fmt.Errorf("-step %d: the stages are 1 to %d", step, stages.Last)
 	}
 	return nil
 }
 
 // check refuses arguments that make no sense, before anything is started.
 func (t *options) check() error {
-	if err := t.checkCommand(); err != nil {
+	if err := t.storeCommand().Check("try -- python3 store.py"); err != nil {
 		return err
 	}
 	if t.lang == "" {
-		t.lang = guessLanguage(slices.Concat(t.command, strings.Fields(t.scriptText())))
+		t.lang = guessLanguage(slices.Concat(t.command, strings.Fields(t.storeCommand().Script())))
 	} else if !slices.Contains(languages(), t.lang) {
 		return fmt.Errorf("-lang %q: choose from %s", t.lang, strings.Join(languages(), ", "))
 	}
 	return t.checkQuestions()
 }
 
-// checkCommand refuses a command that cannot be started. In another folder, the shell finds that out.
-func (t *options) checkCommand() error {
-	if len(t.command) == 0 {
-		return errors.New("which program? Name it after two dashes: try -- python3 store.py")
-	}
-	if t.workDir != "" {
-		return checkFolder("-in", t.workDir)
-	}
-	if _, err := exec.LookPath(t.command[0]); errors.Is(err, os.ErrPermission) {
-		return fmt.Errorf("%s may not be run. To allow it: chmod +x %[1]s", rig.Word(t.command[0]))
-	} else if err != nil {
-		return fmt.Errorf("there is no program %q to start: %w", t.command[0], errors.Unwrap(err))
-	}
-	return nil
-}
-
-// commandInFolder returns a command that runs command in the store's folder.
-func (t *options) commandInFolder(command []string) []string {
-	if t.workDir == "" {
-		return command
-	}
-	return slices.Concat([]string{"sh", "-c", `CDPATH= cd -P -- "$1" && shift && exec "$@"`, "sh", t.workDir}, command)
+func (t *options) storeCommand() program.Command {
+	return program.Command{Words: t.command, Dir: t.workDir}
 }
 
 // checkQuestions refuses flags that choose no questions, or with which none can be asked.
@@ -237,12 +216,9 @@ func checkFolder(name, value string) error {
 
 // run asks the questions and returns the exit status for the worst verdict.
 func (t *options) run(ctx context.Context) (int, error) {
-	command, err := t.prepareCommand()
+	command, err := t.storeCommand().Prepare()
 	if err != nil {
 		return cmdline.ExitUsage, err
-	}
-	for _, name := range part.Variables { // a store would inherit them; tcsh sets GROUP by itself
-		os.Unsetenv(name)
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -275,7 +251,7 @@ func (t *options) run(ctx context.Context) (int, error) {
 	bar := progress.New(len(questions))
 	defer bar.Clear()
 	j := &judgeRun{options: t, progressBar: bar}
-	j.runner = stages.Yours{
+	j.runner = stages.Store{
 		Command: command, FirstStart: t.startTimeout, Beside: reference, FailFast: t.failFast, AnyRaft: t.anyRaft, Map: t.messageMap,
 		Client: []string{cmp.Or(t.harnessProgram, self), "client"}, Dir: filepath.Join(dir, "runs"), Tell: j.showWaiting,
 	}.NewRunner()
@@ -287,7 +263,7 @@ func (t *options) run(ctx context.Context) (int, error) {
 
 // question is a scenario, and its place among the levels.
 type question struct {
-	rig.Scenario
+	stages.Test
 	level         int    // the number of its level
 	heading       string // the level that it opens; "" if it is not the first of its level
 	exclusive     bool   // no other scenario may run at the same time
@@ -297,9 +273,9 @@ type question struct {
 // allQuestions returns the questions up to level top, in order. 0 means all levels.
 func (t *options) allQuestions(top int) (all []question) {
 	levels := stages.Levels(t.cluster)
-	var next []rig.Scenario
+	var next []stages.Test
 	if t.step > 0 {
-		levels, next = stages.Chapters(t.step)
+		levels, next = stages.UpTo(t.step)
 	}
 	if t.anyRaft {
 		levels = stages.AnyRaft()
@@ -315,12 +291,12 @@ func (t *options) allQuestions(top int) (all []question) {
 	}
 	for i, level := range levels {
 		heading := fmt.Sprintf("%d. %s", i+1, level.Name)
-		if t.part != "" && i >= stages.LastChapter { // it has a name, and no number
+		if t.part != "" && i >= stages.Last { // it has a name, and no number
 			heading = level.Name
 		}
-		for _, s := range level.Scenarios {
+		for _, s := range level.Tests {
 			exclusive := s.Traits.RunsAlone || t.runsAlone(i+1) && !s.Traits.IsScript
-			all = append(all, question{Scenario: s, level: i + 1, heading: heading, exclusive: exclusive})
+			all = append(all, question{Test: s, level: i + 1, heading: heading, exclusive: exclusive})
 			heading = ""
 		}
 	}
@@ -328,7 +304,7 @@ func (t *options) allQuestions(top int) (all []question) {
 		return all
 	}
 	for _, s := range next {
-		all = append(all, question{Scenario: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(t.step + 1), failsByDesign: true})
+		all = append(all, question{Test: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(t.step + 1), failsByDesign: true})
 	}
 	return all
 }
@@ -337,7 +313,7 @@ func (t *options) allQuestions(top int) (all []question) {
 // mostly wait, and so they run side by side. But the first start may compile the store, and a race
 // needs every processor. So do the measurements of a challenge.
 func (t *options) runsAlone(level int) bool {
-	return !t.anyRaft && (t.step == 0 || level <= 2 || level > stages.LastChapter)
+	return !t.anyRaft && (t.step == 0 || level <= 2 || level > stages.Last)
 }
 
 // questions returns the questions that the flags select.
@@ -350,7 +326,7 @@ func (t *options) questions() []question {
 	}
 	for _, q := range t.allQuestions(0) {
 		if q.Name == t.onlyScenario {
-			return t.withFirstQuestion(question{Scenario: q.Scenario, level: q.level, exclusive: true})
+			return t.withFirstQuestion(question{Test: q.Test, level: q.level, exclusive: true})
 		}
 	}
 	return nil

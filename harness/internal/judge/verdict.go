@@ -19,7 +19,7 @@ import (
 type verdict struct {
 	question
 	rig.Outcome
-	runner       *rig.Runner // the runner that asked
+	runner       *stages.Runner // the runner that asked
 	result       grade.Result
 	finding      check.Finding // the finding that decides; zero if the question could not be asked
 	skipReason   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync

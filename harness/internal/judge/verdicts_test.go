@@ -20,6 +20,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/rig"
 )
@@ -177,7 +178,7 @@ func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
 		{"no leader", "overdue", nil, ""},
 	} {
 		f := check.Finding{Checker: c.checker, Verdict: check.Violation}
-		h := history.History{Header: history.Header{Column: rig.YourNodes}, Events: append(c.events, kill)}
+		h := history.History{Header: history.Header{Column: feature.YourNodes}, Events: append(c.events, kill)}
 		got := (&options{step: 7}).genericHint(vote, f, rig.Outcome{Findings: []check.Finding{f}, History: h})
 		assert.Equal(t, c.want, got, c.name)
 	}

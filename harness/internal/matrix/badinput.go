@@ -15,27 +15,30 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
 
-func badInput() rig.Scenario {
-	checkers := []check.Checker{rig.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
-	return rig.Scenario{
+func badInput() Scenario {
+	checkers := []check.Checker{guarantee.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
+	return Scenario{
 		Name:     "bad-input",
 		Question: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
-		Cells: append([]rig.Cell{
-			withParts(rig.Cell{Column: "01", World: rig.Real, Expect: rig.Pass, Run: sendBadInput(), Checkers: rig.With(checkers, check.Witness("page"))}, "map"),
-			withParts(rig.Cell{Column: "02", World: rig.Real, Expect: rig.Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),
-			withParts(rig.Cell{Column: "03", World: rig.Real, Expect: rig.Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: rig.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
+		Cells: append([]Cell{
+			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: guarantee.With(checkers, check.Witness("page"))}, "map"),
+			withParts(Cell{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: guarantee.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
 			{
-				Column: "04", World: rig.Real, Expect: rig.Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
-				Flags: []string{"-segment", "65536"}, Checkers: rig.With(checkers, check.Witness("bounds"), check.Witness("flags")),
+				Column: "04", World: Real, Expect: Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
+				Flags: []string{"-segment", "65536"}, Checkers: guarantee.With(checkers, check.Witness("bounds"), check.Witness("flags")),
 			},
-		}, rig.WithSlowElections(forColumns(clustered, rig.Cell{
-			World: rig.Real, Expect: rig.Pass, Run: sendBadInput(badRequests, badNodes), Flags: []string{"-segment", "65536"}, Lazy: true,
-			Checkers: rig.With(checkers, append(rig.ConvergenceCheckers, check.Witness("bounds"))...),
+		}, withSlowElections(forColumns(clustered, Cell{
+			World: Real, Expect: Pass, Run: sendBadInput(badRequests, badNodes), Flags: []string{"-segment", "65536"}, Lazy: true,
+			Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Witness("bounds"))...),
 		}))...),
 	}
 }
@@ -67,18 +70,18 @@ func sendBadInput(more ...func(*rig.Run)) func(*rig.Run) {
 				w.Put(odd[i%len(odd)], w.Value(), nil)
 			}
 			w.Scan("", "", 0)
-			if feature.Map.NewIn(r.Cell.Column) {
+			if feature.Map.NewIn(column(r)) {
 				checkPaging(r, w)
 			}
-			if feature.Cluster.In(r.Cell.Column) {
-				r.StopsWhenAsked("refusal", w.Current().Process)
+			if feature.Cluster.In(column(r)) {
+				stopsWhenAsked(r, "refusal", w.Current().Process)
 				w.Close()
 			}
 		})
-		r.CompareReplicas()
+		adapterOf(r).ScanReplicas()
 		if c, ok := r.OnlyCluster(); ok {
 			for _, n := range c.Nodes {
-				r.StopsWhenAsked("refusal", n.Process)
+				stopsWhenAsked(r, "refusal", n.Process)
 			}
 		}
 	}
@@ -126,13 +129,13 @@ func badLines(r *rig.Run, w *rig.Worker) {
 		`delete k if`:       "version",
 		"put k\u2060 v":     "invisible",
 	}
-	if feature.Map.NewIn(r.Cell.Column) { // later steps have the same shell
+	if feature.Map.NewIn(column(r)) { // later steps have the same shell
 		lines[`put toolong `+strings.Repeat("v", 5<<20)] = "longer"
 	}
 	for line, word := range lines {
 		expectRefusal(w, line, word)
 	}
-	if feature.Transactions.In(r.Cell.Column) {
+	if feature.Transactions.In(column(r)) {
 		expectRefusal(w, `commit`, "begin")
 		expectRefusal(w, `abort`, "begin")
 		expectRefusal(w, `begin sometimes`, "level")
@@ -148,7 +151,7 @@ func expectRefusal(w *rig.Worker, line, word string) {
 	op, err := w.Client().Ask(ctx, line)
 	w.R.Must(err)
 	ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
-	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", rig.QuoteShort(line), word, op.Outcome, rig.QuoteShort(op.Error))
+	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", excerpt.Quote(line), word, op.Outcome, excerpt.Quote(op.Error))
 }
 
 // refusesToStart starts the step's program and expects it to exit at once, with the given status
@@ -159,18 +162,18 @@ func refusesToStart(r *rig.Run, status int, word string, args ...string) {
 
 // expectStartRefused is like refusesToStart, but records the result under any checker.
 func expectStartRefused(r *rig.Run, checker string, status int, word string, args ...string) {
-	p := r.Launch(real.Spec{Name: "bad start", Path: r.Program(), Args: args})
+	p := adapterOf(r).run.Launch(real.Spec{Name: "bad start", Path: stepProgram(r), Args: args})
 	exit, err := r.AwaitExit(p)
 	said := p.Stderr()
 	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
 	first, _, _ := strings.Cut(said, "\n")
-	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, rig.QuoteShort(first), rig.ErrSuffix(err))
+	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, excerpt.Quote(first), excerpt.Suffix(err))
 	p.Kill()
 }
 
 // badFiles starts step 02 on files that it must refuse.
 func badFiles(r *rig.Run) {
-	good, err := os.ReadFile(r.File())
+	good, err := os.ReadFile(sharedFile(r))
 	r.Must(err)
 	scribbled := bytes.Clone(good)
 	scribbled[4096+8+binary.LittleEndian.Uint32(good[4096:])-1] ^= 1 // the last byte of the first value: only a checksum can tell
@@ -226,7 +229,7 @@ func badRequests(r *rig.Run) {
 	}, addr)
 	reusedNumber(r, addr)
 	endlessBody(r, addr)
-	if feature.Transactions.In(r.Cell.Column) {
+	if feature.Transactions.In(column(r)) {
 		badTransactions(r)
 		badScripts(r)
 	}
@@ -242,14 +245,14 @@ type badRequest struct {
 
 func refusesRequests(r *rig.Run, all []badRequest, addr string) {
 	for _, q := range all {
-		status, err := r.RawRequest(addr, q.text)
-		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", rig.QuoteShort(q.text), status, q.status, rig.ErrSuffix(err))
+		status, err := curl.Raw(r.Ctx, addr, q.text)
+		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", excerpt.Quote(q.text), status, q.status, excerpt.Suffix(err))
 	}
 }
 
 // endlessBody sends a chunked body of 256 MiB. The server must stop reading long before the end.
 func endlessBody(r *rig.Run, addr string) {
-	c, err := r.Dial(addr)
+	c, err := curl.Dial(r.Ctx, addr)
 	r.Must(err)
 	defer c.Close()
 	io.WriteString(c, "PUT /kv/endless HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n")
@@ -274,7 +277,7 @@ func endlessBody(r *rig.Run, addr string) {
 // the original request may be sent again.
 func reusedNumber(r *rig.Run, addr string) {
 	var opened struct{ Session string }
-	a := r.Send(rig.OpTimeout, rig.Request{Method: "POST", Path: "/sessions"}, addr)
+	a := r.Send(rig.OpTimeout, curl.Request{Method: "POST", Path: "/sessions"}, addr)
 	r.Must(a.Err)
 	r.Must(json.Unmarshal([]byte(a.Text), &opened))
 	request := func(method, key, condition, value string) string {

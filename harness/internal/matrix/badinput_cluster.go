@@ -13,6 +13,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 )
@@ -39,7 +41,7 @@ func badStarts(c *rig.Cluster) {
 // returns the reason for the refusal, if any. The bits in flipped are changed after the checksum
 // has been computed.
 func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal string, err error) {
-	conn, err := c.R.Dial(c.Node(to).PeerAddr)
+	conn, err := curl.Dial(c.R.Ctx, c.Node(to).PeerAddr)
 	if err != nil {
 		return "", err
 	}
@@ -66,9 +68,9 @@ func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal s
 func badNodes(r *rig.Run) {
 	c := r.Cluster()
 	c.AwaitLeader()
-	c.AwaitConvergence()
+	awaitConvergence(c)
 	other, _ := c.Followers()
-	leader, follower, name := c.Node(c.Leader), c.Node(other), rig.StepName(r.Cell.Column)
+	leader, follower, name := c.Node(c.Leader), c.Node(other), StepName(column(r))
 	refusesRequests(r, []badRequest{
 		{"GET /promote HTTP/1.1\r\nHost: h\r\n\r\n", 405},
 		{"POST /promote HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n", 409}, // it already leads
@@ -94,16 +96,16 @@ func badNodes(r *rig.Run) {
 	} {
 		refusal, err := post(c, p.cluster, c.Leader, other, p.flipped)
 		fits := strings.Contains(refusal, p.says) && (refusal == "") == (p.says == "")
-		r.Expect("refusal", err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q, and should be with %q%s", p.cluster, p.flipped, refusal, p.says, rig.ErrSuffix(err))
+		r.Expect("refusal", err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q, and should be with %q%s", p.cluster, p.flipped, refusal, p.says, excerpt.Suffix(err))
 	}
 	for i, n := range c.Nodes {
 		if n.Process.Ended() {
 			r.Expect("refusal", false, "after this, n%d %v", i+1, n.Process.Exit())
 		}
 	}
-	if feature.Cluster.NewIn(r.Cell.Column) {
+	if feature.Cluster.NewIn(column(r)) {
 		badStarts(c)
-	} else if c.HasFailover() {
+	} else if hasFailover(c.R) {
 		refusesToStart(r, 2, "above zero", "-serve", "-election-timeout", "0s")
 	}
 }
@@ -138,13 +140,13 @@ func badTransactions(r *rig.Run) {
 	} {
 		method, path, _ := strings.Cut(q.request, " ")
 		var problem struct{ Code string }
-		a := r.Send(time.Second, rig.Request{Method: method, Path: path, Body: q.body}, r.TheServer().Addr)
+		a := r.Send(time.Second, curl.Request{Method: method, Path: path, Body: q.body}, r.TheServer().Addr)
 		err := a.Err
 		if err == nil {
 			err = json.Unmarshal([]byte(a.Text), &problem)
 			problem.Code = fmt.Sprint(a.StatusCode, " ", problem.Code)
 		}
-		r.Expect("refusal", err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, rig.QuoteShort(q.body), problem.Code, q.want, rig.ErrSuffix(err))
+		r.Expect("refusal", err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, excerpt.Quote(q.body), problem.Code, q.want, excerpt.Suffix(err))
 	}
 }
 
@@ -166,14 +168,14 @@ func badScripts(r *rig.Run) {
 		{"begi; put s1 1; commit", 1, "not committed"},
 	} {
 		ctx, cancel := context.WithTimeout(r.Ctx, 2*rig.OpTimeout)
-		shell := exec.CommandContext(ctx, r.Program(), "-connect", r.Cluster().AllAddresses())
-		shell.Env = append(os.Environ(), r.Runner.Env...)
+		shell := exec.CommandContext(ctx, stepProgram(r), "-connect", allAddresses(r.Cluster()))
+		shell.Env = append(os.Environ(), adapterOf(r).env...)
 		shell.Stdin = strings.NewReader(strings.ReplaceAll(s.lines, "; ", "\n") + "\n")
 		said, _ := shell.CombinedOutput() // the status says more than the error
-		r.Runner.AddCPUTime(shell.ProcessState)
+		adapterOf(r).addCPUTime(shell.ProcessState)
 		status := shell.ProcessState.ExitCode()
 		ok := status == s.status && strings.Contains(string(said), s.says)
-		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, rig.ErrSuffix(ctx.Err()))
+		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, excerpt.Suffix(ctx.Err()))
 		cancel()
 	}
 }

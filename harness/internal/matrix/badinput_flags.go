@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -18,12 +20,8 @@ import (
 
 // startWithFlags starts another server with flags.
 func startWithFlags(r *rig.Run, name string, flags ...string) *rig.Server {
-	s := r.NewServer(name, flags...)
-	if !feature.Journal.In(r.Cell.Column) {
-		s.Dir = ""
-	}
-	s.Process = r.Launch(r.Adapter.ServerSpec(s, "127.0.0.1:0", nil))
-	r.Adapter.AwaitReady(s)
+	s := adapterOf(r).newServer(name, flags...)
+	s.Start()
 	return s
 }
 
@@ -35,7 +33,7 @@ type statusCounters struct {
 }
 
 func countersOf(r *rig.Run, s *rig.Server) (f statusCounters) {
-	a := r.Send(rig.OpTimeout, rig.Request{Method: "GET", Path: "/status"}, s.Addr)
+	a := r.Send(rig.OpTimeout, curl.Request{Method: "GET", Path: "/status"}, s.Addr)
 	r.Must(a.Err)
 	r.Must(json.Unmarshal([]byte(a.Text), &f))
 	return f
@@ -43,7 +41,7 @@ func countersOf(r *rig.Run, s *rig.Server) (f statusCounters) {
 
 // putAt writes one key, and returns the status of the answer.
 func putAt(r *rig.Run, s *rig.Server) int {
-	a := r.Send(rig.OpTimeout, rig.Request{Method: "PUT", Path: "/kv/flagged", Body: "v"}, s.Addr)
+	a := r.Send(rig.OpTimeout, curl.Request{Method: "PUT", Path: "/kv/flagged", Body: "v"}, s.Addr)
 	r.Must(a.Err)
 	return a.StatusCode
 }
@@ -53,16 +51,16 @@ func serverFlags(r *rig.Run) {
 	s := startWithFlags(r, "verbose", "-sessions", "2", "-verbose")
 	defer s.Process.Kill()
 	for range 3 {
-		r.Must(r.Send(rig.OpTimeout, rig.Request{Method: "POST", Path: "/sessions"}, s.Addr).Err)
+		r.Must(r.Send(rig.OpTimeout, curl.Request{Method: "POST", Path: "/sessions"}, s.Addr).Err)
 	}
 	putAt(r, s)
 	f := countersOf(r, s)
 	r.Expect("flags", f.Sessions == 2, "with -sessions 2, the server remembers %d of three sessions", f.Sessions)
-	if feature.Journal.In(r.Cell.Column) {
+	if feature.Journal.In(column(r)) {
 		r.Expect("flags", f.Last > 0 && f.Synced == f.Last, "without -sync, entry %d has been acknowledged, and the journal is synced up to entry %d", f.Last, f.Synced)
 	}
 	err := r.Within(rig.OpTimeout, "the log names the request", func() bool { return strings.Contains(s.Process.Stderr(), "/kv/flagged") })
-	r.ExpectInTime("flags", err == nil, "with -verbose, a put must be logged%s", rig.ErrSuffix(err))
+	r.ExpectInTime("flags", err == nil, "with -verbose, a put must be logged%s", excerpt.Suffix(err))
 }
 
 // journalFlags tries -sync, -queue-wait and dump.
@@ -79,24 +77,24 @@ func journalFlags(r *rig.Run) {
 		f := countersOf(r, lazy)
 		return f.Last > 1 && f.Synced == f.Last
 	})
-	r.ExpectInTime("flags", err == nil, "with -sync 100ms, a write must be synced although no other follows%s", rig.ErrSuffix(err))
+	r.ExpectInTime("flags", err == nil, "with -sync 100ms, a write must be synced although no other follows%s", excerpt.Suffix(err))
 	f := countersOf(r, never)
 	r.Expect("flags", f.Synced < f.Last, "with -sync never, entry %d has been acknowledged, and the journal is synced up to entry %d", f.Last, f.Synced)
 
 	hasty := startWithFlags(r, "hasty", "-queue-wait", "1ns")
 	defer hasty.Process.Kill()
 	err = r.Within(time.Second, "a put is refused", func() bool { return putAt(r, hasty) == http.StatusServiceUnavailable })
-	r.ExpectInTime("flags", err == nil, "with -queue-wait 1ns, writes must be refused for having waited too long%s", rig.ErrSuffix(err))
+	r.ExpectInTime("flags", err == nil, "with -queue-wait 1ns, writes must be refused for having waited too long%s", excerpt.Suffix(err))
 	checkDump(r, lazy.Dir)
 }
 
 // checkDump prints the journal in dir, which holds the write of putAt.
 func checkDump(r *rig.Run, dir string) {
 	before := readJournal(r, dir)
-	p := r.Launch(real.Spec{Name: "dump", Path: r.Program(), Args: []string{"dump", "-dir", dir}})
+	p := adapterOf(r).run.Launch(real.Spec{Name: "dump", Path: stepProgram(r), Args: []string{"dump", "-dir", dir}})
 	exit, err := r.AwaitExit(p)
 	r.Must(err)
 	const write = `put "flagged" "v"`
-	r.Expect("flags", exit.Code == 0 && strings.Contains(p.Stdout(), write), "dump must show %s. It %v and printed %s", write, exit, rig.QuoteShort(p.Stdout()))
+	r.Expect("flags", exit.Code == 0 && strings.Contains(p.Stdout(), write), "dump must show %s. It %v and printed %s", write, exit, excerpt.Quote(p.Stdout()))
 	r.Expect("flags", maps.EqualFunc(before, readJournal(r, dir), bytes.Equal), "dump must leave the journal as it was")
 }

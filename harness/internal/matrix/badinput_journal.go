@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -28,7 +29,7 @@ func badJournals(r *rig.Run) {
 	damagedJournals(r)
 	r.KillAndRestart()
 	b, err := os.ReadFile(notes)
-	r.Expect("refusal", err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, rig.ErrSuffix(err))
+	r.Expect("refusal", err == nil && string(b) == "buy milk", "somebody else's file in the store's directory is left alone: %q%s", b, excerpt.Suffix(err))
 }
 
 // badStoreFlags tries invalid values for the flags of step 04.
@@ -142,7 +143,7 @@ func newerFormat(file []byte) {
 // otherJournal returns the first file of another store's journal.
 func otherJournal(r *rig.Run) []byte {
 	dir := filepath.Join(r.Dir, "other-store")
-	p := r.Launch(real.Spec{Name: "another server", Path: r.Program(), Args: args(r.TheServer(), "127.0.0.1:0", dir)})
+	p := adapterOf(r).run.Launch(real.Spec{Name: "another server", Path: stepProgram(r), Args: args(r.TheServer(), "127.0.0.1:0", dir)})
 	_, err := p.Listening(r.Ctx)
 	r.Must(err)
 	p.Kill()
@@ -159,15 +160,15 @@ func truncateOpenJournal(r *rig.Run) {
 	name := j.name(len(j) - 1)
 	path := filepath.Join(s.Dir, name)
 	r.Must(os.Truncate(path, int64(len(j[name])/2)))
-	status := r.Put("cut", "v")
+	status := putAtServer(r, "cut", "v")
 	r.Expect("refusal", status != http.StatusNoContent, "the last file was cut short while the server ran, and the next put got the answer %d", status)
 	if status != http.StatusNoContent {
 		exit, err := r.AwaitExit(s.Process)
-		r.Expect("refusal", err == nil && exit.Code == 1, "after that the server %v%s", exit, rig.ErrSuffix(err))
+		r.Expect("refusal", err == nil && exit.Code == 1, "after that the server %v%s", exit, excerpt.Suffix(err))
 	}
 	s.Kill()
 	r.Must(os.WriteFile(path, j[name], 0o644))
-	s.Restart()
+	s.Start()
 }
 
 // tornInPipe cuts one byte off a copy of the journal and opens a shell on it, without a terminal.

@@ -5,20 +5,25 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/rig"
 )
 
+// rowOf returns the row for a case that the judge runs too.
+func rowOf(c cases.Case, cells []Cell) Scenario {
+	return Scenario{Name: c.Name, Question: c.Asks, Cells: cells, IsCase: true}
+}
+
 // forColumns returns a copy of c for each column. From the step that fixes it on, the cell must pass.
-func forColumns(columns []string, c rig.Cell) []rig.Cell {
-	var cells []rig.Cell
+func forColumns(columns []string, c Cell) []Cell {
+	var cells []Cell
 	for _, column := range columns {
 		one := c
 		one.Column = column
 		fixed := slices.Contains(feature.Since(c.FixedBy), column)
-		mustServe := c.Expect == rig.Safe && feature.Failover.In(column)
+		mustServe := c.Expect == Safe && feature.Failover.In(column)
 		if fixed || mustServe {
-			one = one.MustPass()
+			one = one.mustPass()
 		}
 		cells = append(cells, one)
 	}
@@ -36,8 +41,8 @@ var rowOrder = strings.Fields(`baseline bad-input contention many-processes
 
 // All returns the scenarios in the order of the matrix. Where a scenario has no cell for a column,
 // it gets an NA cell.
-func All() []rig.Scenario {
-	all := []rig.Scenario{
+func All() []Scenario {
+	all := []Scenario{
 		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
 		clientPaused(), slowClients(), lostReply(), lostReplyAndKill(),
 		killRestart(), powerLoss(), diskGone(), diskErrors(), bitRot(), rollingRestart(), overload(),
@@ -45,26 +50,26 @@ func All() []rig.Scenario {
 		badGateway(), gatewayLists(), gatewayBank(), moverDies(), movingKeys(), movingLists(), movingBank(), operatorsDay(),
 	}
 	all = withSimulated(all)
-	slices.SortStableFunc(all, func(a, b rig.Scenario) int {
+	slices.SortStableFunc(all, func(a, b Scenario) int {
 		return cmp.Compare(slices.Index(rowOrder, a.Name), slices.Index(rowOrder, b.Name))
 	})
 	for i := range all {
 		fill(&all[i])
-		slices.SortStableFunc(all[i].Cells, func(a, b rig.Cell) int { return cmp.Compare(a.Column, b.Column) })
+		slices.SortStableFunc(all[i].Cells, func(a, b Cell) int { return cmp.Compare(a.Column, b.Column) })
 	}
 	return all
 }
 
 // fill adds the cells that do not apply and gives the scenario's question to every cell that has
 // none of its own.
-func fill(s *rig.Scenario) {
+func fill(s *Scenario) {
 	has := map[string]bool{}
 	for _, c := range s.Cells {
 		has[c.Column] = true
 	}
-	for _, col := range rig.Columns() {
+	for _, col := range feature.Columns() {
 		if !has[col] {
-			s.Cells = append(s.Cells, rig.Cell{Column: col, World: s.Cells[0].World, Expect: rig.NA})
+			s.Cells = append(s.Cells, Cell{Column: col, World: s.Cells[0].World, Expect: NA})
 		}
 	}
 	for i, c := range s.Cells {

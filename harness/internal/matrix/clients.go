@@ -8,68 +8,69 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // The scenarios in this file need no faults: users are enough.
 
-func baseline() rig.Scenario {
-	s := cases.BaselineCase()
-	run, checkers := s.Cells[0].Run, s.Cells[0].Checkers
-	s.Cells = append([]rig.Cell{
-		{Column: "01", World: rig.Real, Expect: rig.Pass, Checkers: rig.With(checkers, check.Witness("api")), Run: func(r *rig.Run) {
+func baseline() Scenario {
+	shared := cases.Baseline("kä/6")
+	run, checkers := shared.Run, shared.Checkers
+	return rowOf(shared, append([]Cell{
+		{Column: "01", World: Real, Expect: Pass, Checkers: guarantee.With(checkers, check.Witness("api")), Run: func(r *rig.Run) {
 			// The shell copies every value, so only a caller of the API can see whether the map
 			// holds on to the caller's slice.
 			ops, ok, said := runLibraryLoad(r, []check.Checker{check.Model}, "model", "-ops", fmt.Sprint(r.Scaled(2000)))
 			r.Expect("api", ok, "%d calls of the library, every buffer scribbled over after use: %s", len(ops), said)
 			run(r)
 		}},
-		withParts(rig.Cell{Column: "02", World: rig.Real, Expect: rig.Pass, Checkers: checkers, Run: run}, "stripes"),
-		{Column: "03", World: rig.Real, Expect: rig.Pass, Checkers: checkers, Run: run},
-		{Column: "04", World: rig.Real, Expect: rig.Pass, Checkers: checkers, Run: run},
-	}, forColumns(clustered, rig.Cell{World: rig.Real, Expect: rig.Pass, Checkers: rig.With(checkers, rig.ConvergenceCheckers...), Run: func(r *rig.Run) {
+		withParts(Cell{Column: "02", World: Real, Expect: Pass, Checkers: checkers, Run: run}, "stripes"),
+		{Column: "03", World: Real, Expect: Pass, Checkers: checkers, Run: run},
+		{Column: "04", World: Real, Expect: Pass, Checkers: checkers, Run: run},
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Checkers: guarantee.With(checkers, convergenceCheckers...), Run: func(r *rig.Run) {
 		run(r)
 		r.ReadBack()
-	}})...)
-	return s
+	}})...))
 }
 
-func contention() rig.Scenario {
-	s := cases.ContentionCase()
-	s.Cells = append([]rig.Cell{
+func contention() Scenario {
+	shared := cases.Contention()
+	return rowOf(shared, append([]Cell{
 		{
-			Column: "01", World: rig.Real, Expect: rig.Fails, FixedBy: "02", Checker: "goroutines",
+			Column: "01", World: Real, Expect: Fails, FixedBy: "02", Checker: "goroutines",
 			Why:      "A race condition: two goroutines changed one map at once, and updates were lost or the process crashed.",
 			Run:      func(r *rig.Run) { runGoroutines(r, slices.Repeat([]string{"map"}, 10)...) }, // a race shows by chance
 			Checkers: []check.Checker{check.Witness("goroutines")},
 		},
 		{
-			Column: "02", World: rig.Real, Expect: rig.Pass, Checkers: []check.Checker{check.Witness("goroutines")},
+			Column: "02", World: Real, Expect: Pass, Checkers: []check.Checker{check.Witness("goroutines")},
 			Run: func(r *rig.Run) { runGoroutines(r, "locked", "sharded", "mapped") },
 		},
 		{
-			Column: "02", World: rig.Sim, Expect: rig.Pass, Checkers: []check.Checker{check.Witness("interleavings")},
+			Column: "02", World: Sim, Expect: Pass, Checkers: []check.Checker{check.Witness("interleavings")},
 			Run: func(r *rig.Run) { runInterleavings(r, "locked", "sharded", "mapped") },
 		},
-		{Column: "03", World: rig.Real, Expect: rig.Pass, Run: s.Cells[0].Run, Checkers: s.Cells[0].Checkers},
-		withParts(rig.Cell{
-			Column: "04", World: rig.Real, Expect: rig.Pass, Checkers: rig.With(rig.AtomicCheckers(), check.Counter("counter"), check.Witness("shared"), check.Witness("closed")),
+		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
+		withParts(Cell{
+			Column: "04", World: Real, Expect: Pass, Checkers: guarantee.With(guarantee.Atomic(), check.Counter("counter"), check.Witness("shared"), check.Witness("closed")),
 			Run: func(r *rig.Run) {
 				runHeld(r, "sharing")
 				cases.Contended(r)
 			},
 		}, "commits"),
-	}, forColumns(clustered, rig.Cell{World: rig.Real, Expect: rig.Pass, Run: cases.Contended, Checkers: rig.With(rig.AtomicCheckers(), append(rig.ConvergenceCheckers, check.Counter("counter"))...)})...)
-	return s
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: cases.Contended, Checkers: guarantee.With(guarantee.Atomic(), append(convergenceCheckers, check.Counter("counter"))...)})...))
 }
 
 // runGoroutines drives stores inside one process, from several goroutines.
 func runGoroutines(r *rig.Run, stores ...string) {
 	for _, store := range stores {
-		ops, ok, said := runLibraryLoad(r, []check.Checker{rig.Linearizable, check.Versions, check.Scans},
+		ops, ok, said := runLibraryLoad(r, []check.Checker{guarantee.Linearizable, check.Versions, check.Scans},
 			"goroutines", "-store", store, "-clients", "8", "-ops", fmt.Sprint(r.Scaled(1000)))
-		r.DriverOps = ops
+		adapterOf(r).driverOps = ops
 		r.Expect("goroutines", ok, "%s, %d operations by 8 goroutines: %s", store, len(ops), said)
 		if !ok {
 			return
@@ -84,44 +85,44 @@ func runInterleavings(r *rig.Run, stores ...string) {
 		driverJSON(r, &got, "explore", "-what", store)
 		said := "all as promised"
 		if got.Verdict != check.Pass {
-			story, _, _ := strings.Cut(got.Story, "=> ") // the rest repeats the reason
+			story, _, _ := strings.Cut(got.Story, describe.Conclusion) // the rest repeats the reason
 			said = strings.TrimRight(got.Reason+"\n"+story, "\n")
 		}
 		r.Expect("interleavings", got.Verdict == check.Pass, "%s, %d schedules: %s", store, got.Schedules, said)
 	}
 }
 
-func manyProcesses() rig.Scenario {
-	checkers := rig.With(rig.AtomicCheckers(), check.Torn("k"), check.Counter("counter"))
-	return rig.Scenario{
+func manyProcesses() Scenario {
+	checkers := guarantee.With(guarantee.Atomic(), check.Torn("k"), check.Counter("counter"))
+	return Scenario{
 		Name:     "many-processes",
 		Question: "Several processes use one store: do they all see the same data?",
-		Cells: append([]rig.Cell{
+		Cells: append([]Cell{
 			{
-				Column: "01", World: rig.Real, Expect: rig.Fails, FixedBy: "02", Checker: "linearizability", Run: func(r *rig.Run) { sharedFileLoad(r) },
-				Checkers: []check.Checker{rig.Linearizable},
+				Column: "01", World: Real, Expect: Fails, FixedBy: "02", Checker: "linearizability", Run: func(r *rig.Run) { sharedFileLoad(r) },
+				Checkers: []check.Checker{guarantee.Linearizable},
 				Why:      "Every process has a map of its own: what one writes, the others never see.",
 			},
-			{Column: "02", World: rig.Real, Expect: rig.Pass, Run: manyProcesses02, Checkers: rig.With(checkers, check.Witness("handles"))},
-			withParts(rig.Cell{Column: "03", World: rig.Real, Expect: rig.Pass, Run: manyProcesses03, Checkers: rig.With(checkers, check.Witness("one-owner"))}, "sessions", "outcomes"),
-			{Column: "04", World: rig.Real, Expect: rig.Pass, Run: manyProcesses04, Checkers: rig.With(checkers, check.Witness("one-owner"))},
-		}, forColumns(clustered, rig.Cell{World: rig.Real, Expect: rig.Pass, Run: manyProcesses04, Checkers: rig.With(checkers, append(rig.ConvergenceCheckers, check.Witness("one-owner"))...)})...),
+			{Column: "02", World: Real, Expect: Pass, Run: manyProcesses02, Checkers: guarantee.With(checkers, check.Witness("handles"))},
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: manyProcesses03, Checkers: guarantee.With(checkers, check.Witness("one-owner"))}, "sessions", "outcomes"),
+			{Column: "04", World: Real, Expect: Pass, Run: manyProcesses04, Checkers: guarantee.With(checkers, check.Witness("one-owner"))},
+		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: manyProcesses04, Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Witness("one-owner"))...)})...),
 	}
 }
 
 // sharedFileLoad has four processes increment a counter and write values that carry a checksum.
 func sharedFileLoad(r *rig.Run, faults ...rig.Fault) {
 	r.Load("warm-up", 4, func(w *rig.Worker) {
-		rig.Increments(r.Scaled(10), "counter")(w)
-		rig.Checksummed(r.Scaled(20), 64, rig.Keys(3))(w)
+		workload.Increments(r.Scaled(10), "counter")(w)
+		workload.Checksummed(r.Scaled(20), 64, workload.Keys(3))(w)
 	}, faults...)
-	r.ReadBack(append(rig.Keys(3), "counter")...)
+	r.ReadBack(append(workload.Keys(3), "counter")...)
 }
 
 // manyProcesses02 adds an accident peculiar to step 02: a process opens the file a second time and closes
 // that handle again. It must keep its lock.
 func manyProcesses02(r *rig.Run) {
-	_, ok, said := runLibraryLoad(r, []check.Checker{rig.Linearizable, check.Versions}, "handles", "-ops", fmt.Sprint(r.Scaled(400)))
+	_, ok, said := runLibraryLoad(r, []check.Checker{guarantee.Linearizable, check.Versions}, "handles", "-ops", fmt.Sprint(r.Scaled(400)))
 	r.Expect("handles", ok, "one process opens the file twice and closes one of the two: %s", said)
 	sharedFileLoad(r)
 }

@@ -11,22 +11,23 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
 )
 
-func monthsOfWrites() rig.Scenario {
+func monthsOfWrites() Scenario {
 	const why = "The log keeps every write for ever, although the store holds few keys. Without log compaction it only grows."
-	return rig.Scenario{
+	return Scenario{
 		Name:     "months-of-writes",
-		Question: cases.MonthsOfWritesQuestion,
-		Cells: []rig.Cell{
+		Question: cases.MonthsOfWritesAsks,
+		Cells: []Cell{
 			{
-				Column: "02", World: rig.Real, Expect: rig.Fails, FixedBy: "06", Checker: "bounds", Run: fillUp, Flags: []string{"-size", fmt.Sprint(smallFile)}, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("full"), rig.AnsweredWithoutFaults, check.Durable},
+				Column: "02", World: Real, Expect: Fails, FixedBy: "06", Checker: "bounds", Run: fillUp, Flags: []string{"-size", fmt.Sprint(smallFile)}, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("full"), guarantee.AnsweredWithoutFaults, check.Durable},
 				Why: why,
 			},
 			{
-				Column: "04", World: rig.Real, Expect: rig.Fails, FixedBy: "06", Checker: "bounds", Run: writeForMonths, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("kept")},
+				Column: "04", World: Real, Expect: Fails, FixedBy: "06", Checker: "bounds", Run: writeForMonths, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("kept")},
 				Why: why,
 			},
 		},
@@ -67,7 +68,7 @@ func fillUp(r *rig.Run) {
 // the disk.
 func writeForMonths(r *rig.Run) {
 	ops := 100_000
-	if r.Runner.Size == rig.Full {
+	if r.Size == rig.Full {
 		ops *= 100
 	}
 	dir := filepath.Join(r.Dir, "months")
@@ -84,20 +85,20 @@ func writeForMonths(r *rig.Run) {
 		got.Writes, got.Keys, used>>10, got.Live>>10, got.Entries, float64(got.Entries)/float64(got.Keys))
 }
 
-func manyKeys() rig.Scenario {
-	var cells []rig.Cell
-	for _, column := range rig.Columns() {
+func manyKeys() Scenario {
+	var cells []Cell
+	for _, column := range feature.Columns() {
 		kind := "map"
 		if feature.Snapshots.In(column) {
 			kind = "tree"
 		}
-		cells = append(cells, forColumns([]string{column}, rig.Cell{
-			World: rig.Real, Expect: rig.Fails, FixedBy: "06", Checker: "pages", Checkers: []check.Checker{check.Witness("pages"), check.Witness("crash")},
+		cells = append(cells, forColumns([]string{column}, Cell{
+			World: Real, Expect: Fails, FixedBy: "06", Checker: "pages", Checkers: []check.Checker{check.Witness("pages"), check.Witness("crash")},
 			Why: "The map has no order: listing a single page means looking at every key.",
 			Run: func(r *rig.Run) { measureListing(r, kind) },
 		})...)
 	}
-	return rig.Scenario{Name: "many-keys", Question: "The store holds ten times as many keys: does it take longer to list one page of them?", Cells: cells}
+	return Scenario{Name: "many-keys", Question: "The store holds ten times as many keys: does it take longer to list one page of them?", Cells: cells}
 }
 
 // measureListing uses the step's map as a library. Writing this many keys through requests would take longer

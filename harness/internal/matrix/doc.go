@@ -1,2 +1,9 @@
-// Package matrix answers: what does each of our steps promise when something goes wrong?
+// Package matrix answers: what does each of our steps guarantee when something goes wrong, and how do we know?
+//
+// A scenario is a question put to every step: a workload, faults, and the checkers that judge the
+// result. A cell is one scenario against one step, in one world, with the answer that the course
+// expects. Some cells are expected to fail: they are the reason for the next step.
+//
+// catalog.go lists the rows. Package rig runs a cell on real processes, with the help of the files adapter*.go. A
+// child process, the driver, runs those that use a step as a library.
 package matrix

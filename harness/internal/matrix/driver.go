@@ -21,7 +21,7 @@ import (
 // driver wrote and, if the driver ended badly, the first line of its message.
 func drive(r *rig.Run, verb string, args ...string) (h history.History, exit string) {
 	out := filepath.Join(r.Dir, verb+".jsonl")
-	_, exit, err := runDriver(r.Runner, r.Ctx, append([]string{verb, "-seed", fmt.Sprint(r.Seed), "-out", out}, args...)...)
+	_, exit, err := adapterOf(r).runDriver(r.Ctx, append([]string{verb, "-seed", fmt.Sprint(r.Seed), "-out", out}, args...)...)
 	r.Must(err)
 	h, err = readHistory(out)
 	r.Must(err)
@@ -40,16 +40,16 @@ func readHistory(file string) (h history.History, err error) {
 }
 
 // driverJSON runs a verb of the driver with the run's seed and decodes the JSON that it prints. If the
-// driver saw a broken promise, ask returns its message, and there may be no JSON.
+// driver saw a broken promise, driverJSON returns its message, and there may be no JSON.
 func driverJSON(r *rig.Run, into any, args ...string) (broken string) {
-	broken, err := askDriver(r.Runner, r.Ctx, into, append(args, "-seed", fmt.Sprint(r.Seed))...)
+	broken, err := adapterOf(r).askDriver(r.Ctx, into, append(args, "-seed", fmt.Sprint(r.Seed))...)
 	r.Must(err)
 	return broken
 }
 
-// driverJSON runs a verb of the driver that prints JSON. See Run.driverJSON.
-func askDriver(rn *rig.Runner, ctx context.Context, into any, args ...string) (broken string, err error) {
-	out, broken, err := runDriver(rn, ctx, args...)
+// askDriver runs a verb of the driver that prints JSON. See driverJSON.
+func (rn *Runner) askDriver(ctx context.Context, into any, args ...string) (broken string, err error) {
+	out, broken, err := rn.runDriver(ctx, args...)
 	if err == nil && (broken == "" || len(out) > 0) {
 		err = json.Unmarshal(out, into)
 	}
@@ -59,13 +59,13 @@ func askDriver(rn *rig.Runner, ctx context.Context, into any, args ...string) (b
 	return broken, nil
 }
 
-// drive runs the driver to completion and returns its output. If the driver saw a broken promise,
-// or crashed because of one, drive returns its message, too.
-func runDriver(rn *rig.Runner, ctx context.Context, args ...string) (out []byte, broken string, err error) {
-	cmd := exec.CommandContext(ctx, rn.Programs["driver"], args...)
-	cmd.Env = append(os.Environ(), rn.Env...)
+// runDriver runs the driver to completion and returns its output. If the driver saw a broken promise,
+// or crashed because of one, runDriver returns its message, too.
+func (rn *Runner) runDriver(ctx context.Context, args ...string) (out []byte, broken string, err error) {
+	cmd := exec.CommandContext(ctx, rn.programs["driver"], args...)
+	cmd.Env = append(os.Environ(), rn.env...)
 	out, err = cmd.Output()
-	rn.AddCPUTime(cmd.ProcessState)
+	rn.addCPUTime(cmd.ProcessState)
 	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		broken = strings.TrimSpace(string(ended.Stderr))
 		if ended.ExitCode() == 1 && ctx.Err() == nil {
@@ -113,7 +113,7 @@ func runWithDriver(c *rig.Cluster, happens func(), verb string, args ...string) 
 	r, began := c.R, c.R.Rec.Now()
 	var clients sync.WaitGroup
 	clients.Go(func() {
-		h, exit := drive(r, verb, append(args, "-connect", c.AllAddresses())...)
+		h, exit := drive(r, verb, append(args, "-connect", allAddresses(c))...)
 		if exit != "" {
 			r.Fail(fmt.Errorf("driver %s: %s", verb, exit))
 		}
@@ -121,9 +121,9 @@ func runWithDriver(c *rig.Cluster, happens func(), verb string, args ...string) 
 			h.Ops[i].Call += began
 			h.Ops[i].Return += began
 		}
-		r.DriverOps = h.Ops
+		adapterOf(r).driverOps = h.Ops
 	})
 	clients.Go(happens)
 	clients.Wait()
-	c.AwaitConvergence()
+	awaitConvergence(c)
 }

@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/crash"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -44,8 +45,8 @@ func crashRuns(scenario string) []crashRun {
 
 // journalCell returns a cell that carries out the scenario's crash runs. Their results are recorded
 // under the given checker.
-func journalCell(scenario string, e rig.Expect, checker string) rig.Cell {
-	return rig.Cell{Column: "04", World: rig.Sim, Expect: e, Checkers: []check.Checker{check.Witness(checker)}, Run: func(r *rig.Run) {
+func journalCell(scenario string, e Expect, checker string) Cell {
+	return Cell{Column: "04", World: Sim, Expect: e, Checkers: []check.Checker{check.Witness(checker)}, Run: func(r *rig.Run) {
 		for _, t := range crashRuns(scenario) {
 			if !checkCrashStates(r, t, checker) {
 				return
@@ -54,31 +55,31 @@ func journalCell(scenario string, e rig.Expect, checker string) rig.Cell {
 	}}
 }
 
-// crash runs the driver's verb crash.
-func runCrash(rn *rig.Runner, ctx context.Context, args ...string) (got crash.Report, err error) {
-	_, err = askDriver(rn, ctx, &got, append([]string{"crash"}, args...)...)
+// runCrash runs the driver's verb crash.
+func (rn *Runner) runCrash(ctx context.Context, args ...string) (got crash.Report, err error) {
+	_, err = rn.askDriver(ctx, &got, append([]string{"crash"}, args...)...)
 	return got, err
 }
 
 // runCrashStates has the driver carry out t.
-func runCrashStates(rn *rig.Runner, ctx context.Context, t crashRun, seed uint64, more ...string) (crash.Report, error) {
+func (rn *Runner) runCrashStates(ctx context.Context, t crashRun, seed uint64, more ...string) (crash.Report, error) {
 	states := t.states
-	if rn.Size == rig.Full {
+	if rn.size == rig.Full {
 		states *= 40
 	}
-	return runCrash(rn, ctx, append([]string{"-what", t.what, "-sync", t.sync, "-states", fmt.Sprint(states), "-seed", fmt.Sprint(seed)}, more...)...)
+	return rn.runCrash(ctx, append([]string{"-what", t.what, "-sync", t.sync, "-states", fmt.Sprint(states), "-seed", fmt.Sprint(seed)}, more...)...)
 }
 
 // Shrink looks for a crash state in which step 04 breaks a scenario's promise, and cuts the plan
 // that leads there down to the essentials. If there is no such state, the report's verdict is a
 // pass.
-func Shrink(rn *rig.Runner, ctx context.Context, scenario string, seed uint64) (got crash.Report, err error) {
+func (rn *Runner) Shrink(ctx context.Context, scenario string, seed uint64) (got crash.Report, err error) {
 	all := crashRuns(scenario)
 	if all == nil {
 		return got, fmt.Errorf("%s is not made of plans that can be shrunk; power-loss, disk-errors and bit-rot are", scenario)
 	}
 	for _, t := range all {
-		if got, err = runCrashStates(rn, ctx, t, seed, "-shrink"); err != nil || got.Verdict != check.Pass {
+		if got, err = rn.runCrashStates(ctx, t, seed, "-shrink"); err != nil || got.Verdict != check.Pass {
 			return got, err
 		}
 	}
@@ -86,19 +87,19 @@ func Shrink(rn *rig.Runner, ctx context.Context, scenario string, seed uint64) (
 }
 
 // ReplayPlan runs a plan from Shrink, stored in file, to the letter.
-func ReplayPlan(rn *rig.Runner, ctx context.Context, file string) (crash.Report, error) {
-	return runCrash(rn, ctx, "-plan", file)
+func (rn *Runner) ReplayPlan(ctx context.Context, file string) (crash.Report, error) {
+	return rn.runCrash(ctx, "-plan", file)
 }
 
 // checkCrashStates carries out t and records the result under checker. It reports whether all went well.
 func checkCrashStates(r *rig.Run, t crashRun, checker string) (ok bool) {
-	got, err := runCrashStates(r.Runner, r.Ctx, t, r.Seed)
+	got, err := adapterOf(r).runCrashStates(r.Ctx, t, r.Seed)
 	r.Must(err)
 	switch got.Verdict {
 	case check.Inconclusive:
 		r.Must(fmt.Errorf("crash states with -sync %s: %s", t.flag(), got.Reason))
 	case check.Violation:
-		story, _, _ := strings.Cut(got.Story, "=> ") // the rest repeats the reason
+		story, _, _ := strings.Cut(got.Story, describe.Conclusion) // the rest repeats the reason
 		for line := range strings.Lines(story) {
 			r.Note("", "%s", strings.TrimRight(line, "\n"))
 		}

@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
 )
@@ -13,9 +14,9 @@ import (
 // withParts returns c, which first has the driver compare parts of its step with their models. Each
 // trial is a checker of the same name; see package parts. A cell that is also used for a reader's
 // own store must have none.
-func withParts(c rig.Cell, trials ...string) rig.Cell {
+func withParts(c Cell, trials ...string) Cell {
 	for _, name := range trials {
-		c.Checkers = rig.With(c.Checkers, check.Witness(name))
+		c.Checkers = guarantee.With(c.Checkers, check.Witness(name))
 	}
 	run := c.Run
 	c.Run = func(r *rig.Run) {
@@ -27,7 +28,7 @@ func withParts(c rig.Cell, trials ...string) rig.Cell {
 
 func compareParts(r *rig.Run, trials []string) {
 	var findings answer.Held
-	_, err := askDriver(r.Runner, r.Ctx, &findings, "parts", "-what", strings.Join(trials, ","),
+	_, err := adapterOf(r).askDriver(r.Ctx, &findings, "parts", "-what", strings.Join(trials, ","),
 		"-dir", r.Dir, "-seed", fmt.Sprint(r.Seed), "-seeds", fmt.Sprint(r.Scaled(1)))
 	r.Must(err)
 	for _, f := range findings {

@@ -19,13 +19,13 @@ import (
 
 // withSimulated adds the simulated cluster cells to the scenarios in all. It also adds the
 // scenarios that have no other cells.
-func withSimulated(all []rig.Scenario) []rig.Scenario {
+func withSimulated(all []Scenario) []Scenario {
 	for i := range all {
 		all[i].Cells = append(all[i].Cells, simulated(all[i].Name)...)
 	}
 	for _, s := range sim.Scenarios() {
-		if !s.Stress && !slices.ContainsFunc(all, func(o rig.Scenario) bool { return o.Name == s.Name }) {
-			all = append(all, rig.Scenario{Name: s.Name, Question: s.Question, Cells: simulated(s.Name)})
+		if !s.Stress && !slices.ContainsFunc(all, func(o Scenario) bool { return o.Name == s.Name }) {
+			all = append(all, Scenario{Name: s.Name, Question: s.Question, Cells: simulated(s.Name)})
 		}
 	}
 	return all
@@ -33,12 +33,12 @@ func withSimulated(all []rig.Scenario) []rig.Scenario {
 
 // FindOutsideMatrix returns a stress scenario: it is not part of the matrix, but is there for whoever has
 // time.
-func FindOutsideMatrix(name string) (rig.Scenario, bool) {
+func FindOutsideMatrix(name string) (Scenario, bool) {
 	s, err := sim.Find(name)
 	if err != nil || !s.Stress {
-		return rig.Scenario{}, false
+		return Scenario{}, false
 	}
-	one := rig.Scenario{Name: name, Question: s.Question, Cells: simulated(name)}
+	one := Scenario{Name: name, Question: s.Question, Cells: simulated(name)}
 	fill(&one)
 	return one, true
 }
@@ -46,22 +46,22 @@ func FindOutsideMatrix(name string) (rig.Scenario, bool) {
 // simulated returns a scenario's cells that run a cluster in a simulated world. Package sim
 // provides that world and says what the result must be. The driver runs these cells, because it is
 // rebuilt with every planted bug.
-func simulated(name string) []rig.Cell {
+func simulated(name string) []Cell {
 	s, err := sim.Find(name)
 	if err != nil {
 		return nil
 	}
-	var cells []rig.Cell
+	var cells []Cell
 	for _, column := range s.Columns() {
-		c := rig.Cell{
-			Column: column, World: rig.Sim, Question: s.Question, Expect: rig.Pass,
+		c := Cell{
+			Column: column, World: Sim, Question: s.Question, Expect: Pass,
 			Checkers: s.Checkers(column), Run: func(r *rig.Run) { simulate(r, name) },
 		}
 		if s.Refuses && !feature.Failover.In(column) {
-			c.Expect = rig.Safe
+			c.Expect = Safe
 		}
 		if broken := s.Broken[column]; broken != "" {
-			c.Expect, c.Checker, c.FixedBy, c.Why = rig.Fails, broken, s.Fixed[column], s.Why
+			c.Expect, c.Checker, c.FixedBy, c.Why = Fails, broken, s.Fixed[column], s.Why
 		}
 		cells = append(cells, c)
 	}
@@ -72,7 +72,7 @@ func simulated(name string) []rig.Cell {
 // enough.
 func seeds(r *rig.Run, scenario string) int {
 	n := cmp.Or(map[string]int{"months-of-writes": 1, "late-joiner": 3, "overload": 2, "short-reigns": 16, "worst-moment": 40}[scenario], 8)
-	if r.Runner.Size == rig.Full {
+	if r.Size == rig.Full {
 		return min(mostSeeds/8*n, mostSeeds)
 	}
 	return n
@@ -88,12 +88,12 @@ func simulate(r *rig.Run, name string) {
 	n := seeds(r, name)
 	r.Must(os.MkdirAll(r.Dir, 0o755))
 	file := filepath.Join(r.Dir, "simulated.jsonl")
-	got, err := runSim(r.Runner, r.Ctx, "-column", r.Cell.Column, "-scenario", name, "-out", file,
-		"-seeds", fmt.Sprint(n), "-seed", fmt.Sprint(1+(r.Seed-1)*mostSeeds), fmt.Sprintf("-quick=%v", r.Runner.Size == rig.Quick),
-		fmt.Sprintf("-brief=%v", r.Runner.Brief))
+	got, err := adapterOf(r).runSim(r.Ctx, "-column", column(r), "-scenario", name, "-out", file,
+		"-seeds", fmt.Sprint(n), "-seed", fmt.Sprint(1+(r.Seed-1)*mostSeeds), fmt.Sprintf("-quick=%v", r.Size == rig.Quick),
+		fmt.Sprintf("-brief=%v", adapterOf(r).brief))
 	r.Must(err)
-	if r.Runner.Brief && got.Verdict != check.Inconclusive && r.Cell.AsExpected(got.Findings) {
-		r.Findings = got.Findings
+	if adapterOf(r).brief && got.Verdict != check.Inconclusive && adapterOf(r).cell.AsExpected(got.Findings) {
+		adapterOf(r).driverFindings = got.Findings
 		return
 	}
 	h, err := readHistory(file)
@@ -101,7 +101,7 @@ func simulate(r *rig.Run, name string) {
 	if got.Verdict != check.Pass { // after a pass, the seed is merely the last of many
 		text := fmt.Sprintf("this cell tries several simulated seeds, and this is number %d. To cut it down: go run ./harness shrink -scenario %s -steps %s -seed %[1]d",
 			got.Seed, got.Scenario, strings.TrimLeft(got.Column, "0"))
-		h.Events = append(h.Events, history.Event{At: rig.WholeRun(&h).To.Nanoseconds(), Kind: history.Note, Text: text})
+		h.Events = append(h.Events, history.Event{At: lastEventAt(h), Kind: history.Note, Text: text})
 	}
 	r.Rec.Take(h)
 	if got.Verdict == check.Inconclusive {
@@ -109,30 +109,38 @@ func simulate(r *rig.Run, name string) {
 	}
 }
 
-// simulate runs the driver's verb sim.
-func runSim(rn *rig.Runner, ctx context.Context, args ...string) (got sim.Report, err error) {
-	_, err = askDriver(rn, ctx, &got, append([]string{"sim", "-json"}, args...)...)
+// lastEventAt returns the time of the latest event.
+func lastEventAt(h history.History) (at int64) {
+	for _, e := range h.Events {
+		at = max(at, e.At)
+	}
+	return at
+}
+
+// runSim runs the driver's verb sim.
+func (rn *Runner) runSim(ctx context.Context, args ...string) (got sim.Report, err error) {
+	_, err = rn.askDriver(ctx, &got, append([]string{"sim", "-json"}, args...)...)
 	return got, err
 }
 
 // Search has the driver search a world; see package search. The driver does it because it is
 // rebuilt with every planted bug.
-func Search(rn *rig.Runner, ctx context.Context, world string) (got search.Report, err error) {
-	_, err = askDriver(rn, ctx, &got, "search", "-what", world)
+func (rn *Runner) Search(ctx context.Context, world string) (got search.Report, err error) {
+	_, err = rn.askDriver(ctx, &got, "search", "-what", world)
 	return got, err
 }
 
 // ShrinkCluster tries seeds of a simulated cluster until one breaks a promise, then cuts its plan
 // down to the essentials. If none does, it returns the last run.
-func ShrinkCluster(rn *rig.Runner, ctx context.Context, scenario, column string, seed uint64, seeds int) (sim.Report, error) {
-	return runSim(rn, ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")
+func (rn *Runner) ShrinkCluster(ctx context.Context, scenario, column string, seed uint64, seeds int) (sim.Report, error) {
+	return rn.runSim(ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")
 }
 
 // SimulatePlan carries out the plan in file to the letter. It returns a history of everything that
 // happened.
-func SimulatePlan(rn *rig.Runner, ctx context.Context, file string) (got sim.Report, h history.History, err error) {
-	out := filepath.Join(rn.Dir, "cluster.jsonl")
-	if got, err = runSim(rn, ctx, "-plan", file, "-events", "-out", out); err != nil {
+func (rn *Runner) SimulatePlan(ctx context.Context, file string) (got sim.Report, h history.History, err error) {
+	out := filepath.Join(rn.dir, "cluster.jsonl")
+	if got, err = rn.runSim(ctx, "-plan", file, "-events", "-out", out); err != nil {
 		return got, h, err
 	}
 	h, err = readHistory(out)
@@ -140,9 +148,9 @@ func SimulatePlan(rn *rig.Runner, ctx context.Context, file string) (got sim.Rep
 }
 
 // SimulateSeed is like SimulatePlan, for the plan that a seed draws.
-func SimulateSeed(rn *rig.Runner, ctx context.Context, scenario, column string, seed uint64) (history.History, error) {
-	out := filepath.Join(rn.Dir, "cluster.jsonl")
-	if _, err := runSim(rn, ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-events", "-out", out); err != nil {
+func (rn *Runner) SimulateSeed(ctx context.Context, scenario, column string, seed uint64) (history.History, error) {
+	out := filepath.Join(rn.dir, "cluster.jsonl")
+	if _, err := rn.runSim(ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-events", "-out", out); err != nil {
 		return history.History{}, err
 	}
 	return readHistory(out)

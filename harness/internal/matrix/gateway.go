@@ -8,32 +8,34 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 )
 
 // The scenarios in this file run the steps' own clients, servers and loops in one process, behind a
 // gateway that mistreats requests. See package bubble, and the driver's verb gateway.
 
-func badGateway() rig.Scenario {
-	return rig.Scenario{
+func badGateway() Scenario {
+	return Scenario{
 		Name:     "bad-gateway",
 		Question: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
 		Cells: forColumns(clustered, behindGateway("keys", 7,
-			check.Once, freshOnly(rig.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
+			check.Once, freshOnly(guarantee.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
 	}
 }
 
-func gatewayLists() rig.Scenario {
-	return rig.Scenario{
+func gatewayLists() Scenario {
+	return Scenario{
 		Name:     "gateway-lists",
 		Question: "Behind a bad gateway, transactions and plain requests append to lists in up to three groups, and read them in the middle of commits: is there an order that explains everything they saw?",
 		Cells:    forColumns(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
 	}
 }
 
-func gatewayBank() rig.Scenario {
-	return rig.Scenario{
+func gatewayBank() Scenario {
+	return Scenario{
 		Name:     "gateway-bank",
 		Question: "Behind a bad gateway, money moves between accounts in up to three groups, and empty accounts are deleted: is the total always right?",
 		Cells: forColumns(feature.Transactions.Columns(),
@@ -42,9 +44,9 @@ func gatewayBank() rig.Scenario {
 }
 
 // behindGateway returns a cell for a workload that ends with requests by hand.
-func behindGateway(workload string, seeds int, checkers ...check.Checker) rig.Cell {
+func behindGateway(workload string, seeds int, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: workload, seeds: seeds, batch: 5, clients: 5, ops: 150}
-	return load.cell(rig.With(checkers, rig.AnsweredWithoutFaults, check.Witness("answers"))...)
+	return load.cell(guarantee.With(checkers, guarantee.AnsweredWithoutFaults, check.Witness("answers"))...)
 }
 
 // gatewayLoad is a workload of the driver's verb gateway.
@@ -57,12 +59,12 @@ type gatewayLoad struct {
 }
 
 // cell returns a cell that runs l with one seed after another.
-func (l gatewayLoad) cell(checkers ...check.Checker) rig.Cell {
-	cause := []check.Checker{check.Witness("inside")} // it comes before its symptoms
-	c := rig.Cell{World: rig.Sim, Expect: rig.Pass, Checkers: slices.Concat(cause, checkers, []check.Checker{check.Witness(rig.SecondAct)})}
+func (l gatewayLoad) cell(checkers ...check.Checker) Cell {
+	inside := []check.Checker{check.Witness("inside")} // it comes before its symptoms
+	c := Cell{World: Sim, Expect: Pass, Checkers: slices.Concat(inside, checkers, []check.Checker{check.Witness(cause.SecondActChecker)})}
 	passes := func(h *history.History) bool { return check.All(c.Judge(h)).Verdict == check.Pass }
 	c.Run = func(r *rig.Run) {
-		tryGateway(r, l, l.seeds*map[rig.Size]int{rig.Quick: 1, rig.Thorough: 3, rig.Full: 40}[r.Runner.Size], passes)
+		tryGateway(r, l, l.seeds*map[rig.Size]int{rig.Quick: 1, rig.Thorough: 3, rig.Full: 40}[r.Size], passes)
 	}
 	return c
 }
@@ -76,7 +78,7 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 	struck := 0 // runs in which a fault left an outcome unknown
 	for done := 0; done < seeds; done += l.batch {
 		first := 1 + (r.Seed-1)*mostSeeds + uint64(done)
-		files, _, err := runDriver(r.Runner, r.Ctx, "gateway", "-what", l.what, "-column", r.Cell.Column, "-dir", r.Dir,
+		files, _, err := adapterOf(r).runDriver(r.Ctx, "gateway", "-what", l.what, "-column", column(r), "-dir", r.Dir,
 			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
 		r.Must(err)
 		for file := range strings.Lines(string(files)) {

@@ -10,16 +10,18 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
-func hastyPromotion() rig.Scenario {
-	return rig.Scenario{
+func hastyPromotion() Scenario {
+	return Scenario{
 		Name:     "hasty-promotion",
 		Question: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
-		Cells: forColumns(feature.Without(feature.Failover, clustered), rig.Cell{
-			World: rig.Real, Expect: rig.Pass, Run: promoteInHaste,
-			Checkers: rig.With(rig.With(rig.DurableCheckers(4), rig.ConvergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
+		Cells: forColumns(feature.Without(feature.Failover, clustered), Cell{
+			World: Real, Expect: Pass, Run: promoteInHaste,
+			Checkers: guarantee.With(guarantee.With(guarantee.Durable(4), convergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
 		}),
 	}
 }
@@ -29,28 +31,28 @@ func hastyPromotion() rig.Scenario {
 func promoteInHaste(r *rig.Run) {
 	const workers = 4
 	c, each := r.Cluster(), r.Scaled(60)
-	r.LoadContended(workers, 2, each, rig.Keys(60), r.SpreadFaults(1, workers*each, rig.Fault{
+	workload.LoadContended(r, workers, 2, each, workload.Keys(60), workload.SpreadFaults(r, 1, workers*each, rig.Fault{
 		Text: "an operator, who does not reach the leader, types: promote longest", Do: func() {
-			shell := exec.CommandContext(r.Ctx, r.Program(), "-connect", c.Addresses(2, 3))
-			shell.Env = append(os.Environ(), r.Runner.Env...)
+			shell := exec.CommandContext(r.Ctx, stepProgram(r), "-connect", c.Addresses(2, 3))
+			shell.Env = append(os.Environ(), adapterOf(r).env...)
 			shell.Stdin = strings.NewReader("promote longest\n")
 			said, _ := shell.Output() // its status is 1 if it was refused
 			if len(said) == 0 {
-				r.Must(fmt.Errorf("the shell of %s says nothing", r.Program()))
+				r.Must(fmt.Errorf("the shell of %s says nothing", stepProgram(r)))
 			}
 			r.Note("", "the answer: %s", strings.TrimSpace(string(said)))
 		},
 	})...)
 }
 
-func sharedMessages() rig.Scenario {
-	return rig.Scenario{
+func sharedMessages() Scenario {
+	return Scenario{
 		Name:     "shared-messages",
 		Question: "Clients' requests travel in shared messages to a leader that is paused now and then: does each client get its own answer? Is any told that nothing happened when something did?",
-		Cells: forColumns(feature.Failover.Columns(), rig.Cell{
-			World: rig.Real, Expect: rig.Pass, Run: shareMessages,
+		Cells: forColumns(feature.Failover.Columns(), Cell{
+			World: Real, Expect: Pass, Run: shareMessages,
 			Checkers: []check.Checker{
-				check.Durable, rig.Linearizable, check.Versions,
+				check.Durable, guarantee.Linearizable, check.Versions,
 				check.Coverage(check.Need{OK: 250, Unknown: 1, Faults: []string{"the leader is paused for a moment", "the leader is paused and replaced"}}),
 			},
 		}),

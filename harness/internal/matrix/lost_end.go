@@ -7,16 +7,20 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // lostEndCells are for the steps in which a leader that restarts goes on leading.
-func lostEndCells() []rig.Cell {
-	return forColumns(feature.Without(feature.Failover, clustered), rig.Cell{
-		World: rig.Real, Expect: rig.Safe, Run: restoreLeader, Lazy: true,
+func lostEndCells() []Cell {
+	return forColumns(feature.Without(feature.Failover, clustered), Cell{
+		World: Real, Expect: Safe, Run: restoreLeader, Lazy: true,
 		Question: "The leader's journal is replaced by an earlier copy, so nothing looks torn: does anybody notice?",
-		Checkers: rig.With(rig.With(rig.DurableCheckers(2), rig.ConvergenceCheckers...), check.Witness("refusal")),
+		Checkers: guarantee.With(guarantee.With(guarantee.Durable(2), convergenceCheckers...), check.Witness("refusal")),
 	})
 }
 
@@ -24,12 +28,12 @@ func lostEndCells() []rig.Cell {
 // resumes has that write's position, and all logs are equally long.
 func restoreLeader(r *rig.Run) {
 	c := r.Cluster()
-	r.Load("warm-up", 2, rig.LogFillingWrites(r.Scaled(20)))
-	c.AwaitConvergence()
+	r.Load("warm-up", 2, workload.LogFillingWrites(r.Scaled(20)))
+	awaitConvergence(c)
 	leader := c.Node(c.Leader)
 	backup := readJournal(r, leader.Dir)
 	r.Load("one more write", 1, func(w *rig.Worker) { w.Put("precious", "v", nil) })
-	c.AwaitConvergence()
+	awaitConvergence(c)
 
 	c.Kill()
 	r.RecordFault(leader.Name, "its journal is replaced by a copy that lacks the last write")
@@ -40,14 +44,14 @@ func restoreLeader(r *rig.Run) {
 
 	noticed := r.Until("the leader steps down", func() bool {
 		var status struct{ Role, Alarm string }
-		return c.GetJSON(c.Leader, "/status", &status) == nil && status.Role != "leader" && status.Alarm != ""
+		return getJSON(c, c.Leader, "/status", &status) == nil && status.Role != "leader" && status.Alarm != ""
 	})
-	r.Expect("refusal", noticed == nil, "%s lacks a write that its followers have, and it must stop leading and raise an alarm%s", leader.Name, rig.ErrSuffix(noticed))
+	r.Expect("refusal", noticed == nil, "%s lacks a write that its followers have, and it must stop leading and raise an alarm%s", leader.Name, excerpt.Suffix(noticed))
 
 	c.Leader = 2
-	promoted := r.Send(time.Second, rig.Request{Method: http.MethodPost, Path: "/promote"}, c.Node(c.Leader).Addr)
+	promoted := r.Send(time.Second, curl.Request{Method: http.MethodPost, Path: "/promote"}, c.Node(c.Leader).Addr)
 	r.Expect("refusal", promoted.OK(), "POST /promote at n2 got the answer %s", promoted)
-	c.AwaitConvergence()
-	r.CheckLiveness(2)
+	awaitConvergence(c)
+	workload.CheckLiveness(r, 2)
 	r.ReadBack("precious")
 }

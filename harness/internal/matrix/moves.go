@@ -8,44 +8,47 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 )
 
 // In the scenarios of this file, the borders between groups move. The simulated cells run behind the
 // gateway of scenarios_gateway.go.
 
-func movingKeys() rig.Scenario {
-	return rig.Scenario{
+func movingKeys() Scenario {
+	return Scenario{
 		Name:     "moving-keys",
 		Question: "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
-		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", rig.Linearizable, keyByKey(check.Versions))),
+		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", guarantee.Linearizable, keyByKey(check.Versions))),
 	}
 }
 
-func movingLists() rig.Scenario {
-	return rig.Scenario{
+func movingLists() Scenario {
+	return Scenario{
 		Name:     "moving-lists",
 		Question: "Borders move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
 		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
 	}
 }
 
-func movingBank() rig.Scenario {
+func movingBank() Scenario {
 	bank := check.Bank("acct-", 0, "faults", check.Quiet)
-	return rig.Scenario{
+	return Scenario{
 		Name:     "moving-bank",
 		Question: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
-		Cells: append(forColumns(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), rig.Cell{
-			Column: "08", World: rig.Real, Expect: rig.Pass, Groups: true, Bare: true, Run: moveAndDie,
-			Checkers: []check.Checker{rig.AnsweredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
+		Cells: append(forColumns(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
+			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: moveAndDie,
+			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
 		}),
 	}
 }
 
-func moverDies() rig.Scenario {
-	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(rig.With(moveAssertions(), check.Witness("model"))...)
-	return rig.Scenario{
+func moverDies() Scenario {
+	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(guarantee.With(moveAssertions(), check.Witness("model"))...)
+	return Scenario{
 		Name:     "mover-dies",
 		Question: "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
 		Cells:    forColumns(feature.Transactions.Columns(), c),
@@ -53,9 +56,9 @@ func moverDies() rig.Scenario {
 }
 
 // whileMoving returns a cell in which two movers work alongside the clients of a workload.
-func whileMoving(workload string, checkers ...check.Checker) rig.Cell {
+func whileMoving(workload string, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: workload, seeds: 20, batch: 20, clients: 3, ops: 18}
-	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{rig.AnsweredWithoutFaults})...)
+	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{guarantee.AnsweredWithoutFaults})...)
 }
 
 // moveAssertions returns the checkers of every simulated run with moves. If no border has moved,
@@ -111,12 +114,12 @@ func moveAndDie(r *rig.Run) {
 		for i, m := range moves {
 			abandonMove(r, i+1, m)
 		}
-	}, "txns", "-groups", r.ShardMapFile(), "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.Scaled(150)), "-for", fmt.Sprintf("%ds", r.Scaled(90)))
+	}, "txns", "-groups", shardMapFile(r), "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.Scaled(150)), "-for", fmt.Sprintf("%ds", r.Scaled(90)))
 
 	for _, c := range []*rig.Cluster{a, b} {
 		var s layoutReport
 		c.AwaitLeader()
-		r.Must(c.GetJSON(c.Leader, "/layout/transit", &s))
+		r.Must(getJSON(c, c.Leader, "/layout/transit", &s))
 		settled := s.Layout.Number == len(moves) && !s.Frozen && len(s.Items) == 0
 		r.Expect("shares", settled, "after %d moves, the group with node %s has layout %d and %d keys in transit (frozen: %v)",
 			len(moves), c.Node(1).Name, s.Layout.Number, len(s.Items), s.Frozen)
@@ -149,23 +152,23 @@ func abandonMove(r *rig.Run, n int, m abandonedMove) {
 		}
 		r.Await("a group accepts "+body, func() bool {
 			c.AwaitLeader()
-			return r.Send(rig.OpTimeout, rig.Request{Method: http.MethodPost, Path: "/move", Body: body}, c.Node(c.Leader).Addr).OK()
+			return r.Send(rig.OpTimeout, curl.Request{Method: http.MethodPost, Path: "/move", Body: body}, c.Node(c.Leader).Addr).OK()
 		})
 	}
 
 	last := m.steps[len(m.steps)-1]
 	r.RecordFault(last.Node(last.Leader).Name, fmt.Sprintf("kill -9 after the %s of move %d, and the mover is gone", names[len(m.steps)-1], n))
-	last.ForceFailover()
+	cases.ForceFailover(last)
 	r.Await(fmt.Sprintf("move %d is done, because somebody needs a key", n), func() bool {
 		source.AwaitLeader()
-		r.Send(rig.OpTimeout, rig.Request{Method: http.MethodGet, Path: "/kv/" + m.key}, source.Node(source.Leader).Addr)
+		r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: "/kv/" + m.key}, source.Node(source.Leader).Addr)
 		var s layoutReport
-		if source.GetJSON(source.Leader, "/layout", &s) != nil || s.Layout.Number != n {
+		if getJSON(source, source.Leader, "/layout", &s) != nil || s.Layout.Number != n {
 			return false
 		}
 		// A request that finishes a move may be cut off before the last step, which no key waits for.
 		primary.AwaitLeader()
-		done := rig.Request{Method: http.MethodPost, Path: "/move", Body: fmt.Sprintf(`{"move": %d, "do": "done"}`, n)}
+		done := curl.Request{Method: http.MethodPost, Path: "/move", Body: fmt.Sprintf(`{"move": %d, "do": "done"}`, n)}
 		return r.Send(rig.OpTimeout, done, primary.Node(primary.Leader).Addr).OK()
 	})
 	r.Expect("moved", true, "group b begins at %q", m.splitPoint)

@@ -7,19 +7,21 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
 )
 
 // The scenarios in this file disturb the links between nodes.
 
-func badNetwork() rig.Scenario {
-	return rig.Scenario{
+func badNetwork() Scenario {
+	return Scenario{
 		Name:     "bad-network",
 		Question: "Messages between nodes are delayed, lost, cut short and corrupted, and followers restart: do all nodes end up with the same data?",
-		Cells: forColumns(clustered, rig.Cell{
-			World: rig.Real, Expect: rig.Pass, Run: injectLinkFaults,
-			Checkers: rig.With(rig.With(rig.DurableCheckers(4), rig.ConvergenceCheckers...), check.Coverage(check.Need{
+		Cells: forColumns(clustered, Cell{
+			World: Real, Expect: Pass, Run: injectLinkFaults,
+			Checkers: guarantee.With(guarantee.With(guarantee.Durable(4), convergenceCheckers...), check.Coverage(check.Need{
 				OK: 200, Faults: []string{"slow", "a thin line", "bits are flipped", "connections break", "messages are cut short", "nothing arrives", "restart", "old connections are dead"},
 			})),
 		}),
@@ -53,7 +55,7 @@ func injectLinkFaults(r *rig.Run) {
 	c, each := r.Cluster(), r.Scaled(100)
 	repair := func() {}
 	var faults []rig.Fault
-	at := r.FaultPoints(len(linkFaults)+2, workers*each)
+	at := workload.FaultPoints(r, len(linkFaults)+2, workers*each)
 	add := func(node int, text string, do func()) {
 		faults = append(faults, rig.Fault{At: at[len(faults)], Node: rig.NodeName(node), Text: text, Do: do})
 	}
@@ -61,8 +63,8 @@ func injectLinkFaults(r *rig.Run) {
 		d, f := linkFaults[n], 2+r.Rand.IntN(2)
 		add(f, d.what+", between it and the leader", func() {
 			repair()
-			repair = c.FaultLinks(d.what, []rig.NodeLink{{1, f}, {f, 1}}, d.do)
-			if p := c.Links[rig.NodeLink{1, f}]; d.met != nil {
+			repair = c.FaultLinks(d.what, []rig.NodeLink{{From: 1, To: f}, {From: f, To: 1}}, d.do)
+			if p := c.Links[rig.NodeLink{From: 1, To: f}]; d.met != nil {
 				r.Await("the disturbance hits a message", func() bool { return d.met(p.Counts()) > 0 })
 			}
 		})
@@ -72,8 +74,8 @@ func injectLinkFaults(r *rig.Run) {
 		case 5:
 			add(f, "connections break, again and again", func() {
 				for range 5 {
-					c.Links[rig.NodeLink{1, f}].Break()
-					c.Links[rig.NodeLink{f, 1}].Break()
+					c.Links[rig.NodeLink{From: 1, To: f}].Break()
+					c.Links[rig.NodeLink{From: f, To: 1}].Break()
 					r.Sleep(10 * time.Millisecond)
 				}
 			})
@@ -81,15 +83,15 @@ func injectLinkFaults(r *rig.Run) {
 	}
 	r.Load("faults", workers, func(w *rig.Worker) {
 		if w.N%2 == 0 {
-			rig.Increments(each, "counter")(w)
+			workload.Increments(each, "counter")(w)
 			return
 		}
 		w.Pad = 200 // longer messages are easier to damage
-		rig.MixedOps(each, rig.Keys(3))(w)
+		workload.MixedOps(each, workload.Keys(3))(w)
 	}, faults...)
 	repair()
 	forget(c)
-	r.CheckRecovery(workers, append(rig.Keys(3), "counter")...)
+	workload.CheckRecovery(r, workers, append(workload.Keys(3), "counter")...)
 }
 
 // forget makes connections go dead for good: all the clients' connections, and those between one
@@ -105,19 +107,19 @@ func forget(c *rig.Cluster) {
 	for _, p := range old {
 		p.Forget()
 	}
-	c.R.Await("the leader has had a connection to it", func() bool { return c.Links[rig.NodeLink{c.Leader, f}].Forget() > 0 })
+	c.R.Await("the leader has had a connection to it", func() bool { return c.Links[rig.NodeLink{From: c.Leader, To: f}].Forget() > 0 })
 }
 
-func followerReads() rig.Scenario {
-	return rig.Scenario{
+func followerReads() Scenario {
+	return Scenario{
 		Name:     "follower-reads",
 		Question: "You write to the leader and read from a follower that lags behind: do you get the newest value? Do you ever go back in time?",
-		Cells: forColumns(clustered, rig.Cell{
-			World: rig.Real, Expect: rig.Fails, FixedBy: "07", Checker: "linearizability", Run: readBehind,
-			Checkers: rig.With([]check.Checker{
-				check.Answered("start", "warm-up", "faults", check.Liveness, check.Quiet), rig.Linearizable, check.Session, check.Durable, check.Versions, check.Once, rig.LivenessChecker(4),
+		Cells: forColumns(clustered, Cell{
+			World: Real, Expect: Fails, FixedBy: "07", Checker: "linearizability", Run: readBehind,
+			Checkers: guarantee.With([]check.Checker{
+				check.Answered("start", "warm-up", "faults", check.Liveness, check.Quiet), guarantee.Linearizable, check.Session, check.Durable, check.Versions, check.Once, guarantee.Liveness(4),
 				check.Coverage(check.Need{OK: 150, Faults: []string{"slow"}}),
-			}, rig.ConvergenceCheckers...),
+			}, convergenceCheckers...),
 			Why: "A stale read: a follower answers from its own copy, and the leader may have moved on. A client that carries along what it has seen never goes back in time (monotonic reads), but it may miss a write that others already know about.",
 		}),
 	}
@@ -128,28 +130,28 @@ func followerReads() rig.Scenario {
 func readBehind(r *rig.Run) {
 	const workers = 4
 	c := r.Cluster()
-	r.Load("warm-up", 2, rig.MixedOps(20, rig.Keys(3)))
-	repair := c.FaultLinks("slow: 30 ms", []rig.NodeLink{{1, 2}}, func(p *real.Proxy) { p.Delay(real.ToServer, 30*time.Millisecond) })
+	r.Load("warm-up", 2, workload.MixedOps(20, workload.Keys(3)))
+	repair := c.FaultLinks("slow: 30 ms", []rig.NodeLink{{From: 1, To: 2}}, func(p *real.Proxy) { p.Delay(real.ToServer, 30*time.Millisecond) })
 	var done atomic.Int64
 	r.Load("faults", workers, func(w *rig.Worker) {
 		if w.N%2 == 0 {
 			w.KnownNodes, w.Level = []int{2}, readLevelOfAnyNode(r)
-			w.ReadALot(r.Scaled(40), rig.Keys(3))
+			workload.ReadALot(w, r.Scaled(40), workload.Keys(3))
 			done.Add(1)
 			return
 		}
 		for done.Load() < 2 && r.Ctx.Err() == nil {
-			rig.MixedOps(5, rig.Keys(3))(w)
+			workload.MixedOps(5, workload.Keys(3))(w)
 			r.Sleep(2 * time.Millisecond)
 		}
 	}, rig.Fault{At: 100, Node: "n2", Text: "kill -9, and restart", Do: func() { c.KillAndRestart(2) }})
 	repair()
-	r.CheckRecovery(workers, rig.Keys(3)...)
+	workload.CheckRecovery(r, workers, workload.Keys(3)...)
 }
 
 // readLevelOfAnyNode returns the strongest read level that every node can serve.
 func readLevelOfAnyNode(r *rig.Run) string {
-	if feature.Failover.In(r.Cell.Column) {
+	if feature.Failover.In(column(r)) {
 		return "linearizable"
 	}
 	return "session"

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/ports"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -41,8 +42,8 @@ func newOperator(r *rig.Run) *operator {
 	o.writeFile("groups.json", groupsMap(a, b))
 	o.longerFile = o.writeFile("three-groups.json", groupsMap(a, b, c))
 
-	o.a.Flags = append(o.a.Flags, "-snapshot-every", "1", "-keep", "1", "-segment", "512") // b has only its log
-	o.c.Flags = append(o.c.Flags, "-groups", o.longerFile)
+	addFlags(o.a.Server, "-snapshot-every", "1", "-keep", "1", "-segment", "512") // b has only its log
+	addFlags(o.c.Server, "-groups", o.longerFile)
 	return o
 }
 
@@ -66,15 +67,15 @@ func (o *operator) newNode(group string, id int) *groupNode {
 	peers, err := ports.Reserve(o.r.Ctx)
 	o.r.Must(err)
 
-	s := o.r.NewServer(group+"."+rig.NodeName(id), "-id", fmt.Sprint(id), "-peer-listen", peers, "-group", group, "-groups", o.file)
+	s := adapterOf(o.r).newServer(group+"."+rig.NodeName(id), "-id", fmt.Sprint(id), "-peer-listen", peers, "-group", group, "-groups", o.file)
 	s.Addr, s.PeerAddr = addr, peers
 	return &groupNode{s, group}
 }
 
 // start starts the only node of a group and waits until it leads.
 func (o *operator) start(n *groupNode, more ...string) {
-	n.Launch(n.Addr, more...)
-	n.AwaitReady()
+	commandOf(n.Server).once = more
+	n.Start()
 	o.r.Await(n.Name+" leads", func() bool {
 		var s nodeStatus
 		o.getJSON(n, "/status", &s)
@@ -84,15 +85,15 @@ func (o *operator) start(n *groupNode, more ...string) {
 
 func (o *operator) stop(nodes ...*groupNode) {
 	for _, n := range nodes {
-		o.r.StopsWhenAsked("drain", n.Process)
+		stopsWhenAsked(o.r, "drain", n.Process)
 	}
 }
 
 // request repeats a request until n accepts it, and returns the body of the answer.
 func (o *operator) request(n *groupNode, method, path, body string) string {
-	var a rig.Reply
+	var a curl.Reply
 	err := o.r.Until(fmt.Sprintf("%s accepts %s %s %s", n.Name, method, path, body), func() bool {
-		a = o.r.Send(rig.OpTimeout, rig.Request{Method: method, Path: path, Body: body}, n.Addr)
+		a = o.r.Send(rig.OpTimeout, curl.Request{Method: method, Path: path, Body: body}, n.Addr)
 		return a.OK()
 	})
 	if err != nil {
@@ -126,7 +127,7 @@ func (o *operator) eventually(checker, what string, look func() (found string, o
 func (o *operator) awaitRedirect(n *groupNode, key string, owner *groupNode) {
 	path := "/kv/" + key
 	o.eventually("addresses", fmt.Sprintf("%s redirects GET %s to %s, at %s", n.Name, path, owner.Name, owner.Addr), func() (string, bool) {
-		a := o.r.Send(rig.OpTimeout, rig.Request{Method: http.MethodGet, Path: path}, n.Addr)
+		a := o.r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: path}, n.Addr)
 		if a.Err != nil {
 			return "the request led to " + a.String(), false
 		}
@@ -150,12 +151,12 @@ func (o *operator) awaitKnown(n *groupNode, group string, nodes ...*groupNode) {
 	})
 }
 
-func operatorsDay() rig.Scenario {
-	return rig.Scenario{
+func operatorsDay() Scenario {
+	return Scenario{
 		Name:     "operators-day",
 		Question: "An operator sets up two groups, moves their border, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
-		Cells: []rig.Cell{{
-			Column: "08", World: rig.Real, Expect: rig.Pass, Bare: true, StartsNothing: true, Run: operateGroups,
+		Cells: []Cell{{
+			Column: "08", World: Real, Expect: Pass, Bare: true, StartsNothing: true, Run: operateGroups,
 			Checkers: []check.Checker{check.Witness("refusal"), check.Witness("shell"), check.Witness("addresses"), check.Witness("drain")},
 		}},
 	}
@@ -280,12 +281,12 @@ func (o *operator) expectKeysSetAside(query, want string) {
 // shell that was opened before must follow, and so must group a.
 func (o *operator) replaceNode() {
 	r, old := o.r, o.b
-	shell := r.LaunchClient(real.Spec{Name: "open shell", Path: r.Program(), Args: o.shellArgs()})
+	shell := adapterOf(r).run.LaunchClient(real.Spec{Name: "open shell", Path: stepProgram(r), Args: o.shellArgs()})
 	o.expectReadOfOtherGroup(shell, "before the node of group b is replaced")
 
 	o.b = o.newNode("b", 2)
-	o.b.Flags = append(o.b.Flags, "-peers", "1="+old.PeerAddr)
-	o.b.LaunchAndWait(o.b.Addr)
+	addFlags(o.b.Server, "-peers", "1="+old.PeerAddr)
+	o.b.Start()
 	o.request(old, http.MethodPost, "/members", fmt.Sprintf(`{"id": 2, "peer": %q, "voter": true}`, o.b.PeerAddr))
 	o.awaitKnown(o.a, "b", old, o.b)
 	o.request(o.b, http.MethodPost, "/promote", "")
@@ -294,7 +295,7 @@ func (o *operator) replaceNode() {
 
 	o.awaitRedirect(o.a, "zoe", o.b)
 	o.expectReadOfOtherGroup(shell, "after the node of group b was replaced")
-	r.StopsWhenAsked("drain", shell.Process)
+	stopsWhenAsked(r, "drain", shell.Process)
 }
 
 // copyFirstGroup returns a copy of group a's directory.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -23,11 +24,11 @@ func (o *operator) run(input string, args ...string) (said string, status int, e
 	ctx, cancel := context.WithTimeout(r.Ctx, 2*rig.OpTimeout)
 	defer cancel()
 
-	program := exec.CommandContext(ctx, r.Program(), args...)
-	program.Env = append(os.Environ(), r.Runner.Env...)
+	program := exec.CommandContext(ctx, stepProgram(r), args...)
+	program.Env = append(os.Environ(), adapterOf(r).env...)
 	program.Stdin = strings.NewReader(input)
 	output, _ := program.CombinedOutput() // the status says more than the error
-	r.Runner.AddCPUTime(program.ProcessState)
+	adapterOf(r).addCPUTime(program.ProcessState)
 	return strings.TrimSuffix(string(output), "\n"), program.ProcessState.ExitCode(), ctx.Err()
 }
 
@@ -49,7 +50,7 @@ func (o *operator) runShellScript(script string, want ...string) {
 	if time.Since(began) >= shellPatience {
 		record = o.r.ExpectInTime
 	}
-	record("shell", difference == "", "the operator typed %q%s%s", script, difference, rig.ErrSuffix(err))
+	record("shell", difference == "", "the operator typed %q%s%s", script, difference, excerpt.Suffix(err))
 }
 
 // firstDifference describes the first of lines that does not fit its pattern, or returns "".
@@ -74,5 +75,5 @@ func (o *operator) expectReadOfOtherGroup(shell *real.Client, when string) {
 	ctx, cancel := context.WithTimeout(o.r.Ctx, 2*rig.OpTimeout)
 	defer cancel()
 	a, err := shell.Do(ctx, history.Op{Kind: history.Get, Key: "zoe"})
-	o.r.Expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), rig.ErrSuffix(err))
+	o.r.Expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), excerpt.Suffix(err))
 }

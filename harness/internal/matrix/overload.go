@@ -9,21 +9,23 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 )
 
-func overload() rig.Scenario {
+func overload() Scenario {
 	checkers := []check.Checker{check.Witness("bounds"), check.Witness("goodput"), check.Witness("shed")}
-	return rig.Scenario{
+	return Scenario{
 		Name:     "overload",
 		Question: "Far more clients arrive than the server can serve: does it stay within its limits, and does it recover?",
-		Cells: append([]rig.Cell{
-			withParts(rig.Cell{Column: "03", World: rig.Real, Expect: rig.Pass, Run: flood, Checkers: checkers}, "places"),
-			withParts(rig.Cell{
-				Column: "04", World: rig.Real, Expect: rig.Pass, Run: floodQueue, Flags: []string{"-batch", "1", "-queue-bytes", "4096", "-inflight", "400"},
-				Checkers: rig.With(checkers, check.Witness("abandoned"), check.Witness("late")),
+		Cells: append([]Cell{
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: flood, Checkers: checkers}, "places"),
+			withParts(Cell{
+				Column: "04", World: Real, Expect: Pass, Run: floodQueue, Flags: []string{"-batch", "1", "-queue-bytes", "4096", "-inflight", "400"},
+				Checkers: guarantee.With(checkers, check.Witness("abandoned"), check.Witness("late")),
 			}, "queue"),
-		}, forColumns(clustered, rig.Cell{World: rig.Real, Expect: rig.Pass, Run: floodCluster, Checkers: rig.With(checkers, rig.ConvergenceCheckers...)})...),
+		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: floodCluster, Checkers: guarantee.With(checkers, convergenceCheckers...)})...),
 	}
 }
 
@@ -58,7 +60,7 @@ func floodCluster(r *rig.Run) {
 	r.Must(still.Stop())
 	flood(r)
 	r.Must(still.Continue())
-	r.CompareReplicas()
+	adapterOf(r).ScanReplicas()
 }
 
 // floodQueue asks for more writes than the disk can take. The server is told to sync each write
@@ -67,7 +69,7 @@ func floodCluster(r *rig.Run) {
 // driver's looks and in the simulation.
 func floodQueue(r *rig.Run) {
 	runHeld(r, "overload")
-	put := func() int { return r.Put("small", floodBody[:512]) }
+	put := func() int { return putAtServer(r, "small", floodBody[:512]) }
 	floodServer(r, clientLoad{few: 3, put: put, pause: 5 * time.Millisecond, what: "puts of 512 bytes"})
 }
 
@@ -111,9 +113,9 @@ func floodServer(r *rig.Run, d clientLoad) {
 	for clustered && all.done*floodValue < floodMemory*5/4 && r.Ctx.Err() == nil { // otherwise it could all fit in memory
 		window(d.few)
 	}
-	if clustered && c.HasFailover() && c.LeaderTerm > 1 {
-		r.Expect("shed", all.shed > 0 && c.LeaderTerm <= 3, "%d requests were refused with 503 and Retry-After, %d failed in other ways, and the leader of term %d leads in the end: a client that is waiting when a leader steps down never learns the outcome of its request",
-			all.shed, all.failed, c.LeaderTerm)
+	if clustered && hasFailover(c.R) && adapterOf(r).leaderTerm > 1 {
+		r.Expect("shed", all.shed > 0 && adapterOf(r).leaderTerm <= 3, "%d requests were refused with 503 and Retry-After, %d failed in other ways, and the leader of term %d leads in the end: a client that is waiting when a leader steps down never learns the outcome of its request",
+			all.shed, all.failed, adapterOf(r).leaderTerm)
 		return
 	}
 	r.Expect("shed", all.shed > 0 && all.failed == 0, "%d requests were refused with 503 and Retry-After, %d failed in other ways", all.shed, all.failed)
@@ -152,11 +154,21 @@ var floodBody = strings.Repeat("v", floodValue)
 // slowPut sends a body in two halves with a pause in between. It returns the status of the answer,
 // or 0 if there is none.
 func slowPut(r *rig.Run) int {
-	h, refused, err := r.HalfPut(r.TheServer().Addr, floodBody)
+	h, refused, err := curl.HalfPut(r.Ctx, r.TheServer().Addr, floodBody, 0)
 	if err != nil || refused != 0 {
 		return refused
 	}
 	r.Sleep(sendTime)
 	status, _ := h.Finish()
 	return status
+}
+
+// putAtServer writes to the server and returns the status of the answer. It returns 0 if there is no
+// answer, or if a 503 does not say when to retry.
+func putAtServer(r *rig.Run, key, value string) int {
+	a := r.Send(rig.OpTimeout, curl.Request{Method: http.MethodPut, Path: "/kv/" + key, Body: value}, r.TheServer().Addr)
+	if a.Err != nil || a.StatusCode == http.StatusServiceUnavailable && a.Header.Get("Retry-After") == "" {
+		return 0
+	}
+	return a.StatusCode
 }

@@ -6,18 +6,18 @@ import (
 
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
-func clientPaused() rig.Scenario {
-	s := cases.ClientPausedCase()
-	checkers := s.Cells[0].Checkers
-	s.Cells = append([]rig.Cell{
+func clientPaused() Scenario {
+	shared := cases.ClientPaused()
+	checkers := shared.Checkers
+	return rowOf(shared, append([]Cell{
 		{
-			Column: "02", World: rig.Real, Expect: rig.Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
+			Column: "02", World: Real, Expect: Fails, FixedBy: "03", Checker: "gap", Run: pauseHolder, Flags: largeFileFlags, Checkers: checkers,
 			Why: "A process that is paused, not killed, keeps the lock: nobody else can write until it resumes.",
 		},
-	}, forColumns([]string{"03", "04"}, rig.Cell{World: rig.Real, Expect: rig.Pass, Run: s.Cells[0].Run, Checkers: checkers})...)
-	return s
+	}, forColumns([]string{"03", "04"}, Cell{World: Real, Expect: Pass, Run: shared.Run, Checkers: checkers})...))
 }
 
 // pauseHolder stops a process of step 02 while it holds the lock: once for a long time, and several
@@ -26,10 +26,10 @@ func pauseHolder(r *rig.Run) {
 	each := r.Scaled(40)
 	body := func(w *rig.Worker) {
 		w.Pad = 32 << 10 // so that a holder spends most of its time writing
-		rig.MixedOps(each, rig.Keys(4))(w)
+		workload.MixedOps(each, workload.Keys(4))(w)
 	}
 	var faults []rig.Fault
-	for i, at := range r.FaultPoints(5, 4*each) {
+	for i, at := range workload.FaultPoints(r, 5, 4*each) {
 		d := 200 * time.Millisecond
 		if i == 0 {
 			d = cases.Pause(r)
@@ -41,5 +41,5 @@ func pauseHolder(r *rig.Run) {
 		}})
 	}
 	r.Load("faults", 4, body, faults...)
-	r.CheckLiveness(4)
+	workload.CheckLiveness(r, 4)
 }

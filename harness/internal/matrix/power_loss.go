@@ -10,27 +10,28 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
 )
 
-func powerLoss() rig.Scenario {
+func powerLoss() Scenario {
 	why := "Nothing was ever synced to a disk, so any acknowledged write may be gone when the power comes back."
 	memory := func(r *rig.Run) {
 		r.Note("", "after a power loss, the disk holds what was synced: for this step, nothing")
 		cases.LoadWithKills(r, 1, 1, 100)
 	}
 	durable := []check.Checker{check.Durable}
-	return rig.Scenario{
+	return Scenario{
 		Name:     "power-loss",
 		Question: "The power fails: is every acknowledged write still there?",
-		Cells: []rig.Cell{
-			{Column: "01", World: rig.Sim, Expect: rig.Fails, FixedBy: "04", Checker: "durability", Why: why, Run: memory, Checkers: durable},
+		Cells: []Cell{
+			{Column: "01", World: Sim, Expect: Fails, FixedBy: "04", Checker: "durability", Why: why, Run: memory, Checkers: durable},
 			{
-				Column: "02", World: rig.Sim, Expect: rig.Fails, FixedBy: "04", Checker: "durability", Run: cutMappedPower, Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: []check.Checker{check.Witness("durability")},
+				Column: "02", World: Sim, Expect: Fails, FixedBy: "04", Checker: "durability", Run: cutMappedPower, Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: []check.Checker{check.Witness("durability")},
 				Why: "A mapped file outlives its processes, but not a power failure: each of its pages may be new, old or somewhere in between.",
 			},
-			{Column: "03", World: rig.Sim, Expect: rig.Fails, FixedBy: "04", Checker: "durability", Why: why, Run: memory, Checkers: durable},
-			journalCell("power-loss", rig.Pass, "durability"),
+			{Column: "03", World: Sim, Expect: Fails, FixedBy: "04", Checker: "durability", Why: why, Run: memory, Checkers: durable},
+			journalCell("power-loss", Pass, "durability"),
 		},
 	}
 }
@@ -41,10 +42,10 @@ func powerLoss() rig.Scenario {
 func cutMappedPower(r *rig.Run) {
 	const workers = 3
 	var film real.Film
-	shoot := func() { r.Must(film.Shoot(r.File())) }
+	shoot := func() { r.Must(film.Shoot(sharedFile(r))) }
 	each := r.Scaled(100)
 	shoot()
-	r.Load("faults", workers, rig.LogFillingWrites(each), r.SpreadFaults(10, workers*each, rig.Fault{Node: "disk", Text: "the kernel may write any page back", Do: shoot})...)
+	r.Load("faults", workers, workload.LogFillingWrites(each), workload.SpreadFaults(r, 10, workers*each, rig.Fault{Node: "disk", Text: "the kernel may write any page back", Do: shoot})...)
 	shoot()
 	r.Note("disk", "the power fails; %d pages of the file may be old or new", film.Changed())
 	checkImages(r, &film)
@@ -83,11 +84,11 @@ func checkImages(r *rig.Run, film *real.Film) {
 // readImage starts the store on an image and reads everything. It returns the history of the load
 // with these reads appended, or nil if the store refuses the file as damaged.
 func readImage(r *rig.Run, file string, acked history.History) *history.History {
-	c := r.LaunchClient(real.Spec{Name: "after the power loss", Path: r.Program(), Args: []string{"-file", file}})
+	c := adapterOf(r).run.LaunchClient(real.Spec{Name: "after the power loss", Path: stepProgram(r), Args: []string{"-file", file}})
 	defer c.Kill()
 	acked.Ops = slices.Clone(acked.Ops)
 	last := r.Rec.Now() // later than every operation so far
-	for i, key := range rig.Keys(8) {
+	for i, key := range workload.Keys(8) {
 		a, err := c.Do(r.Ctx, history.Op{Kind: history.Get, Key: key})
 		r.Must(err)
 		if a.Outcome != history.OK {

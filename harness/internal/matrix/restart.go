@@ -5,19 +5,29 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // The scenario in this file stops servers gently and starts them again, while clients use them.
 
-func rollingRestart() rig.Scenario {
+func rollingRestart() Scenario {
 	checkers := cases.DrainCheckers()
-	s := cases.RollingRestartCase()
-	s.Cells = append([]rig.Cell{
-		{Column: "03", World: rig.Real, Expect: rig.Pass, Run: cases.RestartUnderLoad, Checkers: checkers},
-		{Column: "04", World: rig.Real, Expect: rig.Pass, Run: s.Cells[0].Run, Checkers: s.Cells[0].Checkers},
-	}, forColumns(clustered, rig.Cell{World: rig.Real, Expect: rig.Pass, Run: rollNodes, Checkers: rig.With(checkers, append(rig.ConvergenceCheckers, check.Durable, rig.Linearizable, check.Versions)...)})...)
-	return s
+	shared := cases.RollingRestart(ourDrain())
+	return rowOf(shared, append([]Cell{
+		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: checkers},
+		{Column: "04", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: rollNodes, Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Durable, guarantee.Linearizable, check.Versions)...)})...))
+}
+
+// ourDrain demands the protocol's own status for a write, and an exit with status 0.
+func ourDrain() cases.Drain {
+	return cases.Drain{WriteStatuses: []int{http.StatusNoContent}, CheckExit: func(s *rig.Server) {
+		exit, err := s.R.AwaitExit(s.Process)
+		s.R.Expect("drain", err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, excerpt.Suffix(err))
+	}}
 }
 
 // rollNodes asks each node in turn to stop, then restarts it: first the followers, then the leader.
@@ -25,19 +35,20 @@ func rollNodes(r *rig.Run) {
 	const workers = 4
 	c, each := r.Cluster(), r.Scaled(60)
 	var faults []rig.Fault
-	for i, at := range r.FaultPoints(c.Group.Nodes, workers*each) {
+	var restarts []cases.Span
+	for i, at := range workload.FaultPoints(r, c.Group.Nodes, workers*each) {
 		n, want := i+2, []int{http.StatusTemporaryRedirect}
 		if i == c.Group.Nodes-1 {
 			n, want = 1, []int{http.StatusNoContent}
 		}
-		if c.HasFailover() { // we cannot know who leads by then, or whether it has handed over yet
+		if hasFailover(c.R) { // we cannot know who leads by then, or whether it has handed over yet
 			want = []int{http.StatusNoContent, http.StatusTemporaryRedirect}
 		}
 		faults = append(faults, rig.Fault{At: at, Node: rig.NodeName(n), Text: "SIGTERM in the middle of requests, and restart", Do: func() {
-			cases.RestartGently(r, c.Node(n), func() { c.Start(n) }, want...)
+			restarts = append(restarts, ourDrain().Restart(c.Node(n), want...))
 		}})
 	}
-	r.Load("faults", workers, rig.MixedOps(each, rig.Keys(4)), faults...)
-	r.CheckRecovery(workers, rig.Keys(4)...)
-	cases.CheckUnknownOutcomes(r, workers)
+	r.Load("faults", workers, workload.MixedOps(each, workload.Keys(4)), faults...)
+	workload.CheckRecovery(r, workers, workload.Keys(4)...)
+	cases.CheckUnknownOutcomes(r, workers, restarts)
 }

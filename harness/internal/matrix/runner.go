@@ -2,11 +2,15 @@ package matrix
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
+	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -21,34 +25,36 @@ type Options struct {
 	Overlay func(root, dir string) (string, error) // what to build in place of the sources; see real.Builder
 }
 
-// Heading returns the heading of a column.
-func Heading(column string) string {
-	if column != rig.StepOf(column) {
-		return column
-	}
-	return rig.StepName(column)
+// Runner holds the programs under test.
+type Runner struct {
+	size     rig.Size
+	brief    bool              // see Options
+	programs map[string]string // paths by step name, plus "driver"
+	dir      string            // holds the files of runs
+	env      []string          // added to the harness's own environment for each program
+	cpu      *atomic.Int64     // nanoseconds used by the programs that the rig does not start; each run has its own
 }
 
 // NewRunner builds the programs. Close it when done.
-func NewRunner(ctx context.Context, o Options) (*rig.Runner, error) {
+func NewRunner(ctx context.Context, o Options) (*Runner, error) {
 	root, err := real.Root(".")
 	if err != nil {
 		return nil, err
 	}
 	if o.Columns == nil {
-		o.Columns = rig.Columns()
+		o.Columns = feature.Columns()
 	}
 	packages := []string{"harness/driver"}
 	for _, c := range o.Columns {
-		p := "steps/" + rig.StepName(c)
-		if rig.StartsProgram(c, o.World) && !slices.Contains(packages, p) {
+		p := "steps/" + StepName(c)
+		if startsProgram(c, o.World) && !slices.Contains(packages, p) {
 			packages = append(packages, p)
 		}
 	}
 	tags := "" // see the driver's comment
 	if len(o.Columns) > 0 && !slices.ContainsFunc(o.Columns, feature.Cluster.In) {
 		tags = "early"
-	} else if o.World == rig.Sim {
+	} else if o.World == Sim {
 		tags = "simulated"
 	}
 	built, err := real.Builder{Root: root, Overlay: o.Overlay, Tags: tags, Limits: true}.Build(ctx, packages...)
@@ -59,9 +65,54 @@ func NewRunner(ctx context.Context, o Options) (*rig.Runner, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &rig.Runner{Adapter: stepAdapter{}, Size: o.Size, Brief: o.Brief, Dir: dir, Programs: map[string]string{}, Cpu: new(atomic.Int64)}
+	rn := &Runner{size: o.Size, brief: o.Brief, dir: dir, programs: map[string]string{}, cpu: new(atomic.Int64)}
 	for pkg, program := range built {
-		l.Programs[filepath.Base(pkg)] = program
+		rn.programs[filepath.Base(pkg)] = program
 	}
-	return l, nil
+	return rn, nil
+}
+
+// startsProgram reports whether a cell starts its step's program. From step 04 on, the driver runs
+// simulated cells on its own.
+func startsProgram(column, world string) bool { return world != Sim || !feature.Journal.In(column) }
+
+// With returns a runner that starts the same programs with env added to their environment. Closing
+// rn closes it, too.
+func (rn *Runner) With(env ...string) *Runner {
+	more := *rn
+	more.env = slices.Concat(rn.env, env)
+	return &more
+}
+
+// Close removes what the runs left behind.
+func (rn *Runner) Close() error { return os.RemoveAll(rn.dir) }
+
+// addCPUTime adds the processor time of a program that has exited.
+func (rn *Runner) addCPUTime(s *os.ProcessState) {
+	if s != nil {
+		rn.cpu.Add(int64(s.UserTime() + s.SystemTime()))
+	}
+}
+
+// Execute runs a cell of the named scenario once, and judges it.
+func (rn *Runner) Execute(ctx context.Context, scenario string, c Cell, seed uint64) rig.Outcome {
+	if c.Expect == NA {
+		return rig.Outcome{}
+	}
+	timeout := time.Minute
+	if rn.size == rig.Full {
+		timeout = 10 * time.Minute
+	}
+	metered := *rn
+	metered.cpu = new(atomic.Int64)
+	a := &adapter{Runner: &metered, cell: c}
+
+	out := rig.Execute(ctx, rig.Job{
+		Header: history.Header{Scenario: scenario, Column: c.Column, World: c.World, Seed: seed},
+		Dir:    filepath.Join(rn.dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", scenario, c.Column, c.World, seed)),
+		Env:    rn.env, Size: rn.size, Timeout: timeout, Patience: c.Patience, Bare: c.Bare, Simulated: !startsProgram(c.Column, c.World),
+		Adapter: a.attach, Run: a.runCell, Judge: a.judge,
+	})
+	out.CPU += time.Duration(metered.cpu.Load())
+	return out
 }

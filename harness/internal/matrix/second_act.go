@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/matrix/recipe"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/steps/05-replication/replication"
@@ -22,9 +25,9 @@ func playSecondAct(c *rig.Cluster) {
 
 	c.R.Rec.Phase("second act")
 	c.AwaitLeader()
-	c.NoteLeader() // before step 07, an operator may have promoted a node behind the harness's back
+	noteLeader(c) // before step 07, an operator may have promoted a node behind the harness's back
 	before := c.R.CurlLeader(firstKeys(replication.Leader))
-	c.R.Expect(rig.SecondAct, before.OK(), "after the last write, a list of the first keys got the answer %s", before)
+	c.R.Expect(cause.SecondActChecker, before.OK(), "after the last write, a list of the first keys got the answer %s", before)
 
 	if down > 0 {
 		allServeSameData(c, before, "with the node away that the scenario has taken")
@@ -32,7 +35,7 @@ func playSecondAct(c *rig.Cluster) {
 	}
 
 	away := c.Leader
-	if !c.HasFailover() {
+	if !hasFailover(c.R) {
 		away = away%len(c.Nodes) + 1
 	}
 	name := c.Node(away).Name
@@ -44,13 +47,13 @@ func playSecondAct(c *rig.Cluster) {
 	}
 }
 
-func firstKeys(level replication.Level) rig.Request {
-	return rig.Request{Method: http.MethodGet, Path: fmt.Sprintf("/kv?limit=20&read=%s", level)}
+func firstKeys(level replication.Level) curl.Request {
+	return curl.Request{Method: http.MethodGet, Path: fmt.Sprintf("/kv?limit=20&read=%s", level)}
 }
 
 // allServeSameData reports whether every running node soon answers like before, at every level.
-func allServeSameData(c *rig.Cluster, before rig.Reply, scene string) bool {
-	levels := recipe.Levels(c.R.Cell.Column)
+func allServeSameData(c *rig.Cluster, before curl.Reply, scene string) bool {
+	levels := recipe.Levels(column(c.R))
 	for _, n := range c.Nodes {
 		for _, level := range levels {
 			if !n.Process.Ended() && !servesSameData(c, n, level, before, scene) {
@@ -62,8 +65,8 @@ func allServeSameData(c *rig.Cluster, before rig.Reply, scene string) bool {
 }
 
 // servesSameData reports whether n soon answers like before, and records it if not.
-func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, before rig.Reply, scene string) bool {
-	var now rig.Reply
+func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, before curl.Reply, scene string) bool {
+	var now curl.Reply
 	err := c.R.Until("an answer", func() bool {
 		now = c.R.Send(time.Second, firstKeys(level), n.Addr)
 		lags := level == replication.Stale && now.Text != before.Text
@@ -74,9 +77,9 @@ func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, befo
 	said := fmt.Sprintf("after the last write, %s, a read at the level %s at %s got the answer %s", scene, level, n.Name, now)
 	switch {
 	case err != nil:
-		c.R.ExpectInTime(rig.SecondAct, false, "%s. %s", said, c.DescribeNodes())
+		c.R.ExpectInTime(cause.SecondActChecker, false, "%s. %s", said, describeNodes(c))
 	case now.Text != before.Text:
-		c.R.Expect(rig.SecondAct, false, "%s, but before it was %s", said, rig.QuoteShort(before.Text))
+		c.R.Expect(cause.SecondActChecker, false, "%s, but before it was %s", said, excerpt.Quote(before.Text))
 	}
 	return err == nil && now.Text == before.Text
 }

@@ -16,18 +16,22 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
 )
 
-func slowClients() rig.Scenario {
-	return rig.Scenario{
+func slowClients() Scenario {
+	return Scenario{
 		Name:     "slow-clients",
 		Question: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is an honest client still served, in bounded memory?",
-		Cells: rig.WithSlowElections(forColumns(feature.Server.Columns(), rig.Cell{
-			World: rig.Real, Expect: rig.Pass, Run: runSlowClients, Flags: []string{"-timeout", "1s", "-connections", fmt.Sprint(maxConnections)},
-			Checkers: []check.Checker{rig.AnsweredWithoutFaults, rig.Linearizable, check.Gap("faults", time.Second), rig.LivenessChecker(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},
+		Cells: withSlowElections(forColumns(feature.Server.Columns(), Cell{
+			World: Real, Expect: Pass, Run: runSlowClients, Flags: []string{"-timeout", "1s", "-connections", fmt.Sprint(maxConnections)},
+			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Linearizable, check.Gap("faults", time.Second), guarantee.Liveness(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},
 		})),
 	}
 }
@@ -38,7 +42,7 @@ func slowClients() rig.Scenario {
 func runSlowClients(r *rig.Run) {
 	addr, server := r.TheServer().Addr, r.TheServer().Process
 	idle, _ := server.Files()
-	r.Load("warm-up", 2, rig.MixedOps(r.Scaled(20), rig.Keys(3)))
+	r.Load("warm-up", 2, workload.MixedOps(r.Scaled(20), workload.Keys(3)))
 	readTogether(r)
 	s := newSlow(r.Ctx, addr, 2*maxConnections)
 	defer s.close()
@@ -51,20 +55,20 @@ func runSlowClients(r *rig.Run) {
 		io.WriteString(c, strings.Repeat(askLarge(0), 50)) // after a refusal, the next request is already waiting
 	}
 	refused := awaitLargeValueStatus(r, http.StatusServiceUnavailable)
-	r.ExpectInTime("bounds", refused == nil, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", largeAnswerSlots, rig.ErrSuffix(refused))
+	r.ExpectInTime("bounds", refused == nil, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", largeAnswerSlots, excerpt.Suffix(refused))
 	r.TryLoad("faults", 2, func(w *rig.Worker) {
 		for s.connected() > 0 && time.Since(s.start) < slowBound && r.Ctx.Err() == nil {
-			rig.MixedOps(2, rig.Keys(3))(w)
+			workload.MixedOps(2, workload.Keys(3))(w)
 			r.Sleep(20 * time.Millisecond)
 		}
-		rig.MixedOps(r.Scaled(40), rig.Keys(3))(w)
+		workload.MixedOps(r.Scaled(40), workload.Keys(3))(w)
 		checkOpenFiles(r, server, idle) // while the honest clients are there
 	})
 	r.ExpectInTime("patience", s.connected() == 0 && len(s.conns) > maxConnections*3/2, "after %v, %d of %d slow clients are still connected; the server's timeout is 1 s", time.Since(s.start).Round(time.Second), s.connected(), len(s.conns))
 	checkMemory(r, server, 128<<20)
-	r.CheckLiveness(2)
+	workload.CheckLiveness(r, 2)
 	served := awaitLargeValueStatus(r, http.StatusOK)
-	r.ExpectInTime("patience", served == nil, "clients that read nothing ought to be cut off, so that others get large answers again%s", rig.ErrSuffix(served))
+	r.ExpectInTime("patience", served == nil, "clients that read nothing ought to be cut off, so that others get large answers again%s", excerpt.Suffix(served))
 	checkOpenFiles(r, server, idle)
 }
 
@@ -83,8 +87,8 @@ func awaitLargeValueStatus(r *rig.Run, want int) error {
 	last := "none"
 	err := r.Within(slowBound, fmt.Sprintf("a large value is answered with %d", want), func() bool {
 		r.Sleep(50 * time.Millisecond)
-		status, err := r.RawRequest(r.TheServer().Addr, askLarge(0))
-		last = fmt.Sprintf("%d%s", status, rig.ErrSuffix(err))
+		status, err := curl.Raw(r.Ctx, r.TheServer().Addr, askLarge(0))
+		last = fmt.Sprintf("%d%s", status, excerpt.Suffix(err))
 		return err == nil && status == want
 	})
 	if err != nil {
@@ -102,14 +106,14 @@ func readTogether(r *rig.Run) {
 		values[i] = check.MakeValue(i, 0, 1<<20)
 		put := fmt.Sprintf("PUT /kv/large%d HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", i, len(values[i]), values[i])
 		r.Must(r.Within(slowBound, "a large value is taken", func() bool { // a busy machine may cause an election
-			status, err := r.RawRequest(addr, put)
+			status, err := curl.Raw(r.Ctx, addr, put)
 			return err == nil && status == http.StatusNoContent
 		}))
 	}
 	const times = 6 // more than the system has buffers for
 	var in [len(values)]*bufio.Reader
 	for i := range in {
-		c, err := r.Dial(addr)
+		c, err := curl.Dial(r.Ctx, addr)
 		r.Must(err)
 		defer c.Close()
 		io.WriteString(c, strings.Repeat(askLarge(i), times))
@@ -127,7 +131,7 @@ func readTogether(r *rig.Run) {
 			}
 			want := values[i][from : from+len(piece)]
 			if _, err := io.ReadFull(bodies[i], piece); err != nil || string(piece) != want {
-				r.Expect("bytes", false, "large values are read at the same moment, and from byte %d on one of them is %s, but %s was written%s", from, rig.QuoteShort(string(piece)), rig.QuoteShort(want), rig.ErrSuffix(err))
+				r.Expect("bytes", false, "large values are read at the same moment, and from byte %d on one of them is %s, but %s was written%s", from, excerpt.Quote(string(piece)), excerpt.Quote(want), excerpt.Suffix(err))
 				return
 			}
 		}
@@ -142,13 +146,13 @@ func checkConnectionLimit(r *rig.Run, s *slowClientSet) {
 		r.Sleep(5 * time.Millisecond)
 	}
 	stay := s.connected()
-	status, err := r.RawRequest(r.TheServer().Addr, "GET /status HTTP/1.1\r\nHost: new\r\n\r\n")
+	status, err := curl.Raw(r.Ctx, r.TheServer().Addr, "GET /status HTTP/1.1\r\nHost: new\r\n\r\n")
 	if early := time.Since(s.start) < 900*time.Millisecond; !early {
 		r.Fail(errors.New("the machine is too slow: there is no telling which clients were crowded out and which timed out"))
 		return
 	}
 	r.ExpectInTime("bounds", stay <= maxConnections, "%d of %d slow clients are still connected; the server's limit is %d", stay, len(s.conns), maxConnections)
-	r.ExpectInTime("patience", err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, rig.ErrSuffix(err))
+	r.ExpectInTime("patience", err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, excerpt.Suffix(err))
 }
 
 // maxConnections is the number of connections that the server may keep.

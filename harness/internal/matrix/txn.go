@@ -7,6 +7,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
 )
@@ -14,12 +15,12 @@ import (
 // The scenarios in this file read and change several keys at a time. From step 08 on, their
 // clients live in the driver, which is built with the planted bugs.
 
-func longReader() rig.Scenario {
-	return rig.Scenario{
+func longReader() Scenario {
+	return Scenario{
 		Name:     "long-reader",
 		Question: "One client slowly scans a read snapshot while others write ten times as much: does it see the store as it was then, or get told to begin again? Does the server's memory stay bounded?",
-		Cells: []rig.Cell{{
-			Column: "08", World: rig.Real, Expect: rig.Pass, Run: readSlowly,
+		Cells: []Cell{{
+			Column: "08", World: Real, Expect: Pass, Run: readSlowly,
 			Lazy: true, Flags: []string{"-election-timeout", "3s"}, // who leads is not the question
 			Checkers: []check.Checker{check.Witness("moment"), check.Witness("bounds")},
 		}},
@@ -29,25 +30,25 @@ func longReader() rig.Scenario {
 func readSlowly(r *rig.Run) {
 	c := r.Cluster()
 	var got answer.Moment
-	amount := map[rig.Size]int{rig.Quick: 40, rig.Thorough: 150, rig.Full: 250}[r.Runner.Size]
-	broken := driverJSON(r, &got, "moment", "-connect", c.AllAddresses(), "-ops", fmt.Sprint(amount))
+	amount := map[rig.Size]int{rig.Quick: 40, rig.Thorough: 150, rig.Full: 250}[r.Size]
+	broken := driverJSON(r, &got, "moment", "-connect", allAddresses(c), "-ops", fmt.Sprint(amount))
 	c.AwaitLeader()
 	r.Expect("moment", broken == "" && got.Whole > 0 && got.Gone > 0, "%s", cmp.Or(broken,
 		fmt.Sprintf("%d lists showed one read snapshot each, and %d were told to begin again", got.Whole, got.Gone)))
 	checkMemory(r, r.TheServer().Process, 192<<20)
 }
 
-func listAppend() rig.Scenario {
-	return rig.Scenario{
+func listAppend() Scenario {
+	return Scenario{
 		Name:     "list-append",
 		Question: "Transactions append to some lists and read others, while leaders die: is there an order that explains everything they saw?",
-		Cells:    []rig.Cell{txnCell("lists", check.Isolation)},
+		Cells:    []Cell{txnCell("lists", check.Isolation)},
 	}
 }
 
 // txnCell returns a cell in which clients complete a fixed number of transactions, while leaders
 // have their replies lost and are then killed.
-func txnCell(what string, checker check.Checker) rig.Cell {
+func txnCell(what string, checker check.Checker) Cell {
 	run := func(r *rig.Run) {
 		c := r.Cluster()
 		runWithDriver(c, func() {
@@ -55,12 +56,12 @@ func txnCell(what string, checker check.Checker) rig.Cell {
 				c.ClientProxies[c.Leader-1].DropReply(5, "POST") // a client that retries soon learns the outcome
 				awaitEntries(c, 50)
 				r.RecordFault(rig.NodeName(c.Leader), "its replies are lost; then kill -9, and another node leads")
-				c.FailOverWithLostReplies()
+				failOverWithLostReplies(c)
 			}
 		}, "txns", "-what", what, "-clients", "6", "-ops", fmt.Sprint(r.Scaled(200)), "-for", fmt.Sprintf("%ds", r.Scaled(50)))
 	}
-	return rig.Cell{Column: "08", World: rig.Real, Expect: rig.Pass, Run: run, Checkers: []check.Checker{
-		rig.AnsweredWithoutFaults, checker, check.Versions,
+	return Cell{Column: "08", World: Real, Expect: Pass, Run: run, Checkers: []check.Checker{
+		guarantee.AnsweredWithoutFaults, checker, check.Versions,
 		check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 200}, Faults: []string{"its replies are lost"}}),
 	}}
 }
@@ -75,11 +76,17 @@ func awaitEntries(c *rig.Cluster, n uint64) {
 	})
 }
 
-func multiKey() rig.Scenario {
+func multiKey() Scenario {
 	const why = "Without a transaction, moving money from one key to another takes two commands, and anybody who looks in between sees the wrong total."
-	s := cases.MultiKeyCase()
-	s.Cells = append(forColumns([]string{"02", "03", "04"},
-		rig.Cell{World: rig.Real, Expect: rig.Fails, FixedBy: "08", Checker: "bank", Why: why, Run: s.Cells[0].Run, Checkers: s.Cells[0].Checkers}),
-		txnCell("transfers", check.Bank("acct-", 0, "faults", "quiet")))
-	return s
+	shared := cases.MultiKey()
+	return rowOf(shared, append(forColumns([]string{"02", "03", "04"},
+		Cell{World: Real, Expect: Fails, FixedBy: "08", Checker: "bank", Why: why, Run: shared.Run, Checkers: shared.Checkers}),
+		txnCell("transfers", check.Bank("acct-", 0, "faults", "quiet"))))
+}
+
+// failOverWithLostReplies loses the leader's replies and kills it. Once another node leads, it brings the old
+// leader back with its disk.
+func failOverWithLostReplies(c *rig.Cluster) {
+	c.AwaitLeader()
+	cases.DropRepliesAndKillLeader(c)
 }

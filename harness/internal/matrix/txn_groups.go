@@ -9,17 +9,21 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 )
 
-func prepareAndKill() rig.Scenario {
-	return rig.Scenario{
+func prepareAndKill() Scenario {
+	return Scenario{
 		Name:     "promise-and-kill",
 		Question: "Money moves between two groups. Clients die halfway, so do both leaders, and then a whole group goes down: is the total always right? Is anybody left waiting for the dead?",
-		Cells: []rig.Cell{{
-			Column: "08", World: rig.Real, Expect: rig.Pass, Groups: true, Bare: true, Run: prepareAndDie,
+		Cells: []Cell{{
+			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: prepareAndDie,
 			Checkers: []check.Checker{
-				rig.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
+				guarantee.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
 				check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 40, history.Scan: 3}, Faults: []string{"its replies are lost", "kill -9 between prepare and commit", "the whole group is away"}}),
 			},
 		}},
@@ -46,13 +50,13 @@ func prepareAndDie(r *rig.Run) {
 		for range r.Scaled(1) {
 			awaitEntries(a, 20)
 			r.RecordFault(a.Node(a.Leader).Name, "its replies are lost; then kill -9, and another node leads")
-			a.FailOverWithLostReplies()
+			failOverWithLostReplies(a)
 			for _, f := range a.ClientProxies {
 				f.DropReply(1<<20, "POST")
 			}
 			r.Await("b has prepared something", func() bool { return prepared(b) > 0 })
 			r.RecordFault(b.Node(b.Leader).Name, "kill -9 between prepare and commit, and another node leads")
-			b.ForceFailover()
+			cases.ForceFailover(b)
 			r.Await("the next leader knows of a prepared transaction", func() bool { return prepared(b) > 0 })
 			r.RecordFault("a", "the whole group is away for two seconds")
 			for i := range a.Nodes {
@@ -65,9 +69,9 @@ func prepareAndDie(r *rig.Run) {
 			}
 			a.AwaitLeader()
 		}
-	}, "txns", "-groups", r.ShardMapFile(), "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.Scaled(40)), "-for", fmt.Sprintf("%ds", r.Scaled(50)))
+	}, "txns", "-groups", shardMapFile(r), "-what", "both", "-clients", "6", "-ops", fmt.Sprint(r.Scaled(40)), "-for", fmt.Sprintf("%ds", r.Scaled(50)))
 	abandonPrepared(b)
-	r.StopsWhenAsked("blocked", b.Node(b.Leader).Process)
+	stopsWhenAsked(r, "blocked", b.Node(b.Leader).Process)
 }
 
 // abandonPrepared gets the cluster to prepare a transaction and then abandons it. Next, a transaction needs the
@@ -76,19 +80,19 @@ func abandonPrepared(c *rig.Cluster) {
 	answers := func(path, body string) func() bool {
 		return func() bool {
 			c.AwaitLeader()
-			return c.R.Send(rig.OpTimeout, rig.Request{Method: http.MethodPost, Path: path, Body: body}, c.Node(c.Leader).Addr).OK()
+			return c.R.Send(rig.OpTimeout, curl.Request{Method: http.MethodPost, Path: path, Body: body}, c.Node(c.Leader).Addr).OK()
 		}
 	}
 	c.R.Await("b prepares", answers("/part", `{"id": "T", "do": "prepare", "primary": "a", "txn": {"put": {"zoe": "1"}}}`))
 	began := time.Now()
 	err := c.R.Until("the transaction ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
 	c.R.ExitIfAborted()
-	c.R.ExpectInTime("blocked", err == nil, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), rig.ErrSuffix(err))
+	c.R.ExpectInTime("blocked", err == nil, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), excerpt.Suffix(err))
 }
 
 // prepared returns the number of transactions that are still prepared at the leader.
 func prepared(c *rig.Cluster) int {
 	var s struct{ Prepared int }
-	_ = c.GetJSON(c.Leader, "/status", &s) // no answer counts as none
+	_ = getJSON(c, c.Leader, "/status", &s) // no answer counts as none
 	return s.Prepared
 }

@@ -1,5 +1,8 @@
 // Package rig answers: how is one test run against real processes, whoever wrote them?
 //
 // It starts servers and clusters, drives clients, injects faults and records the history. It holds no test.
-// An Adapter says how a store is started: ours/matrix has one for our steps, and yours/suite one for a reader's.
+//
+// It has two sides. A test gets a Run, and from it a Server or a Cluster, and Workers. An Adapter knows how one
+// kind of store is started, and gets a Control. Package matrix has the adapter for our steps, and package
+// stages the adapter for a reader's store.
 package rig

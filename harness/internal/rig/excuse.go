@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
 )
 
 // A violation complains either of a wrong answer or of a missing one. A wrong answer is wrong on any
@@ -23,7 +24,7 @@ import (
 const minHoldUp = 250 * time.Millisecond
 
 // wait is a time in which an answer was due and did not come.
-type wait struct{ from, To time.Duration }
+type wait struct{ from, to time.Duration }
 
 // excuseIfStarved makes f inconclusive if it complains only of missing answers, and somebody was held
 // up while they were due. cause is the event that f reports, if f does not come from a checker.
@@ -41,20 +42,20 @@ func excuseIfStarved(h *history.History, f check.Finding, cause *history.Event, 
 
 	var held time.Duration
 	if cause == nil { // a checker's complaint may go back to any moment of the run
-		run := WholeRun(h)
-		harness, programs := HeldUp(h, run)
+		run := wholeRun(h)
+		harness, programs := heldUp(h, run)
 		held = harness
-		if programs > run.To/2 && !planned { // programs wait now and then on any machine
+		if programs > run.to/2 && !planned { // programs wait now and then on any machine
 			held += programs
 		}
 	}
 	for _, w := range waits {
 		// A leader that is held up is deposed a moment later, so a short wait looks further back.
-		harness, programs := HeldUp(h, wait{min(w.from, w.To-ClientTimeout), w.To})
+		harness, programs := heldUp(h, wait{min(w.from, w.to-ClientTimeout), w.to})
 		if planned {
 			programs = 0
 		}
-		if d := max(harness, programs); d > (w.To-w.from)/4 { // a hiccup does not explain a long wait
+		if d := max(harness, programs); d > (w.to-w.from)/4 { // a hiccup does not explain a long wait
 			held = max(held, d)
 		}
 	}
@@ -107,23 +108,23 @@ func waitBefore(e history.Event) wait {
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-func WholeRun(h *history.History) (run wait) {
+func wholeRun(h *history.History) (run wait) {
 	run.from = math.MinInt64 // a hold-up may have begun before the run's clock
 	for _, e := range h.Events {
-		run.To = max(run.To, time.Duration(e.At))
+		run.to = max(run.to, time.Duration(e.At))
 	}
 	return run
 }
 
-// HeldUp returns for how much of w the harness did not run, and for how much the programs did not.
+// heldUp returns for how much of w the harness did not run, and for how much the programs did not.
 // The two may cover the same time.
-func HeldUp(h *history.History, w wait) (harness, programs time.Duration) {
+func heldUp(h *history.History, w wait) (harness, programs time.Duration) {
 	for _, e := range h.Events {
 		if e.Kind != history.HeldUp {
 			continue
 		}
 		held := waitBefore(e)
-		during := max(0, min(held.To, w.To)-max(held.from, w.from))
+		during := max(0, min(held.to, w.to)-max(held.from, w.from))
 		if e.Node == "" {
 			harness += during
 		} else {
@@ -143,7 +144,7 @@ func unanswered(op history.Op) bool {
 // ShowsNoAnswer reports whether something that an assertion quotes is the lack of an answer. A
 // prompt 503 is an answer: its sender was running. It counts only if it says that another node is missing.
 func ShowsNoAnswer(quoted any) bool {
-	if a, ok := quoted.(Reply); ok && a.Err == nil {
+	if a, ok := quoted.(curl.Reply); ok && a.Err == nil {
 		unavailable := a.StatusCode == http.StatusServiceUnavailable && (a.Waited >= minHoldUp || missesPeer(a))
 		return unavailable || a.StatusCode == http.StatusGatewayTimeout
 	}
@@ -151,7 +152,7 @@ func ShowsNoAnswer(quoted any) bool {
 }
 
 // missesPeer reports whether one of our nodes has refused because it has not heard from another.
-func missesPeer(a Reply) bool {
+func missesPeer(a curl.Reply) bool {
 	var problem struct{ Code string }
 	return json.Unmarshal([]byte(a.Text), &problem) == nil && (problem.Code == "no-leader" || problem.Code == "not-yet")
 }

@@ -2,16 +2,15 @@ package rig
 
 import (
 	"runtime"
-	"slices"
 	"time"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/real"
 )
 
-// WatchStarvation records the times when the harness, or a program that it started, was ready to run but got
+// watchStarvation records the times when the harness, or a program that it started, was ready to run but got
 // no processor.
-func (r *Run) WatchStarvation() (stop func()) {
+func (r *Run) watchStarvation() (stop func()) {
 	const pulse, late, window = 10 * time.Millisecond, 100 * time.Millisecond, 250 * time.Millisecond
 	over, ended := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -36,7 +35,7 @@ func (r *Run) WatchStarvation() (stop func()) {
 				looked = looked.Add(d)
 				turns.Waited = max(turns.Waited, d-felt) // the harness counts too: it carries every message
 				felt = 0
-				if Starved(turns, d) {
+				if starved(turns, d) {
 					r.Rec.Event(history.Event{Kind: history.HeldUp, Node: "a program", Text: "did not run", Value: d.Seconds()})
 				}
 			}
@@ -52,10 +51,7 @@ func (r *Run) WatchStarvation() (stop func()) {
 // turnsSince returns how long the programs have run in all, and the longest that any of them has
 // waited. before holds each program's running totals, which turnsSince updates.
 func (r *Run) turnsSince(before map[*real.Process]real.Turns) (since real.Turns) {
-	r.Mu.Lock()
-	programs := slices.Clone(r.Procs)
-	r.Mu.Unlock()
-	for _, p := range programs {
+	for _, p := range r.tracked() {
 		if !p.Ended() {
 			now := p.Turns()
 			since.Ran += now.Ran - before[p].Ran
@@ -66,8 +62,8 @@ func (r *Run) turnsSince(before map[*real.Process]real.Turns) (since real.Turns)
 	return since
 }
 
-// Starved reports whether other work on the machine kept a program waiting for half of the time d.
+// starved reports whether other work on the machine kept a program waiting for half of the time d.
 // It blames other work only if the run's own programs used less than half of the processors.
-func Starved(turns real.Turns, d time.Duration) bool {
-	return (turns.Waited > d/2 || Overloaded()) && turns.Ran < d*time.Duration(runtime.NumCPU())/2
+func starved(turns real.Turns, d time.Duration) bool {
+	return (turns.Waited > d/2 || overloaded()) && turns.Ran < d*time.Duration(runtime.NumCPU())/2
 }

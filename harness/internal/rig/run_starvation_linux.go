@@ -1,4 +1,4 @@
 package rig
 
-// Overloaded is never needed on Linux, which says how long each program has waited.
-func Overloaded() bool { return false }
+// overloaded is never needed on Linux, which says how long each program has waited.
+func overloaded() bool { return false }

@@ -5,13 +5,11 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/real"
 )
 
@@ -38,21 +36,18 @@ type Worker struct {
 	// Only in a cluster:
 	KnownNodes []int  // the nodes that it knows, in the order it tries them; nil means all
 	Level      string // its read level; "" means the freshest
-	// writesUniqueKeys makes every fourth operation of mixedOps a write to a key that is never written again. So
-	// at the end, on every node, each of these writes is either found or missed.
-	writesUniqueKeys bool
 }
 
+// Name returns the name of the worker's process.
 func (w *Worker) Name() string { return fmt.Sprintf("client %d", w.N) }
 
 // worker returns a worker by its number.
 func (r *Run) worker(n int) *Worker {
-	r.Mu.Lock()
-	defer r.Mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for len(r.pool) <= n {
 		i := len(r.pool)
 		w := &Worker{R: r, N: i, Rand: rand.New(rand.NewPCG(r.Seed, uint64(100+i))), Rec: r.Rec.Client()}
-		_, w.writesUniqueKeys = r.OnlyCluster()
 		r.pool = append(r.pool, w)
 	}
 	r.pool[n].busy = true
@@ -61,8 +56,8 @@ func (r *Run) worker(n int) *Worker {
 
 // endPhase ends the worker's part in a phase. Its process stays.
 func (w *Worker) endPhase() {
-	w.R.Mu.Lock()
-	defer w.R.Mu.Unlock()
+	w.R.mu.Lock()
+	defer w.R.mu.Unlock()
 	w.busy = false
 }
 
@@ -75,8 +70,8 @@ func (w *Worker) Close() {
 
 // swapProcess replaces the worker's process with next and returns the old one.
 func (w *Worker) swapProcess(next *real.Client) *real.Client {
-	w.R.Mu.Lock()
-	defer w.R.Mu.Unlock()
+	w.R.mu.Lock()
+	defer w.R.mu.Unlock()
 	p := w.proc
 	w.proc = next
 	return p
@@ -84,8 +79,8 @@ func (w *Worker) swapProcess(next *real.Client) *real.Client {
 
 // Current returns the worker's process, or nil.
 func (w *Worker) Current() *real.Client {
-	w.R.Mu.Lock()
-	defer w.R.Mu.Unlock()
+	w.R.mu.Lock()
+	defer w.R.mu.Unlock()
 	return w.proc
 }
 
@@ -103,16 +98,34 @@ func (w *Worker) Client() *real.Client {
 		w.Close()
 		w.Rec = w.R.Rec.Client()
 	}
-	w.startSlack = w.R.Adapter.StartSlack()
-	p := w.R.LaunchClient(w.R.Sys.spec(w))
+	w.startSlack = w.R.Slack()
+	p := w.R.launchClient(w.R.adapter.ClientSpec(w, w.address()))
 	w.swapProcess(p)
 	w.procConfig = knows
 	return p
 }
 
+// address returns where the worker's client finds the store. In a cluster, that is w.KnownNodes. If that is nil, it is
+// all nodes of the first group, and the workers take turns as to which comes first.
+func (w *Worker) address() string {
+	switch {
+	case w.R.server != nil:
+		return w.R.server.Proxy(w.N).URL()
+	case w.R.clusters == nil:
+		return ""
+	}
+	c, among := w.R.clusters[0], w.KnownNodes
+	if among == nil {
+		for i := range c.Group.Nodes {
+			among = append(among, 1+(w.N+i)%c.Group.Nodes)
+		}
+	}
+	return c.Addresses(among...)
+}
+
 // Do asks for op and records it.
 func (w *Worker) Do(op history.Op) history.Op {
-	ctx, cancel := context.WithTimeout(w.R.Ctx, OpTimeout+w.R.Adapter.StartSlack())
+	ctx, cancel := context.WithTimeout(w.R.Ctx, OpTimeout+w.R.Slack())
 	defer cancel()
 	if op.Kind == history.Get || op.Kind == history.Scan {
 		op.Level = w.Level
@@ -145,26 +158,30 @@ func (w *Worker) Timeout() time.Duration {
 	if w.Impatient {
 		return 500 * time.Millisecond
 	}
-	return cmp.Or(w.R.Cell.Patience, ClientTimeout)
+	return cmp.Or(w.R.job.Patience, ClientTimeout)
 }
 
 // longWait is how long a failed operation must have waited to be a setback: nearly as long as its
 // client allows, and at least a second. A patient client may well sit out an election.
 func (w *Worker) longWait() time.Duration {
-	return max(time.Second, w.Timeout()-time.Second) + min(w.startSlack, w.R.Adapter.StartSlack())
+	return max(time.Second, w.Timeout()-time.Second) + min(w.startSlack, w.R.Slack())
 }
 
 // maxSetbacks is how many setbacks end a run, because its verdict will not get any better. A setback
 // is an operation that waited long and in vain, or a client that exited by itself.
 const maxSetbacks = 8
 
+// HadSetback reports whether any worker has had a setback so far.
+func (r *Run) HadSetback() bool { return r.setbacks.Load() > 0 }
+
 // countSetback counts one setback; see maxSetbacks.
 func (r *Run) countSetback() {
-	if r.Setbacks.Add(1) == maxSetbacks {
-		r.GiveUp(fmt.Errorf("the run was cut short after %d operations that waited in vain, or clients that ended by themselves", maxSetbacks))
+	if r.setbacks.Add(1) == maxSetbacks {
+		r.giveUp(fmt.Errorf("the run was cut short after %d operations that waited in vain, or clients that ended by themselves", maxSetbacks))
 	}
 }
 
+// Get reads a key.
 func (w *Worker) Get(key string) history.Op {
 	return w.Do(history.Op{Kind: history.Get, Key: key})
 }
@@ -174,16 +191,18 @@ func (w *Worker) Put(key, value string, cond *uint64) history.Op {
 	return w.Do(history.Op{Kind: history.Put, Key: key, Value: value, If: cond})
 }
 
+// Delete deletes a key; cond is as for Put.
 func (w *Worker) Delete(key string, cond *uint64) history.Op {
 	return w.Do(history.Op{Kind: history.Delete, Key: key, If: cond})
 }
 
+// Scan lists one page of the keys that begin with prefix.
 func (w *Worker) Scan(prefix, after string, limit int) history.Op {
 	return w.Do(history.Op{Kind: history.Scan, Key: prefix, After: after, Limit: limit})
 }
 
-// scanAll scans the whole store, page by page.
-func (w *Worker) scanAll() {
+// ScanAll scans the whole store, page by page.
+func (w *Worker) ScanAll() {
 	for after := ""; ; {
 		op := w.Scan("", after, 0)
 		if op.Outcome != history.OK || !op.More {
@@ -196,27 +215,15 @@ func (w *Worker) scanAll() {
 // HasMoreWork reports whether a worker that has finished done of its n operations must do another. After
 // n, it carries on at an easy pace for as long as faults are still to come.
 func (w *Worker) HasMoreWork(done, n int) bool {
-	staysBusy := feature.SharedFile.In(w.R.Cell.Column) // the faults of a shared file need a busy worker
-	if done >= n && w.R.FaultsPending.Load() && !staysBusy {
+	staysBusy := w.R.server == nil && w.R.clusters == nil // without a server, a fault needs a busy client to strike
+	if done >= n && w.R.FaultsPending() && !staysBusy {
 		w.R.Sleep(50 * time.Millisecond)
 	}
-	return w.R.Ctx.Err() == nil && (done < n || w.R.FaultsPending.Load())
+	return w.R.Ctx.Err() == nil && (done < n || w.R.FaultsPending())
 }
 
 // Value makes up a value that nobody has written before.
 func (w *Worker) Value() string {
 	w.ValuesMade++
 	return fmt.Sprintf("w%d-%d", w.N, w.ValuesMade) + strings.Repeat("+", w.Pad)
-}
-
-// KillClients kills the process of every worker.
-func (r *Run) KillClients() {
-	r.Mu.Lock()
-	workers := slices.Clone(r.pool)
-	r.Mu.Unlock()
-	for _, w := range workers {
-		if p := w.Current(); p != nil {
-			p.Kill()
-		}
-	}
 }

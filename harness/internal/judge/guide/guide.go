@@ -49,5 +49,3 @@ type Traits struct {
 // ScriptChecker is the checker of every question that is a script.
 const ScriptChecker = "script"
 
-// StillAsking begins a message about the progress of a long question. It is shown in a pipe, too.
-const StillAsking = "still asking: "

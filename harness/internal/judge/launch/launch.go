@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/real"
 )
 
@@ -20,7 +20,7 @@ func Run(ctx context.Context, args []string) (int, error) {
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
-	return run(ctx, args, []string{self, "client", "-keep", "--"}, os.Stdin, os.Stdout)
+	return run(ctx, args, program.KeeperOf([]string{self, "client"}), os.Stdin, os.Stdout)
 }
 
 // run is Run with a keeper for the nodes, which may be nil; see real.Spec.
@@ -37,7 +37,12 @@ empty. Ctrl-D ends them and deletes their data.`)
 	if err := cmdline.ParseFlags(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	if err := errors.Join(part.Check(*name), checkPort(*firstPort), checkCommand(fs.Args(), *workDir)); err != nil {
+	command := program.Command{Words: fs.Args(), Dir: *workDir}
+	if err := errors.Join(part.Check(*name), checkPort(*firstPort), command.Check("launch -part shards -- python3 main.py")); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	words, err := command.Prepare()
+	if err != nil {
 		return cmdline.ExitUsage, err
 	}
 
@@ -50,10 +55,7 @@ empty. Ctrl-D ends them and deletes their data.`)
 	defer cancel()
 	sh := &shell{ctx: ctx, world: real.NewWorld(ctx), out: out, dir: dir}
 	defer sh.world.Close()
-	sh.program = real.Spec{Path: fs.Arg(0), Args: fs.Args()[1:], Dir: *workDir, Keeper: keeper}
-	for _, variable := range part.Variables { // a node would inherit them
-		os.Unsetenv(variable)
-	}
+	sh.program = program.New(program.Config{Command: words, Keeper: keeper, Tell: sh.showWarning})
 
 	if err := sh.setUp(*name, *firstPort); err != nil {
 		return cmdline.ExitUsage, err
@@ -64,17 +66,6 @@ empty. Ctrl-D ends them and deletes their data.`)
 func checkPort(port int) error {
 	if port < 1024 || port > 65000 {
 		return fmt.Errorf("-port %d: choose one from 1024 to 65000", port)
-	}
-	return nil
-}
-
-// checkCommand refuses a command that cannot be started. In another folder, the first start finds that out.
-func checkCommand(command []string, workDir string) error {
-	if len(command) == 0 {
-		return errors.New("which program? Name it after two dashes: launch -part shards -- python3 main.py")
-	}
-	if _, err := exec.LookPath(command[0]); err != nil && workDir == "" {
-		return fmt.Errorf("there is no program %q to start: %w", command[0], errors.Unwrap(err))
 	}
 	return nil
 }

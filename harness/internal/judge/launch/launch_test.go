@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/ports"
 )
 
@@ -41,11 +42,11 @@ func dead(t *testing.T) string {
 
 func TestTheGatewayFindsTheLeader(t *testing.T) {
 	g := gateway{nodes: []string{dead(t), answering(t, 503, ""), answering(t, 412, "here")}}
-	a := g.ask(t.Context(), http.MethodPut, "/kv/k", nil, nil)
+	a := g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"})
 	assert.Equal(t, "412 here", fmt.Sprint(a.status, " ", string(a.body)))
 
 	g = gateway{nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 200, `{"Status":400}`)}}
-	assert.JSONEq(t, `{"Status":400}`, string(g.ask(t.Context(), http.MethodPost, "/rpc/SetMembers", nil, nil).body))
+	assert.JSONEq(t, `{"Status":400}`, string(g.ask(t.Context(), curl.Request{Method: http.MethodPost, Path: "/rpc/SetMembers"}).body))
 }
 
 func TestAValueIsNotTakenForAStatus(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+
+	"zeyrho/harness/internal/curl"
 )
 
 const (
@@ -81,7 +83,7 @@ func (l *load) increment(ctx context.Context, g *gateway) bool {
 	if !answered {
 		return false
 	}
-	a := g.ask(ctx, http.MethodPut, loadKey, condition, fmt.Append(nil, count+1))
+	a := g.ask(ctx, curl.Request{Method: http.MethodPut, Path: loadKey, Header: condition, Body: fmt.Sprint(count + 1)})
 	if a.status >= http.StatusMultipleChoices {
 		return false
 	}
@@ -90,15 +92,15 @@ func (l *load) increment(ctx context.Context, g *gateway) bool {
 }
 
 // read returns the count, and the condition under which it may be overwritten.
-func (l *load) read(ctx context.Context, g *gateway) (count int, condition http.Header, answered bool) {
-	switch a := g.ask(ctx, http.MethodGet, loadKey, nil, nil); a.status {
+func (l *load) read(ctx context.Context, g *gateway) (count int, condition string, answered bool) {
+	switch a := g.ask(ctx, curl.Request{Method: http.MethodGet, Path: loadKey}); a.status {
 	case http.StatusNotFound:
-		condition = http.Header{"If-None-Match": {"*"}}
+		condition = "If-None-Match: *"
 	case http.StatusOK:
 		count, _ = strconv.Atoi(string(a.body)) // anything else is 0, and so a loss
-		condition = http.Header{"If-Match": {a.header.Get("ETag")}}
+		condition = "If-Match: " + a.header.Get("ETag")
 	default:
-		return 0, nil, false
+		return 0, "", false
 	}
 	if count < l.highest && l.loss == "" {
 		l.loss = fmt.Sprintf("the count %d was acknowledged, and a later read found %d", l.highest, count)

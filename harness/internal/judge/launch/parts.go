@@ -19,11 +19,10 @@ func (sh *shell) setUp(name string, firstPort int) error {
 func (sh *shell) setUpShards(firstPort int) error {
 	var routes []string
 	for i, name := range []string{"a", "b", "c"} {
-		n := &node{name: name, port: firstPort + 1 + i, env: []string{"GROUP=" + name}}
-		sh.nodes = append(sh.nodes, n)
+		n := sh.addNode(name, firstPort+1+i, "GROUP="+name)
 		routes = append(routes, name+"="+n.addr())
 	}
-	sh.nodes = append(sh.nodes, &node{name: "map", port: firstPort, env: []string{"ROUTES=" + strings.Join(routes, ",")}})
+	sh.addNode("map", firstPort, "ROUTES="+strings.Join(routes, ","))
 	return sh.start(sh.nodes...)
 }
 
@@ -32,20 +31,19 @@ func (sh *shell) setUpMembers(firstPort int) (err error) {
 	const machines, members = 6, 3
 	var addrs []string
 	for id := 1; id <= machines; id++ {
-		n := &node{name: fmt.Sprint("n", id), port: firstPort + id}
+		n := sh.addNode(fmt.Sprint("n", id), firstPort+id, "MEMBERS=1,2,3")
+		n.ID, n.Peers = id, map[int]string{}
 		if n.link, err = sh.world.Proxy(""); err != nil {
 			return err
 		}
-		sh.nodes, addrs = append(sh.nodes, n), append(addrs, n.addr())
+		addrs = append(addrs, n.addr())
 	}
-	for i, n := range sh.nodes {
-		var peers []string
-		for j, peer := range sh.nodes {
-			if j != i {
-				peers = append(peers, fmt.Sprintf("%d=%s", j+1, peer.link.Addr()))
+	for _, n := range sh.nodes {
+		for _, peer := range sh.nodes {
+			if peer != n {
+				n.Peers[peer.ID] = peer.link.Addr()
 			}
 		}
-		n.env = []string{fmt.Sprint("ID=", i+1), "PEERS=" + strings.Join(peers, ","), "MEMBERS=1,2,3"}
 	}
 	if sh.gateway, err = openGateway(sh.ctx, firstPort, addrs); err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"golang.org/x/term"
 
+	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/real"
 )
 
@@ -20,8 +20,8 @@ import (
 type shell struct {
 	ctx     context.Context
 	world   *real.World
-	program real.Spec // what all nodes have in common
-	dir     string    // holds a folder for each node
+	program *program.Program
+	dir     string // holds a folder for each node
 	nodes   []*node
 	gateway *gateway // nil unless the nodes are one group
 	load    *load    // nil unless a client is writing
@@ -47,7 +47,6 @@ func (sh *shell) say(format string, args ...any) {
 func (sh *shell) readCommands(in io.Reader) error {
 	file, isFile := in.(*os.File)
 	interactive := isFile && term.IsTerminal(int(file.Fd()))
-	sh.awaitElections()
 	if interactive {
 		sh.showStatus()
 		sh.say("Use curl in another terminal. Type help for more; ctrl-D ends the nodes.")
@@ -101,7 +100,7 @@ func (sh *shell) obey(words []string) error {
 }
 
 func (sh *shell) killOrStart(verb, name string) error {
-	i := slices.IndexFunc(sh.nodes, func(n *node) bool { return n.name == name })
+	i := slices.IndexFunc(sh.nodes, func(n *node) bool { return n.Name == name })
 	if i < 0 {
 		return fmt.Errorf("there is no node %q; status lists them", name)
 	}
@@ -117,7 +116,6 @@ func (sh *shell) killOrStart(verb, name string) error {
 		if err := sh.start(n); err != nil {
 			return err
 		}
-		sh.awaitElections()
 		sh.say("%s listens at %s", name, n.addr())
 	}
 	return nil
@@ -142,22 +140,9 @@ func (sh *shell) showStatus() {
 		case n.process.Ended():
 			state = n.process.Exit().String()
 		}
-		sh.say("%-4s http://%s  %s", n.name, n.addr(), state)
+		sh.say("%-4s http://%s  %s", n.Name, n.addr(), state)
 	}
 	if sh.gateway != nil {
 		sh.say("http://%s passes each request on to the leader", sh.gateway.addr)
-	}
-}
-
-// awaitElections gives the running nodes a few seconds to stop answering 503, so that the first curl works.
-func (sh *shell) awaitElections() {
-	if sh.gateway != nil { // it waits by itself
-		return
-	}
-	for _, n := range sh.nodes {
-		if n.isRunning() {
-			alone := gateway{nodes: []string{n.addr()}}
-			alone.ask(sh.ctx, http.MethodGet, "/kv?limit=1", nil, nil)
-		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -21,29 +22,29 @@ import (
 // 05 to 07, without what is only our habit: a node that serves on its own, large values, a limit on the
 // size of DIR, snapshots and sessions.
 
-// AnyRaft returns the questions for any Raft. They need Yours.AnyRaft. Every other question relies on the first.
+// AnyRaft returns the questions for any Raft. They need Store.AnyRaft. Every other question relies on the first.
 func AnyRaft() []Level {
 	const wholeRaft = 7 // the stage that completes it
-	rules := conversationsQuestion(wholeRaft)
+	rules := conversationsTest(wholeRaft)
 	return []Level{
-		{"one node", inColumn(rig.YourNodes, messagesQuestion(), ifMessagesReadable(rules))},
-		{"replication", inColumn(rig.YourNodes,
-			smallHelloQuestion(), oneMapQuestion(), allDieQuestion(), leaderBurnsQuestion(replaceByElection),
-			followerReturnsQuestion(replaceByElection), onTheDisksQuestion(replaceByElection), farBehindQuestion(),
-			ifMessagesReadable(crashPointsQuestion(wholeRaft)),
+		{"one node", onCluster(messagesTest(), ifMessagesReadable(rules))},
+		{"replication", onCluster(
+			smallHelloTest(), oneMapTest(), allDieTest(), leaderBurnsTest(replaceByElection),
+			followerReturnsTest(replaceByElection), onTheDisksTest(replaceByElection), farBehindTest(),
+			ifMessagesReadable(crashPointsTest(wholeRaft)),
 		)},
-		{"failover", inColumn(rig.YourNodes,
-			leaderDiesQuestion(), splitQuestion(), leaderPausedQuestion(), ifEndpointExists("/sessions", lostReplyAndFailoverQuestion()),
-			forgottenVoteQuestion(), staleLogQuestion(), lateMessageQuestion(), figure8Question(), fiveNodesQuestion(),
+		{"failover", onCluster(
+			leaderDiesTest(), splitTest(), leaderPausedTest(), ifEndpointExists("/sessions", lostReplyAndFailoverTest()),
+			forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
 		)},
 	}
 }
 
 // ifMessagesReadable skips s if an earlier question has found that the store's messages cannot be read.
-func ifMessagesReadable(s rig.Scenario) rig.Scenario {
-	run := s.Cells[0].Run
-	s.Cells[0].Run = func(r *rig.Run) {
-		if yours(r).dialect.IsForeign() {
+func ifMessagesReadable(s Test) Test {
+	run := s.Run
+	s.Run = func(r *rig.Run) {
+		if adapterOf(r).dialect.IsForeign() {
 			skipUnreadableMessages(r)
 			return
 		}
@@ -52,12 +53,12 @@ func ifMessagesReadable(s rig.Scenario) rig.Scenario {
 	return s
 }
 
-// smallHelloQuestion is hello without its large value, which a Raft that sends its whole tail with every
+// smallHelloTest is hello without its large value, which a Raft that sends its whole tail with every
 // heartbeat may not commit in time.
-func smallHelloQuestion() rig.Scenario {
+func smallHelloTest() Test {
 	const large = "/kv/large"
-	s := helloQuestion()
-	s.Cells[0].Run = func(r *rig.Run) {
+	s := helloTest()
+	s.Run = func(r *rig.Run) {
 		runProbes(r, "hello", func(g *prober) []probe {
 			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return p.Path == large })
 		})
@@ -69,12 +70,12 @@ func smallHelloQuestion() rig.Scenario {
 // writesPastCut is how many writes a store gets before the judge expects it to have cut its log.
 const writesPastCut = 256
 
-// farBehindQuestion is long-gone with small values and without a limit on the disk.
-func farBehindQuestion() rig.Scenario {
+// farBehindTest is long-gone with small values and without a limit on the disk.
+func farBehindTest() Test {
 	const workers = 8
-	s := longGoneQuestion(replaceByElection)
-	s.Cells[0].Checkers = catchUpCheckers()
-	s.Cells[0].Run = func(r *rig.Run) {
+	s := longGoneTest(replaceByElection)
+	s.Checkers = catchUpCheckers()
+	s.Run = func(r *rig.Run) {
 		missed := watchForMessage(r.Cluster(), func(m *raftwatch.Call, _ raftwatch.Reply) bool { return m.Kind == raftwatch.InstallSnapshot })
 		catchUpAfterCut(r, replaceByElection, func() { r.Load("warm-up", workers, overwriteKeys(writesPastCut/workers, 0)) })
 		recordGapIfUnreadable(r.Cluster(), "a snapshot was sent")
@@ -87,41 +88,38 @@ func farBehindQuestion() rig.Scenario {
 
 // lacksSessions reports whether the store is one that may do without sessions, and does.
 func lacksSessions(r *rig.Run) bool {
-	if !yours(r).AnyRaft {
+	if !adapterOf(r).AnyRaft {
 		return false
 	}
-	a := r.CurlLeader(rig.Request{Method: http.MethodPost, Path: "/sessions"})
+	a := r.CurlLeader(curl.Request{Method: http.MethodPost, Path: "/sessions"})
 	return a.Err == nil && Lacks(a.StatusCode)
 }
 
 const messagesName = "messages"
 
-func messagesQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     messagesName,
-		Question: "Can the judge read what your nodes say to each other?",
-		Cells:    []rig.Cell{{Bare: true, StartsNothing: true, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)}}},
-		Traits:   guide.Traits{Prerequisite: true, RunsAlone: true},
+func messagesTest() Test {
+	return Test{
+		Name: messagesName,
+		Asks: "Can the judge read what your nodes say to each other?",
+		Bare: true, StartsNothing: true, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
+		Traits: guide.Traits{Prerequisite: true, RunsAlone: true},
 	}
 }
 
 // inferMap compares a cluster's messages with the map that the reader has given. It checks no rule: with a
 // wrong map, a right Raft would seem to break some.
 func inferMap(r *rig.Run) {
-	y := yours(r)
-	r.AddClusters()
-	c := r.Cluster()
+	a := adapterOf(r)
+	c := a.addClusters()[0]
 	sampler := wiretap.NewSampler(r.Ctx)
-	for i, n := range c.Nodes {
-		n.PeerConfig = linkThrough(c, sampler.Network, i+1)
-	}
+	linkThrough(c, sampler.Network)
 	for i := range c.Nodes { // one after another, since nothing is known yet about how the store starts
 		c.Start(i + 1)
 	}
 	provokeEveryMessage(c)
 	r.ExitIfAborted()
 
-	found := sampler.Infer(y.Map)
+	found := sampler.Infer(a.Map)
 	for _, text := range slices.Concat(found.Changes, found.Unreadable) {
 		r.Rec.Event(history.Event{Kind: cause.MapRemark, Text: text})
 	}
@@ -131,7 +129,7 @@ func inferMap(r *rig.Run) {
 		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "the messages need another map"})
 		return
 	case found.Unreadable != nil || sampler.HeardForeignProtocol():
-		y.dialect.SetForeign()
+		a.dialect.SetForeign()
 		skipUnreadableMessages(r)
 		return
 	}
@@ -171,8 +169,8 @@ func provokeEveryMessage(c *rig.Cluster) {
 	putAnywhere(c)
 }
 
-// putAnywhere asks one running node after another until one accepts a write, and makes that node c.leader.
-// It reports whether any did. Unlike awaitLeader, it needs no more of the protocol than a plain PUT.
+// putAnywhere asks one running node after another until one accepts a write, and makes that node c.Leader.
+// It reports whether any did. Unlike AwaitLeader, it needs no more of the protocol than a plain PUT.
 func putAnywhere(c *rig.Cluster) bool {
 	err := c.R.Until("a node accepts a write", func() bool {
 		for i, n := range c.Nodes {
@@ -187,5 +185,5 @@ func putAnywhere(c *rig.Cluster) bool {
 }
 
 func putSample(c *rig.Cluster, i int) bool {
-	return c.R.Curl(rig.Request{Method: http.MethodPut, Path: "/kv/seats", Body: "40"}, c.Node(i).Addr).OK()
+	return c.R.Curl(curl.Request{Method: http.MethodPut, Path: "/kv/seats", Body: "40"}, c.Node(i).Addr).OK()
 }

@@ -8,9 +8,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // On a disk that syncs at once, no write arrives during a sync, and there is nothing to share. So these
@@ -25,17 +27,16 @@ func slowDisks(c *rig.Cluster, sync time.Duration) {
 	}
 }
 
-// syncWatchingCells returns cells for a script that is skipped unless the nodes' syncs can be counted.
-func syncWatchingCells(script func(*rig.Cluster), checkers ...check.Checker) []rig.Cell {
-	cells := challengeCells(func(c *rig.Cluster) {
+// withSyncsCounted is withChallengeScript for a script that is skipped unless the nodes' syncs can be counted.
+func withSyncsCounted(t Test, script func(*rig.Cluster), checkers ...check.Checker) Test {
+	t.Power = true
+	return withChallengeScript(t, func(c *rig.Cluster) {
 		if syncCounts(c) == nil {
 			skipUncountedSyncs(c)
 			return
 		}
 		script(c)
 	}, checkers...)
-	cells[0].Power = true
-	return cells
 }
 
 // skipUncountedSyncs skips the question, and says why.
@@ -47,13 +48,12 @@ func skipUncountedSyncs(c *rig.Cluster) {
 	c.R.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Text: why})
 }
 
-func sharedSyncsQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "shared-syncs",
-		Question: "64 clients write at once: does every node make do with one sync for four writes?",
-		Cells:    syncWatchingCells(compareSyncs),
-		Hints:    guide.Hints{Challenge: "While one sync is under way, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
-	}
+func sharedSyncsTest() Test {
+	return withSyncsCounted(Test{
+		Name:  "shared-syncs",
+		Asks:  "64 clients write at once: does every node make do with one sync for four writes?",
+		Hints: guide.Hints{Challenge: "While one sync is under way, other writes arrive. They must be able to queue without the lock, and then share the next sync."},
+	}, compareSyncs)
 }
 
 // writeCost is what the writes of many clients have cost on the busiest node.
@@ -91,7 +91,7 @@ func measureConcurrentWrites(c *rig.Cluster, syncTakes time.Duration) writeCost 
 	before := syncCounts(c)
 	var acknowledged atomic.Int64
 	var clients sync.WaitGroup
-	for client, key := range rig.Keys(writerCount) {
+	for client, key := range workload.Keys(writerCount) {
 		clients.Go(func() {
 			asked := c.Leader
 			for i := range writesEach {
@@ -111,15 +111,13 @@ func measureConcurrentWrites(c *rig.Cluster, syncTakes time.Duration) writeCost 
 	return writeCost{int(acknowledged.Load()), mostSyncsSince(c, before)}
 }
 
-func loneClientQuestion() rig.Scenario {
-	cells := challengeCells(compareLatency)
-	cells[0].Power = true // which slows the disks down
-	return rig.Scenario{
-		Name:     "lone-client",
-		Question: "One client writes alone: is it served as quickly as by stage 08?",
-		Cells:    cells,
-		Hints:    guide.Hints{Challenge: "Do not wait for a batch to fill. Take whatever is there when the disk is free, even if that is one write."},
-	}
+func loneClientTest() Test {
+	return withChallengeScript(Test{
+		Name:  "lone-client",
+		Asks:  "One client writes alone: is it served as quickly as by stage 08?",
+		Power: true, // which slows the disks down
+		Hints: guide.Hints{Challenge: "Do not wait for a batch to fill. Take whatever is there when the disk is free, even if that is one write."},
+	}, compareLatency)
 }
 
 // compareLatency measures both stores in turns. Two runs of the same program differ, so a store counts
@@ -153,13 +151,12 @@ func timeOfWrite(c *rig.Cluster) time.Duration {
 	return median(took)
 }
 
-func syncFirstQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "sync-first",
-		Question: "One disk of a bare quorum hangs in a sync, and then the power fails: did any answer leave before that sync?",
-		Cells:    syncWatchingCells(stallEachDisk, check.Durable, rig.Linearizable, check.Versions, rig.AnsweredWithoutFaults),
-		Hints:    guide.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
-	}
+func syncFirstTest() Test {
+	return withSyncsCounted(Test{
+		Name:  "sync-first",
+		Asks:  "One disk of a bare quorum hangs in a sync, and then the power fails: did any answer leave before that sync?",
+		Hints: guide.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
+	}, stallEachDisk, check.Durable, guarantee.Linearizable, check.Versions, guarantee.AnsweredWithoutFaults)
 }
 
 // stallEachDisk leaves the leader one follower, and stalls first the leader's disk and then the

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -16,13 +17,12 @@ import (
 // twoTimeouts is how long a node may take to time out twice. It allows for timeouts of two seconds.
 const twoTimeouts = 5 * time.Second
 
-func returningNodeQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "returning-node",
-		Question: "A follower is cut off, times out, and comes back: does the leader keep its place?",
-		Cells:    challengeCells(rejoinTwice),
-		Hints:    guide.Hints{Challenge: "A node may raise its term only once it knows that it could win. And a node that hears from a leader has no reason to help replace it."},
-	}
+func returningNodeTest() Test {
+	return withChallengeScript(Test{
+		Name:  "returning-node",
+		Asks:  "A follower is cut off, times out, and comes back: does the leader keep its place?",
+		Hints: guide.Hints{Challenge: "A node may raise its term only once it knows that it could win. And a node that hears from a leader has no reason to help replace it."},
+	}, rejoinTwice)
 }
 
 // rejoinTwice has a follower come back from a network partition. Then it loses only the leader, while
@@ -40,7 +40,7 @@ func rejoinTwice(c *rig.Cluster) {
 
 	recordGapIfUnreadable(c, "the follower timed out")
 	term := currentTerm(c)
-	reconnect := c.FaultLinks("nothing arrives", []rig.NodeLink{{leader, away}, {away, leader}}, rig.Freeze)
+	reconnect := c.FaultLinks("nothing arrives", []rig.NodeLink{{From: leader, To: away}, {From: away, To: leader}}, rig.Freeze)
 	awaitTimeouts(c, away)
 	reconnect()
 	kept := r.PutOnce(rig.OpTimeout, c.Node(leader).Addr, "seats", "last") && currentTerm(c) == term
@@ -108,13 +108,12 @@ func awaitTimeouts(c *rig.Cluster, follower int) {
 	c.R.ExitIfAborted()
 }
 
-func lonelyLeaderQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "lonely-leader",
-		Question: "The leader hears from nobody: does it step down, so that clients and followers look elsewhere?",
-		Cells:    challengeCells(deafenLeader),
-		Hints:    guide.Hints{Challenge: "A leader needs a timer too: when did a quorum last answer it?"},
-	}
+func lonelyLeaderTest() Test {
+	return withChallengeScript(Test{
+		Name:  "lonely-leader",
+		Asks:  "The leader hears from nobody: does it step down, so that clients and followers look elsewhere?",
+		Hints: guide.Hints{Challenge: "A leader needs a timer too: when did a quorum last answer it?"},
+	}, deafenLeader)
 }
 
 // deafenLeader first cuts the leader off. The next leader can still be heard, but hears nothing.
@@ -164,13 +163,12 @@ func timeToStepDown(c *rig.Cluster) time.Duration {
 	return time.Since(began)
 }
 
-func twoSurvivorsQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "two-survivors",
-		Question: "One node has the longer log, another the later term, and the third is dead: is a leader ever elected?",
-		Cells:    challengeCells(leaveUnevenPair, check.Durable, rig.Linearizable),
-		Hints:    guide.Hints{Challenge: "Only the node with the longer log can win, and its term is behind. How does it learn that, if it never begins a real election?"},
-	}
+func twoSurvivorsTest() Test {
+	return withChallengeScript(Test{
+		Name:  "two-survivors",
+		Asks:  "One node has the longer log, another the later term, and the third is dead: is a leader ever elected?",
+		Hints: guide.Hints{Challenge: "Only the node with the longer log can win, and its term is behind. How does it learn that, if it never begins a real election?"},
+	}, leaveUnevenPair, check.Durable, guarantee.Linearizable)
 }
 
 // leaveUnevenPair gives the leader an entry that the others lack, and lets those two use up terms:

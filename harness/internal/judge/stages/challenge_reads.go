@@ -9,21 +9,21 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
 )
 
-func cheapReadsQuestion() rig.Scenario {
-	cells := challengeCells(compareReads)
-	cells[0].Power = true // which counts the syncs
-	return rig.Scenario{
-		Name:     "cheap-reads",
-		Question: "Clients only read: does the store append nothing, and sync nothing?",
-		Cells:    cells,
-		Hints:    guide.Hints{Challenge: "A read changes nothing, so it needs no entry. What it needs is proof that this node still led when the read arrived."},
-	}
+func cheapReadsTest() Test {
+	return withChallengeScript(Test{
+		Name:  "cheap-reads",
+		Asks:  "Clients only read: does the store append nothing, and sync nothing?",
+		Power: true, // which counts the syncs
+		Hints: guide.Hints{Challenge: "A read changes nothing, so it needs no entry. What it needs is proof that this node still led when the read arrived."},
+	}, compareReads)
 }
 
 // countedReads is how many reads cheap-reads makes. Every fourth is a list.
@@ -81,7 +81,7 @@ func costOfReads(c *rig.Cluster) (cost readCost) {
 			path = "/kv?limit=1"
 		}
 		began := time.Now()
-		answer := r.Send(rig.OpTimeout, rig.Request{Method: http.MethodGet, Path: path}, leader.Addr)
+		answer := r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: path}, leader.Addr)
 		took = append(took, time.Since(began))
 		if !answer.OK() && currentTerm(c) == term {
 			recordUnserved(r, "nothing is broken, but the leader answered GET %s with %s", path, answer)
@@ -103,13 +103,12 @@ func median(took []time.Duration) time.Duration {
 	return slices.Sorted(slices.Values(took))[len(took)/2]
 }
 
-func firstReadQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "first-read",
-		Question: "A new leader is asked to read before it has committed anything: does it show the last acknowledged write?",
-		Cells:    challengeCells(readFromNewLeader, rig.Linearizable),
-		Hints:    guide.Hints{Challenge: "A new leader has every committed entry, but does not know which those are until it has committed one of its own term. Nobody may ever write one for it."},
-	}
+func firstReadTest() Test {
+	return withChallengeScript(Test{
+		Name:  "first-read",
+		Asks:  "A new leader is asked to read before it has committed anything: does it show the last acknowledged write?",
+		Hints: guide.Hints{Challenge: "A new leader has every committed entry, but does not know which those are until it has committed one of its own term. Nobody may ever write one for it."},
+	}, readFromNewLeader, guarantee.Linearizable)
 }
 
 // readFromNewLeader restarts all nodes as soon as a write is acknowledged, so that the next leader has
@@ -146,13 +145,12 @@ func readFromNewLeader(c *rig.Cluster) {
 	r.ExpectInTime(challengeChecker, err == nil, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
 }
 
-func oldReplyQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "old-reply",
-		Question: "The replies to a leader's heartbeats are late, and it is replaced before they arrive: do they confirm a read?",
-		Cells:    challengeCells(confirmWithOldReplies, rig.Linearizable),
-		Hints:    guide.Hints{Challenge: "A reply shows that its sender followed when it got the request. So only the reply to a request that left after the read arrived can confirm that read."},
-	}
+func oldReplyTest() Test {
+	return withChallengeScript(Test{
+		Name:  "old-reply",
+		Asks:  "The replies to a leader's heartbeats are late, and it is replaced before they arrive: do they confirm a read?",
+		Hints: guide.Hints{Challenge: "A reply shows that its sender followed when it got the request. So only the reply to a request that left after the read arrived can confirm that read."},
+	}, confirmWithOldReplies, guarantee.Linearizable)
 }
 
 // confirmWithOldReplies makes several attempts, because the leader may have stopped waiting for a

@@ -15,12 +15,12 @@ import (
 )
 
 // Challenges returns what a store can be asked after the last chapter. A level's name is the
-// challenge's. The questions that measure something need Yours.Beside.
+// challenge's. The questions that measure something need Store.Beside.
 func Challenges() []Level {
 	return []Level{
-		{challenge.PreVote, inColumn(rig.YourNodes, returningNodeQuestion(), lonelyLeaderQuestion(), twoSurvivorsQuestion())},
-		{challenge.Reads, inColumn(rig.YourNodes, cheapReadsQuestion(), firstReadQuestion(), oldReplyQuestion())},
-		{challenge.GroupCommit, inColumn(rig.YourNodes, sharedSyncsQuestion(), loneClientQuestion(), syncFirstQuestion())},
+		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
+		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
+		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
 		{challenge.TwoPhaseCommit, scripted(sharding.TwoPhaseQuestions())},
 	}
 }
@@ -31,32 +31,32 @@ const Figure = "figure"
 // challengeChecker is the checker for whatever a challenge demands beyond right answers.
 const challengeChecker = "challenge"
 
-// challengeCells returns a cell that runs script on a cluster that has elected a leader.
-func challengeCells(script func(*rig.Cluster), checkers ...check.Checker) []rig.Cell {
-	run := func(r *rig.Run) {
+// withChallengeScript returns t, which runs script on a cluster that has elected a leader.
+func withChallengeScript(t Test, script func(*rig.Cluster), checkers ...check.Checker) Test {
+	t.Run = func(r *rig.Run) {
 		c := r.Cluster()
 		findLeader(c)
 		requireTraffic(c)
 		r.Rec.Phase("faults")
 		script(c)
 	}
-	return []rig.Cell{{Run: run, Checkers: append(checkers, check.Witness(challengeChecker))}}
+	t.Checkers = append(checkers, check.Witness(challengeChecker))
+	return t
 }
 
-// measureOnStage08 runs measure on a cluster of stage 08, as the current cell would run it on the reader's.
+// measureOnStage08 runs measure on a cluster of stage 08, as the current test would run it on the reader's.
 func measureOnStage08[T any](r *rig.Run, measure func(*rig.Cluster) T) (result T) {
-	yours := yours(r).Yours
-	yours.Command, yours.Dir = []string{yours.Beside}, filepath.Join(r.Dir, "stage-08")
-	yours.Map = mapping.Map{}
+	a := adapterOf(r)
+	reference := a.Store
+	reference.Command, reference.Dir, reference.Map = []string{a.Beside}, filepath.Join(r.Dir, "stage-08"), mapping.Map{}
 
 	measured := false
-	s := rig.Scenario{Name: "stage-08", Cells: challengeCells(func(c *rig.Cluster) {
+	t := withChallengeScript(Test{Name: "stage-08", Power: a.test.Power}, func(c *rig.Cluster) {
 		result = measure(c)
 		measured = true
 		c.R.Expect(challengeChecker, true, "it was measured")
-	})}
-	s.Cells[0].Power = r.Cell.Power
-	out := yours.NewRunner().Execute(r.Ctx, s, inColumn(rig.YourNodes, s)[0].Cells[0], r.Seed)
+	})
+	out := reference.NewRunner().Execute(r.Ctx, onCluster(t)[0], r.Seed)
 	if !measured {
 		r.Must(fmt.Errorf("stage 08 could not be measured for comparison: %s", check.All(out.Findings).Reason))
 	}

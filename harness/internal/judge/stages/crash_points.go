@@ -24,29 +24,29 @@ import (
 // recoveryChecker is the checker of those questions.
 const recoveryChecker = "recovery"
 
-func crashPointQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name: "crash-point", Question: "The power fails between any two calls to the disk: does the store start again, with every acknowledged write?",
-		Cells: crashPointCells(0, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
-			return j.AskServerCrashPoints(r.Ctx), nil
-		}),
-	}
+func crashPointTest() Test {
+	return withCrashPoints(Test{
+		Name: "crash-point",
+		Asks: "The power fails between any two calls to the disk: does the store start again, with every acknowledged write?",
+	}, 0, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
+		return j.AskServerCrashPoints(r.Ctx), nil
+	})
 }
 
-// crashPointsQuestion is crashPointQuestion for a node of three.
-func crashPointsQuestion(stage int) rig.Scenario {
-	return rig.Scenario{
-		Name: "crash-points", Question: "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
-		Cells: crashPointCells(stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
-			return j.AskCrashPoints(r.Ctx)
-		}),
+// crashPointsTest is crashPointTest for a node of three.
+func crashPointsTest(stage int) Test {
+	return withCrashPoints(Test{
+		Name:   "crash-points",
+		Asks:   "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
 		Traits: guide.Traits{RunsAlone: true},
-	}
+	}, stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
+		return j.AskCrashPoints(r.Ctx)
+	})
 }
 
-func crashPointCells(stage int, ask func(*rig.Run, raftrules.Judge) (raftrules.CrashResult, error)) []rig.Cell {
-	run := func(r *rig.Run) {
-		r.Must(os.MkdirAll(r.Dir, 0o755))
+// withCrashPoints returns t, in which ask holds the conversations of a stage with nodes whose disks are recorded.
+func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raftrules.CrashResult, error)) Test {
+	t.Run = func(r *rig.Run) {
 		if best, why := syncVisibility(r); best != sight.Power {
 			recordPowerStaysOn(r, why)
 			return
@@ -60,7 +60,9 @@ func crashPointCells(stage int, ask func(*rig.Run, raftrules.Judge) (raftrules.C
 		}
 		recordCrashResult(r, result)
 	}
-	return []rig.Cell{{Bare: true, StartsNothing: true, Power: true, Run: run, Checkers: []check.Checker{check.Witness(recoveryChecker)}}}
+	t.Checkers = []check.Checker{check.Witness(recoveryChecker)}
+	t.Bare, t.StartsNothing, t.Power = true, true, true
+	return t
 }
 
 // recordPowerStaysOn skips a question that needs a power failure.
@@ -70,7 +72,7 @@ func recordPowerStaysOn(r *rig.Run, why error) {
 
 func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	subject := "Your node"
-	if r.Cell.Column == rig.YourServer {
+	if adapterOf(r).test.Topology == nil {
 		subject = "Your store"
 	}
 	node, _ := result.Node.(*recordedNode)
@@ -127,9 +129,7 @@ func (n *recordedNode) Start(id int, peers map[int]string) (clients, nodes strin
 	n.recordsNext = false
 	clients, nodes, err = n.startWith(id, peers, func(spec *real.Spec) {
 		if records {
-			spec.Recording = path
-		} else {
-			spec.PowerDir = ""
+			spec.PowerDir, spec.Recording = n.dir, path
 		}
 	})
 	if records && err == nil {

@@ -3,7 +3,6 @@ package stages
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -13,18 +12,22 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
 
-// diskFullQuestion fills the disk in the middle of a write, leaving half of the write behind. The
+// diskFullTest fills the disk in the middle of a write, leaving half of the write behind. The
 // store may exit because of that, but it must start again once there is space.
-func diskFullQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name: "disk-full", Question: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
-		Cells: []rig.Cell{{Run: fillDisk, Checkers: []check.Checker{
-			rig.AnsweredWithoutFaults, check.Durable, check.Versions, rig.LivenessChecker(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
-		}}},
+func diskFullTest() Test {
+	return Test{
+		Name: "disk-full",
+		Asks: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
+		Run:  fillDisk,
+		Checkers: []check.Checker{
+			guarantee.AnsweredWithoutFaults, check.Durable, check.Versions, guarantee.Liveness(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
+		},
 	}
 }
 
@@ -41,7 +44,7 @@ func fillDisk(r *rig.Run) {
 func limitFileSize(r *rig.Run, s *rig.Server, size int) {
 	s.Kill()
 	s.FileLimitBlocks = size / 512
-	s.Launch(s.Addr)
+	s.Launch()
 	if comesUp(r, s) {
 		s.AwaitReady()
 		return
@@ -57,7 +60,7 @@ func limitFileSize(r *rig.Run, s *rig.Server, size int) {
 func comesUp(r *rig.Run, s *rig.Server) bool {
 	served := false
 	r.Until("", func() bool {
-		served = r.Curl(rig.Request{Method: http.MethodGet, Path: "/kv?limit=1"}, s.Addr).OK()
+		served = r.Curl(curl.Ping(), s.Addr).OK()
 		return served || s.Process.Ended()
 	})
 	r.ExitIfAborted()
@@ -66,17 +69,18 @@ func comesUp(r *rig.Run, s *rig.Server) bool {
 
 // noteRealFullDisk records that the disk is full without the harness's doing, if it is. Another run may have freed some
 // space since, so the store's word counts too: the harness's own limit gives another error.
-func noteRealFullDisk(r *rig.Run) {
+func (a *adapter) noteRealFullDisk() {
+	r := a.run
 	complains := func(p *real.Process) bool {
 		return strings.Contains(strings.ToLower(p.Stderr()), syscall.ENOSPC.Error())
 	}
-	if lacksSpace(r.Dir) || slices.ContainsFunc(r.Procs, complains) {
-		text := fmt.Sprintf("the disk that holds %s is full. Free some space, or name another folder with -dir", r.Runner.Dir)
+	if lacksSpace(r.Dir) || slices.ContainsFunc(r.Processes(), complains) {
+		text := fmt.Sprintf("the disk that holds %s is full. Free some space, or name another folder with -dir", a.Dir)
 		r.Rec.Event(history.Event{Kind: history.Note, Code: cause.DiskFull, Text: text})
 	}
 }
 
-// lacksSpace reports whether a file of the size of fileSizeLimit does not fit into dir.
+// lacksSpace reports whether a file of the size of cases.FileSizeLimit does not fit into dir.
 func lacksSpace(dir string) bool {
 	f, err := os.CreateTemp(dir, "space-")
 	if err == nil {

@@ -96,7 +96,7 @@ func putAndEndMidSync(c *rig.Cluster, key string, i int, how power.Ending, text 
 	var client sync.WaitGroup
 	client.Go(func() {
 		defer close(answered)
-		acknowledged = r.PutOnce(rig.OpTimeout+r.Adapter.StartSlack(), addr, key, key+strings.Repeat(".", size))
+		acknowledged = r.PutOnce(rig.OpTimeout+r.Slack(), addr, key, key+strings.Repeat(".", size))
 	})
 	r.Within(time.Second, "", func() bool { // a store may never sync
 		select {

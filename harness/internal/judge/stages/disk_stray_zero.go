@@ -10,16 +10,20 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 )
 
-// strayZeroQuestion damages a log of the kind that the pages describe. Only in such a log can one zero be told from
+// strayZeroTest damages a log of the kind that the pages describe. Only in such a log can one zero be told from
 // a torn write.
-func strayZeroQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name: "stray-zero", Question: "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
-		Cells: []rig.Cell{{Run: damageLog, Checkers: []check.Checker{rig.AnsweredWithoutFaults, check.Witness(damageChecker)}}},
+func strayZeroTest() Test {
+	return Test{
+		Name:     "stray-zero",
+		Asks:     "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
+		Run:      damageLog,
+		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Witness(damageChecker)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				damageChecker: "Only the end of a log can be torn. A sector that was never written is zeros up to its end, so a single zero is damage. Stop at a line that you cannot read: it may be an acknowledged write, and so may all the later ones.",
@@ -57,9 +61,9 @@ func damageLog(r *rig.Run) {
 	r.RecordFault("store", fmt.Sprintf("kill -9; byte %d of %s, in line %d of %d, becomes a zero", at, filepath.Base(path), line+1, len(lines)))
 
 	launchMayEnd(s)
-	var answer rig.Reply
+	var answer curl.Reply
 	err := r.Until("an answer or an exit", func() bool {
-		answer = r.Curl(rig.Request{Method: http.MethodGet, Path: "/kv/" + lastKey}, s.Addr)
+		answer = r.Curl(curl.Request{Method: http.MethodGet, Path: "/kv/" + lastKey}, s.Addr)
 		return s.Process.Ended() || answer.Err == nil && answer.StatusCode != http.StatusServiceUnavailable
 	})
 	if answer.Err != nil {
@@ -72,7 +76,8 @@ func damageLog(r *rig.Run) {
 
 // launchMayEnd starts a server that is allowed to exit.
 func launchMayEnd(s *rig.Server) {
-	spec := s.R.Adapter.ServerSpec(s, "", nil)
+	a := adapterOf(s.R)
+	spec := a.ServerSpec(s)
 	spec.MayEnd, spec.Prints = true, nil // its traceback is no mistake
-	s.Process = s.R.Launch(spec)
+	s.Process = a.run.Launch(spec)
 }

@@ -7,28 +7,28 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/internal/workload"
 )
 
-func fiveNodesQuestion() rig.Scenario {
+func fiveNodesTest() Test {
 	const workers = 4
-	return rig.Scenario{
+	return Test{
 		Name:     "five-nodes",
-		Question: "Five nodes, of which two are cut off and two die, on a network that loses, delays and repeats messages: do clients see one store?",
-		Cells: []rig.Cell{{
-			CustomTopology: topology.Single(5), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
-			Checkers: []check.Checker{rig.AnsweredWithoutFaults, check.Durable, rig.Linearizable, check.Versions, check.Once, rig.LivenessChecker(workers), check.Coverage(check.Need{OK: 60})},
-		}},
+		Asks:     "Five nodes, of which two are cut off and two die, on a network that loses, delays and repeats messages: do clients see one store?",
+		Topology: topology.Single(5), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
+		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Linearizable, check.Versions, check.Once, guarantee.Liveness(workers), check.Coverage(check.Need{OK: 60})},
 	}
 }
 
 // disruptFiveNodes replaces the leader twice while the network misbehaves. Each time, the other three
 // nodes are only just a quorum.
 func disruptFiveNodes(r *rig.Run, workers int) {
-	c, names := r.Cluster(), rig.Keys(4)
+	c, names := r.Cluster(), workload.Keys(4)
 	requireTraffic(c)
 	if !messagesReadable(c) {
 		skipUnreadableMessages(r)
@@ -39,7 +39,7 @@ func disruptFiveNodes(r *rig.Run, workers int) {
 	var heal func()
 	work := func(w *rig.Worker) {
 		w.Impatient = true
-		rig.MixedOps(30, names)(w)
+		workload.MixedOps(30, names)(w)
 	}
 	r.Load("faults", workers, work,
 		rig.Fault{Node: "network", Text: "from now on, messages are lost, delayed and repeated", Do: func() {

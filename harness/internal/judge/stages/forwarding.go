@@ -13,7 +13,7 @@ import (
 // This file finds the leader of a cluster that the reader wrote, even if its followers pass
 // requests on and so answer as if they led.
 
-// findLeader sets c.leader to the node that really leads. All nodes must be running and connected.
+// findLeader sets c.Leader to the node that really leads. All nodes must be running and connected.
 // If there is no telling, the run is inconclusive: a fault that hits a follower proves nothing.
 func findLeader(c *rig.Cluster) {
 	c.AwaitLeader()
@@ -25,7 +25,7 @@ func findLeader(c *rig.Cluster) {
 	}
 
 	a, b := c.Followers()
-	if c.R.Adapter.TermAsLeader(c, a) == 0 && c.R.Adapter.TermAsLeader(c, b) == 0 {
+	if !answersAsLeader(c.Node(a)) && !answersAsLeader(c.Node(b)) {
 		return
 	}
 	err := c.R.Within(rig.OpTimeout, "", func() bool {

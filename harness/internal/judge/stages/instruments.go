@@ -23,18 +23,20 @@ import (
 // starting. Package cause names them.
 
 // Without returns a runner that turns off one of the instruments that Blame returns.
-func Without(rn *rig.Runner, instrument string) *rig.Runner {
+func (rn *Runner) Without(instrument string) *Runner {
 	copied := *rn
-	copied.Disabled = append(slices.Clone(rn.Disabled), instrument)
+	copied.disabled = append(slices.Clone(rn.disabled), instrument)
 	return &copied
 }
 
-// Blame returns the instrument that made a store exit at its start in a run of c, or "" if none did.
+func (rn *Runner) isDisabled(instrument string) bool { return slices.Contains(rn.disabled, instrument) }
+
+// Blame returns the instrument that made a store exit at its start in a run of t, or "" if none did.
 // crowded says whether other runs were under way. None may be now.
 //
 // It repeats only that start, on the very same files. A store that cannot read what a rare crash has
 // left behind might well pass a second run, but it fails that start again.
-func Blame(rn *rig.Runner, ctx context.Context, c rig.Cell, out rig.Outcome, crowded bool) string {
+func (rn *Runner) Blame(ctx context.Context, t Test, out rig.Outcome, crowded bool) string {
 	i := slices.IndexFunc(out.History.Events, func(e history.Event) bool {
 		return (e.Code == cause.NotStarted || e.Code == cause.NotRestarted) && !e.Late
 	})
@@ -42,17 +44,17 @@ func Blame(rn *rig.Runner, ctx context.Context, c rig.Cell, out rig.Outcome, cro
 		return ""
 	}
 	failed := out.History.Events[i]
-	crowded = (crowded || c.Column == rig.YourNodes) && !rn.IsDisabled(cause.ConcurrentStarts)
-	filtered := c.Power && failed.Code == cause.NotStarted && !rn.IsDisabled(cause.SyscallFilter)
+	crowded = (crowded || t.Topology != nil) && !rn.isDisabled(cause.ConcurrentStarts)
+	filtered := t.Power && failed.Code == cause.NotStarted && !rn.isDisabled(cause.SyscallFilter)
 	if !crowded && !filtered {
 		return ""
 	}
 
 	dir := filepath.Join(out.Dir, failed.Node)
-	switch alone := startsAndStaysUp(rn, ctx, c, dir, 0); {
-	case alone && crowded && failsWhenStartedTogether(rn, ctx, c, filepath.Join(out.Dir, "crowd")):
+	switch alone := rn.startsAndStaysUp(ctx, t, dir, 0); {
+	case alone && crowded && rn.failsWhenStartedTogether(ctx, t, filepath.Join(out.Dir, "crowd")):
 		return cause.ConcurrentStarts
-	case !alone && filtered && startsAndStaysUp(Without(rn, cause.SyscallFilter), ctx, c, dir, 0):
+	case !alone && filtered && rn.Without(cause.SyscallFilter).startsAndStaysUp(ctx, t, dir, 0):
 		return cause.SyscallFilter
 	}
 	return ""
@@ -61,7 +63,7 @@ func Blame(rn *rig.Runner, ctx context.Context, c rig.Cell, out rig.Outcome, cro
 // failsWhenStartedTogether reports whether the store sometimes fails to start, without any files, if it
 // is started several times at once. A failed start may have repaired its files, so a second that works
 // proves too little.
-func failsWhenStartedTogether(rn *rig.Runner, ctx context.Context, c rig.Cell, dir string) bool {
+func (rn *Runner) failsWhenStartedTogether(ctx context.Context, t Test, dir string) bool {
 	const rounds, crowd = 5, 8
 	defer os.RemoveAll(dir)
 	var failed atomic.Bool
@@ -70,7 +72,7 @@ func failsWhenStartedTogether(rn *rig.Runner, ctx context.Context, c rig.Cell, d
 		for i := range crowd {
 			all.Go(func() {
 				time.Sleep(time.Duration(i*round) * 10 * time.Millisecond) // one start may have to meet the middle of another
-				if !startsAndStaysUp(rn, ctx, c, filepath.Join(dir, fmt.Sprint(round, "-", i)), i) {
+				if !rn.startsAndStaysUp(ctx, t, filepath.Join(dir, fmt.Sprint(round, "-", i)), i) {
 					failed.Store(true)
 				}
 			})
@@ -80,40 +82,42 @@ func failsWhenStartedTogether(rn *rig.Runner, ctx context.Context, c rig.Cell, d
 	return failed.Load()
 }
 
-// startsAndStaysUp reports whether the server or the node of c whose files are in dir starts, and goes
+// startsAndStaysUp reports whether the server or the node of t whose files are in dir starts, and goes
 // on running. Starts that take place at once must differ in number.
-func startsAndStaysUp(rn *rig.Runner, ctx context.Context, c rig.Cell, dir string, number int) bool {
+func (rn *Runner) startsAndStaysUp(ctx context.Context, t Test, dir string, number int) bool {
 	const name = "start"
 	run := func(r *rig.Run) {
-		s := loneServer(r, filepath.Base(dir))
+		a := adapterOf(r)
+		s := a.loneServer(filepath.Base(dir))
 		s.Dir = dir
-		s.Launch("")
-		yours(r).awaitStart(s)
+		s.Launch()
+		if _, err := a.program.Await(r.Ctx, &stateOf(s).Node, s.Process); err != nil {
+			a.reportFailedStart(s, err)
+		}
 		r.Sleep(300 * time.Millisecond) // it may listen first, and read its files then
 		r.Expect(name, !s.Process.Ended(), "it must keep running")
 	}
-	probe := rig.Cell{
-		Column: c.Column, World: rig.Real, Expect: rig.Pass, Bare: true, Run: run, Checkers: []check.Checker{check.Witness(name)},
-		CustomTopology: c.Topology(), Power: c.Power, StartsNothing: true,
+	probe := Test{
+		Name: name, Run: run, Checkers: []check.Checker{check.Witness(name)},
+		Topology: t.Topology, Power: t.Power, Bare: true, StartsNothing: true,
 	}
-	out := rn.Execute(ctx, rig.Scenario{Name: name}, probe, uint64(number))
+	out := rn.Execute(ctx, probe, uint64(number))
 	os.RemoveAll(out.Dir)
 	return check.All(out.Findings).Verdict == check.Pass
 }
 
 // loneServer returns the server, or the node of that name in a cluster whose other nodes are down. If
 // no node has that name, it returns the first.
-func loneServer(r *rig.Run, name string) *rig.Server {
-	r.AddClusters()
+func (a *adapter) loneServer(name string) *rig.Server {
 	var all []*rig.Server
-	for _, c := range r.Clusters {
+	for _, c := range a.addClusters() {
 		all = append(all, c.Nodes...)
 	}
 	if all == nil {
-		return r.NewServer(name)
+		return a.run.NewServer(name)
 	}
 	n := all[max(0, slices.IndexFunc(all, func(n *rig.Server) bool { return n.Name == name }))]
-	n.PeerConfig = r.Adapter.SetUpPeers(n.Cluster, n.ID)
+	a.linkWatched(n.Cluster)
 	return n
 }
 

@@ -2,7 +2,6 @@ package stages
 
 import (
 	"fmt"
-	"os"
 	"time"
 
 	"zeyrho/harness/check"
@@ -22,25 +21,22 @@ func Parts() []Level {
 	return []Level{{part.Members, scripted(membership.Questions())}, {part.Shards, scripted(sharding.Questions())}}
 }
 
-// scripted turns scripts into scenarios.
-func scripted(questions []script.Question) (all []rig.Scenario) {
-	for _, q := range questions {
-		all = append(all, inColumn(rig.YourNodes, rig.Scenario{
-			Name: q.Name, Question: q.Asks,
-			Cells: []rig.Cell{{
-				Bare: true, StartsNothing: true, Power: q.PowerFails,
-				Run:      func(r *rig.Run) { runScript(r, q) },
-				Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
-			}},
-			Traits: guide.Traits{IsScript: true, Piece: q.Piece, RunsAlone: q.RunsAlone},
-		})...)
+// scripted turns scripts into tests.
+func scripted(scripts []script.Question) (all []Test) {
+	for _, q := range scripts {
+		all = append(all, Test{
+			Name: q.Name, Asks: q.Asks,
+			Run:      func(r *rig.Run) { runScript(r, q) },
+			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
+			Traits:   guide.Traits{IsScript: true, Piece: q.Piece, RunsAlone: q.RunsAlone},
+			Bare:     true, StartsNothing: true, Power: q.PowerFails,
+		})
 	}
-	return all
+	return onCluster(all...)
 }
 
 // runScript runs a script, and records its story and its end.
 func runScript(r *rig.Run, q script.Question) {
-	r.Must(os.MkdirAll(r.Dir, 0o755))
 	lab := &scriptLab{r: r}
 	if q.PowerFails {
 		best, why := syncVisibility(r)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -19,7 +18,7 @@ type scriptLab struct {
 }
 
 func (l *scriptLab) Now() int64           { return l.r.Rec.Now() }
-func (l *scriptLab) Slack() time.Duration { return l.r.Adapter.StartSlack() }
+func (l *scriptLab) Slack() time.Duration { return l.r.Slack() }
 func (l *scriptLab) CutsPower() bool      { return l.cutsPower }
 func (l *scriptLab) Gap(what string)      { recordGap(l.r, what) }
 
@@ -32,7 +31,7 @@ func (l *scriptLab) Start(specs ...script.Spec) (started []script.Cluster) {
 		}
 		started = append(started, scriptCluster{rewire(c)})
 	}
-	startTogether(l.r, nodes)
+	adapterOf(l.r).startTogether(nodes)
 	return started
 }
 
@@ -43,33 +42,17 @@ func (l *scriptLab) newCluster(spec script.Spec) *rig.Cluster {
 		group.Members = group.Members[:spec.Members]
 		env = append(slices.Clone(env), group.MembersVariable())
 	}
-	c := rig.NewCluster(l.r, group)
+	a := adapterOf(l.r)
+	c := a.run.NewCluster(group)
 	for _, n := range c.Nodes {
-		n.Env = env
-		switch {
-		case spec.Members > 0:
-			n.PeerConfig = l.r.Adapter.SetUpPeers(c, n.ID)
-		case spec.Nodes > 1:
-			n.PeerConfig = linkThrough(c, nil, n.ID)
-		}
+		stateOf(n).Env = env
+	}
+	if spec.Members > 0 {
+		a.linkWatched(c)
+	} else {
+		linkThrough(c, nil)
 	}
 	return c
-}
-
-// startTogether starts nodes side by side, unless the store cannot bear that.
-func startTogether(r *rig.Run, nodes []*rig.Server) {
-	inTurn := r.Runner.IsDisabled(cause.ConcurrentStarts)
-	for _, n := range nodes {
-		n.Launch("")
-		if inTurn {
-			n.Cluster.AwaitReady(n.ID)
-		}
-	}
-	for _, n := range nodes {
-		if !inTurn {
-			n.Cluster.AwaitReady(n.ID)
-		}
-	}
 }
 
 // scriptCluster is a script.Cluster.
@@ -84,7 +67,7 @@ func (s scriptCluster) Start(ids ...int) {
 	for _, id := range ids {
 		nodes = append(nodes, s.c.Node(id))
 	}
-	startTogether(s.c.R, nodes)
+	adapterOf(s.c.R).startTogether(nodes)
 }
 
 func (s scriptCluster) DelayReplies(by time.Duration) {

@@ -9,37 +9,38 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/rig"
 )
 
 // The scenarios in this file cut the power of a reader's store while clients write. Where this machine
-// cannot do that, they fall back on try_disk_cache.go.
+// cannot do that, they fall back on disk_cache.go.
 
-func onTheDiskQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name: "on-the-disk", Question: "The power may fail right after an answer: is the change on the disk by then?",
-		Cells: diskCells(cutServersPower, expectServerSynced),
+func onTheDiskTest() Test {
+	return withPowerCuts(Test{
+		Name: "on-the-disk",
+		Asks: "The power may fail right after an answer: is the change on the disk by then?",
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"synced": "Writing to a file is not enough: call SYNC before you answer, for deletes as well as puts.",
 			},
 		},
-	}
+	}, cutServersPower, expectServerSynced)
 }
 
-// onTheDisksQuestion is onTheDiskQuestion for a cluster.
-func onTheDisksQuestion(replace leaderReplacement) rig.Scenario {
-	return rig.Scenario{
-		Name: "on-the-disks", Question: "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
-		Cells: diskCells(func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced),
-	}
+// onTheDisksTest is onTheDiskTest for a cluster.
+func onTheDisksTest(replace leaderReplacement) Test {
+	return withPowerCuts(Test{
+		Name: "on-the-disks",
+		Asks: "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
+	}, func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced)
 }
 
-// diskCells returns a cell that asks about the disk in the best way that this machine allows.
-func diskCells(cutPower func(*rig.Run), synced func(*rig.Run, history.Op, time.Time)) []rig.Cell {
-	run := func(r *rig.Run) {
+// withPowerCuts returns t, which asks about the disk in the best way that this machine allows.
+func withPowerCuts(t Test, cutPower func(*rig.Run), synced func(*rig.Run, history.Op, time.Time)) Test {
+	t.Run = func(r *rig.Run) {
 		switch best, why := syncVisibility(r); best {
 		case sight.Power:
 			cutPower(r)
@@ -50,17 +51,19 @@ func diskCells(cutPower func(*rig.Run), synced func(*rig.Run, history.Op, time.T
 			r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Text: why.Error()})
 		}
 	}
-	checkers := []check.Checker{check.Witness("synced"), check.Durable, rig.Linearizable, check.Versions, rig.AnsweredWithoutFaults}
-	return []rig.Cell{{Run: run, Checkers: checkers, Patience: rig.OpTimeout, Power: true}}
+	t.Checkers = []check.Checker{check.Witness("synced"), check.Durable, guarantee.Linearizable, check.Versions, guarantee.AnsweredWithoutFaults}
+	t.Patience, t.Power = rig.OpTimeout, true
+	return t
 }
 
 // syncVisibility returns how this run can find a missing sync, and why there is no better way.
 func syncVisibility(r *rig.Run) (sight.Sight, error) {
 	best, why := sight.In(r.Dir)
-	if yours, ok := r.Adapter.(*yoursAdapter); best == sight.Power && (!ok || yours.keeperCommand() == nil) {
+	a := adapterOf(r)
+	if best == sight.Power && a.program.Keeper == nil {
 		return sight.Cache, errors.New("the store has no keeper")
 	}
-	if best == sight.Power && r.Runner.IsDisabled(cause.SyscallFilter) {
+	if best == sight.Power && a.isDisabled(cause.SyscallFilter) {
 		return syncVisibilityWithoutFilter(r)
 	}
 	return best, why
@@ -71,7 +74,7 @@ func syncVisibility(r *rig.Run) (sight.Sight, error) {
 func cutServersPower(r *rig.Run) {
 	s := r.TheServer()
 	restart := func() {
-		s.Restart()
+		s.Start()
 		r.ReadBack("lone")
 	}
 
@@ -190,7 +193,7 @@ func stallDisk(r *rig.Run, atUnsafeSync bool, s *rig.Server, limit time.Duration
 	r.Within(limit, "", func() bool { return s.Process.Power.Stalled() || enough() }) // a store may never sync
 }
 
-// cutPower ends the servers. In a cell with power, every end is a power failure.
+// cutPower ends the servers. In a test with Power, every end is a power failure.
 func cutPower(r *rig.Run, servers ...*rig.Server) {
 	for _, s := range servers {
 		r.RecordFault(s.Name, "the power fails")

@@ -14,25 +14,18 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/excerpt"
-	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 )
-
-func helloQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name: "hello", Question: "Does it speak the protocol?",
-		Cells:  []rig.Cell{{Bare: true, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")}}},
-		Traits: guide.Traits{Prerequisite: true},
-	}
-}
 
 // probe is a request and a check of its answer. expectedIfWrong returns the right answer, or ""
 // if the actual one is right.
 type probe struct {
-	rig.Request
-	expectedIfWrong func(rig.Reply) string
+	curl.Request
+	expectedIfWrong func(curl.Reply) string
 }
 
 // runProbes asks one question after another, as somebody might with curl, and stops at the
@@ -78,7 +71,7 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 }
 
 // causeOf returns the cause that the status of a wrong answer names, or "".
-func causeOf(a rig.Reply) string {
+func causeOf(a curl.Reply) string {
 	switch {
 	case a.Err != nil:
 		return ""
@@ -97,38 +90,38 @@ func (g *prober) protocolProbes() []probe {
 	const seats, two, cheese = "/kv/seats", "/kv/a%20b", "/kv/k%C3%A4se"
 	large := strings.Repeat("0123456789", 1<<20/10)
 	return []probe{
-		{rig.Request{"GET", seats, "", ""}, func(a rig.Reply) string {
+		{curl.Request{Method: "GET", Path: seats}, func(a curl.Reply) string {
 			if a.StatusCode == 404 {
 				return ""
 			}
 			return "404 Not Found: nobody has written anything, and each run gets a new, empty DIR"
 		}},
-		{rig.Request{"PUT", seats, "40", ""}, g.expectWritten},
-		{rig.Request{"GET", seats, "", ""}, g.expectValue("40")},
-		{rig.Request{"PUT", seats, "39", "If-Match: LAST"}, g.expectWritten},
-		{rig.Request{"PUT", seats, "38", "If-Match: OLD"}, g.expectConflict},
-		{rig.Request{"DELETE", seats, "", "If-Match: OLD"}, g.expectConflict},
-		{rig.Request{"PUT", seats, "38", "If-None-Match: *"}, g.expectConflict},
-		{rig.Request{"GET", seats, "", ""}, g.expectValue("39")},
-		{rig.Request{"PUT", two, "two words", "If-None-Match: *"}, g.expectWritten},
-		{rig.Request{"GET", "/kv?limit=1", "", ""}, g.expectPage("a b", "dHdvIHdvcmRz", true)},
-		{rig.Request{"GET", "/kv?prefix=a&after=a", "", ""}, g.expectPage("a b", "dHdvIHdvcmRz", false)},
-		{rig.Request{"DELETE", two, "", ""}, g.expectWritten},
-		{rig.Request{"DELETE", two, "", ""}, hasStatus(404)},
-		{rig.Request{"DELETE", two, "", "If-Match: OLD"}, hasStatus(412, 404)}, // RFC 9110, section 13.2.1, asks for 404
-		{rig.Request{"PUT", cheese, "caf\xe9", ""}, g.expectWritten},
-		{rig.Request{"GET", cheese, "", ""}, g.expectValue("caf\xe9")},
-		{rig.Request{"GET", "/kv?prefix=k%C3%A4", "", ""}, g.expectPage("käse", "Y2Fm6Q==", false)},
-		{rig.Request{"PUT", seats, "", ""}, g.expectWritten},
-		{rig.Request{"GET", seats, "", ""}, g.expectValue("")},
-		{rig.Request{"PUT", "/kv/large", large, ""}, g.expectWritten},
-		{rig.Request{"GET", "/kv/large", "", ""}, g.expectValue(large)},
+		{curl.Request{Method: "PUT", Path: seats, Body: "40"}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: seats}, g.expectValue("40")},
+		{curl.Request{Method: "PUT", Path: seats, Body: "39", Header: "If-Match: LAST"}, g.expectWritten},
+		{curl.Request{Method: "PUT", Path: seats, Body: "38", Header: "If-Match: OLD"}, g.expectConflict},
+		{curl.Request{Method: "DELETE", Path: seats, Header: "If-Match: OLD"}, g.expectConflict},
+		{curl.Request{Method: "PUT", Path: seats, Body: "38", Header: "If-None-Match: *"}, g.expectConflict},
+		{curl.Request{Method: "GET", Path: seats}, g.expectValue("39")},
+		{curl.Request{Method: "PUT", Path: two, Body: "two words", Header: "If-None-Match: *"}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: "/kv?limit=1"}, g.expectPage("a b", "dHdvIHdvcmRz", true)},
+		{curl.Request{Method: "GET", Path: "/kv?prefix=a&after=a"}, g.expectPage("a b", "dHdvIHdvcmRz", false)},
+		{curl.Request{Method: "DELETE", Path: two}, g.expectWritten},
+		{curl.Request{Method: "DELETE", Path: two}, hasStatus(404)},
+		{curl.Request{Method: "DELETE", Path: two, Header: "If-Match: OLD"}, hasStatus(412, 404)}, // RFC 9110, section 13.2.1, asks for 404
+		{curl.Request{Method: "PUT", Path: cheese, Body: "caf\xe9"}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: cheese}, g.expectValue("caf\xe9")},
+		{curl.Request{Method: "GET", Path: "/kv?prefix=k%C3%A4"}, g.expectPage("käse", "Y2Fm6Q==", false)},
+		{curl.Request{Method: "PUT", Path: seats}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: seats}, g.expectValue("")},
+		{curl.Request{Method: "PUT", Path: "/kv/large", Body: large}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: "/kv/large"}, g.expectValue(large)},
 	}
 }
 
 // hasStatus accepts any of the statuses in want. The first is the one in the protocol.
-func hasStatus(want ...int) func(rig.Reply) string {
-	return func(a rig.Reply) string {
+func hasStatus(want ...int) func(curl.Reply) string {
+	return func(a curl.Reply) string {
 		if slices.Contains(want, a.StatusCode) {
 			return ""
 		}
@@ -139,7 +132,7 @@ func hasStatus(want ...int) func(rig.Reply) string {
 var etag = regexp.MustCompile(`^"[1-9][0-9]*"$`)
 
 // expectWritten expects a successful write with a higher version than the last.
-func (g *prober) expectWritten(a rig.Reply) string {
+func (g *prober) expectWritten(a curl.Reply) string {
 	const asked = "204 No Content, and the version in quotes, such as ETag: "
 	tag := a.Header.Get("ETag")
 	before, _ := strconv.Atoi(strings.Trim(g.lastETag, `"`))
@@ -155,12 +148,12 @@ func (g *prober) expectWritten(a rig.Reply) string {
 }
 
 // expectValue expects value, at the last version.
-func (g *prober) expectValue(value string) func(rig.Reply) string {
-	return func(a rig.Reply) string {
+func (g *prober) expectValue(value string) func(curl.Reply) string {
+	return func(a curl.Reply) string {
 		if a.StatusCode == 200 && a.Text == value && a.Header.Get("ETag") == g.lastETag {
 			return ""
 		}
-		text := fmt.Sprintf("200 OK, ETag: %s, as in the answer to the PUT, and the body %s", g.lastETag, rig.QuoteShort(value))
+		text := fmt.Sprintf("200 OK, ETag: %s, as in the answer to the PUT, and the body %s", g.lastETag, excerpt.Quote(value))
 		if len(a.Text) != len(value) {
 			text += fmt.Sprintf("; that is %d bytes, not %d", len(value), len(a.Text))
 		}
@@ -169,7 +162,7 @@ func (g *prober) expectValue(value string) func(rig.Reply) string {
 }
 
 // expectConflict expects a refusal because the condition does not hold.
-func (g *prober) expectConflict(a rig.Reply) string {
+func (g *prober) expectConflict(a curl.Reply) string {
 	v := strings.Trim(g.lastETag, `"`)
 	if a.StatusCode == 412 && (a.Header.Get("ETag") == g.lastETag || strings.Contains(a.Text, `"version":`+v)) {
 		return ""
@@ -178,8 +171,8 @@ func (g *prober) expectConflict(a rig.Reply) string {
 }
 
 // expectPage expects a page with one item.
-func (g *prober) expectPage(key, value string, more bool) func(rig.Reply) string {
-	return func(a rig.Reply) string {
+func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) string {
+	return func(a curl.Reply) string {
 		want := fmt.Sprintf(`{"items":[{"key":"%s","value":"%s","version":%s}],"more":%v}`, key, value, strings.Trim(g.lastETag, `"`), more)
 		var got, right any
 		if json.Unmarshal([]byte(a.Text), &got) == nil && json.Unmarshal([]byte(want), &right) == nil && reflect.DeepEqual(got, right) {
@@ -191,10 +184,10 @@ func (g *prober) expectPage(key, value string, more bool) func(rig.Reply) string
 
 // withProbesFirst makes a scenario begin with questions and end there if an answer is wrong. Between rounds
 // of questions, the store is killed and restarted.
-func withProbesFirst(checker string, s rig.Scenario, questions ...func(*prober) []probe) rig.Scenario {
-	run := s.Cells[0].Run
-	s.Cells[0].Checkers = rig.With([]check.Checker{check.Witness(checker)}, s.Cells[0].Checkers...)
-	s.Cells[0].Run = func(r *rig.Run) {
+func withProbesFirst(checker string, s Test, questions ...func(*prober) []probe) Test {
+	run := s.Run
+	s.Checkers = guarantee.With([]check.Checker{check.Witness(checker)}, s.Checkers...)
+	s.Run = func(r *rig.Run) {
 		if runProbes(r, checker, questions...) {
 			run(r)
 		}
@@ -206,19 +199,19 @@ func withProbesFirst(checker string, s rig.Scenario, questions ...func(*prober) 
 func (g *prober) sessionProbes() []probe {
 	const seats = "/kv/seats"
 	return []probe{
-		{rig.Request{"POST", "/sessions", "", ""}, g.expectSession},
-		{rig.Request{"PUT", seats, "40", "Idempotency-Key: SESSION/1"}, g.expectWritten},
-		{rig.Request{"PUT", seats, "39", "Idempotency-Key: SESSION/2"}, g.expectWritten},
-		{rig.Request{"PUT", seats, "39", "Idempotency-Key: SESSION/2"}, g.expectSameAnswer},
-		{rig.Request{"PUT", seats, "40", "Idempotency-Key: SESSION/1"}, hasStatus(409)},
-		{rig.Request{"PUT", seats, "41", "Idempotency-Key: nobody/1"}, hasStatus(410)},
-		{rig.Request{"GET", seats, "", ""}, g.expectValue("39")},
-		{rig.Request{"DELETE", seats, "", ""}, g.expectWritten},
+		{curl.Request{Method: "POST", Path: "/sessions"}, g.expectSession},
+		{curl.Request{Method: "PUT", Path: seats, Body: "40", Header: "Idempotency-Key: SESSION/1"}, g.expectWritten},
+		{curl.Request{Method: "PUT", Path: seats, Body: "39", Header: "Idempotency-Key: SESSION/2"}, g.expectWritten},
+		{curl.Request{Method: "PUT", Path: seats, Body: "39", Header: "Idempotency-Key: SESSION/2"}, g.expectSameAnswer},
+		{curl.Request{Method: "PUT", Path: seats, Body: "40", Header: "Idempotency-Key: SESSION/1"}, hasStatus(409)},
+		{curl.Request{Method: "PUT", Path: seats, Body: "41", Header: "Idempotency-Key: nobody/1"}, hasStatus(410)},
+		{curl.Request{Method: "GET", Path: seats}, g.expectValue("39")},
+		{curl.Request{Method: "DELETE", Path: seats}, g.expectWritten},
 	}
 }
 
 // expectSession expects a new session.
-func (g *prober) expectSession(a rig.Reply) string {
+func (g *prober) expectSession(a curl.Reply) string {
 	var got struct{ Session string }
 	if hasStatus(201, 200)(a) != "" || json.Unmarshal([]byte(a.Text), &got) != nil || got.Session == "" {
 		return `201 Created, and the body {"session":"NAME"}`
@@ -228,7 +221,7 @@ func (g *prober) expectSession(a rig.Reply) string {
 }
 
 // expectSameAnswer expects the same answer that the last write got.
-func (g *prober) expectSameAnswer(a rig.Reply) string {
+func (g *prober) expectSameAnswer(a curl.Reply) string {
 	if hasStatus(204, 200, 201)(a) == "" && a.Header.Get("ETag") == g.lastETag {
 		return ""
 	}
@@ -238,26 +231,26 @@ func (g *prober) expectSameAnswer(a rig.Reply) string {
 // txnProbes sends one transaction that must commit and one that must not.
 func (g *prober) txnProbes() []probe {
 	return []probe{
-		{rig.Request{"PUT", "/kv/alice", "100", ""}, g.expectWritten},
-		{rig.Request{"POST", "/txn", `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90"},"delete":["alice"]}`, ""}, g.expectCommitted},
-		{rig.Request{"GET", "/kv/alice", "", ""}, hasStatus(404)},
-		{rig.Request{"GET", "/kv/bob", "", ""}, g.expectValue("90")},
-		{rig.Request{"POST", "/txn", `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`, ""}, hasStatus(412)},
-		{rig.Request{"GET", "/kv/carol", "", ""}, hasStatus(404)},
+		{curl.Request{Method: "PUT", Path: "/kv/alice", Body: "100"}, g.expectWritten},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90"},"delete":["alice"]}`}, g.expectCommitted},
+		{curl.Request{Method: "GET", Path: "/kv/alice"}, hasStatus(404)},
+		{curl.Request{Method: "GET", Path: "/kv/bob"}, g.expectValue("90")},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`}, hasStatus(412)},
+		{curl.Request{Method: "GET", Path: "/kv/carol"}, hasStatus(404)},
 	}
 }
 
 // txnProbesAfterRestart asks what is left of those transactions after a restart.
 func (g *prober) txnProbesAfterRestart() []probe {
 	return []probe{
-		{rig.Request{"GET", "/kv/bob", "", ""}, g.expectValue("90")},
-		{rig.Request{"GET", "/kv/alice", "", ""}, hasStatus(404)},
-		{rig.Request{"DELETE", "/kv/bob", "", ""}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: "/kv/bob"}, g.expectValue("90")},
+		{curl.Request{Method: "GET", Path: "/kv/alice"}, hasStatus(404)},
+		{curl.Request{Method: "DELETE", Path: "/kv/bob"}, g.expectWritten},
 	}
 }
 
 // expectCommitted expects a transaction to commit with a higher version.
-func (g *prober) expectCommitted(a rig.Reply) string {
+func (g *prober) expectCommitted(a curl.Reply) string {
 	before, _ := strconv.ParseUint(strings.Trim(g.lastETag, `"`), 10, 64)
 	var got struct{ Version uint64 }
 	if a.StatusCode != 200 || json.Unmarshal([]byte(a.Text), &got) != nil || got.Version <= before {

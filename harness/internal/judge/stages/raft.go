@@ -8,19 +8,21 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // Each scenario in this file stages the one coincidence in which a classic mistake in Raft shows.
-// It steers elections by deciding whose log is ahead, and which messages arrive: see try_staging.go.
+// It steers elections by deciding whose log is ahead, and which messages arrive: see staging.go.
 
-// scriptedCell returns a cell that runs script on a cluster whose nodes all have the same log. moment is what
+// withRaftScript returns t, which runs script on a cluster whose nodes all have the same log. moment is what
 // the script brings about.
-func scriptedCell(moment string, script func(c *rig.Cluster, names []string)) []rig.Cell {
-	run := func(r *rig.Run) {
-		c, names := r.Cluster(), rig.Keys(4)
+func withRaftScript(t Test, moment string, script func(c *rig.Cluster, names []string)) Test {
+	t.Run = func(r *rig.Run) {
+		c, names := r.Cluster(), workload.Keys(4)
 		r.Load("warm-up", 1, overwriteKeys(len(names), 0))
 		requireTraffic(c)
 		watchWrites(c)
@@ -31,7 +33,8 @@ func scriptedCell(moment string, script func(c *rig.Cluster, names []string)) []
 		recordGapIfUnreadable(c, moment)
 		checkAfterHealing(r, 3, names...)
 	}
-	return []rig.Cell{{Run: run, Checkers: []check.Checker{check.Durable, rig.Linearizable, check.Versions, rig.AnsweredWithoutFaults, rig.LivenessChecker(3)}}}
+	t.Checkers = []check.Checker{check.Durable, guarantee.Linearizable, check.Versions, guarantee.AnsweredWithoutFaults, guarantee.Liveness(3)}
+	return t
 }
 
 // readAndWriteAt has a client that knows only the given nodes read and then write every key.
@@ -45,15 +48,13 @@ func readAndWriteAt(c *rig.Cluster, names []string, among ...int) {
 	})
 }
 
-func forgottenVoteQuestion() rig.Scenario {
-	cells := scriptedCell("a node was asked for its vote twice in one term", voteTwice)
-	cells[0].Power = true // a vote that was not synced is forgotten, too
-	return rig.Scenario{
-		Name:     "forgotten-vote",
-		Question: "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
-		Cells:    cells,
-		Hints:    guide.Hints{Rule: "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."},
-	}
+func forgottenVoteTest() Test {
+	return withRaftScript(Test{
+		Name:  "forgotten-vote",
+		Asks:  "A node is killed as soon as it has voted: does it vote again, for a different candidate?",
+		Power: true, // a vote that was not synced is forgotten, too
+		Hints: guide.Hints{Rule: "A node must remember that it voted, and for whom. Before it answers, write the term and the vote to a file and call SYNC."},
+	}, "a node was asked for its vote twice in one term", voteTwice)
 }
 
 // voteTwice has one node vote for a candidate. Before it hears from the winner again, it is killed.
@@ -83,13 +84,12 @@ func voteTwice(c *rig.Cluster, names []string) {
 	net.heal()
 }
 
-func staleLogQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "stale-log",
-		Question: "A deposed leader has the longest log, and its successor dies: does the right node take over?",
-		Cells:    scriptedCell("the node with the longest log asked for a vote", outgrowSuccessor),
-		Hints:    guide.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
-	}
+func staleLogTest() Test {
+	return withRaftScript(Test{
+		Name:  "stale-log",
+		Asks:  "A deposed leader has the longest log, and its successor dies: does the right node take over?",
+		Hints: guide.Hints{Rule: "A node may vote only for a log that is at least as up to date as its own. Compare the terms of the last entries first; the length counts only if they are equal. A node must also refuse entries from a leader of an earlier term."},
+	}, "the node with the longest log asked for a vote", outgrowSuccessor)
 }
 
 // outgrowSuccessor ends with two nodes: one has the longer log, the other the later one. The node
@@ -101,7 +101,7 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 	net := rewire(c)
 	net.connectOnly(a, b)
 	var writers sync.WaitGroup
-	for _, key := range rig.Keys(40)[len(names):] {
+	for _, key := range workload.Keys(40)[len(names):] {
 		writers.Go(func() { putAt(c, old, key, "in vain") })
 	}
 	writers.Wait()
@@ -132,13 +132,12 @@ func outgrowSuccessor(c *rig.Cluster, names []string) {
 	c.Start(successor)
 }
 
-func lateMessageQuestion() rig.Scenario {
-	return rig.Scenario{
-		Name:     "late-message",
-		Question: "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
-		Cells:    scriptedCell("entries were overtaken", overtakeMessage),
-		Hints:    guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
-	}
+func lateMessageTest() Test {
+	return withRaftScript(Test{
+		Name:  "late-message",
+		Asks:  "A message from the leader is overtaken by later ones, and arrives last: does the follower keep what it has acknowledged?",
+		Hints: guide.Hints{Rule: "Messages may arrive out of order. A follower may truncate its log only at a conflicting entry (same index, different term), never just because a message is shorter than its log."},
+	}, "entries were overtaken", overtakeMessage)
 }
 
 // overtakeMessage delivers an old message after the leader has died, so that nobody can repair the
@@ -151,7 +150,7 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 	c.Node(third).Kill()
 
 	r.RecordFault(rig.NodeName(old), "one of its messages to "+rig.NodeName(follower)+" is held back")
-	deliver := holdBackEntries(c, rig.NodeLink{old, follower}, large)
+	deliver := holdBackEntries(c, rig.NodeLink{From: old, To: follower}, large)
 	r.Load("faults", 1, func(w *rig.Worker) {
 		w.KnownNodes = []int{old, follower}
 		if w.Put("large", check.MakeValue(w.N, 1, large), nil).Outcome != history.OK {
@@ -169,13 +168,12 @@ func overtakeMessage(c *rig.Cluster, names []string) {
 	c.Start(old)
 }
 
-func figure8Question() rig.Scenario {
-	return rig.Scenario{
-		Name:     "figure-8",
-		Question: "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
-		Cells:    scriptedCell("an entry of an earlier term reached a quorum", overwriteOnQuorum),
-		Hints:    guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
-	}
+func figure8Test() Test {
+	return withRaftScript(Test{
+		Name:  "figure-8",
+		Asks:  "A leader copies an entry of an earlier term to a quorum, and is replaced: has it applied an entry that is overwritten?",
+		Hints: guide.Hints{Rule: "An entry of an earlier term can be overwritten even if a quorum has it (figure 8 of the Raft paper). A leader may commit by counting only an entry of its own term. A follower must also compare terms, not just indexes, and drop the entries that conflict."},
+	}, "an entry of an earlier term reached a quorum", overwriteOnQuorum)
 }
 
 // overwriteOnQuorum plays figure 8 of the Raft paper with three nodes. The first leader's entry x
@@ -202,7 +200,7 @@ func overwriteOnQuorum(c *rig.Cluster, names []string) {
 	putAt(c, second, y, "only at "+rig.NodeName(second))
 
 	// A request from a client would add an entry of the new term, and commit x for good.
-	awaitCopy(c, rig.NodeLink{first, third})
+	awaitCopy(c, rig.NodeLink{From: first, To: third})
 	if missed() {
 		recordGap(r, "the leader did not copy its entry of an earlier term before it was cut off again")
 	}
@@ -254,8 +252,8 @@ func (w wiring) connectOnly(a, b int) {
 			w.cutOnce(link)
 		}
 	}
-	w.repair(rig.NodeLink{a, b})
-	w.repair(rig.NodeLink{b, a})
+	w.repair(rig.NodeLink{From: a, To: b})
+	w.repair(rig.NodeLink{From: b, To: a})
 }
 
 // cutOnce cuts a link unless it is cut already.

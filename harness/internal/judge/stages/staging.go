@@ -10,9 +10,9 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// This file stages the moments that the scripts of try_raft.go need, message by message. A moment
+// This file stages the moments that the scripts of raft.go need, message by message. A moment
 // that does not come about makes the run inconclusive. For a store whose messages cannot be read, each
-// function falls back on its twin in try_staging_bytes.go, and the script records a gap.
+// function falls back on its twin in staging_bytes.go, and the script records a gap.
 
 // messagesReadable reports whether the harness understands what the nodes say to each other.
 func messagesReadable(c *rig.Cluster) bool { return tap(c) != nil && tap(c).MessagesReadable() }
@@ -171,7 +171,7 @@ func holdBackEntries(c *rig.Cluster, link rig.NodeLink, size int) (deliver func(
 	var held, answered atomic.Bool
 	released := make(chan struct{})
 	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
-		if (rig.NodeLink{m.From, m.To}) != link || len(m.Entries) == 0 || held.Swap(true) {
+		if (rig.NodeLink{From: m.From, To: m.To}) != link || len(m.Entries) == 0 || held.Swap(true) {
 			return wiretap.Fate{}
 		}
 		return wiretap.Fate{Abandon: true, Hold: released, OnReply: func(reply raftwatch.Reply) {
@@ -193,7 +193,7 @@ func holdBackEntries(c *rig.Cluster, link rig.NodeLink, size int) (deliver func(
 func electInSilence(c *rig.Cluster, a, b int, cutOff func()) int {
 	if !messagesReadable(c) {
 		cutOff()
-		return awaitHeartbeats(c, rig.NodeLink{a, b}, rig.NodeLink{b, a}).From
+		return awaitHeartbeats(c, rig.NodeLink{From: a, To: b}, rig.NodeLink{From: b, To: a}).From
 	}
 
 	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
@@ -220,7 +220,7 @@ func awaitCopy(c *rig.Cluster, link rig.NodeLink) {
 	var accepted atomic.Int32
 	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
 		return wiretap.Fate{OnReply: func(reply raftwatch.Reply) {
-			if (rig.NodeLink{m.From, m.To}) == link && m.FromLeader() && reply.Success {
+			if (rig.NodeLink{From: m.From, To: m.To}) == link && m.FromLeader() && reply.Success {
 				accepted.Add(1)
 			}
 		}}

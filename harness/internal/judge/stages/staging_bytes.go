@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/real"
 )
 
-// This file stages the moments of try_staging.go for a store whose messages cannot be read. It sees
+// This file stages the moments of staging.go for a store whose messages cannot be read. It sees
 // only how many bytes pass, so it cannot tell whether a moment has come about.
 
 func killVoterByBytes(c *rig.Cluster, net wiring) vote {
@@ -20,7 +20,7 @@ func killVoterByBytes(c *rig.Cluster, net wiring) vote {
 
 	answers := bytesSent(c, voter, first)
 	startWhenAskedByBytes(c, voter, first, 1)
-	c.Links[rig.NodeLink{first, voter}].Delay(real.ToServer, 50*time.Millisecond) // time to kill the voter
+	c.Links[rig.NodeLink{From: first, To: voter}].Delay(real.ToServer, 50*time.Millisecond) // time to kill the voter
 	r.Within(rig.OpTimeout, "", func() bool { return bytesSent(c, voter, first) > answers })
 	r.Sleep(10 * time.Millisecond) // the vote arrives
 	r.RecordFault(rig.NodeName(voter), "the voter is killed as soon as it has voted for "+rig.NodeName(first))
@@ -33,7 +33,7 @@ func killVoterByBytes(c *rig.Cluster, net wiring) vote {
 // to reach it in the given number of elections. So the candidate asks long before the voter's own
 // timer runs out.
 func startWhenAskedByBytes(c *rig.Cluster, voter, candidate, elections int) {
-	link := c.Links[rig.NodeLink{candidate, voter}]
+	link := c.Links[rig.NodeLink{From: candidate, To: voter}]
 	link.Freeze()
 	link.Break()
 	before := link.Accepted()
@@ -79,5 +79,5 @@ func awaitHeartbeats(c *rig.Cluster, links ...rig.NodeLink) rig.NodeLink {
 
 // bytesSent returns how much one node has said to another, whichever of them made the connection.
 func bytesSent(c *rig.Cluster, from, to int) int64 {
-	return c.Links[rig.NodeLink{from, to}].Carried(real.ToServer) + c.Links[rig.NodeLink{to, from}].Carried(real.ToClient)
+	return c.Links[rig.NodeLink{From: from, To: to}].Carried(real.ToServer) + c.Links[rig.NodeLink{From: to, To: from}].Carried(real.ToClient)
 }

@@ -18,8 +18,8 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes/mutant"
-	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
 
@@ -139,7 +139,7 @@ func (j *judge) failedQuestion(dir string) (name string, found []finding, err er
 	}
 	for _, q := range questions(j.subject) {
 		if h, asked := histories[q.Name]; asked {
-			if found := violations(q.Cells[0], h); len(found) > 0 {
+			if found := violations(q, h); len(found) > 0 {
 				return q.Name, found, nil
 			}
 		}
@@ -173,14 +173,14 @@ func readHistories(dir string) (map[string]history.History, error) {
 
 // violations returns what the checkers find in h. To learn which findings are only late, it judges h
 // again as if the machine had stood still all along: the judge excuses exactly those.
-func violations(cell rig.Cell, h history.History) (all []finding) {
+func violations(test stages.Test, h history.History) (all []finding) {
 	const wholeRun = time.Hour
 	starved := h
 	starved.Events = append(slices.Clone(h.Events), history.Event{
 		Kind: history.HeldUp, Text: "the harness did not run", At: int64(wholeRun), Value: 2 * wholeRun.Seconds(),
 	})
-	unexcused := cell.Judge(&starved)
-	for _, f := range cell.Judge(&h) {
+	unexcused := test.Judge(&starved)
+	for _, f := range test.Judge(&h) {
 		if f.Verdict != check.Violation {
 			continue
 		}

@@ -16,8 +16,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes/mutant"
-	"zeyrho/harness/internal/rig"
 )
 
 func chosen(t *testing.T, flags string) (names string) {
@@ -59,7 +59,7 @@ func TestTheWeeklyRunTakesEveryMutantOnce(t *testing.T) {
 }
 
 func TestAMissingAnswerIsLateAndAWrongOneIsNot(t *testing.T) {
-	cell := rig.Cell{Checkers: []check.Checker{check.Witness("hello")}}
+	cell := stages.Test{Checkers: []check.Checker{check.Witness("hello")}}
 	for _, isLate := range []bool{false, true} {
 		h := history.History{Events: []history.Event{{Kind: history.Broken, At: 1, Node: "hello", Text: "no", Late: isLate}}}
 		assert.Equal(t, []finding{{Checker: "hello", Late: isLate}}, violations(cell, h), fmt.Sprint("late: ", isLate))

@@ -9,7 +9,6 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes/mutant"
-	"zeyrho/harness/internal/rig"
 )
 
 // allQuestions in place of a question's name asks for a full run: the whole stage, or all pieces of a part.
@@ -30,26 +29,26 @@ var likelyQuestions = map[string][]string{
 }
 
 // partQuestions returns the questions that a part adds, in the order of its pieces. The stage adds none.
-func partQuestions(subject mutant.Subject) []rig.Scenario {
+func partQuestions(subject mutant.Subject) []stages.Test {
 	for _, level := range stages.Parts() {
 		if level.Name == subject.Part {
-			return level.Scenarios
+			return level.Tests
 		}
 	}
 	return nil
 }
 
 // questions returns all that a subject can be asked, in the order in which the judge asks it.
-func questions(subject mutant.Subject) (all []rig.Scenario) {
-	levels, _ := stages.Chapters(mutant.Stage)
+func questions(subject mutant.Subject) (all []stages.Test) {
+	levels, _ := stages.UpTo(mutant.Stage)
 	for _, level := range levels {
-		all = append(all, level.Scenarios...)
+		all = append(all, level.Tests...)
 	}
 	return append(all, partQuestions(subject)...)
 }
 
 func isQuestion(subject mutant.Subject, name string) bool {
-	return slices.ContainsFunc(questions(subject), func(q rig.Scenario) bool { return q.Name == name })
+	return slices.ContainsFunc(questions(subject), func(q stages.Test) bool { return q.Name == name })
 }
 
 // questionFlags returns the flags with which harness try asks a subject one question, or allQuestions.
@@ -80,7 +79,7 @@ func singleQuestions(subject mutant.Subject, m mutant.Mutant, finders map[string
 // byNeighbours orders a part's questions, so that no part needs a table such as likelyQuestions. First come
 // those that have found the most mutants in m's function, and then in its file. The others follow in the
 // order of the page, beginning at the likeliest, since the next piece often refines the same code.
-func byNeighbours(all []rig.Scenario, m mutant.Mutant, finders map[string]string) (names []string) {
+func byNeighbours(all []stages.Test, m mutant.Mutant, finders map[string]string) (names []string) {
 	function, _, _ := strings.Cut(m.Name, ":")
 	inFunction, inFile := map[string]int{}, map[string]int{}
 	for name, question := range finders {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/excerpt"
 )
 
@@ -46,8 +47,8 @@ func (a Answer) String() string { return a.text }
 func noAnswer(err error) Answer { return Answer{text: "no answer (" + excerpt.Line(err.Error()) + ")"} }
 
 // readAnswer interprets the response to q.
-func readAnswer(q Request, resp *http.Response, body []byte) Answer {
-	a := Answer{Status: resp.StatusCode, Body: string(body), text: fmt.Sprint(resp.StatusCode)}
+func readAnswer(q Request, resp curl.Reply) Answer {
+	a := Answer{Status: resp.StatusCode, Body: resp.Text, text: fmt.Sprint(resp.StatusCode)}
 	a.Version, _ = strconv.Atoi(strings.Trim(resp.Header.Get("ETag"), `"`)) // 0 if there is none
 	var err error
 	switch {

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
+
+	"zeyrho/harness/internal/curl"
 )
 
 const (
@@ -19,8 +19,6 @@ const (
 	electionLimit = 10 * time.Second
 	// leastPatience is how long an answer is awaited even when time is almost up.
 	leastPatience = 100 * time.Millisecond
-	// longestAnswer is how many bytes of an answer are read.
-	longestAnswer = 16 << 20
 )
 
 // notAsked is the answer once the script is over. It has no line, so a story ends with the request that went wrong.
@@ -101,23 +99,11 @@ func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) Answer
 	if addr == "" {
 		return noAnswer(errors.New("the node is down"))
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, limit)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, q.method, "http://"+addr+q.path, strings.NewReader(q.body))
-	if err != nil {
-		return noAnswer(err)
+	reply := s.client.SendWithin(s.ctx, limit, curl.Request{Method: q.method, Path: q.path, Body: q.body, Header: q.header()}, addr)
+	if reply.Err != nil {
+		return noAnswer(shorten(reply.Err))
 	}
-	req.Header = q.header()
-	resp, err := s.client.Do(req)
-	if err != nil {
-		return noAnswer(reword(err))
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, longestAnswer))
-	if err != nil {
-		return noAnswer(reword(err))
-	}
-	a := readAnswer(q, resp, body)
+	a := readAnswer(q, reply)
 	if a.IsDefinite() {
 		g.leader.Store(int64(node))
 	}
@@ -136,15 +122,12 @@ func (s *Script) AskNode(g *Group, node int, q Request, limit time.Duration) Ans
 	return a
 }
 
-// reword shortens an error of the HTTP client.
-func reword(err error) error {
-	if wrapped, ok := errors.AsType[*url.Error](err); ok {
-		err = wrapped.Err
-	}
+// shorten makes the error of a request fit into a line of the story.
+func shorten(err error) error {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return errors.New("none came in time")
-	case errors.Is(err, context.Canceled), errors.Is(err, io.EOF):
+	case errors.Is(err, context.Canceled), errors.Is(err, curl.ErrClosed):
 		return errors.New("the connection was closed")
 	}
 	return err

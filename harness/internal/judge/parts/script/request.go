@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/curl"
 )
 
 // Request is something to ask a group.
@@ -141,20 +143,20 @@ func (q Request) About(topic string) Request {
 	return q
 }
 
-func (q Request) header() http.Header {
-	header := http.Header{}
+func (q Request) header() string {
+	var lines []string
 	switch {
 	case q.ifVersion == nil:
 	case *q.ifVersion == 0:
-		header.Set("If-None-Match", "*")
+		lines = append(lines, "If-None-Match: *")
 	default:
-		header.Set("If-Match", fmt.Sprintf(`"%d"`, *q.ifVersion))
+		lines = append(lines, fmt.Sprintf(`If-Match: "%d"`, *q.ifVersion))
 	}
 	if q.idempotencyKey != "" {
-		header.Set("Idempotency-Key", q.idempotencyKey)
+		lines = append(lines, "Idempotency-Key: "+q.idempotencyKey)
 	}
 	if q.method == http.MethodPost {
-		header.Set("Content-Type", "application/json")
+		lines = append(lines, curl.JSONHeader)
 	}
-	return header
+	return strings.Join(lines, "\n")
 }

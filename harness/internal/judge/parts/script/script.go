@@ -9,11 +9,12 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"zeyrho/harness/internal/curl"
 )
 
 // Question is a script, and what the judge says about it.
@@ -35,7 +36,7 @@ type Script struct {
 	ctx    context.Context // ends with the first failure
 	cancel context.CancelFunc
 	lab    Lab
-	client *http.Client
+	client *curl.Client
 
 	mu      sync.Mutex
 	story   []*Line
@@ -66,14 +67,14 @@ type Failure struct {
 func New(ctx context.Context, lab Lab, seed uint64) *Script {
 	s := &Script{Rand: rand.New(rand.NewPCG(seed, 0)), lab: lab}
 	s.ctx, s.cancel = context.WithCancel(ctx)
-	s.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}}
+	s.client = curl.New()
 	return s
 }
 
 // Close ends the requests that are still under way.
 func (s *Script) Close() {
 	s.cancel()
-	s.client.CloseIdleConnections()
+	s.client.Close()
 }
 
 // Context returns a context that ends when the script fails or is closed.

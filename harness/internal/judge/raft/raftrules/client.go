@@ -3,13 +3,13 @@ package raftrules
 import (
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -36,7 +36,7 @@ func (r *request) failed() bool    { return r.status() != 0 && !r.succeeded() }
 func (c *conversation) sendClientRequest(method, key, value string) *request {
 	ctx, hangUp := context.WithCancel(c.ctx)
 	r := &request{began: time.Now(), hangUp: hangUp}
-	name, url := raftwatch.NodeName(c.nodeID), "http://"+c.clients+"/kv/"+key
+	name, addr := raftwatch.NodeName(c.nodeID), c.clients
 	what := method
 	if key != usualKey {
 		what += fmt.Sprintf(" of %q", key)
@@ -46,13 +46,13 @@ func (c *conversation) sendClientRequest(method, key, value string) *request {
 	}
 	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + what})
 	c.tasks.Go(func() {
-		status, _, err := c.exchange(ctx, method, url, value)
-		if err != nil {
+		a := c.client.Send(ctx, curl.Request{Method: method, Path: "/kv/" + key, Body: value}, addr)
+		if a.Err != nil {
 			r.httpStatus.Store(hungUp)
 			return
 		}
-		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", what, status)})
-		r.httpStatus.Store(int64(status))
+		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", what, a.StatusCode)})
+		r.httpStatus.Store(int64(a.StatusCode))
 	})
 	return r
 }
@@ -99,21 +99,4 @@ func (c *conversation) retryWrite(write *request) *request {
 		return c.put()
 	}
 	return write
-}
-
-func (c *conversation) exchange(ctx context.Context, method, url, body string) (status int, answer []byte, err error) {
-	r, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
-	if err != nil {
-		return 0, nil, err
-	}
-	if method == http.MethodPost {
-		r.Header.Set("Content-Type", "application/json")
-	}
-	response, err := c.client.Do(r)
-	if err != nil {
-		return 0, nil, err
-	}
-	defer response.Body.Close()
-	answer, err = io.ReadAll(io.LimitReader(response.Body, maxBodySize))
-	return response.StatusCode, answer, err
 }

@@ -1,12 +1,14 @@
 package raftrules
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
 	"slices"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -223,5 +225,10 @@ func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
 func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
 	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
 	defer cancel()
-	return c.exchange(ctx, http.MethodPost, "http://"+c.nodes+raftwatch.Path+string(m.Kind), string(c.encodeRequest(from, m)))
+	q := curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(m.Kind), Body: string(c.encodeRequest(from, m)), Header: curl.JSONHeader}
+	a := c.client.Send(ctx, q, c.nodes)
+	if a.Err != nil {
+		return 0, nil, cmp.Or(ctx.Err(), a.Err)
+	}
+	return a.StatusCode, []byte(a.Text), nil
 }

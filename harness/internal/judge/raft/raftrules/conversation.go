@@ -3,13 +3,13 @@ package raftrules
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"runtime"
 	"strings"
 	"sync"
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -33,7 +33,7 @@ type conversation struct {
 	ctx        context.Context
 	cancel     func()
 	rec        *history.Recorder
-	client     http.Client
+	client     *curl.Client
 	tasks      sync.WaitGroup // the played nodes' servers, and clients
 	skipsQueue bool           // others wait for it, so it does not wait to be admitted
 
@@ -61,10 +61,7 @@ func (s *session) newConversation(ctx context.Context) *conversation {
 	c.loses = nothing
 	s.begun.Add(1)
 	c.ctx, c.cancel = context.WithCancel(ctx)
-	c.client = http.Client{
-		Transport:     s.network,
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
+	c.client = curl.Over(s.network).WithoutRedirects()
 	return c
 }
 

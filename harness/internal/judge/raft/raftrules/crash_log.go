@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -177,9 +178,13 @@ func (l *leaderLog) awaitLatestSnapshot(c *recordedConversation) {
 
 // requestUntilServed repeats a client's request until it succeeds, or the conversation ends. It returns the answer's body.
 func (c *conversation) requestUntilServed(method, path, body string) []byte {
-	for url := "http://" + c.clients + path; c.ctx.Err() == nil; time.Sleep(pollInterval) {
-		if status, answer, err := c.exchange(c.ctx, method, url, body); err == nil && status/100 == 2 {
-			return answer
+	q := curl.Request{Method: method, Path: path, Body: body}
+	if method == http.MethodPost {
+		q.Header = curl.JSONHeader
+	}
+	for addr := c.clients; c.ctx.Err() == nil; time.Sleep(pollInterval) {
+		if a := c.client.Send(c.ctx, q, addr); a.OK() {
+			return []byte(a.Text)
 		}
 	}
 	return nil

@@ -1,0 +1,152 @@
+// Package curl answers: how does the harness send one request to a store, and quote it in a verdict?
+//
+// Every request that a test makes up by itself goes through a Client. Workloads use step 03's client instead,
+// because they need its sessions and retries.
+package curl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"syscall"
+	"time"
+
+	"zeyrho/harness/internal/excerpt"
+)
+
+// Request is a request as you would type it for curl.
+type Request struct {
+	Method, Path string
+	Body         string
+	Header       string // extra headers, one on each line, such as `If-Match: "3"`
+}
+
+// JSONHeader is the header of a request whose body is JSON.
+const JSONHeader = "Content-Type: application/json"
+
+// Ping returns a read that every store can answer and that changes nothing.
+func Ping() Request { return Request{Method: http.MethodGet, Path: "/kv?limit=1"} }
+
+// String returns the curl command for q, assuming that the store listens on port 7070.
+func (q Request) String() string {
+	command := "curl -i"
+	if q.Method != http.MethodGet {
+		command += " -X " + q.Method
+	}
+	command += fmt.Sprintf(" 'http://127.0.0.1:7070%s'", q.Path)
+	for line := range strings.Lines(q.Header) {
+		command += fmt.Sprintf(" -H '%s'", strings.TrimSpace(line))
+	}
+	if q.Method == http.MethodPut || q.Method == http.MethodPost {
+		command += " -d " + excerpt.Word(q.Body)
+	}
+	return command
+}
+
+// Reply is what came back: an answer, or an error that says why there is none.
+type Reply struct {
+	*http.Response
+	Text   string
+	Err    error
+	Waited time.Duration // since the request was first sent
+}
+
+// OK reports whether the server did what it was asked.
+func (a Reply) OK() bool { return a.Err == nil && a.StatusCode < 300 }
+
+// String describes the reply in one line.
+func (a Reply) String() string {
+	if a.Err != nil {
+		return "nothing: " + a.Err.Error()
+	}
+	text := excerpt.Line(a.Status)
+	if tag := a.Header.Get("ETag"); tag != "" {
+		text += ", ETag: " + excerpt.Line(tag)
+	}
+	if a.Text != "" {
+		text += ", and the body " + excerpt.Quote(a.Text)
+	}
+	return text
+}
+
+// Client sends requests. It is safe for concurrent use, and ignores any HTTP proxy in the environment.
+type Client struct{ http http.Client }
+
+// New returns a client that keeps its connections open and follows redirects. Close it when done.
+func New() *Client { return Over(&http.Transport{MaxIdleConnsPerHost: 16}) }
+
+// OneShot returns a client that opens a new connection for each request, as curl does.
+func OneShot() *Client { return Over(&http.Transport{DisableKeepAlives: true}) }
+
+// Over returns a client that sends its requests through transport and follows redirects.
+func Over(transport http.RoundTripper) *Client { return &Client{http.Client{Transport: transport}} }
+
+// WithoutRedirects returns a client like c that takes a redirect for the answer.
+func (c *Client) WithoutRedirects() *Client {
+	copied := *c
+	copied.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return &copied
+}
+
+// Close closes the connections that are idle.
+func (c *Client) Close() { c.http.CloseIdleConnections() }
+
+// LongestAnswer is how many bytes of an answer are read. The longest right one is a full page of a
+// list, at about 13 MiB.
+const LongestAnswer = 16 << 20
+
+// SendWithin is Send, and waits no longer than limit.
+func (c *Client) SendWithin(ctx context.Context, limit time.Duration, q Request, addr string) Reply {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	return c.Send(ctx, q, addr)
+}
+
+// Send sends q to addr, once, and waits for the whole answer.
+func (c *Client) Send(ctx context.Context, q Request, addr string) Reply {
+	began := time.Now()
+	req, err := http.NewRequestWithContext(ctx, q.Method, "http://"+addr+q.Path, strings.NewReader(q.Body))
+	if err != nil {
+		return Reply{Err: err}
+	}
+	for line := range strings.Lines(q.Header) {
+		name, value, _ := strings.Cut(line, ":")
+		req.Header.Add(name, strings.TrimSpace(value))
+	}
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return Reply{Err: reword(err)}
+	}
+	defer resp.Body.Close()
+
+	body, err := io.ReadAll(io.LimitReader(resp.Body, LongestAnswer+1))
+	if len(body) > LongestAnswer {
+		return Reply{Err: fmt.Errorf("the answer began with %s and went on for more than %d MiB; no answer in the protocol is that long", excerpt.Line(resp.Status), LongestAnswer>>20)}
+	}
+	if errors.Is(err, context.DeadlineExceeded) && resp.ContentLength < 0 && resp.TransferEncoding == nil {
+		err = fmt.Errorf("the answer began with %s but never ended; it needs a Content-Length, or the server must close the connection after it", excerpt.Line(resp.Status))
+	}
+	return Reply{resp, string(body), excerpt.Error(err), time.Since(began)}
+}
+
+// ErrClosed is the error of a request whose connection was closed before any answer.
+var ErrClosed = errors.New("the connection was closed before an answer came (a server that means to close it must say Connection: close in the previous answer)")
+
+// reword rewords an error from net/http for somebody who is writing a server.
+func reword(err error) error {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
+		err = wrapped.Err
+	}
+	closedWhileIdle := strings.Contains(err.Error(), "closed idle") // net/http does not export that error
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded)
+	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), closedWhileIdle:
+		return ErrClosed
+	}
+	return excerpt.Error(err)
+}

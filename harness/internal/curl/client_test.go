@@ -1,0 +1,69 @@
+package curl
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/history"
+)
+
+func serve(t *testing.T, handler http.HandlerFunc) (addr string) {
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
+}
+
+func TestEveryLineOfTheHeaderIsSentAndQuoted(t *testing.T) {
+	addr := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, r.Header.Get("If-Match"), " ", r.Header.Get("Idempotency-Key"))
+	})
+	q := Request{Method: http.MethodPut, Path: "/kv/k", Body: "v", Header: "If-Match: \"3\"\r\nIdempotency-Key: s:1/2"}
+	assert.Equal(t, `"3" s:1/2`, OneShot().Send(t.Context(), q, addr).Text)
+	assert.Equal(t, `curl -i -X PUT 'http://127.0.0.1:7070/kv/k' -H 'If-Match: "3"' -H 'Idempotency-Key: s:1/2' -d v`, q.String())
+}
+
+func TestAMissingAnswerHasAnErrorThatCanBeCompared(t *testing.T) {
+	hangsUp := serve(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	assert.ErrorIs(t, OneShot().Send(t.Context(), Ping(), hangsUp).Err, ErrClosed)
+
+	silent := serve(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	assert.ErrorIs(t, OneShot().SendWithin(t.Context(), time.Millisecond, Ping(), silent).Err, context.DeadlineExceeded)
+}
+
+func TestARedirectIsFollowedUnlessTheClientIsToldOtherwise(t *testing.T) {
+	leader := serve(t, func(http.ResponseWriter, *http.Request) {})
+	follower := serve(t, http.RedirectHandler("http://"+leader, http.StatusTemporaryRedirect).ServeHTTP)
+	assert.Equal(t, http.StatusOK, OneShot().Send(t.Context(), Ping(), follower).StatusCode)
+	assert.Equal(t, http.StatusTemporaryRedirect, OneShot().WithoutRedirects().Send(t.Context(), Ping(), follower).StatusCode)
+}
+
+func TestOnlyAnAnswerOfTheProtocolIsRecordedAsKnown(t *testing.T) {
+	addr := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/kv/there":
+			w.Header().Set("ETag", `"7"`)
+			fmt.Fprint(w, "v")
+		case "/kv/absent":
+			w.WriteHeader(http.StatusNotFound)
+		default:
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	})
+	rec := history.NewRecorder(history.Header{})
+	record := func(kind history.Kind, key string) string {
+		op := OneShot().Record(t.Context(), rec, time.Minute, history.Op{Kind: kind, Key: key}, addr)
+		return fmt.Sprint(op.Outcome, " ", op.Status, " ", op.Version, " ", op.Value)
+	}
+	assert.Equal(t, fmt.Sprint(history.OK, " ", history.Done, " 7 v"), record(history.Get, "there"))
+	assert.Equal(t, fmt.Sprint(history.OK, " ", history.Done, " 7 "), record(history.Put, "there"))
+	assert.Equal(t, fmt.Sprint(history.OK, " ", history.Absent, " 0 "), record(history.Get, "absent"))
+	assert.Equal(t, fmt.Sprint(history.Unknown, "  0 "), record(history.Put, "absent"))
+	assert.Equal(t, fmt.Sprint(history.Unknown, "  0 "), record(history.Get, "busy"))
+	assert.Len(t, rec.History().Ops, 5)
+}

@@ -1,0 +1,31 @@
+package curl
+
+import (
+	"fmt"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// A listener whose queue is full neither accepts nor refuses, like a closed port in WSL2.
+func TestAPortThatDoesNotRefuseIsGivenUp(t *testing.T) {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	require.NoError(t, err)
+	defer syscall.Close(fd)
+	require.NoError(t, syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}))
+	require.NoError(t, syscall.Listen(fd, 1))
+	name, err := syscall.Getsockname(fd)
+	require.NoError(t, err)
+	addr := fmt.Sprint("127.0.0.1:", name.(*syscall.SockaddrInet4).Port)
+
+	began := time.Now()
+	for n := 0; Knock(addr); n++ {
+		if n == 20 {
+			t.Skip("this system's queue does not fill up")
+		}
+	}
+	assert.Less(t, time.Since(began), 20*time.Second, "the system's own limit is more than a minute")
+}

@@ -1,0 +1,182 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/real"
+)
+
+const (
+	// readyLimit is how long a store that listens on PORT may take to serve, or to open its PEER_PORT.
+	readyLimit = 5 * time.Second
+	// slowStart is the time beyond which a first start is taken to have included compiling.
+	slowStart = 3 * time.Second
+)
+
+// ErrNotOurs is the error of a server that would survive every kill -9, and so pass tests that it was never put to.
+var ErrNotOurs = errors.New("the server that listens on PORT is not one of your command's processes, so the harness can neither kill nor pause it. " +
+	"Did a build daemon or a container engine start it? Name the server itself as the command, and end the servers that are left")
+
+// Await waits until the process of n is ready. The error says why it is not, in words that can follow "did not start:".
+//
+// took is how long the start took. It is 0 if that says nothing about later starts: either n is a node that waits
+// for a quorum before it listens on PORT, or it is a server whose first start has compiled the program.
+func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (took time.Duration, err error) {
+	limit := p.StartLimit()
+	open, err := p.awaitListening(ctx, n, process, limit)
+	if err != nil {
+		return 0, err
+	}
+	if open && !p.hurried {
+		if err := p.checkOwnProcess(n, process); err != nil {
+			return 0, err
+		}
+		if len(n.Peers) == 0 { // a node of a cluster cannot serve before the others have started
+			awaitServing(ctx, n.Addr)
+		}
+	}
+	if open {
+		took = p.noteStartTime(n)
+	}
+
+	switch {
+	case len(n.Peers) == 0:
+	case p.hurried:
+		err = p.peerPort.locate(ctx, n, process, 0, limit)
+	default:
+		_ = p.peerPort.locate(ctx, n, process, time.Second+p.Slack(), readyLimit) // its clients will show what follows
+	}
+	return took, err
+}
+
+// noteStartTime adds the start that has just ended to the average, and returns how long it counts as.
+func (p *Program) noteStartTime(n *Node) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	took := n.Waited()
+	if compiled := p.startTime == 0 && n.starts == 1 && took > slowStart; compiled {
+		if len(n.Peers) == 0 && !p.hurried {
+			return 0 // its next start tells more
+		}
+		took = slowStart // the other nodes would take a second start for a failure
+	}
+	p.startTime = (cmp.Or(p.startTime, took) + took) / 2
+	return took
+}
+
+// awaitListening waits until n accepts connections on its PORT. If it is a node that needs a quorum first, open
+// is false and there is no error.
+func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Process, limit time.Duration) (open bool, err error) {
+	if !p.hurried || p.Slack() == 0 {
+		defer p.showProgress(n)()
+	}
+	inTime := poll.Until(ctx, limit, func() bool {
+		open = curl.Knock(n.Addr)
+		return open || process.Ended() || p.needsQuorum(n)
+	})
+	switch {
+	case process.Ended():
+		return false, fmt.Errorf("it %s", DescribeExit(process.Exit()))
+	case !inTime:
+		return false, fmt.Errorf("nobody is listening at %s, which is its PORT, after %v", n.Addr, limit.Round(time.Second))
+	}
+	return open, nil
+}
+
+// needsQuorum reports whether n seems to wait for the other nodes before it listens on PORT: it
+// has had time to start, it listens on PEER_PORT, and it can reach nobody.
+func (p *Program) needsQuorum(n *Node) bool {
+	if len(n.Peers) == 0 || n.Waited() < time.Second+p.Slack() {
+		return false
+	}
+	return (n.IsIsolated == nil || n.IsIsolated()) && curl.Accepts(n.PeerAddr)
+}
+
+// Unheard begins the warning that a store is not listening.
+const Unheard = "Nobody is listening at 127.0.0.1:"
+
+// showProgress tells the reader what the harness is waiting for, if n is slow to start, until stop is called.
+func (p *Program) showProgress(n *Node) (stop func()) {
+	what := "starting your store…"
+	if p.Slack() > 0 {
+		what = "restarting your store…"
+	}
+	unheard := fmt.Sprint(Unheard, portOf(n.Addr), " yet. Does your program listen on the PORT in its environment?")
+	progress := time.AfterFunc(time.Second, func() { p.Tell(Notice{what, Passing}) })
+	warning := time.AfterFunc(10*time.Second, func() { p.Tell(Notice{unheard, Warning}) })
+	return func() {
+		progress.Stop()
+		warning.Stop()
+		p.Tell(Notice{})
+	}
+}
+
+// checkOwnProcess returns ErrNotOurs if the server is not among the command's processes.
+func (p *Program) checkOwnProcess(n *Node, process *real.Process) error {
+	switch {
+	case p.ownsServer.Load():
+	case !process.LacksPort():
+		p.ownsServer.Store(true)
+	case curl.Accepts(n.Addr): // otherwise the server has just ended
+		return ErrNotOurs
+	}
+	return nil
+}
+
+// awaitServing waits while a server answers 503. That is part of its start: a Raft node on its own
+// listens at once, but it serves only after it has elected itself.
+func awaitServing(ctx context.Context, addr string) {
+	client := curl.New()
+	defer client.Close()
+	poll.Until(ctx, readyLimit, func() bool {
+		a := client.SendWithin(ctx, time.Second, curl.Ping(), addr)
+		return a.Err != nil || a.StatusCode != http.StatusServiceUnavailable
+	})
+}
+
+// peerPortProbe remembers whether a store's nodes listen for each other on PEER_PORT or on PORT.
+type peerPortProbe struct {
+	once sync.Once
+	used bool // true for PEER_PORT
+}
+
+// locate sets n.PeerAddr to the address at which n listens for other nodes. The very first node decides for
+// all, and has firstLimit to open its PEER_PORT. If it did, any other node has limit to do so. If that node
+// fails to, it is given its PORT, and the error says why.
+func (p *peerPortProbe) locate(ctx context.Context, n *Node, process *real.Process, firstLimit, limit time.Duration) (err error) {
+	opens := func(limit time.Duration) (open bool) {
+		poll.Until(ctx, limit, func() bool {
+			open = curl.Accepts(n.PeerAddr)
+			return open || process.Ended()
+		})
+		return open
+	}
+	p.once.Do(func() { p.used = opens(firstLimit) })
+	switch {
+	case !p.used:
+	case opens(limit):
+		return nil
+	case process.Ended():
+		err = fmt.Errorf("it %s", DescribeExit(process.Exit()))
+	default:
+		err = fmt.Errorf("nobody is listening at %s, which is its PEER_PORT, after %v", n.PeerAddr, limit.Round(time.Second))
+	}
+	n.PeerAddr = n.Addr
+	return err
+}
+
+// DescribeExit continues "Your node" or "it".
+func DescribeExit(e real.Exit) string {
+	if e.Signal != 0 {
+		return fmt.Sprint("was ", e)
+	}
+	return e.String()
+}

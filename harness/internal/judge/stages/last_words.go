@@ -1,0 +1,37 @@
+package stages
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/real"
+)
+
+// lastWords returns the last lines a program wrote, formatted to end a sentence.
+func lastWords(p *real.Process) string {
+	said := cmp.Or(lastLines(p.Stderr()), lastLines(p.Stdout()))
+	if said == "" {
+		return ""
+	}
+	return guide.LastWords + "\n" + said
+}
+
+// lastLines returns the end of a program's output, without colours and logged requests.
+func lastLines(output string) string {
+	const most = 10
+	output = strings.TrimSpace(printed.StripColours(output))
+	lines := strings.FieldsFunc(output, func(r rune) bool { return r == '\n' || r == '\r' })
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, " HTTP/1.") })
+	if i := printed.FatalErrorIndex(lines); i >= 0 { // the reason comes first, then many frames
+		lines = lines[i:min(len(lines), i+most)]
+	}
+	lines = lines[max(0, len(lines)-most):]
+	for i, line := range lines {
+		lines[i] = excerpt.Line(line)
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,168 @@
+package stages
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/real"
+)
+
+// loneNodes are the nodes of all conversations. None of them knows of another.
+type loneNodes struct {
+	r          *rig.Control
+	runner     *Runner
+	program    *program.Program
+	startSlots chan struct{} // a place for each start that may be under way, since a start needs a processor
+
+	mu  sync.Mutex
+	all []*loneNode
+}
+
+func newLoneNodes(r *rig.Run) *loneNodes {
+	a, starts := adapterOf(r), 2*runtime.NumCPU()
+	if a.isDisabled(cause.ConcurrentStarts) {
+		starts = 1
+	}
+	return &loneNodes{r: a.run, runner: a.Runner, program: a.program.Hurried(), startSlots: make(chan struct{}, starts)}
+}
+
+// newJudge returns a judge for the rules of a stage, which gets its nodes from newNode.
+func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules.Judge {
+	return raftrules.Judge{
+		Stage: stage, Seed: l.r.Seed, NewNode: newNode, Now: l.r.Rec.Now,
+		Map: l.runner.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
+		Progress: func(done, begun int) {
+			l.program.Tell(program.Notice{Text: fmt.Sprintf("still running: %d of %d conversations are done", done, begun), Kind: program.Progress})
+		},
+	}
+}
+
+func (l *loneNodes) add() raftrules.Node {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	n := &loneNode{loneNodes: l, dir: filepath.Join(l.r.Dir, fmt.Sprint("conversation-", len(l.all)+1))}
+	l.all = append(l.all, n)
+	return n
+}
+
+// loneNode is a raftrules.Node.
+type loneNode struct {
+	*loneNodes
+	dir     string
+	starts  []*real.Process
+	failure string        // the cause, if it has exited at a start
+	lines   []printedLine // guarded by mu
+}
+
+// maxPrintedLines is how many of the lines that a node prints are kept.
+const maxPrintedLines = 2000
+
+type printedLine struct {
+	at         int64
+	node, text string
+}
+
+// showAs makes the node and its conversation the evidence for the events of name. It removes the other nodes' files.
+func (n *loneNode) showAs(name string, conversation []history.Event) {
+	n.r.Rec.Take(history.History{Events: conversation})
+	for _, other := range n.all {
+		if other != n {
+			os.RemoveAll(other.dir)
+		}
+	}
+	n.addToRun()
+	n.r.Must(os.Rename(n.dir, filepath.Join(n.r.Dir, name))) // where Runner.Blame looks for the event's node
+}
+
+// addToRun tells the run about the node, which has ended, so that it shows what the node has printed.
+func (n *loneNode) addToRun() {
+	for _, p := range n.starts {
+		n.r.Track(p)
+	}
+	for _, line := range n.lines {
+		n.r.RecordPrint(line.at, line.node, line.text)
+	}
+}
+
+func (n *loneNode) Dir() string { return n.dir }
+
+func (n *loneNode) Kill() {
+	for _, p := range n.starts {
+		p.Kill()
+	}
+}
+
+func (n *loneNode) Starved(last time.Duration) bool {
+	h := n.r.Rec.History()
+	if rig.JudgeOverdue(&h, history.Event{At: n.r.Rec.Now(), Value: last.Seconds()}).Verdict != check.Violation {
+		return true
+	}
+	if len(n.starts) == 0 {
+		return false
+	}
+	turns := n.starts[len(n.starts)-1].Turns() // summed over all its threads since its start
+	return turns.Waited > last*3/4 && turns.Ran < last/10
+}
+
+func (n *loneNode) Ended() string {
+	if len(n.starts) == 0 {
+		return ""
+	}
+	if p := n.starts[len(n.starts)-1]; p.Ended() {
+		return program.DescribeExit(p.Exit())
+	}
+	return ""
+}
+
+func (n *loneNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {
+	return n.startWith(id, peers, func(*real.Spec) {})
+}
+
+// startWith is Start for a process whose description is changed by adjust.
+func (n *loneNode) startWith(id int, peers map[int]string, adjust func(*real.Spec)) (clients, nodes string, err error) {
+	n.startSlots <- struct{}{}
+	defer func() { <-n.startSlots }()
+
+	node := &program.Node{Name: rig.NodeName(id), Dir: n.dir, ID: id, Peers: peers}
+	spec, err := n.program.Spec(n.r.Ctx, node)
+	n.r.Must(err)
+	spec.Prints = func(text string) { n.keepLine(node.Name, text) }
+	spec.MayEnd = true // the conversation reports that
+	adjust(&spec)
+	process, err := n.r.LaunchUntracked(spec) // constantly checking whether twenty programs are starved would starve them
+	if err != nil {
+		n.r.Fail(err)
+		return "", "", err
+	}
+	n.starts = append(n.starts, process)
+
+	if _, err = n.program.Await(n.r.Ctx, node, process); err != nil {
+		err = fmt.Errorf("did not start: %w", err)
+	}
+	if err != nil && process.Ended() {
+		n.failure = cause.NotStarted
+		if len(n.starts) > 1 {
+			n.failure = cause.NotRestarted
+		}
+	}
+	return node.Addr, cmp.Or(node.PeerAddr, node.Addr), err
+}
+
+func (n *loneNode) keepLine(node, text string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if len(n.lines) < maxPrintedLines {
+		n.lines = append(n.lines, printedLine{n.r.Rec.Now(), node, text})
+	}
+}

@@ -1,0 +1,85 @@
+package stages
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/judge/raft/mapping"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/topology"
+)
+
+// Store describes how to run and judge a store that somebody else has written, in any language.
+type Store struct {
+	Command []string             // starts the store
+	Beside  string               // the program of stage 08, which the challenges measure too
+	Client  []string             // starts a shell for it; the harness's verb client also keeps its processes
+	Dir     string               // holds its files, which are kept if a run does not pass
+	Tell    func(program.Notice) // see program.Config
+
+	FirstStart time.Duration // how long the first start may take; 0 means ten minutes
+
+	AnyRaft bool        // the store was not written along the pages, so what is only their habit is not demanded
+	Map     mapping.Map // how its messages differ from those of the pages
+
+	FailFast bool // the test rules ends with the first rule that it finds broken
+}
+
+// Runner runs tests against one store, and remembers what they have learnt about it.
+type Runner struct {
+	Store
+	program  *program.Program
+	dialect  *wiretap.Dialect
+	env      []string // added to the harness's own environment for each program
+	disabled []string // the instruments that are turned off; see Without
+}
+
+// NewRunner returns a runner for the store.
+func (s Store) NewRunner() *Runner {
+	config := program.Config{Command: s.Command, FirstStart: s.FirstStart, Tell: s.Tell}
+	if len(s.Client) >= 2 && s.Client[len(s.Client)-1] == "client" { // it is the harness's own
+		config.Keeper = program.KeeperOf(s.Client)
+	}
+	return &Runner{Store: s, program: program.New(config), dialect: &wiretap.Dialect{Map: s.Map, RetriesAtOnce: s.AnyRaft}}
+}
+
+// With returns a runner that starts the same programs with env added to their environment.
+func (rn *Runner) With(env ...string) *Runner {
+	more := *rn
+	more.env = slices.Concat(rn.env, env)
+	return &more
+}
+
+// Execute runs a test once and judges it.
+func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome {
+	isLarge := func(g topology.Group) bool { return g.Nodes > clusterSize }
+	if slices.ContainsFunc(t.Topology, isLarge) && rn.dialect.IsForeign() { // also, the store might support only three nodes
+		t.Run, t.Bare, t.StartsNothing = skipUnreadableMessages, true, true
+	}
+	header := history.Header{Scenario: t.Name, Column: t.Column(), World: rig.Real, Seed: seed}
+	return rig.Execute(ctx, rig.Job{
+		Header: header, Env: rn.env, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: t.Bare,
+		Dir:     filepath.Join(rn.Dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", t.Name, header.Column, header.World, seed)),
+		Adapter: func(c *rig.Control) rig.Adapter { return &adapter{Runner: rn, run: c, test: t} },
+		Run:     t.Run, Judge: t.Judge,
+	})
+}
+
+// timeout returns how long a run of t may take.
+func (rn *Runner) timeout(t Test) time.Duration {
+	limit := time.Minute + 20*rn.program.Slack()
+	if rn.program.Slack() == 0 {
+		limit += rn.program.StartLimit()
+	}
+	if t.Traits.ListsRules { // each conversation has its own limits, and may first wait its turn
+		limit += 9 * time.Minute
+	}
+	return limit
+}

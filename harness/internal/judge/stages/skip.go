@@ -1,0 +1,48 @@
+package stages
+
+import (
+	"fmt"
+	"net/http"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file leaves out a test, or a part of one, that a store cannot be put to.
+
+// Lacks reports whether a status says that a server has nothing at a path.
+func Lacks(status int) bool {
+	return status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
+}
+
+// Absent is the kind of event that names a feature the store lacks. The scenario was
+// skipped.
+const Absent = "absent"
+
+// skipUnreadableMessages skips a question that only a store with the messages of the pages can be asked.
+func skipUnreadableMessages(r *rig.Run) {
+	lacks := "messages that the harness can read"
+	if c, ok := r.OnlyCluster(); ok && tap(c) != nil && tap(c).Err() != nil {
+		lacks += fmt.Sprintf(" (%v)", tap(c).Err())
+	}
+	r.Rec.Event(history.Event{Kind: Absent, Text: lacks})
+}
+
+// recordGap records that a part of the question cannot be asked of this store, however often it is tried.
+func recordGap(r *rig.Run, what string) { r.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
+
+// ifEndpointExists makes s run only if the store has something at path.
+func ifEndpointExists(path string, s Test) Test {
+	run := s.Run
+	s.Run = func(r *rig.Run) {
+		a := r.Curl(curl.Request{Method: http.MethodPost, Path: path, Body: "{}"}, r.TheServer().Addr)
+		if a.Response != nil && Lacks(a.StatusCode) {
+			r.Rec.Event(history.Event{Kind: Absent, Text: "POST " + path})
+			return
+		}
+		run(r)
+	}
+	return s
+}

@@ -1,0 +1,25 @@
+package stages
+
+import (
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/rig"
+)
+
+// stage01 returns the tests of stage 01, in the order of the verdict.
+func stage01() Level {
+	return Level{"a map", withoutRetries(helloTest(), baselineTest())}
+}
+
+func helloTest() Test {
+	return Test{
+		Name: "hello",
+		Asks: "Does it speak the protocol?",
+		Bare: true, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")},
+		Traits: guide.Traits{Prerequisite: true},
+	}
+}
+
+// baselineTest avoids keys with a slash: many frameworks take %2F for a slash, or refuse it.
+func baselineTest() Test { return fromCase(cases.Baseline("kä&6"), guide.Hints{}) }

@@ -1,0 +1,21 @@
+package stages
+
+import (
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/judge/guide"
+)
+
+// stage03 returns the tests of stage 03, in the order of the verdict.
+func stage03() Level {
+	return Level{"a server", []Test{lostReplyTest()}}
+}
+
+func lostReplyTest() Test {
+	t := fromCase(cases.LostReply(), guide.Hints{
+		ByChecker: guide.ForCheckers(
+			"The same Idempotency-Key arrived twice. The second time, repeat the first answer and change nothing.",
+			"linearizability", "counter", "sessions",
+		),
+	})
+	return withProbesFirst("numbers", t, (*prober).sessionProbes)
+}

@@ -1,0 +1,111 @@
+package stages
+
+import (
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
+)
+
+// stage06 returns the tests of stage 06, in the order of the verdict, for a store that has come as far as the stage reached.
+func stage06(reached int) Level {
+	return Level{"catching up", onCluster(boundedLogTest(), longGoneTest(replacementAt(reached)))}
+}
+
+func boundedLogTest() Test {
+	return Test{
+		Name:     "months-of-writes",
+		Asks:     cases.MonthsOfWritesAsks,
+		Patience: rig.OpTimeout, Run: ageAndRestart,
+		Checkers: []check.Checker{check.Witness("bounds"), check.Durable, check.Versions, check.Witness("numbers"), guarantee.AnsweredWithoutFaults},
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
+			},
+			WrongData: "After a restart, the snapshot stands in for the dropped entries, so load it first. It must hold everything: the keys, the version counter and the sessions.",
+		},
+	}
+}
+
+// ageAndRestart restarts every node after the log has been cut. Whatever is not in the snapshot is
+// gone.
+func ageAndRestart(r *rig.Run) {
+	c := r.Cluster()
+	remembered := rememberSession(r)
+	writeBeyondLogLimit(r)
+	r.RecordFault("store", "kill -9 of every node, and restart")
+	killAll(c)
+	for i := range c.Nodes {
+		c.Start(i + 1)
+	}
+	c.AwaitLeader()
+	remembered()
+	readBackAndWrite(r, workload.Keys(4))
+}
+
+// writeBeyondLogLimit writes far more than a node may keep, and checks the disk of every node that runs.
+func writeBeyondLogLimit(r *rig.Run) {
+	const workers, each, size = 8, 80, 8 << 10
+	const live = 4 * size
+	const limit = 10*live + 4<<20
+	r.Load("warm-up", workers, overwriteKeys(each, size))
+	for _, n := range r.Cluster().Nodes {
+		if n.Process.Ended() {
+			continue
+		}
+		var used int64
+		err := r.Within(2*time.Second, "", func() bool { // it may cut its log in the background
+			used = r.SizeOf(n.Dir)
+			return used <= limit
+		})
+		r.ExitIfAborted()
+		r.Expect("bounds", err == nil, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
+			workers*each, n.Name, used>>10, live>>10)
+		if err != nil {
+			return
+		}
+	}
+}
+
+func longGoneTest(replace leaderReplacement) Test {
+	const sendSnapshot = "If the entries that a follower lacks are no longer in the log, the leader must send its snapshot instead, and the follower must replace both its log and its store."
+	return Test{
+		Name:     "long-gone",
+		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
+		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")),
+		Run: func(r *rig.Run) { catchUpAfterCut(r, replace, func() { writeBeyondLogLimit(r) }) },
+		Hints: guide.Hints{
+			ByChecker: map[string]string{
+				"catch-up": sendSnapshot,
+				"bounds":   "A follower that is down must not stop the leader from compacting its log.",
+			},
+			WrongData:      sendSnapshot,
+			EndsInElection: true,
+		},
+	}
+}
+
+// catchUpAfterCut is catchUp for a follower that is down while fill makes the others cut their logs.
+func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill func()) {
+	r.Load("warm-up", 1, func(w *rig.Worker) { w.Put("doomed", w.Value(), nil) })
+	r.Load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has it in a snapshot of its own
+	catchUp(r, replace, func() {
+		r.Load("warm-up", 1, func(w *rig.Worker) { w.Delete("doomed", nil) })
+		fill()
+		writeWithoutSession(r)
+	})
+}
+
+// writeWithoutSession writes a few keys without a session. A follower that applies one of these writes
+// twice, because its snapshot held more than it said, gives the key another version than the leader.
+func writeWithoutSession(r *rig.Run) {
+	c := r.Cluster()
+	c.AwaitLeader()
+	for _, key := range workload.Keys(4) {
+		r.PutOnce(rig.OpTimeout, c.Node(c.Leader).Addr, key, "unnumbered "+key)
+	}
+}

@@ -1,0 +1,75 @@
+package stages
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/rig"
+)
+
+// stage08 returns the tests of stage 08, in the order of the verdict.
+func stage08() Level {
+	return Level{"transactions", onCluster(transactionsTest())}
+}
+
+func transactionsTest() Test {
+	return withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes, (*prober).txnProbesAfterRestart)
+}
+
+// transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
+// since it was read.
+func transfersAtOnceTest() Test {
+	s := fromCase(cases.MultiKey(), guide.Hints{
+		ByChecker: map[string]string{
+			"bank": "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
+		},
+	})
+	s.Checkers = guarantee.With([]check.Checker{check.Witness("txn")}, s.Checkers...)
+	s.Run = func(r *rig.Run) {
+		cases.Transfers(r, transferInTxn)
+		r.Expect("txn", true, describe.AsPromised)
+	}
+	return s
+}
+
+func transferInTxn(w *rig.Worker, from, to string, amount int) {
+	a, b, x, y := w.Get(from), w.Get(to), 0, 0
+	fmt.Sscan(a.Value, &x)
+	fmt.Sscan(b.Value, &y)
+	q := curl.Request{Method: http.MethodPost, Path: "/txn", Body: fmt.Sprintf(`{"if":{"%s":%d,"%s":%d},"put":{"%s":"%d","%s":"%d"}}`,
+		from, a.Version, to, b.Version, from, x-amount, to, y+amount)}
+	call := w.Rec.Begin(history.Op{Kind: history.Txn})
+	got, said := w.R.CurlLeader(q), history.Answer{Outcome: history.OK, Status: history.Conflict}
+	_, err := fmt.Sscanf(strings.Join(strings.Fields(got.Text), ""), `{"version":%d`, &said.Version)
+	said.Writes = []history.Item{{Key: from, Value: fmt.Sprint(x - amount)}, {Key: to, Value: fmt.Sprint(y + amount)}}
+	switch {
+	case got.Err != nil:
+		said.Outcome, said.Status, said.Error = history.Unknown, "", got.Err.Error()
+	case got.StatusCode == http.StatusOK && err == nil:
+		said.Status = history.Done
+	case got.StatusCode != http.StatusPreconditionFailed:
+		said.Outcome, said.Status, said.Error = history.Unknown, "", got.String()
+		w.R.Expect("txn", false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
+	}
+	if said.Status != history.Done {
+		said.Version = 0
+	}
+	call.End(said)
+}
+
+func halfATransferTest() Test {
+	return Test{
+		Name:     "half-a-transfer",
+		Asks:     "Money moves between two keys, with a PUT for each: is the total always right?",
+		Run:      cases.MultiKey().Run,
+		Checkers: cases.MultiKey().Checkers,
+	}
+}

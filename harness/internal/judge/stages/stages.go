@@ -1,0 +1,41 @@
+package stages
+
+import (
+	"slices"
+
+	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/judge/guide"
+)
+
+// Last is the number of the last stage.
+const Last = 8
+
+// UpTo returns the tests of the first n stages, a level for each. It also returns the test whose failure
+// is the reason for the next stage; after the last stage, there is none.
+func UpTo(n int) (levels []Level, next []Test) {
+	all := []Level{stage01(), stage02(), stage03(), stage04(), stage05(n), stage06(n), stage07(), stage08()}
+	n = min(n, Last)
+	switch n {
+	case 4: // this failure and the next are best seen without the feature that cures them
+		next = []Test{fromCase(cases.DiskGone(), guide.Hints{})}
+	case 7:
+		next = onCluster(halfATransferTest())
+	case Last:
+	default:
+		next = all[n].Tests[:1]
+	}
+	return all[:n], next
+}
+
+// All returns every test, some of them more than once.
+func All() (all []Test) {
+	stages, _ := UpTo(Last)
+	for _, l := range slices.Concat(Levels(false), Levels(true), stages, Parts(), Challenges()) {
+		all = append(all, l.Tests...)
+	}
+	for n := 1; n < Last; n++ {
+		_, next := UpTo(n)
+		all = append(all, next...)
+	}
+	return all
+}

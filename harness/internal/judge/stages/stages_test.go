@@ -1,0 +1,52 @@
+package stages
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/topology"
+)
+
+func TestATestWithANewNameInheritsNoHints(t *testing.T) {
+	assert.Zero(t, halfATransferTest().Hints)
+	assert.Zero(t, durabilityTests()[0].Hints)
+	assert.Empty(t, oneMapTest().Hints.ByChecker)
+}
+
+func TestFewTestsHaveTraits(t *testing.T) {
+	want := map[string]guide.Traits{"hello": {Prerequisite: true}, "rules": {RunsAlone: true, ListsRules: true}, "crash-points": {RunsAlone: true}}
+	levels, _ := UpTo(Last)
+	for _, level := range levels {
+		for _, test := range level.Tests {
+			assert.Equal(t, want[test.Name], test.Traits, test.Name)
+		}
+	}
+}
+
+func TestConnectingTwoNodesCutsOffAllOthers(t *testing.T) {
+	run := func(r *rig.Run) {
+		c := adapterOf(r).addClusters()[0]
+		open := func() (links []rig.NodeLink) {
+			for link, proxy := range c.Links {
+				if !proxy.Blocked() {
+					links = append(links, link)
+				}
+			}
+			return links
+		}
+		net := rewire(c)
+		net.connectOnly(1, 2)
+		assert.ElementsMatch(t, []rig.NodeLink{{From: 1, To: 2}, {From: 2, To: 1}}, open())
+		net.connectOnly(2, 5)
+		assert.ElementsMatch(t, []rig.NodeLink{{From: 2, To: 5}, {From: 5, To: 2}}, open())
+		net.heal()
+		r.Expect("healed", len(open()) == 20, "%d links are open", len(open()))
+	}
+	test := Test{Run: run, Checkers: []check.Checker{check.Witness("healed")}, Topology: topology.Single(5), Bare: true, StartsNothing: true}
+	finding := check.All(Store{Dir: t.TempDir()}.NewRunner().Execute(t.Context(), test, 1).Findings)
+	assert.Equal(t, check.Pass, finding.Verdict, finding.Reason)
+}

@@ -1,0 +1,101 @@
+package matrix_test
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/real"
+)
+
+var (
+	promiseRow = regexp.MustCompile(`(?m)^\| (.+) \| (.+) \|$`)
+	quotedName = regexp.MustCompile("`([^`]+)`")
+	testName   = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)\w+)\(`)
+	flagName   = regexp.MustCompile(`(?m)^  (-[\w-]+)`)
+)
+
+// promises returns the root of the repository, and the sections of promises.md: one for each step.
+func promises(t *testing.T) (root string, sections []string) {
+	t.Helper()
+	root, err := real.Root(".")
+	require.NoError(t, err)
+	text, err := os.ReadFile(filepath.Join(root, "harness", "promises.md"))
+	require.NoError(t, err)
+	sections = strings.Split(string(text), "\n## ")[1:]
+	require.Len(t, sections, 8)
+	return root, sections
+}
+
+// checkers returns the names of all cells, as in "split × 05", and of all tests.
+func checkers(t *testing.T, root string) map[string]bool {
+	t.Helper()
+	known := map[string]bool{}
+	for _, s := range matrix.All() {
+		for _, c := range s.Cells {
+			known[s.Name+" × "+c.Column] = c.Expect != matrix.NA
+		}
+	}
+
+	for _, dir := range []string{"steps", "harness", "exercises"} {
+		require.NoError(t, filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			text, err := os.ReadFile(path)
+			for _, m := range testName.FindAllSubmatch(text, -1) {
+				known[string(m[1])] = true
+			}
+			return err
+		}))
+	}
+	return known
+}
+
+func TestEveryPromiseNamesACellOrATestThatExists(t *testing.T) {
+	root, sections := promises(t)
+	known := checkers(t, root)
+	for _, section := range sections {
+		for _, row := range promiseRow.FindAllStringSubmatch(section, -1)[1:] { // the first is the heading
+			names := quotedName.FindAllStringSubmatch(row[2], -1)
+			assert.NotEmpty(t, names, "nothing checks that %s", row[1])
+			for _, name := range names {
+				assert.True(t, known[name[1]], "harness/promises.md names %s, which is neither a cell nor a test", name[1])
+			}
+		}
+	}
+}
+
+func TestEveryFlagOfAStepIsAmongThePromises(t *testing.T) {
+	root, sections := promises(t)
+	var steps []string
+	for _, section := range sections {
+		name, _, _ := strings.Cut(section, "\n")
+		steps = append(steps, "steps/"+name)
+	}
+	programs, err := real.Builder{Root: root}.Build(t.Context(), steps...)
+	require.NoError(t, err)
+
+	var named []string // the words in backticks, in this step and all earlier ones
+	for i, section := range sections {
+		for _, m := range quotedName.FindAllStringSubmatch(section, -1) {
+			named = append(named, strings.Fields(m[1])...)
+		}
+		help, err := exec.CommandContext(t.Context(), programs[steps[i]], "-h").CombinedOutput()
+		require.NoError(t, err)
+		flags := flagName.FindAllStringSubmatch(string(help), -1)
+		require.True(t, i == 0 || len(flags) > 0, "the help of %s lists no flags", steps[i])
+		for _, flag := range flags {
+			assert.True(t, slices.Contains(named, flag[1]), "%s has the flag %s: add its promise to harness/promises.md", steps[i], flag[1])
+		}
+	}
+}

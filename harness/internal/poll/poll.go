@@ -1,0 +1,31 @@
+// Package poll answers: how do you wait for something that a process does not announce?
+package poll
+
+import (
+	"context"
+	"time"
+)
+
+// Until reports whether a condition came to hold before limit had passed or ctx had ended. It checks at
+// least once, and often if checking is cheap, for tests in which a moment counts.
+func Until(ctx context.Context, limit time.Duration, holds func() bool) bool {
+	began := time.Now()
+	for {
+		checked := time.Now()
+		if holds() {
+			return true
+		}
+		if ctx.Err() != nil || time.Since(began) > limit {
+			return false
+		}
+		Sleep(ctx, min(2*time.Millisecond+50*time.Since(checked), 20*time.Millisecond))
+	}
+}
+
+// Sleep sleeps for d, or until ctx ends.
+func Sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+}

@@ -1,0 +1,157 @@
+package rig
+
+import (
+	"path/filepath"
+	"slices"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/topology"
+	"zeyrho/harness/real"
+)
+
+// Adapter knows a store's programs: how to start them, and what they report about themselves. Each run has
+// its own.
+type Adapter interface {
+	// Open starts everything but the clients, on an empty disk.
+	Open()
+	// ServerSpec describes how to start a server.
+	ServerSpec(s *Server) real.Spec
+	// AwaitReady waits until a server listens, and sets its addresses.
+	AwaitReady(s *Server)
+	// AfterKill records what the end of a server has done.
+	AfterKill(s *Server, wasRunning bool)
+	// ClientSpec describes how to start a worker's client. address is "" if the store has no server.
+	ClientSpec(w *Worker, address string) real.Spec
+	// Slack is the extra time that a store gets because it is slow to start.
+	Slack() time.Duration
+
+	// WaitForLeader waits until a node that is not in but leads, and sets c.Leader.
+	WaitForLeader(c *Cluster, but []int) error
+	// ScanReplicas has each node list its own data. It reports whether the store allows that.
+	ScanReplicas() bool
+	// DescribeNodes says who leads and what each node waits for, or returns "" if the nodes do not tell.
+	DescribeNodes() string
+
+	// UnexpectedExit describes how p ended if it should not have, and otherwise returns "".
+	UnexpectedExit(p *real.Process) string
+	// EventKind returns the kind of event under which to record the error that has ended the run.
+	EventKind(err error) string
+	// AfterRun records what else explains the run, however it has ended. The programs are still running.
+	AfterRun()
+	// CleanUp cleans up once the run has been judged. It returns the store's last words, if they are
+	// worth hearing.
+	CleanUp([]check.Finding) string
+}
+
+// AdapterOf returns the adapter of a run, for the tests of the package that defines it.
+func AdapterOf[A Adapter](r *Run) A { return r.adapter.(A) }
+
+// Control is an adapter's side of a run. It sets up what a test then finds in place.
+type Control struct{ *Run }
+
+// AddServer sets up the store's only server. It does not start it.
+func (c *Control) AddServer() *Server {
+	c.server = c.NewServer(ServerName)
+	return c.server
+}
+
+// NewServer sets up a server that Run.TheServer does not return. It does not start it.
+func (c *Control) NewServer(name string) *Server {
+	return &Server{R: c.Run, Name: name, Dir: filepath.Join(c.Dir, name), proxies: map[int]*real.Proxy{}}
+}
+
+// AddCluster is NewCluster for a group of the store, which Run.Group returns.
+func (c *Control) AddCluster(g topology.Group) *Cluster {
+	cluster := c.NewCluster(g)
+	c.clusters = append(c.clusters, cluster)
+	return cluster
+}
+
+// NewCluster sets up the nodes of g and their links. It starts no node.
+func (c *Control) NewCluster(g topology.Group) *Cluster {
+	cluster := &Cluster{R: c.Run, Group: g, Links: map[NodeLink]*real.Proxy{}, Leader: g.Members[0]}
+	for i := 1; i <= g.Nodes; i++ {
+		for other := 1; other < i; other++ {
+			c.Link(cluster, i, other)
+		}
+		cluster.ClientProxies = append(cluster.ClientProxies, c.newProxy())
+
+		name := NodeName(i)
+		if g.Name != "" {
+			name = g.Name + "." + name
+		}
+		n := c.NewServer(name)
+		n.Cluster, n.ID = cluster, i
+		cluster.Nodes = append(cluster.Nodes, n)
+	}
+	return cluster
+}
+
+// Link adds the links between two nodes, in both directions. They lead nowhere until the nodes are ready.
+func (c *Control) Link(cluster *Cluster, a, b int) {
+	cluster.Links[NodeLink{a, b}], cluster.Links[NodeLink{b, a}] = c.newProxy(), c.newProxy()
+}
+
+// RouteLinksTo points the links to node i at addr, where it listens for other nodes.
+func (c *Control) RouteLinksTo(cluster *Cluster, i int, addr string) { cluster.routeLinksTo(i, addr) }
+
+func (c *Control) newProxy() *real.Proxy {
+	p, err := c.world.Proxy("")
+	c.Must(err)
+	return p
+}
+
+// Launch starts a program. The run ends if it cannot.
+func (c *Control) Launch(spec real.Spec) *real.Process { return c.launch(spec) }
+
+// LaunchClient is Launch for a shell.
+func (c *Control) LaunchClient(spec real.Spec) *real.Client { return c.launchClient(spec) }
+
+// LaunchUntracked starts a program whose exit and starvation nobody watches, until it is passed to Track.
+func (c *Control) LaunchUntracked(spec real.Spec) (*real.Process, error) {
+	return c.world.Start(c.withEnv(spec))
+}
+
+// Track adds p to the run's programs.
+func (c *Control) Track(p *real.Process) { c.track(p) }
+
+// Processes returns every program that the run has started so far.
+func (c *Control) Processes() []*real.Process { return c.tracked() }
+
+// RecordPrint keeps a line that a node has printed, for the history.
+func (c *Control) RecordPrint(at int64, node, line string) { c.prints.Add(at, node, line) }
+
+// GiveUp ends the run from any goroutine.
+func (c *Control) GiveUp(why error) { c.giveUp(why) }
+
+func (r *Run) withEnv(spec real.Spec) real.Spec {
+	spec.Env = slices.Concat(spec.Env, r.job.Env)
+	return spec
+}
+
+func (r *Run) launch(spec real.Spec) *real.Process {
+	p, err := r.world.Start(r.withEnv(spec))
+	r.Must(err)
+	r.track(p)
+	return p
+}
+
+func (r *Run) launchClient(spec real.Spec) *real.Client {
+	c, err := r.world.StartClient(r.withEnv(spec))
+	r.Must(err)
+	r.track(c.Process)
+	return c
+}
+
+func (r *Run) track(p *real.Process) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.processes = append(r.processes, p)
+}
+
+func (r *Run) tracked() []*real.Process {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.processes)
+}

@@ -1,0 +1,164 @@
+package rig
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"sync"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/real"
+)
+
+// Size is how much a run does.
+type Size int
+
+// The three sizes. Each sees everything that the smaller sizes see.
+const (
+	Quick    Size = iota // enough to fill the matrix in a minute
+	Thorough             // enough to catch the bugs of the zoo
+	Full                 // many seeds and long loads, for whoever has time
+)
+
+// The two worlds, as a history's header names them.
+const (
+	Real = "real" // processes, signals, sockets
+	Sim  = "sim"  // a world that the harness makes up: schedules, crash images
+)
+
+// Job describes one run of one test.
+type Job struct {
+	Header  history.Header // names the run, and has its seed
+	Dir     string         // for the store's files; it is emptied first
+	Env     []string       // added to the harness's own environment for each program
+	Size    Size
+	Timeout time.Duration
+
+	Patience  time.Duration // the workers' timeout for a request; 0 means ClientTimeout
+	Bare      bool          // skip the initial check that the store is empty
+	Simulated bool          // no store is started, and Dir is left alone
+
+	// Adapter returns what starts the store in this run.
+	Adapter func(*Control) Adapter
+	// Run makes the history. The store has been started and is empty.
+	Run func(*Run)
+	// Judge judges the history.
+	Judge func(*history.History) []check.Finding
+}
+
+// Outcome is the result of a run.
+type Outcome struct {
+	Findings []check.Finding
+	History  history.History
+	CPU      time.Duration // processor time used by the run's programs, not counting the harness
+	Dir      string        // where a reader's own store left its files, if it broke a guarantee
+	Said     string        // that store's last words, ready to append to a sentence
+}
+
+// Execute runs a job and judges it. If the harness itself could not do something, the outcome
+// is inconclusive.
+func Execute(ctx context.Context, job Job) Outcome {
+	ctx, cancel := context.WithTimeoutCause(ctx, job.Timeout, fmt.Errorf("the run took longer than %v", job.Timeout))
+	defer cancel()
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+
+	seed := job.Header.Seed
+	r := &Run{
+		Ctx: ctx, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Rec: history.NewRecorder(job.Header), Dir: job.Dir, Size: job.Size,
+		job: job, world: real.NewWorld(ctx), client: curl.New(), giveUp: giveUp,
+	}
+	r.adapter = job.Adapter(&Control{r})
+	return r.withWatchdog(r.executeAndJudge)
+}
+
+func (r *Run) executeAndJudge() Outcome {
+	defer r.client.Close()
+	r.execute()
+	r.world.Close()
+
+	out := Outcome{History: r.Rec.History(), Dir: r.Dir}
+	for _, p := range r.processes {
+		if state := p.State(); state != nil {
+			out.CPU += state.UserTime() + state.SystemTime()
+		}
+	}
+	r.prints.AddTo(&out.History)
+	out.Findings = r.job.Judge(&out.History)
+	out.Said = r.adapter.CleanUp(out.Findings)
+	return out
+}
+
+// execute runs the test in a goroutine of its own, which Run.Must can end. It records anything that
+// the harness could not do.
+func (r *Run) execute() {
+	var run sync.WaitGroup
+	run.Go(func() {
+		if !r.job.Simulated {
+			defer r.watchStarvation()()
+			r.start()
+		}
+		r.job.Run(r)
+	})
+	run.Wait()
+	r.recordCrashes()
+	r.adapter.AfterRun()
+
+	if err := errors.Join(context.Cause(r.Ctx), r.harnessErr); err != nil {
+		e := history.Event{Kind: r.adapter.EventKind(err), Text: err.Error()}
+		if errors.Is(err, errOldKeys) {
+			e.Code = cause.NotEmpty
+		}
+		if wait, ok := errors.AsType[Overdue](err); ok {
+			e.Late, e.Value = true, time.Since(wait.Since).Seconds()
+		}
+		r.Rec.Event(e)
+	}
+}
+
+// ErrNotEmpty is the error of a run whose store did not answer its first scan with an empty list.
+var ErrNotEmpty = errors.New("a new store must be empty")
+
+var errOldKeys = fmt.Errorf("%w", ErrNotEmpty) // the scan did not merely fail
+
+// start opens the store and checks that it is empty.
+func (r *Run) start() {
+	r.Must(errors.Join(os.RemoveAll(r.Dir), os.MkdirAll(r.Dir, 0o755))) // it may have been tried before
+	r.adapter.Open()
+	if r.job.Bare {
+		return
+	}
+	r.RunWorkers(1, func(w *Worker) {
+		began := time.Now()
+		op := w.Scan("", "", 0)
+		if op.Outcome == history.OK && len(op.Items) == 0 {
+			return
+		}
+		complaint := ErrNotEmpty
+		if len(op.Items) > 0 {
+			complaint = errOldKeys
+		}
+		err := fmt.Errorf("%w, but a scan says %s %s with %d items", complaint, op.Outcome, op.Error, len(op.Items))
+		if unanswered(op) {
+			err = Overdue{err, began}
+		}
+		r.Must(err)
+	})
+}
+
+// recordCrashes checks every program that was started and records the first that exited when it should
+// not have.
+func (r *Run) recordCrashes() {
+	for _, p := range r.processes {
+		if text := r.adapter.UnexpectedExit(p); text != "" {
+			r.Rec.Event(history.Event{Kind: history.Crash, Node: p.Name, Text: text})
+			return
+		}
+	}
+}

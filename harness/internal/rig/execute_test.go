@@ -1,0 +1,112 @@
+package rig
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/topology"
+)
+
+// setUpOnly is an adapter that sets up groups and starts no process.
+type setUpOnly struct {
+	Adapter
+	control *Control
+	groups  topology.Topology
+}
+
+func (a setUpOnly) Open() {
+	for _, g := range a.groups {
+		a.control.AddCluster(g)
+	}
+}
+
+func (setUpOnly) AfterRun()                      {}
+func (setUpOnly) EventKind(error) string         { return history.Trouble }
+func (setUpOnly) CleanUp([]check.Finding) string { return "" }
+
+// unstartedJob returns a job whose run has its clusters and their links, but no process.
+func unstartedJob(t *testing.T, groups topology.Topology, run func(*Run)) Job {
+	return Job{
+		Dir: t.TempDir(), Timeout: time.Minute, Bare: true, Run: run,
+		Adapter: func(c *Control) Adapter { return setUpOnly{control: c, groups: groups} },
+		Judge:   func(h *history.History) []check.Finding { return Judge(h, nil, "") },
+	}
+}
+
+var twoGroups = topology.Topology{topology.NewGroup("a", 3), topology.NewGroup("b", 3)}
+
+func TestARunHasAClusterForEachGroup(t *testing.T) {
+	for name, c := range map[string]struct {
+		groups topology.Topology
+		nodes  []string
+		only   bool
+	}{
+		"a server":   {nil, nil, false},
+		"a cluster":  {topology.Single(3), []string{"n1", "n2", "n3"}, true},
+		"five nodes": {topology.Single(5), []string{"n1", "n2", "n3", "n4", "n5"}, true},
+		"two groups": {twoGroups, []string{"a.n1", "a.n2", "a.n3", "b.n1", "b.n2", "b.n3"}, false},
+	} {
+		var nodes []string
+		var only bool
+		out := Execute(t.Context(), unstartedJob(t, c.groups, func(r *Run) {
+			for _, g := range c.groups {
+				for _, n := range r.Group(g.Name).Nodes {
+					assert.Same(t, n, n.Cluster.Node(n.ID), name)
+					nodes = append(nodes, n.Name)
+				}
+			}
+			_, only = r.OnlyCluster()
+		}))
+		assert.Empty(t, out.Findings, name)
+		assert.Equal(t, c.nodes, nodes, name)
+		assert.Equal(t, c.only, only, name)
+	}
+}
+
+func TestATestForOneGroupEndsARunWithTwo(t *testing.T) {
+	out := Execute(t.Context(), unstartedJob(t, twoGroups, func(r *Run) {
+		r.Cluster()
+		t.Error("the test has gone on")
+	}))
+	finding := check.All(out.Findings)
+	assert.Equal(t, check.Inconclusive, finding.Verdict)
+	assert.Contains(t, finding.Reason, "the test needs the group")
+}
+
+func TestOnlyMembersAreFollowers(t *testing.T) {
+	var followers [2]int
+	Execute(t.Context(), unstartedJob(t, topology.Topology{{Nodes: 6, Members: []int{1, 2, 4, 5}}}, func(r *Run) {
+		r.Cluster().Leader = 5
+		followers[0], followers[1] = r.Cluster().Followers()
+	}))
+	assert.Equal(t, [2]int{1, 2}, followers)
+}
+
+func TestARunThatHangsIsInconclusiveAndSaysWhere(t *testing.T) {
+	temp := t.TempDir()
+	t.Setenv("TMPDIR", temp)
+	synctest.Test(t, func(t *testing.T) {
+		never := make(chan struct{})
+		defer close(never)
+		job := unstartedJob(t, nil, func(*Run) { <-never })
+		job.Simulated = true
+		out := Execute(t.Context(), job)
+
+		finding := check.All(out.Findings)
+		assert.Equal(t, check.Inconclusive, finding.Verdict)
+		files, _ := filepath.Glob(filepath.Join(temp, "zeyrho-hung-*"))
+		require.Len(t, files, 1)
+		assert.Contains(t, finding.Reason, files[0])
+		stacks, err := os.ReadFile(files[0])
+		require.NoError(t, err)
+		assert.Contains(t, string(stacks), "rig.(*Run).execute")
+	})
+}

@@ -1,0 +1,62 @@
+package rig
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
+)
+
+// This file sends requests that do not come from a worker.
+
+// Send sends q to addr, once, and waits up to limit for the whole answer.
+func (r *Run) Send(limit time.Duration, q curl.Request, addr string) curl.Reply {
+	return r.client.SendWithin(r.Ctx, limit, q, addr)
+}
+
+// Curl is Send, with a client's timeout.
+func (r *Run) Curl(q curl.Request, addr string) curl.Reply {
+	return r.Send(ClientTimeout+r.Slack(), q, addr)
+}
+
+// CurlLeader is Curl for the server, or for whichever node leads. It retries after a 503, which is
+// safe: a store may need a moment after it has started, or for an election. A leader that is deposed
+// answers 500, "it may have happened", so a cluster is also asked again if that can do no harm.
+func (r *Run) CurlLeader(q curl.Request) (a curl.Reply) {
+	servers := []*Server{r.TheServer()}
+	retried := []int{http.StatusServiceUnavailable}
+	if c, ok := r.OnlyCluster(); ok {
+		if q.Path == "/sessions" || strings.HasPrefix(q.Header, "Idempotency-Key") {
+			retried = append(retried, http.StatusInternalServerError)
+		}
+		for _, n := range c.Nodes {
+			if n != servers[0] && !n.Process.Ended() {
+				servers = append(servers, n)
+			}
+		}
+	}
+	began := time.Now()
+	r.Within(OpTimeout, "", func() bool {
+		return slices.ContainsFunc(servers, func(s *Server) bool {
+			a = r.Curl(q, s.Addr)
+			return a.Err != nil || !slices.Contains(retried, a.StatusCode)
+		})
+	})
+	a.Waited = time.Since(began)
+	return a
+}
+
+// PutOnce sends one write, which goes into the history, and reports whether it was acknowledged.
+func (r *Run) PutOnce(patience time.Duration, addr, key, value string) bool {
+	op := history.Op{Kind: history.Put, Key: key, Value: value}
+	return r.client.Record(r.Ctx, r.Rec, patience, op, addr).Outcome == history.OK
+}
+
+// GetOnce sends one read, which goes into the history, and reports whether it was served.
+func (r *Run) GetOnce(patience time.Duration, addr, key string) bool {
+	op := history.Op{Kind: history.Get, Key: key}
+	return r.client.Record(r.Ctx, r.Rec, patience, op, addr).Outcome == history.OK
+}

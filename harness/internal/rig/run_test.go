@@ -1,0 +1,95 @@
+package rig
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/real"
+)
+
+func TestAnAssertionThatQuotesAMissingAnswerIsLate(t *testing.T) {
+	status := func(code int) curl.Reply { return curl.Reply{Response: &http.Response{StatusCode: code}} }
+	r := &Run{Ctx: t.Context()}
+	for _, c := range []struct {
+		quoted any
+		late   bool
+	}{
+		{context.DeadlineExceeded, true},
+		{excerpt.Suffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), true},
+		{r.Within(-1, "a node leads", func() bool { return false }), true},
+		{curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded)}, true},
+		{status(http.StatusServiceUnavailable), false},
+		{curl.Reply{Response: status(http.StatusServiceUnavailable).Response, Waited: time.Second}, true},
+		{curl.Reply{Response: status(http.StatusServiceUnavailable).Response, Text: `{"code":"no-leader"}`}, true},
+		{status(http.StatusOK), false},
+		{status(http.StatusInternalServerError), false},
+		{nil, false},
+	} {
+		r.Rec = history.NewRecorder(history.Header{})
+		r.Expect("refusal", false, "it got %v", c.quoted)
+		assert.Equal(t, c.late, r.Rec.History().Events[0].Late, "%v", c.quoted)
+	}
+}
+
+func TestALoadEndsWithItsRunAlthoughAWorkerWaitsForAFault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		r := &Run{Ctx: ctx, Rec: history.NewRecorder(history.Header{})}
+		waitForFault := func(*Worker) {
+			for r.FaultsPending() {
+				<-time.After(time.Millisecond)
+			}
+		}
+		began := time.Now()
+		r.TryLoad("faults", 1, waitForFault, Fault{At: 1, Do: func() { t.Error("its moment never came") }})
+		assert.Less(t, time.Since(began), 2*time.Second)
+	})
+}
+
+// The test holds the watcher up by taking the lock that it needs for its look.
+func TestTimeThatIsLostWhileLookingAtTheProgramsIsRecorded(t *testing.T) {
+	r := &Run{Ctx: t.Context(), Rec: history.NewRecorder(history.Header{})}
+	r.mu.Lock()
+	stop := r.watchStarvation()
+	r.Sleep(time.Second)
+	r.mu.Unlock()
+	stop()
+	h := r.Rec.History()
+	harness, programs := heldUp(&h, wholeRun(&h))
+	assert.Greater(t, harness+programs, time.Second/2)
+}
+
+func TestAStoreThatSpinsOrHangsIsNotStarved(t *testing.T) {
+	if overloaded() {
+		t.Skip("this machine is overloaded")
+	}
+	const d = time.Second
+	assert.True(t, starved(real.Turns{Ran: d / 10, Waited: d * 9 / 10}, d))
+	assert.False(t, starved(real.Turns{Ran: d * time.Duration(runtime.NumCPU()), Waited: 8 * d}, d), "it keeps itself waiting")
+	assert.False(t, starved(real.Turns{}, d), "it does not want to run")
+}
+
+func TestTheUnitOfUlimitIsMeasured(t *testing.T) {
+	for shell, want := range map[string]int{"dash": 512, "bash": 1024} {
+		t.Run(shell, func(t *testing.T) {
+			if _, err := exec.LookPath(shell); err != nil {
+				t.Skip(err)
+			}
+			assert.Equal(t, want, measureBlock(shell))
+		})
+	}
+}

@@ -1,0 +1,61 @@
+package rig
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/real"
+)
+
+const (
+	// OpTimeout is how long a worker waits for one answer.
+	OpTimeout = 5 * time.Second
+	// ClientTimeout is how long its client program waits. That gives up sooner, so that it gets to say what it knows.
+	ClientTimeout = 2 * time.Second
+)
+
+// Overdue is the error of something that has not happened in time.
+type Overdue struct {
+	Err   error
+	Since time.Time // when the wait began
+}
+
+func (o Overdue) Error() string { return o.Err.Error() }
+func (o Overdue) Unwrap() error { return o.Err }
+
+const inVain = "in vain for this"
+
+// Slack returns the extra time that the store gets because it is slow to start.
+func (r *Run) Slack() time.Duration { return r.adapter.Slack() }
+
+// Within waits for a condition to hold. It returns an Overdue error if that takes longer than limit.
+func (r *Run) Within(limit time.Duration, what string, holds func() bool) error {
+	began := time.Now()
+	switch {
+	case poll.Until(r.Ctx, limit, holds):
+		return nil
+	case r.Ctx.Err() != nil:
+		return context.Cause(r.Ctx)
+	}
+	return Overdue{fmt.Errorf("waited %v %s: %s", limit.Round(100*time.Millisecond), inVain, what), began}
+}
+
+// Until is like Within, with a limit that allows for a busy machine.
+func (r *Run) Until(what string, holds func() bool) error {
+	return r.Within(2*OpTimeout+r.Slack(), what, holds)
+}
+
+// Await is like Until, but ends the run if the condition never holds.
+func (r *Run) Await(what string, holds func() bool) { r.Must(r.Until(what, holds)) }
+
+// AwaitExit waits for p to exit, but no longer than OpTimeout.
+func (r *Run) AwaitExit(p *real.Process) (real.Exit, error) {
+	ctx, cancel := context.WithTimeout(r.Ctx, OpTimeout)
+	defer cancel()
+	return p.Wait(ctx)
+}
+
+// Sleep sleeps for d, or until the run is cancelled.
+func (r *Run) Sleep(d time.Duration) { poll.Sleep(r.Ctx, d) }

@@ -1,0 +1,45 @@
+package workload
+
+import (
+	"slices"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/rig"
+)
+
+// liveKeys returns the keys that CheckLiveness uses.
+func liveKeys() []string { return []string{"live0", "live1", "live2"} }
+
+// CheckLiveness follows the faults: everything has been repaired, and n users must be served again.
+// guarantee.Liveness judges that.
+func CheckLiveness(r *rig.Run, n int) {
+	r.Load(check.Liveness, n, MixedOps(guarantee.RecoveryOps, liveKeys()))
+	h := r.Rec.History()
+	if guarantee.Liveness(n)(&h).Verdict == check.Violation {
+		r.NoteNodes(check.Liveness)
+	}
+}
+
+// CheckRecovery expects n users to be served again. Then it reads the given keys and the keys that
+// CheckLiveness used.
+func CheckRecovery(r *rig.Run, n int, keys ...string) {
+	CheckLiveness(r, n)
+	r.ReadBack(slices.Concat(keys, liveKeys())...)
+}
+
+// LoadContended runs a load during the faults. Every n-th worker increments a counter, whose total shows
+// whether anything was lost or applied twice. The others fight over keys. Afterwards, everybody
+// must be served again.
+func LoadContended(r *rig.Run, workers, n, each int, keys []string, faults ...rig.Fault) {
+	fight, count := MixedOps(each, keys), Increments(each, "counter")
+	r.Load("faults", workers, func(w *rig.Worker) {
+		if w.N%n == 0 {
+			count(w)
+		} else {
+			fight(w)
+		}
+	}, faults...)
+	CheckLiveness(r, workers)
+	r.ReadBack(append(keys, "counter")...)
+}

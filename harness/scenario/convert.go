@@ -1,0 +1,75 @@
+package scenario
+
+import (
+	"slices"
+
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file converts between this package's one kind of cell, and the matrix's cells and the judge's tests.
+
+func fromMatrix(row matrix.Scenario) Scenario {
+	s := Scenario{Name: row.Name, Question: row.Question}
+	if row.IsCase {
+		tests := stages.All()
+		s.Hints = tests[slices.IndexFunc(tests, func(t stages.Test) bool { return t.Name == row.Name })].Hints
+	}
+	for _, c := range row.Cells {
+		s.Cells = append(s.Cells, Cell{
+			Column: c.Column, World: c.World, Expect: c.Expect, FixedBy: c.FixedBy, Checker: c.Checker, Why: c.Why, Question: c.Question,
+			Flags: c.Flags, Syncs: c.Syncs, Lazy: c.Lazy, Patience: c.Patience, Groups: c.Groups, Bare: c.Bare, startsNothing: c.StartsNothing,
+			Run: fromRig(c.Run), Checkers: c.Checkers,
+		})
+	}
+	return s
+}
+
+func (c Cell) ofMatrix() matrix.Cell {
+	return matrix.Cell{
+		Column: c.Column, World: c.World, Expect: c.Expect, FixedBy: c.FixedBy, Checker: c.Checker, Why: c.Why, Question: c.Question,
+		Flags: c.Flags, Syncs: c.Syncs, Lazy: c.Lazy, Patience: c.Patience, Groups: c.Groups, Bare: c.Bare, StartsNothing: c.startsNothing,
+		Run: c.runInRig, Checkers: c.Checkers,
+	}
+}
+
+func fromTest(t stages.Test) Scenario {
+	return Scenario{Name: t.Name, Question: t.Asks, Hints: t.Hints, Traits: t.Traits, Cells: []Cell{{
+		Column: t.Column(), World: Real, Expect: Pass, Question: t.Asks,
+		Patience: t.Patience, Bare: t.Bare, Plain: t.Plain, topology: t.Topology, power: t.Power, startsNothing: t.StartsNothing,
+		Run: fromRig(t.Run), Checkers: t.Checkers,
+	}}}
+}
+
+func (c Cell) ofJudge(s Scenario) stages.Test {
+	t := stages.Test{
+		Name: s.Name, Asks: s.Question, Hints: s.Hints, Traits: s.Traits,
+		Patience: c.Patience, Bare: c.Bare, Plain: c.Plain, Topology: c.topology, Power: c.power, StartsNothing: c.startsNothing,
+		Run: c.runInRig, Checkers: c.Checkers,
+	}
+	if feature.Cluster.In(c.Column) {
+		return t.OnCluster()
+	}
+	t.Topology = nil
+	return t
+}
+
+func fromLevel(l stages.Level) Level { return Level{l.Name, each(l.Tests, fromTest)} }
+
+func fromRig(run func(*rig.Run)) func(*Run) {
+	if run == nil {
+		return nil
+	}
+	return func(r *Run) { run(r.run) }
+}
+
+func (c Cell) runInRig(r *rig.Run) { c.Run(&Run{r}) }
+
+func each[From, To any](all []From, convert func(From) To) (converted []To) {
+	for _, one := range all {
+		converted = append(converted, convert(one))
+	}
+	return converted
+}
