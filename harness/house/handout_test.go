@@ -56,8 +56,10 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 		found, status := runIn(t, dir, "git", "grep", "-F", "-e", strings.Join(telltaleLines(t, name), "\n"))
 		assert.Equal(t, 1, status, "the copy quotes the answer to %s:\n%s", name, found)
 	}
-	found, status := runIn(t, dir, "git", "grep", "](.*"+answersDir, "--", "*.md")
-	assert.Equal(t, 1, status, "a page links to the answers:\n%s", found)
+	found, status := runIn(t, dir, "git", "grep", "-e", "](.*"+answersDir, "-e", "]([^)]*workflows/", "--", "*.md")
+	assert.Equal(t, 1, status, "a page links to something that is left out:\n%s", found)
+	found, status = runIn(t, dir, "git", "grep", "-E", "schedule:|macos-", "--", ".github/*.yml")
+	assert.Equal(t, 1, status, "the class would pay for our workflows:\n%s", found)
 
 	said, _ = runIn(t, dir, "sh", "-c", "git rev-list --all --count; git status --short --branch --ignored")
 	assert.Equal(t, "1\n## main\n", said, "exercises need a branch, and a longer history would hold the answers")
@@ -66,19 +68,70 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 	assert.Zero(t, status, said)
 }
 
+// lecturersFolder returns a folder with a repository, notes, and some links. list describes all that is in it.
+func lecturersFolder(t *testing.T) (dir string, list func() string) {
+	dir = t.TempDir()
+	said, status := runIn(t, dir, "sh", "-ec", `git init -q notes; echo A >notes/.marks; mkdir notes/empty odd; touch "odd/
+"; ln -s notes link; ln -s notes/empty deep; ln -s nowhere dangling`)
+	require.Zero(t, status, said)
+	return dir, func() string {
+		said, _ := runIn(t, dir, "sh", "-c", "find . | sort; find . -type f -exec cksum {} + | sort")
+		return said
+	}
+}
+
 func TestTheHandoutOverwritesNothing(t *testing.T) {
 	repository(t)
-	dir := t.TempDir()
-	file := filepath.Join(dir, ".marks")
-	require.NoError(t, os.WriteFile(file, nil, 0o644))
-	for folder, reason := range map[string]string{dir: "is not empty", file: "is not a folder", "docs/handout": "is inside"} {
-		said, status := handout(t, folder)
+	dir, list := lecturersFolder(t)
+	before := list()
+	for folder, reason := range map[string]string{
+		"notes":                  "is not empty",
+		"notes/empty/..":         "is not empty",
+		"link/":                  "is not empty",
+		"deep/..":                "is not empty",
+		"odd":                    "is not empty",
+		"spring/../notes":        "a folder that does not exist",
+		"notes/new/..":           "a folder that does not exist",
+		"a/b/.././../link/":      "a folder that does not exist",
+		"notes/.marks":           "is a file",
+		"notes/.marks/below":     "is a file",
+		"dangling/":              "leads nowhere",
+		"odd/.git":               "git's own files",
+		"link/.git/refs/handout": "git's own files",
+	} {
+		said, status := handout(t, dir+"/"+folder)
 		assert.Equal(t, 1, status, folder)
-		assert.Contains(t, said, reason)
+		assert.Contains(t, said, reason, folder)
 	}
-	left, err := os.ReadDir(dir)
-	require.NoError(t, err)
-	assert.Len(t, left, 1)
+	assert.Equal(t, before, list())
+
+	said, status := handout(t, "docs/handout")
+	assert.Equal(t, 1, status)
+	assert.Contains(t, said, "is inside")
+}
+
+func TestAHandoutThatFailsLeavesNothing(t *testing.T) {
+	repository(t)
+	dir, list := lecturersFolder(t)
+	before := list()
+	t.Setenv("GIT_AUTHOR_DATE", "no date") // fails the commit, which is the last thing that git does
+	for _, folder := range []string{"notes/empty", "notes/new/class"} {
+		said, status := handout(t, filepath.Join(dir, folder))
+		assert.NotZero(t, status, said)
+	}
+	assert.Equal(t, before, list())
+}
+
+func TestTheHandoutLeavesTheRepositoryOfAHookAlone(t *testing.T) {
+	repository(t)
+	dir, list := lecturersFolder(t)
+	before := list()
+	t.Setenv("GIT_DIR", dir+"/notes/.git")
+	t.Setenv("GIT_COMMON_DIR", dir+"/notes/.git")
+	t.Setenv("GIT_OBJECT_DIRECTORY", dir+"/notes/.git/objects")
+	said, status := handout(t, t.TempDir())
+	assert.Zero(t, status, said)
+	assert.Equal(t, before, list())
 }
 
 func TestTheHandoutExplainsItself(t *testing.T) {

@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: handout.sh FOLDER
-# Makes a copy of the course for students: the last commit, without the challenges' answers and
-# without the history that holds them.
+# Makes a copy of the course for students: the last commit, without the challenges' answers,
+# the history that holds them, and the workflows that test and release the course.
 set -eu
 
 usage='usage: sh harness/scripts/handout.sh FOLDER
@@ -9,6 +9,8 @@ usage='usage: sh harness/scripts/handout.sh FOLDER
 Makes FOLDER a new git repository that holds the last commit of this clone, without
 the answers to the challenges. FOLDER must be new or empty, and outside this clone.
 docs/grading.md says what the copy lacks, and what it cannot hide.'
+
+. "$(dirname "$0")/destination.sh"
 
 die() {
 	printf '%s\n' "$@" >&2
@@ -24,12 +26,9 @@ case $to in
 \~/*) to=$HOME/${to#??} ;; # zsh leaves the tilde in TO=~/class as it is
 esac
 
-# The answers, and the tests that quote them or do not compile without them.
-answers=harness/internal/yours/mistakes
-set -- ":!$answers" ':!harness/internal/yours/judge/*_test.go' ':!harness/internal/yours/judge/testdata/wrong' \
-	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
-
-unset CDPATH GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE # a hook sets those of git, and they name this clone
+# A hook sets git's variables, and they would send our commit to its repository.
+# shellcheck disable=SC2046 # the list is meant to be split
+unset CDPATH $(git rev-parse --local-env-vars)
 root=$(cd -P "$(dirname "$0")/../.." && pwd -P)
 if [ ! -e "$root/.git" ] || ! git -C "$root" rev-parse --quiet --verify HEAD >/dev/null; then
 	die "The copy is made from the last commit, and git finds none in $root. Use a clone of your own."
@@ -38,37 +37,54 @@ case $(git -C "$root" branch --show-current) in
 exercise/*) die 'An exercise has changed the sources on this branch. First type: make leave' ;;
 esac
 
-if [ -e "$to" ] || [ -L "$to" ]; then
-	[ -d "$to" ] || die "$to is not a folder. Name a new one."
-	contents=$(ls -A "$to")
-	[ -z "$contents" ] || die "$to is not empty, and it is left as it is. Name a new folder."
-fi
-above=$to # the nearest folder that exists
-while [ ! -d "$above" ]; do above=$(dirname "$above"); done
-case $(cd -P "$above" && pwd -P)/ in
-"$root"/*) die "$to is inside the course's repository. Name a folder outside it, such as ../handout." ;;
-esac
-if ! mkdir -p "$to" || [ ! -w "$to" ]; then
-	die "You may not write to $to. Name another folder."
-fi
+refuse_unless_empty() {
+	[ -d "$to" ] || return 0
+	[ -r "$to" ] || die "You may not read $to. Name another folder."
+	[ -z "$(ls -Aq "$to")" ] || die "$to is not empty, and it is left as it is. Name a new folder."
+}
+
+check_destination "$to" "$root" 'Name a new folder, such as ../handout.'
+refuse_unless_empty
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
-git -C "$root" archive -o "$work/course.tar" HEAD -- . "$@"
-cd -P "$to"
-tar -xf "$work/course.tar"
+trap 'exit 130' HUP INT TERM
 
-git init --quiet --template=
-git symbolic-ref HEAD refs/heads/main
-# A link to the answers becomes plain text, because a broken link would stop make docs.
-git grep --no-index -l "](.*$answers" -- '*.md' | while read -r page; do
-	sed "s|\[\([^]]*\)]([./]*${answers}[^)]*)|\1|g" "$page" >"$work/page"
-	cat "$work/page" >"$page"
+# The answers, and the tests that quote them or do not compile without them.
+answers=harness/internal/yours/mistakes
+set -- ":!$answers" ':!harness/internal/yours/judge/*_test.go' ':!harness/internal/yours/judge/testdata/wrong' \
+	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
+# What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
+set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'
+for file in $(git -C "$root" grep -l -F .github/workflows/ HEAD -- '*_test.go'); do
+	set -- "$@" ":!${file#HEAD:}"
 done
-git add --all --force
-git -c user.name=Zeyrho -c user.email=handout@localhost -c core.hooksPath=/dev/null -c gc.auto=0 -c maintenance.auto=false \
-	commit --quiet --no-gpg-sign -m 'Hand out the course'
+
+# The copy is finished in a folder of our own, so git never runs in the lecturer's.
+git -C "$root" archive -o "$work/course.tar" HEAD -- . "$@"
+mkdir "$work/copy"
+(
+	cd "$work/copy"
+	tar -xf ../course.tar
+	git init --quiet --template=
+	git symbolic-ref HEAD refs/heads/main
+	# A link to something that is left out becomes plain text, because a broken link would stop make docs.
+	for gone in "$answers" workflows/full.yml workflows/test.yml workflows/release.yml; do
+		git grep --no-index -l "](.*$gone" -- '*.md' | while read -r page; do
+			sed "s|\[\([^]]*\)]([^):]*${gone}[^)]*)|\1|g" "$page" >../page
+			cat ../page >"$page"
+		done
+	done
+	git add --all --force
+	git -c user.name=Zeyrho -c user.email=handout@localhost -c core.hooksPath=/dev/null -c gc.auto=0 -c maintenance.auto=false \
+		commit --quiet --no-gpg-sign -m 'Hand out the course'
+)
+
+if ! mkdir -p "$to" || [ ! -w "$to" ]; then
+	die "You may not write to $to. Name another folder."
+fi
+refuse_unless_empty # again, because seconds have passed
+cp -R "$work/copy/." "$to" || die "The copy in $to is incomplete. Delete it, and try again."
 
 echo "The students' copy is in $to. Push it to a new repository, and have the class clone that."
 if [ -n "$(git -C "$root" --no-optional-locks status --porcelain)" ]; then
