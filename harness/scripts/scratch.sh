@@ -1,21 +1,21 @@
 #!/bin/sh
 # usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=raft] scratch.sh
-# Starts the reader's own store in a folder outside the repository: go.mod, the given http.go
-# and, with FROM, our stage N, our answer to a part, or everything around a Raft. It never overwrites a file.
+# Starts the reader's own store in a folder outside the repository: go.mod, the given http.go, and a main.go
+# that refuses everything or, with FROM, our stage N, our answer to a part, or everything around a Raft.
+# It never overwrites a file.
 set -eu
 
 . "$(dirname "$0")/mine.sh"
+. "$(dirname "$0")/destination.sh"
 
 from=${FROM:-0}
 case $from in
 [0-8] | 0[0-8]) from=${from#"${from%?}"} ;;
 raft | members | shards) ;;
-*) die "There is no stage '$from'. FROM=1 to FROM=8, FROM=members and FROM=shards begin with ours, and FROM=raft with all but a Raft; without FROM, the folder is empty." ;;
+*) die "There is no stage '$from'. FROM=1 to FROM=8, FROM=members and FROM=shards begin with ours, and FROM=raft with all but a Raft; without FROM, you begin before stage 01." ;;
 esac
 
-if [ -e "$mine" ] && [ ! -d "$mine" ]; then
-	die "$mine is a file. Name a folder: make scratch MINE=../another"
-fi
+check_destination "$mine" "$(pwd -P)" 'Name another folder: make scratch MINE=../another'
 for file in "$mine"/*.go "$mine/go.mod"; do
 	if [ -e "$file" ] || [ -L "$file" ]; then
 		die "There is already a program in $mine, and it is left as it is." \
@@ -23,17 +23,21 @@ for file in "$mine"/*.go "$mine/go.mod"; do
 	fi
 done
 
-above=$mine # the nearest folder that exists
-while [ ! -d "$above" ]; do above=$(dirname "$above"); done
-case $(physical "$above")/ in
-"$(pwd -P)"/*) die "$mine is inside the course's repository. Name a folder outside it: make scratch MINE=../another" ;;
-esac
 if ! mkdir -p "$mine" || [ ! -w "$mine" ]; then
 	die "You may not write to $mine. Name another folder: make scratch MINE=~/mine"
 fi
 
 case $from in
-0) cp solutions/from-scratch/01/http.go "$mine" ;;
+0)
+	cp solutions/from-scratch/01/http.go "$mine"
+	cat >"$mine/main.go" <<'GO'
+package main
+
+func main() {
+	serve(func(Command) Result { return Result{Status: BadRequest} })
+}
+GO
+	;;
 raft) cp exercises/your-own-raft/*.go "$mine" ;;
 members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
 *) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
@@ -42,7 +46,7 @@ chmod u+w "$mine"/*.go # the clone may be read-only
 printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
 
 case $from in
-0) echo "Your store begins in $mine, with go.mod and http.go." ;;
+0) echo "Your store begins in $mine, with go.mod, http.go and a main.go that refuses every request." ;;
 raft) echo "Your store begins in $mine, with everything but a Raft. Connect yours in $mine/connect.go." ;;
 members | shards) echo "Your store begins in $mine, as a copy of our store with $from." ;;
 *) echo "Your store begins in $mine, as a copy of our stage 0$from." ;;
