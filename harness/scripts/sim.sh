@@ -19,7 +19,7 @@ shards | two-phase-commit)
 	;;
 [a-z][a-z]*) kind=-challenge ;; # the simulator refuses a name that it does not know
 *) die "The verbs are make sim-4 to make sim-8. Before stage 04, there is no disk and no network to simulate." \
-	'make help also lists the challenges.' ;;
+	'make help-all also lists the challenges.' ;;
 esac
 
 case ${SEED-}${SEEDS-} in
