@@ -261,7 +261,7 @@ func commandsAreSpeltAsStarted(u user) {
 		assert.Contains(u, u.types(self+" run 3 -h", 0), "\n  "+self+" run 3 -serve")
 	}
 
-	verbs := regexp.MustCompile(`(?m)^  ([a-z]+)  `).FindAllStringSubmatch(u.types("zeyrho", 0), -1)
+	verbs := regexp.MustCompile(`(?m)^  ([a-z]+)  `).FindAllStringSubmatch(u.types("zeyrho help-all", 0), -1)
 	require.NotEmpty(u, verbs)
 	for _, verb := range verbs {
 		help := u.types("zeyrho "+verb[1]+" -h", 0)
