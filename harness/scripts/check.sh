@@ -32,6 +32,9 @@ run '' $listings
 run "$race" "$(with_race "$packages" | grep -vx $judge)"
 run "$race" $judge
 
+# The README's commands run the judge too. One of them is make test, which has its own place.
+check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/readme -type -tested
+
 # Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
 # that a test was skipped because its verdict is a ?.
 listen go test -C exercises/real-systems -vet off -count 1 -v . || failed=1

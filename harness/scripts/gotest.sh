@@ -3,7 +3,7 @@
 
 # The packages whose tests belong to make check. They look at the repository and its documents,
 # build programs and run them, or search for a long time. Every other package belongs to make test.
-contributors='^zeyrho/(exercises|harness/(bench|exercise|house|internal/cli|internal/pictures|internal/yours/judge|listings|search|simulate|site|zeyrho|zoo))(/|$)'
+contributors='^zeyrho/(exercises|harness/(bench|exercise|house|internal/cli|internal/pictures|internal/readme|internal/yours/judge|listings|search|simulate|site|zeyrho|zoo))(/|$)'
 
 # Slow tests are left out (in Go: testing.Short) unless FULL is set.
 short=-short

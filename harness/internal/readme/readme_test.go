@@ -1,0 +1,102 @@
+package readme_test
+
+import (
+	"flag"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	typeThem = flag.Bool("type", false, "type the README's commands in a fresh clone")
+	tested   = flag.Bool("tested", false, "leave out make test, because the caller has just run it")
+)
+
+var (
+	shBlock = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
+	// setting matches the variables that would change what make does. A newcomer has none of them.
+	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|FULL|WITH_CHECK)=`)
+)
+
+// block says where a block of the README is typed, and how it must end.
+type block struct {
+	name    string
+	dir     string
+	status  int
+	verdict string // a regular expression
+}
+
+func TestEveryBlockReachesItsVerdict(t *testing.T) {
+	if !*typeThem {
+		t.Skip("clones and builds the repository: -type")
+	}
+	root, err := filepath.Abs("../../..")
+	require.NoError(t, err)
+	home := emptyHome(t, root)
+	blocks := []block{
+		{"a new store is red", home, 2, `✗ hello`},
+		{"our store is green", filepath.Join(home, "zeyrho"), 0, `✓ leader-dies`},
+		{"the download's starter is red", unpackDownload(t, root), 1, `✗ hello(?s:.*)answered: +501`},
+	}
+
+	found := shBlock.FindAllStringSubmatch(succeed(t, root, "git show HEAD:README.md"), -1)
+	require.Len(t, found, len(blocks), "each sh block of the committed README needs a row in this test")
+	t.Setenv("REPOSITORY", root)
+	for i, b := range blocks {
+		commands := strings.ReplaceAll(found[i][1], "ADDRESS", `"$REPOSITORY"`)
+		if *tested {
+			commands = strings.ReplaceAll("\n"+commands, "\nmake test\n", "\n")
+		}
+		t.Run(b.name, func(t *testing.T) {
+			said, status := typeIn(t, b.dir, commands)
+			assert.Equal(t, b.status, status, said)
+			assert.Regexp(t, b.verdict, said)
+		})
+	}
+}
+
+// emptyHome returns an empty folder to clone into. Its path is the same in every run, because Go's
+// build cache knows a package by its path: only what has changed is compiled again.
+func emptyHome(t *testing.T, root string) string {
+	home := filepath.Join(os.TempDir(), fmt.Sprintf("zeyrho-readme-%08x", crc32.ChecksumIEEE([]byte(root))))
+	require.NoError(t, os.RemoveAll(home))
+	require.NoError(t, os.Mkdir(home, 0o700))
+	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(home)) })
+	return home
+}
+
+// unpackDownload builds the download for this machine, and returns its folder.
+func unpackDownload(t *testing.T, root string) string {
+	dir := t.TempDir()
+	t.Setenv("DIST", dir)
+	succeed(t, root, `GOWORK=off sh harness/scripts/dist.sh "$DIST" here`)
+	succeed(t, dir, "tar -xzf zeyrho-*.tar.gz --strip-components 1")
+	return dir
+}
+
+// typeIn runs commands in dir until one fails. It returns what they print, and the last exit status.
+func typeIn(t *testing.T, dir, commands string) (said string, status int) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", "-ec", commands)
+	cmd.Dir = dir
+	cmd.Env = append(slices.DeleteFunc(cmd.Environ(), setting.MatchString), "NO_COLOR=1")
+	out, err := cmd.CombinedOutput()
+	require.NotNil(t, cmd.ProcessState, "%v", err)
+	return string(out), cmd.ProcessState.ExitCode()
+}
+
+func succeed(t *testing.T, dir, commands string) string {
+	t.Helper()
+	said, status := typeIn(t, dir, commands)
+	require.Zero(t, status, "%s\n%s", commands, said)
+	return said
+}
