@@ -3,6 +3,7 @@ package house_test
 import (
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -43,6 +44,9 @@ func TestTheDoctorSaysWhatTheJudgeCanSee(t *testing.T) {
 		text, err := doctor.CombinedOutput()
 		require.NoError(t, err, "%s", text)
 		require.Regexp(t, said, string(text))
+		for _, words := range []string{"Untested:", "development container"} {
+			require.Equal(t, sight != "power", strings.Contains(string(text), words), "%s", text)
+		}
 	}
 }
 

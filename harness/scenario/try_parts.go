@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"fmt"
 	"os"
 	"time"
 
@@ -42,10 +41,8 @@ func (r *Run) runScript(q script.Question) {
 	r.must(os.MkdirAll(r.dir, 0o755))
 	lab := &scriptLab{r: r}
 	if q.PowerFails {
-		best, why := r.syncVisibility()
-		if lab.cutsPower = best == sight.Power; !lab.cutsPower {
-			r.recordGap(fmt.Sprintf("nodes are killed, but their power cannot be cut here (%v)", why))
-		}
+		best, _ := r.syncVisibility()
+		lab.cutsPower = best == sight.Power
 	}
 
 	s := script.New(r.ctx, lab, r.seed)

@@ -142,6 +142,14 @@ race() {
 	fi
 }
 
+# without_power says what goes untested where the judge cannot cut the power, and how to get it.
+without_power() {
+	note 'Untested: whether your real program survives a power failure.'
+	note 'For a store in Go, make judge-N cuts the power in the simulator instead.'
+	note 'In another language, or with judge-raft, a store without its fsync can pass.'
+	note 'To have the power cut, use Linux, or the development container: see docs/download.md.'
+}
+
 # syncs says how the judge finds a missing fsync here.
 syncs() {
 	if [ $missing -ne 0 ]; then return; fi # nothing can be built
@@ -152,10 +160,11 @@ syncs() {
 	cache)
 		could fsync 'cache: the judge sees the page cache, but cannot simulate a power failure'
 		note 'It finds a write that is never synced, and misses subtler mistakes.'
+		without_power
 		;;
 	blind)
-		could fsync 'blind: the judge cannot see a missing one here, and skips that question'
-		note 'You can finish every stage. To have fsync checked too, use Linux.'
+		could fsync 'blind: the judge cannot see a missing one here, and cannot cut the power'
+		without_power
 		;;
 	*)
 		bad harness 'does not run. Go says:'

@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/internal/yours/challenge"
 	"zeyrho/harness/internal/yours/judge"
 	"zeyrho/harness/internal/yours/part"
+	"zeyrho/harness/internal/yours/sight"
 	"zeyrho/harness/scenario"
 )
 
@@ -35,6 +36,12 @@ judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
 
 For another seed, JSON and more: %[1]s try -h
 `
+
+// doctorAdvice is the answer to the verb doctor.
+const doctorAdvice = `there is nothing to check: this program needs only sh and your language.
+To see whether it can cut the power here: %s try -sight
+Unless that prints power, power failures go untested, and a store without its fsync can pass.
+` + sight.Remedy
 
 // judgeStage returns the verb judge-N for a stage, a part or a challenge.
 func (d Download) judgeStage(which string) func(context.Context, []string) (int, error) {

@@ -54,7 +54,7 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 	c := &judgeRun{options: &options{step: 8}}
 	assert.Equal(t, "Your store keeps the promises of stages 01 to 08.", c.summary(all[:1]))
 	assert.Equal(t, "Your store keeps the promises of stages 01 to 08, as far as they could be asked. "+
-		"Not asked: on-the-disk (fsync was not checked), 2 rules (ONLY=rules lists them), five-nodes. Asked only in part: forgotten-vote.", c.summary(all))
+		"Not asked: on-the-disk, 2 rules (ONLY=rules lists them), five-nodes. Asked only in part: forgotten-vote.", c.summary(all))
 	assert.Equal(t, cmdline.ExitOK, all.status())
 
 	why := c.scoreSheet(all).Why

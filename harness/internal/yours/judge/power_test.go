@@ -131,9 +131,68 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
-			assert.Contains(t, said, "fsync was not checked")
+			assert.Contains(t, unwrapped(said), "Untested: a power failure of your real program, in on-the-disk")
+			assert.Contains(t, unwrapped(said), "A store without its fsync can pass here. "+sight.Remedy)
 		})
 	}
+}
+
+func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		way       sight.Sight
+		stage     int
+		only      string
+		simulator int // the simulator's exit status
+		status    int
+		simulated bool
+		words     string
+	}{
+		{"it finds a loss", sight.Blind, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "so the simulator does it"},
+		{"it finds none", sight.Blind, 4, "on-the-disk", cmdline.ExitOK, cmdline.ExitOK, true, "survived the simulator's power failures instead. " + sight.Remedy},
+		{"it cannot run the store", sight.Blind, 4, "on-the-disk", cmdline.ExitInconclusive, cmdline.ExitOK, true, "can pass here. " + sight.Remedy},
+		{"it cannot be built", sight.Blind, 4, "on-the-disk", cmdline.ExitUsage, cmdline.ExitUsage, true, "so the simulator does it"},
+		{"the page cache is not enough", sight.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Asked only in part"},
+		{"a kill is not enough", sight.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Asked only in part"},
+		{"the test needs no power failure", sight.Blind, 4, "hello", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ hello"},
+		{"the judge cuts the power", sight.Power, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ on-the-disk"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			script := filepath.Join(t.TempDir(), "sim.sh")
+			require.NoError(t, os.WriteFile(script, fmt.Appendf(nil, `echo "sim-$1 DISK=$DISK"; exit %d`, c.simulator), 0o644))
+			store := newStage(t, mistake{Stage: c.stage}).build(t)
+
+			status, said := tryWithSight(t, c.way, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
+			require.Equal(t, c.status, status, "%s", said)
+			assert.Equal(t, c.simulated, strings.Contains(said, fmt.Sprintf("sim-%d DISK=1", c.stage)), "%s", said)
+			assert.Equal(t, c.simulated && status == cmdline.ExitOK, strings.Contains(said, "Untested:"), "%s", said)
+			assert.Contains(t, unwrapped(said), c.words)
+		})
+	}
+}
+
+func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
+	skipIfShort(t, "half a minute")
+	mine := filepath.Join(t.TempDir(), "mine")
+	runMake := func(args ...string) (string, error) {
+		cmd := exec.CommandContext(t.Context(), "make", append(args, "-s", "-C", repository(t), "MINE="+mine)...)
+		cmd.Env = append(os.Environ(), sight.Variable+"="+string(sight.Blind))
+		said, err := cmd.CombinedOutput()
+		return string(said), err
+	}
+	said, err := runMake("scratch", "FROM=4")
+	require.NoError(t, err, "%s", said)
+	wal := filepath.Join(mine, "wal.go")
+	text, err := os.ReadFile(wal)
+	require.NoError(t, err)
+	require.Contains(t, string(text), syncsLog)
+	require.NoError(t, os.WriteFile(wal, []byte(strings.Replace(string(text), syncsLog, "", 1)), 0o644))
+
+	said, err = runMake("judge-4", "ONLY=on-the-disk")
+	require.Error(t, err, "%s", said)
+	assert.Contains(t, said, "✗")
+	assert.Contains(t, said, "make sim-4")
 }
 
 func TestSightIsOneWord(t *testing.T) {

@@ -25,6 +25,9 @@ const (
 // value is Cache or Blind.
 const Variable = "ZEYRHO_SIGHT"
 
+// Remedy tells a reader whose machine cannot cut the power how to get one that can.
+const Remedy = "To have the power cut, use Linux, or the development container in a clone of the course: see docs/download.md."
+
 var probePower = sync.OnceValue(power.Probe)
 
 // In returns the best way for files in dir, which must exist. Unless that is Power, the error says why
