@@ -57,5 +57,12 @@ func TestAReleaseTriesEveryArchiveAndCanBeRehearsed(t *testing.T) {
 
 // Codespaces ignores workspaceMount, so nothing may depend on where the clone is.
 func TestTheDevelopmentContainerUsesTheDefaultMount(t *testing.T) {
-	assert.NotRegexp(t, `workspaceMount|workspaceFolder|"mounts"`, readFromRoot(t, ".devcontainer/devcontainer.json"))
+	assert.NotRegexp(t, `workspaceMount|workspaceFolder`, readFromRoot(t, ".devcontainer/devcontainer.json"))
+}
+
+// A volume would hide the store that a reader already has, on their own machine and in Codespaces.
+func TestTheReadersStoreOutlivesTheDevelopmentContainer(t *testing.T) {
+	settings := readFromRoot(t, ".devcontainer/devcontainer.json")
+	assert.Contains(t, settings, `"mounts": ["source=${localWorkspaceFolder}/../mine,target=/workspaces/mine,type=bind"]`)
+	assert.Contains(t, settings, `"initializeCommand": ["mkdir", "-p", "${localWorkspaceFolder}/../mine"]`, "Docker refuses to mount a missing folder")
 }
