@@ -31,6 +31,7 @@ class Store(BaseHTTPRequestHandler):
 class Server(ThreadingTCPServer):  # HTTPServer looks up its own name, which can stall a Mac
     allow_reuse_address = True
     daemon_threads = True
+    request_queue_size = 128  # with the usual 5, a burst of connections waits for a second
 
 
 Server(("127.0.0.1", int(os.environ["PORT"])), Store).serve_forever()

@@ -127,6 +127,7 @@ class Handler(BaseHTTPRequestHandler):
 class Server(ThreadingTCPServer):  # HTTPServer looks up its own name, which can stall a Mac
     allow_reuse_address = True
     daemon_threads = True
+    request_queue_size = 128  # with the usual 5, a burst of connections waits for a second
 
 
 def main(args):
