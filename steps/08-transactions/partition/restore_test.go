@@ -77,3 +77,24 @@ func TestAGroupThatIsNewerThanTheBackupIsWaitedForOnlyIfTheMapListsIt(t *testing
 	s.restore(1) // with the backup's map
 	require.Equal(t, "100", s.soon(1, "GET /kv/zoe", 200))
 }
+
+func TestTwoMovesWithOneNumberDoNotGiveAKeyTwoOwners(t *testing.T) {
+	t.Parallel()
+	all := unstarted(t, "", "m", "t")
+	s := backUp(&served{t: t, groups: all.groups[:2]}, "hal")
+	newer := script.NewMemory()
+	stopNewer := all.start(2, newer)
+	all.enter("move g2 g")
+
+	stopNewer()
+	s.restore(0) // with the backup's map, so it does not wait for g2
+	s.soon(0, "GET /kv/hal", 200)
+	s.enter("move g1 p")
+	all.start(2, newer)
+	require.Contains(t, all.soon(2, "GET /kv/hal", 500), "two different moves with the number 1")
+
+	status, body, _ := all.ask(2, "POST /rejoin", `{"group": "g2"}`)
+	require.Equal(t, 200, status, body)
+	all.soon(2, "GET /kv/hal", 307)
+	require.Equal(t, "100", s.soon(0, "GET /kv/hal", 200))
+}

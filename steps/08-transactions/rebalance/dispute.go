@@ -32,6 +32,10 @@ func (s State) Warning() string {
 		return fmt.Sprintf(`group %q belongs to another store than group %q. %s. Start both on the right directories, or type "rejoin" and the name of the group that must take the other's layout`,
 			s.Group, s.Missed.Group, effect)
 	}
+	if s.knowsOtherMove(s.Missed) {
+		return fmt.Sprintf(`groups %q and %q know of two different moves with the number %d, so a group has gone back in time. %s. Type "rejoin" and the name of the group that must take the other's layout`,
+			s.Group, s.Missed.Group, s.Missed.Move.Number(), effect)
+	}
 	return fmt.Sprintf(`group %q has gone back in time: group %q knows of move %d, which this log has not caught up with. %s. Start it on its latest directories, or restore the other groups too; failing that, type "rejoin %[1]s"`,
 		s.Group, s.Missed.Group, s.Missed.Move.Number(), effect)
 }

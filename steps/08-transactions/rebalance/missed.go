@@ -57,7 +57,18 @@ func (s State) isForeign(p Progress) bool { return !s.Layout.sameStore(p.Move.La
 // hasMissed reports whether this group's log lacks something that p proves, or belongs to another
 // store. The state s must not be older than p.
 func (s State) hasMissed(p Progress) bool {
-	return s.isForeign(p) || s.lacksStepOf(p) || s.lacksMoveBefore(p)
+	return s.isForeign(p) || s.knowsOtherMove(p) || s.lacksStepOf(p) || s.lacksMoveBefore(p)
+}
+
+// knowsOtherMove reports whether this group and p mean different moves by one number. A first group that
+// was restored gives a number out again, unless a group that remembers it answers. Each side then lacks
+// the other's move. Spans are not compared, because a freeze may narrow them.
+func (s State) knowsOtherMove(p Progress) bool {
+	own := s.progress()
+	if own.Step == "" || p.Step == "" || own.Move.Number() != p.Move.Number() {
+		return false
+	}
+	return own.Move.Goal != p.Move.Goal || own.Move.Giver != p.Move.Giver || own.Move.Taker != p.Move.Taker
 }
 
 // lacksStepOf reports whether p proves a step of this group that its log does not have.
