@@ -1,14 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"os"
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/problems"
 )
 
-// printProblems returns the verb problems-N, which takes make's SEED=….
+// printProblems returns the verb problems-N, which takes make's SEED=…, also from the environment.
 func printProblems(chapter string) func(context.Context, []string) (int, error) {
 	return func(ctx context.Context, args []string) (int, error) {
 		if asksForHelp(args) {
@@ -18,19 +20,20 @@ func printProblems(chapter string) func(context.Context, []string) (int, error) 
 		if err != nil {
 			return cmdline.ExitUsage, err
 		}
-		if values["SEED"] == "" {
-			return problems.Print(ctx, []string{chapter})
-		}
-		return problems.Print(ctx, []string{"-seed", values["SEED"], chapter})
+		seed := cmp.Or(values["SEED"], os.Getenv("SEED"), "1")
+		return problems.Print(ctx, []string{"-seed", seed, chapter})
 	}
 }
 
-// markSheets is the verb mark, which also takes make's SHEET=….
+// markSheets is the verb mark, which also takes make's SHEET=… and CSV=….
 func markSheets(ctx context.Context, args []string) (int, error) {
 	var plain []string
 	for _, arg := range args {
 		if file, ok := strings.CutPrefix(arg, "SHEET="); ok {
 			arg = expandHome(file)
+		}
+		if file, ok := strings.CutPrefix(arg, "CSV="); ok {
+			arg = "-csv=" + expandHome(file)
 		}
 		plain = append(plain, arg)
 	}

@@ -115,7 +115,7 @@ func placeDots(rng *rand.Rand) (task, bool) {
 	byEnd := slices.SortedFunc(slices.Values(byStart), func(i, j int) int { return cmp.Compare(h[i].end, h[j].end) })
 	return task{
 		text: []string{aboutBars, h.bars(letters(len(h))), "This history is linearizable. Write the seven letters in an order that shows it."},
-		key:  ordering(letters(len(h)), orders[0], h.explainedBy),
+		key:  key{ordering(letters(len(h)), orders[0], h.explainedBy)},
 	}, len(orders) <= 3 && !h.explainedBy(byStart) && !h.explainedBy(byEnd)
 }
 
@@ -134,7 +134,7 @@ func judgeHistories(rng *rand.Rand) (task, bool) {
 		text = append(text, h.bars([]string{name, "", "", "", ""}))
 	}
 	text = append(text, "Which of the four histories are linearizable? Write their letters, or none.")
-	return task{text, subset(linearizable, letters(4))}, true
+	return task{text, key{subset(linearizable, letters(4)).withTicks().named("linearizable", "linearisable").about("history", "histories")}}, true
 }
 
 // hasTwoAnswers reports whether the gets of h don't all return the same value.
@@ -168,6 +168,6 @@ func fillInRead(rng *rand.Rand) (task, bool) {
 			h.bars(letters(len(h))),
 			"The store is linearizable. Write all the values that " + letter(i) + " may return.",
 		},
-		key: subset(numerals(possible), nil).withNumbers(),
+		key: key{subset(numerals(possible), numerals([]int{0, 1, 2, 3, 4})).with(digits).withTicks().named(letter(i), "values").about("may return", "can return")},
 	}, len(possible) >= 2 && len(possible) < len(h.answersOf(i)) // the other gets rule out a value
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -86,13 +87,17 @@ func electLeader(rng *rand.Rand) (task, bool) {
 		byLength = append(byLength, make(raftLog, len(log)))
 	}
 	found := winners(logs, down)
+	candidates := someNodes(pick(nodes(len(logs)), found), nodes(len(logs))).withTicks().named("can win", "winners")
+	for i := range logs {
+		candidates = candidates.alias(node(i), strconv.Itoa(i+1))
+	}
 	return task{
 		text: []string{
 			"Here are the logs of seven nodes of Raft. Each number is the term of one entry.",
 			rows.String(),
 			node(down[0]) + " is down for good. The others hold an election in term 6. Messages may be lost. Which nodes can win it?",
 		},
-		key: subset(pick(nodes(len(logs)), found), nodes(len(logs))),
+		key: key{candidates},
 	}, !slices.Equal(found, winners(byLength, down))
 }
 
@@ -136,7 +141,7 @@ func advanceCommit(rng *rand.Rand) (task, bool) {
 			rows.String(),
 			"Each leader now advances commitIndex as far as Raft's rule allows. For A to D, write its commitIndex afterwards.",
 		},
-		key: sequence(numerals(answers)).withNumbers(),
+		key: key{perLetter(numerals(answers)).with(digits).named("commitIndex").about("leader")},
 	}, advanced >= 2 && heldBack >= 1
 }
 
@@ -171,13 +176,9 @@ func beFollower(rng *rand.Rand) (task, bool) {
 	}, before.lastTerm() < 4 && len(refused) >= 1 && len(refused) <= 3 && replaced && keptTail
 }
 
-// refusalsAndLog returns the key for letters in any order, followed by the terms of a log.
+// refusalsAndLog returns the key for letters in any order, and the terms of a log.
 func refusalsAndLog(refused []string, log raftLog) key {
-	k := subset(refused, letters(6)).withNumbers()
-	namesRefused := k.accepts
-	k.solution = slices.Concat(refused, numerals(log))
-	k.accepts = func(words []string) bool {
-		return len(words) == len(k.solution) && namesRefused(words[:len(refused)]) && slices.Equal(words[len(refused):], numerals(log))
-	}
-	return k
+	terms := sequence(numerals(log)).with(digits).named("log", "final log", "terms", "entries")
+	terms.length = 0 // it is part of the answer
+	return key{subset(refused, letters(6)).named("refused", "refuses", "refuse", "rejected", "rejects").about("message", "messages"), terms}
 }

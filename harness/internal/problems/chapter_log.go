@@ -76,7 +76,7 @@ func placePowerFailure(rng *rand.Rand) (task, bool) {
 			steps(trace),
 			"Right after which steps could a power failure lose a write that a client has been told of, or has read? Write their letters.",
 		},
-		key: subset(unsafe, letters(len(trace))),
+		key: key{unsafeSteps(unsafe, len(trace))},
 	}, len(unsafe) <= 7 && len(unsafe) > len(exposedAfter(withoutGets)) && len(exposedAfter(withoutGets)) > 0
 }
 
@@ -120,7 +120,7 @@ func recoverLogs(rng *rand.Rand) (task, bool) {
 			logs.String(),
 			"What should each store do, by the chapter's rule? For A to E, write refuse if it must refuse to open, or else the last entry that it keeps.",
 		},
-		key: sequence(answers, "refuse").withNumbers(),
+		key: key{perLetter(answers, "refuse").with(digits).alias("refuse", "refused", "refuses").about("log", "entry", "keep", "keeps")},
 	}, slices.Contains(answers, "refuse") && len(asSet(answers)) >= 3
 }
 
@@ -165,6 +165,7 @@ func shareSyncs(rng *rand.Rand) (task, bool) {
 			table{cells(arrivals)}.String(),
 			"For each write, in order, give the time at which it is acknowledged, or write refuse if the store must refuse it.",
 		},
-		key: sequence(answers, "refuse").withNumbers(),
+		key: key{sequence(answers, "refuse").with(anyNumbers).labelled(numerals(arrivals), letters(len(arrivals))).
+			alias("refuse", "refused").about("ms", "at", "write")},
 	}, !hasTie && slices.Contains(times, 0) && len(asSet(answers)) >= 5
 }

@@ -85,7 +85,7 @@ func replayLog(rng *rand.Rand) (task, bool) {
 			steps(log),
 			"Which commands get a conflict? Write their letters.",
 		},
-		key: subset(refused, letters(len(log))),
+		key: key{subset(refused, letters(len(log))).named("conflict", "conflicts").about("command", "commands")},
 	}, len(refused) >= 3 && len(refused) <= 5
 }
 
@@ -133,7 +133,7 @@ func loseUpdates(rng *rand.Rand) (task, bool) {
 			clients.String(),
 			fmt.Sprintf("Afterwards, sold holds %d. Write all ten steps in an order that explains that.", target),
 		},
-		key: ordering(names, solution, works),
+		key: key{ordering(names, solution, works)},
 	}, !slices.Contains(amounts, target-start)
 }
 
@@ -186,6 +186,9 @@ func pageThroughList(rng *rand.Rand) (task, bool) {
 			changes.String(),
 			"Write the nine keys that Alice gets, and then the nine that Bob gets.",
 		},
-		key: sequence(slices.Concat(alice, bob), alphabet...),
+		key: key{
+			sequence(alice, alphabet...).named("Alice").about("gets", "keys"),
+			sequence(bob, alphabet...).named("Bob"),
+		},
 	}, len(alice) == 3*size && len(bob) == 3*size && !slices.Equal(alice, bob)
 }

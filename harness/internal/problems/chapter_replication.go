@@ -39,7 +39,7 @@ func boundAcknowledged(rng *rand.Rand) (task, bool) {
 			"To promote a node safely, you must know which writes clients may rely on. For A to E, write the last entry that may have been acknowledged, " +
 				"or unknown if the table sets no limit.",
 		},
-		key: sequence(answers, "unknown").withNumbers(),
+		key: key{perLetter(answers, "unknown").with(anyNumbers).alias("unknown", "no limit").about("cluster", "entry")},
 	}, slices.Contains(answers, "unknown") && len(asSet(answers)) >= 4
 }
 
@@ -84,7 +84,7 @@ func forgetTerm(rng *rand.Rand) (task, bool) {
 			steps(lines),
 			"Which writes does n2 let through that it would have fenced with its term on disk? Write their letters.",
 		},
-		key: subset(wrong, letters(len(lines))),
+		key: key{subset(wrong, letters(len(lines))).about("write", "writes")},
 	}, len(wrong) >= 2 && len(wrong) <= 4
 }
 
@@ -108,8 +108,8 @@ func judgeFollowerReads(rng *rand.Rand) (task, bool) {
 	last := between(rng, 10, 60)
 	applied := []int{last, last, last}
 	views := map[string]clientView{}
-	var lines, verdicts []string
-	for range 12 {
+	var lines, reads, verdicts []string
+	for i := range 12 {
 		client := oneOf(rng, "Alice", "Bob")
 		view := views[client]
 		if oneIn(rng, 3) {
@@ -120,7 +120,7 @@ func judgeFollowerReads(rng *rand.Rand) (task, bool) {
 			follower := rng.IntN(len(applied))
 			entry := between(rng, applied[follower], last)
 			applied[follower] = entry
-			verdicts = append(verdicts, view.judgeRead(entry))
+			reads, verdicts = append(reads, letter(i)), append(verdicts, view.judgeRead(entry))
 			view.read = max(view.read, entry)
 			lines = append(lines, fmt.Sprintf("%s reads at %s, and gets the value of entry %d", client, node(follower+1), entry))
 		}
@@ -133,6 +133,9 @@ func judgeFollowerReads(rng *rand.Rand) (task, bool) {
 			steps(lines),
 			"Which guarantees does each of the seven reads break? In order, write fine, ryw (only read-your-writes), monotonic (only monotonic reads) or both.",
 		},
-		key: sequence(verdicts, "fine", "ryw", "monotonic", "both"),
+		key: key{sequence(verdicts, "fine", "ryw", "monotonic", "both").labelled(reads).about("read").
+			alias("ryw", "read - your - writes", "read your writes", "ryw ( only read - your - writes )").
+			alias("monotonic", "monotonic reads", "monotonic ( only monotonic reads )").
+			alias("fine", "ok", "none", "neither")},
 	}, len(verdicts) == 7 && len(asSet(verdicts)) >= 3
 }

@@ -67,7 +67,7 @@ func nameOutcomes(rng *rand.Rand) (task, bool) {
 			requests.String(),
 			"What does each client know? For A to G, write ok (its put happened), fail (it did not, and never will) or unknown.",
 		},
-		key: sequence(outcomes, "ok", "fail", "unknown"),
+		key: key{perLetter(outcomes, "ok", "fail", "unknown").alias("ok", "okay").alias("fail", "failed", "fails").about("client")},
 	}, len(conflictsAfterDoubt) == 2 && len(asSet(outcomes)) == 3
 }
 
@@ -127,7 +127,7 @@ func beSessionTable(rng *rand.Rand) (task, bool) {
 			steps(lines),
 			"Which of the numbered requests does the server carry out? Write their letters.",
 		},
-		key: subset(carriedOut, letters(len(lines))),
+		key: key{subset(carriedOut, letters(len(lines))).withTicks().named("carried out").about("request", "requests")},
 	}, len(carriedOut) >= 4 && len(carriedOut) <= 7
 }
 
@@ -182,7 +182,7 @@ func deliverDuplicates(rng *rand.Rand) (task, bool) {
 				lines.String(),
 				"Now the duplicates arrive: all, some or none of them, in any order. What can x hold in the end? Write every possible value, and absent if it can be absent.",
 			},
-			key: subset(values, []string{"absent"}).withNumbers(),
+			key: key{subset(values, []string{"absent"}).with(anyNumbers).withTicks().named("x", "values").about("can be", "can hold")},
 		}, slices.ContainsFunc(duplicates, func(c command) bool { return c.ifVersion == absent }) &&
 			slices.ContainsFunc(duplicates, func(c command) bool { return c.ifVersion > 0 }) && len(values) >= 2
 }

@@ -36,9 +36,11 @@ func chooseSplitPoints(rng *rand.Rand) (task, bool) {
 		}
 	}
 	least := busiestGroup(loads, best[0], best[1])
-	accepts := func(words []string) bool {
-		i, j := slices.Index(keys, words[0]), slices.Index(keys, words[1])
-		return busiestGroup(loads, min(i, j), max(i, j)) == least
+	splits := sequence(pick(keys, best), keys...).labelled([]string{"second", "third"}, []string{"2nd", "3rd"}, []string{"2", "3"}).about("range", "key")
+	splits.anyOrder = true
+	splits.accepts = func(got []string) bool {
+		i, j := slices.Index(keys, got[0]), slices.Index(keys, got[1])
+		return i <= j && busiestGroup(loads, i, j) == least
 	}
 	return task{
 		text: []string{
@@ -46,7 +48,7 @@ func chooseSplitPoints(rng *rand.Rand) (task, bool) {
 			table{strings.Join(keys, "\t") + "\t", cells(loads)}.String(),
 			"Divide them into three ranges, so that the busiest group gets as few requests as possible. Write the first key of the second range, and of the third.",
 		},
-		key: key{vocabulary: keys, length: 2, accepts: accepts, solution: pick(keys, best)},
+		key: key{splits},
 	}, busiestGroup(loads, 4, 8) > least // equal numbers of keys won't do
 }
 
@@ -93,7 +95,7 @@ func growRing(rng *rand.Rand) (task, bool) {
 			keys.String(),
 			"For each key, in order, write the group that it leaves (a or b), or write stays.",
 		},
-		key: sequence(answers, "a", "b", "stays"),
+		key: key{sequence(answers, "a", "b", "stays").labelled(numerals(hashes)).alias("stays", "stay").about("key", "group", "leaves", "from")},
 	}, wraps && len(asSet(answers)) == 3
 }
 
@@ -144,6 +146,9 @@ func followCounter(rng *rand.Rand) (task, bool) {
 	}
 	return task{
 		text: []string{intro, events.String(), "Write the version of z, and the names of all the writes that happen before z, in Lamport's sense."},
-		key:  subset(append([]string{strconv.Itoa(groups[last].counter + 1)}, past...), writes).withNumbers(),
+		key: key{
+			sequence([]string{strconv.Itoa(groups[last].counter + 1)}).with(anyNumbers).named("version", "version of z", "z"),
+			subset(past, writes).named("writes", "before z", "before", "happen before z", "happen before"),
+		},
 	}, groups[last].raised && len(asSet(sources)) == len(groups) && len(past) <= len(writes)-2
 }

@@ -68,7 +68,7 @@ func crashCompaction(rng *rand.Rand) (task, bool) {
 			"A file's content is safe once the file is synced. Until the directory is synced, each rename and each delete may or may not survive a power failure, " +
 				"whatever happens to the others. Right after which steps could a power failure lose data? Write their letters.",
 		},
-		key: subset(unsafe, letters(len(trace))),
+		key: key{unsafeSteps(unsafe, len(trace))},
 	}, len(unsafe) >= 1 && len(unsafe) <= 6
 }
 
@@ -100,7 +100,7 @@ func countCopies(rng *rand.Rand) (task, bool) {
 				"A copy isn't frozen, so later writes change it in place. Clients write the keys " + strings.Join(pick(keys, writes), ", ") + ", in that order.",
 			"How many nodes does each of the seven writes copy?",
 		},
-		key: sequence(copies).withNumbers(),
+		key: key{sequence(copies).with(digits).labelled(pick(keys, writes)).about("key", "write", "node", "nodes", "copies")},
 	}, len(asSet(copies)) >= 5
 }
 
@@ -129,10 +129,10 @@ func cutLog(rng *rand.Rand) (task, bool) {
 		rows.add("%s\t%d\t%d s ago", node(i+1), f.matchIndex, f.secondsSilent)
 	}
 	first := firstKept(previous, snapshot, keep, followers)
-	answer := []string{strconv.Itoa(first)}
+	var behind []string
 	for i, f := range followers {
 		if f.matchIndex+1 < first {
-			answer = append(answer, node(i+1))
+			behind = append(behind, node(i+1))
 		}
 	}
 	return task{
@@ -143,6 +143,9 @@ func cutLog(rng *rand.Rand) (task, bool) {
 			rows.String(),
 			"Write the first entry that stays in the log, and the followers that will need a snapshot transfer, if they all come back.",
 		},
-		key: subset(answer, nodes(7)[1:]).withNumbers(),
-	}, len(answer) >= 2 && first <= snapshot-keep
+		key: key{
+			sequence([]string{strconv.Itoa(first)}).with(anyNumbers).named("first entry", "first", "entry", "index").about("stays", "kept"),
+			someNodes(behind, nodes(7)[1:]).named("snapshot", "snapshots", "snapshot transfer", "transfer", "followers", "need a snapshot", "needs a snapshot"),
+		},
+	}, len(behind) >= 1 && first <= snapshot-keep
 }

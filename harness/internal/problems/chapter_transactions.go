@@ -75,7 +75,8 @@ func commitAtTwoLevels(rng *rand.Rand) (task, bool) {
 			"Play that twice: first all with snapshot isolation, then all serializable, with the conditions that the chapter's shell sends. " +
 				"In which run does each transaction commit? For A to E, write both, snapshot (only), serializable (only) or neither.",
 		},
-		key: sequence(answers, "both", "snapshot", "serializable", "neither"),
+		key: key{perLetter(answers, "both", "snapshot", "serializable", "neither").
+			alias("snapshot", "snapshot isolation", "si").alias("serializable", "serialisable").alias("neither", "none")},
 	}, len(asSet(answers)) >= 3
 }
 
@@ -122,7 +123,7 @@ func findSerialOrder(rng *rand.Rand) (task, bool) {
 			rows.String(),
 			"They are serializable. Write the six letters in an order that shows it.",
 		},
-		key: ordering(letters(len(txns)), solution, works),
+		key: key{ordering(letters(len(txns)), solution, works)},
 	}, len(ordersThat(len(txns), works)) <= 3
 }
 
@@ -156,6 +157,22 @@ func findWriteSkew(rng *rand.Rand) (task, bool) {
 			"Two different ones begin at the same moment, with snapshot isolation. Which pairs both commit, with an outcome that no serial order explains? " +
 				"Write each pair as two letters in alphabetical order, such as AB.",
 		},
-		key: subset(skewed, asSet(pairs)),
+		key: key{somePairs(skewed, asSet(pairs))},
 	}, hasLookalike && len(skewed) >= 1 && len(skewed) <= 3
+}
+
+// somePairs returns a set of pairs of letters. Two letters make a pair if something joins them, or if they are the whole answer.
+func somePairs(solution, pairs []string) part {
+	p := subset(solution, pairs).named("pair", "pairs")
+	p.noRanges = true
+	forms := []string{
+		"%c%c", "%c - %c", "%c – %c", "%c & %c", "%c + %c", "%c / %c", "%c and %c", "( %c , %c )", "( %c %c )", "{ %c , %c }",
+		begin + " %c %c " + end, begin + " %c , %c " + end,
+	}
+	for _, pair := range lower(pairs) {
+		for _, form := range forms {
+			p = p.alias(pair, fmt.Sprintf(form, pair[0], pair[1]), fmt.Sprintf(form, pair[1], pair[0]))
+		}
+	}
+	return p
 }

@@ -45,7 +45,7 @@ func decideInDoubt(rng *rand.Rand) (task, bool) {
 			rows.String(),
 			"What can a safely bring about now? For A to F, write commit, abort, or wait if neither is safe.",
 		},
-		key: sequence(answers, "commit", "abort", "wait"),
+		key: key{perLetter(answers, "commit", "abort", "wait").alias("commit", "commits").alias("abort", "aborts").alias("wait", "waits")},
 	}, hasNonVoter && len(asSet(answers)) == 3
 }
 
@@ -96,7 +96,7 @@ func crashCoordinator(rng *rand.Rand) (task, bool) {
 			"After a power failure, the coordinator tells every group that is still in doubt to commit if it finds the record, and to abort if it doesn't. " +
 				"Right after which steps could a power failure make a group abort, although another group or the client was told \"commit\"? Write their letters.",
 		},
-		key: subset(unsafe, letters(len(trace))),
+		key: key{unsafeSteps(unsafe, len(trace))},
 	}, len(unsafe) >= 2 && len(unsafe) <= 6
 }
 
@@ -146,6 +146,6 @@ func readPrimaryLog(rng *rand.Rand) (task, bool) {
 			table(interleave(rng, perTransaction)).String(),
 			"Which groups write their part? For the transactions A to E, write both, neither, or half if only one does.",
 		},
-		key: sequence(answers, "both", "neither", "half"),
+		key: key{perLetter(answers, "both", "neither", "half").alias("neither", "none").alias("half", "only one")},
 	}, len(asSet(answers)) == 3
 }

@@ -1,124 +1,159 @@
 package problems
 
 import (
-	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode"
 )
 
-// none is the answer that names nothing.
-const none = "none"
+// key marks the answers to a task. It has a part for each thing that the task asks for.
+//
+// An answer is read as its writer meant it, or refused with the reason. Reading never looks at the solution, and
+// passes over nothing that could change the meaning: tokens.go names every word and sign, read_parts.go hands them
+// to the parts, and read_set.go and read_list.go say what they mean there.
+type key []part
 
-// key marks the answers to a task. An answer is a list of words. Case and punctuation don't matter.
-type key struct {
-	vocabulary []string // the words that an answer may use
-	numbers    bool     // it may also use any number
-	length     int      // how many words the task asks for; 0 if it doesn't say
-	accepts    func(words []string) bool
-	solution   []string // one right answer, which only the tests read
+// part is a set or a list of values. Its fields, apart from accepts and solution, describe how people write it.
+type part struct {
+	values  []string // the words that it may hold, in the sheet's order
+	numbers numberKind
+	aliases map[string]string // other ways to write a value, with spaces between their words and signs
+	names   []string          // what people call the part, as in "refused: B C"
+	nouns   []string          // words that add nothing to a value or a label, as in "step C" or "12 ms"
+
+	isSet    bool
+	hasTicks bool // a tick can only mean "is in the set"; false if it could also mean "is fine"
+	noRanges bool // the values have no order
+
+	length   int        // how many values a list has; 0 if the task doesn't say
+	labels   [][]string // ways to name the places of a list, apart from counting them
+	anyOrder bool       // without labels, the values of a list are taken in sorted order
+
+	accepts  func(values []string) bool // the values are in lower case, and a set's are sorted
+	solution []string                   // one right answer, which only the tests read
 }
 
-// sequence returns the key of a task that has one answer, whose order matters.
-func sequence(solution []string, vocabulary ...string) key {
-	return key{
-		vocabulary: vocabulary, length: len(solution), solution: solution,
-		accepts: func(words []string) bool { return slices.Equal(words, lower(solution)) },
+// numberKind says which numbers are values.
+type numberKind int
+
+const (
+	noNumbers numberKind = iota
+	anyNumbers
+	digits // no value that makes sense has two digits, so 124 means 1 2 4
+)
+
+// sequence returns a list that has one right answer.
+func sequence(solution []string, values ...string) part {
+	return part{
+		values: values, length: len(solution), solution: solution,
+		accepts: func(got []string) bool { return slices.Equal(got, lower(solution)) },
 	}
 }
 
-// subset returns the key of a task that asks which of the choices have some property.
-func subset(solution, choices []string) key {
-	if len(solution) == 0 {
-		solution = []string{none}
-	}
-	return key{
-		vocabulary: append(slices.Clone(choices), none), solution: solution,
-		accepts: func(words []string) bool { return slices.Equal(asSet(words), asSet(lower(solution))) },
+// perLetter returns a sequence with a value for each of the rows A, B, and so on.
+func perLetter(solution []string, values ...string) part {
+	return sequence(solution, values...).labelled(letters(len(solution)))
+}
+
+// subset returns a set of the choices that have some property.
+func subset(solution, choices []string) part {
+	return part{
+		isSet: true, values: choices, solution: solution,
+		accepts: func(got []string) bool { return slices.Equal(got, asSet(lower(solution))) },
 	}
 }
 
-// ordering returns the key of a task that asks for an order of names. It accepts every order that works.
-// An order is a list of indexes into names.
-func ordering(names []string, solution []int, works func(order []int) bool) key {
-	return key{
-		vocabulary: names, length: len(names), solution: pick(names, solution),
-		accepts: func(words []string) bool {
+// ordering returns a list of all the names. It accepts every order that works. An order is a list of indexes into names.
+func ordering(names []string, solution []int, works func(order []int) bool) part {
+	return part{
+		values: names, names: []string{"order"}, length: len(names), solution: pick(names, solution),
+		accepts: func(got []string) bool {
 			var order []int
-			for _, word := range words {
-				order = append(order, slices.Index(lower(names), word))
+			for _, name := range got {
+				order = append(order, slices.Index(lower(names), name))
 			}
-			return len(asSet(words)) == len(names) && works(order)
+			return len(asSet(got)) == len(names) && works(order)
 		},
 	}
 }
 
-// withNumbers returns k with all numbers in its vocabulary.
-func (k key) withNumbers() key {
-	k.numbers = true
-	return k
+func (p part) with(numbers numberKind) part {
+	p.numbers = numbers
+	return p
 }
 
-// mark reports whether an answer is right. It returns an error if the answer doesn't have the form that the task asks for.
+func (p part) withTicks() part {
+	p.hasTicks = true
+	return p
+}
+
+func (p part) named(names ...string) part {
+	p.names = slices.Concat(p.names, names)
+	return p
+}
+
+func (p part) about(nouns ...string) part {
+	p.nouns = nouns
+	return p
+}
+
+func (p part) labelled(labels ...[]string) part {
+	p.labels = labels
+	return p
+}
+
+// alias returns p with other ways to write one of its values.
+func (p part) alias(value string, phrases ...string) part {
+	if p.aliases == nil {
+		p.aliases = map[string]string{}
+	}
+	for _, phrase := range phrases {
+		p.aliases[phrase] = strings.ToLower(value)
+	}
+	return p
+}
+
+// unsafeSteps returns the set of steps after which a power failure does harm.
+func unsafeSteps(unsafe []string, steps int) part {
+	return subset(unsafe, letters(steps)).named("unsafe").about("step", "steps", "after", "right after")
+}
+
+// someNodes returns a set of nodes, which may be written as in "node 3".
+func someNodes(solution, choices []string) part {
+	p := subset(solution, choices).about("node", "nodes", "follower", "followers")
+	for _, name := range choices {
+		p = p.alias(name, "n "+name[1:], "node "+name[1:])
+	}
+	return p
+}
+
+// holds reports whether a word in lower case is a possible value of p.
+func (p part) holds(word string) bool {
+	return slices.Contains(lower(p.values), word) || p.numbers != noNumbers && isNumber(word)
+}
+
+// mark reports whether an answer is right. It returns an error if it cannot be sure what the answer means.
 func (k key) mark(answer string) (bool, error) {
-	if k.length == 0 && rangeOfWords.MatchString(answer) {
-		return false, errors.New("name each one, with spaces between them, and no ranges")
+	tokens, err := k.tokens(answer)
+	if err != nil {
+		return false, err
 	}
-	var words []string
-	for _, word := range k.wordsOf(answer) {
-		switch {
-		case k.knows(word):
-			words = append(words, word)
-		case k.isRunOfLetters(word):
-			words = append(words, strings.Split(word, "")...)
-		default:
-			return false, fmt.Errorf("%q is not a possible answer: use %s, with spaces between them", word, k.describeVocabulary())
+	shares, err := k.split(tokens)
+	if err != nil {
+		return false, err
+	}
+	isRight := true
+	for i, p := range k {
+		values, err := p.read(shares[i])
+		if err != nil && len(k) > 1 {
+			return false, fmt.Errorf("for %q, %w", p.names[0], err)
 		}
-	}
-	if k.length > 0 && len(words) != k.length {
-		return false, fmt.Errorf("the problem asks for %d answers, and you gave %d", k.length, len(words))
-	}
-	return k.accepts(words), nil
-}
-
-func (k key) knows(word string) bool {
-	_, err := strconv.Atoi(word)
-	return slices.Contains(lower(k.vocabulary), word) || k.numbers && err == nil
-}
-
-// isRunOfLetters reports whether word is several different words of one letter, written without spaces.
-func (k key) isRunOfLetters(word string) bool {
-	parts := strings.Split(word, "")
-	return len(asSet(parts)) == len(parts) && !slices.ContainsFunc(parts, func(part string) bool { return !k.knows(part) })
-}
-
-func (k key) describeVocabulary() string {
-	words := slices.Clone(k.vocabulary)
-	if k.numbers {
-		words = append(words, "numbers")
-	}
-	return strings.Join(words, ", ")
-}
-
-var (
-	rangeOfWords = regexp.MustCompile(`\w(-|–|\.\.)\w`)
-
-	// filler matches what people write around an answer: a label such as "B:", a unit, or a word that joins two others.
-	filler = regexp.MustCompile(`\w+ ?[:=]|ms\b|\b(and|or|then)\b`)
-)
-
-// wordsOf splits an answer into words in lower case.
-func (k key) wordsOf(answer string) []string {
-	answer = filler.ReplaceAllStringFunc(strings.ToLower(answer), func(match string) string {
-		if k.knows(strings.TrimRight(match, " :=")) {
-			return match // it is part of the answer, as in "571: n2 n3"
+		if err != nil {
+			return false, err
 		}
-		return " "
-	})
-	return strings.FieldsFunc(answer, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+		isRight = isRight && p.accepts(values)
+	}
+	return isRight, nil
 }
 
 func lower(words []string) (lowered []string) {

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/report"
@@ -21,6 +22,11 @@ const (
 	unreadable = "unreadable"
 )
 
+const maxAnswerLength = 1000
+
+// noAnswer matches what people write when they have no answer.
+var noAnswer = regexp.MustCompile(`(?i)^([-–—_.?* ]*|n/a|idk|todo)$`)
+
 // markedSheet is the result for one file.
 type markedSheet struct {
 	file    string
@@ -33,35 +39,35 @@ type markedSheet struct {
 type markedAnswer struct {
 	verdict string
 	advice  string // for the student; it never gives the answer away
+	typed   string // the answer, on one line
 	why     string // the student's reasoning
 }
 
 // markFile marks the sheet in a file. If it can't, the result's note says why.
 func markFile(file string) markedSheet {
-	m := markedSheet{file: file}
 	f, err := os.Open(file)
-	if err == nil {
-		defer f.Close()
-		err = m.mark(f)
-	}
-	if pathErr, ok := errors.AsType[*os.PathError](err); ok {
-		err = pathErr.Err // the report names the file
-	}
 	if err != nil {
-		m.note = "not marked: " + err.Error()
+		return notMarked(file, err)
+	}
+	defer f.Close()
+	m := markedSheet{file: file}
+	if err := m.mark(f); err != nil {
+		m.note = notMarked(file, err).note
 	}
 	return m
+}
+
+func notMarked(file string, why error) markedSheet {
+	if pathErr, ok := errors.AsType[*os.PathError](why); ok {
+		why = pathErr.Err // the report names the file
+	}
+	return markedSheet{file: file, note: "not marked: " + why.Error()}
 }
 
 func (m *markedSheet) mark(r io.Reader) error {
 	sheet, err := readSheet(r)
 	if err != nil {
 		return err
-	}
-	for _, name := range []string{"Chapter", "Seed", "Fingerprint"} {
-		if sheet.field(strings.ToLower(name)) == "" {
-			return fmt.Errorf("it has no line %q: a sheet must keep its first three lines", name+": …")
-		}
 	}
 	if m.chapter, err = findChapter(sheet.field("chapter")); err != nil {
 		return err
@@ -74,19 +80,26 @@ func (m *markedSheet) mark(r io.Reader) error {
 		return errors.New("its fingerprint doesn't fit its chapter and seed. If those lines are unchanged, mark it with the version that made it")
 	}
 	for i, t := range tasks {
-		a := m.chapter.markAnswer(i, t, sheet.field(fmt.Sprint("answer ", i+1)))
+		a := m.chapter.markAnswer(i, t, sheet.texts(fmt.Sprint("answer ", i+1)))
+		a.typed = sheet.field(fmt.Sprint("answer ", i+1))
 		a.why = sheet.field(fmt.Sprint("why ", i+1))
 		m.answers = append(m.answers, a)
 	}
 	return nil
 }
 
-// markAnswer marks the answer to the chapter's problem i.
-func (c chapter) markAnswer(i int, t task, answer string) markedAnswer {
-	if len(t.key.wordsOf(answer)) == 0 {
+// markAnswer marks the answer to the chapter's problem i. texts are the different answers that the sheet has for it.
+func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
+	texts = slices.DeleteFunc(texts, func(text string) bool { return noAnswer.MatchString(oneLine(text)) })
+	switch {
+	case len(texts) == 0:
 		return markedAnswer{verdict: unanswered, advice: fmt.Sprintf("write it on a line that begins with \"Answer %d:\"", i+1)}
+	case len(texts) > 1:
+		return markedAnswer{verdict: unreadable, advice: fmt.Sprintf("two lines begin with \"Answer %d:\", and they differ: keep one", i+1)}
+	case utf8.RuneCountInString(oneLine(texts[0])) > maxAnswerLength:
+		return markedAnswer{verdict: unreadable, advice: fmt.Sprintf("it is longer than %d characters: put your reasoning after \"Why %d:\"", maxAnswerLength, i+1)}
 	}
-	isRight, err := t.key.mark(answer)
+	isRight, err := t.key.mark(texts[0])
 	switch {
 	case err != nil:
 		return markedAnswer{verdict: unreadable, advice: err.Error()}
@@ -128,22 +141,4 @@ func (m markedSheet) print(w io.Writer) {
 	if m.note != "" {
 		fmt.Fprintln(w, "   "+describe.Printable(m.note))
 	}
-}
-
-// csvText returns a header, and a row for each sheet.
-func csvText(sheets []markedSheet) string {
-	var text strings.Builder
-	text.WriteString("file,chapter,seed,points,1,2,3,why 1,why 2,why 3,note\r\n")
-	for _, m := range sheets {
-		points, verdicts, whys := "", make([]string, 3), make([]string, 3)
-		if m.answers != nil { // otherwise a zero would be a mark
-			points = strconv.Itoa(m.points())
-		}
-		for i, a := range m.answers {
-			verdicts[i], whys[i] = a.verdict, describe.TextCell(a.why)
-		}
-		sheet := []string{describe.TextCell(m.file), m.chapter.name, describe.TextCell(m.seed), points}
-		text.WriteString(strings.Join(slices.Concat(sheet, verdicts, whys, []string{describe.TextCell(m.note)}), ",") + "\r\n")
-	}
-	return text.String()
 }

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -24,6 +25,28 @@ func marks(t *testing.T, k key, answer string) bool {
 	return isRight
 }
 
+// solutionOf returns a right answer in the form that the sheet asks for.
+func solutionOf(k key) string {
+	var words []string
+	for _, p := range k {
+		words = append(words, p.solution...)
+	}
+	return cmp.Or(strings.Join(words, " "), "none")
+}
+
+func acceptsSolutionOf(k, other key) bool {
+	for i, p := range k {
+		values := lower(other[i].solution)
+		if p.isSet {
+			values = asSet(values)
+		}
+		if !p.accepts(values) {
+			return false
+		}
+	}
+	return true
+}
+
 func TestEachStudentHasSolvableProblemsOfTheirOwn(t *testing.T) {
 	for _, c := range chapters() {
 		t.Run(c.name, func(t *testing.T) {
@@ -36,9 +59,9 @@ func TestEachStudentHasSolvableProblemsOfTheirOwn(t *testing.T) {
 			for i, p := range c.problems {
 				copiesThatWork := 0
 				for student, tasks := range class {
-					require.True(t, marks(t, tasks[i].key, strings.Join(tasks[i].key.solution, " ")), "%s, seed %d", p.title, student)
+					require.True(t, marks(t, tasks[i].key, solutionOf(tasks[i].key)), "%s, seed %d", p.title, student)
 					for _, neighbour := range slices.Concat(class[:student], class[student+1:]) {
-						if isRight, _ := tasks[i].key.mark(strings.Join(neighbour[i].key.solution, " ")); isRight {
+						if acceptsSolutionOf(tasks[i].key, neighbour[i].key) {
 							copiesThatWork++
 						}
 					}
@@ -103,28 +126,10 @@ func TestPorcupineAgreesOnHistories(t *testing.T) {
 
 func TestEveryRightOrderIsAccepted(t *testing.T) {
 	h := history{{start: 0, end: 3, isPut: true, value: 1}, {start: 1, end: 4, value: 1}, {start: 2, end: 5, value: 1}, {start: 6, end: 7, value: 1}}
-	k := ordering(letters(4), []int{0, 1, 2, 3}, h.explainedBy)
+	k := key{ordering(letters(4), []int{0, 1, 2, 3}, h.explainedBy)}
 	for answer, want := range map[string]bool{"A B C D": true, "a, c, b and d.": true, "B A C D": false, "A D B C": false, "A B B D": false} {
 		assert.Equal(t, want, marks(t, k, answer), answer)
 	}
-}
-
-func TestASetIsRightInAnyOrderAndOnlyWhole(t *testing.T) {
-	k := subset([]string{"A", "C"}, letters(3))
-	for answer, want := range map[string]bool{"C A": true, "{a, c}": true, "A": false, "A B C": false, none: false, "CA": true, "a or c": true} {
-		assert.Equal(t, want, marks(t, k, answer), answer)
-	}
-	assert.True(t, marks(t, subset(nil, letters(3)), "None"))
-	_, err := k.mark("A-C")
-	assert.ErrorContains(t, err, "no ranges")
-}
-
-func TestLabelsAndUnitsAreIgnored(t *testing.T) {
-	k := sequence([]string{"12", "refuse", "7"}, "refuse").withNumbers()
-	for _, answer := range []string{"A: 12, B: refuse, C: 7", "a=12 b=refuse c=7", "12ms, refuse, then 7 ms"} {
-		assert.True(t, marks(t, k, answer), answer)
-	}
-	assert.True(t, marks(t, refusalsAndLog([]string{"A", "C"}, raftLog{1, 4}), "refused: C A: 1 4"))
 }
 
 // The cases below are the chapters' own examples.

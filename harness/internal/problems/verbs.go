@@ -45,9 +45,10 @@ answers into it, and have it marked:
 }
 
 func markSheets(out io.Writer, args []string) (int, error) {
-	set := cmdline.Flags("mark SHEET…", `Marks sheets of problems. It says which answers are right, and never what the
-right answer is. The exit status is 0 if all are right, 1 if some aren't, and
-3 if a file could not be marked. To get a sheet: go run ./harness problems -h`)
+	set := cmdline.Flags("mark SHEET…", `Marks sheets of problems. A SHEET is a file, or a folder of them. The marker
+says which answers are right, and never what the right answer is. The exit
+status is 0 if all are right, 1 if some aren't, and 3 if a file could not be
+marked. To get a sheet: go run ./harness problems -h`)
 	csvFile := set.String("csv", "", "also write a row for each sheet to this `file`, whose name must end in .csv")
 	withBOM := set.Bool("bom", false, "begin the CSV with a byte order mark, so that Excel reads it as UTF-8")
 	files, err := cmdline.ParseOperands(set, args)
@@ -55,16 +56,23 @@ right answer is. The exit status is 0 if all are right, 1 if some aren't, and
 		return cmdline.ExitUsage, err
 	}
 	if len(files) == 0 {
-		return cmdline.ExitUsage, errors.New("which sheet? Name its file; see -h")
+		return cmdline.ExitUsage, errors.New("which sheet? Name its file, or a folder of sheets; see -h")
 	}
 	if *csvFile != "" && !strings.HasSuffix(strings.ToLower(*csvFile), ".csv") { // as in -csv class/*, which would replace a sheet
 		return cmdline.ExitUsage, fmt.Errorf("-csv %q: the name must end in .csv", *csvFile)
 	}
-	status := cmdline.ExitOK
 	var sheets []markedSheet
-	firstWith := map[string]string{} // the first file for each chapter and seed
 	for _, file := range files {
-		m := markFile(file)
+		found := markPath(file, *csvFile)
+		if len(found) == 0 {
+			return cmdline.ExitUsage, fmt.Errorf("the folder %q has no sheets", file)
+		}
+		sheets = append(sheets, found...)
+	}
+	status := cmdline.ExitOK
+	firstWith := map[string]string{} // the first file for each chapter and seed
+	for i := range sheets {
+		m := &sheets[i]
 		id := m.chapter.name + "/" + strings.ToLower(m.seed)
 		switch {
 		case m.answers == nil:
@@ -72,13 +80,12 @@ right answer is. The exit status is 0 if all are right, 1 if some aren't, and
 		case firstWith[id] != "":
 			m.note = "it has the same problems as " + firstWith[id]
 		default:
-			firstWith[id] = file
+			firstWith[id] = m.file
 		}
 		if m.points() < len(m.answers) {
 			status = max(status, cmdline.ExitViolation)
 		}
 		m.print(out)
-		sheets = append(sheets, m)
 	}
 	if *csvFile == "" {
 		return status, nil

@@ -1,0 +1,94 @@
+package problems
+
+import (
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	headerLine = regexp.MustCompile(`(?i)^[*# ]*(chapter|seed|fingerprint)[* ]*:\**(.*)$`)
+	answerLine = regexp.MustCompile(`(?i)^[-*#_ ]*(answer|why) ?#?([1-3])[*_ ]*(?:[:：=)]|[-–.](?: |$)|$)[*_]*(.*)$`)
+
+	// boundary matches a line that is no part of an answer or a reason, and ends it.
+	boundary = regexp.MustCompile("(?i)^([-=_*`]{3,}|[*# ]*(problem [1-3]|answers)[.:* ]*|keep the three lines above.*)$")
+	heading  = regexp.MustCompile(`(?i)^[*# ]*problem [1-3]\. `)
+)
+
+// filledSheet holds what follows each occurrence of a field, by the field's name in lower case.
+// An answer or a reason keeps its line breaks.
+type filledSheet map[string][]string
+
+// texts returns the different texts that a field was given. An empty line, or one that was copied, doesn't count.
+func (s filledSheet) texts(name string) (texts []string) {
+	seen := map[string]bool{"": true}
+	for _, text := range s[name] {
+		if id := strings.ToLower(oneLine(text)); !seen[id] {
+			seen[id] = true
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+// field returns all texts of a field, on one line.
+func (s filledSheet) field(name string) string { return oneLine(strings.Join(s.texts(name), " | ")) }
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// readSheet returns the fields of a sheet. An answer or a reason may go on in later lines.
+func readSheet(r io.Reader) (filledSheet, error) {
+	lines, err := readLines(r)
+	if err != nil {
+		return nil, err
+	}
+	for i, line := range lines {
+		lines[i] = strings.TrimLeft(oneLine(line), "> ") // a mail quotes with >
+	}
+	fields := filledSheet{}
+	for i, line := range lines {
+		if match := headerLine.FindStringSubmatch(line); match != nil {
+			name := strings.ToLower(match[1])
+			fields[name] = append(fields[name], match[2])
+		} else if match := answerLine.FindStringSubmatch(line); match != nil {
+			name := strings.ToLower(match[1]) + " " + match[2]
+			fields[name] = append(fields[name], match[3]+"\n"+furtherLines(lines[i+1:]))
+		}
+	}
+	for _, name := range []string{"Chapter", "Seed", "Fingerprint"} {
+		switch n := len(fields.texts(strings.ToLower(name))); {
+		case n == 0:
+			return nil, fmt.Errorf("it has no line %q: a sheet must keep its first three lines", name+": …")
+		case n > 1:
+			return nil, fmt.Errorf("two lines begin with %q: keep one, and one sheet in a file", name+":")
+		}
+	}
+	return fields, nil
+}
+
+// furtherLines returns the lines up to the next field or heading.
+func furtherLines(lines []string) string {
+	if n := slices.IndexFunc(lines, endsField); n >= 0 {
+		lines = lines[:n]
+	}
+	return strings.Join(lines, "\n")
+}
+
+func endsField(line string) bool {
+	if headerLine.MatchString(line) || answerLine.MatchString(line) || boundary.MatchString(line) {
+		return true
+	}
+	if !heading.MatchString(line) {
+		return false
+	}
+	for _, c := range chapters() {
+		for _, p := range c.problems {
+			if strings.Contains(strings.ToLower(line), strings.ToLower(p.title)) {
+				return true
+			}
+		}
+	}
+	return false
+}
