@@ -13,8 +13,8 @@ var (
 	answerLine = regexp.MustCompile(`(?i)^[-*#_ ]*(answer|why) ?#?([1-3])[*_ ]*(?:[:：=)]|[-–.](?: |$)|$)[*_]*(.*)$`)
 
 	// boundary matches a line that is no part of an answer or a reason, and ends it.
-	boundary = regexp.MustCompile("(?i)^([-=_*`]{3,}|[*# ]*(problem [1-3]|answers)[.:* ]*|keep the three lines above.*)$")
-	heading  = regexp.MustCompile(`(?i)^[*# ]*problem [1-3]\. `)
+	boundary    = regexp.MustCompile("(?i)^([-=_*`]{3,}|[*# ]*(problem [1-3]|answers)[.:* ]*|keep the three lines above.*)$")
+	headingLine = regexp.MustCompile(`(?i)^[*# ]*problem [1-3]\. `)
 )
 
 // filledSheet holds what follows each occurrence of a field, by the field's name in lower case.
@@ -80,7 +80,7 @@ func endsField(line string) bool {
 	if headerLine.MatchString(line) || answerLine.MatchString(line) || boundary.MatchString(line) {
 		return true
 	}
-	if !heading.MatchString(line) {
+	if !headingLine.MatchString(line) {
 		return false
 	}
 	for _, c := range chapters() {
