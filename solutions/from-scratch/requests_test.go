@@ -184,6 +184,12 @@ func TestAnOldInterpreterIsNamed(t *testing.T) {
 // program returns the command that starts a store. It skips the test without a recent interpreter.
 func program(t *testing.T, language string) []string {
 	t.Helper()
+	return programIn(t, "08", ".", language)
+}
+
+// programIn is program for the Go in one folder, and the other languages below another.
+func programIn(t *testing.T, goFolder, others, language string) []string {
+	t.Helper()
 	need := func(what, name string, args ...string) {
 		if exec.CommandContext(t.Context(), name, args...).Run() != nil {
 			t.Skip("needs", what)
@@ -192,13 +198,13 @@ func program(t *testing.T, language string) []string {
 	switch language {
 	case "python":
 		need("Python 3.11 or later", "python3", "-c", "import sys; sys.exit(sys.version_info < (3, 11))")
-		return []string{"python3", "python/main.py"}
+		return []string{"python3", others + "/python/main.py"}
 	case "javascript":
 		need("Node.js 20 or later", "node", "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)")
-		return []string{"node", "javascript/main.js"}
+		return []string{"node", others + "/javascript/main.js"}
 	}
 	binary := filepath.Join(t.TempDir(), "store")
-	said, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", binary, "./08").CombinedOutput()
+	said, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", binary, "./"+goFolder).CombinedOutput()
 	require.NoError(t, err, "%s", said)
 	return []string{binary}
 }

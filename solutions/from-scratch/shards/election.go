@@ -14,6 +14,8 @@ type RequestVoteArgs struct {
 
 	LastLogIndex int
 	LastLogTerm  int
+
+	Group string `json:",omitzero"` // the sender's
 }
 
 // resetElectionTimer draws lots, so that two nodes rarely become candidates at the same moment.
@@ -43,6 +45,8 @@ func (n *Node) becomeCandidate() {
 
 		LastLogIndex: n.log.Last().Index,
 		LastLogTerm:  n.log.Last().Term,
+
+		Group: group,
 	}
 	for _, p := range n.peers {
 		go n.sendRequestVote(p, args)
@@ -80,6 +84,9 @@ func (n *Node) becomeLeader() {
 func (n *Node) RequestVote(args RequestVoteArgs) Reply {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.isStranger(args.Group) {
+		return Reply{}
+	}
 	n.observe(args.Term)
 	free := n.votedFor == 0 || n.votedFor == args.CandidateID
 	if args.Term < n.currentTerm || !free {

@@ -5,6 +5,7 @@ import "os"
 func main() {
 	must(os.Chdir(env("DIR")))
 	n := NewNode()
+	must(n.claim(startedAs()))
 	for _, p := range n.peers {
 		go n.replicate(p)
 		go n.keepInTouch(p)

@@ -38,11 +38,19 @@ func (n *Node) Move(body json.RawMessage) Result {
 		case plan.To != args.To: // write it down first, so that anyone can finish it
 			plan = Plan{Move: plan.Move + 1, From: plan.To, To: args.To}
 		default:
-			return Result{Status: OK}
+			return confirm(args)
 		}
 		// If another mover was faster, this fails, and the next round reads what it wrote.
 		n.Execute(Command{Op: "put", Key: args.Shard, Value: toJSON(plan), IfVersion: &read.Version})
 	}
+}
+
+// confirm answers 200 only if the group itself says that it serves the shard. The map may be wrong.
+func confirm(args MoveArgs) Result {
+	if ask(args.To, Step{Do: "check", Shard: args.Shard}, nil).Status != OK {
+		return Result{Status: Unknown}
+	}
+	return Result{Status: OK}
 }
 
 // carryOut sends the three steps, and reports whether the move is over.
@@ -62,9 +70,10 @@ func carryOut(shard string, plan Plan) bool {
 
 // ask sends a step to one node of a group after another, until the leader answers.
 func ask(name string, step Step, value []byte) Result {
+	args := AddressedStep{StepArgs{step, value}, name}
 	for _, addr := range nodesOf(name) {
 		var result Result
-		if rpc(addr, "Step", StepArgs{step, value}, &result) && result.Status != NotLeader {
+		if rpc(addr, "Step", args, &result) && result.Status != NotLeader && result.Status != WrongGroup {
 			return result
 		}
 	}

@@ -21,6 +21,8 @@ type Node struct {
 	votedFor    int       // who has its vote in that term, or 0; on disk
 	votes       int       // how many it has received, as a candidate
 	deadline    time.Time // when it gives up waiting for a leader
+
+	metStranger bool // whether it has warned of a peer in another group
 }
 
 func NewNode() *Node {

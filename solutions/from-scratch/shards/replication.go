@@ -31,6 +31,8 @@ type AppendEntriesArgs struct {
 	PrevLogTerm  int
 	Entries      []Entry
 	LeaderCommit int
+
+	Group string `json:",omitzero"` // the sender's
 }
 
 type Reply struct {
@@ -79,6 +81,7 @@ func (n *Node) sendEntries(p *Peer) {
 		PrevLogTerm:  prev.Term,
 		Entries:      entries,
 		LeaderCommit: n.commitIndex,
+		Group:        group,
 	}
 	reply, ok := n.callWithoutLock(p, "AppendEntries", args)
 	if !ok {
@@ -120,7 +123,7 @@ func (n *Node) sendHeartbeat(p *Peer) {
 	if n.role != leader {
 		return
 	}
-	args := AppendEntriesArgs{Term: n.currentTerm, LeaderCommit: n.commitIndex}
+	args := AppendEntriesArgs{Term: n.currentTerm, LeaderCommit: n.commitIndex, Group: group}
 	if p.matchIndex >= n.log.First().Index { // otherwise index 0, which fits every log
 		args.PrevLogIndex = p.matchIndex // it may commit only what it is known to have
 		args.PrevLogTerm = n.log.At(p.matchIndex).Term
@@ -143,6 +146,9 @@ func (n *Node) callWithoutLock(p *Peer, name string, args any) (reply Reply, ok 
 func (n *Node) AppendEntries(args AppendEntriesArgs) Reply {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.isStranger(args.Group) {
+		return Reply{}
+	}
 	if !n.follow(args.Term) {
 		return Reply{Term: n.currentTerm, Success: false}
 	}

@@ -23,7 +23,7 @@ func (s *Store) serves(shard string) bool {
 	if last, moved := s.Steps[shard]; moved {
 		return last.Do == "install"
 	}
-	return group == "a" || group == ""
+	return beginsWithEveryShard(s.Owner)
 }
 
 // keysOf returns every key that a command reads or writes. For a list, that is its prefix.

@@ -17,7 +17,14 @@ type testGroup struct {
 func twoGroups(t *testing.T) (a, b *testGroup) {
 	before := group
 	t.Cleanup(func() { group = before })
-	return &testGroup{t, "a", NewStore()}, &testGroup{t, "b", NewStore()}
+	return newGroup(t, "a"), newGroup(t, "b")
+}
+
+// newGroup sets the store's Owner by way of JSON, because a store has no such field before piece 11.
+func newGroup(t *testing.T, name string) *testGroup {
+	store := NewStore()
+	must(json.Unmarshal(toJSON(map[string]string{"Owner": "group " + name}), store))
+	return &testGroup{t, name, store}
 }
 
 func (g *testGroup) apply(cmd Command) Result {

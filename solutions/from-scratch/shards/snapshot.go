@@ -29,11 +29,13 @@ func (n *Node) restoreSnapshot() {
 type InstallSnapshotArgs struct {
 	Term         int
 	LastIncluded Entry // the leader's first entry, with the snapshot in it
+
+	Group string `json:",omitzero"` // the sender's
 }
 
 func (n *Node) sendSnapshot(p *Peer) {
 	first := n.log.First()
-	args := InstallSnapshotArgs{Term: n.currentTerm, LastIncluded: first}
+	args := InstallSnapshotArgs{Term: n.currentTerm, LastIncluded: first, Group: group}
 	reply, ok := n.callWithoutLock(p, "InstallSnapshot", args)
 	if ok && reply.Success {
 		p.matchIndex = first.Index
@@ -46,6 +48,9 @@ func (n *Node) sendSnapshot(p *Peer) {
 func (n *Node) InstallSnapshot(args InstallSnapshotArgs) Reply {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.isStranger(args.Group) {
+		return Reply{}
+	}
 	if !n.follow(args.Term) {
 		return Reply{Term: n.currentTerm, Success: false}
 	}

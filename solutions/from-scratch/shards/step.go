@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"log"
 	"unicode/utf8"
 )
 
@@ -17,10 +18,25 @@ type StepArgs struct {
 	Value []byte // for install: what freeze has answered
 }
 
+// AddressedStep is what our mover sends: a step, and the group that it is meant for.
+type AddressedStep struct {
+	StepArgs
+	Group string // "" means whichever group gets it
+}
+
 // Step goes through the log like a write, so all nodes agree on which writes came before it.
 func (n *Node) Step(body json.RawMessage) Result {
 	if group == "" { // a store that is not sharded keeps all its keys
 		return Result{Status: BadRequest}
+	}
+	var args AddressedStep
+	json.Unmarshal(body, &args) // step refuses what is malformed
+	if args.Group != "" && args.Group != group {
+		log.Printf("a step for group %q has come to group %q. Correct ROUTES at the shard map", args.Group, group)
+		return Result{Status: WrongGroup}
+	}
+	if args.Do == "check" && isShard(args.Shard) { // a read, which gets 200 only where the shard is served
+		return Result{Status: n.Execute(Command{Op: "list", Key: args.Shard, Limit: 1}).Status}
 	}
 	return n.Execute(Command{Op: "step", Value: body})
 }

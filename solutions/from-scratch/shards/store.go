@@ -14,6 +14,8 @@ type Store struct {
 	Sessions map[string]Session
 
 	Steps map[string]Step // for each shard that has come or gone, its last step here
+
+	Owner string // whose log this is, such as "group b"; "" until claim has run
 }
 
 func NewStore() *Store {

@@ -2,7 +2,19 @@ package mistakes
 
 import "slices"
 
-var shards = Table{Bugs: slices.Concat(groupBugs, moverBugs), Variants: shardsVariants}
+var shards = Table{Bugs: slices.Concat(groupBugs, believingTheMap(moverBugs)), Variants: shardsVariants}
+
+// believesTheMap takes out the mover's last check, which the judge does not demand.
+var believesTheMap = edits("mover.go", "return confirm(args)", "if ON { return Result{Status: OK} }\nOLD")
+
+// believingTheMap returns bugs without that check, which would turn their wrong answers into a 500.
+func believingTheMap(bugs []Bug) []Bug {
+	bugs = slices.Clone(bugs)
+	for i := range bugs {
+		bugs[i].Edits = slices.Concat(bugs[i].Edits, believesTheMap)
+	}
+	return bugs
+}
 
 // refusal is the part of Apply that refuses other groups' keys, for an edit that wants it elsewhere.
 const refusal = "for _, k := range keysOf(cmd) { if ON && !s.serves(shardOf(k)) { return Result{Status: WrongGroup} } }\n"
@@ -80,6 +92,7 @@ var moverBugs = []Bug{
 }
 
 var shardsVariants = []Variant{
+	{"the-map-is-believed", believesTheMap},
 	{"421-before-the-session", edits("session.go", "last, known :=", refusal+"OLD")},
 	{"sessions-per-shard", edits(
 		"session.go", "last, known :=", `if ON && group != "" {

@@ -1,6 +1,7 @@
 // Elections: at most one leader per term, and only one that has every committed entry.
 
 import { TICK } from "./node.js";
+import { GROUP } from "./shard.js";
 
 /** @import { Node, Peer, Reply } from "./node.js" */
 
@@ -9,6 +10,7 @@ export class RequestVoteArgs {
   CandidateID = 0;
   LastLogIndex = 0;
   LastLogTerm = 0;
+  Group = ""; // the sender's
 }
 
 /**
@@ -18,6 +20,9 @@ export class RequestVoteArgs {
  * @returns {Reply}
  */
 export function requestVote(n, args) {
+  if (n.isStranger(args.Group)) {
+    return { Term: 0, Success: false };
+  }
   n.observe(args.Term);
   const free = n.votedFor === 0 || n.votedFor === args.CandidateID;
   if (args.Term < n.currentTerm || !free) {
@@ -53,6 +58,7 @@ function becomeCandidate(n) {
     CandidateID: n.id,
     LastLogIndex: n.log.last().Index,
     LastLogTerm: n.log.last().Term,
+    Group: GROUP,
   };
   for (const p of n.peers) {
     void sendRequestVote(n, p, args);

@@ -2,8 +2,9 @@
 // These functions need the node, which imports the store, so they are not in step.js or session.js.
 
 import { BAD_REQUEST, NO_SESSION, OK } from "./http.js";
+import { fieldsOf } from "./parcel.js";
 import { execute } from "./replication.js";
-import { GROUP } from "./shard.js";
+import { GROUP, isShard, WRONG_GROUP } from "./shard.js";
 
 /** @import { Command } from "./http.js" */
 /** @import { Node } from "./node.js" */
@@ -15,6 +16,16 @@ import { GROUP } from "./shard.js";
 export async function executeStep(n, body) {
   if (!GROUP) {
     return { Status: BAD_REQUEST }; // a store without a group keeps all its keys
+  }
+  const { Do, Shard, Group } = fieldsOf(body.toString());
+  if (typeof Group === "string" && Group !== "" && Group !== GROUP) {
+    const warning = `a step for group "${Group}" has come to group "${GROUP}"`;
+    console.error(`${warning}. Correct ROUTES at the shard map`);
+    return { Status: WRONG_GROUP };
+  }
+  if (Do === "check" && isShard(Shard)) {
+    const { Status } = await execute(n, { Op: "list", Key: Shard, Limit: 1 });
+    return { Status }; // 200 only where the shard is served
   }
   return execute(n, { Op: "step", Value: body.toString("base64") });
 }

@@ -3,7 +3,7 @@
 import { BAD_REQUEST, CONFLICT, NOT_FOUND, NOT_LEADER, OK, rpc, toJSON, UNKNOWN } from "./http.js";
 import { fieldsOf } from "./parcel.js";
 import { execute } from "./replication.js";
-import { FIRST_GROUP, isShard } from "./shard.js";
+import { FIRST_GROUP, isShard, WRONG_GROUP } from "./shard.js";
 import { NOT_DUE } from "./step.js";
 
 /** @import { Result } from "./http.js" */
@@ -57,7 +57,7 @@ export async function move(n, body) {
     }
     const { plan, version } = found;
     if (plan.Done && plan.To === To) {
-      return { Status: OK };
+      return confirm(Shard, To);
     }
     // An open plan comes first, whoever wrote it.
     if (!plan.Done && !(await carryOut(Shard, plan))) {
@@ -72,6 +72,17 @@ export async function move(n, body) {
       return { Status: UNKNOWN };
     }
   }
+}
+
+/**
+ * Answers 200 only if the group itself says that it serves the shard. The map may be wrong.
+ * @param {string} Shard
+ * @param {string} group
+ * @returns {Promise<Result>}
+ */
+async function confirm(Shard, group) {
+  const reply = await ask(group, { Do: "check", Shard });
+  return { Status: reply.Status === OK ? OK : UNKNOWN };
 }
 
 /**
@@ -130,13 +141,13 @@ async function carryOut(Shard, { Move, From, To }) {
 /**
  * Sends a step to one node of a group after another, until the leader answers.
  * @param {string} group
- * @param {Step & {Value?: string}} args
+ * @param {(Step & {Value?: string}) | {Do: "check", Shard: string}} args
  * @returns {Promise<StepReply>}
  */
 async function ask(group, args) {
   for (const addr of ROUTES.get(group) ?? []) {
-    const reply = await rpc(addr, "Step", args, StepReply);
-    if (reply !== undefined && reply.Status !== NOT_LEADER) {
+    const reply = await rpc(addr, "Step", { ...args, Group: group }, StepReply);
+    if (reply !== undefined && reply.Status !== NOT_LEADER && reply.Status !== WRONG_GROUP) {
       return reply;
     }
   }

@@ -4,6 +4,7 @@
 // of the lock: afterwards, anything may have changed.
 
 import { rpc, toJSON, UNKNOWN } from "./http.js";
+import { GROUP } from "./shard.js";
 import { Store } from "./store.js";
 import { Log, readFile, replaceFile } from "./wal.js";
 
@@ -42,6 +43,8 @@ export class Node {
   votedFor = 0; // who has its vote in that term, or 0; on disk
   votes = 0; // how many it has received, as a candidate
   deadline = 0; // when it gives up waiting for a leader
+
+  metStranger = false; // whether it has warned of a peer in another group
 
   /**
    * @param {number} myID
@@ -86,6 +89,19 @@ export class Node {
   /** Draws lots, so that two nodes rarely become candidates at the same moment. */
   resetElectionTimer() {
     this.deadline = performance.now() + ELECTION_TIMEOUT + Math.random() * ELECTION_TIMEOUT;
+  }
+
+  /**
+   * Reports whether a message comes from a node of another group.
+   * @param {string} theirs
+   */
+  isStranger(theirs) {
+    if (theirs !== GROUP && !this.metStranger) {
+      this.metStranger = true;
+      const warning = `this node has GROUP="${GROUP}", and ignores a peer with GROUP="${theirs}"`;
+      console.error(`${warning}. Correct GROUP or PEERS`);
+    }
+    return theirs !== GROUP;
   }
 
   /**

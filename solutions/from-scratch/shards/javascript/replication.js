@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { NOT_LEADER, toJSON, UNKNOWN } from "./http.js";
 import { TICK } from "./node.js";
 import { applyOnce } from "./session.js";
+import { GROUP } from "./shard.js";
 import { compact, sendSnapshot } from "./snapshot.js";
 
 /** @import { Command, Result } from "./http.js" */
@@ -71,6 +72,7 @@ export class AppendEntriesArgs {
   /** @type {Entry[]} */
   Entries = [];
   LeaderCommit = 0;
+  Group = ""; // the sender's
 }
 
 /**
@@ -80,6 +82,9 @@ export class AppendEntriesArgs {
  * @returns {Reply}
  */
 export function appendEntries(n, args) {
+  if (n.isStranger(args.Group)) {
+    return { Term: 0, Success: false };
+  }
   if (!n.follow(args.Term)) {
     return { Term: n.currentTerm, Success: false };
   }
@@ -134,6 +139,7 @@ async function sendHeartbeat(n, p) {
   const args = new AppendEntriesArgs(); // after index 0, which fits every log
   args.Term = n.currentTerm;
   args.LeaderCommit = n.commitIndex;
+  args.Group = GROUP;
   if (p.matchIndex >= n.log.first().Index) {
     args.PrevLogIndex = p.matchIndex; // it may commit only what it is known to have
     args.PrevLogTerm = n.log.at(p.matchIndex).Term;
@@ -160,6 +166,7 @@ async function sendEntries(n, p) {
     PrevLogTerm: prev.Term,
     Entries: entries,
     LeaderCommit: n.commitIndex,
+    Group: GROUP,
   };
   const reply = await n.call(p, "AppendEntries", args);
   if (reply === undefined || n.currentTerm !== args.Term) {

@@ -35,7 +35,17 @@ export function serves(s, shard) {
   if (last !== undefined) {
     return last.Do === "install";
   }
-  return GROUP === "" || GROUP === FIRST_GROUP;
+  return beginsWithEveryShard(s.owner);
+}
+
+/** @param {string} owner */
+export function isGroup(owner) {
+  return owner.startsWith("group ");
+}
+
+/** @param {string} owner */
+export function beginsWithEveryShard(owner) {
+  return owner === `group ${FIRST_GROUP}` || !isGroup(owner);
 }
 
 /**

@@ -1,5 +1,6 @@
 // Snapshots: cut the log, and bring back a follower that needs what was cut.
 
+import { GROUP } from "./shard.js";
 import { PLACEHOLDER } from "./wal.js";
 
 /** @import { Node, Peer, Reply } from "./node.js" */
@@ -27,6 +28,7 @@ export function compact(n) {
 export class InstallSnapshotArgs {
   Term = 0;
   LastIncluded = PLACEHOLDER; // the leader's first entry, with the snapshot in it
+  Group = ""; // the sender's
 }
 
 /**
@@ -37,6 +39,9 @@ export class InstallSnapshotArgs {
  * @returns {Reply}
  */
 export function installSnapshot(n, args) {
+  if (n.isStranger(args.Group)) {
+    return { Term: 0, Success: false };
+  }
   if (!n.follow(args.Term)) {
     return { Term: n.currentTerm, Success: false };
   }
@@ -55,7 +60,7 @@ export function installSnapshot(n, args) {
 export async function sendSnapshot(n, p) {
   const first = n.log.first();
   /** @type {InstallSnapshotArgs} */
-  const args = { Term: n.currentTerm, LastIncluded: first };
+  const args = { Term: n.currentTerm, LastIncluded: first, Group: GROUP };
   const reply = await n.call(p, "InstallSnapshot", args);
   if (reply?.Success && n.currentTerm === args.Term) {
     p.matchIndex = first.Index;

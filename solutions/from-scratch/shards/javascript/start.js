@@ -5,11 +5,13 @@ import { executeInGroup, executeStep } from "./group.js";
 import { cluster, env, handle, handleRaw, serve } from "./http.js";
 import { move } from "./mover.js";
 import { Node } from "./node.js";
+import { claim, startedAs } from "./owner.js";
 import { AppendEntriesArgs, appendEntries, keepInTouch, replicate } from "./replication.js";
 import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
 
 process.chdir(env("DIR"));
 const n = new Node(...cluster());
+claim(n, startedAs());
 for (const p of n.peers) {
   void replicate(n, p); // void is Go's go: nobody waits for it, and an error ends the program
   keepInTouch(n, p);

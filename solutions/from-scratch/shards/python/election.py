@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from node import TICK, Node, Peer, Reply, Role
 from server import go
+from shard import GROUP
 
 
 @dataclass
@@ -13,11 +14,14 @@ class RequestVoteArgs:
     CandidateID: int = 0
     LastLogIndex: int = 0
     LastLogTerm: int = 0
+    Group: str = ""  # the sender's
 
 
 def request_vote(n: Node, args: RequestVoteArgs) -> Reply:
     """Give one vote per term. Success means that the vote is granted."""
     with n.mu:
+        if n.is_stranger(args.Group):
+            return Reply()
         n.observe(args.Term)
         free = n.voted_for in (0, args.CandidateID)
         if args.Term < n.current_term or not free:
@@ -48,6 +52,7 @@ def become_candidate(n: Node) -> None:
         CandidateID=n.id,
         LastLogIndex=n.log.last()["Index"],
         LastLogTerm=n.log.last()["Term"],
+        Group=GROUP,
     )
     for p in n.peers:
         go(send_request_vote, n, p, args)

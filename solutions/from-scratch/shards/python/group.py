@@ -4,17 +4,42 @@ These functions need the node, which imports the store, so they cannot be in ste
 """
 
 import base64
+import sys
 from collections.abc import Callable
 
 from node import Node
 from replication import execute
-from server import BAD_REQUEST, NO_SESSION, OK, Command, Result, handlers, must, to_json
-from shard import GROUP
+from server import (
+    BAD_REQUEST,
+    NO_SESSION,
+    OK,
+    Command,
+    Result,
+    handlers,
+    must,
+    parse_object,
+    to_json,
+    utf8,
+)
+from shard import GROUP, WRONG_GROUP, is_shard
 
 
 def execute_step(n: Node, body: bytes) -> Result:
     if not GROUP:  # a store without a group keeps all its keys
         return Result(Status=BAD_REQUEST)
+    try:
+        fields = parse_object(utf8(body))
+    except (ValueError, RecursionError):
+        return Result(Status=BAD_REQUEST)
+
+    meant_for, shard = fields.get("Group"), fields.get("Shard")
+    if isinstance(meant_for, str) and meant_for not in ("", GROUP):
+        warning = f"a step for group {meant_for!r} has come to group {GROUP!r}"
+        print(f"{warning}. Correct ROUTES at the shard map", file=sys.stderr)
+        return Result(Status=WRONG_GROUP)
+    if fields.get("Do") == "check" and is_shard(shard):
+        read = Command(Op="list", Key=shard, After="", Limit=1)  # 200 only where it is served
+        return Result(Status=execute(n, read)["Status"])
     return execute(n, Command(Op="step", Value=base64.b64encode(body).decode()))
 
 

@@ -20,7 +20,7 @@ from server import (
     rpc,
     to_json,
 )
-from shard import FIRST_GROUP, is_shard
+from shard import FIRST_GROUP, WRONG_GROUP, is_shard
 from step import NOT_DUE
 
 
@@ -61,6 +61,7 @@ class StepArgs:
     Shard: str = ""
     Move: int = 0
     Value: str = ""  # for install: the parcel
+    Group: str = ""  # the group that the step is meant for
 
 
 @dataclass
@@ -87,11 +88,17 @@ def move(n: Node, body: bytes) -> Result:
         elif plan.To != args.To:
             plan = Plan(Move=plan.Move + 1, From=plan.To, To=args.To)
         else:
-            return Result(Status=OK)
+            return confirm(args)
         # After a conflict, the next round reads the winner's plan.
         if write_plan(n, args.Shard, plan, version) not in (OK, CONFLICT):
             break
     return Result(Status=UNKNOWN)
+
+
+def confirm(args: MoveArgs) -> Result:
+    """Answer 200 only if the group itself says that it serves the shard. The map may be wrong."""
+    reply = ask(args.To, StepArgs("check", args.Shard))
+    return Result(Status=OK if reply.Status == OK else UNKNOWN)
 
 
 def read_plan(n: Node, shard: str) -> tuple[Plan, int] | None:
@@ -131,7 +138,7 @@ def carry_out(shard: str, plan: Plan) -> bool:
 def ask(group: str, args: StepArgs) -> StepReply:
     """Send a step to one node of a group after another, until the leader answers."""
     for addr in ROUTES.get(group, []):
-        reply = rpc(addr, "Step", args, StepReply)
-        if reply is not None and reply.Status != NOT_LEADER:
+        reply = rpc(addr, "Step", replace(args, Group=group), StepReply)
+        if reply is not None and reply.Status not in (NOT_LEADER, WRONG_GROUP):
             return reply
     return StepReply(UNKNOWN)

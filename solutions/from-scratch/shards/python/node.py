@@ -3,6 +3,7 @@
 import copy
 import json
 import random
+import sys
 import threading
 import time
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ from enum import Enum, auto
 from queue import Queue
 
 from server import UNKNOWN, Result, rpc, to_json
+from shard import GROUP
 from store import Store
 from wal import Log, read_file, replace_file
 
@@ -60,6 +62,8 @@ class Node:
         self.votes = 0  # how many it has received, as a candidate
         self.deadline = 0.0  # when it gives up waiting for a leader
 
+        self.met_stranger = False  # whether it has warned of a peer in another group
+
         self.restore_snapshot()
         self.restore_vote()
         self.reset_election_timer()
@@ -85,6 +89,14 @@ class Node:
     def reset_election_timer(self) -> None:
         """Draw lots, so that two nodes rarely become candidates at the same moment."""
         self.deadline = time.monotonic() + random.uniform(ELECTION_TIMEOUT, 2 * ELECTION_TIMEOUT)
+
+    def is_stranger(self, theirs: str) -> bool:
+        """Report whether a message comes from a node of another group."""
+        if theirs != GROUP and not self.met_stranger:
+            self.met_stranger = True
+            warning = f'this node has GROUP="{GROUP}", and ignores a peer with GROUP="{theirs}"'
+            print(f"{warning}. Correct GROUP or PEERS", file=sys.stderr)
+        return theirs != GROUP
 
     def observe(self, term: int) -> None:
         """Apply the rule for every message: whoever sees a later term becomes a follower in it."""

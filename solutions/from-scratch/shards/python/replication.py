@@ -7,6 +7,7 @@ from queue import Empty, Queue
 from node import TICK, Node, Peer, Reply, Role
 from server import NOT_LEADER, UNKNOWN, Command, Result, go, to_json
 from session import apply_once
+from shard import GROUP
 from snapshot import compact, send_snapshot
 from wal import Entry
 
@@ -57,11 +58,14 @@ class AppendEntriesArgs:
     PrevLogTerm: int = 0
     Entries: list[Entry] = field(default_factory=list[Entry])
     LeaderCommit: int = 0
+    Group: str = ""  # the sender's
 
 
 def append_entries(n: Node, args: AppendEntriesArgs) -> Reply:
     """Take entries, on a follower. Success means: my disk has your log up to these entries."""
     with n.mu:
+        if n.is_stranger(args.Group):
+            return Reply()
         if not n.follow(args.Term):
             return Reply(n.current_term, Success=False)
         if not n.log.has(args.PrevLogIndex, args.PrevLogTerm):  # a gap, or another leader's entry
@@ -97,7 +101,7 @@ def send_heartbeat(n: Node, p: Peer) -> None:
     with n.mu:
         if n.role is not Role.LEADER:
             return
-        args = AppendEntriesArgs(Term=n.current_term, LeaderCommit=n.commit_index)
+        args = AppendEntriesArgs(Term=n.current_term, LeaderCommit=n.commit_index, Group=GROUP)
         if p.match_index >= n.log.first()["Index"]:  # otherwise index 0, which fits every log
             args.PrevLogIndex = p.match_index  # it may commit only what it is known to have
             args.PrevLogTerm = n.log.at(p.match_index)["Term"]
@@ -117,6 +121,7 @@ def send_entries(n: Node, p: Peer) -> None:
         PrevLogTerm=prev["Term"],
         Entries=entries,
         LeaderCommit=n.commit_index,
+        Group=GROUP,
     )
     reply = n.call_without_lock(p, "AppendEntries", args)
     if reply is None:

@@ -26,7 +26,15 @@ def is_shard(value: object) -> TypeGuard[str]:
 def serves(s: "Store", shard: str) -> bool:
     if shard in s.steps:
         return s.steps[shard]["Do"] == "install"
-    return GROUP in ("", FIRST_GROUP)
+    return begins_with_every_shard(s.owner)
+
+
+def is_group(owner: str) -> bool:
+    return owner.startswith("group ")
+
+
+def begins_with_every_shard(owner: str) -> bool:
+    return owner == f"group {FIRST_GROUP}" or not is_group(owner)
 
 
 def keys_of(cmd: Command) -> list[str]:

@@ -4,6 +4,7 @@ from dataclasses import asdict, dataclass, field
 
 from node import Node, Peer, Reply
 from server import Command
+from shard import GROUP
 from wal import Entry, placeholder
 
 SNAPSHOT_EVERY = 100  # entries; few, so that you see it happen
@@ -30,6 +31,7 @@ class InstallSnapshotArgs:
     Term: int = 0
     # The leader's first entry, with the snapshot in it.
     LastIncluded: Entry = field(default_factory=placeholder)
+    Group: str = ""  # the sender's
 
 
 def install_snapshot(n: Node, args: InstallSnapshotArgs) -> Reply:
@@ -38,6 +40,8 @@ def install_snapshot(n: Node, args: InstallSnapshotArgs) -> Reply:
     Success means the same: my disk has your log up to this entry.
     """
     with n.mu:
+        if n.is_stranger(args.Group):
+            return Reply()
         if not n.follow(args.Term):
             return Reply(n.current_term, Success=False)
         # A snapshot that comes late must not wipe out entries that we have acknowledged since.
@@ -49,7 +53,7 @@ def install_snapshot(n: Node, args: InstallSnapshotArgs) -> Reply:
 
 def send_snapshot(n: Node, p: Peer) -> None:
     first = n.log.first()
-    args = InstallSnapshotArgs(Term=n.current_term, LastIncluded=first)
+    args = InstallSnapshotArgs(Term=n.current_term, LastIncluded=first, Group=GROUP)
     reply = n.call_without_lock(p, "InstallSnapshot", args)
     if reply is not None and reply.Success:
         p.match_index = first["Index"]

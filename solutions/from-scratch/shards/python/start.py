@@ -7,6 +7,7 @@ from election import RequestVoteArgs, request_vote, run_election_timer
 from group import execute_in_group, execute_step, handle_raw
 from mover import move
 from node import Node
+from owner import claim, started_as
 from replication import AppendEntriesArgs, append_entries, keep_in_touch, replicate
 from server import cluster, env, go, handle, serve
 from snapshot import InstallSnapshotArgs, install_snapshot
@@ -15,6 +16,7 @@ from snapshot import InstallSnapshotArgs, install_snapshot
 def start() -> None:
     os.chdir(env("DIR"))
     n = Node(*cluster())
+    claim(n, started_as())
     for p in n.peers:
         go(replicate, n, p)
         go(keep_in_touch, n, p)

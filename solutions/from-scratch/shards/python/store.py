@@ -19,6 +19,7 @@ class Store:
     sessions: dict[str, Session] = field(default_factory=dict[str, Session])
     # For each shard that has come or gone, the last step that this group took.
     steps: dict[str, Step] = field(default_factory=dict[str, Step])
+    owner: str = ""  # whose log this is, such as "group b"; "" until claim has run
 
     def apply(self, cmd: Command) -> Result:
         """Carry out one command."""
