@@ -72,17 +72,37 @@ func TestApplyDoesNotDependOnTheEnvironment(t *testing.T) {
 	}
 }
 
+func TestTheShardMapIsToldByItsRoutes(t *testing.T) {
+	startInGroup(t, "")
+	for routes, want := range map[string]string{"": unsharded, "a=127.0.0.1:7071": shardMap} {
+		t.Setenv("ROUTES", routes)
+		if got := startedAs(); got != want {
+			t.Errorf("with ROUTES=%s, a node starts as %s", routes, got)
+		}
+	}
+}
+
 func TestAnUnclaimedLogWithAStepNeedsAGroup(t *testing.T) {
-	usedBy(t, "", Command{Op: "step"})
-	if NewNode().claim(unsharded) == nil || NewNode().claim(shardMap) == nil {
-		t.Error("a log that holds a step was opened without GROUP")
+	for _, first := range []Entry{
+		{Index: 1, Command: Command{Op: "step"}},
+		{Index: 1, Snapshot: []byte(`{"Steps":{"t":{"Do":"install","Shard":"t","Move":1}}}`)},
+	} {
+		usedBy(t, "", putTom).log.Replace([]Entry{first})
+		if NewNode().claim(unsharded) == nil || NewNode().claim(shardMap) == nil {
+			t.Error("a log that has had a step was opened without GROUP")
+		}
+		if err := NewNode().claim("group b"); err != nil {
+			t.Error(err)
+		}
 	}
 }
 
 func TestAnUnclaimedLogIsCopiedFirst(t *testing.T) {
 	usedBy(t, "", putTom)
 	before := readFile("wal")
-	must(NewNode().claim("group b"))
+	if err := NewNode().claim(shardMap); err != nil {
+		t.Fatal(err)
+	}
 	if !bytes.Equal(before, readFile("wal.old")) {
 		t.Error("the first claim may be a slip, and there is no copy to go back to")
 	}
