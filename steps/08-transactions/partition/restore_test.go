@@ -92,9 +92,12 @@ func TestTwoMovesWithOneNumberDoNotGiveAKeyTwoOwners(t *testing.T) {
 	s.enter("move g1 p")
 	all.start(2, newer)
 	require.Contains(t, all.soon(2, "GET /kv/hal", 500), "two different moves with the number 1")
+	s.soon(0, "GET /kv/hal", 500)
+	s.soon(1, "GET /kv/nina", 500)
 
 	status, body, _ := all.ask(2, "POST /rejoin", `{"group": "g2"}`)
 	require.Equal(t, 200, status, body)
-	all.soon(2, "GET /kv/hal", 307)
 	require.Equal(t, "100", s.soon(0, "GET /kv/hal", 200))
+	all.soon(2, "GET /kv/hal", 307)
+	s.soon(1, "GET /kv/nina", 307)
 }

@@ -37,7 +37,7 @@ func (s *Store) compare(ctx context.Context) error {
 	}
 	first, due := rebalance.Compare(own, s.withDisbanded(ctx, own, others))
 	if first.Withdraw { // those reports may come from followers that are behind
-		others = s.withDisbanded(ctx, own, s.askAgain(ctx, others))
+		others = s.withDisbanded(ctx, own, s.askAgain(ctx, own, others))
 	}
 	if due { // so may this node be
 		if own, err = s.state(ctx); err != nil {
@@ -55,9 +55,12 @@ func (s *Store) compare(ctx context.Context) error {
 }
 
 // askAgain returns the latest states of the same groups, as far as they answer.
-func (s *Store) askAgain(ctx context.Context, others []rebalance.State) (latest []rebalance.State) {
+func (s *Store) askAgain(ctx context.Context, own rebalance.State, others []rebalance.State) (latest []rebalance.State) {
 	for _, other := range others {
-		g, _ := other.Layout.Named(other.Group)
+		g, hasShare := other.Layout.Named(other.Group)
+		if !hasShare { // it may have lost it by a rejoin, and then only the note has its address
+			g, _ = own.Missed.Move.Layout.Named(other.Group)
+		}
 		g.Name = other.Group // it may have no share
 		if report, err := s.all.fetch(ctx, g, pathStored); err == nil {
 			latest = append(latest, report.State)
