@@ -36,6 +36,9 @@ func (a *adapter) Open() {
 			c.AwaitLeader()
 		}
 	}
+	if a.test.Power {
+		recordMissingPowerFailure(a.run.Run)
+	}
 }
 
 // addClusters sets up the groups of the test. It starts no node.

@@ -1,7 +1,6 @@
 package stages
 
 import (
-	"fmt"
 	"time"
 
 	"zeyrho/harness/check"
@@ -12,7 +11,6 @@ import (
 	"zeyrho/harness/internal/judge/parts/membership"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -38,12 +36,6 @@ func scripted(scripts []script.Question) (all []Test) {
 // runScript runs a script, and records its story and its end.
 func runScript(r *rig.Run, q script.Question) {
 	lab := &scriptLab{r: r}
-	if q.PowerFails {
-		best, why := syncVisibility(r)
-		if lab.cutsPower = best == sight.Power; !lab.cutsPower {
-			recordGap(r, fmt.Sprintf("nodes are killed, but their power cannot be cut here (%v)", why))
-		}
-	}
 
 	s := script.New(r.Ctx, lab, r.Seed)
 	defer s.Close()

@@ -13,13 +13,12 @@ import (
 
 // scriptLab is a script.Lab whose groups are clusters of a run.
 type scriptLab struct {
-	r         *rig.Run
-	cutsPower bool
+	r *rig.Run
 }
 
 func (l *scriptLab) Now() int64           { return l.r.Rec.Now() }
 func (l *scriptLab) Slack() time.Duration { return l.r.Slack() }
-func (l *scriptLab) CutsPower() bool      { return l.cutsPower }
+func (l *scriptLab) CutsPower() bool      { return adapterOf(l.r).cutsPower() }
 func (l *scriptLab) Gap(what string)      { recordGap(l.r, what) }
 
 func (l *scriptLab) Start(specs ...script.Spec) (started []script.Cluster) {

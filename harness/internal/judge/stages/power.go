@@ -69,6 +69,13 @@ func syncVisibility(r *rig.Run) (sight.Sight, error) {
 	return best, why
 }
 
+// recordMissingPowerFailure records a gap if this run cannot have the power failures that its test needs.
+func recordMissingPowerFailure(r *rig.Run) {
+	if best, why := syncVisibility(r); best != sight.Power {
+		r.Rec.Event(history.Event{Kind: cause.Gap, Code: cause.NoPowerFailure, Text: fmt.Sprintf("the power cannot be cut here (%v)", why)})
+	}
+}
+
 // cutServersPower cuts the power after a lone put and a lone delete, which no later sync can rescue, and
 // then several times under load.
 func cutServersPower(r *rig.Run) {

@@ -61,7 +61,7 @@ func (rn *Runner) With(env ...string) *Runner {
 func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome {
 	isLarge := func(g topology.Group) bool { return g.Nodes > clusterSize }
 	if slices.ContainsFunc(t.Topology, isLarge) && rn.dialect.IsForeign() { // also, the store might support only three nodes
-		t.Run, t.Bare, t.StartsNothing = skipUnreadableMessages, true, true
+		t = Test{Name: t.Name, Run: skipUnreadableMessages, Checkers: t.Checkers, Topology: t.Topology, Bare: true, StartsNothing: true}
 	}
 	header := history.Header{Scenario: t.Name, Column: t.Column(), World: rig.Real, Seed: seed}
 	return rig.Execute(ctx, rig.Job{
