@@ -4,6 +4,7 @@ import (
 	"flag"
 	"go/ast"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -53,6 +54,8 @@ func TestOnlyWhatOtherProgramsCanNameIsAnExport(t *testing.T) {
 			type unused struct { W int }
 			func (unused) String() string`,
 		"steps/p/p_linux.go":      "package p\nfunc F() {}\nfunc (inner) Promoted() {}",
+		"steps/p/alias.go":        "package p\nimport \"zeyrho/steps/p/internal/r\"\ntype R = r.Run",
+		"steps/p/internal/r/r.go": "package r\ntype Run struct{ Seed, mu int }\nfunc (Run) Must() {}\ntype Other int",
 		"steps/p/p_test.go":       one,
 		"steps/p/internal/q/q.go": one,
 		"harness/internal/q.go":   one,
@@ -61,7 +64,7 @@ func TestOnlyWhatOtherProgramsCanNameIsAnExport(t *testing.T) {
 	})
 
 	var want []string
-	for name := range strings.FieldsSeq("A F I I.Closer I.M T T.Do T.Map T.Promoted T.X T.Z V") {
+	for name := range strings.FieldsSeq("A F I I.Closer I.M R R.Must R.Seed T T.Do T.Map T.Promoted T.X T.Z V") {
 		want = append(want, "steps/p."+name)
 	}
 	require.Equal(t, want, exports(tree))
@@ -74,30 +77,44 @@ func without(all, others []string) []string {
 
 // exports returns the sorted names that other programs can use, such as steps/01-map/kv.Map.Apply.
 func exports(t *house.Tree) (all []string) {
-	packages := map[string]declarations{}
+	packages, offered := map[string]declarations{}, map[string]bool{}
 	for _, f := range t.Go {
-		if !importable(f) {
+		if f.Test() {
 			continue
 		}
+		offered[f.Dir()] = importable(f)
 		if packages[f.Dir()] == nil {
 			packages[f.Dir()] = declarations{}
 		}
-		packages[f.Dir()].addFile(f.AST)
+		packages[f.Dir()].addFile(f)
 	}
 
 	for dir, declared := range packages {
 		for name := range declared {
-			if !ast.IsExported(name) {
+			if !offered[dir] || !ast.IsExported(name) {
 				continue
 			}
 			all = append(all, dir+"."+name)
 			for _, member := range declared.exportedMembers(name, map[string]bool{}) {
 				all = append(all, dir+"."+name+"."+member)
 			}
+			for _, member := range membersBehindAlias(packages, offered, declared[name]) {
+				all = append(all, dir+"."+name+"."+member)
+			}
 		}
 	}
 	slices.Sort(all)
 	return slices.Compact(all) // files for different systems declare the same names
+}
+
+// membersBehindAlias returns the members that an alias offers of a type in an internal package, since those are
+// listed nowhere else. declared describes the alias.
+func membersBehindAlias(packages map[string]declarations, offered map[string]bool, declared []member) []string {
+	if len(declared) != 1 || declared[0].aliasIn == "" || offered[declared[0].aliasIn] {
+		return nil
+	}
+	target, name := packages[declared[0].aliasIn], declared[0].name
+	return append(target.exportedMembers(name, map[string]bool{}), membersBehindAlias(packages, offered, target[name])...)
 }
 
 // importable reports whether f belongs to a package that is offered to other programs.
@@ -113,12 +130,13 @@ type declarations map[string][]member
 type member struct {
 	name     string
 	embedded bool
+	aliasIn  string // if set, this is not a member: the type is an alias for the type name in that folder
 }
 
 func (d declarations) add(name string, members ...member) { d[name] = append(d[name], members...) }
 
-func (d declarations) addFile(f *ast.File) {
-	ast.Inspect(f, func(n ast.Node) (descend bool) {
+func (d declarations) addFile(f *house.File) {
+	ast.Inspect(f.AST, func(n ast.Node) (descend bool) {
 		switch n := n.(type) {
 		case *ast.File, *ast.GenDecl:
 			return true
@@ -127,7 +145,7 @@ func (d declarations) addFile(f *ast.File) {
 				d.add(name.Name)
 			}
 		case *ast.TypeSpec:
-			d.add(n.Name.Name, membersOf(n.Type)...)
+			d.add(n.Name.Name, append(membersOf(n.Type), aliasTarget(f, n)...)...)
 		case *ast.FuncDecl:
 			if n.Recv == nil {
 				d.add(n.Name.Name)
@@ -145,6 +163,7 @@ func (d declarations) exportedMembers(name string, seen map[string]bool) (names 
 	seen[name] = true
 	for _, m := range d[name] {
 		switch {
+		case m.aliasIn != "":
 		case ast.IsExported(m.name):
 			names = append(names, m.name)
 		case m.embedded && !seen[m.name]:
@@ -152,6 +171,20 @@ func (d declarations) exportedMembers(name string, seen map[string]bool) (names 
 		}
 	}
 	return names
+}
+
+// aliasTarget returns the type in another of our packages for which spec declares an alias, or nil.
+func aliasTarget(f *house.File, spec *ast.TypeSpec) []member {
+	target, isQualified := spec.Type.(*ast.SelectorExpr)
+	if !spec.Assign.IsValid() || !isQualified {
+		return nil
+	}
+	for _, imp := range f.Imports() {
+		if dir, isOwn := strings.CutPrefix(imp, "zeyrho/"); isOwn && path.Base(dir) == typeName(target.X) {
+			return []member{{name: target.Sel.Name, aliasIn: dir}}
+		}
+	}
+	return nil
 }
 
 // membersOf returns the fields of a struct or the methods of an interface.

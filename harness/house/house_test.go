@@ -30,13 +30,12 @@ func repository(t *testing.T) *house.Tree {
 }
 
 var rules = map[string]house.Rule{
-	"nothing else at the top level":               house.TopLevel,
-	"no step imports a later one or the harness":  house.Staircase,
-	"every step has its parts and a recipe":       house.Recipes,
-	"the tests of steps look from outside":        house.OutsideTests,
-	"nothing runs unseen, and no test sleeps":     house.NoMagic,
-	"yours and ours stay apart":                   house.Wings,
-	"the simulator needs no matrix or later step": house.SimulatorImports,
+	"nothing else at the top level":              house.TopLevel,
+	"no step imports a later one or the harness": house.Staircase,
+	"every step has its parts and a recipe":      house.Recipes,
+	"the tests of steps look from outside":       house.OutsideTests,
+	"nothing runs unseen, and no test sleeps":    house.NoMagic,
+	"the judge and the matrix stay apart":        house.Wings,
 }
 
 func TestTheRepositoryKeepsTheRulesOfTheHouse(t *testing.T) {
@@ -90,19 +89,20 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		text string // "" takes the file away
 		want string
 	}{
-		"a stray file at the top":       {house.TopLevel, "notes/todo.md", "x", "notes: does not belong"},
-		"a later step is imported":      {house.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/02-concurrency/store"`, "a later step"},
-		"a package starts nodes":        {house.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/harness/lab"`, "imports zeyrho/harness/lab"},
-		"a program is imported":         {house.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/01-map/command"`, "only a main.go may"},
-		"the lab knows replication":     {house.Staircase, "harness/lab/a.go", `package lab; import _ "zeyrho/steps/05-replication/node"`, "a later step"},
-		"a test imports the harness":    {house.Staircase, "steps/01-map/kv/a_test.go", `package kv_test; import _ "zeyrho/harness/check"`, "imports zeyrho/harness/check"},
-		"a step without README":         {house.Recipes, "steps/02-concurrency/README.md", "", "02-concurrency/README.md: every step has one"},
-		"a test from within":            {house.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
-		"a test that sleeps":            {house.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
-		"yours imports ours":            {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/harness/internal/matrix/audit"`, "from outside ours"},
-		"a shared package takes a side": {house.Wings, "harness/internal/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "from outside yours"},
-		"the judge uses our Raft":       {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "not judged by the code of ours"},
-		"an init function":              {house.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},
+		"a stray file at the top":           {house.TopLevel, "notes/todo.md", "x", "notes: does not belong"},
+		"a later step is imported":          {house.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/02-concurrency/store"`, "a later step"},
+		"a package starts nodes":            {house.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/harness/lab"`, "imports zeyrho/harness/lab"},
+		"a program is imported":             {house.Staircase, "steps/01-map/kv/a.go", `package kv; import _ "zeyrho/steps/01-map/command"`, "only a main.go may"},
+		"the lab knows replication":         {house.Staircase, "harness/lab/a.go", `package lab; import _ "zeyrho/steps/05-replication/node"`, "a later step"},
+		"a test imports the harness":        {house.Staircase, "steps/01-map/kv/a_test.go", `package kv_test; import _ "zeyrho/harness/check"`, "imports zeyrho/harness/check"},
+		"a step without README":             {house.Recipes, "steps/02-concurrency/README.md", "", "02-concurrency/README.md: every step has one"},
+		"a test from within":                {house.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
+		"a test that sleeps":                {house.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
+		"the judge imports the matrix":      {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/harness/internal/matrix/audit"`, "so the judge depends on it"},
+		"a shared package takes a side":     {house.Wings, "harness/internal/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "so a package that both sides use depends on it"},
+		"the judge uses our Raft":           {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
+		"a test of the judge uses our Raft": {house.Wings, "harness/internal/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
+		"an init function":                  {house.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := good()
@@ -117,31 +117,32 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 	}
 }
 
-func TestTheSimulatorsImportsAreFollowedThroughOtherPackages(t *testing.T) {
-	for dir, forbidden := range map[string]bool{
-		"harness/report":                true,
-		"harness/scenario":              true,
-		"harness/internal/matrix/audit": true,
-		"steps/05-replication/node":     true,
-		"steps/04-journal/disk":         false,
-		"harness/internal/a":            false, // a cycle
-	} {
-		for file, compiled := range map[string]bool{
-			"harness/simulate/b.go":        true,
-			"harness/internal/b/b.go":      true,
-			"harness/internal/b/b_test.go": false,
-			"harness/internal/unused/b.go": false,
-		} {
-			found := house.SimulatorImports(read(t, map[string]string{
-				"harness/simulate/main.go": `package main; import _ "zeyrho/harness/internal/a"`,
-				"harness/internal/a/a.go":  `package a; import _ "zeyrho/harness/internal/b"`,
-				file:                       `package b; import _ "zeyrho/` + dir + `"`,
-			}))
-			if !forbidden || !compiled {
-				assert.Empty(t, found, "%s imports %s", file, dir)
-			} else if assert.Len(t, found, 1, "%s imports %s", file, dir) {
-				assert.Contains(t, found[0], file+": imports zeyrho/"+dir)
-				assert.Regexp(t, `\(harness/simulate → (harness/internal/a → harness/internal/b → )?`+dir, found[0])
+func TestImportsAreFollowedThroughOtherPackages(t *testing.T) {
+	const (
+		judge, simulator, matrix, rig = "harness/judge", "harness/simulate", "harness/internal/matrix", "harness/internal/rig"
+		early, late                   = "steps/04-journal/disk", "steps/05-replication/node"
+	)
+	targets := []string{"harness/internal/judge/stages", "harness/internal/matrix/audit", "harness/scenario", "harness/report", early, late, "harness/a"}
+	allowed := map[string][]string{
+		judge:     {"harness/internal/judge/stages", early, "harness/a"},
+		simulator: {"harness/internal/judge/stages", early, "harness/a"},
+		matrix:    {"harness/internal/matrix/audit", early, late, "harness/a"},
+		rig:       {early, late, "harness/a"},
+	}
+	for start := range allowed {
+		for _, target := range targets {
+			for file, compiled := range map[string]bool{start + "/b.go": true, "harness/b/b.go": true, "harness/b/b_test.go": false, "harness/unused/b.go": false} {
+				found := house.Wings(read(t, map[string]string{
+					start + "/a.go":  `package a; import _ "zeyrho/harness/a"`,
+					"harness/a/a.go": `package a; import _ "zeyrho/harness/b"`,
+					file:             `package b; import _ "zeyrho/` + target + `"`,
+				}))
+				if slices.Contains(allowed[start], target) || !compiled {
+					assert.Empty(t, found, "%s reaches %s through %s", start, target, file)
+				} else if assert.Len(t, found, 1, "%s reaches %s through %s", start, target, file) {
+					assert.Contains(t, found[0], file+": imports zeyrho/"+target)
+					assert.Regexp(t, `\(`+start+` → (harness/a → harness/b → )?`+target, found[0])
+				}
 			}
 		}
 	}
