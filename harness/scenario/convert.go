@@ -12,14 +12,14 @@ import (
 // This file converts between this package's one kind of cell, and the matrix's cells and the judge's tests.
 
 func fromMatrix(row matrix.Scenario) Scenario {
-	s := Scenario{Name: row.Name, Question: row.Question}
+	s := Scenario{Name: row.Name, Question: row.Asks}
 	if row.IsCase {
 		tests := stages.All()
 		s.Hints = tests[slices.IndexFunc(tests, func(t stages.Test) bool { return t.Name == row.Name })].Hints
 	}
 	for _, c := range row.Cells {
 		s.Cells = append(s.Cells, Cell{
-			Column: c.Column, World: c.World, Expect: c.Expect, FixedBy: c.FixedBy, Checker: c.Checker, Why: c.Why, Question: c.Question,
+			Column: c.Column, World: c.World, Expect: c.Expect, FixedBy: c.FixedBy, Checker: c.Checker, Why: c.Why, Question: c.Asks,
 			Flags: c.Flags, Syncs: c.Syncs, Lazy: c.Lazy, Patience: c.Patience, Groups: c.Groups, Bare: c.Bare, startsNothing: c.StartsNothing,
 			Run: fromRig(c.Run), Checkers: c.Checkers,
 		})
@@ -29,7 +29,7 @@ func fromMatrix(row matrix.Scenario) Scenario {
 
 func (c Cell) ofMatrix() matrix.Cell {
 	return matrix.Cell{
-		Column: c.Column, World: c.World, Expect: c.Expect, FixedBy: c.FixedBy, Checker: c.Checker, Why: c.Why, Question: c.Question,
+		Column: c.Column, World: c.World, Expect: c.Expect, FixedBy: c.FixedBy, Checker: c.Checker, Why: c.Why, Asks: c.Question,
 		Flags: c.Flags, Syncs: c.Syncs, Lazy: c.Lazy, Patience: c.Patience, Groups: c.Groups, Bare: c.Bare, StartsNothing: c.startsNothing,
 		Run: c.runInRig, Checkers: c.Checkers,
 	}

@@ -53,5 +53,5 @@ compile() { # PACKAGE, NAME
 build_program() { # TITLE, PACKAGE, NAME: builds $programs/NAME, or ends the script
 	clock "building $2:" compile "$2" "$3" && return
 	printf '%s\n' '' "$1 cannot be built from $origin. The lines above say why." 'This says nothing about your store.' >&2
-	exit 3 # as when the judge itself cannot work; 1 would mean a broken promise
+	exit 3 # as when the judge itself cannot work; 1 would mean a broken guarantee
 }

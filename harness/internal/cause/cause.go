@@ -17,7 +17,7 @@ const (
 	NoPowerFailure = "no-power-failure" // the power cannot be cut, although a missing sync may be seen in another way
 )
 
-// Gap is the kind of event whose text names a part of a question that could not be asked of this store.
+// Gap is the kind of event whose text names a part of a test that could not be run against this store.
 const Gap = "gap"
 
 // Hint is the kind of event whose text names the cause that a script has evidence for.
@@ -48,7 +48,7 @@ const (
 // RuleOverdue marks a rule of Raft that a node broke only by not acting in time.
 const RuleOverdue = "rule-overdue"
 
-// CrashPoint marks a promise that a store broke when it was started on what a power failure between two calls had left.
+// CrashPoint marks a guarantee that a store broke when it was started on what a power failure between two calls had left.
 const CrashPoint = "crash-point"
 
 // What the page cache showed when a write was acknowledged.

@@ -19,7 +19,7 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-const judgeHelp = `usage: %[1]s %[2]s [ONLY=QUESTION] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
+const judgeHelp = `usage: %[1]s %[2]s [ONLY=TEST] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
 
 judge-N judges your store as stage N, from 1 to 8. It starts the store with sh start.sh,
 a script that %[1]s new writes. In place of N, you may name what comes after stage 08:
@@ -27,8 +27,8 @@ a script that %[1]s new writes. In place of N, you may name what comes after sta
   a challenge  %[4]s
 judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
 
-  ONLY=kill               ask one question
-  ONLY=3, ONLY=1-6        ask the questions of these pieces of a part
+  ONLY=kill               run one test
+  ONLY=3, ONLY=1-6        run the tests of these pieces of a part
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
   RUN='python3 store.py'  start the store with this command; it may use $PORT and $DIR
   DATA=/volume            put the store's DIR below this folder

@@ -16,7 +16,7 @@ import (
 // checkAnyRaft refuses flags that do not go with -raft.
 func (t *options) checkAnyRaft() error {
 	if t.anyRaft && (t.step != 0 || t.level != 0 || t.cluster || t.part != "" || t.challenge != "" || t.printJSON) {
-		return errors.New("-raft chooses the questions by itself, and gives no points: leave out -step, -level, -cluster, -part, -challenge and -json")
+		return errors.New("-raft chooses the tests by itself, and gives no points: leave out -step, -level, -cluster, -part, -challenge and -json")
 	}
 	if t.anyRaft && t.failFast {
 		return errors.New("-raft needs all conversations to tell a habit from a mistake: leave out -failfast")
@@ -55,7 +55,7 @@ func (v verdict) mapRemarks() (lines []string) {
 func (t *options) explainProposal(v verdict, settings string) string {
 	const (
 		intro = "Not yet. Your Raft has its own names or numbers. That is no mistake, but the judge must know them before it can blame anything:"
-		outro = "Check that against your code. Then ask again with all of it:"
+		outro = "Check that against your code. Then run it again with all of it:"
 	)
 	again := "MAP=" + settings
 	if t.typedCommand == "" {
@@ -66,7 +66,7 @@ func (t *options) explainProposal(v verdict, settings string) string {
 	return indent(describe.Wrap(intro, wrapWidth), v.mapRemarks(), []string{outro}, []string{again})
 }
 
-// explainUnreadable returns what follows a question that was skipped because no map fits, or "".
+// explainUnreadable returns what follows a test that was skipped because no map fits, or "".
 func (v verdict) explainUnreadable() string {
 	const outro = "Add such a setting to MAP (for try, -map). Until then, the judge goes by what your store tells its clients, and cannot name a broken rule."
 	if v.mapRemarks() == nil {
@@ -83,21 +83,21 @@ func (t *options) typedWithMap() string {
 	return t.typedCommand
 }
 
-// withFirstQuestion puts the first question for any Raft before q. Under a wrong map, any other may blame a right Raft.
-func (t *options) withFirstQuestion(q question) []question {
-	first := t.allQuestions(0)[0]
+// withFirstTest puts the first test for any Raft before q. Under a wrong map, any other may blame a right Raft.
+func (t *options) withFirstTest(q placedTest) []placedTest {
+	first := t.allTests(0)[0]
 	first.heading = ""
 	if !t.anyRaft || q.Name == first.Name {
-		return []question{q}
+		return []placedTest{q}
 	}
-	return []question{first, q}
+	return []placedTest{first, q}
 }
 
-// anyRaftSummary is the last line of a run with -raft in which no promise was broken.
+// anyRaftSummary is the last line of a run with -raft in which no guarantee was broken.
 func anyRaftSummary(all verdictList) string {
 	asked := slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return v.result == grade.Skipped || v.result == grade.Unchecked })
 	if all.has(grade.Inconclusive) {
-		return "Nothing was found in your Raft, but a question marked ? is still open." + all.describeNotAsked()
+		return "Nothing was found in your Raft, but a test marked ? is still open." + all.describeNotTested()
 	}
-	return fmt.Sprintf("Nothing was found in your Raft, in %d questions.%s", len(asked), all.describeNotAsked())
+	return fmt.Sprintf("Nothing was found in your Raft, in %d tests.%s", len(asked), all.describeNotTested())
 }

@@ -65,7 +65,7 @@ func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 	status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t))
 	require.Equal(t, cmdline.ExitOK, status, "%s", said)
 	assert.NotContains(t, said, "✗")
-	assert.Contains(t, said, "Nothing was found in your Raft, in 19 questions.")
+	assert.Contains(t, said, "Nothing was found in your Raft, in 19 tests.")
 }
 
 func TestABugInAnyRaftIsNamed(t *testing.T) {
@@ -95,7 +95,7 @@ func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {
 
 func TestFlagsThatDoNotGoWithAnyRaftAreRefused(t *testing.T) {
 	t.Parallel()
-	requireVerdict(t, cmdline.ExitUsage, "-raft chooses the questions by itself", "-raft", "-step", "7", "--", "true")
+	requireVerdict(t, cmdline.ExitUsage, "-raft chooses the tests by itself", "-raft", "-step", "7", "--", "true")
 	requireVerdict(t, cmdline.ExitUsage, `nothing called "OK"`, "-raft", "-map", "OK=Success", "--", "true")
 	requireVerdict(t, cmdline.ExitUsage, "choose from messages, rules, hello", "-raft", "-scenario", "kill", "--", "true")
 }

@@ -20,7 +20,7 @@ func (t *options) challengeLevel() (stages.Level, bool) {
 	return levelNamed(stages.Challenges(), t.challenge)
 }
 
-// checkChallenge refuses a -challenge that makes no sense. One that does implies the last chapter.
+// checkChallenge refuses a -challenge that makes no sense. One that does implies the last stage.
 func (t *options) checkChallenge() error {
 	if t.challenge == "" {
 		return nil
@@ -78,17 +78,17 @@ func measurementsOf(h history.History) (all []string) {
 }
 
 // isChallenge reports whether q comes after the stages, in a challenge or a part.
-func (q question) isChallenge() bool { return q.level > stages.Last }
+func (q placedTest) isChallenge() bool { return q.level > stages.Last }
 
-// challengeSummary is the last line of a challenge in which no promise was broken.
+// challengeSummary is the last line of a challenge in which no guarantee was broken.
 func (j *judgeRun) challengeSummary(all verdictList) string {
 	switch {
 	case all.ofChallenge().has(grade.Unchecked):
-		return fmt.Sprintf("No promise was broken, but syncs could not be counted here, so the challenge %s is still open. For a store in Go, make sim-%[1]s counts them.", j.challenge)
+		return fmt.Sprintf("No guarantee was broken, but syncs could not be counted here, so the challenge %s is still open. For a store in Go, make sim-%[1]s counts them.", j.challenge)
 	case all.ofChallenge().has(grade.Skipped):
-		return fmt.Sprintf("No promise was broken, but the challenge %s is still open. One of its questions steers single messages, so your nodes must send those of the pages.", j.challenge)
+		return fmt.Sprintf("No guarantee was broken, but the challenge %s is still open. One of its tests steers single messages, so your nodes must send those of the pages.", j.challenge)
 	case all.has(grade.Inconclusive):
-		return fmt.Sprintf("No promise was broken, but a question marked ? is still open, and so is the challenge %s.", j.challenge)
+		return fmt.Sprintf("No guarantee was broken, but a test marked ? is still open, and so is the challenge %s.", j.challenge)
 	}
-	return fmt.Sprintf("Your store meets the challenge %s, and keeps the promises of all stages%s.", j.challenge, all.caveat())
+	return fmt.Sprintf("Your store meets the challenge %s, and keeps the guarantees of all stages%s.", j.challenge, all.caveat())
 }

@@ -40,10 +40,10 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 			t.Run("the unit tests", func(t *testing.T) { // make judge-NAME runs them first
 				runGo(t, filepath.Dir(args[len(args)-1]), "test", "-vet=off", ".")
 			})
-			t.Run("its first question", func(t *testing.T) {
+			t.Run("its first test", func(t *testing.T) {
 				requireVerdict(t, cmdline.ExitOK, "(stage 08: ", append([]string{"-scenario", level.Tests[0].Name}, args...)...)
 			})
-			t.Run("all questions", func(t *testing.T) {
+			t.Run("all tests", func(t *testing.T) {
 				skipIfShort(t, "a minute")
 				requireVerdict(t, cmdline.ExitOK, "Your store meets the challenge "+level.Name, args...)
 			})
@@ -78,7 +78,7 @@ func TestAChallengeIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 	requireVerdict(t, cmdline.ExitUsage, "leave out -step", "-challenge", "reads", "-step", "5", "--", "true")
 }
 
-func TestEveryQuestionOfAChallengeHasAHint(t *testing.T) {
+func TestEveryTestOfAChallengeHasAHint(t *testing.T) {
 	for _, level := range stages.Challenges() {
 		for _, s := range level.Tests {
 			if s.Traits.IsScript { // it chooses its hint as it runs

@@ -14,7 +14,7 @@ import (
 	"zeyrho/harness/internal/judge/guide"
 )
 
-// Lists of checkers that several questions share.
+// Lists of checkers that several tests share.
 const (
 	oneMapCheckers  = "answered linearizability versions scan counter coverage"
 	keptCheckers    = "answered durability linearizability versions"
@@ -22,7 +22,7 @@ const (
 	deposedCheckers = keptCheckers + " sessions liveness coverage old_leader"
 )
 
-// checkersOf holds the checkers of each question but the scripts, which share one. An underscore stands for a space.
+// checkersOf holds the checkers of each test but the scripts, which share one. An underscore stands for a space.
 var checkersOf = map[string]string{
 	"hello":               "hello",
 	"baseline":            "empty answered model coverage",
@@ -72,12 +72,12 @@ var checkersOf = map[string]string{
 	"sync-first":     keptCheckers + " challenge",
 }
 
-// longestGaps holds how long a question lets clients go without an answer.
+// longestGaps holds how long a test lets clients go without an answer.
 var longestGaps = map[string]time.Duration{"client-paused": time.Second, "rolling-restart": 2 * time.Second, "leader-dies": 10 * time.Second}
 
-func TestEveryCheckerOfEveryQuestionObjectsToABadHistory(t *testing.T) {
+func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
 	for _, o := range everyChoice() {
-		for _, q := range o.questions() {
+		for _, q := range o.tests() {
 			listed := checkersOf[q.Name]
 			if q.Name == "contention" && q.Column() == feature.YourNodes {
 				listed = oneMapCheckers
@@ -99,7 +99,7 @@ func TestEveryCheckerOfEveryQuestionObjectsToABadHistory(t *testing.T) {
 	}
 }
 
-func assertObjects(t *testing.T, q question, checker string) {
+func assertObjects(t *testing.T, q placedTest, checker string) {
 	want := check.Violation
 	if checker == "coverage" || checker == "empty" { // these blame the run, and not the store
 		want = check.Inconclusive
@@ -111,8 +111,8 @@ func assertObjects(t *testing.T, q question, checker string) {
 	}
 }
 
-// badHistories returns histories that a checker of a question must object to.
-func badHistories(question, checker string) []history.History {
+// badHistories returns histories that a checker of a test must object to.
+func badHistories(test, checker string) []history.History {
 	put := history.Op{Kind: history.Put, Key: "counter", Value: "1", Status: history.Done, Version: 1}
 	lost := history.Op{Kind: history.Get, Key: "counter", Status: history.Absent}
 	switch checker {
@@ -135,7 +135,7 @@ func badHistories(question, checker string) []history.History {
 	case "liveness":
 		return oneClient(check.Liveness, lost)
 	case "gap":
-		tooLate := int64(longestGaps[question] + time.Millisecond)
+		tooLate := int64(longestGaps[test] + time.Millisecond)
 		return []history.History{{Events: []history.Event{{Kind: history.Phase, Text: "faults"}, {Kind: history.Phase, Text: check.Quiet, At: tooLate}}}}
 	}
 	return []history.History{{Events: []history.Event{{Kind: history.Broken, Node: checker, Text: "the script saw it"}}}}

@@ -37,7 +37,7 @@ func hintForCrash(f check.Finding, h history.History) string {
 	return ""
 }
 
-// hintForServer returns the cause that the run of one server points to, whichever question was asked, or "".
+// hintForServer returns the cause that the run of one server points to, whichever test was run, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
 	case f.Checker == "durability" && wroteToFullDisk(h):

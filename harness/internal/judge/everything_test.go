@@ -24,7 +24,7 @@ func TestOneStoreCanHaveAllPartsAndMeetAllChallenges(t *testing.T) {
 		t.Run(level.Name, func(t *testing.T) {
 			last := level.Tests[len(level.Tests)-1]
 			pieces := fmt.Sprint("1-", last.Traits.Piece)
-			requireVerdict(t, cmdline.ExitOK, "✓ "+question{Test: last}.title(), "-part", level.Name, "-scenario", pieces, "--", store)
+			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: last}.title(), "-part", level.Name, "-scenario", pieces, "--", store)
 		})
 	}
 	for _, level := range stages.Challenges() {

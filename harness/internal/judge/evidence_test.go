@@ -17,10 +17,10 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// decided returns the verdict on a run of the question name in which no checker objected.
+// decided returns the verdict on a run of the test name in which no checker objected.
 func decided(name string, ops []history.Op, events ...history.Event) verdict {
 	out := rig.Outcome{Findings: []check.Finding{{Verdict: check.Pass}}, History: history.History{Ops: ops, Events: events}}
-	return decideVerdict(question{Test: stages.Test{Name: name}, level: 1}, out)
+	return decideVerdict(placedTest{Test: stages.Test{Name: name}, level: 1}, out)
 }
 
 func TestAGreenLineNeedsEvidence(t *testing.T) {
@@ -35,12 +35,12 @@ func TestAGreenLineNeedsEvidence(t *testing.T) {
 	assert.Equal(t, grade.Inconclusive, decided("kill", []history.Op{kept, unanswered}, kill).result)
 }
 
-func TestASkippedQuestionHidesNoCrash(t *testing.T) {
+func TestASkippedTestHidesNoCrash(t *testing.T) {
 	out := rig.Outcome{
 		Findings: []check.Finding{{Checker: "crash", Verdict: check.Violation}},
 		History:  history.History{Events: []history.Event{{Kind: stages.Absent}}},
 	}
-	assert.Equal(t, grade.Fail, decideVerdict(question{}, out).result)
+	assert.Equal(t, grade.Fail, decideVerdict(placedTest{}, out).result)
 }
 
 func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
@@ -53,13 +53,13 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 		decided("five-nodes", nil, history.Event{Kind: stages.Absent}),
 	}
 	c := &judgeRun{options: &options{step: 8}}
-	assert.Equal(t, "Your store keeps the promises of stages 01 to 08.", c.summary(all[:1]))
-	assert.Equal(t, "Your store keeps the promises of stages 01 to 08, as far as they could be asked. "+
-		"Not asked: on-the-disk, 2 rules (ONLY=rules lists them), five-nodes. Asked only in part: forgotten-vote.", c.summary(all))
+	assert.Equal(t, "Your store keeps the guarantees of stages 01 to 08.", c.summary(all[:1]))
+	assert.Equal(t, "Your store keeps the guarantees of stages 01 to 08, as far as they could be tested. "+
+		"Not tested: on-the-disk, 2 rules (ONLY=rules lists them), five-nodes. Tested only in part: forgotten-vote.", c.summary(all))
 	assert.Equal(t, cmdline.ExitOK, all.status())
 
 	why := c.scoreSheet(all).Why
-	for _, words := range []string{"on-the-disk", "Not asked: 2 rules", "✓ forgotten-vote: Asked only in part: no vote was seen.", "five-nodes"} {
+	for _, words := range []string{"on-the-disk", "Not tested: 2 rules", "✓ forgotten-vote: Tested only in part: no vote was seen.", "five-nodes"} {
 		assert.Contains(t, why, words)
 	}
 }

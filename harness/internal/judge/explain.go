@@ -83,8 +83,8 @@ func describeLatency(h history.History) (text string) {
 }
 
 // explainVerdict describes what a checker saw, the usual cause, the messages that led to it, and what to do
-// next. A planned failure is left to the next chapter to explain.
-func (t *options) explainVerdict(q question, f check.Finding, out rig.Outcome, file string) string {
+// next. A planned failure is left to the next stage to explain.
+func (t *options) explainVerdict(q placedTest, f check.Finding, out rig.Outcome, file string) string {
 	if q.failsByDesign {
 		return indent(describe.WrapFirst(findingSentence(f, out), wrapWidth))
 	}
@@ -102,7 +102,7 @@ func (t *options) explainVerdict(q question, f check.Finding, out rig.Outcome, f
 }
 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause.
-func (t *options) describeViolation(q question, f check.Finding, out rig.Outcome) [][]string {
+func (t *options) describeViolation(q placedTest, f check.Finding, out rig.Outcome) [][]string {
 	said := findingSentence(f, out)
 	parts := [][]string{describe.WrapFirst(said, wrapWidth)}
 	if brokeRule(f) {
@@ -159,7 +159,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 }
 
 // nextSteps explains how to repeat a run and where to look at it.
-func (t *options) nextSteps(q question, f check.Finding, out rig.Outcome, file string) []string {
+func (t *options) nextSteps(q placedTest, f check.Finding, out rig.Outcome, file string) []string {
 	lines := []string{"Again:    " + t.rerunCommand(q.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
@@ -192,14 +192,14 @@ func (t *options) rerunCommand(s stages.Test) string {
 		return t.typedWithMap() + " ONLY=" + s.Name
 	}
 	words := []string{cmdline.Harness(), "try"}
-	for _, word := range slices.Concat(t.questionFlags(), []string{"-scenario", s.Name, "-seed", fmt.Sprint(t.seed), "--"}, t.command) {
+	for _, word := range slices.Concat(t.testFlags(), []string{"-scenario", s.Name, "-seed", fmt.Sprint(t.seed), "--"}, t.command) {
 		words = append(words, describe.Word(word))
 	}
 	return strings.Join(words, " ")
 }
 
-// questionFlags returns the flags that say which questions there are, and where the store and its files are.
-func (t *options) questionFlags() (words []string) {
+// testFlags returns the flags that say which tests there are, and where the store and its files are.
+func (t *options) testFlags() (words []string) {
 	if t.cluster {
 		words = append(words, "-cluster")
 	}

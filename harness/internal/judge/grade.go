@@ -38,20 +38,20 @@ type gradeOptions struct {
 
 // Grade is the verb grade.
 func Grade(ctx context.Context, args []string) (int, error) {
-	fs := cmdline.Flags("grade", `Judges the stores of a class, one after another, and gives a point for each question:
+	fs := cmdline.Flags("grade", `Judges the stores of a class, one after another, and gives a point for each test:
 
   go run ./harness grade -step 5 -csv marks.csv -bom class/* -- sh start.sh
 
 The command after the two dashes is run in each folder. A failure does not end the
-questions. If you interrupt grade, the same command goes on where it stopped.
+tests. If you interrupt grade, the same command goes on where it stopped.
 The exit status is 0 whatever the verdicts are.
 
 `+securityWarning)
 	var g gradeOptions
-	cmdline.StageVar(fs, &g.tryOptions.step, "ask what stages 1 to `N` promise; the default is the five levels for one server")
-	fs.StringVar(&g.tryOptions.part, "part", "", "ask what all stages promise, and the part `NAME`: "+part.List())
-	fs.StringVar(&g.tryOptions.challenge, "challenge", "", "ask what all stages promise, and the challenge `NAME`: "+challenge.List())
-	fs.IntVar(&g.seeds, "seeds", 1, "ask each question with the seeds 1 to `N`; its point needs them all")
+	cmdline.StageVar(fs, &g.tryOptions.step, "test stages 1 to `N`; the default is the five levels for one server")
+	fs.StringVar(&g.tryOptions.part, "part", "", "test all stages, and the part `NAME`: "+part.List())
+	fs.StringVar(&g.tryOptions.challenge, "challenge", "", "test all stages, and the challenge `NAME`: "+challenge.List())
+	fs.IntVar(&g.seeds, "seeds", 1, "run each test with the seeds 1 to `N`; its point needs them all")
 	fs.DurationVar(&g.limit, "limit", 5*time.Minute, "how long judging one store with one seed may take")
 	fs.DurationVar(&g.tryOptions.startTimeout, "start", time.Minute, "how long a store may take to compile and listen")
 	fs.StringVar(&g.tryOptions.dataDir, "dir", "", "put DIR below this `folder`; the default is the current folder")
@@ -102,7 +102,7 @@ func (g *gradeOptions) check() error {
 			return fmt.Errorf("there is no folder %q", folder)
 		}
 	}
-	return g.tryOptions.checkQuestions()
+	return g.tryOptions.checkTests()
 }
 
 // run judges every store, and brings the reports up to date after each.
@@ -172,9 +172,9 @@ func (g *gradeOptions) writeReports(sheets []grade.Sheet) (err error) {
 	return err
 }
 
-// gradeStore returns the sheet of one store, with the worst result that any seed has found for each question.
+// gradeStore returns the sheet of one store, with the worst result that any seed has found for each test.
 func (g *gradeOptions) gradeStore(ctx context.Context, self, folder string) grade.Sheet {
-	var worst []grade.Question
+	var worst []grade.Test
 	stopped := false
 	for seed := 1; seed <= g.seeds; seed++ {
 		sheet, late := g.trySeed(ctx, self, folder, seed)
@@ -183,9 +183,9 @@ func (g *gradeOptions) gradeStore(ctx context.Context, self, folder string) grad
 			return sheet
 		}
 		if seed == 1 {
-			worst = sheet.Questions
+			worst = sheet.Tests
 		}
-		worst = grade.Worse(worst, sheet.Questions)
+		worst = grade.Worse(worst, sheet.Tests)
 		stopped = stopped || late // the other seeds are still asked, because a point needs them all
 	}
 	sheet := g.tryOptions.scoreLines(folder, worst)
@@ -222,5 +222,5 @@ func (g *gradeOptions) trySeed(ctx context.Context, self, folder string, seed in
 
 // tryFlags returns the flags of try that are the same for every store and every seed.
 func (g *gradeOptions) tryFlags() []string {
-	return append(g.tryOptions.questionFlags(), "-start", g.tryOptions.startTimeout.String())
+	return append(g.tryOptions.testFlags(), "-start", g.tryOptions.startTimeout.String())
 }

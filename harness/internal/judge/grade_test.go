@@ -132,7 +132,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 	assert.Contains(t, string(said), "✗ lost-reply", rows[19][10])
 }
 
-func TestAFailureDoesNotEndTheQuestionsAndAMachineWithoutSightCostsNoPoint(t *testing.T) {
+func TestAFailureDoesNotEndTheTestsAndAMachineWithoutSightCostsNoPoint(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	script := startScript(t, mistake{Stage: 4, File: "session.go", Old: "cmd.Seq == last.Seq", New: "false"})
@@ -165,7 +165,7 @@ func TestTheFiguresOfAChallengeAreOnTheSheet(t *testing.T) {
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
 	assert.Equal(t, "fail", s.Verdict, s.Why)
-	assert.Contains(t, strings.Join(s.Questions[0].Figures, "\n"), "(stage 08: ")
+	assert.Contains(t, strings.Join(s.Tests[0].Figures, "\n"), "(stage 08: ")
 }
 
 func TestAStoreThatReachesTheLimitIsStoppedWithAllItsProcesses(t *testing.T) {

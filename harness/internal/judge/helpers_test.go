@@ -19,8 +19,8 @@ import (
 	"zeyrho/harness/real"
 )
 
-// A test calls t.Parallel if it asks a single question, or only those of stages 01 to 04. It does not if
-// it needs the machine to itself: for rules, for all questions of a cluster, and for a ✓ in a challenge.
+// A test calls t.Parallel if it runs a single test, or only those of stages 01 to 04. It does not if
+// it needs the machine to itself: for rules, for all tests of a cluster, and for a ✓ in a challenge.
 
 // parallelTests is the default of go test's -parallel. The tests mostly wait, so Go's own default would
 // leave two cores idle; and each starts a dozen processes, so on many cores it would swamp the disk.
@@ -152,13 +152,13 @@ func tryInto(t testing.TB, outputDir string, args ...string) (status int, said s
 	return status, out.String()
 }
 
-// historyFile returns where tryInto leaves the history of a question.
-func historyFile(outputDir, question string) string {
-	return filepath.Join(outputDir, "runs", "yours-"+question+"-1.jsonl")
+// historyFile returns where tryInto leaves the history of a test.
+func historyFile(outputDir, test string) string {
+	return filepath.Join(outputDir, "runs", "yours-"+test+"-1.jsonl")
 }
 
-func readHistory(t testing.TB, outputDir, question string) history.History {
-	file, err := os.Open(historyFile(outputDir, question))
+func readHistory(t testing.TB, outputDir, test string) history.History {
+	file, err := os.Open(historyFile(outputDir, test))
 	require.NoError(t, err)
 	defer file.Close()
 	h, err := history.Read(file)

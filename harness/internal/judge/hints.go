@@ -43,23 +43,23 @@ func guessLanguage(command []string) string {
 	return ""
 }
 
-// checkerHints holds the hints that fit a checker in any question. A question's own are in its stages.Test.
+// checkerHints holds the hints that fit a checker in any test. A test's own are in its stages.Test.
 var checkerHints = map[string]string{
 	"versions": "There is one counter for the whole store, and every put or delete takes the next number.",
 }
 
 // causeHints holds the hints for what a finding names as its cause. They are tried first. An
-// empty one means that the cause has nothing to do with the question.
+// empty one means that the cause has nothing to do with the test.
 var causeHints = map[string]string{
 	cause.NoQuorumSynced: "A node must call SYNC before it counts its own copy of an entry or tells the leader that it has one.",
 	cause.NothingWritten: hintUnwritten + " Then call SYNC.",
 	cause.Unavailable:    "Your store answered 503 for seconds. If it holds elections, no node has won one. A node on its own must elect itself: its own vote is a quorum.",
 	cause.CrashPoint:     "Apart from temporary files, everything that had been written was on the disk, so no sync is missing. The files must make sense after every single call: change what belongs together in one rename, or in an order from which a start can recover. A start must also expect a leftover temporary file.",
 	cause.Unserved:       "",
-	cause.NotEmpty:       "Each question starts your store with a new, empty DIR. Keep all of its state there and nowhere else.",
+	cause.NotEmpty:       "Each test starts your store with a new, empty DIR. Keep all of its state there and nowhere else.",
 }
 
-// The hints that the run itself points to, whichever question was asked. See diagnose.go.
+// The hints that the run itself points to, whichever test was run. See diagnose.go.
 const (
 	hintUnwritten         = "The write must be in a file under DIR before the answer goes out. If you do write it there, it may still be sitting in one of your program's buffers: flush it. If it is in the file, check how the file is read at startup."
 	hintMangledValue      = "Values are bytes and need not be text. A value must come back from your files exactly as it was put, byte for byte."
@@ -68,7 +68,7 @@ const (
 	hintUnparsableFile    = "Your store's last words say that it could not parse something. After a crash, the last entry of a file may be incomplete."
 	hintRace              = "A race condition: two requests ran concurrently. Everything that touches the map, even a read, must hold one lock."
 	hintBrokenConnection  = "Your store's last words are about a broken connection. Clients hang up and other nodes die, so catch that error wherever you send or receive."
-	hintMessagesUnread    = "The judge cannot read your nodes' messages, so the run does not show the cause. The question is about this rule:"
+	hintMessagesUnread    = "The judge cannot read your nodes' messages, so the run does not show the cause. The test is about this rule:"
 	hintFullSyncOnMac     = "(On a Mac, that leaves the data in the drive's cache. There, call fcntl.fcntl(fd, fcntl.F_FULLFSYNC).)"
 	hintQuorum            = "A write is committed once a quorum (a majority of the nodes) has it on disk. Don't acknowledge it any sooner."
 	hintStaleCandidate    = "Also, a node whose log lacks a committed entry must not get a vote."
@@ -112,7 +112,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return byCause
 	case traceback: // better evidence than any guess
 		return ""
-	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the question is about
+	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the test is about
 		return checkerHints[f.Checker]
 	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
 		return s.Hints.Challenge

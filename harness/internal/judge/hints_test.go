@@ -14,8 +14,8 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// questionNamed returns the question of that name, as the stages or the challenges ask it.
-func questionNamed(t *testing.T, name string) stages.Test {
+// testNamed returns the test of that name, as the stages or the challenges ask it.
+func testNamed(t *testing.T, name string) stages.Test {
 	t.Helper()
 	levels, _ := stages.UpTo(stages.Last)
 	for _, level := range append(levels, stages.Challenges()...) {
@@ -25,7 +25,7 @@ func questionNamed(t *testing.T, name string) stages.Test {
 			}
 		}
 	}
-	require.FailNow(t, "there is no such question", name)
+	require.FailNow(t, "there is no such test", name)
 	return stages.Test{}
 }
 
@@ -34,9 +34,9 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		return check.Finding{Checker: "crash", Cause: cause.NotRestarted, Reason: "its last words:\n" + words}
 	}
 	for _, c := range []struct {
-		question string
-		finding  check.Finding
-		want     string
+		test    string
+		finding check.Finding
+		want    string
 	}{
 		{"kill", crash("TypeError: fetch failed"), hintBrokenConnection},
 		{"kill", crash("mkdir lock: file exists"), hintStaleLockFile},
@@ -44,19 +44,19 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
 		{"contention", crash("fatal error: concurrent map writes"), hintRace},
 		{"contention", crash("out of memory"), ""},
-		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, questionNamed(t, "lost-reply").Hints.ByChecker["linearizability"]},
+		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, testNamed(t, "lost-reply").Hints.ByChecker["linearizability"]},
 		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
-		{"cheap-reads", check.Finding{Checker: "challenge"}, questionNamed(t, "cheap-reads").Hints.Challenge},
+		{"cheap-reads", check.Finding{Checker: "challenge"}, testNamed(t, "cheap-reads").Hints.Challenge},
 		{"cheap-reads", check.Finding{Checker: "challenge", Cause: cause.Unserved}, ""},
 		{"cheap-reads", check.Finding{Checker: "overdue"}, ""},
 	} {
 		h := history.History{Ops: []history.Op{{ID: 1, Return: 1}, {ID: 2, Call: 6, Return: 9}}, Events: []history.Event{{Kind: history.Fault, At: 5}}}
-		assert.Equal(t, c.want, new(options).genericHint(questionNamed(t, c.question), c.finding, rig.Outcome{History: h}), "%s: %+v", c.question, c.finding)
+		assert.Equal(t, c.want, new(options).genericHint(testNamed(t, c.test), c.finding, rig.Outcome{History: h}), "%s: %+v", c.test, c.finding)
 	}
 }
 
-func TestAQuestionGetsItsOwnHints(t *testing.T) {
-	for _, c := range []struct{ question, checker, want string }{
+func TestATestGetsItsOwnHints(t *testing.T) {
+	for _, c := range []struct{ test, checker, want string }{
 		{"ghost", "versions", "the highest ever handed out"},
 		{"kill", "versions", "one counter for the whole store"},
 		{"contention", "race", "one atomic step"},
@@ -73,7 +73,7 @@ func TestAQuestionGetsItsOwnHints(t *testing.T) {
 		{"leader-dies", "linearizability", ""},
 		{"first-read", "linearizability", "one of its own term"},
 	} {
-		s := questionNamed(t, c.question)
+		s := testNamed(t, c.test)
 		f := check.Finding{Checker: c.checker, Verdict: check.Violation, Ops: []int{1}}
 		h := history.History{
 			Header: history.Header{Column: s.Column()},
@@ -82,8 +82,8 @@ func TestAQuestionGetsItsOwnHints(t *testing.T) {
 		}
 		s.Name = "any other name"
 		got := new(options).genericHint(s, f, rig.Outcome{Findings: []check.Finding{f}, History: h})
-		assert.Contains(t, got, c.want, "%s, %s", c.question, c.checker)
-		assert.Equal(t, c.want == "", got == "", "%s, %s: %s", c.question, c.checker, got)
+		assert.Contains(t, got, c.want, "%s, %s", c.test, c.checker)
+		assert.Equal(t, c.want == "", got == "", "%s, %s: %s", c.test, c.checker, got)
 	}
 }
 

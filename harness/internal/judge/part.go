@@ -15,7 +15,7 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-// This file holds what is particular to -part: the parts after stage 08, whose questions are scripts.
+// This file holds what is particular to -part: the parts after stage 08, whose tests are scripts.
 
 // partLevel returns the level of the part that the flags name, if they name one.
 func (t *options) partLevel() (stages.Level, bool) { return levelNamed(stages.Parts(), t.part) }
@@ -28,7 +28,7 @@ func levelNamed(levels []stages.Level, name string) (stages.Level, bool) {
 	return levels[i], true
 }
 
-// checkPart refuses a -part that makes no sense. One that does implies the last chapter.
+// checkPart refuses a -part that makes no sense. One that does implies the last stage.
 func (t *options) checkPart() error {
 	if needed := challenge.Needs(t.challenge); t.challenge != "" && t.part != "" && t.part != needed {
 		return errors.New("a challenge brings the parts that it needs: leave out -part")
@@ -48,7 +48,7 @@ func (t *options) checkPart() error {
 	return t.checkPieces()
 }
 
-// pieceRange selects the questions of some pieces of a part's page. The zero value selects nothing.
+// pieceRange selects the tests of some pieces of a part's page. The zero value selects nothing.
 type pieceRange struct{ first, last int }
 
 func (p pieceRange) has(piece int) bool { return piece > 0 && p.first <= piece && piece <= p.last }
@@ -70,7 +70,7 @@ func (t *options) checkPieces() error {
 		return fmt.Errorf("-scenario %s: the pieces of %s are 1 to %d. Name one, or a range such as 1-3", t.onlyScenario, t.part, t.lastPiece())
 	}
 	if t.printJSON {
-		return errors.New("-json gives the verdict on everything, or on one question: name a question, and not a piece")
+		return errors.New("-json gives the verdict on everything, or on one test: name a test, and not a piece")
 	}
 	t.pieces, t.onlyScenario = pieceRange{first, last}, ""
 	return nil
@@ -81,9 +81,9 @@ func (t *options) lastPiece() int {
 	return level.Tests[len(level.Tests)-1].Traits.Piece
 }
 
-// questionsOfPieces returns the questions of the pieces that the flags select.
-func (t *options) questionsOfPieces() (chosen []question) {
-	for _, q := range t.allQuestions(0) {
+// testsOfPieces returns the tests of the pieces that the flags select.
+func (t *options) testsOfPieces() (chosen []placedTest) {
+	for _, q := range t.allTests(0) {
 		if t.pieces.has(q.Traits.Piece) {
 			q.heading = ""
 			chosen = append(chosen, q)
@@ -93,19 +93,19 @@ func (t *options) questionsOfPieces() (chosen []question) {
 }
 
 // title returns what q's line begins with.
-func (q question) title() string {
+func (q placedTest) title() string {
 	if q.Traits.Piece == 0 {
 		return q.Name
 	}
 	return fmt.Sprint(q.Traits.Piece, " ", q.Name)
 }
 
-// partSummary is the last line of a part in which no promise was broken.
+// partSummary is the last line of a part in which no guarantee was broken.
 func (j *judgeRun) partSummary(all verdictList) string {
 	if all.has(grade.Inconclusive) || all.ofChallenge().has(grade.Skipped) {
-		return fmt.Sprintf("No promise was broken, but a question marked ? or – is still open, and so is the part %s.", j.part)
+		return fmt.Sprintf("No guarantee was broken, but a test marked ? or – is still open, and so is the part %s.", j.part)
 	}
-	return fmt.Sprintf("Your store has %s, and keeps the promises of all stages%s.", j.part, all.caveat())
+	return fmt.Sprintf("Your store has %s, and keeps the guarantees of all stages%s.", j.part, all.caveat())
 }
 
 // storyLines returns the end of a script's story, or nil if it has none.

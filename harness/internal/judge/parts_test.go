@@ -50,11 +50,11 @@ func forEachLevel(t *testing.T, test func(*testing.T, scriptedLevel)) {
 	}
 }
 
-// bugsOf returns the bugs that some tables have for a question.
-func bugsOf(question string, tables ...string) (all []mistakes.Bug) {
+// bugsOf returns the bugs that some tables have for a test.
+func bugsOf(test string, tables ...string) (all []mistakes.Bug) {
 	for _, name := range tables {
 		for _, b := range mistakes.Tables[name].Bugs {
-			if b.Question == question {
+			if b.Test == test {
 				all = append(all, b)
 			}
 		}
@@ -80,22 +80,22 @@ func switchedProgram(t *testing.T, name string) string {
 	})
 }
 
-// asking returns the arguments of try that ask one question.
-func (l scriptedLevel) asking(question string, command ...string) []string {
-	return append([]string{l.flag, l.Name, "-scenario", question, "--"}, command...)
+// asking returns the arguments of try that run one test.
+func (l scriptedLevel) asking(test string, command ...string) []string {
+	return append([]string{l.flag, l.Name, "-scenario", test, "--"}, command...)
 }
 
-// requireAllGreen asks each of l's questions in a subtest.
+// requireAllGreen asks each of l's tests in a subtest.
 func (l scriptedLevel) requireAllGreen(t *testing.T, command ...string) {
 	for _, s := range l.Tests {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			requireVerdict(t, cmdline.ExitOK, "✓ "+question{Test: s}.title()+": "+s.Asks, l.asking(s.Name, command...)...)
+			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: s}.title()+": "+s.Asks, l.asking(s.Name, command...)...)
 		})
 	}
 }
 
-// concurrentScripts are the questions with several clients. A wrong store ends them early.
+// concurrentScripts are the tests with several clients. A wrong store ends them early.
 var concurrentScripts = []string{"churn", "moving-storm", "two-movers", "bank"}
 
 // With the race detector, only the concurrentScripts of a part run at every change, and its others need FULL=1. The red cases
@@ -118,14 +118,14 @@ func TestOtherRightAnswersPassEveryScript(t *testing.T) {
 	}
 }
 
-func TestOurAnswerToAPartKeepsAllEarlierPromises(t *testing.T) {
+func TestOurAnswerToAPartKeepsAllEarlierGuarantees(t *testing.T) {
 	skipIfShort(t, "two minutes for each part")
 	for _, l := range scriptedLevels() {
 		t.Run(l.Name, func(t *testing.T) {
 			dir := t.TempDir()
 			require.NoError(t, mistakes.WriteRight(repository(t), dir, l.Name))
 			runGo(t, dir, "test", "-vet=off", ".") // make judge-NAME runs them first
-			requireVerdict(t, cmdline.ExitOK, l.Name+", and keeps the promises of all stages", l.flag, l.Name, "--", rightProgram(t, l.Name))
+			requireVerdict(t, cmdline.ExitOK, l.Name+", and keeps the guarantees of all stages", l.flag, l.Name, "--", rightProgram(t, l.Name))
 		})
 	}
 }
@@ -146,7 +146,7 @@ func TestEveryScriptFailsAWrongStore(t *testing.T) {
 				})
 			}
 		}
-		assert.Len(t, mistakes.Tables[l.Name].Bugs, tested, "a bug names a question that is not asked")
+		assert.Len(t, mistakes.Tables[l.Name].Bugs, tested, "a bug names a test that is not run")
 	})
 }
 
@@ -175,7 +175,7 @@ func (l scriptedLevel) requireRed(t *testing.T, s stages.Test, b mistakes.Bug) {
 		t.Skip("the script objects, but this machine is too busy for a ✗")
 	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
-	for _, words := range []string{"✗ " + question{Test: s}.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
+	for _, words := range []string{"✗ " + placedTest{Test: s}.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
 		assert.Contains(t, unwrapped(said), unwrapped(words))
 	}
 	if check := storyChecks[s.Name]; check != nil {
@@ -193,23 +193,23 @@ func scriptFailure(h history.History) history.Event {
 	return history.Event{}
 }
 
-// storyChecks holds what the story of a question's ✗ must be like.
+// storyChecks holds what the story of a test's ✗ must be like.
 var storyChecks = map[string]func(t *testing.T, story []history.Event, said string){
 	"random-moves": func(t *testing.T, story []history.Event, said string) {
 		assert.LessOrEqual(t, len(story), 8, "the story is not shrunk:\n%s", said)
 	},
 }
 
-func TestPiecesChooseTheirQuestions(t *testing.T) {
+func TestPiecesChooseTheirTests(t *testing.T) {
 	for pieces, want := range map[string]string{
 		"1":    "wrong-group",
 		"3-4":  "mover-repeats late-mover there-and-back",
 		"9-10": "mover-dies mover-overtaken two-movers",
 	} {
 		o := options{part: part.Shards, onlyScenario: pieces, startTimeout: 1}
-		require.NoError(t, o.checkQuestions())
+		require.NoError(t, o.checkTests())
 		var names []string
-		for _, q := range o.questions() {
+		for _, q := range o.tests() {
 			names = append(names, q.Name)
 		}
 		assert.Equal(t, want, strings.Join(names, " "))
@@ -243,7 +243,7 @@ func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 		"-part shards -scenario 1-":        "choose from hello",
 		"-part shards -scenario 1-2-3":     "choose from hello",
 		"-part shards -scenario locks":     "choose from hello",
-		"-part shards -scenario 1-3 -json": "name a question, and not a piece",
+		"-part shards -scenario 1-3 -json": "name a test, and not a piece",
 		"-step 8 -scenario 1-3":            "choose from hello",
 		"-step 8 -scenario one-move":       "choose from hello",
 	} {

@@ -122,7 +122,7 @@ func TestThePageCacheObjectsOnlyIfItIsSure(t *testing.T) {
 
 // This is the branch that macOS takes.
 func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
-	for _, step := range []int{4, 5} { // stage 05 has a second question about the disk
+	for _, step := range []int{4, 5} { // stage 05 has a second test about the disk
 		t.Run(fmt.Sprint(step), func(t *testing.T) {
 			if step == 5 {
 				skipIfShort(t, "half a minute")
@@ -152,8 +152,8 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 		{"it finds none", sight.Blind, 4, "on-the-disk", cmdline.ExitOK, cmdline.ExitOK, true, "survived the simulator's power failures instead. " + sight.Remedy},
 		{"it cannot run the store", sight.Blind, 4, "on-the-disk", cmdline.ExitInconclusive, cmdline.ExitOK, true, "can pass here. " + sight.Remedy},
 		{"it cannot be built", sight.Blind, 4, "on-the-disk", cmdline.ExitUsage, cmdline.ExitUsage, true, "so the simulator does it"},
-		{"the page cache is not enough", sight.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Asked only in part"},
-		{"a kill is not enough", sight.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Asked only in part"},
+		{"the page cache is not enough", sight.Cache, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
+		{"a kill is not enough", sight.Blind, 7, "forgotten-vote", cmdline.ExitViolation, cmdline.ExitViolation, true, "Tested only in part"},
 		{"the test needs no power failure", sight.Blind, 4, "hello", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ hello"},
 		{"the judge cuts the power", sight.Power, 4, "on-the-disk", cmdline.ExitViolation, cmdline.ExitOK, false, "✓ on-the-disk"},
 	} {

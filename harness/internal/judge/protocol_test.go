@@ -24,7 +24,7 @@ const (
 
 type protocolRow struct{ method, path, header, spoilers string }
 
-// protocolRows repeats the tables of stages/protocol.go, by the question that begins with them.
+// protocolRows repeats the tables of stages/protocol.go, by the test that begins with them.
 var protocolRows = map[string][]protocolRow{
 	"hello": {
 		{"GET", "/kv/seats", "", statusOnly},
@@ -75,7 +75,7 @@ var protocolRows = map[string][]protocolRow{
 func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 	t.Parallel()
 	for name, rows := range protocolRows {
-		q := (&options{onlyScenario: name}).questions()[0]
+		q := (&options{onlyScenario: name}).tests()[0]
 		for i, row := range rows {
 			for spoiler := range strings.FieldsSeq(row.spoilers) {
 				t.Run(fmt.Sprint(name, " ", i+1, " ", spoiler), func(t *testing.T) {
@@ -92,7 +92,7 @@ func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 
 // askRows asks the wrong store q, and returns the finding that decides. A wrong answer ends the run
 // before it needs a client, so none is started.
-func askRows(t *testing.T, q question, args ...string) check.Finding {
+func askRows(t *testing.T, q placedTest, args ...string) check.Finding {
 	store := stages.Store{Command: append([]string{wrongStore(t, noChallenge)}, args...), Client: []string{"false"}, Dir: t.TempDir()}
 	q.Bare = true
 	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Test, 1)).finding

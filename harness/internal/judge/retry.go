@@ -7,21 +7,21 @@ import (
 	"zeyrho/harness/internal/judge/grade"
 )
 
-// This file decides when a question is asked again: if its run could not be judged, or if the judge's
+// This file decides when a test is run again: if its run could not be judged, or if the judge's
 // own instruments have made it fail. Those are starting several copies of the store at once, and
 // filtering its system calls. Any other ✗ stays, since a rare bug may never show a second time.
 
 // retryReasonFor says, for each instrument, why a run that it has spoilt does not count.
 var retryReasonFor = map[string]string{
-	cause.ConcurrentStarts: "is asked again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
-		"From here on, starts and questions run one at a time, which takes longer.",
-	cause.SyscallFilter: "is asked again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
+	cause.ConcurrentStarts: "runs again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
+		"From here on, starts and tests run one at a time, which takes longer.",
+	cause.SyscallFilter: "runs again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
 		"From here on, the judge does not cut the power, so a missing sync may go unnoticed.",
 }
 
-// judgeQuestion returns the verdict on a question. Every run but the first has the machine to itself.
-func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
-	v, concurrent := j.askConcurrently(ctx, q)
+// judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
+func (j *judgeRun) judgeTest(ctx context.Context, q placedTest) verdict {
+	v, concurrent := j.runConcurrently(ctx, q)
 	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() {
 		return v
 	}
@@ -29,7 +29,7 @@ func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
 	if !concurrent {
-		v = j.runQuestionOnce(ctx, q)
+		v = j.runTestOnce(ctx, q)
 	}
 	othersRan, retried := concurrent && !q.exclusive, false
 	for ctx.Err() == nil {
@@ -40,24 +40,24 @@ func (j *judgeRun) judgeQuestion(ctx context.Context, q question) verdict {
 			break
 		}
 		reasons := append(v.retryReasons, why)
-		v, othersRan = j.runQuestionOnce(ctx, q), false
+		v, othersRan = j.runTestOnce(ctx, q), false
 		v.retryReasons = reasons
 	}
 	return v
 }
 
-// askConcurrently asks q, and reports whether it has. It does not if the store needs the machine to itself.
-func (j *judgeRun) askConcurrently(ctx context.Context, q question) (v verdict, asked bool) {
+// runConcurrently runs q, and reports whether it has. It does not if the store needs the machine to itself.
+func (j *judgeRun) runConcurrently(ctx context.Context, q placedTest) (v verdict, ran bool) {
 	j.runLock.RLock()
 	defer j.runLock.RUnlock()
 	if j.oneAtATime {
 		return v, false
 	}
-	return j.runQuestionOnce(ctx, q), true
+	return j.runTestOnce(ctx, q), true
 }
 
-// runQuestionOnce runs q. The caller holds j.runLock.
-func (j *judgeRun) runQuestionOnce(ctx context.Context, q question) verdict {
+// runTestOnce runs q. The caller holds j.runLock.
+func (j *judgeRun) runTestOnce(ctx context.Context, q placedTest) verdict {
 	v := decideVerdict(q, j.runner.Execute(ctx, q.Test, j.seed))
 	v.runner = j.runner
 	return v

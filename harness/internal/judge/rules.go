@@ -14,9 +14,9 @@ import (
 )
 
 // ruleLines returns what follows the verdict on the conversations: a line for each rule, and then
-// the conversation of the first that was broken. Among other questions, the rules that were kept are
+// the conversation of the first that was broken. Among other tests, the rules that were kept are
 // listed only if another was broken.
-func (j *judgeRun) ruleLines(q question, v verdict, file string) string {
+func (j *judgeRun) ruleLines(q placedTest, v verdict, file string) string {
 	var text string
 	broken := v.finding.Verdict == check.Violation
 	for _, e := range v.History.Events {
@@ -84,7 +84,7 @@ func transcript(h history.History) []string {
 }
 
 // foldRepetitions replaces a run of lines that only repeat recent ones, as heartbeats and retries do.
-// A short run stays, because the same question may get another answer.
+// A short run stays, because the same test may get another answer.
 func foldRepetitions(lines []string) (folded []string) {
 	const recent, short = 8, 3
 	for len(lines) > 0 {

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 )
 
-// askRules builds a stage with a mistake and asks it the question rules.
+// askRules builds a stage with a mistake and asks it the test rules.
 func askRules(t *testing.T, step int, m mistake) (status int, said string) {
 	skipIfShort(t, "seconds")
 	return try(t, "-step", fmt.Sprint(step), "-scenario", "rules", "--", newStage(t, m).build(t))
@@ -24,7 +24,7 @@ const (
 	countsLate    = "copies >= n.quorum() {\ntime.AfterFunc(900*time.Millisecond, func() {\nn.mu.Lock()\ndefer n.mu.Unlock()\nn.commit(min(index, n.log.Last().Index))\n})"
 )
 
-// rulesCase is a change to a stage, and the exit status of the question rules.
+// rulesCase is a change to a stage, and the exit status of the test rules.
 type rulesCase struct {
 	mistake
 	status int

@@ -25,7 +25,7 @@ import (
 	"zeyrho/harness/page"
 )
 
-// judgeRun asks a store one question after another and prints the verdicts.
+// judgeRun runs one test after another against a store, and prints the verdicts.
 type judgeRun struct {
 	*options
 	progressBar        *progress.Bar
@@ -40,23 +40,23 @@ type judgeRun struct {
 
 	mu            sync.Mutex
 	finishedCount int    // how many verdicts are in
-	nextQuestion  string // the question whose verdict comes next
+	nextTest      string // the test whose verdict comes next
 }
 
-// maxConcurrent is how many questions may run side by side.
+// maxConcurrent is how many tests may run side by side.
 const maxConcurrent = 6
 
-// askQuestions prints the verdicts in order, up to the first broken promise. It returns the exit status for
+// runTests prints the verdicts in order, up to the first broken guarantee. It returns the exit status for
 // the worst of them.
-func (j *judgeRun) askQuestions(ctx context.Context, questions []question) (status int, err error) {
+func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int, err error) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	verdicts := j.startQuestions(ctx, &running, questions)
+	verdicts := j.startTests(ctx, &running, tests)
 
 	var all verdictList
-	for i, q := range questions {
+	for i, q := range tests {
 		if q.failsByDesign {
 			j.progressBar.Above(j.out, "")
 		}
@@ -84,15 +84,15 @@ func (j *judgeRun) askQuestions(ctx context.Context, questions []question) (stat
 	return j.conclude(ctx, all)
 }
 
-// startQuestions runs the questions in the background and returns a channel for each verdict. It starts no
-// question that comes after one which ends the run.
-func (j *judgeRun) startQuestions(ctx context.Context, running *sync.WaitGroup, questions []question) []chan verdict {
-	verdicts := make([]chan verdict, len(questions))
+// startTests runs the tests in the background and returns a channel for each verdict. It starts no
+// test that comes after one which ends the run.
+func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, tests []placedTest) []chan verdict {
+	verdicts := make([]chan verdict, len(tests))
 	for i := range verdicts {
 		verdicts[i] = make(chan verdict, 1)
 	}
 	slots := semaphore.NewWeighted(maxConcurrent)
-	broken := make([]atomic.Bool, len(questions))
+	broken := make([]atomic.Bool, len(tests))
 	followsFailure := func(i int) bool {
 		for earlier := range i {
 			if broken[earlier].Load() {
@@ -103,8 +103,8 @@ func (j *judgeRun) startQuestions(ctx context.Context, running *sync.WaitGroup, 
 	}
 
 	running.Go(func() {
-		for _, i := range startOrder(questions) {
-			q := questions[i]
+		for _, i := range startOrder(tests) {
+			q := tests[i]
 			needs := int64(1)
 			if q.exclusive {
 				needs = maxConcurrent
@@ -118,7 +118,7 @@ func (j *judgeRun) startQuestions(ctx context.Context, running *sync.WaitGroup, 
 			}
 			running.Go(func() {
 				defer slots.Release(needs)
-				v := j.judgeQuestion(ctx, q)
+				v := j.judgeTest(ctx, q)
 				if ctx.Err() != nil {
 					os.RemoveAll(v.Dir) // nobody will hear of this run
 					return
@@ -133,7 +133,7 @@ func (j *judgeRun) startQuestions(ctx context.Context, running *sync.WaitGroup, 
 	return verdicts
 }
 
-// endsRun reports whether a verdict makes the later questions pointless. A sheet needs them all, unless
+// endsRun reports whether a verdict makes the later tests pointless. A sheet needs them all, unless
 // the store cannot even be talked to. Any Raft is blamed only once its messages are known to be read rightly.
 func (j *judgeRun) endsRun(v verdict) bool {
 	if j.printJSON {
@@ -142,11 +142,11 @@ func (j *judgeRun) endsRun(v verdict) bool {
 	return v.result == grade.Fail || j.anyRaft && v.Traits.Prerequisite && v.result == grade.Inconclusive
 }
 
-// startOrder returns the indexes of the questions, with those that run alone first. One of them in the
+// startOrder returns the indexes of the tests, with those that run alone first. One of them in the
 // middle would leave the machine half idle while it waits for the others to end.
-func startOrder(questions []question) []int {
+func startOrder(tests []placedTest) []int {
 	var alone, together []int
-	for i, q := range questions {
+	for i, q := range tests {
 		if q.exclusive && !q.failsByDesign {
 			alone = append(alone, i)
 		} else {
@@ -158,7 +158,7 @@ func startOrder(questions []question) []int {
 
 // printVerdict prints a verdict and keeps the run's history.
 func (j *judgeRun) printVerdict(v verdict) error {
-	q := v.question
+	q := v.placedTest
 	for _, why := range v.retryReasons {
 		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(q.Name+" "+why, wrapWidth), "\n     "))
 	}
@@ -181,7 +181,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	for _, figure := range measurementsOf(v.History) {
 		text += "\n     " + figure
 	}
-	for _, gap := range v.partsNotAsked() {
+	for _, gap := range v.partsNotTested() {
 		text += "\n     " + strings.Join(describe.Wrap(gap, wrapWidth), "\n     ")
 	}
 	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, q.Name, j.seed))
@@ -213,7 +213,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 
 // printSyncsUnchecked says that fsync cannot be checked here. It says so once.
 func (j *judgeRun) printSyncsUnchecked(v verdict) {
-	q, why := v.question, v.skipReason
+	q, why := v.placedTest, v.skipReason
 	if v.needsPowerFailure {
 		line := fmt.Sprintf("   – %s: not checked, because the power cannot be cut here", q.Name)
 		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
@@ -233,7 +233,7 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 }
 
 // newTraceback returns the text that follows a green line if the store has printed a traceback. One
-// mistake shows in many questions, so only the first traceback of a run is quoted.
+// mistake shows in many tests, so only the first traceback of a run is quoted.
 func (j *judgeRun) newTraceback(h history.History) string {
 	tb, found := printed.FirstTraceback(h)
 	if !found || j.quotedTraceback {
@@ -241,14 +241,14 @@ func (j *judgeRun) newTraceback(h history.History) string {
 	}
 	j.quotedTraceback = true
 	lines := tb.Quote()
-	lines[0] = "No promise was broken, but " + strings.Replace(lines[0], "Your", "your", 1)
+	lines[0] = "No guarantee was broken, but " + strings.Replace(lines[0], "Your", "your", 1)
 	return "\n" + indent(lines)
 }
 
-// showNext shows that the verdict on the i-th question comes next.
+// showNext shows that the verdict on the i-th test comes next.
 func (j *judgeRun) showNext(i int, name string) {
 	j.mu.Lock()
-	j.finishedCount, j.nextQuestion = i, name
+	j.finishedCount, j.nextTest = i, name
 	j.mu.Unlock()
 	j.showWaiting(program.Notice{})
 }
@@ -268,5 +268,5 @@ func (j *judgeRun) showWaiting(n program.Notice) {
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextQuestion+"  "+n.Text))
+	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextTest+"  "+n.Text))
 }

@@ -23,8 +23,8 @@ import (
 
 // The tests in this file dictate what the checkers find, and look at what the judge makes of it.
 
-// scripted returns a question whose runs end as marks says, one mark for each run. Any further run passes.
-func scripted(name, marks string) question {
+// scripted returns a test whose runs end as marks says, one mark for each run. Any further run passes.
+func scripted(name, marks string) placedTest {
 	verdicts := map[string]check.Verdict{"✓": check.Pass, "✗": check.Violation, "?": check.Inconclusive}
 	left := strings.Split(marks, "")
 	next := func(*history.History) check.Finding {
@@ -32,7 +32,7 @@ func scripted(name, marks string) question {
 		left = append(left[1:], "✓")
 		return f
 	}
-	return question{Test: stages.Test{Name: name, Asks: "Well?", Bare: true, Run: func(*rig.Run) {}, Checkers: []check.Checker{next}}, level: 1}
+	return placedTest{Test: stages.Test{Name: name, Asks: "Well?", Bare: true, Run: func(*rig.Run) {}, Checkers: []check.Checker{next}}, level: 1}
 }
 
 // newJudgeRun returns a run of stage 01 on a right store, and what it prints.
@@ -51,7 +51,7 @@ func TestOnlyAnInconclusiveRunIsRepeatedAndOnlyOnce(t *testing.T) {
 		for _, oneAtATime := range []bool{false, true} {
 			j, _ := newJudgeRun(t)
 			j.oneAtATime = oneAtATime
-			v := j.judgeQuestion(t.Context(), scripted("q", marks))
+			v := j.judgeTest(t.Context(), scripted("q", marks))
 			assert.Equal(t, want, v.result, marks)
 			assert.Equal(t, strings.HasPrefix(marks, "?"), len(v.retryReasons) == 1, marks)
 		}
@@ -65,16 +65,16 @@ func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		status                 int
 		lines                  string
 	}{
-		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store keeps the promises of stage 01\. Next: stage 02\.$`},
+		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store keeps the guarantees of stage 01\. Next: stage 02\.$`},
 		{"?✓", "✓", "??", cmdline.ExitOK, `^… a could not be judged; trying once more ✓ a: .* \? c: .* Your store keeps`},
-		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No promise of stage 01 was broken, but a question marked \? is still open\.`},
+		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No guarantee of stage 01 was broken, but a test marked \? is still open\.`},
 		{"??", "✗", "✗", cmdline.ExitViolation, `\? a: .* ✗ b: .*\(open it in a browser\)$`},
 		{"✗", "✓", "✗", cmdline.ExitViolation, `^✗ a: Well\? dictated: as scripted [^✓✗]*\(open it in a browser\)$`},
 	} {
 		j, out := newJudgeRun(t)
-		questions := []question{scripted("a", c.first), scripted("b", c.second), scripted("c", c.planned)}
-		questions[2].failsByDesign = true
-		status, err := j.askQuestions(t.Context(), questions)
+		tests := []placedTest{scripted("a", c.first), scripted("b", c.second), scripted("c", c.planned)}
+		tests[2].failsByDesign = true
+		status, err := j.runTests(t.Context(), tests)
 		require.NoError(t, err)
 		assert.Equal(t, c.status, status, "%s", out)
 		assert.Regexp(t, c.lines, unwrapped(out.String()))
@@ -97,14 +97,14 @@ func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 	} {
 		j, out := newJudgeRun(t)
 		j.printJSON = true
-		questions := []question{scripted("hello", c.hello), scripted("baseline", c.baseline)}
-		questions[0].exclusive, questions[0].Traits.Prerequisite = true, true
-		status, err := j.printSheet(t.Context(), questions)
+		tests := []placedTest{scripted("hello", c.hello), scripted("baseline", c.baseline)}
+		tests[0].exclusive, tests[0].Traits.Prerequisite = true, true
+		status, err := j.printSheet(t.Context(), tests)
 		require.NoError(t, err)
 		var s grade.Sheet
 		require.NoError(t, json.Unmarshal([]byte(out.String()), &s))
 		assert.Equal(t, c.status, status, "%s", out)
-		assert.Equal(t, c.sheet, fmt.Sprintf("%s, %d of %d: %s, %s", s.Verdict, s.Points, s.Possible, s.Questions[0].Result, s.Questions[1].Result))
+		assert.Equal(t, c.sheet, fmt.Sprintf("%s, %d of %d: %s, %s", s.Verdict, s.Points, s.Possible, s.Tests[0].Result, s.Tests[1].Result))
 		assert.Regexp(t, c.why, s.Why)
 		assert.Equal(t, status != cmdline.ExitOK, s.Again != "", "%s", out)
 	}
@@ -127,14 +127,14 @@ func TestTheFindingThatExplainsTheOthersDecides(t *testing.T) {
 		{[]check.Finding{tooLittle, trouble}, trouble, grade.Inconclusive},
 		{[]check.Finding{{Verdict: check.Pass}, tooLittle}, tooLittle, grade.Inconclusive},
 	} {
-		v := decideVerdict(question{}, rig.Outcome{Findings: c.findings})
+		v := decideVerdict(placedTest{}, rig.Outcome{Findings: c.findings})
 		assert.Equal(t, c.decides, v.finding)
 		assert.Equal(t, c.result, v.result)
 	}
 
 	skipped := history.History{Events: []history.Event{{Kind: stages.Absent}}}
-	assert.Equal(t, grade.Fail, decideVerdict(question{}, rig.Outcome{Findings: []check.Finding{rule}, History: skipped}).result)
-	assert.Equal(t, grade.Skipped, decideVerdict(question{}, rig.Outcome{Findings: []check.Finding{tooLittle}, History: skipped}).result)
+	assert.Equal(t, grade.Fail, decideVerdict(placedTest{}, rig.Outcome{Findings: []check.Finding{rule}, History: skipped}).result)
+	assert.Equal(t, grade.Skipped, decideVerdict(placedTest{}, rig.Outcome{Findings: []check.Finding{tooLittle}, History: skipped}).result)
 }
 
 func TestOnlyWhatFollowsTheLastFaultIsEvidence(t *testing.T) {
@@ -148,7 +148,7 @@ func TestOnlyWhatFollowsTheLastFaultIsEvidence(t *testing.T) {
 	assert.Contains(t, lackingEvidence(history.History{Ops: []history.Op{conflict}, Events: faults}), "acknowledged no write")
 }
 
-func TestAChallengeIsMetOnlyIfAllItsQuestionsWereAsked(t *testing.T) {
+func TestAChallengeIsMetOnlyIfAllItsTestsWereAsked(t *testing.T) {
 	const ofStage, ofChallenge = stages.Last, stages.Last + 1
 	j := &judgeRun{options: &options{step: stages.Last, challenge: "reads"}}
 	for _, c := range []struct {
@@ -157,13 +157,13 @@ func TestAChallengeIsMetOnlyIfAllItsQuestionsWereAsked(t *testing.T) {
 		status int
 		words  string
 	}{
-		{ofChallenge, grade.Pass, cmdline.ExitOK, "meets the challenge reads, and keeps the promises of all stages."},
-		{ofStage, grade.Skipped, cmdline.ExitOK, "all stages, as far as they could be asked. Not asked: q."},
+		{ofChallenge, grade.Pass, cmdline.ExitOK, "meets the challenge reads, and keeps the guarantees of all stages."},
+		{ofStage, grade.Skipped, cmdline.ExitOK, "all stages, as far as they could be tested. Not tested: q."},
 		{ofStage, grade.Inconclusive, cmdline.ExitInconclusive, "marked ? is still open, and so is the challenge"},
-		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is still open. One of its questions steers"},
+		{ofChallenge, grade.Skipped, cmdline.ExitInconclusive, "the challenge reads is still open. One of its tests steers"},
 		{ofChallenge, grade.Unchecked, cmdline.ExitInconclusive, "syncs could not be counted here"},
 	} {
-		all := verdictList{{question: question{Test: stages.Test{Name: "q"}, level: c.level}, result: c.result}}
+		all := verdictList{{placedTest: placedTest{Test: stages.Test{Name: "q"}, level: c.level}, result: c.result}}
 		assert.Equal(t, c.status, all.status(), c.words)
 		assert.Contains(t, j.summary(all), c.words)
 	}
@@ -173,7 +173,7 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 	for want, e := range map[string]history.Event{
 		"– hello: skipped, because your store has no POST /txn": {Kind: stages.Absent, Text: "POST /txn"},
 		"– hello: not checked, because this machine cannot":     {Kind: stages.Absent, Node: string(sight.Blind)},
-		"Asked only in part: no vote was seen.":                 {Kind: cause.Gap, Text: "no vote was seen"},
+		"Tested only in part: no vote was seen.":                {Kind: cause.Gap, Text: "no vote was seen"},
 	} {
 		var out lockedBuffer
 		j := &judgeRun{options: &options{out: &out, outputDir: t.TempDir()}, progressBar: progress.New(0)}

@@ -14,17 +14,17 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-// blankSheet returns the questions that earn points, with none of them asked.
-func (t *options) blankSheet() (blank []grade.Question) {
-	for _, q := range t.questions() {
+// blankSheet returns the tests that earn points, with none of them run.
+func (t *options) blankSheet() (blank []grade.Test) {
+	for _, q := range t.tests() {
 		if !q.failsByDesign {
-			blank = append(blank, grade.Question{Name: q.Name, Level: q.level, Asks: q.Asks, Result: grade.NotAsked})
+			blank = append(blank, grade.Test{Name: q.Name, Level: q.level, Asks: q.Asks, Result: grade.NotAsked})
 		}
 	}
 	return blank
 }
 
-// levelName is the grade.Scale of the questions that the flags select.
+// levelName is the grade.Scale of the tests that the flags select.
 func (t *options) levelName(level int) string {
 	switch {
 	case t.step == 0:
@@ -37,19 +37,19 @@ func (t *options) levelName(level int) string {
 	return fmt.Sprint("stage ", level)
 }
 
-// printSheet asks the questions and prints the store's sheet. If ctx ends first, the sheet has the
+// printSheet runs the tests and prints the store's sheet. If ctx ends first, the sheet has the
 // verdicts that were in by then. It returns the exit status for the worst of them.
-func (j *judgeRun) printSheet(ctx context.Context, questions []question) (status int, err error) {
-	all := j.collectVerdicts(ctx, questions)
+func (j *judgeRun) printSheet(ctx context.Context, tests []placedTest) (status int, err error) {
+	all := j.collectVerdicts(ctx, tests)
 	j.progressBar.Clear()
 	return all.status(), j.scoreSheet(all).WriteJSON(j.out)
 }
 
-// collectVerdicts returns the verdicts on those questions that were asked to their end, in order.
-func (j *judgeRun) collectVerdicts(ctx context.Context, questions []question) (all verdictList) {
+// collectVerdicts returns the verdicts on those tests that were run to their end, in order.
+func (j *judgeRun) collectVerdicts(ctx context.Context, tests []placedTest) (all verdictList) {
 	var running sync.WaitGroup
-	pending := j.startQuestions(ctx, &running, questions)
-	for i, q := range questions {
+	pending := j.startTests(ctx, &running, tests)
+	for i, q := range tests {
 		j.showNext(i, q.Name)
 		select {
 		case v := <-pending[i]:
@@ -73,21 +73,21 @@ func (j *judgeRun) collectVerdicts(ctx context.Context, questions []question) (a
 func (j *judgeRun) scoreSheet(all verdictList) grade.Sheet {
 	folder, lines := cmp.Or(j.workDir, "."), j.blankSheet()
 	for _, v := range all {
-		i := slices.IndexFunc(lines, func(line grade.Question) bool { return line.Name == v.Name })
+		i := slices.IndexFunc(lines, func(line grade.Test) bool { return line.Name == v.Name })
 		j.fillSheetLine(&lines[i], v)
 		if i == 0 && v.storeUnreachable() {
 			return grade.Unjudged(folder, lines, lines[0].Why, lines[0].Again)
 		}
 	}
 	sheet := j.scoreLines(folder, lines)
-	if j.onlyScenario != "" { // one question says nothing about a level
+	if j.onlyScenario != "" { // one test says nothing about a level
 		sheet.Verdict, sheet.Why = string(lines[0].Result), lines[0].Why
 	}
 	return sheet
 }
 
 // scoreLines is grade.Score. Its reasons also say what a ✓ leaves open.
-func (t *options) scoreLines(folder string, lines []grade.Question) grade.Sheet {
+func (t *options) scoreLines(folder string, lines []grade.Test) grade.Sheet {
 	sheet := grade.Score(folder, lines, t.levelName)
 	for _, q := range lines {
 		if q.Result == grade.Pass && q.Why != "" {
@@ -103,7 +103,7 @@ func (v verdict) storeUnreachable() bool {
 }
 
 // fillSheetLine enters a verdict in its line of the sheet.
-func (j *judgeRun) fillSheetLine(line *grade.Question, v verdict) {
+func (j *judgeRun) fillSheetLine(line *grade.Test, v verdict) {
 	line.Result, line.Figures = v.result, measurementsOf(v.History)
 	switch v.result {
 	case grade.Pass:
@@ -116,12 +116,12 @@ func (j *judgeRun) fillSheetLine(line *grade.Question, v verdict) {
 			line.Why = "Not checked, because the power cannot be cut here: " + v.skipReason + "."
 		}
 	case grade.Fail, grade.Inconclusive:
-		line.Why, line.Again = j.describeFailure(v.question, v), j.rerunCommand(v.Test)
+		line.Why, line.Again = j.describeFailure(v.placedTest, v), j.rerunCommand(v.Test)
 	}
 }
 
 // describeFailure says what went wrong in a run. The messages that led to it are left to the line that repeats it.
-func (j *judgeRun) describeFailure(q question, v verdict) string {
+func (j *judgeRun) describeFailure(q placedTest, v verdict) string {
 	if v.finding.Checker != raftrules.Name {
 		return strings.Join(slices.Concat(j.describeViolation(q, v.finding, v.Outcome)...), "\n")
 	}

@@ -77,7 +77,7 @@ func TestEveryChangeFitsItsStage(t *testing.T) {
 	}
 }
 
-func TestEveryStageKeepsItsPromisesAndShowsTheNextFailure(t *testing.T) {
+func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 	for i, next := range []string{"contention", "lost-reply", "kill", "disk-gone", "months-of-writes", "leader-dies", "half-a-transfer", ""} {
 		step := i + 1
 		t.Run(fmt.Sprint(step), func(t *testing.T) {
@@ -88,8 +88,8 @@ func TestEveryStageKeepsItsPromisesAndShowsTheNextFailure(t *testing.T) {
 			dir := t.TempDir()
 			status, said := tryInto(t, dir, "-step", fmt.Sprint(step), "--", program)
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
-			promises, breaks, _ := strings.Cut(said, "What still breaks\n")
-			assert.NotContains(t, promises, "✗")
+			guarantees, breaks, _ := strings.Cut(said, "What still breaks\n")
+			assert.NotContains(t, guarantees, "✗")
 			if next == "" {
 				assert.Empty(t, breaks)
 				assertFaultsHappened(t, dir)
@@ -100,14 +100,14 @@ func TestEveryStageKeepsItsPromisesAndShowsTheNextFailure(t *testing.T) {
 	}
 }
 
-func TestAStageDoesNotKeepTheNextChaptersPromises(t *testing.T) {
+func TestAStageDoesNotKeepTheNextStagesGuarantees(t *testing.T) {
 	t.Parallel()
 	program := newStage(t, mistake{Stage: 2}).build(t)
 	status, said := try(t, "-step", "4", "--", program)
 	assert.Equal(t, cmdline.ExitViolation, status)
 	assert.Contains(t, said, "✗ lost-reply:")
 	assert.Contains(t, said, "try -step 4 -scenario lost-reply -seed 1 -- ")
-	assert.NotContains(t, said, "4. ", "nothing is said after the first broken promise")
+	assert.NotContains(t, said, "4. ", "nothing is said after the first broken guarantee")
 }
 
 func TestOtherRightAnswersPass(t *testing.T) {

@@ -19,13 +19,13 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-// This file says what a run has shown, and what it could not ask. The simulator makes up for a power
+// This file says what a run has shown, and what it could not test. The simulator makes up for a power
 // failure that was left out.
 
 // firstStageWithDisk is the first stage that the simulator runs.
 const firstStageWithDisk = 4
 
-// conclude ends a run in which no promise was broken, and returns its exit status. If a test needed a
+// conclude ends a run in which no guarantee was broken, and returns its exit status. If a test needed a
 // power failure that this machine cannot give, the simulator has the last word.
 func (j *judgeRun) conclude(ctx context.Context, all verdictList) (int, error) {
 	untested := all.withoutPowerFailure()
@@ -92,13 +92,13 @@ func (j *judgeRun) printSummary(all verdictList) {
 	}
 }
 
-// partsNotAsked returns a sentence for each part of a green question that could not be asked.
-func (v verdict) partsNotAsked() (all []string) {
+// partsNotTested returns a sentence for each part of a green test that could not be run.
+func (v verdict) partsNotTested() (all []string) {
 	if v.result != grade.Pass {
 		return nil
 	}
 	for _, e := range eventsOf(v.History, cause.Gap) {
-		all = append(all, "Asked only in part: "+e.Text+".")
+		all = append(all, "Tested only in part: "+e.Text+".")
 	}
 	return all
 }
@@ -117,8 +117,8 @@ func (v verdict) skippedRules() string {
 	return describe.Plural(n, "rule") + " (ONLY=rules lists them)"
 }
 
-// describeNotAsked returns the sentences about what could not be asked, each with a space before it, or "".
-func (all verdictList) describeNotAsked() (text string) {
+// describeNotTested returns the sentences about what could not be tested, each with a space before it, or "".
+func (all verdictList) describeNotTested() (text string) {
 	var skipped, partly []string
 	for _, v := range all {
 		switch {
@@ -126,61 +126,61 @@ func (all verdictList) describeNotAsked() (text string) {
 			skipped = append(skipped, v.Name)
 		case v.skippedRules() != "":
 			skipped = append(skipped, v.skippedRules())
-		case v.partsNotAsked() != nil:
+		case v.partsNotTested() != nil:
 			partly = append(partly, v.Name)
 		}
 	}
 	if skipped != nil {
-		text += " Not asked: " + strings.Join(skipped, ", ") + "."
+		text += " Not tested: " + strings.Join(skipped, ", ") + "."
 	}
 	if partly != nil {
-		text += " Asked only in part: " + strings.Join(partly, ", ") + "."
+		text += " Tested only in part: " + strings.Join(partly, ", ") + "."
 	}
 	return text
 }
 
-// summary sums up a run by stages in which no promise was broken.
+// summary sums up a run by stages in which no guarantee was broken.
 func (j *judgeRun) summary(all verdictList) string {
 	if j.anyRaft {
 		return anyRaftSummary(all)
 	}
 	if j.challenge != "" {
-		return j.challengeSummary(all) + all.describeNotAsked()
+		return j.challengeSummary(all) + all.describeNotTested()
 	}
 	if j.part != "" {
-		return j.partSummary(all) + all.describeNotAsked()
+		return j.partSummary(all) + all.describeNotTested()
 	}
 	passed := fmt.Sprintf("stages 01 to %02d", j.step)
 	if j.step == 1 {
 		passed = "stage 01"
 	}
-	text := fmt.Sprintf("Your store keeps the promises of %s%s.", passed, all.caveat())
+	text := fmt.Sprintf("Your store keeps the guarantees of %s%s.", passed, all.caveat())
 	if all.has(grade.Inconclusive) {
-		text = fmt.Sprintf("No promise of %s was broken, but a question marked ? is still open.", passed)
+		text = fmt.Sprintf("No guarantee of %s was broken, but a test marked ? is still open.", passed)
 	}
-	text += all.describeNotAsked()
+	text += all.describeNotTested()
 	if j.step < stages.Last {
 		text += fmt.Sprintf(" Next: stage %02d.", j.step+1)
 	}
 	return text
 }
 
-// caveat returns the words that end a claim about promises, if not everything could be asked.
+// caveat returns the words that end a claim about guarantees, if not everything could be asked.
 func (all verdictList) caveat() string {
-	if all.describeNotAsked() == "" {
+	if all.describeNotTested() == "" {
 		return ""
 	}
-	return ", as far as they could be asked"
+	return ", as far as they could be tested"
 }
 
-// remarks returns what a sheet must say about a green question, or "".
+// remarks returns what a sheet must say about a green test, or "".
 func (v verdict) remarks() string {
 	var lines []string
 	for _, why := range v.retryReasons {
 		lines = append(lines, "It "+strings.TrimSuffix(why, ".")+".")
 	}
 	if rules := v.skippedRules(); rules != "" {
-		lines = append(lines, "Not asked: "+rules+".")
+		lines = append(lines, "Not tested: "+rules+".")
 	}
-	return strings.Join(slices.Concat(lines, v.partsNotAsked()), " ")
+	return strings.Join(slices.Concat(lines, v.partsNotTested()), " ")
 }

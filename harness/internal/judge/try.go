@@ -1,8 +1,8 @@
 // Package judge answers: what do the verbs try and grade say about a reader's own store?
 //
-// The questions are the scenarios in ../suite. This package picks them (try.go), runs
+// The tests are the scenarios in ../suite. This package picks them (try.go), runs
 // them (run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
-// what could not be asked (summary.go).
+// what could not be tested (summary.go).
 package judge
 
 import (
@@ -34,7 +34,7 @@ type options struct {
 	command       []string
 	cluster       bool
 	level         int
-	step          int    // the last stage whose promises are asked; 0 means the levels instead
+	step          int    // the last stage whose guarantees are asked; 0 means the levels instead
 	onlyScenario  string // the only scenario to run; "" means all
 	seed          uint64
 	lang          string
@@ -43,8 +43,8 @@ type options struct {
 
 	workDir      string        // the folder in which the command runs; "" means the current one
 	startTimeout time.Duration // how long the first start may take
-	printJSON    bool          // go on after a failure, and print a grade.Sheet instead of a line for each question
-	failFast     bool          // end the question rules with the first rule that it finds broken
+	printJSON    bool          // go on after a failure, and print a grade.Sheet instead of a line for each test
+	failFast     bool          // end the test rules with the first rule that it finds broken
 
 	part   string     // asked after the last stage; "" means none
 	pieces pieceRange // the only pieces of the part to ask; zero means everything
@@ -53,7 +53,7 @@ type options struct {
 	referencePath string // the program that a challenge compares the store with; "" means that buildStage08 makes it
 	buildStage08  stage08Builder
 
-	anyRaft    bool // ask the questions for a Raft that was not written along the pages
+	anyRaft    bool // run the tests for a Raft that was not written along the pages
 	messageMap mapping.Map
 
 	typedCommand string // the verb judge-N and its variables but ONLY and MAP, if that is what the reader typed
@@ -82,7 +82,7 @@ func TryWith(ctx context.Context, args []string, stage stage08Builder) (int, err
 }
 
 // TryAs is TryWith for a reader who typed a command such as ./zeyrho judge-7. The lines that say
-// how to repeat a question begin with that command.
+// how to repeat a test begin with that command.
 func TryAs(ctx context.Context, typed string, args []string, stage stage08Builder) (int, error) {
 	t := options{buildStage08: stage, typedCommand: typed, out: os.Stdout}
 	return t.try(ctx, args)
@@ -96,33 +96,33 @@ func (t *options) try(ctx context.Context, args []string) (int, error) {
 
 The program is started with PORT and DIR in its environment. It must listen on PORT
 and keep its files in DIR; docs/your-own-store.md describes the protocol.
-The harness climbs level by level and stops at the first broken promise.
+The harness climbs level by level and stops at the first broken guarantee.
 
-With -step N it asks what stages 1 to N promise, and then shows the failure that
+With -step N it tests stages 1 to N, and then shows the failure that
 leads to the next stage. That failure does not count: the exit status is 0.
-With -part it asks what all stages promise, and then the questions of that part.
-With -challenge it asks what all stages promise, and then the challenge's questions.
-With -raft it asks what stages 05 to 07 ask of Raft itself: see docs/your-own-raft.md.`)
+With -part it tests all stages, and then that part.
+With -challenge it tests all stages, and then the challenge.
+With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-own-raft.md.`)
 	fs.BoolVar(&t.anyRaft, "raft", false, "judge a Raft that was not written along the stages")
 	fs.Func("map", "read the nodes' messages with these `settings`, such as PrevLogIndex=PrevIndex,nodes-from=0", func(text string) (err error) {
 		t.messageMap, err = mapping.Parse(text)
 		return err
 	})
-	fs.StringVar(&t.typedCommand, "typed", t.typedCommand, "for make: begin the lines that repeat a question with this `command`")
+	fs.StringVar(&t.typedCommand, "typed", t.typedCommand, "for make: begin the lines that repeat a test with this `command`")
 	fs.StringVar(&t.simulatorScript, "simulator", "", "for make: if a test needs a power failure that this machine cannot give, run this `script`")
-	fs.StringVar(&t.part, "part", "", "ask everything, and then the questions of the part `NAME`: "+part.List())
-	fs.StringVar(&t.challenge, "challenge", "", "ask everything, and then the questions of the challenge `NAME`: "+challenge.List())
+	fs.StringVar(&t.part, "part", "", "test all stages, and then the part `NAME`: "+part.List())
+	fs.StringVar(&t.challenge, "challenge", "", "test all stages, and then the challenge `NAME`: "+challenge.List())
 	fs.StringVar(&t.referencePath, "beside", "", "compare the figures of a challenge with this `program`; the default is our stage 08")
 	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
-	cmdline.StageVar(fs, &t.step, "ask what stages 1 to `N` promise, then show what still breaks")
+	cmdline.StageVar(fs, &t.step, "test stages 1 to `N`, then show what still breaks")
 	fs.BoolVar(&t.cluster, "cluster", false, "start three nodes, which find each other through ID and PEERS")
 	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this scenario; with -part, also a piece such as 3, or pieces such as 1-6")
 	fs.Uint64Var(&t.seed, "seed", 1, "the seed that decides workloads and faults")
 	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
 	fs.StringVar(&t.workDir, "in", "", "run the command in this `folder`")
 	fs.DurationVar(&t.startTimeout, "start", 10*time.Minute, "how long the store may take to compile and listen")
-	fs.BoolVar(&t.printJSON, "json", false, "go on after a broken promise, and print the verdicts and points as one line of JSON")
-	fs.BoolVar(&t.failFast, "failfast", false, "end the question rules as soon as any rule is broken, and print only that one")
+	fs.BoolVar(&t.printJSON, "json", false, "go on after a broken guarantee, and print the verdicts and points as one line of JSON")
+	fs.BoolVar(&t.failFast, "failfast", false, "end the test rules as soon as any rule is broken, and print only that one")
 	watch := fs.Bool("watch", false, "try again whenever you change a file in this folder, or one that the command names")
 	fs.StringVar(&t.lang, "lang", "", "give hints for `LANGUAGE`: "+strings.Join(languages(), ", ")+"; the default is guessed from the command")
 	askSyncDetection := fs.Bool("sight", false, "judge nothing, and print how this machine finds a missing sync: power, cache or blind")
@@ -156,11 +156,11 @@ func (t *options) printSyncDetection() (int, error) {
 
 // machineSight returns how this machine finds a missing sync in the store's files.
 func (t *options) machineSight() sight.Sight {
-	best, _ := sight.In(cmp.Or(t.dataDir, ".")) // the question about the disk says why there is no better way
+	best, _ := sight.In(cmp.Or(t.dataDir, ".")) // the test about the disk says why there is no better way
 	return best
 }
 
-// checkStep refuses a -step that names no chapter.
+// checkStep refuses a -step that names no stage.
 func checkStep(fs *flag.FlagSet, step int) error {
 	given := false
 	fs.Visit(func(f *flag.Flag) { given = given || f.Name == "step" })
@@ -180,15 +180,15 @@ func (t *options) check() error {
 	} else if !slices.Contains(languages(), t.lang) {
 		return fmt.Errorf("-lang %q: choose from %s", t.lang, strings.Join(languages(), ", "))
 	}
-	return t.checkQuestions()
+	return t.checkTests()
 }
 
 func (t *options) storeCommand() program.Command {
 	return program.Command{Words: t.command, Dir: t.workDir}
 }
 
-// checkQuestions refuses flags that choose no questions, or with which none can be asked.
-func (t *options) checkQuestions() error {
+// checkTests refuses flags that choose no tests, or with which none can be run.
+func (t *options) checkTests() error {
 	if err := checkFolder("-dir", t.dataDir); err != nil {
 		return err
 	}
@@ -199,13 +199,13 @@ func (t *options) checkQuestions() error {
 		return err
 	}
 	if t.step > 0 && (t.cluster || t.level != 0) {
-		return errors.New("-step chooses the questions and the number of nodes by itself: leave out -level and -cluster")
+		return errors.New("-step chooses the tests and the number of nodes by itself: leave out -level and -cluster")
 	}
 	if t.level < 0 || t.level > len(stages.Levels(t.cluster)) {
 		return fmt.Errorf("-level %d: there are %d levels", t.level, len(stages.Levels(t.cluster)))
 	}
 	var names []string
-	for _, q := range t.allQuestions(0) {
+	for _, q := range t.allTests(0) {
 		names = append(names, q.Name)
 	}
 	if t.onlyScenario != "" && !slices.Contains(names, t.onlyScenario) {
@@ -222,7 +222,7 @@ func checkFolder(name, value string) error {
 	return nil
 }
 
-// run asks the questions and returns the exit status for the worst verdict.
+// run runs the tests and returns the exit status for the worst verdict.
 func (t *options) run(ctx context.Context) (int, error) {
 	command, err := t.storeCommand().Prepare()
 	if err != nil {
@@ -255,8 +255,8 @@ func (t *options) run(ctx context.Context) (int, error) {
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
-	questions := t.questions()
-	bar := progress.New(len(questions))
+	tests := t.tests()
+	bar := progress.New(len(tests))
 	defer bar.Clear()
 	j := &judgeRun{options: t, progressBar: bar}
 	j.runner = stages.Store{
@@ -264,13 +264,13 @@ func (t *options) run(ctx context.Context) (int, error) {
 		Client: []string{cmp.Or(t.harnessProgram, self), "client"}, Dir: filepath.Join(dir, "runs"), Tell: j.showWaiting,
 	}.NewRunner()
 	if t.printJSON {
-		return j.printSheet(ctx, questions)
+		return j.printSheet(ctx, tests)
 	}
-	return j.askQuestions(ctx, questions)
+	return j.runTests(ctx, tests)
 }
 
-// question is a scenario, and its place among the levels.
-type question struct {
+// placedTest is a scenario, and its place among the levels.
+type placedTest struct {
 	stages.Test
 	level         int    // the number of its level
 	heading       string // the level that it opens; "" if it is not the first of its level
@@ -278,8 +278,8 @@ type question struct {
 	failsByDesign bool   // its failure is the reason for the next stage
 }
 
-// allQuestions returns the questions up to level top, in order. 0 means all levels.
-func (t *options) allQuestions(top int) (all []question) {
+// allTests returns the tests up to level top, in order. 0 means all levels.
+func (t *options) allTests(top int) (all []placedTest) {
 	levels := stages.Levels(t.cluster)
 	var next []stages.Test
 	if t.step > 0 {
@@ -304,7 +304,7 @@ func (t *options) allQuestions(top int) (all []question) {
 		}
 		for _, s := range level.Tests {
 			exclusive := s.Traits.RunsAlone || t.runsAlone(i+1) && !s.Traits.IsScript
-			all = append(all, question{Test: s, level: i + 1, heading: heading, exclusive: exclusive})
+			all = append(all, placedTest{Test: s, level: i + 1, heading: heading, exclusive: exclusive})
 			heading = ""
 		}
 	}
@@ -312,29 +312,29 @@ func (t *options) allQuestions(top int) (all []question) {
 		return all
 	}
 	for _, s := range next {
-		all = append(all, question{Test: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(t.step + 1), failsByDesign: true})
+		all = append(all, placedTest{Test: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(t.step + 1), failsByDesign: true})
 	}
 	return all
 }
 
-// runsAlone reports whether the scenarios of a level run one at a time. Those of the later chapters
+// runsAlone reports whether the scenarios of a level run one at a time. Those of the later stages
 // mostly wait, and so they run side by side. But the first start may compile the store, and a race
 // needs every processor. So do the measurements of a challenge.
 func (t *options) runsAlone(level int) bool {
 	return !t.anyRaft && (t.step == 0 || level <= 2 || level > stages.Last)
 }
 
-// questions returns the questions that the flags select.
-func (t *options) questions() []question {
+// tests returns the tests that the flags select.
+func (t *options) tests() []placedTest {
 	if t.pieces != (pieceRange{}) {
-		return t.questionsOfPieces()
+		return t.testsOfPieces()
 	}
 	if t.onlyScenario == "" {
-		return t.allQuestions(t.level)
+		return t.allTests(t.level)
 	}
-	for _, q := range t.allQuestions(0) {
+	for _, q := range t.allTests(0) {
 		if q.Name == t.onlyScenario {
-			return t.withFirstQuestion(question{Test: q.Test, level: q.level, exclusive: true})
+			return t.withFirstTest(placedTest{Test: q.Test, level: q.level, exclusive: true})
 		}
 	}
 	return nil

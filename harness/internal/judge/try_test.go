@@ -66,7 +66,7 @@ var stepScripts = map[string]string{
 		exec "$0" -serve -listen "127.0.0.1:$PORT" -peer-listen "127.0.0.1:$PEER_PORT" -id "$ID" -peers "$PEERS" -dir "$DIR/data" $new`,
 }
 
-// Every question put to a reader's own store can be answered by one of our steps.
+// Every test put to a reader's own store can be answered by one of our steps.
 func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 	built, err := real.Builder{Root: repository(t)}.Build(t.Context(), "steps/03-server", "steps/04-journal", "steps/07-failover", "steps/08-transactions")
 	require.NoError(t, err)

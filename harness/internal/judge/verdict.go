@@ -15,13 +15,13 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// verdict is the outcome of a question.
+// verdict is the outcome of a test.
 type verdict struct {
-	question
+	placedTest
 	rig.Outcome
 	runner       *stages.Runner // the runner that asked
 	result       grade.Result
-	finding      check.Finding // the finding that decides; zero if the question could not be asked
+	finding      check.Finding // the finding that decides; zero if the test could not be run
 	skipReason   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
 	retryReasons []string      // for each earlier run that does not count, a sentence that says why
 
@@ -29,8 +29,8 @@ type verdict struct {
 }
 
 // decideVerdict returns the verdict on one run of q.
-func decideVerdict(q question, out rig.Outcome) verdict {
-	v := verdict{question: q, Outcome: out}
+func decideVerdict(q placedTest, out rig.Outcome) verdict {
+	v := verdict{placedTest: q, Outcome: out}
 	f := decidingFinding(out.Findings)
 	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == "crash")
 	if absent := eventsOf(out.History, stages.Absent); absent != nil && !wrongAnyway {
@@ -42,7 +42,7 @@ func decideVerdict(q question, out rig.Outcome) verdict {
 	}
 
 	if lacking := lackingEvidence(out.History); f.Verdict == check.Pass && lacking != "" {
-		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: "no promise was broken, but " + lacking}
+		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: "no guarantee was broken, but " + lacking}
 	}
 	full := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.DiskFull })
 	if full >= 0 && f.Verdict != check.Pass {
@@ -61,7 +61,7 @@ func decideVerdict(q question, out rig.Outcome) verdict {
 }
 
 // lackingEvidence says why a run in which nothing went wrong has shown nothing, or returns "". It
-// holds for every question. A script that needs more records the moment that did not come about.
+// holds for every test. A script that needs more records the moment that did not come about.
 func lackingEvidence(h history.History) string {
 	isWrite := func(op history.Op) bool { return op.Kind != history.Get && op.Kind != history.Scan }
 	isKept := func(op history.Op) bool { return isWrite(op) && op.Outcome == history.OK && op.Status == history.Done }
@@ -125,12 +125,12 @@ func (all verdictList) has(r grade.Result) bool {
 	return slices.ContainsFunc(all, func(v verdict) bool { return v.result == r })
 }
 
-// ofChallenge returns the verdicts on a challenge's own questions.
+// ofChallenge returns the verdicts on a challenge's own tests.
 func (all verdictList) ofChallenge() verdictList {
 	return slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return !v.isChallenge() })
 }
 
-// status returns the exit status for the worst verdict. A challenge is open until all its questions
+// status returns the exit status for the worst verdict. A challenge is open until all its tests
 // have been asked.
 func (all verdictList) status() int {
 	switch {

@@ -159,7 +159,7 @@ func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
 }
 
 func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
-	vote := questionNamed(t, "forgotten-vote")
+	vote := testNamed(t, "forgotten-vote")
 	kill := history.Event{Kind: history.Fault, Node: "n1", Text: "kill -9"}
 	message := history.Event{Kind: history.Message, Node: "n1", To: "n2", Text: "heartbeat"}
 	unchecked := history.Event{Kind: history.Note, Node: raftwatch.Checker, Text: "is not checked"}

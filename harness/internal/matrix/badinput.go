@@ -26,8 +26,8 @@ import (
 func badInput() Scenario {
 	checkers := []check.Checker{guarantee.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
 	return Scenario{
-		Name:     "bad-input",
-		Question: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
+		Name: "bad-input",
+		Asks: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
 		Cells: append([]Cell{
 			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: guarantee.With(checkers, check.Witness("page"))}, "map"),
 			withParts(Cell{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),

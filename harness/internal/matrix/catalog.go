@@ -11,7 +11,7 @@ import (
 
 // rowOf returns the row for a case that the judge runs too.
 func rowOf(c cases.Case, cells []Cell) Scenario {
-	return Scenario{Name: c.Name, Question: c.Asks, Cells: cells, IsCase: true}
+	return Scenario{Name: c.Name, Asks: c.Asks, Cells: cells, IsCase: true}
 }
 
 // forColumns returns a copy of c for each column. From the step that fixes it on, the cell must pass.
@@ -73,6 +73,6 @@ func fill(s *Scenario) {
 		}
 	}
 	for i, c := range s.Cells {
-		s.Cells[i].Question = cmp.Or(c.Question, s.Question)
+		s.Cells[i].Asks = cmp.Or(c.Asks, s.Asks)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // The cells that the course promises, one character per column: + means pass, ~ safe, and . does
 // not apply. A digit d means that the cell fails and step 0d fixes it.
-const promised = `
+const expected = `
 baseline            +++++++++
 bad-input           +++++++++
 contention          2++++++++
@@ -81,13 +81,13 @@ blocking-commit     ........8
 long-reader         ........+
 `
 
-func TestEveryPromisedCellIsInTheMatrix(t *testing.T) {
-	lines := strings.Split(strings.TrimSpace(promised), "\n")
+func TestEveryExpectedCellIsInTheMatrix(t *testing.T) {
+	lines := strings.Split(strings.TrimSpace(expected), "\n")
 	all := matrix.All()
 	for _, s := range all {
-		require.Contains(t, promised, "\n"+s.Name+" ", "%s has no line in promised, above", s.Name)
+		require.Contains(t, expected, "\n"+s.Name+" ", "%s has no line in expected, above", s.Name)
 	}
-	require.Equal(t, len(lines), len(all), "promised has more scenarios than there are")
+	require.Equal(t, len(lines), len(all), "expected has more scenarios than there are")
 	for i, line := range lines {
 		name, marks, _ := strings.Cut(line, " ")
 		s := all[i]

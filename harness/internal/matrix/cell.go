@@ -36,9 +36,9 @@ type Cell struct {
 	Checker string // if Fails: the checker that must see it
 	Why     string // if Fails: what the red cell means, in one sentence
 
-	// Question is what this cell asks. The two worlds may ask a scenario's question in different
+	// Asks is what this cell asks. The two worlds may ask a scenario's question in different
 	// ways. All sets it in every cell.
-	Question string
+	Asks string
 
 	Flags []string // extra flags for the step's program
 	Syncs []string // sync policies; each restart of step 04 takes the next
@@ -60,17 +60,17 @@ type Cell struct {
 
 // Scenario is a row of the matrix.
 type Scenario struct {
-	Name     string
-	Question string // what it asks, in one sentence, unless a cell has its own question
-	Cells    []Cell
-	IsCase   bool // the judge has the same test, under the same name; see package cases
+	Name   string
+	Asks   string // what it asks, in one sentence, unless a cell has its own question
+	Cells  []Cell
+	IsCase bool // the judge has the same test, under the same name; see package cases
 }
 
 // Judge runs the cell's checkers on a history; see rig.Judge.
 func (c Cell) Judge(h *history.History) []check.Finding { return rig.Judge(h, c.Checkers, c.Checker) }
 
 // AsExpected reports whether the findings of a run are what the cell ought to show. A cell that
-// must fail has to fail by its own checker alone: every other promise judged in the same run must
+// must fail has to fail by its own checker alone: every other guarantee judged in the same run must
 // hold.
 func (c Cell) AsExpected(findings []check.Finding) bool {
 	seen := false

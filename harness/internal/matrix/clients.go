@@ -83,7 +83,7 @@ func runInterleavings(r *rig.Run, stores ...string) {
 	for _, store := range stores {
 		var got answer.Explore
 		driverJSON(r, &got, "explore", "-what", store)
-		said := "all as promised"
+		said := "all as guaranteed"
 		if got.Verdict != check.Pass {
 			story, _, _ := strings.Cut(got.Story, describe.Conclusion) // the rest repeats the reason
 			said = strings.TrimRight(got.Reason+"\n"+story, "\n")
@@ -95,8 +95,8 @@ func runInterleavings(r *rig.Run, stores ...string) {
 func manyProcesses() Scenario {
 	checkers := guarantee.With(guarantee.Atomic(), check.Torn("k"), check.Counter("counter"))
 	return Scenario{
-		Name:     "many-processes",
-		Question: "Several processes use one store: do they all see the same data?",
+		Name: "many-processes",
+		Asks: "Several processes use one store: do they all see the same data?",
 		Cells: append([]Cell{
 			{
 				Column: "01", World: Real, Expect: Fails, FixedBy: "02", Checker: "linearizability", Run: func(r *rig.Run) { sharedFileLoad(r) },

@@ -19,8 +19,8 @@ import (
 func monthsOfWrites() Scenario {
 	const why = "The log keeps every write for ever, although the store holds few keys. Without log compaction it only grows."
 	return Scenario{
-		Name:     "months-of-writes",
-		Question: cases.MonthsOfWritesAsks,
+		Name: "months-of-writes",
+		Asks: cases.MonthsOfWritesAsks,
 		Cells: []Cell{
 			{
 				Column: "02", World: Real, Expect: Fails, FixedBy: "06", Checker: "bounds", Run: fillUp, Flags: []string{"-size", fmt.Sprint(smallFile)}, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("full"), guarantee.AnsweredWithoutFaults, check.Durable},
@@ -98,7 +98,7 @@ func manyKeys() Scenario {
 			Run: func(r *rig.Run) { measureListing(r, kind) },
 		})...)
 	}
-	return Scenario{Name: "many-keys", Question: "The store holds ten times as many keys: does it take longer to list one page of them?", Cells: cells}
+	return Scenario{Name: "many-keys", Asks: "The store holds ten times as many keys: does it take longer to list one page of them?", Cells: cells}
 }
 
 // measureListing uses the step's map as a library. Writing this many keys through requests would take longer

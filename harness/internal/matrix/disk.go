@@ -10,8 +10,8 @@ import (
 
 func diskErrors() Scenario {
 	return Scenario{
-		Name:     "disk-errors",
-		Question: "The disk fails or fills up: is a write ever acknowledged that did not reach it?",
+		Name: "disk-errors",
+		Asks: "The disk fails or fills up: is a write ever acknowledged that did not reach it?",
 		Cells: []Cell{
 			withParts(Cell{
 				Column: "04", World: Real, Expect: Safe,
@@ -35,8 +35,8 @@ func diskErrors() Scenario {
 
 func bitRot() Scenario {
 	return Scenario{
-		Name:     "bit-rot",
-		Question: "Data was safely written, and then a bit flips or a file vanishes: does the store say so and touch nothing?",
+		Name: "bit-rot",
+		Asks: "Data was safely written, and then a bit flips or a file vanishes: does the store say so and touch nothing?",
 		Cells: append([]Cell{
 			{
 				Column: "04", World: Real, Expect: Safe, Run: rottenFiles, Flags: []string{"-segment", "8192"},

@@ -40,7 +40,7 @@ func readHistory(file string) (h history.History, err error) {
 }
 
 // driverJSON runs a verb of the driver with the run's seed and decodes the JSON that it prints. If the
-// driver saw a broken promise, driverJSON returns its message, and there may be no JSON.
+// driver saw a broken guarantee, driverJSON returns its message, and there may be no JSON.
 func driverJSON(r *rig.Run, into any, args ...string) (broken string) {
 	broken, err := adapterOf(r).askDriver(r.Ctx, into, append(args, "-seed", fmt.Sprint(r.Seed))...)
 	r.Must(err)
@@ -59,7 +59,7 @@ func (rn *Runner) askDriver(ctx context.Context, into any, args ...string) (brok
 	return broken, nil
 }
 
-// runDriver runs the driver to completion and returns its output. If the driver saw a broken promise,
+// runDriver runs the driver to completion and returns its output. If the driver saw a broken guarantee,
 // or crashed because of one, runDriver returns its message, too.
 func (rn *Runner) runDriver(ctx context.Context, args ...string) (out []byte, broken string, err error) {
 	cmd := exec.CommandContext(ctx, rn.programs["driver"], args...)
@@ -90,7 +90,7 @@ func runLibraryLoad(r *rig.Run, checkers []check.Checker, verb string, args ...s
 	case exit != "":
 		return h.Ops, false, "the process said: " + exit
 	case f.Verdict == check.Pass:
-		return h.Ops, true, "all as promised"
+		return h.Ops, true, "all as guaranteed"
 	case f.Verdict == check.Inconclusive:
 		r.Must(fmt.Errorf("driver %s: %s: %s", verb, f.Checker, f.Reason))
 	}

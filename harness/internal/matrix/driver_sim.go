@@ -25,7 +25,7 @@ func withSimulated(all []Scenario) []Scenario {
 	}
 	for _, s := range sim.Scenarios() {
 		if !s.Stress && !slices.ContainsFunc(all, func(o Scenario) bool { return o.Name == s.Name }) {
-			all = append(all, Scenario{Name: s.Name, Question: s.Question, Cells: simulated(s.Name)})
+			all = append(all, Scenario{Name: s.Name, Asks: s.Question, Cells: simulated(s.Name)})
 		}
 	}
 	return all
@@ -38,7 +38,7 @@ func FindOutsideMatrix(name string) (Scenario, bool) {
 	if err != nil || !s.Stress {
 		return Scenario{}, false
 	}
-	one := Scenario{Name: name, Question: s.Question, Cells: simulated(name)}
+	one := Scenario{Name: name, Asks: s.Question, Cells: simulated(name)}
 	fill(&one)
 	return one, true
 }
@@ -54,7 +54,7 @@ func simulated(name string) []Cell {
 	var cells []Cell
 	for _, column := range s.Columns() {
 		c := Cell{
-			Column: column, World: Sim, Question: s.Question, Expect: Pass,
+			Column: column, World: Sim, Asks: s.Question, Expect: Pass,
 			Checkers: s.Checkers(column), Run: func(r *rig.Run) { simulate(r, name) },
 		}
 		if s.Refuses && !feature.Failover.In(column) {
@@ -130,7 +130,7 @@ func (rn *Runner) Search(ctx context.Context, world string) (got search.Report, 
 	return got, err
 }
 
-// ShrinkCluster tries seeds of a simulated cluster until one breaks a promise, then cuts its plan
+// ShrinkCluster tries seeds of a simulated cluster until one breaks a guarantee, then cuts its plan
 // down to the essentials. If none does, it returns the last run.
 func (rn *Runner) ShrinkCluster(ctx context.Context, scenario, column string, seed uint64, seeds int) (sim.Report, error) {
 	return rn.runSim(ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-seeds", fmt.Sprint(seeds), "-shrink")

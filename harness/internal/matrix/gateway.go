@@ -19,8 +19,8 @@ import (
 
 func badGateway() Scenario {
 	return Scenario{
-		Name:     "bad-gateway",
-		Question: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
+		Name: "bad-gateway",
+		Asks: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
 		Cells: forColumns(clustered, behindGateway("keys", 7,
 			check.Once, freshOnly(guarantee.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
 	}
@@ -28,16 +28,16 @@ func badGateway() Scenario {
 
 func gatewayLists() Scenario {
 	return Scenario{
-		Name:     "gateway-lists",
-		Question: "Behind a bad gateway, transactions and plain requests append to lists in up to three groups, and read them in the middle of commits: is there an order that explains everything they saw?",
-		Cells:    forColumns(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
+		Name:  "gateway-lists",
+		Asks:  "Behind a bad gateway, transactions and plain requests append to lists in up to three groups, and read them in the middle of commits: is there an order that explains everything they saw?",
+		Cells: forColumns(feature.Transactions.Columns(), behindGateway("lists", 20, check.Isolation, check.Witness("model"))),
 	}
 }
 
 func gatewayBank() Scenario {
 	return Scenario{
-		Name:     "gateway-bank",
-		Question: "Behind a bad gateway, money moves between accounts in up to three groups, and empty accounts are deleted: is the total always right?",
+		Name: "gateway-bank",
+		Asks: "Behind a bad gateway, money moves between accounts in up to three groups, and empty accounts are deleted: is the total always right?",
 		Cells: forColumns(feature.Transactions.Columns(),
 			behindGateway("transfers", 10, check.Bank("acct-", 0, "faults", check.Quiet), check.Witness("model"))),
 	}

@@ -56,8 +56,8 @@ func restartWithNextSync(r *rig.Run, i int) rig.Fault {
 
 func holderKilled() Scenario {
 	return Scenario{
-		Name:     "holder-killed",
-		Question: "A process is killed in the middle of a write, holding the lock: do the others carry on without ever seeing half a write?",
+		Name: "holder-killed",
+		Asks: "A process is killed in the middle of a write, holding the lock: do the others carry on without ever seeing half a write?",
 		Cells: []Cell{{
 			Column: "02", World: Real, Expect: Pass, Run: killHolders, Flags: largeFileFlags,
 			Checkers: []check.Checker{

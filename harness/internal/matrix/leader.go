@@ -17,8 +17,8 @@ import (
 
 func hastyPromotion() Scenario {
 	return Scenario{
-		Name:     "hasty-promotion",
-		Question: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
+		Name: "hasty-promotion",
+		Asks: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
 		Cells: forColumns(feature.Without(feature.Failover, clustered), Cell{
 			World: Real, Expect: Pass, Run: promoteInHaste,
 			Checkers: guarantee.With(guarantee.With(guarantee.Durable(4), convergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
@@ -47,8 +47,8 @@ func promoteInHaste(r *rig.Run) {
 
 func sharedMessages() Scenario {
 	return Scenario{
-		Name:     "shared-messages",
-		Question: "Clients' requests travel in shared messages to a leader that is paused now and then: does each client get its own answer? Is any told that nothing happened when something did?",
+		Name: "shared-messages",
+		Asks: "Clients' requests travel in shared messages to a leader that is paused now and then: does each client get its own answer? Is any told that nothing happened when something did?",
 		Cells: forColumns(feature.Failover.Columns(), Cell{
 			World: Real, Expect: Pass, Run: shareMessages,
 			Checkers: []check.Checker{

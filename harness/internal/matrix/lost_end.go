@@ -19,7 +19,7 @@ import (
 func lostEndCells() []Cell {
 	return forColumns(feature.Without(feature.Failover, clustered), Cell{
 		World: Real, Expect: Safe, Run: restoreLeader, Lazy: true,
-		Question: "The leader's journal is replaced by an earlier copy, so nothing looks torn: does anybody notice?",
+		Asks:     "The leader's journal is replaced by an earlier copy, so nothing looks torn: does anybody notice?",
 		Checkers: guarantee.With(guarantee.With(guarantee.Durable(2), convergenceCheckers...), check.Witness("refusal")),
 	})
 }

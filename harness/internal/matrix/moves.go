@@ -20,25 +20,25 @@ import (
 
 func movingKeys() Scenario {
 	return Scenario{
-		Name:     "moving-keys",
-		Question: "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
-		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", guarantee.Linearizable, keyByKey(check.Versions))),
+		Name:  "moving-keys",
+		Asks:  "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
+		Cells: forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", guarantee.Linearizable, keyByKey(check.Versions))),
 	}
 }
 
 func movingLists() Scenario {
 	return Scenario{
-		Name:     "moving-lists",
-		Question: "Borders move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
-		Cells:    forColumns(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
+		Name:  "moving-lists",
+		Asks:  "Borders move while transactions append to lists and read ranges: is there an order that explains everything they saw?",
+		Cells: forColumns(feature.Transactions.Columns(), whileMoving("moving-lists", check.Isolation)),
 	}
 }
 
 func movingBank() Scenario {
 	bank := check.Bank("acct-", 0, "faults", check.Quiet)
 	return Scenario{
-		Name:     "moving-bank",
-		Question: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
+		Name: "moving-bank",
+		Asks: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
 		Cells: append(forColumns(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: moveAndDie,
 			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
@@ -49,9 +49,9 @@ func movingBank() Scenario {
 func moverDies() Scenario {
 	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(guarantee.With(moveAssertions(), check.Witness("model"))...)
 	return Scenario{
-		Name:     "mover-dies",
-		Question: "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
-		Cells:    forColumns(feature.Transactions.Columns(), c),
+		Name:  "mover-dies",
+		Asks:  "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
+		Cells: forColumns(feature.Transactions.Columns(), c),
 	}
 }
 

@@ -17,8 +17,8 @@ import (
 
 func badNetwork() Scenario {
 	return Scenario{
-		Name:     "bad-network",
-		Question: "Messages between nodes are delayed, lost, cut short and corrupted, and followers restart: do all nodes end up with the same data?",
+		Name: "bad-network",
+		Asks: "Messages between nodes are delayed, lost, cut short and corrupted, and followers restart: do all nodes end up with the same data?",
 		Cells: forColumns(clustered, Cell{
 			World: Real, Expect: Pass, Run: injectLinkFaults,
 			Checkers: guarantee.With(guarantee.With(guarantee.Durable(4), convergenceCheckers...), check.Coverage(check.Need{
@@ -112,8 +112,8 @@ func forget(c *rig.Cluster) {
 
 func followerReads() Scenario {
 	return Scenario{
-		Name:     "follower-reads",
-		Question: "You write to the leader and read from a follower that lags behind: do you get the newest value? Do you ever go back in time?",
+		Name: "follower-reads",
+		Asks: "You write to the leader and read from a follower that lags behind: do you get the newest value? Do you ever go back in time?",
 		Cells: forColumns(clustered, Cell{
 			World: Real, Expect: Fails, FixedBy: "07", Checker: "linearizability", Run: readBehind,
 			Checkers: guarantee.With([]check.Checker{

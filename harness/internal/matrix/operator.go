@@ -153,8 +153,8 @@ func (o *operator) awaitKnown(n *groupNode, group string, nodes ...*groupNode) {
 
 func operatorsDay() Scenario {
 	return Scenario{
-		Name:     "operators-day",
-		Question: "An operator sets up two groups, moves their border, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
+		Name: "operators-day",
+		Asks: "An operator sets up two groups, moves their border, restores one from a copy, replaces its node and adds a third: does the shell do what it says, are mistakes refused, and does everybody find the new nodes?",
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Bare: true, StartsNothing: true, Run: operateGroups,
 			Checkers: []check.Checker{check.Witness("refusal"), check.Witness("shell"), check.Witness("addresses"), check.Witness("drain")},

@@ -17,8 +17,8 @@ import (
 func overload() Scenario {
 	checkers := []check.Checker{check.Witness("bounds"), check.Witness("goodput"), check.Witness("shed")}
 	return Scenario{
-		Name:     "overload",
-		Question: "Far more clients arrive than the server can serve: does it stay within its limits, and does it recover?",
+		Name: "overload",
+		Asks: "Far more clients arrive than the server can serve: does it stay within its limits, and does it recover?",
 		Cells: append([]Cell{
 			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: flood, Checkers: checkers}, "places"),
 			withParts(Cell{

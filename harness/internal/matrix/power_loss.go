@@ -22,8 +22,8 @@ func powerLoss() Scenario {
 	}
 	durable := []check.Checker{check.Durable}
 	return Scenario{
-		Name:     "power-loss",
-		Question: "The power fails: is every acknowledged write still there?",
+		Name: "power-loss",
+		Asks: "The power fails: is every acknowledged write still there?",
 		Cells: []Cell{
 			{Column: "01", World: Sim, Expect: Fails, FixedBy: "04", Checker: "durability", Why: why, Run: memory, Checkers: durable},
 			{

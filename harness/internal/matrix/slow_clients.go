@@ -27,8 +27,8 @@ import (
 
 func slowClients() Scenario {
 	return Scenario{
-		Name:     "slow-clients",
-		Question: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is an honest client still served, in bounded memory?",
+		Name: "slow-clients",
+		Asks: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is an honest client still served, in bounded memory?",
 		Cells: withSlowElections(forColumns(feature.Server.Columns(), Cell{
 			World: Real, Expect: Pass, Run: runSlowClients, Flags: []string{"-timeout", "1s", "-connections", fmt.Sprint(maxConnections)},
 			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Linearizable, check.Gap("faults", time.Second), guarantee.Liveness(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},

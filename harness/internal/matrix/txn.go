@@ -17,8 +17,8 @@ import (
 
 func longReader() Scenario {
 	return Scenario{
-		Name:     "long-reader",
-		Question: "One client slowly scans a read snapshot while others write ten times as much: does it see the store as it was then, or get told to begin again? Does the server's memory stay bounded?",
+		Name: "long-reader",
+		Asks: "One client slowly scans a read snapshot while others write ten times as much: does it see the store as it was then, or get told to begin again? Does the server's memory stay bounded?",
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Run: readSlowly,
 			Lazy: true, Flags: []string{"-election-timeout", "3s"}, // who leads is not the question
@@ -40,9 +40,9 @@ func readSlowly(r *rig.Run) {
 
 func listAppend() Scenario {
 	return Scenario{
-		Name:     "list-append",
-		Question: "Transactions append to some lists and read others, while leaders die: is there an order that explains everything they saw?",
-		Cells:    []Cell{txnCell("lists", check.Isolation)},
+		Name:  "list-append",
+		Asks:  "Transactions append to some lists and read others, while leaders die: is there an order that explains everything they saw?",
+		Cells: []Cell{txnCell("lists", check.Isolation)},
 	}
 }
 

@@ -18,8 +18,8 @@ import (
 
 func prepareAndKill() Scenario {
 	return Scenario{
-		Name:     "promise-and-kill",
-		Question: "Money moves between two groups. Clients die halfway, so do both leaders, and then a whole group goes down: is the total always right? Is anybody left waiting for the dead?",
+		Name: "promise-and-kill",
+		Asks: "Money moves between two groups. Clients die halfway, so do both leaders, and then a whole group goes down: is the total always right? Is anybody left waiting for the dead?",
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: prepareAndDie,
 			Checkers: []check.Checker{

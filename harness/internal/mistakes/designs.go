@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// A design is a right Raft that differs from ours as real ones do. No question may fail it. It is kept as a
+// A design is a right Raft that differs from ours as real ones do. No test may fail it. It is kept as a
 // diff, whose first line names the store in solutions/from-scratch that it changes.
 
 func designsFolder(root string) string {

@@ -29,7 +29,7 @@ const (
 	leaderAppend = "\tn.waiting[index] = done\n"
 )
 
-// The sentences that several questions share.
+// The sentences that several tests share.
 const (
 	soldTwice  = "The seat was sold twice"
 	noMajority = "who are no majority of the members"

@@ -11,7 +11,7 @@ type Change struct {
 	File     string
 	Old, New string
 
-	Scenario string // the judge's question that finds it
+	Scenario string // the judge's test that finds it
 	Hint     string // words of the hint that fits
 }
 

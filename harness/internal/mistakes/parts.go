@@ -28,17 +28,17 @@ type Table struct {
 	Variants []Variant
 }
 
-// Bug is a wrong answer, and what the judge must say about it. The first bug of a question runs at every change,
+// Bug is a wrong answer, and what the judge must say about it. The first bug of a test runs at every change,
 // so it should not wait for a timeout. The others need FULL=1.
 type Bug struct {
-	Name     string
-	Edits    []Change // nil if an earlier bug of this name has them
-	Question string
-	Saw      string // a regular expression for the judge's sentence
-	Hint     string // words of the hint; "" if there must be none
+	Name  string
+	Edits []Change // nil if an earlier bug of this name has them
+	Test  string
+	Saw   string // a regular expression for the judge's sentence
+	Hint  string // words of the hint; "" if there must be none
 }
 
-// Variant is a right answer that differs from ours. No question may fail it.
+// Variant is a right answer that differs from ours. No test may fail it.
 type Variant struct {
 	Name  string
 	Edits []Change

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// The shapes: right stores for stage 08 that differ from ours. No question may fail them.
+// The shapes: right stores for stage 08 that differ from ours. No test may fail them.
 const (
 	EventLoop  = "event-loop" // one goroutine owns all state; sub-packages, pipelining, a no-op entry, conflict hints
 	Forwarding = "forwarding" // our stage, but followers pass their clients' commands on to the leader

@@ -4,7 +4,7 @@
 // durable. When the program has been killed, CutPower rewrites its directory so that it holds nothing else.
 // This needs no root, no special file system and no help from the program.
 //
-// It keeps to what fsync(2) promises, which is less than most file systems do:
+// It keeps to what fsync(2) guarantees, which is less than most file systems do:
 //   - A file has the contents that it had at its last sync. msync, and a write through a descriptor
 //     with O_SYNC or O_DSYNC, sync only the pages that they touch.
 //   - A directory has the files that it had at its last sync. Directories themselves are never lost.

@@ -88,7 +88,7 @@ func TestAMissingAnswerIsExcusedWhateverTheChecker(t *testing.T) {
 				{Kind: history.Note, Text: "the end", At: at(30)},
 			}}
 			if c.event.Kind != "" {
-				c.event.Text = cmp.Or(c.event.Text, "it is not as promised")
+				c.event.Text = cmp.Or(c.event.Text, "it is not as guaranteed")
 				h.Events = append(h.Events, c.event)
 			}
 			slices.SortStableFunc(h.Events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })

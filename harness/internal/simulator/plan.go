@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/internal/topology"
 )
 
-// The stages that the simulator can run, and the first that promises each thing.
+// The stages that the simulator can run, and the first that guarantees each thing.
 const (
 	FirstStage = 4
 	LastStage  = 8

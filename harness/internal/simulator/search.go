@@ -86,7 +86,7 @@ func (p *Pool) RunEach(ctx context.Context, n int, job func(i int) Job, more fun
 // machine to the next.
 const shrinkBudget = 4 * time.Minute
 
-// Shrink takes faults away from a run that has broken a promise, for as long as the same checker objects.
+// Shrink takes faults away from a run that has broken a guarantee, for as long as the same checker objects.
 // It calls progress after each try, with the number of faults that are left.
 func (p *Pool) Shrink(ctx context.Context, failed Result, progress func(left int)) (Result, error) {
 	var spent time.Duration

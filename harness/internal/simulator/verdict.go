@@ -43,7 +43,7 @@ func (r Result) DecidingFinding() check.Finding {
 	return check.All(r.Findings)
 }
 
-// FailsLike reports whether r breaks a promise, and the same checker objects to it as to other.
+// FailsLike reports whether r breaks a guarantee, and the same checker objects to it as to other.
 func (r Result) FailsLike(other Result) bool {
 	f := r.DecidingFinding()
 	return f.Verdict == check.Violation && f.Checker == other.DecidingFinding().Checker

@@ -187,7 +187,7 @@ func (w *world) giveUp(format string, args ...any) {
 	w.end(check.Finding{Checker: "simulator", Verdict: check.Inconclusive, Reason: fmt.Sprintf("at %.3f s, %s", w.now.Seconds(), reason)})
 }
 
-// reportViolation ends the run because the store has broken a promise.
+// reportViolation ends the run because the store has broken a guarantee.
 func (w *world) reportViolation(checker, format string, args ...any) {
 	reason := fmt.Sprintf(format, args...)
 	w.rec.Event(history.Event{Kind: history.Broken, Node: checker, Text: reason})

@@ -14,16 +14,16 @@ import (
 
 func levels(n int) string { return fmt.Sprint("level ", n) }
 
-// asked returns a question for each result, each on a level of its own.
-func asked(results ...Result) (questions []Question) {
+// asked returns a test for each result, each on a level of its own.
+func asked(results ...Result) (tests []Test) {
 	for i, r := range results {
 		name := fmt.Sprint("q", i+1)
-		questions = append(questions, Question{Name: name, Level: i + 1, Asks: "Does it?", Result: r, Again: "try " + name})
+		tests = append(tests, Test{Name: name, Level: i + 1, Asks: "Does it?", Result: r, Again: "try " + name})
 	}
-	return questions
+	return tests
 }
 
-func TestAQuestionWithoutAnAnswerLowersThePointsPossible(t *testing.T) {
+func TestATestWithoutAnAnswerLowersThePointsPossible(t *testing.T) {
 	for second, want := range map[Result]string{
 		Pass:         "level 3, 3 of 3 points",
 		Fail:         "level 1, 2 of 3 points",
@@ -38,17 +38,17 @@ func TestAQuestionWithoutAnAnswerLowersThePointsPossible(t *testing.T) {
 }
 
 func TestTheFirstFailureIsExplainedAndRepeated(t *testing.T) {
-	questions := asked(Pass, Inconclusive, Fail, Fail)
-	questions[2].Why = "a write\nwas lost"
+	tests := asked(Pass, Inconclusive, Fail, Fail)
+	tests[2].Why = "a write\nwas lost"
 	assert.Equal(t, `level 1         ada
     1 of 3 points
-    Up to level 2, every question got a ✓ except those marked ?, which are inconclusive.
+    Up to level 2, every test got a ✓ except those marked ?, which are inconclusive.
     ? q2: Does it?
     ✗ q3: Does it?
        a write
        was lost
     After that: ✗ q4
-    Again: try q3`, Score("ada", questions, levels).Text())
+    Again: try q3`, Score("ada", tests, levels).Text())
 }
 
 func TestAPointNeedsEverySeed(t *testing.T) {
@@ -66,9 +66,9 @@ func table(t *testing.T, sheets ...Sheet) [][]string {
 }
 
 func TestACellIsEmptyIfItDoesNotCount(t *testing.T) {
-	questions := asked(Pass, Fail, Skipped, Unchecked, Inconclusive)
-	questions[0].Figures = []string{"syncs a write: 0.06"}
-	rows := table(t, Score("ada", questions, levels), Unjudged("bob", questions, "no compiler", "try hello"))
+	tests := asked(Pass, Fail, Skipped, Unchecked, Inconclusive)
+	tests[0].Figures = []string{"syncs a write: 0.06"}
+	rows := table(t, Score("ada", tests, levels), Unjudged("bob", tests, "no compiler", "try hello"))
 	assert.Equal(t, "student verdict points possible q1 q2 q3 q4 q5 figures why again", strings.Join(rows[0], " "))
 	assert.Equal(t, "ada|level 1|1|3|1|0|0|||syncs a write: 0.06", strings.Join(rows[1][:10], "|"))
 	assert.Equal(t, "bob|not judged|||||||||no compiler|try hello", strings.Join(rows[2], "|"))
@@ -83,12 +83,12 @@ func TestNamesAndMessagesStayTextInASpreadsheet(t *testing.T) {
 }
 
 func TestNamesAndMessagesStayTextInMarkdown(t *testing.T) {
-	questions := asked(Fail)
-	questions[0].Asks, questions[0].Why = "a | b?", "```\n# <b>"
+	tests := asked(Fail)
+	tests[0].Asks, tests[0].Why = "a | b?", "```\n# <b>"
 	var page strings.Builder
-	require.NoError(t, WriteMarkdown(&page, []Sheet{Score("<i>\n*ada*", questions, levels)}))
+	require.NoError(t, WriteMarkdown(&page, []Sheet{Score("<i>\n*ada*", tests, levels)}))
 	assert.Equal(t, "### \\<i\\> \\*ada\\*: level 0, 0 of 1 points\n\n"+
-		"| question | result | asks |\n|---|---|---|\n| q1 | ✗ fail | a \\| b? |\n\n"+
+		"| test | result | asks |\n|---|---|---|\n| q1 | ✗ fail | a \\| b? |\n\n"+
 		"    ✗ q1: a | b?\n       ```\n       # <b>\n    \n    try q1\n\n", page.String())
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Result is what came of one question.
+// Result is what came of one test.
 type Result string
 
 // The results. Only Pass earns a point. Unchecked and Inconclusive prove nothing against the store,
@@ -16,7 +16,7 @@ const (
 	Pass         Result = "pass"
 	Fail         Result = "fail"
 	Skipped      Result = "skipped"      // the store lacks the feature
-	NotAsked     Result = "not asked"    // judging ended before this question
+	NotAsked     Result = "not asked"    // judging ended before this test
 	Unchecked    Result = "not checked"  // this machine cannot see a sync
 	Inconclusive Result = "inconclusive" // even when it was asked again
 )
@@ -35,8 +35,8 @@ func (r Result) mark() string {
 	return "–"
 }
 
-// Question is one line of a sheet. Its JSON form is stable.
-type Question struct {
+// Test is one line of a sheet. Its JSON form is stable.
+type Test struct {
 	Name    string   `json:"name"`
 	Level   int      `json:"level"` // its level or stage; a challenge comes after the last stage
 	Asks    string   `json:"asks"`
@@ -48,14 +48,14 @@ type Question struct {
 
 // Sheet is the verdict on one store. Its JSON form is stable.
 type Sheet struct {
-	Folder    string     `json:"clone"`
-	Exercise  string     `json:"exercise"` // always OwnStore
-	Verdict   string     `json:"verdict"`  // NotJudged, TooSlow, or what the Scale calls the level reached
-	Why       string     `json:"why,omitempty"`
-	Points    int        `json:"points"`
-	Possible  int        `json:"possible"`
-	Again     string     `json:"again,omitempty"` // repeats the first failure, or else the first inconclusive run
-	Questions []Question `json:"questions"`
+	Folder   string `json:"clone"`
+	Exercise string `json:"exercise"` // always OwnStore
+	Verdict  string `json:"verdict"`  // NotJudged, TooSlow, or what the Scale calls the level reached
+	Why      string `json:"why,omitempty"`
+	Points   int    `json:"points"`
+	Possible int    `json:"possible"`
+	Again    string `json:"again,omitempty"` // repeats the first failure, or else the first inconclusive run
+	Tests    []Test `json:"questions"`
 }
 
 // OwnStore takes the place of an exercise's number in the verdict on a store.
@@ -67,13 +67,13 @@ const (
 	TooSlow   = "too slow"
 )
 
-// Scale returns the verdict on a store that has passed every question up to a level.
+// Scale returns the verdict on a store that has passed every test up to a level.
 type Scale func(level int) string
 
-// Score adds up the results of a store's questions, which are in the order of their levels.
-func Score(folder string, questions []Question, scale Scale) Sheet {
-	s := Sheet{Folder: folder, Exercise: OwnStore, Questions: questions}
-	for _, q := range questions {
+// Score adds up the results of a store's tests, which are in the order of their levels.
+func Score(folder string, tests []Test, scale Scale) Sheet {
+	s := Sheet{Folder: folder, Exercise: OwnStore, Tests: tests}
+	for _, q := range tests {
 		if q.Result == Pass {
 			s.Points++
 		}
@@ -82,24 +82,24 @@ func Score(folder string, questions []Question, scale Scale) Sheet {
 		}
 	}
 	for _, r := range []Result{Fail, Inconclusive} {
-		if i := indexOf(questions, r); i >= 0 && s.Again == "" {
-			s.Again = questions[i].Again
+		if i := indexOf(tests, r); i >= 0 && s.Again == "" {
+			s.Again = tests[i].Again
 		}
 	}
 
-	reached := levelsBefore(questions, func(q Question) bool { return q.Result != Pass })
-	possible := levelsBefore(questions, func(q Question) bool { return q.Result != Pass && q.Result.counts() })
-	s.Verdict, s.Why = scale(reached), reasons(questions)
+	reached := levelsBefore(tests, func(q Test) bool { return q.Result != Pass })
+	possible := levelsBefore(tests, func(q Test) bool { return q.Result != Pass && q.Result.counts() })
+	s.Verdict, s.Why = scale(reached), reasons(tests)
 	if possible > reached {
-		s.Why = fmt.Sprintf("Up to %s, every question got a ✓ except those marked ?, which are inconclusive.\n%s", scale(possible), s.Why)
+		s.Why = fmt.Sprintf("Up to %s, every test got a ✓ except those marked ?, which are inconclusive.\n%s", scale(possible), s.Why)
 	}
 	return s
 }
 
 // Stopped returns the sheet of a store whose time ran out. It keeps its verdict if it had failed a
-// question by then, because no later answer could have changed that.
+// test by then, because no later answer could have changed that.
 func (s Sheet) Stopped(why string) Sheet {
-	failed, unasked := indexOf(s.Questions, Fail), indexOf(s.Questions, NotAsked)
+	failed, unasked := indexOf(s.Tests, Fail), indexOf(s.Tests, NotAsked)
 	if failed < 0 || 0 <= unasked && unasked < failed {
 		s.Verdict = TooSlow
 	}
@@ -108,17 +108,17 @@ func (s Sheet) Stopped(why string) Sheet {
 }
 
 // Unjudged returns the sheet of a store about which nothing is known, such as one that does not start.
-func Unjudged(folder string, questions []Question, why, again string) Sheet {
+func Unjudged(folder string, tests []Test, why, again string) Sheet {
 	s := Sheet{Folder: folder, Exercise: OwnStore, Verdict: NotJudged, Why: why, Again: again}
-	for _, q := range questions {
-		s.Questions = append(s.Questions, Question{Name: q.Name, Level: q.Level, Asks: q.Asks, Result: NotAsked})
+	for _, q := range tests {
+		s.Tests = append(s.Tests, Test{Name: q.Name, Level: q.Level, Asks: q.Asks, Result: NotAsked})
 	}
 	return s
 }
 
-// Worse returns the worse result for each question of two runs. One seed that fails is enough to
+// Worse returns the worse result for each test of two runs. One seed that fails is enough to
 // fail, and a pass needs every seed.
-func Worse(a, b []Question) []Question {
+func Worse(a, b []Test) []Test {
 	order := []Result{Pass, Inconclusive, Unchecked, NotAsked, Skipped, Fail}
 	worse := slices.Clone(a)
 	for i := range worse {
@@ -129,24 +129,24 @@ func Worse(a, b []Question) []Question {
 	return worse
 }
 
-func indexOf(questions []Question, r Result) int {
-	return slices.IndexFunc(questions, func(q Question) bool { return q.Result == r })
+func indexOf(tests []Test, r Result) int {
+	return slices.IndexFunc(tests, func(q Test) bool { return q.Result == r })
 }
 
-// levelsBefore returns how many levels are complete before the first question that stops the count.
-func levelsBefore(questions []Question, stops func(Question) bool) int {
-	if i := slices.IndexFunc(questions, stops); i >= 0 {
-		return questions[i].Level - 1
+// levelsBefore returns how many levels are complete before the first test that stops the count.
+func levelsBefore(tests []Test, stops func(Test) bool) int {
+	if i := slices.IndexFunc(tests, stops); i >= 0 {
+		return tests[i].Level - 1
 	}
-	return questions[len(questions)-1].Level
+	return tests[len(tests)-1].Level
 }
 
-// reasons explains every question without a ✓, up to the first failure. That failure often causes the
+// reasons explains every test without a ✓, up to the first failure. That failure often causes the
 // later ones, so those are only named.
-func reasons(questions []Question) string {
+func reasons(tests []Test) string {
 	var lines, later []string
 	failed := false
-	for _, q := range questions {
+	for _, q := range tests {
 		switch {
 		case q.Result == Pass, q.Result == NotAsked:
 		case failed:
@@ -162,7 +162,7 @@ func reasons(questions []Question) string {
 	return strings.Join(lines, "\n")
 }
 
-func (q Question) explained() string {
+func (q Test) explained() string {
 	text := fmt.Sprintf("%s %s: %s\n%s", q.Result.mark(), q.Name, q.Asks, q.Why)
 	return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n   ")
 }

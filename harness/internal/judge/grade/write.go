@@ -18,7 +18,7 @@ func (s Sheet) Text() string {
 	if s.Verdict != NotJudged {
 		lines = append(lines, s.score())
 	}
-	for _, q := range s.Questions {
+	for _, q := range s.Tests {
 		lines = append(lines, q.Figures...)
 	}
 	if s.Why != "" {
@@ -35,8 +35,8 @@ func (s Sheet) score() string { return fmt.Sprintf("%d of %d points", s.Points, 
 // WriteJSON writes the sheet as one line.
 func (s Sheet) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
 
-// WriteCSV writes a row for each store and a column for each question. A question's cell is 1 or 0,
-// or empty if the question does not count. All sheets must have the same questions.
+// WriteCSV writes a row for each store and a column for each test. A test's cell is 1 or 0,
+// or empty if the test does not count. All sheets must have the same tests.
 func WriteCSV(w io.Writer, sheets []Sheet) error {
 	var table strings.Builder
 	for i, s := range sheets {
@@ -60,7 +60,7 @@ func WriteCSVWithBOM(w io.Writer, sheets []Sheet) error {
 
 func (s Sheet) header() []string {
 	cells := []string{"student", "verdict", "points", "possible"}
-	for _, q := range s.Questions {
+	for _, q := range s.Tests {
 		cells = append(cells, q.Name)
 	}
 	return append(cells, "figures", "why", "again")
@@ -73,7 +73,7 @@ func (s Sheet) row() []string {
 	}
 	cells := []string{describe.TextCell(s.Folder), describe.TextCell(s.Verdict), number(s.Points), number(s.Possible)}
 	var figures []string
-	for _, q := range s.Questions {
+	for _, q := range s.Tests {
 		switch {
 		case q.Result == Pass:
 			cells = append(cells, number(1))
@@ -113,14 +113,14 @@ func WriteJUnit(w io.Writer, sheets []Sheet) error {
 	return encoder.Encode(suite)
 }
 
-// WriteMarkdown writes a table of questions for each store.
+// WriteMarkdown writes a table of tests for each store.
 func WriteMarkdown(w io.Writer, sheets []Sheet) error {
 	var page strings.Builder
 	for _, s := range sheets {
 		fmt.Fprintf(&page, "### %s: %s", literal(s.Folder), s.Verdict)
 		if s.Verdict != NotJudged {
-			fmt.Fprintf(&page, ", %s\n\n| question | result | asks |\n|---|---|---|", s.score())
-			for _, q := range s.Questions {
+			fmt.Fprintf(&page, ", %s\n\n| test | result | asks |\n|---|---|---|", s.score())
+			for _, q := range s.Tests {
 				asks := strings.Join(append([]string{q.Asks}, q.Figures...), " · ")
 				fmt.Fprintf(&page, "\n| %s | %s %s | %s |", q.Name, q.Result.mark(), q.Result, literal(asks))
 			}

@@ -1,9 +1,9 @@
-// Package guide answers: what does the judge need to know about a question, apart from how to run it?
+// Package guide answers: what does the judge need to know about a test, apart from how to run it?
 //
-// Each question in package scenario carries these values, so the judge never looks at a question's name.
+// Each test in package scenario carries these values, so the judge never looks at a test's name.
 package guide
 
-// Hints are the usual causes of a red line in one question. Any of them may be empty. The judge
+// Hints are the usual causes of a red line in one test. Any of them may be empty. The judge
 // replaces the word SYNC with the name of that call in the reader's language.
 type Hints struct {
 	// ByChecker holds a hint for each checker whose violation points to one cause.
@@ -17,7 +17,7 @@ type Hints struct {
 
 	// WrongData is the hint for any checker that has no entry in ByChecker.
 	WrongData string
-	// Rule is the rule of Raft that the question tests. It is shown only if the nodes' messages could
+	// Rule is the rule of Raft that the test tests. It is shown only if the nodes' messages could
 	// not be read. Otherwise the rule itself was checked.
 	Rule string
 	// StaleRead is the hint for a read that is not linearizable, in a run that has lost no write.
@@ -36,16 +36,15 @@ func ForCheckers(hint string, checkers ...string) map[string]string {
 	return hints
 }
 
-// Traits say how the judge treats a question. Most questions have none.
+// Traits say how the judge treats a test. Most tests have none.
 type Traits struct {
-	Prerequisite bool // unless it passes, no later question can be asked
-	RunsAlone    bool // no other question may run at the same time
+	Prerequisite bool // unless it passes, no later test can be run
+	RunsAlone    bool // no other test may run at the same time
 	ListsRules   bool // its history has a verdict on each rule, which is shown below its own
 	IsScript     bool // it tells its own story, and chooses its own hint; see package script
 
 	Piece int // the piece of a part's page that turns it green; 0 if it belongs to no part
 }
 
-// ScriptChecker is the checker of every question that is a script.
+// ScriptChecker is the checker of every test that is a script.
 const ScriptChecker = "script"
-

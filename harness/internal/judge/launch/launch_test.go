@@ -51,7 +51,7 @@ func TestTheGatewayFindsTheLeader(t *testing.T) {
 
 func TestAValueIsNotTakenForAStatus(t *testing.T) {
 	g := gateway{nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 404, "")}}
-	assert.Equal(t, 200, g.ask(t.Context(), http.MethodGet, "/kv/k", nil, nil).status)
+	assert.Equal(t, 200, g.ask(t.Context(), curl.Request{Method: http.MethodGet, Path: "/kv/k"}).status)
 }
 
 func TestTheGatewayNeverRepeatsWhatMayHaveHappened(t *testing.T) {
@@ -60,7 +60,7 @@ func TestTheGatewayNeverRepeatsWhatMayHaveHappened(t *testing.T) {
 	hangsUp := serving(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 	for first, want := range map[string]int{hangsUp: http.StatusBadGateway, answering(t, 500, ""): 500} {
 		g := gateway{nodes: []string{first, next}}
-		assert.Equal(t, want, g.ask(t.Context(), http.MethodPut, "/kv/k", nil, nil).status)
+		assert.Equal(t, want, g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"}).status)
 	}
 	assert.False(t, repeated.Load())
 }

@@ -18,11 +18,11 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// This file chooses the questions for a Raft that was not written along the pages. They are those of stages
+// This file chooses the tests for a Raft that was not written along the pages. They are those of stages
 // 05 to 07, without what is only our habit: a node that serves on its own, large values, a limit on the
 // size of DIR, snapshots and sessions.
 
-// AnyRaft returns the questions for any Raft. They need Store.AnyRaft. Every other question relies on the first.
+// AnyRaft returns the tests for any Raft. They need Store.AnyRaft. Every other test relies on the first.
 func AnyRaft() []Level {
 	const wholeRaft = 7 // the stage that completes it
 	rules := conversationsTest(wholeRaft)
@@ -40,7 +40,7 @@ func AnyRaft() []Level {
 	}
 }
 
-// ifMessagesReadable skips s if an earlier question has found that the store's messages cannot be read.
+// ifMessagesReadable skips s if an earlier test has found that the store's messages cannot be read.
 func ifMessagesReadable(s Test) Test {
 	run := s.Run
 	s.Run = func(r *rig.Run) {
@@ -143,7 +143,7 @@ func inferMap(r *rig.Run) {
 }
 
 // provokeEveryMessage has a follower miss many writes. Then the leader dies, so that there is an election between logs
-// that are not empty, and the follower needs a snapshot. It gives up in silence: the other questions say what is wrong.
+// that are not empty, and the follower needs a snapshot. It gives up in silence: the other tests say what is wrong.
 func provokeEveryMessage(c *rig.Cluster) {
 	const writers = 8
 	if !putAnywhere(c) {

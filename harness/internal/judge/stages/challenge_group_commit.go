@@ -16,7 +16,7 @@ import (
 )
 
 // On a disk that syncs at once, no write arrives during a sync, and there is nothing to share. So these
-// questions make every sync take this long.
+// tests make every sync take this long.
 const slowSync = 5 * time.Millisecond
 
 func slowDisks(c *rig.Cluster, sync time.Duration) {
@@ -39,7 +39,7 @@ func withSyncsCounted(t Test, script func(*rig.Cluster), checkers ...check.Check
 	}, checkers...)
 }
 
-// skipUncountedSyncs skips the question, and says why.
+// skipUncountedSyncs skips the test, and says why.
 func skipUncountedSyncs(c *rig.Cluster) {
 	why := "your store opens a file with O_SYNC or O_DSYNC, so its syncs are not calls that could be counted"
 	if best, err := syncVisibility(c.R); best != sight.Power {

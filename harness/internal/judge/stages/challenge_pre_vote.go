@@ -195,7 +195,7 @@ func leaveUnevenPair(c *rig.Cluster) {
 	if !awaitMoment(c, "a follower begins two elections", func() bool { return max(tap(c).Term(later), tap(c).Term(third)) >= term+2 }) {
 		return
 	}
-	// A leader would learn the term from the reply to a heartbeat. Whether it steps down is another question.
+	// A leader would learn the term from the reply to a heartbeat. Whether it steps down is another test.
 	r.Within(2*time.Second, "", func() bool { return r.Rec.Now()-ledAt.Load() > int64(300*time.Millisecond) })
 	if tap(c).Term(third) > tap(c).Term(later) {
 		later, third = third, later

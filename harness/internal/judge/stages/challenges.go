@@ -14,14 +14,14 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// Challenges returns what a store can be asked after the last chapter. A level's name is the
-// challenge's. The questions that measure something need Store.Beside.
+// Challenges returns what a store can be asked after the last stage. A level's name is the
+// challenge's. The tests that measure something need Store.Beside.
 func Challenges() []Level {
 	return []Level{
 		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
 		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
 		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
-		{challenge.TwoPhaseCommit, scripted(sharding.TwoPhaseQuestions())},
+		{challenge.TwoPhaseCommit, scripted(sharding.TwoPhaseTests())},
 	}
 }
 

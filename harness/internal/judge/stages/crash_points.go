@@ -18,10 +18,10 @@ import (
 	"zeyrho/harness/real"
 )
 
-// The questions in this file let the power fail between any two calls to the disk. Their conversations are
+// The tests in this file let the power fail between any two calls to the disk. Their conversations are
 // in package raftrules.
 
-// recoveryChecker is the checker of those questions.
+// recoveryChecker is the checker of those tests.
 const recoveryChecker = "recovery"
 
 func crashPointTest() Test {
@@ -65,7 +65,7 @@ func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raf
 	return t
 }
 
-// recordPowerStaysOn skips a question that needs a power failure.
+// recordPowerStaysOn skips a test that needs a power failure.
 func recordPowerStaysOn(r *rig.Run, why error) {
 	r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Code: cause.NoPowerFailure, Text: why.Error()})
 }
@@ -90,7 +90,7 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 		r.Rec.Event(history.Event{Kind: Absent, Text: "messages that the harness can answer (" + result.Observed + ")"})
 		return
 	case result.Verdict != raftrules.Broken:
-		r.Must(fmt.Errorf("it could not be asked: %s", result.Observed))
+		r.Must(fmt.Errorf("it could not be tested: %s", result.Observed))
 	}
 
 	node.showAs(recoveryChecker, result.Events)

@@ -45,7 +45,7 @@ func expectServerSynced(r *rig.Run, op history.Op, since time.Time) {
 		r.RecordObservation(history.Event{Node: "synced", Code: code}, false, "a %s was acknowledged, but %s: if the power fails now, it is gone", op.Kind, why)
 		return
 	}
-	r.Expect("synced", true, describe.AsPromised)
+	r.Expect("synced", true, describe.AsGuaranteed)
 }
 
 // expectQuorumSynced expects of a quorum of the nodes what expectServerSynced expects of a server.
@@ -62,7 +62,7 @@ func expectQuorumSynced(r *rig.Run, op history.Op, since time.Time) {
 		r.RecordObservation(history.Event{Node: "synced", Code: cause.NoQuorumSynced}, false, "a %s was acknowledged, but no quorum has it on disk. %s", op.Kind, strings.Join(lacking, ". "))
 		return
 	}
-	r.Expect("synced", true, describe.AsPromised)
+	r.Expect("synced", true, describe.AsGuaranteed)
 }
 
 // whyNotOnDisk says why op cannot be on the disk of s, in words and as a cause. why is "" if it can.

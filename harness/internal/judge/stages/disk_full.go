@@ -31,7 +31,7 @@ func diskFullTest() Test {
 	}
 }
 
-// fillDisk leaves the question open if the store never ran into the limit.
+// fillDisk leaves the test open if the store never ran into the limit.
 func fillDisk(r *rig.Run) {
 	if !cases.FullDisk(r, func(s *rig.Server, size int) { limitFileSize(r, s, size) }) {
 		r.Must(fmt.Errorf("to imitate a full disk, the harness allows no file beyond %d KiB. Your store accepted every write, even of a larger value, so its disk was never full", cases.FileSizeLimit>>10))

@@ -146,7 +146,7 @@ func rememberSession(r *rig.Run) (again func()) {
 	}
 	return func() {
 		if runProbe(r, "numbers", g, probe{last, g.expectSameAnswer}) {
-			r.Expect("numbers", true, describe.AsPromised)
+			r.Expect("numbers", true, describe.AsGuaranteed)
 		}
 	}
 }

@@ -14,13 +14,13 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// Parts returns what a store is asked in the parts that follow the last chapter. A level's name is the part's.
+// Parts returns what a store is asked in the parts that follow the last stage. A level's name is the part's.
 func Parts() []Level {
-	return []Level{{part.Members, scripted(membership.Questions())}, {part.Shards, scripted(sharding.Questions())}}
+	return []Level{{part.Members, scripted(membership.Tests())}, {part.Shards, scripted(sharding.Tests())}}
 }
 
 // scripted turns scripts into tests.
-func scripted(scripts []script.Question) (all []Test) {
+func scripted(scripts []script.Test) (all []Test) {
 	for _, q := range scripts {
 		all = append(all, Test{
 			Name: q.Name, Asks: q.Asks,
@@ -34,7 +34,7 @@ func scripted(scripts []script.Question) (all []Test) {
 }
 
 // runScript runs a script, and records its story and its end.
-func runScript(r *rig.Run, q script.Question) {
+func runScript(r *rig.Run, q script.Test) {
 	lab := &scriptLab{r: r}
 
 	s := script.New(r.Ctx, lab, r.Seed)
@@ -47,7 +47,7 @@ func runScript(r *rig.Run, q script.Question) {
 		r.Expect(guide.ScriptChecker, true, "every answer was right")
 	case f == nil: // the run was ended, and says why
 	case f.Unstaged:
-		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this question needs a situation that never arose: " + f.Saw})
+		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + f.Saw})
 	default:
 		r.Sleep(exitDelay)
 		r.RecordObservation(history.Event{Node: guide.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds()}, false, "%s", f.Saw)

@@ -15,7 +15,7 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// The scenarios in this file cut the power of a reader's store while clients write. Where this machine
+// The tests in this file cut the power of a reader's store while clients write. Where this machine
 // cannot do that, they fall back on disk_cache.go.
 
 func onTheDiskTest() Test {

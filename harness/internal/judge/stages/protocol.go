@@ -28,12 +28,12 @@ type probe struct {
 	expectedIfWrong func(curl.Reply) string
 }
 
-// runProbes asks one question after another, as somebody might with curl, and stops at the
-// first wrong answer. Between sets of questions it kills and restarts the store. It reports
+// runProbes runs one test after another, as somebody might with curl, and stops at the
+// first wrong answer. Between sets of tests it kills and restarts the store. It reports
 // whether all the answers were right.
-func runProbes(r *rig.Run, checker string, questions ...func(*prober) []probe) (ok bool) {
+func runProbes(r *rig.Run, checker string, tests ...func(*prober) []probe) (ok bool) {
 	g := &prober{}
-	for i, some := range questions {
+	for i, some := range tests {
 		if i > 0 {
 			r.RecordFault("store", "kill -9, and restart")
 			r.KillAndRestart()
@@ -44,7 +44,7 @@ func runProbes(r *rig.Run, checker string, questions ...func(*prober) []probe) (
 			}
 		}
 	}
-	r.Expect(checker, true, describe.AsPromised)
+	r.Expect(checker, true, describe.AsGuaranteed)
 	return true
 }
 
@@ -182,13 +182,13 @@ func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) strin
 	}
 }
 
-// withProbesFirst makes a scenario begin with questions and end there if an answer is wrong. Between rounds
-// of questions, the store is killed and restarted.
-func withProbesFirst(checker string, s Test, questions ...func(*prober) []probe) Test {
+// withProbesFirst makes a test begin with tests and end there if an answer is wrong. Between rounds
+// of tests, the store is killed and restarted.
+func withProbesFirst(checker string, s Test, tests ...func(*prober) []probe) Test {
 	run := s.Run
 	s.Checkers = guarantee.With([]check.Checker{check.Witness(checker)}, s.Checkers...)
 	s.Run = func(r *rig.Run) {
-		if runProbes(r, checker, questions...) {
+		if runProbes(r, checker, tests...) {
 			run(r)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"zeyrho/harness/internal/workload"
 )
 
-// Each scenario in this file stages the one coincidence in which a classic mistake in Raft shows.
+// Each test in this file stages the one coincidence in which a classic mistake in Raft shows.
 // It steers elections by deciding whose log is ahead, and which messages arrive: see staging.go.
 
 // withRaftScript returns t, which runs script on a cluster whose nodes all have the same log. moment is what

@@ -17,11 +17,11 @@ func Lacks(status int) bool {
 	return status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
 }
 
-// Absent is the kind of event that names a feature the store lacks. The scenario was
+// Absent is the kind of event that names a feature the store lacks. The test was
 // skipped.
 const Absent = "absent"
 
-// skipUnreadableMessages skips a question that only a store with the messages of the pages can be asked.
+// skipUnreadableMessages skips a test that only a store with the messages of the pages can be asked.
 func skipUnreadableMessages(r *rig.Run) {
 	lacks := "messages that the harness can read"
 	if c, ok := r.OnlyCluster(); ok && tap(c) != nil && tap(c).Err() != nil {
@@ -30,7 +30,7 @@ func skipUnreadableMessages(r *rig.Run) {
 	r.Rec.Event(history.Event{Kind: Absent, Text: lacks})
 }
 
-// recordGap records that a part of the question cannot be asked of this store, however often it is tried.
+// recordGap records that a part of the test cannot be run against this store, however often it is tried.
 func recordGap(r *rig.Run, what string) { r.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
 
 // ifEndpointExists makes s run only if the store has something at path.

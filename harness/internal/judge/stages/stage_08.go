@@ -35,7 +35,7 @@ func transfersAtOnceTest() Test {
 	s.Checkers = guarantee.With([]check.Checker{check.Witness("txn")}, s.Checkers...)
 	s.Run = func(r *rig.Run) {
 		cases.Transfers(r, transferInTxn)
-		r.Expect("txn", true, describe.AsPromised)
+		r.Expect("txn", true, describe.AsGuaranteed)
 	}
 	return s
 }

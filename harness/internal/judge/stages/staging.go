@@ -28,7 +28,7 @@ func requireTraffic(c *rig.Cluster) {
 }
 
 // awaitMoment waits for a moment of a script, and reports whether it came. If it did not, the script still
-// goes on, because the store may have broken a promise on the way.
+// goes on, because the store may have broken a guarantee on the way.
 func awaitMoment(c *rig.Cluster, moment string, came func() bool) bool {
 	err := c.R.Until(moment, came)
 	c.R.ExitIfAborted()
@@ -39,7 +39,7 @@ func awaitMoment(c *rig.Cluster, moment string, came func() bool) bool {
 }
 
 func recordMissedMoment(c *rig.Cluster, moment string) {
-	c.R.Rec.Event(history.Event{Kind: history.Trouble, Text: "this question needs a situation that never arose: " + moment})
+	c.R.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + moment})
 }
 
 // watchForMessage overhears the messages from now on, for one that shows that a moment has come. It returns a

@@ -1,4 +1,4 @@
-"""A store that keeps the promises of stages 01 and 02."""
+"""A store that keeps the guarantees of stages 01 and 02."""
 import base64
 import json
 import os

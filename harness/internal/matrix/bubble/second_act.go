@@ -30,7 +30,7 @@ const backToWork = 10 * electionTimeout
 // good. It must then have a leader, and every node must show what the group held before. A damaged
 // snapshot, or a follower that has gone its own way, does no harm until it is needed like this.
 //
-// The conditions of Rest apply. If a promise is already broken, SecondAct does nothing.
+// The conditions of Rest apply. If a guarantee is already broken, SecondAct does nothing.
 func (w *World) SecondAct() {
 	if !w.broken.Load() {
 		w.Rest() // a restart would forget a counter that has leaked

@@ -33,7 +33,7 @@ type World struct {
 
 	column   string
 	limits   limits.Values
-	broken   atomic.Bool // a broken promise or a crash has been recorded
+	broken   atomic.Bool // a broken guarantee or a crash has been recorded
 	settings Settings
 	network  *network
 	gateway  *gateway
@@ -178,7 +178,7 @@ func (w *World) Expect(checker string, ok bool, format string, args ...any) {
 	w.witness(e)
 }
 
-// witness records an event about a promise.
+// witness records an event about a guarantee.
 func (w *World) witness(e history.Event) {
 	if e.Kind == history.Broken {
 		w.broken.Store(true)

@@ -24,7 +24,7 @@ import (
 // Trial compares one part with its model.
 type Trial struct {
 	Name    string // the checker's name
-	Promise string
+	Guarantee string
 	rounds  int  // how many series of calls a seed draws
 	bubble  bool // whether the clock is synctest's
 	run     func(*round)
@@ -82,7 +82,7 @@ type round struct {
 	dir    string
 	limits limits.Values
 	story  []string // the first line describes the part and its settings
-	broken string   // the first broken promise; "" if there is none
+	broken string   // the first broken guarantee; "" if there is none
 }
 
 // breach is what need panics with.
@@ -111,7 +111,7 @@ func (r *round) same(what, got, want string) {
 	r.need(got == want, "%s: the answer is “%s”, but should be “%s”", what, got, want)
 }
 
-// guard calls f, and records a panic as a broken promise. Synctest panics if goroutines are left
+// guard calls f, and records a panic as a broken guarantee. Synctest panics if goroutines are left
 // over, which is no news after an earlier breach.
 func (r *round) guard(f func()) {
 	defer func() {

@@ -10,10 +10,10 @@ import (
 	"zeyrho/harness/internal/mistakes/mutant"
 )
 
-// askFunc asks one store a question, or allQuestions.
-type askFunc func(question string) (answer, error)
+// askFunc runs a test against one store, or allTests.
+type askFunc func(test string) (answer, error)
 
-// buildFunc makes a store of a source. The caller calls done after its last question.
+// buildFunc makes a store of a source. The caller calls done after its last test.
 type buildFunc func(context.Context, mutant.Source) (ask askFunc, done func(), err error)
 
 // evaluator decides whether the judge finds a mutant.
@@ -22,24 +22,24 @@ type evaluator struct {
 	original mutant.Source
 
 	mu       sync.Mutex
-	controls map[string]func() (answer, error) // the original's own answer to each question
+	controls map[string]func() (answer, error) // the original's own answer to each test
 }
 
 func newEvaluator(build buildFunc, original mutant.Source) *evaluator {
 	return &evaluator{build: build, original: original, controls: map[string]func() (answer, error){}}
 }
 
-// ask puts questions to a mutant until one finds it. If none does, the last one decides whether it
+// ask puts tests to a mutant until one finds it. If none does, the last one decides whether it
 // is green or undecided.
-func (t *evaluator) ask(ctx context.Context, source mutant.Source, questions []string) (outcome, error) {
+func (t *evaluator) ask(ctx context.Context, source mutant.Source, tests []string) (outcome, error) {
 	ask, done, err := t.build(ctx, source)
 	if err != nil {
 		return outcome{}, err
 	}
 	defer done()
 	var last outcome
-	for _, question := range questions {
-		a, err := ask(question)
+	for _, test := range tests {
+		a, err := ask(test)
 		if err != nil {
 			return outcome{}, err
 		}
@@ -60,19 +60,19 @@ func (t *evaluator) classify(ctx context.Context, ask askFunc, a answer) (outcom
 	}
 
 	if a.mayBeCausedByLoad() {
-		second, err := ask(a.question)
+		second, err := ask(a.test)
 		if err != nil || second.status != cmdline.ExitViolation {
 			return outcome{Verdict: undecided, Output: a.output + "That could be the load, and a second run was not red.\n"}, err
 		}
 	}
-	control, err := t.control(ctx, a.question)
+	control, err := t.control(ctx, a.test)
 	switch {
 	case err != nil:
 		return outcome{}, err
 	case control.status != cmdline.ExitOK:
-		return outcome{}, fmt.Errorf("the original itself does not pass %s, so a red line there proves nothing. If the machine is too busy, lower -j\n%s", a.question, control.output)
+		return outcome{}, fmt.Errorf("the original itself does not pass %s, so a red line there proves nothing. If the machine is too busy, lower -j\n%s", a.test, control.output)
 	}
-	return outcome{Verdict: found, Question: a.question, Findings: a.findings, Output: a.output}, nil
+	return outcome{Verdict: found, Test: a.test, Findings: a.findings, Output: a.output}, nil
 }
 
 // mayBeCausedByLoad reports whether a busy machine could explain a red line. The judge excuses the hold-ups
@@ -81,21 +81,21 @@ func (a answer) mayBeCausedByLoad() bool {
 	return !slices.ContainsFunc(a.findings, func(f finding) bool { return !f.Late })
 }
 
-// control returns the answer of the original, which has no mutation. It is asked each question once, when that
-// question first finds a mutant, and so under the same load.
-func (t *evaluator) control(ctx context.Context, question string) (answer, error) {
+// control returns the answer of the original, which has no mutation. It is run each test once, when that
+// test first finds a mutant, and so under the same load.
+func (t *evaluator) control(ctx context.Context, test string) (answer, error) {
 	t.mu.Lock()
-	if t.controls[question] == nil {
-		t.controls[question] = sync.OnceValues(func() (answer, error) {
+	if t.controls[test] == nil {
+		t.controls[test] = sync.OnceValues(func() (answer, error) {
 			ask, done, err := t.build(ctx, t.original)
 			if err != nil {
 				return answer{}, err
 			}
 			defer done()
-			return ask(question)
+			return ask(test)
 		})
 	}
-	control := t.controls[question]
+	control := t.controls[test]
 	t.mu.Unlock()
 	return control()
 }

@@ -27,8 +27,8 @@ import (
 type answer struct {
 	status   int       // its exit status
 	output   string    // its output
-	question string    // the red question, if there is one
-	findings []finding // the violations in that question
+	test     string    // the red test, if there is one
+	findings []finding // the violations in that test
 }
 
 // finding is a violation that a checker has seen.
@@ -45,7 +45,7 @@ type judge struct {
 	sum     string // the program's checksum
 	dir     string // the folder for stores and their runs
 
-	starting sync.Mutex // held for a while by each start of the question rules: see staggerStart
+	starting sync.Mutex // held for a while by each start of the test rules: see staggerStart
 }
 
 // buildJudge builds the judge into dir, so that nothing changes it during a run.
@@ -67,7 +67,7 @@ func buildJudge(ctx context.Context, root, dir string, subject mutant.Subject) (
 	return j, errors.Join(os.RemoveAll(j.dir), os.Mkdir(j.dir, 0o755)) // a run that was killed leaves its stores
 }
 
-// build builds a store and returns a function that asks it a question. done removes its files.
+// build builds a store and returns a function that runs a test against it. done removes its files.
 func (j *judge) build(ctx context.Context, source mutant.Source) (ask askFunc, done func(), err error) {
 	dir, err := os.MkdirTemp(j.dir, "")
 	if err != nil {
@@ -79,7 +79,7 @@ func (j *judge) build(ctx context.Context, source mutant.Source) (ask askFunc, d
 		done()
 		return nil, nil, err
 	}
-	return func(question string) (answer, error) { return j.try(ctx, dir, store, question) }, done, nil
+	return func(test string) (answer, error) { return j.try(ctx, dir, store, test) }, done, nil
 }
 
 func buildStore(ctx context.Context, source mutant.Source, dir string) (program string, err error) {
@@ -95,8 +95,8 @@ func buildStore(ctx context.Context, source mutant.Source, dir string) (program 
 }
 
 // try runs the judge once. Each run has a new current folder below dir, since a mutant may write there.
-func (j *judge) try(ctx context.Context, dir, store, question string) (answer, error) {
-	if question == raftrules.Name {
+func (j *judge) try(ctx context.Context, dir, store, test string) (answer, error) {
+	if test == raftrules.Name {
 		j.staggerStart()
 	}
 	dir, err := os.MkdirTemp(dir, "")
@@ -105,7 +105,7 @@ func (j *judge) try(ctx context.Context, dir, store, question string) (answer, e
 	}
 	defer os.RemoveAll(dir)
 	// The store is compiled already, so it does not get the minutes that a first start may take.
-	args := slices.Concat([]string{"try"}, questionFlags(j.subject, question), []string{"-start", "30s", "-failfast", "--", store})
+	args := slices.Concat([]string{"try"}, testFlags(j.subject, test), []string{"-start", "30s", "-failfast", "--", store})
 	cmd := exec.CommandContext(ctx, j.program, args...)
 	cmd.Dir = dir
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it ends its stores
@@ -117,13 +117,13 @@ func (j *judge) try(ctx context.Context, dir, store, question string) (answer, e
 	case cmdline.ExitOK, cmdline.ExitInconclusive:
 		return a, nil
 	case cmdline.ExitViolation:
-		a.question, a.findings, err = j.failedQuestion(filepath.Join(dir, ".build", "runs"))
+		a.test, a.findings, err = j.failedTest(filepath.Join(dir, ".build", "runs"))
 		return a, err
 	}
 	return a, fmt.Errorf("harness try: %w\n%s", err, output)
 }
 
-// staggerStart keeps the starts of the question rules apart. It keeps the processors busy for its first
+// staggerStart keeps the starts of the test rules apart. It keeps the processors busy for its first
 // seconds, and then mostly waits. Several at once would all have to be asked again.
 func (j *judge) staggerStart() {
 	const work = 6 * time.Second // of one processor
@@ -131,13 +131,13 @@ func (j *judge) staggerStart() {
 	time.AfterFunc(work/time.Duration(runtime.NumCPU()), j.starting.Unlock)
 }
 
-// failedQuestion returns the first question whose history in dir shows a violation.
-func (j *judge) failedQuestion(dir string) (name string, found []finding, err error) {
+// failedTest returns the first test whose history in dir shows a violation.
+func (j *judge) failedTest(dir string) (name string, found []finding, err error) {
 	histories, err := readHistories(dir)
 	if err != nil {
 		return "", nil, err
 	}
-	for _, q := range questions(j.subject) {
+	for _, q := range tests(j.subject) {
 		if h, asked := histories[q.Name]; asked {
 			if found := violations(q, h); len(found) > 0 {
 				return q.Name, found, nil
@@ -147,7 +147,7 @@ func (j *judge) failedQuestion(dir string) (name string, found []finding, err er
 	return "", nil, errors.New("the judge is red, but none of its histories shows a violation")
 }
 
-// readHistories returns the histories in dir, by their question.
+// readHistories returns the histories in dir, by their test.
 func readHistories(dir string) (map[string]history.History, error) {
 	files, err := os.ReadDir(dir)
 	if err != nil {

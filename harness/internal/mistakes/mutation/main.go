@@ -1,6 +1,6 @@
 // Mutation answers: does the judge find every mutant of stage 08, or of a part, that does harm?
 //
-// It chooses questions for each mutant (questions.go), asks the judge (judge.go), decides whether a red line
+// It chooses tests for each mutant (likely.go), asks the judge (judge.go), decides whether a red line
 // counts (evaluator.go), and keeps the results (results.go), so that a run can be resumed.
 package main
 
@@ -28,12 +28,12 @@ Makes every small slip in stage 08, and asks the judge about each: harness try -
 A mutant must be found, or be listed with a reason in ` + mutant.Subject{}.ListFile() + `.
 
 With -part NAME, it mutates the lines of solutions/from-scratch/NAME that stage 08 does not have.
-The questions are the part's, and the list is harmless-NAME.txt. An unlisted mutant that passes
-them also gets the stage's questions that suit its file.
+The tests are the part's, and the list is harmless-NAME.txt. An unlisted mutant that passes
+them also gets the stage's tests that suit its file.
 
-First each unlisted mutant gets single questions, the likeliest first. Those that are left, and the
-listed ones, get all questions, one mutant at a time. A red line counts only if the original
-passes that question. If a busy machine could explain the line, it must also come twice in a row.
+First each unlisted mutant gets single tests, the likeliest first. Those that are left, and the
+listed ones, get all tests, one mutant at a time. A red line counts only if the original
+passes that test. If a busy machine could explain the line, it must also come twice in a row.
 
 The results are kept in .build/mutated/results.jsonl, or results-NAME.jsonl. The next run goes on
 from there, unless the mutant or the judge has changed. The exit status is 1 if an unlisted mutant
@@ -105,8 +105,8 @@ func parseFlags(args []string) (options, error) {
 		return nil
 	})
 	fs.BoolVar(&o.skipListed, "skip-listed", false, "leave out the mutants that are listed as harmless")
-	fs.IntVar(&o.parallel, "j", 2*runtime.NumCPU(), "how many mutants get single questions side by side")
-	fs.BoolVar(&o.quick, "quick", false, "ask only single questions; a mutant that passes them is undecided")
+	fs.IntVar(&o.parallel, "j", 2*runtime.NumCPU(), "how many mutants get single tests side by side")
+	fs.BoolVar(&o.quick, "quick", false, "run only single tests; a mutant that passes them is undecided")
 	fs.BoolVar(&o.keepFound, "keep-found", false, "trust what was found before, although the judge has changed")
 	fs.BoolVar(&o.again, "again", false, "trust no earlier result")
 	fs.BoolVar(&o.list, "list", false, "judge nothing, and print the names")

@@ -74,8 +74,8 @@ func TestTheJudgeFindsAMutant(t *testing.T) {
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
 	for _, c := range []struct {
-		subject              mutant.Subject
-		only, file, question string
+		subject          mutant.Subject
+		only, file, test string
 	}{
 		{mutant.Subject{}, "store.go write: delete", "results.jsonl", "hello"},
 		{shards, "parcel.go pack: parcel.Version", "results-shards.jsonl", "versions-grow"},
@@ -88,7 +88,7 @@ func TestTheJudgeFindsAMutant(t *testing.T) {
 
 		saved, err := openResults(filepath.Join(".build", "mutated", c.file))
 		require.NoError(t, err)
-		assert.Equal(t, []string{c.question}, slices.Collect(maps.Values(saved.finders())))
+		assert.Equal(t, []string{c.test}, slices.Collect(maps.Values(saved.finders())))
 		saved.close()
 	}
 }

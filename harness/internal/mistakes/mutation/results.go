@@ -16,13 +16,13 @@ const (
 	found     verdict = "found"
 	green     verdict = "green"
 	undecided verdict = "undecided"
-	pending   verdict = "pending" // the single questions did not find it, and it has not had a full run of the judge
+	pending   verdict = "pending" // the single tests did not find it, and it has not had a full run of the judge
 )
 
-// outcome is what came of a mutant's questions.
+// outcome is what came of a mutant's tests.
 type outcome struct {
 	Verdict  verdict   `json:"verdict"`
-	Question string    `json:"question,omitempty"` // the question that found it
+	Test     string    `json:"question,omitempty"` // the test that found it
 	Findings []finding `json:"findings,omitempty"`
 	Output   string    `json:"said,omitempty"` // the judge's output, unless that was green
 }
@@ -71,14 +71,14 @@ func (saved *results) get(name string) result {
 	return saved.latest[name]
 }
 
-// finders returns the question that found each mutant, by the mutant's name.
+// finders returns the test that found each mutant, by the mutant's name.
 func (saved *results) finders() map[string]string {
 	saved.mu.Lock()
 	defer saved.mu.Unlock()
 	all := map[string]string{}
 	for name, r := range saved.latest {
 		if r.Verdict == found {
-			all[name] = r.Question
+			all[name] = r.Test
 		}
 	}
 	return all

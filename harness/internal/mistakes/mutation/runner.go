@@ -29,11 +29,11 @@ type runner struct {
 // run asks what is not known yet, and returns the exit status for all the mutants.
 func (s *runner) run(ctx context.Context, mutants []mutant.Mutant) (status int, err error) {
 	unknown := slices.DeleteFunc(slices.Clone(mutants), s.isKnown)
-	if err := s.round(ctx, "Single questions", unknown, s.parallel, s.askLikely); err != nil {
+	if err := s.round(ctx, "Single tests", unknown, s.parallel, s.askLikely); err != nil {
 		return 0, err
 	}
-	if !s.quick { // a full run asks several questions at once, so it gets the machine to itself
-		if err := s.round(ctx, "All questions", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
+	if !s.quick { // a full run has several tests at once, so it gets the machine to itself
+		if err := s.round(ctx, "All tests", s.withVerdict(mutants, pending, undecided), 1, s.askAll); err != nil {
 			return 0, err
 		}
 	}
@@ -53,12 +53,12 @@ func (s *runner) withVerdict(mutants []mutant.Mutant, verdicts ...verdict) []mut
 	})
 }
 
-// askLikely asks the questions that suit m.
+// askLikely runs the tests that suit m.
 func (s *runner) askLikely(ctx context.Context, m mutant.Mutant) (outcome, error) {
 	if s.listed[m.Name] != "" && !s.quick { // it is expected to pass them, and the full run asks them too
 		return outcome{Verdict: pending}, nil
 	}
-	o, err := s.evaluator.ask(ctx, m.Source, singleQuestions(s.subject, m, s.saved.finders()))
+	o, err := s.evaluator.ask(ctx, m.Source, singleTests(s.subject, m, s.saved.finders()))
 	if o.Verdict != found {
 		o.Verdict = pending
 	}
@@ -66,7 +66,7 @@ func (s *runner) askLikely(ctx context.Context, m mutant.Mutant) (outcome, error
 }
 
 func (s *runner) askAll(ctx context.Context, m mutant.Mutant) (outcome, error) {
-	return s.evaluator.ask(ctx, m.Source, []string{allQuestions})
+	return s.evaluator.ask(ctx, m.Source, []string{allTests})
 }
 
 // round asks about each mutant, and keeps and prints each result as it comes.
@@ -104,7 +104,7 @@ func (s *runner) round(ctx context.Context, title string, mutants []mutant.Mutan
 	return group.Wait()
 }
 
-// String returns the mutant's name and, if it was found, the question and the checkers.
+// String returns the mutant's name and, if it was found, the test and the checkers.
 func (r result) String() string {
 	if r.Verdict != found {
 		return r.Name
@@ -115,7 +115,7 @@ func (r result) String() string {
 			checkers = append(checkers, f.Checker)
 		}
 	}
-	return fmt.Sprintf("%s  [%s: %s]", r.Name, r.Question, strings.Join(checkers, ", "))
+	return fmt.Sprintf("%s  [%s: %s]", r.Name, r.Test, strings.Join(checkers, ", "))
 }
 
 // summarize prints the mutants that need somebody's attention, and returns the exit status.

@@ -17,8 +17,8 @@ import (
 var (
 	passes = answer{status: cmdline.ExitOK}
 	open   = answer{status: cmdline.ExitInconclusive}
-	wrong  = answer{status: cmdline.ExitViolation, question: "multi-key", findings: []finding{{Checker: "bank"}}}
-	late   = answer{status: cmdline.ExitViolation, question: "multi-key", findings: []finding{{Checker: "overdue", Late: true}}}
+	wrong  = answer{status: cmdline.ExitViolation, test: "multi-key", findings: []finding{{Checker: "bank"}}}
+	late   = answer{status: cmdline.ExitViolation, test: "multi-key", findings: []finding{{Checker: "overdue", Late: true}}}
 )
 
 // fixture runs one mutant of txn.go, with a judge whose answers are written down.
@@ -69,7 +69,7 @@ func (b *fixture) expect(status int, answers ...answer) {
 }
 
 func TestOnlyARedLineThatTheMutantCausedCounts(t *testing.T) {
-	rules := answer{status: cmdline.ExitViolation, question: "rules", findings: []finding{{Checker: "rules", Late: true}}}
+	rules := answer{status: cmdline.ExitViolation, test: "rules", findings: []finding{{Checker: "rules", Late: true}}}
 	for name, c := range map[string]struct {
 		status  int
 		answers []answer
@@ -87,7 +87,7 @@ func TestOnlyARedLineThatTheMutantCausedCounts(t *testing.T) {
 	}
 }
 
-func TestNothingIsFoundByAQuestionThatTheOriginalFails(t *testing.T) {
+func TestNothingIsFoundByATestThatTheOriginalFails(t *testing.T) {
 	b := newFixture(t)
 	b.control = late
 	_, err := b.run(wrong)

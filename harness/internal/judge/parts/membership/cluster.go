@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// A question that expects no answer cannot wait for ever. These times only decide whether a wrong store is
+// A test that expects no answer cannot wait for ever. These times only decide whether a wrong store is
 // caught: a right store passes however slow it is.
 const (
 	commitTime   = 400 * time.Millisecond  // for a leader to commit an entry
@@ -36,7 +36,7 @@ func start(s *script.Script, machines, members int, down ...int) *cluster {
 	return c
 }
 
-// Split leaves the links alone once the question has failed. A node that then met the other side might crash, and
+// Split leaves the links alone once the test has failed. A node that then met the other side might crash, and
 // the judge would report the crash instead of its cause.
 func (c *cluster) Split(g *script.Group, sides ...[]int) {
 	if !c.Over() {
@@ -98,7 +98,7 @@ func (c *cluster) settle(nodes ...int) (leader int, followers []int) {
 	if tap := c.g.Tap(); tap != nil { // the node that has answered may only have passed the write on
 		leader, _ = tap.Leader()
 	}
-	if !slices.Contains(c.members, leader) { // the questions need a member, and this one is about to step down
+	if !slices.Contains(c.members, leader) { // the tests need a member, and this one is about to step down
 		leader = c.members[0]
 	}
 	return leader, without(c.members, append(c.g.Except(nodes...), leader)...)

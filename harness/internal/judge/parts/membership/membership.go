@@ -1,15 +1,15 @@
 // Package membership answers: can a reader's cluster change its members, and stay one store?
 //
-// The questions demand outcomes, and never a way to reach them: a seat is sold once, and a majority of the
-// members serves. So joint consensus, learners and lists that count once applied can all pass. Most questions
+// The tests demand outcomes, and never a way to reach them: a seat is sold once, and a majority of the
+// members serves. So joint consensus, learners and lists that count once applied can all pass. Most tests
 // only cut links and listen to clients. Those that steer single messages need the messages of the pages.
 package membership
 
 import "zeyrho/harness/internal/judge/parts/script"
 
-// Questions returns the questions of docs/from-scratch/members.md, in the order of its pieces.
-func Questions() []script.Question {
-	return []script.Question{
+// Tests returns the tests of docs/from-scratch/members.md, in the order of its pieces.
+func Tests() []script.Test {
+	return []script.Test{
 		{Piece: 1, Name: "spare-disks", Run: spareDisks, RunsAlone: true, // its start may compile the store
 			Asks: "The leader is cut off with two spare machines: do their disks count for nothing?"},
 		{Piece: 1, Name: "spare-votes", Run: spareVotes,

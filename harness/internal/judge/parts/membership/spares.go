@@ -2,7 +2,7 @@ package membership
 
 import "zeyrho/harness/internal/judge/parts/script"
 
-// This file holds the questions of piece 1. The members never change, and n4 and n5 are spare machines.
+// This file holds the tests of piece 1. The members never change, and n4 and n5 are spare machines.
 
 func spareDisks(s *script.Script) {
 	c := start(s, 5, 3)

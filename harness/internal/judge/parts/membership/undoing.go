@@ -9,13 +9,13 @@ import (
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
 
-// This file holds the questions of piece 2 in which a change is never committed. The leader that began it is
+// This file holds the tests of piece 2 in which a change is never committed. The leader that began it is
 // deposed, and must then work with the follower that it had meant to drop.
 
 // manyWrites is how many entries make the store of the pages take a snapshot, and some more.
 const manyWrites = 120
 
-// undoing names the three members of such a question.
+// undoing names the three members of such a test.
 type undoing struct {
 	*cluster
 	deposed, kept, dropped int

@@ -22,7 +22,7 @@ const (
 )
 
 // notAsked is the answer once the script is over. It has no line, so a story ends with the request that went wrong.
-var notAsked = noAnswer(errors.New("the question has ended"))
+var notAsked = noAnswer(errors.New("the test has ended"))
 
 // Limit returns how long a group may take to do something that needs a leader.
 func (s *Script) Limit() time.Duration { return electionLimit + s.lab.Slack() }

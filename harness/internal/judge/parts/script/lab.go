@@ -21,7 +21,7 @@ type Lab interface {
 	Slack() time.Duration
 	// CutsPower reports whether a kill is a power failure.
 	CutsPower() bool
-	// Gap records that a part of the question cannot be asked of this store.
+	// Gap records that a part of the test cannot be run against this store.
 	Gap(what string)
 }
 

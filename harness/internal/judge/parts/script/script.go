@@ -1,4 +1,4 @@
-// Package script answers: how does a question talk to a reader's running nodes, and tell what went wrong?
+// Package script answers: how does a test talk to a reader's running nodes, and tell what went wrong?
 //
 // A script starts groups of nodes in a Lab, sends them requests, and keeps a line of story for each. The
 // first failure sticks: after it, nothing is sent and nothing else fails, so a script need not check for it.
@@ -17,18 +17,18 @@ import (
 	"zeyrho/harness/internal/curl"
 )
 
-// Question is a script, and what the judge says about it.
-type Question struct {
+// Test is a script, and what the judge says about it.
+type Test struct {
 	Piece int // the piece of the page that turns it green; 0 if the page has no pieces
 	Name  string
 	Asks  string // one sentence
 	Run   func(*Script)
 
 	PowerFails bool // every kill is a power failure, if this machine can do that
-	RunsAlone  bool // no other question may run at the same time
+	RunsAlone  bool // no other test may run at the same time
 }
 
-// Script is one run of a question. It is safe for concurrent use, apart from Rand and the methods that
+// Script is one run of a test. It is safe for concurrent use, apart from Rand and the methods that
 // start and kill nodes.
 type Script struct {
 	Rand *rand.Rand
@@ -108,7 +108,7 @@ func (s *Script) Abandon(format string, args ...any) {
 	s.end(Failure{Saw: fmt.Sprintf(format, args...), Unstaged: true}, "")
 }
 
-// Gap records that a part of the question cannot be asked of this store, however often it is tried.
+// Gap records that a part of the test cannot be run against this store, however often it is tried.
 func (s *Script) Gap(what string) {
 	if !s.Over() {
 		s.lab.Gap(what)

@@ -9,7 +9,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// commitDelay is how long a question keeps an entry from being committed. It is shorter than any sensible election timeout.
+// commitDelay is how long a test keeps an entry from being committed. It is shorter than any sensible election timeout.
 const commitDelay = 90 * time.Millisecond
 
 // inFlight delays the followers' replies, so that a freeze is in the leader's log for a while before it is

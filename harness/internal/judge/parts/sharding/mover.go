@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// This file holds the questions for the reader's own mover. They look at outcomes: after a 200, which group
+// This file holds the tests for the reader's own mover. They look at outcomes: after a 200, which group
 // serves the shard, and with which keys? The steps that the relay has seen mostly just choose the hint.
 
 // moverModel is a model whose shards are moved by the reader's shard map.

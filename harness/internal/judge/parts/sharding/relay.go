@@ -214,7 +214,7 @@ func (r *relay) passagesOf(shard string) []passage {
 	return slices.DeleteFunc(slices.Clone(r.passages), func(p passage) bool { return p.Shard != shard })
 }
 
-// diagnose returns the mistake that a mover's steps show. If they show none, it returns the question's own suspicion.
+// diagnose returns the mistake that a mover's steps show. If they show none, it returns the test's own suspicion.
 func diagnose(passages []passage, suspicion string) string {
 	frozenAt, installedAt, frozen := map[int]string{}, map[int]string{}, 0
 	for _, p := range passages {

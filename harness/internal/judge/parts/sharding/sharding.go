@@ -1,15 +1,15 @@
 // Package sharding answers: do a reader's groups move shards rightly, and does the reader's mover?
 //
-// For the groups' questions, the judge is the mover and the client. It sends one request at a time, so a
-// model knows every answer (model*.go). For the mover's questions, it stands between the mover and the
-// groups (relay.go). No question reads a message of Raft.
+// For the groups' tests, the judge is the mover and the client. It sends one request at a time, so a
+// model knows every answer (model*.go). For the mover's tests, it stands between the mover and the
+// groups (relay.go). No test reads a message of Raft.
 package sharding
 
 import "zeyrho/harness/internal/judge/parts/script"
 
-// Questions returns the questions of docs/from-scratch/shards.md, in the order of its pieces.
-func Questions() []script.Question {
-	return []script.Question{
+// Tests returns the tests of docs/from-scratch/shards.md, in the order of its pieces.
+func Tests() []script.Test {
+	return []script.Test{
 		{Piece: 1, Name: "wrong-group", Run: wrongGroupRefuses, RunsAlone: true, // its start may compile the store
 			Asks: "A client asks the wrong group: is it sent away?"},
 		{Piece: 2, Name: "one-move", Run: oneMove,

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// The questions themselves are tested against running stores, in ../judge/parts_test.go.
+// The tests themselves are tested against running stores, in ../judge/parts_test.go.
 
 func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 	var taken []int

@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// This file holds the questions of pieces 1 to 6, each about single steps. A question may only need the
+// This file holds the tests of pieces 1 to 6, each about single steps. A test may only need the
 // pieces up to its own.
 
 func wrongGroupRefuses(s *script.Script) {

@@ -10,9 +10,9 @@ import (
 // This file holds the challenge of two-phase commit. The judge is the coordinator. Shard z is at b, and the
 // others are at a, whose commit decides a transaction.
 
-// TwoPhaseQuestions returns the questions of docs/challenges/two-phase-commit.md.
-func TwoPhaseQuestions() []script.Question {
-	return []script.Question{
+// TwoPhaseTests returns the tests of docs/challenges/two-phase-commit.md.
+func TwoPhaseTests() []script.Test {
+	return []script.Test{
 		{Name: "locks", Run: locks,
 			Asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"},
 		{Name: "in-doubt", Run: inDoubt, PowerFails: true,

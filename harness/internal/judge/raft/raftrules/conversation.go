@@ -88,7 +88,7 @@ func (c *conversation) close() {
 func (c *conversation) result(r rule) Result {
 	sentence := r.sentence
 	if c.failureUnrelated && sentence != "" {
-		sentence = "That happened while the judge asked about this rule: " + sentence
+		sentence = "That happened while the judge tested this rule: " + sentence
 	}
 	if c.replyUnreadable {
 		sentence = ""

@@ -17,9 +17,9 @@ import (
 )
 
 // The files crash*.go ask what a power failure between two calls to the disk does to a node. A script takes a
-// node through some operations, while its disk is recorded and its promises are noted. Package power works out
+// node through some operations, while its disk is recorded and its guarantees are noted. Package power works out
 // what a power failure could have left at each moment. Another node is started on each such image, and
-// is held to the promises that had been made by then.
+// is held to the guarantees that had been made by then.
 
 // RecordedNode is a Node whose changes to its directory can be recorded.
 type RecordedNode interface {
@@ -32,13 +32,13 @@ type RecordedNode interface {
 	SlowSyncs(by time.Duration)
 }
 
-// CrashResult is the outcome of a question about crash points. Observed continues "Your node".
+// CrashResult is the outcome of a test about crash points. Observed continues "Your node".
 type CrashResult struct {
 	Result
-	Failures []PowerFailure // what led to a broken promise, in order; nil if the node failed without any
+	Failures []PowerFailure // what led to a broken guarantee, in order; nil if the node failed without any
 
 	Tried, Found int      // how many different images were tried, of how many
-	Gaps         []string // what could not be asked of this store
+	Gaps         []string // what could not be tested of this store
 	RecordingErr error    // why the disk could not be recorded; if set, nothing was asked
 }
 
@@ -48,16 +48,16 @@ type PowerFailure struct {
 	Operation string // continues "The power failed", such as "during a vote"
 }
 
-// crashQuestion is what differs between the questions about a node and about a single server.
-type crashQuestion struct {
+// crashTest is what differs between the tests about a node and about a single server.
+type crashTest struct {
 	scripts []func(*recordedConversation)
-	recover func(*recordedConversation) // holds a node that is started on an image to its promises
+	recover func(*recordedConversation) // holds a node that is started on an image to its guarantees
 
 	// maxImages is how many images of the scripts are tried, and maxRecoveryImages how many of the starts on those.
 	maxImages, maxRecoveryImages int
 }
 
-// crashCase is an image, and the promises that a node on it must keep.
+// crashCase is an image, and the guarantees that a node on it must keep.
 type crashCase struct {
 	failures []PowerFailure // the last has left the image
 	claim
@@ -65,7 +65,7 @@ type crashCase struct {
 
 func (c crashCase) last() PowerFailure { return c.failures[len(c.failures)-1] }
 
-// crashRun is one run of a crashQuestion.
+// crashRun is one run of a crashTest.
 type crashRun struct {
 	*session
 	rng   *rand.Rand
@@ -76,7 +76,7 @@ type crashRun struct {
 
 type caseKey struct {
 	image uint64
-	promises
+	guarantees
 }
 
 func (j Judge) newCrashRun(ctx context.Context) *crashRun {
@@ -84,14 +84,14 @@ func (j Judge) newCrashRun(ctx context.Context) *crashRun {
 }
 
 // ask runs the scripts and tries their images, and the images of the conversations in earlier.
-func (r *crashRun) ask(q crashQuestion, earlier ...*recordedConversation) CrashResult {
+func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResult {
 	scripts := make([]*recordedConversation, len(q.scripts))
 	var all sync.WaitGroup
 	for i, script := range q.scripts {
 		all.Go(func() { scripts[i] = r.converse(crashCase{}, script) })
 	}
 	all.Wait()
-	if slices.ContainsFunc(scripts, r.endsQuestion) {
+	if slices.ContainsFunc(scripts, r.endsTest) {
 		return r.CrashResult
 	}
 
@@ -122,8 +122,8 @@ func (r *crashRun) converse(from crashCase, script func(*recordedConversation)) 
 	return c
 }
 
-// endsQuestion reports whether c has gone wrong and, if so, makes that the result.
-func (r *crashRun) endsQuestion(c *recordedConversation) bool {
+// endsTest reports whether c has gone wrong and, if so, makes that the result.
+func (r *crashRun) endsTest(c *recordedConversation) bool {
 	if c.verdict == Kept {
 		return false
 	}
@@ -137,7 +137,7 @@ func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int)
 	var found []crashCase
 	for _, c := range conversations {
 		for _, one := range c.cases(r.rng) {
-			if key := (caseKey{one.last().Hash(), one.promises}); !r.known[key] {
+			if key := (caseKey{one.last().Hash(), one.guarantees}); !r.known[key] {
 				r.known[key] = true
 				found = append(found, one)
 			}
@@ -183,7 +183,7 @@ func (r *crashRun) tryCases(cases []crashCase, script func(*recordedConversation
 			held[i] = r.converse(cases[i], script)
 		}
 		r.Tried++
-		if r.endsQuestion(held[i]) {
+		if r.endsTest(held[i]) {
 			return nil, false
 		}
 	}
@@ -228,11 +228,11 @@ type recordedConversation struct {
 	recordingErr            error
 }
 
-// claim says what a node has promised, and what it is doing, from one moment of its recording on.
+// claim says what a node has guaranteed, and what it is doing, from one moment of its recording on.
 type claim struct {
-	promises
+	guarantees
 	since     int
-	answers   int // how many answers the promises rest on
+	answers   int // how many answers the guarantees rest on
 	operation string
 }
 

@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
-// This file has the scripts for a node of three, and holds such a node to its promises after a power failure.
+// This file has the scripts for a node of three, and holds such a node to its guarantees after a power failure.
 
 // AskCrashPoints lets the power of a node of three fail between any two of its calls to the disk. NewNode must
 // return a RecordedNode. The error is a ForeignProtocolError.
@@ -22,12 +22,12 @@ func (j Judge) AskCrashPoints(ctx context.Context) (CrashResult, error) {
 
 	var log *leaderLog
 	leader := r.converse(crashCase{}, func(c *recordedConversation) { log = c.collectLog() })
-	if r.endsQuestion(leader) {
+	if r.endsTest(leader) {
 		return r.CrashResult, nil
 	}
 	r.ownEntries, r.ownSnapshots = log.entryBodies, log.snapshotBodies
 
-	q := crashQuestion{scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover, maxImages: 80, maxRecoveryImages: 12}
+	q := crashTest{scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover, maxImages: 80, maxRecoveryImages: 12}
 	if len(log.snapshots) > 0 {
 		q.scripts = append(q.scripts, log.installAndCompact)
 	} else if j.Stage >= 6 {
@@ -36,8 +36,8 @@ func (j Judge) AskCrashPoints(ctx context.Context) (CrashResult, error) {
 	return r.ask(q, leader), nil
 }
 
-// promises is what a node has said, and what it has been offered but has not answered yet.
-type promises struct {
+// guarantees is what a node has said, and what it has been offered but has not answered yet.
+type guarantees struct {
 	term, offeredTerm int
 	vote              vote
 
@@ -203,7 +203,7 @@ func (c *recordedConversation) awaitIdleDisk() {
 	})
 }
 
-// recover holds a node that is started on an image to its promises. Then it gets the rest of the log, loses
+// recover holds a node that is started on an image to its guarantees. Then it gets the rest of the log, loses
 // its power once more, and must end up with the leader's store.
 func (l *leaderLog) recover(c *recordedConversation) {
 	c.startRecorded(c.startAsFollower)
@@ -258,7 +258,7 @@ func (c *recordedConversation) requireTermAndVote() (term int) {
 	return term
 }
 
-// requireLog returns the last entry that the node is seen to have, of those that it has promised or was offered.
+// requireLog returns the last entry that the node is seen to have, of those that it has guaranteed or was offered.
 func (l *leaderLog) requireLog(c *recordedConversation) raftwatch.Position {
 	has := func(entry raftwatch.Position) bool {
 		l.giveLogs(c, entry)

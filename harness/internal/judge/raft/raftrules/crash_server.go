@@ -11,7 +11,7 @@ import (
 
 // AskServerCrashPoints is like AskCrashPoints, for a store without peers.
 func (j Judge) AskServerCrashPoints(ctx context.Context) CrashResult {
-	q := crashQuestion{scripts: []func(*recordedConversation){writeToServer}, recover: recoverServer, maxImages: 18, maxRecoveryImages: 6}
+	q := crashTest{scripts: []func(*recordedConversation){writeToServer}, recover: recoverServer, maxImages: 18, maxRecoveryImages: 6}
 	return j.newCrashRun(ctx).ask(q)
 }
 

@@ -401,7 +401,7 @@ func TestNodesAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
 	assert.False(t, a.admitsAfter(0))
 }
 
-func TestALongQuestionReportsItsProgress(t *testing.T) {
+func TestALongTestReportsItsProgress(t *testing.T) {
 	t.Parallel()
 	inSession(t, 5, unchanged, func(t *testing.T, s *session) {
 		var reports [][2]int

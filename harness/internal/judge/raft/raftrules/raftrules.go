@@ -29,7 +29,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
-// Name is the name of the question, and of its checker. It is also the kind of event that holds the
+// Name is the name of the test, and of its checker. It is also the kind of event that holds the
 // line for one rule.
 const Name = "rules"
 

@@ -12,38 +12,38 @@ import (
 
 var shards = mutant.Subject{Part: part.Shards}
 
-func TestTheLikelyQuestionsExist(t *testing.T) {
+func TestTheLikelyTestsExist(t *testing.T) {
 	stage, err := mutant.Original("../../../..")
 	require.NoError(t, err)
-	for file, names := range likelyQuestions {
+	for file, names := range likelyTests {
 		assert.Contains(t, stage, file)
 		for _, name := range names {
-			assert.True(t, isQuestion(mutant.Subject{}, name), name)
+			assert.True(t, isTest(mutant.Subject{}, name), name)
 		}
 	}
 }
 
 func TestAFullRunOfAPartAsksAllItsPieces(t *testing.T) {
 	for _, subject := range mutant.Parts() {
-		require.NotEmpty(t, partQuestions(subject), subject)
+		require.NotEmpty(t, partTests(subject), subject)
 	}
-	assert.Equal(t, []string{"-part", "shards", "-scenario", "1-10"}, questionFlags(shards, allQuestions))
-	assert.Equal(t, []string{"-part", "shards", "-scenario", "moves"}, questionFlags(shards, "moves"))
-	assert.Equal(t, []string{"-step", "8", "-scenario", ""}, questionFlags(mutant.Subject{}, allQuestions))
+	assert.Equal(t, []string{"-part", "shards", "-scenario", "1-10"}, testFlags(shards, allTests))
+	assert.Equal(t, []string{"-part", "shards", "-scenario", "moves"}, testFlags(shards, "moves"))
+	assert.Equal(t, []string{"-step", "8", "-scenario", ""}, testFlags(mutant.Subject{}, allTests))
 }
 
-func TestAMutantFirstGetsTheQuestionsThatFoundItsNeighbours(t *testing.T) {
+func TestAMutantFirstGetsTheTestsThatFoundItsNeighbours(t *testing.T) {
 	m := mutant.Mutant{Name: "session.go f: a -> b", File: "session.go"}
-	unordered := singleQuestions(shards, m, nil)
+	unordered := singleTests(shards, m, nil)
 	assert.Equal(t, "wrong-group", unordered[0])
-	assert.Equal(t, []string{"hello", "lost-reply"}, unordered[len(partQuestions(shards)):])
+	assert.Equal(t, []string{"hello", "lost-reply"}, unordered[len(partTests(shards)):])
 
-	ordered := singleQuestions(shards, m, map[string]string{
+	ordered := singleTests(shards, m, map[string]string{
 		m.Name:                 "hello",
 		"session.go f: c -> d": "moves",
 		"session.go g: a -> b": "bad-steps",
 		"session.go g: c -> d": "bad-steps",
-		"session.go g: e -> f": "a question that is gone",
+		"session.go g: e -> f": "a test that is gone",
 		"store.go f: a -> b":   "one-move",
 	})
 	assert.Equal(t, []string{"hello", "moves", "bad-steps", "step-lost"}, ordered[:4])

@@ -21,15 +21,15 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-// redCase is a wrong store that a question must fail.
+// redCase is a wrong store that a test must fail.
 type redCase struct {
-	question string
+	test     string
 	builtOn  string   // the argument of wrongStore
-	mistakes string   // the store's arguments; "" if stage 08 itself fails the question
+	mistakes string   // the store's arguments; "" if stage 08 itself fails the test
 	want     []string // the objections that must be raised; each is a checker, a colon, and perhaps words of its reason
 }
 
-// redCases holds at least one case for each question but the scripts, whose cases are in mistakes.Tables.
+// redCases holds at least one case for each test but the scripts, whose cases are in mistakes.Tables.
 // The first group waits for a timeout, and is the slowest.
 var redCases = []redCase{
 	{"lonely-leader", challenge.PreVote, "heartbeats-after-stepping-down", []string{"challenge: can be heard but hears no reply"}},
@@ -88,10 +88,10 @@ var redCases = []redCase{
 	{"sync-first", noChallenge, "follower-does-not-sync never-compacts", []string{"durability:"}},
 }
 
-// needPowerCuts lists the questions whose cases need a machine that can watch a program's syncs.
+// needPowerCuts lists the tests whose cases need a machine that can watch a program's syncs.
 var needPowerCuts = []string{"on-the-disk", "on-the-disks", "crash-point", "crash-points", "cheap-reads", "shared-syncs", "sync-first"}
 
-// everyChoice returns each way to choose questions with flags.
+// everyChoice returns each way to choose tests with flags.
 func everyChoice() []options {
 	all := []options{{step: 5}, {step: stages.Last}} // rules is cheapest at stage 05
 	for step := 1; step < stages.Last; step++ {
@@ -106,47 +106,47 @@ func everyChoice() []options {
 	return append(all, options{}, options{cluster: true})
 }
 
-// findQuestion returns a question, and the flags that choose it. It prefers the form that stage 08 is asked.
-func findQuestion(t *testing.T, name string) (q question, flags []string) {
+// findTest returns a test, and the flags that choose it. It prefers the form that stage 08 is asked.
+func findTest(t *testing.T, name string) (q placedTest, flags []string) {
 	choices := everyChoice()
 	if name != raftrules.Name {
 		choices = choices[1:]
 	}
 	for _, o := range choices {
-		if o.onlyScenario = name; o.questions() != nil {
-			return o.questions()[0], append(o.questionFlags(), "-scenario", name)
+		if o.onlyScenario = name; o.tests() != nil {
+			return o.tests()[0], append(o.testFlags(), "-scenario", name)
 		}
 	}
-	require.FailNow(t, "there is no question "+name)
+	require.FailNow(t, "there is no test "+name)
 	return q, nil
 }
 
-func TestEveryQuestionHasARedCase(t *testing.T) {
+func TestEveryTestHasARedCase(t *testing.T) {
 	for _, o := range everyChoice() {
-		for _, q := range o.questions() {
+		for _, q := range o.tests() {
 			if q.Traits.IsScript {
 				assert.NotEmpty(t, bugsOf(q.Name, o.part, o.challenge), "add a bug for %s to mistakes.Tables", q.Name)
 				continue
 			}
-			assert.True(t, slices.ContainsFunc(redCases, func(c redCase) bool { return c.question == q.Name }), "add a wrong store for %s to redCases", q.Name)
+			assert.True(t, slices.ContainsFunc(redCases, func(c redCase) bool { return c.test == q.Name }), "add a wrong store for %s to redCases", q.Name)
 		}
 	}
 }
 
-func TestEveryQuestionFailsAWrongStore(t *testing.T) {
+func TestEveryTestFailsAWrongStore(t *testing.T) {
 	for _, c := range redCases {
-		t.Run(strings.TrimSpace(c.question+" "+c.mistakes), c.run)
+		t.Run(strings.TrimSpace(c.test+" "+c.mistakes), c.run)
 	}
 }
 
 func (c redCase) run(t *testing.T) {
-	if q, _ := findQuestion(t, c.question); !q.Traits.RunsAlone {
+	if q, _ := findTest(t, c.test); !q.Traits.RunsAlone {
 		t.Parallel()
 	}
-	if slices.Contains(needPowerCuts, c.question) {
+	if slices.Contains(needPowerCuts, c.test) {
 		needSight(t, sight.Power)
 	}
-	q, flags := findQuestion(t, c.question)
+	q, flags := findTest(t, c.test)
 	if q.isChallenge() {
 		flags = append(flags, "-beside", referenceFor(t, q))
 	}
@@ -166,7 +166,7 @@ func (c redCase) run(t *testing.T) {
 
 // referenceFor returns the program that a challenge compares the wrong store with. On a busy machine, stage
 // 08 may be as slow as any wrong store, so lone-client gets one that does no work.
-func referenceFor(t *testing.T, q question) string {
+func referenceFor(t *testing.T, q placedTest) string {
 	if q.Name != "lone-client" {
 		return newStage(t, mistake{Stage: 8}).build(t)
 	}
@@ -177,7 +177,7 @@ func referenceFor(t *testing.T, q question) string {
 
 // ask runs try until the checkers object, at most three times. A stray election or a slow client can make
 // a fault miss its moment. A check that is broken misses the mistake every time.
-func (c redCase) ask(t *testing.T, q question, args []string) (status int, said string, h history.History) {
+func (c redCase) ask(t *testing.T, q placedTest, args []string) (status int, said string, h history.History) {
 	const attempts = 3
 	for range attempts {
 		dir := t.TempDir()
@@ -192,7 +192,7 @@ func (c redCase) ask(t *testing.T, q question, args []string) (status int, said 
 }
 
 // missing returns the objections that c wants, and that q's checkers do not raise against h.
-func (c redCase) missing(q question, h history.History) (all []string) {
+func (c redCase) missing(q placedTest, h history.History) (all []string) {
 	raised := objections(q, h)
 	for _, want := range c.want {
 		checker, words, _ := strings.Cut(want, ":")
@@ -205,7 +205,7 @@ func (c redCase) missing(q question, h history.History) (all []string) {
 
 // objections returns, for each of q's checkers that finds a violation in h, everything that it objects to.
 // It does not accept a busy machine as an excuse for a late answer.
-func objections(q question, h history.History) map[string][]string {
+func objections(q placedTest, h history.History) map[string][]string {
 	h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return e.Kind == history.HeldUp })
 	all := map[string][]string{}
 	for _, f := range q.Judge(&h) {
@@ -221,7 +221,7 @@ func objections(q question, h history.History) map[string][]string {
 	return all
 }
 
-// faultCount says how much a question does to a right store.
+// faultCount says how much a test does to a right store.
 type faultCount struct {
 	starts    int // of the server, or of any node
 	kills     int // of a node; the history does not record those of a single server
@@ -229,7 +229,7 @@ type faultCount struct {
 	announced int // all other events of the kind history.Fault
 }
 
-// leastFaults holds what each question of stage 08 must at least do. A right store passes a question that
+// leastFaults holds what each test of stage 08 must at least do. A right store passes a test that
 // has lost one of its faults, and a wrong store may fail it because of another.
 var leastFaults = map[string]faultCount{
 	"lost-reply":              {1, 0, 0, 6},

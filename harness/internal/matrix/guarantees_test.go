@@ -18,18 +18,18 @@ import (
 )
 
 var (
-	promiseRow = regexp.MustCompile(`(?m)^\| (.+) \| (.+) \|$`)
-	quotedName = regexp.MustCompile("`([^`]+)`")
-	testName   = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)\w+)\(`)
-	flagName   = regexp.MustCompile(`(?m)^  (-[\w-]+)`)
+	guaranteeRow = regexp.MustCompile(`(?m)^\| (.+) \| (.+) \|$`)
+	quotedName   = regexp.MustCompile("`([^`]+)`")
+	testName     = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)\w+)\(`)
+	flagName     = regexp.MustCompile(`(?m)^  (-[\w-]+)`)
 )
 
-// promises returns the root of the repository, and the sections of promises.md: one for each step.
-func promises(t *testing.T) (root string, sections []string) {
+// guarantees returns the root of the repository, and the sections of guarantees.md: one for each step.
+func guarantees(t *testing.T) (root string, sections []string) {
 	t.Helper()
 	root, err := real.Root(".")
 	require.NoError(t, err)
-	text, err := os.ReadFile(filepath.Join(root, "harness", "promises.md"))
+	text, err := os.ReadFile(filepath.Join(root, "harness", "guarantees.md"))
 	require.NoError(t, err)
 	sections = strings.Split(string(text), "\n## ")[1:]
 	require.Len(t, sections, 8)
@@ -61,22 +61,22 @@ func checkers(t *testing.T, root string) map[string]bool {
 	return known
 }
 
-func TestEveryPromiseNamesACellOrATestThatExists(t *testing.T) {
-	root, sections := promises(t)
+func TestEveryGuaranteeNamesACellOrATestThatExists(t *testing.T) {
+	root, sections := guarantees(t)
 	known := checkers(t, root)
 	for _, section := range sections {
-		for _, row := range promiseRow.FindAllStringSubmatch(section, -1)[1:] { // the first is the heading
+		for _, row := range guaranteeRow.FindAllStringSubmatch(section, -1)[1:] { // the first is the heading
 			names := quotedName.FindAllStringSubmatch(row[2], -1)
 			assert.NotEmpty(t, names, "nothing checks that %s", row[1])
 			for _, name := range names {
-				assert.True(t, known[name[1]], "harness/promises.md names %s, which is neither a cell nor a test", name[1])
+				assert.True(t, known[name[1]], "harness/guarantees.md names %s, which is neither a cell nor a test", name[1])
 			}
 		}
 	}
 }
 
-func TestEveryFlagOfAStepIsAmongThePromises(t *testing.T) {
-	root, sections := promises(t)
+func TestEveryFlagOfAStepIsAmongTheGuarantees(t *testing.T) {
+	root, sections := guarantees(t)
 	var steps []string
 	for _, section := range sections {
 		name, _, _ := strings.Cut(section, "\n")
@@ -95,7 +95,7 @@ func TestEveryFlagOfAStepIsAmongThePromises(t *testing.T) {
 		flags := flagName.FindAllStringSubmatch(string(help), -1)
 		require.True(t, i == 0 || len(flags) > 0, "the help of %s lists no flags", steps[i])
 		for _, flag := range flags {
-			assert.True(t, slices.Contains(named, flag[1]), "%s has the flag %s: add its promise to harness/promises.md", steps[i], flag[1])
+			assert.True(t, slices.Contains(named, flag[1]), "%s has the flag %s: add its guarantee to harness/guarantees.md", steps[i], flag[1])
 		}
 	}
 }
