@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/report"
+	"zeyrho/harness/internal/ink"
 )
 
 // The verdicts on an answer. They are also the words in the CSV.
@@ -126,14 +126,14 @@ func (m markedSheet) print(w io.Writer) {
 	}
 	fmt.Fprintln(w, describe.Printable(fmt.Sprintf("%s: chapter %s, seed %s: %d of %d right", m.file, m.chapter.name, m.seed, m.points(), len(m.answers))))
 	for i, a := range m.answers {
-		look, sign := report.Inconclusive, "?"
+		look, sign := ink.Undecided, "?"
 		switch a.verdict {
 		case right:
-			look, sign = report.Good, "✓"
+			look, sign = ink.Kept, "✓"
 		case wrong:
-			look, sign = report.Planned, "✗"
+			look, sign = ink.Broken, "✗"
 		}
-		fmt.Fprintln(w, report.Paint(look, fmt.Sprintf("   %s %d. %s", sign, i+1, m.chapter.problems[i].title)))
+		fmt.Fprintln(w, look.On(fmt.Sprintf("   %s %d. %s", sign, i+1, m.chapter.problems[i].title)))
 		if a.advice != "" {
 			fmt.Fprintln(w, "        "+strings.Join(describe.Wrap(a.verdict+": "+a.advice, sheetWidth-8), "\n        "))
 		}
