@@ -15,7 +15,7 @@ jobs:
         run: # TestTheWeeklyRunHasEveryColumn reads this list
           - make test
           - make check
-          - make mutants
+          - .ci/run teeth
           - go run ./harness matrix -full -steps 1-4
           - go run ./harness matrix -full -steps 5
           - go run ./harness matrix -full -steps 6

@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        part: [test, newest, check, languages, matrix] # the parts of .ci/run
+        part: [test, lint, house, judge, readme, matrix, newest, race, pages, exercises, simulator, download, languages] # .ci/run all
     name: ${{ matrix.part }} (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: '1.26' # the version of go.mod; .ci/run adds the newest
-      - uses: actions/setup-python@v6 # for make languages: the oldest versions that the stores support
+      - uses: actions/setup-python@v6 # for the parts lint and languages: the oldest versions that the stores support
         with:
           python-version: '3.11'
       - uses: actions/setup-node@v6

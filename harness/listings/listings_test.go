@@ -16,7 +16,11 @@ import (
 func TestTheDocumentsTellTheTruth(t *testing.T) {
 	const root = "../.."
 	lookAtSources(t, root)
-	c, err := check(t.Context(), root, false, !testing.Short(), nil)
+	d := fullDepth
+	if testing.Short() {
+		d = usualDepth
+	}
+	c, err := check(t.Context(), root, false, d, nil)
 	require.NoError(t, err)
 	for why, n := range c.left {
 		t.Run("left out", func(t *testing.T) { t.Skipf("%d blocks are left out, because %s", n, why) })
@@ -98,6 +102,11 @@ func (t *T[K]) M() int {
 // the checker and the page as it is afterwards.
 func checkSmall(t *testing.T, refresh bool, text string, more ...string) (*checker, string) {
 	t.Helper()
+	return checkSmallTo(t, usualDepth, refresh, text, more...)
+}
+
+func checkSmallTo(t *testing.T, d depth, refresh bool, text string, more ...string) (*checker, string) {
+	t.Helper()
 	root := t.TempDir()
 	write := func(name, text string) {
 		file := filepath.Join(root, name)
@@ -111,7 +120,7 @@ func checkSmall(t *testing.T, refresh bool, text string, more ...string) (*check
 		write(more[i], more[i+1])
 	}
 	write("docs/index.md", strings.ReplaceAll(text, "´", "`"))
-	c, err := check(t.Context(), root, refresh, false, nil)
+	c, err := check(t.Context(), root, refresh, d, nil)
 	require.NoError(t, err)
 	after, err := os.ReadFile(filepath.Join(root, "docs/index.md"))
 	require.NoError(t, err)
@@ -149,6 +158,14 @@ func TestWhatIsTrueIsLeftAlone(t *testing.T) {
 	c, after := checkSmall(t, true, text)
 	assert.Empty(t, c.changed)
 	assert.Equal(t, text, after)
+}
+
+func TestQuotesAreCheckedWithoutRunningAnything(t *testing.T) {
+	const oldOutput, oldListing = "<!-- run: echo b -->\n´´´text\na\n´´´\n", "<!-- code: steps/01-echo/kv/kv.go T -->\n´´´go\n´´´\n"
+	c, _ := checkSmallTo(t, quotesDepth, false, oldOutput+oldListing+"[a](b.md)\n")
+	require.Len(t, c.findings, 2)
+	assert.Contains(t, c.findings[0], "code: steps/01-echo/kv/kv.go T")
+	assert.Contains(t, c.findings[1], "dead link")
 }
 
 func TestWhatIsFalseIsReported(t *testing.T) {

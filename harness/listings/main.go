@@ -56,6 +56,7 @@ import (
 func main() {
 	refresh := flag.Bool("refresh", false, "rewrite the blocks that differ, instead of complaining")
 	full := flag.Bool("full", false, "also check the blocks in which the harness runs something, which takes minutes")
+	quotes := flag.Bool("quotes", false, "check only quoted code and links, which takes seconds")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(), "usage: go run ./harness/listings [flags] [PAGE.md ...]\n\nChecks that listings, outputs and links in the documents are true.\nWithout pages it checks all. See go doc ./harness/listings.")
 		flag.PrintDefaults()
@@ -63,7 +64,13 @@ func main() {
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	c, err := check(ctx, ".", *refresh, *full, flag.Args())
+	d := usualDepth
+	if *full {
+		d = fullDepth
+	} else if *quotes {
+		d = quotesDepth
+	}
+	c, err := check(ctx, ".", *refresh, d, flag.Args())
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "listings:", err)
 		os.Exit(2)

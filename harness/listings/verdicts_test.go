@@ -11,46 +11,42 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/scenario"
+	judged "zeyrho/harness/internal/judge/stages"
 )
 
 // verdictLine matches a line in which try gives a verdict, also in a quotation. Its groups are the
-// scenario's name and its test.
+// test's name and its sentence.
 var verdictLine = regexp.MustCompile(`^[\s>]*[✓✗?] (?:\d+ )?([a-z0-9-]+): (.*\S)`)
 
-// asked holds, for each scenario's name, every wording of its test.
-type asked map[string][]string
+// sentences holds, for each test's name, every wording of its sentence.
+type sentences map[string][]string
 
-// askedByTry returns the tests of all levels, stages, parts and challenges.
-func askedByTry() asked {
-	levels := slices.Concat(scenario.Levels(false), scenario.Levels(true), scenario.Parts(), scenario.Challenges(), scenario.AnyRaft())
-	for n := 1; n <= scenario.LastChapter; n++ {
-		promises, next := scenario.Chapters(n)
-		levels = append(levels, promises...)
-		levels = append(levels, scenario.Level{Scenarios: next})
+// sentencesOfTheJudge returns those of all levels, stages, parts and challenges.
+func sentencesOfTheJudge() sentences {
+	tests := judged.All()
+	for _, level := range judged.AnyRaft() {
+		tests = append(tests, level.Tests...)
 	}
-	all := asked{}
-	for _, level := range levels {
-		for _, s := range level.Scenarios {
-			if !slices.Contains(all[s.Name], s.Test) {
-				all[s.Name] = append(all[s.Name], s.Test)
-			}
+	all := sentences{}
+	for _, test := range tests {
+		if !slices.Contains(all[test.Name], test.Asks) {
+			all[test.Name] = append(all[test.Name], test.Asks)
 		}
 	}
 	return all
 }
 
-// allows reports whether line is anything but a verdict on a test that is not asked. A page may
-// cut a test short with “…”.
-func (a asked) allows(line string) bool {
+// allows reports whether line is anything but a verdict on a test that does not exist. A page may
+// cut a sentence short with “…”.
+func (a sentences) allows(line string) bool {
 	m := verdictLine.FindStringSubmatch(line)
 	if m == nil {
 		return true
 	}
 	name, shown := m[1], m[2]
 	beginning, cut := strings.CutSuffix(shown, "…")
-	return slices.ContainsFunc(a[name], func(test string) bool {
-		return test == shown || cut && strings.HasPrefix(test, strings.TrimSpace(beginning))
+	return slices.ContainsFunc(a[name], func(asks string) bool {
+		return asks == shown || cut && strings.HasPrefix(asks, strings.TrimSpace(beginning))
 	})
 }
 
@@ -58,7 +54,7 @@ func (a asked) allows(line string) bool {
 // every line, whatever block it is in.
 func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 	const root = "../.."
-	tests := askedByTry()
+	tests := sentencesOfTheJudge()
 	paths, err := pages(root)
 	require.NoError(t, err)
 	verdicts := 0
@@ -80,7 +76,7 @@ func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 }
 
 func TestATestThatDoesNotExistIsNoticed(t *testing.T) {
-	tests := asked{"kill": {"Is it still there?"}, "split": {"Is it one store?"}}
+	tests := sentences{"kill": {"Is it still there?"}, "split": {"Is it one store?"}}
 	for line, want := range map[string]bool{
 		"   ✓ kill: Is it still there?":  true,
 		"   ✗ kill: Is it …":             true,

@@ -1,7 +1,7 @@
 #!/bin/sh
-# usage: check.sh
-# Runs what test.sh leaves to contributors: the linters, the race detector, and the tests of the
-# documents, the archives, the exercises and the command line.
+# usage: [PARTS='lint house'] check.sh
+# Runs what test.sh leaves to contributors: the linters, the race detector, and the tests of the judge, the
+# documents, the archives, the exercises and the command line. .ci/run sorts these parts into tiers.
 # A check that passes says so in one line. A check that fails shows what it found, and the
 # others still run.
 set -eu
@@ -10,34 +10,71 @@ here=$(dirname "$0")
 . "$here/checklist.sh"
 . "$here/gotest.sh"
 
+usual='lint house judge readme race pages exercises simulator download'
+parts=${PARTS:-$usual}
+unset PARTS # our own tests type make too
+
+# This package's tests run the judge, whose verdicts need a machine that is not busy. So they run alone.
+judge=zeyrho/harness/internal/judge
+
+lint() {
+	formatted .
+	check vet '' both go vet ./...
+	check 'vet driver' '' sh -c 'go vet -tags early ./harness/driver && go vet -tags simulated ./harness/driver'
+	check modules 'Run go mod tidy, here and in exercises/real-systems.' both cached env GOFLAGS=-mod=mod go mod tidy -diff
+	check staticcheck '' both linter staticcheck ./...
+	check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_status ./...
+}
+
+run_with_one_alone() { # FLAG, PACKAGES, THE ONE
+	run "$1" "$(echo "$2" | grep -vx "$3")"
+	run "$1" "$3"
+}
+
+# Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
+# that a test was skipped because its verdict is a ?.
+real_systems() {
+	listen go test -C exercises/real-systems -vet off -count 1 -v . || failed=1
+	echo "$found" | grep -Ev '^(=== RUN|--- PASS|PASS$)'
+}
+
+run_part() {
+	case $1 in
+	lint) lint ;;
+	house)
+		run '' "$(packages_of house)"
+		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
+		;;
+	judge) run_with_one_alone '' "$(packages_of judge)" $judge ;;
+	readme) # one of its commands is make test, which is a part of its own
+		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/readme -type -tested
+		;;
+	race)
+		find_race
+		run_with_one_alone "$race" "$(with_race "$(tested .)")" $judge
+		;;
+	pages) run_with_one_alone '' "$(packages_of pages)" zeyrho/harness/listings ;; # its blocks run the judge too
+	exercises)
+		run '' "$(packages_of exercises)"
+		real_systems
+		;;
+	simulator | download) run '' "$(packages_of "$1")" ;;
+	mistakes) # FULL=1 includes these in the part judge
+		go test -vet off -count 1 -timeout 4h -run '^TestTeeth' $judge || failed=1
+		;;
+	*)
+		echo "There is no part '$1'. The parts are: $usual mistakes" >&2
+		exit 2
+		;;
+	esac
+}
+
 exercise=$(git branch --show-current 2>/dev/null | sed -n 's|^exercise/||p')
 if [ -n "$exercise" ]; then
 	echo "You are in exercise $exercise: the tests that compare documents and bugs with the sources fail until you run make leave."
 fi
 
-formatted .
-check vet '' both go vet ./...
-check 'vet driver' '' sh -c 'go vet -tags early ./harness/driver && go vet -tags simulated ./harness/driver'
-check modules 'Run go mod tidy, here and in exercises/real-systems.' both cached env GOFLAGS=-mod=mod go mod tidy -diff
-check staticcheck '' both linter staticcheck ./...
-check revive '' both linter revive -config "$scripts/revive.toml" -set_exit_status ./...
-
-packages=$(tested .)
-find_race
-# These two run the judge. Its verdicts need a machine that is not busy, so each runs alone.
-listings=zeyrho/harness/listings
-judge=zeyrho/harness/internal/judge
-run '' "$(without_race "$packages" | grep -E "$contributors" | grep -vx $listings)"
-run '' $listings
-run "$race" "$(with_race "$packages" | grep -vx $judge)"
-run "$race" $judge
-
-# The README's commands run the judge too. One of them is make test, which has its own place.
-check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/readme -type -tested
-
-# Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
-# that a test was skipped because its verdict is a ?.
-listen go test -C exercises/real-systems -vet off -count 1 -v . || failed=1
-echo "$found" | grep -Ev '^(=== RUN|--- PASS|PASS$)'
-
+for part in $parts; do
+	run_part "$part"
+done
 finish

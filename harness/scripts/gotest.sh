@@ -1,9 +1,19 @@
 # shellcheck shell=sh disable=SC2034 # the scripts that read this file use its variables
 # Read by test.sh and check.sh, after checklist.sh: how go test is run, and on which packages.
 
-# The packages whose tests belong to make check. They look at the repository and its documents,
-# build programs and run them, or search for a long time. Every other package belongs to make test.
-contributors='^zeyrho/(exercises|harness/(bench|exercise|house|internal/cli|internal/pictures|internal/readme|internal/judge|listings|search|simulate|site|zeyrho|zoo))(/|$)'
+# part_of PACKAGE prints the part of .ci/run that tests a package. That follows from its folder, so a new package
+# is never left out.
+part_of() {
+	case ${1#zeyrho/}/ in
+	harness/judge/* | harness/internal/judge/* | harness/internal/mistakes/*) echo judge ;;
+	harness/simulate/* | harness/internal/simulator/*) echo simulator ;;
+	harness/house/* | harness/internal/readme/*) echo house ;;
+	harness/listings/* | harness/site/* | harness/internal/pictures/* | harness/bench/*) echo pages ;;
+	exercises/* | harness/exercise/* | harness/zoo/* | harness/search/*) echo exercises ;;
+	harness/zeyrho/* | harness/internal/cli/*) echo download ;;
+	*) echo test ;;
+	esac
+}
 
 # Slow tests are left out (in Go: testing.Short) unless FULL is set.
 short=-short
@@ -27,6 +37,9 @@ trap 'rmdir "$TMPDIR" 2>/dev/null || true' EXIT # others may be at work in it
 # tested DIR lists the packages below a directory that have tests. The others would only make noise.
 tested() { go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "./$1/..."; }
 
+# packages_of PART lists the packages that a part tests.
+packages_of() { for package in $(tested .); do [ "$(part_of "$package")" != "$1" ] || echo "$package"; done; }
+
 run() { # FLAG, PACKAGES: tests them, if there are any
 	# shellcheck disable=SC2086 # the lists are meant to be split
 	[ -z "$2" ] || go test -vet off -timeout $timeout $short $1 $2 || failed=1
@@ -36,12 +49,13 @@ run() { # FLAG, PACKAGES: tests them, if there are any
 gets_race() {
 	case $1 in
 	# Simulated code has no goroutines, so the detector only slows it down.
-	*/crash | */page | */plot | */search | */sim | */simulate | */wasm) false ;;
+	*/crash | */page | */plot | */search | */sim | */simulate | */simulator) false ;;
 	*/replication | */catchup | */election | */controlplane) false ;;
 	# These get ten times slower, because they copy a lot of data or check the types of programs.
 	*/journal | */node | */snapshot | */tree | */mutant) [ -z "$short" ] ;;
-	# The judge.
-	zeyrho/harness/internal/judge* | zeyrho/harness/internal/power | zeyrho/harness/internal/mistakes* | zeyrho/harness/internal/rig | zeyrho/harness/real) true ;;
+	# The judge, and what it runs on.
+	*/internal/judge | */internal/judge/* | */mistakes | */mistakes/*) true ;;
+	*/rig | */curl | */power | */printed | */ports | */excerpt | */matrix | */scenario | */real) true ;;
 	zeyrho/harness*) [ -z "$short" ] ;;
 	*) true ;;
 	esac

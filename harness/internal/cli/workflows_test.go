@@ -34,14 +34,32 @@ func TestTheWorkflowsRunTheOldestGoAndTheNewest(t *testing.T) {
 	require.NotNil(t, oldest)
 	assert.Contains(t, readFromRoot(t, ".github/workflows/full.yml"), "go: ['"+oldest[1]+"', stable]")
 	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "go-version: '"+oldest[1]+"'")
-	assert.Contains(t, readFromRoot(t, ".ci/run"), " GOTOOLCHAIN=$newest make test ")
-	assert.Contains(t, readFromRoot(t, ".ci/run"), " GOTOOLCHAIN=$newest make check ")
+	assert.Contains(t, readFromRoot(t, ".ci/run"), " GOTOOLCHAIN=$newest make test check ")
 }
 
 func TestEachPartOfTheChecksHasAJob(t *testing.T) {
-	parts := regexp.MustCompile(`(?m)^parts='(.*)'$`).FindStringSubmatch(readFromRoot(t, ".ci/run"))
-	require.NotNil(t, parts)
-	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "part: ["+strings.ReplaceAll(parts[1], " ", ", ")+"]")
+	parts := append(listIn(t, ".ci/run", "change"), listIn(t, ".ci/run", "slower")...)
+	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "part: ["+strings.Join(parts, ", ")+"]")
+	assert.Contains(t, readFromRoot(t, ".github/workflows/full.yml"), "- .ci/run teeth\n")
+}
+
+func TestNoPackageOrCheckIsLeftOutOfTheTiers(t *testing.T) {
+	tiers := append(listIn(t, ".ci/run", "change"), listIn(t, ".ci/run", "slower")...)
+	checks := listIn(t, "harness/scripts/check.sh", "usual")
+	assert.Subset(t, tiers, checks)
+
+	partsOfPackages := regexp.MustCompile(`\) echo (\w+) ;;`).FindAllStringSubmatch(readFromRoot(t, "harness/scripts/gotest.sh"), -1)
+	require.NotEmpty(t, partsOfPackages)
+	for _, m := range partsOfPackages {
+		assert.Contains(t, append(checks, "test"), m[1])
+	}
+}
+
+// listIn returns the words of a variable in a script.
+func listIn(t *testing.T, script, variable string) []string {
+	m := regexp.MustCompile(`(?m)^` + variable + `='(.*)'$`).FindStringSubmatch(readFromRoot(t, script))
+	require.NotNil(t, m, "%s does not set %s", script, variable)
+	return strings.Fields(m[1])
 }
 
 func TestAReleaseTriesEveryArchiveAndCanBeRehearsed(t *testing.T) {

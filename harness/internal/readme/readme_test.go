@@ -24,7 +24,7 @@ var (
 var (
 	shBlock = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 	// setting matches the variables that would change what make does. A newcomer has none of them.
-	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|FULL|WITH_CHECK)=`)
+	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|FULL)=`)
 )
 
 // block says where a block of the README is typed, and how it must end.

@@ -1,6 +1,6 @@
 // Package guide answers: what does the judge need to know about a test, apart from how to run it?
 //
-// Each test in package scenario carries these values, so the judge never looks at a test's name.
+// Each test in package stages carries these values, so the judge never looks at a test's name.
 package guide
 
 // Hints are the usual causes of a red line in one test. Any of them may be empty. The judge
