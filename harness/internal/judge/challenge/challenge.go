@@ -1,6 +1,6 @@
 // Package challenge answers: which challenges come on top of stage 08?
 //
-// The judge's tests for each are in harness/scenario, and the simulator's scripts in ../wasm.
+// The judge's tests for each are in ../stages, and the simulator's scripts in ../../simulator.
 package challenge
 
 import (

@@ -41,30 +41,30 @@ func AnyRaft() []Level {
 }
 
 // ifMessagesReadable skips s if an earlier test has found that the store's messages cannot be read.
-func ifMessagesReadable(s Test) Test {
-	run := s.Run
-	s.Run = func(r *rig.Run) {
+func ifMessagesReadable(t Test) Test {
+	run := t.Run
+	t.Run = func(r *rig.Run) {
 		if adapterOf(r).dialect.IsForeign() {
 			skipUnreadableMessages(r)
 			return
 		}
 		run(r)
 	}
-	return s
+	return t
 }
 
 // smallHelloTest is hello without its large value, which a Raft that sends its whole tail with every
 // heartbeat may not commit in time.
 func smallHelloTest() Test {
 	const large = "/kv/large"
-	s := helloTest()
-	s.Run = func(r *rig.Run) {
+	t := helloTest()
+	t.Run = func(r *rig.Run) {
 		runProbes(r, "hello", func(g *prober) []probe {
 			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return p.Path == large })
 		})
 	}
-	s.Traits.RunsAlone = true // its requests have no session, so an election in the middle cannot be retried
-	return s
+	t.Traits.RunsAlone = true // its requests have no session, so an election in the middle cannot be retried
+	return t
 }
 
 // writesPastCut is how many writes a store gets before the judge expects it to have cut its log.
@@ -73,9 +73,9 @@ const writesPastCut = 256
 // farBehindTest is long-gone with small values and without a limit on the disk.
 func farBehindTest() Test {
 	const workers = 8
-	s := longGoneTest(replaceByElection)
-	s.Checkers = catchUpCheckers()
-	s.Run = func(r *rig.Run) {
+	t := longGoneTest(replaceByElection)
+	t.Checkers = catchUpCheckers()
+	t.Run = func(r *rig.Run) {
 		missed := watchForMessage(r.Cluster(), func(m *raftwatch.Call, _ raftwatch.Reply) bool { return m.Kind == raftwatch.InstallSnapshot })
 		catchUpAfterCut(r, replaceByElection, func() { r.Load("warm-up", workers, overwriteKeys(writesPastCut/workers, 0)) })
 		recordGapIfUnreadable(r.Cluster(), "a snapshot was sent")
@@ -83,7 +83,7 @@ func farBehindTest() Test {
 			recordGap(r, fmt.Sprintf("no snapshot was sent to a follower that had missed %d writes", writesPastCut))
 		}
 	}
-	return s
+	return t
 }
 
 // lacksSessions reports whether the store is one that may do without sessions, and does.

@@ -28,12 +28,12 @@ type probe struct {
 	expectedIfWrong func(curl.Reply) string
 }
 
-// runProbes runs one test after another, as somebody might with curl, and stops at the
-// first wrong answer. Between sets of tests it kills and restarts the store. It reports
+// runProbes sends one probe after another, as somebody might with curl, and stops at the
+// first wrong answer. Between rounds of probes it kills and restarts the store. It reports
 // whether all the answers were right.
-func runProbes(r *rig.Run, checker string, tests ...func(*prober) []probe) (ok bool) {
+func runProbes(r *rig.Run, checker string, rounds ...func(*prober) []probe) (ok bool) {
 	g := &prober{}
-	for i, some := range tests {
+	for i, some := range rounds {
 		if i > 0 {
 			r.RecordFault("store", "kill -9, and restart")
 			r.KillAndRestart()
@@ -182,17 +182,17 @@ func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) strin
 	}
 }
 
-// withProbesFirst makes a test begin with tests and end there if an answer is wrong. Between rounds
-// of tests, the store is killed and restarted.
-func withProbesFirst(checker string, s Test, tests ...func(*prober) []probe) Test {
-	run := s.Run
-	s.Checkers = guarantee.With([]check.Checker{check.Witness(checker)}, s.Checkers...)
-	s.Run = func(r *rig.Run) {
-		if runProbes(r, checker, tests...) {
+// withProbesFirst makes a test begin with probes and end there if an answer is wrong. Between their
+// rounds, the store is killed and restarted.
+func withProbesFirst(checker string, t Test, rounds ...func(*prober) []probe) Test {
+	run := t.Run
+	t.Checkers = guarantee.With([]check.Checker{check.Witness(checker)}, t.Checkers...)
+	t.Run = func(r *rig.Run) {
+		if runProbes(r, checker, rounds...) {
 			run(r)
 		}
 	}
-	return s
+	return t
 }
 
 // sessionProbes asks what happens to a request that arrives twice, or too late.

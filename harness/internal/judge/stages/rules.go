@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// conversationsTest asks about the rules of a stage.
+// conversationsTest checks the rules of a stage.
 func conversationsTest(stage int) Test {
 	return Test{
 		Name: raftrules.Name,

@@ -21,7 +21,7 @@ func Lacks(status int) bool {
 // skipped.
 const Absent = "absent"
 
-// skipUnreadableMessages skips a test that only a store with the messages of the pages can be asked.
+// skipUnreadableMessages skips a test that needs the messages of the pages.
 func skipUnreadableMessages(r *rig.Run) {
 	lacks := "messages that the harness can read"
 	if c, ok := r.OnlyCluster(); ok && tap(c) != nil && tap(c).Err() != nil {
@@ -34,9 +34,9 @@ func skipUnreadableMessages(r *rig.Run) {
 func recordGap(r *rig.Run, what string) { r.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
 
 // ifEndpointExists makes s run only if the store has something at path.
-func ifEndpointExists(path string, s Test) Test {
-	run := s.Run
-	s.Run = func(r *rig.Run) {
+func ifEndpointExists(path string, t Test) Test {
+	run := t.Run
+	t.Run = func(r *rig.Run) {
 		a := r.Curl(curl.Request{Method: http.MethodPost, Path: path, Body: "{}"}, r.TheServer().Addr)
 		if a.Response != nil && Lacks(a.StatusCode) {
 			r.Rec.Event(history.Event{Kind: Absent, Text: "POST " + path})
@@ -44,5 +44,5 @@ func ifEndpointExists(path string, s Test) Test {
 		}
 		run(r)
 	}
-	return s
+	return t
 }

@@ -35,13 +35,13 @@ func contentionTest() Test {
 // contentionWithRaceTest is contention, followed by a load that is made to find a missing lock. A worker's
 // requests pass through a shell and a proxy, and so they rarely meet inside the store.
 func contentionWithRaceTest() Test {
-	s := contentionTest()
-	s.Checkers = guarantee.With(s.Checkers, check.Witness("race"))
-	s.Run = func(r *rig.Run) {
+	t := contentionTest()
+	t.Checkers = guarantee.With(t.Checkers, check.Witness("race"))
+	t.Run = func(r *rig.Run) {
 		cases.Contended(r)
 		provokeRaces(r)
 	}
-	return s
+	return t
 }
 
 // provokeRaces sends requests straight to the store, as fast as it answers. Some clients fight over one

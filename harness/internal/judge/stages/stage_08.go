@@ -27,17 +27,17 @@ func transactionsTest() Test {
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
 // since it was read.
 func transfersAtOnceTest() Test {
-	s := fromCase(cases.MultiKey(), guide.Hints{
+	t := fromCase(cases.MultiKey(), guide.Hints{
 		ByChecker: map[string]string{
 			"bank": "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
 		},
 	})
-	s.Checkers = guarantee.With([]check.Checker{check.Witness("txn")}, s.Checkers...)
-	s.Run = func(r *rig.Run) {
+	t.Checkers = guarantee.With([]check.Checker{check.Witness("txn")}, t.Checkers...)
+	t.Run = func(r *rig.Run) {
 		cases.Transfers(r, transferInTxn)
 		r.Expect("txn", true, describe.AsGuaranteed)
 	}
-	return s
+	return t
 }
 
 func transferInTxn(w *rig.Worker, from, to string, amount int) {
