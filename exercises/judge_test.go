@@ -9,19 +9,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// greeter stands in for the judge, the simulator and stage 08. It prints the word of the desk's
-// step and the line that would start it again.
+// greeter stands in for the judge and the simulator. It prints the word of the desk's step.
 const greeter = `package main
 
 import (
 	"fmt"
-	"os"
-	"strings"
 
 	"zeyrho/steps/01-a/greet"
 )
 
-func main() { fmt.Printf("word=%s\nAgain: %s\n", greet.Word(), strings.Join(os.Args, " ")) }
+func main() { fmt.Printf("word=%s\n", greet.Word()) }
 `
 
 // newJudgesDesk returns a desk with the real Makefile and scripts, and a store in the folder mine.
@@ -35,9 +32,8 @@ func newJudgesDesk(t *testing.T) desk {
 	t.Setenv("MINE", "mine")
 	require.NoError(t, os.CopyFS("harness/scripts", os.DirFS(scripts)))
 	d.write("Makefile", makefile)
-	d.write("harness/main.go", greeter)
+	d.write("harness/judge/main.go", greeter)
 	d.write("harness/simulate/main.go", greeter)
-	d.write("solutions/from-scratch/08/main.go", greeter)
 	d.write("mine/main.go", "package main\n\nfunc main() {}\n")
 	d.run("git", "init", "-q", "-b", "trunk")
 	d.commit()
@@ -60,17 +56,25 @@ func TestAnExerciseCannotBreakTheJudges(t *testing.T) {
 
 	d.write(greet, "a slip of the pen")
 	require.Contains(t, d.run("make", "sim-4"), "word=hello\n")
+	require.Contains(t, d.run("make", "run-members"), "word=hello\n")
+}
 
-	said := d.run("make", "judge-reads", "ONLY=hello")
-	again := matches(t, `Again: (.* -challenge reads .*)`, said)[0]
-	require.Contains(t, d.run("sh", "-c", again), "word=hello\n")
-	stage08 := matches(t, `-beside (\S+)`, again)[0]
-	require.Contains(t, d.run(stage08), "word=hello\n")
+func TestAnExerciseFromBeforeTheJudgeUsesItsOwnScript(t *testing.T) {
+	d := newJudgesDesk(t)
+	const script = "harness/scripts/judge.sh"
+	present := contents(t, script)
+	require.NoError(t, os.RemoveAll("harness/judge"))
+	d.write(script, `echo "the old script judges $1"`)
+	d.commit()
+	d.do("1.1")
+
+	d.write(script, present) // the reader has merged a newer commit
+	require.Contains(t, d.run("make", "judge-3"), "the old script judges 3")
 }
 
 func TestJudgesThatCannotBeBuiltSaySo(t *testing.T) {
 	d := newJudgesDesk(t)
-	d.write("harness/main.go", "a slip of the pen")
+	d.write("harness/judge/main.go", "a slip of the pen")
 	d.write("harness/simulate/main.go", "a slip of the pen")
 	d.cannotBuild("judge-1", "The judge cannot be built from this clone")
 	d.cannotBuild("sim-4", "The simulator cannot be built from this clone")

@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2154 # the scripts that read this file set $here
-# Read by judge.sh, launch.sh and sim.sh, after mine.sh. It builds the programs that judge a reader's store.
+# Read by judge.sh, launch.sh and sim.sh. It builds the programs that judge a reader's store.
 #
 # These programs import the steps, and an exercise or a hunt breaks a step on purpose. A judge that
-# asks through a broken client would blame a store that is right. So on an exercise's branch, they
+# sends requests through a broken client would blame a store that is right. So on an exercise's branch, they
 # are built from a copy of the commit that the exercise began from.
 
 . "$here/clock.sh"
@@ -42,16 +42,38 @@ copy_base() {
 		mv "$copy" "$sources"
 }
 
+# build_quickly is go build for a reader who is waiting for a first verdict; first-verdict.sh measures that wait.
+# Nobody runs a debugger on these programs. The tests only wait for a store, so inlining gains them nothing, and
+# it is most of their time in the compiler. The checkers keep it. No flag reaches the standard library, which is
+# therefore compiled once for the judge, the store and the reader's own commands.
+build_quickly() { # FOLDER, ARGUMENTS...
+	folder=$1
+	shift
+	for tests in cases judge/stages judge/parts/... judge/raft/raftrules; do
+		set -- -gcflags "zeyrho/harness/internal/$tests=-dwarf=false -l" "$@"
+	done
+	GOGC=${GOGC:-400} go build -C "$folder" -ldflags '-s -w' -gcflags 'zeyrho/...=-dwarf=false' "$@"
+}
+
 compile() { # PACKAGE, NAME
 	if [ ! -d "$sources" ]; then
 		copy_base || return
 	fi
 	mkdir -p "$programs" &&
-		go build -C "$sources" -o "$(physical "$programs")/$2" "./$1"
+		build_quickly "$sources" -o "$(CDPATH='' cd -P "$programs" && pwd -P)/$2" "./$1"
 }
 
 build_program() { # TITLE, PACKAGE, NAME: builds $programs/NAME, or ends the script
 	clock "building $2:" compile "$2" "$3" && return
 	printf '%s\n' '' "$1 cannot be built from $origin. The lines above say why." 'This says nothing about your store.' >&2
 	exit 3 # as when the judge itself cannot work; 1 would mean a broken guarantee
+}
+
+# build_judge builds $programs/judge, or ends the script. If the exercise began before the judge was a
+# program of its own, that commit's version of this script takes over.
+build_judge() { # the script's ARGUMENTS
+	if [ -n "$base" ] && { [ -d "$sources" ] || copy_base; } && [ ! -d "$sources/harness/judge" ]; then
+		exec sh "$sources/harness/scripts/${0##*/}" "$@"
+	fi
+	build_program 'The judge' harness/judge judge
 }

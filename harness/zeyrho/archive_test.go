@@ -289,7 +289,7 @@ func refusalsGiveAdvice(u user) {
 		"judge-reads":            "there is no start.sh",
 		"judge-shards":           "./zeyrho judge-shards MINE=",
 		"run-shards":             "./zeyrho run-shards MINE=",
-		"judge-9":                "judge-1 to judge-8",
+		"judge-9":                "./zeyrho judge-1 to ./zeyrho judge-8",
 		"judge-1 only=kill":      "ONLY=",
 		"run-9":                  "run-1 to run-8",
 		"fresh-4 -dir x":         "GROUP=",

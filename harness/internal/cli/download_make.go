@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -49,19 +48,6 @@ func refuse(format string, args ...any) func(context.Context, []string) (int, er
 	}
 }
 
-// variables reads arguments of the form NAME=value, as make does, and refuses all others.
-func variables(args []string, names ...string) (map[string]string, error) {
-	values := map[string]string{}
-	for _, arg := range args {
-		name, value, ok := strings.Cut(arg, "=")
-		if !ok || !slices.Contains(names, name) {
-			return nil, fmt.Errorf("unexpected argument %q: this verb takes only %s=…; see -h", arg, strings.Join(names, "=…, "))
-		}
-		values[name] = value
-	}
-	return values, nil
-}
-
 // verbFirst moves the verb before any variables, since make takes them on either side of it.
 func verbFirst(args []string) []string {
 	variable := regexp.MustCompile(`^\w+=`)
@@ -70,17 +56,4 @@ func verbFirst(args []string) []string {
 		return args
 	}
 	return slices.Concat(args[i:i+1], args[:i], args[i+1:])
-}
-
-// expandHome replaces the tilde that begins a path. Zsh and sh leave the tilde in MINE=~/store as it is.
-func expandHome(path string) string {
-	home, err := os.UserHomeDir()
-	if err != nil || path != "~" && !strings.HasPrefix(path, "~/") {
-		return path
-	}
-	return home + path[1:]
-}
-
-func asksForHelp(args []string) bool {
-	return slices.ContainsFunc(args, func(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" })
 }

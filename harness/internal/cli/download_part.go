@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/launch"
 	"zeyrho/harness/internal/judge/part"
 )
 
@@ -26,36 +25,18 @@ func (d Download) partVerbs() (all []verb) {
 	for _, name := range part.Names() {
 		all = append(all,
 			verb{"judge-" + name, "judge your store with " + name + "; ONLY=1-3 tests three pieces", d.judgeStage(name)},
-			verb{"run-" + name, "start nodes of your store, to try " + name + " by hand", runPart(name)})
+			verb{"run-" + name, "start nodes of your store, to try " + name + " by hand", d.runPart(name)})
 	}
 	return all
 }
 
 // runPart returns the verb run-PART.
-func runPart(name string) func(context.Context, []string) (int, error) {
+func (d Download) runPart(name string) func(context.Context, []string) (int, error) {
 	return func(ctx context.Context, args []string) (int, error) {
-		if asksForHelp(args) {
+		if cmdline.AsksForHelp(args) {
 			fmt.Printf(runPartHelp, cmdline.Harness(), name)
 			return cmdline.ExitOK, flag.ErrHelp
 		}
-		flags, err := launchFlags(name, args)
-		if err != nil {
-			return cmdline.ExitUsage, err
-		}
-		return launch.Run(ctx, flags)
+		return d.targets().Launch(ctx, name, args)
 	}
-}
-
-// launchFlags translates run-PART and its variables into the arguments of launch.
-func launchFlags(name string, args []string) ([]string, error) {
-	values, err := variables(args, "MINE", "RUN", "PORT")
-	if err != nil {
-		return nil, err
-	}
-	flags := []string{"-part", name}
-	if port := values["PORT"]; port != "" {
-		flags = append(flags, "-port", port)
-	}
-	store, err := storeFlags("run-"+name, values)
-	return append(flags, store...), err
 }

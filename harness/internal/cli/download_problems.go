@@ -13,10 +13,10 @@ import (
 // printProblems returns the verb problems-N, which takes make's SEED=…, also from the environment.
 func printProblems(chapter string) func(context.Context, []string) (int, error) {
 	return func(ctx context.Context, args []string) (int, error) {
-		if asksForHelp(args) {
+		if cmdline.AsksForHelp(args) {
 			return problems.Print(ctx, []string{"-h"})
 		}
-		values, err := variables(args, "SEED")
+		values, err := cmdline.Variables(args, "SEED")
 		if err != nil {
 			return cmdline.ExitUsage, err
 		}
@@ -30,10 +30,10 @@ func markSheets(ctx context.Context, args []string) (int, error) {
 	var plain []string
 	for _, arg := range args {
 		if file, ok := strings.CutPrefix(arg, "SHEET="); ok {
-			arg = expandHome(file)
+			arg = cmdline.ExpandHome(file)
 		}
 		if file, ok := strings.CutPrefix(arg, "CSV="); ok {
-			arg = "-csv=" + expandHome(file)
+			arg = "-csv=" + cmdline.ExpandHome(file)
 		}
 		plain = append(plain, arg)
 	}

@@ -83,21 +83,21 @@ func (t *options) typedWithMap() string {
 	return t.typedCommand
 }
 
-// withFirstTest puts the first test for any Raft before q. Under a wrong map, any other may blame a right Raft.
-func (t *options) withFirstTest(q placedTest) []placedTest {
+// withFirstTest puts the first test for any Raft before another. Under a wrong map, any other may blame a right Raft.
+func (t *options) withFirstTest(test placedTest) []placedTest {
 	first := t.allTests(0)[0]
 	first.heading = ""
-	if !t.anyRaft || q.Name == first.Name {
-		return []placedTest{q}
+	if !t.anyRaft || test.Name == first.Name {
+		return []placedTest{test}
 	}
-	return []placedTest{first, q}
+	return []placedTest{first, test}
 }
 
 // anyRaftSummary is the last line of a run with -raft in which no guarantee was broken.
 func anyRaftSummary(all verdictList) string {
-	asked := slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return v.result == grade.Skipped || v.result == grade.Unchecked })
+	ran := slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return v.result == grade.Skipped || v.result == grade.Unchecked })
 	if all.has(grade.Inconclusive) {
 		return "Nothing was found in your Raft, but a test marked ? is still open." + all.describeNotTested()
 	}
-	return fmt.Sprintf("Nothing was found in your Raft, in %d tests.%s", len(asked), all.describeNotTested())
+	return fmt.Sprintf("Nothing was found in your Raft, in %d tests.%s", len(ran), all.describeNotTested())
 }

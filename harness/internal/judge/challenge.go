@@ -41,12 +41,20 @@ func (t *options) checkChallenge() error {
 // stage08Builder writes the program of stage 08 to a file. The download replaces it with one that needs no Go.
 type stage08Builder func(ctx context.Context, file string) error
 
-// buildStage08 compiles it from the clone that holds the current folder or this program.
-func buildStage08(ctx context.Context, file string) error {
-	root, err := real.Root(".")
-	if self, selfErr := os.Executable(); err != nil && selfErr == nil {
-		root, err = real.Root(filepath.Dir(self))
+// findSources returns the clone that holds this program, or else the one that holds the current folder. During
+// an exercise, the first is a copy of the commit that the exercise began from; see scripts/programs.sh.
+func findSources() (string, error) {
+	if self, err := os.Executable(); err == nil {
+		if root, err := real.Root(filepath.Dir(self)); err == nil {
+			return root, nil
+		}
 	}
+	return real.Root(".")
+}
+
+// buildStage08 is the stage08Builder that compiles it.
+func buildStage08(ctx context.Context, file string) error {
+	root, err := findSources()
 	if err != nil {
 		return fmt.Errorf("a challenge compares your store with stage 08. Run it in the clone, or name that program with -beside: %w", err)
 	}
@@ -77,8 +85,8 @@ func measurementsOf(h history.History) (all []string) {
 	return all
 }
 
-// isChallenge reports whether q comes after the stages, in a challenge or a part.
-func (q placedTest) isChallenge() bool { return q.level > stages.Last }
+// isChallenge reports whether the test comes after the stages, in a challenge or a part.
+func (test placedTest) isChallenge() bool { return test.level > stages.Last }
 
 // challengeSummary is the last line of a challenge in which no guarantee was broken.
 func (j *judgeRun) challengeSummary(all verdictList) string {

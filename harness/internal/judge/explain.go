@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -84,25 +85,25 @@ func describeLatency(h history.History) (text string) {
 
 // explainVerdict describes what a checker saw, the usual cause, the messages that led to it, and what to do
 // next. A planned failure is left to the next stage to explain.
-func (t *options) explainVerdict(q placedTest, f check.Finding, out rig.Outcome, file string) string {
-	if q.failsByDesign {
+func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outcome, file string) string {
+	if test.failsByDesign {
 		return indent(describe.WrapFirst(findingSentence(f, out), wrapWidth))
 	}
-	parts := t.describeViolation(q, f, out)
+	parts := t.describeViolation(test, f, out)
 	switch {
 	case f.Verdict != check.Violation:
-	case q.Traits.IsScript && brokeRule(f):
+	case test.Traits.IsScript && brokeRule(f):
 		parts = append(slices.Insert(parts, 0, storyLines(out.History)), lastMessages(f, out.History))
-	case q.Traits.IsScript:
+	case test.Traits.IsScript:
 		parts = slices.Insert(parts, 0, storyLines(out.History))
 	default:
 		parts = append(parts, lastMessages(f, out.History))
 	}
-	return indent(append(parts, t.nextSteps(q, f, out, file))...)
+	return indent(append(parts, t.nextSteps(test, f, out, file))...)
 }
 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause.
-func (t *options) describeViolation(q placedTest, f check.Finding, out rig.Outcome) [][]string {
+func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
 	said := findingSentence(f, out)
 	parts := [][]string{describe.WrapFirst(said, wrapWidth)}
 	if brokeRule(f) {
@@ -113,7 +114,7 @@ func (t *options) describeViolation(q placedTest, f check.Finding, out rig.Outco
 	}
 	if f.Verdict == check.Violation {
 		parts = append(parts, quoteLosses(f, out.History))
-		if hint := t.hint(q.Test, f, out); hint != "" {
+		if hint := t.hint(test.Test, f, out); hint != "" {
 			parts = append(parts, describe.Wrap(hint, wrapWidth))
 		}
 	}
@@ -159,15 +160,16 @@ func lastMessages(f check.Finding, h history.History) []string {
 }
 
 // nextSteps explains how to repeat a run and where to look at it.
-func (t *options) nextSteps(q placedTest, f check.Finding, out rig.Outcome, file string) []string {
-	lines := []string{"Again:    " + t.rerunCommand(q.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
+func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
+	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}
 	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
 	if blamed >= 0 && f.Checker == "linearizability" {
 		key := excerpt.Word(out.History.Ops[blamed].Key)
-		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s", cmdline.Harness(), cmdline.Output("key.html"), key, file))
+		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
+			cmp.Or(t.harnessCommand, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))
 	}
 	return lines
 }
@@ -186,7 +188,7 @@ func indent(paragraphs ...[]string) string {
 	return text.String()
 }
 
-// rerunCommand returns the command that repeats one scenario.
+// rerunCommand returns the command that repeats one test.
 func (t *options) rerunCommand(s stages.Test) string {
 	if t.typedCommand != "" {
 		return t.typedWithMap() + " ONLY=" + s.Name

@@ -26,7 +26,7 @@ a container that holds no secrets and that you can afford to lose. Ctrl-C stops 
 
 // gradeOptions holds the flags of grade.
 type gradeOptions struct {
-	tryOptions    options // what is asked of every store
+	tryOptions    options // the tests that every store gets
 	folders       []string
 	seeds         int
 	limit         time.Duration
@@ -186,7 +186,7 @@ func (g *gradeOptions) gradeStore(ctx context.Context, self, folder string) grad
 			worst = sheet.Tests
 		}
 		worst = grade.Worse(worst, sheet.Tests)
-		stopped = stopped || late // the other seeds are still asked, because a point needs them all
+		stopped = stopped || late // the other seeds are still run, because a point needs them all
 	}
 	sheet := g.tryOptions.scoreLines(folder, worst)
 	if stopped {

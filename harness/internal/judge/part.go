@@ -83,21 +83,21 @@ func (t *options) lastPiece() int {
 
 // testsOfPieces returns the tests of the pieces that the flags select.
 func (t *options) testsOfPieces() (chosen []placedTest) {
-	for _, q := range t.allTests(0) {
-		if t.pieces.has(q.Traits.Piece) {
-			q.heading = ""
-			chosen = append(chosen, q)
+	for _, test := range t.allTests(0) {
+		if t.pieces.has(test.Traits.Piece) {
+			test.heading = ""
+			chosen = append(chosen, test)
 		}
 	}
 	return chosen
 }
 
-// title returns what q's line begins with.
-func (q placedTest) title() string {
-	if q.Traits.Piece == 0 {
-		return q.Name
+// title returns what the test's line begins with.
+func (test placedTest) title() string {
+	if test.Traits.Piece == 0 {
+		return test.Name
 	}
-	return fmt.Sprint(q.Traits.Piece, " ", q.Name)
+	return fmt.Sprint(test.Traits.Piece, " ", test.Name)
 }
 
 // partSummary is the last line of a part in which no guarantee was broken.

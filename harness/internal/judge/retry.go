@@ -20,8 +20,8 @@ var retryReasonFor = map[string]string{
 }
 
 // judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
-func (j *judgeRun) judgeTest(ctx context.Context, q placedTest) verdict {
-	v, concurrent := j.runConcurrently(ctx, q)
+func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
+	v, concurrent := j.runConcurrently(ctx, test)
 	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() {
 		return v
 	}
@@ -29,9 +29,9 @@ func (j *judgeRun) judgeTest(ctx context.Context, q placedTest) verdict {
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
 	if !concurrent {
-		v = j.runTestOnce(ctx, q)
+		v = j.runTestOnce(ctx, test)
 	}
-	othersRan, retried := concurrent && !q.exclusive, false
+	othersRan, retried := concurrent && !test.exclusive, false
 	for ctx.Err() == nil {
 		var why string
 		if v.result == grade.Inconclusive && !retried && !v.proposesMap() {
@@ -40,25 +40,25 @@ func (j *judgeRun) judgeTest(ctx context.Context, q placedTest) verdict {
 			break
 		}
 		reasons := append(v.retryReasons, why)
-		v, othersRan = j.runTestOnce(ctx, q), false
+		v, othersRan = j.runTestOnce(ctx, test), false
 		v.retryReasons = reasons
 	}
 	return v
 }
 
-// runConcurrently runs q, and reports whether it has. It does not if the store needs the machine to itself.
-func (j *judgeRun) runConcurrently(ctx context.Context, q placedTest) (v verdict, ran bool) {
+// runConcurrently runs a test, and reports whether it has. It does not if the store needs the machine to itself.
+func (j *judgeRun) runConcurrently(ctx context.Context, test placedTest) (v verdict, ran bool) {
 	j.runLock.RLock()
 	defer j.runLock.RUnlock()
 	if j.oneAtATime {
 		return v, false
 	}
-	return j.runTestOnce(ctx, q), true
+	return j.runTestOnce(ctx, test), true
 }
 
-// runTestOnce runs q. The caller holds j.runLock.
-func (j *judgeRun) runTestOnce(ctx context.Context, q placedTest) verdict {
-	v := decideVerdict(q, j.runner.Execute(ctx, q.Test, j.seed))
+// runTestOnce runs a test. The caller holds j.runLock.
+func (j *judgeRun) runTestOnce(ctx context.Context, test placedTest) verdict {
+	v := decideVerdict(test, j.runner.Execute(ctx, test.Test, j.seed))
 	v.runner = j.runner
 	return v
 }

@@ -16,7 +16,7 @@ import (
 // ruleLines returns what follows the verdict on the conversations: a line for each rule, and then
 // the conversation of the first that was broken. Among other tests, the rules that were kept are
 // listed only if another was broken.
-func (j *judgeRun) ruleLines(q placedTest, v verdict, file string) string {
+func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	var text string
 	broken := v.finding.Verdict == check.Violation
 	for _, e := range v.History.Events {
@@ -27,7 +27,7 @@ func (j *judgeRun) ruleLines(q placedTest, v verdict, file string) string {
 	}
 	switch {
 	case v.finding.Verdict != check.Pass && v.finding.Checker != raftrules.Name: // the run itself went wrong
-		return text + "\n" + j.explainVerdict(q, v.finding, v.Outcome, file)
+		return text + "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)
 	case !broken:
 		return text + j.newTraceback(v.History)
 	}
@@ -39,7 +39,7 @@ func (j *judgeRun) ruleLines(q placedTest, v verdict, file string) string {
 	} else if _, last, said := strings.Cut(v.Said, "\n"); said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
-	steps := j.nextSteps(q, v.finding, v.Outcome, file)
+	steps := j.nextSteps(test, v.finding, v.Outcome, file)
 	return text + "\n" + indent(transcript(v.History), describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
 }
 

@@ -56,14 +56,14 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	verdicts := j.startTests(ctx, &running, tests)
 
 	var all verdictList
-	for i, q := range tests {
-		if q.failsByDesign {
+	for i, test := range tests {
+		if test.failsByDesign {
 			j.progressBar.Above(j.out, "")
 		}
-		if q.heading != "" {
-			j.progressBar.Above(j.out, q.heading)
+		if test.heading != "" {
+			j.progressBar.Above(j.out, test.heading)
 		}
-		j.showNext(i, q.Name)
+		j.showNext(i, test.Name)
 		var v verdict
 		select {
 		case v = <-verdicts[i]:
@@ -73,10 +73,10 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 		if err := j.printVerdict(v); err != nil {
 			return cmdline.ExitUsage, err
 		}
-		if !q.failsByDesign {
+		if !test.failsByDesign {
 			all = append(all, v)
 		}
-		if !q.failsByDesign && j.endsRun(v) {
+		if !test.failsByDesign && j.endsRun(v) {
 			return all.status(), nil
 		}
 	}
@@ -104,9 +104,9 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 
 	running.Go(func() {
 		for _, i := range startOrder(tests) {
-			q := tests[i]
+			test := tests[i]
 			needs := int64(1)
-			if q.exclusive {
+			if test.exclusive {
 				needs = maxConcurrent
 			}
 			if slots.Acquire(ctx, needs) != nil {
@@ -118,7 +118,7 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 			}
 			running.Go(func() {
 				defer slots.Release(needs)
-				v := j.judgeTest(ctx, q)
+				v := j.judgeTest(ctx, test)
 				if ctx.Err() != nil {
 					os.RemoveAll(v.Dir) // nobody will hear of this run
 					return
@@ -146,8 +146,8 @@ func (j *judgeRun) endsRun(v verdict) bool {
 // middle would leave the machine half idle while it waits for the others to end.
 func startOrder(tests []placedTest) []int {
 	var alone, together []int
-	for i, q := range tests {
-		if q.exclusive && !q.failsByDesign {
+	for i, test := range tests {
+		if test.exclusive && !test.failsByDesign {
 			alone = append(alone, i)
 		} else {
 			together = append(together, i)
@@ -158,13 +158,13 @@ func startOrder(tests []placedTest) []int {
 
 // printVerdict prints a verdict and keeps the run's history.
 func (j *judgeRun) printVerdict(v verdict) error {
-	q := v.placedTest
+	test := v.placedTest
 	for _, why := range v.retryReasons {
-		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(q.Name+" "+why, wrapWidth), "\n     "))
+		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(test.Name+" "+why, wrapWidth), "\n     "))
 	}
 	switch v.result {
 	case grade.Skipped:
-		j.progressBar.Above(j.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", q.title(), v.skipReason)+v.explainUnreadable())
+		j.progressBar.Above(j.out, fmt.Sprintf("   – %s: skipped, because your store has no %s", test.title(), v.skipReason)+v.explainUnreadable())
 		return nil
 	case grade.Unchecked:
 		j.printSyncsUnchecked(v)
@@ -177,20 +177,20 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	case check.Inconclusive:
 		look, mark = ink.Undecided, "?"
 	}
-	text := look.On(fmt.Sprintf("   %s %s: %s", mark, q.title(), q.Asks))
+	text := look.On(fmt.Sprintf("   %s %s: %s", mark, test.title(), test.Asks))
 	for _, figure := range measurementsOf(v.History) {
 		text += "\n     " + figure
 	}
 	for _, gap := range v.partsNotTested() {
 		text += "\n     " + strings.Join(describe.Wrap(gap, wrapWidth), "\n     ")
 	}
-	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, q.Name, j.seed))
+	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, test.Name, j.seed))
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)
-	} else if q.Traits.ListsRules {
-		text += j.ruleLines(q, v, file)
+	} else if test.Traits.ListsRules {
+		text += j.ruleLines(test, v, file)
 	} else if v.finding.Verdict != check.Pass {
-		text += "\n" + j.explainVerdict(q, v.finding, v.Outcome, file)
+		text += "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)
 	} else {
 		if j.onlyScenario != "" {
 			text += "\n     History: " + file
@@ -202,25 +202,25 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	if err := cmdline.WriteHistory(file, v.History); err != nil {
 		return err
 	}
-	if v.finding.Verdict != check.Violation || q.failsByDesign {
+	if v.finding.Verdict != check.Violation || test.failsByDesign {
 		os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
 		return nil
 	}
 	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
-		return page.Write(w, &v.History, v.Findings, page.Options{Question: q.Asks})
+		return page.Write(w, &v.History, v.Findings, page.Options{Question: test.Asks})
 	})
 }
 
 // printSyncsUnchecked says that fsync cannot be checked here. It says so once.
 func (j *judgeRun) printSyncsUnchecked(v verdict) {
-	q, why := v.placedTest, v.skipReason
+	test, why := v.placedTest, v.skipReason
 	if v.needsPowerFailure {
-		line := fmt.Sprintf("   – %s: not checked, because the power cannot be cut here", q.Name)
+		line := fmt.Sprintf("   – %s: not checked, because the power cannot be cut here", test.Name)
 		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
 		return
 	}
-	if q.isChallenge() {
-		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", q.Name)
+	if test.isChallenge() {
+		line := fmt.Sprintf("   – %s: not checked, because syncs cannot be counted here", test.Name)
 		j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
 		return
 	}
@@ -228,7 +228,7 @@ func (j *judgeRun) printSyncsUnchecked(v verdict) {
 		return
 	}
 	j.saidSyncsUnchecked = true
-	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", q.Name)
+	line := fmt.Sprintf("   – %s: not checked, because this machine cannot tell whether a file was synced", test.Name)
 	j.progressBar.Above(j.out, line+"\n"+indent(describe.Wrap("The reason: "+why+".", wrapWidth)))
 }
 
@@ -253,7 +253,7 @@ func (j *judgeRun) showNext(i int, name string) {
 	j.showWaiting(program.Notice{})
 }
 
-// showWaiting shows what the harness is waiting for.
+// showWaiting shows what the judge is waiting for.
 func (j *judgeRun) showWaiting(n program.Notice) {
 	if n.Kind == program.Warning {
 		out := j.out

@@ -16,9 +16,9 @@ import (
 
 // blankSheet returns the tests that earn points, with none of them run.
 func (t *options) blankSheet() (blank []grade.Test) {
-	for _, q := range t.tests() {
-		if !q.failsByDesign {
-			blank = append(blank, grade.Test{Name: q.Name, Level: q.level, Asks: q.Asks, Result: grade.NotAsked})
+	for _, test := range t.tests() {
+		if !test.failsByDesign {
+			blank = append(blank, grade.Test{Name: test.Name, Level: test.level, Asks: test.Asks, Result: grade.NotAsked})
 		}
 	}
 	return blank
@@ -49,8 +49,8 @@ func (j *judgeRun) printSheet(ctx context.Context, tests []placedTest) (status i
 func (j *judgeRun) collectVerdicts(ctx context.Context, tests []placedTest) (all verdictList) {
 	var running sync.WaitGroup
 	pending := j.startTests(ctx, &running, tests)
-	for i, q := range tests {
-		j.showNext(i, q.Name)
+	for i, test := range tests {
+		j.showNext(i, test.Name)
 		select {
 		case v := <-pending[i]:
 			all = append(all, v)
@@ -89,9 +89,9 @@ func (j *judgeRun) scoreSheet(all verdictList) grade.Sheet {
 // scoreLines is grade.Score. Its reasons also say what a ✓ leaves open.
 func (t *options) scoreLines(folder string, lines []grade.Test) grade.Sheet {
 	sheet := grade.Score(folder, lines, t.levelName)
-	for _, q := range lines {
-		if q.Result == grade.Pass && q.Why != "" {
-			sheet.Why = strings.TrimSpace(fmt.Sprintf("%s\n✓ %s: %s", sheet.Why, q.Name, q.Why))
+	for _, test := range lines {
+		if test.Result == grade.Pass && test.Why != "" {
+			sheet.Why = strings.TrimSpace(fmt.Sprintf("%s\n✓ %s: %s", sheet.Why, test.Name, test.Why))
 		}
 	}
 	return sheet
@@ -121,9 +121,9 @@ func (j *judgeRun) fillSheetLine(line *grade.Test, v verdict) {
 }
 
 // describeFailure says what went wrong in a run. The messages that led to it are left to the line that repeats it.
-func (j *judgeRun) describeFailure(q placedTest, v verdict) string {
+func (j *judgeRun) describeFailure(test placedTest, v verdict) string {
 	if v.finding.Checker != raftrules.Name {
-		return strings.Join(slices.Concat(j.describeViolation(q, v.finding, v.Outcome)...), "\n")
+		return strings.Join(slices.Concat(j.describeViolation(test, v.finding, v.Outcome)...), "\n")
 	}
 	var lines []string
 	for _, e := range v.History.Events {

@@ -165,7 +165,7 @@ func (j *judgeRun) summary(all verdictList) string {
 	return text
 }
 
-// caveat returns the words that end a claim about guarantees, if not everything could be asked.
+// caveat returns the words that end a claim about guarantees, if not everything could be tested.
 func (all verdictList) caveat() string {
 	if all.describeNotTested() == "" {
 		return ""

@@ -1,6 +1,6 @@
 // Package judge answers: what do the verbs try and grade say about a reader's own store?
 //
-// The tests are the scenarios in ../suite. This package picks them (try.go), runs
+// The tests are in package stages. This package picks them (try.go), runs
 // them (run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
 // what could not be tested (summary.go).
 package judge
@@ -34,8 +34,8 @@ type options struct {
 	command       []string
 	cluster       bool
 	level         int
-	step          int    // the last stage whose guarantees are asked; 0 means the levels instead
-	onlyScenario  string // the only scenario to run; "" means all
+	step          int    // the last stage whose guarantees are tested; 0 means the levels instead
+	onlyScenario  string // the only test to run; "" means all
 	seed          uint64
 	lang          string
 	dataDir       string // the folder below which the store keeps its files; "" means with the other output
@@ -46,17 +46,18 @@ type options struct {
 	printJSON    bool          // go on after a failure, and print a grade.Sheet instead of a line for each test
 	failFast     bool          // end the test rules with the first rule that it finds broken
 
-	part   string     // asked after the last stage; "" means none
-	pieces pieceRange // the only pieces of the part to ask; zero means everything
+	part   string     // tested after the last stage; "" means none
+	pieces pieceRange // the only pieces of the part to test; zero means everything
 
-	challenge     string // asked after the last stage; "" means none
+	challenge     string // tested after the last stage; "" means none
 	referencePath string // the program that a challenge compares the store with; "" means that buildStage08 makes it
 	buildStage08  stage08Builder
 
 	anyRaft    bool // run the tests for a Raft that was not written along the pages
 	messageMap mapping.Map
 
-	typedCommand string // the verb judge-N and its variables but ONLY and MAP, if that is what the reader typed
+	typedCommand   string // the verb judge-N and its variables but ONLY and MAP, if that is what the reader typed
+	harnessCommand string // see Host.Harness
 
 	simulatorScript string // builds the simulator and runs the store in it; "" means that the store cannot be simulated
 
@@ -73,22 +74,25 @@ func (t *options) outputPath(name string) string {
 	return filepath.Join(t.outputDir, name)
 }
 
-// Try is the verb try.
-func Try(ctx context.Context, args []string) (int, error) { return TryWith(ctx, args, buildStage08) }
-
-// TryWith is Try, with another way to get the program of stage 08.
-func TryWith(ctx context.Context, args []string, stage stage08Builder) (int, error) {
-	return TryAs(ctx, "", args, stage)
+// Host says what the judge can expect of the program that it is part of. The zero value is for the harness.
+type Host struct {
+	Stage08 stage08Builder // nil means that stage 08 is compiled from the clone
+	Harness string         // the command that has all the harness's verbs; "" means this program
 }
 
-// TryAs is TryWith for a reader who typed a command such as ./zeyrho judge-7. The lines that say
-// how to repeat a test begin with that command.
-func TryAs(ctx context.Context, typed string, args []string, stage stage08Builder) (int, error) {
-	t := options{buildStage08: stage, typedCommand: typed, out: os.Stdout}
+// Try is the harness's verb try.
+func Try(ctx context.Context, args []string) (int, error) { return Host{}.Try(ctx, args) }
+
+// Try is the verb try.
+func (h Host) Try(ctx context.Context, args []string) (int, error) {
+	t := options{buildStage08: h.Stage08, harnessCommand: h.Harness, out: os.Stdout}
+	if t.buildStage08 == nil {
+		t.buildStage08 = buildStage08
+	}
 	return t.try(ctx, args)
 }
 
-// try reads the flags into t and does what they ask for.
+// try reads the flags into t and does what they say.
 func (t *options) try(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("try", `Judges a store of your own, in any language:
 
@@ -96,7 +100,7 @@ func (t *options) try(ctx context.Context, args []string) (int, error) {
 
 The program is started with PORT and DIR in its environment. It must listen on PORT
 and keep its files in DIR; docs/your-own-store.md describes the protocol.
-The harness climbs level by level and stops at the first broken guarantee.
+The judge climbs level by level and stops at the first broken guarantee.
 
 With -step N it tests stages 1 to N, and then shows the failure that
 leads to the next stage. That failure does not count: the exit status is 0.
@@ -108,15 +112,15 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 		t.messageMap, err = mapping.Parse(text)
 		return err
 	})
-	fs.StringVar(&t.typedCommand, "typed", t.typedCommand, "for make: begin the lines that repeat a test with this `command`")
-	fs.StringVar(&t.simulatorScript, "simulator", "", "for make: if a test needs a power failure that this machine cannot give, run this `script`")
+	fs.StringVar(&t.typedCommand, "typed", "", "for judge-N: begin the lines that repeat a test with this `command`")
+	fs.StringVar(&t.simulatorScript, "simulator", "", "for judge-N: if a test needs a power failure that this machine cannot give, run this `script`")
 	fs.StringVar(&t.part, "part", "", "test all stages, and then the part `NAME`: "+part.List())
 	fs.StringVar(&t.challenge, "challenge", "", "test all stages, and then the challenge `NAME`: "+challenge.List())
 	fs.StringVar(&t.referencePath, "beside", "", "compare the figures of a challenge with this `program`; the default is our stage 08")
 	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
 	cmdline.StageVar(fs, &t.step, "test stages 1 to `N`, then show what still breaks")
 	fs.BoolVar(&t.cluster, "cluster", false, "start three nodes, which find each other through ID and PEERS")
-	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this scenario; with -part, also a piece such as 3, or pieces such as 1-6")
+	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this test; with -part, also a piece such as 3, or pieces such as 1-6")
 	fs.Uint64Var(&t.seed, "seed", 1, "the seed that decides workloads and faults")
 	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
 	fs.StringVar(&t.workDir, "in", "", "run the command in this `folder`")
@@ -125,11 +129,11 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.BoolVar(&t.failFast, "failfast", false, "end the test rules as soon as any rule is broken, and print only that one")
 	watch := fs.Bool("watch", false, "try again whenever you change a file in this folder, or one that the command names")
 	fs.StringVar(&t.lang, "lang", "", "give hints for `LANGUAGE`: "+strings.Join(languages(), ", ")+"; the default is guessed from the command")
-	askSyncDetection := fs.Bool("sight", false, "judge nothing, and print how this machine finds a missing sync: power, cache or blind")
+	onlySight := fs.Bool("sight", false, "judge nothing, and print how this machine finds a missing sync: power, cache or blind")
 	if err := cmdline.ParseFlags(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
-	if *askSyncDetection {
+	if *onlySight {
 		return t.printSyncDetection()
 	}
 	t.command = fs.Args()
@@ -205,8 +209,8 @@ func (t *options) checkTests() error {
 		return fmt.Errorf("-level %d: there are %d levels", t.level, len(stages.Levels(t.cluster)))
 	}
 	var names []string
-	for _, q := range t.allTests(0) {
-		names = append(names, q.Name)
+	for _, test := range t.allTests(0) {
+		names = append(names, test.Name)
 	}
 	if t.onlyScenario != "" && !slices.Contains(names, t.onlyScenario) {
 		return fmt.Errorf("-scenario %q: choose from %s", t.onlyScenario, strings.Join(names, ", "))
@@ -269,12 +273,12 @@ func (t *options) run(ctx context.Context) (int, error) {
 	return j.runTests(ctx, tests)
 }
 
-// placedTest is a scenario, and its place among the levels.
+// placedTest is a test and its place among the levels.
 type placedTest struct {
 	stages.Test
 	level         int    // the number of its level
 	heading       string // the level that it opens; "" if it is not the first of its level
-	exclusive     bool   // no other scenario may run at the same time
+	exclusive     bool   // no other test may run at the same time
 	failsByDesign bool   // its failure is the reason for the next stage
 }
 
@@ -288,10 +292,10 @@ func (t *options) allTests(top int) (all []placedTest) {
 	if t.anyRaft {
 		levels = stages.AnyRaft()
 	}
-	if level, asked := t.partLevel(); asked {
+	if level, named := t.partLevel(); named {
 		levels = append(levels, level)
 	}
-	if level, asked := t.challengeLevel(); asked {
+	if level, named := t.challengeLevel(); named {
 		levels = append(levels, level)
 	}
 	if top > 0 {
@@ -317,7 +321,7 @@ func (t *options) allTests(top int) (all []placedTest) {
 	return all
 }
 
-// runsAlone reports whether the scenarios of a level run one at a time. Those of the later stages
+// runsAlone reports whether the tests of a level run one at a time. Those of the later stages
 // mostly wait, and so they run side by side. But the first start may compile the store, and a race
 // needs every processor. So do the measurements of a challenge.
 func (t *options) runsAlone(level int) bool {
@@ -332,9 +336,9 @@ func (t *options) tests() []placedTest {
 	if t.onlyScenario == "" {
 		return t.allTests(t.level)
 	}
-	for _, q := range t.allTests(0) {
-		if q.Name == t.onlyScenario {
-			return t.withFirstTest(placedTest{Test: q.Test, level: q.level, exclusive: true})
+	for _, test := range t.allTests(0) {
+		if test.Name == t.onlyScenario {
+			return t.withFirstTest(placedTest{Test: test.Test, level: test.level, exclusive: true})
 		}
 	}
 	return nil

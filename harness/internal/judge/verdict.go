@@ -19,7 +19,7 @@ import (
 type verdict struct {
 	placedTest
 	rig.Outcome
-	runner       *stages.Runner // the runner that asked
+	runner       *stages.Runner // the runner that ran the test
 	result       grade.Result
 	finding      check.Finding // the finding that decides; zero if the test could not be run
 	skipReason   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
@@ -28,9 +28,9 @@ type verdict struct {
 	needsPowerFailure bool // it is Unchecked because the power cannot be cut
 }
 
-// decideVerdict returns the verdict on one run of q.
-func decideVerdict(q placedTest, out rig.Outcome) verdict {
-	v := verdict{placedTest: q, Outcome: out}
+// decideVerdict returns the verdict on one run of a test.
+func decideVerdict(test placedTest, out rig.Outcome) verdict {
+	v := verdict{placedTest: test, Outcome: out}
 	f := decidingFinding(out.Findings)
 	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == "crash")
 	if absent := eventsOf(out.History, stages.Absent); absent != nil && !wrongAnyway {
@@ -131,7 +131,7 @@ func (all verdictList) ofChallenge() verdictList {
 }
 
 // status returns the exit status for the worst verdict. A challenge is open until all its tests
-// have been asked.
+// have been run.
 func (all verdictList) status() int {
 	switch {
 	case all.has(grade.Fail):

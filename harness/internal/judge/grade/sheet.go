@@ -18,7 +18,7 @@ const (
 	Skipped      Result = "skipped"      // the store lacks the feature
 	NotAsked     Result = "not asked"    // judging ended before this test
 	Unchecked    Result = "not checked"  // this machine cannot see a sync
-	Inconclusive Result = "inconclusive" // even when it was asked again
+	Inconclusive Result = "inconclusive" // even when it was run again
 )
 
 func (r Result) counts() bool { return r != Unchecked && r != Inconclusive }

@@ -15,6 +15,7 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/ports"
 )
 
@@ -41,16 +42,16 @@ func dead(t *testing.T) string {
 }
 
 func TestTheGatewayFindsTheLeader(t *testing.T) {
-	g := gateway{nodes: []string{dead(t), answering(t, 503, ""), answering(t, 412, "here")}}
+	g := gateway{client: curl.OneShot(), nodes: []string{dead(t), answering(t, 503, ""), answering(t, 412, "here")}}
 	a := g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"})
 	assert.Equal(t, "412 here", fmt.Sprint(a.status, " ", string(a.body)))
 
-	g = gateway{nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 200, `{"Status":400}`)}}
+	g = gateway{client: curl.OneShot(), nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 200, `{"Status":400}`)}}
 	assert.JSONEq(t, `{"Status":400}`, string(g.ask(t.Context(), curl.Request{Method: http.MethodPost, Path: "/rpc/SetMembers"}).body))
 }
 
 func TestAValueIsNotTakenForAStatus(t *testing.T) {
-	g := gateway{nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 404, "")}}
+	g := gateway{client: curl.OneShot(), nodes: []string{answering(t, 200, `{"Status":503}`), answering(t, 404, "")}}
 	assert.Equal(t, 200, g.ask(t.Context(), curl.Request{Method: http.MethodGet, Path: "/kv/k"}).status)
 }
 
@@ -59,14 +60,14 @@ func TestTheGatewayNeverRepeatsWhatMayHaveHappened(t *testing.T) {
 	next := serving(t, func(http.ResponseWriter, *http.Request) { repeated.Store(true) })
 	hangsUp := serving(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 	for first, want := range map[string]int{hangsUp: http.StatusBadGateway, answering(t, 500, ""): 500} {
-		g := gateway{nodes: []string{first, next}}
+		g := gateway{client: curl.OneShot(), nodes: []string{first, next}}
 		assert.Equal(t, want, g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"}).status)
 	}
 	assert.False(t, repeated.Load())
 }
 
 func TestTheLoadNoticesALostWrite(t *testing.T) {
-	forgetful := &gateway{nodes: []string{serving(t, func(w http.ResponseWriter, r *http.Request) {
+	forgetful := &gateway{client: curl.OneShot(), nodes: []string{serving(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
 			io.WriteString(w, "7")
 		}
@@ -79,7 +80,7 @@ func TestTheLoadNoticesALostWrite(t *testing.T) {
 }
 
 func TestTheShellSaysWhatToTypeInstead(t *testing.T) {
-	sh := &shell{nodes: []*node{{name: "n1"}}, gateway: new(gateway), out: io.Discard}
+	sh := &shell{nodes: []*node{{Node: program.Node{Name: "n1"}}}, gateway: new(gateway), out: io.Discard}
 	for line, want := range map[string]string{
 		"kill n9":  "status lists them",
 		"kill n1":  "n1 is not running",

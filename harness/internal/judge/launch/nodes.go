@@ -93,5 +93,5 @@ func checkFree(port int) error {
 }
 
 func errTaken(port int) error {
-	return fmt.Errorf("port %d is taken. End the program that has it, or choose other ports: PORT=8070 for make, -port 8070 for launch", port)
+	return fmt.Errorf("port %d is taken. End the program that has it, or choose other ports: PORT=8070 for run-members and run-shards, -port 8070 for launch", port)
 }

@@ -22,7 +22,7 @@ const (
 )
 
 // ErrNotOurs is the error of a server that would survive every kill -9, and so pass tests that it was never put to.
-var ErrNotOurs = errors.New("the server that listens on PORT is not one of your command's processes, so the harness can neither kill nor pause it. " +
+var ErrNotOurs = errors.New("the server that listens on PORT is not one of your command's processes, so the judge can neither kill nor pause it. " +
 	"Did a build daemon or a container engine start it? Name the server itself as the command, and end the servers that are left")
 
 // Await waits until the process of n is ready. The error says why it is not, in words that can follow "did not start:".
@@ -103,7 +103,7 @@ func (p *Program) needsQuorum(n *Node) bool {
 // Unheard begins the warning that a store is not listening.
 const Unheard = "Nobody is listening at 127.0.0.1:"
 
-// showProgress tells the reader what the harness is waiting for, if n is slow to start, until stop is called.
+// showProgress tells the reader what the judge is waiting for, if n is slow to start, until stop is called.
 func (p *Program) showProgress(n *Node) (stop func()) {
 	what := "starting your store…"
 	if p.Slack() > 0 {

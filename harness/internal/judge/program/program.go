@@ -30,7 +30,7 @@ type Config struct {
 	Tell       func(Notice)  // called during a long wait, and with the zero Notice afterwards; may be nil
 }
 
-// Notice tells the reader what the harness is waiting for.
+// Notice tells the reader what the judge is waiting for.
 type Notice struct {
 	Text string
 	Kind NoticeKind

@@ -1,0 +1,151 @@
+// Package targets answers: what do judge-N and run-PART mean, with variables such as MINE and ONLY?
+//
+// They are targets of make, and verbs of the download. For both, this package turns them into the
+// flags of try and launch. The two differ only in how they find a store that RUN does not name:
+// make builds a Go program (go_store.go), and the download runs a script (store.go).
+package targets
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge"
+	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/launch"
+	"zeyrho/harness/internal/judge/part"
+)
+
+// Runner runs targets for make or for the download.
+type Runner struct {
+	Command string // what the reader types before a target: make, or ./zeyrho
+	InClone bool   // the current folder is the root of a clone, and Go is installed
+	Host    judge.Host
+}
+
+// Refusal is the error for a target, or a Go program, that the reader must change before anything can be run.
+// Its text is whole sentences.
+type Refusal string
+
+func (r Refusal) Error() string { return string(r) }
+
+func refusef(format string, args ...any) error { return Refusal(fmt.Sprintf(format, args...)) }
+
+// simulatorScript builds the simulator, and runs the store in MINE in it.
+const simulatorScript = "harness/scripts/sim.sh"
+
+// Judge runs judge-WHICH. args are its variables.
+func (r Runner) Judge(ctx context.Context, which string, args []string) (int, error) {
+	g, err := r.goalOf(which)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	vars, err := readVariables(args, "ONLY", "MINE", "RUN", "DATA", "MAP")
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	store, err := r.storeFlags(ctx, "judge-"+g.name, g, vars)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	typed := r.Command + " judge-" + g.name + vars.spell("MINE", "RUN", "DATA")
+	flags := slices.Concat(g.flags, []string{"-typed", typed},
+		optional("-scenario", vars["ONLY"]), optional("-dir", cmdline.ExpandHome(vars["DATA"])), optional("-map", vars["MAP"]))
+	if !r.buildsStore(vars) {
+		return r.Host.Try(ctx, append(flags, store...))
+	}
+
+	if vars["ONLY"] == "" && g.name != anyRaft {
+		if err := goStoreOf(vars).runUnitTests(ctx); err != nil {
+			return cmdline.ExitUsage, err
+		}
+	}
+	status, err := r.Host.Try(ctx, slices.Concat(flags, []string{"-simulator", simulatorScript}, store))
+	if err == nil && status == cmdline.ExitViolation {
+		printAdvice(g, typed)
+	}
+	return status, err
+}
+
+// printAdvice says what to do about a red line.
+func printAdvice(g goal, typed string) {
+	fmt.Println("To see what happened, open the file after Page: in a browser.")
+	if g.name == anyRaft {
+		fmt.Println("One bug can turn many lines red, so fix the first ✗ first. The line after Again: builds your store again.")
+		return
+	}
+	fmt.Printf("After a change, %s builds your store again. Add ONLY=name to run one test.\n", typed)
+}
+
+// Launch runs run-PART. args are its variables.
+func (r Runner) Launch(ctx context.Context, name string, args []string) (int, error) {
+	if err := part.Check(name); err != nil {
+		return cmdline.ExitUsage, err
+	}
+	vars, err := readVariables(args, "MINE", "RUN", "PORT")
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	g := partGoal(name)
+	store, err := r.storeFlags(ctx, "run-"+name, g, vars)
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	return launch.Run(ctx, slices.Concat(g.flags, optional("-port", vars["PORT"]), store))
+}
+
+// optional returns a flag and its value, or nothing if the value is empty.
+func optional(flag, value string) []string {
+	if value == "" {
+		return nil
+	}
+	return []string{flag, value}
+}
+
+// goal is what a store is meant to be: a stage, a part, a challenge, or any Raft.
+type goal struct {
+	name  string   // as in judge-NAME
+	flags []string // the flags that choose it
+	from  string   // the FROM with which make scratch starts such a store; "" means from nothing
+	ours  string   // the folder of our own program
+}
+
+const (
+	anyRaft   = "raft"
+	solutions = "solutions/from-scratch/"
+)
+
+var stageNumber = regexp.MustCompile(`^0?[1-8]$`)
+
+// goalOf reads the N of judge-N.
+func (r Runner) goalOf(which string) (goal, error) {
+	switch {
+	case stageNumber.MatchString(which):
+		n := strings.TrimPrefix(which, "0")
+		return goal{name: n, flags: []string{"-step", n}, ours: solutions + "0" + n}, nil
+	case which == anyRaft:
+		return goal{name: which, flags: []string{"-raft"}, from: anyRaft, ours: "exercises/your-own-raft"}, nil
+	case slices.Contains(part.Names(), which):
+		return partGoal(which), nil
+	case slices.Contains(challenge.Names(), which):
+		g := goal{name: which, flags: []string{"-challenge", which}, ours: solutions + "08"}
+		if needed := challenge.Needs(which); needed != "" {
+			g.from, g.ours = needed, solutions+needed
+		}
+		return g, nil
+	}
+
+	choice := fmt.Sprintf("The verbs are %[1]s judge-1 to %[1]s judge-8.\nIn place of the number, you may name %s, a part (%s) or a challenge (%s).",
+		r.Command, anyRaft, part.List(), challenge.List())
+	if regexp.MustCompile(`^[a-z]{2}`).MatchString(which) {
+		return goal{}, fmt.Errorf("there is no challenge or part %q. %s", which, choice)
+	}
+	return goal{}, refusef("There is no stage %q. %s", which, choice)
+}
+
+func partGoal(name string) goal {
+	return goal{name: name, flags: []string{"-part", name}, from: "8", ours: solutions + name}
+}
