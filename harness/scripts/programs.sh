@@ -42,30 +42,22 @@ copy_base() {
 		mv "$copy" "$sources"
 }
 
-# build_quickly is go build for a reader who is waiting for a first verdict; first-verdict.sh measures that wait.
-# Nobody runs a debugger on these programs. The tests only wait for a store, so inlining gains them nothing, and
-# it is most of their time in the compiler. The checkers keep it. No flag reaches the standard library, which is
-# therefore compiled once for the judge, the store and the reader's own commands.
-build_quickly() { # FOLDER, ARGUMENTS...
-	folder=$1
-	shift
-	for tests in cases judge/stages judge/parts/... judge/raft/raftrules; do
-		set -- -gcflags "zeyrho/harness/internal/$tests=-dwarf=false -l" "$@"
-	done
-	GOGC=${GOGC:-400} go build -C "$folder" -ldflags '-s -w' -gcflags 'zeyrho/...=-dwarf=false' "$@"
-}
-
-compile() { # PACKAGE, NAME
+compile() { # PACKAGE, NAME, FLAGS...
+	package=$1 name=$2
+	shift 2
 	if [ ! -d "$sources" ]; then
 		copy_base || return
 	fi
+	# The compiler is quicker if it collects its garbage less often, and the linker without a debugger's tables.
 	mkdir -p "$programs" &&
-		build_quickly "$sources" -o "$(CDPATH='' cd -P "$programs" && pwd -P)/$2" "./$1"
+		GOGC=${GOGC:-400} go build -C "$sources" -ldflags '-s -w' "$@" -o "$(CDPATH='' cd -P "$programs" && pwd -P)/$name" "./$package"
 }
 
-build_program() { # TITLE, PACKAGE, NAME: builds $programs/NAME, or ends the script
-	clock "building $2:" compile "$2" "$3" && return
-	printf '%s\n' '' "$1 cannot be built from $origin. The lines above say why." 'This says nothing about your store.' >&2
+build_program() { # TITLE, PACKAGE, NAME, FLAGS...: builds $programs/NAME, or ends the script
+	title=$1
+	shift
+	clock "building $1:" compile "$@" && return
+	printf '%s\n' '' "$title cannot be built from $origin. The lines above say why." 'This says nothing about your store.' >&2
 	exit 3 # as when the judge itself cannot work; 1 would mean a broken guarantee
 }
 
@@ -75,5 +67,17 @@ build_judge() { # the script's ARGUMENTS
 	if [ -n "$base" ] && { [ -d "$sources" ] || copy_base; } && [ ! -d "$sources/harness/judge" ]; then
 		exec sh "$sources/harness/scripts/${0##*/}" "$@"
 	fi
-	build_program 'The judge' harness/judge judge
+
+	# A new reader waits for this build; first-verdict.sh measures how long. Most of the judge only waits for a
+	# store, so it does without inlining, which is slow to compile. The checkers and the watch on system calls keep it.
+	# The standard library gets no flags, so that the store and the reader's own commands share it with the judge.
+	set --
+	for packages in zeyrho/... github.com/... golang.org/x/...; do
+		set -- "$@" -gcflags "$packages=-dwarf=false -l"
+	done
+	for packages in github.com/anishathalye/porcupine zeyrho/harness/check zeyrho/harness/history \
+		zeyrho/harness/internal/judge/raft/raftwatch zeyrho/harness/internal/power; do
+		set -- "$@" -gcflags "$packages=-dwarf=false"
+	done
+	build_program 'The judge' harness/judge judge "$@"
 }

@@ -112,7 +112,7 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 		}
 		assert.Regexp(t, `(?s)= Go =.*The Go Authors.*porcupine =.*Permission is hereby granted`, read(t, unpacked, "LICENSES-THIRD-PARTY"))
 	})
-	for promise, check := range map[string]func(user){
+	for name, check := range map[string]func(user){
 		"a cluster outlives its leader":            clusterOutlivesItsLeader,
 		"every step is there":                      everyStepIsThere,
 		"a starter is judged wrong":                starterIsJudgedWrong,
@@ -128,7 +128,7 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 		"commands are spelt as it was started":     commandsAreSpeltAsStarted,
 		"what it cannot do is refused with advice": refusalsGiveAdvice,
 	} {
-		t.Run(promise, func(t *testing.T) { check(newUser(t, unpacked)) })
+		t.Run(name, func(t *testing.T) { check(newUser(t, unpacked)) })
 	}
 	t.Run("a starter takes a second file", func(t *testing.T) { startersTakeASecondFile(t, unpacked) })
 }

@@ -73,11 +73,11 @@ type Scale func(level int) string
 // Score adds up the results of a store's tests, which are in the order of their levels.
 func Score(folder string, tests []Test, scale Scale) Sheet {
 	s := Sheet{Folder: folder, Exercise: OwnStore, Tests: tests}
-	for _, q := range tests {
-		if q.Result == Pass {
+	for _, test := range tests {
+		if test.Result == Pass {
 			s.Points++
 		}
-		if q.Result.counts() {
+		if test.Result.counts() {
 			s.Possible++
 		}
 	}
@@ -87,8 +87,8 @@ func Score(folder string, tests []Test, scale Scale) Sheet {
 		}
 	}
 
-	reached := levelsBefore(tests, func(q Test) bool { return q.Result != Pass })
-	possible := levelsBefore(tests, func(q Test) bool { return q.Result != Pass && q.Result.counts() })
+	reached := levelsBefore(tests, func(test Test) bool { return test.Result != Pass })
+	possible := levelsBefore(tests, func(test Test) bool { return test.Result != Pass && test.Result.counts() })
 	s.Verdict, s.Why = scale(reached), reasons(tests)
 	if possible > reached {
 		s.Why = fmt.Sprintf("Up to %s, every test got a ✓ except those marked ?, which are inconclusive.\n%s", scale(possible), s.Why)
@@ -110,8 +110,8 @@ func (s Sheet) Stopped(why string) Sheet {
 // Unjudged returns the sheet of a store about which nothing is known, such as one that does not start.
 func Unjudged(folder string, tests []Test, why, again string) Sheet {
 	s := Sheet{Folder: folder, Exercise: OwnStore, Verdict: NotJudged, Why: why, Again: again}
-	for _, q := range tests {
-		s.Tests = append(s.Tests, Test{Name: q.Name, Level: q.Level, Asks: q.Asks, Result: NotAsked})
+	for _, test := range tests {
+		s.Tests = append(s.Tests, Test{Name: test.Name, Level: test.Level, Asks: test.Asks, Result: NotAsked})
 	}
 	return s
 }
@@ -130,7 +130,7 @@ func Worse(a, b []Test) []Test {
 }
 
 func indexOf(tests []Test, r Result) int {
-	return slices.IndexFunc(tests, func(q Test) bool { return q.Result == r })
+	return slices.IndexFunc(tests, func(test Test) bool { return test.Result == r })
 }
 
 // levelsBefore returns how many levels are complete before the first test that stops the count.
@@ -146,14 +146,14 @@ func levelsBefore(tests []Test, stops func(Test) bool) int {
 func reasons(tests []Test) string {
 	var lines, later []string
 	failed := false
-	for _, q := range tests {
+	for _, test := range tests {
 		switch {
-		case q.Result == Pass, q.Result == NotAsked:
+		case test.Result == Pass, test.Result == NotAsked:
 		case failed:
-			later = append(later, q.Result.mark()+" "+q.Name)
+			later = append(later, test.Result.mark()+" "+test.Name)
 		default:
-			lines = append(lines, q.explained())
-			failed = q.Result == Fail
+			lines = append(lines, test.explained())
+			failed = test.Result == Fail
 		}
 	}
 	if later != nil {
@@ -162,7 +162,7 @@ func reasons(tests []Test) string {
 	return strings.Join(lines, "\n")
 }
 
-func (q Test) explained() string {
-	text := fmt.Sprintf("%s %s: %s\n%s", q.Result.mark(), q.Name, q.Asks, q.Why)
+func (test Test) explained() string {
+	text := fmt.Sprintf("%s %s: %s\n%s", test.Result.mark(), test.Name, test.Asks, test.Why)
 	return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n   ")
 }

@@ -18,8 +18,8 @@ func (s Sheet) Text() string {
 	if s.Verdict != NotJudged {
 		lines = append(lines, s.score())
 	}
-	for _, q := range s.Tests {
-		lines = append(lines, q.Figures...)
+	for _, test := range s.Tests {
+		lines = append(lines, test.Figures...)
 	}
 	if s.Why != "" {
 		lines = append(lines, s.Why)
@@ -60,8 +60,8 @@ func WriteCSVWithBOM(w io.Writer, sheets []Sheet) error {
 
 func (s Sheet) header() []string {
 	cells := []string{"student", "verdict", "points", "possible"}
-	for _, q := range s.Tests {
-		cells = append(cells, q.Name)
+	for _, test := range s.Tests {
+		cells = append(cells, test.Name)
 	}
 	return append(cells, "figures", "why", "again")
 }
@@ -73,16 +73,16 @@ func (s Sheet) row() []string {
 	}
 	cells := []string{describe.TextCell(s.Folder), describe.TextCell(s.Verdict), number(s.Points), number(s.Possible)}
 	var figures []string
-	for _, q := range s.Tests {
+	for _, test := range s.Tests {
 		switch {
-		case q.Result == Pass:
+		case test.Result == Pass:
 			cells = append(cells, number(1))
-		case q.Result.counts():
+		case test.Result.counts():
 			cells = append(cells, number(0))
 		default:
 			cells = append(cells, "")
 		}
-		figures = append(figures, q.Figures...)
+		figures = append(figures, test.Figures...)
 	}
 	return append(cells, describe.TextCell(strings.Join(figures, "\n")), describe.TextCell(s.Why), describe.TextCell(s.Again))
 }
@@ -120,9 +120,9 @@ func WriteMarkdown(w io.Writer, sheets []Sheet) error {
 		fmt.Fprintf(&page, "### %s: %s", literal(s.Folder), s.Verdict)
 		if s.Verdict != NotJudged {
 			fmt.Fprintf(&page, ", %s\n\n| test | result | asks |\n|---|---|---|", s.score())
-			for _, q := range s.Tests {
-				asks := strings.Join(append([]string{q.Asks}, q.Figures...), " · ")
-				fmt.Fprintf(&page, "\n| %s | %s %s | %s |", q.Name, q.Result.mark(), q.Result, literal(asks))
+			for _, test := range s.Tests {
+				asks := strings.Join(append([]string{test.Asks}, test.Figures...), " · ")
+				fmt.Fprintf(&page, "\n| %s | %s %s | %s |", test.Name, test.Result.mark(), test.Result, literal(asks))
 			}
 		}
 		page.WriteString("\n\n")

@@ -58,7 +58,8 @@ func (s goStore) build(ctx context.Context, verb string, g goal) (string, error)
 	if err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-C", s.folder, "-o", filepath.Join(absolute, "store"), ".")
+	const withoutDebugTables = "-ldflags=-w" // they are slow to link, and a traceback does not need them
+	cmd := exec.CommandContext(ctx, "go", "build", "-C", s.folder, withoutDebugTables, "-o", filepath.Join(absolute, "store"), ".")
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		return "", fmt.Errorf("build your store: %w", err)
