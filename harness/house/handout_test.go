@@ -32,12 +32,13 @@ func handout(t *testing.T, args ...string) (said string, status int) {
 
 // telltaleLines returns the long lines of a challenge's answer that the stages do not print anyway.
 func telltaleLines(t *testing.T, name string) (lines []string) {
-	answer, err := os.ReadFile(filepath.Join(root, answersDir, "testdata", name+".go"))
+	answer, err := os.ReadFile(filepath.Join(root, answersDir, "testdata", "answers", name+".diff"))
 	require.NoError(t, err)
 	printed, status := runIn(t, root, "git", "grep", "-h", "", "--", "solutions/from-scratch")
 	require.Zero(t, status)
 	for line := range strings.Lines(string(answer)) {
-		if line = strings.TrimSpace(line); len(line) >= 40 && !strings.Contains(printed, line) {
+		line, isAdded := strings.CutPrefix(line, "+")
+		if line = strings.TrimSpace(line); isAdded && len(line) >= 40 && !strings.Contains(printed, line) {
 			lines = append(lines, line)
 		}
 	}

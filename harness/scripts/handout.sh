@@ -52,7 +52,7 @@ trap 'exit 130' HUP INT TERM
 
 # The answers, and the tests that quote them or do not compile without them.
 answers=harness/internal/mistakes
-set -- ":!$answers" ':!harness/internal/judge/*_test.go' ':!harness/internal/judge/testdata/wrong' \
+set -- ":!$answers" ':!harness/internal/judge/*_test.go' \
 	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
 # What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
 set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'

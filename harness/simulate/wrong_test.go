@@ -7,38 +7,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/simulator"
-
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
-
-// inExecute runs code in stage 04, from the tenth entry on.
-func inExecute(code string) edit {
-	return edit{"node.go", "\treturn n.store.ApplyOnce(cmd)", "if n.log.Last().Index >= 10 {\n" + code + "\n}\nreturn n.store.ApplyOnce(cmd)"}
-}
 
 // inMain runs code whenever stage 04 starts.
 func inMain(code string) edit { return edit{"main.go", "\tn := NewNode()", code + "\nn := NewNode()"} }
-
-// stage04 holds the variants of stage 04 that the short tests need.
-var stage04 = newVariants(4, map[string][]edit{
-	"a loop":             {inExecute("for {}")},
-	"a deadlock":         {inExecute("n.mu.Lock()")},
-	"endless output":     {inExecute(`for { println("hello") }`)},
-	"endless allocation": {inExecute("var all [][]byte\nfor { all = append(all, make([]byte, 1<<20)) }")},
-	"endless writing":    {inMain(`f, _ := os.Create("x"); for { f.WriteAt(make([]byte, 1<<16), 0) }`)},
-	"a panic":            {inExecute("_ = n.log.entries[99]")},
-	"an exit":            {inMain("os.Exit(0)")},
-	"a missing call":     {inMain(`os.Symlink("wal", "link")`)},
-	"a slow start":       {{"slow.go", "", "package main\n\nimport \"time\"\n\nfunc dawdle() { time.Sleep(9 * time.Second) }\n"}, inMain("dawdle()")},
-
-	"files in folders":         {inMain(usesFiles)},
-	"a lost update":            {losesUpdates},
-	"no sync of the directory": {{"wal.go", `fsync(".")`, ""}},
-})
 
 func TestItIsSafeToBeWrong(t *testing.T) {
 	t.Parallel()
@@ -46,19 +24,19 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 		status int
 		says   string
 	}{
-		"a loop":             {exitInconclusive, "computes and never waits"},
-		"a deadlock":         {exitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
-		"endless output":     {exitInconclusive, "prints without end"},
-		"endless allocation": {exitViolation, "out of memory.*128 MiB"},
-		"endless writing":    {exitInconclusive, "writes so much without a sync"},
-		"a panic":            {exitViolation, `index out of range.*node.go:\d+`},
-		"an exit":            {exitViolation, "ended, although nobody had told it to"},
-		"a missing call":     {exitInconclusive, "path_symlink, which the simulator lacks"},
-		"a slow start":       {exitInconclusive, "answered almost nothing"},
+		"sim-a-loop":             {exitInconclusive, "computes and never waits"},
+		"sim-a-deadlock":         {exitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
+		"sim-endless-output":     {exitInconclusive, "prints without end"},
+		"sim-endless-allocation": {exitViolation, "out of memory.*128 MiB"},
+		"sim-endless-writing":    {exitInconclusive, "writes so much without a sync"},
+		"sim-a-panic":            {exitViolation, `index out of range.*node.go:\d+`},
+		"sim-an-exit":            {exitViolation, "ended, although nobody had told it to"},
+		"sim-a-missing-call":     {exitInconclusive, "path_symlink, which the simulator lacks"},
+		"sim-a-slow-start":       {exitInconclusive, "answered almost nothing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			status, output := simulate(t, 4, stage04.store(t, name), "-seeds", "1")
+			status, output := simulate(t, 4, sharedStore(t, name), "-seeds", "1")
 			assert.Equal(t, c.status, status, output)
 			assert.Regexp(t, c.says, oneLine(output))
 		})
@@ -82,40 +60,15 @@ func TestTheRaceDetectorInGOFLAGSIsLeftOut(t *testing.T) {
 	assert.Equal(t, exitOK, status, output)
 }
 
-const usesFiles = `
-	must(os.MkdirAll("a/b", 0o755))
-	file, err := os.OpenFile("a/b/c", os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o644)
-	must(err)
-	file.WriteString("abcdef")
-	file.WriteAt([]byte("XY"), 2)
-	file.WriteAt([]byte("Z"), 7)
-	file.Seek(1, 0)
-	file.WriteString("_")
-	must(file.Sync())
-	must(os.Rename("a/b/c", "a/d"))
-	list, err := os.ReadDir("a")
-	must(err)
-	if got := string(readFile("a/d")); got != "a_XYef\x00Z" || len(list) != 2 || !list[0].IsDir() {
-		panic(got)
-	}
-	must(os.RemoveAll("a"))`
-
 func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
 	t.Parallel()
-	status, output := simulate(t, 4, stage04.store(t, "files in folders"), "-seeds", "2")
+	status, output := simulate(t, 4, sharedStore(t, "sim-files-in-folders"), "-seeds", "2")
 	assert.Equal(t, exitOK, status, output)
 }
 
-var refusesTransfers = edit{"main.go", "serve(n.Execute)", `serve(func(c Command) Result {
-	if c.Op == "txn" {
-		return Result{Status: Conflict}
-	}
-	return n.Execute(c)
-})`}
-
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 	t.Parallel()
-	status, output := simulate(t, 8, stage08.store(t, "refuses transfers"), "-seed", "1")
+	status, output := simulate(t, 8, sharedStore(t, "sim-refuses-transfers"), "-seed", "1")
 	assert.Equal(t, exitInconclusive, status, output)
 	assert.Contains(t, output, "no transfer succeeded")
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/challenge"
@@ -15,14 +14,9 @@ import (
 	"zeyrho/harness/internal/mistakes"
 )
 
-// answerTo builds our answer to a challenge, with further changes, and returns the arguments of try
-// that end with it.
-func answerTo(t *testing.T, challenge string, further ...mistakes.Change) []string {
-	dir := filepath.Join(t.TempDir(), "mine")
-	require.NoError(t, mistakes.WriteAnswer(repository(t), dir, challenge, further...))
-	runGo(t, dir, "build", "-buildvcs=false", "-o", "store", ".")
-	stage := newStage(t, mistake{Stage: 8}).build(t)
-	return []string{"-challenge", challenge, "-beside", stage, "--", filepath.Join(dir, "store")}
+// onChallenge returns the arguments of try that end with our answer to a challenge, or with a diff on it.
+func onChallenge(t *testing.T, challenge, store string) []string {
+	return []string{"-challenge", challenge, "-beside", stageProgram(t, stages.Last), "--", storeProgram(t, store)}
 }
 
 func needsCountedSyncs(t *testing.T, name string) {
@@ -36,7 +30,7 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 		level, _ := levelNamed(stages.Challenges(), name)
 		t.Run(level.Name, func(t *testing.T) {
 			needsCountedSyncs(t, level.Name)
-			args := answerTo(t, level.Name)
+			args := onChallenge(t, level.Name, level.Name)
 			t.Run("the unit tests", func(t *testing.T) { // make judge-NAME runs them first
 				runGo(t, filepath.Dir(args[len(args)-1]), "test", "-vet=off", ".")
 			})
@@ -51,23 +45,23 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 	}
 }
 
-func TestEveryShortcutThroughAChallengeIsFound(t *testing.T) {
+func TestTeethFindEveryShortcutThroughAChallenge(t *testing.T) {
 	skipIfShort(t, "two minutes")
-	for _, challenge := range challenge.OfOneGroup() {
-		require.NotEmpty(t, mistakes.Shortcuts[challenge])
-		for _, c := range mistakes.Shortcuts[challenge] {
-			t.Run(c.Name, func(t *testing.T) {
-				needsCountedSyncs(t, challenge)
-				args := answerTo(t, challenge, c)
-				requireVerdict(t, cmdline.ExitViolation, c.Hint, append([]string{"-scenario", c.Scenario}, args...)...)
-			})
-		}
+	var covered []string
+	for _, c := range redCases(t, mistakes.Shortcuts) {
+		covered = append(covered, c.store.On)
+		t.Run(c.store.Name, func(t *testing.T) {
+			c.skipIfBlind(t)
+			args := onChallenge(t, c.store.On, c.store.Name)
+			requireVerdict(t, cmdline.ExitViolation, c.Hint, append([]string{"-scenario", c.Test}, args...)...)
+		})
 	}
+	assert.Subset(t, covered, challenge.OfOneGroup())
 }
 
 func TestAMachineThatCannotCountSyncsSaysSo(t *testing.T) {
 	t.Parallel()
-	stage := newStage(t, mistake{Stage: 8}).build(t)
+	stage := stageProgram(t, 8)
 	status, said := tryWithSight(t, sight.Blind, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
 	assert.Equal(t, cmdline.ExitInconclusive, status)
 	assert.Contains(t, said, "shared-syncs: not checked, because syncs cannot be counted")
@@ -82,7 +76,8 @@ func TestEveryTestOfAChallengeHasAHint(t *testing.T) {
 	for _, level := range stages.Challenges() {
 		for _, s := range level.Tests {
 			if s.Traits.IsScript { // it chooses its hint as it runs
-				assert.True(t, slices.ContainsFunc(bugsOf(s.Name, level.Name), func(b mistakes.Bug) bool { return b.Hint != "" }), s.Name)
+				cases := casesOf(s.Name, redCases(t, mistakes.Wrong, mistakes.Parts))
+				assert.True(t, slices.ContainsFunc(cases, func(c redCase) bool { return c.Hint != "" }), s.Name)
 			} else {
 				assert.NotEmpty(t, s.Hints.Challenge, s.Name)
 			}

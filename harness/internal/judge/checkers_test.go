@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -22,7 +23,7 @@ const (
 	deposedCheckers = keptCheckers + " sessions liveness coverage old_leader"
 )
 
-// checkersOf holds the checkers of each test but the scripts, which share one. An underscore stands for a space.
+// checkersOf pins the checkers of some tests, so that none is lost. A new test needs no entry. An underscore stands for a space.
 var checkersOf = map[string]string{
 	"hello":               "hello",
 	"baseline":            "empty answered model coverage",
@@ -72,7 +73,7 @@ var checkersOf = map[string]string{
 	"sync-first":     keptCheckers + " challenge",
 }
 
-// longestGaps holds how long a test lets clients go without an answer.
+// longestGaps holds how long a test lets clients go without an answer. No test may allow more than a minute.
 var longestGaps = map[string]time.Duration{"client-paused": time.Second, "rolling-restart": 2 * time.Second, "leader-dies": 10 * time.Second}
 
 func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
@@ -90,8 +91,12 @@ func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
 				want = append(want, strings.ReplaceAll(name, "_", " "))
 			}
 			for _, f := range q.Judge(new(history.History)) {
+				if listed == "" {
+					want = append(want, f.Checker)
+				}
 				assert.Contains(t, want, f.Checker, "add it to checkersOf[%q]", q.Name)
 			}
+			assert.NotEmpty(t, want, "%s has no checker", q.Name)
 			for _, checker := range want {
 				assertObjects(t, q, checker)
 			}
@@ -135,7 +140,7 @@ func badHistories(test, checker string) []history.History {
 	case "liveness":
 		return oneClient(check.Liveness, lost)
 	case "gap":
-		tooLate := int64(longestGaps[test] + time.Millisecond)
+		tooLate := int64(cmp.Or(longestGaps[test], time.Minute) + time.Millisecond)
 		return []history.History{{Events: []history.Event{{Kind: history.Phase, Text: "faults"}, {Kind: history.Phase, Text: check.Quiet, At: tooLate}}}}
 	}
 	return []history.History{{Events: []history.Event{{Kind: history.Broken, Node: checker, Text: "the script saw it"}}}}

@@ -1,58 +1,43 @@
 package judge
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/mistakes"
 )
 
-func TestEachKindOfMistakeAboutTheDiskIsFoundAtItsCrashPoint(t *testing.T) {
+func TestTeethFindEachMistakeAboutTheDiskAtItsCrashPoint(t *testing.T) {
 	skipIfShort(t, "seconds for each mistake")
-	needSight(t, sight.Power)
-	for mistake, words := range map[string]string{
-		"overwrites-its-vote":             "before a write to `vote`",
-		"counts-its-copy-before-its-sync": "and wait for it to return",
-		"truncation-is-not-synced":        "the truncation of `wal` was lost",
-		"removes-before-renaming":         "after the removal of",
-		"fails-on-a-leftover":             "a leftover temporary file",
-		"keeps-the-end-of-a-leftover":     "a leftover temporary file",
-		"repairs-by-rewriting":            "it failed again during the restart",
-		"snapshot-name-is-not-synced":     "the rename of `wal.new` to `wal` was lost",
-		"snapshot-is-renamed-unsynced":    "and before you rename it",
-		"snapshot-file-after-the-cut":     "its store differs",
-		"snapshot-file-is-replayed-over":  "its store differs",
-		"snapshot-file-keeps-a-stale-log": "and then votes for a candidate",
-	} {
-		t.Run(mistake, func(t *testing.T) {
-			status, said := try(t, "-step", "8", "-scenario", "crash-points", "--", wrongStore(t, noChallenge), mistake)
-			assert.Equal(t, cmdline.ExitViolation, status, "%s", said)
-			assert.Contains(t, unwrapped(said), words)
+	for _, c := range redCases(t, mistakes.CrashPoints) {
+		t.Run(c.store.Name, func(t *testing.T) {
+			c.skipIfBlind(t)
+			found, said := c.isFound(t, 1)
+			assert.True(t, found, "want a ✗ that says %q:\n%s", c.Hint, said)
 		})
 	}
 }
 
-func TestOtherRightDesignsSurviveTheirCrashPoints(t *testing.T) {
+func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
 	skipIfShort(t, "seconds")
 	needSight(t, sight.Power)
-	designs := strings.Fields("right-snapshot-file right-truncates-in-place right-term-before-vote")
-	args := []string{"-step", "8", "-scenario", "crash-points", "--", wrongStore(t, noChallenge)}
-	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", append(args, designs...)...)
-	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", append(args, "right-entries-before-term")...)
+	for _, store := range []string{"other-ways-to-the-disk", "entries-before-term"} {
+		requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, store))
+	}
 }
 
 func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
 	skipIfShort(t, "seconds")
 	needSight(t, sight.Power)
-	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", newStage(t, mistake{Stage: 8}).build(t))
+	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", stageProgram(t, 8))
 }
 
 func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {
 	t.Parallel()
-	status, said := tryWithSight(t, sight.Blind, "-step", "8", "-scenario", "crash-points", "--", wrongStore(t, noChallenge), "vote-before-term")
+	status, said := tryWithSight(t, sight.Blind, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
 	assert.Equal(t, cmdline.ExitOK, status)
 	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+sight.Variable)
 }

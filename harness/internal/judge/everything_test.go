@@ -5,20 +5,14 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/mistakes"
 )
 
 func TestOneStoreCanHaveAllPartsAndMeetAllChallenges(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, mistakes.WriteEverything(repository(t), dir)) // at every change: its edits must still fit
+	store := storeProgram(t, "everything") // at every change: it must still compile
 	skipIfShort(t, "three minutes")
-	runGo(t, dir, "test", "-vet=off", ".")
-	runGo(t, dir, "build", "-buildvcs=false", "-o", "store")
-	store := filepath.Join(dir, "store")
+	runGo(t, filepath.Dir(store), "test", "-vet=off", ".")
 
 	for _, level := range stages.Parts() {
 		t.Run(level.Name, func(t *testing.T) {

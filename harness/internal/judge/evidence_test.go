@@ -13,7 +13,6 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -68,14 +67,12 @@ func TestAVoteThatCannotBeStagedIsNotGreen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
-	m := mistake{Stage: 7, File: "node.go", Old: "n.restoreVote()", New: "n.restoreVote()\nn.persist(n.currentTerm+myID*10, 0)"}
-	requireVerdict(t, cmdline.ExitInconclusive, "still in the term of its vote", "-step", "7", "-scenario", "forgotten-vote", "--", newStage(t, m).build(t))
+	requireVerdict(t, cmdline.ExitInconclusive, "still in the term of its vote", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
 }
 
 func TestAReplyThatNobodyAwaitsIsNotGreen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
-	impatient := mistakes.Change{File: "http.go", Old: "http.Client{Timeout: time.Second}", New: "http.Client{Timeout: 200 * time.Millisecond}"}
-	requireVerdict(t, cmdline.ExitInconclusive, "still waits for a reply", append([]string{"-scenario", "old-reply"}, answerTo(t, "reads", impatient)...)...)
+	requireVerdict(t, cmdline.ExitInconclusive, "still waits for a reply", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)
 }

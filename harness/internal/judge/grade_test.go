@@ -29,9 +29,9 @@ func writeSubmission(t *testing.T, dir, name, script string) {
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "start.sh"), []byte(script+"\n"), 0o644))
 }
 
-// startScript returns a script that starts a stage.
-func startScript(t *testing.T, m mistake) string {
-	return "exec " + describe.Word(newStage(t, m).build(t))
+// startScript returns a script that starts a store.
+func startScript(t *testing.T, store string) string {
+	return "exec " + describe.Word(storeProgram(t, store))
 }
 
 // runGrade runs grade -json in dir and returns its sheets.
@@ -71,20 +71,17 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		require.NoError(t, err)
 		return "exec python3 " + describe.Word(path)
 	}
-	slip := func(file, old, new string) string {
-		return startScript(t, mistake{Stage: 3, File: file, Old: old, New: new})
-	}
-	stage3 := startScript(t, mistake{Stage: 3})
+	stage3 := startScript(t, "03")
 	const best, noSessions, noHello, unjudged = "stage 3,4,4,1,1,1,1", "stage 2,3,4,1,1,1,0", "stage 0,0,4,0,0,0,0", "not judged,,,,,,"
 	class := []struct{ name, script, row, why string }{
-		{"stage-1", startScript(t, mistake{Stage: 1}), "stage 1,2,4,1,1,0,0", "✗ contention"},
-		{"stage-2", startScript(t, mistake{Stage: 2}), noSessions, "✗ lost-reply"},
+		{"stage-1", startScript(t, "01"), "stage 1,2,4,1,1,0,0", "✗ contention"},
+		{"stage-2", startScript(t, "02"), noSessions, "✗ lost-reply"},
 		{"stage-3", stage3, best, ""},
-		{"stage-4", startScript(t, mistake{Stage: 4}), best, ""},
-		{"stage-8", startScript(t, mistake{Stage: 8}), best, ""},
-		{"retries-twice", slip("session.go", "cmd.Seq == last.Seq", "false"), noSessions, "✗ lost-reply"},
-		{"no-conditions", slip("store.go", "cmd.IfVersion != nil &&", "false &&"), noHello, "412"},
-		{"no-deletes", slip("store.go", "delete(s.Items, cmd.Key)", ""), noHello, "✗ hello"},
+		{"stage-4", startScript(t, "04"), best, ""},
+		{"stage-8", startScript(t, "08"), best, ""},
+		{"retries-twice", startScript(t, "a-retry-is-applied-again"), noSessions, "✗ lost-reply"},
+		{"no-conditions", startScript(t, "conditions-always-hold"), noHello, "412"},
+		{"no-deletes", startScript(t, "a-delete-deletes-nothing"), noHello, "✗ hello"},
 		{"python", python("testdata/store.py"), noSessions, "✗ lost-reply"},
 		{"python-starter", python("../../../exercises/your-own-store/store.py"), noHello, "501 Not Implemented"},
 		{"python-typo", `exec python3 -c 'def (:'`, unjudged, "SyntaxError"},
@@ -95,7 +92,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 		{"no-script", "", unjudged, "start.sh"},
 		{"a-file", "", unjudged, "no such folder"},
 		{"=Doe, J", stage3, best, ""},
-		{`O'Neil "Zoë" $x`, startScript(t, mistake{Stage: 2}), noSessions, "✗ lost-reply"},
+		{`O'Neil "Zoë" $x`, startScript(t, "02"), noSessions, "✗ lost-reply"},
 		{"@says-a-formula", "echo =1+1 >&2; exit 1", unjudged, "=1+1"},
 	}
 	args := []string{"-step", "3", "-start", "10s", "-csv", "marks.csv"}
@@ -135,7 +132,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 func TestAFailureDoesNotEndTheTestsAndAMachineWithoutSightCostsNoPoint(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	script := startScript(t, mistake{Stage: 4, File: "session.go", Old: "cmd.Seq == last.Seq", New: "false"})
+	script := startScript(t, "a-retry-is-applied-again-with-a-log")
 	writeSubmission(t, dir, "ada", script)
 	status, said := tryWithSight(t, sight.Blind, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	assert.Equal(t, cmdline.ExitViolation, status)
@@ -160,7 +157,7 @@ func TestATeacherLearnsWhatAFolderLacksInATableThatExcelReads(t *testing.T) {
 
 func TestTheFiguresOfAChallengeAreOnTheSheet(t *testing.T) {
 	t.Parallel()
-	stage := newStage(t, mistake{Stage: 8}).build(t)
+	stage := stageProgram(t, 8)
 	_, said := try(t, "-json", "-challenge", "reads", "-beside", stage, "-scenario", "cheap-reads", "--", stage)
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
@@ -182,8 +179,8 @@ func TestEverySeedIsAsked(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	// Each seed starts this store twice, and from the third start on it is a wrong one.
-	right := startScript(t, mistake{Stage: 1})
-	wrong := startScript(t, mistake{Stage: 1, File: "store.go", Old: "delete(s.Items, cmd.Key)", New: ""})
+	right := startScript(t, "01")
+	wrong := startScript(t, "the-first-map-deletes-nothing")
 	writeSubmission(t, dir, "ada", fmt.Sprintf("echo >>starts; [ $(wc -l <starts) -le 2 ] || %s; %s", wrong, right))
 	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "ada")[0]
 	assert.Equal(t, "stage 0", s.Verdict)
@@ -204,7 +201,7 @@ func TestAStoreDoesNotEscapeTheLaterSeedsByBeingSlow(t *testing.T) {
 func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	store := startScript(t, mistake{Stage: 1, File: "store.go", Old: "delete(s.Items, cmd.Key)", New: ""}) // it fails hello, so it starts once
+	store := startScript(t, "the-first-map-deletes-nothing") // it fails hello, so it starts once
 	for _, name := range []string{"ada", "bob"} {
 		writeSubmission(t, dir, name, "echo "+name+" >>../starts; "+store)
 	}

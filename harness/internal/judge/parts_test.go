@@ -20,7 +20,7 @@ import (
 	"zeyrho/harness/internal/mistakes"
 )
 
-// This file tests every part, and every challenge that builds on one, with its table in mistakes.Tables.
+// This file tests every part, and every challenge that builds on one.
 
 // scriptedLevel is such a part or challenge.
 type scriptedLevel struct {
@@ -50,47 +50,17 @@ func forEachLevel(t *testing.T, test func(*testing.T, scriptedLevel)) {
 	}
 }
 
-// bugsOf returns the bugs that some tables have for a test.
-func bugsOf(test string, tables ...string) (all []mistakes.Bug) {
-	for _, name := range tables {
-		for _, b := range mistakes.Tables[name].Bugs {
-			if b.Test == test {
-				all = append(all, b)
-			}
-		}
-	}
-	return all
-}
-
-// rightProgram returns our answer to a part or a challenge.
-func rightProgram(t *testing.T, name string) string {
-	return buildOnce(t, "right "+name, func(program string) {
-		dir := t.TempDir()
-		require.NoError(t, mistakes.WriteRight(repository(t), dir, name))
-		runGo(t, dir, "build", "-buildvcs=false", "-o", program)
-	})
-}
-
-// switchedProgram returns that answer with the bugs and variants that its arguments name.
-func switchedProgram(t *testing.T, name string) string {
-	return buildOnce(t, "switched "+name, func(program string) {
-		dir := t.TempDir()
-		require.NoError(t, mistakes.WriteSwitched(repository(t), dir, name))
-		runGo(t, dir, "build", "-buildvcs=false", "-o", program)
-	})
-}
-
-// asking returns the arguments of try that run one test.
-func (l scriptedLevel) asking(test string, command ...string) []string {
+// arguments returns the arguments of try that run one test.
+func (l scriptedLevel) arguments(test string, command ...string) []string {
 	return append([]string{l.flag, l.Name, "-scenario", test, "--"}, command...)
 }
 
-// requireAllGreen asks each of l's tests in a subtest.
+// requireAllGreen runs each of l's tests in a subtest.
 func (l scriptedLevel) requireAllGreen(t *testing.T, command ...string) {
 	for _, s := range l.Tests {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: s}.title()+": "+s.Asks, l.asking(s.Name, command...)...)
+			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: s}.title()+": "+s.Asks, l.arguments(s.Name, command...)...)
 		})
 	}
 }
@@ -105,53 +75,42 @@ func TestOurAnswerPassesEveryScript(t *testing.T) {
 		if hasRaceDetector() && testing.Short() && l.flag == "-part" {
 			l.Tests = slices.DeleteFunc(slices.Clone(l.Tests), func(s stages.Test) bool { return !slices.Contains(concurrentScripts, s.Name) })
 		}
-		l.requireAllGreen(t, rightProgram(t, l.Name))
+		l.requireAllGreen(t, storeProgram(t, l.Name))
 	})
 }
 
-func TestOtherRightAnswersPassEveryScript(t *testing.T) {
+func TestTeethSpareTheVariantsOfTheParts(t *testing.T) {
 	skipIfShort(t, "a quarter of a minute for each variant")
-	for _, l := range scriptedLevels() {
-		for _, v := range mistakes.Tables[l.Name].Variants {
-			t.Run(v.Name, func(t *testing.T) { l.requireAllGreen(t, switchedProgram(t, l.Name), v.Name) })
+	for _, v := range diffsIn(t, mistakes.Variants) {
+		if v.Stage() == 0 {
+			t.Run(v.Name, func(t *testing.T) { levelOf(t, v).requireAllGreen(t, storeProgram(t, v.Name)) })
 		}
 	}
+}
+
+// levelOf returns the part or the challenge whose answer d changes.
+func levelOf(t *testing.T, d mistakes.Diff) scriptedLevel {
+	all := scriptedLevels()
+	i := slices.IndexFunc(all, func(l scriptedLevel) bool { return l.Name == d.On })
+	require.GreaterOrEqual(t, i, 0, "%s must be on a part, or on a challenge that builds on one", d.File())
+	return all[i]
 }
 
 func TestOurAnswerToAPartKeepsAllEarlierGuarantees(t *testing.T) {
 	skipIfShort(t, "two minutes for each part")
 	for _, l := range scriptedLevels() {
 		t.Run(l.Name, func(t *testing.T) {
-			dir := t.TempDir()
-			require.NoError(t, mistakes.WriteRight(repository(t), dir, l.Name))
-			runGo(t, dir, "test", "-vet=off", ".") // make judge-NAME runs them first
-			requireVerdict(t, cmdline.ExitOK, l.Name+", and keeps the guarantees of all stages", l.flag, l.Name, "--", rightProgram(t, l.Name))
+			runGo(t, filepath.Dir(storeProgram(t, l.Name)), "test", "-vet=off", ".") // make judge-NAME runs them first
+			requireVerdict(t, cmdline.ExitOK, l.Name+", and keeps the guarantees of all stages", l.flag, l.Name, "--", storeProgram(t, l.Name))
 		})
 	}
 }
 
-func TestEveryScriptFailsAWrongStore(t *testing.T) {
-	t.Parallel()
-	forEachLevel(t, func(t *testing.T, l scriptedLevel) {
-		tested := 0
-		for _, s := range l.Tests {
-			for i, b := range bugsOf(s.Name, l.Name) {
-				tested++
-				t.Run(s.Name+" "+b.Name, func(t *testing.T) {
-					if i > 0 {
-						skipIfShort(t, "some seconds")
-					}
-					t.Parallel()
-					l.requireRed(t, s, b)
-				})
-			}
-		}
-		assert.Len(t, mistakes.Tables[l.Name].Bugs, tested, "a bug names a test that is not run")
-	})
-}
-
-// requireRed requires that s finds b, for the right reason. Like redCase.ask, it tries three times.
-func (l scriptedLevel) requireRed(t *testing.T, s stages.Test, b mistakes.Bug) {
+// requireScriptObjects requires that c's test finds the bug, for the right reason. Like runUntilRed, it tries three times.
+func (c redCase) requireScriptObjects(t *testing.T) {
+	require.NotEmpty(t, c.Saw, `%s needs a line "Saw: REGEXP" after "Red: %s"`, c.store.File(), c.Test)
+	l := levelOf(t, c.store)
+	s, _ := findTest(t, c.Test)
 	const attempts = 3
 	var status int
 	var said, saw, hint string
@@ -159,23 +118,23 @@ func (l scriptedLevel) requireRed(t *testing.T, s stages.Test, b mistakes.Bug) {
 	var h history.History
 	for range attempts {
 		dir := t.TempDir()
-		status, said = tryInto(t, dir, l.asking(s.Name, switchedProgram(t, l.Name), b.Name)...)
+		status, said = tryInto(t, dir, l.arguments(s.Name, storeProgram(t, c.store.Name))...)
 		h = readHistory(t, dir, s.Name)
 		failure = scriptFailure(h)
 		saw, hint = failure.Text, scriptHint(h)
-		if regexp.MustCompile(b.Saw).MatchString(saw) && strings.Contains(hint, b.Hint) {
+		if regexp.MustCompile(c.Saw).MatchString(saw) && strings.Contains(hint, c.Hint) {
 			break
 		}
 		t.Logf("an attempt has missed it: %q, %q", saw, hint)
 	}
-	require.Regexp(t, b.Saw, saw, "%s", said)
-	require.Contains(t, hint, b.Hint, "%s", said)
-	require.Equal(t, b.Hint == "", hint == "", "%s", said)
+	require.Regexp(t, c.Saw, saw, "%s", said)
+	require.Contains(t, hint, c.Hint, "%s", said)
+	require.Equal(t, c.Hint == "", hint == "", "%s", said)
 	if status == cmdline.ExitInconclusive && failure.Late {
 		t.Skip("the script objects, but this machine is too busy for a ✗")
 	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
-	for _, words := range []string{"✗ " + placedTest{Test: s}.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
+	for _, words := range []string{"✗ " + s.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
 		assert.Contains(t, unwrapped(said), unwrapped(words))
 	}
 	if check := storyChecks[s.Name]; check != nil {

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,20 +16,14 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/mistakes"
 )
 
-const (
-	writesLog    = "_, err := l.file.Write(toJSON(entries...))"
-	syncsLog     = "must(l.file.Sync())"
-	lostBytes    = "wal has lost its last"
-	replacesFile = "func replaceFile(name string, data []byte) {"
-)
-
-// diskCase is a change to a stage, and what try must say about it.
+// diskCase is a store, and what a test must say about it.
 type diskCase struct {
-	mistake
-	status int
-	long   bool
+	store, test, words string
+	status             int
+	long               bool
 }
 
 func (c diskCase) run(t *testing.T, way sight.Sight) {
@@ -38,42 +31,38 @@ func (c diskCase) run(t *testing.T, way sight.Sight) {
 		skipIfShort(t, "seconds")
 	}
 	t.Parallel()
-	status, said := tryWithSight(t, way, "-lang", "python", "-step", fmt.Sprint(c.Stage), "-scenario", c.Scenario, "--", newStage(t, c.mistake).build(t))
+	status, said := tryWithSight(t, way, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
 	require.Equal(t, c.status, status, "%s", said)
-	assert.Contains(t, unwrapped(said), c.Hint)
+	assert.Contains(t, unwrapped(said), c.words)
 }
 
 // powerCases are judged with power failures.
 var powerCases = []diskCase{
-	{mistake{"a right store", 4, "", "", "", "on-the-disk", "✓ on-the-disk"}, cmdline.ExitOK, false},
-	{mistake{"a right cluster", 7, "", "", "", "on-the-disks", "✓ on-the-disks"}, cmdline.ExitOK, true},
-	{mistake{"a note follows the sync", 4, "wal.go", syncsLog, syncsLog + `; l.file.WriteString(" ")`, "on-the-disk", "✓ on-the-disk"}, cmdline.ExitOK, true},
-
-	{mistake{"nothing is synced", 4, "wal.go", syncsLog, "", "on-the-disk", "F_FULLFSYNC"}, cmdline.ExitViolation, false},
-	{mistake{"the sync comes before the write", 4, "wal.go", writesLog + "\n\tmust(err)\n\t" + syncsLog, syncsLog + ";" + writesLog + "; must(err)", "on-the-disk", lostBytes}, cmdline.ExitViolation, true},
-	{mistake{"the answer does not wait for the sync", 4, "wal.go", syncsLog, "go l.file.Sync()", "on-the-disk", lostBytes}, cmdline.ExitViolation, false},
-	{mistake{"deletes are not synced", 4, "wal.go", syncsLog, `if entries[0].Command.Op != "delete" { l.file.Sync() }`, "on-the-disk", lostBytes}, cmdline.ExitViolation, true},
-	{mistake{"the directory is synced instead", 4, "wal.go", syncsLog, `fsync(".")`, "on-the-disk", lostBytes}, cmdline.ExitViolation, true},
-	{mistake{"the directory is not synced", 4, "wal.go", `fsync(".")`, "", "on-the-disk", "wal is gone"}, cmdline.ExitViolation, true},
-	{mistake{"the leader does not sync", 5, "wal.go", syncsLog, "if myID != 1 { l.file.Sync() }", "on-the-disks", "on n1, " + lostBytes}, cmdline.ExitViolation, true},
-
-	{mistake{"a torn tail stays in the file", 8, "wal.go", "must(file.Truncate(int64(whole)))", "", "on-the-disks", "glued to the stump"}, cmdline.ExitViolation, true},
-	{mistake{"a hole is not cut off", 8, "wal.go", "data = cutAtHole(data)", "", "on-the-disks", "one sector of an unsynced write is missing"}, cmdline.ExitViolation, true},
-	{mistake{"the log is not synced when it is opened", 8, "wal.go", `fsync("wal")`, "", "on-the-disks", "on the log when you open it"}, cmdline.ExitViolation, true},
-	{mistake{"a hole at the end of the log", 8, "wal.go", "min(nextSector, len(data))", "nextSector", "on-the-disks", "zeros: its new length has reached the disk"}, cmdline.ExitViolation, true},
-	{mistake{"the log's name is not synced when it is opened", 8, "wal.go", `fsync(".")   //`, "//", "on-the-disks", "its directory was not synced"}, cmdline.ExitViolation, true},
-	{mistake{"a cluster with O_DSYNC", 8, "wal.go", "os.O_APPEND", "os.O_APPEND|os.O_SYNC", "on-the-disks", "✓ on-the-disks"}, cmdline.ExitOK, true},
-
-	{mistake{"a vote is renamed before its sync", 7, "wal.go", `fsync(name + ".new")`, `if name != "vote" { fsync(name + ".new") }`, "forgotten-vote", "vote is empty"}, cmdline.ExitViolation, true},
-	{mistake{"a vote is not synced", 7, "wal.go", replacesFile, replacesFile + `
-			if name == "vote" { must(os.WriteFile(name, data, 0o644)); return }`, "forgotten-vote", "✗ forgotten-vote"}, cmdline.ExitViolation, false},
-	{mistake{"a vote's directory is not synced", 7, "wal.go", "name))\n\tfsync(\".\")", "name))", "forgotten-vote", "its directory was not synced"}, cmdline.ExitViolation, true},
+	{"04", "on-the-disk", "✓ on-the-disk", cmdline.ExitOK, false},
+	{"07", "on-the-disks", "✓ on-the-disks", cmdline.ExitOK, true},
+	{"a-note-follows-the-sync", "on-the-disk", "✓ on-the-disk", cmdline.ExitOK, true},
+	{"nothing-is-synced", "on-the-disk", "F_FULLFSYNC", cmdline.ExitViolation, false},
+	{"the-sync-comes-before-the-write", "on-the-disk", "wal has lost its last", cmdline.ExitViolation, true},
+	{"the-answer-does-not-wait-for-the-sync", "on-the-disk", "wal has lost its last", cmdline.ExitViolation, false},
+	{"deletes-are-not-synced", "on-the-disk", "wal has lost its last", cmdline.ExitViolation, true},
+	{"the-directory-is-synced-instead", "on-the-disk", "wal has lost its last", cmdline.ExitViolation, true},
+	{"the-directory-is-not-synced", "on-the-disk", "wal is gone", cmdline.ExitViolation, true},
+	{"the-leader-does-not-sync", "on-the-disks", "on n1, wal has lost its last", cmdline.ExitViolation, true},
+	{"a-torn-tail-stays-in-the-file", "on-the-disks", "glued to the stump", cmdline.ExitViolation, true},
+	{"a-hole-is-not-cut-off", "on-the-disks", "one sector of an unsynced write is missing", cmdline.ExitViolation, true},
+	{"the-log-is-not-synced-when-it-is-opened", "on-the-disks", "on the log when you open it", cmdline.ExitViolation, true},
+	{"a-hole-at-the-end-of-the-log", "on-the-disks", "zeros: its new length has reached the disk", cmdline.ExitViolation, true},
+	{"the-logs-name-is-not-synced-when-it-is-opened", "on-the-disks", "its directory was not synced", cmdline.ExitViolation, true},
+	{"a-cluster-with-o-dsync", "on-the-disks", "✓ on-the-disks", cmdline.ExitOK, true},
+	{"a-vote-is-renamed-before-its-sync", "forgotten-vote", "vote is empty", cmdline.ExitViolation, true},
+	{"a-vote-is-not-synced", "forgotten-vote", "✗ forgotten-vote", cmdline.ExitViolation, false},
+	{"a-votes-directory-is-not-synced", "forgotten-vote", "its directory was not synced", cmdline.ExitViolation, true},
 }
 
 func TestAPowerFailureFindsAMissingSync(t *testing.T) {
 	t.Parallel()
 	for _, c := range powerCases {
-		t.Run(c.Name, func(t *testing.T) { c.run(t, sight.Power) })
+		t.Run(c.store, func(t *testing.T) { c.run(t, sight.Power) })
 	}
 }
 
@@ -85,38 +74,38 @@ func TestLMDBIsBlamedOnlyIfItDoesNotSync(t *testing.T) {
 	if err := exec.Command("cc", "-E", "-include", "lmdb.h", "-x", "c", os.DevNull).Run(); err != nil {
 		t.Skip("no C compiler, or no LMDB: ", err)
 	}
-	store := filepath.Join(t.TempDir(), "store")
-	said, err := exec.Command("go", "build", "-buildvcs=false", "-overlay", lmdbOverlay(t), "-o", store, "zeyrho/solutions/from-scratch/04").CombinedOutput()
-	require.NoError(t, err, "%s", said)
+	store := lmdbStore(t)
 
 	requireVerdict(t, cmdline.ExitOK, "✓ on-the-disk", "-step", "4", "-scenario", "on-the-disk", "--", store)
 	requireVerdict(t, cmdline.ExitViolation, "data.mdb", "-step", "4", "-scenario", "on-the-disk", "--", "env", "NOSYNC=1", store)
 }
 
-// lmdbOverlay returns an overlay for go build that makes stage 04 keep its log in LMDB.
-func lmdbOverlay(t *testing.T) string {
-	s := newStage(t, mistake{Stage: 4})
-	log, err := filepath.Abs(filepath.Join("testdata", "lmdb", "wal.go"))
+// lmdbStore returns stage 04 with its log in LMDB.
+func lmdbStore(t *testing.T) string {
+	source, err := mistakes.Load(repository(t), "04")
 	require.NoError(t, err)
-	text, err := json.Marshal(map[string]any{"Replace": map[string]string{filepath.Join(s.dir, "wal.go"): log}})
+	log, err := os.ReadFile(filepath.Join("testdata", "lmdb", "wal.go"))
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(s.overlay, text, 0o644))
-	return s.overlay
+	source["wal.go"] = string(log)
+	dir := t.TempDir()
+	require.NoError(t, source.Write(dir))
+	require.NoError(t, mistakes.Compile(dir, "store"))
+	return filepath.Join(dir, "store")
 }
 
 // cacheCases are judged by what is in the page cache.
 var cacheCases = []diskCase{
-	{mistake{"an empty lock file", 4, "wal.go", syncsLog, `os.WriteFile("lock", nil, 0o644)`, "on-the-disk", "not on the disk yet"}, cmdline.ExitViolation, false},
-	{mistake{"no node syncs", 7, "wal.go", syncsLog, "", "on-the-disks", "no quorum has it on disk"}, cmdline.ExitViolation, true},
-	{mistake{"one node syncs", 7, "wal.go", syncsLog, "if myID == 1 { l.file.Sync() }", "on-the-disks", "no quorum has it on disk"}, cmdline.ExitViolation, true},
-	{mistake{"every node syncs", 7, "", "", "", "on-the-disks", "✓ on-the-disks"}, cmdline.ExitOK, true},
-	{mistake{"a note follows the sync", 7, "wal.go", syncsLog, syncsLog + `; l.file.WriteString(" ")`, "on-the-disks", "✓ on-the-disks"}, cmdline.ExitOK, false},
+	{"an-empty-lock-file", "on-the-disk", "not on the disk yet", cmdline.ExitViolation, false},
+	{"no-node-syncs", "on-the-disks", "no quorum has it on disk", cmdline.ExitViolation, true},
+	{"one-node-syncs", "on-the-disks", "no quorum has it on disk", cmdline.ExitViolation, true},
+	{"07", "on-the-disks", "✓ on-the-disks", cmdline.ExitOK, true},
+	{"a-note-follows-the-sync-07", "on-the-disks", "✓ on-the-disks", cmdline.ExitOK, false},
 }
 
 func TestThePageCacheObjectsOnlyIfItIsSure(t *testing.T) {
 	t.Parallel()
 	for _, c := range cacheCases {
-		t.Run(c.Name, func(t *testing.T) { c.run(t, sight.Cache) })
+		t.Run(c.store, func(t *testing.T) { c.run(t, sight.Cache) })
 	}
 }
 
@@ -127,7 +116,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			if step == 5 {
 				skipIfShort(t, "half a minute")
 			}
-			status, said := tryWithSight(t, sight.Blind, "-step", fmt.Sprint(step), "--", newStage(t, mistake{Stage: step}).build(t))
+			status, said := tryWithSight(t, sight.Blind, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
@@ -161,7 +150,7 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 			t.Parallel()
 			script := filepath.Join(t.TempDir(), "sim.sh")
 			require.NoError(t, os.WriteFile(script, fmt.Appendf(nil, `echo "sim-$1 DISK=$DISK"; exit %d`, c.simulator), 0o644))
-			store := newStage(t, mistake{Stage: c.stage}).build(t)
+			store := stageProgram(t, c.stage)
 
 			status, said := tryWithSight(t, c.way, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
 			require.Equal(t, c.status, status, "%s", said)
@@ -183,11 +172,9 @@ func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
 	}
 	said, err := runMake("scratch", "FROM=4")
 	require.NoError(t, err, "%s", said)
-	wal := filepath.Join(mine, "wal.go")
-	text, err := os.ReadFile(wal)
+	source, err := mistakes.Load(repository(t), "nothing-is-synced")
 	require.NoError(t, err)
-	require.Contains(t, string(text), syncsLog)
-	require.NoError(t, os.WriteFile(wal, []byte(strings.Replace(string(text), syncsLog, "", 1)), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(mine, "wal.go"), []byte(source["wal.go"]), 0o644))
 
 	said, err = runMake("judge-4", "ONLY=on-the-disk")
 	require.Error(t, err, "%s", said)

@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-// The ways to spoil each kind of answer. They are arguments of wrongStore.
+// The ways to spoil each kind of answer. They are arguments of the store spoils-an-answer.
 const (
 	statusOnly   = "status"
 	newVersion   = "status etag-unquoted etag-repeated"
@@ -79,7 +79,7 @@ func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 		for i, row := range rows {
 			for spoiler := range strings.FieldsSeq(row.spoilers) {
 				t.Run(fmt.Sprint(name, " ", i+1, " ", spoiler), func(t *testing.T) {
-					f := askRows(t, q, "spoils", fmt.Sprint("answer-", i+1), spoiler)
+					f := runRows(t, q, fmt.Sprint(i+1), spoiler)
 					require.Equal(t, check.Violation, f.Verdict, f.Reason)
 					asked, _, _ := strings.Cut(f.Reason, "\n")
 					assert.Contains(t, asked, strings.TrimPrefix("-X "+row.method+" ", "-X GET ")+"'http://127.0.0.1:7070"+row.path+"'")
@@ -90,10 +90,10 @@ func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 	}
 }
 
-// askRows asks the wrong store q, and returns the finding that decides. A wrong answer ends the run
+// runRows runs q on the store that spoils an answer, and returns the finding that decides. A wrong answer ends the run
 // before it needs a client, so none is started.
-func askRows(t *testing.T, q placedTest, args ...string) check.Finding {
-	store := stages.Store{Command: append([]string{wrongStore(t, noChallenge)}, args...), Client: []string{"false"}, Dir: t.TempDir()}
+func runRows(t *testing.T, q placedTest, args ...string) check.Finding {
+	store := stages.Store{Command: append([]string{storeProgram(t, "spoils-an-answer")}, args...), Client: []string{"false"}, Dir: t.TempDir()}
 	q.Bare = true
 	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Test, 1)).finding
 }

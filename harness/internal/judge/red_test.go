@@ -2,8 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -17,79 +15,9 @@ import (
 	"zeyrho/harness/internal/judge/challenge"
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/mistakes"
 )
-
-// redCase is a wrong store that a test must fail.
-type redCase struct {
-	test     string
-	builtOn  string   // the argument of wrongStore
-	mistakes string   // the store's arguments; "" if stage 08 itself fails the test
-	want     []string // the objections that must be raised; each is a checker, a colon, and perhaps words of its reason
-}
-
-// redCases holds at least one case for each test but the scripts, whose cases are in mistakes.Tables.
-// The first group waits for a timeout, and is the slowest.
-var redCases = []redCase{
-	{"lonely-leader", challenge.PreVote, "heartbeats-after-stepping-down", []string{"challenge: can be heard but hears no reply"}},
-	{"two-survivors", challenge.PreVote, "hides-its-term", []string{"challenge: together they are a quorum"}},
-	{"long-gone", noChallenge, "sends-no-snapshot", []string{"catch-up:"}},
-	{"follower-returns", noChallenge, "never-goes-back", []string{"catch-up:"}},
-	{"leader-dies", noChallenge, "never-succeeds-a-leader", []string{"gap:"}},
-	{"leader-burns", noChallenge, "quorum-is-everybody", []string{"quorum:"}},
-	{"first-read", challenge.Reads, "appends-no-entry-of-its-own", []string{"challenge: no node answers a read"}},
-	{"lonely-leader", noChallenge, "", []string{"challenge: does not answer a write with 503"}},
-	{"lone-client", noChallenge, "waits-for-a-batch", []string{"challenge: a quarter longer"}},
-	{"shared-syncs", noChallenge, "", []string{"challenge: a node synced"}},
-
-	{"hello", noChallenge, "ignores-conditions", []string{"hello: 412 Precondition Failed"}},
-	{"baseline", noChallenge, "ignores-after", []string{"model:"}},
-	{"contention", noChallenge, "ignores-conditions writes-share-a-version lists-half-an-item", []string{
-		"linearizability:", "race: on the same condition", "race: both got version", "race: an item that was never written",
-	}},
-	{"lost-reply", noChallenge, "retry-gets-version-1", []string{"versions:"}},
-	{"kill", noChallenge, "forgets-its-log", []string{"durability:"}},
-	{"kill-restart", noChallenge, "forgets-its-log", []string{"versions:"}},
-	{"ghost", noChallenge, "counts-on-from-its-items", []string{"versions:"}},
-	{"on-the-disk", noChallenge, "leader-does-not-sync", []string{"durability:"}},
-	{"disk-full", noChallenge, "keeps-a-torn-tail never-compacts", []string{"crash: did not start again"}},
-	{"lost-reply-and-kill", noChallenge, "retry-finds-no-session", []string{"retried:"}},
-	{"crash-point", noChallenge, "keeps-a-torn-tail", []string{"recovery: after a write to `wal`, before that file was synced"}},
-	{"stray-zero", noChallenge, "cuts-at-any-zero", []string{"damage: answers 404"}},
-	{"disk-gone", noChallenge, "", []string{"durability:"}},
-	{"client-paused", noChallenge, "serves-one-at-a-time", []string{"gap:"}},
-	{"rolling-restart", noChallenge, "does-not-drain", []string{"drain: half sent"}},
-
-	{"rules", noChallenge, "accepts-a-gap", []string{"rules:"}},
-	{"one-map", noChallenge, "reads-without-leading", []string{"linearizability: fresh"}},
-	{"all-die", noChallenge, "reads-without-leading", []string{"linearizability: early"}},
-	{"on-the-disks", noChallenge, "leader-does-not-sync follower-does-not-sync never-compacts", []string{"durability:"}},
-	{"crash-points", noChallenge, "vote-before-term", []string{"recovery: after the rename of `voted.new` to `voted`, before its directory was synced"}},
-	{"months-of-writes", noChallenge, "never-compacts retry-finds-no-session", []string{"bounds:", "numbers: the first time"}},
-	{"split", noChallenge, "deposed-leader-reads", []string{"linearizability:"}},
-	{"leader-paused", noChallenge, "deposed-leader-reads", []string{"linearizability:"}},
-	{"lost-reply-and-failover", noChallenge, "retry-gets-version-1", []string{"versions:"}},
-	{"forgotten-vote", noChallenge, "forgets-its-vote", []string{"figure 2: votes for"}},
-	{"stale-log", noChallenge, "compares-logs-by-length", []string{"figure 2:"}},
-	{"late-message", noChallenge, "late-message-truncates", []string{"figure 2: must keep what it has acknowledged"}},
-	{"figure-8", noChallenge, "commits-an-earlier-term", []string{"figure 2:"}},
-	{"five-nodes", noChallenge, "quorum-is-two", []string{"figure 2:"}},
-	{"half-a-transfer", noChallenge, "", []string{"bank:"}},
-	{"multi-key", noChallenge, "refuses-a-transfer transfer-empties-the-accounts", []string{"txn: 400", "bank:"}},
-
-	{"returning-node", noChallenge, "", []string{"challenge: came back"}},
-	{"returning-node", challenge.PreVote, "helps-to-depose-its-leader", []string{"challenge: still heard its heartbeats"}},
-	{"cheap-reads", noChallenge, "", []string{"challenge: the log grew", "challenge: a node synced"}},
-	{"cheap-reads", noChallenge, "has-its-own-messages refuses-short-lists", []string{"challenge: changed their size", "challenge: the leader answered GET"}},
-	{"first-read", challenge.Reads, "reads-before-its-first-commit", []string{"linearizability:"}},
-	{"old-reply", challenge.Reads, "late-reply-confirms", []string{"linearizability:"}},
-	{"sync-first", noChallenge, "leader-does-not-sync never-compacts", []string{"durability:"}},
-	{"sync-first", noChallenge, "follower-does-not-sync never-compacts", []string{"durability:"}},
-}
-
-// needPowerCuts lists the tests whose cases need a machine that can watch a program's syncs.
-var needPowerCuts = []string{"on-the-disk", "on-the-disks", "crash-point", "crash-points", "cheap-reads", "shared-syncs", "sync-first"}
 
 // everyChoice returns each way to choose tests with flags.
 func everyChoice() []options {
@@ -106,7 +34,7 @@ func everyChoice() []options {
 	return append(all, options{}, options{cluster: true})
 }
 
-// findTest returns a test, and the flags that choose it. It prefers the form that stage 08 is asked.
+// findTest returns a test, and the flags that choose it. It prefers the form that stage 08 is given.
 func findTest(t *testing.T, name string) (q placedTest, flags []string) {
 	choices := everyChoice()
 	if name != raftrules.Name {
@@ -121,37 +49,103 @@ func findTest(t *testing.T, name string) (q placedTest, flags []string) {
 	return q, nil
 }
 
-func TestEveryTestHasARedCase(t *testing.T) {
-	for _, o := range everyChoice() {
-		for _, q := range o.tests() {
-			if q.Traits.IsScript {
-				assert.NotEmpty(t, bugsOf(q.Name, o.part, o.challenge), "add a bug for %s to mistakes.Tables", q.Name)
-				continue
+// missingWrongStore tells whoever has added a test what to add next.
+const missingWrongStore = `no wrong store shows that %[1]s can fail. Add %[2]s/%[3]s/NAME.diff, like this:
+
+Title: The mistake, in a sentence.
+On: 08
+Red: %[1]s
+Checker: the checker that must object: words of its reason
+
+@@ store.go @@
+-	a line of solutions/from-scratch/08/store.go
++	that line with the mistake
+`
+
+// To run the wrong stores of one test:
+//
+//	go test ./harness/internal/judge -run 'WrongStores/^ghost$'
+func TestEveryTestFailsItsWrongStores(t *testing.T) {
+	cases := redCases(t, mistakes.Wrong)
+	for _, name := range testNames() {
+		t.Run(name, func(t *testing.T) {
+			own := casesOf(name, cases)
+			if len(own) == 0 {
+				t.Fatalf(missingWrongStore, name, mistakes.Home, mistakes.Wrong)
 			}
-			assert.True(t, slices.ContainsFunc(redCases, func(c redCase) bool { return c.test == q.Name }), "add a wrong store for %s to redCases", q.Name)
+			runRedCases(t, own)
+		})
+	}
+}
+
+func TestTeethOfTheScripts(t *testing.T) {
+	skipIfShort(t, "seconds for each bug")
+	cases := redCases(t, mistakes.Parts)
+	for _, name := range testNames() {
+		if own := casesOf(name, cases); len(own) > 0 {
+			t.Run(name, func(t *testing.T) { runRedCases(t, own) })
 		}
 	}
 }
 
-func TestEveryTestFailsAWrongStore(t *testing.T) {
-	for _, c := range redCases {
-		t.Run(strings.TrimSpace(c.test+" "+c.mistakes), c.run)
+func TestEveryRedCaseNamesATest(t *testing.T) {
+	names := testNames()
+	for _, d := range diffsIn(t) {
+		for _, red := range d.Red {
+			assert.True(t, slices.Contains(names, red.Test), "%s: there is no test %q", d.File(), red.Test)
+		}
 	}
 }
 
-func (c redCase) run(t *testing.T) {
-	if q, _ := findTest(t, c.test); !q.Traits.RunsAlone {
+func testNames() (names []string) {
+	for _, o := range everyChoice() {
+		for _, q := range o.tests() {
+			names = append(names, q.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// runRedCases runs some cases of one test.
+func runRedCases(t *testing.T, cases []redCase) {
+	q, _ := findTest(t, cases[0].Test)
+	if !q.Traits.RunsAlone {
 		t.Parallel()
 	}
-	if slices.Contains(needPowerCuts, c.test) {
-		needSight(t, sight.Power)
+	for _, c := range cases {
+		t.Run(c.store.Name, func(t *testing.T) {
+			if !q.Traits.RunsAlone {
+				t.Parallel()
+			}
+			c.skipIfBlind(t)
+			if q.Traits.IsScript {
+				c.requireScriptObjects(t)
+			} else {
+				c.requireCheckersObject(t)
+			}
+		})
 	}
-	q, flags := findTest(t, c.test)
+}
+
+// find is findTest, in the form that the stage of c's store is given.
+func (c redCase) find(t *testing.T) (q placedTest, flags []string) {
+	if stage := c.store.Stage(); 0 < stage && stage < stages.Last {
+		if o := (options{step: stage, onlyScenario: c.Test}); o.tests() != nil {
+			return o.tests()[0], append(o.testFlags(), "-scenario", c.Test)
+		}
+	}
+	return findTest(t, c.Test)
+}
+
+func (c redCase) requireCheckersObject(t *testing.T) {
+	require.NotEmpty(t, c.Checkers, `%s needs a line "Checker: NAME" after "Red: %s"`, c.store.File(), c.Test)
+	q, flags := c.find(t)
 	if q.isChallenge() {
 		flags = append(flags, "-beside", referenceFor(t, q))
 	}
-	status, said, h := c.ask(t, q, slices.Concat(flags, []string{"--", wrongStore(t, c.builtOn)}, strings.Fields(c.mistakes)))
-	require.Empty(t, c.missing(q, h), "nobody raised these objections:\n%s", said)
+	status, said, h := c.runUntilRed(t, q, slices.Concat(flags, []string{"--"}, storeCommand(t, c.store.Name)))
+	require.Empty(t, c.missing(q, h), "nobody raised these objections, which %s expects:\n%s", c.store.File(), said)
 	if check.All(q.Judge(&h)).Verdict == check.Inconclusive {
 		require.Equal(t, cmdline.ExitInconclusive, status, "%s", said)
 		t.Skip("the checkers object, but this machine is too busy for a ✗")
@@ -159,7 +153,8 @@ func (c redCase) run(t *testing.T) {
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
 	assert.Contains(t, said, fmt.Sprintf("✗ %s: %s", q.Name, q.Asks))
 	assert.Contains(t, said, "-scenario "+q.Name+" -seed 1 -- ")
-	if q.Name == raftrules.Name {
+	assert.Contains(t, unwrapped(said), c.Hint)
+	if c.store.Name == "accepts-a-gap" {
 		assert.Regexp(t, `(?s)✓ 05\.\d.*✗ 05\.3 a log has no gaps.*The conversation of the first ✗.*Your node `, said)
 	}
 }
@@ -168,16 +163,14 @@ func (c redCase) run(t *testing.T) {
 // 08 may be as slow as any wrong store, so lone-client gets one that does no work.
 func referenceFor(t *testing.T, q placedTest) string {
 	if q.Name != "lone-client" {
-		return newStage(t, mistake{Stage: 8}).build(t)
+		return stageProgram(t, 8)
 	}
-	link := filepath.Join(t.TempDir(), "acknowledges-at-once")
-	require.NoError(t, os.Symlink(wrongStore(t, noChallenge), link))
-	return link
+	return storeProgram(t, "acknowledges-at-once")
 }
 
-// ask runs try until the checkers object, at most three times. A stray election or a slow client can make
+// runUntilRed runs try until the checkers object, at most three times. A stray election or a slow client can make
 // a fault miss its moment. A check that is broken misses the mistake every time.
-func (c redCase) ask(t *testing.T, q placedTest, args []string) (status int, said string, h history.History) {
+func (c redCase) runUntilRed(t *testing.T, q placedTest, args []string) (status int, said string, h history.History) {
 	const attempts = 3
 	for range attempts {
 		dir := t.TempDir()
@@ -194,7 +187,7 @@ func (c redCase) ask(t *testing.T, q placedTest, args []string) (status int, sai
 // missing returns the objections that c wants, and that q's checkers do not raise against h.
 func (c redCase) missing(q placedTest, h history.History) (all []string) {
 	raised := objections(q, h)
-	for _, want := range c.want {
+	for _, want := range c.Checkers {
 		checker, words, _ := strings.Cut(want, ":")
 		if reasons, found := raised[checker]; !found || !strings.Contains(strings.Join(reasons, "\n"), strings.TrimSpace(words)) {
 			all = append(all, want)
@@ -229,7 +222,7 @@ type faultCount struct {
 	announced int // all other events of the kind history.Fault
 }
 
-// leastFaults holds what each test of stage 08 must at least do. A right store passes a test that
+// leastFaults holds what some tests of stage 08 must at least do. A right store passes a test that
 // has lost one of its faults, and a wrong store may fail it because of another.
 var leastFaults = map[string]faultCount{
 	"lost-reply":              {1, 0, 0, 6},
@@ -277,8 +270,8 @@ func countFaults(h history.History) (n faultCount) {
 func assertFaultsHappened(t *testing.T, outputDir string) {
 	for name, least := range leastFaults {
 		t.Run("faults of "+name, func(t *testing.T) {
-			if slices.Contains(needPowerCuts, name) {
-				needSight(t, sight.Power)
+			for _, c := range casesOf(name, redCases(t, mistakes.Wrong)) {
+				c.skipIfBlind(t)
 			}
 			got := countFaults(readHistory(t, outputDir, name))
 			enough := got.starts >= least.starts && got.kills >= least.kills && got.linksCut >= least.linksCut && got.announced >= least.announced

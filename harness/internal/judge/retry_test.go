@@ -14,7 +14,7 @@ func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	// The first start of node 2 fails, as if another node had just overwritten its program. So do the starts
 	// that the judge then makes side by side, to see whether that is the cause.
 	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; case $DIR in */crowd/*) exit 1; esac; exec "$0"`
-	program := newStage(t, mistake{Stage: 5}).build(t)
+	program := stageProgram(t, 5)
 	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
 }
 
@@ -26,7 +26,7 @@ func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
 	if err != nil {
 		t.Skip("this kernel does not count a program's filters")
 	}
-	program := newStage(t, mistake{Stage: 4}).build(t)
+	program := stageProgram(t, 4)
 	requireVerdict(t, cmdline.ExitOK, "only if the judge does not watch", "-scenario", "on-the-disk", "--", "sh", "-c", launcher, program, strings.TrimSpace(string(filters)))
 }
 
@@ -34,6 +34,6 @@ func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
 func TestARareFailureToRestartStaysRed(t *testing.T) {
 	t.Parallel()
 	const once = `[ -s "$DIR/wal" ] && mkdir happened && touch "$DIR/spoilt"; [ ! -e "$DIR/spoilt" ] && exec "$0"`
-	program := newStage(t, mistake{Stage: 5}).build(t)
+	program := stageProgram(t, 5)
 	requireVerdict(t, cmdline.ExitViolation, "did not start again", "-step", "5", "-scenario", "all-die", "-in", t.TempDir(), "--", "sh", "-c", once, program)
 }

@@ -39,7 +39,7 @@ func scripted(name, marks string) placedTest {
 func newJudgeRun(t *testing.T) (*judgeRun, *lockedBuffer) {
 	out := new(lockedBuffer)
 	j := &judgeRun{options: &options{step: 1, seed: 1, out: out, outputDir: t.TempDir()}, progressBar: progress.New(0)}
-	j.runner = stages.Store{Command: []string{newStage(t, mistake{Stage: 1}).build(t)}, Dir: t.TempDir()}.NewRunner()
+	j.runner = stages.Store{Command: []string{stageProgram(t, 1)}, Dir: t.TempDir()}.NewRunner()
 	return j, out
 }
 

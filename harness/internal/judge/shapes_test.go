@@ -27,7 +27,7 @@ func TestEveryShapeBuilds(t *testing.T) {
 	}
 }
 
-func TestRightStoresOfOtherShapesPass(t *testing.T) {
+func TestTeethSpareStoresOfOtherShapes(t *testing.T) {
 	skipIfShort(t, "a minute for each shape")
 	for _, shape := range mistakes.Shapes {
 		t.Run(shape, func(t *testing.T) {

@@ -86,7 +86,7 @@ func TestTheDataOfStage08OpensWithOneMemberAndMoreMachines(t *testing.T) {
 
 // reopenStage08 lets stage 08 write a snapshot and a log, and checks that our answer to a part finds all of it.
 func reopenStage08(t *testing.T, name string, env []string, then func(*script.Script, *script.Group)) {
-	node := &oneNode{t: t, dir: t.TempDir(), program: newStage(t, mistake{Stage: 8}).build(t)}
+	node := &oneNode{t: t, dir: t.TempDir(), program: stageProgram(t, 8)}
 	s := script.New(t.Context(), oneNodeLab{node}, 1)
 	defer s.Close()
 	g := s.Start(script.Spec{Name: "a", Nodes: 1})[0]
@@ -111,7 +111,7 @@ func reopenStage08(t *testing.T, name string, env []string, then func(*script.Sc
 	require.Contains(t, string(wal), `"Snapshot"`)
 	require.Contains(t, string(wal), "log-refused", "the refused write must be there to be replayed")
 
-	node.program, node.env = rightProgram(t, name), env
+	node.program, node.env = storeProgram(t, name), env
 	s.Restart(g)
 	assert.Len(t, before, 6)
 	assert.Equal(t, before, s.Expect(g, script.List(""), http.StatusOK).Items)

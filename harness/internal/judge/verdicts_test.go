@@ -39,27 +39,29 @@ func TestAStoreWithLargeFilesIsNotBlamedForThem(t *testing.T) {
 	t.Parallel()
 	const large = `dd if=/dev/zero of="$DIR/large" bs=1024 count=200 && "$0"`
 	for _, c := range []struct {
-		mistake
-		status int
+		store, words string
+		status       int
 	}{
-		{mistake{Name: "right", Stage: 4, Hint: "✓ disk-full"}, cmdline.ExitOK},
-		{mistake{Name: "half an entry stays", Stage: 4, File: "wal.go", Old: "must(file.Truncate(int64(whole)))", Hint: "half an entry"}, cmdline.ExitViolation},
+		{"04", "✓ disk-full", cmdline.ExitOK},
+		{"half-an-entry-stays", "half an entry", cmdline.ExitViolation},
 	} {
-		t.Run(c.Name, func(t *testing.T) {
+		t.Run(c.store, func(t *testing.T) {
 			if runtime.GOOS != "linux" {
-				c.status, c.Hint = cmdline.ExitInconclusive, "needs larger files"
+				c.status, c.words = cmdline.ExitInconclusive, "needs larger files"
 			}
-			requireVerdict(t, c.status, c.Hint, "-scenario", "disk-full", "--", "sh", "-c", large, newStage(t, c.mistake).build(t))
+			requireVerdict(t, c.status, c.words, "-scenario", "disk-full", "--", "sh", "-c", large, storeProgram(t, c.store))
 		})
 	}
 }
 
 func TestALimitThatFallsBetweenTwoEntriesStillTearsOne(t *testing.T) {
 	t.Parallel()
-	for status, mistakes := range map[int][]string{cmdline.ExitOK: nil, cmdline.ExitViolation: {"keeps-a-torn-tail"}} {
+	for store, status := range map[string]int{
+		"ends-at-the-limit-of-a-long-log":         cmdline.ExitOK,
+		"ends-at-the-limit-and-keeps-a-torn-tail": cmdline.ExitViolation,
+	} {
 		dir := t.TempDir()
-		args := []string{"-scenario", "disk-full", "--", wrongStore(t, noChallenge), "right-ends-at-the-limit", "never-compacts"}
-		got, said := tryInto(t, dir, append(args, mistakes...)...)
+		got, said := tryInto(t, dir, "-scenario", "disk-full", "--", storeProgram(t, store))
 		assert.Equal(t, status, got, "%s", said)
 		assert.Contains(t, fmt.Sprint(readHistory(t, dir, "disk-full").Events), "the limit has torn no entry")
 	}
@@ -67,40 +69,32 @@ func TestALimitThatFallsBetweenTwoEntriesStillTearsOne(t *testing.T) {
 
 func TestSmallFilesDoNotEscapeTheFullDisk(t *testing.T) {
 	t.Parallel()
-	// Each entry goes into files of its own, and errors are ignored. A script joins them for a start.
-	const inPieces = `var err error
-		for i, rest := 0, toJSON(entries...); len(rest) > 0; i++ {
-			size := min(len(rest), %d)
-			os.WriteFile("piece"+string(bytes.TrimSpace(toJSON(1e6+10*entries[0].Index+i))), rest[:size], 0o644)
-			rest = rest[size:]
-		}`
+	// These stores write each entry to files of its own. A script joins them for a start.
 	const joins = `cat "$DIR"/piece* >"$DIR/wal"; exec "$0"`
 	for _, c := range []struct {
-		name         string
-		size, status int
-		words        string
+		store  string
+		status int
+		words  string
 	}{
-		{"a file for each entry", 1 << 30, cmdline.ExitViolation, "✗ disk-full"},
-		{"no file is ever large", 50_000, cmdline.ExitInconclusive, "its disk was never full"},
+		{"a-file-for-each-entry", cmdline.ExitViolation, "✗ disk-full"},
+		{"no-file-is-ever-large", cmdline.ExitInconclusive, "its disk was never full"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			m := mistake{Stage: 4, File: "wal.go", Old: "_, err := l.file.Write(toJSON(entries...))", New: fmt.Sprintf(inPieces, c.size)}
-			requireVerdict(t, c.status, c.words, "-scenario", "disk-full", "--", "sh", "-c", joins, newStage(t, m).build(t))
+		t.Run(c.store, func(t *testing.T) {
+			requireVerdict(t, c.status, c.words, "-scenario", "disk-full", "--", "sh", "-c", joins, storeProgram(t, c.store))
 		})
 	}
 }
 
 func TestHintsFollowTheEvidence(t *testing.T) {
 	t.Parallel()
-	const logs, replays = `cmd.Op != "get" &&`, "n.store.ApplyOnce(e.Command)"
-	for _, m := range []mistake{
-		{"nothing is replayed", 4, "node.go", replays, "_ = e", "ghost", "must be in a file under DIR"},
-		{"deletes are not logged", 4, "node.go", logs, logs + ` cmd.Op != "delete" &&`, "ghost", "A delete is a write"},
-		{"values are taken for text", 4, "node.go", replays, "e.Command.Value = []byte(string([]rune(string(e.Command.Value))))\n" + replays, "ghost", "Values are bytes"},
-		{"a lock file is in the way", 4, "wal.go", "func OpenLog() *Log {", `func OpenLog() *Log { must(os.Mkdir("lock", 0o755))`, "disk-full", "a lock file is still there"},
+	for _, c := range []struct{ store, test, hint string }{
+		{"nothing-is-replayed", "ghost", "must be in a file under DIR"},
+		{"deletes-are-not-logged", "ghost", "A delete is a write"},
+		{"values-are-taken-for-text", "ghost", "Values are bytes"},
+		{"a-lock-file-is-in-the-way", "disk-full", "a lock file is still there"},
 	} {
-		t.Run(m.Name, func(t *testing.T) {
-			requireVerdict(t, cmdline.ExitViolation, m.Hint, "-scenario", m.Scenario, "--", newStage(t, m).build(t))
+		t.Run(c.store, func(t *testing.T) {
+			requireVerdict(t, cmdline.ExitViolation, c.hint, "-scenario", c.test, "--", storeProgram(t, c.store))
 		})
 	}
 }
@@ -186,14 +180,13 @@ func TestAClusterIsBlamedOnlyForWhatItShows(t *testing.T) {
 
 func TestAForgottenSessionIsNamed(t *testing.T) {
 	t.Parallel()
-	const replays = "n.store.ApplyOnce(e.Command)"
-	program := newStage(t, mistake{Stage: 4, File: "node.go", Old: replays, New: replays + "\nclear(n.store.Sessions)"}).build(t)
+	program := storeProgram(t, "a-replay-forgets-the-sessions")
 	requireVerdict(t, cmdline.ExitViolation, "it has forgotten the session", "-scenario", "lost-reply-and-kill", "--", program)
 }
 
 func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
 	t.Parallel()
-	program := newStage(t, mistake{Stage: 4}).build(t)
+	program := stageProgram(t, 4)
 	status, said := try(t, "-level", "1", "--", "sh", "-c", `echo "http: panic serving 127.0.0.1:9: nil map" >&2; exec "$0"`, program)
 	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
 	assert.Equal(t, 1, strings.Count(said, "nil map"), "%s", said)
@@ -201,7 +194,7 @@ func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
 
 func TestARedLineShowsTheRuleItsMessagesAndAPage(t *testing.T) {
 	t.Parallel()
-	status, said := try(t, "-step", "7", "-scenario", "forgotten-vote", "--", wrongStore(t, noChallenge), "forgets-its-vote")
+	status, said := try(t, "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "forgets-its-vote"))
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
 	assert.Regexp(t, `(?s)\n +a rule of Raft: n\d votes for.*\n +✗ +[\d.]+ s  n\d → n\d  vote for me`, said)
 	assert.FileExists(t, regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(said)[1])

@@ -1,96 +1,93 @@
 package judge
 
 import (
-	"os"
+	"fmt"
+	"os/exec"
 	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/mistakes"
 )
 
-// noChallenge stands for stage 08 itself, where the name of a challenge stands for our answer to it.
-const noChallenge = ""
+var (
+	builder      mistakes.Builder
+	setUpBuilder sync.Once
+)
 
-// wrongStore returns a program that makes the mistakes that its arguments name, and no others. It is
-// built on our answer to a challenge. The names are in switches and in testdata/wrong.
-func wrongStore(t testing.TB, challenge string) string {
-	return buildOnce(t, "wrong store "+challenge, func(program string) {
-		dir := filepath.Join(t.TempDir(), "mine")
-		if challenge == noChallenge {
-			require.NoError(t, mistakes.WriteStage08(repository(t), dir, switches[challenge]...))
-		} else {
-			require.NoError(t, mistakes.WriteAnswer(repository(t), dir, challenge, switches[challenge]...))
+// storeCommand returns the command that runs a diff in package mistakes, or a folder in solutions/from-scratch.
+func storeCommand(t testing.TB, name string) []string {
+	t.Helper()
+	root := repository(t)
+	setUpBuilder.Do(func() { builder.Root, builder.Dir = root, programDir })
+	command, err := builder.Command(name)
+	require.NoError(t, err)
+	if _, err := exec.LookPath(command[0]); err != nil && !filepath.IsAbs(command[0]) {
+		t.Skip("needs ", command[0])
+	}
+	return command
+}
+
+// storeProgram is storeCommand for a store in Go. The source is in the program's folder.
+func storeProgram(t testing.TB, name string) string {
+	t.Helper()
+	return storeCommand(t, name)[0]
+}
+
+func stageProgram(t testing.TB, stage int) string {
+	t.Helper()
+	return storeProgram(t, fmt.Sprintf("%02d", stage))
+}
+
+// stageOf returns the stage that a store is, or that it changes.
+func stageOf(t testing.TB, name string) string {
+	if d, err := mistakes.Named(name); err == nil {
+		name = d.On
+	}
+	stage, err := strconv.Atoi(name)
+	require.NoError(t, err)
+	return fmt.Sprint(stage)
+}
+
+func diffsIn(t testing.TB, folders ...string) []mistakes.Diff {
+	t.Helper()
+	all, err := mistakes.In(folders...)
+	require.NoError(t, err)
+	require.NotEmpty(t, all)
+	return all
+}
+
+// redCase is a wrong store, and a test that must fail it.
+type redCase struct {
+	mistakes.Red
+	store mistakes.Diff
+}
+
+// redCases returns the cases that the headers in some folders describe.
+func redCases(t testing.TB, folders ...string) (all []redCase) {
+	t.Helper()
+	for _, d := range diffsIn(t, folders...) {
+		require.NotEmpty(t, d.Red, `%s needs a line "Red: TEST"`, d.File())
+		for _, red := range d.Red {
+			all = append(all, redCase{red, d})
 		}
-		require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "wrong"))))
-		runGo(t, dir, "build", "-buildvcs=false", "-o", program)
-	})
+	}
+	return all
 }
 
-func replacing(file, old, with string) mistakes.Change {
-	return mistakes.Change{File: file, Old: old, New: with}
+// casesOf returns those of cases that are for a test.
+func casesOf(test string, cases []redCase) []redCase {
+	return slices.DeleteFunc(slices.Clone(cases), func(c redCase) bool { return c.Test != test })
 }
 
-func inserting(file, text, before string) mistakes.Change {
-	return replacing(file, before, text+before)
-}
-
-// switches holds the changes that let an argument switch on a mistake, by the challenge that they build on.
-var switches = map[string][]mistakes.Change{
-	noChallenge: {
-		replacing("main.go", "NewNode()", "newWrongNode()"),
-		replacing("main.go", "n.Execute", "n.executeWrongly"),
-		replacing("http.go", "var server http.Server", "server := http.Server{Handler: http.HandlerFunc(serveWrongly)}"),
-		inserting("http.go", `if wrong("does-not-drain") { return }; `, "must(server.Shutdown("),
-		replacing("http.go", `"POST /rpc/"`, `choose("has-its-own-messages", "POST /rpc/", "POST /own/")`),
-		replacing("http.go", `addr+"/rpc/"`, `addr+choose("has-its-own-messages", "/rpc/", "/own/")`),
-		replacing("session.go", "return last.Result", "return answerRetry(cmd, last.Result)"),
-
-		inserting("wal.go", "padToLimit(l.file, entries); ", "_, err := l.file.Write("),
-		replacing("wal.go", "l.file.Sync()", "syncLog(l.file)"),
-		replacing("wal.go", "must(file.Truncate(int64(whole)))", `if !wrong("keeps-a-torn-tail") { must(file.Truncate(int64(whole))) }`),
-		replacing("wal.go", "data = cutAtHole(data)", "data = repairWrongly(data)"),
-		inserting("wal.go", "l.joinSnapshotFile(); ", "return l\n"),
-		inserting("wal.go", "if l.truncateInPlace(index) { return }; ", "l.Replace(l.entries[:"),
-		replacing("wal.go", `replaceFile("wal", toJSON(entries...))`, "replaceLog(entries)"),
-		replacing("wal.go", "must(os.WriteFile(", "if replaceWrongly(name, data) { return }; must(writeTemporary("),
-		replacing("wal.go", "os.Rename(", "renameWrongly("),
-		inserting("wal.go", "if skipsSync(name) { return }; ", "file, err := os.Open(name)"),
-		replacing("election.go", `readFile("vote")`, "readVote()"),
-		inserting("replication.go", "defer beginAppend()(); ", "if !n.follow(args.Term) {"),
-		replacing("snapshot.go", "n.log.Replace([]Entry{args.LastIncluded})", "installing = true; n.log.Replace([]Entry{args.LastIncluded}); installing = false"),
-		inserting("snapshot.go", `wrong("never-compacts") || `, "n.commitIndex-n.log.First().Index < snapshotEvery"),
-
-		inserting("replication.go", `if wrong("quorum-is-everybody") { return nodes }; if wrong("quorum-is-two") { return 2 }; `, "return nodes/2 + 1"),
-		inserting("replication.go", `if wrong("never-goes-back") { return }; `, "step := minStep"),
-		inserting("replication.go", `if wrong("sends-no-snapshot") { return }; `, "n.sendSnapshot(p)"),
-		inserting("replication.go", `if wrong("accepts-a-gap") && args.PrevLogIndex > n.log.Last().Index { return Reply{n.currentTerm, true} }; `, "if !n.log.Has(args.PrevLogIndex,"),
-		inserting("replication.go", `if wrong("late-message-truncates") && len(args.Entries) > 0 { n.log.Truncate(max(args.PrevLogIndex, n.log.First().Index) + 1) }; `, "for i, e := range args.Entries {"),
-		replacing("replication.go", "n.log.At(index).Term == n.currentTerm", `(wrong("commits-an-earlier-term") || n.log.At(index).Term == n.currentTerm)`),
-		inserting("replication.go", "sent := time.Now(); ", "term := n.currentTerm"),
-		inserting("replication.go", "if ok && n.role == leader { lastConfirmed = sent }; ", "return reply, ok && n.currentTerm == term"),
-
-		inserting("election.go", "hasFollowed, lastConfirmed = true, time.Time{}; ", "n.role = follower // a candidate"),
-		inserting("election.go", `if wrong("never-succeeds-a-leader") && hasFollowed { return }; `, "n.role = candidate"),
-		inserting("election.go", `!wrong("compares-logs-by-length") && `, "args.LastLogTerm != last.Term"),
-		replacing("election.go", "nil, term, votedFor)", `nil, term, choose("forgets-its-vote", votedFor, 0))`),
-	},
-	challenge.PreVote: {
-		inserting("pre-vote.go", `!wrong("helps-to-depose-its-leader") && `, "time.Since(n.leaderSeen) < electionTimeout"),
-		replacing("pre-vote.go", "Reply{Term: n.currentTerm,", `Reply{Term: choose("hides-its-term", n.currentTerm, min(n.currentTerm, args.Term-1)),`),
-		inserting("pre-vote.go", `if wrong("heartbeats-after-stepping-down") { steppedDownIn = n.currentTerm }; `, "n.role = follower"),
-		replacing("replication.go", "if n.role != leader {\n\t\treturn\n", "if n.role != leader && n.currentTerm != steppedDownIn {\nreturn\n"),
-		inserting("replication.go", "if n.currentTerm == steppedDownIn { n.role = leader }; ", "p.answered = time.Now()"), // or a hiccup would stop the cluster
-	},
-	challenge.Reads: {
-		inserting("reads.go", `if wrong("reads-before-its-first-commit") && !upToDate { return n.store.Apply(cmd) }; `, "if upToDate &&"),
-		inserting("election.go", `if wrong("appends-no-entry-of-its-own") { return }; `, "defer n.log.Append("),
-
-		// The late reply also confirms the next read, so it does not matter which of the two arrives first.
-		inserting("replication.go", "sent := time.Now(); ", "term, reads :="),
-		inserting("replication.go", `if wrong("late-reply-confirms") && time.Since(sent) > electionTimeout*3/4 { reads = n.reads + 1 }; `, "p.confirmed = max("),
-		replacing("http.go", "Timeout: time.Second", `Timeout: choose("late-reply-confirms", time.Second, time.Minute)`),
-	},
+// skipIfBlind skips a case whose mistake this machine cannot show.
+func (c redCase) skipIfBlind(t *testing.T) {
+	if c.NeedsPower {
+		needSight(t, sight.Power)
+	}
 }

@@ -16,18 +16,6 @@ const (
 // Shapes lists the shapes.
 var Shapes = []string{EventLoop, Forwarding}
 
-// forwarding holds the changes to stage 08 that go with testdata/forwarding.go.
-var forwarding = []Change{
-	{File: "main.go", Old: "serve(n.Execute)", New: "handle(\"Forward\", n.Execute)\nserve(n.ExecuteAnywhere)"},
-	{File: "node.go", Old: "\tpeers []*Peer", New: "peers []*Peer\nleaderID int"},
-	{File: "election.go", Old: "n.votes = 0", New: "n.votes, n.leaderID = 0, 0"},
-	{File: "election.go", Old: "n.persist(term, 0)", New: "n.persist(term, 0)\nn.leaderID = 0"},
-	{File: "replication.go", Old: "type AppendEntriesArgs struct {", New: "type AppendEntriesArgs struct {\nLeaderID int"},
-	{File: "replication.go", Old: "AppendEntriesArgs{Term:", New: "AppendEntriesArgs{LeaderID: myID, Term:"},
-	{File: "replication.go", Old: "AppendEntriesArgs{\n", New: "AppendEntriesArgs{\nLeaderID: myID,\n"},
-	{File: "replication.go", Old: "if !n.log.Has(args.PrevLogIndex,", New: "n.leaderID = args.LeaderID\nif !n.log.Has(args.PrevLogIndex,"},
-}
-
 // WriteShape makes dir a reader's folder, a module of its own, that holds the store of one of the Shapes.
 // root is the root of the repository.
 func WriteShape(root, dir, shape string) error {
@@ -35,7 +23,11 @@ func WriteShape(root, dir, shape string) error {
 	case EventLoop:
 		return writeEventLoop(root, dir)
 	case Forwarding:
-		return WriteAnswer(root, dir, Forwarding, forwarding...)
+		source, err := Load(root, Forwarding)
+		if err != nil {
+			return err
+		}
+		return source.Write(dir)
 	}
 	return fmt.Errorf("there is no shape %q: choose from %s", shape, strings.Join(Shapes, ", "))
 }
@@ -62,5 +54,5 @@ func writeEventLoop(root, dir string) error {
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module store\n\ngo 1.26\n"), 0o644)
+	return os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o644)
 }

@@ -1,16 +1,16 @@
-// Command plant answers: how do I get a program with one of the bugs or variants in mistakes.Tables?
+// Command plant answers: how do I get the program of one of the stores in package mistakes?
 //
-//	go run ./harness/internal/mistakes/plant /tmp/store shards sessions-per-shard
+//	go run ./harness/internal/mistakes/plant /tmp/store sessions-per-shard
 //	make judge-shards RUN=/tmp/store
 //
-// With "everything" in place of a part, it builds the store that has all parts and meets all challenges.
+// The store "everything" has all parts and meets all challenges. Further names add their changes to the
+// first store, which may also be a stage or a part: shards sessions-per-shard an-install-merges.
 package main
 
 import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	"zeyrho/harness/internal/mistakes"
@@ -26,7 +26,7 @@ func main() {
 
 func build(args []string) error {
 	if len(args) < 2 {
-		return errors.New("usage: plant PROGRAM PART [BUG | VARIANT]…, or plant PROGRAM everything")
+		return errors.New("usage: plant PROGRAM STORE [DIFF]…, with names from " + mistakes.Home)
 	}
 	program, err := filepath.Abs(args[0])
 	if err != nil {
@@ -36,25 +36,20 @@ func build(args []string) error {
 	if err != nil {
 		return err
 	}
+	source, err := mistakes.Load(root, args[1])
+	if err != nil {
+		return err
+	}
+	if err := source.Add(args[2:]...); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "zeyrho-plant-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	if err := write(root, dir, args[1], args[2:]); err != nil {
+	if err := source.Write(dir); err != nil {
 		return err
 	}
-	cmd := exec.Command("go", "build", "-buildvcs=false", "-o", program)
-	cmd.Dir, cmd.Stderr = dir, os.Stderr
-	return cmd.Run()
-}
-
-func write(root, dir, name string, switches []string) error {
-	if name != mistakes.Everything {
-		return mistakes.WriteSwitched(root, dir, name, switches...)
-	}
-	if len(switches) > 0 {
-		return fmt.Errorf("%s has no bugs or variants", name)
-	}
-	return mistakes.WriteEverything(root, dir)
+	return mistakes.Compile(dir, program)
 }

@@ -1,0 +1,158 @@
+package mistakes
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Source holds the files of a store, by their names.
+type Source map[string]string
+
+const goMod = "module store\n\ngo 1.26\n"
+
+// Load returns a store: a diff, or a folder in solutions/from-scratch. root is the root of the repository.
+func Load(root, name string) (Source, error) { return load(root, name, nil) }
+
+// load is Load for a store that the diffs in above build on.
+func load(root, name string, above []string) (Source, error) {
+	solutions := filepath.Join(root, "solutions", "from-scratch")
+	if info, err := os.Stat(filepath.Join(solutions, name)); err == nil && info.IsDir() {
+		return readFolder(filepath.Join(solutions, name))
+	}
+	d, err := Named(name)
+	if err != nil {
+		return nil, err
+	}
+	if slices.Contains(above, name) {
+		return nil, fmt.Errorf("%s builds on itself", d.File())
+	}
+	source, err := load(root, d.On, append(above, name))
+	if err != nil {
+		return nil, fmt.Errorf("%s is on %s: %w", d.File(), d.On, err)
+	}
+	for _, file := range d.Takes {
+		text, err := os.ReadFile(filepath.Join(solutions, file))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", d.File(), err)
+		}
+		source[filepath.Base(file)] = string(text)
+	}
+	return source, source.Add(name)
+}
+
+func readFolder(dir string) (Source, error) {
+	source := Source{"go.mod": goMod}
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		source[name] = string(text)
+		return err
+	})
+	return source, err
+}
+
+// Write makes dir a reader's folder that holds s.
+func (s Source) Write(dir string) error {
+	for name, text := range s {
+		file := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			return err
+		}
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// apply makes the changes of d's own hunks.
+func (d Diff) apply(s Source) error {
+	for _, h := range d.hunks {
+		lines := slices.Collect(strings.Lines(s[h.file]))
+		start, err := h.find(lines)
+		if err != nil {
+			return fmt.Errorf("%s:%w", d.File(), err)
+		}
+		changed, rest := slices.Clone(lines[:start]), lines[start:]
+		for _, line := range h.trimmed() {
+			switch line[0] {
+			case '+':
+				changed = append(changed, line[1:]+"\n")
+			case ' ':
+				changed, rest = append(changed, rest[0]), rest[1:]
+			case '-':
+				rest = rest[1:]
+			}
+		}
+		s[h.file] = strings.Join(append(changed, rest...), "")
+	}
+	return nil
+}
+
+// trimmed returns the lines of h without the empty ones that part it from the next hunk.
+func (h hunk) trimmed() []string {
+	lines := h.lines
+	for len(lines) > 0 && lines[len(lines)-1] == " " {
+		lines = lines[:len(lines)-1]
+	}
+	return lines
+}
+
+// find returns the index of the line at which h applies. Its error begins with the number of a line in the diff.
+func (h hunk) find(lines []string) (int, error) {
+	var starts []int // where the lines that go or stay have matched so far
+	for i := range lines {
+		starts = append(starts, i)
+	}
+	matched := 0
+	for i, line := range h.trimmed() {
+		if line[0] == '+' {
+			continue
+		}
+		starts = slices.DeleteFunc(starts, func(start int) bool {
+			return start+matched >= len(lines) || !slices.Equal(strings.Fields(lines[start+matched]), strings.Fields(line[1:]))
+		})
+		if len(starts) == 0 {
+			return 0, fmt.Errorf("%d: %s does not have this line at this place: %s", h.at+1+i, h.file, strings.TrimSpace(line[1:]))
+		}
+		matched++
+	}
+	switch {
+	case matched == 0:
+		return len(lines), nil
+	case len(starts) > 1:
+		return 0, fmt.Errorf("%d: this hunk fits %s at line %d and at line %d: add a line that stays", h.at, h.file, starts[0]+1, starts[1]+1)
+	}
+	return starts[0], nil
+}
+
+// Add makes the changes of some diffs, and of those that they are with, each once.
+func (s Source) Add(names ...string) error {
+	var added []string
+	for _, name := range names {
+		d, err := Named(name)
+		if err != nil {
+			return err
+		}
+		for _, name := range append(slices.Clone(d.With), name) {
+			if slices.Contains(added, name) {
+				continue
+			}
+			added = append(added, name)
+			part, err := Named(name)
+			if err != nil {
+				return fmt.Errorf("%s: %w", d.File(), err)
+			}
+			if err := part.apply(s); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
