@@ -20,7 +20,7 @@ func (p part) readList(tokens []token) ([]string, error) {
 		tokens = expandRanges(tokens, lower(p.labels[0]))
 	}
 	for i, t := range tokens {
-		isLink := is(colon, dash, arrow)(t) && i > 0 && i+1 < len(tokens) && tokens[i-1].kind == atom
+		isLink := is(colon, dash, arrow, precedes)(t) && i > 0 && i+1 < len(tokens) && tokens[i-1].kind == atom
 		if t.kind != atom && !isLink {
 			return nil, unclear(t)
 		}
@@ -32,6 +32,9 @@ func (p part) readList(tokens []token) ([]string, error) {
 	if !slices.ContainsFunc(atoms, is(label)) {
 		return p.readPlainList(tokens)
 	}
+	if i := slices.IndexFunc(tokens, is(precedes)); i >= 0 {
+		return nil, unclear(tokens[i])
+	}
 	entries, err := pairUp(atoms)
 	if err != nil {
 		return nil, err
@@ -41,10 +44,10 @@ func (p part) readList(tokens []token) ([]string, error) {
 
 // readPlainList reads values without labels. A sign between them must be the same everywhere, as in "C -> B -> A".
 func (p part) readPlainList(tokens []token) ([]string, error) {
-	values, links := texts(only(tokens, atom)), only(tokens, colon, dash, arrow)
+	values, links := texts(only(tokens, atom)), only(tokens, colon, dash, arrow, precedes)
 	if len(links) > 0 {
 		isChain := len(links) == len(values)-1 && len(asSet(texts(links))) == 1
-		if !isChain || links[0].text == "=" || links[0].kind != arrow && len(values) == 2 { // two values may be a range
+		if !isChain || links[0].text == "=" || !is(arrow, precedes)(links[0]) && len(values) == 2 { // two values may be a range
 			return nil, unclear(links[0])
 		}
 	}

@@ -24,6 +24,7 @@ const (
 	dash                 // a range, a colon or a comma, depending on its neighbours
 	dots                 // a range
 	arrow                // a colon, or "comes before"
+	precedes             // "comes before", and never a colon: "A < 53" does not say that A is 53
 	or                   // a comma in a set, and a hedge in a list
 	yes                  // "is in the set"
 	no                   // "is not in the set"
@@ -60,7 +61,8 @@ var commonPhrases = map[kind][]string{
 	colon:    {":", "="},
 	dash:     {"-", "‐", "–", "—", "−"},
 	dots:     {"..", "to", "through"},
-	arrow:    {"->", "=>", "→", "⇒", "<", ">", "before"},
+	arrow:    {"->", "=>", "→", "⇒"},
+	precedes: {"<", "before"}, // not ">", which some write for "then" and others for "after"
 	or:       {"or", "nor"},
 	yes:      {"yes", "true"},
 	no:       {"no", "false"},
