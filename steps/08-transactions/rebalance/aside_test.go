@@ -143,3 +143,26 @@ func TestAStoredNoteKeepsItsMeaning(t *testing.T) {
 		require.Equal(t, wait, s.maps["a"].State.Warning() != "")
 	}
 }
+
+// Older programs did not compare moves. A note without "other_move" that came just after this group's own
+// move with that number changed nothing, and clients went on writing. A replay must keep their writes.
+func TestAStoredNoteAboutAnotherMoveKeepsItsMeaning(t *testing.T) {
+	for _, isOld := range []bool{true, false} {
+		s := newStore(t, "", "m", "t")
+		a, b := s.backUp("a"), s.backUp("b")
+		s.move("b", "g")
+		forgotten := s.maps["b"].State
+		s.restore("a", a)
+		s.restore("b", b)
+		s.move("b", "p")
+
+		r, due := rebalance.Compare(s.maps["a"].State, []rebalance.State{forgotten})
+		require.True(t, due)
+		record := string(r.Record())
+		if isOld {
+			record = strings.Replace(record, `,"other_move":true`, "", 1)
+		}
+		s.change("a", []byte(record))
+		require.Equal(t, isOld, s.apply("a", kv.Put("hal", []byte("100"))).Status == kv.Done, record)
+	}
+}

@@ -56,8 +56,11 @@ func (s State) isForeign(p Progress) bool { return !s.Layout.sameStore(p.Move.La
 
 // hasMissed reports whether this group's log lacks something that p proves, or belongs to another
 // store. The state s must not be older than p.
-func (s State) hasMissed(p Progress) bool {
-	return s.isForeign(p) || s.knowsOtherMove(p) || s.lacksStepOf(p) || s.lacksMoveBefore(p)
+func (s State) hasMissed(p Progress) bool { return s.lacks(p) || s.knowsOtherMove(p) }
+
+// lacks is hasMissed as far as the store's name and the moves' numbers tell.
+func (s State) lacks(p Progress) bool {
+	return s.isForeign(p) || s.lacksStepOf(p) || s.lacksMoveBefore(p)
 }
 
 // knowsOtherMove reports whether this group and p mean different moves by one number. A first group that
@@ -122,7 +125,7 @@ func Compare(own State, others []State) (Rejoin, bool) {
 	if !due && own.noteIsVoid(said) {
 		return Rejoin{Missed: own.Missed, Withdraw: true}, true
 	}
-	return Rejoin{Missed: missed, Wait: true}, due
+	return Rejoin{Missed: missed, Wait: true, OtherMove: own.knowsOtherMove(missed)}, due
 }
 
 // noteIsVoid reports whether what the groups have said shows that this group has missed nothing after all.

@@ -19,6 +19,8 @@ type Rejoin struct {
 	// Older entries lack these, and keep their meaning.
 	Wait  bool `json:"wait,omitempty"`  // whether to wait for a person even if no key is disputed
 	Label bool `json:"label,omitempty"` // whether keys that are set aside are labelled with their store
+
+	OtherMove bool `json:"other_move,omitempty"` // whether it counts that the group knows another move by Missed's number
 }
 
 // CheckRejoin returns the entry that a group, whose state is own and has a warning, must log when a
@@ -57,7 +59,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 			missed = p
 		}
 		if missed.Group != "" && !own.prefers(own.Missed, missed) { // the note is confirmed
-			return Rejoin{Missed: missed, Accept: true, Label: true}, nil
+			return Rejoin{Missed: missed, Accept: true, Label: true, OtherMove: own.knowsOtherMove(missed)}, nil
 		}
 	}
 
@@ -67,7 +69,7 @@ func checkMissed(own State, ask Ask) (Rejoin, error) {
 	case missed.Group == "":
 		return Rejoin{Missed: own.Missed, Withdraw: true}, nil
 	default:
-		return Rejoin{Missed: missed, Accept: true, Label: true}, nil
+		return Rejoin{Missed: missed, Accept: true, Label: true, OtherMove: own.knowsOtherMove(missed)}, nil
 	}
 }
 
@@ -88,7 +90,7 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 			return m.save(v, now)
 		}
 		return m.repeat(v)
-	case !now.hasMissed(r.Missed), !r.Accept && !now.prefers(r.Missed, now.Missed):
+	case !r.concerns(now), !r.Accept && !now.prefers(r.Missed, now.Missed):
 		return m.repeat(v)
 	case !r.Accept && (r.Wait || now.isForeign(r.Missed) || len(noted.disputed()) > 0):
 		return m.save(v, noted)
@@ -100,6 +102,12 @@ func (m *Map) applyRejoin(v kv.Version, r Rejoin) kv.Result {
 		return kv.Result{}
 	}
 	return m.catchUp(v, r)
+}
+
+// concerns is hasMissed for an entry of the log. Older programs did not compare moves, and a replay must do
+// what they did.
+func (r Rejoin) concerns(s State) bool {
+	return s.lacks(r.Missed) || r.OtherMove && s.knowsOtherMove(r.Missed)
 }
 
 // withdraws reports whether r is about the note that s has, and not about another.
