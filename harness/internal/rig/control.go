@@ -1,6 +1,7 @@
 package rig
 
 import (
+	"errors"
 	"path/filepath"
 	"slices"
 	"time"
@@ -44,8 +45,17 @@ type Adapter interface {
 	CleanUp([]check.Finding) string
 }
 
-// AdapterOf returns the adapter of a run, for the tests of the package that defines it.
-func AdapterOf[A Adapter](r *Run) A { return r.adapter.(A) }
+// AdapterOf returns the adapter of a run, for the tests of the package that defines it. It ends a run that
+// has another adapter.
+func AdapterOf[A Adapter](r *Run) A {
+	adapter, ok := r.adapter.(A)
+	if !ok {
+		r.Must(errOtherStore)
+	}
+	return adapter
+}
+
+var errOtherStore = errors.New("this test was written for another kind of store: run the matrix's cells on our steps, and the judge's tests on a reader's store")
 
 // Control is an adapter's side of a run. It sets up what a test then finds in place.
 type Control struct{ *Run }
