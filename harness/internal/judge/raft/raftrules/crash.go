@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/power"
 )
@@ -46,6 +47,16 @@ type CrashResult struct {
 type PowerFailure struct {
 	power.Crash
 	Operation string // continues "The power failed", such as "during a vote"
+}
+
+// tears returns how many writes f has torn.
+func (f PowerFailure) tears() (n int) {
+	for _, loss := range f.Losses {
+		if loss.Cause == cause.LostPart {
+			n++
+		}
+	}
+	return n
 }
 
 // crashTest is what differs between the tests about a node and about a single server.
@@ -133,6 +144,7 @@ func (r *crashRun) endsTest(c *recordedConversation) bool {
 
 // chooseCases returns at most limit of the new cases that the conversations give. It takes each kind of
 // crash before it takes a second of any. Among equals, those that lose nothing come first: they are the easiest to follow.
+// A write that is lost whole comes before one that is torn, so that a tear is blamed only if it takes a tear.
 func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int) []crashCase {
 	var found []crashCase
 	for _, c := range conversations {
@@ -157,7 +169,7 @@ func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int)
 	order = order[:min(limit, len(order))]
 	slices.SortFunc(order, func(a, b int) int {
 		x, y := found[a].last(), found[b].last()
-		return cmp.Or(cmp.Compare(max(1, rank[a]), max(1, rank[b])), cmp.Compare(len(x.Losses), len(y.Losses)), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(max(1, rank[a]), max(1, rank[b])), cmp.Compare(len(x.Losses), len(y.Losses)), cmp.Compare(x.tears(), y.tears()), cmp.Compare(a, b))
 	})
 
 	chosen := make([]crashCase, len(order))
@@ -228,7 +240,7 @@ type recordedConversation struct {
 	recordingErr            error
 }
 
-// claim says what a node has guaranteed, and what it is doing, from one moment of its recording on.
+// claim says what a node has said that it will keep, and what it is doing, from one moment of its recording on.
 type claim struct {
 	guarantees
 	since     int
