@@ -32,9 +32,9 @@ var forms = map[string]struct{ right, wrong, unreadable string }{
 		"Alice: bdegjklmnb Bob: degjknop|bdegjklmn (Bob) bdegjknop (Alice)|Alice: bdegjklmn|b d e g j-n b d e g j k n-p",
 	},
 	"2/1": {
-		"C B A E D F G|CBAEDFG|C-B-A-E-D-F-G|C < B < A < E < D < F < G|C --> B --> A --> E --> D --> F --> G|1. C 2. B 3. A 4. E 5. D 6. F 7. G|A=3 B=2 C=1 D=5 E=4 F=6 G=7|order: C B A E D F G",
+		"C B A E D F G|C/B/A/E/D/F/G|CBAEDFG|C-B-A-E-D-F-G|C < B < A < E < D < F < G|C --> B --> A --> E --> D --> F --> G|1. C 2. B 3. A 4. E 5. D 6. F 7. G|A=3 B=2 C=1 D=5 E=4 F=6 G=7|order: C B A E D F G",
 		"A B C D E F G|C=3 B=2 A=1 E=4 D=5 F=6 G=7",
-		"G > F > D > E > A > B > C|C > B > A > E > D > F > G|C <- B <- A <- E <- D <- F <- G|C < B > A < E < D < F < G|C B A E D F|C after B A E D F G|C = B = A = E = D = F = G",
+		"C B A E/D F G|C B A D/E F G|G > F > D > E > A > B > C|C > B > A > E > D > F > G|C <- B <- A <- E <- D <- F <- G|C < B > A < E < D < F < G|C B A E D F|C after B A E D F G|C = B = A = E = D = F = G",
 	},
 	"2/2": {
 		"A D|AD|DA|A & D|A or D|only A and D|A ✓ B ✗ C ✗ D ✓|A✔️ B❌ C❌ D✔️|✓ A ✗ B ✗ C ✓ D|A ✓ D ✓|A: yes, B: no, C: no, D: yes|yes: A D; no: B C|A D, not B|A, D (not B or C)|not B, not C, but A and D|all but B and C|A and D are linearizable|linearizable: A D, not linearizable: B C|**A D**|Ａ Ｄ|A\u00a0D\u200b|\n- A\n- D",
@@ -68,7 +68,7 @@ var forms = map[string]struct{ right, wrong, unreadable string }{
 	"6/2": {"5 4 1 3 3 1 2|5413312|5,4,1,3,3,1,2", "5 4 1 3 3 1 12", "19|541 3312"},
 	"6/3": {
 		"379 n3 n4 n7|379: n3 n4 n7|n7 n4 n3 379|first entry: 379; snapshot: n3, n4, n7|379, node 3, node 4, node 7|n3n4n7, entry 379|379; n3-n4, n7|entry 379, n3 n4 n7 need a snapshot",
-		"378 n3 n4 n7|379 none", "379|entry > 379, n3 n4 n7|first entry before 379, n3 n4 n7|n3 n4 n7|379 3 4 7|first: n3 n4 n7, snapshot: 379",
+		"378 n3 n4 n7|379 none", "379|379+ n3 n4 n7|n3 n4 n7 379+|entry > 379, n3 n4 n7|first entry before 379, n3 n4 n7|n3 n4 n7|379 3 4 7|first: n3 n4 n7, snapshot: 379",
 	},
 	"7/1": {"n1 n6 n7|N1, N6, N7|n1n6n7|1 6 7|nodes 1, 6 and 7|n1, n6-n7|n1 or n6 or n7|n1 n6 n7 can win|all except n2-n5", "n1-n7|n1 n6", "n1 n6 n8|n167|n1 n6 n7 (n2 is down)"},
 	"7/2": {

@@ -149,6 +149,9 @@ func (l lexicon) unglue(word string) []string {
 
 // tokens returns the tokens of an answer, without the fillers. It returns an error for a word or sign that it doesn't know.
 func (k key) tokens(answer string) ([]token, error) {
+	if hedge := k.findHedge(answer); hedge != "" {
+		return nil, unclear(token{typed: hedge})
+	}
 	known := k.lexicon()
 	var tokens []token
 	depth := 0
@@ -172,6 +175,21 @@ func (k key) tokens(answer string) ([]token, error) {
 		}
 	}
 	return tokens, nil
+}
+
+var (
+	orMore     = regexp.MustCompile(`\d+\+(?:[^\pL\d]|$)`)
+	slashed    = regexp.MustCompile(`[\pL\d]+/[\pL\d]+`)
+	notSlashed = regexp.MustCompile(`[\pL\d][ ,;]+[\pL\d]`)
+)
+
+// findHedge returns a piece of an answer that may name several possibilities with a sign that elsewhere only
+// separates: "379+", or the "E/D" in "C B E/D F". It returns "" if there is none.
+func (k key) findHedge(answer string) string {
+	if !k[0].isSet && notSlashed.MatchString(answer) && slashed.MatchString(answer) {
+		return slashed.FindString(answer)
+	}
+	return strings.TrimSpace(orMore.FindString(answer))
 }
 
 // lexemes splits an answer into words and signs.
