@@ -43,7 +43,7 @@ func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (to
 			awaitServing(ctx, n.Addr)
 		}
 	}
-	if open {
+	if open || p.hurried {
 		took = p.noteStartTime(n)
 	}
 
