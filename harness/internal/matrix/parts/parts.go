@@ -23,11 +23,11 @@ import (
 
 // Trial compares one part with its model.
 type Trial struct {
-	Name    string // the checker's name
+	Name      string // the checker's name
 	Guarantee string
-	rounds  int  // how many series of calls a seed draws
-	bubble  bool // whether the clock is synctest's
-	run     func(*round)
+	rounds    int  // how many series of calls a seed draws
+	bubble    bool // whether the clock is synctest's
+	run       func(*round)
 }
 
 // All returns the trials.
