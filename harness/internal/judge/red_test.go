@@ -151,6 +151,7 @@ func (c redCase) requireCheckersObject(t *testing.T) {
 		t.Skip("the checkers object, but this machine is too busy for a ✗")
 	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	t.Log("the judge says:\n" + said) // for whoever has added the test, and runs it with -v
 	assert.Contains(t, said, fmt.Sprintf("✗ %s: %s", q.Name, q.Asks))
 	assert.Contains(t, said, "-scenario "+q.Name+" -seed 1 -- ")
 	assert.Contains(t, unwrapped(said), c.Hint)
