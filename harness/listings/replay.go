@@ -195,7 +195,7 @@ func (c *checker) try(ctx context.Context, s *stage, b block) ([]string, error) 
 
 // startMine starts the reader's program on a free port, with more of its environment in settings.
 func (s *stage) startMine(ctx context.Context, settings string) (stop func(), err error) {
-	node := &program.Node{Name: "store", Dir: filepath.Join(s.scratch, "store-data")}
+	node := &program.Node{Name: "store", Dir: filepath.Join(s.scratch, "store-data"), Untouched: true}
 	for setting := range strings.FieldsSeq(s.real(settings)) {
 		if dir, ok := strings.CutPrefix(setting, "DIR="); ok {
 			node.Dir = dir
@@ -203,7 +203,7 @@ func (s *stage) startMine(ctx context.Context, settings string) (stop func(), er
 			node.Env = append(node.Env, setting)
 		}
 	}
-	mine := program.New(program.Config{Command: []string{filepath.Join(s.scratch, "store")}, FirstStart: patience}).Hurried()
+	mine := program.New(program.Config{Command: []string{filepath.Join(s.scratch, "store")}, FirstStart: patience})
 	spec, err := mine.Spec(ctx, node)
 	if err != nil {
 		return nil, err

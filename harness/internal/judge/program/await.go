@@ -39,7 +39,7 @@ func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (to
 		if err := p.checkOwnProcess(n, process); err != nil {
 			return 0, err
 		}
-		if len(n.Peers) == 0 { // a node of a cluster cannot serve before the others have started
+		if len(n.Peers) == 0 && !n.Untouched { // a node of a cluster cannot serve before the others have started
 			awaitServing(ctx, n.Addr)
 		}
 	}
@@ -78,8 +78,12 @@ func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Pro
 	if !p.hurried || p.Slack() == 0 {
 		defer p.showProgress(n)()
 	}
+	listens := curl.Knock
+	if n.Untouched {
+		listens = curl.Accepts
+	}
 	inTime := poll.Until(ctx, limit, func() bool {
-		open = curl.Knock(n.Addr)
+		open = listens(n.Addr)
 		return open || process.Ended() || p.needsQuorum(n)
 	})
 	switch {

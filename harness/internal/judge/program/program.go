@@ -103,6 +103,8 @@ type Node struct {
 	Port int
 	// IsIsolated reports whether it can reach no running peer. nil means that it cannot.
 	IsIsolated func() bool
+	// Untouched makes Await send it no request, since even a read may go into its log.
+	Untouched bool
 
 	// Addr and PeerAddr are where its latest start listens for clients and for peers. Spec sets them, and
 	// Await corrects PeerAddr if the node has only one port.

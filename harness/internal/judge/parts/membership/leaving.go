@@ -34,16 +34,19 @@ func leaderLeaves(s *script.Script) {
 }
 
 func halfRemoved(s *script.Script) {
+	const rule = "A node must go on standing for election, and leading, until its removal is committed: while the committed list or any later one names it."
 	c := start(s, 2, 1)
-	for _, list := range [][]int{{1, 2}, {2}, {1, 2}} { // so that the leader is not on the first list
-		c.change(list)
-	}
+	c.change([]int{1, 2})
+	c.Suspect("n1 was asked to remove itself, and nothing else has gone wrong. "+rule, func() {
+		c.change([]int{2}) // so that the leader is not on the first list
+	})
+	c.change([]int{1, 2})
 	leader, others := c.nextAct()
 	c.Split(c.g)
 	c.attempt(leader, others)
 	c.restart(leader)
 	c.Heal(c.g)
-	c.Suspect("The other node lacks the last entry, so it cannot win. A node must go on standing for election, and leading, until its removal is committed: while the committed list or any later one names it.", func() {
+	c.Suspect("The other node lacks the last entry, so it cannot win. "+rule, func() {
 		c.serves(1, 2)
 	})
 }
