@@ -59,8 +59,8 @@ run_part() {
 		real_systems
 		;;
 	simulator | download) run '' "$(packages_of "$1")" ;;
-	mistakes) # FULL=1 includes these in the part judge
-		go test -vet off -count 1 -timeout 4h -run '^TestTeeth' $judge || failed=1
+	mistakes) # -v shows progress. FULL=1 includes these in the part judge
+		go test -v -vet off -count 1 -timeout 4h -run '^TestTeeth' $judge || failed=1
 		;;
 	*)
 		echo "There is no part '$1'. The parts are: $usual mistakes" >&2
