@@ -94,7 +94,7 @@ func (c *conversation) result(r rule) Result {
 		sentence = ""
 	}
 	return Result{
-		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence,
+		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence, sentence: r.sentence,
 		Verdict: c.verdict, Observed: c.observed, Events: c.rec.History().Events, Node: c.node,
 		RestsOnClock: c.restsOnClock || c.verdict == Unknown, failureUnrelated: c.failureUnrelated, lacksPrerequisite: c.lacksPrerequisite,
 	}

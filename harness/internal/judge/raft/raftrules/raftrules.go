@@ -20,6 +20,8 @@ package raftrules
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -85,8 +87,9 @@ type Result struct {
 	RestsOnClock bool            // the verdict rests on the clock
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
-	failureUnrelated  bool // the node has ended, or has not replied
-	lacksPrerequisite bool // it was skipped for want of something that every right store has
+	sentence          string // Rule, without what it says about the circumstances
+	failureUnrelated  bool   // the node has ended, or has not replied
+	lacksPrerequisite bool   // it was skipped for want of something that every right store has
 }
 
 // BlocksGreenVerdict reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
@@ -112,7 +115,9 @@ func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 			return []Result{first}, nil
 		}
 	}
-	return j.newSession(ctx, n).askAll()
+	results, err := j.newSession(ctx, n).askAll()
+	pointToLaterRule(results)
+	return results, err
 }
 
 func (j Judge) newSession(ctx context.Context, n network) *session {
@@ -144,3 +149,18 @@ type session struct {
 
 // hasTerms reports whether messages have terms. A store may have come further than the stage that is asked.
 func (s *session) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
+
+// pointToLaterRule helps if the first broken rule has only seen the node end or fall silent, and so may not be the cause.
+// Only the first ✗ is explained, so it gets the sentence of a later one too: if possible, of one that has seen more.
+func pointToLaterRule(results []Result) {
+	first := slices.IndexFunc(results, func(r Result) bool { return r.Verdict == Broken })
+	if first < 0 || !results[first].failureUnrelated {
+		return
+	}
+	later := slices.DeleteFunc(slices.Clone(results[first+1:]), func(r Result) bool { return r.Verdict != Broken || r.sentence == "" })
+	if len(later) == 0 {
+		return
+	}
+	best := later[max(0, slices.IndexFunc(later, func(r Result) bool { return !r.failureUnrelated }))]
+	results[first].Rule += fmt.Sprintf(" Your node also fails “%s”, which may be the cause instead: %s", best.Name, best.sentence)
+}

@@ -194,12 +194,25 @@ func askRetriesLostElection(c *conversation) {
 	})
 }
 
+// skipIfLeadsUnelected leaves a node that leads without a vote to the rule about quorums, whose advice fits. m may be nil.
+func (c *conversation) skipIfLeadsUnelected(m *call) {
+	c.skipUnlessPrerequisite(m == nil || !m.FromLeader(), "a candidate that waits for a quorum")
+}
+
 // askWaitsForVotes counts elections since before the start, so no delay of the judge can make them seem close.
 func askWaitsForVotes(c *conversation) {
 	c.startForElection()
-	first := c.awaitElection(c.term, noElectionComplaint)
+	var first *call
+	c.awaitOrFail(noElectionComplaint, func(m *call) bool {
+		c.skipIfLeadsUnelected(m)
+		if m.isKind(raftwatch.RequestVote) && m.Term > c.term {
+			first = m.hold()
+		}
+		return first != nil
+	})
 	terms := map[int]bool{}
 	count := func(m *call) {
+		c.skipIfLeadsUnelected(m)
 		if m.isKind(raftwatch.RequestVote) {
 			terms[m.Term] = true
 		}

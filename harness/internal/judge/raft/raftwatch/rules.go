@@ -77,7 +77,7 @@ func (r *rules) checkEntries(c *Call) *Breach {
 	}
 	for _, e := range append([]Position{c.Prev, c.Last}, c.Entries...) {
 		if earlier := r.term(c.Term).termAt[e.Index]; e.Index > 0 && e.Term != anyTerm && earlier != anyTerm && earlier != e.Term {
-			return ruleCarriesTerms.breachBy("%s leads term %d and names its entry %v, but has called it %v before. A leader never changes its log. PrevLogTerm is the term of the entry at PrevLogIndex, and each entry keeps the term in which it was made",
+			return ruleCarriesTerms.breachBy("%s leads term %d and names its entry %v, but has called it %v before. A leader never changes its log. PrevLogTerm is the term of the entry at PrevLogIndex, and each entry keeps the term in which it was made. If its log has that index twice, it has appended without truncating: a follower must drop the entries that conflict",
 				NodeName(c.From), c.Term, e, Position{e.Index, earlier})
 		}
 	}
@@ -309,7 +309,7 @@ func (r *rules) checkRefusal(c *Call) *Breach {
 
 	rule := keepEntriesAdvice
 	if c.Term == 0 {
-		rule = "A follower must keep what it has acknowledged, even across a restart, and even if messages are delayed or duplicated"
+		rule = "A follower must keep what it has acknowledged, even across a restart, and even if messages are delayed or duplicated. If it gets an entry twice, it must keep it once"
 	}
 	return ruleKeepsEntries.breachBy("%s refuses a message that builds on entry %v, although it has acknowledged that entry. %s", NodeName(c.To), c.Prev, rule)
 }
