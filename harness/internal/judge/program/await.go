@@ -36,7 +36,7 @@ func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (to
 		return 0, err
 	}
 	if open && !p.hurried {
-		if err := p.checkOwnProcess(n, process); err != nil {
+		if err := p.checkOwnProcess(ctx, n, process); err != nil {
 			return 0, err
 		}
 		if len(n.Peers) == 0 && !n.Untouched { // a node of a cluster cannot serve before the others have started
@@ -124,13 +124,14 @@ func (p *Program) showProgress(n *Node) (stop func()) {
 }
 
 // checkOwnProcess returns ErrNotOurs if the server is not among the command's processes.
-func (p *Program) checkOwnProcess(n *Node, process *real.Process) error {
+func (p *Program) checkOwnProcess(ctx context.Context, n *Node, process *real.Process) error {
+	isClosed := func() bool { return !curl.Accepts(n.Addr) }
 	switch {
 	case p.ownsServer.Load():
 	case !process.LacksPort():
 		p.ownsServer.Store(true)
-	case curl.Accepts(n.Addr): // otherwise the server has just ended
-		return ErrNotOurs
+	case !poll.Until(ctx, time.Second, isClosed): // a server that is exiting loses its files a moment before its port
+		return cmp.Or(ctx.Err(), ErrNotOurs)
 	}
 	return nil
 }
