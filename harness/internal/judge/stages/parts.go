@@ -41,6 +41,7 @@ func runScript(r *rig.Run, q script.Test) {
 	defer s.Close()
 	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
 	q.Run(s)
+	s.End()
 
 	switch f := s.Failure(); {
 	case f == nil && !s.Over():

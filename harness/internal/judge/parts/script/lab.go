@@ -72,6 +72,7 @@ func (s *Script) Start(specs ...Spec) (groups []*Group) {
 		g.noteStarted(g.Except(g.Down...))
 		groups = append(groups, g)
 	}
+	s.groups = append(s.groups, groups...)
 	for _, g := range groups {
 		s.AwaitLeader(g)
 	}

@@ -37,6 +37,8 @@ type Script struct {
 	cancel context.CancelFunc
 	lab    Lab
 	client *curl.Client
+	groups []*Group // all that have been started
+	looks  []func() // see AtEnd
 
 	mu      sync.Mutex
 	story   []*Line
