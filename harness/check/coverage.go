@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
 )
 
@@ -32,7 +33,7 @@ func Coverage(need Need) Checker {
 		atLeast := func(want int, what string, like func(*history.Op) bool) {
 			have := 0
 			for i := range h.Ops {
-				if like(&h.Ops[i]) {
+				if h.Ops[i].Phase != cause.AsidePhase && like(&h.Ops[i]) {
 					have++
 				}
 			}
@@ -69,10 +70,11 @@ func isFault(e history.Event, name string) bool {
 // and find nothing. A store that still holds the keys of another run would make every verdict
 // wrong.
 func StartedEmpty(h *history.History) Finding {
-	if len(h.Ops) == 0 {
+	ops := slices.DeleteFunc(inCallOrder(h.Ops), func(op *history.Op) bool { return op.Phase == cause.AsidePhase })
+	if len(ops) == 0 {
 		return empty.inconclusive("nothing happened")
 	}
-	first := inCallOrder(h.Ops)[0]
+	first := ops[0]
 	switch {
 	case first.Kind != history.Scan || first.Key != "" || first.After != "" || first.Outcome != history.OK:
 		return empty.inconclusive("the run did not begin with a scan of everything")

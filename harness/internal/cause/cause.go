@@ -23,6 +23,15 @@ const Gap = "gap"
 // Hint is the kind of event whose text names the cause that a script has evidence for.
 const Hint = "hint"
 
+// Drawn marks a note that names something the seed has drawn for a test, and Ending the note with which a test's ending begins.
+const (
+	Drawn  = "drawn"
+	Ending = "ending"
+)
+
+// AsidePhase is the phase of the requests that are not part of a load, such as those that look for a leader.
+const AsidePhase = "aside"
+
 // Story marks an event as a line of a script's story.
 const Story = "story"
 
@@ -42,6 +51,7 @@ const (
 const (
 	Unavailable      = "unavailable"       // 503, again and again
 	SessionForgotten = "session-forgotten" // 410
+	RetryDiffers     = "retry-differs"     // to a retry, something other than the first answer
 	Unserved         = "unserved"          // anything, so that a challenge had nothing to measure
 )
 

@@ -74,7 +74,10 @@ func (a Reply) String() string {
 }
 
 // Client sends requests. It is safe for concurrent use, and ignores any HTTP proxy in the environment.
-type Client struct{ http http.Client }
+type Client struct {
+	http http.Client
+	log  *Log // nil unless it records
+}
 
 // New returns a client that keeps its connections open and follows redirects. Close it when done.
 func New() *Client { return Over(&http.Transport{MaxIdleConnsPerHost: 16}) }
@@ -83,7 +86,9 @@ func New() *Client { return Over(&http.Transport{MaxIdleConnsPerHost: 16}) }
 func OneShot() *Client { return Over(&http.Transport{DisableKeepAlives: true}) }
 
 // Over returns a client that sends its requests through transport and follows redirects.
-func Over(transport http.RoundTripper) *Client { return &Client{http.Client{Transport: transport}} }
+func Over(transport http.RoundTripper) *Client {
+	return &Client{http: http.Client{Transport: transport}}
+}
 
 // WithoutRedirects returns a client like c that takes a redirect for the answer.
 func (c *Client) WithoutRedirects() *Client {
@@ -108,6 +113,13 @@ func (c *Client) SendWithin(ctx context.Context, limit time.Duration, q Request,
 
 // Send sends q to addr, once, and waits for the whole answer.
 func (c *Client) Send(ctx context.Context, q Request, addr string) Reply {
+	recordAnswer := c.log.begin(q)
+	a := c.send(ctx, q, addr)
+	recordAnswer(a)
+	return a
+}
+
+func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 	began := time.Now()
 	req, err := http.NewRequestWithContext(ctx, q.Method, "http://"+addr+q.Path, strings.NewReader(q.Body))
 	if err != nil {

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-
-	"zeyrho/harness/history"
 )
 
 func serve(t *testing.T, handler http.HandlerFunc) (addr string) {
@@ -41,29 +39,4 @@ func TestARedirectIsFollowedUnlessTheClientIsToldOtherwise(t *testing.T) {
 	follower := serve(t, http.RedirectHandler("http://"+leader, http.StatusTemporaryRedirect).ServeHTTP)
 	assert.Equal(t, http.StatusOK, OneShot().Send(t.Context(), Ping(), follower).StatusCode)
 	assert.Equal(t, http.StatusTemporaryRedirect, OneShot().WithoutRedirects().Send(t.Context(), Ping(), follower).StatusCode)
-}
-
-func TestOnlyAnAnswerOfTheProtocolIsRecordedAsKnown(t *testing.T) {
-	addr := serve(t, func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case "/kv/there":
-			w.Header().Set("ETag", `"7"`)
-			fmt.Fprint(w, "v")
-		case "/kv/absent":
-			w.WriteHeader(http.StatusNotFound)
-		default:
-			w.WriteHeader(http.StatusServiceUnavailable)
-		}
-	})
-	rec := history.NewRecorder(history.Header{})
-	record := func(kind history.Kind, key string) string {
-		op := OneShot().Record(t.Context(), rec, time.Minute, history.Op{Kind: kind, Key: key}, addr)
-		return fmt.Sprint(op.Outcome, " ", op.Status, " ", op.Version, " ", op.Value)
-	}
-	assert.Equal(t, fmt.Sprint(history.OK, " ", history.Done, " 7 v"), record(history.Get, "there"))
-	assert.Equal(t, fmt.Sprint(history.OK, " ", history.Done, " 7 "), record(history.Put, "there"))
-	assert.Equal(t, fmt.Sprint(history.OK, " ", history.Absent, " 0 "), record(history.Get, "absent"))
-	assert.Equal(t, fmt.Sprint(history.Unknown, "  0 "), record(history.Put, "absent"))
-	assert.Equal(t, fmt.Sprint(history.Unknown, "  0 "), record(history.Get, "busy"))
-	assert.Len(t, rec.History().Ops, 5)
 }

@@ -1,36 +1,151 @@
 package curl
 
 import (
-	"context"
+	"cmp"
+	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
+	"sync"
 
 	"zeyrho/harness/history"
 )
 
-// Record sends the plain put or get that op describes, once, and records it like a worker's operation. A
-// store that does not serve it has done nothing wrong: the outcome is then unknown.
-func (c *Client) Record(ctx context.Context, rec *history.Recorder, limit time.Duration, op history.Op, addr string) history.Op {
-	q := Request{Method: http.MethodGet, Path: "/kv/" + op.Key}
-	if op.Kind == history.Put {
-		q.Method, q.Body = http.MethodPut, op.Value
-	}
-	call := rec.Client().Begin(op)
-	a := c.SendWithin(ctx, limit, q, addr)
+// Log writes the requests of a Client into a history, as operations. It is safe for concurrent use.
+//
+// An answer means the same in every test: 2xx, 404 and 412 settle a request, 503 and any other 4xx say that it
+// did not happen, and after anything else it may have. All copies of a session's write are one operation.
+type Log struct {
+	rec *history.Recorder
 
-	said := history.Answer{Outcome: history.Unknown, Error: a.String()}
-	switch isGet := op.Kind == history.Get; {
-	case a.OK():
-		said = AnswerOf(http.StatusNoContent, a.Header.Get("ETag"))
-		if isGet && said.Outcome == history.OK {
-			said.Value = a.Text
-		}
-	case isGet && a.Err == nil && a.StatusCode == http.StatusNotFound:
-		said = history.Answer{Outcome: history.OK, Status: history.Absent}
+	mu       sync.Mutex
+	idle     []*history.Client
+	numbered map[writeID]*operation
+}
+
+// writeID is an Idempotency-Key. It is zero for a request without one.
+type writeID struct {
+	session string
+	number  int
+}
+
+// operation is a request, and what is known about all its copies.
+type operation struct {
+	history.Op
+	id     writeID
+	client *history.Client
+	call   *history.Call
+
+	underWay        int  // copies that wait for their answer
+	mayHaveHappened bool // a copy was left unknown
+	settled         *Exchange
+}
+
+// Exchange is a request and the answer that settled it.
+type Exchange struct {
+	Request Request
+	Reply   Reply
+}
+
+// NewLog returns a log that writes to rec.
+func NewLog(rec *history.Recorder) *Log { return &Log{rec: rec, numbered: map[writeID]*operation{}} }
+
+// Recording returns a client like c that writes every request for keys into log.
+func (c *Client) Recording(log *Log) *Client {
+	copied := *c
+	copied.log = log
+	return &copied
+}
+
+// begin records that q is about to be sent. It returns a function that records the answer.
+func (l *Log) begin(q Request) (end func(Reply)) {
+	op, isAboutKeys := operationOf(q)
+	if l == nil || !isAboutKeys {
+		return func(Reply) {}
 	}
-	return call.End(said)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	id := writeIDOf(q)
+	o := l.numbered[id]
+	if o == nil {
+		o = &operation{Op: op, id: id, client: l.takeClient()}
+		o.call = o.client.Begin(op)
+	}
+	if id != (writeID{}) {
+		l.numbered[id] = o
+	}
+	o.underWay++
+	return func(a Reply) { l.end(o, Exchange{q, a}) }
+}
+
+// BeginPrepared records a transaction that the caller is about to pass to a store as a part of two-phase commit. No
+// answer names its version, so it stays unknown, unless end is told that the store has refused it.
+func (l *Log) BeginPrepared(txn string) (end func(refused bool)) {
+	recordAnswer := l.begin(Request{Method: http.MethodPost, Path: "/txn", Body: txn})
+	return func(refused bool) {
+		status := http.StatusInternalServerError
+		if refused {
+			status = http.StatusServiceUnavailable
+		}
+		recordAnswer(Reply{Response: &http.Response{StatusCode: status, Status: "an answer to a part of two-phase commit"}})
+	}
+}
+
+func (l *Log) end(o *operation, e Exchange) {
+	said := answerTo(o.Op, e.Reply)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o.underWay--
+	o.mayHaveHappened = o.mayHaveHappened || said.Outcome == history.Unknown
+	hasCopies := o.id != writeID{}
+	switch {
+	case o.settled != nil: // a retry is not a second operation
+		return
+	case said.Outcome == history.OK:
+		o.settled = &e
+	case hasCopies && (o.mayHaveHappened || o.underWay > 0): // it stays unknown, unless another copy settles it
+		return
+	default:
+		delete(l.numbered, o.id)
+	}
+	o.call.End(said)
+	l.idle = append(l.idle, o.client)
+}
+
+func (l *Log) takeClient() *history.Client {
+	if len(l.idle) == 0 {
+		return l.rec.Client()
+	}
+	client := l.idle[0]
+	l.idle = l.idle[1:]
+	return client
+}
+
+// LastWrites returns the last write of each session, if it has been settled. A store must still know those answers.
+func (l *Log) LastWrites() (all []Exchange) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	last := map[string]*operation{}
+	for id, o := range l.numbered {
+		if known := last[id.session]; known == nil || known.id.number < id.number {
+			last[id.session] = o
+		}
+	}
+	inOrder := func(a, b *operation) int { return cmp.Compare(a.id.session, b.id.session) }
+	for _, o := range slices.SortedFunc(maps.Values(last), inOrder) {
+		if o.settled != nil {
+			all = append(all, *o.settled)
+		}
+	}
+	return all
+}
+
+func writeIDOf(q Request) writeID {
+	session, text, _ := strings.Cut(q.header("Idempotency-Key"), "/")
+	number, _ := strconv.Atoi(text) // 0 if there is none
+	return writeID{session, number}
 }
 
 // AnswerOf translates the response to a put into an answer for the history.

@@ -11,66 +11,87 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/parts/sharding"
 )
 
-// Lists of checkers that several tests share.
+// The checkers that every test has, as far as its store gives their guarantees.
 const (
-	oneMapCheckers  = "answered linearizability versions scan counter coverage"
-	keptCheckers    = "answered durability linearizability versions"
-	crashCheckers   = keptCheckers + " scan sessions counter liveness"
-	deposedCheckers = keptCheckers + " sessions liveness coverage old_leader"
+	inMemoryCheckers = "linearizability versions scan sessions"
+	commonCheckers   = inMemoryCheckers + " durability frame"
+	shardsCheckers   = "durability sessions frame"
 )
 
-// checkersOf pins the checkers of some tests, so that none is lost. A new test needs no entry. An underscore stands for a space.
+// Lists of further checkers that several tests share.
+const (
+	oneMapCheckers = "answered counter coverage"
+	crashCheckers  = "answered counter liveness"
+)
+
+// checkersOf pins the own checkers of some tests, so that none is lost. A new test needs no entry. An underscore stands for a space.
 var checkersOf = map[string]string{
 	"hello":               "hello",
 	"baseline":            "empty answered model coverage",
-	"contention":          oneMapCheckers + " race",
-	"lost-reply":          oneMapCheckers + " numbers retried sessions liveness",
-	"kill":                "answered durability liveness",
+	"contention":          oneMapCheckers,
+	"lost-reply":          oneMapCheckers + " numbers retried liveness",
+	"kill":                "answered liveness",
 	"kill-restart":        crashCheckers + " coverage",
-	"ghost":               "answered durability versions coverage",
-	"on-the-disk":         keptCheckers + " synced",
-	"disk-full":           "answered durability versions liveness coverage",
+	"on-the-disk":         "answered synced",
+	"disk-full":           "answered liveness coverage",
 	"lost-reply-and-kill": crashCheckers + " retried coverage",
 	"crash-point":         "recovery",
 	"stray-zero":          "answered damage",
-	"disk-gone":           "answered durability liveness coverage",
-	"client-paused":       "answered linearizability versions gap liveness paused",
-	"rolling-restart":     keptCheckers + " drain gap liveness coverage",
+	"disk-gone":           "answered liveness coverage",
+	"client-paused":       "answered gap liveness paused",
+	"rolling-restart":     "answered drain gap liveness coverage",
 
 	"rules":                   "rules",
 	"one-map":                 oneMapCheckers,
 	"all-die":                 crashCheckers + " coverage",
-	"leader-burns":            keptCheckers + " quorum liveness",
-	"follower-returns":        keptCheckers + " catch-up numbers",
-	"on-the-disks":            keptCheckers + " synced",
+	"leader-burns":            "answered quorum liveness",
+	"follower-returns":        "answered catch-up",
+	"on-the-disks":            "answered synced",
 	"crash-points":            "recovery",
-	"months-of-writes":        "answered durability versions bounds numbers",
-	"long-gone":               keptCheckers + " catch-up numbers bounds",
-	"leader-dies":             keptCheckers + " gap liveness coverage",
-	"split":                   deposedCheckers,
-	"leader-paused":           deposedCheckers,
+	"months-of-writes":        "answered bounds",
+	"long-gone":               "answered catch-up bounds",
+	"leader-dies":             "answered gap liveness coverage",
+	"split":                   "answered liveness coverage old_leader",
+	"leader-paused":           "answered liveness coverage old_leader",
 	"lost-reply-and-failover": crashCheckers,
-	"forgotten-vote":          keptCheckers + " liveness",
-	"stale-log":               keptCheckers + " liveness",
-	"late-message":            keptCheckers + " liveness",
-	"figure-8":                keptCheckers + " liveness",
-	"five-nodes":              keptCheckers + " sessions liveness coverage",
-	"half-a-transfer":         "answered bank versions",
-	"multi-key":               "answered bank versions txn txns",
+	"forgotten-vote":          "answered liveness",
+	"stale-log":               "answered liveness",
+	"late-message":            "answered liveness",
+	"figure-8":                "answered liveness",
+	"five-nodes":              "answered liveness coverage",
+	"half-a-transfer":         "answered bank",
+	"multi-key":               "answered bank txn txns",
 
 	"returning-node": "challenge",
 	"lonely-leader":  "challenge",
-	"two-survivors":  "challenge durability linearizability",
+	"two-survivors":  "challenge",
 	"cheap-reads":    "challenge",
-	"first-read":     "challenge linearizability",
-	"old-reply":      "challenge linearizability",
+	"first-read":     "challenge",
+	"old-reply":      "challenge",
 	"shared-syncs":   "challenge",
 	"lone-client":    "challenge",
-	"sync-first":     keptCheckers + " challenge",
+	"sync-first":     "answered challenge",
+}
+
+// commonCheckersOf returns the checkers that a test must have without listing them. A new test gets all.
+func commonCheckersOf(o options, q placedTest) string {
+	ofShards := q.Traits.IsScript && o.part == part.Shards
+	switch {
+	case slices.Contains([]string{"rules", "crash-point", "crash-points"}, q.Name):
+		return ""
+	case slices.Contains([]string{"hello", "baseline", "contention", "lost-reply", "stray-zero"}, q.Name):
+		return inMemoryCheckers
+	case ofShards && 0 < q.Traits.Piece && q.Traits.Piece < sharding.CounterPiece:
+		return shardsCheckers
+	case ofShards:
+		return shardsCheckers + " linearizability"
+	}
+	return commonCheckers
 }
 
 // longestGaps holds how long a test lets clients go without an answer. No test may allow more than a minute.
@@ -80,14 +101,11 @@ func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
 	for _, o := range everyChoice() {
 		for _, q := range o.tests() {
 			listed := checkersOf[q.Name]
-			if q.Name == "contention" && q.Column() == feature.YourNodes {
-				listed = oneMapCheckers
-			}
 			if q.Traits.IsScript {
 				listed = guide.ScriptChecker
 			}
 			var want []string
-			for name := range strings.FieldsSeq(listed) {
+			for name := range strings.FieldsSeq(listed + " " + commonCheckersOf(o, q)) {
 				want = append(want, strings.ReplaceAll(name, "_", " "))
 			}
 			for _, f := range q.Judge(new(history.History)) {

@@ -7,6 +7,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
@@ -46,8 +47,27 @@ func hintForServer(f check.Finding, h history.History) string {
 		return hintForgottenSession + " " + hintReplaySessions
 	case f.Checker == "durability" && hadFault(h):
 		return hintForDurability(f, h)
+	case f.Checker == "versions" && hadFault(h):
+		return hintVersionsGoOn
 	}
 	return ""
+}
+
+// hintForEnding returns the cause of a failure that only the last restart has brought out, or "".
+func hintForEnding(f check.Finding, h history.History) string {
+	isCluster := h.Header.Column == feature.YourNodes
+	wrong := slices.Contains(wrongDataCheckers, f.Checker) || f.Cause == cause.RetryDiffers
+	switch {
+	case isCluster && forgotSession(f, h):
+		return hintForgottenSession + " " + hintLoadEverything
+	case isCluster && wrong:
+		return hintLoadEverything
+	case isCluster:
+		return ""
+	case f.Cause == cause.RetryDiffers:
+		return hintKeepAnswers
+	}
+	return hintForServer(f, h)
 }
 
 // hintForCluster returns the cause of a wrong answer from a cluster, or "". An answer that was late, or

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
@@ -33,7 +34,7 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 		return text
 	case raftwatch.Checker:
 		text += "."
-	case "hello", "numbers", "txn", "txns": // these quote a request and its answer
+	case "hello", "numbers", "txn", "txns", frame.Checker: // these quote a request and its answer
 		return "\n" + text
 	case "liveness":
 		text += describeLatency(out.History)
@@ -102,12 +103,17 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 	return indent(append(parts, t.nextSteps(test, f, out, file))...)
 }
 
+const inTheEnding = "This came after the test's own story. Every test ends by restarting all nodes from their disks, and then looks again."
+
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
 	said := findingSentence(f, out)
 	parts := [][]string{describe.WrapFirst(said, wrapWidth)}
 	if brokeRule(f) {
 		parts = append(parts, describeConsequence(out))
+	}
+	if frame.HasEnded(out.History) && !test.Traits.IsScript && f.Verdict == check.Violation { // a script's story says so
+		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
 	}
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
@@ -162,6 +168,9 @@ func lastMessages(f check.Finding, h history.History) []string {
 // nextSteps explains how to repeat a run and where to look at it.
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
 	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
+	if drawn := frame.Drawn(out.History); drawn != "" {
+		lines = slices.Insert(lines, 1, "Drawn:    "+drawn)
+	}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}

@@ -11,6 +11,8 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
@@ -77,6 +79,9 @@ const (
 	hintReplaySessions    = "Opening a session is a write, too. Replaying the log must reopen it under the same name, so pick the random name before the command goes into the log. Otherwise the replay also rejects the session's writes."
 	hintReplicateSessions = "Every node must know the sessions, under the same names, so they must go through the log and into the snapshot."
 	hintReadBeforeReplay  = "The leader was restarted before the others and answered a read without them. It must keep its log on disk, and must not serve reads until it has applied every previously committed entry."
+	hintVersionsGoOn      = "After a restart, versions must continue from the highest ever handed out, which may be higher than any left in the map."
+	hintKeepAnswers       = "The same Idempotency-Key arrived before and after the restart. Each session's last answer must be persisted, even if it was a refusal."
+	hintLoadEverything    = "Check what a node reads when it starts: every entry of its log, whatever its size. After a restart, the snapshot stands in for the dropped entries, so load it first. It must hold everything: the keys, the version counter and the sessions."
 	hintTornWrite         = "A write was cut short, so a file may end with half an entry: a torn write. That entry was never acknowledged: skip it when you read the file, and truncate it before you append again. (If your language's write call can return after a partial write, check the count it returns.)"
 )
 
@@ -106,7 +111,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return hintByLoss(f, h)
 	case brokeRule(f): // it names its own cause
 		return ""
-	case s.Traits.IsScript && !named:
+	case s.Traits.IsScript && !named && (f.Checker == guide.ScriptChecker || !frame.HasEnded(h)):
 		return scriptHint(h)
 	case named:
 		return byCause
@@ -114,6 +119,8 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return ""
 	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the test is about
 		return checkerHints[f.Checker]
+	case frame.HasEnded(h):
+		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
 		return s.Hints.Challenge
 	}

@@ -57,15 +57,13 @@ func TestAHintNeedsEvidence(t *testing.T) {
 
 func TestATestGetsItsOwnHints(t *testing.T) {
 	for _, c := range []struct{ test, checker, want string }{
-		{"ghost", "versions", "the highest ever handed out"},
-		{"kill", "versions", "one counter for the whole store"},
-		{"contention", "race", "one atomic step"},
+		{"kill", "versions", "the highest ever handed out"},
+		{"contention", "scan", "one atomic step"},
 		{"one-map", "counter", "Three nodes must act as one"},
 		{"leader-burns", "quorum", "must not wait for every follower"},
 		{"leader-burns", "durability", "must keep it once. " + hintStaleCandidate},
 		{"long-gone", "bounds", "A follower that is down"},
 		{"long-gone", "linearizability", "must send its snapshot"},
-		{"months-of-writes", "numbers", "load it first"},
 		{"figure-8", "linearizability", hintMessagesUnread + " An entry of an earlier term"},
 		{"split", "linearizability", "split brain"},
 		{"leader-paused", "linearizability", "split brain"},

@@ -64,7 +64,7 @@ Checker: the checker that must object: words of its reason
 
 // To run the wrong stores of one test:
 //
-//	go test ./harness/internal/judge -run 'WrongStores/^ghost$'
+//	go test ./harness/internal/judge -run 'WrongStores/^kill$'
 func TestEveryTestFailsItsWrongStores(t *testing.T) {
 	cases := redCases(t, mistakes.Wrong)
 	for _, name := range testNames() {
@@ -227,9 +227,8 @@ type faultCount struct {
 // has lost one of its faults, and a wrong store may fail it because of another.
 var leastFaults = map[string]faultCount{
 	"lost-reply":              {1, 0, 0, 6},
-	"kill":                    {2, 0, 0, 1},
+	"kill":                    {3, 0, 0, 2},
 	"kill-restart":            {7, 0, 0, 6},
-	"ghost":                   {4, 0, 0, 3},
 	"on-the-disk":             {6, 0, 0, 8},
 	"disk-full":               {4, 0, 0, 1},
 	"lost-reply-and-kill":     {5, 0, 0, 4},

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -36,6 +37,8 @@ func (l oneNodeLab) Start(...script.Spec) []script.Cluster {
 func (oneNodeLab) Now() int64           { return time.Now().UnixNano() }
 func (oneNodeLab) Slack() time.Duration { return 0 }
 func (oneNodeLab) CutsPower() bool      { return false }
+func (oneNodeLab) FailPowerFromNowOn()  {}
+func (oneNodeLab) Requests() *curl.Log  { return nil }
 func (oneNodeLab) Gap(string)           {}
 
 func (n *oneNode) Addr(int) string              { return n.addr }

@@ -209,10 +209,12 @@ func (t *options) checkTests() error {
 		return fmt.Errorf("-level %d: there are %d levels", t.level, len(stages.Levels(t.cluster)))
 	}
 	var names []string
+	known := t.onlyScenario == ""
 	for _, test := range t.allTests(0) {
 		names = append(names, test.Name)
+		known = known || test.IsCalled(t.onlyScenario)
 	}
-	if t.onlyScenario != "" && !slices.Contains(names, t.onlyScenario) {
+	if !known {
 		return fmt.Errorf("-scenario %q: choose from %s", t.onlyScenario, strings.Join(names, ", "))
 	}
 	return nil
@@ -337,7 +339,8 @@ func (t *options) tests() []placedTest {
 		return t.allTests(t.level)
 	}
 	for _, test := range t.allTests(0) {
-		if test.Name == t.onlyScenario {
+		if test.IsCalled(t.onlyScenario) {
+			test.Name = t.onlyScenario
 			return t.withFirstTest(placedTest{Test: test.Test, level: test.level, exclusive: true})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"os"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -42,27 +43,43 @@ func (c *contents) update(f *os.File, s byteRange) error {
 	if err != nil {
 		return err
 	}
+	before := c.Pages
 	*c = c.resized(info.Size())
 	from, to := pageStart(s.from), min(s.to, c.Size)
 	maps.DeleteFunc(c.Pages, func(at int64, _ []byte) bool { return from <= at && at < to })
 
+	buffer := buffers.Get().(*[readSize]byte)
+	defer buffers.Put(buffer)
 	for from < to {
 		start, end := nextData(f, from, to)
 		if start == end {
 			break
 		}
-		start, from = pageStart(start), pageStart(end+pageSize-1)
-		data := make([]byte, from-start)
-		_, err := f.ReadAt(data[:min(from, c.Size)-start], start)
+		start = pageStart(start)
+		from = min(pageStart(end+pageSize-1), start+readSize)
+		data := buffer[:from-start]
+		n, err := f.ReadAt(data[:min(from, c.Size)-start], start)
 		if err != nil && !errors.Is(err, io.EOF) { // the program may be cutting the file
 			return err
 		}
+		clear(data[n:])
 		for at := start; at < from; at += pageSize {
-			c.setPage(at, data[at-start:][:pageSize])
+			page := data[at-start:][:pageSize]
+			if bytes.Equal(page, before[at]) {
+				c.setPage(at, before[at])
+			} else {
+				c.setPage(at, bytes.Clone(page))
+			}
 		}
 	}
 	return nil
 }
+
+// readSize is how much of a file is read at once. Every sync reads all of it, and most pages have not changed, so
+// they are read into a buffer that is used again.
+const readSize = 256 << 10
+
+var buffers = sync.Pool{New: func() any { return new([readSize]byte) }}
 
 // pageStart returns the offset of the page that holds a byte.
 func pageStart(offset int64) int64 { return offset - offset%pageSize }

@@ -23,6 +23,9 @@ type savedInode struct {
 
 func savedStatePath(root string) string { return root + ".ledger" }
 
+// Forget makes everything in dir count as durable at the next start. Call it after replacing the files there.
+func Forget(dir string) error { return ignoreGone(os.Remove(savedStatePath(dir))) }
+
 // takeSavedState reads and removes the saved state of a directory. It is zero if there is none.
 func takeSavedState(root string) (state savedState, err error) {
 	data, err := os.ReadFile(savedStatePath(root))

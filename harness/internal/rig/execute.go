@@ -40,9 +40,10 @@ type Job struct {
 	Size    Size
 	Timeout time.Duration
 
-	Patience  time.Duration // the workers' timeout for a request; 0 means ClientTimeout
-	Bare      bool          // skip the initial check that the store is empty
-	Simulated bool          // no store is started, and Dir is left alone
+	Patience        time.Duration // the workers' timeout for a request; 0 means ClientTimeout
+	Bare            bool          // skip the initial check that the store is empty
+	RecordsRequests bool          // every request goes into the history, and not only those of workers
+	Simulated       bool          // no store is started, and Dir is left alone
 
 	// Adapter returns what starts the store in this run.
 	Adapter func(*Control) Adapter
@@ -74,6 +75,10 @@ func Execute(ctx context.Context, job Job) Outcome {
 		Ctx: ctx, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Rec: history.NewRecorder(job.Header), Dir: job.Dir, Size: job.Size,
 		job: job, world: real.NewWorld(ctx), client: curl.New(), giveUp: giveUp,
 	}
+	r.once = curl.NewLog(r.Rec)
+	if job.RecordsRequests {
+		r.recordRequests()
+	}
 	r.adapter = job.Adapter(&Control{r})
 	return r.withWatchdog(r.executeAndJudge)
 }
@@ -83,7 +88,7 @@ func (r *Run) executeAndJudge() Outcome {
 	r.execute()
 	r.world.Close()
 
-	out := Outcome{History: r.Rec.History(), Dir: r.Dir}
+	out := Outcome{History: r.History(), Dir: r.Dir}
 	for _, p := range r.processes {
 		if state := p.State(); state != nil {
 			out.CPU += state.UserTime() + state.SystemTime()

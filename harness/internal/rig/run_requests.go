@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 )
 
@@ -14,7 +13,7 @@ import (
 
 // Send sends q to addr, once, and waits up to limit for the whole answer.
 func (r *Run) Send(limit time.Duration, q curl.Request, addr string) curl.Reply {
-	return r.client.SendWithin(r.Ctx, limit, q, addr)
+	return r.client.Recording(r.Requests).SendWithin(r.Ctx, limit, q, addr)
 }
 
 // Curl is Send, with a client's timeout.
@@ -49,14 +48,15 @@ func (r *Run) CurlLeader(q curl.Request) (a curl.Reply) {
 	return a
 }
 
-// PutOnce sends one write, which goes into the history, and reports whether it was acknowledged.
+// PutOnce sends one write as part of the current phase, and reports whether it was acknowledged.
 func (r *Run) PutOnce(patience time.Duration, addr, key, value string) bool {
-	op := history.Op{Kind: history.Put, Key: key, Value: value}
-	return r.client.Record(r.Ctx, r.Rec, patience, op, addr).Outcome == history.OK
+	q := curl.Request{Method: http.MethodPut, Path: curl.KeyPath(key), Body: value}
+	return r.client.Recording(r.once).SendWithin(r.Ctx, patience, q, addr).OK()
 }
 
-// GetOnce sends one read, which goes into the history, and reports whether it was served.
+// GetOnce sends one read as part of the current phase, and reports whether it was served.
 func (r *Run) GetOnce(patience time.Duration, addr, key string) bool {
-	op := history.Op{Kind: history.Get, Key: key}
-	return r.client.Record(r.Ctx, r.Rec, patience, op, addr).Outcome == history.OK
+	q := curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)}
+	a := r.client.Recording(r.once).SendWithin(r.Ctx, patience, q, addr)
+	return a.OK() || a.Err == nil && a.StatusCode == http.StatusNotFound
 }

@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -20,6 +21,9 @@ type adapter struct {
 	*Runner
 	run  *rig.Control
 	test Test
+
+	frame      *frame.Frame // nil until it begins
+	powerFails bool         // the ending has begun
 }
 
 func adapterOf(r *rig.Run) *adapter { return rig.AdapterOf[*adapter](r) }
@@ -62,6 +66,15 @@ const oneThreadEnv = "GOMAXPROCS=1"
 // no workload gets near this from a store that returns what was written.
 const clientBudget = 8 << 20
 
+// budget is clientBudget, and room for the lists that show what the seed has drawn.
+func (a *adapter) budget() int {
+	const lists = 16 // no client asks for more than twelve, and base64 adds a third
+	if a.frame == nil {
+		return clientBudget
+	}
+	return clientBudget + lists*a.frame.Bytes()
+}
+
 // ClientSpec gives a client with several addresses all of them, since no node has to say who leads.
 func (a *adapter) ClientSpec(w *rig.Worker, address string) real.Spec {
 	if c, ok := a.run.OnlyCluster(); ok && strings.Contains(address, ",") {
@@ -74,7 +87,7 @@ func (a *adapter) ClientSpec(w *rig.Worker, address string) real.Spec {
 	limit := w.Timeout() + a.Slack()
 	args := append(slices.Clone(a.Client[1:]), "-connect", address, "-timeout", limit.String(), fmt.Sprintf("-plain=%v", a.test.Plain))
 	if a.program.Keeper != nil {
-		args = append(args, "-budget", fmt.Sprint(clientBudget))
+		args = append(args, "-budget", fmt.Sprint(a.budget()))
 	}
 	return real.Spec{Name: w.Name(), Path: a.Client[0], Args: args, Env: []string{oneThreadEnv}}
 }

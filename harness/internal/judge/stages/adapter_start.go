@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -66,7 +67,7 @@ func (a *adapter) ServerSpec(s *rig.Server) real.Spec {
 	a.run.Must(err)
 	s.Addr, s.PeerAddr = n.Addr, n.PeerAddr
 	spec.Prints = func(line string) { a.run.RecordPrint(a.run.Rec.Now(), s.Name, line) }
-	if a.cutsPower() {
+	if a.watchesSyncs() {
 		spec.PowerDir = s.Dir
 	}
 
@@ -80,13 +81,29 @@ func (a *adapter) ServerSpec(s *rig.Server) real.Spec {
 	return spec
 }
 
-// cutsPower reports whether every end of a server is a power failure.
-func (a *adapter) cutsPower() bool {
-	if !a.test.Power {
+// watchesSyncs reports whether the run keeps track of what a power failure would leave.
+func (a *adapter) watchesSyncs() bool {
+	if !a.test.needsPower() {
 		return false
 	}
 	best, _ := syncVisibility(a.run.Run)
 	return best == sight.Power
+}
+
+// needsPower reports whether the power is to fail in t, if only at its end.
+func (t Test) needsPower() bool { return t.Power || t.Ending == PowerFailure && t.hasFrame() }
+
+// cutsPower reports whether the next end of a server is a power failure.
+func (a *adapter) cutsPower() bool { return (a.test.Power || a.powerFails) && a.watchesSyncs() }
+
+// failPowerFromNowOn makes every later kill a power failure.
+func (a *adapter) failPowerFromNowOn() {
+	a.powerFails = true
+	for _, p := range a.run.Processes() {
+		if p.Power != nil && !p.Ended() {
+			p.Power.EndWith(power.WritesLost)
+		}
+	}
 }
 
 // recordLifecycle records that a node of a cluster starts or ends, so that its silence is understood.
@@ -101,6 +118,9 @@ var errStoreGone = errors.New("the store is gone")
 // AwaitReady ends the run if the store exits first, or never listens. Most often it cannot read its own files.
 func (a *adapter) AwaitReady(s *rig.Server) {
 	state := stateOf(s)
+	if s.Process.Power != nil && !a.cutsPower() {
+		s.Process.Power.EndWith(power.PowerStaysOn)
+	}
 	took, err := a.program.Await(a.run.Ctx, &state.Node, s.Process)
 	a.run.ExitIfAborted()
 	if errors.Is(err, program.ErrNotOurs) {

@@ -28,15 +28,15 @@ func AnyRaft() []Level {
 	rules := conversationsTest(wholeRaft)
 	return []Level{
 		{"one node", onCluster(messagesTest(), ifMessagesReadable(rules))},
-		{"replication", onCluster(
+		newLevel("replication", onCluster(
 			smallHelloTest(), oneMapTest(), allDieTest(), leaderBurnsTest(replaceByElection),
 			followerReturnsTest(replaceByElection), onTheDisksTest(replaceByElection), farBehindTest(),
 			ifMessagesReadable(crashPointsTest(wholeRaft)),
-		)},
-		{"failover", onCluster(
+		)...),
+		newLevel("failover", onCluster(
 			leaderDiesTest(), splitTest(), leaderPausedTest(), ifEndpointExists("/sessions", lostReplyAndFailoverTest()),
 			forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
-		)},
+		)...),
 	}
 }
 
@@ -84,15 +84,6 @@ func farBehindTest() Test {
 		}
 	}
 	return t
-}
-
-// lacksSessions reports whether the store is one that may do without sessions, and does.
-func lacksSessions(r *rig.Run) bool {
-	if !adapterOf(r).AnyRaft {
-		return false
-	}
-	a := r.CurlLeader(curl.Request{Method: http.MethodPost, Path: "/sessions"})
-	return a.Err == nil && Lacks(a.StatusCode)
 }
 
 const messagesName = "messages"

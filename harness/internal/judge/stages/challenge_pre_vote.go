@@ -6,8 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/check"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -168,7 +166,7 @@ func twoSurvivorsTest() Test {
 		Name:  "two-survivors",
 		Asks:  "One node has the longer log, another the later term, and the third is dead: is a leader ever elected?",
 		Hints: guide.Hints{Challenge: "Only the node with the longer log can win, and its term is behind. How does it learn that, if it never begins a real election?"},
-	}, leaveUnevenPair, check.Durable, guarantee.Linearizable)
+	}, leaveUnevenPair)
 }
 
 // leaveUnevenPair gives the leader an entry that the others lack, and lets those two use up terms:

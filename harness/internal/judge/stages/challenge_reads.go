@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -108,7 +107,7 @@ func firstReadTest() Test {
 		Name:  "first-read",
 		Asks:  "A new leader is asked to read before it has committed anything: does it show the last acknowledged write?",
 		Hints: guide.Hints{Challenge: "A new leader has every committed entry, but does not know which those are until it has committed one of its own term. Nobody may ever write one for it."},
-	}, readFromNewLeader, guarantee.Linearizable)
+	}, readFromNewLeader)
 }
 
 // readFromNewLeader restarts all nodes as soon as a write is acknowledged, so that the next leader has
@@ -150,7 +149,7 @@ func oldReplyTest() Test {
 		Name:  "old-reply",
 		Asks:  "The replies to a leader's heartbeats are late, and it is replaced before they arrive: do they confirm a read?",
 		Hints: guide.Hints{Challenge: "A reply shows that its sender followed when it got the request. So only the reply to a request that left after the read arrived can confirm that read."},
-	}, confirmWithOldReplies, guarantee.Linearizable)
+	}, confirmWithOldReplies)
 }
 
 // confirmWithOldReplies makes several attempts, because the leader may have stopped waiting for a

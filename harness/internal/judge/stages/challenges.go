@@ -21,7 +21,7 @@ func Challenges() []Level {
 		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
 		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
 		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
-		{challenge.TwoPhaseCommit, scripted(sharding.TwoPhaseTests())},
+		{challenge.TwoPhaseCommit, sharded(scripted(sharding.TwoPhaseTests()))},
 	}
 }
 
@@ -41,6 +41,7 @@ func withChallengeScript(t Test, script func(*rig.Cluster), checkers ...check.Ch
 		script(c)
 	}
 	t.Checkers = append(checkers, check.Witness(challengeChecker))
+	t.BeginsEmpty = true // like the store that it is compared with
 	return t
 }
 
@@ -51,7 +52,7 @@ func measureOnStage08[T any](r *rig.Run, measure func(*rig.Cluster) T) (result T
 	reference.Command, reference.Dir, reference.Map = []string{a.Beside}, filepath.Join(r.Dir, "stage-08"), mapping.Map{}
 
 	measured := false
-	t := withChallengeScript(Test{Name: "stage-08", Power: a.test.Power}, func(c *rig.Cluster) {
+	t := withChallengeScript(Test{Name: "stage-08", Power: a.test.needsPower(), Ending: NoEnding}, func(c *rig.Cluster) {
 		result = measure(c)
 		measured = true
 		c.R.Expect(challengeChecker, true, "it was measured")

@@ -24,9 +24,9 @@ func diskFullTest() Test {
 	return Test{
 		Name: "disk-full",
 		Asks: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
-		Run:  fillDisk,
+		Run:  fillDisk, NeedsLittleData: true,
 		Checkers: []check.Checker{
-			guarantee.AnsweredWithoutFaults, check.Durable, check.Versions, guarantee.Liveness(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
+			guarantee.AnsweredWithoutFaults, guarantee.Liveness(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
 		},
 	}
 }

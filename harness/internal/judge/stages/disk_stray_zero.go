@@ -20,9 +20,9 @@ import (
 // a torn write.
 func strayZeroTest() Test {
 	return Test{
-		Name:     "stray-zero",
-		Asks:     "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
-		Run:      damageLog,
+		Name: "stray-zero",
+		Asks: "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
+		Run:  damageLog, Ending: NoEnding,
 		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Witness(damageChecker)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{

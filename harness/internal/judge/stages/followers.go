@@ -1,15 +1,14 @@
 package stages
 
 import (
+	"errors"
 	"fmt"
-	"net/http"
 	"os"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -34,7 +33,7 @@ func replaceByHand(c *rig.Cluster, successor, third int) {
 	killAll(c)
 	dir := c.Node(c.Leader).Dir
 	c.R.Note(rig.NodeName(c.Leader), "a new machine starts with a copy of %s's directory", rig.NodeName(successor))
-	c.R.Must(os.RemoveAll(dir))
+	c.R.Must(errors.Join(os.RemoveAll(dir), power.Forget(dir)))
 	c.R.Must(os.CopyFS(dir, os.DirFS(c.Node(successor).Dir)))
 	if tap(c) != nil {
 		tap(c).RecordRestart(c.Leader, true)
@@ -77,10 +76,10 @@ func breakLinks(c *rig.Cluster, i int) {
 }
 
 func catchUpCheckers() []check.Checker {
-	return []check.Checker{check.Witness("catch-up"), check.Durable, guarantee.Linearizable, check.Versions, check.Witness("numbers"), guarantee.AnsweredWithoutFaults}
+	return []check.Checker{check.Witness("catch-up"), guarantee.AnsweredWithoutFaults}
 }
 
-// catchUp takes a follower down while write runs. Then it brings that follower back in place of the
+// catchUp takes a follower down while write runs and the seed draws. Then it brings that follower back in place of the
 // other. In the end, it takes over.
 func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 	c := r.Cluster()
@@ -89,8 +88,9 @@ func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 	late, other := c.Followers()
 	r.RecordFault(rig.NodeName(late), "kill -9")
 	c.Node(late).Kill()
-	remembered := rememberSession(r)
+	sow(r)
 	write()
+	draw(r)
 
 	r.RecordFault(rig.NodeName(late), "it is restarted; kill -9 of "+rig.NodeName(other))
 	c.Node(other).Kill()
@@ -104,15 +104,7 @@ func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 	c.Leader = leader
 	replace(c, late, other)
 	c.AwaitLeader()
-	remembered()
-	readBackAndWrite(r, workload.Keys(4))
-}
-
-// readBackAndWrite reads the keys before anything is written over them. Then it writes them, which
-// shows where the versions go on.
-func readBackAndWrite(r *rig.Run, names []string) {
-	r.ReadBack(names...)
-	r.Load("warm-up", 1, overwriteKeys(len(names), 0))
+	r.ReadBack(workload.Keys(4)...)
 }
 
 // overwriteKeys writes four keys in turn, n times in all, with values of at least size bytes.
@@ -123,30 +115,6 @@ func overwriteKeys(n, size int) func(*rig.Worker) {
 			if w.Put(workload.Keys(4)[i%4], w.Value(), nil).Outcome != history.OK {
 				return
 			}
-		}
-	}
-}
-
-// rememberSession makes a numbered write. It returns a function that sends the write again and
-// expects the first answer.
-func rememberSession(r *rig.Run) (again func()) {
-	if lacksSessions(r) {
-		return func() { r.Expect("numbers", true, "the store has no sessions to remember") }
-	}
-	g := &prober{}
-	last := curl.Request{Method: http.MethodDelete, Path: "/kv/seats", Header: "Idempotency-Key: SESSION/2"}
-	for _, q := range []probe{
-		{curl.Request{Method: http.MethodPost, Path: "/sessions"}, g.expectSession},
-		{curl.Request{Method: http.MethodPut, Path: "/kv/seats", Body: "40", Header: "Idempotency-Key: SESSION/1"}, g.expectWritten},
-		{last, g.expectWritten},
-	} {
-		if !runProbe(r, "numbers", g, q) {
-			r.Abort() // the history knows nothing of a key that these requests may have left
-		}
-	}
-	return func() {
-		if runProbe(r, "numbers", g, probe{last, g.expectSameAnswer}) {
-			r.Expect("numbers", true, describe.AsGuaranteed)
 		}
 	}
 }

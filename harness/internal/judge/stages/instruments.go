@@ -45,7 +45,7 @@ func (rn *Runner) Blame(ctx context.Context, t Test, out rig.Outcome, crowded bo
 	}
 	failed := out.History.Events[i]
 	crowded = (crowded || t.Topology != nil) && !rn.isDisabled(cause.ConcurrentStarts)
-	filtered := t.Power && failed.Code == cause.NotStarted && !rn.isDisabled(cause.SyscallFilter)
+	filtered := t.needsPower() && failed.Code == cause.NotStarted && !rn.isDisabled(cause.SyscallFilter)
 	if !crowded && !filtered {
 		return ""
 	}
@@ -99,7 +99,7 @@ func (rn *Runner) startsAndStaysUp(ctx context.Context, t Test, dir string, numb
 	}
 	probe := Test{
 		Name: name, Run: run, Checkers: []check.Checker{check.Witness(name)},
-		Topology: t.Topology, Power: t.Power, Bare: true, StartsNothing: true,
+		Topology: t.Topology, Power: t.needsPower(), Bare: true, StartsNothing: true,
 	}
 	out := rn.Execute(ctx, probe, uint64(number))
 	os.RemoveAll(out.Dir)

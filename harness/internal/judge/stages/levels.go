@@ -15,15 +15,15 @@ func Levels(cluster bool) []Level {
 	if cluster {
 		return []Level{
 			{"three nodes are one map", onCluster(helloTest(), baselineTest(), contentionTest())},
-			{"and stay one", onCluster(
+			newLevel("and stay one", onCluster(
 				leaderDiesTest(), allDieTest(), onTheDisksTest(replaceByElection), splitTest(), leaderPausedTest(),
 				forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(),
-			)},
+			)...),
 		}
 	}
 	return []Level{
 		{"a map", withoutRetries(helloTest(), baselineTest(), contentionWithRaceTest())},
-		{"it keeps its word", durabilityTests()},
+		newLevel("it keeps its word", durabilityTests()...),
 		{"it does nothing twice", []Test{ifEndpointExists("/sessions", lostReplyTest()), ifEndpointExists("/sessions", lostReplyAndKillTest())}},
 		{"several keys at once", []Test{ifEndpointExists("/txn", transactionsTest())}},
 		{"it has manners", []Test{clientPausedTest(), rollingRestartTest()}},

@@ -6,6 +6,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/membership"
@@ -16,7 +17,19 @@ import (
 
 // Parts returns what a store is asked in the parts that follow the last stage. A level's name is the part's.
 func Parts() []Level {
-	return []Level{{part.Members, scripted(membership.Tests())}, {part.Shards, scripted(sharding.Tests())}}
+	return []Level{
+		newLevel(part.Members, withTxns(scripted(membership.Tests()))...),
+		newLevel(part.Shards, sharded(scripted(sharding.Tests()))...),
+	}
+}
+
+// sharded returns tests, whose keys are spread over several groups.
+func sharded(tests []Test) []Test {
+	for i, t := range tests {
+		tests[i].sharded = true
+		tests[i].versionsMayRepeat = 0 < t.Traits.Piece && t.Traits.Piece < sharding.CounterPiece
+	}
+	return tests
 }
 
 // scripted turns scripts into tests.
@@ -40,8 +53,21 @@ func runScript(r *rig.Run, q script.Test) {
 	s := script.New(r.Ctx, lab, r.Seed)
 	defer s.Close()
 	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
+	a := adapterOf(r)
+	a.frame = frame.New(r, script.Store{Script: s}, a.features(), a.test.place)
+	if !a.test.sharded { // those stories draw through their model
+		s.BeforeStory(func() {
+			a.frame.Sow()
+			a.frame.Draw()
+			if a.frame.Failed() {
+				s.Close()
+			}
+		})
+	}
 	q.Run(s)
-	s.End()
+	if !s.Over() && a.storyWentWell() {
+		a.frame.End()
+	}
 
 	switch f := s.Failure(); {
 	case f == nil && !s.Over():

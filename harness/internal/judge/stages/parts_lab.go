@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -19,6 +20,8 @@ type scriptLab struct {
 func (l *scriptLab) Now() int64           { return l.r.Rec.Now() }
 func (l *scriptLab) Slack() time.Duration { return l.r.Slack() }
 func (l *scriptLab) CutsPower() bool      { return adapterOf(l.r).cutsPower() }
+func (l *scriptLab) FailPowerFromNowOn()  { adapterOf(l.r).failPowerFromNowOn() }
+func (l *scriptLab) Requests() *curl.Log  { return l.r.Requests }
 func (l *scriptLab) Gap(what string)      { recordGap(l.r, what) }
 
 func (l *scriptLab) Start(specs ...script.Spec) (started []script.Cluster) {

@@ -33,7 +33,7 @@ func withRaftScript(t Test, moment string, script func(c *rig.Cluster, names []s
 		recordGapIfUnreadable(c, moment)
 		checkAfterHealing(r, 3, names...)
 	}
-	t.Checkers = []check.Checker{check.Durable, guarantee.Linearizable, check.Versions, guarantee.AnsweredWithoutFaults, guarantee.Liveness(3)}
+	t.Checkers = []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Liveness(3)}
 	return t
 }
 

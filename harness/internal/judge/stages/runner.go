@@ -68,7 +68,7 @@ func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome 
 		Header: header, Env: rn.env, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: t.Bare,
 		Dir:     filepath.Join(rn.Dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", t.Name, header.Column, header.World, seed)),
 		Adapter: func(c *rig.Control) rig.Adapter { return &adapter{Runner: rn, run: c, test: t} },
-		Run:     t.Run, Judge: t.Judge,
+		Run:     runFramed, Judge: t.Judge, RecordsRequests: true,
 	})
 }
 

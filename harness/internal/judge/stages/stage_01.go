@@ -16,10 +16,10 @@ func helloTest() Test {
 	return Test{
 		Name: "hello",
 		Asks: "Does it speak the protocol?",
-		Bare: true, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")},
+		Bare: true, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")},
 		Traits: guide.Traits{Prerequisite: true},
 	}
 }
 
 // baselineTest avoids keys with a slash: many frameworks take %2F for a slash, or refuse it.
-func baselineTest() Test { return fromCase(cases.Baseline("kä&6"), guide.Hints{}) }
+func baselineTest() Test { return inMemory(fromCase(cases.Baseline("kä&6"), guide.Hints{})) }

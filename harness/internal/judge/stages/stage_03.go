@@ -17,5 +17,5 @@ func lostReplyTest() Test {
 			"linearizability", "counter", "sessions",
 		),
 	})
-	return withProbesFirst("numbers", t, (*prober).sessionProbes)
+	return withProbesFirst("numbers", inMemory(t), (*prober).sessionProbes)
 }

@@ -16,10 +16,10 @@ import (
 // stage05 returns the tests of stage 05, in the order of the verdict, for a store that has come as far as the stage reached.
 func stage05(reached int) Level {
 	replace := replacementAt(reached)
-	return Level{"replication", onCluster(
+	return newLevel("replication", onCluster(
 		conversationsTest(reached), oneMapTest(), allDieTest(), leaderBurnsTest(replace), followerReturnsTest(replace),
 		onTheDisksTest(replace), crashPointsTest(reached),
-	)}
+	)...)
 }
 
 func oneMapTest() Test {
@@ -114,7 +114,7 @@ func leaderBurnsTest(replace leaderReplacement) Test {
 		Name:     "leader-burns",
 		Asks:     "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Patience: rig.OpTimeout, Run: func(r *rig.Run) { destroyLeader(r, replace) },
-		Checkers: []check.Checker{check.Witness("quorum"), check.Durable, guarantee.Linearizable, check.Versions, guarantee.AnsweredWithoutFaults, guarantee.Liveness(4)},
+		Checkers: []check.Checker{check.Witness("quorum"), guarantee.AnsweredWithoutFaults, guarantee.Liveness(4)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"quorum": "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
@@ -159,7 +159,7 @@ func followerReturnsTest(replace leaderReplacement) Test {
 	return Test{
 		Name:     "follower-returns",
 		Asks:     "A follower misses some writes and comes back: does it catch up?",
-		Patience: rig.OpTimeout, Checkers: catchUpCheckers(),
+		Patience: rig.OpTimeout, Checkers: catchUpCheckers(), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
 			catchUp(r, replace, func() {
 				r.Load("warm-up", 2, overwriteKeys(35, 0))

@@ -13,38 +13,21 @@ import (
 
 // stage06 returns the tests of stage 06, in the order of the verdict, for a store that has come as far as the stage reached.
 func stage06(reached int) Level {
-	return Level{"catching up", onCluster(boundedLogTest(), longGoneTest(replacementAt(reached)))}
+	return newLevel("catching up", onCluster(boundedLogTest(), longGoneTest(replacementAt(reached)))...)
 }
 
 func boundedLogTest() Test {
 	return Test{
 		Name:     "months-of-writes",
 		Asks:     cases.MonthsOfWritesAsks,
-		Patience: rig.OpTimeout, Run: ageAndRestart,
-		Checkers: []check.Checker{check.Witness("bounds"), check.Durable, check.Versions, check.Witness("numbers"), guarantee.AnsweredWithoutFaults},
+		Patience: rig.OpTimeout, Run: writeBeyondLogLimit, NeedsLittleData: true,
+		Checkers: []check.Checker{check.Witness("bounds"), guarantee.AnsweredWithoutFaults},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
 			},
-			WrongData: "After a restart, the snapshot stands in for the dropped entries, so load it first. It must hold everything: the keys, the version counter and the sessions.",
 		},
 	}
-}
-
-// ageAndRestart restarts every node after the log has been cut. Whatever is not in the snapshot is
-// gone.
-func ageAndRestart(r *rig.Run) {
-	c := r.Cluster()
-	remembered := rememberSession(r)
-	writeBeyondLogLimit(r)
-	r.RecordFault("store", "kill -9 of every node, and restart")
-	killAll(c)
-	for i := range c.Nodes {
-		c.Start(i + 1)
-	}
-	c.AwaitLeader()
-	remembered()
-	readBackAndWrite(r, workload.Keys(4))
 }
 
 // writeBeyondLogLimit writes far more than a node may keep, and checks the disk of every node that runs.
@@ -76,7 +59,7 @@ func longGoneTest(replace leaderReplacement) Test {
 	return Test{
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
-		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")),
+		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) { catchUpAfterCut(r, replace, func() { writeBeyondLogLimit(r) }) },
 		Hints: guide.Hints{
 			ByChecker: map[string]string{

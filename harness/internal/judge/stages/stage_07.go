@@ -18,10 +18,10 @@ import (
 
 // stage07 returns the tests of stage 07, in the order of the verdict.
 func stage07() Level {
-	return Level{"failover", onCluster(
+	return newLevel("failover", onCluster(
 		leaderDiesTest(), splitTest(), leaderPausedTest(), lostReplyAndFailoverTest(),
 		forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
-	)}
+	)...)
 }
 
 func leaderDiesTest() Test {
@@ -31,7 +31,7 @@ func leaderDiesTest() Test {
 		Asks: "The leader dies, and nobody steps in: does the cluster soon accept writes again?",
 		Run:  func(r *rig.Run) { loseLeader(r, soon) },
 		Checkers: []check.Checker{
-			guarantee.AnsweredWithoutFaults, check.Gap("faults", soon), check.Durable, guarantee.Linearizable, check.Versions, guarantee.Liveness(3),
+			guarantee.AnsweredWithoutFaults, check.Gap("faults", soon), guarantee.Liveness(3),
 			check.Coverage(check.Need{OK: 100, Faults: []string{"kill -9"}}),
 		},
 	}
@@ -89,7 +89,7 @@ func splitTest() Test {
 func withIsolatedLeader(t Test, how isolation) Test {
 	t.Run = func(r *rig.Run) { deposeLeader(r, how) }
 	t.Checkers = []check.Checker{
-		guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Linearizable, check.Versions, check.Once, guarantee.Liveness(3), check.Witness("old leader"),
+		guarantee.AnsweredWithoutFaults, guarantee.Liveness(3), check.Witness("old leader"),
 		check.Coverage(check.Need{OK: 150, Faults: []string{how.beginText, how.askText}}),
 	}
 	return t

@@ -3,10 +3,8 @@ package stages
 import (
 	"fmt"
 	"net/http"
-	"strings"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
@@ -21,7 +19,7 @@ func stage08() Level {
 }
 
 func transactionsTest() Test {
-	return withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes, (*prober).txnProbesAfterRestart)
+	return withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes)
 }
 
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
@@ -46,23 +44,11 @@ func transferInTxn(w *rig.Worker, from, to string, amount int) {
 	fmt.Sscan(b.Value, &y)
 	q := curl.Request{Method: http.MethodPost, Path: "/txn", Body: fmt.Sprintf(`{"if":{"%s":%d,"%s":%d},"put":{"%s":"%d","%s":"%d"}}`,
 		from, a.Version, to, b.Version, from, x-amount, to, y+amount)}
-	call := w.Rec.Begin(history.Op{Kind: history.Txn})
-	got, said := w.R.CurlLeader(q), history.Answer{Outcome: history.OK, Status: history.Conflict}
-	_, err := fmt.Sscanf(strings.Join(strings.Fields(got.Text), ""), `{"version":%d`, &said.Version)
-	said.Writes = []history.Item{{Key: from, Value: fmt.Sprint(x - amount)}, {Key: to, Value: fmt.Sprint(y + amount)}}
-	switch {
-	case got.Err != nil:
-		said.Outcome, said.Status, said.Error = history.Unknown, "", got.Err.Error()
-	case got.StatusCode == http.StatusOK && err == nil:
-		said.Status = history.Done
-	case got.StatusCode != http.StatusPreconditionFailed:
-		said.Outcome, said.Status, said.Error = history.Unknown, "", got.String()
+	got := w.R.CurlLeader(q)
+	committed := got.Err == nil && got.StatusCode == http.StatusOK && got.Version() > 0
+	if !committed && (got.Err != nil || got.StatusCode != http.StatusPreconditionFailed) {
 		w.R.Expect("txn", false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
 	}
-	if said.Status != history.Done {
-		said.Version = 0
-	}
-	call.End(said)
 }
 
 func halfATransferTest() Test {

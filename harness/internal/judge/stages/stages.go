@@ -22,10 +22,32 @@ func UpTo(n int) (levels []Level, next []Test) {
 		next = onCluster(halfATransferTest())
 	case Last:
 	default:
-		next = all[n].Tests[:1]
+		next = slices.Clone(all[n].Tests[:1])
+	}
+	for i := range next { // the failure is easiest to see in a plain story
+		next[i].BeginsEmpty = true
+	}
+	if n == Last {
+		for _, level := range all {
+			withTxns(level.Tests)
+		}
 	}
 	return all[:n], next
 }
+
+// withTxns lets the frames of tests use transactions.
+func withTxns(tests []Test) []Test {
+	for i := range tests {
+		tests[i].mayHaveTxns = true
+	}
+	return tests
+}
+
+// successors maps the name of a test that others have made needless to the test that finds the same mistakes.
+var successors = map[string]string{"ghost": "kill"}
+
+// IsCalled reports whether name selects t.
+func (t Test) IsCalled(name string) bool { return t.Name == name || t.Name == successors[name] }
 
 // All returns every test, some of them more than once.
 func All() (all []Test) {

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/guide"
@@ -17,7 +16,7 @@ type Test struct {
 	Name     string          // what ONLY= takes
 	Asks     string          // one sentence: what happens, and what must hold
 	Run      func(*rig.Run)  // makes the history; the store has been started and is empty
-	Checkers []check.Checker // judge the history
+	Checkers []check.Checker // judge the history, apart from those that judge every test; see checkers.go
 	Hints    guide.Hints     // the usual causes of a red line
 
 	Traits   guide.Traits
@@ -28,7 +27,27 @@ type Test struct {
 	Plain         bool // clients do not use sessions
 	Bare          bool // skip the initial check that the store is empty
 	StartsNothing bool // Run starts the store's programs itself
+
+	// Every test has a frame; see package frame. These fields say what its story cannot bear.
+	Ending          Ending
+	BeginsEmpty     bool // nothing is written before the story
+	NeedsLittleData bool // nothing is drawn before it that takes space
+
+	place             int  // its index in its level, which decides what a seed draws for it
+	mayHaveTxns       bool // the store has come as far as stage 08
+	sharded           bool // its groups number their versions separately
+	versionsMayRepeat bool // even a key's own versions need not grow yet
 }
+
+// Ending is how the nodes are restarted after a test's story.
+type Ending int
+
+// The endings. A test demands no more than the pages have taught by the time that it turns green.
+const (
+	PowerFailure Ending = iota // kill -9 where this machine cannot cut the power
+	Kill
+	NoEnding // and no draws: the store need not keep anything yet, or its story leaves it unable to start
+)
 
 // Level is a list of tests under one heading: a stage, a part, a challenge, or a level of try.
 type Level struct {
@@ -44,8 +63,25 @@ func (t Test) Column() string {
 	return feature.YourNodes
 }
 
-// Judge runs the test's checkers on a history; see rig.Judge.
-func (t Test) Judge(h *history.History) []check.Finding { return rig.Judge(h, t.Checkers, "") }
+// newLevel returns a level, in which each test knows its place.
+func newLevel(name string, tests ...Test) Level {
+	for i := range tests {
+		tests[i].place = i
+	}
+	return Level{name, tests}
+}
+
+// inMemory returns t, for a store that need not keep anything yet.
+func inMemory(t Test) Test {
+	t.Ending = NoEnding
+	return t
+}
+
+// beforeSyncs returns t, for a store that writes its log but need not sync it yet.
+func beforeSyncs(t Test) Test {
+	t.Ending = Kill
+	return t
+}
 
 // fromCase returns a test that the matrix runs too.
 func fromCase(c cases.Case, hints guide.Hints) Test {

@@ -26,6 +26,10 @@ type cluster struct {
 	g       *script.Group
 	members []int // the last list that was acknowledged
 	seats   int   // how many have been put up for sale
+
+	lastAsked []int   // the last list that was asked for; nil if none was
+	sides     [][]int // how the network is split; nil while it is whole
+	lastSide  []int   // the running nodes of the side that has last served since then, or nil
 }
 
 // start starts some machines, of which the first are members. Those in down are left for later.
@@ -33,6 +37,7 @@ func start(s *script.Script, machines, members int, down ...int) *cluster {
 	g := s.Start(script.Spec{Nodes: machines, Members: members, Down: down})[0]
 	c := &cluster{Script: s, g: g, members: g.All()[:members]}
 	s.Note("members", "are %s, of %d machines", listText(c.members), machines)
+	s.AtEnd(c.lookAgain)
 	return c
 }
 
@@ -41,6 +46,7 @@ func start(s *script.Script, machines, members int, down ...int) *cluster {
 func (c *cluster) Split(g *script.Group, sides ...[]int) {
 	if !c.Over() {
 		c.Script.Split(g, sides...)
+		c.sides, c.lastSide = sides, nil
 	}
 }
 
@@ -48,6 +54,7 @@ func (c *cluster) Split(g *script.Group, sides ...[]int) {
 func (c *cluster) Heal(g *script.Group) {
 	if !c.Over() {
 		c.Script.Heal(g)
+		c.sides, c.lastSide = nil, nil
 	}
 }
 
@@ -70,6 +77,9 @@ var probe = script.Put("probe", "x").Harmless()
 
 // serves fails unless one of the nodes acknowledges a write. They must be a majority of the members.
 func (c *cluster) serves(nodes ...int) {
+	if side := c.sideOf(nodes[0]); slices.Equal(with(side), with(nodes)) {
+		c.lastSide = c.running(side)
+	}
 	a := c.AskAmong(c.g, nodes, probe, c.Limit())
 	if !a.OK() {
 		c.FailLate(c.Limit(), "A majority of the members %s is running and connected (%s), but has acknowledged no write.", listText(c.members), c.names(nodes...))
@@ -107,6 +117,7 @@ func (c *cluster) settle(nodes ...int) (leader int, followers []int) {
 // setMembers returns the request for a change.
 func (c *cluster) setMembers(list []int) script.Request {
 	c.g.MembersMayChange()
+	c.lastAsked = with(list)
 	return script.Call("operator", "SetMembers", "set members "+listText(list), map[string][]int{"Members": list})
 }
 

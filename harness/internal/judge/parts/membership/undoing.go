@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"fmt"
 	"net/http"
 	"sync"
 
@@ -44,6 +45,10 @@ func (u undoing) expectUndone(hint string) {
 	u.Note(u.names(u.deposed), "has the new leader's log in place of its change")
 	u.Split(u.g, side(u.deposed, u.dropped))
 	u.Suspect(hint, func() { u.serves(u.deposed, u.dropped) })
+}
+
+// expectNextChange follows expectUndone.
+func (u undoing) expectNextChange() {
 	u.Suspect("The change that was cut from the log is no longer under way, and must not hold up the next.", func() {
 		u.change(side(u.deposed, u.dropped), u.deposed, u.dropped)
 	})
@@ -57,6 +62,7 @@ func changeUndone(s *script.Script) {
 	u.askInVain()
 	u.serves(u.kept, u.dropped)
 	u.expectUndone("When an entry with a list is cut from the log, the list before it counts again.")
+	u.expectNextChange()
 }
 
 func undoneBySnapshot(s *script.Script) {
@@ -64,15 +70,17 @@ func undoneBySnapshot(s *script.Script) {
 	u.Split(u.g, side(u.kept, u.dropped))
 	u.askInVain()
 	u.serves(u.kept, u.dropped)
-	u.writeMany(func() { u.serves(u.kept, u.dropped) })
+	u.writeMany(func(q script.Request) { u.Omit(u.AskAmong(u.g, side(u.kept, u.dropped), q, u.Limit()).Line) })
 	u.Note(u.names(u.kept, u.dropped), "take a snapshot, after %d writes", manyWrites)
 	u.expectUndone("A snapshot that replaces the log also replaces every list that was in it, even one at a higher index.")
+	u.expectNextChange()
 }
 
-func (u undoing) writeMany(write func()) {
+// writeMany calls send for many writes at once, each of its own key.
+func (u undoing) writeMany(send func(script.Request)) {
 	var all sync.WaitGroup
-	for range manyWrites {
-		all.Go(write)
+	for i := range manyWrites {
+		all.Go(func() { send(script.Put(fmt.Sprint("many-", i), "x")) })
 	}
 	all.Wait()
 }
@@ -94,7 +102,7 @@ func undoneAfterSnapshot(s *script.Script) {
 		})
 	}
 	entriesMeet(wiretap.Fate{Lose: true})
-	u.writeMany(func() { u.Send(u.g, u.deposed, probe, 2*commitTime) })
+	u.writeMany(func(q script.Request) { u.Send(u.g, u.deposed, q, 2*commitTime) })
 	u.Note(u.names(u.deposed), "gets %d writes, and the messages that carry them are held up", manyWrites)
 	release := make(chan struct{})
 	entriesMeet(wiretap.Fate{Hold: release})

@@ -94,16 +94,20 @@ func (s *Script) AskAmong(g *Group, nodes []int, q Request, limit time.Duration)
 }
 
 // Send sends q to one node, once, and waits no longer than limit. It leaves the story alone.
-func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) Answer {
+func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Answer) {
 	addr := g.Addr(node)
 	if addr == "" {
 		return noAnswer(errors.New("the node is down"))
+	}
+	if q.prepares != "" {
+		end := s.lab.Requests().BeginPrepared(q.prepares)
+		defer func() { end(a.Status >= http.StatusBadRequest && a.Status != http.StatusInternalServerError) }()
 	}
 	reply := s.client.SendWithin(s.ctx, limit, curl.Request{Method: q.method, Path: q.path, Body: q.body, Header: q.header()}, addr)
 	if reply.Err != nil {
 		return noAnswer(shorten(reply.Err))
 	}
-	a := readAnswer(q, reply)
+	a = readAnswer(q, reply)
 	if a.IsDefinite() {
 		g.leader.Store(int64(node))
 	}

@@ -1,22 +1,102 @@
 package script
 
-import "slices"
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
 
-// AtEnd adds look to what End does once the nodes are back.
+	"zeyrho/harness/internal/curl"
+)
+
+// AtEnd adds look to the ending of the script. It is called once the nodes are back from the power failure, and
+// before the network is healed.
 func (s *Script) AtEnd(look func()) { s.looks = append(s.looks, look) }
 
-// End follows every story. It heals the network, cuts the power of all running nodes, restarts them, and looks again.
-func (s *Script) End() {
-	for _, g := range s.groups {
-		if s.Over() {
-			return
+// Running returns the nodes of g that are up.
+func (g *Group) Running() []int {
+	return slices.DeleteFunc(g.All(), func(node int) bool { return g.Addr(node) == "" })
+}
+
+// Store is all groups of a script, taken as one store. It is a frame.Store.
+type Store struct{ *Script }
+
+// Ask sends q to one group after another, until one serves its keys.
+func (s Store) Ask(q curl.Request) (a curl.Reply) {
+	for _, g := range s.groupsWithKeys() {
+		a = s.askGroup(g, q)
+		if a.Err != nil || a.StatusCode != http.StatusMisdirectedRequest {
+			break
 		}
-		running := slices.DeleteFunc(g.All(), func(node int) bool { return g.Addr(node) == "" })
-		s.Kill(g, running...)
-		g.cluster.SetLinks(func(int, int) bool { return true })
-		s.Revive(g, running...)
 	}
+	return a
+}
+
+// groupsWithKeys leaves out the shard map and any other store that would answer for every key.
+func (s Store) groupsWithKeys() []*Group {
+	isGroupVariable := func(variable string) bool { return strings.HasPrefix(variable, "GROUP=") }
+	sharded := slices.DeleteFunc(slices.Clone(s.groups), func(g *Group) bool { return !slices.ContainsFunc(g.Env, isGroupVariable) })
+	if len(sharded) == 0 {
+		return s.groups
+	}
+	return sharded
+}
+
+func (s Store) askGroup(g *Group, q curl.Request) curl.Reply {
+	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
+	patience := time.Second // a leader that is cut off may never answer
+	s.Within(s.Limit(), func() bool {
+		nodes, roundBegan := g.Running(), time.Now()
+		first := max(0, slices.Index(nodes, g.Leader()))
+		for _, node := range slices.Concat(nodes[first:], nodes[:first]) {
+			a = s.client.SendWithin(s.ctx, patience+s.lab.Slack(), q, g.Addr(node))
+			if a.Err == nil && a.StatusCode < http.StatusInternalServerError {
+				g.leader.Store(int64(node))
+				return true
+			}
+		}
+		if time.Since(roundBegan) >= patience { // or the store is slow
+			patience = min(2*patience, answerTimeout)
+		}
+		return false
+	})
+	a.Waited = time.Since(began)
+	return a
+}
+
+// Restart kills every running node, and starts it again.
+func (s Store) Restart() {
+	running := map[*Group][]int{}
+	for _, g := range s.groups {
+		running[g] = g.Running()
+		s.Kill(g, running[g]...)
+	}
+	for _, g := range s.groups {
+		s.Revive(g, running[g]...)
+	}
+}
+
+// FailPower is Restart as a power failure, followed by the script's own looks.
+func (s Store) FailPower() {
+	s.lab.FailPowerFromNowOn()
+	for _, g := range s.groups {
+		g.DelayReplies(0)
+		if tap := g.cluster.Tap(); tap != nil {
+			tap.SetPolicy(nil)
+		}
+	}
+	s.Restart()
 	for _, look := range s.looks {
 		look()
+	}
+}
+
+// Heal lets every node reach every other node of its group.
+func (s Store) Heal() {
+	for _, g := range s.groups {
+		if !s.Over() {
+			g.cluster.SetLinks(func(int, int) bool { return true })
+		}
 	}
 }

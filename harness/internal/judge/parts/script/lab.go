@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
 
@@ -21,6 +22,10 @@ type Lab interface {
 	Slack() time.Duration
 	// CutsPower reports whether a kill is a power failure.
 	CutsPower() bool
+	// FailPowerFromNowOn makes every later kill a power failure, if this machine can do that.
+	FailPowerFromNowOn()
+	// Requests returns the log for the clients' requests, or nil.
+	Requests() *curl.Log
 	// Gap records that a part of the test cannot be run against this store.
 	Gap(what string)
 }
@@ -76,8 +81,15 @@ func (s *Script) Start(specs ...Spec) (groups []*Group) {
 	for _, g := range groups {
 		s.AwaitLeader(g)
 	}
+	if do := s.beforeStory; do != nil {
+		s.beforeStory = nil
+		do()
+	}
 	return groups
 }
+
+// BeforeStory makes the first Start call do, once its groups have leaders.
+func (s *Script) BeforeStory(do func()) { s.beforeStory = do }
 
 // AwaitLeader waits until a node of g can commit, and returns that node.
 func (s *Script) AwaitLeader(g *Group) int {

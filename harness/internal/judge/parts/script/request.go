@@ -21,14 +21,15 @@ type Request struct {
 	method, path, body string
 	ifVersion          *int
 	idempotencyKey     string
-	repeatable         bool // sending it twice does no harm
+	prepares           string // the body of a transaction that a call may apply, now or later
+	repeatable         bool   // sending it twice does no harm
 }
 
 const client = "client"
 
 // Get returns a request that reads a key.
 func Get(key string) Request {
-	return Request{Sender: client, Text: "get " + key, Topic: key, method: http.MethodGet, path: pathOf(key), repeatable: true}
+	return Request{Sender: client, Text: "get " + key, Topic: key, method: http.MethodGet, path: curl.KeyPath(key), repeatable: true}
 }
 
 // List returns a request for the keys that begin with prefix.
@@ -39,20 +40,18 @@ func List(prefix string) Request {
 
 // Put returns a request that writes a key.
 func Put(key, value string) Request {
-	return Request{Sender: client, Text: fmt.Sprintf("put %s = %s", key, Shown(value)), Topic: key, method: http.MethodPut, path: pathOf(key), body: value}
+	return Request{Sender: client, Text: fmt.Sprintf("put %s = %s", key, Shown(value)), Topic: key, method: http.MethodPut, path: curl.KeyPath(key), body: value}
 }
 
 // Delete returns a request that deletes a key.
 func Delete(key string) Request {
-	return Request{Sender: client, Text: "delete " + key, Topic: key, method: http.MethodDelete, path: pathOf(key)}
+	return Request{Sender: client, Text: "delete " + key, Topic: key, method: http.MethodDelete, path: curl.KeyPath(key)}
 }
 
 // OpenSession returns a request for a new session.
 func OpenSession() Request {
 	return Request{Sender: client, Text: "open a session", method: http.MethodPost, path: "/sessions", repeatable: true}
 }
-
-func pathOf(key string) string { return "/kv/" + url.PathEscape(key) }
 
 // Txn is the body of a transaction.
 type Txn struct {
@@ -134,6 +133,12 @@ func (q Request) Numbered(session, alias string, number int) Request {
 // Harmless returns q, marked as a request that may be sent again if its outcome is unknown.
 func (q Request) Harmless() Request {
 	q.repeatable = true
+	return q
+}
+
+// Preparing returns q, a call that may apply t, now or later.
+func (q Request) Preparing(t Txn) Request {
+	q.prepares = encode(t)
 	return q
 }
 

@@ -40,6 +40,8 @@ type Script struct {
 	groups []*Group // all that have been started
 	looks  []func() // see AtEnd
 
+	beforeStory func() // nil once it has been called
+
 	mu      sync.Mutex
 	story   []*Line
 	hint    func() string // nil unless a probe is under way; see Suspect
@@ -69,7 +71,7 @@ type Failure struct {
 func New(ctx context.Context, lab Lab, seed uint64) *Script {
 	s := &Script{Rand: rand.New(rand.NewPCG(seed, 0)), lab: lab}
 	s.ctx, s.cancel = context.WithCancel(ctx)
-	s.client = curl.New()
+	s.client = curl.New().Recording(lab.Requests())
 	return s
 }
 

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/curl"
 )
 
 // fakeLab is a Lab with one group, whose nodes are handlers.
@@ -26,6 +28,8 @@ type fakeLab struct {
 func (l *fakeLab) Start(...Spec) []Cluster { return []Cluster{l.cluster} }
 func (l *fakeLab) Now() int64              { return l.clock.Add(1) }
 func (l *fakeLab) Slack() time.Duration    { return l.slack }
+func (l *fakeLab) FailPowerFromNowOn()     { l.cutsPower = true }
+func (l *fakeLab) Requests() *curl.Log     { return nil }
 func (l *fakeLab) Gap(string)              {}
 func (l *fakeLab) CutsPower() bool         { return l.cutsPower }
 

@@ -48,3 +48,6 @@ func Tests() []script.Test {
 			Asks: "Several movers begin at once: does exactly one group end up with the shard?"},
 	}
 }
+
+// CounterPiece is the piece from which on a key's versions keep growing when it moves.
+const CounterPiece = 5

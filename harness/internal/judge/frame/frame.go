@@ -1,0 +1,112 @@
+// Package frame answers: what happens before and after the story of every test?
+//
+// A story is about one thing, but most real bugs need two, such as a large value and a restart. So the seed
+// draws whatever a story does not need (draw.go), and every story has the same ending (ending.go).
+//
+// The frame judges little by itself. Its requests go into the run's history like all others, and the checkers of
+// every test see them there.
+package frame
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"sync/atomic"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/rig"
+)
+
+// Checker is the name under which the frame records what it has seen itself.
+const Checker = "frame"
+
+// Store is a running store: one server, a cluster, or several groups.
+type Store interface {
+	// Ask sends q to one node after another, until it gets a definite answer or time is up. Several goroutines
+	// may call it at once.
+	Ask(q curl.Request) curl.Reply
+	// Restart kills every running node and starts it again.
+	Restart()
+	// Heal repairs the network.
+	Heal()
+	// FailPower is Restart, as a power failure if the test and this machine allow it.
+	FailPower()
+}
+
+// Features says what a test may demand of a store, apart from plain reads and writes.
+type Features struct {
+	Sessions bool
+	Txns     bool // the store may still refuse them
+	Large    bool // large values, and megabytes of them
+	Sharded  bool // a list needs a prefix, and a key may be frozen or locked
+}
+
+// Frame is the frame of one run.
+type Frame struct {
+	r        *rig.Run
+	store    Store
+	features Features
+	hand     hand
+	rng      *rand.Rand
+
+	values atomic.Int64 // how many have been made up
+	failed atomic.Bool  // nothing more is sent
+}
+
+// New returns the frame for the test that has this place in its list. Neighbours draw different things.
+func New(r *rig.Run, store Store, features Features, place int) *Frame {
+	const stream = 1000 // so that the story's own draws stay the same, whatever the frame draws
+	rng := rand.New(rand.NewPCG(r.Seed, stream+uint64(place)))
+	return &Frame{r: r, store: store, features: features, hand: deal(r.Seed+uint64(place), features, rng), rng: rng}
+}
+
+// Failed reports whether the frame has got a wrong answer, or none.
+func (f *Frame) Failed() bool { return f.failed.Load() || f.r.Ctx.Err() != nil }
+
+// IsDefinite reports whether a settles its request, so that there is no point in asking again.
+func IsDefinite(a curl.Reply) bool { return a.Err == nil && a.StatusCode < 500 }
+
+// ask sends q, and reports whether the answer is definite. If it is not, the frame fails.
+func (f *Frame) ask(q curl.Request) (a curl.Reply, ok bool) {
+	if f.Failed() {
+		return a, false
+	}
+	a = f.store.Ask(q)
+	if a.Err == nil && a.StatusCode == http.StatusNotImplemented {
+		return a, true
+	}
+	if !IsDefinite(a) {
+		f.fail(history.Event{Late: true, Value: a.Waited.Seconds()}, q, a, "an answer, since nothing is broken")
+	}
+	return a, IsDefinite(a)
+}
+
+// write sends a write that no store may refuse. The history's checkers judge whether a condition held.
+func (f *Frame) write(q curl.Request) {
+	a, ok := f.ask(q)
+	switch {
+	case !ok, a.OK(), a.StatusCode == http.StatusNotFound && q.Method == http.MethodDelete:
+	case a.StatusCode == http.StatusPreconditionFailed && q.Header != "":
+	default:
+		f.fail(history.Event{Code: causeOf(a)}, q, a, fmt.Sprintf("204 No Content. A key is any text, and a value is up to 1 MiB of bytes; this one has %d", len(q.Body)))
+	}
+}
+
+func causeOf(a curl.Reply) string {
+	if a.StatusCode == http.StatusGone {
+		return cause.SessionForgotten
+	}
+	return ""
+}
+
+// fail records the first wrong answer.
+func (f *Frame) fail(e history.Event, q curl.Request, a curl.Reply, expected string) {
+	if f.r.Ctx.Err() != nil || f.failed.Swap(true) {
+		return
+	}
+	e.Node = Checker
+	f.r.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   %s", excerpt.Line(q.String()), a.String(), expected)
+}

@@ -1,0 +1,49 @@
+package membership
+
+import "slices"
+
+// This file looks again at the members, after the power failure that ends every test. Nobody can ask a node for its
+// list, so it shows only in which nodes can serve together.
+
+func (c *cluster) lookAgain() {
+	if c.lastSide != nil && slices.Equal(c.lastSide, c.running(c.sideOf(c.lastSide[0]))) {
+		c.Suspect("These nodes were a quorum until they were restarted. A node must find the same list on its disk that it was using: the last one in its log or, failing that, the one that was committed when it took its snapshot.", func() {
+			c.serves(c.lastSide...)
+		})
+	}
+	c.Heal(c.g)
+	if c.lastAsked == nil || slices.Equal(c.lastAsked, c.members) { // otherwise either list may hold
+		c.checkQuorum()
+	}
+}
+
+// checkQuorum leaves the leader with one member too few, however many other machines it reaches, and then with just enough.
+func (c *cluster) checkQuorum() {
+	const hint = "After a restart, a quorum must still be a majority of the latest list. Read that list from the log and the snapshot."
+	leader, followers := c.settle(c.g.Running()...)
+	c.Rand.Shuffle(len(followers), func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
+	needed := len(c.members) / 2
+	if needed == 0 || needed > len(followers) || c.g.Addr(leader) == "" {
+		return
+	}
+
+	tooFew := with(slices.Concat(followers[:needed-1], c.running(c.g.Except(c.members...))), leader)
+	c.Split(c.g, tooFew)
+	c.Suspect(hint, func() { c.servesNot(commitTime/2, leader) })
+	enough := with(followers[:needed], leader)
+	c.Split(c.g, enough)
+	c.Suspect(hint, func() { c.serves(enough...) })
+}
+
+// running returns those of nodes that are up.
+func (c *cluster) running(nodes []int) []int {
+	return without(with(nodes), c.g.Except(c.g.Running()...)...)
+}
+
+// sideOf returns the nodes that a node can reach while the network is split, or nil.
+func (c *cluster) sideOf(node int) []int {
+	if i := slices.IndexFunc(c.sides, func(side []int) bool { return slices.Contains(side, node) }); i >= 0 {
+		return c.sides[i]
+	}
+	return nil
+}

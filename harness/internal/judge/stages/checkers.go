@@ -1,0 +1,54 @@
+package stages
+
+import (
+	"slices"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file holds the checkers that judge every test: what was acknowledged is there, and what was refused never shows.
+
+// commonCheckers returns them, in the order in which their findings explain most. It leaves out only those
+// whose guarantee the store of t does not give.
+func (t Test) commonCheckers() (all []check.Checker) {
+	if t.StartsNothing && !t.Traits.IsScript { // each conversation, or image of a disk, has a history of its own
+		return nil
+	}
+	if t.hasFrame() {
+		all = append(all, frame.Ended, check.Durable)
+	}
+	if !t.versionsMayRepeat {
+		all = append(all, guarantee.Linearizable)
+	}
+	if !t.sharded { // these two need one counter for all keys
+		all = append(all, check.Versions, check.Scans)
+	}
+	return append(all, check.Once)
+}
+
+// Judge runs the test's own checkers and the common ones on a history; see rig.Judge.
+func (t Test) Judge(h *history.History) []check.Finding {
+	var own []string
+	for _, c := range t.Checkers {
+		own = append(own, nameOf(c))
+	}
+	common := slices.DeleteFunc(t.commonCheckers(), func(c check.Checker) bool { return slices.Contains(own, nameOf(c)) })
+
+	at := slices.IndexFunc(own, countsAnswers)
+	if at < 0 {
+		at = len(own)
+	}
+	return rig.Judge(h, slices.Concat(t.Checkers[:at], common, t.Checkers[at:]), "")
+}
+
+// countsAnswers reports whether a checker objects to missing answers. A wrong answer says more, and so it comes first.
+func countsAnswers(checker string) bool {
+	return slices.Contains([]string{"answered", "gap", "liveness", "coverage"}, checker)
+}
+
+// nameOf returns the name that the findings of c have.
+func nameOf(c check.Checker) string { return c(new(history.History)).Checker }

@@ -1,0 +1,132 @@
+package stages
+
+import (
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/rig"
+)
+
+// This file puts the frame around the story of every test that runs on a server or a cluster.
+
+// hasFrame reports whether t has draws and an ending. The tests that play other nodes, or start a store on the
+// images of a disk, have endings of their own.
+func (t Test) hasFrame() bool { return t.Ending != NoEnding && (!t.StartsNothing || t.Traits.IsScript) }
+
+// runFramed runs a test's story, with the draws before it and the ending after it.
+func runFramed(r *rig.Run) {
+	a := adapterOf(r)
+	if !a.test.hasFrame() || a.test.Traits.IsScript { // a script starts its own nodes; see runScript
+		a.test.Run(r)
+		return
+	}
+
+	a.frame = frame.New(r, &runningStore{r: r}, a.features(), a.test.place)
+	if !a.test.BeginsEmpty {
+		sow(r)
+	}
+	if !a.test.BeginsEmpty && !a.test.NeedsLittleData {
+		draw(r)
+	}
+	a.test.Run(r)
+	if a.storyWentWell() {
+		a.frame.End()
+	}
+}
+
+// sow makes the frame's everyday writes. A story may call it again, at a moment that it cares about.
+func sow(r *rig.Run) { inFrame(r, (*frame.Frame).Sow) }
+
+// draw does what the seed has drawn. A story that needs little data may call it once that need is over.
+func draw(r *rig.Run) { inFrame(r, (*frame.Frame).Draw) }
+
+func inFrame(r *rig.Run, do func(*frame.Frame)) {
+	f := adapterOf(r).frame
+	do(f)
+	if f.Failed() {
+		r.Abort()
+	}
+	if c, ok := r.OnlyCluster(); ok {
+		c.AwaitLeader()
+	}
+}
+
+// features returns what the frame of this run may demand.
+func (a *adapter) features() frame.Features {
+	return frame.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
+}
+
+// storyWentWell reports whether the run may go on to its ending. Otherwise that could only hide the cause.
+func (a *adapter) storyWentWell() bool {
+	h := a.run.History()
+	wasCutShort := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == Absent || e.Kind == history.Trouble })
+	return !wasCutShort && a.run.Ctx.Err() == nil && check.All(a.test.Judge(&h)).Verdict != check.Violation
+}
+
+// runningStore is a frame.Store for the server or the cluster of a run.
+type runningStore struct {
+	r        *rig.Run
+	answered atomic.Pointer[rig.Server] // the node that last gave a definite answer
+}
+
+// running returns the nodes that are up.
+func (s *runningStore) running() []*rig.Server {
+	c, ok := s.r.OnlyCluster()
+	if !ok {
+		return []*rig.Server{s.r.TheServer()}
+	}
+	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *rig.Server) bool { return n.Process.Ended() })
+}
+
+func (s *runningStore) Ask(q curl.Request) (a curl.Reply) {
+	began := time.Now()
+	s.r.Until("", func() bool {
+		nodes := s.running()
+		first := max(0, slices.Index(nodes, s.answered.Load()))
+		for _, n := range slices.Concat(nodes[first:], nodes[:first]) {
+			if a = s.r.Send(rig.OpTimeout+s.r.Slack(), q, n.Addr); frame.IsDefinite(a) {
+				s.answered.Store(n)
+				return true
+			}
+		}
+		return false
+	})
+	a.Waited = time.Since(began)
+	return a
+}
+
+func (s *runningStore) Restart() {
+	how := "kill -9 of every node, and restart"
+	if adapterOf(s.r).cutsPower() {
+		how = "the power fails everywhere, and comes back"
+	}
+	s.r.RecordFault("store", how)
+	nodes := s.running()
+	for _, n := range nodes {
+		n.Kill()
+	}
+	adapterOf(s.r).startTogether(nodes)
+}
+
+func (s *runningStore) Heal() {
+	c, ok := s.r.OnlyCluster()
+	if !ok {
+		return
+	}
+	if tap(c) != nil {
+		tap(c).SetPolicy(nil)
+	}
+	for _, link := range c.Links {
+		s.r.Must(link.Pass())
+	}
+}
+
+func (s *runningStore) FailPower() {
+	adapterOf(s.r).failPowerFromNowOn()
+	s.Restart()
+}
