@@ -4,6 +4,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -62,11 +63,28 @@ func start(n *front.Node) (front.Store, error) {
 		"--initial-cluster=" + members,
 	}, args...)...))
 
+	front.Await(func() error { return syncFolders("data/member/wal", "data/member/snap") })
+
 	s := newStore(serializable)
 	if os.Getenv("ID") == "" { // a node of a cluster may never lead
 		front.Await(func() error { return s.leads(context.Background()) })
 	}
 	return s, nil
+}
+
+// syncFolders makes the names of etcd's first files durable. Etcd leaves that to the file system, and the
+// harness's power failure keeps only what was synced.
+func syncFolders(names ...string) error {
+	for _, name := range names {
+		folder, err := os.Open(name)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(folder.Sync(), folder.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // peerSocket returns the address of a member. All members must know it by the same address, but
