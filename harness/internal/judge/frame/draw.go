@@ -12,17 +12,22 @@ import (
 
 // hand is what one run has drawn of the things that take time. Each run gets a few and leaves the rest plain,
 // which finds more than all at once (Groce et al., Swarm Testing, 2012).
+//
+// Megabytes come after the story. A right store may stop for a moment to take a snapshot of them, and lose its
+// leader, which would upset what most stories stage.
 type hand struct {
 	largeFirst int  // the size of a value that is written before the story; 0 means none
-	largeLast  int  // likewise for a value that is written after it, and so is still in the log at the end
-	muchData   bool // the store holds muchData bytes
-	cutLog     bool // it has had so many writes that its log was cut
-	restart    bool // it has been restarted, so a cluster is in a later term
+	cutLog     bool // the store has had so many writes before the story that its log was cut
+	restart    bool // it has been restarted before the story, so a cluster is in a later term
+
+	largeLast int  // the size of a value that is written after the story, and so is still in the log at the end
+	muchData  bool // muchData bytes are written after the story
 }
 
 const (
-	largestValue = 1 << 20 // the protocol's limit
-	muchData     = 3 << 20
+	usualBuffer  = 64 << 10 // many libraries read no longer line or record, unless they are told to
+	largestValue = 1 << 20  // the protocol's limit
+	muchData     = 2 << 20
 	// writesPastCut is a number of entries after which the pages have cut the log.
 	writesPastCut = 104
 )
@@ -31,50 +36,31 @@ const (
 // every list of tests meets them, in other combinations for each seed.
 func deal(n uint64, features Features, rng *rand.Rand) (h hand) {
 	h.cutLog = n%4 == 3
-	h.restart = n%5 == 0
+	h.restart = n%7 == 5
 	if !features.Large {
 		return h
 	}
-	h.muchData = n%8 == 2
-	switch n % 3 {
-	case 0:
-		h.largeFirst = drawLargeSize(rng)
+	if n%3 == 0 {
+		h.largeFirst = usualBuffer + 1 + rng.IntN(usualBuffer)
+	}
+	switch n % 8 {
 	case 1:
-		h.largeLast = drawLargeSize(rng)
+		h.largeLast = largestValue
+	case 2:
+		h.muchData = true
+	case 4, 6:
+		h.largeLast = usualBuffer<<rng.IntN(3) + 1 + rng.IntN(usualBuffer)
 	}
 	return h
 }
 
-// drawLargeSize returns a size beyond the usual buffers of 64 KiB. A third of the time, it is the limit itself.
-func drawLargeSize(rng *rand.Rand) int {
-	const least = 70 << 10
-	if rng.IntN(3) == 0 {
-		return largestValue
-	}
-	return least<<rng.IntN(4) + rng.IntN(least)
-}
-
-// Bytes returns how much data Draw and End may write.
-func (f *Frame) Bytes() int {
-	bytes := f.hand.largeFirst + f.hand.largeLast
-	if f.hand.muchData {
-		bytes += muchData
-	}
-	return bytes
-}
-
 // Draw does what the run has drawn for the time before its story.
 func (f *Frame) Draw() {
-	const bulkyValue = 24 << 10
 	if size := f.hand.largeFirst; size > 0 {
 		f.putLarge(size)
 	}
-	if f.hand.muchData {
-		f.note("%d MiB of data", muchData>>20)
-		f.putMany(muchData/bulkyValue, bulkyValue)
-	}
 	if f.hand.cutLog {
-		writes := writesPastCut + f.rng.IntN(writesPastCut/2)
+		writes := writesPastCut + f.rng.IntN(writesPastCut/4)
 		f.note("%d earlier writes", writes)
 		f.putMany(writes, 0)
 	}
@@ -82,6 +68,18 @@ func (f *Frame) Draw() {
 		f.note("an earlier restart")
 		f.store.Restart()
 		f.write(f.put(f.newKey("restarted"), 0))
+	}
+}
+
+// drawLast does what the run has drawn for the time after its story.
+func (f *Frame) drawLast() {
+	const bulkyValue = 128 << 10
+	if size := f.hand.largeLast; size > 0 {
+		f.putLarge(size)
+	}
+	if f.hand.muchData {
+		f.note("%d MiB of data", muchData>>20)
+		f.putMany(muchData/bulkyValue, bulkyValue)
 	}
 }
 

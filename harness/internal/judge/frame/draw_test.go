@@ -14,16 +14,18 @@ func TestAnyEightTestsInARowDrawEverything(t *testing.T) {
 		for n := first; n < first+8; n++ {
 			h := deal(n, Features{Large: true}, rng)
 			assert.LessOrEqual(t, max(h.largeFirst, h.largeLast), largestValue)
-			seen = hand{max(seen.largeFirst, h.largeFirst), max(seen.largeLast, h.largeLast), seen.muchData || h.muchData, seen.cutLog || h.cutLog, seen.restart || h.restart}
+			seen.largeFirst, seen.largeLast = max(seen.largeFirst, h.largeFirst), max(seen.largeLast, h.largeLast)
+			seen.muchData, seen.cutLog, seen.restart = seen.muchData || h.muchData, seen.cutLog || h.cutLog, seen.restart || h.restart
 		}
 		assert.True(t, seen.muchData && seen.cutLog && seen.restart, "%+v", seen)
-		assert.Greater(t, min(seen.largeFirst, seen.largeLast), 64<<10)
+		assert.Greater(t, seen.largeFirst, usualBuffer)
+		assert.Equal(t, largestValue, seen.largeLast)
 	}
 }
 
 func TestAStoreThatNeedNotTakeLargeValuesGetsNone(t *testing.T) {
 	for n := range uint64(120) {
-		f := Frame{hand: deal(n, Features{}, rand.New(rand.NewPCG(1, n)))}
-		assert.Zero(t, f.Bytes())
+		h := deal(n, Features{}, rand.New(rand.NewPCG(1, n)))
+		assert.Equal(t, hand{cutLog: h.cutLog, restart: h.restart}, h)
 	}
 }

@@ -46,9 +46,7 @@ func (f *Frame) writeLast() {
 	if f.features.Sessions {
 		f.useSession()
 	}
-	if size := f.hand.largeLast; size > 0 {
-		f.putLarge(size)
-	}
+	f.drawLast()
 	if f.features.Txns {
 		f.transact()
 	}

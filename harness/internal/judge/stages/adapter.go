@@ -66,15 +66,6 @@ const oneThreadEnv = "GOMAXPROCS=1"
 // no workload gets near this from a store that returns what was written.
 const clientBudget = 8 << 20
 
-// budget is clientBudget, and room for the lists that show what the seed has drawn.
-func (a *adapter) budget() int {
-	const lists = 16 // no client asks for more than twelve, and base64 adds a third
-	if a.frame == nil {
-		return clientBudget
-	}
-	return clientBudget + lists*a.frame.Bytes()
-}
-
 // ClientSpec gives a client with several addresses all of them, since no node has to say who leads.
 func (a *adapter) ClientSpec(w *rig.Worker, address string) real.Spec {
 	if c, ok := a.run.OnlyCluster(); ok && strings.Contains(address, ",") {
@@ -87,7 +78,7 @@ func (a *adapter) ClientSpec(w *rig.Worker, address string) real.Spec {
 	limit := w.Timeout() + a.Slack()
 	args := append(slices.Clone(a.Client[1:]), "-connect", address, "-timeout", limit.String(), fmt.Sprintf("-plain=%v", a.test.Plain))
 	if a.program.Keeper != nil {
-		args = append(args, "-budget", fmt.Sprint(a.budget()))
+		args = append(args, "-budget", fmt.Sprint(clientBudget))
 	}
 	return real.Spec{Name: w.Name(), Path: a.Client[0], Args: args, Env: []string{oneThreadEnv}}
 }
