@@ -34,7 +34,7 @@ var checkersOf = map[string]string{
 	"ghost":               "answered durability versions coverage",
 	"on-the-disk":         keptCheckers + " synced",
 	"disk-full":           "answered durability versions liveness coverage",
-	"lost-reply-and-kill": crashCheckers + " retried coverage",
+	"lost-reply-and-kill": crashCheckers + " retried coverage names",
 	"crash-point":         "recovery",
 	"stray-zero":          "answered damage",
 	"disk-gone":           "answered durability liveness coverage",

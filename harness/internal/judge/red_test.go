@@ -80,7 +80,16 @@ func TestEveryTestFailsItsWrongStores(t *testing.T) {
 
 func TestTeethOfTheScripts(t *testing.T) {
 	skipIfShort(t, "seconds for each bug")
-	cases := redCases(t, mistakes.Parts)
+	runByTest(t, redCases(t, mistakes.Parts))
+}
+
+func TestTeethOfTheDemands(t *testing.T) {
+	skipIfShort(t, "seconds for each bug")
+	runByTest(t, redCases(t, mistakes.Demands))
+}
+
+// runByTest runs cases in a subtest for each of the judge's tests.
+func runByTest(t *testing.T, cases []redCase) {
 	for _, name := range testNames() {
 		if own := casesOf(name, cases); len(own) > 0 {
 			t.Run(name, func(t *testing.T) { runRedCases(t, own) })

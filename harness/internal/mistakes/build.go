@@ -19,7 +19,7 @@ type Builder struct {
 }
 
 // sharedFolders leaves out the simulator's, and the right stores that must build as a reader's do.
-var sharedFolders = []string{Wrong, Classic, Shortcuts, Parts, CrashPoints, Props, Variants}
+var sharedFolders = []string{Wrong, Classic, Shortcuts, Parts, Demands, CrashPoints, Props, Variants}
 
 // sharedProgram is what Combine makes of the diffs on one base.
 type sharedProgram struct {

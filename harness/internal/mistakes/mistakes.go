@@ -40,6 +40,7 @@ const (
 	Classic        = "classic"         // each removes a rule from a stage; the judge and the simulator must find it
 	Shortcuts      = "shortcuts"       // wrong answers to the challenges of one group; likewise
 	Parts          = "parts"           // further bugs that the scripts of the parts must find
+	Demands        = "demands"         // further stores that break one demand of the pages; see demands.txt
 	CrashPoints    = "crash-points"    // mistakes that show only if the power fails at one moment
 	Simulator      = "simulator"       // further mistakes that the simulator must find
 	Props          = "props"           // stores that a test of ours names, and changes that several stores share

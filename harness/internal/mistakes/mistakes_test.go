@@ -13,7 +13,7 @@ const root = "../../.."
 func TestEveryDiffFitsItsStore(t *testing.T) {
 	all, err := In()
 	require.NoError(t, err)
-	folders := []string{Wrong, Classic, Shortcuts, Parts, CrashPoints, Simulator, Props, SimulatorProps, Answers, Variants, Designs}
+	folders := []string{Wrong, Classic, Shortcuts, Parts, Demands, CrashPoints, Simulator, Props, SimulatorProps, Answers, Variants, Designs}
 	for _, d := range all {
 		assert.Contains(t, folders, d.Folder, "no test would run %s", d.File())
 		_, err := Load(root, d.Name)

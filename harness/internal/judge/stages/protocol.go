@@ -83,12 +83,14 @@ func causeOf(a curl.Reply) string {
 	return ""
 }
 
-// prober remembers the last two versions it was given, with their quotes, and its session.
+// prober remembers the last two versions it was given, with their quotes, and its last session.
 type prober struct{ previousETag, lastETag, session string }
 
 func (g *prober) protocolProbes() []probe {
 	const seats, two, cheese = "/kv/seats", "/kv/a%20b", "/kv/k%C3%A4se"
-	large := strings.Repeat("0123456789", 1<<20/10)
+	const smile, tilde = "%F0%9F%98%80", "%EF%BD%9E" // UTF-8 and UTF-16 put these in different orders
+	const plusRule, orderRule = "In a query, + is a space and %2B is a plus", "Keys are compared by their UTF-8 bytes, so ～ comes before 😀"
+	large := strings.Repeat("0123456789abcdef", 1<<20/16)
 	return []probe{
 		{curl.Request{Method: "GET", Path: seats}, func(a curl.Reply) string {
 			if a.StatusCode == 404 {
@@ -106,12 +108,20 @@ func (g *prober) protocolProbes() []probe {
 		{curl.Request{Method: "PUT", Path: two, Body: "two words", Header: "If-None-Match: *"}, g.expectWritten},
 		{curl.Request{Method: "GET", Path: "/kv?limit=1"}, g.expectPage("a b", "dHdvIHdvcmRz", true)},
 		{curl.Request{Method: "GET", Path: "/kv?prefix=a&after=a"}, g.expectPage("a b", "dHdvIHdvcmRz", false)},
+		{curl.Request{Method: "GET", Path: "/kv?prefix=a+b"}, because(plusRule, g.expectPage("a b", "dHdvIHdvcmRz", false))},
+		{curl.Request{Method: "PUT", Path: "/kv/a%2Bb", Body: "sum"}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: "/kv?prefix=a%2B"}, because(plusRule, g.expectPage("a+b", "c3Vt", false))},
 		{curl.Request{Method: "DELETE", Path: two}, g.expectWritten},
 		{curl.Request{Method: "DELETE", Path: two}, hasStatus(404)},
 		{curl.Request{Method: "DELETE", Path: two, Header: "If-Match: OLD"}, hasStatus(412, 404)}, // RFC 9110, section 13.2.1, asks for 404
+		{curl.Request{Method: "PUT", Path: two, Body: "38", Header: "If-Match: OLD"}, expectConflictWithoutKey},
 		{curl.Request{Method: "PUT", Path: cheese, Body: "caf\xe9"}, g.expectWritten},
 		{curl.Request{Method: "GET", Path: cheese}, g.expectValue("caf\xe9")},
 		{curl.Request{Method: "GET", Path: "/kv?prefix=k%C3%A4"}, g.expectPage("käse", "Y2Fm6Q==", false)},
+		{curl.Request{Method: "PUT", Path: "/kv/" + smile, Body: "smile"}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: "/kv?after=" + tilde}, because(orderRule, g.expectPage("😀", "c21pbGU=", false))},
+		{curl.Request{Method: "PUT", Path: "/kv/" + tilde, Body: "tilde"}, g.expectWritten},
+		{curl.Request{Method: "GET", Path: "/kv?after=z&limit=1"}, because(orderRule, g.expectPage("～", "dGlsZGU=", true))},
 		{curl.Request{Method: "PUT", Path: seats}, g.expectWritten},
 		{curl.Request{Method: "GET", Path: seats}, g.expectValue("")},
 		{curl.Request{Method: "PUT", Path: "/kv/large", Body: large}, g.expectWritten},
@@ -126,6 +136,16 @@ func hasStatus(want ...int) func(curl.Reply) string {
 			return ""
 		}
 		return fmt.Sprint(want[0], " ", http.StatusText(want[0]))
+	}
+}
+
+// because adds a reason to the answer that expect wants.
+func because(reason string, expect func(curl.Reply) string) func(curl.Reply) string {
+	return func(a curl.Reply) string {
+		if right := expect(a); right != "" {
+			return right + ". " + reason
+		}
+		return ""
 	}
 }
 
@@ -170,6 +190,14 @@ func (g *prober) expectConflict(a curl.Reply) string {
 	return fmt.Sprintf("412 Precondition Failed, ETag: %s, which is the key's current version; and nothing may change", g.lastETag)
 }
 
+// expectConflictWithoutKey expects a refusal because the key in the condition is absent.
+func expectConflictWithoutKey(a curl.Reply) string {
+	if a.StatusCode == 412 && a.Header.Get("ETag") == "" {
+		return ""
+	}
+	return "412 Precondition Failed, without an ETag: the key is absent, so it has no version"
+}
+
 // expectPage expects a page with one item.
 func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) string {
 	return func(a curl.Reply) string {
@@ -198,16 +226,46 @@ func withProbesFirst(checker string, t Test, rounds ...func(*prober) []probe) Te
 // sessionProbes asks what happens to a request that arrives twice, or too late.
 func (g *prober) sessionProbes() []probe {
 	const seats = "/kv/seats"
+	refused := curl.Request{Method: "PUT", Path: seats, Body: "38", Header: "Idempotency-Key: SESSION/3\nIf-None-Match: *"}
 	return []probe{
-		{curl.Request{Method: "POST", Path: "/sessions"}, g.expectSession},
+		g.openSession(),
 		{curl.Request{Method: "PUT", Path: seats, Body: "40", Header: "Idempotency-Key: SESSION/1"}, g.expectWritten},
 		{curl.Request{Method: "PUT", Path: seats, Body: "39", Header: "Idempotency-Key: SESSION/2"}, g.expectWritten},
 		{curl.Request{Method: "PUT", Path: seats, Body: "39", Header: "Idempotency-Key: SESSION/2"}, g.expectSameAnswer},
 		{curl.Request{Method: "PUT", Path: seats, Body: "40", Header: "Idempotency-Key: SESSION/1"}, hasStatus(409)},
 		{curl.Request{Method: "PUT", Path: seats, Body: "41", Header: "Idempotency-Key: nobody/1"}, hasStatus(410)},
 		{curl.Request{Method: "GET", Path: seats}, g.expectValue("39")},
+		{refused, g.expectConflict},
 		{curl.Request{Method: "DELETE", Path: seats}, g.expectWritten},
+		{refused, because(sameRefusal, hasStatus(412))},
+		{curl.Request{Method: "PUT", Path: seats, Body: "37"}, g.expectWritten},
+		{curl.Request{Method: "DELETE", Path: seats, Header: "Idempotency-Key: SESSION/4"}, g.expectWritten},
+		{curl.Request{Method: "DELETE", Path: seats, Header: "Idempotency-Key: SESSION/4"}, g.expectSameAnswer},
 	}
+}
+
+const sameRefusal = "A retry gets the first answer, even if its condition now holds"
+
+func (g *prober) openSession() probe {
+	return probe{curl.Request{Method: "POST", Path: "/sessions"}, g.expectSession}
+}
+
+// withNewSessionNames opens a session before a test and another after it, and so after its restarts.
+func withNewSessionNames(t Test) Test {
+	const checker = "names"
+	run := t.Run
+	t.Checkers = guarantee.With(t.Checkers, check.Witness(checker))
+	t.Run = func(r *rig.Run) {
+		g := &prober{}
+		if !runProbe(r, checker, g, g.openSession()) {
+			return
+		}
+		run(r)
+		if runProbe(r, checker, g, g.openSession()) {
+			r.Expect(checker, true, describe.AsGuaranteed)
+		}
+	}
+	return t
 }
 
 // expectSession expects a new session.
@@ -215,6 +273,9 @@ func (g *prober) expectSession(a curl.Reply) string {
 	var got struct{ Session string }
 	if hasStatus(201, 200)(a) != "" || json.Unmarshal([]byte(a.Text), &got) != nil || got.Session == "" {
 		return `201 Created, and the body {"session":"NAME"}`
+	}
+	if got.Session == g.session {
+		return "201 Created, and a new name. An earlier session has this one, and no name may be used again, even after a restart"
 	}
 	g.session = got.Session
 	return ""
@@ -232,9 +293,10 @@ func (g *prober) expectSameAnswer(a curl.Reply) string {
 func (g *prober) txnProbes() []probe {
 	return []probe{
 		{curl.Request{Method: "PUT", Path: "/kv/alice", Body: "100"}, g.expectWritten},
-		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90"},"delete":["alice"]}`}, g.expectCommitted},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90","dave":"10"},"delete":["nobody","alice"]}`}, g.expectCommitted},
 		{curl.Request{Method: "GET", Path: "/kv/alice"}, hasStatus(404)},
 		{curl.Request{Method: "GET", Path: "/kv/bob"}, g.expectValue("90")},
+		{curl.Request{Method: "GET", Path: "/kv/dave"}, g.expectValue("10")},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`}, hasStatus(412)},
 		{curl.Request{Method: "GET", Path: "/kv/carol"}, hasStatus(404)},
 	}
@@ -247,6 +309,43 @@ func (g *prober) txnProbesAfterRestart() []probe {
 		{curl.Request{Method: "GET", Path: "/kv/alice"}, hasStatus(404)},
 		{curl.Request{Method: "DELETE", Path: "/kv/bob"}, g.expectWritten},
 	}
+}
+
+// withTxnRetriesFirst makes a test begin with txnRetryProbes. A store that did not follow the stages may have
+// transactions and no sessions, and then it has no retries to answer.
+func withTxnRetriesFirst(checker string, t Test) Test {
+	run := t.Run
+	t.Run = func(r *rig.Run) {
+		if lacksEndpoint(r, "/sessions") || runProbes(r, checker, (*prober).txnRetryProbes) {
+			run(r)
+		}
+	}
+	return t
+}
+
+// txnRetryProbes repeats a transaction that has committed, and one that was refused.
+func (g *prober) txnRetryProbes() []probe {
+	const create = `{"if":{"erin":0},"put":{"erin":"5"}}`
+	committed := curl.Request{Method: "POST", Path: "/txn", Body: create, Header: "Idempotency-Key: SESSION/1"}
+	refused := curl.Request{Method: "POST", Path: "/txn", Body: create, Header: "Idempotency-Key: SESSION/2"}
+	return []probe{
+		g.openSession(),
+		{committed, g.expectCommitted},
+		{committed, g.expectSameCommit},
+		{refused, hasStatus(412)},
+		{curl.Request{Method: "DELETE", Path: "/kv/erin"}, g.expectWritten},
+		{refused, because(sameRefusal, hasStatus(412))},
+	}
+}
+
+// expectSameCommit expects the same answer that the last transaction got.
+func (g *prober) expectSameCommit(a curl.Reply) string {
+	version := strings.Trim(g.lastETag, `"`)
+	var got struct{ Version uint64 }
+	if a.StatusCode == 200 && json.Unmarshal([]byte(a.Text), &got) == nil && fmt.Sprint(got.Version) == version {
+		return ""
+	}
+	return fmt.Sprintf(`200 OK, and the body {"version":%s}: the answer that this request got the first time`, version)
 }
 
 // expectCommitted expects a transaction to commit with a higher version.

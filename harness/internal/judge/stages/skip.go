@@ -33,12 +33,17 @@ func skipUnreadableMessages(r *rig.Run) {
 // recordGap records that a part of the test cannot be run against this store, however often it is tried.
 func recordGap(r *rig.Run, what string) { r.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
 
+// lacksEndpoint reports whether the store has nothing at path.
+func lacksEndpoint(r *rig.Run, path string) bool {
+	a := r.Curl(curl.Request{Method: http.MethodPost, Path: path, Body: "{}"}, r.TheServer().Addr)
+	return a.Response != nil && Lacks(a.StatusCode)
+}
+
 // ifEndpointExists makes s run only if the store has something at path.
 func ifEndpointExists(path string, t Test) Test {
 	run := t.Run
 	t.Run = func(r *rig.Run) {
-		a := r.Curl(curl.Request{Method: http.MethodPost, Path: path, Body: "{}"}, r.TheServer().Addr)
-		if a.Response != nil && Lacks(a.StatusCode) {
+		if lacksEndpoint(r, path) {
 			r.Rec.Event(history.Event{Kind: Absent, Text: "POST " + path})
 			return
 		}

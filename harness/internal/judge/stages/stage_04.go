@@ -58,10 +58,10 @@ func ghostTest() Test {
 }
 
 func lostReplyAndKillTest() Test {
-	return fromCase(cases.LostReplyAndKill(), guide.Hints{
+	return withNewSessionNames(fromCase(cases.LostReplyAndKill(), guide.Hints{
 		ByChecker: guide.ForCheckers(
 			"The same Idempotency-Key arrived before and after the kill. Each session's last answer must be persisted, too.",
 			"retried", "counter", "sessions",
 		),
-	})
+	}))
 }

@@ -21,7 +21,7 @@ func stage08() Level {
 }
 
 func transactionsTest() Test {
-	return withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes, (*prober).txnProbesAfterRestart)
+	return withTxnRetriesFirst("txns", withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes, (*prober).txnProbesAfterRestart))
 }
 
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed

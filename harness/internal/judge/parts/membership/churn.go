@@ -1,137 +1,214 @@
 package membership
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// counter is a key that several clients increment with compare-and-set, so no two may write the same number.
-type counter struct {
-	mu      sync.Mutex
-	writers map[int]int // for each number that was acknowledged, the node that did so
-	highest int
+// This file holds the test that searches. In each round, an operator makes a move and a fault strikes, just before
+// the move or in the middle of it. Every run has all the moves and faults. The seed draws their order, their
+// pairs, their nodes and their moments.
+
+// round is one move and one fault.
+type round struct {
+	*cluster
+	order   []int         // all machines, shuffled: the move and the fault take their nodes from it
+	leader  int           // the node that answered last before the round
+	struck  chan struct{} // closed once the fault has struck
+	changes int           // how many changes were acknowledged
 }
 
-// churn has an operator add and remove nodes, whether or not the last change has ended. Meanwhile the network is
-// split, and nodes lose power.
-func churn(s *script.Script) {
-	const rounds, clients, leastChanges, leastIncrements = 14, 3, 3, 20
-	c := start(s, 5, 3)
-	ctr := &counter{writers: map[int]int{}}
-	var stop atomic.Bool
-	var counting sync.WaitGroup
-	defer counting.Wait()
-	defer stop.Store(true)
-	for i := range clients {
-		counting.Go(func() {
-			for node := i + 1; !stop.Load() && !s.Over(); s.Sleep(20 * time.Millisecond) {
-				if !c.increment(ctr, node) {
-					node = node%c.g.Nodes + 1
-				}
-			}
-		})
-	}
+// moves holds what the operator does. No list is more than one node away from c.members.
+var moves = []func(*round){
+	(*round).changeOne, (*round).changeTwo, (*round).changeAndUndo, (*round).removeLeader, (*round).removeLeaderAndUndo,
+	(*round).shrinkToOne, (*round).growToAll, (*round).growToAll, (*round).overlap,
+}
 
-	changes, failures := 0, 0
-	for round := 0; round < rounds && !s.Over(); round++ {
-		c.disturb()
-		list := c.randomChange()
-		if c.AskAmong(c.g, c.g.All(), c.setMembers(list), 2*commitTime).Status == http.StatusOK {
-			c.members, failures = list, 0
-			changes++
-			c.Sleep(newsTime)
-		} else if failures++; failures == 2 {
-			c.startOver()
-			c.change(list)
-			changes, failures = changes+1, 0
+// faults holds what happens to the cluster meanwhile. A split lasts into the next rounds.
+var faults = []func(*round){
+	(*round).splitAnywhere, (*round).splitAnywhere, (*round).cutOffLeader, (*round).cutOffFollower, (*round).flood, (*round).flood,
+	(*round).restartOne, (*round).restartLeader, (*round).restartAll,
+}
+
+func churn(s *script.Script) {
+	const rounds, roundsPerAudit, leastChanges, leastIncrements = 12, 3, 3, 20
+	c := start(s, 5, 3)
+	ctr, stopCounting := c.startCounting()
+	defer stopCounting()
+
+	changes := 0
+	drawnMoves, drawnFaults := c.deal(moves, rounds), c.deal(faults, rounds)
+	for i := 0; i < rounds && !s.Over(); i++ {
+		made := c.play(drawnMoves[i], drawnFaults[i])
+		changes += made
+		if i%roundsPerAudit == roundsPerAudit-1 {
+			c.audit()
+		} else if made == 0 {
+			c.Heal(c.g)
 		}
 	}
-	c.startOver()
-	stop.Store(true)
-	counting.Wait()
+	stopCounting()
 
-	majority := c.members[:len(c.members)/2+1]
-	c.settle()
-	c.Split(c.g, majority)
-	c.serves(majority...)
-	c.checkRead(c.AskAmong(c.g, majority, script.Get("count"), c.Limit()), ctr.highest, majority...)
+	c.Heal(c.g)
+	c.serves(c.members...)
+	c.checkRead(c.AskAmong(c.g, c.members, script.Get("count"), c.Limit()), ctr.highest, c.members...)
 	if changes < leastChanges || len(ctr.writers) < leastIncrements {
 		c.Abandon("%d changes and %d increments get through, and not %d and %d", leastChanges, leastIncrements, changes, len(ctr.writers))
 	}
 }
 
-// disturb splits the network, heals it, or cuts the power of a node.
-func (c *cluster) disturb() {
-	order := c.g.All()
-	c.Rand.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-	switch c.Rand.IntN(6) {
-	case 0, 1:
-		c.Split(c.g, order[:2], order[2:])
-	case 2:
-		c.restart(order[0])
-	case 3:
-		c.restart(c.g.Leader())
-	default:
-		c.Heal(c.g)
-	}
-}
-
-// randomChange returns the members with one node more or less. At least two remain.
-func (c *cluster) randomChange() []int {
-	for {
-		node := 1 + c.Rand.IntN(c.g.Nodes)
-		if !slices.Contains(c.members, node) {
-			return with(c.members, node)
-		}
-		if len(c.members) > 2 {
-			return without(c.members, node)
+// deal returns at least n cards of a deck. None comes again before all have come.
+func (c *cluster) deal(deck []func(*round), n int) (cards []func(*round)) {
+	for len(cards) < n {
+		for _, i := range c.Rand.Perm(len(deck)) {
+			cards = append(cards, deck[i])
 		}
 	}
+	return cards
 }
 
-// startOver heals the network, and goes back to the last list that was acknowledged. Any list that was asked for
-// since is one node away from it.
-func (c *cluster) startOver() {
+// shuffled returns nodes in an order that the seed draws.
+func (c *cluster) shuffled(nodes []int) []int {
+	nodes = slices.Clone(nodes)
+	c.Rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	return nodes
+}
+
+// play plays a round, and returns how many changes were acknowledged.
+func (c *cluster) play(move, fault func(*round)) int {
+	const changeTime = 30 * time.Millisecond // about what a change takes if nothing is in its way
+	r := &round{cluster: c, order: c.shuffled(c.g.All()), leader: c.g.Leader(), struck: make(chan struct{})}
+	moveIsFirst, delay := c.Rand.IntN(2) == 0, time.Duration(c.Rand.Int64N(int64(changeTime)))
+
+	var operator sync.WaitGroup
+	operator.Go(func() {
+		if !moveIsFirst {
+			<-r.struck
+		}
+		move(r)
+	})
+	r.strike(fault, delay)
+	operator.Wait()
+	return r.changes
+}
+
+func (r *round) strike(fault func(*round), delay time.Duration) {
+	defer close(r.struck) // a node that does not start ends this goroutine
+	r.Sleep(delay)
+	fault(r)
+}
+
+// audit heals the network and goes back to c.members, so that the list is certain. Then it splits off a bare
+// majority of the members, which must serve, while all the other machines must not.
+func (c *cluster) audit() {
 	c.Heal(c.g)
 	c.change(c.members)
+	c.settle()
+	drawn := slices.DeleteFunc(c.shuffled(c.g.All()), func(node int) bool { return !slices.Contains(c.members, node) })
+	majority := drawn[:len(drawn)/2+1]
+	others := c.g.Except(majority...)
+	c.Split(c.g, majority, others)
+	c.serves(majority...)
+	c.servesNot(commitTime/4, others...)
 }
 
-// increment reports whether the node has answered.
-func (c *cluster) increment(ctr *counter, node int) bool {
-	ctr.mu.Lock()
-	least := ctr.highest
-	ctr.mu.Unlock()
-	read := c.Send(c.g, node, script.Get("count"), commitTime)
-	if !read.IsDefinite() {
-		return false
-	}
-	next := c.checkRead(read, least, node) + 1
-	written := c.Send(c.g, node, script.Put("count", fmt.Sprint(next)).If(read.Version), commitTime)
-	if !written.OK() {
-		return written.IsDefinite()
-	}
+// The moves.
 
-	ctr.mu.Lock()
-	defer ctr.mu.Unlock()
-	if earlier, taken := ctr.writers[next]; taken {
-		c.Fail("Two clients have counted to %d, one at %s and one at %s. A compare-and-set must succeed only once.", next, c.names(earlier), c.names(node))
+func (r *round) changeOne() { r.toggle(r.order[0]) }
+
+func (r *round) changeTwo() { r.toggle(r.order[0], r.order[1]) }
+
+func (r *round) changeAndUndo() { r.toggle(r.order[0], r.order[0]) }
+
+func (r *round) removeLeader() { r.toggle(r.leader) }
+
+func (r *round) removeLeaderAndUndo() { r.toggle(r.leader, r.leader) }
+
+func (r *round) shrinkToOne() { r.toggle(without(r.order, r.g.Except(r.members...)...)[1:]...) }
+
+func (r *round) growToAll() { r.toggle(without(r.order, r.members...)...) }
+
+// overlap has two operators ask for different changes at once, one of them at the leader. Whatever they are told,
+// either list may be the later, so c.members stays as it is.
+func (r *round) overlap() {
+	var operators sync.WaitGroup
+	for i, asked := range [][]int{side(r.leader), r.order} {
+		list := r.toggled(r.order[i])
+		operators.Go(func() { r.ask(asked, list) })
 	}
-	ctr.writers[next], ctr.highest = node, max(ctr.highest, next)
-	return true
+	operators.Wait()
 }
 
-// checkRead returns the number that some nodes have answered. It fails if that is less than least.
-func (c *cluster) checkRead(read script.Answer, least int, nodes ...int) int {
-	number, _ := strconv.Atoi(read.Body) // 0 if there is no such key
-	if number < least && read.IsDefinite() {
-		c.Fail("%s answered “get count” with %s, but %d had been acknowledged before that was asked.", c.names(nodes...), read, least)
+// toggle adds or removes one node after another, until a change is not acknowledged.
+func (r *round) toggle(nodes ...int) {
+	for _, node := range nodes {
+		list := r.toggled(node)
+		if !r.ask(r.g.All(), list) {
+			return
+		}
+		r.members = list
+		r.changes++
 	}
-	return number
 }
+
+// toggled returns the members with node added or removed. The last member stays, and gets company instead.
+func (r *round) toggled(node int) []int {
+	switch {
+	case !slices.Contains(r.members, node):
+		return with(r.members, node)
+	case len(r.members) == 1:
+		return with(r.members, without(r.order, node)[0])
+	}
+	return without(r.members, node)
+}
+
+// ask reports whether one of the nodes has acknowledged the list in time.
+func (r *round) ask(nodes, list []int) bool {
+	if len(list) == 1 { // if lists count once applied, the last member must hear of the commit
+		<-r.struck
+	}
+	return r.AskAmong(r.g, nodes, r.setMembers(list), 2*commitTime).Status == http.StatusOK
+}
+
+// The faults.
+
+func (r *round) splitAnywhere() { r.Split(r.g, r.order[:2], r.order[2:]) }
+
+// cutOffLeader leaves the leader only one machine, which a move is likely to add or remove.
+func (r *round) cutOffLeader() {
+	companion := without(r.order, r.leader)[0]
+	r.Split(r.g, side(r.leader, companion), r.g.Except(r.leader, companion))
+}
+
+// cutOffFollower lets a node miss the changes, and perhaps learn of them from a snapshot.
+func (r *round) cutOffFollower() {
+	followers := without(r.order, r.leader)
+	r.Split(r.g, r.g.Except(followers[len(followers)-1]))
+}
+
+// flood gives the leader enough writes for a snapshot.
+func (r *round) flood() {
+	const writers = 12
+	r.Note(r.names(r.leader), "gets up to %d writes, enough for a snapshot", manyWrites)
+	var all sync.WaitGroup
+	for range writers {
+		all.Go(func() {
+			for range manyWrites / writers {
+				if !r.Send(r.g, r.leader, probe, commitTime).OK() {
+					return
+				}
+			}
+		})
+	}
+	all.Wait()
+}
+
+func (r *round) restartOne() { r.restart(r.order[0]) }
+
+func (r *round) restartLeader() { r.restart(r.leader) }
+
+func (r *round) restartAll() { r.restart(r.g.All()...) }

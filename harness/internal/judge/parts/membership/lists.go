@@ -71,20 +71,22 @@ func newQuorum(s *script.Script) {
 
 func membersRestart(s *script.Script) {
 	c := start(s, 5, 3)
-	restartTwo := func(hint string) {
+	splitAndRestart := func(hint string) {
 		c.settle()
 		c.Split(c.g, side(1, 2), side(3, 4, 5))
-		c.restart(1, 2)
-		c.Suspect(hint, func() { c.servesNot(electionTime, 1, 2) })
-		c.serves(3, 4, 5)
+		c.restart(c.g.All()...)
+		c.Suspect(hint, func() {
+			c.servesNot(electionTime, 1, 2) // a majority of the first list
+			c.serves(3, 4, 5)               // a majority of no list but the last
+		})
 		c.Heal(c.g)
 	}
 	c.change(side(1, 2, 3, 4))
 	c.change(side(1, 2, 3, 4, 5))
-	restartTwo("After a restart, a node does not know which entries are committed. It must use the last list in its log, and not MEMBERS.")
+	splitAndRestart("After a restart, a node does not know which entries are committed. It must use the last list in its log, and not an earlier one or MEMBERS.")
 	c.settle()
 	c.ForceSnapshot(c.g, "filler")
-	restartTwo("When the log is cut, the list must go into the snapshot, and a restart must read it from there.")
+	splitAndRestart("When the log is cut, the list must go into the snapshot, and a restart must read it from there.")
 }
 
 func listInSnapshot(s *script.Script) {

@@ -21,7 +21,7 @@ func Tests() []script.Test {
 		{Piece: 2, Name: "new-quorum", Run: newQuorum,
 			Asks: "A node is added, and another removed: is a quorum always a majority of the new list?"},
 		{Piece: 2, Name: "members-restart", Run: membersRestart, PowerFails: true,
-			Asks: "Three members have become five, and two restart: do they remember that they are a minority?"},
+			Asks: "Three members have become five, and all restart: do they remember that a quorum is three of five?"},
 		{Piece: 2, Name: "list-in-snapshot", Run: listInSnapshot,
 			Asks: "A node learns of a change only from a snapshot: can it lead the new members?"},
 		{Piece: 2, Name: "change-undone", Run: changeUndone,

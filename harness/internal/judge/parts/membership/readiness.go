@@ -1,7 +1,9 @@
 package membership
 
 import (
+	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/script"
@@ -15,13 +17,32 @@ import (
 // noticeTime is how long a leader gets to notice that a node is dead.
 const noticeTime = 2 * time.Second
 
-// tryToAdd asks for a machine to be added, and then loses a member. The other two must go on.
-func (c *cluster) tryToAdd(machine int, hint string) {
-	c.AskAmong(c.g, c.members, c.setMembers(with(c.members, machine)), 2*commitTime)
+// tryToAdd asks for a machine to be added, and then loses a member. The other two must go on. It reports whether
+// every attempt got 503.
+func (c *cluster) tryToAdd(machine int, hint string) (refused bool) {
+	refused = c.insist(with(c.members, machine))
 	_, followers := c.settle(c.members...)
 	c.Kill(c.g, followers[0])
 	c.Suspect(hint, func() { c.goesOn(without(c.members, followers[0])...) })
 	c.Revive(c.g, followers[0])
+	return refused
+}
+
+// insist asks the members for a change again and again, for a short while. It reports whether every attempt got 503.
+func (c *cluster) insist(list []int) (refused bool) {
+	const limit = 2 * commitTime
+	q := c.setMembers(list)
+	var last script.Answer
+	refused = true
+	c.Within(limit, func() bool {
+		return slices.ContainsFunc(c.members, func(node int) bool {
+			last = c.Send(c.g, node, q, limit)
+			refused = refused && last.Status == http.StatusServiceUnavailable
+			return last.IsDefinite()
+		})
+	})
+	c.Tell(script.Line{From: q.Sender, To: c.names(c.members...), Text: fmt.Sprintf("%s ⇒ %s", q.Text, last)})
+	return refused
 }
 
 // goesOn is serves after a change that should not have been made.
@@ -45,11 +66,12 @@ func noShow(s *script.Script) {
 	c.tryToAdd(5, "This machine had caught up once, but has been dead for a while. It must have answered lately.")
 }
 
-// slowNewcomer lets heartbeats through to a new machine, but no entries.
+// slowNewcomer lets heartbeats through to a new machine, but no entries. Then it lets the machine catch up.
 func slowNewcomer(s *script.Script) {
 	c := start(s, 4, 3, 4)
 	c.write("tom", "100", c.members...)
-	if tap := c.g.Tap(); tap != nil {
+	tap := c.g.Tap()
+	if tap != nil {
 		tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
 			return wiretap.Fate{Lose: m.To == 4 && (len(m.Entries) > 0 || m.Kind == raftwatch.InstallSnapshot)}
 		})
@@ -60,7 +82,21 @@ func slowNewcomer(s *script.Script) {
 	}
 	c.Revive(c.g, 4)
 	c.settle(c.members...)
-	c.tryToAdd(4, "A machine that answers heartbeats may still lack the log. Add it only when it has the entries that are committed.")
+	if !c.tryToAdd(4, "A machine that answers heartbeats may still lack the log. Add it only when it has the entries that are committed.") {
+		return // the store has put the change off, so it may still make it
+	}
+
+	if tap != nil {
+		tap.SetPolicy(nil)
+	}
+	c.Heal(c.g)
+	c.Sleep(commitTime)
+	c.Note("n4", "has had time to catch up, and nobody asks for it again")
+	leader, followers := c.settle(c.members...)
+	c.Split(c.g, side(leader, followers[0]))
+	c.Suspect("503 means that nothing changes. Don't keep the request for later: the operator may have given up on it.", func() {
+		c.serves(leader, followers[0])
+	})
 }
 
 func wrongNode(s *script.Script) {
@@ -75,5 +111,10 @@ func wrongNode(s *script.Script) {
 	c.Suspect("The new list has no majority that is running. Count the nodes on it that have answered lately, before you append it.", func() {
 		c.goesOn(leader, followers[0])
 	})
-	c.change(side(leader, followers[0]))
+
+	c.Sleep(noticeTime)
+	c.Note("clients", "have written nothing for %v", noticeTime)
+	c.Suspect("On an idle store, only the replies to heartbeats show who is running. They must count, too.", func() {
+		c.changeWhileIdle(side(leader, followers[0]), leader, followers[0])
+	})
 }

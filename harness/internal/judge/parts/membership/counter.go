@@ -1,0 +1,72 @@
+package membership
+
+import (
+	"fmt"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/internal/judge/parts/script"
+)
+
+// counter is a key that several clients increment with compare-and-set, so no two may write the same number.
+type counter struct {
+	mu      sync.Mutex
+	writers map[int]int // for each number that was acknowledged, the node that did so
+	highest int
+}
+
+// startCounting starts clients that count until stop is called. Each stays with a node for as long as it answers.
+func (c *cluster) startCounting() (ctr *counter, stop func()) {
+	const clients = 3
+	ctr = &counter{writers: map[int]int{}}
+	var stopped atomic.Bool
+	var counting sync.WaitGroup
+	for i := range clients {
+		counting.Go(func() {
+			for node := i + 1; !stopped.Load() && !c.Over(); c.Sleep(20 * time.Millisecond) {
+				if !c.increment(ctr, node) {
+					node = node%c.g.Nodes + 1
+				}
+			}
+		})
+	}
+	return ctr, func() {
+		stopped.Store(true)
+		counting.Wait()
+	}
+}
+
+// increment reports whether the node has answered.
+func (c *cluster) increment(ctr *counter, node int) bool {
+	ctr.mu.Lock()
+	least := ctr.highest
+	ctr.mu.Unlock()
+	read := c.Send(c.g, node, script.Get("count"), commitTime)
+	if !read.IsDefinite() {
+		return false
+	}
+	next := c.checkRead(read, least, node) + 1
+	written := c.Send(c.g, node, script.Put("count", fmt.Sprint(next)).If(read.Version), commitTime)
+	if !written.OK() {
+		return written.IsDefinite()
+	}
+
+	ctr.mu.Lock()
+	defer ctr.mu.Unlock()
+	if earlier, taken := ctr.writers[next]; taken {
+		c.Fail("Two clients have counted to %d, one at %s and one at %s. A compare-and-set must succeed only once.", next, c.names(earlier), c.names(node))
+	}
+	ctr.writers[next], ctr.highest = node, max(ctr.highest, next)
+	return true
+}
+
+// checkRead returns the number that some nodes have answered. It fails if that is less than least.
+func (c *cluster) checkRead(read script.Answer, least int, nodes ...int) int {
+	number, _ := strconv.Atoi(read.Body) // 0 if there is no such key
+	if number < least && read.IsDefinite() {
+		c.Fail("%s answered “get count” with %s, but %d had been acknowledged before that was asked.", c.names(nodes...), read, least)
+	}
+	return number
+}

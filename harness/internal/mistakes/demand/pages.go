@@ -1,0 +1,134 @@
+// Package demand answers: what do the pages demand of a reader's store, and what shows that the judge tests it?
+//
+// It cuts the pages into passages and reads the list of their evidence, [ListFile]. A test of package judge
+// compares the two.
+package demand
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Passage is a sentence, a row of a table, or a numbered piece of a page.
+type Passage struct {
+	Place string // the page and, unless this is a piece, a colon and the heading of the section
+	Text  string // without links and bold type; for a piece, its heading
+
+	Piece       int    // its number, or 0 if this is not a piece
+	Body        string // the text of a piece
+	Confessions string // what the page says that the judge doesn't test here
+}
+
+// section is a heading and the text up to the next.
+type section struct{ heading, body string }
+
+// untestedHeading is the heading of a section that confesses for its whole page.
+const untestedHeading = "What the judge doesn't test"
+
+var (
+	unread      = regexp.MustCompile("(?ms)^```.*?^```$|<!--.*?-->|^<a id=.*?$")
+	link        = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
+	heading     = regexp.MustCompile(`(?m)^##+ (.*)$`)
+	sentenceEnd = regexp.MustCompile("([.?!]\\)?) ([A-Z0-9`(])")
+)
+
+// readSections returns the sections of a page below docs, without code, comments, links and bold type.
+func readSections(root, page string) (all []section, err error) {
+	data, err := os.ReadFile(filepath.Join(root, "docs", page))
+	if err != nil {
+		return nil, err
+	}
+	text := unread.ReplaceAllString(string(data), "")
+	text = strings.ReplaceAll(link.ReplaceAllString(text, "$1"), "**", "")
+	bodies := heading.Split(text, -1)[1:]
+	for i, match := range heading.FindAllStringSubmatch(text, -1) {
+		all = append(all, section{match[1], bodies[i]})
+	}
+	return all, nil
+}
+
+// Pieces returns the numbered pieces of a page below docs. root is the root of the repository.
+func Pieces(root, page string) (all []Passage, err error) {
+	sections, err := readSections(root, page)
+	for _, s := range sections {
+		before, _, _ := strings.Cut(s.heading, ". ")
+		if number, err := strconv.Atoi(before); err == nil {
+			all = append(all, Passage{Place: page, Text: s.heading, Piece: number, Body: s.body, Confessions: confessions(s.body)})
+		}
+	}
+	return all, err
+}
+
+// Sentences returns the sentences and rows of a page, from the heading from up to the heading until.
+func Sentences(root, page, from, until string) (all []Passage, err error) {
+	sections, err := readSections(root, page)
+	if err != nil {
+		return nil, err
+	}
+	find := func(heading string) int {
+		return slices.IndexFunc(sections, func(s section) bool { return s.heading == heading })
+	}
+	first, end := find(from), find(until)
+	if first < 0 || end < first {
+		return nil, fmt.Errorf("docs/%s must have the heading %q, and later %q", page, from, until)
+	}
+	var shared string
+	if i := find(untestedHeading); i >= 0 {
+		shared = oneLine(sections[i].body)
+	}
+	for _, s := range sections[first:end] {
+		if s.heading == untestedHeading {
+			continue
+		}
+		confessed := confessions(s.body) + "\n" + shared
+		for _, block := range blocks(s.body) {
+			for _, text := range split(block) {
+				all = append(all, Passage{Place: page + ": " + s.heading, Text: text, Confessions: confessed})
+			}
+		}
+	}
+	return all, nil
+}
+
+// blocks returns the paragraphs, lists and tables of a text.
+func blocks(text string) (all []string) {
+	for block := range strings.SplitSeq(text, "\n\n") {
+		if block = strings.TrimSpace(block); block != "" {
+			all = append(all, block)
+		}
+	}
+	return all
+}
+
+// split returns the rows of a table, without its head, or the sentences of any other block.
+func split(block string) (all []string) {
+	if strings.HasPrefix(block, "|") {
+		return strings.Split(block, "\n")[2:]
+	}
+	for item := range strings.SplitSeq(strings.TrimPrefix(block, "- "), "\n- ") {
+		all = append(all, strings.Split(sentenceEnd.ReplaceAllString(oneLine(item), "$1\n$2"), "\n")...)
+	}
+	return all
+}
+
+// confessions returns the blocks that say "doesn't test", and any list or table that such a block announces.
+func confessions(text string) string {
+	var all []string
+	announced := false
+	for _, block := range blocks(text) {
+		block = oneLine(block)
+		confesses := strings.Contains(block, "doesn't test")
+		if confesses || announced {
+			all = append(all, block)
+		}
+		announced = confesses && strings.HasSuffix(block, ":")
+	}
+	return strings.Join(all, "\n")
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
