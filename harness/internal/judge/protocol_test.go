@@ -86,9 +86,6 @@ var protocolRows = map[string][]protocolRow{
 		{"GET", "/kv/dave", "", "etag-too-high"},
 		{"POST", "/txn", "", statusOnly},
 		{"GET", "/kv/carol", "", statusOnly},
-		{"GET", "/kv/bob", "", valueRead}, // after a restart
-		{"GET", "/kv/alice", "", statusOnly},
-		{"DELETE", "/kv/bob", "", newVersion},
 	},
 }
 

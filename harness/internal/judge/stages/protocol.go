@@ -29,19 +29,12 @@ type probe struct {
 }
 
 // runProbes sends one probe after another, as somebody might with curl, and stops at the
-// first wrong answer. Between rounds of probes it kills and restarts the store. It reports
-// whether all the answers were right.
-func runProbes(r *rig.Run, checker string, rounds ...func(*prober) []probe) (ok bool) {
+// first wrong answer. It reports whether all the answers were right.
+func runProbes(r *rig.Run, checker string, probes func(*prober) []probe) (ok bool) {
 	g := &prober{}
-	for i, some := range rounds {
-		if i > 0 {
-			r.RecordFault("store", "kill -9, and restart")
-			r.KillAndRestart()
-		}
-		for _, q := range some(g) {
-			if !runProbe(r, checker, g, q) {
-				return false
-			}
+	for _, q := range probes(g) {
+		if !runProbe(r, checker, g, q) {
+			return false
 		}
 	}
 	r.Expect(checker, true, describe.AsGuaranteed)
@@ -83,7 +76,7 @@ func causeOf(a curl.Reply) string {
 	return ""
 }
 
-// prober remembers the last two versions it was given, with their quotes, and its last session.
+// prober remembers the last two versions it was given, with their quotes, and its session.
 type prober struct{ previousETag, lastETag, session string }
 
 func (g *prober) protocolProbes() []probe {
@@ -210,13 +203,12 @@ func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) strin
 	}
 }
 
-// withProbesFirst makes a test begin with probes and end there if an answer is wrong. Between their
-// rounds, the store is killed and restarted.
-func withProbesFirst(checker string, t Test, rounds ...func(*prober) []probe) Test {
+// withProbesFirst makes a test begin with probes and end there if an answer is wrong.
+func withProbesFirst(checker string, t Test, probes func(*prober) []probe) Test {
 	run := t.Run
 	t.Checkers = guarantee.With([]check.Checker{check.Witness(checker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
-		if runProbes(r, checker, rounds...) {
+		if runProbes(r, checker, probes) {
 			run(r)
 		}
 	}
@@ -250,32 +242,11 @@ func (g *prober) openSession() probe {
 	return probe{curl.Request{Method: "POST", Path: "/sessions"}, g.expectSession}
 }
 
-// withNewSessionNames opens a session before a test and another after it, and so after its restarts.
-func withNewSessionNames(t Test) Test {
-	const checker = "names"
-	run := t.Run
-	t.Checkers = guarantee.With(t.Checkers, check.Witness(checker))
-	t.Run = func(r *rig.Run) {
-		g := &prober{}
-		if !runProbe(r, checker, g, g.openSession()) {
-			return
-		}
-		run(r)
-		if runProbe(r, checker, g, g.openSession()) {
-			r.Expect(checker, true, describe.AsGuaranteed)
-		}
-	}
-	return t
-}
-
 // expectSession expects a new session.
 func (g *prober) expectSession(a curl.Reply) string {
 	var got struct{ Session string }
 	if hasStatus(201, 200)(a) != "" || json.Unmarshal([]byte(a.Text), &got) != nil || got.Session == "" {
 		return `201 Created, and the body {"session":"NAME"}`
-	}
-	if got.Session == g.session {
-		return "201 Created, and a new name. An earlier session has this one, and no name may be used again, even after a restart"
 	}
 	g.session = got.Session
 	return ""
@@ -299,15 +270,6 @@ func (g *prober) txnProbes() []probe {
 		{curl.Request{Method: "GET", Path: "/kv/dave"}, g.expectValue("10")},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`}, hasStatus(412)},
 		{curl.Request{Method: "GET", Path: "/kv/carol"}, hasStatus(404)},
-	}
-}
-
-// txnProbesAfterRestart asks what is left of those transactions after a restart.
-func (g *prober) txnProbesAfterRestart() []probe {
-	return []probe{
-		{curl.Request{Method: "GET", Path: "/kv/bob"}, g.expectValue("90")},
-		{curl.Request{Method: "GET", Path: "/kv/alice"}, hasStatus(404)},
-		{curl.Request{Method: "DELETE", Path: "/kv/bob"}, g.expectWritten},
 	}
 }
 

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -137,8 +138,8 @@ func (r *round) growToAll() { r.toggle(without(r.order, r.members...)...) }
 func (r *round) overlap() {
 	var operators sync.WaitGroup
 	for i, asked := range [][]int{side(r.leader), r.order} {
-		list := r.toggled(r.order[i])
-		operators.Go(func() { r.ask(asked, list) })
+		q := r.request(r.toggled(r.order[i]))
+		operators.Go(func() { r.AskAmong(r.g, asked, q, 2*commitTime) })
 	}
 	operators.Wait()
 }
@@ -147,7 +148,7 @@ func (r *round) overlap() {
 func (r *round) toggle(nodes ...int) {
 	for _, node := range nodes {
 		list := r.toggled(node)
-		if !r.ask(r.g.All(), list) {
+		if r.AskAmong(r.g, r.g.All(), r.request(list), 2*commitTime).Status != http.StatusOK {
 			return
 		}
 		r.members = list
@@ -166,12 +167,13 @@ func (r *round) toggled(node int) []int {
 	return without(r.members, node)
 }
 
-// ask reports whether one of the nodes has acknowledged the list in time.
-func (r *round) ask(nodes, list []int) bool {
-	if len(list) == 1 { // if lists count once applied, the last member must hear of the commit
+// request returns the request for a list. For a list of one, it first waits for the fault: in a store whose lists
+// count once they are applied, the last member must hear of the commit.
+func (r *round) request(list []int) script.Request {
+	if len(list) == 1 {
 		<-r.struck
 	}
-	return r.AskAmong(r.g, nodes, r.setMembers(list), 2*commitTime).Status == http.StatusOK
+	return r.setMembers(list)
 }
 
 // The faults.
@@ -195,10 +197,10 @@ func (r *round) flood() {
 	const writers = 12
 	r.Note(r.names(r.leader), "gets up to %d writes, enough for a snapshot", manyWrites)
 	var all sync.WaitGroup
-	for range writers {
+	for writer := range writers {
 		all.Go(func() {
-			for range manyWrites / writers {
-				if !r.Send(r.g, r.leader, probe, commitTime).OK() {
+			for i := range manyWrites / writers {
+				if !r.Send(r.g, r.leader, script.Put(fmt.Sprint("flood-", writer), fmt.Sprint(i)), commitTime).OK() {
 					return
 				}
 			}
