@@ -34,6 +34,7 @@ var (
 	unread      = regexp.MustCompile("(?ms)^```.*?^```$|<!--.*?-->|^<a id=.*?$")
 	link        = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
 	heading     = regexp.MustCompile(`(?m)^##+ (.*)$`)
+	confession  = regexp.MustCompile(`doesn't test|No test can`)
 	sentenceEnd = regexp.MustCompile("([.?!]\\)?) ([A-Z0-9`(])")
 )
 
@@ -116,13 +117,13 @@ func split(block string) (all []string) {
 	return all
 }
 
-// confessions returns the blocks that say "doesn't test", and any list or table that such a block announces.
+// confessions returns the blocks that say what is not tested, and any list or table that such a block announces.
 func confessions(text string) string {
 	var all []string
 	announced := false
 	for _, block := range blocks(text) {
 		block = oneLine(block)
-		confesses := strings.Contains(block, "doesn't test")
+		confesses := confession.MatchString(block)
 		if confesses || announced {
 			all = append(all, block)
 		}
