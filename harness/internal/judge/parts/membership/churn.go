@@ -17,10 +17,12 @@ import (
 // round is one move and one fault.
 type round struct {
 	*cluster
-	order   []int         // all machines, shuffled: the move and the fault take their nodes from it
-	leader  int           // the node that answered last before the round
-	struck  chan struct{} // closed once the fault has struck
-	changes int           // how many changes were acknowledged
+	order  []int         // all machines, shuffled: the move and the fault take their nodes from it
+	leader int           // the node that answered last before the round
+	struck chan struct{} // closed once the fault has struck
+
+	isInDoubt bool  // the list may differ from members, by one node
+	left      []int // the nodes that the move has failed to add or remove
 }
 
 // moves holds what the operator does. No list is more than one node away from c.members.
@@ -29,47 +31,33 @@ var moves = []func(*round){
 	(*round).shrinkToOne, (*round).growToAll, (*round).growToAll, (*round).overlap,
 }
 
-// faults holds what happens to the cluster meanwhile. A split lasts into the next rounds.
+// faults holds what happens to the cluster meanwhile. A split lasts until it gets in the operator's way.
 var faults = []func(*round){
 	(*round).splitAnywhere, (*round).splitAnywhere, (*round).cutOffLeader, (*round).cutOffFollower, (*round).flood, (*round).flood,
 	(*round).restartOne, (*round).restartLeader, (*round).restartAll,
 }
 
 func churn(s *script.Script) {
-	const rounds, roundsPerAudit, leastChanges, leastIncrements = 12, 3, 3, 20
+	const roundsPerAudit, leastIncrements = 4, 20
 	c := start(s, 5, 3)
 	ctr, stopCounting := c.startCounting()
 	defer stopCounting()
 
-	changes := 0
-	drawnMoves, drawnFaults := c.deal(moves, rounds), c.deal(faults, rounds)
-	for i := 0; i < rounds && !s.Over(); i++ {
-		made := c.play(drawnMoves[i], drawnFaults[i])
-		changes += made
-		if i%roundsPerAudit == roundsPerAudit-1 {
+	faultOrder := c.Rand.Perm(len(faults))
+	for i, move := range c.Rand.Perm(len(moves)) {
+		c.play(moves[move], faults[faultOrder[i%len(faults)]])
+		if (i+1)%roundsPerAudit == 0 {
 			c.audit()
-		} else if made == 0 {
-			c.Heal(c.g)
 		}
 	}
-	stopCounting()
-
 	c.Heal(c.g)
 	c.serves(c.members...)
-	c.checkRead(c.AskAmong(c.g, c.members, script.Get("count"), c.Limit()), ctr.highest, c.members...)
-	if changes < leastChanges || len(ctr.writers) < leastIncrements {
-		c.Abandon("%d changes and %d increments get through, and not %d and %d", leastChanges, leastIncrements, changes, len(ctr.writers))
-	}
-}
+	stopCounting()
 
-// deal returns at least n cards of a deck. None comes again before all have come.
-func (c *cluster) deal(deck []func(*round), n int) (cards []func(*round)) {
-	for len(cards) < n {
-		for _, i := range c.Rand.Perm(len(deck)) {
-			cards = append(cards, deck[i])
-		}
+	c.checkRead(c.AskAmong(c.g, c.members, script.Get("count"), c.Limit()), ctr.highest, c.members...)
+	if len(ctr.writers) < leastIncrements {
+		c.Abandon("%d increments get through, and not %d", leastIncrements, len(ctr.writers))
 	}
-	return cards
 }
 
 // shuffled returns nodes in an order that the seed draws.
@@ -79,8 +67,8 @@ func (c *cluster) shuffled(nodes []int) []int {
 	return nodes
 }
 
-// play plays a round, and returns how many changes were acknowledged.
-func (c *cluster) play(move, fault func(*round)) int {
+// play plays a round. After it, c.members is the list that holds.
+func (c *cluster) play(move, fault func(*round)) {
 	const changeTime = 30 * time.Millisecond // about what a change takes if nothing is in its way
 	r := &round{cluster: c, order: c.shuffled(c.g.All()), leader: c.g.Leader(), struck: make(chan struct{})}
 	moveIsFirst, delay := c.Rand.IntN(2) == 0, time.Duration(c.Rand.Int64N(int64(changeTime)))
@@ -94,7 +82,19 @@ func (c *cluster) play(move, fault func(*round)) int {
 	})
 	r.strike(fault, delay)
 	operator.Wait()
-	return r.changes
+	if r.isInDoubt {
+		r.finish()
+	}
+	c.Sleep(newsTime)
+}
+
+// finish heals the network, goes back to the last list that was acknowledged, and does what the move has left.
+func (r *round) finish() {
+	r.Heal(r.g)
+	r.change(r.members)
+	for _, node := range r.left {
+		r.change(r.toggled(node))
+	}
 }
 
 func (r *round) strike(fault func(*round), delay time.Duration) {
@@ -103,11 +103,9 @@ func (r *round) strike(fault func(*round), delay time.Duration) {
 	fault(r)
 }
 
-// audit heals the network and goes back to c.members, so that the list is certain. Then it splits off a bare
-// majority of the members, which must serve, while all the other machines must not.
+// audit splits off a bare majority of the members, which must serve, while all the other machines must not.
 func (c *cluster) audit() {
 	c.Heal(c.g)
-	c.change(c.members)
 	c.settle()
 	drawn := slices.DeleteFunc(c.shuffled(c.g.All()), func(node int) bool { return !slices.Contains(c.members, node) })
 	majority := drawn[:len(drawn)/2+1]
@@ -115,6 +113,7 @@ func (c *cluster) audit() {
 	c.Split(c.g, majority, others)
 	c.serves(majority...)
 	c.servesNot(commitTime/4, others...)
+	c.Heal(c.g)
 }
 
 // The moves.
@@ -142,17 +141,20 @@ func (r *round) overlap() {
 		operators.Go(func() { r.AskAmong(r.g, asked, q, 2*commitTime) })
 	}
 	operators.Wait()
+	r.isInDoubt = true
 }
 
-// toggle adds or removes one node after another, until a change is not acknowledged.
+// toggle adds or removes one node after another. If a change is not acknowledged, it goes on to the next all the
+// same, which may meet another leader. After two such changes it gives up.
 func (r *round) toggle(nodes ...int) {
+	const mostFailures = 2
 	for _, node := range nodes {
 		list := r.toggled(node)
-		if r.AskAmong(r.g, r.g.All(), r.request(list), 2*commitTime).Status != http.StatusOK {
-			return
+		if len(r.left) < mostFailures && r.AskAmong(r.g, r.g.All(), r.request(list), 2*commitTime).Status == http.StatusOK {
+			r.members = list
+		} else {
+			r.left, r.isInDoubt = append(r.left, node), true
 		}
-		r.members = list
-		r.changes++
 	}
 }
 
