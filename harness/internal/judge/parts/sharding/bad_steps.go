@@ -8,16 +8,15 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-func badSteps(s *script.Script) {
-	groups := s.Start(groupSpec("a", 1), groupSpec("b", 1), script.Spec{Name: "no group", Nodes: 1})
-	m := newModel(s, groups[:2])
+func badSteps(m *model) {
+	ungrouped := m.startBesideUngrouped(1)
 	a, b := m.groups[0], m.groups[1]
-	s.Suspect("A store without GROUP must keep all its keys. It may be the shard map.", func() {
-		s.Omit(s.Expect(groups[2], step{freeze, "t", 1}.request(nil), http.StatusBadRequest).Line)
+	m.Suspect("A store without GROUP must keep all its keys. It may be the shard map.", func() {
+		m.Omit(m.Expect(ungrouped, step{freeze, "t", 1}.request(nil), http.StatusBadRequest).Line)
 	})
 	m.put("tom")
 	m.put("uma")
-	s.ExpectRefusals(a, "mover", "Step",
+	m.ExpectRefusals(a, "mover", "Step",
 		`{"Do":"melt","Shard":"t","Move":1}`, `{"Shard":"t","Move":1}`, `{"Do":["freeze"],"Shard":"t","Move":1}`,
 		`{"Do":"freeze","Shard":"tom","Move":1}`, `{"Do":"freeze","Shard":"","Move":1}`, `{"Do":"freeze","Shard":7,"Move":1}`, `{"Do":"freeze","Move":1}`,
 		`{"Do":"freeze","Shard":"t"}`, `{"Do":"freeze","Shard":"t","Move":0}`, `{"Do":"freeze","Shard":"t","Move":-1}`,
@@ -27,7 +26,7 @@ func badSteps(s *script.Script) {
 
 	m.freeze("t")
 	m.freeze("u")
-	s.ExpectRefusals(b, "mover", "Step",
+	m.ExpectRefusals(b, "mover", "Step",
 		`{"Do":"install","Shard":"t","Move":1}`, `{"Do":"install","Shard":"t","Move":1,"Value":42}`,
 		`{"Do":"install","Shard":"t","Move":1,"Value":"nonsense"}`, `{"Do":"install","Shard":"t","Move":1,"Value":{}}`,
 		`{"Do":"install","Shard":"t","Move":1,"Value":"e30="}`, // {} in base64

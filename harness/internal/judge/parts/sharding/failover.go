@@ -2,15 +2,14 @@ package sharding
 
 import (
 	"slices"
-	"sync"
 
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
 // shardsFailover keeps one of b's nodes down while shards come and go, and until the others have cut their
 // logs. Then it makes that node the leader.
-func shardsFailover(s *script.Script) {
-	m := startGroups(s, 1, 3)
+func shardsFailover(m *model) {
+	m.start(1, 3)
 	a, b := m.groups[0], m.groups[1]
 	m.put("uma")
 	m.put("ulf")
@@ -45,7 +44,6 @@ func shardsFailover(s *script.Script) {
 		m.check("uma", "ulf")
 	})
 	m.readFirst(b, a)
-	m.retryJustBeforeInstall(a, b)
 }
 
 // readFirst takes shard t from a group of three and restarts it. A read is the first request that its new leader
@@ -78,22 +76,4 @@ func (m *model) makeLeader(g *script.Group, node int, filler string) {
 	} else {
 		m.Note(g.NameOf(node), "leads")
 	}
-}
-
-// retryJustBeforeInstall sends a retry to a group of three that does not know its session, and the install that
-// brings that session while the retry waits for a quorum.
-func (m *model) retryJustBeforeInstall(from, to *script.Group) {
-	m.NewStory()
-	w := m.openSession(from).next(putOf("yan", m.newValue()))
-	m.send(from, w)
-	m.freeze("y")
-	s, leader := m.Script, m.AwaitLeader(to)
-	to.DelayReplies(commitDelay)
-	var retry sync.WaitGroup
-	retry.Go(func() { s.AskNode(to, leader, w.request, s.Limit()) })
-	m.Sleep(commitDelay / 4)
-	m.install("y", to)
-	retry.Wait()
-	to.DelayReplies(0)
-	m.Suspect("The parcel brought the session while the retry was under way. Opening a session must leave a known one alone.", func() { m.send(to, w) })
 }

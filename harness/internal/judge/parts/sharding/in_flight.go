@@ -14,9 +14,8 @@ const commitDelay = 90 * time.Millisecond
 
 // inFlight delays the followers' replies, so that a freeze is in the leader's log for a while before it is
 // applied. Some writes arrive just before it, and others just after.
-func inFlight(s *script.Script) {
-	m := startGroups(s, 3, 1)
-	m.ignoresCounter = true
+func inFlight(m *model) {
+	m.start(3, 1)
 	for _, name := range []string{"t", "u", "v", "w", "x", "y"} {
 		m.NewStory()
 		if m.writeAroundFreeze(name) {
@@ -30,7 +29,7 @@ func inFlight(s *script.Script) {
 // freeze, and another after it.
 func (m *model) writeAroundFreeze(name string) bool {
 	const each, gap = 3, 8 * time.Millisecond
-	a, b := m.groups[0], m.groups[1]
+	a, b, sh := m.groups[0], m.groups[1], m.shardOf(name)
 	leader := m.AwaitLeader(a)
 	a.DelayReplies(commitDelay)
 	m.Note(a.Name, "its followers' replies take %v, so several entries wait for a quorum", commitDelay)
@@ -60,6 +59,7 @@ func (m *model) writeAroundFreeze(name string) bool {
 	for i, answer := range answers {
 		switch {
 		case !answer.IsDefinite() || !frozen.IsDefinite(): // there was an election
+			sh.unchecked = true
 			return false
 		case answer.OK():
 			m.noteWritten(a, writes[i].effect, answer.Version)
@@ -74,8 +74,7 @@ func (m *model) writeAroundFreeze(name string) bool {
 		m.Fail("a answered “%s” with %s. The answer must be 200.", first, frozen)
 	}
 
-	sh := m.shardOf(name)
-	sh.moves, sh.owner = []*move{{from: a, parcel: frozen.Value}}, nil
+	sh.moves, sh.owner, sh.last[a] = []*move{{from: a, parcel: frozen.Value}}, nil, first
 	m.install(name, b)
 	m.Suspect("Only the log decides whether a write comes before the freeze or after it. Check the shard when a write is applied, and pack it when the freeze is applied. On arrival, other entries may still be waiting.", func() {
 		for _, w := range writes {

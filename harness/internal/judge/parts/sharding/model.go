@@ -18,14 +18,17 @@ const wrongGroup = http.StatusMisdirectedRequest
 // request, compares the answer, and notes what has changed.
 type model struct {
 	*script.Script
+	piece  int             // nothing may be demanded that a later piece teaches
 	groups []*script.Group // the first is a, where every shard begins
-	shards map[string]*shard
+	mover  *moverModel     // nil if the judge is the mover
 
-	lastValue int
-	sessions  int // how many have been opened
+	shards       map[string]*shard
+	sessions     []*session
+	transactions []*transaction
+	lastValue    int
 
-	// ignoresCounter is set for the pieces before the version counter travels. A key's version may then go back.
-	ignoresCounter bool
+	taken   map[string]bool // the names that unusedShard and unusedID have handed out
+	earlier []script.Line   // the lines that NewStory has set aside
 }
 
 // shard is what the model knows about one shard.
@@ -36,6 +39,8 @@ type shard struct {
 	items   map[string]script.Item
 	highest map[string]int         // the highest version that each key has had, even if it was deleted since
 	last    map[*script.Group]step // the last step that each group has taken
+
+	unchecked bool // the model does not know its keys, or who serves it
 }
 
 // move is a move that has begun.
@@ -49,29 +54,84 @@ func groupSpec(name string, nodes int) script.Spec {
 	return script.Spec{Name: name, Nodes: nodes, Env: []string{"GROUP=" + name}}
 }
 
-// startGroups starts the groups a, b and so on, with the given numbers of nodes.
-func startGroups(s *script.Script, sizes ...int) *model {
-	var specs []script.Spec
-	for i, nodes := range sizes {
-		specs = append(specs, groupSpec(string(rune('a'+i)), nodes))
-	}
-	return newModel(s, s.Start(specs...))
+func newModel(s *script.Script, piece int) *model {
+	return &model{Script: s, piece: piece, shards: map[string]*shard{}, lastValue: 90, taken: map[string]bool{}}
 }
 
-func newModel(s *script.Script, groups []*script.Group) *model {
-	return &model{Script: s, groups: groups, shards: map[string]*shard{}, lastValue: 90}
+// anySize stands for a group's number of nodes if the story does not need a certain one.
+const anySize = 0
+
+// start starts the groups a, b and so on, with the given numbers of nodes.
+func (m *model) start(sizes ...int) {
+	hasThree := m.Rand.IntN(3 * len(sizes)) // in most tests none, because a group of three is slow
+	var specs []script.Spec
+	for i, nodes := range sizes {
+		if nodes == anySize && i == hasThree {
+			nodes = 3
+		}
+		specs = append(specs, groupSpec(string(rune('a'+i)), max(nodes, 1)))
+	}
+	m.groups = m.Start(specs...)
+}
+
+// startBesideUngrouped starts a and b, and a store without GROUP, which it returns.
+func (m *model) startBesideUngrouped(nodesOfB int) *script.Group {
+	all := m.Start(groupSpec("a", 1), groupSpec("b", nodesOfB), script.Spec{Name: "no group", Nodes: 1})
+	m.groups = all[:2]
+	return all[2]
+}
+
+// NewStory sets the lines so far aside. The ending needs them again.
+func (m *model) NewStory() {
+	m.earlier = append(m.earlier, m.Story()...)
+	m.Script.NewStory()
+}
+
+func firstCharacter(key string) string {
+	_, size := utf8.DecodeRuneInString(key)
+	return key[:size]
 }
 
 // shardOf returns the shard that holds a key or a prefix.
 func (m *model) shardOf(key string) *shard {
-	_, size := utf8.DecodeRuneInString(key)
-	name := key[:size]
+	name := firstCharacter(key)
 	if m.shards[name] == nil {
 		m.shards[name] = &shard{
 			name: name, owner: m.groups[0], items: map[string]script.Item{}, highest: map[string]int{}, last: map[*script.Group]step{},
 		}
 	}
 	return m.shards[name]
+}
+
+// checkedShards returns the shards that the model knows all about, by name.
+func (m *model) checkedShards() (all []*shard) {
+	for _, name := range slices.Sorted(maps.Keys(m.shards)) {
+		if !m.shards[name].unchecked {
+			all = append(all, m.shards[name])
+		}
+	}
+	return all
+}
+
+// keys returns every key that the shard has ever had, in order. For a shard without any, it makes one up.
+func (sh *shard) keys() []string {
+	if len(sh.highest) == 0 {
+		return []string{sh.name + "1"}
+	}
+	return slices.Sorted(maps.Keys(sh.highest))
+}
+
+// size returns the number of bytes in the shard's keys and values.
+func (sh *shard) size() (bytes int) {
+	for key, item := range sh.items {
+		bytes += len(key) + len(item.Value)
+	}
+	return bytes
+}
+
+// otherThan draws a group that is none of these.
+func (m *model) otherThan(some ...*script.Group) *script.Group {
+	return pick(m.Rand, slices.DeleteFunc(slices.Clone(m.groups), func(g *script.Group) bool { return slices.Contains(some, g) }))
 }
 
 // newValue returns a value that no key has had.
@@ -88,87 +148,6 @@ func (sh *shard) whereabouts() string {
 	return fmt.Sprintf("shard %s is at %s", sh.name, sh.owner.Name)
 }
 
-// elsewhere returns the first shard of these keys that g does not serve, or nil.
-func (m *model) elsewhere(g *script.Group, keys ...string) *shard {
-	for _, key := range keys {
-		if sh := m.shardOf(key); sh.owner != g {
-			return sh
-		}
-	}
-	return nil
-}
-
-// judgeRefusal reports whether g had to refuse a request for these keys, and fails if it has not. It also
-// fails if g has refused keys that it serves.
-func (m *model) judgeRefusal(g *script.Group, q script.Request, a script.Answer, keys ...string) bool {
-	away := m.elsewhere(g, keys...)
-	switch {
-	case away != nil && a.Status != wrongGroup:
-		m.Fail("%s answered “%s” with %s, but %s. A group must answer 421 for a key that it does not serve.", g.Name, q.Text, a, away.whereabouts())
-	case away == nil && a.Status == wrongGroup:
-		m.Fail("%s answered “%s” with 421, but %s. A group must serve its own keys.", g.Name, q.Text, m.shardOf(keys[0]).whereabouts())
-	}
-	return away != nil
-}
-
-// get reads a key at g.
-func (m *model) get(g *script.Group, key string) {
-	q := script.Get(key)
-	a := m.Ask(g, q)
-	want, exists := m.shardOf(key).items[key]
-	switch {
-	case m.judgeRefusal(g, q, a, key):
-	case !exists && a.Status != http.StatusNotFound:
-		m.Fail("%s answered “%s” with %s, but there is no such key.", g.Name, q.Text, a)
-	case exists && (!a.OK() || a.Body != string(want.Value) || a.Version != want.Version):
-		m.Fail("%s answered “%s” with %s, but its last acknowledged write is %s, version %d.", g.Name, q.Text, a, script.Shown(string(want.Value)), want.Version)
-	}
-	m.Omit(a.Line)
-}
-
-// list asks g for all keys of a shard.
-func (m *model) list(g *script.Group, name string) {
-	q := script.List(name)
-	a := m.Ask(g, q)
-	var want []script.Item
-	items := m.shardOf(name).items
-	for _, key := range slices.Sorted(maps.Keys(items)) {
-		want = append(want, items[key])
-	}
-	same := func(x, y script.Item) bool {
-		return x.Key == y.Key && x.Version == y.Version && slices.Equal(x.Value, y.Value)
-	}
-	if !m.judgeRefusal(g, q, a, name) && (!a.OK() || !slices.EqualFunc(a.Items, want, same)) {
-		m.Fail("%s answered “%s” with %s, but the shard holds %s.", g.Name, q.Text, a, script.DescribeItems(want))
-	}
-	m.Omit(a.Line)
-}
-
-// check asks every group for a key, and then for its whole shard.
-func (m *model) check(keys ...string) {
-	for _, key := range keys {
-		for _, g := range m.groups {
-			m.get(g, key)
-			m.list(g, m.shardOf(key).name)
-		}
-	}
-}
-
-// checkRefusals sends every kind of request for a key to a group that does not serve it.
-func (m *model) checkRefusals(g *script.Group, key string) {
-	m.get(g, key)
-	m.send(g, putOf(key, "1"))
-	m.send(g, putOf(key, "1").onCondition(1_000_000))
-	m.send(g, deleteOf(key))
-	m.Suspect("A list has a key too: its prefix.", func() { m.list(g, m.shardOf(key).name) })
-	m.Suspect("Check the keys in all three parts of a transaction, even those that it only reads, and before its conditions.", func() {
-		m.send(g, txnOf(script.Txn{Put: map[string]string{key: "1"}}))
-		m.send(g, txnOf(script.Txn{Delete: []string{key}}))
-		m.send(g, txnOf(script.Txn{If: map[string]int{key + "x": 0}}))
-		m.send(g, txnOf(script.Txn{If: map[string]int{key: 1_000_000}}))
-	})
-}
-
 // snapshot makes g cut its log. It writes a shard of its own for that.
 func (m *model) snapshot(g *script.Group) { m.ForceSnapshot(g, m.fillerKey(g)) }
 
@@ -178,6 +157,7 @@ func (m *model) fillerKey(g *script.Group) string {
 	if m.shardOf(name).owner != g {
 		m.quietly(func() { m.move(name, g) })
 	}
+	m.shardOf(name).unchecked = true
 	return name + "filler"
 }
 

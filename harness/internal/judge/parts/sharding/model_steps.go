@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"zeyrho/harness/internal/judge/parts/script"
 )
@@ -33,9 +34,13 @@ func (st step) request(parcel json.RawMessage) script.Request {
 	return script.Call("mover", "Step", st.String(), args).About(st.Shard)
 }
 
-// freeze begins the next move of a shard, which must not be frozen.
+// freeze begins the next move of a shard, which must not be frozen. If it has a locked key, it stays where it is.
 func (m *model) freeze(name string) {
 	sh := m.shardOf(name)
+	if len(m.lockedKeys(name)) > 0 {
+		m.Expect(sh.owner, step{freeze, name, len(sh.moves) + 1}.request(nil), locked)
+		return
+	}
 	sh.moves = append(sh.moves, &move{from: sh.owner})
 	sh.last[sh.owner] = step{freeze, name, len(sh.moves)}
 	sh.owner = nil
@@ -50,6 +55,22 @@ func (m *model) install(name string, to *script.Group) {
 	sh.owner = to
 	m.repeat(install, name, len(sh.moves))
 }
+
+// installElsewhere ends a shard's move, if it is frozen. which chooses among the groups that are not its source.
+func (m *model) installElsewhere(sh *shard, which int) {
+	if sh.owner != nil {
+		return
+	}
+	from := slices.Index(m.groups, sh.source())
+	to := m.groups[(from+1+which%(len(m.groups)-1))%len(m.groups)]
+	if old := sh.last[to]; old.Do == freeze && m.piece < pieceReplace {
+		m.drop(sh.name, old.Move)
+	}
+	m.install(sh.name, to)
+}
+
+// source returns the group that has frozen the shard last.
+func (sh *shard) source() *script.Group { return sh.moves[len(sh.moves)-1].from }
 
 // drop sends the drop of a move that has been installed. It may be due, repeated or late.
 func (m *model) drop(name string, number int) {
@@ -72,6 +93,8 @@ func (m *model) repeat(do, name string, number int) {
 	want := []int{http.StatusOK, http.StatusConflict}
 	if sh.last[g] == st {
 		want = want[:1]
+	} else if len(m.lockedKeys(name)) > 0 {
+		want = append(want, locked)
 	}
 	if a := m.Expect(g, st.request(parcel), want...); do == freeze && sh.last[g] == st {
 		mv.parcel = a.Value

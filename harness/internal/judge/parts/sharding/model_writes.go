@@ -32,7 +32,20 @@ func deleteOf(key string) *write {
 	return &write{request: script.Delete(key), effect: script.Txn{Delete: []string{key}}, needs: key}
 }
 
-func txnOf(t script.Txn) *write { return &write{request: script.Transact(t), effect: t} }
+func txnOf(t script.Txn) *write {
+	return &write{request: script.Transact(t).About(topicOf(t)), effect: t}
+}
+
+// topicOf returns the shard of t's keys, or "" if they are in several.
+func topicOf(t script.Txn) (name string) {
+	for _, key := range t.Keys() {
+		if name != "" && name != firstCharacter(key) {
+			return ""
+		}
+		name = firstCharacter(key)
+	}
+	return name
+}
 
 // onCondition makes a put a compare-and-set.
 func (w *write) onCondition(version int) *write {
@@ -43,11 +56,16 @@ func (w *write) onCondition(version int) *write {
 
 // openSession opens a session at g.
 func (m *model) openSession(g *script.Group) *session {
-	m.sessions++
-	s := &session{alias: fmt.Sprint("s", m.sessions)}
+	s := &session{alias: fmt.Sprint("s", len(m.sessions)+1)}
 	q := script.OpenSession()
 	q.Text = "open session " + s.alias
 	s.name = m.Expect(g, q, http.StatusCreated, http.StatusOK).Session
+	for _, other := range m.sessions {
+		if other.name == s.name {
+			m.Fail("The sessions %s and %s have both got the name %s. A session is good at every group, so no two groups may hand out the same name.", other.alias, s.alias, script.Shown(s.name))
+		}
+	}
+	m.sessions = append(m.sessions, s)
 	return s
 }
 
@@ -64,13 +82,16 @@ func (m *model) put(key string) { m.send(m.shardOf(key).owner, putOf(key, m.newV
 
 // send sends a write to g, for the first time or again.
 func (m *model) send(g *script.Group, w *write) {
+	if g.Nodes > 1 && w.effect.If == nil && w.needs == "" { // an election may leave its outcome unknown
+		w.request = w.request.Harmless()
+	}
 	a := m.Ask(g, w.request)
 	switch {
 	case a.Status == http.StatusGone:
 		m.Fail("%s answered “%s” with 410. A session is good at every group, whichever of them has opened it.", g.Name, w.request.Text)
 	case w.first != nil:
 		m.judgeCopy(g, w, a)
-	case m.judgeRefusal(g, w.request, a, w.effect.Keys()...):
+	case m.judgeRefusal(g, w.request, a, w.effect):
 		if w.session == nil {
 			m.Omit(a.Line)
 		}
@@ -83,7 +104,8 @@ func (m *model) send(g *script.Group, w *write) {
 // judgeCopy judges the answer to a write that has been answered before.
 func (m *model) judgeCopy(g *script.Group, w *write, a script.Answer) {
 	repeats := a.Status == w.first.Status && (!a.OK() || a.Version == w.first.Version)
-	refuses := a.Status == wrongGroup && m.elsewhere(g, w.effect.Keys()...) != nil
+	refuses := a.Status == wrongGroup && m.elsewhere(g, w.effect.Keys()...) != nil ||
+		a.Status == locked && m.lockAgainst(g, w.effect) != nil
 	isStraggler := w.number < len(w.session.writes)
 	switch {
 	case repeats, refuses, isStraggler && a.Status == http.StatusConflict:
@@ -97,10 +119,8 @@ func (m *model) judgeCopy(g *script.Group, w *write, a script.Answer) {
 // judgeOutcome judges the first answer of a group that serves all keys of w.
 func (m *model) judgeOutcome(g *script.Group, w *write, a script.Answer) {
 	want, why := http.StatusOK, "it must succeed"
-	for key, version := range w.effect.If {
-		if now := m.shardOf(key).items[key].Version; now != version {
-			want, why = http.StatusPreconditionFailed, "its condition does not hold, so the answer must be 412"
-		}
+	if !m.conditionsHold(w.effect) {
+		want, why = http.StatusPreconditionFailed, "its condition does not hold, so the answer must be 412"
 	}
 	if w.needs != "" && m.shardOf(w.needs).items[w.needs].Version == 0 {
 		want, why = http.StatusNotFound, "there is no such key, so the answer must be 404"
@@ -113,12 +133,21 @@ func (m *model) judgeOutcome(g *script.Group, w *write, a script.Answer) {
 	}
 }
 
+func (m *model) conditionsHold(t script.Txn) bool {
+	for key, version := range t.If {
+		if m.shardOf(key).items[key].Version != version {
+			return false
+		}
+	}
+	return true
+}
+
 // noteWritten notes a write that g has acknowledged.
 func (m *model) noteWritten(g *script.Group, effect script.Txn, version int) {
 	effect.If = nil
 	for _, key := range effect.Keys() {
 		sh := m.shardOf(key)
-		if version <= sh.highest[key] && !m.ignoresCounter {
+		if version <= sh.highest[key] && m.piece >= pieceCounter {
 			m.Fail("%s gave %s version %d, but that key has already had version %d. A key's versions must only grow, or an old If-Match may hold again.", g.Name, key, version, sh.highest[key])
 		}
 		sh.highest[key] = version

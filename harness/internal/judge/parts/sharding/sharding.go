@@ -3,48 +3,96 @@
 // For the groups' tests, the judge is the mover and the client. It sends one request at a time, so a
 // model knows every answer (model*.go). For the mover's tests, it stands between the mover and the
 // groups (relay.go). No test reads a message of Raft.
+//
+// Every test has three acts. Its story is fixed, so that a failure has a short trace and a hint. The seed draws
+// a sequel, from all that the test's piece may demand (sequel.go). In the ending, all nodes restart, and the
+// model looks again at everything that it knows (ending.go).
 package sharding
 
-import "zeyrho/harness/internal/judge/parts/script"
+import (
+	"cmp"
+	"hash/crc32"
+	"math/rand/v2"
+
+	"zeyrho/harness/internal/judge/parts/script"
+)
+
+// The pieces of the page that widen what a test may demand.
+const (
+	pieceSteps    = 2  // shards move, if each step is sent once
+	pieceNumbers  = 3  // steps may be repeated or late
+	pieceReplace  = 4  // a shard may return to a group that has not dropped it
+	pieceCounter  = 5  // a key's versions grow across a move
+	pieceSessions = 6  // sessions travel
+	piecePlan     = 9  // a mover may die, and an operator may choose another group
+	pieceRivals   = 10 // several movers may work on one shard
+
+	pieceTwoPhase = 100 // the challenge, which comes after all pieces
+)
+
+// test is a script.Test whose story is told through a model.
+type test struct {
+	piece      int // 0 for the challenge
+	name, asks string
+	story      func(*model)
+
+	powerFails, runsAlone bool
+}
+
+func scripts(tests []test) (all []script.Test) {
+	for _, t := range tests {
+		all = append(all, script.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails, RunsAlone: t.runsAlone})
+	}
+	return all
+}
+
+func (t test) run(s *script.Script) {
+	// All tests of a run have the same seed, and must not all make the same draws.
+	s.Rand = rand.New(rand.NewPCG(s.Rand.Uint64(), uint64(crc32.ChecksumIEEE([]byte(t.name)))))
+	m := newModel(s, cmp.Or(t.piece, pieceTwoPhase))
+	s.AtEnd(m.lookAgain)
+	t.story(m)
+	m.playSequel()
+}
 
 // Tests returns the tests of docs/from-scratch/shards.md, in the order of its pieces.
 func Tests() []script.Test {
-	return []script.Test{
-		{Piece: 1, Name: "wrong-group", Run: wrongGroupRefuses, RunsAlone: true, // its start may compile the store
-			Asks: "A client asks the wrong group: is it sent away?"},
-		{Piece: 2, Name: "one-move", Run: oneMove,
-			Asks: "A shard moves from a to b: does b have its keys, and has a stopped serving them?"},
-		{Piece: 2, Name: "in-flight", Run: inFlight,
-			Asks: "Writes arrive while a freeze is being committed: does each move with the shard, or get refused?"},
-		{Piece: 2, Name: "shards-restart", Run: shardsRestart, PowerFails: true,
-			Asks: "Groups restart in the middle of a move: do they remember what they serve?"},
-		{Piece: 3, Name: "mover-repeats", Run: moverRepeats,
-			Asks: "Each step arrives twice: does the second change nothing?"},
-		{Piece: 3, Name: "late-mover", Run: lateMover,
-			Asks: "A paused mover wakes up after later moves: are its steps harmless?"},
-		{Piece: 4, Name: "there-and-back", Run: thereAndBack,
-			Asks: "A shard returns to a group that never dropped it: do deleted keys stay deleted?"},
-		{Piece: 5, Name: "versions-grow", Run: versionsGrow,
-			Asks: "A shard moves between a busy group and an idle one: do its keys' versions keep growing?"},
-		{Piece: 6, Name: "retry-follows", Run: retryFollows,
-			Asks: "A reply is lost, and the shard moves before the retry: is the write applied once?"},
-		{Piece: 7, Name: "bad-steps", Run: badSteps,
-			Asks: "Somebody mistypes a step: is it refused, and nothing lost?"},
-		{Piece: 7, Name: "shards-failover", Run: shardsFailover,
-			Asks: "A node learns of some moves only from a snapshot, and then leads: does it know all about them?"},
-		{Piece: 7, Name: "random-moves", Run: randomMoves,
-			Asks: "Clients and a mover act at random, one at a time: is every answer right?"},
-		{Piece: 7, Name: "moving-storm", Run: movingStorm, PowerFails: true,
-			Asks: "Clients count while shards move and leaders lose power: is every increment applied once?"},
-		{Piece: 8, Name: "moves", Run: moves,
-			Asks: "Your mover is asked for one move after another: does the shard arrive each time?"},
-		{Piece: 8, Name: "step-lost", Run: stepLost,
-			Asks: "A step or its answer is lost: does the move end when it is asked for again?"},
-		{Piece: 9, Name: "mover-dies", Run: moverDies, PowerFails: true,
-			Asks: "The mover dies before or after each step: can the shard still go anywhere?"},
-		{Piece: 10, Name: "mover-overtaken", Run: moverOvertaken,
-			Asks: "One mover is held up, and another overtakes it: does the shard map stay true?"},
-		{Piece: 10, Name: "two-movers", Run: twoMovers,
-			Asks: "Several movers begin at once: does exactly one group end up with the shard?"},
-	}
+	return scripts([]test{
+		{piece: 1, name: "wrong-group", story: wrongGroupRefuses, runsAlone: true, // its start may compile the store
+			asks: "A client asks the wrong group: is it sent away?"},
+		{piece: 2, name: "one-move", story: oneMove,
+			asks: "A shard moves from a to b: does b have its keys, and has a stopped serving them?"},
+		{piece: 2, name: "in-flight", story: inFlight,
+			asks: "Writes arrive while a freeze is being committed: does each move with the shard, or get refused?"},
+		{piece: 2, name: "shards-restart", story: shardsRestart, powerFails: true,
+			asks: "Groups restart in the middle of a move: do they remember what they serve?"},
+		{piece: 3, name: "mover-repeats", story: moverRepeats,
+			asks: "Each step arrives twice: does the second change nothing?"},
+		{piece: 3, name: "late-mover", story: lateMover,
+			asks: "A paused mover wakes up after later moves: are its steps harmless?"},
+		{piece: 4, name: "there-and-back", story: thereAndBack,
+			asks: "A shard returns to a group that never dropped it: do deleted keys stay deleted?"},
+		{piece: 5, name: "versions-grow", story: versionsGrow,
+			asks: "A shard moves between a busy group and an idle one: do its keys' versions keep growing?"},
+		{piece: 6, name: "retry-follows", story: retryFollows,
+			asks: "A reply is lost, and the shard moves before the retry: is the write applied once?"},
+		{piece: 7, name: "bad-steps", story: badSteps,
+			asks: "Somebody mistypes a step: is it refused, and nothing lost?"},
+		{piece: 7, name: "shards-failover", story: shardsFailover,
+			asks: "A node learns of some moves only from a snapshot, and then leads: does it know all about them?"},
+		{piece: 7, name: "random-moves", story: randomMoves,
+			asks: "Clients and a mover act at random, one at a time: is every answer right?"},
+		{piece: 7, name: "moving-storm", story: movingStorm, powerFails: true,
+			asks: "Clients count while shards move and leaders lose power: is every increment applied once?"},
+		{piece: 8, name: "moves", story: moves,
+			asks: "Your mover is asked for one move after another: does the shard arrive each time?"},
+		{piece: 8, name: "step-lost", story: stepLost,
+			asks: "A step or its answer is lost: does the move end when it is asked for again?"},
+		{piece: 9, name: "mover-dies", story: moverDies, powerFails: true,
+			asks: "The mover dies before or after each step: can the shard still go anywhere?"},
+		{piece: 10, name: "mover-overtaken", story: moverOvertaken,
+			asks: "One mover is held up, and another overtakes it: does the shard map stay true?"},
+		{piece: 10, name: "two-movers", story: twoMovers,
+			asks: "Several movers begin at once: does exactly one group end up with the shard?"},
+	})
 }

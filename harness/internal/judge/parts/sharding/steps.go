@@ -2,36 +2,30 @@ package sharding
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// This file holds the tests of pieces 1 to 6, each about single steps. A test may only need the
+// This file holds the tests of pieces 1 to 5, each about single steps. A test may only need the
 // pieces up to its own.
 
-func wrongGroupRefuses(s *script.Script) {
-	m := startGroups(s, 1, 1)
+func wrongGroupRefuses(m *model) {
+	m.start(1, 1)
 	m.put("tom")
 	m.get(m.groups[0], "tom")
 	m.checkRefusals(m.groups[1], "tom")
 }
 
-func oneMove(s *script.Script) {
-	m := startGroups(s, 1, 1)
-	m.ignoresCounter = true
+func oneMove(m *model) {
+	m.start(1, 1)
 	a, b := m.groups[0], m.groups[1]
 	m.put("ann")
 	m.put("tom")
 	m.freeze("t")
 	m.checkRefusals(a, "tom")
 	m.check("tom", "ann")
-	if all := m.Ask(a, script.List("")); slices.ContainsFunc(all.Items, func(i script.Item) bool { return i.Key == "tom" }) {
-		m.Fail("a listed tom, but shard t is frozen. A list without a prefix must leave out the keys that its group does not serve.")
-	} else {
-		m.Omit(all.Line)
-	}
+	m.listAll(a)
 	m.install("t", b)
 	m.check("tom", "ann")
 	m.drop("t", 1)
@@ -56,6 +50,7 @@ func oneMove(s *script.Script) {
 	m.move("b", b)
 	m.check("ben", "eve", "tom", "ann")
 	moveOddKeys(m)
+	m.checkDropsFreeTheDisk(a)
 }
 
 // moveOddKeys moves keys and values that are easy to mangle on the way.
@@ -71,17 +66,9 @@ func moveOddKeys(m *model) {
 	})
 
 	m.NewStory()
-	many := script.Txn{Put: map[string]string{}}
-	for i := range 300 {
-		many.Put[fmt.Sprint("m", i)] = fmt.Sprint(i)
-	}
-	fill := txnOf(many)
-	fill.request.Text = "txn {put m0 to m299}"
-	m.send(a, fill)
+	m.putMany(m.shardOf("m"), 300)
 	m.move("m", b)
-	for _, key := range []string{"m0", "m150", "m299", "m99"} { // a list may come in pages
-		m.get(b, key)
-	}
+	m.look(m.shardOf("m"))
 
 	for _, pair := range [][2]string{{"über", "öl"}, {"🦊s", "🦉s"}, {"Kim", "kim"}} {
 		m.NewStory()
@@ -94,9 +81,8 @@ func moveOddKeys(m *model) {
 	}
 }
 
-func shardsRestart(s *script.Script) {
-	m := startGroups(s, 1, 1)
-	m.ignoresCounter = true
+func shardsRestart(m *model) {
+	m.start(anySize, anySize)
 	a, b := m.groups[0], m.groups[1]
 	m.put("tom")
 	m.put("uma")
@@ -117,9 +103,8 @@ func shardsRestart(s *script.Script) {
 	m.check("uma")
 }
 
-func moverRepeats(s *script.Script) {
-	m := startGroups(s, 1, 1)
-	m.ignoresCounter = true
+func moverRepeats(m *model) {
+	m.start(anySize, anySize)
 	m.put("tom")
 	m.freeze("t")
 	m.Suspect("The answer to the first freeze may have been lost. A second freeze must get 200, and the keys again.", func() {
@@ -158,9 +143,8 @@ func moverRepeats(s *script.Script) {
 	})
 }
 
-func lateMover(s *script.Script) {
-	m := startGroups(s, 1, 1, 1)
-	m.ignoresCounter = true
+func lateMover(m *model) {
+	m.start(anySize, anySize, anySize)
 	a, b, c := m.groups[0], m.groups[1], m.groups[2]
 	late := func(do string, number int) {
 		m.check("tom")
@@ -225,9 +209,8 @@ func sendUndueSteps(m *model) {
 	m.check("vic")
 }
 
-func thereAndBack(s *script.Script) {
-	m := startGroups(s, 1, 1)
-	m.ignoresCounter = true
+func thereAndBack(m *model) {
+	m.start(anySize, anySize)
 	a, b := m.groups[0], m.groups[1]
 	const hint = "The group still had its copy from before the first move. An install must replace that copy, and not be merged with it."
 	m.put("tim")
@@ -258,8 +241,8 @@ func thereAndBack(s *script.Script) {
 	m.Suspect("The shard was dropped here, and has come back since. Delete its keys when the drop is applied, and not later.", func() { m.check("vic") })
 }
 
-func versionsGrow(s *script.Script) {
-	m := startGroups(s, 1, 1)
+func versionsGrow(m *model) {
+	m.start(anySize, anySize)
 	a, b := m.groups[0], m.groups[1]
 	m.advanceCounter(a, 20)
 	m.put("tom")
@@ -279,70 +262,4 @@ func versionsGrow(s *script.Script) {
 	m.put("tom")
 	m.move("v", b)
 	m.Suspect("A shard has come from a group whose counter is lower. The destination's counter must never go back.", func() { m.put("tom") })
-}
-
-func retryFollows(s *script.Script) {
-	m := startGroups(s, 1, 1)
-	a, b := m.groups[0], m.groups[1]
-	const staysBehind = "The destination must know which writes the source has answered. The sessions, with their last answers, must travel with the shard."
-	w := m.openSession(a).next(putOf("tom", m.newValue()).onCondition(0))
-	m.send(a, w)
-	m.move("t", b)
-	m.send(a, w)
-	m.Suspect(staysBehind, func() { m.send(b, w) })
-	m.Restart(b)
-	m.Suspect("The sessions in a parcel are part of the state. Take them in when the install is applied, on every node and in every replay.", func() { m.send(b, w) })
-	m.check("tom")
-
-	m.NewStory()
-	client := m.openSession(a)
-	m.send(b, client.next(putOf("tim", m.newValue())))
-	client = m.openSession(b)
-	m.send(a, client.next(putOf("uma", m.newValue())))
-	later := client.next(putOf("tim", m.newValue()))
-	m.send(b, later)
-	m.move("u", b)
-	m.Suspect("The parcel brought an older write of a session that this group knows. Keep whichever has the higher number.", func() {
-		m.send(b, later)
-		m.send(b, client.writes[0])
-	})
-	m.check("tim", "uma")
-
-	m.NewStory()
-	client = m.openSession(a)
-	m.send(b, client.next(putOf("tim", m.newValue())))
-	later = client.next(txnOf(script.Txn{If: map[string]int{"vic": 0}, Put: map[string]string{"vic": m.newValue()}}))
-	m.send(a, later)
-	m.move("v", b)
-	m.Suspect("The parcel brought a later write of a session that this group knows. Keep whichever has the higher number.", func() { m.send(b, later) })
-
-	retryAfterRefusals(m)
-}
-
-// retryAfterRefusals retries writes that got 421, which is not final, and 412, which is.
-func retryAfterRefusals(m *model) {
-	a, b := m.groups[0], m.groups[1]
-	const notFinal = "A 421 means that the write did not happen, and its client will ask again. It must not be kept in the session."
-	m.NewStory()
-	early := m.openSession(b).next(putOf("wes", m.newValue()))
-	m.send(b, early)
-	m.move("w", b)
-	m.Suspect(notFinal, func() { m.send(b, early) })
-
-	m.NewStory()
-	frozenOut := m.openSession(a).next(putOf("xia", m.newValue()))
-	m.freeze("x")
-	m.send(a, frozenOut)
-	m.repeat(freeze, "x", 1)
-	m.install("x", b)
-	m.Suspect(notFinal, func() { m.send(b, frozenOut) })
-
-	m.NewStory()
-	m.put("zoe")
-	refused := m.openSession(a).next(putOf("zoe", m.newValue()).onCondition(0))
-	m.send(a, refused)
-	m.send(a, deleteOf("zoe"))
-	m.move("z", b)
-	m.Suspect("A 412 is an answer like any other. It must travel with the shard, even if the shard has no keys.", func() { m.send(b, refused) })
-	m.check("wes", "xia", "zoe")
 }

@@ -21,9 +21,10 @@ type counter struct {
 
 // movingStorm moves two shards between two groups of three, while clients count. Now and then a step is sent
 // again, or the power fails at a leader in the middle of a step.
-func movingStorm(s *script.Script) {
+func movingStorm(m *model) {
 	const rounds, roundsPerFailure, leastIncrements = 24, 8, 20
-	m := startGroups(s, 3, 3)
+	m.start(3, 3)
+	s := m.Script
 	counters := []*counter{{key: "tom"}, {key: "uma"}}
 	var stop atomic.Bool
 	var clients sync.WaitGroup
@@ -50,6 +51,9 @@ func movingStorm(s *script.Script) {
 		a := s.Ask(m.shardOf(c.key).owner, script.Get(c.key))
 		if value, _ := strconv.ParseInt(a.Body, 10, 64); value != c.increments.Load() {
 			s.FailAbout(c.key, "%d increments of %s were acknowledged, but in the end a get answers %s.", c.increments.Load(), c.key, a)
+		}
+		if a.OK() {
+			m.noteWritten(m.shardOf(c.key).owner, *writing(c.key, a.Body), a.Version)
 		}
 		total += c.increments.Load()
 	}
@@ -103,8 +107,10 @@ func (c countingClient) increment(ctr *counter) {
 	}
 	c.Omit(read.Line)
 
-	q := c.session.next(putOf(ctr.key, fmt.Sprint(value+1)).onCondition(read.Version)).request
+	w := c.session.next(putOf(ctr.key, fmt.Sprint(value+1)).onCondition(read.Version))
+	q := w.request
 	a := c.askAnywhere(q)
+	w.first = &a
 	switch {
 	case a.OK():
 		ctr.noteAcknowledged(value + 1)

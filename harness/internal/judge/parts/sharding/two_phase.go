@@ -12,233 +12,188 @@ import (
 
 // TwoPhaseTests returns the tests of docs/challenges/two-phase-commit.md.
 func TwoPhaseTests() []script.Test {
-	return []script.Test{
-		{Name: "locks", Run: locks,
-			Asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"},
-		{Name: "in-doubt", Run: inDoubt, PowerFails: true,
-			Asks: "The coordinator dies, and the groups restart: can somebody else still finish its transaction?"},
-		{Name: "first-wins", Run: firstWins,
-			Asks: "A slow coordinator commits, and somebody else aborts: does only the first count?"},
-		{Name: "late-copies", Run: lateCopies,
-			Asks: "Requests arrive again after their transaction has ended: do they change nothing?"},
-		{Name: "lock-and-move", Run: lockAndMove,
-			Asks: "A shard is to move while one of its keys is locked: does the transaction survive?"},
-		{Name: "bad-parts", Run: badParts,
-			Asks: "A coordinator sends nonsense: is it refused, and nothing locked?"},
-		{Name: "bank", Run: bank, PowerFails: true,
-			Asks: "Coordinators pay and die, and leaders lose power: is every payment made at both groups, or at neither?"},
-	}
+	return scripts([]test{
+		{name: "locks", story: locks,
+			asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"},
+		{name: "in-doubt", story: inDoubt, powerFails: true,
+			asks: "The coordinator dies, and the groups restart: can somebody else still finish its transaction?"},
+		{name: "first-wins", story: firstWins,
+			asks: "A slow coordinator commits, and somebody else aborts: does only the first count?"},
+		{name: "late-copies", story: lateCopies,
+			asks: "Requests arrive again after their transaction has ended: do they change nothing?"},
+		{name: "lock-and-move", story: lockAndMove,
+			asks: "A shard is to move while one of its keys is locked: does the transaction survive?"},
+		{name: "bad-parts", story: badParts,
+			asks: "A coordinator sends nonsense: is it refused, and nothing locked?"},
+		{name: "bank", story: bank, powerFails: true,
+			asks: "Coordinators pay and die, and leaders lose power: is every payment made at both groups, or at neither?"},
+	})
 }
-
-// What a coordinator can ask of a group.
-const (
-	prepare = "prepare"
-	commit  = "commit"
-	abort   = "abort"
-)
-
-// The answers to it.
-const (
-	done       = http.StatusOK
-	otherFirst = http.StatusConflict
-	stale      = http.StatusPreconditionFailed
-	locked     = http.StatusLocked
-)
-
-// part returns a POST /rpc/Part. txn may be nil.
-func part(do, id string, txn *script.Txn) script.Request {
-	text := do + " " + id
-	if txn != nil {
-		text += " " + txn.String()
-	}
-	return script.Call("coordinator", "Part", text, struct {
-		Do, ID string
-		Txn    *script.Txn `json:",omitempty"`
-	}{do, id, txn})
-}
-
-func writing(key, value string) *script.Txn { return &script.Txn{Put: map[string]string{key: value}} }
 
 // startAccounts starts two groups, with the account ann at a, and zoe and zed at b.
-func startAccounts(s *script.Script, nodes int) (m *model, a, b *script.Group) {
-	m = startGroups(s, nodes, nodes)
+func (m *model) startAccounts(nodes int) (a, b *script.Group) {
+	m.start(nodes, nodes)
 	for _, key := range []string{"ann", "zoe", "zed"} {
 		m.send(m.groups[0], putOf(key, "100"))
 	}
 	m.move("z", m.groups[1])
 	m.NewStory()
-	return m, m.groups[0], m.groups[1]
+	return m.groups[0], m.groups[1]
 }
 
-// expectValue reads a key that must not be locked; "" means absent. It returns the key's version.
-func expectValue(s *script.Script, g *script.Group, key, want string) int {
-	a := s.Ask(g, script.Get(key))
-	switch {
-	case want == "" && a.Status != http.StatusNotFound:
-		s.Fail("%s answered “get %s” with %s, but there is no such key, and no transaction holds it.", g.Name, key, a)
-	case want != "" && (!a.OK() || a.Body != want):
-		s.Fail("%s answered “get %s” with %s. The value must be %s.", g.Name, key, a, script.Shown(want))
-	}
-	s.Omit(a.Line)
-	return a.Version
+func locks(m *model) {
+	a, b := m.startAccounts(anySize)
+	m.put("zak")
+	read, written := m.shardOf("z").items["zed"].Version, m.shardOf("z").items["zoe"].Version
+	m.sendPart(b, prepare, "T1", &script.Txn{If: map[string]int{"zed": read}, Put: map[string]string{"zoe": "110", "zia": "1"}, Delete: []string{"zak"}})
+	m.sendPart(a, commit, "T1", writing("ann", "90"))
+	m.Suspect("A prepare locks every key that it puts or deletes, even one that does not exist yet.", func() {
+		for _, w := range []*write{putOf("zoe", "1"), deleteOf("zoe"), putOf("zia", "2"), putOf("zak", "1"), txnOf(*writing("zoe", "1"))} {
+			m.send(b, w)
+		}
+		m.sendPart(b, prepare, "T2", writing("zoe", "1"))
+	})
+	m.Suspect("The transaction has been committed at a, so b's old values are stale. A lock must keep readers away too.", func() {
+		m.get(b, "zoe")
+		m.get(b, "zak")
+		m.send(b, txnOf(script.Txn{If: map[string]int{"zoe": written}}))
+	})
+	m.Suspect("A list reads every key with its prefix, even one that a prepared transaction is about to create.", func() { m.list(b, "zi") })
+	m.Suspect("A condition must still hold at the commit, so a prepare also locks the keys that it only reads.", func() {
+		m.send(b, putOf("zed", "1"))
+		m.sendPart(b, prepare, "T3", writing("zed", "1"))
+	})
+	m.get(b, "zz")
+	m.put("zz")
+	m.sendPart(b, commit, "T1", nil)
+	m.check("zak", "zed")
+
+	m.NewStory()
+	m.sendPart(b, prepare, "T4", &script.Txn{If: map[string]int{"zoe": written}, Put: map[string]string{"zed": "1"}})
+	m.sendPart(a, prepare, "T5", writing("zoe", "1"))
+	m.sendPart(a, commit, "T6", &script.Txn{If: map[string]int{"ann": 0}, Put: map[string]string{"ann": "1"}})
+	m.sendPart(b, prepare, "T7", writing("zed", "1"))
+	m.sendPart(b, prepare, "T8", writing("zoe", "1"))
+	m.sendPart(b, abort, "T7", nil)
+	m.check("zed", "ann", "zoe")
 }
 
-// expectLocked sends requests that must all meet a lock.
-func expectLocked(s *script.Script, g *script.Group, hint string, requests ...script.Request) {
-	s.Suspect(hint, func() {
-		for _, q := range requests {
-			s.Omit(s.Expect(g, q, locked).Line)
+func inDoubt(m *model) {
+	const conversations, length = 4, 150
+	a, b := m.startAccounts(1)
+	m.sendPart(b, prepare, "T1", writing("zoe", "110"))
+	m.sendPart(a, commit, "T1", writing("ann", "90"))
+	m.sendPart(b, prepare, "T2", writing("zed", "110"))
+	m.sendPart(a, abort, "T3", nil)
+	m.Note("coordinator", "dies")
+	m.snapshot(a)
+	m.snapshot(b)
+	m.Restart(a, b)
+
+	m.Suspect("Prepared transactions and outcomes must survive a restart. They belong in the log and in the snapshot.", func() {
+		m.get(b, "zoe")
+		m.sendPart(a, abort, "T1", nil)
+	})
+	m.sendPart(b, commit, "T1", nil)
+	m.sendPart(a, abort, "T2", nil)
+	m.sendPart(b, abort, "T2", nil)
+	m.sendPart(a, commit, "T3", writing("ann", "0"))
+	m.check("zed", "ann")
+
+	m.outwait(func() {
+		for range conversations {
+			m.converse(m.drawActions(length))
 		}
 	})
 }
 
-func locks(s *script.Script) {
-	m, a, b := startAccounts(s, 1)
-	m.put("zak")
-	read, written := expectValue(s, b, "zed", "100"), expectValue(s, b, "zoe", "100")
-	s.Expect(b, part(prepare, "T1", &script.Txn{If: map[string]int{"zed": read}, Put: map[string]string{"zoe": "110", "zia": "1"}, Delete: []string{"zak"}}), done)
-	s.Expect(a, part(commit, "T1", writing("ann", "90")), done)
-	expectValue(s, a, "ann", "90")
-	expectLocked(s, b, "A prepare locks every key that it puts or deletes, even one that does not exist yet.",
-		script.Put("zoe", "1"), script.Delete("zoe"), script.Put("zia", "2"), script.Put("zak", "1"),
-		script.Transact(*writing("zoe", "1")), part(prepare, "T2", writing("zoe", "1")))
-	expectLocked(s, b, "The transaction has been committed at a, so b's old values are stale. A lock must keep readers away too.",
-		script.Get("zoe"), script.Get("zak"), script.Transact(script.Txn{If: map[string]int{"zoe": written}}))
-	expectLocked(s, b, "A list reads every key with its prefix, even one that a prepared transaction is about to create.", script.List("zi"))
-	expectLocked(s, b, "A condition must still hold at the commit, so a prepare also locks the keys that it only reads.",
-		script.Put("zed", "1"), part(prepare, "T3", writing("zed", "1")))
-	expectValue(s, b, "zz", "")
-	s.Expect(b, script.Put("zz", "1"), done)
-
-	s.Expect(b, part(commit, "T1", nil), done)
-	if version := expectValue(s, b, "zoe", "110"); version <= written {
-		s.Fail("The commit has changed zoe, and its version went from %d to %d. It must grow.", written, version)
-	}
-	expectValue(s, b, "zia", "1")
-	expectValue(s, b, "zak", "")
-	expectValue(s, b, "zed", "100")
-
-	s.NewStory()
-	s.Expect(b, part(prepare, "T4", &script.Txn{If: map[string]int{"zoe": written}, Put: map[string]string{"zed": "1"}}), stale)
-	s.Expect(a, part(prepare, "T5", writing("zoe", "1")), wrongGroup)
-	s.Expect(a, part(commit, "T6", &script.Txn{If: map[string]int{"ann": 0}, Put: map[string]string{"ann": "1"}}), stale)
-	s.Expect(b, part(prepare, "T7", writing("zed", "1")), done)
-	s.Expect(b, part(prepare, "T8", writing("zoe", "1")), done)
-	s.Expect(b, part(abort, "T7", nil), done)
-	expectValue(s, b, "zed", "100")
-	expectValue(s, a, "ann", "90")
-	s.Expect(b, script.Get("zoe"), locked)
-}
-
-func inDoubt(s *script.Script) {
-	m, a, b := startAccounts(s, 1)
-	s.Expect(b, part(prepare, "T1", writing("zoe", "110")), done)
-	s.Expect(a, part(commit, "T1", writing("ann", "90")), done)
-	s.Expect(b, part(prepare, "T2", writing("zed", "110")), done)
-	s.Expect(a, part(abort, "T3", nil), done)
-	s.Note("coordinator", "dies")
-	m.snapshot(a)
-	m.snapshot(b)
-	s.Restart(a, b)
-
-	const hint = "Prepared transactions and outcomes must survive a restart. They belong in the log and in the snapshot."
-	expectLocked(s, b, hint, script.Get("zoe"))
-	s.Suspect(hint, func() { s.Expect(a, part(abort, "T1", nil), otherFirst) })
-	s.Expect(b, part(commit, "T1", nil), done)
-	expectValue(s, b, "zoe", "110")
-	s.Expect(a, part(abort, "T2", nil), done)
-	s.Expect(b, part(abort, "T2", nil), done)
-	expectValue(s, b, "zed", "100")
-	s.Expect(a, part(commit, "T3", writing("ann", "0")), otherFirst)
-	expectValue(s, a, "ann", "90")
-}
-
-func firstWins(s *script.Script) {
+func firstWins(m *model) {
 	const hint = "An abort may overtake the other requests of its transaction. Record the outcome even if the ID is new to the group."
-	_, a, b := startAccounts(s, 1)
-	s.Expect(a, part(abort, "T1", nil), done)
-	s.Suspect(hint, func() { s.Expect(a, part(commit, "T1", writing("ann", "90")), otherFirst) })
-	s.Expect(a, part(abort, "T1", nil), done)
-	expectValue(s, a, "ann", "100")
-	s.Expect(a, part(commit, "T2", writing("ann", "80")), done)
-	s.Expect(a, part(abort, "T2", nil), otherFirst)
-	expectValue(s, a, "ann", "80")
-	s.Expect(b, part(abort, "T3", nil), done)
-	s.Suspect(hint, func() { s.Expect(b, part(prepare, "T3", writing("zoe", "110")), otherFirst) })
-	expectValue(s, b, "zoe", "100")
+	a, b := m.startAccounts(anySize)
+	m.sendPart(a, abort, "T1", nil)
+	m.Suspect(hint, func() { m.sendPart(a, commit, "T1", writing("ann", "90")) })
+	m.sendPart(a, abort, "T1", nil)
+	m.get(a, "ann")
+	m.sendPart(a, commit, "T2", writing("ann", "80"))
+	m.sendPart(a, abort, "T2", nil)
+	m.get(a, "ann")
+	m.sendPart(b, abort, "T3", nil)
+	m.Suspect(hint, func() { m.sendPart(b, prepare, "T3", writing("zoe", "110")) })
+	m.get(b, "zoe")
 }
 
-func lateCopies(s *script.Script) {
-	m, a, b := startAccounts(s, 1)
-	pay := part(prepare, "T1", writing("zoe", "110"))
-	s.Expect(b, pay, done)
-	s.Expect(b, pay, done)
-	s.Expect(b, part(commit, "T1", nil), done)
-	s.Expect(b, script.Put("zoe", "120"), done)
-	s.Suspect("The transaction has ended, so nobody would release a new lock. Look for an outcome before you prepare.", func() {
-		s.Expect(b, pay, done, otherFirst)
-		expectValue(s, b, "zoe", "120")
+func lateCopies(m *model) {
+	a, b := m.startAccounts(anySize)
+	credit := writing("zoe", "110")
+	m.sendPart(b, prepare, "T1", credit)
+	m.sendPart(b, prepare, "T1", credit)
+	m.sendPart(b, commit, "T1", nil)
+	m.send(b, putOf("zoe", "120"))
+	m.Suspect("The transaction has ended, so nobody would release a new lock. Look for an outcome before you prepare.", func() {
+		m.sendPart(b, prepare, "T1", credit)
+		m.get(b, "zoe")
 	})
-	s.Expect(b, part(commit, "T1", nil), done)
-	expectValue(s, b, "zoe", "120")
+	m.sendPart(b, commit, "T1", nil)
+	m.get(b, "zoe")
 
-	s.NewStory()
-	decide := part(commit, "T2", writing("ann", "90"))
-	s.Expect(a, decide, done)
-	s.Expect(a, script.Put("ann", "80"), done)
-	s.Expect(a, decide, done)
-	expectValue(s, a, "ann", "80")
+	m.NewStory()
+	m.sendPart(a, commit, "T2", writing("ann", "90"))
+	m.send(a, putOf("ann", "80"))
+	m.sendPart(a, commit, "T2", writing("ann", "90"))
+	m.get(a, "ann")
 
-	s.NewStory()
-	refused, votedNo := part(commit, "T4", writing("ann", "70")), part(prepare, "T5", writing("ann", "60"))
-	s.Expect(a, part(prepare, "T3", writing("ann", "1")), done)
-	s.Expect(a, refused, locked)
-	s.Expect(a, votedNo, locked)
-	s.Expect(a, part(abort, "T3", nil), done)
-	s.Suspect("The coordinator has acted on the refusal, so a no must stay a no. Record it as an abort.", func() {
-		s.Expect(a, refused, otherFirst, locked)
-		s.Expect(a, votedNo, otherFirst, locked)
-		s.Expect(a, part(abort, "T4", nil), done)
+	m.NewStory()
+	m.sendPart(a, prepare, "T3", writing("ann", "1"))
+	m.sendPart(a, commit, "T4", writing("ann", "70"))
+	m.sendPart(a, prepare, "T5", writing("ann", "60"))
+	m.sendPart(a, abort, "T3", nil)
+	m.Suspect("The coordinator has acted on the refusal, so a no must stay a no. Record it as an abort.", func() {
+		m.repeatParts(m.transaction(a, "T4"))
+		m.repeatParts(m.transaction(a, "T5"))
 	})
-	expectValue(s, a, "ann", "80")
+	m.get(a, "ann")
 
-	s.NewStory()
-	retried := m.openSession(b).next(putOf("zoe", "5")).request
-	s.Expect(b, part(prepare, "T6", writing("zoe", "1")), done)
-	s.Expect(b, retried, locked)
-	s.Expect(b, part(abort, "T6", nil), done)
-	s.Suspect("Like a 421, a 423 means that the write did not happen. It must not be kept in the session.", func() { s.Expect(b, retried, done) })
-	expectValue(s, b, "zoe", "5")
+	m.NewStory()
+	retried := m.openSession(b).next(putOf("zoe", "5"))
+	m.sendPart(b, prepare, "T6", writing("zoe", "1"))
+	m.send(b, retried)
+	m.sendPart(b, abort, "T6", nil)
+	m.Suspect("Like a 421, a 423 means that the write did not happen. It must not be kept in the session.", func() { m.send(b, retried) })
+	m.get(b, "zoe")
 }
 
-func lockAndMove(s *script.Script) {
-	m, a, b := startAccounts(s, 1)
-	s.Expect(b, part(prepare, "T1", writing("zoe", "110")), done)
-	expectLocked(s, b, "The commit will come to this group, so the shard must stay until it has.", step{freeze, "z", 2}.request(nil))
-	expectValue(s, b, "zed", "100")
+func lockAndMove(m *model) {
+	a, b := m.startAccounts(anySize)
+	m.sendPart(b, prepare, "T1", writing("zoe", "110"))
+	m.Suspect("The commit will come to this group, so the shard must stay until it has.", func() { m.freeze("z") })
+	m.get(b, "zed")
 	m.move("y", b) // other shards are free to go
 	m.move("y", a)
-	s.Expect(b, part(commit, "T1", nil), done)
-	s.Expect(b, part(prepare, "T2", &script.Txn{If: map[string]int{"zia": 0}}), done)
-	expectLocked(s, b, "A key that was only read is locked too. At another group, anybody could write it.", step{freeze, "z", 2}.request(nil))
-	s.Expect(b, part(abort, "T2", nil), done)
+	m.sendPart(b, commit, "T1", nil)
+	m.sendPart(b, prepare, "T2", &script.Txn{If: map[string]int{"zia": 0}})
+	m.Suspect("A key that was only read is locked too. At another group, anybody could write it.", func() { m.freeze("z") })
+	m.sendPart(b, abort, "T2", nil)
 	m.freeze("z")
-	s.Expect(b, part(prepare, "T3", writing("zoe", "1")), wrongGroup)
+	m.sendPart(b, prepare, "T3", writing("zoe", "1"))
 	m.install("z", a)
-	expectValue(s, a, "zoe", "110")
-	s.Expect(b, part(commit, "T1", nil), done)
+	m.get(a, "zoe")
+	m.sendPart(b, commit, "T1", nil)
 }
 
-func badParts(s *script.Script) {
-	_, a, _ := startAccounts(s, 1)
+func badParts(m *model) {
+	a, _ := m.startAccounts(1)
 	const txn = `"Txn":{"put":{"ann":"1"}}`
-	s.ExpectRefusals(a, "coordinator", "Part",
+	m.ExpectRefusals(a, "coordinator", "Part",
 		fmt.Sprintf(`{"Do":"promise","ID":"T1",%s}`, txn), fmt.Sprintf(`{"Do":"prepare",%s}`, txn), fmt.Sprintf(`{"Do":"prepare","ID":1,%s}`, txn),
 		`{"Do":"prepare","ID":"T2","Txn":{"put":{"ann":1}}}`, `{"Do":"prepare","ID":"T3","Txn":"ann"}`, `{"Do":"prepare","ID":"T4"}`, `{"Do":"commit","ID":"T5"}`,
 	)
-	s.Suspect("A misspelt condition must not be skipped. Read Txn as strictly as the body of POST /txn.", func() {
-		s.Expect(a, script.RawCall("coordinator", "Part", `{"Do":"prepare","ID":"T6","Txn":{"iff":{"ann":0},"put":{"ann":"1"}}}`), http.StatusBadRequest)
+	m.Suspect("A misspelt condition must not be skipped. Read Txn as strictly as the body of POST /txn.", func() {
+		m.Expect(a, script.RawCall("coordinator", "Part", `{"Do":"prepare","ID":"T6","Txn":{"iff":{"ann":0},"put":{"ann":"1"}}}`), http.StatusBadRequest)
 	})
-	s.Restart(a)
-	expectValue(s, a, "ann", "100")
+	m.get(a, "ann")
+	m.Suspect("A malformed request must leave no trace, not even an outcome.", func() {
+		for _, id := range []string{"T1", "T2", "T3", "T4", "T5", "T6"} {
+			m.sendPart(a, commit, id, writing("ann", m.newValue()))
+		}
+	})
 }

@@ -14,10 +14,11 @@ import (
 
 // bank has coordinators move money from ann, at a, to zoe, at b, while each group loses its leader. Another
 // transaction is in doubt all the while, so that something is at stake whenever the power fails.
-func bank(s *script.Script) {
-	m, a, b := startAccounts(s, 3)
-	s.Expect(b, part(prepare, "T0", writing("zed", "110")), done)
-	s.Expect(a, part(commit, "T0", writing("amy", "90")), done)
+func bank(m *model) {
+	s := m.Script
+	a, b := m.startAccounts(3)
+	m.sendPart(b, prepare, "T0", writing("zed", "110"))
+	m.sendPart(a, commit, "T0", writing("amy", "90"))
 	s.Note("coordinator", "of T0 dies")
 
 	var paid atomic.Int64
@@ -33,16 +34,15 @@ func bank(s *script.Script) {
 		}
 		stop()
 		s.Focus("zed")
-		s.Expect(b, script.Get("zed"), locked)
-		s.Expect(a, part(abort, "T0", nil), otherFirst)
-		s.Expect(b, part(commit, "T0", nil), done)
-		expectValue(s, b, "zed", "110")
+		m.get(b, "zed")
+		m.sendPart(a, abort, "T0", nil)
+		m.sendPart(b, commit, "T0", nil)
 		s.Focus("")
 	})
 
 	s.Note("coordinator", "%d payments of 1 were committed in all, from 100 each", paid.Load())
-	expectValue(s, a, "ann", fmt.Sprint(100-paid.Load()))
-	expectValue(s, b, "zoe", fmt.Sprint(100+paid.Load()))
+	m.learnVersion(a, "ann", fmt.Sprint(100-paid.Load()))
+	m.learnVersion(b, "zoe", fmt.Sprint(100+paid.Load()))
 }
 
 // startPaying starts coordinators that count their payments in paid. stop returns once each has settled its last.

@@ -1,0 +1,200 @@
+package sharding
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/judge/parts/script"
+)
+
+// drawActions returns a random conversation about two shards of three keys each. It keeps to the test's piece.
+func (m *model) drawActions(length int) (actions []action) {
+	for len(actions) < length {
+		shard := m.Rand.IntN(2)
+		switch roll := m.Rand.IntN(140); {
+		case roll < 15:
+			actions = append(actions, drawRead(m.Rand, shard))
+		case roll < 57:
+			actions = append(actions, m.drawWrite(shard))
+		case roll < 97 && m.piece >= pieceSteps:
+			actions = append(actions, m.drawStep(shard))
+		case roll < 100 && m.piece >= pieceCounter:
+			g := pick(m.Rand, m.groups)
+			actions = append(actions, func(c *conversation) { c.advanceCounter(g, 5) })
+		case m.piece >= pieceTwoPhase:
+			actions = append(actions, drawPart(m.Rand, shard))
+		}
+	}
+	return actions
+}
+
+// drawTarget returns an argument for conversation.target, which mostly means the owner.
+func drawTarget(rng *rand.Rand) int { return rng.IntN(10) }
+
+// drawStep returns a freeze, a freeze and its install, or a step of one of the last moves.
+func (m *model) drawStep(shard int) action {
+	kind, which := m.Rand.IntN(8), m.Rand.IntN(2)
+	if kind < 4 {
+		return func(c *conversation) {
+			sh := c.shard(shard)
+			if sh.owner != nil {
+				c.freeze(sh.name)
+			}
+			if kind > 0 {
+				c.installElsewhere(sh, which)
+			}
+		}
+	}
+	do, movesAgo := pick(m.Rand, []string{freeze, install, drop}), m.Rand.IntN(2)*m.Rand.IntN(4)
+	return func(c *conversation) {
+		sh := c.shard(shard)
+		number := len(sh.moves) - movesAgo
+		if number < 1 || do != freeze && sh.moves[number-1].to == nil {
+			return
+		}
+		isDue := do == drop && sh.last[sh.moves[number-1].from] == step{freeze, sh.name, number}
+		switch {
+		case isDue:
+			c.drop(sh.name, number)
+		case c.piece >= pieceNumbers:
+			c.repeat(do, sh.name, number)
+		}
+	}
+}
+
+func drawRead(rng *rand.Rand, shard int) action {
+	target, number, isList := drawTarget(rng), rng.IntN(3), rng.IntN(2) == 0
+	return func(c *conversation) {
+		if key := c.key(shard, number); isList {
+			c.list(c.target(target, key), c.shard(shard).name)
+		} else {
+			c.get(c.target(target, key), key)
+		}
+	}
+}
+
+// drawWrite returns a new write, with or without a session, or a copy of a session's write.
+func (m *model) drawWrite(shard int) action {
+	rng := m.Rand
+	target, client, opener := drawTarget(rng), rng.IntN(4), rng.IntN(len(m.groups))
+	isCopy, writesAgo := rng.IntN(3) == 0, rng.IntN(2)*rng.IntN(3)
+	hasSession := client > 0 && m.piece >= pieceSessions
+	otherShard := shard
+	if !hasSession { // a session's write stays in one shard, because a store may keep sessions for each shard
+		otherShard = rng.IntN(2)
+	}
+	newWrite := drawContents(rng, shard, otherShard)
+
+	return func(c *conversation) {
+		if hasSession && c.clients[client] == nil {
+			c.clients[client] = c.openSession(c.groups[opener])
+		}
+		var w *write
+		switch s := c.clients[client]; {
+		case !hasSession:
+			w = newWrite(c)
+		case len(s.writes) == 0:
+			w = s.next(newWrite(c))
+		case isCopy:
+			w = s.writes[max(0, len(s.writes)-1-writesAgo)]
+		case s.writes[len(s.writes)-1].first == nil: // a client goes on only once it has an answer
+			w = s.writes[len(s.writes)-1]
+		default:
+			w = s.next(newWrite(c))
+		}
+		c.send(c.target(target, w.effect.Keys()[0]), w)
+	}
+}
+
+// drawContents returns a function that makes a put, a compare-and-set, a delete or a transaction.
+func drawContents(rng *rand.Rand, shard, otherShard int) func(*conversation) *write {
+	kind, number, isStale := rng.IntN(6), rng.IntN(3), rng.IntN(3) == 0
+	odd := rng.IntN(2 * len(oddValues))
+	return func(c *conversation) *write {
+		key := c.key(shard, number)
+		version := c.shardOf(key).items[key].Version
+		if isStale {
+			version = max(0, version-1)
+		}
+		switch kind {
+		case 0:
+			return deleteOf(key)
+		case 1:
+			return putOf(key, c.newValue()).onCondition(version)
+		case 2:
+			other := c.key(otherShard, (number+1)%3)
+			return txnOf(script.Txn{If: map[string]int{key: version}, Put: map[string]string{other: c.newValue()}})
+		case 3:
+			other := c.key(otherShard, (number+1)%3)
+			return txnOf(script.Txn{Put: map[string]string{key: c.newValue()}, Delete: []string{other}})
+		}
+		if c.hasOddValues && odd < len(oddValues) {
+			return putOf(key, oddValues[odd])
+		}
+		return putOf(key, c.newValue())
+	}
+}
+
+// drawPart returns the next request of one of three coordinators: its outcome, a copy of its vote, or a new transaction.
+func drawPart(rng *rand.Rand, shard int) action {
+	coordinator, target, isCopy := rng.IntN(3), drawTarget(rng), rng.IntN(3) == 0
+	vote, outcome := pick(rng, []string{prepare, prepare, prepare, commit}), pick(rng, []string{commit, commit, abort})
+	abortIsFirst := rng.IntN(8) == 0
+	newWrite := drawContents(rng, shard, rng.IntN(2))
+
+	return func(c *conversation) {
+		switch t := c.parts[coordinator]; {
+		case t != nil && isCopy:
+			c.repeatParts(t)
+		case t != nil && t.state == prepare:
+			c.sendPart(t.group, outcome, t.id, nil)
+		default:
+			txn := asText(newWrite(c).effect)
+			g, id := c.target(target, txn.Keys()[0]), c.unusedID()
+			if abortIsFirst {
+				c.sendPart(g, abort, id, nil)
+			}
+			c.sendPart(g, vote, id, &txn)
+			c.parts[coordinator] = c.transaction(g, id)
+		}
+	}
+}
+
+// asText returns t with values that a transaction can hold.
+func asText(t script.Txn) script.Txn {
+	for key, value := range t.Put {
+		t.Put[key] = strings.ToValidUTF8(value, "?")
+	}
+	return t
+}
+
+// withRestarts adds two restarts of all groups to the second half of a conversation, the first after their snapshots.
+func withRestarts(rng *rand.Rand, actions []action) []action {
+	quarter := len(actions) / 4
+	restart := func(c *conversation) { c.Restart(c.groups...) }
+	snapshots := func(c *conversation) {
+		for _, g := range c.groups {
+			c.snapshot(g)
+		}
+	}
+	actions = slices.Insert(actions, 3*quarter+rng.IntN(quarter/2), restart)
+	return slices.Insert(actions, 2*quarter+rng.IntN(quarter/2), snapshots, restart)
+}
+
+// withElections adds the death of the leader of each group of three.
+func (m *model) withElections(actions []action) []action {
+	for _, g := range m.groups {
+		if g.Nodes > 1 {
+			actions = slices.Insert(actions, m.Rand.IntN(len(actions)), func(c *conversation) { c.restartLeader(g) })
+		}
+	}
+	return actions
+}
+
+func (m *model) restartLeader(g *script.Group) {
+	leader := g.Leader()
+	m.Kill(g, leader)
+	m.Revive(g, leader)
+	m.AwaitLeader(g)
+}

@@ -1,0 +1,110 @@
+package sharding
+
+import (
+	"context"
+	"maps"
+	"sync/atomic"
+)
+
+// moment is a point on a step's way through the relay.
+type moment struct {
+	do    string
+	after bool // the group has taken the step, and its answer is on the way back
+}
+
+func (at moment) String() string {
+	if at.after {
+		return "after the " + at.do
+	}
+	return "before the " + at.do
+}
+
+// everyMoment lists the six moments of a move.
+var everyMoment = []moment{{freeze, false}, {freeze, true}, {install, false}, {install, true}, {drop, false}, {drop, true}}
+
+// fate is what the relay does with a step at a moment.
+type fate int
+
+const (
+	pass        fate = iota
+	delay            // it goes on a little later
+	duplicate        // it goes on, and a copy arrives much later
+	lose             // the mover's connection breaks
+	strand           // the mover's connection breaks, and a copy arrives much later
+	sayUnknown       // the mover gets 500, as from a leader that was deposed
+	sayNoLeader      // the mover gets 503, which is true only before the step arrives
+)
+
+func (f fate) goesOn() bool { return f == pass || f == delay || f == duplicate }
+
+// trap waits for one moment of one shard's move, and springs once.
+type trap struct {
+	sprung atomic.Bool
+	fate   chan fate // the step waits for this
+}
+
+// place is where a trap is set.
+type place struct {
+	shard string
+	at    moment
+}
+
+// setTrap holds the next step of a shard that comes to a moment, until the trap is sent a fate.
+func (r *relay) setTrap(shard string, at moment) *trap {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	t := &trap{fate: make(chan fate, 1)}
+	r.traps[place{shard, at}] = t
+	return t
+}
+
+func (r *relay) removeTraps(shard string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.traps, func(p place, _ *trap) bool { return p.shard == shard })
+}
+
+// fateAt returns what happens to a step at a moment. If a trap is set there, it waits for the script's decision.
+func (r *relay) fateAt(st step, at moment) fate {
+	r.mu.Lock()
+	t := r.traps[place{st.Shard, at}]
+	r.mu.Unlock()
+	if t == nil || t.sprung.Swap(true) {
+		return pass
+	}
+	select {
+	case f := <-t.fate:
+		return f
+	case <-r.Context().Done():
+		return lose
+	}
+}
+
+// silence keeps one mover waiting for a step, at whichever of the group's nodes it tries. That lasts several
+// of its timeouts. Other movers get through, because only one request is held at a time.
+type silence struct {
+	step    step
+	holding atomic.Bool
+	over    chan struct{}
+}
+
+func (r *relay) fallSilent(st step) *silence {
+	s := &silence{step: st, over: make(chan struct{})}
+	r.silence.Store(s)
+	return s
+}
+
+// keepSilent holds a request if a silence is meant for it. It reports whether the mover has given up meanwhile.
+func (r *relay) keepSilent(request context.Context, st step) (gaveUp bool) {
+	s := r.silence.Load()
+	if s == nil || s.step != st || s.holding.Swap(true) {
+		return false
+	}
+	defer s.holding.Store(false)
+	select {
+	case <-s.over:
+		return false
+	case <-request.Done():
+		return true
+	}
+}

@@ -1,0 +1,111 @@
+package sharding
+
+import (
+	"net/http"
+	"sync"
+
+	"zeyrho/harness/internal/judge/parts/script"
+)
+
+// This file holds the test of piece 6.
+
+func retryFollows(m *model) {
+	ungrouped := m.startBesideUngrouped(3)
+	a, b := m.groups[0], m.groups[1]
+	atA, atB := m.openSession(a), m.openSession(b) // while the groups are alike, and so might choose the same name
+	const staysBehind = "The destination must know which writes the source has answered. The sessions, with their last answers, must travel with the shard."
+	w := atA.next(putOf("tom", m.newValue()).onCondition(0))
+	m.send(a, w)
+	m.move("t", b)
+	m.send(a, w)
+	m.Suspect(staysBehind, func() { m.send(b, w) })
+	m.Restart(b)
+	m.Suspect("The sessions in a parcel are part of the state. Take them in when the install is applied, on every node and in every replay.", func() { m.send(b, w) })
+	m.check("tom")
+
+	m.NewStory()
+	client := m.openSession(a)
+	m.send(b, client.next(putOf("tim", m.newValue())))
+	client = m.openSession(b)
+	m.send(a, client.next(putOf("uma", m.newValue())))
+	later := client.next(putOf("tim", m.newValue()))
+	m.send(b, later)
+	m.move("u", b)
+	m.Suspect("The parcel brought an older write of a session that this group knows. Keep whichever has the higher number.", func() {
+		m.send(b, later)
+		m.send(b, client.writes[0])
+	})
+	m.check("tim", "uma")
+
+	m.NewStory()
+	client = m.openSession(a)
+	m.send(b, client.next(putOf("tim", m.newValue())))
+	later = client.next(txnOf(script.Txn{If: map[string]int{"vic": 0}, Put: map[string]string{"vic": m.newValue()}}))
+	m.send(a, later)
+	m.move("v", b)
+	m.Suspect("The parcel brought a later write of a session that this group knows. Keep whichever has the higher number.", func() { m.send(b, later) })
+
+	retryAfterRefusals(m)
+	m.retryJustBeforeInstall(a, b)
+	m.becomeGroupA(ungrouped, atB)
+}
+
+// becomeGroupA restarts a store without GROUP as group a. Its log must mean what it meant before.
+func (m *model) becomeGroupA(store *script.Group, unknown *session) {
+	m.NewStory()
+	m.Expect(store, script.Put("ann", "100"), http.StatusOK)
+	m.Expect(store, script.Put("amy", "110").Numbered(unknown.name, unknown.alias, 1), http.StatusGone)
+	m.Note(store.Name, "gets GROUP=a for its next start")
+	store.SetEnv("GROUP=a")
+	m.Restart(store)
+	m.Expect(store, script.Get("ann"), http.StatusOK)
+	m.Suspect("The replay has carried out a write that got 410. What an entry does must never change, so open an unknown session outside Apply, with an entry of its own.", func() {
+		m.Expect(store, script.Get("amy"), http.StatusNotFound)
+	})
+}
+
+// retryAfterRefusals retries writes that got 421, which is not final, and 412, which is.
+func retryAfterRefusals(m *model) {
+	a, b := m.groups[0], m.groups[1]
+	const notFinal = "A 421 means that the write did not happen, and its client will ask again. It must not be kept in the session."
+	m.NewStory()
+	early := m.openSession(b).next(putOf("wes", m.newValue()))
+	m.send(b, early)
+	m.move("w", b)
+	m.Suspect(notFinal, func() { m.send(b, early) })
+
+	m.NewStory()
+	frozenOut := m.openSession(a).next(putOf("xia", m.newValue()))
+	m.freeze("x")
+	m.send(a, frozenOut)
+	m.repeat(freeze, "x", 1)
+	m.install("x", b)
+	m.Suspect(notFinal, func() { m.send(b, frozenOut) })
+
+	m.NewStory()
+	m.put("zoe")
+	refused := m.openSession(a).next(putOf("zoe", m.newValue()).onCondition(0))
+	m.send(a, refused)
+	m.send(a, deleteOf("zoe"))
+	m.move("z", b)
+	m.Suspect("A 412 is an answer like any other. It must travel with the shard, even if the shard has no keys.", func() { m.send(b, refused) })
+	m.check("wes", "xia", "zoe")
+}
+
+// retryJustBeforeInstall sends a retry to a group of three that does not know its session, and the install that
+// brings that session while the retry waits for a quorum.
+func (m *model) retryJustBeforeInstall(from, to *script.Group) {
+	m.NewStory()
+	w := m.openSession(from).next(putOf("yan", m.newValue()))
+	m.send(from, w)
+	m.freeze("y")
+	s, leader := m.Script, m.AwaitLeader(to)
+	to.DelayReplies(commitDelay)
+	var retry sync.WaitGroup
+	retry.Go(func() { s.AskNode(to, leader, w.request, s.Limit()) })
+	m.Sleep(commitDelay / 4)
+	m.install("y", to)
+	retry.Wait()
+	to.DelayReplies(0)
+	m.Suspect("The parcel brought the session while the retry was under way. Opening a session must leave a known one alone.", func() { m.send(to, w) })
+}
