@@ -96,9 +96,23 @@ func (m *model) repeat(do, name string, number int) {
 	} else if len(m.lockedKeys(name)) > 0 {
 		want = append(want, locked)
 	}
+	m.tryFollower(g, st.request(parcel), want)
 	if a := m.Expect(g, st.request(parcel), want...); do == freeze && sh.last[g] == st {
 		mv.parcel = a.Value
 	}
+}
+
+// tryFollower sends a step to a node that does not lead, as a mover may. It must not judge the step by its own state.
+func (m *model) tryFollower(g *script.Group, q script.Request, want []int) {
+	if g.Nodes == 1 || m.piece < pieceNumbers { // it may pass the step on, which then arrives twice
+		return
+	}
+	follower := g.Leader()%g.Nodes + 1
+	a := m.AskNode(g, follower, q, commitDelay)
+	if a.IsDefinite() && !slices.Contains(want, a.Status) {
+		m.Fail("%s answered “%s” with %s. Its state may be out of date, so it must answer 503, or as the leader would.", g.NameOf(follower), q.Text, a)
+	}
+	m.Omit(a.Line)
 }
 
 // handOver freezes a shard and installs it at another group. The source keeps its copy.

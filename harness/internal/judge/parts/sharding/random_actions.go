@@ -182,14 +182,43 @@ func withRestarts(rng *rand.Rand, actions []action) []action {
 	return slices.Insert(actions, 2*quarter+rng.IntN(quarter/2), snapshots, restart)
 }
 
-// withElections adds the death of the leader of each group of three.
+// withElections gives each group of three another leader. In half of them, that is a node which has been down
+// for a part of the conversation, and knows of it only from a snapshot.
 func (m *model) withElections(actions []action) []action {
 	for _, g := range m.groups {
-		if g.Nodes > 1 {
-			actions = slices.Insert(actions, m.Rand.IntN(len(actions)), func(c *conversation) { c.restartLeader(g) })
+		half := len(actions) / 2
+		early, late := m.Rand.IntN(half), half+m.Rand.IntN(half)
+		switch {
+		case g.Nodes == 1:
+		case m.oneIn(2):
+			actions = slices.Insert(actions, late, func(c *conversation) { c.restartLeader(g) })
+		default:
+			actions = slices.Insert(actions, late, func(c *conversation) { c.electTheAbsent(g) })
+			actions = slices.Insert(actions, early, func(c *conversation) {
+				if len(down(g)) == 0 {
+					c.Kill(g, g.Except(g.Leader())[0])
+				}
+			})
 		}
 	}
 	return actions
+}
+
+// down returns the nodes of g that are not running.
+func down(g *script.Group) []int {
+	return slices.DeleteFunc(g.All(), func(node int) bool { return g.Addr(node) != "" })
+}
+
+// electTheAbsent cuts g's log, and makes the node that is down its leader.
+func (m *model) electTheAbsent(g *script.Group) {
+	for _, node := range down(g) {
+		m.snapshot(g)
+		m.Revive(g, node)
+		m.makeLeader(g, node, m.fillerKey(g))
+		if former := down(g); len(former) > 0 {
+			m.Revive(g, former...)
+		}
+	}
 }
 
 func (m *model) restartLeader(g *script.Group) {

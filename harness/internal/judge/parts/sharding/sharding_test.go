@@ -58,3 +58,15 @@ func TestAMoversStepsChooseTheHint(t *testing.T) {
 		assert.Regexp(t, want, diagnose(passages, "suspicion"))
 	}
 }
+
+func TestAGroupHasServedAShardOnlyBetweenItsInstallAndItsFreeze(t *testing.T) {
+	passages := []passage{
+		{step{freeze, "t", 1}, "a", http.StatusOK}, {step{install, "t", 1}, "b", http.StatusOK},
+		{step{freeze, "t", 2}, "b", http.StatusOK}, {step{install, "t", 1}, "b", http.StatusOK}, // a late copy may get 200
+	}
+	assert.True(t, hasServed(passages, 0, "a"))
+	assert.False(t, hasServed(passages, 1, "a"))
+	assert.True(t, hasServed(passages, 2, "b"))
+	assert.False(t, hasServed(passages, 3, "b"))
+	assert.False(t, hasServed(passages, 0, "c"))
+}
