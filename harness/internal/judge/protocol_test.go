@@ -79,7 +79,7 @@ var protocolRows = map[string][]protocolRow{
 		{"POST", "/txn", "/2'", statusOnly},
 		{"DELETE", "/kv/erin", "", statusOnly},
 		{"POST", "/txn", "/2'", statusOnly},
-		{"PUT", "/kv/alice", "", newVersion},
+		{"PUT", "/kv/alice", "", "status etag-unquoted"}, // the first write of its table, so any version is new
 		{"POST", "/txn", "", jsonBody},
 		{"GET", "/kv/alice", "", statusOnly},
 		{"GET", "/kv/bob", "", valueRead},
