@@ -38,12 +38,20 @@ var protocolRows = map[string][]protocolRow{
 		{"PUT", "/kv/a%20b", "If-None-Match: *", newVersion},
 		{"GET", "/kv?limit=1", "", pageOfKeys},
 		{"GET", "/kv?prefix=a&after=a", "", pageOfKeys},
+		{"GET", "/kv?prefix=a+b", "", "body"},
+		{"PUT", "/kv/a%2Bb", "", statusOnly},
+		{"GET", "/kv?prefix=a%2B", "", "body"},
 		{"DELETE", "/kv/a%20b", "", newVersion},
 		{"DELETE", "/kv/a%20b", "", statusOnly},
-		{"DELETE", "/kv/a%20b", `If-Match: "3"`, statusOnly},
+		{"DELETE", "/kv/a%20b", `If-Match: "4"`, statusOnly},
+		{"PUT", "/kv/a%20b", `If-Match: "4"`, knownVersion},
 		{"PUT", "/kv/k%C3%A4se", "", newVersion},
 		{"GET", "/kv/k%C3%A4se", "", valueRead},
 		{"GET", "/kv?prefix=k%C3%A4", "", pageOfKeys},
+		{"PUT", "/kv/%F0%9F%98%80", "", statusOnly},
+		{"GET", "/kv?after=%EF%BD%9E", "", "body"},
+		{"PUT", "/kv/%EF%BD%9E", "", statusOnly},
+		{"GET", "/kv?after=z&limit=1", "", "body"},
 		{"PUT", "/kv/seats", "", newVersion},
 		{"GET", "/kv/seats", "", valueRead},
 		{"PUT", "/kv/large", "", statusOnly},
@@ -57,18 +65,27 @@ var protocolRows = map[string][]protocolRow{
 		{"PUT", "/kv/seats", "/1'", statusOnly},
 		{"PUT", "/kv/seats", "nobody/1", statusOnly},
 		{"GET", "/kv/seats", "", valueRead},
+		{"PUT", "/kv/seats", "/3'", knownVersion},
 		{"DELETE", "/kv/seats", "", newVersion},
+		{"PUT", "/kv/seats", "/3'", statusOnly},
+		{"PUT", "/kv/seats", "", statusOnly},
+		{"DELETE", "/kv/seats", "/4'", statusOnly},
+		{"DELETE", "/kv/seats", "/4'", knownVersion},
 	},
 	"multi-key": {
-		{"PUT", "/kv/alice", "", newVersion},
+		{"POST", "/sessions", "", statusOnly},
+		{"POST", "/txn", "/1'", statusOnly},
+		{"POST", "/txn", "/1'", jsonBody},
+		{"POST", "/txn", "/2'", statusOnly},
+		{"DELETE", "/kv/erin", "", statusOnly},
+		{"POST", "/txn", "/2'", statusOnly},
+		{"PUT", "/kv/alice", "", "status etag-unquoted"}, // the first write of its table, so any version is new
 		{"POST", "/txn", "", jsonBody},
 		{"GET", "/kv/alice", "", statusOnly},
 		{"GET", "/kv/bob", "", valueRead},
+		{"GET", "/kv/dave", "", "etag-too-high"},
 		{"POST", "/txn", "", statusOnly},
 		{"GET", "/kv/carol", "", statusOnly},
-		{"GET", "/kv/bob", "", valueRead}, // after a restart
-		{"GET", "/kv/alice", "", statusOnly},
-		{"DELETE", "/kv/bob", "", newVersion},
 	},
 }
 
@@ -94,6 +111,6 @@ func TestEveryRowOfTheProtocolRefusesASpoiltAnswer(t *testing.T) {
 // before it needs a client, so none is started.
 func runRows(t *testing.T, q placedTest, args ...string) check.Finding {
 	store := stages.Store{Command: append([]string{storeProgram(t, "spoils-an-answer")}, args...), Client: []string{"false"}, Dir: t.TempDir()}
-	q.Bare = true
+	q.Bare, q.Ending = true, stages.NoEnding // the frame would send requests of its own
 	return decideVerdict(q, store.NewRunner().Execute(t.Context(), q.Test, 1)).finding
 }

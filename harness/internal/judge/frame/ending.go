@@ -35,6 +35,9 @@ func (f *Frame) End() {
 		f.write(f.put(key, 0))
 		f.ask(curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)})
 	}
+	if f.features.Sessions && !f.features.Sharded {
+		f.openSession() // its name must be new
+	}
 	if !f.Failed() {
 		f.r.Expect(Checker, true, "the history of the last look decides")
 	}

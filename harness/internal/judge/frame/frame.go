@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"sync"
 	"sync/atomic"
 
 	"zeyrho/harness/history"
@@ -52,8 +53,9 @@ type Frame struct {
 	hand     hand
 	rng      *rand.Rand
 
-	values atomic.Int64 // how many have been made up
-	failed atomic.Bool  // nothing more is sent
+	values   atomic.Int64 // how many have been made up
+	sessions sync.Map     // the names of those that it has opened
+	failed   atomic.Bool  // nothing more is sent
 }
 
 // New returns the frame for the test that has this place in its list. Neighbours draw different things.

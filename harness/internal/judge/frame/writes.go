@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 )
 
@@ -70,16 +71,30 @@ func (f *Frame) txn(deleted string) curl.Request {
 	return curl.Request{Method: http.MethodPost, Path: "/txn", Body: body, Header: curl.JSONHeader}
 }
 
+// openSession returns the name of a new session. No name may come twice, even after a restart.
+func (f *Frame) openSession() (name string, ok bool) {
+	q := curl.Request{Method: http.MethodPost, Path: "/sessions"}
+	a, ok := f.ask(q)
+	var opened struct{ Session string }
+	if !ok || !a.OK() || json.Unmarshal([]byte(a.Text), &opened) != nil { // a test of sessions says what is wrong with that
+		return "", false
+	}
+	if _, isUsed := f.sessions.LoadOrStore(opened.Session, true); isUsed {
+		f.fail(history.Event{}, q, a, "201 Created, and a new name. An earlier session has this one, and no name may be used again, even after a restart")
+		return "", false
+	}
+	return opened.Session, true
+}
+
 // useSession opens a session and draws its last write. Then it changes that key, so that the write would get
 // another answer if it were applied again.
 func (f *Frame) useSession() {
-	a, ok := f.ask(curl.Request{Method: http.MethodPost, Path: "/sessions"})
-	var opened struct{ Session string }
-	if !ok || !a.OK() || json.Unmarshal([]byte(a.Text), &opened) != nil { // a test of sessions says what is wrong with that
+	session, ok := f.openSession()
+	if !ok {
 		return
 	}
 	numbered := func(q curl.Request, number int) curl.Request {
-		q.Header = strings.TrimSpace(fmt.Sprintf("%s\nIdempotency-Key: %s/%d", q.Header, opened.Session, number))
+		q.Header = strings.TrimSpace(fmt.Sprintf("%s\nIdempotency-Key: %s/%d", q.Header, session, number))
 		return q
 	}
 

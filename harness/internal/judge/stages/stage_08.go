@@ -19,7 +19,7 @@ func stage08() Level {
 }
 
 func transactionsTest() Test {
-	return withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes)
+	return withTxnRetriesFirst("txns", withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes))
 }
 
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
