@@ -36,7 +36,7 @@ func conflictingOps(r simulator.Result) []string {
 			lines = append(lines, ink.Broken.On("✗ "+opLine(op)))
 		case slices.Contains(ids, op.ID):
 			lines = append(lines, "  "+opLine(op))
-		case room > 0 && op.Call <= blamed.Return && sharesKey(op, blamed):
+		case room > 0 && op.Outcome != history.Fail && op.Call <= blamed.Return && sharesKey(op, blamed):
 			lines = append(lines, "  "+opLine(op))
 			room--
 		}

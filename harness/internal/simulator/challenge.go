@@ -3,7 +3,6 @@ package simulator
 import (
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"time"
 
@@ -55,8 +54,6 @@ func (w *world) runChallenge(script func(*challengeRun)) {
 	script(a)
 }
 
-func (a *challengeRun) runFor(d time.Duration) { a.await(d, func() bool { return false }) }
-
 // expect ends the run unless the store has met the challenge's demand.
 func (a *challengeRun) expect(met bool, format string, args ...any) {
 	if !met && !a.ended {
@@ -77,39 +74,23 @@ func (a *challengeRun) recordFaultf(n *node, format string, args ...any) {
 	}
 }
 
-// challengeKey is a key that the workload's clients do not use. The script's requests are not in the history.
-const challengeKey = "seats"
-
-var challengeWrite = command{Op: string(history.Put), Key: challengeKey, Value: []byte("40")}
-
 // newClientAt returns a client without a session that begins at n.
 func (a *challengeRun) newClientAt(n *node) *client {
 	return &client{world: a.world, rng: a.rng, targetNode: n}
 }
 
 // requestAndWait sends n one request, and returns the status of the answer.
-func (a *challengeRun) requestAndWait(n *node, cmd command) (status int) {
+func (a *challengeRun) requestAndWait(n *node, op history.Op) (status int) {
 	answered := false
-	a.newClientAt(n).sendOnce(cmd, func(r result) { status, answered = r.Status, true })
+	a.newClientAt(n).tryOnce(op, func(heard int) { status, answered = heard, true })
 	a.runUntil(func() bool { return answered })
 	return status
-}
-
-// writeUntilAcked has c write until that is acknowledged.
-func (c *client) writeUntilAcked(then func()) {
-	c.sendOnce(challengeWrite, func(r result) {
-		if r.Status == http.StatusOK {
-			then()
-			return
-		}
-		c.writeUntilAcked(then)
-	})
 }
 
 // findLeader has one write acknowledged, and lets all nodes finish with it.
 func (a *challengeRun) findLeader() {
 	c, acknowledged := a.newClientAt(a.nodes[0]), false
-	c.writeUntilAcked(func() { acknowledged = true })
+	c.writeUntilAcked(scriptValue, func() { acknowledged = true })
 	a.await(recoveryLimit, func() bool { return acknowledged })
 	a.expect(acknowledged, "all nodes are up and in touch, but none has acknowledged a write for %v", recoveryLimit)
 	a.runFor(settleTime)

@@ -49,7 +49,7 @@ func (a *challengeRun) checkSyncsAreShared() {
 // writeRepeatedly has c make several writes, one after another, and calls each for every acknowledgement.
 func (c *client) writeRepeatedly(writes int, each func()) {
 	if writes > 0 {
-		c.writeUntilAcked(func() {
+		c.writeUntilAcked(scriptValue, func() {
 			each()
 			c.writeRepeatedly(writes-1, each)
 		})
@@ -68,7 +68,7 @@ func (a *challengeRun) checkAckWaitsForSync(candidates []*node) {
 	}
 
 	acknowledged := false
-	a.newClientAt(a.leader).sendOnce(challengeWrite, func(r result) { acknowledged = r.Status == http.StatusOK })
+	a.newClientAt(a.leader).tryOnce(a.newScriptWrite(scriptValue), func(status int) { acknowledged = status == http.StatusOK })
 	a.await(duration, func() bool { return acknowledged })
 	a.expect(!acknowledged, "%s acknowledged a write while no sync could finish on %s, so no quorum of disks had it. An answer, to a client or to the leader, must wait for its sync",
 		a.leader.name, strings.Join(names, " or "))

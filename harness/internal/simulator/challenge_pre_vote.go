@@ -21,7 +21,7 @@ func checkPreVote(a *challengeRun) {
 
 	a.recordFaultf(follower, "it is cut off for %v", partitionDuration)
 	a.partition(follower, a.otherNodes(follower)...)
-	a.requestAndWait(leader, challengeWrite)
+	a.requestAndWait(leader, a.newScriptWrite(scriptValue))
 	a.expect(a.keepsLeading(), "%s led and could always reach a quorum, but it was deposed when %s came back from a network partition. A node that cannot win an election must not raise its term",
 		leader.name, follower.name)
 
@@ -60,7 +60,7 @@ func (a *challengeRun) keepsLeading() bool {
 
 	a.await(partitionDuration, deposed)
 	for range writes {
-		if deposed() || a.requestAndWait(a.leader, challengeWrite) != http.StatusOK {
+		if deposed() || a.requestAndWait(a.leader, a.newScriptWrite(scriptValue)) != http.StatusOK {
 			return false
 		}
 		a.await(apart, deposed)
@@ -73,7 +73,7 @@ func (a *challengeRun) timeToRefuse() (took time.Duration, refused bool) {
 	const apart = 100 * time.Millisecond
 	began := a.now
 	for range partitionDuration / apart {
-		a.newClientAt(a.leader).sendOnce(challengeWrite, func(r result) { refused = refused || r.Status == http.StatusServiceUnavailable })
+		a.newClientAt(a.leader).tryOnce(a.newScriptWrite(scriptValue), func(status int) { refused = refused || status == http.StatusServiceUnavailable })
 		if a.await(apart, func() bool { return refused }) {
 			break
 		}

@@ -1,6 +1,10 @@
 package simulator
 
-import "net/http"
+import (
+	"net/http"
+
+	"zeyrho/harness/history"
+)
 
 // checkCheapReads counts what reads cost while nobody writes. Every fourth is a list.
 func checkCheapReads(a *challengeRun) {
@@ -12,12 +16,12 @@ func checkCheapReads(a *challengeRun) {
 	logEnd := a.network.logEnd
 	a.resetSyncCounts()
 	for i := range reads {
-		cmd := command{Op: "get", Key: challengeKey}
+		op, name := history.Op{Kind: history.Get, Key: a.clients.lastScriptKey}, "get"
 		if i%4 == 3 {
-			cmd.Op = "list"
+			op.Kind, name = history.Scan, "list"
 		}
-		status := a.requestAndWait(a.leader, cmd)
-		a.expect(status == http.StatusOK, "nothing is broken, but the leader %s did not serve a %s. Its client heard: %s", a.leader.name, cmd.Op, a.clients.lastAnswer[a.leader.id])
+		status := a.requestAndWait(a.leader, op)
+		a.expect(status == http.StatusOK, "nothing is broken, but the leader %s did not serve a %s. Its client heard: %s", a.leader.name, name, a.clients.lastAnswer[a.leader.id])
 	}
 	a.runFor(settleTime)
 

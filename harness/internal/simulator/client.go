@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -28,11 +27,6 @@ const (
 
 // LateCopyCode is the code of the event that says that a client's write arrives once more.
 const LateCopyCode = "late-copy"
-
-var (
-	keys     = []string{"k0", "k1", "k2", "k3"}
-	accounts = []string{"acct-0", "acct-1", "acct-2"}
-)
 
 // command and result are the types of the same names in the given http.go.
 type (
@@ -67,26 +61,34 @@ type (
 
 // clients is the workload of a run.
 type clients struct {
+	all           []*client
 	finishedCount int            // how many have done their operations after the faults
 	allKeysRead   bool           // whether the last of them has read every key
 	lastAnswer    map[int]string // for each node, the last answer it gave a client
 
 	bankTransfers int            // how many have succeeded
 	balances      map[string]int // what they add up to, by account
+
+	scriptWrites  int               // numbers the keys of newScriptWrite
+	lastScriptKey string            // the key that writeUntilAcked has written last
+	idleRecorders []*history.Client // see recordTry
 }
 
 // client does one operation at a time.
 type client struct {
-	world  *world
-	number int
-	rng    *rand.Rand
-	rec    *history.Client
+	world   *world
+	number  int
+	rng     *rand.Rand
+	dataRNG *rand.Rand // see disguise
+	rec     *history.Client
 
 	targetNode  *node
 	timeout     time.Duration // how long it waits for an answer
 	sessionless bool          // it has no session, so it cannot send a write twice
 	session     string
 	seq         int
+	lastCommand command    // the last write of the session that was answered
+	lastWrite   history.Op // that write, with its answer
 
 	namesGenerated int               // how many values and session names it has generated
 	versions       map[string]uint64 // for each key, the last version the client saw
@@ -97,9 +99,11 @@ func (w *world) startClients() {
 	w.clients = clients{lastAnswer: map[int]string{}, balances: map[string]int{}}
 	for i := range clientCount {
 		c := &client{world: w, number: i, rng: w.rngFor(fmt.Sprint("client ", i)), rec: w.rec.Client(), versions: map[string]uint64{}}
+		c.dataRNG = w.rngFor(fmt.Sprint("data ", i))
 		c.targetNode = w.nodes[i%len(w.nodes)]
 		c.timeout = []time.Duration{300 * time.Millisecond, 3 * time.Second}[i%2]
 		c.sessionless = i == 1
+		w.clients.all = append(w.clients.all, c)
 		w.scheduleAfter(0, c.beginNextOp)
 	}
 }
@@ -107,7 +111,7 @@ func (w *world) startClients() {
 // beginNextOp begins the client's next operation.
 func (c *client) beginNextOp() {
 	w := c.world
-	key := pick(c.rng, keys...)
+	key := pick(c.rng, w.plan.keys...)
 	switch percent := c.rng.IntN(100); {
 	case c.session == "" && !c.sessionless:
 		c.openSession()
@@ -122,13 +126,13 @@ func (c *client) beginNextOp() {
 	case percent < 46:
 		c.scan(keyPrefix, c.scheduleNext)
 	case percent < 50:
-		c.scanPage(pick(c.rng, "", key), 1+c.rng.IntN(len(keys)))
+		c.scanPage(pick(c.rng, "", key), 1+c.rng.IntN(len(w.plan.keys)))
 	case percent < 58:
-		c.write(history.Op{Kind: history.Delete, Key: key})
+		c.write(history.Op{Kind: history.Delete, Key: key}, c.scheduleNext)
 	case percent < 72:
-		c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue(), If: new(c.versions[key])})
+		c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue(), If: new(c.versions[key])}, c.scheduleNext)
 	default:
-		c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue()})
+		c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue()}, c.scheduleNext)
 	}
 }
 
@@ -156,30 +160,19 @@ func (c *client) finish() {
 		w.replaceLeader()
 	}
 	w.rec.Phase(check.Quiet)
-	c.readAll(keys)
+	c.readAll(w.plan.keys, func() { w.clients.allKeysRead = true })
 }
 
-func (c *client) readAll(rest []string) {
+// readAll reads some keys, and then checks the accounts.
+func (c *client) readAll(rest []string, done func()) {
 	if len(rest) > 0 {
-		c.get(rest[0], func(history.Op) { c.readAll(rest[1:]) })
+		c.get(rest[0], func(history.Op) { c.readAll(rest[1:], done) })
 		return
 	}
-	c.scan(accountPrefix, c.world.checkBalances)
-}
-
-// checkBalances ends the workload. Every transfer has had its answer, so the last scan must show their sum.
-func (w *world) checkBalances(scan history.Op) {
-	w.clients.allKeysRead = true
-	found := map[string]int{}
-	for _, item := range scan.Items {
-		found[item.Key], _ = strconv.Atoi(item.Value) // the checker of the bank objects to other values
-	}
-	for _, account := range accounts {
-		if want := w.clients.balances[account]; found[account] != want {
-			w.reportViolation("transfers", "at the end, %s holds %d, but the acknowledged transfers add up to %d. A transaction was lost, applied twice, or applied in spite of a conflict", account, found[account], want)
-			return
-		}
-	}
+	c.scan(accountPrefix, func(scan history.Op) {
+		c.world.checkBalances(scan)
+		done()
+	})
 }
 
 func (c *client) newValue() string {
@@ -188,7 +181,7 @@ func (c *client) newValue() string {
 	if c.rng.Float64() < c.world.plan.largeValueRate {
 		value += strings.Repeat("+", 700)
 	}
-	return value
+	return c.disguise(value)
 }
 
 // openSession asks for a new name at each try, as the given http.go does.
@@ -215,8 +208,8 @@ func (c *client) scanPage(after string, limit int) {
 	c.runOp(history.Op{Kind: history.Scan, Key: keyPrefix, After: after, Limit: limit}, command{Op: "list", Key: keyPrefix, After: after, Limit: limit}, c.scheduleNext)
 }
 
-func (c *client) write(op history.Op) {
-	c.runOp(op, c.withSession(command{Op: string(op.Kind), Key: op.Key, Value: []byte(op.Value), IfVersion: op.If}), c.scheduleNext)
+func (c *client) write(op history.Op, then func(history.Op)) {
+	c.runOp(op, c.withSession(command{Op: string(op.Kind), Key: op.Key, Value: []byte(op.Value), IfVersion: op.If}), then)
 }
 
 func (c *client) withSession(cmd command) command {
@@ -227,38 +220,6 @@ func (c *client) withSession(cmd command) command {
 	return cmd
 }
 
-// transferMoney reads two accounts, and moves money between them if neither has changed. It deletes an
-// account that has become empty.
-func (c *client) transferMoney() {
-	order := c.rng.Perm(len(accounts))
-	amount := 1 + c.rng.IntN(3)
-	c.get(accounts[order[0]], func(from history.Op) {
-		c.get(accounts[order[1]], func(to history.Op) {
-			t := &txn{If: map[string]uint64{}, Put: map[string]string{}}
-			op := history.Op{Kind: history.Txn}
-			for i, account := range []history.Op{from, to} {
-				balance, _ := strconv.Atoi(account.Value) // an absent account is empty
-				balance += []int{-amount, amount}[i]
-				t.If[account.Key] = account.Version
-				if balance == 0 {
-					t.Delete = append(t.Delete, account.Key)
-				} else {
-					t.Put[account.Key] = strconv.Itoa(balance)
-				}
-				op.Writes = append(op.Writes, history.Item{Key: account.Key, Value: t.Put[account.Key], Deleted: balance == 0})
-			}
-			c.runOp(op, c.withSession(command{Op: "txn", Txn: t}), func(op history.Op) {
-				if all := &c.world.clients; op.Status == history.Done {
-					all.bankTransfers++
-					all.balances[from.Key] -= amount
-					all.balances[to.Key] += amount
-				}
-				c.scheduleNext(op)
-			})
-		})
-	})
-}
-
 // runOp records op, and sends cmd until it has an answer, or until a retry would be unsafe.
 func (c *client) runOp(op history.Op, cmd command, then func(history.Op)) {
 	call := c.rec.Begin(op)
@@ -267,26 +228,54 @@ func (c *client) runOp(op history.Op, cmd command, then func(history.Op)) {
 	var send func()
 	send = func() {
 		c.sendOnce(cmd, func(r result) {
-			switch {
-			case r.Status == http.StatusServiceUnavailable, r.Status >= 500 && (isRead || !c.sessionless):
+			if r.Status >= 500 && (isRead || !c.sessionless) {
 				send()
-			case r.Status >= 500:
-				then(call.End(history.Answer{Outcome: history.Unknown, Error: "no answer came"}))
-			default:
-				if answer, ok := c.answerOf(op, r); ok {
-					c.versions[op.Key] = answer.Version
-					then(call.End(answer))
-				}
+				return
 			}
+			answer, ok := c.answerOf(op, r)
+			if !ok {
+				return
+			}
+			ended := call.End(answer)
+			if ended.Outcome == history.Fail {
+				op.Value = anotherValue(op.Value)
+				c.write(op, then)
+				return
+			}
+			c.remember(ended, cmd)
+			then(ended)
 		})
 	}
 	send()
+}
+
+// anotherValue changes the letter with which value begins. A write that was refused is tried again with
+// that value, so the refused value must never show.
+func anotherValue(value string) string {
+	if value == "" {
+		return ""
+	}
+	return string('a'+(value[0]-'a'+1)%26) + value[1:]
+}
+
+// remember notes what the client has learnt from an operation that has ended.
+func (c *client) remember(op history.Op, cmd command) {
+	if op.Outcome == history.OK {
+		c.versions[op.Key] = op.Version
+	}
+	if cmd.Seq > 0 {
+		c.lastWrite, c.lastCommand = op, cmd
+	}
 }
 
 // answerOf returns what a result says about op. If it makes no sense, answerOf ends the run.
 func (c *client) answerOf(op history.Op, r result) (history.Answer, bool) {
 	a := history.Answer{Outcome: history.OK, Version: r.Version, Value: string(r.Value), Node: c.targetNode.name}
 	switch {
+	case r.Status == http.StatusServiceUnavailable:
+		return history.Answer{Outcome: history.Fail, Error: "the status 503"}, true
+	case r.Status >= 500:
+		return history.Answer{Outcome: history.Unknown, Error: "no answer came"}, true
 	case r.Status == http.StatusOK:
 		a.Status = history.Done
 	case r.Status == http.StatusNotFound && (op.Kind == history.Get || op.Kind == history.Delete):
@@ -358,11 +347,15 @@ func (c *client) sendOnce(cmd command, then func(result)) {
 			return
 		}
 		n.process.sendRequest(frameCommand, "", body, func(text []byte) {
-			var r result
-			_ = json.Unmarshal(text, &r) // anything else has the status 0, which fits no request
+			r := parseResult(text)
 			if !replyIsLost {
 				w.scheduleAfter(time.Duration(100+c.number)*time.Microsecond, func() { end(r, fmt.Sprint("the status ", r.Status)) })
 			}
 		})
 	})
+}
+
+func parseResult(text []byte) (r result) {
+	_ = json.Unmarshal(text, &r) // anything else has the status 0, which fits no request
+	return r
 }

@@ -14,7 +14,10 @@
 //	plan.go, faults.go       which faults a seed stands for, and what they do; also goroutine_hold.go
 //	plan_operations.go       the seeds that aim inside a vote, a snapshot or a leader's write
 //	disk_faults.go           power failures between two calls to the disk; stalled syncs
-//	client.go, verdict.go    the workload, and the checkers; also step_down.go
+//	client*.go, verdict.go   the workload, and the checkers; also step_down.go
+//	draws.go                 the odd keys, odd values and sizes that a seed draws
+//	last_restart.go          how every run ends: the power fails everywhere, and everything is read again
+//	script_requests.go       the requests apart from the workload, which go into the same history
 //	challenge*.go, syncs.go  the phase that a challenge adds to a run; syncs during which goroutines run
 //	operator*.go             the operator who changes the members; plan_members.go draws its work
 //	worker.go, search.go     runs in processes of their own; many seeds; fewer faults

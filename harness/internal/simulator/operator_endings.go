@@ -73,7 +73,7 @@ func (o *operator) settle() {
 func (o *operator) demandWrite(situation string) {
 	c, acknowledged := &client{world: o.world, rng: o.rng, targetNode: o.nodes[o.members[0]-1]}, false
 	since := o.now
-	c.writeUntilAcked(func() { acknowledged = true })
+	c.writeUntilAcked(scriptValue, func() { acknowledged = true })
 	if !o.wait(recoveryLimit, func() bool { return acknowledged }) && !o.ended {
 		o.reportViolation(MembersChecker, "since %.3f s, %s, but for %v no write has been acknowledged", since.Seconds(), situation, recoveryLimit)
 	}
@@ -110,7 +110,7 @@ func (o *operator) leaveOnly(majority []int) {
 	o.demandWrite(fmt.Sprintf("the machines %s are running and in touch. They are a majority of %s, the list that was acknowledged last", running, listText(o.members)))
 
 	c := &client{world: o.world, rng: o.rng, rec: o.rec.Client(), targetNode: o.nodes[majority[0]-1], versions: map[string]uint64{}}
-	for _, key := range keys {
+	for _, key := range o.plan.keys {
 		if o.ended {
 			return
 		}

@@ -1,7 +1,6 @@
 package simulator
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -241,16 +240,6 @@ func (o *operator) writeEverywhereFor(d time.Duration) {
 	for end := o.now + d; o.now < end && !o.isInterrupted(); o.sleep(100 * time.Millisecond) {
 		for _, n := range o.nodes {
 			n.sendWrites(1, func() {})
-		}
-	}
-}
-
-// sendWrites sends n writes that are not in the history, all at once. It calls answered for each answer.
-func (n *node) sendWrites(count int, answered func()) {
-	body, _ := json.Marshal(challengeWrite) // strings and numbers always have a JSON form
-	for range count {
-		if n.process != nil {
-			n.process.sendRequest(frameCommand, "", body, func([]byte) { answered() })
 		}
 	}
 }

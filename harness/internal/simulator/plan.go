@@ -28,13 +28,14 @@ const (
 
 // Job describes one run completely, given the program.
 type Job struct {
-	Stage         int
-	Challenge     string // "" for none; a challenge needs the last stage
-	Part          string // "" for none; a part needs the last stage too
-	Seed          uint64
-	DiskOnly      bool     // whether the only faults are kills and power failures
-	OmittedFaults []int    // the numbers of the faults that are left out
-	Env           []string // further variables for every process, as NAME=VALUE
+	Stage     int
+	Challenge string // "" for none; a challenge needs the last stage
+	Part      string // "" for none; a part needs the last stage too
+	Seed      uint64
+	DiskOnly  bool     // whether the only faults are kills and power failures
+	Env       []string // further variables for every process, as NAME=VALUE
+
+	Omissions
 
 	// These two ask whether a failure needs something.
 	KeepsWrites      bool // whether a power failure loses nothing
@@ -44,11 +45,20 @@ type Job struct {
 	WithHistory   bool // whether the result includes the history
 }
 
+// Omissions says what a run leaves out of its seed: see Pool.Shrink.
+type Omissions struct {
+	OmittedFaults []int // by their numbers
+	OmittedDraws  []Draw
+	NoLastRestart bool
+}
+
 // plan is what a seed stands for. Each plan leaves some kinds of fault out, so that the others go deep.
 type plan struct {
 	nodes          int
 	largeValueRate float64       // the fraction of values that are longer than a sector
 	maxThinkTime   time.Duration // the longest pause of a client between two operations
+	draws          []Draw
+	keys, accounts []string
 
 	clockDrift    float64       // how much faster or slower than real time a clock may run
 	lossRate      float64       // the fraction of messages that are lost
@@ -103,6 +113,7 @@ const (
 func (j Job) drawPlan() plan {
 	rng := newRNG(j.Seed, "plan")
 	p := j.drawCluster(rng)
+	j.drawData(&p)
 
 	number := 0
 	keep := func(drawn bool) bool {

@@ -82,13 +82,49 @@ func (p *Pool) RunEach(ctx context.Context, n int, job func(i int) Job, more fun
 	return ctx.Err()
 }
 
-// shrinkBudget is how much simulated time Shrink may spend. Real time would make its result differ from one
+// shrinkBudget is how much simulated time shrinkFaults may spend. Real time would make its result differ from one
 // machine to the next.
 const shrinkBudget = 4 * time.Minute
 
-// Shrink takes faults away from a run that has broken a guarantee, for as long as the same checker objects.
-// It calls progress after each try, with the number of faults that are left.
+// Shrink takes the last restart, draws and faults away from a run that has broken a guarantee, for as long
+// as the same checker objects. It calls progress now and then, with the number of faults that are left.
 func (p *Pool) Shrink(ctx context.Context, failed Result, progress func(left int)) (Result, error) {
+	withoutRestart := failed.Job
+	withoutRestart.NoLastRestart = true
+	failed, err := p.preferIfFailing(ctx, withoutRestart, failed)
+	if err != nil {
+		return failed, err
+	}
+	if failed, err = p.shrinkDraws(ctx, failed); err != nil {
+		return failed, err
+	}
+	if failed, err = p.shrinkFaults(ctx, failed, progress); err != nil {
+		return failed, err
+	}
+	return p.shrinkDraws(ctx, failed) // a draw may only have moved a fault to its moment
+}
+
+// preferIfFailing returns the result of job if that fails like failed, and otherwise failed.
+func (p *Pool) preferIfFailing(ctx context.Context, job Job, failed Result) (Result, error) {
+	r, err := p.Run(ctx, job)
+	if err != nil || !r.FailsLike(failed) {
+		return failed, err
+	}
+	return r, nil
+}
+
+func (p *Pool) shrinkDraws(ctx context.Context, failed Result) (_ Result, err error) {
+	for _, draw := range failed.Draws {
+		job := failed.Job
+		job.OmittedDraws = append(slices.Clone(job.OmittedDraws), draw)
+		if failed, err = p.preferIfFailing(ctx, job, failed); err != nil {
+			break
+		}
+	}
+	return failed, err
+}
+
+func (p *Pool) shrinkFaults(ctx context.Context, failed Result, progress func(left int)) (Result, error) {
 	var spent time.Duration
 
 	for size := max(1, len(failed.Faults)/2); size > 0; size /= 2 {

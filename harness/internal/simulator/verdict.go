@@ -23,6 +23,7 @@ type Result struct {
 	FirstMembers      string   // as 1,2,3; "" unless the members may change
 	Faults            []int    // the numbers of the faults in its plan
 	Conditions        []string // what was wrong with the network and the clocks throughout
+	Draws             []Draw   // what was unusual about the clients' data
 	FaultsInjected    int      // how many faults were injected
 	OpsServed         int      // operations that were answered while the faults went on
 	BankTransfers     int      `json:"Transfers"` // transfers that succeeded
@@ -65,7 +66,7 @@ func (p *program) run(job Job, marker *resumeMarker) Result {
 
 	r := Result{Job: job, Digest: w.digest, Nodes: len(w.nodes), Faults: w.plan.faultNumbers, Messages: w.network.messages, Simulated: w.now}
 	r.Conditions, r.FaultsInjected, r.BankTransfers = w.plan.describeConditions(), w.faultsInjected, w.clients.bankTransfers
-	r.UnknownRuntime = w.unknownRuntime
+	r.Draws, r.UnknownRuntime = w.plan.draws, w.unknownRuntime
 	if w.operator != nil {
 		r.FirstMembers, h.Events = listText(w.plan.group.Members), w.operator.addAnswers(h.Events)
 	}
@@ -97,36 +98,73 @@ func (w *world) collectFindings(h *history.History) []check.Finding {
 
 	var findings []check.Finding
 	endedEarly := w.finding != nil
-	// A wrong answer matters more than a store that has stalled, or has missed a script's demand.
-	comesLast := endedEarly && slices.Contains([]string{"liveness", ChallengeChecker, MembersChecker}, w.finding.Checker)
+	comesLast := endedEarly && w.mayBeASymptom(*w.finding)
 	if endedEarly && !comesLast {
 		findings = append(findings, *w.finding)
 	}
-
-	singleKeys := *h
-	singleKeys.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return !strings.HasPrefix(op.Key, keyPrefix) })
-	checkers := []check.Checker{check.Linearizable(time.Minute), check.Versions, check.Scans, check.Once}
-	if !endedEarly {
-		checkers = append([]check.Checker{check.Durable}, checkers...)
-	}
-	findings = append(findings, check.Judge(&singleKeys, checkers...)...)
-	if bank := check.Bank(accountPrefix, 0, "faults", check.Liveness, check.Quiet)(h); bank.Verdict == check.Violation {
-		findings = append(findings, bank)
-	}
-
+	findings = append(findings, w.judgeAnswers(h)...)
 	if comesLast {
 		findings = append(findings, *w.finding)
 	}
 	return slices.DeleteFunc(findings, func(f check.Finding) bool { return f.Verdict == check.Pass })
 }
 
-// reportNoProgress ends a run whose clients have not finished in time. It says what each node has last
-// answered, and where its goroutines wait for a lock.
-func (w *world) reportNoProgress() {
-	if w.clients.allKeysRead {
-		return
+// mayBeASymptom reports whether a wrong answer says more than f: the store has stalled, has missed a script's
+// demand, or has lost a session in the last restart, perhaps along with much else.
+func (w *world) mayBeASymptom(f check.Finding) bool {
+	if f.Checker == "sessions" {
+		return w.clients.allKeysRead
 	}
-	lines := []string{fmt.Sprintf("%v after the last fault, a quorum is running and the network is whole, but clients are still not served. What they last heard:", recoveryLimit)}
+	return slices.Contains([]string{"liveness", ChallengeChecker, MembersChecker}, f.Checker)
+}
+
+// judgeAnswers runs every checker on all that the clients have asked and heard.
+func (w *world) judgeAnswers(h *history.History) []check.Finding {
+	durable := check.Durable
+	if w.finding != nil || w.job.NoLastRestart { // some keys have not been read
+		durable = ifViolated(durable)
+	}
+	bank := check.Bank(accountPrefix, 0, "faults", check.Liveness, check.Quiet)
+	findings := check.Judge(h, durable, check.Linearizable(time.Minute), versionsOutsideTxns, check.Versions, check.Scans, check.Once, ifViolated(bank))
+
+	// To the other checkers, the value of a refused write is merely one that nobody wrote.
+	blamesRefusal := func(f check.Finding) bool { return len(f.Ops) > 0 && h.Ops[f.Ops[0]].Outcome == history.Fail }
+	if i := slices.IndexFunc(findings, blamesRefusal); i >= 0 {
+		findings[0], findings[i] = findings[i], findings[0]
+	}
+	return findings
+}
+
+// versionsOutsideTxns also sees one version on two keys, which check.Versions allows once there are transactions.
+func versionsOutsideTxns(h *history.History) check.Finding {
+	rest := *h
+	rest.Ops = slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool {
+		return op.Kind == history.Txn || op.Key == "" || strings.HasPrefix(op.Key, accountPrefix)
+	})
+	return check.Versions(&rest)
+}
+
+// ifViolated returns a checker that passes where c has seen too little.
+func ifViolated(c check.Checker) check.Checker {
+	return func(h *history.History) check.Finding {
+		if f := c(h); f.Verdict == check.Violation {
+			return f
+		}
+		return check.Finding{Verdict: check.Pass}
+	}
+}
+
+// reportNoProgress ends a run whose clients have not finished in time.
+func (w *world) reportNoProgress() {
+	if !w.clients.allKeysRead {
+		w.reportStall(fmt.Sprintf("%v after the last fault, a quorum is running and the network is whole, but clients are still not served", recoveryLimit))
+	}
+}
+
+// reportStall ends the run. After the complaint, it says what each node has last answered, and where its
+// goroutines wait for a lock.
+func (w *world) reportStall(complaint string) {
+	lines := []string{complaint + ". What they last heard:"}
 	for _, n := range w.nodes {
 		line := fmt.Sprintf("  %s: %s", n.name, w.clients.lastAnswer[n.id])
 		if p := n.process; p != nil {

@@ -3,6 +3,7 @@ package simulator
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"zeyrho/harness/history"
 )
 
 // Runs take place in worker processes. Nothing can interrupt WebAssembly that loops without end, short of
@@ -55,10 +58,32 @@ func WorkIfAsked() (worked bool, err error) {
 		if err := jobs.Decode(&job); err != nil {
 			return true, ignoreEOF(err)
 		}
-		if err := results.Encode(p.run(job, &resumeMarker{shared})); err != nil {
+		r := p.run(job, &resumeMarker{shared})
+		convertValues(r.History, func(value string) string { return base64.StdEncoding.EncodeToString([]byte(value)) })
+		if err := results.Encode(r); err != nil {
 			return true, err
 		}
 	}
+}
+
+// convertValues replaces each value that was put or read in h, which may be nil. Values leave a worker in
+// base64, because JSON would mangle those that are not UTF-8.
+func convertValues(h *history.History, convert func(string) string) {
+	if h == nil {
+		return
+	}
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		op.Value = convert(op.Value)
+		for j := range op.Items {
+			op.Items[j].Value = convert(op.Items[j].Value)
+		}
+	}
+}
+
+func decodeValue(text string) string {
+	value, _ := base64.StdEncoding.DecodeString(text) // a worker has encoded it
+	return string(value)
 }
 
 // endWithParent ends a worker whose parent was killed, even if the reader's program is in a loop. It is
@@ -186,6 +211,7 @@ func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, e
 				k.stop()
 				return r, 0, fmt.Errorf("a worker has failed at seed %d: %w\n%.2000s", job.Seed, err, k.stderr.String())
 			}
+			convertValues(got.History, decodeValue)
 			return got, 0, nil
 		case <-ctx.Done():
 			abandon()

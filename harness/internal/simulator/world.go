@@ -109,7 +109,8 @@ func randomBetween(rng *rand.Rand, least, most time.Duration) time.Duration {
 
 func pick[T any](rng *rand.Rand, choices ...T) T { return choices[rng.IntN(len(choices))] }
 
-// run runs the world until the clients, the operator and the challenge have finished, or something has gone wrong.
+// run runs the world until the clients, the operator and the challenge have finished and the last restart is
+// over, or until something has gone wrong.
 func (w *world) run() {
 	w.rec.Phase("faults")
 	for _, n := range w.nodes {
@@ -129,6 +130,9 @@ func (w *world) run() {
 	}
 	if script := challengeScripts[w.job.Challenge]; script != nil && !w.ended {
 		w.runChallenge(script)
+	}
+	if !w.job.NoLastRestart && !w.ended {
+		w.runLastRestart()
 	}
 	for _, n := range w.nodes {
 		n.stop()
@@ -154,6 +158,8 @@ func (w *world) await(limit time.Duration, done func() bool) bool {
 	w.runUntil(func() bool { return late || done() })
 	return done()
 }
+
+func (w *world) runFor(d time.Duration) { w.await(d, func() bool { return false }) }
 
 // maxResumes is about a hundred times what our own stages need for a run.
 const maxResumes = 2_000_000
