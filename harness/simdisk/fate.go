@@ -301,10 +301,19 @@ func (r remains) words() string {
 	text := fmt.Sprintf("%s: %d bytes long", r.name, r.size)
 	for _, what := range []string{zeros, lost, between, kept} {
 		if where := parts[what]; where != nil {
-			text += fmt.Sprintf("; bytes %s %s", strings.Join(where, ", "), what)
+			text += fmt.Sprintf("; bytes %s %s", listRanges(where), what)
 		}
 	}
 	return text
+}
+
+// listRanges lists the first few of some ranges. A long write has hundreds.
+func listRanges(ranges []string) string {
+	const most = 4
+	if len(ranges) <= most+1 {
+		return strings.Join(ranges, ", ")
+	}
+	return fmt.Sprintf("%s and %d more sectors", strings.Join(ranges[:most], ", "), len(ranges)-most)
 }
 
 // The possible outcomes for a sector's bytes.

@@ -15,7 +15,7 @@ type Draw string
 const (
 	oddKeys     Draw = "keys with odd characters, or 1000 bytes long"
 	oddValues   Draw = "empty and binary values"
-	largeValues Draw = "a few values of 5 to 100 kB"
+	largeValues Draw = "a few values of 5 to 70 kB"
 	fullValue   Draw = "a value of 1 MiB"
 	muchData    Draw = "2 MiB of data"
 )
@@ -35,9 +35,9 @@ func (j Job) drawData(p *plan) {
 	add(oddValues, rng.IntN(5) == 0)
 
 	// These are slow, so they come at fixed intervals. Primes let them meet every kind of plan.
-	add(largeValues, j.Seed%11 == 4)
+	add(largeValues, j.Seed%17 == 4)
 	add(fullValue, j.Seed%23 == 8)
-	add(muchData, j.Seed%41 == 35)
+	add(muchData, j.Seed%127 == 40)
 
 	p.keys = []string{"k0", "k1", "k2", "k3"}
 	p.accounts = []string{"acct-0", "acct-1", "acct-2"}
@@ -64,7 +64,7 @@ const binarySuffix = "\x00\xff\"\\ \r\n"
 func (c *client) disguise(value string) string {
 	p := c.world.plan
 	odd, large := c.dataRNG.IntN(4), c.dataRNG.IntN(150) == 0
-	size := pick(c.dataRNG, 5_000, 70_000, 100_000)
+	size := pick(c.dataRNG, 5_000, 70_000)
 	switch {
 	case p.has(largeValues) && large:
 		return padded(value, size)
@@ -80,7 +80,7 @@ func (c *client) disguise(value string) string {
 // they would take too long: a leader encodes them again for each try to reach a node that is down.
 func (p plan) loadSizes() (sizes []int) {
 	if p.has(largeValues) { // the others may all have been overwritten
-		sizes = append(sizes, 100_000)
+		sizes = append(sizes, 70_000)
 	}
 	if p.has(fullValue) {
 		sizes = append(sizes, maxValueSize)

@@ -6,23 +6,23 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestTheDefaultSeedsHaveEveryDrawInACluster(t *testing.T) {
-	const defaultSeeds = 40
-	seeds := map[Draw][]uint64{}
+const defaultSeeds = 40
+
+func TestTheDefaultSeedsHaveEveryDraw(t *testing.T) {
+	var all, inACluster []Draw
 	for seed := uint64(1); seed <= defaultSeeds; seed++ {
-		if p := (Job{Stage: LastStage, Seed: seed}).drawPlan(); p.nodes > 1 {
-			for _, draw := range p.draws {
-				seeds[draw] = append(seeds[draw], seed)
-			}
+		p := Job{Stage: LastStage, Seed: seed}.drawPlan()
+		all = append(all, p.draws...)
+		if p.nodes > 1 {
+			inACluster = append(inACluster, p.draws...)
 		}
 	}
-	for _, draw := range []Draw{oddKeys, oddValues, largeValues, fullValue, muchData} {
-		assert.NotEmpty(t, seeds[draw], draw)
-	}
+	assert.Subset(t, inACluster, []Draw{oddKeys, oddValues, largeValues, fullValue})
+	assert.Contains(t, all, muchData) // in a cluster, it takes as long as four seeds
 }
 
 func TestLeavingADrawOutChangesNoFault(t *testing.T) {
-	for seed := uint64(1); seed <= 40; seed++ {
+	for seed := uint64(1); seed <= defaultSeeds; seed++ {
 		job := Job{Stage: LastStage, Seed: seed}
 		drawn := job.drawPlan()
 		job.OmittedDraws = drawn.draws

@@ -38,7 +38,7 @@ func (w *world) writeLoad() {
 
 	writer := w.clients.all[:1]
 	for _, size := range sizes {
-		w.awaitClients(writer, func(c *client, done func()) { c.writeUntilAcked(padded("", size), done) })
+		w.awaitClients(writer, func(c *client, done func()) { c.writeUntilAcked(padded("long", size), done) })
 	}
 	if w.plan.has(muchData) && !w.ended { // so that it all goes into a snapshot
 		writer[0].targetNode.sendWrites(backlog, func() {})

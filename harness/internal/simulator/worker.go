@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"strings"
 	"syscall"
 	"time"
 
@@ -173,12 +174,26 @@ func runPastHangs(ctx context.Context, job Job, runOnce func(context.Context, Jo
 	}
 }
 
-// A program hangs if it is seen in the same resume at hangPolls polls in a row. Polls are counted, and not
-// time, so that a machine that sleeps in between does no harm.
+// A program hangs if it has computed for hangTime in one resume.
 const (
 	pollInterval = 100 * time.Millisecond
-	hangPolls    = 40
+	hangTime     = 4 * time.Second
 )
+
+// processorTime returns how long the worker has computed. On a busy machine, that is far less than the time
+// that has passed. Only Linux tells. Elsewhere it counts the polls, so that a machine that sleeps does no harm.
+func (k *worker) processorTime(polls int) time.Duration {
+	const userField, systemField, tick = 11, 12, 10 * time.Millisecond // the fields count from the program's name
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", k.cmd.Process.Pid))
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	if len(fields) > systemField {
+		var user, system time.Duration
+		if _, err := fmt.Sscan(fields[userField]+" "+fields[systemField], &user, &system); err == nil && user > 0 {
+			return (user + system) * tick
+		}
+	}
+	return time.Duration(polls) * pollInterval
+}
 
 // runOnce carries out a job, or returns the number of the resume in which the program hangs.
 func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, err error) {
@@ -204,7 +219,9 @@ func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, e
 
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
-	for last, polls := 0, 0; polls < hangPolls; {
+	var last int            // the resume that the last poll has seen
+	var since time.Duration // the processor time at which that resume was first seen
+	for polls := 1; ; polls++ {
 		select {
 		case err := <-ended:
 			if err != nil {
@@ -222,11 +239,12 @@ func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, e
 		var shared [resumeMarkerSize]byte
 		k.resumeMarker.ReadAt(shared[:], 0) // if it fails, the program does not seem to hang
 		hangsAt = int(binary.LittleEndian.Uint64(shared[:]))
-		polls++
-		if hangsAt != last || hangsAt == 0 {
-			last, polls = hangsAt, 0
+		switch now := k.processorTime(polls); {
+		case hangsAt != last || hangsAt == 0:
+			last, since = hangsAt, now
+		case now-since >= hangTime:
+			abandon()
+			return r, hangsAt, nil
 		}
 	}
-	abandon()
-	return r, hangsAt, nil
 }
