@@ -36,8 +36,8 @@ func (j Job) drawData(p *plan) {
 
 	// These are slow, so they come at fixed intervals. Primes let them meet every kind of plan.
 	add(largeValues, j.Seed%17 == 4)
-	add(fullValue, j.Seed%23 == 8)
-	add(muchData, j.Seed%127 == 40)
+	add(fullValue, j.Seed%43 == 8)
+	add(muchData, j.Seed%199 == 50)
 
 	p.keys = []string{"k0", "k1", "k2", "k3"}
 	p.accounts = []string{"acct-0", "acct-1", "acct-2"}

@@ -8,17 +8,20 @@ import (
 
 const defaultSeeds = 40
 
-func TestTheDefaultSeedsHaveEveryDraw(t *testing.T) {
-	var all, inACluster []Draw
-	for seed := uint64(1); seed <= defaultSeeds; seed++ {
-		p := Job{Stage: LastStage, Seed: seed}.drawPlan()
-		all = append(all, p.draws...)
-		if p.nodes > 1 {
-			inACluster = append(inACluster, p.draws...)
+// drawsUpTo returns the draws of the first seeds whose runs have at least leastNodes nodes.
+func drawsUpTo(lastSeed uint64, leastNodes int) (all []Draw) {
+	for seed := uint64(1); seed <= lastSeed; seed++ {
+		if p := (Job{Stage: LastStage, Seed: seed}).drawPlan(); p.nodes >= leastNodes {
+			all = append(all, p.draws...)
 		}
 	}
-	assert.Subset(t, inACluster, []Draw{oddKeys, oddValues, largeValues, fullValue})
-	assert.Contains(t, all, muchData) // in a cluster, it takes as long as four seeds
+	return all
+}
+
+func TestOnlyTheSlowestDrawsNeedMoreThanTheDefaultSeeds(t *testing.T) {
+	assert.Subset(t, drawsUpTo(defaultSeeds, 3), []Draw{oddKeys, oddValues, largeValues})
+	assert.Contains(t, drawsUpTo(defaultSeeds, 1), fullValue)
+	assert.Subset(t, drawsUpTo(60, 3), []Draw{fullValue, muchData})
 }
 
 func TestLeavingADrawOutChangesNoFault(t *testing.T) {
