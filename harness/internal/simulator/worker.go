@@ -3,6 +3,7 @@ package simulator
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -10,8 +11,11 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"strings"
 	"syscall"
 	"time"
+
+	"zeyrho/harness/history"
 )
 
 // Runs take place in worker processes. Nothing can interrupt WebAssembly that loops without end, short of
@@ -55,10 +59,32 @@ func WorkIfAsked() (worked bool, err error) {
 		if err := jobs.Decode(&job); err != nil {
 			return true, ignoreEOF(err)
 		}
-		if err := results.Encode(p.run(job, &resumeMarker{shared})); err != nil {
+		r := p.run(job, &resumeMarker{shared})
+		convertValues(r.History, func(value string) string { return base64.StdEncoding.EncodeToString([]byte(value)) })
+		if err := results.Encode(r); err != nil {
 			return true, err
 		}
 	}
+}
+
+// convertValues replaces each value that was put or read in h, which may be nil. Values leave a worker in
+// base64, because JSON would mangle those that are not UTF-8.
+func convertValues(h *history.History, convert func(string) string) {
+	if h == nil {
+		return
+	}
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		op.Value = convert(op.Value)
+		for j := range op.Items {
+			op.Items[j].Value = convert(op.Items[j].Value)
+		}
+	}
+}
+
+func decodeValue(text string) string {
+	value, _ := base64.StdEncoding.DecodeString(text) // a worker has encoded it
+	return string(value)
 }
 
 // endWithParent ends a worker whose parent was killed, even if the reader's program is in a loop. It is
@@ -148,12 +174,26 @@ func runPastHangs(ctx context.Context, job Job, runOnce func(context.Context, Jo
 	}
 }
 
-// A program hangs if it is seen in the same resume at hangPolls polls in a row. Polls are counted, and not
-// time, so that a machine that sleeps in between does no harm.
+// A program hangs if it has computed for hangTime in one resume.
 const (
 	pollInterval = 100 * time.Millisecond
-	hangPolls    = 40
+	hangTime     = 4 * time.Second
 )
+
+// processorTime returns how long the worker has computed. On a busy machine, that is far less than the time
+// that has passed. Only Linux tells. Elsewhere it counts the polls, so that a machine that sleeps does no harm.
+func (k *worker) processorTime(polls int) time.Duration {
+	const userField, systemField, tick = 11, 12, 10 * time.Millisecond // the fields count from the program's name
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", k.cmd.Process.Pid))
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	if len(fields) > systemField {
+		var user, system time.Duration
+		if _, err := fmt.Sscan(fields[userField]+" "+fields[systemField], &user, &system); err == nil && user > 0 {
+			return (user + system) * tick
+		}
+	}
+	return time.Duration(polls) * pollInterval
+}
 
 // runOnce carries out a job, or returns the number of the resume in which the program hangs.
 func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, err error) {
@@ -179,13 +219,16 @@ func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, e
 
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
-	for last, polls := 0, 0; polls < hangPolls; {
+	var last int            // the resume that the last poll has seen
+	var since time.Duration // the processor time at which that resume was first seen
+	for polls := 1; ; polls++ {
 		select {
 		case err := <-ended:
 			if err != nil {
 				k.stop()
 				return r, 0, fmt.Errorf("a worker has failed at seed %d: %w\n%.2000s", job.Seed, err, k.stderr.String())
 			}
+			convertValues(got.History, decodeValue)
 			return got, 0, nil
 		case <-ctx.Done():
 			abandon()
@@ -196,11 +239,12 @@ func (k *worker) runOnce(ctx context.Context, job Job) (r Result, hangsAt int, e
 		var shared [resumeMarkerSize]byte
 		k.resumeMarker.ReadAt(shared[:], 0) // if it fails, the program does not seem to hang
 		hangsAt = int(binary.LittleEndian.Uint64(shared[:]))
-		polls++
-		if hangsAt != last || hangsAt == 0 {
-			last, polls = hangsAt, 0
+		switch now := k.processorTime(polls); {
+		case hangsAt != last || hangsAt == 0:
+			last, since = hangsAt, now
+		case now-since >= hangTime:
+			abandon()
+			return r, hangsAt, nil
 		}
 	}
-	abandon()
-	return r, hangsAt, nil
 }
