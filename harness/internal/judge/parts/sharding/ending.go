@@ -2,7 +2,6 @@ package sharding
 
 // lookAgain is the model's part of the ending. All nodes have just been restarted.
 func (m *model) lookAgain() {
-	const furtherMoves = 3
 	if m.Over() {
 		return
 	}
@@ -14,24 +13,31 @@ func (m *model) lookAgain() {
 	})
 	if m.mover != nil {
 		m.mover.lookAtMap()
+		return
 	}
 	m.repeatLastSteps()
 	m.retryLastWrites()
 	m.finishTransactions()
-
-	for i, sh := range shuffled(m.Rand, m.checkedShards()) {
+	for _, sh := range m.checkedShards() {
+		m.Focus(sh.name)
+		m.installElsewhere(sh, m.Rand.IntN(2))
+		m.look(sh)
+	}
+	for _, sh := range m.someShards() {
 		key := pick(m.Rand, sh.keys())
 		m.Focus(key)
-		m.installElsewhere(sh, m.Rand.IntN(2))
-		m.look(sh) // before the write hides what was wrong
-		m.Focus(key)
 		m.put(key)
-		if i < furtherMoves {
-			m.moveOn(sh)
-			m.look(sh)
-		}
+		m.moveOn(sh)
+		m.look(sh)
 	}
 	m.retryLastWrites()
+}
+
+// someShards draws a few of the checkedShards.
+func (m *model) someShards() []*shard {
+	const few = 4
+	all := shuffled(m.Rand, m.checkedShards())
+	return all[:min(few, len(all))]
 }
 
 // lookAtShards checks who serves each shard, and with which keys.

@@ -52,7 +52,7 @@ func (m *model) readFirst(from, to *script.Group) {
 	m.NewStory()
 	m.handOver("t", to)
 	m.put("tom")
-	m.Kill(from, from.Except(down(from)...)...)
+	m.Kill(from, from.Running()...)
 	m.Revive(from, from.All()...)
 	m.Suspect("A new leader may not have applied the freeze yet. Check a read's shard when the read is applied, and not on arrival.", func() {
 		m.get(from, "tom")

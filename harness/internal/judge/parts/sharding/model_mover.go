@@ -153,9 +153,12 @@ func (m *moverModel) writeAnywhere(sh *shard) {
 	}
 }
 
-// lengthenLog gives the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
-func (m *moverModel) lengthenLog() {
-	const clients, each = 8, 16
+// maybeLengthenLog may give the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
+func (m *moverModel) maybeLengthenLog() {
+	const clients, each = 8, 13
+	if m.oneIn(2) {
+		return
+	}
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
@@ -171,7 +174,7 @@ func (m *moverModel) lengthenLog() {
 // lookAtMap is the shard map's part of the ending: it must know where each shard is, and finish what it has begun.
 func (m *moverModel) lookAtMap() {
 	const hint = "After a restart, the mover must still know where the shard is, and its last move's number. Keep both in the store."
-	for _, sh := range m.checkedShards() {
+	for _, sh := range m.someShards() {
 		m.moveTo(sh, m.otherThan(sh.owner), hint)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.shards)) {

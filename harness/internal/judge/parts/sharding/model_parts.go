@@ -30,10 +30,14 @@ func part(do, id string, txn *script.Txn) script.Request {
 	if txn != nil {
 		text += " " + txn.String()
 	}
-	return script.Call("coordinator", "Part", text, struct {
+	q := script.Call("coordinator", "Part", text, struct {
 		Do, ID string
 		Txn    *script.Txn `json:",omitempty"`
 	}{do, id, txn})
+	if txn != nil {
+		q = q.Preparing(*txn)
+	}
+	return q
 }
 
 func writing(key, value string) *script.Txn { return &script.Txn{Put: map[string]string{key: value}} }

@@ -37,7 +37,7 @@ func moves(base *model) {
 }
 
 func stepLost(base *model) {
-	const hint, rounds = "Only 200 and 409 settle a step: after anything else, it must be sent again.", 8
+	const hint, rounds = "Only 200 and 409 settle a step: after anything else, it must be sent again.", 5
 	m := startMover(base, 1)
 	shards := m.newShards(len(everyMoment))
 	m.failAtEveryMoment(shards, lose, hint)

@@ -101,12 +101,13 @@ type interruption func(held []*operation) []*operation
 // holdAtEveryMoment holds a move at each of the six moments, calls interrupt, and then gives the steps a fate.
 // That takes one round, or more if the mover does not make several moves at once.
 func (m *moverModel) holdAtEveryMoment(shards []*shard, interrupt interruption, f fate, hint string) {
+	atOnce := len(everyMoment)
 	for left := shuffled(m.Rand, everyMoment); len(left) > 0 && !m.Over(); {
 		m.NewStory()
 		leader := m.AwaitLeader(m.shardMap)
 		var ops, held []*operation
 		var traps []*trap
-		for i, at := range left {
+		for i, at := range left[:min(atOnce, len(left))] {
 			m.relay.removeTraps(shards[i].name)
 			traps = append(traps, m.relay.setTrap(shards[i].name, at))
 			ops = append(ops, m.begin(leader, shards[i], m.otherThan(shards[i].owner)))
@@ -127,7 +128,7 @@ func (m *moverModel) holdAtEveryMoment(shards []*shard, interrupt interruption, 
 			t.fate <- f
 		}
 		m.settleAfter(ops, hint)
-		left = missed
+		left, atOnce = append(missed, left[len(traps):]...), len(held)
 	}
 }
 

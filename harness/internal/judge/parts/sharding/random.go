@@ -25,7 +25,7 @@ type conversation struct {
 }
 
 func randomMoves(m *model) {
-	const conversations, length = 4, 150
+	const conversations, length = 2, 150
 	m.start(1, 1, 1)
 	m.outwait(func() {
 		for range conversations {

@@ -205,9 +205,7 @@ func (m *model) withElections(actions []action) []action {
 }
 
 // down returns the nodes of g that are not running.
-func down(g *script.Group) []int {
-	return slices.DeleteFunc(g.All(), func(node int) bool { return g.Addr(node) != "" })
-}
+func down(g *script.Group) []int { return g.Except(g.Running()...) }
 
 // electTheAbsent cuts g's log, and makes the node that is down its leader.
 func (m *model) electTheAbsent(g *script.Group) {

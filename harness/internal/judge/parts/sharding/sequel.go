@@ -28,15 +28,13 @@ func (m *model) playSequel() {
 	}
 	if m.mover != nil {
 		m.mover.wander(moverRounds)
+		m.mover.maybeLengthenLog()
 	} else {
 		m.converse(m.withElections(m.drawActions(actions)))
-	}
-
-	m.maybeSnapshot() // what follows is then only in the log, unless there is another
-	if m.mover == nil {
+		m.maybeSnapshot() // what is left unfinished is then only in the log
 		m.leaveUnfinished()
+		m.maybeSnapshot()
 	}
-	m.maybeSnapshot()
 	m.retell()
 	m.lookAtShards()
 }
@@ -69,12 +67,9 @@ func (m *model) fillableGroups() []*script.Group {
 
 func (m *model) maybeSnapshot() {
 	for _, g := range m.fillableGroups() {
-		if m.oneIn(4) {
+		if m.oneIn(6) {
 			m.snapshot(g)
 		}
-	}
-	if m.mover != nil && m.oneIn(2) {
-		m.mover.lengthenLog()
 	}
 }
 

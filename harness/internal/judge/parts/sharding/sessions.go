@@ -58,7 +58,7 @@ func (m *model) becomeGroupA(store *script.Group, unknown *session) {
 	m.Note(store.Name, "gets GROUP=a for its next start")
 	store.SetEnv("GROUP=a")
 	m.Restart(store)
-	m.Expect(store, script.Get("ann"), http.StatusOK)
+	m.Expect(store, script.Delete("ann"), http.StatusOK) // it has been kept, and the real group a must not be asked for it
 	m.Suspect("The replay has carried out a write that got 410. What an entry does must never change, so open an unknown session outside Apply, with an entry of its own.", func() {
 		m.Expect(store, script.Get("amy"), http.StatusNotFound)
 	})

@@ -98,4 +98,4 @@ func Tests() []script.Test {
 }
 
 // CounterPiece is the piece from which on a key's versions keep growing when it moves.
-const CounterPiece = 5
+const CounterPiece = pieceCounter

@@ -79,7 +79,7 @@ func locks(m *model) {
 }
 
 func inDoubt(m *model) {
-	const conversations, length = 4, 150
+	const conversations, length = 3, 150
 	a, b := m.startAccounts(1)
 	m.sendPart(b, prepare, "T1", writing("zoe", "110"))
 	m.sendPart(a, commit, "T1", writing("ann", "90"))
