@@ -36,10 +36,11 @@ func (m *model) diskUseAfterDrops(g *script.Group, shards int) int64 {
 	for range shards {
 		sh := m.unusedShard(false)
 		sh.unchecked = true
-		for _, q := range []script.Request{
-			script.Put(sh.name+"1", m.noise(largestShard)), step{freeze, sh.name, 1}.request(nil), step{drop, sh.name, 1}.request(nil),
-		} {
-			m.Omit(m.Expect(g, q, http.StatusOK).Line)
+		m.Unrecorded(func() {
+			m.Omit(m.Expect(g, script.Put(sh.name+"1", m.noise(largestShard)), http.StatusOK).Line)
+		})
+		for _, do := range []string{freeze, drop} {
+			m.Omit(m.Expect(g, step{do, sh.name, 1}.request(nil), http.StatusOK).Line)
 		}
 	}
 	m.Note(g.Name, "gets %d shards of %d bytes each, and freezes and drops them", shards, largestShard)
