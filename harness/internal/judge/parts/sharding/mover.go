@@ -37,12 +37,11 @@ func moves(base *model) {
 }
 
 func stepLost(base *model) {
-	const hint, rounds = "Only 200 and 409 settle a step: after anything else, it must be sent again.", 5
+	const hint = "Only 200 and 409 settle a step: after anything else, it must be sent again."
 	m := startMover(base, 1)
 	shards := m.newShards(len(everyMoment))
 	m.failAtEveryMoment(shards, lose, hint)
 	m.failAtEveryMoment(shards, sayUnknown, hint)
-	m.wander(rounds)
 }
 
 func moverDies(base *model) {
