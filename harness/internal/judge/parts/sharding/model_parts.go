@@ -165,7 +165,8 @@ func (m *model) askForVote(t *transaction, q script.Request) bool {
 	if len(reasons) > 0 && t.group.Nodes > 1 { // after an election, the answer may be that to a copy
 		want = append(want, otherFirst)
 	}
-	if m.Expect(t.group, q, want...).OK() {
+	a := m.Expect(t.group, q, want...)
+	if a.OK() || m.Over() && mayAgree { // after a failure, the rest of the story must still make sense to the model
 		return true
 	}
 	t.refusals = reasons

@@ -83,6 +83,7 @@ func (m *moverModel) overtake(held []*operation) (ops []*operation) {
 // and its node leads again. It reports whether all that happened in time.
 func (m *moverModel) overtakeAtAnotherLeader() bool {
 	const hint = "The slow mover wrote to the shard map after another node's mover had. A lock does not reach that far. Write a plan only if its version is still the one that you read."
+	const patience = 2 * time.Second
 	m.NewStory()
 	sh := m.newShards(1)[0]
 	first := m.AwaitLeader(m.shardMap)
@@ -96,7 +97,8 @@ func (m *moverModel) overtakeAtAnotherLeader() bool {
 	if m.passLead(first, second) {
 		quick := m.begin(second, sh, m.groups[2])
 		ops = append(ops, quick)
-		staged = m.Within(time.Second, quick.isAnswered) && quick.answer.OK() && m.passLead(second, first) && !slow.isAnswered()
+		m.Within(patience, func() bool { return quick.isAnswered() || slow.isAnswered() })
+		staged = quick.isAnswered() && quick.answer.OK() && m.passLead(second, first) && !slow.isAnswered()
 	}
 	m.Note("mover", "at %s goes on", m.shardMap.NameOf(first))
 	close(silence.over)
