@@ -80,7 +80,15 @@ func (m *model) list(g *script.Group, prefix string) {
 		return x.Key == y.Key && x.Version == y.Version && slices.Equal(x.Value, y.Value)
 	}
 	touched := reading(append(m.lockedKeys(prefix), prefix)...)
-	if !m.judgeRefusal(g, q, a, touched) && (!a.OK() || !slices.EqualFunc(a.Items, want, same)) {
+	right := 0 // how many items are right, before the first that is not
+	for right < min(len(want), len(a.Items)) && same(a.Items[right], want[right]) {
+		right++
+	}
+	switch {
+	case m.judgeRefusal(g, q, a, touched), a.OK() && right == len(want) && right == len(a.Items):
+	case right >= mostKeys:
+		m.Fail("%s answered “%s” rightly for %d keys. Then came %s, but the shard holds %s.", g.Name, q.Text, right, script.DescribeItems(a.Items[right:]), script.DescribeItems(want[right:]))
+	default:
 		m.Fail("%s answered “%s” with %s, but the shard holds %s.", g.Name, q.Text, a, script.DescribeItems(want))
 	}
 	m.Omit(a.Line)

@@ -66,7 +66,7 @@ func insistsOnLateFreeze(passages []passage) bool {
 
 // diagnose returns the mistake that a mover's steps show. If they show none, it returns the test's own suspicion.
 func diagnose(passages []passage, suspicion string) string {
-	if insistsOnLateFreeze(passages) {
+	if suspicion != "" && insistsOnLateFreeze(passages) { // a test without a suspicion may have lost no answer
 		return "A 409 for the freeze says that the move is over. It is not a failure."
 	}
 	frozenAt, installedAt, frozen := map[int]string{}, map[int]string{}, 0
