@@ -30,10 +30,14 @@ func part(do, id string, txn *script.Txn) script.Request {
 	if txn != nil {
 		text += " " + txn.String()
 	}
-	return script.Call("coordinator", "Part", text, struct {
+	q := script.Call("coordinator", "Part", text, struct {
 		Do, ID string
 		Txn    *script.Txn `json:",omitempty"`
 	}{do, id, txn})
+	if txn != nil {
+		q = q.Preparing(*txn)
+	}
+	return q
 }
 
 func writing(key, value string) *script.Txn { return &script.Txn{Put: map[string]string{key: value}} }
@@ -161,7 +165,8 @@ func (m *model) askForVote(t *transaction, q script.Request) bool {
 	if len(reasons) > 0 && t.group.Nodes > 1 { // after an election, the answer may be that to a copy
 		want = append(want, otherFirst)
 	}
-	if m.Expect(t.group, q, want...).OK() {
+	a := m.Expect(t.group, q, want...)
+	if a.OK() || m.Over() && mayAgree { // after a failure, the rest of the story must still make sense to the model
 		return true
 	}
 	t.refusals = reasons
