@@ -3,6 +3,7 @@ package raftrules
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"slices"
@@ -26,14 +27,31 @@ type playedCluster struct {
 
 	maxCommit        int // the highest commit index that the node may have
 	nodeActivity     activity
-	leaderWasRefused bool   // a played follower has refused the node's entries for want of earlier ones
-	afterMessage     func() // if set, it is called whenever watch has seen a message
+	leaderWasRefused bool // a played follower has refused the node's entries for want of earlier ones
+	hasChanged       bool // since its start, the node has changed its log or given a vote, or a reply has ended its term
+
+	sentEntries map[raftwatch.Position]json.RawMessage // the entries that the node has made, as it has written them
 }
 
 // activity is what a node has been seen to do.
 type activity struct {
 	accepted  bool // it has acknowledged entries
 	committed bool // it has committed entries as the leader
+
+	showedWrite bool // a client's value was found in one of its entries
+	restarted   bool // finish has restarted it
+	readBack    bool // it has answered the reads after that
+}
+
+// and returns what has been seen in either of two conversations.
+func (a activity) and(b activity) activity {
+	return activity{
+		accepted:    a.accepted || b.accepted,
+		committed:   a.committed || b.committed,
+		showedWrite: a.showedWrite || b.showedWrite,
+		restarted:   a.restarted || b.restarted,
+		readBack:    a.readBack || b.readBack,
+	}
 }
 
 // addPeers makes the played nodes around the node with that number, unless they exist.
@@ -42,6 +60,7 @@ func (c *conversation) addPeers(id int) {
 		return
 	}
 	c.watch = raftwatch.NewWatch(history.NewRecorder(history.Header{}), c.clusterSize)
+	c.watch.LogsStartEmpty()
 	for other := 1; other <= c.clusterSize; other++ {
 		if other != id {
 			c.peers = append(c.peers, &peer{id: other, clusterSize: c.clusterSize, log: []int{0}})
@@ -77,10 +96,13 @@ func (c *conversation) mostUpToDate() *peer {
 	return best
 }
 
-func (c *conversation) noteMessage() {
-	if c.afterMessage != nil {
-		c.afterMessage()
+func (c *conversation) countPeers(counts func(*peer) bool) (n int) {
+	for _, p := range c.peers {
+		if counts(p) {
+			n++
+		}
 	}
+	return n
 }
 
 // The values for playedCluster.loses.
@@ -110,6 +132,11 @@ func (c *conversation) noteRequest(m *call) {
 	if m.isKind(raftwatch.AppendEntries) && m.Commit > m.End().Index {
 		c.commitsBeyondMessages.Store(true)
 	}
+	c.noteEntries(m)
+	if c.breach == nil && c.watch.Broken() {
+		m.arrived() // so that the transcript shows it, even if nobody answers
+	}
+	c.review()
 }
 
 // deliverToPeer lets m reach its played node, unless it has, and keeps the reply back. If that cannot be,
@@ -141,8 +168,9 @@ func (c *conversation) deliverToPeer(m *call) bool {
 	m.reply = p.handleRequest(c.nodeID, request, covered)
 	m.delivered, m.logEnd = true, p.lastEntry().Index
 	c.leaderWasRefused = c.leaderWasRefused || m.FromLeader() && !m.reply.Success && m.reply.Term == m.Term
+	c.hasChanged = c.hasChanged || m.reply.Term > m.Term
 	m.watched.RecordReply(m.reply)
-	c.noteMessage()
+	c.review()
 	return true
 }
 
@@ -158,13 +186,13 @@ func (c *conversation) returnReply(watched *raftwatch.Call, r raftwatch.Reply) {
 	watched.RecordReply(r)
 	watched.RecordReplyArrived()
 	c.peer(watched.From).handleReply(watched.To, watched.Message, r)
-	c.noteMessage()
+	c.review()
 }
 
 // dispatch lets a played node send the node m, which does not arrive yet.
 func (c *conversation) dispatch(from *peer, m raftwatch.Message) *raftwatch.Call {
 	watched := c.watch.RecordSent(from.id, c.nodeID, m)
-	c.noteMessage()
+	c.review()
 	return watched
 }
 
@@ -176,13 +204,14 @@ func (c *conversation) deliverToNode(watched *raftwatch.Call) raftwatch.Reply {
 		r.Term = 0
 	}
 	c.nodeActivity.accepted = c.nodeActivity.accepted || r.Success && len(watched.Entries) > 0
+	isHeartbeat := watched.Kind == raftwatch.AppendEntries && len(watched.Entries) == 0
+	c.hasChanged = c.hasChanged || r.Success && !isHeartbeat
 
-	// Such a node may answer with its commit index, and take none of the entries.
-	mayHaveSkipped := c.repliesHaveExtraFields() && watched.Kind == raftwatch.AppendEntries && watched.Prev.Index < c.maxCommit
+	mayHaveSkipped := r.MayStopShort(watched.Message, c.maxCommit)
 	c.maxCommit = max(c.maxCommit, watched.Commit, watched.Last.Index)
 	if mayHaveSkipped && r.Success {
 		watched.RecordReply(r)
-		c.noteMessage()
+		c.review()
 	} else {
 		c.returnReply(watched, r)
 	}

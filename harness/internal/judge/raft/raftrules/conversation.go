@@ -2,6 +2,7 @@ package raftrules
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"runtime"
 	"strings"
@@ -37,6 +38,10 @@ type conversation struct {
 	tasks      sync.WaitGroup // the played nodes' servers, and clients
 	skipsQueue bool           // others wait for it, so it does not wait to be admitted
 
+	drawn         circumstances
+	yieldsSamples bool     // played leaders will send its entries or its snapshot in other conversations
+	writes        []*write // in order; none if it yields samples
+
 	clusterSize int           // how many nodes the cluster has
 	watchTime   time.Duration // how long watchMessages takes
 
@@ -46,6 +51,10 @@ type conversation struct {
 	clients, nodes string
 	peerPorts      *peerPorts
 	playedCluster
+
+	breach           *raftwatch.Breach // the first that review has found, or nil
+	eventsUpToBreach []history.Event
+	endsAtBreach     bool // otherwise the script goes on, because its own rule gives better advice
 
 	verdict           Verdict
 	observed          string
@@ -58,7 +67,7 @@ type conversation struct {
 
 func (s *session) newConversation(ctx context.Context) *conversation {
 	c := &conversation{session: s, rec: history.NewRecorderBy(history.Header{}, s.Now), clusterSize: 3, watchTime: initialWatchTime, verdict: Kept}
-	c.loses = nothing
+	c.loses, c.sentEntries = nothing, map[raftwatch.Position]json.RawMessage{}
 	s.begun.Add(1)
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	c.client = curl.Over(s.network).WithoutRedirects()
@@ -197,7 +206,7 @@ func (c *conversation) claimNode() {
 func (c *conversation) startInClusterOf(id int, peers map[int]string) {
 	c.claimNode()
 	var err error
-	c.nodeID, c.nodeLeads, c.started = id, false, time.Now()
+	c.nodeID, c.nodeLeads, c.hasChanged, c.started = id, false, false, time.Now()
 	c.clients, c.nodes, err = c.node.Start(id, peers)
 	c.restsOnClock = err != nil && c.node.Ended() == ""
 	if c.restsOnClock && c.node.Starved(time.Since(c.started)) {
@@ -216,9 +225,9 @@ func (c *conversation) startAsFollower() {
 }
 
 // followerID returns the number with which the node starts as a follower. Where there are no elections, node 1 would lead.
-func (s *session) followerID() int {
-	if s.holdsElections {
-		return 1
+func (c *conversation) followerID() int {
+	if c.holdsElections {
+		return 1 + c.drawn.nodeOffset%c.clusterSize
 	}
 	return 2
 }
@@ -244,6 +253,7 @@ func (c *conversation) happensWithin(limit time.Duration, done func(*call) bool)
 		case <-ticker.C:
 			polls--
 			c.endIfStopped()
+			c.review()
 		}
 		happened := done(m)
 		c.settle(m)

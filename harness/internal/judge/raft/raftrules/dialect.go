@@ -92,30 +92,25 @@ func (s *session) copySample(kind sampleKind) jsonObject {
 }
 
 // encodeRequest writes m as the store would, if it were node from.
-func (s *session) encodeRequest(from int, m raftwatch.Message) []byte {
+func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 	var o jsonObject
 	switch m.Kind {
 	case raftwatch.RequestVote:
-		o = s.copySample(requestVoteSample)
+		o = c.copySample(requestVoteSample)
 		o.set("lastlogindex", m.Last.Index)
 		o.set("lastlogterm", m.Last.Term)
 	case raftwatch.InstallSnapshot:
-		if o = parseObject(s.ownSnapshots[m.Last]); o == nil {
-			o = parseObject(s.snapshot.body)
+		if o = parseObject(c.ownSnapshots[m.Last]); o == nil {
+			o = parseObject(c.snapshot.body)
 		}
 	default:
 		entries := make([]jsonObject, len(m.Entries))
 		for i, at := range m.Entries {
-			if entries[i] = parseObject(s.ownEntries[at]); entries[i] == nil {
-				entries[i] = s.copySample(entrySample)
-				for name, plus := range s.counters {
-					entries[i].set(name, at.Index+plus)
-				}
-			}
+			entries[i] = c.copyEntry(at)
 			entries[i].set("index", at.Index)
 			entries[i].set("term", at.Term)
 		}
-		o = s.copySample(appendSample)
+		o = c.copySample(appendSample)
 		o.set("prevlogindex", m.Prev.Index)
 		o.set("prevlogterm", m.Prev.Term)
 		o.set("entries", entries)
@@ -126,6 +121,20 @@ func (s *session) encodeRequest(from int, m raftwatch.Message) []byte {
 		o.setID(sender, from)
 	}
 	return encodeJSON(o)
+}
+
+// copyEntry returns the entry that the store has made at that position, or else one like the sample.
+func (c *conversation) copyEntry(at raftwatch.Position) jsonObject {
+	for _, body := range []json.RawMessage{c.ownEntries[at], c.sentEntries[at]} {
+		if entry := parseObject(body); entry != nil {
+			return entry
+		}
+	}
+	entry := c.copySample(entrySample)
+	for name, plus := range c.counters {
+		entry.set(name, at.Index+plus)
+	}
+	return entry
 }
 
 // encodeReply writes the reply to m as the store would, for a follower whose log ends at logEnd. An

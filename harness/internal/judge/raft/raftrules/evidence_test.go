@@ -44,12 +44,17 @@ func editReplies(edit func(n *raft, reply []byte) []byte) func(*raft) {
 	}
 }
 
-// withLogEnd makes a follower say where its log ends, in a field that the pages do not know.
-var withLogEnd = editReplies(func(n *raft, reply []byte) []byte {
-	o := parseObject(reply)
-	o["Tail"] = encodeJSON(n.lastIndex())
-	return encodeJSON(o)
-})
+// withField gives a follower's replies a field that the pages do not know.
+func withField(name string, value func(*raft) int) func(*raft) {
+	return editReplies(func(n *raft, reply []byte) []byte {
+		o := parseObject(reply)
+		o[name] = encodeJSON(value(n))
+		return encodeJSON(o)
+	})
+}
+
+// withLogEnd makes a follower say where its log ends.
+var withLogEnd = withField("Tail", (*raft).lastIndex)
 
 func withNoOp(n *raft) {
 	n.do.lead = func() {
@@ -125,6 +130,8 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 		{"a snapshot keeps the term of its last entry", cutsLate, Skipped, false, "is not cut within 200 writes"},
 		{"a late snapshot takes nothing away", cutsLate, Skipped, false, "needs a leader that sends its snapshot"},
 		{"a follower that lags gets every entry, large or small", refusesLargeValues, Skipped, false, "answers a large write with 500"},
+		{"entries that a snapshot covers are skipped", both(skipCoveredMessages, withLogEnd), Skipped, false, "a further field of its reply may say so"},
+		{"entries that a snapshot covers are skipped", refuseIf(func(n *raft, a appendArgs) bool { return a.PrevLogIndex < n.firstIndex() }), Skipped, false, "refuses a message"},
 		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
 		{"an earlier term is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
 		{"two disks of three are enough", both(neverCommits, withLogEnd), Skipped, false, cannotFillInReason},

@@ -23,6 +23,7 @@ func (s *session) learnDialect() ([]Result, error) {
 	follower, leader := s.newConversation(s.ctx), s.newConversation(s.ctx)
 	defer follower.close()
 	defer leader.close()
+	leader.yieldsSamples = true
 
 	follower.run(func(c *conversation) { c.startNode(2) })
 	if follower.verdict != Kept {

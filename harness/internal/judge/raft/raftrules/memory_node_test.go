@@ -155,6 +155,7 @@ func (n *raft) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Write(handle(n, body, n.do.onVoteRequest))
 	default:
 		w.WriteHeader(n.execute(entry{Key: r.URL.Path, Value: string(body)}))
+		n.run(func() { io.WriteString(w, n.lookUp(r.URL.Path)) })
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
-// raft is the Raft of stage 08, for a store that only knows which keys it has. It makes each decision through the
+// raft is the Raft of stage 08, for a store that keeps the first value of each key. It makes each decision through the
 // field do, so that a test can replace that decision with a mistake.
 type raft struct {
 	*process
@@ -27,7 +27,7 @@ type raft struct {
 
 	log         []entry // the first entry holds the snapshot
 	commitIndex int
-	value       string           // the state machine: the keys that were written
+	value       string           // the state machine: key=value; for each key that was written
 	waiting     map[int]chan int // clients, by the index of their entry
 
 	timeout       time.Duration // the shortest election timeout
@@ -241,13 +241,20 @@ func (n *raft) commit(index int) {
 
 func (n *raft) apply(e entry) (status int) {
 	switch {
-	case strings.Contains(n.value, e.Key):
+	case strings.Contains(n.value, e.Key+"="):
 	case e.Value == "":
 		return http.StatusNotFound
 	default:
-		n.value += e.Key
+		n.value += e.Key + "=" + e.Value + ";"
 	}
 	return http.StatusOK
+}
+
+// lookUp returns the value of a key.
+func (n *raft) lookUp(key string) string {
+	_, rest, _ := strings.Cut(n.value, key+"=")
+	value, _, _ := strings.Cut(rest, ";")
+	return value
 }
 
 func (n *raft) compact() {

@@ -60,6 +60,15 @@ func answerAppends(wrong func(*raft, http.ResponseWriter)) func(*raft) {
 	}
 }
 
+// skipCoveredMessages makes a follower accept a message that begins before its snapshot ends, and take none of it.
+func skipCoveredMessages(n *raft) {
+	n.do.store = func(a appendArgs) {
+		if a.PrevLogIndex >= n.firstIndex() {
+			n.store(a)
+		}
+	}
+}
+
 func answerBeforeCommit(n *raft) {
 	n.do.propose = func(command entry, client chan int) {
 		n.propose(command, client)
@@ -280,13 +289,8 @@ var replicationMistakes = map[string][]mistake{
 		{"one before its own is installed", "after a late snapshot", installIf(func(n *raft, e entry) bool { return e.Index < n.firstIndex() })},
 	},
 	"entries that a snapshot covers are skipped": {
-		{"the whole message is skipped", "but does not have it", func(n *raft) {
-			n.do.store = func(a appendArgs) {
-				if a.PrevLogIndex >= n.firstIndex() {
-					n.store(a)
-				}
-			}
-		}},
+		{"the whole message is skipped", "but does not have it", skipCoveredMessages},
+		{"the reply has a hint for refusals", "but does not have it", both(skipCoveredMessages, withField("ConflictIndex", func(*raft) int { return 0 }))},
 		{"they are appended", "which was never sent", func(n *raft) {
 			n.do.matches = func(a appendArgs) bool { return a.PrevLogIndex <= n.lastIndex() }
 			n.do.store = func(a appendArgs) { n.replaceFrom(n.lastIndex()+1, a.Entries...) }

@@ -1,9 +1,11 @@
 package raftrules
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -44,6 +46,31 @@ func (c *conversation) latestPeerTerm() (latest int) {
 		latest = max(latest, p.term)
 	}
 	return latest
+}
+
+// latestTerm returns the latest term that any node has shown.
+func (c *conversation) latestTerm() int { return max(c.watch.Term(c.nodeID), c.latestPeerTerm()) }
+
+// canWinAlone reports whether the played nodes would elect p without the node's vote.
+func (c *conversation) canWinAlone(p *peer) bool {
+	return c.countPeers(func(voter *peer) bool { return !p.lastEntry().Before(voter.lastEntry()) }) >= p.quorum()
+}
+
+// electAmongPeers lets p, which can win alone, win a term that no played node has reached. The node does not hear of it.
+func (c *conversation) electAmongPeers(p *peer, term int) {
+	c.campaignAmong(c.peersAfter(p), p, term)
+	c.noteVictory(p)
+}
+
+func (c *conversation) noteVictory(p *peer) {
+	c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(p.id), Text: fmt.Sprint("wins the election of term ", p.term)})
+}
+
+// replicateAmongPeers has leader copy its whole log to the other played nodes.
+func (c *conversation) replicateAmongPeers(leader *peer) {
+	for _, follower := range c.peersAfter(leader) {
+		c.exchangeBetween(leader, follower, leader.appendRequest(0, leader.lastEntry().Index))
+	}
 }
 
 // beginElection moves on to a term that the node has not seen, and that nobody has won.
@@ -169,15 +196,21 @@ func (c *conversation) appendRequest(prev, last raftwatch.Position) raftwatch.Me
 }
 
 // sendAsLeader has the played leader send m, and reports whether the node accepts it.
-func (c *conversation) sendAsLeader(m raftwatch.Message) bool {
+func (c *conversation) sendAsLeader(m raftwatch.Message) bool { return c.replyToLeader(m).Success }
+
+// replyToLeader is like sendAsLeader, but returns the reply.
+func (c *conversation) replyToLeader(m raftwatch.Message) raftwatch.Reply {
+	if c.drawn.commitsLater && c.holdsElections && m.Commit > c.maxCommit {
+		c.electPeer(c.leader)
+	}
 	for range maxAttempts {
 		c.keepLeading()
 		if r := c.send(c.leader, inTerm(c.term, m)); r.Term <= c.term {
-			return r.Success
+			return r
 		}
 	}
 	c.abandonForTimer()
-	return false
+	return raftwatch.Reply{}
 }
 
 // maxBatch is the most entries that the judge puts into one message.

@@ -7,7 +7,8 @@
 // The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
 // messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Most are
 // held a second time, with a node whose log is only a snapshot. In the random ones (random*.go), a seed
-// chooses, and package raftwatch judges what the node says.
+// chooses. In all of them, package raftwatch judges what the node says to nodes, and writes.go what it says to
+// clients. All end with a restart (ending.go), and the seed draws what their stories leave open (draws.go).
 //
 // A rule is broken in one of two ways. Either the node says something that no right Raft could say,
 // which is wrong on any machine. Or it does not act although it is prompted again and again, which
@@ -87,9 +88,10 @@ type Result struct {
 	RestsOnClock bool            // the verdict rests on the clock
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
-	sentence          string // Rule, without what it says about the circumstances
-	failureUnrelated  bool   // the node has ended, or has not replied
-	lacksPrerequisite bool   // it was skipped for want of something that every right store has
+	ending            *ending // nil unless the rule of a written conversation was kept
+	sentence          string  // Rule, without what it says about the circumstances
+	failureUnrelated  bool    // the node has ended, or has not replied
+	lacksPrerequisite bool    // it was skipped for want of something that every right store has
 }
 
 // BlocksGreenVerdict reports whether r stands in the way of a green verdict, although its rule was not seen to be broken.
@@ -106,8 +108,8 @@ func (f ForeignProtocolError) Error() string { return "the store has no " + f.La
 // maxAttempts is how often a conversation is begun if a timer keeps getting in its way.
 const maxAttempts = 4
 
-// Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot, and
-// one for the random conversations. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
+// Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot,
+// one for the random conversations, and one for the endings. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	n := mapped{newLoopback(), j.Map}
 	if j.FailFast {

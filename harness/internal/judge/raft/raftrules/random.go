@@ -46,12 +46,12 @@ func (s *session) tryScripts(ctx context.Context, all []script) []trial {
 }
 
 func (s *session) tryScript(ctx context.Context, one script) trial {
-	id := 1
-	if !s.holdsElections && !one.nodeLeads {
-		id = 2
-	}
 	c := s.newConversation(ctx)
-	c.clusterSize = one.clusterSize
+	c.clusterSize, c.drawn = one.clusterSize, one.circumstances
+	id := c.followerID()
+	if !s.holdsElections && one.nodeLeads {
+		id = 1
+	}
 	k := newCluster(c)
 	made := 0
 	c.run(func(*conversation) {
@@ -60,8 +60,10 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 			made++
 			m.do(k, rand.New(rand.NewPCG(m.seed, 0)))
 			k.takeQueued()
+			k.commitRefusedWrite()
 		}
 		k.takeRequestsFor(4*pollInterval, func(*call) bool { return false })
+		k.finish()
 	})
 	c.close()
 
@@ -139,8 +141,7 @@ func (s *session) summariseTrials(tried []trial) Result {
 			line.lacksPrerequisite = t.lacksPrerequisite
 			return line
 		}
-		all.accepted = all.accepted || t.nodeActivity.accepted
-		all.committed = all.committed || t.nodeActivity.committed
+		all = all.and(t.nodeActivity)
 	}
 
 	switch {

@@ -6,7 +6,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
-// cluster is a random conversation, and the messages that are on their way in it. It ends when the watch sees a broken rule.
+// cluster is a random conversation, and the messages that are on their way in it. It ends as soon as a rule is broken.
 type cluster struct {
 	*conversation
 	baseSnapshot *raftwatch.Message // the store's snapshot, once the peers' logs begin with its entries
@@ -14,30 +14,11 @@ type cluster struct {
 	peerRequests    []*raftwatch.Call // the peers' requests to the node, any of which may still arrive
 	pendingRequests []*call           // the node's requests on their way to the peers
 	heldReplies     []*call           // the peers' replies on their way to the node
-
-	breach *raftwatch.Breach
 }
 
 func newCluster(c *conversation) *cluster {
-	k := &cluster{conversation: c}
-	c.afterMessage = k.endIfRuleBroken
-	return k
-}
-
-// endIfRuleBroken ends the conversation if the last message has broken a rule.
-func (k *cluster) endIfRuleBroken() {
-	if err := k.watch.Err(); err != nil {
-		k.end(Skipped, "%v", err)
-	}
-	b := k.watch.Breach()
-	switch {
-	case b == nil:
-	case b.Node != k.nodeID: // the peers keep the rules, unless they have been lied to
-		k.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
-	default:
-		k.breach, k.restsOnClock = b, b.RestsOnClock()
-		k.end(Broken, "is %s, one of %d. %s", raftwatch.NodeName(k.nodeID), k.clusterSize, b.Text)
-	}
+	c.endsAtBreach = true
+	return &cluster{conversation: c}
 }
 
 // takeRequestsFor takes the node's requests for that long, or until done returns true after one of them.
@@ -64,11 +45,10 @@ func (k *cluster) takeQueued() {
 func (k *cluster) takeRequest(m *call) {
 	const room = 16
 	k.pendingRequests = append(k.pendingRequests, m.hold())
-	if campaigns := m.isKind(raftwatch.RequestVote) && m.Term > k.term; campaigns || k.watch.Broken() {
+	if m.isKind(raftwatch.RequestVote) && m.Term > k.term {
 		k.term = m.Term
 		m.arrived() // so that the transcript shows it, even if nobody answers
 	}
-	k.endIfRuleBroken()
 
 	if len(k.pendingRequests) > room {
 		k.pendingRequests[0].drop()

@@ -1,12 +1,10 @@
 package raftrules
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -19,6 +17,7 @@ type move struct {
 
 // script is all that a seed decides about one conversation.
 type script struct {
+	circumstances
 	clusterSize        int
 	nodeLeads          bool // where there are no elections: whether the node is number 1
 	beginsWithSnapshot bool // whether the peers begin with the entries of the store's snapshot
@@ -44,16 +43,23 @@ var actionWeights = []struct {
 	{2, (*cluster).loseOneMessage},
 	{3, (*cluster).answerPromptly},
 	{3, (*cluster).write},
+	{1, (*cluster).read},
 }
 
-// electionOpenings lists how an election of the node may go: it wins, it beats a rival, it loses to one, its
-// requests are late, or it has caught up and all goes well.
+// electionOpenings lists how an election of the node may go: it wins, it beats a rival, it loses to one, or its
+// requests are late.
 var electionOpenings = [][]action{
 	{(*cluster).awaitElection, (*cluster).answerPromptly, (*cluster).write, (*cluster).answerPromptly},
 	{(*cluster).awaitElection, (*cluster).campaignAsLoneRival, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).write},
 	{(*cluster).awaitElection, (*cluster).campaignAsRival, (*cluster).repeatRecentRequests},
 	{(*cluster).awaitElection, (*cluster).holdElection, (*cluster).campaignAlone, (*cluster).answerPromptly, (*cluster).repeatRecentRequests, (*cluster).campaignAsRival},
-	{(*cluster).catchUp, (*cluster).awaitElection, (*cluster).answerEverything, (*cluster).write, (*cluster).answerEverything},
+}
+
+// reignOpening is how one round of each script begins: the node has caught up, wins and commits. Then it is deposed
+// while clients wait.
+var reignOpening = []action{
+	(*cluster).catchUp, (*cluster).awaitElection, (*cluster).answerEverything, (*cluster).write, (*cluster).answerEverything,
+	(*cluster).strandClients, (*cluster).depose,
 }
 
 // drawScript returns a few rounds of moves. Each but the first begins with an election of the node,
@@ -67,8 +73,11 @@ func drawScript(rng *rand.Rand, size int) script {
 	}
 
 	var actions []action
+	reign := 1 + rng.IntN(rounds-1)
 	for round := range rounds {
-		if round > 0 {
+		if round == reign {
+			actions = append(actions, reignOpening...)
+		} else if round > 0 {
 			actions = append(actions, pick(rng, electionOpenings)...)
 		}
 		pool := drawActions(rng)
@@ -76,7 +85,7 @@ func drawScript(rng *rand.Rand, size int) script {
 			actions = append(actions, pick(rng, pool))
 		}
 	}
-	if rng.IntN(2) == 0 { // no more than one, because a start costs as much as all other moves
+	if rng.IntN(3) == 0 { // the ending has another, and a start costs as much as all other moves
 		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crashAndRestart, (*cluster).repeatRecentRequests)
 	}
 	if rng.IntN(4) == 0 {
@@ -85,6 +94,7 @@ func drawScript(rng *rand.Rand, size int) script {
 	for _, do := range actions {
 		s.moves = append(s.moves, move{do, rng.Uint64()})
 	}
+	s.circumstances = drawCircumstances(rng)
 	return s
 }
 
@@ -160,10 +170,6 @@ func (k *cluster) drawCampaign(rng *rand.Rand, ahead, inFour int) {
 	}
 }
 
-func (k *cluster) noteVictory(p *peer) {
-	k.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(p.id), Text: fmt.Sprint("wins the election of term ", p.term)})
-}
-
 // catchUp lets the best peer lead, and bring all others up to date, so that the node can win the next election.
 func (k *cluster) catchUp(*rand.Rand) { k.commitEverywhere(1) }
 
@@ -177,27 +183,34 @@ func (k *cluster) cutLog(rng *rand.Rand) {
 // commitEverywhere lets the best peer lead, if it can, and commit that many entries without a fault.
 func (k *cluster) commitEverywhere(entries int) {
 	p := k.mostUpToDate()
-	if k.holdsElections {
-		m := k.campaignAmong(k.peersAfter(p), p, max(k.watch.Term(k.nodeID), k.latestPeerTerm())+1)
-		k.deliverToNode(k.dispatchForLater(p, m))
-		if p.leads() {
-			k.noteVictory(p)
-		}
-	}
+	k.campaignEverywhere(p)
 	if !p.leads() {
 		return
 	}
 
 	p.propose(entries)
-	last := p.lastEntry().Index
-	for _, follower := range k.peersAfter(p) {
-		k.exchangeBetween(p, follower, p.appendRequest(0, last))
+	k.replicateAmongPeers(p)
+	if k.drawn.commitsLater {
+		k.campaignEverywhere(p)
 	}
+	last := p.lastEntry().Index
 	for prev := p.matchIndex[k.nodeID]; p.leads(); prev = min(last, prev+maxBatch) {
 		m := p.appendRequest(prev, min(last, prev+maxBatch))
 		if !k.deliverToNode(k.dispatchForLater(p, m)).Success || prev == last {
 			return
 		}
+	}
+}
+
+// campaignEverywhere lets p campaign in the next term, and reach all nodes.
+func (k *cluster) campaignEverywhere(p *peer) {
+	if !k.holdsElections {
+		return
+	}
+	m := k.campaignAmong(k.peersAfter(p), p, k.latestTerm()+1)
+	k.deliverToNode(k.dispatchForLater(p, m))
+	if p.leads() {
+		k.noteVictory(p)
 	}
 }
 
@@ -248,16 +261,6 @@ func (k *cluster) deliverLate(rng *rand.Rand) {
 		reach := min(len(k.peerRequests), pick(rng, []int{3, 3, 8, len(k.peerRequests)}))
 		k.deliverToNode(pick(rng, k.peerRequests[len(k.peerRequests)-reach:]).Duplicate())
 		k.probeAcknowledged()
-	}
-}
-
-// probeAcknowledged has each peer that leads ask whether the node still has what it has acknowledged. Without
-// that, the next entries would cover up a loss.
-func (k *cluster) probeAcknowledged() {
-	for _, p := range k.peers {
-		if p.leads() && p.matchIndex[k.nodeID] > 0 {
-			k.send(p, inTerm(p.term, heartbeat(p.entryAt(p.matchIndex[k.nodeID]), 0)))
-		}
 	}
 }
 
@@ -330,14 +333,6 @@ func (k *cluster) answerFor(long time.Duration, some []*peer) {
 	if len(k.pendingRequests) > 0 || k.mayLead() {
 		answerAll(nil)
 		k.takeRequestsFor(long, answerAll)
-	}
-}
-
-// write gives the node a client's write, if it may lead. Few are large.
-func (k *cluster) write(rng *rand.Rand) {
-	if k.mayLead() {
-		k.putOfSize(pick(rng, []int{2, 2, 2, 2, 600, 600, 5 * kibibyte, 40 * kibibyte}))
-		k.takeRequestsFor(2*pollInterval, hasEntries)
 	}
 }
 

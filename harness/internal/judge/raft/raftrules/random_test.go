@@ -46,7 +46,7 @@ func TestAFailureShrinksToTheMovesThatItNeeds(t *testing.T) {
 	}
 
 	failed := try([]script{whole})[0]
-	for range 2 {
+	for range 3 {
 		var found bool
 		failed, found = shrinkTrial(failed, try)
 		require.True(t, found)

@@ -9,7 +9,9 @@ type rule struct {
 
 	fiveNodes     bool // its cluster has five nodes, not three
 	takesSnapshot bool // its conversation yields the sample of a snapshot
-	askedOnce     bool // it is not asked again on a log that is only a snapshot: it makes its own log, is about timers, or is slow
+	askedOnce     bool // it is not asked again on a log that is only a snapshot: it makes its own log, is about votes or timers, or is slow
+	waitsLong     bool // it takes longer than any other, so it begins first
+	hasNoEnding   bool // its node is not restarted at the end, because that would make the whole test longer
 
 	// isHabit reports whether a Raft from elsewhere may break the rule without harm. It is nil for a rule of the paper.
 	isHabit func(*session, Result) bool
@@ -66,15 +68,15 @@ var rules = []rule{
 
 	{stage: 7, piece: 2, name: "an earlier term is refused", script: askRefusesEarlierTerms,
 		sentence: "Refuse a leader of an earlier term, and reply with your own term so that it learns it has been replaced."},
-	{stage: 7, piece: 2, name: "the term survives a restart", script: askTermSurvivesRestart,
+	{stage: 7, piece: 2, name: "the term survives a restart", script: askTermSurvivesRestart, askedOnce: true,
 		sentence: "Persist every new term before you reply. A node that forgets its term obeys a deposed leader."},
-	{stage: 7, piece: 3, name: "one vote per term", script: askOneVotePerTerm,
+	{stage: 7, piece: 3, name: "one vote per term", script: askOneVotePerTerm, askedOnce: true,
 		sentence: "A node votes for at most one candidate per term, and never in a past term. Otherwise a term can have two leaders."},
-	{stage: 7, piece: 3, name: "a later term frees the vote", script: askLaterTermFreesVote,
+	{stage: 7, piece: 3, name: "a later term frees the vote", script: askLaterTermFreesVote, askedOnce: true,
 		sentence: "A node gets a new vote in each term. Clear votedFor whenever you move to a later term."},
-	{stage: 7, piece: 3, name: "the vote survives a restart", script: askVoteSurvivesRestart,
+	{stage: 7, piece: 3, name: "the vote survives a restart", script: askVoteSurvivesRestart, askedOnce: true,
 		sentence: "Persist the vote before you reply. A node that forgets it can vote twice, and then a term has two leaders."},
-	{stage: 7, piece: 4, name: "a node that hears no leader asks for votes, and wins", script: askWinsElection,
+	{stage: 7, piece: 4, name: "a node that hears no leader asks for votes, and wins", script: askWinsElection, askedOnce: true,
 		sentence: "When its timer runs out, a node asks for votes in the next term. Once it has a quorum, it becomes the leader and sends heartbeats."},
 	{stage: 7, piece: 4, name: "a node without peers elects itself", script: askLoneNodeElectsItself, isHabit: keepsRunning, askedOnce: true,
 		sentence: "Its own vote is a quorum of one. Check for a quorum without waiting for a reply."},
@@ -90,19 +92,19 @@ var rules = []rule{
 		sentence: "Reset the timer when you become a candidate. Otherwise the next election begins before a vote for this one can arrive."},
 	{stage: 7, piece: 4, name: "a leader that is followed stays the leader", script: askFollowedLeaderStays, askedOnce: true,
 		sentence: "Only followers and candidates time out. A leader that starts an election forces every waiting client to retry."},
-	{stage: 7, piece: 4, name: "a candidate needs a quorum, counted afresh in each term", script: askCandidateNeedsQuorum,
+	{stage: 7, piece: 4, name: "a candidate needs a quorum, counted afresh in each term", script: askCandidateNeedsQuorum, askedOnce: true,
 		sentence: "A candidate leads only with the votes of a quorum in one term. Start counting again in each election."},
-	{stage: 7, piece: 4, name: "a refusal is no vote", script: askRefusalIsNoVote,
+	{stage: 7, piece: 4, name: "a refusal is no vote", script: askRefusalIsNoVote, askedOnce: true,
 		sentence: "Count a reply to RequestVote only if it says Success."},
-	{stage: 7, piece: 4, name: "a vote from an earlier term does not count", script: askIgnoresOldVote,
+	{stage: 7, piece: 4, name: "a vote from an earlier term does not count", script: askIgnoresOldVote, askedOnce: true,
 		sentence: "A vote counts only while you are a candidate in the term that you asked about. Compare that with your own term when the reply arrives, not with the reply's term. In the next term, that voter may vote for another node."},
-	{stage: 7, piece: 4, name: "a candidate has used its own vote", script: askCandidateUsedOwnVote,
+	{stage: 7, piece: 4, name: "a candidate has used its own vote", script: askCandidateUsedOwnVote, askedOnce: true,
 		sentence: "A candidate votes for itself, and persists that vote like any other."},
-	{stage: 7, piece: 4, name: "a candidate follows the winner", script: askFollowsWinner,
+	{stage: 7, piece: 4, name: "a candidate follows the winner", script: askFollowsWinner, askedOnce: true,
 		sentence: "An AppendEntries of the candidate's own term means that another node has won. The candidate becomes a follower."},
-	{stage: 7, piece: 4, name: "a later term in a request deposes a leader", script: askDeposedByRequest,
+	{stage: 7, piece: 4, name: "a later term in a request deposes a leader", script: askDeposedByRequest, askedOnce: true,
 		sentence: "A node that sees a later term adopts it and becomes a follower, whichever message brings it. Otherwise a node leads a term that it never won."},
-	{stage: 7, piece: 4, name: "a later term in a reply deposes too", script: askDeposedByReply,
+	{stage: 7, piece: 4, name: "a later term in a reply deposes too", script: askDeposedByReply, askedOnce: true,
 		sentence: "The rule for later terms holds for replies too. That is how a node that was cut off learns that its term is over."},
 	{stage: 7, piece: 4, name: "one slow reply stops no heartbeat", script: askSlowReplyStopsNoHeartbeat, askedOnce: true},
 	{stage: 7, piece: 5, name: "entries and messages carry their terms", script: askEntriesCarryTerms,
@@ -127,7 +129,7 @@ var rules = []rule{
 		sentence: "A late message may have a lower LeaderCommit. A node that goes back to it applies entries twice."},
 	{stage: 7, piece: 6, name: "a deposed leader does not guess", script: askDeposedLeaderDoesNotGuess,
 		sentence: "The next leader may keep a waiting client's entry or replace it. A leader that steps down answers its clients Unknown (500) and forgets them."},
-	{stage: 7, piece: 6, name: "a client that has left holds nobody up", script: askGoneClientBlocksNobody, askedOnce: true,
+	{stage: 7, piece: 6, name: "a client that has left holds nobody up", script: askGoneClientBlocksNobody, askedOnce: true, waitsLong: true, hasNoEnding: true,
 		sentence: "A client may be gone by the time its entry is committed. Never block on delivering its result, and forget the client afterwards."},
 	{stage: 7, piece: 6, name: "a reply from an earlier term does not count", script: askIgnoresOldReply, fiveNodes: true,
 		sentence: "If your term changed while you waited, drop the reply. Another leader may have changed either log since."},

@@ -71,7 +71,7 @@ func askReplacesEntries(c *conversation) {
 func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func(common, theirs raftwatch.Position)) {
 	c.skipUnlessEntriesHaveTerms()
 	common := c.leadWithOneWrite()
-	stale := c.sendClientRequest(http.MethodPut, otherKey, "40")
+	stale := c.put()
 	c.awaitNewEntry().drop()
 
 	c.beginNewTerm()
@@ -82,7 +82,7 @@ func (c *conversation) requireStaleWriteIsNotApplied(although string, tempt func
 	c.sendAsLeader(heartbeat(theirs, theirs.Index))
 
 	answered := c.happensWithin(initialWatchTime, func(*call) bool { return stale.status() != 0 })
-	found := c.findsKey(otherKey)
+	found := c.findsKey(stale.key)
 	c.skipUnlessApplicable(!found || answered || !stale.succeeded(), "your node proposes a write again once it has been replaced")
 	c.require(!found, "has applied its own entry %d, which was replaced by %v, although %s", theirs.Index, theirs, although)
 }
@@ -283,7 +283,7 @@ func askFirstReadIsFresh(c *conversation) {
 	c.startForElection()
 	c.leadWithOneWrite()
 	c.loses = nothing
-	write := c.sendClientRequest(http.MethodPut, otherKey, "40")
+	write := c.put()
 	c.awaitIfUnderstood("does not answer a second write", func(*call) bool { return write.status() != 0 })
 	if !write.succeeded() {
 		c.abandonForTimer()
@@ -292,8 +292,8 @@ func askFirstReadIsFresh(c *conversation) {
 	c.restartNode(c.nodeID)
 	c.loses = hasEntries
 	c.makeLeader()
-	read := c.get(otherKey)
+	read := c.get(write.key)
 	c.happensWithin(c.watchTime, func(*call) bool { return read.status() != 0 })
 	c.loses = nothing
-	c.require(c.awaitRead(otherKey, read), "has acknowledged a write, and as the next leader does not find its key")
+	c.require(c.awaitRead(write.key, read), "has acknowledged a write, and as the next leader does not find its key")
 }

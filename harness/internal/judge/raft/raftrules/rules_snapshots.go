@@ -190,7 +190,7 @@ func askInstallsSnapshot(c *conversation) {
 	snapshot := c.startBehindSnapshot()
 	c.installSnapshot(snapshot)
 	c.require(c.hasEntry(snapshot.Last), "accepted a snapshot up to %v, and then refuses what follows it", snapshot.Last)
-	c.require(c.findsKey(usualKey), "accepted a snapshot, and as the leader does not find a key that is in it")
+	c.require(c.findsKey(sampleKey), "accepted a snapshot, and as the leader does not find a key that is in it")
 	if c.holdsElections { // otherwise it has been restarted in order to lead
 		c.restartNode(c.nodeID)
 		c.beginNewTerm()
@@ -222,14 +222,18 @@ func askLateSnapshotRemovesNothing(c *conversation) {
 	}
 }
 
-// askSkipsCoveredEntries allows a refusal, after which a leader finds the place by another way.
+// askSkipsCoveredEntries allows a follower to take none of the entries, if its reply says so. A leader then finds the place by another way.
 func askSkipsCoveredEntries(c *conversation) {
 	c.installSnapshot(c.startBehindSnapshot())
-	m := c.appendRequest(c.entry(-1), c.entry(1))
-	if c.sendAsLeader(m) && !c.repliesHaveExtraFields() {
-		c.require(c.hasEntry(m.End()), "acknowledged entry %v, but does not have it", m.End())
+	m := c.appendRequest(c.entry(-1), c.entry(3))
+	r := c.replyToLeader(m)
+	c.require(!c.hasEntry(c.entry(4)), "claims to have entry %d, which was never sent", m.End().Index+1)
+	if c.hasEntry(m.End()) {
+		return
 	}
-	c.require(!c.hasEntry(c.entry(2)), "claims to have entry %d, which was never sent", m.End().Index+1)
+	c.skipUnlessApplicable(r.Success, "your follower refuses a message that begins before its snapshot ends")
+	c.skipUnlessApplicable(!r.MayStopShort(m, c.base.Index), "your follower takes none of the entries, and a further field of its reply may say so")
+	c.end(Broken, "acknowledged entry %v, but does not have it", m.End())
 }
 
 func askSnapshotKeepsTerm(c *conversation) {

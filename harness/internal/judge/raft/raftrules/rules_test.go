@@ -76,7 +76,7 @@ func askAll(t *testing.T, stage int, change func(*raft)) (results []Result, err 
 	return results, err
 }
 
-// askSome is a cheaper askAll. It asks for a snapshot, and the rules whose names hold one of parts. It has no random conversations.
+// askSome is a cheaper askAll. It asks for a snapshot, and the rules whose names hold one of parts. It has no lines for random conversations and endings.
 func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (results []Result) {
 	asked := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool {
 		return !r.takesSnapshot && !slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(r.name, part) })
@@ -87,7 +87,9 @@ func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (result
 		require.NoError(t, err)
 		results = s.askRules(asked, nil)
 	})
-	return slices.DeleteFunc(results, func(r Result) bool { return strings.Contains(r.Name, "random") })
+	return slices.DeleteFunc(results, func(r Result) bool {
+		return strings.Contains(r.Name, "random") || strings.Contains(r.Name, "keeps its word")
+	})
 }
 
 // notKept returns a line for each result that is not green.
@@ -104,7 +106,7 @@ func TestEveryLineIsGreenForTheRightNode(t *testing.T) {
 	t.Parallel()
 	results, err := askAll(t, 7, unchanged)
 	require.NoError(t, err)
-	assert.Len(t, results, len(rules)+2, "a line for each rule, one for a log that is only a snapshot, and one for the random conversations")
+	assert.Len(t, results, len(rules)+3, "a line for each rule, and one each for a log that is only a snapshot, the random conversations and the endings")
 	assert.Empty(t, notKept(results))
 }
 
@@ -158,6 +160,9 @@ func complaints(t *testing.T) (texts []string) {
 	files, err := filepath.Glob("*.go")
 	require.NoError(t, err)
 	for _, name := range files {
+		if name == "ending.go" { // see ending_test.go
+			continue
+		}
 		if strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "random") || strings.HasPrefix(name, "crash") { // package judge tests those, with stores that have disks
 			continue
 		}
@@ -205,6 +210,7 @@ func TestAMistakeTurnsOnlyItsOwnLineRed(t *testing.T) {
 		"✗ 07.4 a candidate has used its own vote: was a candidate in term 1, and voted for another after a restart",
 		"– 07.* the same rules, on a log that is only a snapshot: needs the rules above",
 		"✗ 07.* a node keeps running and replying (in a random conversation of seed 1): has panicked: four nodes",
+		"– 07.* a node keeps its word to nodes and clients, also after a restart: needs the rules above",
 	}, notKept(results))
 }
 

@@ -3,7 +3,9 @@ package raftrules
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -18,6 +20,17 @@ type round struct {
 	written    []Result // one for each rule
 	onSnapshot []Result // likewise; zero for a rule that is asked once
 	tried      []trial
+}
+
+// conversations yields each written conversation, with the rule as it was asked.
+func (all round) conversations(asked []rule) iter.Seq2[rule, Result] {
+	return func(yield func(rule, Result) bool) {
+		for i, r := range asked {
+			if !yield(r, all.written[i]) || !yield(r.onSnapshot(), all.onSnapshot[i]) {
+				return
+			}
+		}
+	}
 }
 
 func (s *session) askAll() ([]Result, error) {
@@ -45,6 +58,7 @@ func (s *session) askUntilBroken() (first Result, found bool) {
 	var once sync.Once
 	var running sync.WaitGroup
 	for _, r := range s.rulesOfStage() {
+		r.hasNoEnding = true
 		running.Go(func() {
 			if result := s.askRule(ctx, r); result.Verdict == Broken {
 				once.Do(func() { first, broken = result, r })
@@ -88,9 +102,14 @@ func (s *session) askRules(asked []rule, scripts []script) []Result {
 		lines = append(lines, s.summariseOnSnapshot(asked, all))
 	}
 	if slices.ContainsFunc(lines, isBroken) {
-		return append(lines, s.summariseTrialsBriefly(all.tried))
+		lines = append(lines, s.summariseTrialsBriefly(all.tried))
+	} else {
+		lines = append(lines, s.summariseTrials(all.tried))
 	}
-	return append(lines, s.summariseTrials(all.tried))
+	if slices.ContainsFunc(lines, isBroken) {
+		return append(lines, s.endingsResult(Skipped, needsRulesAbove))
+	}
+	return append(lines, s.summariseEndings(asked, all))
 }
 
 // askSideBySide holds all conversations, as many at once as the machine can serve.
@@ -126,14 +145,18 @@ func (s *session) askRule(ctx context.Context, r rule) Result {
 	watchTime := initialWatchTime
 	for range maxAttempts {
 		c := s.newConversation(ctx)
-		c.skipsQueue, c.watchTime = r.takesSnapshot, watchTime
+		c.skipsQueue, c.yieldsSamples = r.takesSnapshot || r.waitsLong, r.takesSnapshot
+		c.drawn, c.watchTime = s.circumstancesOf(r), watchTime
 		if r.fiveNodes {
 			c.clusterSize = 5
 			c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.followerID()), Text: "is one of five nodes"})
 		}
 		c.run(r.script)
-		c.close()
 		result, watchTime = c.result(r), c.watchTime
+		if result.Verdict == Kept && c.watch != nil {
+			result.ending = c.holdEnding(r)
+		}
+		c.close()
 		if !c.retryable || ctx.Err() != nil {
 			break
 		}
@@ -141,11 +164,12 @@ func (s *session) askRule(ctx context.Context, r rule) Result {
 	return result
 }
 
-// onSnapshot returns r for a node whose log is only a snapshot.
+// onSnapshot returns r for a node whose log is only a snapshot. Its commits come in the other way than r's, so every run has both.
 func (r rule) onSnapshot() rule {
 	script := r.script
 	r.name += " (on a log that is only a snapshot)"
 	r.script = func(c *conversation) {
+		c.drawn.commitsLater = !c.drawn.commitsLater
 		c.startOnSnapshot()
 		script(c)
 	}
@@ -171,6 +195,7 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 	}
 
 	line.Verdict = Kept
+	var untested []string
 	for i, r := range asked {
 		result := all.onSnapshot[i]
 		if all.written[i].Verdict != Kept { // its own line says why
@@ -178,13 +203,19 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 		}
 		if result.RestsOnClock {
 			result = s.askRule(s.ctx, r.onSnapshot())
+			all.onSnapshot[i] = result
 		}
 		switch {
 		case result.Verdict == Broken && !s.isAdvice(r, result):
 			return result
 		case result.BlocksGreenVerdict(), result.Observed == cannotFillInReason && !line.BlocksGreenVerdict():
 			line.Verdict, line.Observed, line.lacksPrerequisite = result.Verdict, r.name+": "+result.Observed, result.lacksPrerequisite
+		case result.Verdict != Kept && !r.askedOnce:
+			untested = append(untested, "“"+r.name+"”")
 		}
+	}
+	if line.Verdict == Kept && untested != nil {
+		line.Verdict, line.Observed = Skipped, "all are kept, except that these could not be tested: "+strings.Join(untested, ", ")
 	}
 	return line
 }

@@ -160,6 +160,20 @@ func TestChecksOfACandidate(t *testing.T) {
 	})
 }
 
+func TestChecksOfWhatANodeSaysAboutItsLog(t *testing.T) {
+	testBoundaries(t, inTerm1, []boundary{
+		{"an entry does not take the term in which it is cut", 2, 1, 2, "no such entry: n1, which led term 2, had entry 3@1", func(p *play, term int) {
+			p.vote(1, 2, 2, at(3, 1))
+			p.call(1, 2, appending(2, at(3, 1), 0), true)
+			p.RecordSent(2, 3, asking(3, at(3, term)))
+		}},
+		{"it has only what it was sent", 4, 3, 2, "nobody has ever sent it", func(p *play, last int) {
+			p.LogsStartEmpty()
+			p.RecordSent(2, 3, asking(2, at(last, 1)))
+		}},
+	})
+}
+
 func TestChecksOfTheElectionTimer(t *testing.T) {
 	const words = "must reset the election timer"
 	timeOut := func(p *play, term int) { p.RecordSent(2, 3, asking(term, at(3, 1))) }

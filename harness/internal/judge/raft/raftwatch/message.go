@@ -117,7 +117,17 @@ type Reply struct {
 	Term    int
 	Success bool
 
-	hasExtraNumber bool // whether it has a further number, which may say how much of the log matches
+	// extraNumbers holds its further numbers, any of which may say how much of the log matches. A number below 1
+	// says nothing: it is what a hint for refusals holds in an acknowledgement.
+	extraNumbers []int
+}
+
+// MayStopShort reports whether r, which accepts m, may stand for fewer entries than m has. If a message begins below
+// their commit index, some followers take none of it and reply with that index or the next. commit is the
+// highest commit index that the follower may have.
+func (r Reply) MayStopShort(m Message, commit int) bool {
+	isCommitIndex := func(n int) bool { return m.Prev.Index <= n && n <= min(m.End().Index, commit+1) }
+	return m.Kind == AppendEntries && m.Prev.Index < commit && slices.ContainsFunc(r.extraNumbers, isCommitIndex)
 }
 
 // Describe describes r as the answer to m.
@@ -196,7 +206,9 @@ func (m Message) ReadReply(body []byte) (Reply, error) {
 		o.err = errors.New("it has no field Success")
 	}
 	for _, value := range o.fields {
-		r.hasExtraNumber = r.hasExtraNumber || json.Unmarshal(value, new(int)) == nil
+		if n := 0; json.Unmarshal(value, &n) == nil && n > 0 {
+			r.extraNumbers = append(r.extraNumbers, n)
+		}
 	}
 	if o.err != nil {
 		return r, fmt.Errorf("a reply: %w", o.err)

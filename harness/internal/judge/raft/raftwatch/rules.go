@@ -6,19 +6,19 @@ import (
 	"time"
 )
 
-// This file holds the checks. What they remember is in state.go.
+// This file and named_entries.go hold the checks. What they remember is in state.go.
 
 // checkRequest checks a request.
 func (r *rules) checkRequest(c *Call) *Breach {
 	switch {
 	case c.FromLeader():
 		r.nodes[c.From].term = max(r.nodes[c.From].term, c.Term)
-		return cmp.Or(r.checkLeader(c), r.checkEntries(c), r.checkLeadersLog(c), r.checkCommit(c))
+		return cmp.Or(r.checkLeader(c), r.checkEntries(c), r.checkLeadersLog(c), r.checkCommit(c), r.checkNamedEntries(c))
 	case c.Kind == RequestVote && c.Term == 0:
 		r.whyUnreadable = errors.New("RequestVote has no field Term")
 	case c.Kind == RequestVote:
 		defer func() { r.nodes[c.From].term = max(r.nodes[c.From].term, c.Term) }()
-		return cmp.Or(r.checkCandidate(c), r.checkVote(c.From, c.From, c.Term))
+		return cmp.Or(r.checkCandidate(c), r.checkVote(c.From, c.From, c.Term), r.checkNamedEntries(c))
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func (r *rules) checkEntries(c *Call) *Breach {
 		return ruleSendsInOrder.breachBy("%s sends entries after %v, and leaves out entry %d. A follower puts them into its log one after another. End the message at the first entry that does not fit",
 			NodeName(c.From), c.Prev, c.LeftOut)
 	}
-	for _, e := range append([]Position{c.Prev, c.Last}, c.Entries...) {
+	for _, e := range c.namedEntries() {
 		if earlier := r.term(c.Term).termAt[e.Index]; e.Index > 0 && e.Term != anyTerm && earlier != anyTerm && earlier != e.Term {
 			return ruleCarriesTerms.breachBy("%s leads term %d and names its entry %v, but has called it %v before. A leader never changes its log. PrevLogTerm is the term of the entry at PrevLogIndex, and each entry keeps the term in which it was made. If its log has that index twice, it has appended without truncating: a follower must drop the entries that conflict",
 				NodeName(c.From), c.Term, e, Position{e.Index, earlier})
@@ -90,11 +90,14 @@ func (r *rules) checkLeadersLog(c *Call) *Breach {
 	t.sentUpTo[c.To] = max(t.sentUpTo[c.To], c.End().Index)
 
 	var breach *Breach
-	for _, e := range append([]Position{c.Prev, c.Last}, c.Entries...) {
+	for _, e := range c.namedEntries() {
 		if e.Term == anyTerm {
 			continue
 		}
 		t.termAt[e.Index] = e.Term
+		if e.Term < c.Term && e.Index > t.inherited.Index {
+			t.inherited = e
+		}
 		was, is := r.committed[e.Index]
 		is = is && e.Index <= r.term(was.leaderTerm).announcedCommit // a leader may send an entry before its own disk has it
 		if is && was.entryTerm != e.Term && was.leaderTerm <= c.Term && breach == nil {
@@ -253,8 +256,7 @@ func (k *nodeState) noteAccepted(c *Call) {
 	if c.Term > k.ackedInTerm {
 		k.acked, k.ackedInTerm = Position{}, c.Term
 	}
-	mayHaveSkipped := c.reply.hasExtraNumber && c.Prev.Index < k.commit // the node may have answered with its commit index instead
-	if !c.Partial && !mayHaveSkipped && c.End().Index > k.acked.Index {
+	if !c.Partial && !c.reply.MayStopShort(c.Message, k.commit) && c.End().Index > k.acked.Index {
 		k.acked = c.End()
 	}
 
@@ -277,18 +279,10 @@ func (r *rules) checkUpToDate(c *Call) *Breach {
 		NodeName(c.To), had, NodeName(c.From), c.Last)
 }
 
-// checkPrev checks that a follower can have the entry that an accepted AppendEntries
-// builds on. Entry 1 is exempt, because some programs write it before they start.
+// checkPrev checks that a follower can have the entry that an accepted AppendEntries builds on.
 func (r *rules) checkPrev(c *Call) *Breach {
-	hasWon := r.mayHaveWon(c.To, c.Prev.Term) // it may have made the entry without sending it in that term
-	if c.Kind != AppendEntries || c.Prev.Index <= 1 || r.leaders[c.Prev.Term] == c.To || hasWon {
+	if c.Kind != AppendEntries || r.mayHave(c.To, c.Prev) {
 		return nil
-	}
-	for term, last := range r.nodes[c.To].mayHaveUpTo {
-		fits := term == c.Prev.Term || term == anyTerm || c.Prev.Term == anyTerm
-		if fits && last >= c.Prev.Index {
-			return nil
-		}
 	}
 
 	rule, advice := ruleNoGaps, "A follower must refuse entries that would leave a gap"
@@ -330,8 +324,8 @@ func (r *rules) noteReplyArrived(c *Call) {
 		return
 	}
 
-	acked := c.End().Index
-	if c.reply.hasExtraNumber {
+	acked, saysMore := c.End().Index, len(c.reply.extraNumbers) > 0
+	if saysMore {
 		acked = t.sentUpTo[c.To]
 	}
 	t.acked[c.To] = max(t.acked[c.To], acked)
@@ -339,7 +333,7 @@ func (r *rules) noteReplyArrived(c *Call) {
 		ownTerm := t.termAt[index] == c.Term || t.termAt[index] == anyTerm
 		copies := r.countCopies(c, index)
 		if ownTerm && copies >= r.group.Quorum() || copies == len(r.group.Members) { // the paper allows the second, too
-			r.commitUpTo(index, c.Term, t.termAt[index] == c.Term && !c.reply.hasExtraNumber)
+			r.commitUpTo(index, c.Term, t.termAt[index] == c.Term && !saysMore)
 		}
 	}
 }

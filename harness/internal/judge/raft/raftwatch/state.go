@@ -18,6 +18,7 @@ type rules struct {
 	terms   map[int]*termState // keyed by number
 
 	membersChange bool // nobody knows what a quorum is, because the members may have changed
+	startedEmpty  bool // every entry in any log was made while the watch looked on
 
 	maxCommit       int                // the last index that some leader was entitled to commit
 	committed       map[int]commitment // keyed by index
@@ -33,7 +34,8 @@ type termState struct {
 	sentUpTo map[int]int          // for each follower, the last index that the leader has sent it
 	acked    map[int]int          // for each follower, the last index that the leader knows it to have
 
-	announcedCommit int // the highest commit index that the leader has sent
+	announcedCommit int      // the highest commit index that the leader has sent
+	inherited       Position // the last entry of an earlier term that the leader has named
 }
 
 // commitment says that an entry of term entry was committed by the leader of term by.

@@ -162,6 +162,14 @@ func (w *Watch) SlowUntil(node int, instant int64) {
 	k.slowUntil = max(k.slowUntil, instant+int64(minElectionTimeout))
 }
 
+// LogsStartEmpty tells w that no node gets an entry in any other way than by the messages that w sees. So a
+// node that names any other entry breaks a rule.
+func (w *Watch) LogsStartEmpty() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.rules.startedEmpty = true
+}
+
 // MembersMayChange ends the rules that count towards a quorum. Call it before the cluster is first asked for a
 // change of its members: the watch cannot read a list from an entry, nor know when a node begins to use it.
 func (w *Watch) MembersMayChange() {
@@ -207,6 +215,14 @@ func (w *Watch) Term(node int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.rules.nodes[node].term
+}
+
+// HasVoted reports whether a node has been seen to vote in a term, for itself or for another.
+func (w *Watch) HasVoted(node, term int) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	_, voted := w.rules.term(term).votedFor[node]
+	return voted
 }
 
 // Leader returns the latest term that has a leader, and that leader. The node is 0 if none has led.

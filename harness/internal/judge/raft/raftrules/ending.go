@@ -1,0 +1,215 @@
+package raftrules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// This file holds what every conversation checks, whatever it is about: review looks at each message and each answer,
+// and finish gives the node a last chance to contradict itself.
+
+// review notes the first rule that a message or an answer to a client has broken.
+func (c *conversation) review() {
+	if c.watch != nil && c.breach == nil {
+		if c.breach = c.watch.Breach(); c.breach == nil {
+			c.breach = c.checkAnswers()
+		}
+		if c.breach != nil {
+			c.eventsUpToBreach = c.rec.History().Events
+		}
+	}
+	if c.endsAtBreach {
+		c.endIfRuleBroken()
+	}
+}
+
+// endIfRuleBroken ends the conversation if review has found something, or cannot go on.
+func (c *conversation) endIfRuleBroken() {
+	if err := c.watch.Err(); err != nil {
+		c.end(Skipped, "%v", err)
+	}
+	switch b := c.breach; {
+	case b == nil:
+	case b.Node != c.nodeID: // the peers keep the rules, unless they have been lied to
+		c.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
+	default:
+		c.restsOnClock = b.RestsOnClock()
+		c.end(Broken, "is %s, one of %d. %s", raftwatch.NodeName(c.nodeID), c.clusterSize, b.Text)
+	}
+}
+
+// finish ends a conversation. If the node has changed its log or its vote, it is killed and restarted. Then it has to
+// show its vote, its term, its log and its store, which review compares with all that it has said before.
+func (c *conversation) finish() {
+	c.endsAtBreach = true
+	c.review()
+	c.commitRefusedWrite()
+	if !c.hasChanged {
+		return
+	}
+
+	c.restartNode(c.nodeID)
+	c.loses = nothing
+	switch {
+	case c.holdsElections:
+		c.askForVoteAgain()
+		if asked := c.awaitCampaign(); c.canWin(asked) {
+			c.readBack(asked)
+		}
+	case c.nodeID == 1:
+		c.readBack(nil)
+	default:
+		c.probeAcknowledged()
+	}
+	c.nodeActivity.restarted = true
+}
+
+// askForVoteAgain lets a rival campaign in the node's latest term, if the node has voted in it and a played node has not.
+func (c *conversation) askForVoteAgain() {
+	term := c.watch.Term(c.nodeID)
+	if !c.watch.HasVoted(c.nodeID, term) {
+		return
+	}
+	for _, p := range c.peers {
+		if p.term < term {
+			c.send(p, c.campaign(p, term))
+		}
+	}
+}
+
+// awaitCampaign holds the node's next RequestVote, which shows its term and where its log ends. No leader has
+// written to it since its restart, so it has both from its disk.
+func (c *conversation) awaitCampaign() (asked *call) {
+	c.awaitOrFail(noElectionComplaint, func(m *call) bool {
+		if m.isKind(raftwatch.RequestVote) {
+			asked = m.hold()
+		}
+		return asked != nil
+	})
+	return asked
+}
+
+// canWin reports whether a quorum would grant the vote that the node has asked for.
+func (c *conversation) canWin(asked *call) bool {
+	grants := func(p *peer) bool { return p.term < asked.Term && !asked.Last.Before(p.lastEntry()) }
+	return 1+c.countPeers(grants) >= c.firstPeer().quorum()
+}
+
+// readBack lets the node lead, and reads the keys of the latest writes. asked is its request for a vote, if it needs any.
+// Whether it answers in time is for other rules to say.
+func (c *conversation) readBack(asked *call) {
+	unread := c.writesToRead()
+	if len(unread) == 0 {
+		return
+	}
+	if asked != nil {
+		asked.answer()
+	}
+	leads := asked == nil
+	reads := map[*write]*request{}
+	c.happensWithin(time.Second, func(m *call) bool {
+		if m.isKind(raftwatch.RequestVote) {
+			m.answer()
+		}
+		leads = leads || m != nil && m.FromLeader()
+		unread = slices.DeleteFunc(unread, func(w *write) bool { return reads[w] != nil && reads[w].outcome() == history.OK })
+		for _, w := range unread {
+			if leads && (reads[w] == nil || m == nil && reads[w].status() != 0 && reads[w].outcome() != history.OK) {
+				reads[w] = c.get(w.key)
+			}
+		}
+		return len(unread) == 0
+	})
+	c.review()
+	c.nodeActivity.readBack = len(unread) == 0
+}
+
+// writesToRead returns the latest few writes that were acknowledged, and the latest few that were refused.
+func (c *conversation) writesToRead() (chosen []*write) {
+	room := map[history.Outcome]int{history.OK: writerCount - 2, history.Fail: 2}
+	for _, w := range slices.Backward(c.writes) {
+		if outcome := w.outcome(); room[outcome] > 0 && !w.beforeSample {
+			room[outcome]--
+			chosen = append(chosen, w)
+		}
+	}
+	return chosen
+}
+
+// probeAcknowledged has each peer that leads ask whether the node still has what it has acknowledged. Without
+// that, the next entries would cover up a loss.
+func (c *conversation) probeAcknowledged() {
+	for _, p := range c.peers {
+		if p.leads() && p.matchIndex[c.nodeID] > 0 {
+			c.send(p, inTerm(p.term, heartbeat(p.entryAt(p.matchIndex[c.nodeID]), 0)))
+		}
+	}
+}
+
+// ending is the outcome of review and finish, for a written conversation whose own rule was kept. It has a line of its own,
+// so that a mistake in a later piece turns no line of an earlier piece red.
+type ending struct {
+	Result
+	nodeActivity activity
+}
+
+// holdEnding finishes the conversation about r.
+func (c *conversation) holdEnding(r rule) *ending {
+	c.run(func(c *conversation) {
+		if !r.hasNoEnding {
+			c.finish()
+		}
+		if err := c.peerPorts.unreadableMessage(); err != nil {
+			c.end(Skipped, "a message could not be read: %v", err)
+		}
+		c.endIfRuleBroken()
+	})
+
+	e := &ending{c.result(rule{}), c.nodeActivity}
+	e.Piece, e.Name = c.allPieces(), "a node starts again, and goes on"
+	if c.breach != nil {
+		e.Piece, e.Name, e.Events = c.breach.Piece, c.breach.Name, c.eventsUpToBreach
+	}
+	e.Name += fmt.Sprintf(" (in the conversation “%s”)", r.name)
+	return e
+}
+
+// summariseEndings returns one line for the endings of all written conversations.
+func (s *session) summariseEndings(asked []rule, all round) Result {
+	line := s.endingsResult(Kept, "")
+	var seen activity
+	for r, result := range all.conversations(asked) {
+		e := result.ending
+		if e != nil && e.RestsOnClock { // see askRules
+			e = s.askRule(s.ctx, r).ending
+		}
+		switch {
+		case e == nil:
+			continue
+		case e.Verdict == Broken:
+			return e.Result
+		case e.Verdict != Kept && line.Verdict != Unknown:
+			line = s.endingsResult(e.Verdict, r.name+": "+e.Observed)
+		}
+		seen = seen.and(e.nodeActivity)
+	}
+
+	switch {
+	case line.Verdict != Kept:
+	case !seen.restarted:
+		return s.endingsResult(Skipped, "your node changed its log in no conversation")
+	case !seen.readBack:
+		return s.endingsResult(Skipped, "your node answered no read after a restart")
+	case !seen.showedWrite:
+		return s.endingsResult(Skipped, "only reads were judged: the judge cannot find a client's value in your entries")
+	}
+	return line
+}
+
+func (s *session) endingsResult(v Verdict, observed string) Result {
+	return Result{Piece: s.allPieces(), Name: "a node keeps its word to nodes and clients, also after a restart", Verdict: v, Observed: observed}
+}
