@@ -1,6 +1,7 @@
 package raftrules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -185,7 +186,8 @@ func (s *session) summariseEndings(asked []rule, all round) Result {
 	for r, result := range all.conversations(asked) {
 		e := result.ending
 		if e != nil && e.RestsOnClock { // see askRules
-			e = s.askRule(s.ctx, r).ending
+			unclear := &ending{Result: Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"}}
+			e = cmp.Or(s.askRule(s.ctx, r).ending, unclear)
 		}
 		switch {
 		case e == nil:
