@@ -10,13 +10,17 @@ type circumstances struct {
 	nodeOffset     int  // where there are elections: the node's number, less one and modulo the size of the cluster
 	firstValueSize int  // of the first write
 	commitsLater   bool // played leaders announce a commit only in a later term than its entries', so logs are cut then
+
+	// endsWithRestart is for written conversations. Few do, because a start is what a conversation costs most.
+	endsWithRestart bool
 }
 
 func drawCircumstances(rng *rand.Rand) circumstances {
 	return circumstances{
-		nodeOffset:     rng.IntN(60), // a multiple of every size
-		firstValueSize: pick(rng, []int{0, 0, 0, 0, 0, 600, 5 * kibibyte, 70 * kibibyte}),
-		commitsLater:   rng.IntN(2) == 0,
+		nodeOffset:      rng.IntN(60), // a multiple of every size
+		firstValueSize:  pick(rng, []int{0, 0, 0, 0, 0, 600, 5 * kibibyte, 70 * kibibyte}),
+		commitsLater:    rng.IntN(2) == 0,
+		endsWithRestart: rng.IntN(8) == 0,
 	}
 }
 

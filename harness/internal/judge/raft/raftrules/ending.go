@@ -43,13 +43,13 @@ func (c *conversation) endIfRuleBroken() {
 	}
 }
 
-// finish ends a conversation. If the node has changed its log or its vote, it is killed and restarted. Then it has to
-// show its vote, its term, its log and its store, which review compares with all that it has said before.
-func (c *conversation) finish() {
+// finish ends a conversation. If mayRestart is set and the node has changed its log or its vote, it is killed and restarted.
+// Then it has to show its vote, its term, its log and its store, which review compares with all that it has said before.
+func (c *conversation) finish(mayRestart bool) {
 	c.endsAtBreach = true
 	c.review()
 	c.commitRefusedWrite()
-	if !c.hasChanged {
+	if !mayRestart || !c.hasChanged {
 		return
 	}
 
@@ -161,13 +161,10 @@ type ending struct {
 // holdEnding finishes the conversation about r.
 func (c *conversation) holdEnding(r rule) *ending {
 	c.run(func(c *conversation) {
-		if !r.hasNoEnding {
-			c.finish()
-		}
+		c.finish(!r.hasNoEnding)
 		if err := c.peerPorts.unreadableMessage(); err != nil {
 			c.end(Skipped, "a message could not be read: %v", err)
 		}
-		c.endIfRuleBroken()
 	})
 
 	e := &ending{c.result(rule{}), c.nodeActivity}
@@ -183,6 +180,9 @@ func (c *conversation) holdEnding(r rule) *ending {
 func (s *session) summariseEndings(asked []rule, all round) Result {
 	line := s.endingsResult(Kept, "")
 	var seen activity
+	for _, t := range all.tried {
+		seen = seen.and(t.nodeActivity)
+	}
 	for r, result := range all.conversations(asked) {
 		e := result.ending
 		if e != nil && e.RestsOnClock { // see askRules
@@ -203,7 +203,7 @@ func (s *session) summariseEndings(asked []rule, all round) Result {
 	switch {
 	case line.Verdict != Kept:
 	case !seen.restarted:
-		return s.endingsResult(Skipped, "your node changed its log in no conversation")
+		return s.endingsResult(Skipped, "no conversation got as far as its restart")
 	case !seen.readBack:
 		return s.endingsResult(Skipped, "your node answered no read after a restart")
 	case !seen.showedWrite:

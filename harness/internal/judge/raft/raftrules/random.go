@@ -63,7 +63,7 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 			k.commitRefusedWrite()
 		}
 		k.takeRequestsFor(4*pollInterval, func(*call) bool { return false })
-		k.finish()
+		k.finish(!one.restartsEarly)
 	})
 	c.close()
 

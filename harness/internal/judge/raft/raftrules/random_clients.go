@@ -7,7 +7,7 @@ import "math/rand/v2"
 // write gives the node a client's write, if it may lead. Few are large.
 func (k *cluster) write(rng *rand.Rand) {
 	if k.mayLead() {
-		k.putOfSize(pick(rng, []int{0, 0, 0, 0, 600, 600, 5 * kibibyte, 40 * kibibyte}))
+		k.putOfSize(pick(rng, []int{0, 0, 0, 0, 600, 600, 5 * kibibyte, 70 * kibibyte}))
 		k.takeRequestsFor(2*pollInterval, hasEntries)
 	}
 }

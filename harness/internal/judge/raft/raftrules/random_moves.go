@@ -21,6 +21,7 @@ type script struct {
 	clusterSize        int
 	nodeLeads          bool // where there are no elections: whether the node is number 1
 	beginsWithSnapshot bool // whether the peers begin with the entries of the store's snapshot
+	restartsEarly      bool // whether a move has its restart, instead of the ending: a start costs as much as all other moves
 	moves              []move
 }
 
@@ -85,7 +86,7 @@ func drawScript(rng *rand.Rand, size int) script {
 			actions = append(actions, pick(rng, pool))
 		}
 	}
-	if rng.IntN(3) == 0 { // the ending has another, and a start costs as much as all other moves
+	if s.restartsEarly = rng.IntN(3) == 0; s.restartsEarly {
 		actions = slices.Insert(actions, rng.IntN(len(actions)), (*cluster).crashAndRestart, (*cluster).repeatRecentRequests)
 	}
 	if rng.IntN(4) == 0 {

@@ -9,9 +9,9 @@ type rule struct {
 
 	fiveNodes     bool // its cluster has five nodes, not three
 	takesSnapshot bool // its conversation yields the sample of a snapshot
-	askedOnce     bool // it is not asked again on a log that is only a snapshot: it makes its own log, is about votes or timers, or is slow
-	waitsLong     bool // it takes longer than any other, so it begins first
-	hasNoEnding   bool // its node is not restarted at the end, because that would make the whole test longer
+	askedOnce     bool // it is not asked again on a log that is only a snapshot: it makes its own log, is not about the log, or is slow
+	waitsLong     bool // it takes longer than any other, so it begins first, and has no ending
+	hasNoEnding   bool // its node is not restarted at the end, to save time
 
 	// isHabit reports whether a Raft from elsewhere may break the rule without harm. It is nil for a rule of the paper.
 	isHabit func(*session, Result) bool
@@ -35,13 +35,13 @@ var rules = []rule{
 		sentence: "Messages can arrive out of order. Don't truncate after a delayed message: the leader has already counted the later entries."},
 	{stage: 5, piece: 3, name: "a follower commits only what it has", script: askCommitsOnlyWhatItHas, isHabit: sendsWholeTails,
 		sentence: "LeaderCommit may be far ahead of a follower that is catching up. Commit no further than the last entry that the message covers."},
-	{stage: 5, piece: 4, name: "the leader sends its entries until they arrive", script: askLeaderSendsEntries,
+	{stage: 5, piece: 4, name: "the leader sends its entries until they arrive", script: askLeaderSendsEntries, askedOnce: true,
 		sentence: "The leader sends each entry to every follower, and retries until it gets a reply."},
 	{stage: 5, piece: 4, name: "the leader goes back when it is refused", script: askGoesBackWhenRefused,
 		sentence: "nextIndex is only a guess. After a refusal, move it back until it meets the end of the follower's log."},
 	{stage: 5, piece: 5, name: "one disk is not enough", script: askOneDiskIsNotEnough,
 		sentence: "An entry is committed, and its client answered, only when a quorum has it. Otherwise it is lost if the leader's disk fails. Credit a follower only with the entries in messages it has acknowledged."},
-	{stage: 5, piece: 5, name: "two disks of three are enough", script: askTwoDisksAreEnough,
+	{stage: 5, piece: 5, name: "two disks of three are enough", script: askTwoDisksAreEnough, askedOnce: true,
 		sentence: "The leader and one follower are a quorum. A leader that waits for every follower stops when any node dies."},
 	{stage: 5, piece: 5, name: "the leader counts only what it has sent", script: askCountsOnlyWhatItSent,
 		sentence: "A reply acknowledges only the entries in the message it answers. Set matchIndex from that message, because the log may have grown since."},
@@ -66,7 +66,7 @@ var rules = []rule{
 	{stage: 6, piece: 3, name: "entries that a snapshot covers are skipped", script: askSkipsCoveredEntries, askedOnce: true,
 		sentence: "A late message may begin before your snapshot ends. Skip the entries that the snapshot covers, and append the rest."},
 
-	{stage: 7, piece: 2, name: "an earlier term is refused", script: askRefusesEarlierTerms,
+	{stage: 7, piece: 2, name: "an earlier term is refused", script: askRefusesEarlierTerms, askedOnce: true,
 		sentence: "Refuse a leader of an earlier term, and reply with your own term so that it learns it has been replaced."},
 	{stage: 7, piece: 2, name: "the term survives a restart", script: askTermSurvivesRestart, askedOnce: true,
 		sentence: "Persist every new term before you reply. A node that forgets its term obeys a deposed leader."},
@@ -127,11 +127,11 @@ var rules = []rule{
 		sentence: "Commit up to LeaderCommit, but not past the last entry that the message covers. Later entries may be another leader's."},
 	{stage: 7, piece: 6, name: "a commit index never goes back", script: askCommitNeverGoesBack, isHabit: keepsRunning,
 		sentence: "A late message may have a lower LeaderCommit. A node that goes back to it applies entries twice."},
-	{stage: 7, piece: 6, name: "a deposed leader does not guess", script: askDeposedLeaderDoesNotGuess,
+	{stage: 7, piece: 6, name: "a deposed leader does not guess", script: askDeposedLeaderDoesNotGuess, askedOnce: true,
 		sentence: "The next leader may keep a waiting client's entry or replace it. A leader that steps down answers its clients Unknown (500) and forgets them."},
-	{stage: 7, piece: 6, name: "a client that has left holds nobody up", script: askGoneClientBlocksNobody, askedOnce: true, waitsLong: true, hasNoEnding: true,
+	{stage: 7, piece: 6, name: "a client that has left holds nobody up", script: askGoneClientBlocksNobody, askedOnce: true, waitsLong: true,
 		sentence: "A client may be gone by the time its entry is committed. Never block on delivering its result, and forget the client afterwards."},
-	{stage: 7, piece: 6, name: "a reply from an earlier term does not count", script: askIgnoresOldReply, fiveNodes: true,
+	{stage: 7, piece: 6, name: "a reply from an earlier term does not count", script: askIgnoresOldReply, askedOnce: true, fiveNodes: true,
 		sentence: "If your term changed while you waited, drop the reply. Another leader may have changed either log since."},
 	{stage: 7, piece: 7, name: "only a log that is up to date gets the vote", script: askVoterComparesLogs, fiveNodes: true,
 		sentence: "Compare the candidate's last entry with the last entry of your log, committed or not. The later term wins; if the terms are equal, the longer log wins."},

@@ -122,6 +122,7 @@ func (s *session) askSideBySide(asked []rule, scripts []script) round {
 	running.Go(func() { all.tried = s.tryScripts(s.ctx, scripts) })
 	time.Sleep(pace) // the longer conversations queue first: the random ones, and then the later rules
 	for i, r := range slices.Backward(asked) {
+		r.hasNoEnding = r.waitsLong || !s.circumstancesOf(r).endsWithRestart
 		running.Go(func() {
 			all.written[i] = s.askRule(s.ctx, r)
 			if mayBeAdvice := s.AnyRaft && r.isHabit != nil; all.written[i].isCertain() && !mayBeAdvice {
