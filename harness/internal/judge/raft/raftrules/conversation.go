@@ -192,7 +192,8 @@ func (c *conversation) startNode(id int) {
 	c.startInClusterOf(id, c.openPeerPorts(id))
 }
 
-// claimNode gives the conversation its node, unless it has one.
+// claimNode gives the conversation its node, unless it has one. Call it before waiting for the sample snapshot. Otherwise
+// a long conversation loses its place in the queue, and the whole test waits for it at the end.
 func (c *conversation) claimNode() {
 	if c.node == nil {
 		if !c.skipsQueue {

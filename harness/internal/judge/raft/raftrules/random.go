@@ -80,6 +80,7 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 func (k *cluster) startRandomNode(one script, id int) {
 	k.skipUnlessPrerequisite(k.replicates, "a leader that sends entries")
 	k.skipUnlessPrerequisite(k.holdsElections == k.hasTerms(), "elections")
+	k.claimNode()
 	k.addPeers(id)
 	if !k.holdsElections && id != 1 {
 		k.electPeerIn(k.peer(1), 0)

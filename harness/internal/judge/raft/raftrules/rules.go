@@ -137,8 +137,8 @@ var rules = []rule{
 		sentence: "Compare the candidate's last entry with the last entry of your log, committed or not. The later term wins; if the terms are equal, the longer log wins."},
 	{stage: 7, piece: 8, name: "an earlier term is not committed by counting", script: askFigure8,
 		sentence: "Count copies only for entries of the leader's own term. An earlier entry can be overwritten even on a quorum (figure 8 of the paper)."},
-	{stage: 7, piece: 8, name: "a new leader forgets old acknowledgements", script: askForgetsOldAcks, fiveNodes: true,
+	{stage: 7, piece: 8, name: "a new leader forgets old acknowledgements", script: askForgetsOldAcks, askedOnce: true, fiveNodes: true,
 		sentence: "On winning, set every matchIndex to 0 and every nextIndex past the log's end. Other leaders may have changed the logs since."},
-	{stage: 7, piece: 8, name: "a new leader's first read sees every committed write", script: askFirstReadIsFresh,
+	{stage: 7, piece: 8, name: "a new leader's first read sees every committed write", script: askFirstReadIsFresh, askedOnce: true,
 		sentence: "A new leader knows what is committed only once it has committed an entry of its own term. A read must go through the log, or wait for that."},
 }

@@ -117,6 +117,7 @@ func (s *session) hasWholeSnapshot() bool {
 
 // awaitSampleSnapshot waits for the store's own InstallSnapshot and returns it.
 func (c *conversation) awaitSampleSnapshot() raftwatch.Message {
+	c.claimNode()
 	<-c.snapshotTaken
 	c.skipUnlessApplicable(c.snapshot != nil, "needs a leader that sends its snapshot")
 	c.skipUnlessApplicable(!c.snapshot.Partial, "needs a snapshot that fits into one message")
