@@ -35,6 +35,7 @@ func Keep(ctx context.Context, command []string) error {
 	if len(command) == 0 || !isPipe(lifelineFD) || !isPipe(reportsFD) {
 		return errors.New("only the harness itself can start a keeper")
 	}
+	runtime.GOMAXPROCS(1) // it does one thing at a time, and further threads would only be woken in vain
 	syscall.CloseOnExec(lifelineFD)
 	syscall.CloseOnExec(reportsFD)
 	lifeline, reports := os.NewFile(lifelineFD, "lifeline"), os.NewFile(reportsFD, "reports")

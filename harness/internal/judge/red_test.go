@@ -241,7 +241,7 @@ var leastFaults = map[string]faultCount{
 	"on-the-disk":             {6, 0, 0, 8},
 	"disk-full":               {4, 0, 0, 1},
 	"lost-reply-and-kill":     {5, 0, 0, 4},
-	"all-die":                 {16, 13, 0, 7},
+	"all-die":                 {14, 11, 0, 5},
 	"leader-burns":            {5, 3, 4, 5},
 	"follower-returns":        {7, 5, 0, 4},
 	"on-the-disks":            {15, 13, 0, 18},

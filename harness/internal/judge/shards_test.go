@@ -44,6 +44,7 @@ func (oneNodeLab) Gap(string)           {}
 func (n *oneNode) Addr(int) string              { return n.addr }
 func (n *oneNode) DelayReplies(time.Duration)   {}
 func (n *oneNode) SetLinks(func(int, int) bool) {}
+func (n *oneNode) SetEnv(env []string)          { n.env = env }
 func (n *oneNode) Tap() *wiretap.Network        { return nil }
 
 func (n *oneNode) Start(...int) {

@@ -35,7 +35,7 @@ const (
 // deal returns the n-th hand. The things take turns, each at its own pace, and are not left to chance: that way
 // every list of tests meets them, in other combinations for each seed.
 func deal(n uint64, features Features, rng *rand.Rand) (h hand) {
-	h.cutLog = n%4 == 3
+	h.cutLog = n%5 == 3
 	h.restart = n%7 == 5
 	if !features.Large {
 		return h
@@ -43,12 +43,12 @@ func deal(n uint64, features Features, rng *rand.Rand) (h hand) {
 	if n%3 == 0 {
 		h.largeFirst = usualBuffer + 1 + rng.IntN(usualBuffer)
 	}
-	switch n % 8 {
+	switch n % 16 {
 	case 1:
 		h.largeLast = largestValue
-	case 2:
+	case 10:
 		h.muchData = true
-	case 4, 6:
+	case 2, 4, 6, 8, 12, 14:
 		h.largeLast = usualBuffer<<rng.IntN(3) + 1 + rng.IntN(usualBuffer)
 	}
 	return h
@@ -68,6 +68,15 @@ func (f *Frame) Draw() {
 		f.note("an earlier restart")
 		f.store.Restart()
 		f.write(f.put(f.newKey("restarted"), 0))
+	}
+}
+
+// FillSnapshot writes a value of the largest size, and then so much that the log is cut. It is for a story that
+// needs a snapshot, and leaves the store the time to send it.
+func (f *Frame) FillSnapshot() {
+	if f.features.Large {
+		f.putLarge(largestValue)
+		f.putMany(writesPastCut, 0)
 	}
 }
 

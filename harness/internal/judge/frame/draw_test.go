@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestAnyEightTestsInARowDrawEverything(t *testing.T) {
+func TestAnySixteenTestsInARowDrawEverything(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for first := range uint64(120) {
 		var seen hand
-		for n := first; n < first+8; n++ {
+		for n := first; n < first+16; n++ {
 			h := deal(n, Features{Large: true}, rng)
 			assert.LessOrEqual(t, max(h.largeFirst, h.largeLast), largestValue)
 			seen.largeFirst, seen.largeLast = max(seen.largeFirst, h.largeFirst), max(seen.largeLast, h.largeLast)

@@ -24,8 +24,9 @@ func (f *Frame) End() {
 		return
 	}
 	f.r.Rec.Event(history.Event{Kind: history.Note, Node: "ending", Code: cause.Ending, Text: "the story is over; all nodes are restarted from their disks"})
-	f.store.FailPower()
-	f.store.Heal()
+	if !f.store.FailPower() {
+		return
+	}
 
 	f.r.BeginLastLook()
 	f.listEverything()

@@ -31,10 +31,9 @@ type Store interface {
 	Ask(q curl.Request) curl.Reply
 	// Restart kills every running node and starts it again.
 	Restart()
-	// Heal repairs the network.
-	Heal()
-	// FailPower is Restart, as a power failure if the test and this machine allow it.
-	FailPower()
+	// FailPower is Restart, as a power failure if the test and this machine allow it. It also repairs the network.
+	// It reports whether the test goes on.
+	FailPower() bool
 }
 
 // Features says what a test may demand of a store, apart from plain reads and writes.
@@ -58,7 +57,7 @@ type Frame struct {
 	failed   atomic.Bool  // nothing more is sent
 }
 
-// New returns the frame for the test that has this place in its list. Neighbours draw different things.
+// New returns the frame for the test that has this place in the list of all. Neighbours draw different things.
 func New(r *rig.Run, store Store, features Features, place int) *Frame {
 	const stream = 1000 // so that the story's own draws stay the same, whatever the frame draws
 	rng := rand.New(rand.NewPCG(r.Seed, stream+uint64(place)))

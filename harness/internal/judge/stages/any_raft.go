@@ -26,18 +26,18 @@ import (
 func AnyRaft() []Level {
 	const wholeRaft = 7 // the stage that completes it
 	rules := conversationsTest(wholeRaft)
-	return []Level{
+	return numberPlaces([]Level{
 		{"one node", onCluster(messagesTest(), ifMessagesReadable(rules))},
-		newLevel("replication", onCluster(
+		{"replication", onCluster(
 			smallHelloTest(), oneMapTest(), allDieTest(), leaderBurnsTest(replaceByElection),
 			followerReturnsTest(replaceByElection), onTheDisksTest(replaceByElection), farBehindTest(),
 			ifMessagesReadable(crashPointsTest(wholeRaft)),
-		)...),
-		newLevel("failover", onCluster(
+		)},
+		{"failover", onCluster(
 			leaderDiesTest(), splitTest(), leaderPausedTest(), ifEndpointExists("/sessions", lostReplyAndFailoverTest()),
 			forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
-		)...),
-	}
+		)},
+	})
 }
 
 // ifMessagesReadable skips s if an earlier test has found that the store's messages cannot be read.

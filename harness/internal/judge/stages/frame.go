@@ -113,20 +113,20 @@ func (s *runningStore) Restart() {
 	adapterOf(s.r).startTogether(nodes)
 }
 
-func (s *runningStore) Heal() {
-	c, ok := s.r.OnlyCluster()
-	if !ok {
-		return
+func (s *runningStore) FailPower() bool {
+	if c, ok := s.r.OnlyCluster(); ok {
+		s.heal(c)
 	}
+	adapterOf(s.r).failPowerFromNowOn()
+	s.Restart()
+	return true
+}
+
+func (s *runningStore) heal(c *rig.Cluster) {
 	if tap(c) != nil {
 		tap(c).SetPolicy(nil)
 	}
 	for _, link := range c.Links {
 		s.r.Must(link.Pass())
 	}
-}
-
-func (s *runningStore) FailPower() {
-	adapterOf(s.r).failPowerFromNowOn()
-	s.Restart()
 }

@@ -17,10 +17,10 @@ import (
 
 // Parts returns what a store is asked in the parts that follow the last stage. A level's name is the part's.
 func Parts() []Level {
-	return []Level{
-		newLevel(part.Members, withTxns(scripted(membership.Tests()))...),
-		newLevel(part.Shards, sharded(scripted(sharding.Tests()))...),
-	}
+	return numberPlaces([]Level{
+		{part.Members, withTxns(scripted(membership.Tests()))},
+		{part.Shards, sharded(scripted(sharding.Tests()))},
+	})
 }
 
 // sharded returns tests, whose keys are spread over several groups.

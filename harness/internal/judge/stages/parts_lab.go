@@ -78,6 +78,12 @@ func (s scriptCluster) DelayReplies(by time.Duration) {
 	}
 }
 
+func (s scriptCluster) SetEnv(env []string) {
+	for _, n := range s.c.Nodes {
+		stateOf(n).Env = env
+	}
+}
+
 func (s scriptCluster) Tap() *wiretap.Network { return tap(s.c) }
 
 // SetLinks cuts before it repairs, so that there is no moment in which both the old links and the new are open.

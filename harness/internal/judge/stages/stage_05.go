@@ -16,10 +16,10 @@ import (
 // stage05 returns the tests of stage 05, in the order of the verdict, for a store that has come as far as the stage reached.
 func stage05(reached int) Level {
 	replace := replacementAt(reached)
-	return newLevel("replication", onCluster(
+	return Level{"replication", onCluster(
 		conversationsTest(reached), oneMapTest(), allDieTest(), leaderBurnsTest(replace), followerReturnsTest(replace),
 		onTheDisksTest(replace), crashPointsTest(reached),
-	)...)
+	)}
 }
 
 func oneMapTest() Test {
@@ -63,8 +63,8 @@ func allDieTest() Test {
 // killNodes has workers write while nodes are killed and restarted: the first node, then another,
 // then all of them in random order. Before that, the leader comes back alone.
 func killNodes(r *rig.Run) {
-	const workers, times = 6, 6
-	c, each := r.Cluster(), r.Scaled(60)
+	const workers, times = 6, 3
+	c, each := r.Cluster(), r.Scaled(30)
 	askLoneLeader(c)
 	var faults []rig.Fault
 	for i, at := range workload.FaultPoints(r, times, workers*each) {

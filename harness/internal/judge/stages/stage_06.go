@@ -6,6 +6,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -13,7 +14,7 @@ import (
 
 // stage06 returns the tests of stage 06, in the order of the verdict, for a store that has come as far as the stage reached.
 func stage06(reached int) Level {
-	return newLevel("catching up", onCluster(boundedLogTest(), longGoneTest(replacementAt(reached)))...)
+	return Level{"catching up", onCluster(boundedLogTest(), longGoneTest(replacementAt(reached)))}
 }
 
 func boundedLogTest() Test {
@@ -60,7 +61,12 @@ func longGoneTest(replace leaderReplacement) Test {
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
 		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
-		Run: func(r *rig.Run) { catchUpAfterCut(r, replace, func() { writeBeyondLogLimit(r) }) },
+		Run: func(r *rig.Run) {
+			catchUpAfterCut(r, replace, func() {
+				writeBeyondLogLimit(r)
+				inFrame(r, (*frame.Frame).FillSnapshot)
+			})
+		},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"catch-up": sendSnapshot,

@@ -18,10 +18,10 @@ import (
 
 // stage07 returns the tests of stage 07, in the order of the verdict.
 func stage07() Level {
-	return newLevel("failover", onCluster(
+	return Level{"failover", onCluster(
 		leaderDiesTest(), splitTest(), leaderPausedTest(), lostReplyAndFailoverTest(),
 		forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
-	)...)
+	)}
 }
 
 func leaderDiesTest() Test {

@@ -33,7 +33,7 @@ type Test struct {
 	BeginsEmpty     bool // nothing is written before the story
 	NeedsLittleData bool // nothing is drawn before it that takes space
 
-	place             int  // its index in its level, which decides what a seed draws for it
+	place             int  // its index among the tests that have a frame, which decides what a seed draws for it
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
 	versionsMayRepeat bool // even a key's own versions need not grow yet
@@ -63,12 +63,18 @@ func (t Test) Column() string {
 	return feature.YourNodes
 }
 
-// newLevel returns a level, in which each test knows its place.
-func newLevel(name string, tests ...Test) Level {
-	for i := range tests {
-		tests[i].place = i
+// numberPlaces tells each test that has a frame its place among them, and returns levels.
+func numberPlaces(levels []Level) []Level {
+	place := 0
+	for _, level := range levels {
+		for i, t := range level.Tests {
+			if t.hasFrame() {
+				level.Tests[i].place = place
+				place++
+			}
+		}
 	}
-	return Level{name, tests}
+	return levels
 }
 
 // inMemory returns t, for a store that need not keep anything yet.

@@ -38,7 +38,7 @@ var faults = []func(*round){
 }
 
 func churn(s *script.Script) {
-	const roundsPerAudit, leastIncrements = 4, 20
+	const roundsPerAudit, leastIncrements = 2, 20
 	c := start(s, 5, 3)
 	ctr, stopCounting := c.startCounting()
 	defer stopCounting()
@@ -111,6 +111,9 @@ func (c *cluster) audit() {
 	majority := drawn[:len(drawn)/2+1]
 	others := c.g.Except(majority...)
 	c.Split(c.g, majority, others)
+	if c.Rand.IntN(2) == 0 { // so that they use the lists on their disks
+		c.restart(majority...)
+	}
 	c.serves(majority...)
 	c.servesNot(commitTime/4, others...)
 	c.Heal(c.g)

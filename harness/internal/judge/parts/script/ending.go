@@ -77,8 +77,8 @@ func (s Store) Restart() {
 	}
 }
 
-// FailPower is Restart as a power failure, followed by the script's own looks.
-func (s Store) FailPower() {
+// FailPower is Restart as a power failure, followed by the script's own looks. Only then does it heal the network.
+func (s Store) FailPower() bool {
 	s.lab.FailPowerFromNowOn()
 	for _, g := range s.groups {
 		g.DelayReplies(0)
@@ -90,13 +90,11 @@ func (s Store) FailPower() {
 	for _, look := range s.looks {
 		look()
 	}
-}
-
-// Heal lets every node reach every other node of its group.
-func (s Store) Heal() {
-	for _, g := range s.groups {
-		if !s.Over() {
-			g.cluster.SetLinks(func(int, int) bool { return true })
-		}
+	if s.Over() {
+		return false
 	}
+	for _, g := range s.groups {
+		g.cluster.SetLinks(func(int, int) bool { return true })
+	}
+	return true
 }

@@ -55,6 +55,8 @@ type Cluster interface {
 	DiskUse(node int) int64
 	// SetLinks lets a node's requests, and their replies, reach another node only if isOpen says so.
 	SetLinks(isOpen func(from, to int) bool)
+	// SetEnv replaces the further variables of each node, from its next start on.
+	SetEnv(env []string)
 	// Tap returns the relays that read the nodes' messages, or nil.
 	Tap() *wiretap.Network
 }
@@ -122,6 +124,15 @@ func (g *Group) Addr(node int) string {
 
 // DelayReplies is Cluster.DelayReplies. Whatever the leader appends meanwhile takes that long to commit.
 func (g *Group) DelayReplies(by time.Duration) { g.cluster.DelayReplies(by) }
+
+// DiskUse returns the size of a node's files.
+func (g *Group) DiskUse(node int) int64 { return g.cluster.DiskUse(node) }
+
+// SetEnv replaces the variables of g's Spec. Each node gets them at its next start, and keeps its files.
+func (g *Group) SetEnv(env ...string) {
+	g.Env = env
+	g.cluster.SetEnv(env)
+}
 
 // NameOf returns what the story calls some of the group's nodes.
 func (g *Group) NameOf(nodes ...int) string {
