@@ -77,8 +77,8 @@ var probe = script.Put("probe", "x").Harmless()
 
 // serves fails unless one of the nodes acknowledges a write. They must be a majority of the members.
 func (c *cluster) serves(nodes ...int) {
-	if side := c.sideOf(nodes[0]); slices.Equal(with(side), with(nodes)) {
-		c.lastSide = c.running(side)
+	if slices.ContainsFunc(c.sides, func(side []int) bool { return slices.Equal(with(side), with(nodes)) }) {
+		c.lastSide = c.running(nodes)
 	}
 	a := c.AskAmong(c.g, nodes, probe, c.Limit())
 	if !a.OK() {

@@ -6,7 +6,7 @@ import "slices"
 // list, so it shows only in which nodes can serve together.
 
 func (c *cluster) lookAgain() {
-	if c.lastSide != nil && slices.Equal(c.lastSide, c.running(c.sideOf(c.lastSide[0]))) {
+	if len(c.lastSide) > 0 && slices.Equal(c.lastSide, c.running(c.sideOf(c.lastSide[0]))) {
 		c.Suspect("These nodes were a quorum until they were restarted. A node must find the same list on its disk that it was using: the last one in its log or, failing that, the one that was committed when it took its snapshot.", func() {
 			c.serves(c.lastSide...)
 		})
