@@ -27,12 +27,13 @@ import (
 func scripted(name, marks string) placedTest {
 	verdicts := map[string]check.Verdict{"✓": check.Pass, "✗": check.Violation, "?": check.Inconclusive}
 	left := strings.Split(marks, "")
-	next := func(*history.History) check.Finding {
-		f := check.Finding{Checker: "dictated", Verdict: verdicts[left[0]], Reason: "as scripted"}
-		left = append(left[1:], "✓")
-		return f
+	var mark string
+	run := func(*rig.Run) { mark, left = left[0], append(left[1:], "✓") }
+	dictated := func(*history.History) check.Finding {
+		return check.Finding{Checker: "dictated", Verdict: verdicts[mark], Reason: "as scripted"}
 	}
-	return placedTest{Test: stages.Test{Name: name, Asks: "Well?", Bare: true, Run: func(*rig.Run) {}, Checkers: []check.Checker{next}}, level: 1}
+	test := stages.Test{Name: name, Asks: "Well?", Bare: true, Ending: stages.NoEnding, Run: run, Checkers: []check.Checker{dictated}}
+	return placedTest{Test: test, level: 1}
 }
 
 // newJudgeRun returns a run of stage 01 on a right store, and what it prints.

@@ -58,6 +58,10 @@ const (
 	PowerStaysOn               // they are left, and still not durable in the program's next run
 )
 
+// StaysOnVariable, if it is in a program's environment, makes PowerStaysOn the default. An order could come too late
+// for a program that exits at once.
+const StaysOnVariable = "ZEYRHO_POWER_STAYS_ON"
+
 // New returns a supply for a program whose files are below dir. Everything that is there already counts
 // as durable, unless the previous run ended with PowerStaysOn. It calls onStall once the disk has stalled.
 func New(dir string, onStall func()) (*Supply, error) {

@@ -69,6 +69,9 @@ func (a *adapter) ServerSpec(s *rig.Server) real.Spec {
 	spec.Prints = func(line string) { a.run.RecordPrint(a.run.Rec.Now(), s.Name, line) }
 	if a.watchesSyncs() {
 		spec.PowerDir = s.Dir
+		if !a.cutsPower() {
+			spec.Env = append(spec.Env, power.StaysOnVariable+"=1")
+		}
 	}
 
 	if c := s.Cluster; c != nil {
@@ -118,9 +121,6 @@ var errStoreGone = errors.New("the store is gone")
 // AwaitReady ends the run if the store exits first, or never listens. Most often it cannot read its own files.
 func (a *adapter) AwaitReady(s *rig.Server) {
 	state := stateOf(s)
-	if s.Process.Power != nil && !a.cutsPower() {
-		s.Process.Power.EndWith(power.PowerStaysOn)
-	}
 	took, err := a.program.Await(a.run.Ctx, &state.Node, s.Process)
 	a.run.ExitIfAborted()
 	if errors.Is(err, program.ErrNotOurs) {

@@ -38,14 +38,15 @@ func (t Test) Judge(h *history.History) []check.Finding {
 	}
 	common := slices.DeleteFunc(t.commonCheckers(), func(c check.Checker) bool { return slices.Contains(own, nameOf(c)) })
 
-	at := slices.IndexFunc(own, countsAnswers)
-	if at < 0 {
-		at = len(own)
+	at := len(own)
+	for at > 0 && countsAnswers(own[at-1]) {
+		at--
 	}
 	return rig.Judge(h, slices.Concat(t.Checkers[:at], common, t.Checkers[at:]), "")
 }
 
-// countsAnswers reports whether a checker objects to missing answers. A wrong answer says more, and so it comes first.
+// countsAnswers reports whether a checker objects to missing answers. A wrong answer says more, so the common
+// checkers come before those that end a list.
 func countsAnswers(checker string) bool {
 	return slices.Contains([]string{"answered", "gap", "liveness", "coverage"}, checker)
 }

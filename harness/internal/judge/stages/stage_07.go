@@ -89,7 +89,7 @@ func splitTest() Test {
 func withIsolatedLeader(t Test, how isolation) Test {
 	t.Run = func(r *rig.Run) { deposeLeader(r, how) }
 	t.Checkers = []check.Checker{
-		guarantee.AnsweredWithoutFaults, guarantee.Liveness(3), check.Witness("old leader"),
+		check.Witness("old leader"), guarantee.AnsweredWithoutFaults, guarantee.Liveness(3),
 		check.Coverage(check.Need{OK: 150, Faults: []string{how.beginText, how.askText}}),
 	}
 	return t
