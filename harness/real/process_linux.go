@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -50,43 +49,23 @@ func (p *Process) RSS() (bytes int64, ok bool) {
 // Turns returns how long the program's threads have run, and how long they have waited to run. With
 // a keeper, the threads of all its living processes count.
 func (p *Process) Turns() (all Turns) {
-	for _, name := range p.schedstatFiles() {
-		var one Turns
-		fmt.Sscan(readShortFile(name), &one.Ran, &one.Waited)
-		all.Ran, all.Waited = all.Ran+one.Ran, all.Waited+one.Waited
-	}
-	return all
-}
-
-// readShortFile returns the one line of a file in /proc, or "". It needs a third of the calls of os.ReadFile.
-func readShortFile(name string) string {
-	fd, err := unix.Open(name, unix.O_RDONLY|unix.O_CLOEXEC, 0)
-	if err != nil {
-		return ""
-	}
-	defer unix.Close(fd)
-	var line [128]byte
-	n, _ := unix.Read(fd, line[:])
-	return string(line[:max(n, 0)])
-}
-
-// schedstatFiles returns a file for each thread of the program. Finding them costs far more than reading them, so
-// it looks for new threads only once a second.
-func (p *Process) schedstatFiles() []string {
-	if known := p.threads.Load(); known != nil && time.Since(known.listed) < time.Second {
-		return known.files
-	}
 	members := []member{{pid: p.Pid()}}
 	if p.kept != nil {
 		members = p.kept.tree()
 	}
-	found := &threadList{listed: time.Now()}
+	var threads []string
 	for _, m := range members {
-		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", m.pid))
-		found.files = append(found.files, files...)
+		its, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", m.pid))
+		threads = append(threads, its...)
 	}
-	p.threads.Store(found)
-	return found.files
+	for _, name := range threads {
+		var one Turns
+		if text, err := os.ReadFile(name); err == nil {
+			fmt.Sscan(string(text), &one.Ran, &one.Waited)
+		}
+		all.Ran, all.Waited = all.Ran+one.Ran, all.Waited+one.Waited
+	}
+	return all
 }
 
 // Files returns the number of files and sockets that the process has open.

@@ -58,6 +58,11 @@ type Reply struct {
 // OK reports whether the server did what it was asked.
 func (a Reply) OK() bool { return a.Err == nil && a.StatusCode < 300 }
 
+// IsDefinite reports whether the reply settles its request, so that there is no point in asking again.
+func (a Reply) IsDefinite() bool {
+	return a.Err == nil && (a.StatusCode < http.StatusInternalServerError || a.StatusCode == http.StatusNotImplemented)
+}
+
 // String describes the reply in one line.
 func (a Reply) String() string {
 	if a.Err != nil {

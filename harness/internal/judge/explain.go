@@ -103,7 +103,7 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 	return indent(append(parts, t.nextSteps(test, f, out, file))...)
 }
 
-const inTheEnding = "This came after the test's own story. Every test ends by restarting all nodes from their disks, and then looks again."
+const inTheEnding = "This came after the test's own story. At its end, the test restarts the running nodes from their disks and checks everything again."
 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
@@ -112,7 +112,7 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if brokeRule(f) {
 		parts = append(parts, describeConsequence(out))
 	}
-	if frame.HasEnded(out.History) && !test.Traits.IsScript && f.Verdict == check.Violation { // a script's story says so
+	if frame.ReachedEnding(out.History) && !test.Traits.IsScript && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
 	}
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
@@ -169,7 +169,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
 	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if drawn := frame.Drawn(out.History); drawn != "" {
-		lines = slices.Insert(lines, 1, "Drawn:    "+drawn)
+		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (the seed's choice, perhaps unrelated)")
 	}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")

@@ -111,7 +111,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return hintByLoss(f, h)
 	case brokeRule(f): // it names its own cause
 		return ""
-	case s.Traits.IsScript && !named && (f.Checker == guide.ScriptChecker || !frame.HasEnded(h)):
+	case s.Traits.IsScript && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:
 		return byCause
@@ -119,7 +119,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return ""
 	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the test is about
 		return checkerHints[f.Checker]
-	case frame.HasEnded(h):
+	case frame.ReachedEnding(h):
 		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
 		return s.Hints.Challenge

@@ -58,7 +58,7 @@ const (
 	PowerStaysOn               // they are left, and still not durable in the program's next run
 )
 
-// StaysOnVariable, if it is in a program's environment, makes PowerStaysOn the default. An order could come too late
+// StaysOnVariable makes PowerStaysOn the default, if it is in a program's environment. An order could come too late
 // for a program that exits at once.
 const StaysOnVariable = "ZEYRHO_POWER_STAYS_ON"
 

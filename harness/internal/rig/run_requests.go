@@ -51,7 +51,8 @@ func (r *Run) CurlLeader(q curl.Request) (a curl.Reply) {
 // PutOnce sends one write as part of the current phase, and reports whether it was acknowledged.
 func (r *Run) PutOnce(patience time.Duration, addr, key, value string) bool {
 	q := curl.Request{Method: http.MethodPut, Path: curl.KeyPath(key), Body: value}
-	return r.client.Recording(r.once).SendWithin(r.Ctx, patience, q, addr).OK()
+	a := r.client.Recording(r.once).SendWithin(r.Ctx, patience, q, addr)
+	return a.OK() && a.Version() > 0
 }
 
 // GetOnce sends one read as part of the current phase, and reports whether it was served.

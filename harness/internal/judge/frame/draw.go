@@ -28,8 +28,8 @@ const (
 	usualBuffer  = 64 << 10 // many libraries read no longer line or record, unless they are told to
 	largestValue = 1 << 20  // the protocol's limit
 	muchData     = 2 << 20
-	// writesPastCut is a number of entries after which the pages have cut the log.
-	writesPastCut = 104
+	// writesForCut is a number of entries after which the pages have cut the log.
+	writesForCut = 104
 )
 
 // deal returns the n-th hand. The things take turns, each at its own pace, and are not left to chance: that way
@@ -60,7 +60,7 @@ func (f *Frame) Draw() {
 		f.putLarge(size)
 	}
 	if f.hand.cutLog {
-		writes := writesPastCut + f.rng.IntN(writesPastCut/4)
+		writes := writesForCut + f.rng.IntN(writesForCut/4)
 		f.note("%d earlier writes", writes)
 		f.putMany(writes, 0)
 	}
@@ -76,7 +76,7 @@ func (f *Frame) Draw() {
 func (f *Frame) FillSnapshot() {
 	if f.features.Large {
 		f.putLarge(largestValue)
-		f.putMany(writesPastCut, 0)
+		f.putMany(writesForCut, 0)
 	}
 }
 

@@ -34,7 +34,10 @@ func (f *Frame) End() {
 	if !f.features.Sharded {
 		key := f.newKey("last") // its version must be new
 		f.write(f.put(key, 0))
-		f.ask(curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)})
+		read := curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)}
+		if a, ok := f.ask(read); ok && !a.OK() {
+			f.fail(history.Event{}, read, a, "200 OK, and the value that was just written")
+		}
 	}
 	if f.features.Sessions && !f.features.Sharded {
 		f.openSession() // its name must be new
@@ -136,8 +139,8 @@ func (f *Frame) retryLastWrites() {
 	}
 }
 
-// HasEnded reports whether a run has come as far as the restart of its ending. Its story was right then.
-func HasEnded(h history.History) bool {
+// ReachedEnding reports whether a run has come as far as the restart of its ending. Its story was right then.
+func ReachedEnding(h history.History) bool {
 	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Code == cause.Ending })
 }
 

@@ -54,6 +54,7 @@ type Frame struct {
 
 	values   atomic.Int64 // how many have been made up
 	sessions sync.Map     // the names of those that it has opened
+	offered  sync.Map     // the paths at which askIfOffered has worked
 	failed   atomic.Bool  // nothing more is sent
 }
 
@@ -67,32 +68,40 @@ func New(r *rig.Run, store Store, features Features, place int) *Frame {
 // Failed reports whether the frame has got a wrong answer, or none.
 func (f *Frame) Failed() bool { return f.failed.Load() || f.r.Ctx.Err() != nil }
 
-// IsDefinite reports whether a settles its request, so that there is no point in asking again.
-func IsDefinite(a curl.Reply) bool { return a.Err == nil && a.StatusCode < 500 }
-
 // ask sends q, and reports whether the answer is definite. If it is not, the frame fails.
 func (f *Frame) ask(q curl.Request) (a curl.Reply, ok bool) {
 	if f.Failed() {
 		return a, false
 	}
 	a = f.store.Ask(q)
-	if a.Err == nil && a.StatusCode == http.StatusNotImplemented {
-		return a, true
-	}
-	if !IsDefinite(a) {
+	if !a.IsDefinite() {
 		f.fail(history.Event{Late: true, Value: a.Waited.Seconds()}, q, a, "an answer, since nothing is broken")
 	}
-	return a, IsDefinite(a)
+	return a, a.IsDefinite()
+}
+
+// askIfOffered is ask for a POST that a store may lack. Once it has worked, it must go on working. ok is false
+// unless it has.
+func (f *Frame) askIfOffered(q curl.Request) (a curl.Reply, ok bool) {
+	a, ok = f.ask(q)
+	if ok && a.OK() {
+		f.offered.Store(q.Path, true)
+		return a, true
+	}
+	if _, hasWorked := f.offered.Load(q.Path); ok && hasWorked {
+		f.fail(history.Event{}, q, a, "a success, as earlier in this test")
+	}
+	return a, false
 }
 
 // write sends a write that no store may refuse. The history's checkers judge whether a condition held.
 func (f *Frame) write(q curl.Request) {
 	a, ok := f.ask(q)
 	switch {
-	case !ok, a.OK(), a.StatusCode == http.StatusNotFound && q.Method == http.MethodDelete:
+	case !ok, a.OK() && a.Version() > 0, a.StatusCode == http.StatusNotFound && q.Method == http.MethodDelete:
 	case a.StatusCode == http.StatusPreconditionFailed && q.Header != "":
 	default:
-		f.fail(history.Event{Code: causeOf(a)}, q, a, fmt.Sprintf("204 No Content. A key is any text, and a value is up to 1 MiB of bytes; this one has %d", len(q.Body)))
+		f.fail(history.Event{Code: causeOf(a)}, q, a, fmt.Sprintf("204 No Content, and an ETag. A key is any text, and a value is up to 1 MiB of bytes; this one has %d", len(q.Body)))
 	}
 }
 

@@ -62,7 +62,7 @@ func (f *Frame) Sow() {
 func (f *Frame) transact() {
 	old := f.newKey("txn")
 	f.write(f.put(old, 0))
-	f.ask(f.txn(old))
+	f.askIfOffered(f.txn(old))
 }
 
 // txn returns a transaction that deletes a key and writes two new ones.
@@ -74,9 +74,9 @@ func (f *Frame) txn(deleted string) curl.Request {
 // openSession returns the name of a new session. No name may come twice, even after a restart.
 func (f *Frame) openSession() (name string, ok bool) {
 	q := curl.Request{Method: http.MethodPost, Path: "/sessions"}
-	a, ok := f.ask(q)
+	a, ok := f.askIfOffered(q)
 	var opened struct{ Session string }
-	if !ok || !a.OK() || json.Unmarshal([]byte(a.Text), &opened) != nil { // a test of sessions says what is wrong with that
+	if !ok || json.Unmarshal([]byte(a.Text), &opened) != nil { // a test of sessions says what is wrong with that
 		return "", false
 	}
 	if _, isUsed := f.sessions.LoadOrStore(opened.Session, true); isUsed {

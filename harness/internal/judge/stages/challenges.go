@@ -17,12 +17,12 @@ import (
 // Challenges returns what a store can be asked after the last stage. A level's name is the
 // challenge's. The tests that measure something need Store.Beside.
 func Challenges() []Level {
-	return []Level{
+	return numberPlaces([]Level{
 		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
 		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
 		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
 		{challenge.TwoPhaseCommit, sharded(scripted(sharding.TwoPhaseTests()))},
-	}
+	})
 }
 
 // Figure is the kind of event whose text is a measurement of the store, beside that of stage 08.

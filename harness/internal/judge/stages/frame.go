@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"errors"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -83,13 +84,13 @@ func (s *runningStore) running() []*rig.Server {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *rig.Server) bool { return n.Process.Ended() })
 }
 
-func (s *runningStore) Ask(q curl.Request) (a curl.Reply) {
-	began := time.Now()
+func (s *runningStore) Ask(q curl.Request) curl.Reply {
+	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
 	s.r.Until("", func() bool {
 		nodes := s.running()
 		first := max(0, slices.Index(nodes, s.answered.Load()))
 		for _, n := range slices.Concat(nodes[first:], nodes[:first]) {
-			if a = s.r.Send(rig.OpTimeout+s.r.Slack(), q, n.Addr); frame.IsDefinite(a) {
+			if a = s.r.Send(rig.OpTimeout+s.r.Slack(), q, n.Addr); a.IsDefinite() {
 				s.answered.Store(n)
 				return true
 			}
@@ -101,7 +102,7 @@ func (s *runningStore) Ask(q curl.Request) (a curl.Reply) {
 }
 
 func (s *runningStore) Restart() {
-	how := "kill -9 of every node, and restart"
+	how := "all running nodes are killed, and restarted"
 	if adapterOf(s.r).cutsPower() {
 		how = "the power fails everywhere, and comes back"
 	}

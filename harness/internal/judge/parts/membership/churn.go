@@ -31,7 +31,7 @@ var moves = []func(*round){
 	(*round).shrinkToOne, (*round).growToAll, (*round).growToAll, (*round).overlap,
 }
 
-// faults holds what happens to the cluster meanwhile. A split lasts until it gets in the operator's way.
+// faults holds what happens to the cluster meanwhile, one for each move. A split lasts until it gets in the operator's way.
 var faults = []func(*round){
 	(*round).splitAnywhere, (*round).splitAnywhere, (*round).cutOffLeader, (*round).cutOffFollower, (*round).flood, (*round).flood,
 	(*round).restartOne, (*round).restartLeader, (*round).restartAll,
@@ -45,7 +45,7 @@ func churn(s *script.Script) {
 
 	faultOrder := c.Rand.Perm(len(faults))
 	for i, move := range c.Rand.Perm(len(moves)) {
-		c.play(moves[move], faults[faultOrder[i%len(faults)]])
+		c.play(moves[move], faults[faultOrder[i]])
 		if (i+1)%roundsPerAudit == 0 {
 			c.audit()
 		}
@@ -144,7 +144,7 @@ func (r *round) overlap() {
 		operators.Go(func() { r.AskAmong(r.g, asked, q, 2*commitTime) })
 	}
 	operators.Wait()
-	r.isInDoubt = true
+	r.left, r.isInDoubt = r.order[:2], true // a store that has put one off may still make it
 }
 
 // toggle adds or removes one node after another. If a change is not acknowledged, it goes on to the next all the

@@ -19,7 +19,7 @@ func (c *cluster) lookAgain() {
 
 // checkQuorum leaves the leader with one member too few, however many other machines it reaches, and then with just enough.
 func (c *cluster) checkQuorum() {
-	const hint = "After a restart, a quorum must still be a majority of the latest list. Read that list from the log and the snapshot."
+	const hint = "This came after the last restart. A quorum is more than half of the latest list, which a node must find in its log or its snapshot."
 	leader, followers := c.settle(c.g.Running()...)
 	c.Rand.Shuffle(len(followers), func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
 	needed := len(c.members) / 2
@@ -29,7 +29,7 @@ func (c *cluster) checkQuorum() {
 
 	tooFew := with(slices.Concat(followers[:needed-1], c.running(c.g.Except(c.members...))), leader)
 	c.Split(c.g, tooFew)
-	c.Suspect(hint, func() { c.servesNot(commitTime/2, leader) })
+	c.Suspect(hint, func() { c.servesNot(commitTime/2, tooFew...) })
 	enough := with(followers[:needed], leader)
 	c.Split(c.g, enough)
 	c.Suspect(hint, func() { c.serves(enough...) })

@@ -51,7 +51,7 @@ func (s Store) askGroup(g *Group, q curl.Request) curl.Reply {
 		first := max(0, slices.Index(nodes, g.Leader()))
 		for _, node := range slices.Concat(nodes[first:], nodes[:first]) {
 			a = s.client.SendWithin(s.ctx, patience+s.lab.Slack(), q, g.Addr(node))
-			if a.Err == nil && a.StatusCode < http.StatusInternalServerError {
+			if a.IsDefinite() {
 				g.leader.Store(int64(node))
 				return true
 			}
