@@ -66,15 +66,30 @@ func (s Store) askGroup(g *Group, q curl.Request) curl.Reply {
 }
 
 // Restart kills every running node, and starts it again.
-func (s Store) Restart() {
+func (s Store) Restart() { s.restartWith(func(g *Group) { s.Kill(g, g.Running()...) }) }
+
+func (s Store) restartWith(kill func(*Group)) {
 	running := map[*Group][]int{}
 	for _, g := range s.groups {
 		running[g] = g.Running()
-		s.Kill(g, running[g]...)
+		kill(g)
 	}
 	for _, g := range s.groups {
 		s.Revive(g, running[g]...)
 	}
+}
+
+// killLeaderLast gives the leader of a group with members one more write, once the others are down. Wherever its vote
+// is needed, it must then lead again, and so show what it has on its disk.
+func (s Store) killLeaderLast(g *Group) {
+	const timeToAppend = 100 * time.Millisecond
+	leader := g.Leader()
+	followers := slices.DeleteFunc(g.Running(), func(node int) bool { return node == leader })
+	if g.Members > 0 && g.Addr(leader) != "" && len(followers) > 0 {
+		s.Kill(g, followers...)
+		s.AskNode(g, leader, Put("last-words", "x"), timeToAppend)
+	}
+	s.Kill(g, g.Running()...)
 }
 
 // FailPower is Restart as a power failure, followed by the script's own looks. Only then does it heal the network.
@@ -86,7 +101,7 @@ func (s Store) FailPower() bool {
 			tap.SetPolicy(nil)
 		}
 	}
-	s.Restart()
+	s.restartWith(s.killLeaderLast)
 	for _, look := range s.looks {
 		look()
 	}
