@@ -7,8 +7,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/topology"
 )
 
 // Cell is one scenario against one step, in one world. It may also be a test for a reader's store.
@@ -33,8 +33,8 @@ type Cell struct {
 	Run      func(*Run)      // makes the history
 	Checkers []check.Checker // judge the history
 
-	topology             topology.Topology
-	power, startsNothing bool
+	origin        *stages.Test // the judge's test that it was made from, or nil
+	startsNothing bool
 }
 
 // Run is one run of a cell. It can only be passed on to another cell's Run.

@@ -38,17 +38,19 @@ func (c Cell) ofMatrix() matrix.Cell {
 func fromTest(t stages.Test) Scenario {
 	return Scenario{Name: t.Name, Question: t.Asks, Hints: t.Hints, Traits: t.Traits, Cells: []Cell{{
 		Column: t.Column(), World: Real, Expect: Pass, Question: t.Asks,
-		Patience: t.Patience, Bare: t.Bare, Plain: t.Plain, topology: t.Topology, power: t.Power, startsNothing: t.StartsNothing,
-		Run: fromRig(t.Run), Checkers: t.Checkers,
+		Patience: t.Patience, Bare: t.Bare, Plain: t.Plain, startsNothing: t.StartsNothing,
+		Run: fromRig(t.Run), Checkers: t.AllCheckers(), origin: &t,
 	}}}
 }
 
 func (c Cell) ofJudge(s Scenario) stages.Test {
-	t := stages.Test{
-		Name: s.Name, Asks: s.Question, Hints: s.Hints, Traits: s.Traits,
-		Patience: c.Patience, Bare: c.Bare, Plain: c.Plain, Topology: c.topology, Power: c.power, StartsNothing: c.startsNothing,
-		Run: c.runInRig, Checkers: c.Checkers,
+	t := stages.Test{Ending: stages.NoEnding} // a caller's own cell has no draws and no ending
+	if c.origin != nil {
+		t = *c.origin
 	}
+	t.Name, t.Asks, t.Hints, t.Traits = s.Name, s.Question, s.Hints, s.Traits
+	t.Patience, t.Bare, t.Plain, t.StartsNothing = c.Patience, c.Bare, c.Plain, c.startsNothing
+	t.Run, t.Checkers = c.runInRig, c.Checkers
 	if feature.Cluster.In(c.Column) {
 		return t.OnCluster()
 	}

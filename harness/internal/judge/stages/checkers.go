@@ -30,8 +30,11 @@ func (t Test) commonCheckers() (all []check.Checker) {
 	return append(all, check.Once)
 }
 
-// Judge runs the test's own checkers and the common ones on a history; see rig.Judge.
-func (t Test) Judge(h *history.History) []check.Finding {
+// Judge runs all checkers of t on a history; see rig.Judge.
+func (t Test) Judge(h *history.History) []check.Finding { return rig.Judge(h, t.AllCheckers(), "") }
+
+// AllCheckers returns the test's own checkers and the common ones.
+func (t Test) AllCheckers() []check.Checker {
 	var own []string
 	for _, c := range t.Checkers {
 		own = append(own, nameOf(c))
@@ -46,7 +49,7 @@ func (t Test) Judge(h *history.History) []check.Finding {
 	for at > 0 && countsAnswers(own[at-1]) {
 		at--
 	}
-	return rig.Judge(h, slices.Concat(t.Checkers[:at], common, t.Checkers[at:]), "")
+	return slices.Concat(t.Checkers[:at], common, t.Checkers[at:])
 }
 
 // versionsOfPlainWrites finds two keys that share a version, which check.Versions allows once a history has a transaction.
