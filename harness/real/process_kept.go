@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -16,6 +17,10 @@ type kept struct {
 	lines    *bufio.Reader // reads reports
 	keeper   member
 	first    int // the pid of the program's first process
+
+	mu     sync.Mutex
+	recent []member // see recentTree
+	listed time.Time
 }
 
 // startKept starts p, whose command is a keeper, and waits until the keeper has started the program.
@@ -75,6 +80,16 @@ func (k *kept) tree() []member {
 		return nil
 	}
 	return tree
+}
+
+// recentTree is like tree, but costs less: the list may be a second old.
+func (k *kept) recentTree() []member {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if time.Since(k.listed) > time.Second {
+		k.recent, k.listed = k.tree(), time.Now()
+	}
+	return k.recent
 }
 
 // signal sends s to all processes, except that SIGTERM goes where Process.Terminate says.

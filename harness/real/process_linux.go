@@ -4,17 +4,28 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/procfs"
 )
 
 // attributes makes a child die with the harness. It also gives the child a process group of its
 // own, so that a ctrl-C in the terminal is the harness's business alone.
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+}
+
+// relaxTimers lets the timers of the processes that this thread starts ring up to a millisecond late, until
+// restore is called. Runtimes such as Go's take very short naps whenever they are nearly idle. With twenty nodes
+// on two processors, waking them on time costs a third of the machine.
+func relaxTimers() (restore func()) {
+	const threadsDefault = 0
+	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(time.Millisecond), 0, 0, 0) // it only saves time
+	return func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, threadsDefault, 0, 0, 0) }
 }
 
 // waitStopped waits until every thread of a child has stopped, or the child has ended. It leaves
@@ -47,23 +58,18 @@ func (p *Process) RSS() (bytes int64, ok bool) {
 }
 
 // Turns returns how long the program's threads have run, and how long they have waited to run. With
-// a keeper, the threads of all its living processes count.
+// a keeper, the threads of all its living processes count, though a new one may be missed for a second.
 func (p *Process) Turns() (all Turns) {
 	members := []member{{pid: p.Pid()}}
 	if p.kept != nil {
-		members = p.kept.tree()
+		members = p.kept.recentTree()
 	}
-	var threads []string
 	for _, m := range members {
-		its, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", m.pid))
-		threads = append(threads, its...)
-	}
-	for _, name := range threads {
-		var one Turns
-		if text, err := os.ReadFile(name); err == nil {
-			fmt.Sscan(string(text), &one.Ran, &one.Waited)
+		for _, text := range procfs.ReadEachThread(m.pid, "schedstat") {
+			var one Turns
+			fmt.Sscan(text, &one.Ran, &one.Waited)
+			all.Ran, all.Waited = all.Ran+one.Ran, all.Waited+one.Waited
 		}
-		all.Ran, all.Waited = all.Ran+one.Ran, all.Waited+one.Waited
 	}
 	return all
 }

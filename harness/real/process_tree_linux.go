@@ -1,7 +1,6 @@
 package real
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +10,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/procfs"
 )
 
 // keeperAttributes is like attributes, but lets a keeper outlive the harness: it has to clean up.
@@ -45,10 +46,8 @@ func processesBelow(root int) (all []member) {
 		return processTable()
 	}
 
-	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", root))
-	for _, list := range lists {
-		text, _ := os.ReadFile(list) // the thread may have ended
-		for word := range strings.FieldsSeq(string(text)) {
+	for _, list := range procfs.ReadEachThread(root, "children") {
+		for word := range strings.FieldsSeq(list) {
 			pid, _ := strconv.Atoi(word)
 			if m, ok := lookUp(pid); ok && m.parent == root {
 				all = append(append(all, m), processesBelow(pid)...)
@@ -75,13 +74,13 @@ func processTable() (all []member) {
 
 // lookUp returns the process that has pid now.
 func lookUp(pid int) (m member, ok bool) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	text, err := procfs.Read(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return m, false
 	}
 	// 25431 (any name, even with a bracket) S 25430 …; see proc_pid_stat(5)
 	const state, parent, born = 0, 1, 19
-	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
+	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
 	if len(fields) <= born {
 		return m, false
 	}

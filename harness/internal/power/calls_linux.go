@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/procfs"
 )
 
 // This file works out what a reported call will make durable. A call that the kernel will refuse makes
@@ -17,12 +19,12 @@ import (
 
 var errOtherArchitecture = errors.New("the program was built for another architecture than the harness")
 
-// inspectCall notes what a call is about to do, and reports whether it must be held for ever. The error says why
+// inspectCall notes what a call is about to do, and returns the response. The error says why
 // it could not look into the caller.
-func (s *Supply) inspectCall(c call) (held bool, err error) {
+func (s *Supply) inspectCall(c call) (how response, err error) {
 	if c.arch != arch {
 		s.noteError(errOtherArchitecture)
-		return false, nil
+		return carriedOut, nil
 	}
 	s.callReturned(c.thread)
 
@@ -33,27 +35,27 @@ func (s *Supply) inspectCall(c call) (held bool, err error) {
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_SYNCFS:
 		return s.inspectSync(c)
 	case unix.SYS_SYNC:
-		return !s.beforeSyncAll(), nil
+		return heldUnless(s.beforeSyncAll()), nil
 	case unix.SYS_MSYNC:
 		return s.inspectMsync(c)
 	}
 	s.noteSyncWrites() // the other calls are opens with O_DSYNC
-	return false, nil
+	return carriedOut, nil
 }
 
-func (s *Supply) inspectSync(c call) (held bool, err error) {
+func (s *Supply) inspectSync(c call) (how response, err error) {
 	d, err := c.descriptor(0)
 	if err != nil || d.flags&unix.O_PATH != 0 {
-		return false, err
+		return carriedOut, err
 	}
 	err = d.withFile(func(path string) {
 		if c.number != unix.SYS_SYNCFS {
-			held = !s.beforeSync(path)
+			how = s.beforeSync(path)
 		} else if shareFileSystem(path, s.disk.root) {
-			held = !s.beforeSyncAll()
+			how = heldUnless(s.beforeSyncAll())
 		}
 	})
-	return held, err
+	return how, err
 }
 
 // shareFileSystem reports whether a and b may be on the same file system.
@@ -67,14 +69,14 @@ func shareFileSystem(a, b string) bool {
 	return fileA.Dev == fileB.Dev || severalDevices && fsA.Type == fsB.Type
 }
 
-func (s *Supply) inspectMsync(c call) (held bool, err error) {
+func (s *Supply) inspectMsync(c call) (how response, err error) {
 	all, err := c.syncedMappings()
 	for _, m := range all {
 		if !s.beforeMsync(m) {
-			return true, nil
+			return held, nil
 		}
 	}
-	return false, err
+	return carriedOut, err
 }
 
 // syncedMappings returns those parts of the caller's shared mappings that an msync syncs.
@@ -101,25 +103,25 @@ func (c call) syncedMappings() (all []mapping, err error) {
 }
 
 // inspectWrite asks the descriptor whether it syncs, so it does not matter how the caller came by it.
-func (s *Supply) inspectWrite(c call) (held bool, err error) {
+func (s *Supply) inspectWrite(c call) (how response, err error) {
 	d, err := c.descriptor(writeCalls[c.number])
 	if err != nil {
-		return false, err
+		return carriedOut, err
 	}
 	if c.number == unix.SYS_PWRITEV2 && c.args[5]&syncWriteFlags != 0 {
 		s.noteSyncWrites()
 		d.flags |= unix.O_DSYNC
 	}
 	if d.flags&unix.O_DSYNC == 0 || d.flags&unix.O_ACCMODE == unix.O_RDONLY {
-		return false, nil
+		return carriedOut, nil
 	}
 
 	w, err := c.writeTarget(d)
 	if err != nil || w.span.from < 0 || w.span.from >= w.span.to {
-		return false, err
+		return carriedOut, err
 	}
-	err = d.withFile(func(path string) { held = !s.beforeSyncWrite(c.thread, path, w) })
-	return held, err
+	err = d.withFile(func(path string) { how = heldUnless(s.beforeSyncWrite(c.thread, path, w)) })
+	return how, err
 }
 
 // writeTarget returns where one of the writeCalls will write.
@@ -188,9 +190,9 @@ func (c call) descriptorPath(i int) string { return c.procPath(fmt.Sprint("fd/",
 // descriptor returns the descriptor that is the i-th argument.
 func (c call) descriptor(i int) (descriptor, error) {
 	d := descriptor{path: c.descriptorPath(i)}
-	info, err := os.ReadFile(c.procPath(fmt.Sprint("fdinfo/", int32(c.args[i]))))
+	info, err := procfs.Read(c.procPath(fmt.Sprint("fdinfo/", int32(c.args[i]))))
 	if err == nil {
-		_, err = fmt.Sscanf(string(info), "pos: %d\nflags: %o", &d.position, &d.flags)
+		_, err = fmt.Sscanf(info, "pos: %d\nflags: %o", &d.position, &d.flags)
 	}
 	return d, err
 }

@@ -133,7 +133,7 @@ func Probe() error {
 			defer unix.Close(listener)
 			c, err := receiveCall(listener)
 			if err == nil {
-				err = respond(listener, c, 0)
+				err = resume(listener, c)
 			}
 			if err != nil {
 				err = fmt.Errorf("the kernel cannot resume a system call that it has reported, as Linux can from 5.5 on: %w", err)

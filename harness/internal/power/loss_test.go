@@ -108,8 +108,6 @@ func TestADiskCanStallAtTheSyncOfADirectory(t *testing.T) {
 func TestOnlySyncsInsideTheDirectoryAreCountedAndSlowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, dir := newSupply(t, func() {})
-		syncs := 0
-		s.OnSync = func() { syncs++ }
 		s.SlowSyncs(time.Second)
 		began := time.Now()
 		runScript(t, s, dir, "sync a; sync .; append ../b x; sync ../b")
@@ -117,7 +115,7 @@ func TestOnlySyncsInsideTheDirectoryAreCountedAndSlowed(t *testing.T) {
 
 		s.Stall(NextSync)
 		runScript(t, s, dir, "sync a")
-		assert.Equal(t, 2, syncs, "a sync that never ends is not counted")
+		assert.Equal(t, 2, s.Syncs(), "a sync that never ends is not counted")
 	})
 }
 

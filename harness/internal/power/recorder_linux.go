@@ -12,15 +12,15 @@ import (
 
 // recordCall is inspectCall for a supply that records. If it holds the call, it calls resume later. A
 // sync of a part of a file counts for the whole file.
-func (s *Supply) recordCall(c call, resume func()) (held bool, err error) {
+func (s *Supply) recordCall(c call, resume func()) (how response, err error) {
 	r := s.recorder
 	if c.arch != arch {
 		s.noteError(errOtherArchitecture)
-		return false, nil
+		return carriedOut, nil
 	}
 	r.callReturned(c.thread)
 	if _, writes := writeCalls[c.number]; writes {
-		return false, r.beforeWrite(c)
+		return carriedOut, r.beforeWrite(c)
 	}
 
 	var ends []func()
@@ -42,7 +42,7 @@ func (s *Supply) recordCall(c call, resume func()) (held bool, err error) {
 		r.look()
 	}
 	if ends == nil {
-		return false, err
+		return carriedOut, err
 	}
 
 	// The other threads go on meanwhile, so an answer that does not wait for this sync gets out before it.
@@ -52,7 +52,7 @@ func (s *Supply) recordCall(c call, resume func()) (held bool, err error) {
 		}
 		resume()
 	})
-	return true, nil
+	return held, nil
 }
 
 // beforeWrite looks at the directory, unless the write goes to a socket or a pipe.

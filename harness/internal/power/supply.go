@@ -10,12 +10,13 @@ import (
 
 // Supply watches the syncs of one program, and can make its power fail. It is safe for concurrent use.
 type Supply struct {
-	// OnSync, if not nil, is called for each sync that may end. OnSyncWrites is called when the program asks
-	// for writes that need no sync; see WatchesWrites. Set them before Watch.
-	OnSync, OnSyncWrites func()
+	// OnSyncWrites, if not nil, is called when the program asks for writes that need no sync; see WatchesWrites.
+	// Set it before Watch.
+	OnSyncWrites func()
 
 	onStall   func()
 	syncDelay atomic.Int64 // how long a sync is held up, in nanoseconds
+	syncs     atomic.Int64 // how many have been allowed to end
 
 	watchWrites bool
 	recorder    *recorder // nil unless Record was called
@@ -112,6 +113,9 @@ func (s *Supply) Stall(when StallPoint) {
 // SlowSyncs makes every later sync take that much longer. Unless they are recorded, syncs wait for each other, as on one disk.
 func (s *Supply) SlowSyncs(by time.Duration) { s.syncDelay.Store(int64(by)) }
 
+// Syncs returns how many syncs inside the directory have been allowed to end.
+func (s *Supply) Syncs() int { return int(s.syncs.Load()) }
+
 // EndWith chooses what CutPower does. The default is WritesLost.
 func (s *Supply) EndWith(how Ending) {
 	s.mu.Lock()
@@ -151,14 +155,39 @@ func (s *Supply) CutPower() (losses []Loss, err error) {
 	return losses, next.save(s.disk.root)
 }
 
-// beforeSync is called before the program syncs the file or directory at path. It reports whether that sync
-// may end.
-func (s *Supply) beforeSync(path string) bool {
-	n, inside := s.locate(path)
-	return n == nil || s.admitSync(inside, n.access.Mode.IsDir(), func() error { return s.disk.sync(path, n) })
+// response is what the supply does with a call that it has seen.
+type response int
+
+const (
+	carriedOut response = iota // by the kernel
+	held                   // it does not return until somebody resumes it
+	emulated               // it succeeds at once, since the supply has done its work
+)
+
+// heldUnless returns the response to a call that the kernel must carry out, if it may end at all.
+func heldUnless(mayEnd bool) response {
+	if mayEnd {
+		return carriedOut
+	}
+	return held
 }
 
-// beforeSyncAll is like beforeSync, for the whole disk.
+// beforeSync is called before the program syncs the file or directory at path. Inside the directory, the supply
+// alone decides what is durable, so the program need not wait for the real disk.
+func (s *Supply) beforeSync(path string) response {
+	n, inside := s.locate(path)
+	switch {
+	case n == nil:
+		return carriedOut
+	case !s.admitSync(inside, n.access.Mode.IsDir(), func() error { return s.disk.sync(path, n) }):
+		return held
+	case inside:
+		return emulated
+	}
+	return carriedOut
+}
+
+// beforeSyncAll is called before the program syncs the whole disk. It reports whether that sync may end.
 func (s *Supply) beforeSyncAll() bool {
 	return s.admitSync(true, true, func() error { return s.disk.walk(s.disk.sync) })
 }
@@ -170,7 +199,7 @@ type mapping struct {
 	span        byteRange
 }
 
-// beforeMsync is like beforeSync, for a part of a file.
+// beforeMsync is like beforeSyncAll, for a part of a file.
 func (s *Supply) beforeMsync(m mapping) bool {
 	s.mu.Lock()
 	n, err := s.disk.byInodeNumber(m.inodeNumber)
@@ -210,8 +239,8 @@ func (s *Supply) admitSync(inside, ofDirectory bool, save func() error) bool {
 		return false
 	}
 	s.noteErrorLocked(save())
-	if inside && s.OnSync != nil {
-		s.OnSync()
+	if inside {
+		s.syncs.Add(1)
 	}
 	return true
 }

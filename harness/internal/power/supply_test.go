@@ -56,7 +56,7 @@ func runScript(t *testing.T, s *Supply, dir, script string) bool {
 		path := filepath.Join(dir, words[1])
 		switch words[0] {
 		case "sync":
-			if !s.beforeSync(path) {
+			if s.beforeSync(path) == held {
 				return false
 			}
 		case "rename":
@@ -189,7 +189,7 @@ func TestAStalledDiskEndsNoSync(t *testing.T) {
 	stalls := 0
 	s, dir := newSupply(t, func() { stalls++ })
 	s.Stall(NextSync)
-	assert.True(t, s.beforeSync(t.TempDir()), "another directory is on another disk")
+	assert.Equal(t, carriedOut, s.beforeSync(t.TempDir()), "another directory is on another disk")
 	assert.False(t, runScript(t, s, dir, "append a x; sync a"))
 	assert.False(t, s.beforeSyncAll())
 	assert.Equal(t, 1, stalls)

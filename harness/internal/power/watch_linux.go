@@ -21,6 +21,8 @@ func (s *Supply) Watch() error {
 		return err
 	}
 
+	// From Linux 6.6 on, the caller can hand its processor straight to us, and we hand it back.
+	_ = unix.IoctlSetInt(listener, unix.SECCOMP_IOCTL_NOTIF_SET_FLAGS, unix.SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
 	go s.listen(listener, uint32(unix.Gettid()))
 	return nil
 }
@@ -40,26 +42,29 @@ func (s *Supply) listen(listener int, starter uint32) {
 		}
 
 		if c.thread == starter {
-			_ = respond(listener, c, 0)
+			_ = resume(listener, c)
 			continue
 		}
 		if name, refused := refusedCalls[c.number]; refused && c.arch == arch {
 			s.noteRefused(name)
-			_ = respond(listener, c, unix.ENOSYS) // it fails if the caller has been killed
+			_ = finish(listener, c, unix.ENOSYS) // it fails if the caller has been killed
 			continue
 		}
-		var held bool
+		var how response
 		if s.recorder != nil {
-			held, err = s.recordCall(c, func() { _ = respond(listener, c, 0) })
+			how, err = s.recordCall(c, func() { _ = resume(listener, c) })
 		} else {
-			held, err = s.inspectCall(c)
+			how, err = s.inspectCall(c)
 		}
 		// A call with nonsense for arguments does nothing, and a caller that has died refuses every look.
 		if errors.Is(err, os.ErrPermission) && isWaiting(listener, c) {
 			s.noteError(fmt.Errorf("the harness may not look at which files the program uses: %w", err))
 		}
-		if !held {
-			_ = respond(listener, c, 0)
+		switch how {
+		case carriedOut:
+			_ = resume(listener, c)
+		case emulated:
+			_ = finish(listener, c, 0)
 		}
 	}
 }
@@ -107,19 +112,26 @@ func isWaiting(listener int, c call) bool {
 	return errno != unix.ENOENT
 }
 
-// respond makes a call fail with refusal. If that is 0, it lets the kernel carry out the call.
-func respond(listener int, c call, refusal unix.Errno) error {
-	response := struct { // struct seccomp_notif_resp
-		id    uint64
-		_     int64
-		errno int32
-		flags uint32
-	}{id: c.id, errno: -int32(refusal)}
-	if refusal == 0 {
-		response.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
-	}
+// kernelResponse is struct seccomp_notif_resp.
+type kernelResponse struct {
+	id    uint64
+	_     int64
+	errno int32
+	flags uint32
+}
 
-	_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(listener), unix.SECCOMP_IOCTL_NOTIF_SEND, uintptr(unsafe.Pointer(&response)))
+// resume lets the kernel carry out a call.
+func resume(listener int, c call) error {
+	return respond(listener, kernelResponse{id: c.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
+}
+
+// finish makes a call return without being carried out. An errno of 0 means success.
+func finish(listener int, c call, errno unix.Errno) error {
+	return respond(listener, kernelResponse{id: c.id, errno: -int32(errno)})
+}
+
+func respond(listener int, r kernelResponse) error {
+	_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(listener), unix.SECCOMP_IOCTL_NOTIF_SEND, uintptr(unsafe.Pointer(&r)))
 	if errno != 0 {
 		return os.NewSyscallError("ioctl", errno)
 	}

@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -150,8 +149,6 @@ func TestTheThreadThatStartsAProgramIsNotWatched(t *testing.T) {
 	dir := t.TempDir()
 	s, err := New(dir, func() {})
 	require.NoError(t, err)
-	var syncs atomic.Int32
-	s.OnSync = func() { syncs.Add(1) }
 	file, err := os.Create(filepath.Join(dir, "a"))
 	require.NoError(t, err)
 	defer file.Close()
@@ -162,7 +159,7 @@ func TestTheThreadThatStartsAProgramIsNotWatched(t *testing.T) {
 		synced <- errors.Join(s.Watch(), file.Sync())
 	}()
 	require.NoError(t, <-synced)
-	assert.Zero(t, syncs.Load())
+	assert.Zero(t, s.Syncs())
 }
 
 func TestEveryWayToSyncIsSeen(t *testing.T) {
@@ -261,9 +258,9 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append b x")
-	held, err := s.inspectCall(call{number: unix.SYS_SYNC, arch: arch})
+	how, err := s.inspectCall(call{number: unix.SYS_SYNC, arch: arch})
 	require.NoError(t, err)
-	assert.False(t, held)
+	assert.Equal(t, carriedOut, how)
 	_, err = s.CutPower()
 	require.NoError(t, err)
 	assert.Equal(t, files{"a": "old", "b": "x"}, filesOf(t, dir))
