@@ -6,6 +6,7 @@
 package raftwatch
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -165,7 +166,7 @@ func Read(name string, body []byte) (Message, error) {
 		return m, nil
 	}
 
-	o := readObject(body)
+	o := readObject(withoutLongStrings(body))
 	m.Term = o.number("term")
 	switch m.Kind {
 	case AppendEntries:
@@ -239,6 +240,40 @@ func readObject(text []byte) *jsonObject {
 		o.fields[FoldName(name)] = value
 	}
 	return o
+}
+
+// withoutLongStrings returns a JSON text in which every long string is empty. Such strings are the store's data,
+// which no rule looks at, and parsing them would cost the judge more time than it costs the store.
+func withoutLongStrings(text []byte) (short []byte) {
+	const longest = 256
+	for {
+		start := bytes.IndexByte(text, '"') + 1
+		length := stringLength(text[start:])
+		if start == 0 || length < 0 {
+			return append(short, text...)
+		}
+		short = append(short, text[:start]...)
+		if length <= longest {
+			short = append(short, text[start:start+length]...)
+		}
+		short, text = append(short, '"'), text[start+length+1:]
+	}
+}
+
+// stringLength returns the offset of the first quote in text that is not escaped, or -1.
+func stringLength(text []byte) int {
+	for from := 0; ; {
+		i := bytes.IndexByte(text[from:], '"')
+		if i < 0 {
+			return -1
+		}
+		end := from + i
+		backslashes := end - len(bytes.TrimRight(text[:end], `\`))
+		if backslashes%2 == 0 {
+			return end
+		}
+		from = end + 1
+	}
 }
 
 // take reads a field into v, and reports whether there is such a field.
