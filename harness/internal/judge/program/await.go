@@ -31,7 +31,7 @@ var ErrNotOurs = errors.New("the server that listens on PORT is not one of your 
 // for a quorum before it listens on PORT, or it is a server whose first start has compiled the program.
 func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (took time.Duration, err error) {
 	limit := p.StartLimit()
-	open, err := p.awaitListening(ctx, n, process, limit)
+	open, knocks, err := p.awaitListening(ctx, n, process, limit)
 	if err != nil {
 		return 0, err
 	}
@@ -44,7 +44,7 @@ func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (to
 		}
 	}
 	if open || p.hurried {
-		took = p.noteStartTime(n)
+		took = p.noteStartTime(n, knocks == 1 && len(n.Peers) > 0)
 	}
 
 	switch {
@@ -57,11 +57,15 @@ func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (to
 	return took, err
 }
 
-// noteStartTime adds the start that has just ended to the average, and returns how long it counts as.
-func (p *Program) noteStartTime(n *Node) time.Duration {
+// noteStartTime adds the start that has just ended to the average, and returns how long it counts as. If the node
+// was up before anybody looked, as while other nodes were awaited, its start was not slower than usual for all we know.
+func (p *Program) noteStartTime(n *Node, wasUp bool) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	took := n.Waited()
+	if wasUp && p.startTime > 0 {
+		took = min(took, p.startTime)
+	}
 	if compiled := p.startTime == 0 && n.starts == 1 && took > slowStart; compiled {
 		if len(n.Peers) == 0 && !p.hurried {
 			return 0 // its next start tells more
@@ -72,9 +76,9 @@ func (p *Program) noteStartTime(n *Node) time.Duration {
 	return took
 }
 
-// awaitListening waits until n accepts connections on its PORT. If it is a node that needs a quorum first, open
-// is false and there is no error.
-func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Process, limit time.Duration) (open bool, err error) {
+// awaitListening waits until n accepts connections on its PORT, and says how often it has tried. If it is a node that
+// needs a quorum first, open is false and there is no error.
+func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Process, limit time.Duration) (open bool, knocks int, err error) {
 	if !p.hurried || p.Slack() == 0 {
 		defer p.showProgress(n)()
 	}
@@ -84,15 +88,16 @@ func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Pro
 	}
 	inTime := poll.Until(ctx, limit, func() bool {
 		open = listens(n.Addr)
+		knocks++
 		return open || process.Ended() || p.needsQuorum(n)
 	})
 	switch {
 	case process.Ended():
-		return false, fmt.Errorf("it %s", DescribeExit(process.Exit()))
+		return false, knocks, fmt.Errorf("it %s", DescribeExit(process.Exit()))
 	case !inTime:
-		return false, fmt.Errorf("nobody is listening at %s, which is its PORT, after %v", n.Addr, limit.Round(time.Second))
+		return false, knocks, fmt.Errorf("nobody is listening at %s, which is its PORT, after %v", n.Addr, limit.Round(time.Second))
 	}
-	return open, nil
+	return open, knocks, nil
 }
 
 // needsQuorum reports whether n seems to wait for the other nodes before it listens on PORT: it
