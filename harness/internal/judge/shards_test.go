@@ -42,6 +42,7 @@ func (oneNodeLab) Requests() *curl.Log  { return nil }
 func (oneNodeLab) Gap(string)           {}
 
 func (n *oneNode) Addr(int) string              { return n.addr }
+func (n *oneNode) Erase(int)                    {}
 func (n *oneNode) DelayReplies(time.Duration)   {}
 func (n *oneNode) SetLinks(func(int, int) bool) {}
 func (n *oneNode) SetEnv(env []string)          { n.env = env }

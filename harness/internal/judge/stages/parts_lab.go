@@ -1,12 +1,15 @@
 package stages
 
 import (
+	"errors"
+	"os"
 	"slices"
 	"time"
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/topology"
 	"zeyrho/harness/real"
@@ -63,6 +66,11 @@ type scriptCluster struct{ wiring }
 func (s scriptCluster) Addr(node int) string   { return s.c.Node(node).Addr }
 func (s scriptCluster) Kill(node int)          { s.c.Node(node).Kill() }
 func (s scriptCluster) DiskUse(node int) int64 { return s.c.R.SizeOf(s.c.Node(node).Dir) }
+
+func (s scriptCluster) Erase(node int) {
+	dir := s.c.Node(node).Dir
+	s.c.R.Must(errors.Join(os.RemoveAll(dir), power.Forget(dir)))
+}
 
 func (s scriptCluster) Start(ids ...int) {
 	var nodes []*rig.Server

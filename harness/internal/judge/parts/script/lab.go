@@ -49,6 +49,8 @@ type Cluster interface {
 	Kill(node int)
 	// Start starts nodes that are down, side by side.
 	Start(nodes ...int)
+	// Erase removes the files of a node that is down.
+	Erase(node int)
 	// DelayReplies makes every reply between nodes take longer, until it is called with 0.
 	DelayReplies(time.Duration)
 	// DiskUse returns the size of a node's files.
@@ -190,6 +192,22 @@ func (s *Script) Restart(groups ...*Group) {
 	for _, g := range groups {
 		s.Revive(g, g.All()...)
 	}
+}
+
+// StartAfresh is Restart with empty disks. It makes nonsense of the run's history, so it is only for a script
+// that has found its failure, and is looking for a shorter story.
+func (s *Script) StartAfresh(groups ...*Group) {
+	for _, g := range groups {
+		s.Kill(g, g.All()...)
+		for _, node := range g.All() {
+			g.cluster.Erase(node)
+		}
+		s.Revive(g, g.All()...)
+	}
+	for _, g := range groups {
+		s.AwaitLeader(g)
+	}
+	s.NewStory()
 }
 
 // ForceSnapshot writes a key until every running node of g has cut its log. Either its files shrink, or it

@@ -9,7 +9,8 @@ import (
 )
 
 // This file plays random conversations, and shrinks one that fails. All of them talk to the test's groups,
-// so a new attempt costs no start: it only takes shards that nobody has touched.
+// so a new attempt costs no start: it only takes shards that nobody has touched. Only a failure that needs
+// one of the few odd shards is replayed on empty disks.
 
 // action is a request or a fault in a random conversation. It does nothing if it makes no sense at the moment, so
 // any of a conversation's actions can be left out.
@@ -22,6 +23,7 @@ type conversation struct {
 	names   map[int]string
 	clients map[int]*session
 	parts   map[int]*transaction
+	played  int // how many actions it has taken
 }
 
 func randomMoves(m *model) {
@@ -40,33 +42,64 @@ func (m *model) converse(actions []action) {
 	for _, g := range m.fillableGroups() {
 		m.fillerKey(g) // an attempt that fails must not be the one that has moved it
 	}
-	var c *conversation
-	var story []script.Line
-	drawn := m.drawStyle()
-	play := func(actions []action) *script.Failure {
-		return m.Try(func(s *script.Script) {
-			c = &conversation{model: newModel(s, m.piece), style: drawn, names: map[int]string{}, clients: map[int]*session{}, parts: map[int]*transaction{}}
-			c.groups, c.shards, c.taken = m.groups, maps.Clone(m.shards), m.taken
-			c.play(actions)
-			story = s.Story()
-		})
-	}
-	if failure := play(actions); failure != nil {
-		m.Adopt(shrink(actions, failure, play))
+	c := m.newConversation(m.drawStyle())
+	if failure := m.attempt(c, actions); failure != nil {
+		m.Adopt(m.shorten(c, actions, failure))
 	}
 	if !m.Over() {
 		m.shards = c.shards
 		m.sessions = append(m.sessions, c.sessions...)
 		m.transactions = append(m.transactions, c.transactions...)
-		m.earlier = append(m.earlier, story...)
+		m.earlier = append(m.earlier, c.Story()...)
 	}
 }
+
+// newConversation returns a conversation that knows what m knows about the shards. It has no script yet.
+func (m *model) newConversation(drawn style) *conversation {
+	c := &conversation{model: newModel(nil, m.piece), style: drawn, names: map[int]string{}, clients: map[int]*session{}, parts: map[int]*transaction{}}
+	c.groups, c.shards, c.taken = m.groups, maps.Clone(m.shards), m.taken
+	return c
+}
+
+// attempt plays actions in c, with a story of their own. It returns their failure, or nil.
+func (m *model) attempt(c *conversation, actions []action) *script.Failure {
+	return m.Try(func(s *script.Script) {
+		c.Script = s
+		c.play(actions)
+	})
+}
+
+// shorten returns a failure like the one that actions have had in c, with as short a story as it can find.
+func (m *model) shorten(c *conversation, actions []action, failure *script.Failure) *script.Failure {
+	if !isWrongAnswer(failure) {
+		return failure
+	}
+	plain := c.style
+	plain.hasOddShards = false
+	onNewShards := func(actions []action) *script.Failure { return m.attempt(m.newConversation(plain), actions) }
+	if !c.hasOddShards {
+		return shrink(actions, failure, onNewShards)
+	}
+	if again := onNewShards(actions); isWrongAnswer(again) {
+		return shrink(actions, again, onNewShards)
+	}
+
+	return shrink(actions[:c.played], failure, func(actions []action) *script.Failure {
+		again := m.newConversation(c.style)
+		again.shards, again.names = map[string]*shard{}, maps.Clone(c.names)
+		afresh := func(c *conversation) { c.StartAfresh(c.groups...) }
+		return m.attempt(again, slices.Concat([]action{afresh}, actions))
+	})
+}
+
+func isWrongAnswer(f *script.Failure) bool { return f != nil && f.Waited == 0 && !f.Unstaged }
 
 // play takes the actions, and then finishes the transactions and the moves, and reads everything.
 func (c *conversation) play(actions []action) {
 	for _, act := range actions {
 		if !c.Over() {
 			act(c)
+			c.played++
 		}
 	}
 	for _, t := range c.prepared() {
@@ -82,10 +115,6 @@ func (c *conversation) play(actions []action) {
 // the last failure. It gives up when a reader has been kept waiting long enough.
 func shrink(actions []action, failure *script.Failure, play func([]action) *script.Failure) *script.Failure {
 	const patience, mostAttempts = 8 * time.Second, 400
-	isWrongAnswer := func(f *script.Failure) bool { return f != nil && f.Waited == 0 && !f.Unstaged }
-	if !isWrongAnswer(failure) {
-		return failure
-	}
 	began, attempts := time.Now(), 0
 	for stretch := (len(actions) + 1) / 2; stretch > 0; {
 		before := len(actions)
