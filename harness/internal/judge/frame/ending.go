@@ -1,6 +1,7 @@
 package frame
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
@@ -130,10 +131,7 @@ func (f *Frame) retryLastWrites() {
 			continue
 		}
 		if a.StatusCode != first.Reply.StatusCode || a.OK() && a.Version() != first.Reply.Version() {
-			e := history.Event{Code: cause.RetryDiffers}
-			if a.StatusCode == http.StatusGone {
-				e.Code = cause.SessionForgotten
-			}
+			e := history.Event{Code: cmp.Or(CauseOf(a), cause.RetryDiffers)}
 			f.fail(e, first.Request, a, fmt.Sprintf("%s: the answer that this request got the first time", first.Reply))
 		}
 	}

@@ -101,12 +101,18 @@ func (f *Frame) write(q curl.Request) {
 	case !ok, a.OK() && a.Version() > 0, a.StatusCode == http.StatusNotFound && q.Method == http.MethodDelete:
 	case a.StatusCode == http.StatusPreconditionFailed && q.Header != "":
 	default:
-		f.fail(history.Event{Code: causeOf(a)}, q, a, fmt.Sprintf("204 No Content, and an ETag. A key is any text, and a value is up to 1 MiB of bytes; this one has %d", len(q.Body)))
+		f.fail(history.Event{Code: CauseOf(a)}, q, a, fmt.Sprintf("204 No Content, and an ETag. A key is any text, and a value is up to 1 MiB of bytes; this one has %d", len(q.Body)))
 	}
 }
 
-func causeOf(a curl.Reply) string {
-	if a.StatusCode == http.StatusGone {
+// CauseOf returns the cause that a wrong answer shows by its status alone, or "".
+func CauseOf(a curl.Reply) string {
+	switch {
+	case a.Err != nil:
+		return ""
+	case a.StatusCode == http.StatusServiceUnavailable:
+		return cause.Unavailable
+	case a.StatusCode == http.StatusGone:
 		return cause.SessionForgotten
 	}
 	return ""

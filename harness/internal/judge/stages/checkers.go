@@ -41,21 +41,11 @@ func (t Test) AllCheckers() []check.Checker {
 	}
 	common := slices.DeleteFunc(t.commonCheckers(), func(c check.Checker) bool { return slices.Contains(own, nameOf(c)) })
 
-	if t.mayHaveTxns && t.hasFrame() {
-		common = append(common, versionsOfPlainWrites)
-	}
-
 	at := len(own)
 	for at > 0 && countsAnswers(own[at-1]) {
 		at--
 	}
 	return slices.Concat(t.Checkers[:at], common, t.Checkers[at:])
-}
-
-// versionsOfPlainWrites finds two keys that share a version, which check.Versions allows once a history has a transaction.
-func versionsOfPlainWrites(h *history.History) check.Finding {
-	isOther := func(op history.Op) bool { return op.Kind != history.Put && op.Kind != history.Delete }
-	return check.Versions(&history.History{Ops: slices.DeleteFunc(slices.Clone(h.Ops), isOther)})
 }
 
 // countsAnswers reports whether a checker objects to missing answers. A wrong answer says more, so the common

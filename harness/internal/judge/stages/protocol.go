@@ -13,11 +13,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -59,21 +59,8 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
 		text += lastWords(s.Process)
 	}
-	r.RecordObservation(history.Event{Node: checker, Late: rig.ShowsNoAnswer(a), Code: causeOf(a)}, false, "%s", text)
+	r.RecordObservation(history.Event{Node: checker, Late: rig.ShowsNoAnswer(a), Code: frame.CauseOf(a)}, false, "%s", text)
 	return false
-}
-
-// causeOf returns the cause that the status of a wrong answer names, or "".
-func causeOf(a curl.Reply) string {
-	switch {
-	case a.Err != nil:
-		return ""
-	case a.StatusCode == http.StatusServiceUnavailable:
-		return cause.Unavailable
-	case a.StatusCode == http.StatusGone:
-		return cause.SessionForgotten
-	}
-	return ""
 }
 
 // prober remembers the last two versions it was given, with their quotes, and its session.
