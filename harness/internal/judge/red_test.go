@@ -119,12 +119,13 @@ func testNames() (names []string) {
 // runRedCases runs some cases of one test.
 func runRedCases(t *testing.T, cases []redCase) {
 	q, _ := findTest(t, cases[0].Test)
-	if !q.Traits.RunsAlone {
+	q.exclusive = q.Traits.RunsAlone // and not merely because it is the only one chosen
+	if q.slots() < maxSlots/2 {
 		t.Parallel()
 	}
 	for _, c := range cases {
 		t.Run(c.store.Name, func(t *testing.T) {
-			if !q.Traits.RunsAlone {
+			if q.slots() < maxSlots/2 {
 				t.Parallel()
 			}
 			c.skipIfBlind(t)

@@ -9,7 +9,7 @@ import (
 
 // This file decides when a test is run again: if its run could not be judged, or if the judge's
 // own instruments have made it fail. Those are starting several copies of the store at once, and
-// filtering its system calls. Any other ✗ stays, since a rare bug may never show a second time.
+// filtering its system calls. A rule that rests on the clock counts only if nothing else runs. Any other ✗ stays, since a rare bug may never show a second time.
 
 // retryReasonFor says, for each instrument, why a run that it has spoilt does not count.
 var retryReasonFor = map[string]string{
@@ -22,16 +22,17 @@ var retryReasonFor = map[string]string{
 // judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
 func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 	v, concurrent := j.runConcurrently(ctx, test)
-	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() {
+	needsQuiet := v.finding.Cause == cause.RuleOverdue && !test.exclusive
+	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() && !needsQuiet {
 		return v
 	}
 
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
-	if !concurrent {
+	if !concurrent || needsQuiet {
 		v = j.runTestOnce(ctx, test)
 	}
-	othersRan, retried := concurrent && !test.exclusive, false
+	othersRan, retried := concurrent && !test.exclusive && !needsQuiet, false
 	for ctx.Err() == nil {
 		var why string
 		if v.result == grade.Inconclusive && !retried && !v.proposesMap() {

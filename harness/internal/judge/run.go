@@ -43,9 +43,6 @@ type judgeRun struct {
 	nextTest      string // the test whose verdict comes next
 }
 
-// maxConcurrent is how many tests may run side by side.
-const maxConcurrent = 6
-
 // runTests prints the verdicts in order, up to the first broken guarantee. It returns the exit status for
 // the worst of them.
 func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int, err error) {
@@ -60,7 +57,7 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 		if test.failsByDesign {
 			j.progressBar.Above(j.out, "")
 		}
-		if test.heading != "" {
+		if i == 0 && test.heading != "" || i > 0 && test.heading != tests[i-1].heading {
 			j.progressBar.Above(j.out, test.heading)
 		}
 		j.showNext(i, test.Name)
@@ -91,7 +88,7 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 	for i := range verdicts {
 		verdicts[i] = make(chan verdict, 1)
 	}
-	slots := semaphore.NewWeighted(maxConcurrent)
+	slots := semaphore.NewWeighted(maxSlots)
 	broken := make([]atomic.Bool, len(tests))
 	followsFailure := func(i int) bool {
 		for earlier := range i {
@@ -103,12 +100,8 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 	}
 
 	running.Go(func() {
-		for _, i := range startOrder(tests) {
-			test := tests[i]
-			needs := int64(1)
-			if test.exclusive {
-				needs = maxConcurrent
-			}
+		for i, test := range tests {
+			needs := test.slots()
 			if slots.Acquire(ctx, needs) != nil {
 				return
 			}
@@ -142,20 +135,6 @@ func (j *judgeRun) endsRun(v verdict) bool {
 	return v.result == grade.Fail || j.anyRaft && v.Traits.Prerequisite && v.result == grade.Inconclusive
 }
 
-// startOrder returns the indexes of the tests, with those that run alone first. One of them in the
-// middle would leave the machine half idle while it waits for the others to end.
-func startOrder(tests []placedTest) []int {
-	var alone, together []int
-	for i, test := range tests {
-		if test.exclusive && !test.failsByDesign {
-			alone = append(alone, i)
-		} else {
-			together = append(together, i)
-		}
-	}
-	return append(alone, together...)
-}
-
 // printVerdict prints a verdict and keeps the run's history.
 func (j *judgeRun) printVerdict(v verdict) error {
 	test := v.placedTest
@@ -184,7 +163,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	for _, gap := range v.partsNotTested() {
 		text += "\n     " + strings.Join(describe.Wrap(gap, wrapWidth), "\n     ")
 	}
-	file := filepath.Join(j.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", j.historyPrefix, test.Name, j.seed))
+	file := j.historyPath(test)
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)
 	} else if test.Traits.ListsRules {
@@ -209,6 +188,11 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
 		return page.Write(w, &v.History, v.Findings, page.Options{Question: test.Asks})
 	})
+}
+
+// historyPath returns the file that keeps the latest run of a test.
+func (t *options) historyPath(test placedTest) string {
+	return filepath.Join(t.outputPath("runs"), fmt.Sprintf("%s-%s-%d.jsonl", t.historyPrefix, test.Name, t.seed))
 }
 
 // printSyncsUnchecked says that fsync cannot be checked here. It says so once.

@@ -38,11 +38,11 @@ func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 func TestAStageDoesNotKeepTheNextStagesGuarantees(t *testing.T) {
 	t.Parallel()
 	program := stageProgram(t, 2)
-	status, said := try(t, "-step", "4", "--", program)
+	status, said := try(t, "-step", "3", "--", program)
 	assert.Equal(t, cmdline.ExitViolation, status)
 	assert.Contains(t, said, "✗ lost-reply:")
-	assert.Contains(t, said, "try -step 4 -scenario lost-reply -seed 1 -- ")
-	assert.NotContains(t, said, "4. ", "nothing is said after the first broken guarantee")
+	assert.Contains(t, said, "try -step 3 -scenario lost-reply -seed 1 -- ")
+	assert.NotContains(t, said, "2. concurrency", "nothing is said after the first broken guarantee")
 }
 
 func TestTeethSpareTheVariantsOfTheStages(t *testing.T) {

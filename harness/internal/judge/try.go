@@ -1,7 +1,7 @@
 // Package judge answers: what do the verbs try and grade say about a reader's own store?
 //
 // The tests are in package stages. This package picks them (try.go), runs
-// them (run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
+// them (order.go, run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
 // what could not be tested (summary.go).
 package judge
 
@@ -104,8 +104,8 @@ The judge climbs level by level and stops at the first broken guarantee.
 
 With -step N it tests stages 1 to N, and then shows the failure that
 leads to the next stage. That failure does not count: the exit status is 0.
-With -part it tests all stages, and then that part.
-With -challenge it tests all stages, and then the challenge.
+With -part it tests that part, and then all stages.
+With -challenge it tests the challenge, and then all stages.
 With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-own-raft.md.`)
 	fs.BoolVar(&t.anyRaft, "raft", false, "judge a Raft that was not written along the stages")
 	fs.Func("map", "read the nodes' messages with these `settings`, such as PrevLogIndex=PrevIndex,nodes-from=0", func(text string) (err error) {
@@ -114,8 +114,8 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	})
 	fs.StringVar(&t.typedCommand, "typed", "", "for judge-N: begin the lines that repeat a test with this `command`")
 	fs.StringVar(&t.simulatorScript, "simulator", "", "for judge-N: if a test needs a power failure that this machine cannot give, run this `script`")
-	fs.StringVar(&t.part, "part", "", "test all stages, and then the part `NAME`: "+part.List())
-	fs.StringVar(&t.challenge, "challenge", "", "test all stages, and then the challenge `NAME`: "+challenge.List())
+	fs.StringVar(&t.part, "part", "", "test the part `NAME`, and all stages: "+part.List())
+	fs.StringVar(&t.challenge, "challenge", "", "test the challenge `NAME`, and all stages: "+challenge.List())
 	fs.StringVar(&t.referencePath, "beside", "", "compare the figures of a challenge with this `program`; the default is our stage 08")
 	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
 	cmdline.StageVar(fs, &t.step, "test stages 1 to `N`, then show what still breaks")
@@ -272,14 +272,14 @@ func (t *options) run(ctx context.Context) (int, error) {
 	if t.printJSON {
 		return j.printSheet(ctx, tests)
 	}
-	return j.runTests(ctx, tests)
+	return j.runTests(ctx, t.byUrgency(tests))
 }
 
 // placedTest is a test and its place among the levels.
 type placedTest struct {
 	stages.Test
 	level         int    // the number of its level
-	heading       string // the level that it opens; "" if it is not the first of its level
+	heading       string // printed above it, unless the previous test has the same
 	exclusive     bool   // no other test may run at the same time
 	failsByDesign bool   // its failure is the reason for the next stage
 }
@@ -311,7 +311,6 @@ func (t *options) allTests(top int) (all []placedTest) {
 		for _, s := range level.Tests {
 			exclusive := s.Traits.RunsAlone || t.runsAlone(i+1) && !s.Traits.IsScript
 			all = append(all, placedTest{Test: s, level: i + 1, heading: heading, exclusive: exclusive})
-			heading = ""
 		}
 	}
 	if t.printJSON && t.onlyScenario == "" { // a planned failure earns no point

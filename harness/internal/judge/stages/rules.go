@@ -13,7 +13,8 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// conversationsTest checks the rules of a stage.
+// conversationsTest checks the rules of a stage. While those are new to the reader, it is the test that is most often
+// red, and it has the machine to itself.
 func conversationsTest(stage int) Test {
 	return Test{
 		Name: raftrules.Name,
@@ -21,7 +22,7 @@ func conversationsTest(stage int) Test {
 		Bare: true, StartsNothing: true,
 		Run:      func(r *rig.Run) { runConversations(r, stage) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},
-		Traits:   guide.Traits{RunsAlone: true, ListsRules: true},
+		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true, ListsRules: true},
 	}
 }
 

@@ -18,7 +18,7 @@ func TestATestWithANewNameInheritsNoHints(t *testing.T) {
 }
 
 func TestFewTestsHaveTraits(t *testing.T) {
-	want := map[string]guide.Traits{"hello": {Prerequisite: true}, "rules": {RunsAlone: true, ListsRules: true}, "crash-points": {RunsAlone: true}}
+	want := map[string]guide.Traits{"hello": {Prerequisite: true}, "rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true}}
 	levels, _ := UpTo(Last)
 	for _, level := range levels {
 		for _, test := range level.Tests {
