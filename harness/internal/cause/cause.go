@@ -55,6 +55,9 @@ const (
 	Unserved         = "unserved"          // anything, so that a challenge had nothing to measure
 )
 
+// RestsOnClock marks a note in a run whose conversations have found nothing but a node that did not act in time.
+const RestsOnClock = "rests-on-clock"
+
 // RuleOverdue marks a rule of Raft that a node broke only by not acting in time.
 const RuleOverdue = "rule-overdue"
 

@@ -25,20 +25,25 @@ func (t *options) byUrgency(tests []placedTest) []placedTest {
 	if t.step == 0 || t.onlyScenario != "" || t.pieces != (pieceRange{}) {
 		return tests
 	}
-	ordered, urgencies := slices.Clone(tests), map[string]urgency{}
-	for i := range ordered {
-		test := &ordered[i]
+	type rank struct {
+		urgency urgency
+		level   int
+	}
+	ordered, ranks := slices.Clone(tests), map[string]rank{}
+	for i, test := range tests {
+		r := rank{t.urgencyOf(test), test.level}
 		if test.Traits.ListsRules && t.step < stages.Last { // each stage up to 07 adds its own rules
 			newest := slices.IndexFunc(tests, func(other placedTest) bool { return other.level == t.step })
-			test.level, test.heading = t.step, tests[newest].heading
+			r.level, ordered[i].heading = t.step, tests[newest].heading
 		}
-		urgencies[test.Name] = t.urgencyOf(*test)
-		if urgencies[test.Name] == redLastTime {
-			test.heading = "Red last time"
+		if r.urgency == redLastTime {
+			ordered[i].heading = "Red last time"
 		}
+		ranks[test.Name] = r
 	}
 	slices.SortStableFunc(ordered, func(a, b placedTest) int {
-		return cmp.Or(cmp.Compare(urgencies[a.Name], urgencies[b.Name]), cmp.Compare(b.level, a.level))
+		x, y := ranks[a.Name], ranks[b.Name]
+		return cmp.Or(cmp.Compare(x.urgency, y.urgency), cmp.Compare(y.level, x.level))
 	})
 	return ordered
 }
@@ -50,13 +55,28 @@ func (t *options) urgencyOf(test placedTest) urgency {
 		return planned
 	case test.level == 1:
 		return firstStage
-	case err == nil:
+	case err == nil && !test.NeedsReadableMessages(): // another test must first show whether they are
 		return redLastTime
 	}
 	return usual
 }
 
-// maxSlots is about how many nodes may run at once, in all tests together.
+// startOrder returns the indexes of the tests in the order in which they start. Unless that is a matter of
+// urgency, those that run alone come first. One of them in the middle would leave the machine half idle while it
+// waits for the others to end.
+func (t *options) startOrder(tests []placedTest) []int {
+	var alone, others []int
+	for i, test := range tests {
+		if test.exclusive && (t.printJSON || t.anyRaft) {
+			alone = append(alone, i)
+		} else {
+			others = append(others, i)
+		}
+	}
+	return append(alone, others...)
+}
+
+// maxSlots is the whole machine: enough for six clusters at once.
 const maxSlots = 18
 
 // slots returns how much of the machine a test takes.

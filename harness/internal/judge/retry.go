@@ -2,7 +2,9 @@ package judge
 
 import (
 	"context"
+	"slices"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/grade"
 )
@@ -22,7 +24,7 @@ var retryReasonFor = map[string]string{
 // judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
 func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 	v, concurrent := j.runConcurrently(ctx, test)
-	needsQuiet := v.finding.Cause == cause.RuleOverdue && !test.exclusive
+	needsQuiet := concurrent && !test.exclusive && v.restsOnClock()
 	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() && !needsQuiet {
 		return v
 	}
@@ -31,6 +33,9 @@ func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 	defer j.runLock.Unlock()
 	if !concurrent || needsQuiet {
 		v = j.runTestOnce(ctx, test)
+	}
+	if needsQuiet {
+		v.retryReasons = []string{"saw a node that was late while other tests ran; trying once more, alone"}
 	}
 	othersRan, retried := concurrent && !test.exclusive && !needsQuiet, false
 	for ctx.Err() == nil {
@@ -77,6 +82,10 @@ func (j *judgeRun) disableInterference(ctx context.Context, v verdict, othersRan
 	j.runner = j.runner.Without(instrument)
 	j.oneAtATime = j.oneAtATime || instrument == cause.ConcurrentStarts
 	return retryReasonFor[instrument]
+}
+
+func (v verdict) restsOnClock() bool {
+	return slices.ContainsFunc(v.History.Events, func(e history.Event) bool { return e.Code == cause.RestsOnClock })
 }
 
 func (v verdict) failedToStart() bool {

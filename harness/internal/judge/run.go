@@ -100,7 +100,8 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 	}
 
 	running.Go(func() {
-		for i, test := range tests {
+		for _, i := range j.startOrder(tests) {
+			test := tests[i]
 			needs := test.slots()
 			if slots.Acquire(ctx, needs) != nil {
 				return
@@ -138,6 +139,8 @@ func (j *judgeRun) endsRun(v verdict) bool {
 // printVerdict prints a verdict and keeps the run's history.
 func (j *judgeRun) printVerdict(v verdict) error {
 	test := v.placedTest
+	file := j.historyPath(test)
+	os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
 	for _, why := range v.retryReasons {
 		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(test.Name+" "+why, wrapWidth), "\n     "))
 	}
@@ -163,7 +166,6 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	for _, gap := range v.partsNotTested() {
 		text += "\n     " + strings.Join(describe.Wrap(gap, wrapWidth), "\n     ")
 	}
-	file := j.historyPath(test)
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)
 	} else if test.Traits.ListsRules {
@@ -182,7 +184,6 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		return err
 	}
 	if v.finding.Verdict != check.Violation || test.failsByDesign {
-		os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
 		return nil
 	}
 	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {

@@ -183,3 +183,18 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 		assert.Contains(t, out.String(), want)
 	}
 }
+
+func TestARedLineThatRestsOnTheClockCountsOnlyIfItsTestRanAlone(t *testing.T) {
+	t.Parallel()
+	for _, exclusive := range []bool{false, true} {
+		test := scripted("q", "✗✓")
+		dictate := test.Run
+		test.exclusive, test.Run = exclusive, func(r *rig.Run) {
+			dictate(r)
+			r.Rec.Event(history.Event{Kind: history.Note, Code: cause.RestsOnClock, Text: "late"})
+		}
+		j, _ := newJudgeRun(t)
+		v := j.judgeTest(t.Context(), test)
+		assert.Equal(t, exclusive, v.result == grade.Fail, "%v %v", v.retryReasons, v.Findings)
+	}
+}

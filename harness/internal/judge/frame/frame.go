@@ -75,7 +75,7 @@ func (f *Frame) ask(q curl.Request) (a curl.Reply, ok bool) {
 	}
 	a = f.store.Ask(q)
 	if !a.IsDefinite() {
-		f.fail(history.Event{Late: true, Value: a.Waited.Seconds()}, q, a, "an answer, since nothing is broken")
+		f.fail(history.Event{Code: CauseOf(a), Late: true, Value: a.Waited.Seconds()}, q, a, "an answer, since nothing is broken")
 	}
 	return a, a.IsDefinite()
 }

@@ -43,6 +43,10 @@ func runConversations(r *rig.Run, stage int) {
 		if results[red].RestsOnClock {
 			code = cause.RuleOverdue
 		}
+		isCertain := func(one raftrules.Result) bool { return one.Verdict == raftrules.Broken && !one.RestsOnClock }
+		if !slices.ContainsFunc(results, isCertain) {
+			recordRestsOnClock(r)
+		}
 		r.RecordObservation(history.Event{Node: raftrules.Name, Code: code}, false, "Your node %s.\n%s", results[red].Observed, results[red].Rule)
 	}
 	open := false
@@ -63,4 +67,9 @@ func runConversations(r *rig.Run, stage int) {
 	if red < 0 && !open {
 		r.Expect(raftrules.Name, true, "no rule was broken")
 	}
+}
+
+// recordRestsOnClock notes that the run's ✗ counts only if no other test has been running.
+func recordRestsOnClock(r *rig.Run) {
+	r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.RestsOnClock, Text: "the node has said nothing wrong, but has not acted in time"})
 }

@@ -13,7 +13,6 @@ import (
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/topology"
 )
 
 // Store describes how to run and judge a store that somebody else has written, in any language.
@@ -59,8 +58,7 @@ func (rn *Runner) With(env ...string) *Runner {
 
 // Execute runs a test once and judges it.
 func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome {
-	isLarge := func(g topology.Group) bool { return g.Nodes > clusterSize }
-	if slices.ContainsFunc(t.Topology, isLarge) && rn.dialect.IsForeign() { // also, the store might support only three nodes
+	if t.NeedsReadableMessages() && rn.dialect.IsForeign() {
 		t = Test{Name: t.Name, Run: skipUnreadableMessages, Checkers: t.Checkers, Topology: t.Topology, Bare: true, StartsNothing: true}
 	}
 	header := history.Header{Scenario: t.Name, Column: t.Column(), World: rig.Real, Seed: seed}

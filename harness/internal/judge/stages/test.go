@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"slices"
 	"time"
 
 	"zeyrho/harness/check"
@@ -61,6 +62,12 @@ func (t Test) Column() string {
 		return feature.YourServer
 	}
 	return feature.YourNodes
+}
+
+// NeedsReadableMessages reports whether t is skipped once the store's messages are known to be its own. Such a
+// store might also support only three nodes.
+func (t Test) NeedsReadableMessages() bool {
+	return slices.ContainsFunc(t.Topology, func(g topology.Group) bool { return g.Nodes > clusterSize })
 }
 
 // numberPlaces tells each test that has a frame its place among them, and returns levels.

@@ -194,22 +194,6 @@ func (s *Script) Restart(groups ...*Group) {
 	}
 }
 
-// StartAfresh is Restart with empty disks. It makes nonsense of the run's history, so it is only for a script
-// that has found its failure, and is looking for a shorter story.
-func (s *Script) StartAfresh(groups ...*Group) {
-	for _, g := range groups {
-		s.Kill(g, g.All()...)
-		for _, node := range g.All() {
-			g.cluster.Erase(node)
-		}
-		s.Revive(g, g.All()...)
-	}
-	for _, g := range groups {
-		s.AwaitLeader(g)
-	}
-	s.NewStory()
-}
-
 // ForceSnapshot writes a key until every running node of g has cut its log. Either its files shrink, or it
 // gets more than stage 06 lets it keep.
 func (s *Script) ForceSnapshot(g *Group, key string) {

@@ -87,8 +87,10 @@ func (m *model) shorten(c *conversation, actions []action, failure *script.Failu
 	return shrink(actions[:c.played], failure, func(actions []action) *script.Failure {
 		again := m.newConversation(c.style)
 		again.shards, again.names = map[string]*shard{}, maps.Clone(c.names)
-		afresh := func(c *conversation) { c.StartAfresh(c.groups...) }
-		return m.attempt(again, slices.Concat([]action{afresh}, actions))
+		return m.Try(func(s *script.Script) {
+			again.Script = s
+			s.OnEmptyDisks(m.groups, func() { again.play(actions) })
+		})
 	})
 }
 
