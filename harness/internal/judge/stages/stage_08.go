@@ -44,10 +44,27 @@ func transferInTxn(w *rig.Worker, from, to string, amount int) {
 	fmt.Sscan(b.Value, &y)
 	q := curl.Request{Method: http.MethodPost, Path: "/txn", Body: fmt.Sprintf(`{"if":{"%s":%d,"%s":%d},"put":{"%s":"%d","%s":"%d"}}`,
 		from, a.Version, to, b.Version, from, x-amount, to, y+amount)}
+	hasNewLeader := watchLeader(w.R)
 	got := w.R.CurlLeader(q)
+	if got.Err == nil && got.StatusCode == http.StatusInternalServerError && w.R.Within(rig.OpTimeout, "", hasNewLeader) == nil {
+		return // a leader that is deposed cannot know the outcome, and the total is right either way
+	}
 	committed := got.Err == nil && got.StatusCode == http.StatusOK && got.Version() > 0
 	if !committed && (got.Err != nil || got.StatusCode != http.StatusPreconditionFailed) {
 		w.R.Expect("txn", false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
+	}
+}
+
+// watchLeader returns a function that reports whether the nodes' messages have shown a new leader since.
+func watchLeader(r *rig.Run) (hasNewLeader func() bool) {
+	c, ok := r.OnlyCluster()
+	if !ok || tap(c) == nil {
+		return func() bool { return false }
+	}
+	_, before := tap(c).Leader()
+	return func() bool {
+		_, term := tap(c).Leader()
+		return term > before
 	}
 }
 
