@@ -160,8 +160,8 @@ type response int
 
 const (
 	carriedOut response = iota // by the kernel
-	held                   // it does not return until somebody resumes it
-	emulated               // it succeeds at once, since the supply has done its work
+	held                       // it does not return until somebody resumes it
+	emulated                   // it succeeds at once, since the supply has done its work
 )
 
 // heldUnless returns the response to a call that the kernel must carry out, if it may end at all.

@@ -40,7 +40,7 @@ func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 
 func TestATimeoutIsNotShrunk(t *testing.T) {
 	late := &script.Failure{Waited: time.Second}
-	assert.Same(t, late, shrink(make([]action, 10), late, nil))
+	assert.Same(t, late, new(model).shorten(nil, make([]action, 10), late))
 }
 
 func TestAMoversStepsChooseTheHint(t *testing.T) {
