@@ -80,7 +80,7 @@ func (p *Program) noteStartTime(n *Node, wasUp bool) time.Duration {
 // needs a quorum first, open is false and there is no error.
 func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Process, limit time.Duration) (open bool, knocks int, err error) {
 	if !p.hurried || p.Slack() == 0 {
-		defer p.showProgress(n)()
+		defer p.showProgress(n, process)()
 	}
 	listens := curl.Knock
 	if n.Untouched {
@@ -107,25 +107,6 @@ func (p *Program) needsQuorum(n *Node) bool {
 		return false
 	}
 	return (n.IsIsolated == nil || n.IsIsolated()) && curl.Accepts(n.PeerAddr)
-}
-
-// Unheard begins the warning that a store is not listening.
-const Unheard = "Nobody is listening at 127.0.0.1:"
-
-// showProgress tells the reader what the judge is waiting for, if n is slow to start, until stop is called.
-func (p *Program) showProgress(n *Node) (stop func()) {
-	what := "starting your store…"
-	if p.Slack() > 0 {
-		what = "restarting your store…"
-	}
-	unheard := fmt.Sprint(Unheard, portOf(n.Addr), " yet. Does your program listen on the PORT in its environment?")
-	progress := time.AfterFunc(time.Second, func() { p.Tell(Notice{what, Passing}) })
-	warning := time.AfterFunc(10*time.Second, func() { p.Tell(Notice{unheard, Warning}) })
-	return func() {
-		progress.Stop()
-		warning.Stop()
-		p.Tell(Notice{})
-	}
 }
 
 // checkOwnProcess returns ErrNotOurs if the server is not among the command's processes.

@@ -52,6 +52,7 @@ type Program struct {
 	hurried    bool // see Hurried
 	peerPort   peerPortProbe
 	ownsServer atomic.Bool // true once the server has been found among the command's processes
+	warned     *sync.Map   // the warnings that have been given, as keys; Hurried shares it
 
 	mu        sync.Mutex
 	startTime time.Duration // how long a start takes, as a moving average; 0 until that is known
@@ -62,13 +63,13 @@ func New(c Config) *Program {
 	if c.Tell == nil {
 		c.Tell = func(Notice) {}
 	}
-	return &Program{Config: c}
+	return &Program{Config: c, warned: new(sync.Map)}
 }
 
 // Hurried returns the same program for a caller that must talk to a node before its first timer runs out. Await
 // then waits only for the node's ports. What those starts show does not reach p.
 func (p *Program) Hurried() *Program {
-	return &Program{Config: p.Config, hurried: true, startTime: p.Slack() / 2}
+	return &Program{Config: p.Config, hurried: true, warned: p.warned, startTime: p.Slack() / 2}
 }
 
 // Slack is the extra time that the store gets: twice the usual time for a start, since the next start may take
