@@ -5,9 +5,11 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
 // A test that expects no answer cannot wait for ever. These times only decide whether a wrong store is
@@ -82,9 +84,35 @@ func (c *cluster) serves(nodes ...int) {
 	}
 	a := c.AskAmong(c.g, nodes, probe, c.Limit())
 	if !a.OK() {
-		c.FailLate(c.Limit(), "A majority of the members %s is running and connected (%s), but has acknowledged no write.", listText(c.members), c.names(nodes...))
+		c.FailLate(c.Limit(), "A majority of the members %s is running and connected (%s), but has acknowledged no write.%s",
+			listText(c.members), c.names(nodes...), c.describeLeader(nodes))
 	}
 	c.Omit(a.Line)
+}
+
+// describeLeader listens for a moment, in a test that is about to fail. It returns a sentence about the leader that
+// some of the nodes follow, with a space before it, or "" if it sees none.
+func (c *cluster) describeLeader(nodes []int) string {
+	tap := c.g.Tap()
+	if tap == nil {
+		return ""
+	}
+	var sender atomic.Int64
+	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
+		if m.FromLeader() && reply.Success && slices.Contains(nodes, m.To) {
+			sender.Store(int64(m.From))
+		}
+	})
+	if !c.Within(commitTime, func() bool { return sender.Load() != 0 }) {
+		return ""
+	}
+
+	leader := int(sender.Load())
+	text := fmt.Sprintf(" %s still sends heartbeats, and is followed", c.names(leader))
+	if c.lastAsked == nil || slices.Contains(c.lastAsked, leader) {
+		return text + "."
+	}
+	return fmt.Sprintf("%s, although the last list that was asked for, %s, leaves it out. Once its removal is committed, a node must not lead.", text, listText(c.lastAsked))
 }
 
 // servesNot fails if one of the nodes acknowledges a write in time. They must be no majority of the members.
@@ -133,9 +161,9 @@ func (c *cluster) change(list []int, nodes ...int) {
 		c.members = with(list)
 		return
 	}
-	c.Omit(a.Line)
 	c.serves(nodes...) // there may have been an election
 	c.changeWhileIdle(list, nodes...)
+	c.Omit(a.Line) // only now is it clear that the first request did no harm
 }
 
 // changeWhileIdle is change without that write.

@@ -43,6 +43,9 @@ func (s *Script) Ask(g *Group, q Request) Answer {
 				continue
 			}
 			a = s.Send(g, node, q, answerTimeout+s.lab.Slack())
+			if a.IsDefinite() && g.Name == "" { // a group with a name answers as one
+				line.To = g.NameOf(node)
+			}
 			if a.IsDefinite() || a.Status != http.StatusServiceUnavailable && !q.repeatable {
 				return true
 			}
@@ -137,7 +140,7 @@ func shorten(err error) error {
 	return err
 }
 
-// Expect asks g, and fails unless the status is one of want.
+// Expect asks g, and fails unless the status is one of want. 200 stands for any success.
 func (s *Script) Expect(g *Group, q Request, want ...int) Answer {
 	a := s.Ask(g, q)
 	for _, status := range want {
@@ -145,7 +148,13 @@ func (s *Script) Expect(g *Group, q Request, want ...int) Answer {
 			return a
 		}
 	}
-	s.Fail("%s answered “%s” with %s. The answer must be %s.", g.NameOf(g.All()...), q.Text, a, strings.ReplaceAll(strings.Trim(fmt.Sprint(want), "[]"), " ", " or "))
+	statuses := strings.ReplaceAll(strings.Trim(fmt.Sprint(want), "[]"), " ", " or ")
+	if q.method == http.MethodPut || q.method == http.MethodDelete {
+		statuses = strings.ReplaceAll(statuses, "200", "204")
+	}
+	if a.Line != nil {
+		s.Fail("%s answered “%s” with %s. The answer must be %s.", a.Line.To, q.Text, a, statuses)
+	}
 	return a
 }
 
@@ -157,7 +166,7 @@ func (s *Script) ExpectRefusals(g *Group, sender, name string, bodies ...string)
 	for _, body := range []string{`[]`, `null`, `{"`} { // the given http.go answers the last with an empty body
 		q := RawCall(sender, name, body)
 		if a := s.AskNode(g, g.Leader(), q, answerTimeout); a.OK() {
-			s.Fail("%s answered “%s” with %s. It must refuse that.", g.NameOf(g.All()...), q.Text, a)
+			s.Fail("%s answered “%s” with %s. It must refuse that.", a.Line.To, q.Text, a)
 		}
 	}
 }

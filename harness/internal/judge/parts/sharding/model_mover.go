@@ -63,12 +63,27 @@ func moveRequest(shard, to string) script.Request {
 func (m *moverModel) moveTo(sh *shard, to *script.Group, hint string) {
 	key := sh.keys()[0]
 	m.explaining(sh, hint, func() {
-		m.Expect(m.shardMap, moveRequest(sh.name, to.Name), http.StatusOK)
+		m.requireMove(sh, to)
 		sh.owner, sh.unchecked = to, false
 		delete(m.unsettled, sh)
 		m.look(sh)
 	})
 	m.put(key)
+}
+
+// requireMove asks for a move that must get 200.
+func (m *moverModel) requireMove(sh *shard, to *script.Group) {
+	q := moveRequest(sh.name, to.Name)
+	a := m.Ask(m.shardMap, q)
+	fail := func() { m.Fail("%s answered “%s” with %s. The answer must be 200.", m.shardMap.Name, q.Text, a) }
+	switch {
+	case a.OK():
+	case a.Status == http.StatusBadRequest && len(sh.name) > 1:
+		m.Suspect(fmt.Sprintf("400 is for a request that makes no sense, but %s is a shard: one Unicode code point, although it takes %d bytes. "+
+			"To check the length of a shard's name, count code points.", sh.name, len(sh.name)), fail)
+	default:
+		fail()
+	}
 }
 
 // explaining runs a probe of one shard. If that fails, the shard's steps choose the hint, or else it is suspicion.
