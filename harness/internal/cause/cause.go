@@ -23,6 +23,12 @@ const Gap = "gap"
 // Hint is the kind of event whose text names the cause that a script has evidence for.
 const Hint = "hint"
 
+// The kinds of event that describe a group of broken rules that look like one bug. Each group has one of each.
+const (
+	BugSummary = "bug"       // its text needs no context
+	BugStory   = "bug-story" // its text is paragraphs; a line that begins with a space is quoted
+)
+
 // Drawn marks a note that names something the seed has drawn for a test, and Ending the note with which a test's ending begins.
 const (
 	Drawn  = "drawn"

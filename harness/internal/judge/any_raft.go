@@ -2,8 +2,6 @@ package judge
 
 import (
 	"errors"
-	"fmt"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/cause"
@@ -40,13 +38,7 @@ func (v verdict) proposesMap() bool {
 // mapRemarks returns a list of what the judge has to say about the store's names, or nil.
 func (v verdict) mapRemarks() (lines []string) {
 	for _, e := range eventsOf(v.History, cause.MapRemark) {
-		for i, line := range describe.Wrap(e.Text, wrapWidth-2) {
-			if i == 0 {
-				lines = append(lines, "- "+line)
-			} else {
-				lines = append(lines, "  "+line)
-			}
-		}
+		lines = append(lines, listItem("- ", e.Text)...)
 	}
 	return lines
 }
@@ -91,13 +83,4 @@ func (t *options) withFirstTest(test placedTest) []placedTest {
 		return []placedTest{test}
 	}
 	return []placedTest{first, test}
-}
-
-// anyRaftSummary is the last line of a run with -raft in which no guarantee was broken.
-func anyRaftSummary(all verdictList) string {
-	ran := slices.DeleteFunc(slices.Clone(all), func(v verdict) bool { return v.result == grade.Skipped || v.result == grade.Unchecked })
-	if all.has(grade.Inconclusive) {
-		return "Nothing was found in your Raft, but a test marked ? is still open." + all.describeNotTested()
-	}
-	return fmt.Sprintf("Nothing was found in your Raft, in %d tests.%s", len(ran), all.describeNotTested())
 }

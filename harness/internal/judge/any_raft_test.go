@@ -79,8 +79,18 @@ func TestABugInAnyRaftIsNamed(t *testing.T) {
 			status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t, edit...))
 			require.Equal(t, cmdline.ExitViolation, status, "%s", said)
 			assert.Regexp(t, `✗ \S+ `+line, said)
+			assert.Contains(t, said, " 1 bug")
 		})
 	}
+}
+
+func TestTwoBugsInAnyRaftGetAStoryEach(t *testing.T) {
+	skipIfShort(t, "twenty seconds")
+	program := weekendRaft(t, "n.cfg.Persist(state, n.snapshot)", "_ = state", " && n.termAt(onQuorum) == n.Term", "")
+	status, said := try(t, "-raft", "-map", weekendMap, "-scenario", "rules", "--", program)
+	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	assert.Regexp(t, `Bug 1 .*after a restart.* Bug 2 .*figure 8.* It looks like 2 bugs: 1\. .* 2\. `, unwrapped(said))
+	t.Log("the judge says:\n" + said)
 }
 
 func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {

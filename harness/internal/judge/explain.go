@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/stages"
@@ -144,11 +145,7 @@ func describeConsequence(out rig.Outcome) []string {
 func lastMessages(f check.Finding, h history.History) []string {
 	if f.Cause == cause.CrashPoint { // the judge has played the other nodes
 		h.Events = slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return lossRank(e) >= 0 })
-		lines := transcript(h)
-		if lines != nil {
-			lines[0] = "The conversation after the restart (5@2 is entry 5, of term 2):"
-		}
-		return lines
+		return raftrules.Transcript("The conversation after the restart", h.Events)
 	}
 	lines := trace.Lines(h, trace.Options{Until: trace.EndOf(h, f.Ops)})
 	if lines == nil {

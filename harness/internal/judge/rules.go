@@ -1,12 +1,9 @@
 package judge
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/raft/raftrules"
@@ -14,8 +11,8 @@ import (
 )
 
 // ruleLines returns what follows the verdict on the conversations: a line for each rule, and then
-// the conversation of the first that was broken. Among other tests, the rules that were kept are
-// listed only if another was broken.
+// the conversation of the first that was broken or, for any Raft, the story of each bug. Among other
+// tests, the rules that were kept are listed only if another was broken.
 func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	var text string
 	broken := v.finding.Verdict == check.Violation
@@ -32,6 +29,10 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 		return text + j.newTraceback(v.History)
 	}
 
+	steps := j.nextSteps(test, v.finding, v.Outcome, file)
+	if stories := v.bugStories(); stories != "" {
+		return text + "\n" + stories + indent(steps)
+	}
 	saw, rule, _ := strings.Cut(v.finding.Reason, "\n")
 	var words []string
 	if tb, found := printed.FirstTraceback(v.History); found {
@@ -39,8 +40,8 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	} else if _, last, said := strings.Cut(v.Said, "\n"); said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
-	steps := j.nextSteps(test, v.finding, v.Outcome, file)
-	return text + "\n" + indent(transcript(v.History), describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
+	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
+	return text + "\n" + indent(conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
 }
 
 func paintRule(v raftrules.Verdict, line string) string {
@@ -53,53 +54,4 @@ func paintRule(v raftrules.Verdict, line string) string {
 		return ink.Undecided.On(line)
 	}
 	return line
-}
-
-// transcript returns the end of a conversation, a line for each event.
-func transcript(h history.History) []string {
-	const most = 24
-	var lines []string
-	for _, e := range h.Events {
-		switch {
-		case e.Kind == history.Message && e.Until == 0:
-			lines = append(lines, fmt.Sprintf("  %s → %s  %s (the judge drops it)", e.Node, e.To, e.Text))
-		case e.Kind == history.Message:
-			lines = append(lines, fmt.Sprintf("  %s → %s  %s", e.Node, e.To, e.Text))
-		case e.Kind == history.Note, e.Kind == history.Fault:
-			lines = append(lines, fmt.Sprintf("  %s       %s", e.Node, e.Text))
-		}
-	}
-	lines = foldRepetitions(lines)
-	if len(lines) > most {
-		lines = slices.Concat([]string{"  …"}, lines[len(lines)-most:])
-	}
-	if len(lines) == 0 {
-		return nil
-	}
-	heading := "The conversation of the first ✗"
-	if strings.Contains(strings.Join(lines, ""), "@") {
-		heading += " (5@2 is entry 5, of term 2)"
-	}
-	return append([]string{heading + ":"}, lines...)
-}
-
-// foldRepetitions replaces a run of lines that only repeat recent ones, as heartbeats and retries do.
-// A short run stays, because the same test may get another answer.
-func foldRepetitions(lines []string) (folded []string) {
-	const recent, short = 8, 3
-	for len(lines) > 0 {
-		before := folded[max(0, len(folded)-recent):]
-		run := slices.IndexFunc(lines, func(line string) bool { return !slices.Contains(before, line) })
-		if run < 0 {
-			run = len(lines)
-		}
-		if run > short {
-			folded = append(folded, fmt.Sprintf("           … %d more like these", run))
-		} else {
-			run = max(run, 1)
-			folded = append(folded, lines[:run]...)
-		}
-		lines = lines[run:]
-	}
-	return folded
 }

@@ -74,6 +74,7 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 			all = append(all, v)
 		}
 		if !test.failsByDesign && j.endsRun(v) {
+			j.printBugs(v)
 			return all.status(), nil
 		}
 	}

@@ -85,9 +85,9 @@ func (j *judgeRun) simulatePowerFailures(ctx context.Context) (int, error) {
 	return cmd.ProcessState.ExitCode(), nil
 }
 
-// printSummary prints the summary, unless only some of the tests were chosen.
+// printSummary prints the summary, unless only some of a stage's tests were chosen.
 func (j *judgeRun) printSummary(all verdictList) {
-	if (j.step > 0 || j.anyRaft) && j.onlyScenario == "" && j.pieces == (pieceRange{}) {
+	if j.anyRaft || j.step > 0 && j.onlyScenario == "" && j.pieces == (pieceRange{}) {
 		j.progressBar.Above(j.out, j.summary(all))
 	}
 }
@@ -103,14 +103,19 @@ func (v verdict) partsNotTested() (all []string) {
 	return all
 }
 
-// skippedRules says how many of the conversations could not be held, or returns "".
-func (v verdict) skippedRules() string {
-	n := 0
+// countRules returns how many lines of the test rules have that mark.
+func (v verdict) countRules(mark raftrules.Verdict) (n int) {
 	for _, e := range eventsOf(v.History, raftrules.Name) {
-		if raftrules.Verdict(e.Code) == raftrules.Skipped {
+		if raftrules.Verdict(e.Code) == mark {
 			n++
 		}
 	}
+	return n
+}
+
+// skippedRules says how many of the conversations could not be held, or returns "".
+func (v verdict) skippedRules() string {
+	n := v.countRules(raftrules.Skipped)
 	if n == 0 {
 		return ""
 	}
@@ -142,7 +147,7 @@ func (all verdictList) describeNotTested() (text string) {
 // summary sums up a run by stages in which no guarantee was broken.
 func (j *judgeRun) summary(all verdictList) string {
 	if j.anyRaft {
-		return anyRaftSummary(all)
+		return strings.Join(describe.Wrap(anyRaftSummary(all), wrapWidth), "\n")
 	}
 	if j.challenge != "" {
 		return j.challengeSummary(all) + all.describeNotTested()

@@ -36,6 +36,11 @@ func runConversations(r *rig.Run, stage int) {
 	}
 
 	red := slices.IndexFunc(results, func(one raftrules.Result) bool { return one.Verdict == raftrules.Broken })
+	var causes []raftrules.Cause
+	if nodes.runner.AnyRaft && red >= 0 { // along the pages, most red lines are pieces that are yet to be built
+		causes = raftrules.Causes(results)
+		red = causes[0].Shown
+	}
 	if red >= 0 {
 		shown := results[red].Node.(*loneNode)
 		shown.showAs(raftrules.Name, results[red].Events)
@@ -51,7 +56,10 @@ func runConversations(r *rig.Run, stage int) {
 		if one.Verdict == raftrules.Skipped || one.Verdict == raftrules.Unknown {
 			line += " (" + one.Observed + ")"
 		}
-		if one.Brief != "" && i != red {
+		if bug := slices.IndexFunc(causes, func(c raftrules.Cause) bool { return slices.Contains(c.Lines, i) }); bug >= 0 {
+			line += fmt.Sprintf(" [bug %d]", bug+1)
+		}
+		if one.Brief != "" && (i != red || causes != nil) {
 			line += ": " + one.Brief
 		}
 		r.Rec.Event(history.Event{Kind: raftrules.Name, Text: line, Code: string(one.Verdict)})
@@ -59,6 +67,10 @@ func runConversations(r *rig.Run, stage int) {
 			n.addToRun()
 		}
 		open = open || one.BlocksGreenVerdict()
+	}
+	for _, c := range causes {
+		r.Rec.Event(history.Event{Kind: cause.BugSummary, Text: c.Summary()})
+		r.Rec.Event(history.Event{Kind: cause.BugStory, Text: c.Story()})
 	}
 	if red < 0 && !open {
 		r.Expect(raftrules.Name, true, "no rule was broken")

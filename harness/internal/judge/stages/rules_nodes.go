@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -123,6 +125,33 @@ func (n *loneNode) Ended() string {
 		return program.DescribeExit(p.Exit())
 	}
 	return ""
+}
+
+func (n *loneNode) LastWords() (summary string, lines []string) {
+	var log printed.Log
+	n.mu.Lock()
+	for _, line := range n.lines {
+		log.Add(line.at, line.node, line.text)
+	}
+	n.mu.Unlock()
+	var h history.History
+	log.AddTo(&h)
+	if tb, found := printed.FirstTraceback(h); found {
+		return tb.Error, tb.Lines
+	}
+
+	if n.Ended() == "" {
+		return "", nil
+	}
+	_, said, saidAny := strings.Cut(lastWords(n.starts[len(n.starts)-1]), "\n")
+	if !saidAny {
+		return "", nil
+	}
+	lines = strings.Split(said, "\n")
+	if i := printed.FatalErrorIndex(lines); i >= 0 {
+		return lines[i], lines
+	}
+	return lines[len(lines)-1], lines
 }
 
 func (n *loneNode) Start(id int, peers map[int]string) (clients, nodes string, err error) {

@@ -72,11 +72,10 @@ func (r Runner) Judge(ctx context.Context, which string, args []string) (int, er
 
 // printAdvice says what to do about a red line.
 func printAdvice(g goal, typed string) {
-	fmt.Println("To see what happened, open the file after Page: in a browser.")
-	if g.name == anyRaft {
-		fmt.Println("One bug can turn many lines red, so fix the first ✗ first. The line after Again: builds your store again.")
+	if g.name == anyRaft { // its verdict has the last word
 		return
 	}
+	fmt.Println("To see what happened, open the file after Page: in a browser.")
 	fmt.Printf("After a change, %s builds your store again. Add ONLY=name to run one test.\n", typed)
 }
 

@@ -58,6 +58,7 @@ type conversation struct {
 
 	verdict           Verdict
 	observed          string
+	symptom           symptom
 	lacksPrerequisite bool // see skipUnlessPrerequisite
 	replyUnreadable   bool // a reply could not be read, which has nothing to do with the rule
 	failureUnrelated  bool // what went wrong need not be the rule's doing
@@ -104,7 +105,7 @@ func (c *conversation) result(r rule) Result {
 	}
 	return Result{
 		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence, sentence: r.sentence,
-		Verdict: c.verdict, Observed: c.observed, Events: c.rec.History().Events, Node: c.node,
+		Verdict: c.verdict, Observed: c.observed, Events: c.rec.History().Events, Node: c.node, symptom: c.symptom,
 		RestsOnClock: c.restsOnClock || c.verdict == Unknown, failureUnrelated: c.failureUnrelated, lacksPrerequisite: c.lacksPrerequisite,
 	}
 }
@@ -115,6 +116,9 @@ func (c *conversation) end(v Verdict, format string, args ...any) {
 	c.verdict, c.observed = v, fmt.Sprintf(format, args...)
 	if v == Broken && c.ctx.Err() != nil {
 		c.verdict, c.observed = Unknown, context.Cause(c.ctx).Error()
+	}
+	if c.verdict == Broken {
+		c.symptom = c.observeSymptom()
 	}
 	runtime.Goexit()
 }
@@ -268,6 +272,11 @@ func (c *conversation) happensWithin(limit time.Duration, done func(*call) bool)
 // awaitOrFail is like happensWithin, for something that the node must do. A leader that begins an election has
 // given up for want of replies, as it may.
 func (c *conversation) awaitOrFail(otherwise string, done func(*call) bool) {
+	c.awaitOrExplain(func() string { return otherwise }, done)
+}
+
+// awaitOrExplain is like awaitOrFail, for a complaint that depends on what the node has done instead.
+func (c *conversation) awaitOrExplain(complain func() string, done func(*call) bool) {
 	prompt := 0 // a leader's messages that arrived while it was still waiting for the reply
 	happened := c.happensWithin(maxWait, func(m *call) bool {
 		if m != nil && m.FromLeader() && m.isAwaited() {
@@ -281,9 +290,9 @@ func (c *conversation) awaitOrFail(otherwise string, done func(*call) bool) {
 	switch {
 	case happened:
 	case prompt >= enoughMessages: // however busy the machine is, the node has had its turns
-		c.failAsLate(otherwise)
+		c.failAsLate(complain())
 	default:
-		c.endOnTimeout(otherwise)
+		c.endOnTimeout(complain())
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -70,6 +71,13 @@ func (m *memoryNode) Ended() string {
 		return ""
 	}
 	return context.Cause(m.running.ctx).Error()
+}
+
+func (m *memoryNode) LastWords() (summary string, lines []string) {
+	if _, why, panicked := strings.Cut(m.Ended(), "panicked: "); panicked {
+		return why, []string{why}
+	}
+	return "", nil
 }
 
 func (m *memoryNode) Starved(time.Duration) bool { return m.running.starved }

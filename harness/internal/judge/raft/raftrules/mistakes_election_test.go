@@ -137,7 +137,8 @@ var electionMistakes = map[string][]mistake{
 	},
 	"a node that hears no leader asks for votes, and wins": {
 		{"there is no timer", "never requests a vote", func(n *raft) { n.do.tick = func() {} }},
-		{"votes are not counted", "does not become the leader", func(n *raft) { n.do.countVote = func() {} }},
+		{"votes are not counted", "asks for votes, but never sends a heartbeat", func(n *raft) { n.do.countVote = func() {} }},
+		{"it wins and says nothing", "and then sends nothing", stopHeartbeatsAfter(0)},
 		{"the first follower is forgotten", "heartbeats to both followers", heartbeatsOnlyTo(1)},
 		{"the second follower is forgotten", "heartbeats to both followers", heartbeatsOnlyTo(0)},
 		{"heartbeats are sent once", "heartbeats to both followers", stopHeartbeatsAfter(4)},

@@ -1,6 +1,12 @@
 package raftrules
 
-import "zeyrho/harness/internal/judge/raft/raftwatch"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
 
 // The moves in this file belong to played voters and followers: they answer the node's messages.
 
@@ -51,10 +57,14 @@ func (c *conversation) electNode() {
 	c.leader, c.nodeLeads = nil, false
 	asked := c.term           // the latest term in which the node has asked for votes
 	refused := map[int]bool{} // the voters that have found its log too old
-	c.awaitOrFail("does not become the leader, although a quorum grants every vote that it asks for", func(m *call) bool {
+	seen := candidacy{votes: map[int][]int{}}
+	c.awaitOrExplain(func() string { return c.explainNoHeartbeat(seen) }, func(m *call) bool {
+		seen.latest = cmp.Or(m, seen.latest)
 		if m.isKind(raftwatch.RequestVote) {
 			asked = max(asked, m.Term)
-			if !m.answer() && m.Term > c.term && m.reply.Term == m.Term {
+			if m.answer() {
+				seen.votes[m.Term] = append(seen.votes[m.Term], m.to)
+			} else if m.Term > c.term && m.reply.Term == m.Term {
 				refused[m.to] = true
 			}
 			c.skipUnlessPrerequisite(c.clusterSize-len(refused) >= c.firstPeer().quorum(), "a candidate that keeps its log, and says where it ends")
@@ -64,6 +74,30 @@ func (c *conversation) electNode() {
 		}
 		return c.nodeLeads
 	})
+}
+
+// candidacy is what a node has done while the judge waited for it to lead.
+type candidacy struct {
+	latest *call         // its latest message, or nil
+	votes  map[int][]int // for each term, the played nodes that have granted their votes
+}
+
+// explainNoHeartbeat says what the node has done instead of leading a new term. No message shows a node's role, so
+// one that has the votes and stops asking is taken to lead.
+func (c *conversation) explainNoHeartbeat(seen candidacy) string {
+	m := seen.latest
+	if m == nil {
+		return noElectionComplaint
+	}
+	if m.FromLeader() {
+		return fmt.Sprintf("acts as the leader of term %d, and never leads a later one", m.Term)
+	}
+	hasQuorum := 1+c.countPeers(func(p *peer) bool { return slices.Contains(seen.votes[m.Term], p.id) }) >= c.firstPeer().quorum()
+	if !hasQuorum || len(seen.votes) > 1 {
+		return "asks for votes, but never sends a heartbeat, although the others grant every vote that they may"
+	}
+	c.nodeLeads = true
+	return fmt.Sprintf("gets the votes of a quorum in term %d, and then sends nothing, not even a heartbeat", m.Term)
 }
 
 // appointLeader makes the node the leader where there are no elections: it swaps numbers with node 1.

@@ -12,7 +12,8 @@
 //
 // A rule is broken in one of two ways. Either the node says something that no right Raft could say,
 // which is wrong on any machine. Or it does not act although it is prompted again and again, which
-// counts only if it happens again with no other node running, on a machine that is not busy.
+// counts only if it happens again with no other node running, on a machine that is not busy. One bug
+// may break many rules: causes.go groups them.
 //
 // A rule is kept only if the moment that it is about came, and the node was seen to act rightly after
 // it. For a rule that forbids something, evidence.go says what counts as that.
@@ -45,6 +46,9 @@ type Node interface {
 	Kill()
 	// Ended describes how the program has ended by itself, or returns "".
 	Ended() string
+	// LastWords returns the error that the program has printed in a traceback, or as it ended by itself, and the
+	// lines that show it. Both are empty if there is none.
+	LastWords() (summary string, lines []string)
 	// Starved reports whether the machine has been too busy, for the last while, to blame the program.
 	Starved(last time.Duration) bool
 	// Dir returns the directory.
@@ -88,6 +92,7 @@ type Result struct {
 	RestsOnClock bool            // the verdict rests on the clock
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
+	symptom           symptom // zero unless the rule was broken
 	ending            *ending // nil unless the rule of a written conversation was kept
 	sentence          string  // Rule, without what it says about the circumstances
 	failureUnrelated  bool    // the node has ended, or has not replied
@@ -118,7 +123,9 @@ func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 		}
 	}
 	results, err := j.newSession(ctx, n).askAll()
-	pointToLaterRule(results)
+	if !j.AnyRaft { // otherwise each of the Causes is explained
+		pointToLaterRule(results)
+	}
 	return results, err
 }
 

@@ -160,6 +160,7 @@ func (s *session) summariseTrials(tried []trial) Result {
 func (s *session) failureResult(t trial) Result {
 	line := s.randomResult(Broken, t.Observed)
 	line.Events, line.Node, line.RestsOnClock = t.Events, t.Node, t.RestsOnClock
+	line.symptom = t.symptom
 	line.Name = "a node keeps running and replying"
 	if t.breach != nil {
 		line.Piece, line.Name = t.breach.Piece, t.breach.Name

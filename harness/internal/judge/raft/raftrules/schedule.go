@@ -77,11 +77,13 @@ func (s *session) askRules(asked []rule, scripts []script) []Result {
 	all := s.askSideBySide(asked, scripts)
 
 	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
-	// again alone, until it is certain that there is a red line and which is the first.
+	// again alone, until it is certain that there is a red line and which is the first. Any Raft is told
+	// how many bugs it has, so the first line of each must be certain too.
 	red := false
 	for i, r := range asked {
 		result := &all.written[i]
-		if result.RestsOnClock && !red {
+		isNewBug := s.AnyRaft && isBroken(*result) && !s.isAdvice(r, *result) && !slices.ContainsFunc(all.written[:i], result.failsAlike)
+		if result.RestsOnClock && (!red || isNewBug) {
 			lackedSnapshot := s.snapshot == nil
 			*result = s.askRule(s.ctx, r)
 			if lackedSnapshot && s.snapshot != nil { // many others needed it
