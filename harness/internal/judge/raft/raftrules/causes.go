@@ -144,7 +144,9 @@ func (c Cause) Story() string {
 		strings.Join(Transcript(fmt.Sprintf("The conversation of “%s”", r.Name), r.Events), "\n"),
 		"Your node " + r.Observed + ".",
 		quoteLastWords(r.symptom.lastWords),
-		r.Rule,
+	}
+	if r.Rule != "" { // the node may have failed before the moment that the rule is about
+		paragraphs = append(paragraphs, "That conversation tests this rule: "+r.sentence)
 	}
 	return strings.Join(slices.DeleteFunc(paragraphs, func(p string) bool { return p == "" }), "\n\n")
 }
@@ -163,7 +165,7 @@ func (c Cause) commonGround() string {
 	case breached:
 		each = "your node's first wrong step was of the same kind. Here it " + c.example.symptom.firstBreach
 	case stalled:
-		each = "your node was the leader, and did not do what the judge was waiting for"
+		each = "your node had been elected, and did not do what the judge was waiting for"
 	case forgot:
 		each = "all went well until your node was restarted. Check what it saves, and what it loads"
 	}

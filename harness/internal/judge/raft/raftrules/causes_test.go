@@ -59,7 +59,7 @@ func TestRulesInWhichANodeFailsAlikeAreOneBug(t *testing.T) {
 	}{
 		{"did the same thing wrong", oneElectionOnly, []string{"lost election", "refusal is no vote"}},
 		{"first wrong step", func(n *raft) { n.do.mayCommit = func(int) bool { return true } }, []string{"one disk", "does not guess"}},
-		{"was the leader", stopHeartbeatsAfter(0), []string{"and wins", "stays the leader"}},
+		{"had been elected", stopHeartbeatsAfter(0), []string{"and wins", "stays the leader"}},
 		{"the same error", afterVoteRequest(func(n *raft, _ raft) { panic(n.term) }), []string{"one vote", "up to date"}},
 	} {
 		t.Run(c.ground, func(t *testing.T) {
