@@ -1,8 +1,8 @@
 // Package page answers: what did this run look like?
 //
 // Write makes one HTML page of a history and of what the checkers say about it:
-// a space-time diagram with a lane for each node. The page is self-contained and
-// needs no network.
+// a space-time diagram with a lane for each node. If the run is a script or a conversation, a
+// sequence diagram of its steps comes first. The page is self-contained and needs no network.
 package page
 
 import (
@@ -16,7 +16,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/printed"
 )
 
@@ -40,9 +39,11 @@ type Link struct{ Text, URL string }
 type view struct {
 	history.Header
 	Options
+	Verdict      *verdict // nil unless the judge has given one
 	Findings     []finding
-	Consequences []finding // the violations that a broken rule explains; they are folded
+	Consequences []finding // the violations that the verdict or a broken rule explains; they are folded
 	Passed       []string  // the checkers that had nothing to say
+	Sequence     *sequence // nil unless the run has steps
 	Story        []line
 	More         int // number of story lines left out
 	Counts       string
@@ -58,11 +59,11 @@ type finding struct {
 	check.Finding
 	Ops  []shownOp
 	Rest int  // number of operations left out of Ops
-	Big  bool // shown in full, because it is the worst finding, or a violation that no broken rule explains
+	Big  bool // shown in full: the judge has given no verdict, and it is the worst finding, or a violation that no broken rule explains
 }
 
 // Heading returns the checker's name for people.
-func (f finding) Heading() string { return raftwatch.Heading(f.Checker) }
+func (f finding) Heading() string { return heading(f.Checker) }
 
 // Mark returns a symbol for the verdict, to go with its word and its colour.
 func (f finding) Mark() string {
@@ -103,11 +104,14 @@ func Write(w io.Writer, h *history.History, findings []check.Finding, o Options)
 func newView(h *history.History, findings []check.Finding, o Options) (*view, error) {
 	m := newModel(h, findings)
 	o.Question, o.Expected = rounded(o.Question), rounded(o.Expected)
-	v := &view{Header: h.Header, Options: o, Passed: passed(findings), Counts: m.counts()}
+	v := &view{Header: h.Header, Options: o, Verdict: m.verdict, Passed: passed(m.found), Sequence: m.sequence(), Counts: m.counts()}
 	for _, f := range m.findings() {
-		if f.Verdict == check.Violation && !f.Big {
+		switch {
+		case m.verdict.restsOn(f.Finding) && v.Verdict.Finding.Checker == "":
+			v.Verdict.Finding = f
+		case f.Verdict == check.Violation && !f.Big:
 			v.Consequences = append(v.Consequences, f)
-		} else {
+		default:
 			v.Findings = append(v.Findings, f)
 		}
 	}
@@ -161,7 +165,7 @@ func passed(findings []check.Finding) (names []string) {
 	}
 	for _, f := range findings {
 		if !seen[f.Checker] {
-			names, seen[f.Checker] = append(names, raftwatch.Heading(f.Checker)), true
+			names, seen[f.Checker] = append(names, heading(f.Checker)), true
 		}
 	}
 	return names

@@ -137,6 +137,9 @@ func (c redCase) requireScriptObjects(t *testing.T) {
 	for _, words := range []string{"✗ " + s.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
 		assert.Contains(t, unwrapped(said), unwrapped(words))
 	}
+	lead := assertPageAgrees(t, said, h)
+	assert.Contains(t, lead, unwrapped(saw))
+	assert.Contains(t, lead, unwrapped(hint))
 	if check := storyChecks[s.Name]; check != nil {
 		check(t, slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Code != cause.Story }), said)
 	}

@@ -165,6 +165,7 @@ func (c redCase) requireCheckersObject(t *testing.T) {
 	assert.Contains(t, said, fmt.Sprintf("✗ %s: %s", q.Name, q.Asks))
 	assert.Contains(t, said, "-scenario "+q.Name+" -seed 1 -- ")
 	assert.Contains(t, unwrapped(said), c.Hint)
+	assertPageAgrees(t, said, h)
 	if c.store.Name == "accepts-a-gap" {
 		assert.Regexp(t, `(?s)✓ 05\.\d.*✗ 05\.3 a log has no gaps.*The conversation of the first ✗.*Your node `, said)
 	}

@@ -3,7 +3,6 @@ package judge
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,7 +21,6 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/progress"
-	"zeyrho/harness/page"
 )
 
 // judgeRun runs one test after another against a store, and prints the verdicts.
@@ -178,16 +176,11 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	}
 	j.progressBar.Above(j.out, text)
 
-	if err := cmdline.WriteHistory(file, v.History); err != nil {
-		return err
+	if v.finding.Verdict == check.Violation && !test.failsByDesign {
+		return j.keepFailure(v, file)
 	}
-	if v.finding.Verdict != check.Violation || test.failsByDesign {
-		os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
-		return nil
-	}
-	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
-		return page.Write(w, &v.History, v.Findings, page.Options{Question: test.Asks})
-	})
+	os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
+	return cmdline.WriteHistory(file, v.History)
 }
 
 // historyPath returns the file that keeps the latest run of a test.

@@ -73,7 +73,7 @@ func TestThePlaygroundsPictures(t *testing.T) {
 }
 
 // labels are the words of a run's page that don't depend on what else happened in the run.
-const labels = "h1, .question, .violation h2, .violation .reason, #tools button[id], #detail h2, #detail .bad, #legend span"
+const labels = "h1, .question, .violation .reason, #tools button[id], #detail h2, #detail .bad, #legend span"
 
 // spy collects the labels of the two votes, which are drawn on a canvas.
 const spy = `window.votes = new Set();

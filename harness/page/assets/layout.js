@@ -23,6 +23,12 @@ const reignColour = r => {
   return leads ? `hsl(${h} 74% 84%)` : `hsl(${h} 62% 95.5%)`;
 };
 
+// roomForLinks is the gap between two lanes that holds the faulty links of both.
+const roomForLinks = (() => {
+  const slots = (n, up) => Math.max(0, ...(links[n] || []).filter(b => b.up === up).map(b => b.slot + 1));
+  return 14 * Math.max(0, ...nodes.map((_, n) => slots(n, false) + slots(n + 1, true)));
+})();
+
 // newLayout places rows and lanes in a picture of this size; spare height goes
 // to the lanes and the gaps between them.
 function newLayout(width, height) {
@@ -38,7 +44,7 @@ function newLayout(width, height) {
   const wanted = ([row, lane, gap]) => {
     l.row = row;
     l.lane = hasPlaces ? lane : hasRoles || prints.length ? 50 : 34;
-    l.gap = sent.n ? gap : gaps && links ? 34 : 12;
+    l.gap = Math.max(sent.n ? gap : gaps && links ? 34 : 12, raw.yours ? roomForLinks : 0);
     return l.opsTop + rows.length * row + 26 + nodes.length * l.lane + gaps * l.gap + 16;
   };
   const fits = [[34, 66, 56], [29, 60, 52], [24, 60, 52], [20, 60, 52], [18, 56, 46], [16, 52, 42], [14, 50, 38]].some(s => wanted(s) <= height);

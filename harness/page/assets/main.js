@@ -472,8 +472,9 @@ function resize() {
 
 // makeRoom makes the picture tall enough for every node of a reader's cluster, even if the page must scroll.
 function makeRoom() {
-  const around = 110, perGap = 24; // the overview and the legend; room for the names of messages
-  document.querySelector("main").style.minHeight = newLayout(1000, 0).height + around + perGap * (nodes.length - 1) + "px";
+  const least = 420; // as in style.css
+  const around = 110, perGap = sent.n ? 24 : 0; // the overview and the legend; room for the names of messages
+  document.querySelector("main").style.minHeight = Math.max(least, newLayout(1000, 0).height + around + perGap * (nodes.length - 1)) + "px";
 }
 
 function listen() {
@@ -510,7 +511,7 @@ $("prints").hidden = !prints.length;
 makeToggles();
 const remembered = recall();
 readColours();
-if (raw.yours && sent.n) makeRoom();
+if (raw.yours) makeRoom();
 listen();
 resize();
 refilter();

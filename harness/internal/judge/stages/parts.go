@@ -95,6 +95,9 @@ func recordStory(r *rig.Run, lines []script.Line) {
 		if l.From == "" {
 			e.Kind, e.Node, e.To = history.Note, l.To, ""
 		}
+		if l.Lost {
+			e.Until = 0
+		}
 		events = append(events, e)
 	}
 	r.Rec.Take(history.History{Events: events})

@@ -55,6 +55,7 @@ type Line struct {
 	Text      string
 	Topic     string // the shard or key that it concerns; "" if it concerns all
 	At, Until int64  // by the lab's clock
+	Lost      bool   // the request has not arrived
 }
 
 // Failure says why a script has ended early.

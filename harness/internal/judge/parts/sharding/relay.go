@@ -91,7 +91,7 @@ func (r *relay) receive(req *http.Request, g *script.Group) message {
 // forward carries a step to its group, and the answer back.
 func (r *relay) forward(w http.ResponseWriter, msg message) {
 	if f := r.meetFate(msg, moment{msg.Do, false}); !f.goesOn() {
-		r.Tell(script.Line{From: "mover", To: msg.to.Name, Topic: msg.Shard, Text: msg.String() + " ⇒ it does not arrive" + describeFate(f)})
+		r.Tell(script.Line{From: "mover", To: msg.to.Name, Topic: msg.Shard, Text: msg.String() + " ⇒ it does not arrive" + describeFate(f), Lost: true})
 		deliver(w, f, "")
 		return
 	}

@@ -1,0 +1,58 @@
+package judge
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/page"
+)
+
+// keepFailure writes the history of a run that has broken a guarantee, and its page. The history ends
+// with what the terminal has said, so that any page of it leads with that.
+func (t *options) keepFailure(v verdict, file string) error {
+	h := v.History
+	h.Events = slices.Clone(h.Events)
+	for _, text := range t.verdictParagraphs(v) {
+		if text != "" {
+			h.Events = append(h.Events, history.Event{Kind: cause.Verdict, Node: v.finding.Checker, Text: text})
+		}
+	}
+	if err := cmdline.WriteHistory(file, h); err != nil {
+		return err
+	}
+	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
+		return page.Write(w, &h, v.Findings, page.Options{Question: v.Asks})
+	})
+}
+
+// verdictParagraphs returns what the terminal says about a violation, apart from what the page draws.
+// Some paragraphs may be empty.
+func (t *options) verdictParagraphs(v verdict) []string {
+	f := v.finding
+	if f.Checker == raftrules.Name {
+		saw, rule, _ := strings.Cut(f.Reason, "\n")
+		return []string{saw, rule, listBrokenRules(v.History)}
+	}
+	paragraphs := []string{findingSentence(f, v.Outcome)}
+	paragraphs = append(paragraphs, measurementsOf(v.History)...)
+	if frame.ReachedEnding(v.History) && !v.Traits.IsScript {
+		paragraphs = append(paragraphs, inTheEnding)
+	}
+	return append(paragraphs, t.hint(v.Test, f, v.Outcome), strings.Join(quoteLosses(f, v.History), "\n"))
+}
+
+// listBrokenRules returns a paragraph with a line for each rule that was broken.
+func listBrokenRules(h history.History) (text string) {
+	for _, e := range eventsOf(h, raftrules.Name) {
+		if raftrules.Verdict(e.Code) == raftrules.Broken {
+			text += "\n" + e.Text
+		}
+	}
+	return text
+}

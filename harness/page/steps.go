@@ -1,0 +1,108 @@
+package page
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+)
+
+// This file picks the steps of a run that can be told one by one. A step is a message, or a note about
+// whoever its Node names. sequence.go draws them.
+
+// fewOps is the most operations that are told one by one.
+const fewOps = 20
+
+// pickSteps returns the steps of a reader's run, in order. It returns nil for a run under load.
+func (m *model) pickSteps() []history.Event {
+	switch events := m.events; {
+	case slices.ContainsFunc(events, isStory):
+		return scriptSteps(events)
+	case has(events, history.Message) && !has(events, history.Start): // the judge has played the other nodes
+		return conversationSteps(events)
+	case len(m.ops) <= fewOps && !has(events, history.Fault):
+		return requestSteps(m.ops, m.nodes)
+	}
+	return nil
+}
+
+// predatesStory reports whether f has not decided, and blames an operation from before a script's story. A script
+// that looks for a shorter story starts again and again, so f is then about another attempt.
+func (m *model) predatesStory(f check.Finding) bool {
+	if m.verdict == nil || m.verdict.restsOn(f) || len(m.steps) == 0 || !isStory(m.steps[0]) {
+		return false
+	}
+	return slices.ContainsFunc(m.ops, func(op history.Op) bool { return op.Call < m.steps[0].At && slices.Contains(f.Ops, op.ID) })
+}
+
+func isStory(e history.Event) bool { return e.Code == cause.Story }
+
+func has(events []history.Event, kind string) bool {
+	return slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == kind })
+}
+
+// scriptSteps returns a script's story, and the elections in between.
+func scriptSteps(events []history.Event) (steps []history.Event) {
+	length := 0 // up to the story's last line
+	for _, e := range events {
+		switch {
+		case isStory(e):
+			steps = append(steps, e)
+			length = len(steps)
+		case e.Kind == history.Position && e.Role == "leader" && length > 0:
+			steps = append(steps, history.Event{At: e.At, Kind: history.Note, Node: e.Node, Text: "leads term " + e.Epoch})
+		}
+	}
+	return steps[:length]
+}
+
+// conversationSteps returns what a node and the judge have said to each other.
+func conversationSteps(events []history.Event) (steps []history.Event) {
+	for _, e := range events {
+		if e.Kind == history.Message && e.Until == 0 {
+			e.Text += " (the judge drops it)"
+		}
+		isRemark := e.Kind == history.Note && e.Code == "" // the verdict tells what a power failure has cost
+		if e.Kind == history.Message || e.Kind == history.Fault || isRemark {
+			steps = append(steps, e)
+		}
+	}
+	return withoutRepeats(steps)
+}
+
+// withoutRepeats replaces each long run of steps that only repeat recent ones, as heartbeats do, with a note.
+func withoutRepeats(steps []history.Event) (kept []history.Event) {
+	const recent, short = 8, 3
+	isNew := func(e history.Event) bool {
+		same := func(o history.Event) bool { return o.Node == e.Node && o.To == e.To && o.Text == e.Text }
+		return !slices.ContainsFunc(kept[max(0, len(kept)-recent):], same)
+	}
+	for len(steps) > 0 {
+		run := slices.IndexFunc(steps, isNew)
+		if run < 0 {
+			run = len(steps)
+		}
+		if run > short {
+			kept = append(kept, history.Event{At: steps[0].At, Kind: history.Note, Text: fmt.Sprintf("… %d more like these", run)})
+		} else {
+			run = max(run, 1)
+			kept = append(kept, steps[:run]...)
+		}
+		steps = steps[run:]
+	}
+	return kept
+}
+
+// requestSteps returns a step for each operation. Any of nodes may have got it.
+func requestSteps(ops []history.Op, nodes []string) (steps []history.Event) {
+	for _, op := range ops {
+		steps = append(steps, history.Event{
+			Kind: history.Message, At: op.Call, Until: told(op),
+			Node: fmt.Sprint("client ", op.Client), To: strings.Join(nodes, ", "), Text: opInWords(op),
+		})
+	}
+	return steps
+}
