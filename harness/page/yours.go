@@ -15,7 +15,7 @@ func (m *model) yours() bool {
 }
 
 // yourNode matches the name of a node in a reader's cluster, which may begin with its group's.
-var yourNode = regexp.MustCompile(`^(\w+\.)?n\d+$`)
+var yourNode = regexp.MustCompile(`^([^.]+\.)?n\d+$`)
 
 // yourServer is the name of a reader's program that runs alone.
 const yourServer = "server"
