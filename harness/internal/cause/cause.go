@@ -23,10 +23,6 @@ const Gap = "gap"
 // Hint is the kind of event whose text names the cause that a script has evidence for.
 const Hint = "hint"
 
-// Verdict is the kind of event whose text is a paragraph of what the judge has said about a ✗. Its Node is the checker
-// that has decided. Any lines after the first are a quotation.
-const Verdict = "verdict"
-
 // Drawn marks a note that names something the seed has drawn for a test, and Ending the note with which a test's ending begins.
 const (
 	Drawn  = "drawn"
@@ -38,6 +34,10 @@ const AsidePhase = "aside"
 
 // Story marks an event as a line of a script's story.
 const Story = "story"
+
+// Verdict is the kind of event whose text is a paragraph of what the judge has said about a ✗. Its Node is the checker
+// that has decided. Any lines after the first are a quotation.
+const Verdict = "verdict"
 
 // The kinds of event that say how a store's messages differ from those of the pages.
 const (
