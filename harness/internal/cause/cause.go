@@ -41,6 +41,10 @@ const AsidePhase = "aside"
 // Story marks an event as a line of a script's story.
 const Story = "story"
 
+// Verdict is the kind of event whose text is a paragraph of what the judge has said about a ✗. Its Node is the checker
+// that has decided. Any lines after the first are a quotation.
+const Verdict = "verdict"
+
 // The kinds of event that say how a store's messages differ from those of the pages.
 const (
 	MapRemark   = "map-remark"   // its text names one difference, and the setting for it
