@@ -145,7 +145,7 @@ func (c call) writeTarget(d descriptor) (w syncWrite, err error) {
 		if err != nil {
 			return syncWrite{}, err
 		}
-		return syncWrite{span: byteRange{info.Size(), maxOffset}}, nil
+		return syncWrite{span: byteRange{info.Size(), maxOffset}, appended: length}, nil
 	case c.number == unix.SYS_WRITE || c.number == unix.SYS_WRITEV || version2 && offset == -1:
 		return syncWrite{span: byteRange{d.position, d.position + length}, length: length}, nil
 	}

@@ -20,6 +20,11 @@ var zeros = make([]byte, pageSize)
 // byteRange is the bytes of a file from one offset up to another.
 type byteRange struct{ from, to int64 }
 
+// overlaps reports whether s and other have a byte in common.
+func (s byteRange) overlaps(other byteRange) bool {
+	return max(s.from, other.from) < min(s.to, other.to)
+}
+
 // maxOffset is an offset beyond the end of every file.
 const maxOffset = math.MaxInt64 / 4
 
@@ -99,13 +104,18 @@ func (c contents) sector(offset int64) []byte {
 // withSectors returns a copy of c in which these sectors are replaced. Its size stays.
 func (c contents) withSectors(sectors map[int64][]byte) contents {
 	c = c.resized(c.Size)
+	c.setSectors(sectors)
+	return c
+}
+
+// setSectors replaces these sectors. It copies their pages, which other contents may share.
+func (c contents) setSectors(sectors map[int64][]byte) {
 	for offset, sector := range sectors {
 		page := make([]byte, pageSize)
 		copy(page, c.Pages[pageStart(offset)])
 		copy(page[offset%pageSize:], sector)
 		c.setPage(pageStart(offset), page)
 	}
-	return c
 }
 
 func (c contents) setPage(at int64, page []byte) {

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -80,10 +81,18 @@ const slowSync = 400 * time.Millisecond
 
 // record runs a program and returns its recording.
 func record(t *testing.T, program string, syncDelay time.Duration) (*Recording, error) {
+	return recordWith(t, program, func(s *Supply) { s.SlowSyncs(syncDelay) })
+}
+
+// recordWith is like record, with a supply that prepare has changed.
+func recordWith(t *testing.T, program string, prepare func(*Supply)) (*Recording, error) {
 	s, dir := newSupply(t, nil)
 	path := filepath.Join(t.TempDir(), "recording")
 	require.NoError(t, s.Record(path))
-	s.SlowSyncs(syncDelay)
+	if w := s.recorder.watcher; w != nil {
+		defer syscall.Close(w.fd) // a user has only a few
+	}
+	prepare(s)
 	cmd := command(t, dir, program)
 	start(t, s, cmd)
 	require.NoError(t, cmd.Wait())

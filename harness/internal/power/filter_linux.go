@@ -32,11 +32,21 @@ var writeCalls = map[int32]int{
 	unix.SYS_SENDFILE: 0, unix.SYS_SPLICE: 2, unix.SYS_COPY_FILE_RANGE: 2,
 }
 
-// changeCalls holds the other calls that change a file or a directory, apart from open.
-var changeCalls = []int32{
-	unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2, unix.SYS_UNLINKAT, unix.SYS_LINKAT, unix.SYS_MKDIRAT,
-	unix.SYS_TRUNCATE, unix.SYS_FTRUNCATE, unix.SYS_FALLOCATE,
-}
+// resizeCalls holds the other calls that change a file, apart from open.
+var resizeCalls = []int32{unix.SYS_TRUNCATE, unix.SYS_FTRUNCATE, unix.SYS_FALLOCATE}
+
+// nameCalls holds the calls that change only a directory. No program expects a signal to interrupt them.
+var nameCalls = []int32{unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2, unix.SYS_UNLINKAT, unix.SYS_LINKAT, unix.SYS_MKDIRAT}
+
+// reach says which calls are reported. Each value includes those before it.
+type reach int
+
+const (
+	syncsOnly reach = iota
+	allWrites
+	allContents // whatever creates a file or changes its contents
+	allNames
+)
 
 // syncWriteFlags holds the flags with which pwritev2 syncs.
 const syncWriteFlags = unix.RWF_DSYNC | unix.RWF_SYNC
@@ -64,18 +74,21 @@ func reportIfSet(call, argument, bits uint32) []unix.SockFilter {
 
 // seccompFilter returns the program that chooses which calls are reported. They are as few as possible, because a
 // signal can make a reported call fail with EINTR until the supply has received it.
-func seccompFilter(writes, allChanges bool) []unix.SockFilter {
+func seccompFilter(reported reach) []unix.SockFilter {
 	// Calls of another architecture have other numbers. They are reported, and make CutPower return an error.
 	f := []unix.SockFilter{loadWord(offsetArch), {Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: arch, Jt: 1}, reportCall, loadWord(offsetNumber)}
 
 	always := slices.AppendSeq([]int32{unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_SYNC, unix.SYS_SYNCFS}, maps.Keys(refusedCalls))
-	if writes || allChanges {
+	if reported >= allWrites {
 		always = slices.AppendSeq(always, maps.Keys(writeCalls))
 	}
 	openFlags := uint32(unix.O_DSYNC) // O_SYNC includes it
-	if allChanges {
-		always = slices.Concat(always, changeCalls, legacyChangeCalls)
+	if reported >= allContents {
+		always = slices.Concat(always, resizeCalls, legacyResizeCalls)
 		openFlags = unix.O_CREAT | unix.O_TRUNC
+	}
+	if reported >= allNames {
+		always = slices.Concat(always, nameCalls, legacyNameCalls)
 	}
 	for _, call := range always {
 		f = append(f, ifEquals(unix.BPF_JEQ, uint32(call), reportCall)...)
@@ -91,11 +104,11 @@ func seccompFilter(writes, allChanges bool) []unix.SockFilter {
 
 // installFilter puts the filter on the calling thread, for good, and so on every process that this thread
 // starts. It returns the descriptor from which the reports are read.
-func installFilter(writes, allChanges bool) (listener int, err error) {
+func installFilter(reported reach) (listener int, err error) {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return 0, os.NewSyscallError("prctl", err)
 	}
-	f := seccompFilter(writes, allChanges)
+	f := seccompFilter(reported)
 	program := unix.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
 	try := func(flags uintptr) (uintptr, unix.Errno) {
 		fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&program)))
@@ -123,7 +136,7 @@ func Probe() error {
 	result := make(chan error, 2)
 	go func() {
 		runtime.LockOSThread() // never unlocked, so the thread ends with this goroutine
-		listener, err := installFilter(false, false)
+		listener, err := installFilter(syncsOnly)
 		if err != nil {
 			result <- err
 			return

@@ -9,5 +9,8 @@ func legacyCallFilter(openFlags uint32) []unix.SockFilter {
 	return reportIfSet(unix.SYS_OPEN, 1, openFlags)
 }
 
-// legacyChangeCalls holds the changeCalls that only this architecture has.
-var legacyChangeCalls = []int32{unix.SYS_CREAT, unix.SYS_RENAME, unix.SYS_UNLINK, unix.SYS_LINK, unix.SYS_MKDIR, unix.SYS_RMDIR}
+// The resizeCalls and the nameCalls that only this architecture has.
+var (
+	legacyResizeCalls = []int32{unix.SYS_CREAT}
+	legacyNameCalls   = []int32{unix.SYS_RENAME, unix.SYS_UNLINK, unix.SYS_LINK, unix.SYS_MKDIR, unix.SYS_RMDIR}
+)

@@ -6,4 +6,4 @@ const arch = unix.AUDIT_ARCH_AARCH64
 
 func legacyCallFilter(uint32) []unix.SockFilter { return nil }
 
-var legacyChangeCalls []int32
+var legacyResizeCalls, legacyNameCalls []int32

@@ -1,31 +1,32 @@
 package power
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
-	"path/filepath"
-	"slices"
 	"sync"
 )
 
 // recorder writes a Recording. The kernel reports a call before it is carried out, and never its result. So
 // the recorder looks at the directory before each call, and records how it differs from the last look.
-// That also catches the writes to a mapped file.
+//
+// A look covers the names (recorder_names.go), the size of each file, and the places that writes were
+// aimed at (recorder_writes.go). Only a sync and a flush read whole files, which catches the writes to a mapped file.
 type recorder struct {
-	root string
+	root    string
+	watcher *nameWatcher // nil if there is none to be had; then the calls that change names must be reported
 
-	mu         sync.Mutex
-	out        *os.File // nil after an error
-	count      int      // how many changes have been recorded
-	files      map[fileID]*recordedFile
-	names      map[fileName]*recordedFile // as of the last look
-	syncWrites map[uint32]*recordedFile   // by thread: where a write that syncs itself may be under way
+	mu     sync.Mutex
+	out    *os.File // nil after an error
+	count  int      // how many changes have been recorded
+	files  map[fileID]*recordedFile
+	names  nameTable                 // as of the last look
+	writes map[uint32]*recordedWrite // by thread: the writes that may be under way
+
+	onlyWrites bool // whether no call has opened or resized a file since the last write
 }
 
 // recordedFile is a file or a directory that the recorder has seen.
@@ -35,6 +36,9 @@ type recordedFile struct {
 	mode     fs.FileMode
 	path     string   // from the root; "" until it has been seen there
 	contents contents // as far as they have been recorded
+
+	unread         []byteRange // where it may differ from contents, apart from its end and the writes under way
+	unsyncedWrites int         // how many writes to it have begun since its last sync
 }
 
 // newRecorder begins a recording in the file at path. What is below root already counts as durable.
@@ -43,12 +47,13 @@ func newRecorder(root, path string) (*recorder, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &recorder{root: root, out: out, files: map[fileID]*recordedFile{}, syncWrites: map[uint32]*recordedFile{}}
+	r := &recorder{root: root, out: out, files: map[fileID]*recordedFile{}, writes: map[uint32]*recordedWrite{}}
 	dir, err := r.find(root)
 	if dir == nil {
 		return nil, cmp.Or(err, fs.ErrNotExist)
 	}
 	dir.path = "."
+	r.watcher = newNameWatcher(dir)
 	r.beginSync("")()
 	return r, nil
 }
@@ -57,21 +62,40 @@ func newRecorder(root, path string) (*recorder, error) {
 func (r *recorder) look() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.onlyWrites = false
 	r.lookLocked()
 }
 
+// flush is like look, but reads every file whole.
+func (r *recorder) flush() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.forgetAllContents()
+	r.lookLocked()
+}
+
+// forgetAllContents makes the next look read every file whole.
+func (r *recorder) forgetAllContents() {
+	for _, f := range r.names {
+		f.unread = []byteRange{wholeFile}
+	}
+}
+
+// lookLocked reads the names before the contents, but records them afterwards. That way a rename never
+// overtakes a write that came before it.
 func (r *recorder) lookLocked() {
 	if r.out == nil {
 		return
 	}
-	names, paths, err := r.stableList()
+	steps, err := r.readNames()
 	if err != nil {
 		r.failLocked(err)
 		return
 	}
-	r.recordNames(names, paths)
-	for _, f := range slices.SortedFunc(maps.Keys(paths), func(a, b *recordedFile) int { return cmp.Compare(a.number, b.number) }) {
-		r.recordContents(f)
+
+	r.recordWrites()
+	for _, names := range steps {
+		r.recordNames(names)
 	}
 }
 
@@ -80,13 +104,17 @@ func (r *recorder) lookLocked() {
 func (r *recorder) beginSync(path string) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.lookLocked()
 	c := change{Kind: synced, File: allFiles, Text: "the sync of all files"}
-	if path != "" {
+	if path == "" {
+		r.forgetAllContents()
+		r.lookLocked()
+	} else {
+		r.lookLocked()
 		f, _ := r.find(path) // a file outside need not be readable
 		if f == nil {
 			return func() {}
 		}
+		f.unread, f.unsyncedWrites = []byteRange{wholeFile}, 0
 		r.recordContents(f) // if it is outside, it may be moved inside later
 		c = f.syncChange()
 	}
@@ -96,26 +124,6 @@ func (r *recorder) beginSync(path string) (end func()) {
 		defer r.mu.Unlock()
 		r.lookLocked()
 		r.record(c)
-	}
-}
-
-// beginSyncWrite is called before a thread makes a write that syncs itself, to the file at path.
-func (r *recorder) beginSyncWrite(thread uint32, path string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.lookLocked()
-	if f, _ := r.find(path); f != nil {
-		r.syncWrites[thread] = f
-	}
-}
-
-// callReturned is called when a thread's previous call is known to be over.
-func (r *recorder) callReturned(thread uint32) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if f := r.syncWrites[thread]; f != nil {
-		r.recordContents(f)
-		delete(r.syncWrites, thread)
 	}
 }
 
@@ -167,119 +175,9 @@ func (r *recorder) find(path string) (*recordedFile, error) {
 	if known := r.files[fileIDOf(info)]; known != nil {
 		return known, open.Close()
 	}
-	f := &recordedFile{number: rootDir + fileNumber(len(r.files)), openFile: open, mode: info.Mode()}
+	f := &recordedFile{number: rootDir + fileNumber(len(r.files)), openFile: open, mode: info.Mode(), contents: contents{Pages: map[int64][]byte{}}}
 	r.files[fileIDOf(info)] = f
 	return f, nil
-}
-
-// stableList returns every name below the root, and a path for every file. Another thread's rename may be under
-// way, which one list could show half done. So it lists until the result repeats.
-func (r *recorder) stableList() (names map[fileName]*recordedFile, paths map[*recordedFile]string, err error) {
-	for previous := r.names; ; previous = names {
-		names, paths = map[fileName]*recordedFile{}, map[*recordedFile]string{}
-		if err := r.list(rootDir, "", names, paths); err != nil || maps.Equal(names, previous) {
-			return names, paths, err
-		}
-	}
-}
-
-func (r *recorder) list(dir fileNumber, dirPath string, names map[fileName]*recordedFile, paths map[*recordedFile]string) error {
-	entries, err := os.ReadDir(filepath.Join(r.root, dirPath))
-	if err != nil {
-		return ignoreGone(err)
-	}
-	for _, entry := range entries {
-		path := filepath.Join(dirPath, entry.Name())
-		if entry.Type()&fs.ModeSymlink != 0 {
-			return fmt.Errorf("%s is a symbolic link, which the harness cannot record", path)
-		}
-		f, err := r.find(filepath.Join(r.root, path))
-		if f != nil {
-			names[fileName{dir, entry.Name()}], paths[f] = f, path
-			if f.mode.IsDir() {
-				err = r.list(f.number, path, names, paths)
-			}
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// recordNames records how names differ from those of the last look.
-func (r *recorder) recordNames(names map[fileName]*recordedFile, paths map[*recordedFile]string) {
-	c := change{Kind: namesChanged}
-	for name, f := range r.names {
-		if names[name] == nil {
-			c.Names = append(c.Names, nameChange{fileName: name})
-			c.Path, c.Text = f.path, "the removal of "+f.quoted()
-		}
-	}
-	moves := c.Names != nil
-	for name, f := range names {
-		if r.names[name] == f {
-			continue
-		}
-		c.Names = append(c.Names, nameChange{name, f.number, f.mode, f.path == ""})
-		c.Path, c.Text = paths[f], fmt.Sprintf("the creation of `%s`", paths[f])
-		if moves && f.path != "" {
-			c.Text = fmt.Sprintf("the rename of %s to `%s`", f.quoted(), paths[f])
-		}
-	}
-
-	r.names = names
-	for f, path := range paths {
-		f.path = path
-	}
-	if c.Names != nil {
-		r.record(c)
-	}
-}
-
-// recordContents records how a file differs from what has been recorded.
-func (r *recorder) recordContents(f *recordedFile) {
-	if f.mode.IsDir() {
-		return
-	}
-	now, err := readContents(f.openFile)
-	if err != nil {
-		r.failLocked(err)
-		return
-	}
-	if now.equal(f.contents) {
-		return
-	}
-
-	if now.Size < f.contents.Size {
-		r.record(change{Kind: truncated, File: f.number, Path: f.path, Text: "the truncation of " + f.quoted(), Size: now.Size})
-		f.contents = f.contents.resized(now.Size)
-	}
-	if sectors := changedSectors(f.contents, now); len(sectors) > 0 || now.Size > f.contents.Size {
-		r.record(change{Kind: written, File: f.number, Path: f.path, Text: "a write to " + f.quoted(), OldSize: f.contents.Size, Size: now.Size, Sectors: sectors})
-	}
-	f.contents = now
-
-	if slices.Contains(slices.Collect(maps.Values(r.syncWrites)), f) {
-		c := f.syncChange()
-		c.Covers = r.count
-		r.record(c)
-	}
-}
-
-// changedSectors returns those sectors of now that differ from before, by offset.
-func changedSectors(before, now contents) map[int64][]byte {
-	sectors := map[int64][]byte{}
-	for _, pages := range []map[int64][]byte{before.Pages, now.Pages} {
-		for at := range pages {
-			for offset := at; offset < at+pageSize; offset += sectorSize {
-				if sector := now.sector(offset); !bytes.Equal(sector, before.sector(offset)) {
-					sectors[offset] = sector
-				}
-			}
-		}
-	}
-	return sectors
 }
 
 func (r *recorder) record(c change) {

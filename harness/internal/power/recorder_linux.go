@@ -4,10 +4,15 @@ package power
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/procfs"
 )
 
 // recordCall is inspectCall for a supply that records. If it holds the call, it calls resume later. A
@@ -55,7 +60,7 @@ func (s *Supply) recordCall(c call, resume func()) (how response, err error) {
 	return held, nil
 }
 
-// beforeWrite looks at the directory, unless the write goes to a socket or a pipe.
+// beforeWrite tells the recorder about a write, unless it goes to a socket or a pipe.
 func (r *recorder) beforeWrite(c call) error {
 	argument := writeCalls[c.number]
 	info, err := os.Stat(c.descriptorPath(argument))
@@ -63,10 +68,39 @@ func (r *recorder) beforeWrite(c call) error {
 		return err
 	}
 	d, err := c.descriptor(argument)
-	if d.flags&unix.O_DSYNC != 0 || c.number == unix.SYS_PWRITEV2 && c.args[5]&syncWriteFlags != 0 {
-		r.beginSyncWrite(c.thread, d.path)
-	} else {
-		r.look()
+	if err != nil {
+		return err
 	}
-	return err
+
+	syncs := d.flags&unix.O_DSYNC != 0 || c.number == unix.SYS_PWRITEV2 && c.args[5]&syncWriteFlags != 0
+	r.beginWrite(c.thread, d.path, fileIDOf(info), &recordedWrite{syncs: syncs, aim: c.aim, hasReturned: c.hasReturned})
+	return nil
+}
+
+// aim returns the span and the length of a recordedWrite. If they cannot be found out, the write may go anywhere.
+func (c call) aim() (span byteRange, length int64) {
+	d, err := c.descriptor(writeCalls[c.number])
+	if err != nil {
+		return wholeFile, 0
+	}
+	w, err := c.writeTarget(d)
+	switch {
+	case err != nil || w.span.from < 0:
+		return wholeFile, 0
+	case w.appended > 0:
+		return byteRange{w.span.from, w.span.from + w.appended}, w.appended
+	}
+	return w.span, w.length
+}
+
+// hasReturned reports whether the caller has ended, or waits for something else. Linux does not say
+// where a thread is while it runs.
+func (c call) hasReturned() bool {
+	text, err := procfs.Read(c.procPath("syscall"))
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ESRCH)
+	}
+	var number int32
+	_, err = fmt.Sscan(text, &number)
+	return err == nil && number != c.number
 }

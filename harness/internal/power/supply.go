@@ -98,7 +98,7 @@ func (s *Supply) Record(path string) (err error) {
 // Flush returns when the recording has everything that the program has done so far.
 func (s *Supply) Flush() {
 	if s.recorder != nil {
-		s.recorder.look()
+		s.recorder.flush()
 	}
 }
 
@@ -160,8 +160,8 @@ type response int
 
 const (
 	carriedOut response = iota // by the kernel
-	held                   // it does not return until somebody resumes it
-	emulated               // it succeeds at once, since the supply has done its work
+	held                       // it does not return until somebody resumes it
+	emulated                   // it succeeds at once, since the supply has done its work
 )
 
 // heldUnless returns the response to a call that the kernel must carry out, if it may end at all.

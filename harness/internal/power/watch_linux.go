@@ -16,7 +16,7 @@ import (
 // locked its goroutine to that thread, and must never unlock it. It should do nothing else there, because
 // the calls of that thread are reported too.
 func (s *Supply) Watch() error {
-	listener, err := installFilter(s.watchWrites, s.recorder != nil)
+	listener, err := installFilter(s.reach())
 	if err != nil {
 		return err
 	}
@@ -25,6 +25,19 @@ func (s *Supply) Watch() error {
 	_ = unix.IoctlSetInt(listener, unix.SECCOMP_IOCTL_NOTIF_SET_FLAGS, unix.SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
 	go s.listen(listener, uint32(unix.Gettid()))
 	return nil
+}
+
+// reach returns which calls s needs to hear of.
+func (s *Supply) reach() reach {
+	switch {
+	case s.recorder != nil && s.recorder.watcher == nil:
+		return allNames
+	case s.recorder != nil:
+		return allContents
+	case s.watchWrites:
+		return allWrites
+	}
+	return syncsOnly
 }
 
 // listen handles one call after another, until nobody is left who could make one. The calls of

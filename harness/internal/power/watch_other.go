@@ -14,3 +14,12 @@ func Probe() error { return errUnsupported }
 
 // Watch fails on this system.
 func (s *Supply) Watch() error { return errUnsupported }
+
+// nameWatcher sees nothing on this system.
+type nameWatcher struct{}
+
+func newNameWatcher(*recordedFile) *nameWatcher { return nil }
+
+func (*nameWatcher) add(*recordedFile) error { return nil }
+
+func (*nameWatcher) appendEvents(events []nameEvent) []nameEvent { return events }

@@ -9,6 +9,8 @@ type syncWrite struct {
 	file   *inode
 	span   byteRange
 	length int64 // 0 unless it goes to the descriptor's position, which other threads may move first
+
+	appended int64 // how many bytes it appends; 0 unless it goes to the file's end, wherever that is by then
 }
 
 // noteSyncWrites is called when the program asks for writes that sync themselves.
