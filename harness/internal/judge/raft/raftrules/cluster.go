@@ -31,6 +31,10 @@ type playedCluster struct {
 	hasChanged       bool // since its start, the node has changed its log or given a vote, or a reply has ended its term
 
 	sentEntries map[raftwatch.Position]json.RawMessage // the entries that the node has made, as it has written them
+
+	opening       []json.RawMessage // the entries with which a played leader begins a log
+	playedEntries map[raftwatch.Position]playedEntry
+	lastSent      raftwatch.Position // the last entry that a played leader has sent the node
 }
 
 // activity is what a node has been seen to do.
@@ -191,6 +195,7 @@ func (c *conversation) returnReply(watched *raftwatch.Call, r raftwatch.Reply) {
 
 // dispatch lets a played node send the node m, which does not arrive yet.
 func (c *conversation) dispatch(from *peer, m raftwatch.Message) *raftwatch.Call {
+	c.prepareEntries(from, m)
 	watched := c.watch.RecordSent(from.id, c.nodeID, m)
 	c.review()
 	return watched
@@ -225,7 +230,7 @@ func (c *conversation) send(from *peer, m raftwatch.Message) raftwatch.Reply {
 
 // post sends m over the network and returns the reply. It ends the conversation if there is none.
 func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
-	arrived := c.recordMessage(from, c.nodeID, m.String())
+	arrived := c.recordMessage(from, c.nodeID, c.describeRequest(m))
 	status, body, err := c.postRaw(from, m)
 	arrived()
 	if errors.Is(err, context.DeadlineExceeded) {

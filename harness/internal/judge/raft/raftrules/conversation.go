@@ -68,6 +68,7 @@ type conversation struct {
 func (s *session) newConversation(ctx context.Context) *conversation {
 	c := &conversation{session: s, rec: history.NewRecorderBy(history.Header{}, s.Now), clusterSize: 3, watchTime: initialWatchTime, verdict: Kept}
 	c.loses, c.sentEntries = nothing, map[raftwatch.Position]json.RawMessage{}
+	c.opening, c.playedEntries = s.sampledLog, map[raftwatch.Position]playedEntry{}
 	s.begun.Add(1)
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	c.client = curl.Over(s.network).WithoutRedirects()
@@ -129,6 +130,9 @@ func (c *conversation) require(ok bool, format string, args ...any) {
 // failUnrelated is like require, for a node that has ended or does not reply. Nothing shows that the rule is the cause.
 func (c *conversation) failUnrelated(format string, args ...any) {
 	c.failureUnrelated = true
+	if c.node.Ended() != "" {
+		c.showLastCopy()
+	}
 	if strings.Contains(c.node.Ended(), "SIGKILL") { // a machine that is short of memory does that, so it must happen again alone
 		c.restsOnClock = true
 	}

@@ -18,7 +18,9 @@ type dialect struct {
 	replicates      bool          // its leader sends entries
 	electionTimeout time.Duration // how long it waited before its first election
 
-	counters map[string]int // the fields of an entry that grow with its index, and what they add to that
+	sampledLog    []json.RawMessage // the first few entries of its leader; the last is the sample
+	counters      map[string]int    // the fields of an entry that rise by one with each write, and their values before the first
+	refusesCopies bool              // it takes its own entries, but not those that the judge makes from them
 
 	mu           sync.Mutex     // guards the rest, which the played nodes read while it is learnt
 	logEndFields map[string]int // the fields of a reply that say where the follower's log ends, and what they add to that
@@ -91,7 +93,7 @@ func (s *session) copySample(kind sampleKind) jsonObject {
 	return o
 }
 
-// encodeRequest writes m as the store would, if it were node from.
+// encodeRequest writes m as the store would, if it were node from. Its entries must have been prepared.
 func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 	var o jsonObject
 	switch m.Kind {
@@ -106,9 +108,7 @@ func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 	default:
 		entries := make([]jsonObject, len(m.Entries))
 		for i, at := range m.Entries {
-			entries[i] = c.copyEntry(at)
-			entries[i].set("index", at.Index)
-			entries[i].set("term", at.Term)
+			entries[i], c.lastSent = c.playedEntries[at].fields, at
 		}
 		o = c.copySample(appendSample)
 		o.set("prevlogindex", m.Prev.Index)
@@ -121,20 +121,6 @@ func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 		o.setID(sender, from)
 	}
 	return encodeJSON(o)
-}
-
-// copyEntry returns the entry that the store has made at that position, or else one like the sample.
-func (c *conversation) copyEntry(at raftwatch.Position) jsonObject {
-	for _, body := range []json.RawMessage{c.ownEntries[at], c.sentEntries[at]} {
-		if entry := parseObject(body); entry != nil {
-			return entry
-		}
-	}
-	entry := c.copySample(entrySample)
-	for name, plus := range c.counters {
-		entry.set(name, at.Index+plus)
-	}
-	return entry
 }
 
 // encodeReply writes the reply to m as the store would, for a follower whose log ends at logEnd. An
@@ -203,6 +189,12 @@ func (o jsonObject) get(folded string) json.RawMessage {
 		}
 	}
 	return nil
+}
+
+// number returns the field with exactly that name, and reports whether it is a whole number.
+func (o jsonObject) number(name string) (n int, ok bool) {
+	err := json.Unmarshal(o[name], &n)
+	return n, err == nil
 }
 
 // set changes the field with that folded name, if there is one.

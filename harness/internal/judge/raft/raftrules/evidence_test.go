@@ -376,23 +376,6 @@ func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
 	assert.Contains(t, notKept(results)[0], "✗ 06.3 a late snapshot takes nothing away")
 }
 
-func TestASecondCounterInAnEntryGrowsWithItsIndex(t *testing.T) {
-	t.Parallel()
-	counts := func(n *raft) {
-		n.do.propose = func(command entry, client chan int) {
-			command.Serial = n.lastIndex() + 1001
-			n.propose(command, client)
-		}
-		n.do.store = func(a appendArgs) {
-			if slices.ContainsFunc(a.Entries, func(e entry) bool { return e.Serial != e.Index+1000 }) {
-				panic("the counters disagree")
-			}
-			n.store(a)
-		}
-	}
-	assert.Equal(t, Kept, askOne(t, "a follower keeps what it acknowledges", counts).Verdict)
-}
-
 func TestNodesAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
 	a := newAdmission()
 	assert.True(t, a.admitsAfter(maxLateness/2))

@@ -34,9 +34,12 @@ func (s *session) learnDialect() ([]Result, error) {
 		return nil, ForeignProtocolError{"POST " + raftwatch.Path + string(raftwatch.AppendEntries)}
 	}
 
+	var terms []int // of the sampled log
 	leader.run(func(c *conversation) {
 		c.startNode(1)
-		c.collectSamples(follower)
+		if first := c.collectSamples(follower); first != nil {
+			terms = c.sampleEntries(first)
+		}
 	})
 	if leader.verdict != Kept {
 		return []Result{leader.result(startRule)}, nil
@@ -55,18 +58,19 @@ func (s *session) learnDialect() ([]Result, error) {
 	if !s.hasSample(ackSample) && !s.replicates {
 		return nil, ForeignProtocolError{"replies like those on the pages"}
 	}
-	if s.replicates && s.holdsElections && s.repliesHaveExtraFields() {
-		s.learnLogEnds(follower)
+	log := s.tryCopies(follower, terms)
+	if s.replicates && s.holdsElections && s.repliesHaveExtraFields() && !s.refusesCopies {
+		s.learnLogEnds(follower, log)
 	}
 	return nil, nil
 }
 
-// collectSamples lets the node lead and keeps a sample of each message up to the first with an entry.
-func (c *conversation) collectSamples(follower *conversation) {
+// collectSamples lets the node lead and keeps a sample of each message up to the first with an entry,
+// which it returns. It returns nil if none comes.
+func (c *conversation) collectSamples(follower *conversation) (first *call) {
 	began := time.Now()
 	var write *request
 	var done time.Time // when the write was answered, although no entry has been sent
-	sampled := 0       // the index of the entry that has become the sample
 	c.happensWithin(maxWait, func(m *call) bool {
 		switch {
 		case m.isKind(raftwatch.RequestVote):
@@ -81,9 +85,8 @@ func (c *conversation) collectSamples(follower *conversation) {
 			c.keepSample(appendSample, m.body)
 			c.learnReply(follower, refusalSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump, Prev: raftwatch.Position{Index: 1, Term: 1}})
 			c.learnReply(follower, ackSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump})
-			if entries := m.entryBodies(); len(entries) > 0 {
-				c.keepSample(entrySample, entries[len(entries)-1])
-				c.replicates, sampled = true, m.End().Index
+			if len(m.entryBodies()) > 0 {
+				c.replicates, first = true, m
 				return true
 			}
 		}
@@ -93,29 +96,7 @@ func (c *conversation) collectSamples(follower *conversation) {
 		}
 		return c.peerPorts.unreadableMessage() != nil || !done.IsZero() && time.Since(done) > time.Second
 	})
-	if c.replicates {
-		c.learnCounters(sampled)
-	}
-}
-
-// learnCounters compares the sample, which is the entry at index, with a later entry.
-func (c *conversation) learnCounters(index int) {
-	sample := c.copySample(entrySample)
-	c.put()
-	c.happensWithin(initialWatchTime, func(m *call) bool {
-		if m == nil || m.End().Index <= index || len(m.entryBodies()) == 0 {
-			return false
-		}
-		bodies := m.entryBodies()
-		c.counters = map[string]int{}
-		for name, value := range parseObject(bodies[len(bodies)-1]) {
-			var before, after int
-			if json.Unmarshal(sample[name], &before) == nil && json.Unmarshal(value, &after) == nil && after-before == m.End().Index-index {
-				c.counters[raftwatch.FoldName(name)] = before - index
-			}
-		}
-		return true
-	})
+	return first
 }
 
 // learnReply keeps the follower's reply to m as a sample, unless there is one.
@@ -130,13 +111,16 @@ func (s *session) learnReply(follower *conversation, kind sampleKind, m raftwatc
 }
 
 // learnLogEnds finds the fields in which a follower says where its log ends, whether or not it matches the
-// leader's that far. A name does not tell that from the last index that matches.
-func (s *session) learnLogEnds(follower *conversation) {
-	const last, old = 7, 2 * termJump
-	leader := &peer{term: old, log: []int{0}}
-	leader.propose(last)
-	follower.postRaw(1, leader.appendRequest(0, last))
-	_, body, _ := follower.postRaw(1, inTerm(old+termJump, heartbeat(entryAt(1, old), 0))) // no reply has no fields
+// leader's that far. A name does not tell that from the last index that matches. follower has been sent log.
+func (s *session) learnLogEnds(follower *conversation, log []int) {
+	leader := &peer{term: 4 * termJump, log: log}
+	prev := leader.lastEntry().Index
+	leader.propose(7)
+	last := leader.lastEntry().Index
+	m := leader.appendRequest(prev, last)
+	follower.prepareEntries(leader, m)
+	follower.postRaw(1, m)
+	_, body, _ := follower.postRaw(1, inTerm(leader.term+termJump, heartbeat(m.Entries[0], 0))) // no reply has no fields
 
 	s.mu.Lock()
 	defer s.mu.Unlock()

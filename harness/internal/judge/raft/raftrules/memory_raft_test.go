@@ -50,7 +50,7 @@ type follower struct {
 type entry struct {
 	Index, Term int
 	Key, Value  string // a read has no Value; in a snapshot, Value is the state machine
-	Serial      int    `json:",omitempty"` // a second counter, which one test uses
+	Serial      int    `json:",omitempty"` // a further field, for entries_test.go
 }
 
 type appendArgs struct {

@@ -143,7 +143,8 @@ type session struct {
 	snapshotTaken chan struct{} // closed once cutsLog and snapshot are final
 	endSampling   func()        // closes it
 	cutsLog       bool
-	snapshot      *call // an InstallSnapshot that the store has sent, or nil
+	snapshot      *call             // an InstallSnapshot that the store has sent, or nil
+	snapshotLog   []json.RawMessage // the entries that it stands for
 
 	// The entries and the InstallSnapshots of a whole log, if the store has shown one. They are sent in place of the samples.
 	ownEntries, ownSnapshots map[raftwatch.Position]json.RawMessage

@@ -63,7 +63,8 @@ func (k *cluster) deposeByEntries(p *peer) {
 
 // canReachSample reports whether the log of p can still grow into one that ends as the store's snapshot does.
 func (k *cluster) canReachSample(p *peer) bool {
-	return k.Stage >= 6 && k.hasWholeSnapshot() && k.latestTerm() < k.snapshot.Last.Term && p.lastEntry().Index < k.snapshot.Last.Index
+	isBefore := k.Stage >= 6 && k.hasWholeSnapshot() && k.latestTerm() < k.snapshot.Last.Term && p.lastEntry().Index < k.snapshot.Last.Index
+	return isBefore && k.reachesSnapshotCounters(p)
 }
 
 func (k *cluster) deposeBySnapshot(p *peer) {

@@ -67,6 +67,9 @@ func askSendsSnapshot(c *conversation) {
 		return lost != nil
 	})
 	c.require(lost.Last.Index > 0 && c.firstPeer().hasEntry(lost.Last), "says that its snapshot ends at %v, but has committed no such entry", lost.Last)
+	if c.snapshot == nil {
+		c.snapshotLog = c.ownLog(c.firstPeer(), lost.Last.Index)
+	}
 	c.noteCut(true, lost)
 
 	c.loses = nothing
@@ -127,6 +130,7 @@ func (c *conversation) awaitSampleSnapshot() raftwatch.Message {
 // commitSnapshot has leader commit the entries that the store's snapshot stands for. That snapshot is opaque, so
 // it is the only one that played nodes can send. Those that the quorum can do without get one entry.
 func (c *conversation) commitSnapshot(leader *peer) {
+	c.opening = c.snapshotLog
 	c.electPeerIn(leader, c.snapshot.Last.Term)
 	last := c.entry(c.snapshot.Last.Index)
 	for _, p := range c.peersAfter(leader) {

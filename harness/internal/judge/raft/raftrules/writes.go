@@ -59,14 +59,22 @@ func encodings(text string) [][]byte {
 
 // noteEntries keeps the entries that the node has made, so that played leaders can pass them on, and finds the writes in them.
 func (c *conversation) noteEntries(m *call) {
-	isNew := func(e raftwatch.Position) bool { return c.sentEntries[e] == nil && (e.Term == m.Term || e.Term == 0) }
+	isOfItsTerm := func(e raftwatch.Position) bool { return e.Term == m.Term || e.Term == 0 }
+	isNew := func(e raftwatch.Position) bool {
+		_, isPlayed := c.playedEntries[e]
+		return c.sentEntries[e] == nil && (isOfItsTerm(e) || !isPlayed)
+	}
 	if !slices.ContainsFunc(m.Entries, isNew) {
 		return
 	}
-	c.hasChanged = true
 	for i, body := range m.entryBodies() {
-		if e := m.Entries[i]; isNew(e) {
-			c.sentEntries[e] = body
+		e := m.Entries[i]
+		if !isNew(e) {
+			continue
+		}
+		c.sentEntries[e] = body
+		if isOfItsTerm(e) {
+			c.hasChanged = true
 			c.findWritesIn(e, body)
 		}
 	}
