@@ -14,6 +14,7 @@ const (
 // Why this machine could not ask.
 const (
 	DiskFull       = "disk-full"        // the disk that holds DIR is full, and not by the harness's doing
+	OwnLoad        = "own-load"         // the harness was held up, while the store took most of the processors
 	NoPowerFailure = "no-power-failure" // the power cannot be cut, although a missing sync may be seen in another way
 )
 

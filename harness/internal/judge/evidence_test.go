@@ -34,6 +34,20 @@ func TestAGreenLineNeedsEvidence(t *testing.T) {
 	assert.Equal(t, grade.Inconclusive, decided("kill", []history.Op{kept, unanswered}, kill).result)
 }
 
+func TestAStoreThatStarvesTheJudgeIsToldSo(t *testing.T) {
+	load := history.Event{Kind: history.HeldUp, Code: cause.OwnLoad, Text: "used 97% of this machine's processor time"}
+	after := func(found check.Verdict, events ...history.Event) verdict {
+		findings := []check.Finding{{Checker: "liveness", Verdict: found, Reason: "it was late"}}
+		return decideVerdict(placedTest{}, rig.Outcome{Findings: findings, History: history.History{Events: events}})
+	}
+
+	v := after(check.Inconclusive, load)
+	assert.Equal(t, grade.Inconclusive, v.result)
+	assert.Regexp(t, "^Your store itself .* 97% .* a loop that never waits.* it was late", v.finding.Reason)
+	assert.NotContains(t, after(check.Inconclusive).finding.Reason, "Your store", "the machine was busy with other work")
+	assert.Equal(t, grade.Fail, after(check.Violation, load).result)
+}
+
 func TestASkippedTestHidesNoCrash(t *testing.T) {
 	out := rig.Outcome{
 		Findings: []check.Finding{{Checker: "crash", Verdict: check.Violation}},

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"slices"
 
 	"zeyrho/harness/check"
@@ -48,7 +49,7 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	if full >= 0 && f.Verdict != check.Pass {
 		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: out.History.Events[full].Text}
 	}
-	v.finding = f
+	v.finding = explainOwnLoad(f, out.History)
 	switch f.Verdict {
 	case check.Pass:
 		v.result = grade.Pass
@@ -58,6 +59,21 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 		v.result = grade.Inconclusive
 	}
 	return v
+}
+
+const ownLoadAdvice = "Look for a loop that never waits: one that polls without sleeping, or retries a failed call at once. " +
+	"If your command compiles the store at each start, build it beforehand."
+
+// explainOwnLoad returns f, unless it is inconclusive in a run that the store's own load has held up. Then it says
+// so, because running the test again would not help.
+func explainOwnLoad(f check.Finding, h history.History) check.Finding {
+	load := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == cause.OwnLoad })
+	if load < 0 || f.Verdict != check.Inconclusive {
+		return f
+	}
+	reason := fmt.Sprintf("Your store itself keeps the judge from running: it %s during this test. %s The test stayed open because %s",
+		h.Events[load].Text, ownLoadAdvice, f.Reason)
+	return check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: reason, Cause: cause.OwnLoad}
 }
 
 // lackingEvidence says why a run in which nothing went wrong has shown nothing, or returns "". It

@@ -120,7 +120,7 @@ func (c *Control) LaunchClient(spec real.Spec) *real.Client { return c.launchCli
 
 // LaunchUntracked starts a program whose exit and starvation nobody watches, until it is passed to Track.
 func (c *Control) LaunchUntracked(spec real.Spec) (*real.Process, error) {
-	return c.world.Start(c.withEnv(spec))
+	return c.startProgram(spec)
 }
 
 // Track adds p to the run's programs.
@@ -140,8 +140,19 @@ func (r *Run) withEnv(spec real.Spec) real.Spec {
 	return spec
 }
 
-func (r *Run) launch(spec real.Spec) *real.Process {
+// startProgram starts a program of the store.
+func (r *Run) startProgram(spec real.Spec) (*real.Process, error) {
 	p, err := r.world.Start(r.withEnv(spec))
+	if err == nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.storeProcesses = append(r.storeProcesses, p)
+	}
+	return p, err
+}
+
+func (r *Run) launch(spec real.Spec) *real.Process {
+	p, err := r.startProgram(spec)
 	r.Must(err)
 	r.track(p)
 	return p

@@ -85,15 +85,12 @@ func Execute(ctx context.Context, job Job) Outcome {
 
 func (r *Run) executeAndJudge() Outcome {
 	defer r.client.Close()
+	began := time.Now()
 	r.execute()
 	r.world.Close()
+	r.recordOwnLoad(time.Since(began))
 
-	out := Outcome{History: r.History(), Dir: r.Dir}
-	for _, p := range r.processes {
-		if state := p.State(); state != nil {
-			out.CPU += state.UserTime() + state.SystemTime()
-		}
-	}
+	out := Outcome{History: r.History(), Dir: r.Dir, CPU: processorTime(r.processes)}
 	r.prints.AddTo(&out.History)
 	out.Findings = r.job.Judge(&out.History)
 	out.Said = r.adapter.CleanUp(out.Findings)

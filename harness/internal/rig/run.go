@@ -48,6 +48,8 @@ type Run struct {
 	pool       []*Worker       // all workers so far; a phase with n workers uses the first n
 	processes  []*real.Process // every program that was started
 	lastVictim *Worker         // the worker that SomeWorker picked last
+
+	storeProcesses []*real.Process // every program that was started, tracked or not, apart from the clients
 }
 
 // Fail notes that the harness could not do something. The run goes on, but its

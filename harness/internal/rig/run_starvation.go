@@ -1,10 +1,13 @@
 package rig
 
 import (
+	"fmt"
+	"os"
 	"runtime"
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/real"
 )
 
@@ -66,4 +69,40 @@ func (r *Run) turnsSince(before map[*real.Process]real.Turns) (since real.Turns)
 // It blames other work only if the run's own programs used less than half of the processors.
 func starved(turns real.Turns, d time.Duration) bool {
 	return (turns.Waited > d/2 || overloaded()) && turns.Ran < d*time.Duration(runtime.NumCPU())/2
+}
+
+// recordOwnLoad notes if the store itself has held up a run that took so long. Its programs must have ended.
+func (r *Run) recordOwnLoad(took time.Duration) {
+	share := processorTime(r.storeProcesses).Seconds() / took.Seconds() / float64(usableProcessors())
+	h := r.Rec.History()
+	if isHeldUpByStore(&h, share) {
+		text := fmt.Sprintf("used %.0f%% of this machine's processor time", 100*min(share, 1))
+		r.Rec.Event(history.Event{Kind: history.HeldUp, Node: "the store", Code: cause.OwnLoad, Text: text})
+	}
+}
+
+// isHeldUpByStore reports whether a run was held up, while the store had too large a share of all processor time
+// for other work to be the cause.
+func isHeldUpByStore(h *history.History, share float64) bool {
+	const most = 2.0 / 3
+	harness, programs := heldUp(h, wholeRun(h))
+	return share > most && max(harness, programs) > minHoldUp
+}
+
+// usableProcessors returns the number of processors, or a container's limit, which Go's default follows.
+func usableProcessors() int {
+	if os.Getenv("GOMAXPROCS") != "" {
+		return runtime.NumCPU()
+	}
+	return runtime.GOMAXPROCS(0)
+}
+
+// processorTime waits for processes to end, and returns how long they have run.
+func processorTime(processes []*real.Process) (total time.Duration) {
+	for _, p := range processes {
+		if state := p.State(); state != nil {
+			total += state.UserTime() + state.SystemTime()
+		}
+	}
+	return total
 }

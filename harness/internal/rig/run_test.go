@@ -83,6 +83,13 @@ func TestAStoreThatSpinsOrHangsIsNotStarved(t *testing.T) {
 	assert.False(t, starved(real.Turns{}, d), "it does not want to run")
 }
 
+func TestAStoreIsBlamedForAHoldUpOnlyIfItTookMostOfTheMachine(t *testing.T) {
+	late := &history.History{Events: []history.Event{{Kind: history.HeldUp, At: int64(5 * time.Second), Value: 2}}}
+	assert.True(t, isHeldUpByStore(late, 0.9))
+	assert.False(t, isHeldUpByStore(late, 0.5), "other work took the other half")
+	assert.False(t, isHeldUpByStore(&history.History{}, 0.9), "nobody had to wait")
+}
+
 func TestTheUnitOfUlimitIsMeasured(t *testing.T) {
 	for shell, want := range map[string]int{"dash": 512, "bash": 1024} {
 		t.Run(shell, func(t *testing.T) {
