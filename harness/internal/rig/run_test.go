@@ -13,8 +13,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/real"
@@ -88,6 +90,19 @@ func TestAStoreIsBlamedForAHoldUpOnlyIfItTookMostOfTheMachine(t *testing.T) {
 	assert.True(t, isHeldUpByStore(late, 0.9))
 	assert.False(t, isHeldUpByStore(late, 0.5), "other work took the other half")
 	assert.False(t, isHeldUpByStore(&history.History{}, 0.9), "nobody had to wait")
+}
+
+func TestTheLoadOfAnUntrackedProgramCountsAsTheStores(t *testing.T) {
+	r := &Run{Ctx: t.Context(), Rec: history.NewRecorder(history.Header{}), world: real.NewWorld(t.Context())}
+	defer r.world.Close()
+	_, err := (&Control{r}).LaunchUntracked(real.Spec{Path: "sh", Args: []string{"-c", "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done"}})
+	require.NoError(t, err)
+	r.Rec.Event(history.Event{Kind: history.HeldUp, Value: 1})
+
+	r.recordOwnLoad(time.Hour)
+	require.Len(t, r.Rec.History().Events, 1)
+	r.recordOwnLoad(time.Microsecond)
+	assert.Equal(t, cause.OwnLoad, r.Rec.History().Events[1].Code)
 }
 
 func TestTheUnitOfUlimitIsMeasured(t *testing.T) {
