@@ -98,7 +98,7 @@ func (s *Supply) Record(path string) (err error) {
 // Flush returns when the recording has everything that the program has done so far.
 func (s *Supply) Flush() {
 	if s.recorder != nil {
-		s.recorder.look()
+		s.recorder.flush()
 	}
 }
 
