@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
@@ -26,8 +27,10 @@ func (t *options) keepFailure(v verdict, file string) error {
 	if err := cmdline.WriteHistory(file, h); err != nil {
 		return err
 	}
+	wasCutShort := func(f check.Finding) bool { return f.Verdict == check.Inconclusive } // the failure has ended the run
+	findings := slices.DeleteFunc(slices.Clone(v.Findings), wasCutShort)
 	return cmdline.WriteTo(historyPagePath(file), func(w io.Writer) error {
-		return page.Write(w, &h, v.Findings, page.Options{Question: v.Asks})
+		return page.Write(w, &h, findings, page.Options{Question: v.Asks})
 	})
 }
 
@@ -37,6 +40,9 @@ func (t *options) verdictParagraphs(v verdict) []string {
 	f := v.finding
 	if f.Checker == raftrules.Name {
 		saw, rule, _ := strings.Cut(f.Reason, "\n")
+		if eventsOf(v.History, cause.BugSummary) != nil {
+			return []string{saw, rule, "\n" + strings.Join(v.describeBugs(), "\n"), listBrokenRules(v.History)}
+		}
 		return []string{saw, rule, listBrokenRules(v.History)}
 	}
 	paragraphs := []string{findingSentence(f, v.Outcome)}
