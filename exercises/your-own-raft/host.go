@@ -3,7 +3,9 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
+	"reflect"
 	"strconv"
 	"strings"
 	"sync"
@@ -62,6 +64,28 @@ func Handle[Args, Reply any](name string, f func(*Args, *Reply)) {
 	})
 }
 
+// HandleMethods lets other nodes call each exported method of node that has the form
+// func(*Args, *Reply) or func(Args, *Reply), by its name.
+func HandleMethods(node any) {
+	value := reflect.ValueOf(node)
+	for i := range value.NumMethod() {
+		method := value.Method(i)
+		if t := method.Type(); t.NumIn() == 2 && t.In(1).Kind() == reflect.Pointer && t.NumOut() == 0 {
+			http.HandleFunc("POST /rpc/"+value.Type().Method(i).Name, handlerOf(method))
+		}
+	}
+}
+
+func handlerOf(method reflect.Value) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+		if json.NewDecoder(r.Body).Decode(args.Interface()) == nil {
+			crashOnPanic(func() { method.Call([]reflect.Value{args.Elem(), reply}) })
+			w.Write(toJSON(reply.Interface()))
+		}
+	}
+}
+
 // crashOnPanic calls f where net/http cannot recover from a panic. Otherwise the node would live
 // on with its lock held, and merely seem slow.
 func crashOnPanic(f func()) {
@@ -75,8 +99,20 @@ func crashOnPanic(f func()) {
 func (h *Host) Apply(index int, command string) { h.machine.apply(index, command) }
 
 // Restore resets the store to a snapshot that ends at index, unless the store is further already.
-// Call it for a snapshot from the leader, and at the start for one that Load has returned.
+// Call it for a snapshot from the leader.
 func (h *Host) Restore(index int, snapshot []byte) { h.machine.restore(index, snapshot) }
+
+// Resume is Restore without an index: each of the store's snapshots knows where it ends. Call it
+// at the start, with the snapshot that Load has returned. It ignores an empty one.
+func (h *Host) Resume(snapshot []byte) {
+	if len(snapshot) > 0 {
+		h.machine.restore(readSnapshot(snapshot).Index, snapshot)
+	}
+}
+
+// Snapshot returns a snapshot of the store, and the index of the last entry that it covers, or -1 if
+// none has been applied. It is for a Raft that decides by itself when to cut its log.
+func (h *Host) Snapshot() (index int, snapshot []byte) { return h.machine.snapshot() }
 
 // saved is what the file holds.
 type saved struct{ State, Snapshot []byte }

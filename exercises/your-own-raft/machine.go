@@ -37,6 +37,12 @@ type offer struct {
 	snapshot []byte
 }
 
+// image is what a snapshot holds.
+type image struct {
+	*Store
+	Index int // the last entry that the store reflects
+}
+
 func newMachine() *machine {
 	return &machine{store: NewStore(), applied: -1, waiting: map[string]chan Result{}, offers: make(chan offer, 1)}
 }
@@ -84,7 +90,7 @@ func (m *machine) apply(index int, command string) {
 		return
 	}
 	if index > max(m.applied+1, 1) {
-		must(fmt.Errorf("the Raft applies entry %d, but not entry %d before it. Call Apply for every entry, in order, or Restore for a snapshot that covers it", index, index-1))
+		must(fmt.Errorf("the Raft applies entry %d, but not entry %d before it. Call Apply for every entry, in order, or Restore or Resume for a snapshot that covers it", index, index-1))
 	}
 	m.applied = index
 
@@ -110,7 +116,7 @@ func (m *machine) offerSnapshot() {
 	case <-m.offers: // outdated
 	default:
 	}
-	m.offers <- offer{m.applied, toJSON(m.store)}
+	m.offers <- offer{m.applied, m.encode()}
 }
 
 // compactLog passes the snapshots on to Raft, for ever.
@@ -120,14 +126,27 @@ func (m *machine) compactLog(raft Raft) {
 	}
 }
 
+func (m *machine) snapshot() (index int, snapshot []byte) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.applied, m.encode()
+}
+
+// encode returns a snapshot. The caller must hold m.mu.
+func (m *machine) encode() []byte { return toJSON(image{m.store, m.applied}) }
+
 func (m *machine) restore(index int, snapshot []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if index <= m.applied {
-		return
+	if index > m.applied {
+		m.store, m.applied = readSnapshot(snapshot).Store, index
 	}
-	m.store, m.applied = NewStore(), index
-	if err := json.Unmarshal(snapshot, m.store); err != nil {
-		must(fmt.Errorf("the Raft restores %.60q as the snapshot up to entry %d, which the store has not made: %w", snapshot, index, err))
+}
+
+func readSnapshot(snapshot []byte) image {
+	read := image{Store: NewStore()}
+	if err := json.Unmarshal(snapshot, &read); err != nil {
+		must(fmt.Errorf("the Raft restores %.60q as a snapshot, which the store has not made: %w", snapshot, err))
 	}
+	return read
 }

@@ -78,6 +78,8 @@ func TestScratchGivesEverythingAroundARaft(t *testing.T) {
 	for _, name := range []string{"http.go", "store.go", "session.go"} {
 		assert.Equal(t, stageFiles(t, stages+"07")[name], stageFiles(t, mine)[name], "exercises/your-own-raft/%s must be stage 07's", name)
 	}
+	assert.FileExists(t, filepath.Join(mine, "course", "labrpc", "labrpc.go"))
+	assert.NoFileExists(t, filepath.Join(mine, "host_test.go"))
 
 	said, ok = typeMake(t, "judge-raft", "MINE="+mine, "MAP=Success=OK")
 	assert.False(t, ok)

@@ -22,6 +22,10 @@ for file in "$mine"/*.go "$mine/go.mod"; do
 			"Move that folder away, or name another: make scratch${FROM:+ FROM=$from} MINE=../another"
 	fi
 done
+if [ "$from" = raft ] && { [ -e "$mine/course" ] || [ -L "$mine/course" ]; }; then
+	die "There is already a $mine/course, and it is left as it is." \
+		"Move it away, or name another folder: make scratch FROM=raft MINE=../another"
+fi
 
 if ! mkdir -p "$mine" || [ ! -w "$mine" ]; then
 	die "You may not write to $mine. Name another folder: make scratch MINE=~/mine"
@@ -38,7 +42,11 @@ func main() {
 }
 GO
 	;;
-raft) cp exercises/your-own-raft/*.go "$mine" ;;
+raft)
+	cp -R exercises/your-own-raft/*.go exercises/your-own-raft/course "$mine"
+	chmod -R u+w "$mine/course"
+	rm -f "$mine"/*_test.go # they need the clone
+	;;
 members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
 *) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
 esac

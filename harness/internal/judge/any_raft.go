@@ -57,18 +57,18 @@ func (t *options) explainProposal(v verdict, settings string) string {
 		intro = "Not yet. Your Raft has its own names or numbers. That is no mistake, but the judge must know them before it can blame anything:"
 		outro = "Check that against your code. Then run it again with all of it:"
 	)
-	again := "MAP=" + settings
+	again := t.typedCommand + " MAP=" + settings
 	if t.typedCommand == "" {
 		again = "-map " + describe.Word(settings)
-	} else {
-		again = strings.TrimSpace(t.typedCommand + " " + again)
+	} else if t.onlyScenario != "" {
+		again += " ONLY=" + t.onlyScenario
 	}
 	return indent(describe.Wrap(intro, wrapWidth), v.mapRemarks(), []string{outro}, []string{again})
 }
 
 // explainUnreadable returns what follows a test that was skipped because no map fits, or "".
 func (v verdict) explainUnreadable() string {
-	const outro = "Add such a setting to MAP (for try, -map). Until then, the judge goes by what your store tells its clients, and cannot name a broken rule."
+	const outro = "Until it can read your messages, the judge goes by what your store tells its clients, and cannot name a broken rule."
 	if v.mapRemarks() == nil {
 		return ""
 	}

@@ -19,16 +19,31 @@ const weekendMap = "nodes-from=0,indexes-from=0,empty-term=-1,RequestVote=Vote,A
 	"PrevLogIndex=PrevIndex,Entries=Records,AppendEntries.LeaderID=Leader,AppendEntriesReply.Success=OK," +
 	"LastIncludedTerm=SnapTerm,LastIncludedIndex=SnapIndex"
 
-// weekendRaft connects that Raft to what make scratch FROM=raft gives, and returns the program. edits
-// holds pairs of a text in the Raft and its replacement.
+// hostWith returns a folder with what make scratch FROM=raft gives, and with these examples from testdata.
+// Each replaces the previous connect.go.
+func hostWith(t *testing.T, examples ...string) string {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(repository(t), "exercises", "your-own-raft"))))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module store\n\ngo 1.26.0\n"), 0o644))
+	for _, example := range examples {
+		require.NoError(t, os.Remove(filepath.Join(dir, "connect.go")))
+		require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", example))))
+	}
+	return dir
+}
+
+// courseRaft returns the program of the Raft that has the shape of a course's.
+func courseRaft(t *testing.T) string {
+	return buildOnce(t, "course", func(program string) {
+		runGo(t, hostWith(t, "weekend", "course"), "build", "-buildvcs=false", "-o", program)
+	})
+}
+
+// weekendRaft returns the program of the Raft in testdata/weekend. edits holds pairs of a text in the Raft
+// and its replacement.
 func weekendRaft(t *testing.T, edits ...string) string {
 	return buildOnce(t, "weekend "+strings.Join(edits, " "), func(program string) {
-		dir := t.TempDir()
-		require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(repository(t), "exercises", "your-own-raft"))))
-		require.NoError(t, os.Remove(filepath.Join(dir, "connect.go")))
-		require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "weekend"))))
-		require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module store\n\ngo 1.26.0\n"), 0o644))
-
+		dir := hostWith(t, "weekend")
 		file := filepath.Join(dir, "weekend", "weekend.go")
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
@@ -40,15 +55,24 @@ func weekendRaft(t *testing.T, edits ...string) string {
 	})
 }
 
-func TestAnyRaftIsToldItsMapBeforeAnythingElseIsAsked(t *testing.T) {
+func TestADoubtfulMapIsProposedBeforeAnythingElseIsAsked(t *testing.T) {
 	t.Parallel()
-	status, said := try(t, "-raft", "-typed", "make judge-raft", "-scenario", "rules", "--", weekendRaft(t))
+	status, said := try(t, "-raft", "-typed", "make judge-raft", "-scenario", "rules", "--", weekendRaft(t, "PrevIndex", "Before"))
 	require.Equal(t, cmdline.ExitInconclusive, status, "%s", said)
 	assert.Contains(t, said, "? messages")
-	assert.Contains(t, said, "In AppendEntries, PrevIndex looks like PrevLogIndex")
-	assert.Contains(t, said, "make judge-raft MAP="+weekendMap+"\n")
-	assert.NotContains(t, said, "rules")
+	assert.Contains(t, said, "In AppendEntries, Before looks like PrevLogIndex")
+	assert.Contains(t, said, "make judge-raft MAP="+strings.Replace(weekendMap, "=PrevIndex", "=Before", 1)+" ONLY=rules\n")
+	assert.NotContains(t, said, "rules:")
 	assert.NotContains(t, said, "once more")
+}
+
+func TestACoursesRaftNeedsNoMapAndRestartsFromItsSnapshot(t *testing.T) {
+	t.Parallel()
+	status, said := try(t, "-raft", "-scenario", "long-gone", "--", courseRaft(t))
+	require.Equal(t, cmdline.ExitOK, status, "%s", said)
+	assert.Contains(t, said, "- The node with ID=1 calls itself 0: nodes-from=0")
+	assert.Contains(t, said, "✓ long-gone")
+	assert.NotContains(t, said, "no snapshot was sent")
 }
 
 func TestAClusterIsWatchedThroughItsMap(t *testing.T) {
@@ -62,10 +86,14 @@ func TestAClusterIsWatchedThroughItsMap(t *testing.T) {
 
 func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 	skipIfShort(t, "a minute")
-	status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t))
-	require.Equal(t, cmdline.ExitOK, status, "%s", said)
-	assert.NotContains(t, said, "✗")
-	assert.Contains(t, said, "Nothing was found in your Raft, in 19 tests.")
+	for name, program := range map[string]string{"weekend": weekendRaft(t), "course": courseRaft(t)} {
+		t.Run(name, func(t *testing.T) {
+			status, said := try(t, "-raft", "--", program)
+			require.Equal(t, cmdline.ExitOK, status, "%s", said)
+			assert.NotContains(t, said, "✗")
+			assert.Contains(t, said, "Nothing was found in your Raft, in 19 tests.")
+		})
+	}
 }
 
 func TestABugInAnyRaftIsNamed(t *testing.T) {
@@ -89,7 +117,7 @@ func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {
 	settings := strings.Replace(weekendMap, "PrevLogTerm=PrevTerm,PrevLogIndex=PrevIndex,", "", 1)
 	status, said := try(t, "-raft", "-map", settings, "-scenario", "rules", "--", program)
 	require.Equal(t, cmdline.ExitOK, status, "%s", said)
-	assert.Contains(t, unwrapped(said), `AppendEntries has no field PrevLogIndex, but it has "A", "B". If it is one of these: PrevLogIndex=NAME`)
+	assert.Contains(t, unwrapped(said), `AppendEntries has no field PrevLogIndex, but it has "A", "B". If one of these is right, add it to MAP: PrevLogIndex=A or PrevLogIndex=B`)
 	assert.Contains(t, said, "– rules: skipped")
 }
 

@@ -171,6 +171,9 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	} else if v.finding.Verdict != check.Pass {
 		text += "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)
 	} else {
+		if remarks := v.mapRemarks(); remarks != nil {
+			text += "\n" + indent(remarks)
+		}
 		if j.onlyScenario != "" {
 			text += "\n     History: " + file
 		}

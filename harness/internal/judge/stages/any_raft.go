@@ -97,8 +97,9 @@ func messagesTest() Test {
 	}
 }
 
-// inferMap compares a cluster's messages with the map that the reader has given. It checks no rule: with a
-// wrong map, a right Raft would seem to break some.
+// inferMap compares a cluster's messages with the map that the reader has given. The later tests use the map
+// that fits, unless it is doubtful: then it is only proposed. inferMap checks no rule, because with a wrong map
+// a right Raft would seem to break some.
 func inferMap(r *rig.Run) {
 	a := adapterOf(r)
 	c := a.addClusters()[0]
@@ -114,12 +115,13 @@ func inferMap(r *rig.Run) {
 	for _, text := range slices.Concat(found.Changes, found.Unreadable) {
 		r.Rec.Event(history.Event{Kind: cause.MapRemark, Text: text})
 	}
-	switch {
-	case found.Changes != nil:
+	if found.Doubtful {
 		r.Rec.Event(history.Event{Kind: cause.MapProposal, Text: found.Map.String()})
 		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "the messages need another map"})
 		return
-	case found.Unreadable != nil || sampler.HeardForeignProtocol():
+	}
+	a.dialect.Map = found.Map // no other test runs yet
+	if found.Unreadable != nil || sampler.HeardForeignProtocol() {
 		a.dialect.SetForeign()
 		skipUnreadableMessages(r)
 		return

@@ -41,7 +41,7 @@ func newLoneNodes(r *rig.Run) *loneNodes {
 func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules.Judge {
 	return raftrules.Judge{
 		Stage: stage, Seed: l.r.Seed, NewNode: newNode, Now: l.r.Rec.Now,
-		Map: l.runner.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
+		Map: l.runner.dialect.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
 		Progress: func(done, begun int) {
 			l.program.Tell(program.Notice{Text: fmt.Sprintf("still running: %d of %d conversations are done", done, begun), Kind: program.Progress})
 		},

@@ -12,6 +12,7 @@ import (
 type guess struct {
 	begins       string         // the characters that its value may begin with
 	like, unlike *regexp.Regexp // for its folded name; unlike may be nil
+	plain        *regexp.Regexp // the folded names that leave no doubt
 }
 
 // The characters that begin the JSON of each type.
@@ -26,26 +27,33 @@ var (
 	logTermName  = regexp.MustCompile(`(prev|prefix|before|last|log|includ|snap|conflict|^x).*(term|epoch|view|round)`)
 	positionName = regexp.MustCompile(`prev|prefix|before|last|index|idx|len`)
 	senderName   = regexp.MustCompile(`candidate|leader|sender|from|who|node|src|source|^me$|^id$`)
+	yesName      = regexp.MustCompile(`^(is)?(ok|succe\w*|accept(ed)?|(vote)?grant(ed)?|voted?)$`)
 )
 
 // guesses holds a guess for each name in fields.
 var guesses = map[string]guess{
-	"Term":              {number, termName, logTermName},
-	"LastLogTerm":       {number, logTermName, nil},
-	"PrevLogTerm":       {number, logTermName, nil},
-	"LastIncludedTerm":  {number, logTermName, nil},
-	"LastLogIndex":      {number, positionName, termName},
-	"PrevLogIndex":      {number, positionName, termName},
-	"LastIncludedIndex": {number, positionName, termName},
-	"LeaderCommit":      {number, regexp.MustCompile(`commit`), termName},
-	"Index":             {number, regexp.MustCompile(`index|idx`), nil},
-	"CandidateID":       {number + `"`, senderName, termName},
-	"LeaderID":          {number, senderName, termName},
-	"Entries":           {"[", anyName, nil},
-	"LastIncluded":      {"{", regexp.MustCompile(`^last`), nil},
-	"Done":              {boolean, regexp.MustCompile(`done|last|final|complete`), nil},
-	"Success":           {boolean, regexp.MustCompile(`succe|^(is)?ok|accept|ack|result|status`), nil},
-	"VoteGranted":       {boolean, regexp.MustCompile(`grant|vote|succe|^(is)?ok|accept|yes|result`), regexp.MustCompile(`prevote`)},
+	"Term":              {number, termName, logTermName, regexp.MustCompile(`term$`)},
+	"LastLogTerm":       {number, logTermName, nil, regexp.MustCompile(`last(log|entry)?term$`)},
+	"PrevLogTerm":       {number, logTermName, nil, regexp.MustCompile(`pre(v|vious)?(log|entry)?term$`)},
+	"LastIncludedTerm":  {number, logTermName, nil, regexp.MustCompile(`(last|included?|snap|snapshot)term$`)},
+	"LastLogIndex":      {number, positionName, termName, regexp.MustCompile(`last(log|entry)?(index|idx)$`)},
+	"PrevLogIndex":      {number, positionName, termName, regexp.MustCompile(`pre(v|vious)?(log|entry)?(index|idx)$`)},
+	"LastIncludedIndex": {number, positionName, termName, regexp.MustCompile(`(last|included?|snap|snapshot)(index|idx)$`)},
+	"LeaderCommit":      {number, regexp.MustCompile(`commit`), termName, regexp.MustCompile(`commit(t?ed)?(index|idx)?$`)},
+	"Index":             {number, regexp.MustCompile(`index|idx`), nil, regexp.MustCompile(`^(log|entry|command|cmd)?(index|idx)$`)},
+	"CandidateID":       {number + `"`, senderName, termName, anyName},
+	"LeaderID":          {number, senderName, termName, anyName},
+	"Entries":           {"[", anyName, nil, regexp.MustCompile(`entr|log|record`)},
+	"LastIncluded":      {"{", regexp.MustCompile(`^last`), nil, regexp.MustCompile(`^last(entry)?$`)},
+	"Done":              {boolean, regexp.MustCompile(`done|last|final|complete`), nil, regexp.MustCompile(`^(is)?done$`)},
+	"Success":           {boolean, regexp.MustCompile(`succe|^(is)?ok|accept|ack|result|status`), nil, yesName},
+	"VoteGranted":       {boolean, regexp.MustCompile(`grant|vote|succe|^(is)?ok|accept|yes|result`), regexp.MustCompile(`prevote`), yesName},
+}
+
+// isPlain reports whether a name that looks like f can mean nothing else. PrevIndex is plain for PrevLogIndex.
+// NextIndex and LogLength are not, since they may be off by one.
+func isPlain(f field, name string) bool {
+	return guesses[f.name].plain.MatchString(raftwatch.FoldName(name))
 }
 
 // looksLike reports whether the store's field of that name may be f.

@@ -15,17 +15,18 @@ import (
 type Inference struct {
 	Map        Map              // the given map, with the changes that the samples call for
 	Changes    []string         // a sentence for each change, which ends with its setting
+	Doubtful   bool             // a change rests on a name that may mean something else, so the reader must check it
 	Unreadable []string         // a sentence for each thing that Map still leaves unreadable
 	Unseen     []raftwatch.Kind // those of Raft's three messages that were not sent
 	OtherPaths []string         // requests that are none of Raft's messages
 }
 
 // Infer compares the samples with a given map. Where a name in that map fits them, it stays. For any other
-// message or field it makes a guess, but only if exactly one candidate fits.
+// message or field it makes a guess, but only if exactly one candidate fits best.
 func (s *Samples) Infer(given Map) Inference {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	in := &inferrer{Inference: Inference{Map: given.clone()}, byPath: s.byPath}
+	in := &inferrer{Inference: Inference{Map: given.clone()}, byPath: s.byPath, offers: map[object][]string{}}
 	in.inferPaths()
 	for _, kind := range []raftwatch.Kind{raftwatch.RequestVote, raftwatch.AppendEntries, raftwatch.InstallSnapshot} {
 		exchanges := in.byPath[in.Map.path(kind)]
@@ -48,6 +49,7 @@ func (s *Samples) Infer(given Map) Inference {
 type inferrer struct {
 	Inference
 	byPath map[string][]Exchange
+	offers map[object][]string // for each object, the settings that might supply a field which it need not have
 }
 
 func (in *inferrer) noteChange(format string, args ...any) {
@@ -90,7 +92,7 @@ func (in *inferrer) inferPaths() {
 	}
 	for _, kind := range missing {
 		if len(in.OtherPaths) > 0 && (kind == raftwatch.RequestVote || kind == raftwatch.AppendEntries) {
-			in.noteUnreadable("No message is called %s. Your nodes send %s. If it is one of these: %[1]s=PATH", kind, quoteAll(in.OtherPaths))
+			in.noteUnreadable("No message is called %s. Your nodes send %s.%s", kind, quoteAll(in.OtherPaths), offer(settingsFor(string(kind), in.OtherPaths)))
 		}
 	}
 }
@@ -104,11 +106,31 @@ func only(names []string, fits func(string) bool) (string, bool) {
 	return names[0], true
 }
 
+// maxListed is how many of a store's names a sentence lists.
+const maxListed = 8
+
+// settingsFor returns a setting for each of the store's names that a Map can hold.
+func settingsFor(ours string, yours []string) (settings []string) {
+	for _, name := range yours[:min(len(yours), maxListed)] {
+		if validName.MatchString(name) {
+			settings = append(settings, ours+"="+name)
+		}
+	}
+	return settings
+}
+
+// offer returns a sentence that offers settings, with a space before it, or "" if there are none.
+func offer(settings []string) string {
+	if settings == nil {
+		return ""
+	}
+	return " If one of these is right, add it to MAP: " + strings.Join(settings, " or ")
+}
+
 // quoteAll lists names that a store has chosen.
 func quoteAll(names []string) string {
-	const most = 8
 	var quoted []string
-	for _, name := range names[:min(len(names), most)] {
+	for _, name := range names[:min(len(names), maxListed)] {
 		quoted = append(quoted, fmt.Sprintf("%.40q", name))
 	}
 	return strings.Join(quoted, ", ")
@@ -171,10 +193,7 @@ func (in *inferrer) inferNames(of object, samples []sample) {
 
 	var unguessed []field
 	for _, f := range missing {
-		name, found := only(unknown(), func(name string) bool { return sameName(name, f.name) })
-		if !found {
-			name, found = only(unknown(), func(name string) bool { return looksLike(f, name, samples) })
-		}
+		name, found := guessName(f, unknown(), samples)
 		if !found {
 			unguessed = append(unguessed, f)
 			continue
@@ -184,14 +203,39 @@ func (in *inferrer) inferNames(of object, samples []sample) {
 			continue
 		}
 		in.Map.setName(f, name)
+		in.Doubtful = in.Doubtful || !sameName(name, f.name) && !isPlain(f, name)
 		in.noteChange("In %s, %s looks like %s: %s=%[2]s", of, name, f.name, f.setting())
 	}
 
-	for _, f := range unguessed { // if no field is left that it could be, it is zero, as on the pages
-		candidates := slices.DeleteFunc(unknown(), func(name string) bool { return !hasType(samples, name, guesses[f.name].begins) })
-		if len(candidates) > 0 && isNeeded(f) {
-			in.noteUnreadable("%s has no field %s, but it has %s. If it is one of these: %s=NAME", of, f.name, quoteAll(candidates), f.setting())
-		}
+	for _, f := range unguessed {
+		in.noteMissing(f, unknown(), samples)
+	}
+}
+
+// guessName returns the name that fits f best, and reports whether there is exactly one.
+func guessName(f field, names []string, samples []sample) (string, bool) {
+	if name, found := only(names, func(name string) bool { return sameName(name, f.name) }); found {
+		return name, true
+	}
+	if name, found := only(names, func(name string) bool { return looksLike(f, name, samples) && isPlain(f, name) }); found {
+		return name, true
+	}
+	return only(names, func(name string) bool { return looksLike(f, name, samples) })
+}
+
+// noteMissing notes what follows if no name looks like f. unknown holds the object's names that are left.
+// If f could be none of them, it is zero, as on the pages. But some reply must say yes.
+func (in *inferrer) noteMissing(f field, unknown []string, samples []sample) {
+	begins := guesses[f.name].begins
+	candidates := slices.DeleteFunc(slices.Clone(unknown), func(name string) bool { return !hasType(samples, name, begins) })
+	settings := settingsFor(f.setting(), candidates)
+	switch {
+	case !isNeeded(f):
+		in.offers[f.of] = append(in.offers[f.of], settings...)
+	case len(candidates) > 0:
+		in.noteUnreadable("%s has no field %s, but it has %s.%s", f.of, f.name, quoteAll(candidates), offer(settings))
+	case begins == boolean && len(unknown) > 0:
+		in.noteUnreadable("%s has no field %s that is true or false, but it has %s. Add that field to your reply.", f.of, f.name, quoteAll(unknown))
 	}
 }
 
@@ -267,11 +311,13 @@ func (in *inferrer) checkReadable() {
 		for _, e := range in.byPath[in.Map.path(kind)] {
 			_, body := in.Map.RequestToPages(e.Path, e.Request)
 			m, err := raftwatch.Read(string(kind), body)
+			of := requestOf(kind)
 			if err == nil && e.Reply != nil {
+				of = replyTo(kind)
 				_, err = m.ReadReply(in.Map.ReplyToPages(e.Path, e.Reply))
 			}
 			if err != nil {
-				in.noteUnreadable("POST %s cannot be read as %v. If a field has another name: OURS=YOURS", e.Path, err)
+				in.noteUnreadable("POST %s cannot be read as %v.%s", e.Path, err, offer(in.offers[of]))
 				break
 			}
 		}

@@ -2,7 +2,7 @@
 //
 // A Map holds the answer. It translates paths and JSON between the store's form and that of the pages
 // (translate.go), at the boundary of HTTP (http.go), so the rest of the judge knows only the pages' form.
-// Samples proposes a Map from the messages that a cluster has sent (infer.go).
+// Samples infers a Map from the messages that a cluster has sent (infer.go).
 package mapping
 
 import (
@@ -113,7 +113,7 @@ func Parse(text string) (Map, error) {
 	for _, setting := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
 		ours, yours, _ := strings.Cut(setting, "=")
 		if !validName.MatchString(yours) {
-			return Map{}, fmt.Errorf("%q is not of the form OURS=YOURS, as in PrevLogIndex=PrevIndex", setting)
+			return Map{}, fmt.Errorf("%q must be the judge's name, an equals sign and your name, as in PrevLogIndex=PrevIndex", setting)
 		}
 		if err := m.set(ours, yours); err != nil {
 			return Map{}, err

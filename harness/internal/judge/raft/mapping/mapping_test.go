@@ -36,9 +36,9 @@ func TestAMapHasOneText(t *testing.T) {
 
 func TestASettingThatMakesNoSenseIsRefused(t *testing.T) {
 	for settings, want := range map[string]string{
-		"PrevLogIndex":                   "OURS=YOURS",
-		"Success=":                       "OURS=YOURS",
-		"Success=$OK":                    "OURS=YOURS",
+		"PrevLogIndex":                   "the judge's name, an equals sign and your name",
+		"Success=":                       "the judge's name, an equals sign and your name",
+		"Success=$OK":                    "the judge's name, an equals sign and your name",
 		"PrevIndex=PrevLogIndex":         `nothing called "PrevIndex". Its name comes first`,
 		"RequestVote.Entries=Log":        "nothing called",
 		"nodes-from=2":                   "nodes-from is 1 or 0, not 2",
@@ -159,6 +159,7 @@ func TestTheMapIsInferred(t *testing.T) {
 			"CandidateID=cId,VoteGranted=granted,LeaderCommit=commitLength,PrevLogTerm=prefixTerm,PrevLogIndex=prefixLen,Entries=suffix"},
 		{omitsZeros, "", "nodes-from=0,indexes-from=0,empty-term=-1,RequestVote=Raft.RequestVote,AppendEntries=Raft.AppendEntries,Index=Idx"},
 		{ours, "nodes-from=0,indexes-from=0,empty-term=-1,RequestVote=Vote,Success=OK", ""},
+		{`1 /rpc/RequestVote {"Term":1,"MyIndex":7,"MyLastIndex":0,"CandidateID":1} {"Term":1}`, "", "LastLogIndex=MyLastIndex"},
 		{cryptic, "PrevLogTerm=b,PrevLogIndex=a", "PrevLogTerm=b,PrevLogIndex=a"},
 	} {
 		found := infer(t, c.given, c.lines)
@@ -167,6 +168,29 @@ func TestTheMapIsInferred(t *testing.T) {
 		assert.Empty(t, found.Unreadable, c.want)
 		assert.Empty(t, infer(t, c.want, c.lines).Changes, "a proposal must be final")
 	}
+}
+
+func TestOnlyANameThatMayMeanSomethingElseIsDoubtful(t *testing.T) {
+	for _, c := range []struct {
+		ours, yours string
+		doubtful    bool
+	}{
+		{"PrevLogIndex", "PrevIndex", false},
+		{"PrevLogIndex", "NextIndex", true},
+		{"LastLogIndex", "CandidateLastLogIdx", false},
+		{"LastLogIndex", "LogLength", true},
+		{"LeaderCommit", "LeaderCommitIndex", false},
+		{"LeaderCommit", "CommitLength", true},
+		{"Term", "CurrentTerm", false},
+		{"Term", "TermAndFlags", true},
+		{"Success", "OK", false},
+		{"Success", "Rollback", true},
+	} {
+		found := infer(t, "", strings.ReplaceAll(ours, `"`+c.ours+`"`, `"`+c.yours+`"`))
+		assert.Contains(t, found.Map.String(), c.ours+"="+c.yours)
+		assert.Equal(t, c.doubtful, found.Doubtful, c.yours)
+	}
+	assert.False(t, infer(t, "", omitsZeros).Doubtful, "paths and numbers are seen, not guessed")
 }
 
 func TestEachChangeIsNamedWithItsSetting(t *testing.T) {
@@ -182,9 +206,13 @@ func TestEachChangeIsNamedWithItsSetting(t *testing.T) {
 
 func TestWhatCannotBeGuessedIsNamedWithItsSetting(t *testing.T) {
 	for lines, want := range map[string]string{
-		cryptic:                      `AppendEntries has no field PrevLogIndex, but it has "a", "b". If it is one of these: PrevLogIndex=NAME`,
-		`1 /raft {"type":"vote"} {}`: `No message is called RequestVote. Your nodes send "/raft". If it is one of these: RequestVote=PATH`,
-		`1 /rpc/RequestVote gob gob`: "POST /rpc/RequestVote cannot be read as RequestVote: it is not a JSON object. If a field has another name: OURS=YOURS",
+		cryptic:                      `AppendEntries has no field PrevLogIndex, but it has "a", "b". If one of these is right, add it to MAP: PrevLogIndex=a or PrevLogIndex=b`,
+		`1 /raft {"type":"vote"} {}`: `No message is called RequestVote. Your nodes send "/raft". If one of these is right, add it to MAP: RequestVote=/raft`,
+		`1 /rpc/RequestVote gob gob`: "POST /rpc/RequestVote cannot be read as RequestVote: it is not a JSON object.",
+
+		`1 /rpc/InstallSnapshot {"Term":1,"Snapshot":{"Index":9,"Term":1}} {"Term":1}`: "POST /rpc/InstallSnapshot cannot be read as InstallSnapshot: " +
+			"it does not say at which index the snapshot ends. If one of these is right, add it to MAP: LastIncluded=Snapshot",
+		`1 /rpc/AppendEntries {"Term":1} {"Term":1,"Err":2}`: `AppendEntriesReply has no field Success that is true or false, but it has "Err". Add that field to your reply.`,
 	} {
 		found := infer(t, "", lines)
 		assert.Contains(t, found.Unreadable, want)
