@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
