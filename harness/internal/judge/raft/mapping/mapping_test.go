@@ -159,7 +159,7 @@ func TestTheMapIsInferred(t *testing.T) {
 			"CandidateID=cId,VoteGranted=granted,LeaderCommit=commitLength,PrevLogTerm=prefixTerm,PrevLogIndex=prefixLen,Entries=suffix"},
 		{omitsZeros, "", "nodes-from=0,indexes-from=0,empty-term=-1,RequestVote=Raft.RequestVote,AppendEntries=Raft.AppendEntries,Index=Idx"},
 		{ours, "nodes-from=0,indexes-from=0,empty-term=-1,RequestVote=Vote,Success=OK", ""},
-		{`1 /rpc/RequestVote {"Term":1,"MyIndex":7,"MyLastIndex":0,"CandidateID":1} {"Term":1}`, "", "LastLogIndex=MyLastIndex"},
+		{`1 /rpc/RequestVote {"Term":1,"MyIndex":7,"MyLastIndex":0,"LastLogTerm":0,"CandidateID":1} {"Term":1}`, "", "LastLogIndex=MyLastIndex"},
 		{cryptic, "PrevLogTerm=b,PrevLogIndex=a", "PrevLogTerm=b,PrevLogIndex=a"},
 	} {
 		found := infer(t, c.given, c.lines)

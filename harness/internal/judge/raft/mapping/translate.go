@@ -3,6 +3,7 @@ package mapping
 import (
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,6 +60,11 @@ func (m Map) keepsBodies() bool {
 	return len(m.names) == 0 && !m.nodesFromZero && !m.indexesFromZero && !m.emptyTermMinusOne
 }
 
+// keepsEntries reports whether m changes nothing in an entry.
+func (m Map) keepsEntries() bool {
+	return !m.indexesFromZero && !slices.ContainsFunc(fields, func(f field) bool { return f.of == entry && m.name(f) != f.name })
+}
+
 // omittedIfZero holds the indexes that the judge would take for zero if a store left them out.
 var omittedIfZero = map[object][]string{"RequestVote": {"LastLogIndex"}, "AppendEntries": {"PrevLogIndex", "LeaderCommit"}}
 
@@ -74,7 +80,7 @@ func (m Map) toPages(of object, text []byte) []byte {
 			}
 		}
 		m.shiftNumbers(o, +1)
-		o.editEntries(m.toPages)
+		m.editEntries(o, m.toPages)
 	})
 }
 
@@ -83,7 +89,7 @@ func (m Map) toStore(of object, text []byte) []byte {
 		return text
 	}
 	return editObject(text, func(o jsonObject) {
-		o.editEntries(m.toStore)
+		m.editEntries(o, m.toStore)
 		m.shiftNumbers(o, -1)
 		o.rename(of, func(f field) string { return f.name }, m.name)
 	})
@@ -178,7 +184,10 @@ func (o jsonObject) rename(of object, from, to func(field) string) {
 }
 
 // editEntries translates the entries in o, which has the names of the pages.
-func (o jsonObject) editEntries(translate func(object, []byte) []byte) {
+func (m Map) editEntries(o jsonObject, translate func(object, []byte) []byte) {
+	if m.keepsEntries() { // they are most of a message, and some leaders repeat them with every heartbeat
+		return
+	}
 	if spelt := o.spelling("LastIncluded"); spelt != "" {
 		o[spelt] = translate(entry, o[spelt])
 	}
