@@ -1,11 +1,15 @@
 package main
 
 import (
+	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/exercises/your-own-raft/course"
+	"zeyrho/exercises/your-own-raft/course/labrpc"
 	tester "zeyrho/exercises/your-own-raft/course/tester1"
 )
 
@@ -32,6 +36,24 @@ func TestARaftNeedsNoMethodsForSnapshots(t *testing.T) {
 	node := course.Adapt(struct{ course.Raft }{})
 	node.Compact(100, nil)
 	assert.True(t, node.Install(1, 201, nil))
+}
+
+func TestFailuresTakeLongerTheMoreThereAre(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		peers := labrpc.Peers(2, func(to int, name string, _, _ any) bool { return to == 0 && name == "Vote" })
+		takes := func(to, calls int) time.Duration {
+			began := time.Now()
+			var all sync.WaitGroup
+			for range calls {
+				all.Go(func() { assert.Equal(t, to == 0, peers[to].Call("Raft.Vote", nil, nil)) })
+			}
+			all.Wait()
+			return time.Since(began)
+		}
+		assert.Zero(t, takes(0, 100))
+		assert.Equal(t, time.Second, takes(1, 100))
+		assert.Equal(t, 20*time.Millisecond, takes(1, 1))
+	})
 }
 
 // memoryDisk remembers everything that was saved.
