@@ -249,18 +249,26 @@ func (c *conversation) restartNode(id int) {
 	c.startNode(id)
 }
 
+// maxLag is how much longer than its limit a wait may take, because the judge has not got to run.
+const maxLag = 20 * time.Second
+
 // happensWithin passes each of the node's messages to done, and nil now and then, until done returns true.
 // It reports whether that happened within limit. A message that done leaves alone is settled.
 func (c *conversation) happensWithin(limit time.Duration, done func(*call) bool) bool {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
+	began, messages := time.Now(), 0
 	for polls := limit / pollInterval; polls > 0; { // no clock: time in which the judge did not run must not count
 		var m *call
 		select {
 		case m = <-c.peerPorts.calls:
 			c.noteRequest(m)
+			messages++
 		case <-ticker.C:
 			polls--
+			if took := time.Since(began); took > limit+maxLag {
+				c.end(Unknown, "the judge fell behind, while your node sent %d messages in %.0f s. If that is a flood, wait before you repeat a call", messages, took.Seconds())
+			}
 			c.endIfStopped()
 			c.review()
 		}

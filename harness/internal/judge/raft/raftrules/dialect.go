@@ -31,17 +31,21 @@ type dialect struct {
 type sampleKind int
 
 const (
-	entrySample sampleKind = iota
-	appendSample
+	entrySample     sampleKind = iota
+	appendSample               // with entries
+	heartbeatSample            // without; a further field, such as IsHeartbeat, may tell the two apart
 	requestVoteSample
 	voteSample
 	ackSample
 	refusalSample // sent by a follower whose log is empty
 )
 
+var defaultAppend = parseObject([]byte(`{"Term":0,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[],"LeaderCommit":0}`))
+
 // defaultSamples holds what stands in for a sample until the store has shown its own.
 var defaultSamples = map[sampleKind]jsonObject{
-	appendSample:      parseObject([]byte(`{"Term":0,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[],"LeaderCommit":0}`)),
+	appendSample:      defaultAppend,
+	heartbeatSample:   defaultAppend,
 	requestVoteSample: parseObject([]byte(`{"Term":0,"CandidateID":0,"LastLogIndex":0,"LastLogTerm":0}`)),
 	voteSample:        parseObject([]byte(`{"Term":0,"Success":true}`)),
 	ackSample:         parseObject([]byte(`{"Term":0,"Success":true}`)),
@@ -93,6 +97,24 @@ func (s *session) copySample(kind sampleKind) jsonObject {
 	return o
 }
 
+// sampleKindOf returns the kind of sample that the AppendEntries m is.
+func sampleKindOf(m raftwatch.Message) sampleKind {
+	if len(m.Entries) == 0 {
+		return heartbeatSample
+	}
+	return appendSample
+}
+
+// closestSample returns the kind of sample from which the AppendEntries m is made.
+func (d *dialect) closestSample(m raftwatch.Message) sampleKind {
+	for _, kind := range []sampleKind{sampleKindOf(m), appendSample} {
+		if d.hasSample(kind) {
+			return kind
+		}
+	}
+	return heartbeatSample
+}
+
 // encodeRequest writes m as the store would, if it were node from. Its entries must have been prepared.
 func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 	var o jsonObject
@@ -110,7 +132,7 @@ func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 		for i, at := range m.Entries {
 			entries[i], c.lastSent = c.playedEntries[at].fields, at
 		}
-		o = c.copySample(appendSample)
+		o = c.copySample(c.closestSample(m))
 		o.set("prevlogindex", m.Prev.Index)
 		o.set("prevlogterm", m.Prev.Term)
 		o.set("entries", entries)

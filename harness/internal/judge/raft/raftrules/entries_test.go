@@ -98,3 +98,20 @@ func TestANodeWithACounterIsStillBlamedAndShownWhatItWasSent(t *testing.T) {
 		assert.True(t, slices.ContainsFunc(result.Events, func(e history.Event) bool { return strings.Contains(e.Text, want) }), want)
 	}
 }
+
+func TestAMessageWithEntriesIsNotMadeFromAHeartbeat(t *testing.T) {
+	t.Parallel()
+	result := askOne(t, "cutting keeps what is not committed", func(n *raft) {
+		n.do.nextAppend = func(f *follower) appendArgs {
+			a := n.nextAppend(f)
+			a.HasEntries = len(a.Entries) > 0
+			return a
+		}
+		n.do.store = func(a appendArgs) {
+			if a.HasEntries {
+				n.store(a)
+			}
+		}
+	})
+	assert.Equal(t, Kept, result.Verdict, result.Observed)
+}

@@ -82,7 +82,7 @@ func (c *conversation) collectSamples(follower *conversation) (first *call) {
 			m.answer()
 		case m.isKind(raftwatch.AppendEntries):
 			c.sendsHeartbeats = true
-			c.keepSample(appendSample, m.body)
+			c.keepSample(sampleKindOf(m.Message), m.body)
 			c.learnReply(follower, refusalSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump, Prev: raftwatch.Position{Index: 1, Term: 1}})
 			c.learnReply(follower, ackSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump})
 			if len(m.entryBodies()) > 0 {

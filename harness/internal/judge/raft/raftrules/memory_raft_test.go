@@ -56,6 +56,7 @@ type entry struct {
 type appendArgs struct {
 	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int
 	Entries                                       []entry
+	HasEntries                                    bool `json:",omitempty"` // see TestAMessageWithEntriesIsNotMadeFromAHeartbeat
 }
 
 func (a appendArgs) end() int { return a.PrevLogIndex + len(a.Entries) }
@@ -297,7 +298,8 @@ func (n *raft) replicate(f *follower) {
 
 func (n *raft) nextAppend(f *follower) appendArgs {
 	prev := f.nextIndex - 1
-	return appendArgs{n.term, prev, n.at(prev).Term, n.commitIndex, slices.Clone(n.log[f.nextIndex-n.firstIndex():])}
+	entries := slices.Clone(n.log[f.nextIndex-n.firstIndex():])
+	return appendArgs{Term: n.term, PrevLogIndex: prev, PrevLogTerm: n.at(prev).Term, LeaderCommit: n.commitIndex, Entries: entries}
 }
 
 func (n *raft) onAppendReply(f *follower, a appendArgs, r reply) {
