@@ -104,11 +104,11 @@ func TestAMessageWithEntriesIsNotMadeFromAHeartbeat(t *testing.T) {
 	result := askOne(t, "cutting keeps what is not committed", func(n *raft) {
 		n.do.nextAppend = func(f *follower) appendArgs {
 			a := n.nextAppend(f)
-			a.HasEntries = len(a.Entries) > 0
+			a.HasData = len(a.Entries) > 0
 			return a
 		}
 		n.do.store = func(a appendArgs) {
-			if a.HasEntries {
+			if a.HasData {
 				n.store(a)
 			}
 		}

@@ -56,7 +56,7 @@ type entry struct {
 type appendArgs struct {
 	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int
 	Entries                                       []entry
-	HasEntries                                    bool `json:",omitempty"` // see TestAMessageWithEntriesIsNotMadeFromAHeartbeat
+	HasData                                       bool `json:",omitempty"` // see TestAMessageWithEntriesIsNotMadeFromAHeartbeat
 }
 
 func (a appendArgs) end() int { return a.PrevLogIndex + len(a.Entries) }
