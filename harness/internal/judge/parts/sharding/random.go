@@ -74,17 +74,18 @@ func (m *model) shorten(c *conversation, actions []action, failure *script.Failu
 	if !isWrongAnswer(failure) {
 		return failure
 	}
+	const patience = 8 * time.Second // three times that if each attempt must wait for restarts and elections
 	plain := c.style
 	plain.hasOddShards = false
 	onNewShards := func(actions []action) *script.Failure { return m.attempt(m.newConversation(plain), actions) }
 	if !c.hasOddShards {
-		return shrink(actions, failure, onNewShards)
+		return shrink(actions, failure, patience, onNewShards)
 	}
 	if again := onNewShards(actions); isWrongAnswer(again) {
-		return shrink(actions, again, onNewShards)
+		return shrink(actions, again, patience, onNewShards)
 	}
 
-	return shrink(actions[:c.played], failure, func(actions []action) *script.Failure {
+	return shrink(actions[:c.played], failure, 3*patience, func(actions []action) *script.Failure {
 		again := m.newConversation(c.style)
 		again.shards, again.names = map[string]*shard{}, maps.Clone(c.names)
 		return m.Try(func(s *script.Script) {
@@ -115,8 +116,8 @@ func (c *conversation) play(actions []action) {
 
 // shrink leaves out stretches of actions, ever shorter ones, for as long as a wrong answer remains. It returns
 // the last failure. It gives up when a reader has been kept waiting long enough.
-func shrink(actions []action, failure *script.Failure, play func([]action) *script.Failure) *script.Failure {
-	const patience, mostAttempts = 8 * time.Second, 400
+func shrink(actions []action, failure *script.Failure, patience time.Duration, play func([]action) *script.Failure) *script.Failure {
+	const mostAttempts = 400
 	began, attempts := time.Now(), 0
 	for stretch := (len(actions) + 1) / 2; stretch > 0; {
 		before := len(actions)

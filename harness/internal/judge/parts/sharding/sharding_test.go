@@ -35,7 +35,7 @@ func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 		}
 		return nil
 	}
-	assert.Len(t, shrink(actions, play(actions), play).Story, 3)
+	assert.Len(t, shrink(actions, play(actions), time.Minute, play).Story, 3)
 }
 
 func TestATimeoutIsNotShrunk(t *testing.T) {
