@@ -119,6 +119,10 @@ func anyRaftSummary(all verdictList) string {
 	}
 
 	text := fmt.Sprintf("Nothing was found in your Raft, in %s.", describe.Plural(passed, "test"))
+	if len(all) > 0 && all[0].result == grade.Skipped && all[0].mapRemarks() != nil {
+		text = fmt.Sprintf("No verdict on Raft's rules yet: the judge cannot read your messages, and its first lines say what would help. "+
+			"In %s, your clients saw nothing wrong.", describe.Plural(passed, "test"))
+	}
 	if kept > 0 {
 		text += fmt.Sprintf(" It kept %s while the judge played the other nodes.", describe.Plural(kept, "rule"))
 	}

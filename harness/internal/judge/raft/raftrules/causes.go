@@ -96,6 +96,11 @@ func Causes(results []Result) (all []Cause) {
 		if !slices.ContainsFunc(results, needsNoRestart) {
 			like = likeness{kind: forgot}
 		}
+		ownRule := likeness{breached, r.Name}
+		breachesOwnRule := func(other Result) bool { return isBroken(other) && other.symptom.likeness == ownRule }
+		if like.kind == complained && slices.ContainsFunc(results, breachesOwnRule) {
+			like = ownRule // the script has seen it before the watch could
+		}
 
 		known := slices.IndexFunc(all, func(c Cause) bool { return c.likeness == like })
 		if known < 0 {

@@ -320,6 +320,16 @@ var replicationMistakes = map[string][]mistake{
 				n.log[0].Term = 0
 			}
 		}},
+		{"it is the current term, and the cut comes early", "but that entry is of an earlier term", func(n *raft) {
+			n.do.learnCommit = func(a appendArgs) {
+				n.commit(min(a.LeaderCommit, a.end()-1))
+				n.learnCommit(a)
+			}
+			n.do.compact = func() {
+				n.compact()
+				n.log[0].Term = n.term
+			}
+		}},
 	},
 	"the previous entry must match in its term": {
 		{"terms are not compared", "accepted an entry after 2@200", acceptIf(func(n *raft, a appendArgs) bool { return a.PrevLogIndex <= n.lastIndex() })},

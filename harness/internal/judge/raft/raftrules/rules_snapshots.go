@@ -241,13 +241,26 @@ func askSkipsCoveredEntries(c *conversation) {
 	c.end(Broken, "acknowledged entry %v, but does not have it", m.End())
 }
 
+// askSnapshotKeepsTerm has the node cut its log in a later term than that of its entries. Its request for votes shows
+// the snapshot's term only if no entry follows the cut, so it must also lead a follower that needs the snapshot.
 func askSnapshotKeepsTerm(c *conversation) {
 	c.startForElection()
+	c.drawn.commitsLater = true
 	c.beginNewTerm()
 	last := c.sendEntries(c.base, c.commitUpTo(c.entry(entriesPastCut)))
 	c.sendAsLeader(heartbeat(last, last.Index))
+	author := c.leader
 	c.requireLastEntry(last)
 	c.skipUnlessCut()
+
+	c.makeLeader()
+	c.happensWithin(4*initialWatchTime, func(m *call) bool {
+		if !c.isFromCurrentLeader(m) || !m.isKind(raftwatch.InstallSnapshot) {
+			return false
+		}
+		c.require(m.Last.Index > last.Index || author.hasEntry(m.Last), "says that its snapshot ends at %v, but that entry is of an earlier term", m.Last)
+		return true
+	})
 }
 
 // askSnapshotReplacesEntries ends with an election. No later leader has the replaced entries, so none can ask for them.
