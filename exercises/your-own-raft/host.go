@@ -80,8 +80,21 @@ func handlerOf(method reflect.Value) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
 		if json.NewDecoder(r.Body).Decode(args.Interface()) == nil {
+			emptySlicesToNil(reflect.Indirect(args.Elem()))
 			crashOnPanic(func() { method.Call([]reflect.Value{args.Elem(), reply}) })
 			w.Write(toJSON(reply.Interface()))
+		}
+	}
+}
+
+// emptySlicesToNil does to a message what gob does. A Raft may test Entries == nil for a heartbeat.
+func emptySlicesToNil(message reflect.Value) {
+	if message.Kind() != reflect.Struct {
+		return
+	}
+	for i := range message.NumField() {
+		if field := message.Field(i); field.CanSet() && field.Kind() == reflect.Slice && field.Len() == 0 {
+			field.SetZero()
 		}
 	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -60,4 +61,11 @@ func TestMethodsWithAReplyAreHandled(t *testing.T) {
 	}
 	assert.False(t, host.Call(0, "ByValue", "no number", new(number)))
 	assert.False(t, host.Call(0, "Snapshot", 1, new(number)))
+}
+
+func TestAnEmptySliceArrivesAsNil(t *testing.T) {
+	message := struct{ None, Some []int }{[]int{}, []int{1}}
+	emptySlicesToNil(reflect.ValueOf(&message).Elem())
+	assert.Nil(t, message.None)
+	assert.Len(t, message.Some, 1)
 }

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
+	"slices"
 	"sync"
 )
 
@@ -95,6 +97,7 @@ func (r *recorder) lookLocked() {
 
 	r.recordWrites()
 	for _, names := range steps {
+		r.recordNames(r.names.withNewDirectories(names)) // they are never lost, so nothing else may share their change
 		r.recordNames(names)
 	}
 }
@@ -105,17 +108,22 @@ func (r *recorder) beginSync(path string) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c := change{Kind: synced, File: allFiles, Text: "the sync of all files"}
+	r.forgetAllContents() // a write to another, mapped file may reach the disk before this sync does
+	r.lookLocked()
 	if path == "" {
-		r.forgetAllContents()
-		r.lookLocked()
+		for _, f := range r.files {
+			f.unsyncedWrites = 0
+		}
 	} else {
-		r.lookLocked()
 		f, _ := r.find(path) // a file outside need not be readable
 		if f == nil {
 			return func() {}
 		}
-		f.unread, f.unsyncedWrites = []byteRange{wholeFile}, 0
-		r.recordContents(f) // if it is outside, it may be moved inside later
+		f.unsyncedWrites = 0
+		if !slices.Contains(slices.Collect(maps.Values(r.names)), f) { // it may be moved inside later
+			f.unread = []byteRange{wholeFile}
+			r.recordContents(f)
+		}
 		c = f.syncChange()
 	}
 	c.Covers = r.count

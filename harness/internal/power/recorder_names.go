@@ -108,6 +108,18 @@ func fileAfter(events []nameEvent, name fileName, now nameTable) *recordedFile {
 	return now[name]
 }
 
+// withNewDirectories returns names, plus those directories of later that have not been seen before.
+func (names nameTable) withNewDirectories(later nameTable) nameTable {
+	all := nameTable{}
+	maps.Copy(all, names)
+	for name, f := range later {
+		if f.mode.IsDir() && f.path == "" && names[name] == nil {
+			all[name] = f
+		}
+	}
+	return all
+}
+
 // paths returns a path from the root for every file.
 func (names nameTable) paths() map[*recordedFile]string {
 	paths := map[*recordedFile]string{}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"runtime"
 	"slices"
@@ -30,6 +31,17 @@ func init() {
 			os.WriteFile("b", []byte("b"), 0o600)
 			unix.Syncfs(int(readOnly(".", 0).Fd()))
 			unix.Renameat2(unix.AT_FDCWD, "a", unix.AT_FDCWD, "b", unix.RENAME_EXCHANGE)
+		},
+		"count in a mapped file": func(a *os.File) {
+			os.WriteFile("b", []byte("1"), 0o600)
+			syncPath("b")
+			syncPath(".")
+			b, _ := os.OpenFile("b", os.O_RDWR, 0)
+			count, _ := unix.Mmap(int(b.Fd()), 0, 1, unix.PROT_WRITE, unix.MAP_SHARED)
+			count[0] = '2'
+			a.WriteString("new")
+			a.Sync()
+			unix.Msync(count, unix.MS_SYNC)
 		},
 		"move into a new directory": func(*os.File) {
 			os.Mkdir("d", 0o700)
@@ -120,9 +132,13 @@ func TestASignalInterruptsNoChangeOfAName(t *testing.T) {
 }
 
 func TestARenameIsNeverRecordedInHalves(t *testing.T) {
-	assert.NotContains(t, crashesOf(t, "move into a new directory"), "")
+	r, err := record(t, "move into a new directory", 0)
+	require.NoError(t, err)
+	for c := range r.Crashes(rand.New(rand.NewPCG(1, 1))) {
+		assert.NotEmpty(t, describeImage(t, c.Image), "the file must have one of its names")
+	}
 
-	r, err := record(t, "swap", 0)
+	r, err = record(t, "swap", 0)
 	require.NoError(t, err)
 	last := r.changes[r.Len()-1]
 	assert.Len(t, last.Names, 2)
@@ -165,4 +181,16 @@ func TestAWriteWithODSYNCMakesNoLaterWriteOfAnotherThreadDurable(t *testing.T) {
 			assert.Equal(t, want, describeImage(t, r.Durable().Image))
 		})
 	}
+}
+
+func TestARenameDoesNotLastBecauseItsDirectoryIsNew(t *testing.T) {
+	r, err := record(t, "move into a new directory", 0)
+	require.NoError(t, err)
+	for _, c := range r.changes {
+		assert.True(t, !c.createsDirectory() || len(c.Names) == 1, c.Text)
+	}
+}
+
+func TestAWriteToAMappedFileMayOvertakeTheSyncOfAnother(t *testing.T) {
+	assert.Contains(t, crashesOf(t, "count in a mapped file"), "a=old b=2")
 }

@@ -119,7 +119,7 @@ func (c *cluster) describeLeader(nodes []int) string {
 func (c *cluster) servesNot(limit time.Duration, nodes ...int) {
 	a := c.AskAmong(c.g, nodes, probe, limit)
 	if a.OK() {
-		c.Fail("A write was acknowledged by %s alone, who are no majority of the members %s. It is lost if the others elect a leader.", c.names(nodes...), listText(c.members))
+		c.Fail("A write was acknowledged by %s alone, which is not a majority of the members %s. It is lost if the others elect a leader.", c.names(nodes...), listText(c.members))
 	}
 	c.Omit(a.Line)
 }

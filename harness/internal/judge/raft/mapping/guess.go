@@ -32,7 +32,7 @@ var (
 
 // guesses holds a guess for each name in fields.
 var guesses = map[string]guess{
-	"Term":              {number, termName, logTermName, regexp.MustCompile(`term$`)},
+	"Term":              {number, termName, logTermName, regexp.MustCompile(`^(cur|curr|current|leader|candidate|follower|reply|my)?term$`)},
 	"LastLogTerm":       {number, logTermName, nil, regexp.MustCompile(`last(log|entry)?term$`)},
 	"PrevLogTerm":       {number, logTermName, nil, regexp.MustCompile(`pre(v|vious)?(log|entry)?term$`)},
 	"LastIncludedTerm":  {number, logTermName, nil, regexp.MustCompile(`(last|included?|snap|snapshot)(log|entry)?term$`)},

@@ -135,7 +135,9 @@ func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 		o = c.copySample(c.closestSample(m))
 		o.set("prevlogindex", m.Prev.Index)
 		o.set("prevlogterm", m.Prev.Term)
-		o.set("entries", entries)
+		if len(entries) > 0 || !c.hasSample(heartbeatSample) { // otherwise it keeps the store's own way to say none, such as null
+			o.set("entries", entries)
+		}
 		o.set("leadercommit", m.Commit)
 	}
 	o.set("term", m.Term)

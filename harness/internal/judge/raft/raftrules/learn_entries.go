@@ -20,7 +20,7 @@ func (c *conversation) sampleEntries(first *call) (terms []int) {
 	latest := first
 	for range alikeWrites {
 		write := c.put()
-		sent := c.happensWithin(time.Second, func(m *call) bool {
+		sent := c.happensWithin(maxWait, func(m *call) bool {
 			if m != nil && hasEntries(m) && m.End().Index > latest.End().Index {
 				latest = m
 				return true
