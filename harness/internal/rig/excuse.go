@@ -143,11 +143,10 @@ func unanswered(op history.Op) bool {
 
 // ShowsNoAnswer reports whether something that an assertion quotes is the lack of an answer. A
 // prompt 503 is an answer: its sender was running. It counts only if it says that another node is missing.
-// A 500 is how a leader says that it was deposed before it had an answer.
 func ShowsNoAnswer(quoted any) bool {
 	if a, ok := quoted.(curl.Reply); ok && a.Err == nil {
 		unavailable := a.StatusCode == http.StatusServiceUnavailable && (a.Waited >= minHoldUp || missesPeer(a))
-		return unavailable || a.StatusCode == http.StatusGatewayTimeout || a.StatusCode == http.StatusInternalServerError
+		return unavailable || a.StatusCode == http.StatusGatewayTimeout
 	}
 	return namesTimeout(fmt.Sprint(quoted))
 }

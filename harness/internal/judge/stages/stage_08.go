@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
@@ -46,12 +47,14 @@ func transferInTxn(w *rig.Worker, from, to string, amount int) {
 		from, a.Version, to, b.Version, from, x-amount, to, y+amount)}
 	hasNewLeader := watchLeader(w.R)
 	got := w.R.CurlLeader(q)
-	if got.Err == nil && got.StatusCode == http.StatusInternalServerError && w.R.Within(rig.OpTimeout, "", hasNewLeader) == nil {
+	isUnknown := got.Err == nil && got.StatusCode == http.StatusInternalServerError
+	if isUnknown && w.R.Within(rig.OpTimeout, "", hasNewLeader) == nil {
 		return // a leader that is deposed cannot know the outcome, and the total is right either way
 	}
 	committed := got.Err == nil && got.StatusCode == http.StatusOK && got.Version() > 0
 	if !committed && (got.Err != nil || got.StatusCode != http.StatusPreconditionFailed) {
-		w.R.Expect("txn", false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
+		e := history.Event{Node: "txn", Late: isUnknown} // a busy machine may have deposed it unseen
+		w.R.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
 	}
 }
 
