@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"zeyrho/harness/internal/ports"
 )
 
 // Proxy is a link between clients and a server that the harness can break. It listens on a loopback
@@ -23,8 +25,9 @@ import (
 //
 // A Proxy is safe for use by several goroutines.
 type Proxy struct {
-	addr string
-	wg   sync.WaitGroup
+	addr    string
+	release context.CancelFunc // ends the reservation of addr
+	wg      sync.WaitGroup
 
 	mu        sync.Mutex
 	listener  net.Listener // nil while cut
@@ -60,14 +63,17 @@ func (w *World) Proxy(backend string) (*Proxy, error) {
 	if err := p.SetBackend(backend); err != nil {
 		return nil, err
 	}
-	err := w.own(func() (closer, error) {
-		if err := p.listen("127.0.0.1:0"); err != nil {
+	// A link that is cut does not listen. Without a reservation, another run could get its port, and its messages.
+	var reserved context.Context
+	reserved, p.release = context.WithCancel(context.Background())
+	err := w.own(func() (_ closer, err error) {
+		if p.addr, err = ports.Reserve(reserved); err != nil {
 			return nil, err
 		}
-		p.addr = p.listener.Addr().String()
-		return p, nil
+		return p, p.listen(p.addr)
 	})
 	if err != nil {
+		p.release()
 		return nil, fmt.Errorf("open a proxy: %w", err)
 	}
 	return p, nil
@@ -307,4 +313,7 @@ func (p *Proxy) kill() {
 	p.Cut()
 }
 
-func (p *Proxy) end() { p.wg.Wait() }
+func (p *Proxy) end() {
+	p.wg.Wait()
+	p.release()
+}
