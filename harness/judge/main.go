@@ -38,6 +38,7 @@ func main() {
 		fmt.Printf(usage, os.Args[0])
 		return
 	}
+	judge.RelaxTimers(args)
 	ctx, stop := cmdline.UntilInterrupted()
 	status, err := run(ctx, args[0], args[1:])
 	if refusal, ok := errors.AsType[targets.Refusal](err); ok && ctx.Err() == nil {

@@ -42,9 +42,6 @@ func (p *Process) RSS() (bytes int64, ok bool) {
 	return kib << 10, err == nil && kib > 0
 }
 
-// relaxTimers does nothing: macOS coalesces timers by itself.
-func relaxTimers() (restore func()) { return func() {} }
-
 // Turns would return how long the process's threads have run and waited; macOS does not say.
 func (p *Process) Turns() Turns { return Turns{} }
 

@@ -6,7 +6,6 @@ import (
 	"os"
 	"strings"
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -17,15 +16,6 @@ import (
 // own, so that a ctrl-C in the terminal is the harness's business alone.
 func attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-}
-
-// relaxTimers lets the timers of the processes that this thread starts ring up to a millisecond late, until
-// restore is called. Runtimes such as Go's take very short naps whenever they are nearly idle. With twenty nodes
-// on two processors, waking them on time costs a third of the machine.
-func relaxTimers() (restore func()) {
-	const threadsDefault = 0
-	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(time.Millisecond), 0, 0, 0) // it only saves time
-	return func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, threadsDefault, 0, 0, 0) }
 }
 
 // waitStopped waits until every thread of a child has stopped, or the child has ended. It leaves

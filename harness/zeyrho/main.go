@@ -9,6 +9,7 @@ import (
 	"os"
 
 	"zeyrho/harness/internal/cli"
+	"zeyrho/harness/internal/judge"
 	step1 "zeyrho/steps/01-map/command"
 	step2 "zeyrho/steps/02-concurrency/command"
 	step3 "zeyrho/steps/03-server/command"
@@ -23,6 +24,7 @@ import (
 var bundle embed.FS
 
 func main() {
+	judge.RelaxTimers(os.Args[1:])
 	download := cli.Download{
 		Files: bundle,
 		Steps: []cli.Step{

@@ -126,6 +126,15 @@ func successOf(op history.Op, a Reply) (said history.Answer, fits bool) {
 	return said, said.Version > 0
 }
 
+// StatusOf returns the status of a, the answer to q. The answer to a call between nodes has it in its body.
+func (a Reply) StatusOf(q Request) int {
+	var result struct{ Status int }
+	if strings.HasPrefix(q.Path, "/rpc/") && a.OK() && json.Unmarshal([]byte(a.Text), &result) == nil && result.Status != 0 {
+		return result.Status
+	}
+	return a.StatusCode
+}
+
 // Version returns the version in the answer to a write, from its ETag or its body, or 0.
 func (a Reply) Version() uint64 {
 	var body struct{ Version uint64 }

@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-// This file decides when each test runs. A reader wants to hear first about what they are working on.
+// This file decides in which order the tests run. A reader wants to hear first about what they are working on.
 
 // urgency says how soon a test runs, and its verdict is printed.
 type urgency int
@@ -21,13 +21,20 @@ const (
 )
 
 // byUrgency returns the tests of a run by stages in the order in which they run, with the headings for that order.
+// A sheet needs every verdict, so none of its tests is urgent.
 func (t *options) byUrgency(tests []placedTest) []placedTest {
-	if t.step == 0 || t.onlyScenario != "" || t.pieces != (pieceRange{}) {
+	if t.step == 0 || t.printJSON || t.onlyScenario != "" || t.pieces != (pieceRange{}) {
 		return tests
 	}
 	type rank struct {
 		urgency urgency
 		level   int
+	}
+	newestLevel := 0
+	for _, test := range tests {
+		if !test.failsByDesign {
+			newestLevel = test.level
+		}
 	}
 	ordered, ranks := slices.Clone(tests), map[string]rank{}
 	for i, test := range tests {
@@ -39,6 +46,7 @@ func (t *options) byUrgency(tests []placedTest) []placedTest {
 		if r.urgency == redLastTime {
 			ordered[i].heading = "Red last time"
 		}
+		ordered[i].isUrgent = r.urgency < usual || r.level == newestLevel
 		ranks[test.Name] = r
 	}
 	slices.SortStableFunc(ordered, func(a, b placedTest) int {
@@ -74,20 +82,4 @@ func (t *options) startOrder(tests []placedTest) []int {
 		}
 	}
 	return append(alone, others...)
-}
-
-// maxSlots is the whole machine: enough for six clusters at once.
-const maxSlots = 18
-
-// slots returns how much of the machine a test takes.
-func (test placedTest) slots() int64 {
-	switch {
-	case test.exclusive:
-		return maxSlots
-	case test.Traits.StartsMany:
-		return maxSlots * 2 / 3
-	case test.Topology != nil:
-		return 3
-	}
-	return 1
 }

@@ -119,13 +119,13 @@ func testNames() (names []string) {
 // runRedCases runs some cases of one test.
 func runRedCases(t *testing.T, cases []redCase) {
 	q, _ := findTest(t, cases[0].Test)
-	q.exclusive = q.Traits.RunsAlone // and not merely because it is the only one chosen
-	if q.slots() < maxSlots/2 {
+	isLight := !q.Traits.RunsAlone && !q.Traits.StartsMany
+	if isLight {
 		t.Parallel()
 	}
 	for _, c := range cases {
 		t.Run(c.store.Name, func(t *testing.T) {
-			if q.slots() < maxSlots/2 {
+			if isLight {
 				t.Parallel()
 			}
 			c.skipIfBlind(t)

@@ -7,9 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"sync/atomic"
-
-	"golang.org/x/sync/semaphore"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -87,40 +84,31 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 	for i := range verdicts {
 		verdicts[i] = make(chan verdict, 1)
 	}
-	slots := semaphore.NewWeighted(maxSlots)
-	broken := make([]atomic.Bool, len(tests))
-	followsFailure := func(i int) bool {
-		for earlier := range i {
-			if broken[earlier].Load() {
-				return true
-			}
+	ended := make(chan int, len(tests))
+	endsRun := make([]bool, len(tests))
+	judge := func(i int) {
+		defer func() { ended <- i }()
+		v := j.judgeTest(ctx, tests[i])
+		if ctx.Err() != nil {
+			os.RemoveAll(v.Dir) // nobody will hear of this run
+			return
 		}
-		return false
+		endsRun[i] = j.endsRun(v)
+		verdicts[i] <- v
 	}
 
 	running.Go(func() {
-		for _, i := range j.startOrder(tests) {
-			test := tests[i]
-			needs := test.slots()
-			if slots.Acquire(ctx, needs) != nil {
-				return
-			}
-			if followsFailure(i) {
-				slots.Release(needs)
+		s := &schedule{tests: tests, waiting: j.startOrder(tests)}
+		for len(s.waiting) > 0 && ctx.Err() == nil {
+			if i, ok := s.startNext(); ok {
+				running.Go(func() { judge(i) })
 				continue
 			}
-			running.Go(func() {
-				defer slots.Release(needs)
-				v := j.judgeTest(ctx, test)
-				if ctx.Err() != nil {
-					os.RemoveAll(v.Dir) // nobody will hear of this run
-					return
-				}
-				if j.endsRun(v) {
-					broken[i].Store(true)
-				}
-				verdicts[i] <- v
-			})
+			i := <-ended
+			s.end(i)
+			if endsRun[i] {
+				s.dropAfter(i)
+			}
 		}
 	})
 	return verdicts

@@ -98,7 +98,9 @@ func (v verdict) partsNotTested() (all []string) {
 		return nil
 	}
 	for _, e := range eventsOf(v.History, cause.Gap) {
-		all = append(all, "Tested only in part: "+e.Text+".")
+		if line := "Tested only in part: " + e.Text + "."; !slices.Contains(all, line) {
+			all = append(all, line)
+		}
 	}
 	return all
 }

@@ -26,6 +26,7 @@ import (
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/timerslack"
 	"zeyrho/harness/real"
 )
 
@@ -228,6 +229,13 @@ func checkFolder(name, value string) error {
 	return nil
 }
 
+// RelaxTimers calls timerslack.Restart if args begin with a verb that judges. Call it first in main.
+func RelaxTimers(args []string) {
+	if len(args) > 0 && (args[0] == "try" || strings.HasPrefix(args[0], "judge-")) {
+		timerslack.Restart()
+	}
+}
+
 // run runs the tests and returns the exit status for the worst verdict.
 func (t *options) run(ctx context.Context) (int, error) {
 	command, err := t.storeCommand().Prepare()
@@ -261,7 +269,8 @@ func (t *options) run(ctx context.Context) (int, error) {
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
-	tests := t.tests()
+	tests := t.byUrgency(t.tests())
+	tests[0].exclusive = true // its start may compile the store
 	bar := progress.New(len(tests))
 	defer bar.Clear()
 	j := &judgeRun{options: t, progressBar: bar}
@@ -272,7 +281,7 @@ func (t *options) run(ctx context.Context) (int, error) {
 	if t.printJSON {
 		return j.printSheet(ctx, tests)
 	}
-	return j.runTests(ctx, t.byUrgency(tests))
+	return j.runTests(ctx, tests)
 }
 
 // placedTest is a test and its place among the levels.
@@ -281,6 +290,7 @@ type placedTest struct {
 	level         int    // the number of its level
 	heading       string // printed above it, unless the previous test has the same
 	exclusive     bool   // no other test may run at the same time
+	isUrgent      bool   // no later test may start before it
 	failsByDesign bool   // its failure is the reason for the next stage
 }
 
@@ -307,24 +317,23 @@ func (t *options) allTests(top int) (all []placedTest) {
 			heading = level.Name
 		}
 		for _, s := range level.Tests {
-			exclusive := s.Traits.RunsAlone || t.runsAlone(i+1) && !s.Traits.IsScript
-			all = append(all, placedTest{Test: s, level: i + 1, heading: heading, exclusive: exclusive})
+			all = append(all, placedTest{Test: s, level: i + 1, heading: heading, exclusive: t.runsAlone(s, i+1)})
 		}
 	}
 	if t.printJSON && t.onlyScenario == "" { // a planned failure earns no point
 		return all
 	}
 	for _, s := range next {
-		all = append(all, placedTest{Test: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(t.step + 1), failsByDesign: true})
+		all = append(all, placedTest{Test: s, level: t.step + 1, heading: "What still breaks", exclusive: t.runsAlone(s, t.step+1), failsByDesign: true})
 	}
 	return all
 }
 
-// runsAlone reports whether the tests of a level run one at a time. Those of the later stages
-// mostly wait, and so they run side by side. But the first start may compile the store, and a race
-// needs every processor. So do the measurements of a challenge.
-func (t *options) runsAlone(level int) bool {
-	return !t.anyRaft && (t.step == 0 || level <= 2 || level > stages.Last)
+// runsAlone reports whether no other test may run beside one of a level. The tests of the stages and the parts
+// mostly wait, and so they run side by side. The measurements of a challenge need the whole machine.
+func (t *options) runsAlone(test stages.Test, level int) bool {
+	isStage := t.anyRaft || t.step > 0 && level <= stages.Last
+	return test.Traits.RunsAlone || !isStage && !test.Traits.IsScript
 }
 
 // tests returns the tests that the flags select.

@@ -44,8 +44,8 @@ func (s *Supply) inspectCall(c call) (how response, err error) {
 }
 
 func (s *Supply) inspectSync(c call) (how response, err error) {
-	d, err := c.descriptor(0)
-	if err != nil || d.flags&unix.O_PATH != 0 {
+	d := descriptor{path: c.descriptorPath(0)}
+	if isOpen, err := d.isOpenForIO(); !isOpen {
 		return carriedOut, err
 	}
 	err = d.withFile(func(path string) {
@@ -195,6 +195,13 @@ func (c call) descriptor(i int) (descriptor, error) {
 		_, err = fmt.Sscanf(info, "pos: %d\nflags: %o", &d.position, &d.flags)
 	}
 	return d, err
+}
+
+// isOpenForIO reports whether the descriptor was opened without O_PATH, which would forbid a sync. The mode
+// of its link shows that, and costs less to read than its flags.
+func (d descriptor) isOpenForIO() (bool, error) {
+	link, err := os.Lstat(d.path)
+	return err == nil && link.Mode().Perm() != 0, err
 }
 
 // withFile calls use with a path to the descriptor's file. The path stays good even if the caller dies

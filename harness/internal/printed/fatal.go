@@ -1,16 +1,17 @@
 package printed
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/lazyregexp"
 )
 
 var (
 	// goCrash matches the first line that a Go program prints when it crashes.
-	goCrash = regexp.MustCompile(`^(panic|fatal error): `)
+	goCrash = lazyregexp.New(`^(panic|fatal error): `)
 	// errorDetail matches a line that Node or Java prints after the line that names an error.
-	errorDetail = regexp.MustCompile(`^(\s|[}\]]$|Node\.js v\d)`)
+	errorDetail = lazyregexp.New(`^(\s|[}\]]$|Node\.js v\d)`)
 )
 
 // FatalErrorIndex returns the index of the line that names the error with which a program's output ends, if
@@ -30,7 +31,7 @@ func FatalErrorIndex(lines []string) int {
 }
 
 // ErrorPattern recognises one kind of fatal error in a program's output.
-type ErrorPattern struct{ pattern *regexp.Regexp }
+type ErrorPattern struct{ pattern *lazyregexp.Regexp }
 
 // MatchesEndOf reports whether the error with which output ends matches s. What was logged before does not count.
 func (s ErrorPattern) MatchesEndOf(output string) bool {
@@ -44,9 +45,9 @@ func (s ErrorPattern) MatchesEndOf(output string) bool {
 
 // The kinds of fatal error, as the usual languages word them.
 var (
-	BrokenConnection = ErrorPattern{regexp.MustCompile(`(?i)broken ?pipe|connection ?(reset|refused|aborted)|RemoteDisconnected|ConnectException|` +
+	BrokenConnection = ErrorPattern{lazyregexp.New(`(?i)broken ?pipe|connection ?(reset|refused|aborted)|RemoteDisconnected|ConnectException|` +
 		`socket hang up|fetch failed|\bE(PIPE|CONNRESET|CONNREFUSED)\b`)}
-	FileInTheWay = ErrorPattern{regexp.MustCompile(`(?i)\bEEXIST\b|(file|already) ?exists|is locked|lock ?file`)}
-	Unparsable   = ErrorPattern{regexp.MustCompile(`(?i)unexpected (end|EOF|token)|JSONDecodeError|in JSON at|invalid character|EOF(Error|Exception| while)|UnexpectedEof|UnpicklingError`)}
-	Race         = ErrorPattern{regexp.MustCompile(`(?i)concurrent ?(map|modification)|changed (size )?during iteration|data race`)}
+	FileInTheWay = ErrorPattern{lazyregexp.New(`(?i)\bEEXIST\b|(file|already) ?exists|is locked|lock ?file`)}
+	Unparsable   = ErrorPattern{lazyregexp.New(`(?i)unexpected (end|EOF|token)|JSONDecodeError|in JSON at|invalid character|EOF(Error|Exception| while)|UnexpectedEof|UnpicklingError`)}
+	Race         = ErrorPattern{lazyregexp.New(`(?i)concurrent ?(map|modification)|changed (size )?during iteration|data race`)}
 )

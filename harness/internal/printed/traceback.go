@@ -2,12 +2,12 @@ package printed
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/lazyregexp"
 )
 
 // Traceback is the short form of a traceback or a panic.
@@ -43,22 +43,22 @@ func FirstTraceback(h history.History) (first Traceback, found bool) {
 var (
 	// A traceback of Python has a heading, then the frames, and the error last.
 	pythonHeading = "Traceback (most recent call last):"
-	pythonError   = regexp.MustCompile(`^[\w.]*[A-Z]\w*[a-z](: .*)?$`)
-	pythonChain   = regexp.MustCompile(`^(During handling of the above|The above exception was)`)
+	pythonError   = lazyregexp.New(`^[\w.]*[A-Z]\w*[a-z](: .*)?$`)
+	pythonChain   = lazyregexp.New(`^(During handling of the above|The above exception was)`)
 
 	// The other languages name the error first.
-	goPanic        = regexp.MustCompile(`^(panic|fatal error): |http: panic serving `)
-	rustPanic      = regexp.MustCompile(`^thread '.*' .*panicked at `)
-	exceptionLine  = regexp.MustCompile(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
-	stackFrameLine = regexp.MustCompile(`^\s+at \S.*(\)|:\d+)( \{)?$`)
+	goPanic        = lazyregexp.New(`^(panic|fatal error): |http: panic serving `)
+	rustPanic      = lazyregexp.New(`^thread '.*' .*panicked at `)
+	exceptionLine  = lazyregexp.New(`(Error|Exception)\b`) // JavaScript and Java, if a frame follows
+	stackFrameLine = lazyregexp.New(`^\s+at \S.*(\)|:\d+)( \{)?$`)
 
 	// goFileLine matches the second line of a frame of Go, and goLibrary a function that is not the reader's.
-	goFileLine = regexp.MustCompile(`^\t.*\.(go|s):\d+`)
-	goLibrary  = regexp.MustCompile(`^(created by |panic\(|(runtime|internal|net|sync)[./])`)
+	goFileLine = lazyregexp.New(`^\t.*\.(go|s):\d+`)
+	goLibrary  = lazyregexp.New(`^(created by |panic\(|(runtime|internal|net|sync)[./])`)
 
 	// causedByFault matches the errors that a right store meets when the harness breaks a connection, kills
 	// a peer or fills a disk.
-	causedByFault = regexp.MustCompile(`(?i)broken ?pipe|connection ?(reset|refused|aborted|closed)|RemoteDisconnected|IncompleteRead|` +
+	causedByFault = lazyregexp.New(`(?i)broken ?pipe|connection ?(reset|refused|aborted|closed)|RemoteDisconnected|IncompleteRead|` +
 		`timed ?out|Timeout(Error|Exception)|ConnectException|ClosedChannel|socket hang up|Error: aborted|fetch failed|not connected|` +
 		`\bE(PIPE|CONNRESET|CONNREFUSED|FBIG|NOSPC)\b|file ?too ?large|no space left`)
 )

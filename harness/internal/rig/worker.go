@@ -164,7 +164,8 @@ func (w *Worker) Timeout() time.Duration {
 // longWait is how long a failed operation must have waited to be a setback: nearly as long as its
 // client allows, and at least a second. A patient client may well sit out an election.
 func (w *Worker) longWait() time.Duration {
-	return max(time.Second, w.Timeout()-time.Second) + min(w.startSlack, w.R.Slack())
+	byClient := max(time.Second, w.Timeout()-time.Second) + w.startSlack
+	return min(byClient, OpTimeout-time.Second+w.R.Slack()) // Do may give up first, if the slack has shrunk
 }
 
 // maxSetbacks is how many setbacks end a run, because its verdict will not get any better. A setback

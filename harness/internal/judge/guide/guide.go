@@ -40,7 +40,7 @@ func ForCheckers(hint string, checkers ...string) map[string]string {
 type Traits struct {
 	Prerequisite bool // unless it passes, no later test can be run
 	RunsAlone    bool // no other test may run at the same time
-	StartsMany   bool // it starts many nodes at once, so only a few other tests may run
+	StartsMany   bool // it starts as many nodes at once as the machine can serve
 	ListsRules   bool // its history has a verdict on each rule, which is shown below its own
 	IsScript     bool // it tells its own story, and chooses its own hint; see package script
 

@@ -2,7 +2,6 @@ package launch
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -80,7 +79,7 @@ func (g *gateway) ask(ctx context.Context, q curl.Request) answer {
 			case errors.Is(reply.Err, syscall.ECONNREFUSED):
 			case reply.Err != nil:
 				return answer{status: http.StatusBadGateway, body: fmt.Appendf(nil, "n%d gave no answer, so the outcome is unknown\n", node+1)}
-			case saysNotHere(q, reply):
+			case reply.StatusOf(q) == http.StatusServiceUnavailable:
 				last = answerOf(reply)
 			default:
 				g.leader.Store(int64(node))
@@ -89,13 +88,4 @@ func (g *gateway) ask(ctx context.Context, q curl.Request) answer {
 		}
 	}
 	return last
-}
-
-// saysNotHere reports whether a is a 503. A call has its status in the body.
-func saysNotHere(q curl.Request, a curl.Reply) bool {
-	var result struct{ Status int }
-	if strings.HasPrefix(q.Path, "/rpc/") && json.Unmarshal([]byte(a.Text), &result) == nil && result.Status != 0 {
-		return result.Status == http.StatusServiceUnavailable
-	}
-	return a.StatusCode == http.StatusServiceUnavailable
 }

@@ -46,7 +46,7 @@ func (s Store) NewRunner() *Runner {
 	if len(s.Client) >= 2 && s.Client[len(s.Client)-1] == "client" { // it is the harness's own
 		config.Keeper = program.KeeperOf(s.Client)
 	}
-	return &Runner{Store: s, program: program.New(config), dialect: &wiretap.Dialect{Map: s.Map, RetriesAtOnce: s.AnyRaft}}
+	return &Runner{Store: s, program: program.New(config), dialect: &wiretap.Dialect{Map: s.Map}}
 }
 
 // With returns a runner that starts the same programs with env added to their environment.
@@ -76,7 +76,7 @@ func (rn *Runner) timeout(t Test) time.Duration {
 	if rn.program.Slack() == 0 {
 		limit += rn.program.StartLimit()
 	}
-	if t.Traits.ListsRules { // each conversation has its own limits, and may first wait its turn
+	if t.Traits.StartsMany { // each conversation has its own limits, and may first wait its turn
 		limit += 9 * time.Minute
 	}
 	return limit

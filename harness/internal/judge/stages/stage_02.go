@@ -32,6 +32,7 @@ func contentionTest() Test {
 // requests pass through a shell and a proxy, and so they rarely meet inside the store.
 func contentionWithRaceTest() Test {
 	t := contentionTest()
+	t.Traits.RunsAlone = true // a race needs every processor
 	t.Run = func(r *rig.Run) {
 		cases.Contended(r)
 		provokeRaces(r)

@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -153,7 +154,7 @@ func deposeLeader(r *rig.Run, how isolation) {
 			for !ask.Load() && r.FaultsPending() {
 				r.Sleep(time.Millisecond)
 			}
-			askOldLeader(w, names)
+			askOldLeader(w, c.Node(old), names)
 			return
 		}
 		w.KnownNodes = [][]int{{a, b}, {b, a}}[w.N%2]
@@ -207,16 +208,21 @@ func awaitFollowers(c *rig.Cluster) {
 	c.R.ExitIfAborted()
 }
 
-// askOldLeader reads some keys and writes one. Judging the answers is left to the checkers.
-func askOldLeader(w *rig.Worker, names []string) {
-	told := 0
-	for _, k := range names {
-		if op := w.Get(k); op.Outcome == history.OK {
-			told++
-		}
+// askOldLeader reads some keys and then writes one. A right store may leave each request unanswered, so the reads
+// are sent together. Judging the answers is left to the checkers.
+func askOldLeader(w *rig.Worker, old *rig.Server, names []string) {
+	var served atomic.Int64
+	var reads sync.WaitGroup
+	for _, key := range names {
+		reads.Go(func() {
+			if w.R.GetOnce(w.Timeout()+w.R.Slack(), old.Addr, key) {
+				served.Add(1)
+			}
+		})
 	}
+	reads.Wait()
 	op := w.Put(names[0], w.Value(), nil)
-	w.R.Expect("old leader", true, "it answered %d of %d reads, and its answer to a write was: %s %s", told, len(names), op.Outcome, op.Error)
+	w.R.Expect("old leader", true, "it answered %d of %d reads, and its answer to a write was: %s %s", served.Load(), len(names), op.Outcome, op.Error)
 }
 
 func lostReplyAndFailoverTest() Test {

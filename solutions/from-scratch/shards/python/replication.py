@@ -93,7 +93,8 @@ def keep_in_touch(n: Node, p: Peer) -> None:
     """Send heartbeats. Wait for no reply, so that a late reply holds up none of them."""
     while True:
         time.sleep(HEARTBEAT)
-        go(send_heartbeat, n, p)
+        if n.role is Role.LEADER:  # a thread costs time; it checks again, under the lock
+            go(send_heartbeat, n, p)
 
 
 def send_heartbeat(n: Node, p: Peer) -> None:

@@ -7,12 +7,14 @@ import base64
 import json
 import os
 import re
+import select
 import sys
 import threading
 import traceback
 import uuid
+from collections import defaultdict
 from collections.abc import Callable, Generator
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from email.errors import MissingHeaderBodySeparatorDefect
 from email.message import Message
 from http.client import HTTPConnection, HTTPException
@@ -332,14 +334,34 @@ def handle(name: str, kind: type[M], f: Callable[[M], object]) -> None:
     handlers[f"POST /rpc/{name}"] = handler
 
 
+idle: defaultdict[str, list[HTTPConnection]] = defaultdict(list)  # by address
+
+
 def rpc(addr: str, name: str, args: object, kind: type[M]) -> M | None:
     """Call a function on another node. Return None if that node is silent for a second."""
     try:
-        with closing(HTTPConnection(addr, timeout=1)) as connection:
+        with connection_to(addr) as connection:
             connection.request("POST", f"/rpc/{name}", to_json(vars(args)))
             return decode(kind, connection.getresponse().read())
     except (OSError, HTTPException, ValueError):
         return None
+
+
+@contextmanager
+def connection_to(addr: str) -> Generator[HTTPConnection, None, None]:
+    """Lend a connection. A new one costs more than most messages, so it is kept for the next."""
+    try:
+        connection = idle[addr].pop()
+    except IndexError:
+        connection = HTTPConnection(addr, timeout=1)
+    try:
+        if connection.sock and select.select([connection.sock], [], [], 0)[0]:
+            connection.close()  # the other node has hung up; the request connects again
+        yield connection
+    except Exception:
+        connection.close()  # otherwise a late reply would answer the next message
+        raise
+    idle[addr].append(connection)
 
 
 def decode(kind: type[M], data: bytes) -> M:

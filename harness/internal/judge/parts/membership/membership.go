@@ -10,7 +10,7 @@ import "zeyrho/harness/internal/judge/parts/script"
 // Tests returns the tests of docs/from-scratch/members.md, in the order of its pieces.
 func Tests() []script.Test {
 	return []script.Test{
-		{Piece: 1, Name: "spare-disks", Run: spareDisks, RunsAlone: true, // its start may compile the store
+		{Piece: 1, Name: "spare-disks", Run: spareDisks,
 			Asks: "The leader is cut off with two spare machines: do their disks count for nothing?"},
 		{Piece: 1, Name: "spare-votes", Run: spareVotes,
 			Asks: "A follower is cut off with two spare machines: do their votes count for nothing?"},

@@ -25,7 +25,6 @@ type Test struct {
 	Run   func(*Script)
 
 	PowerFails bool // every kill is a power failure, if this machine can do that
-	RunsAlone  bool // no other test may run at the same time
 }
 
 // Script is one run of a test. It is safe for concurrent use, apart from Rand and the methods that

@@ -140,8 +140,7 @@ func (e *episode) newTxn(conditions map[int]script.Item, writes map[int]string, 
 
 // send gives a copy of t to the shard map, and does not wait for the answer.
 func (e *episode) send(t *clientTxn) {
-	e.model.advance()
-	t.underWay++
+	e.model.noteSent(t)
 	sent := awaited{t, make(chan script.Answer, 1)}
 	e.awaited = append(e.awaited, sent)
 	go func() { sent.answer <- e.askMap(t) }()

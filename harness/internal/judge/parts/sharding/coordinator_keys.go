@@ -40,8 +40,7 @@ func (e *episode) read(key int) (a script.Answer, served bool) {
 		return a, false
 	}
 
-	e.model.advance()
-	value, wasCertain := string(item.Value), len(e.model.valuesOf(key)) == 1
+	value, wasCertain := string(item.Value), e.model.isCertain(key)
 	if !e.model.noteRead(key, value) {
 		e.fail(script.Failure{
 			Saw: fmt.Sprintf("%s answered “get %s” with %s. By the earlier answers, it must be %s: a transaction happens in all its groups or in none, and only once.",
@@ -115,6 +114,9 @@ func (e *episode) expectNoLocks() {
 			Hint: "The recovery is for a coordinator that has died. One that lives must tell every group that may have prepared.",
 		})
 	}
+	if e.parts.hasOthers.Load() {
+		e.Gap("your nodes send requests that are neither parts nor steps, so the judge cannot tell whether a living coordinator tells every group")
+	}
 	e.look()
 }
 
@@ -136,8 +138,7 @@ func (e *episode) write(key int, value string) (a script.Answer) {
 	}
 	t := &clientTxn{writes: map[int]string{key: value}}
 	e.model.add(t)
-	e.model.advance()
-	t.underWay++
+	e.model.noteSent(t)
 	a = e.askOwner(key, q)
 	if a.OK() || a.Status == http.StatusNotFound {
 		a.Status = http.StatusOK

@@ -109,6 +109,18 @@ func (m *worlds) keep(fits func(world) bool) bool {
 	return len(left) > 0
 }
 
+// noteSent notes that a copy of t is on its way.
+func (m *worlds) noteSent(t *clientTxn) {
+	m.advance()
+	t.underWay++
+}
+
+// isCertain reports whether a key can have only one value now.
+func (m *worlds) isCertain(key int) bool {
+	m.advance()
+	return len(m.valuesOf(key)) == 1
+}
+
 // noteRead reports whether a key may have a value.
 func (m *worlds) noteRead(key int, value string) bool {
 	m.advance()

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -147,7 +146,7 @@ func (t *theatre) readPart(from string, g *script.Group, q curl.Request) message
 		passed, said := p, "no answer"
 		var answer reply
 		if a.Err == nil {
-			answer, passed.status = reply{a.StatusCode, a.Header.Get("ETag"), a.Text}, statusOf(a)
+			answer, passed.status = reply{a.StatusCode, a.Header.Get("ETag"), a.Text}, a.StatusOf(q)
 			said = fmt.Sprint(passed.status)
 		}
 		line.Text = text + " ⇒ " + said
@@ -158,15 +157,6 @@ func (t *theatre) readPart(from string, g *script.Group, q curl.Request) message
 		return answer
 	}
 	return msg
-}
-
-// statusOf returns the status in the body of an answer, or else that of HTTP.
-func statusOf(a curl.Reply) int {
-	var result struct{ Status int }
-	if a.StatusCode == http.StatusOK && json.Unmarshal([]byte(a.Text), &result) == nil && result.Status != 0 {
-		return result.Status
-	}
-	return a.StatusCode
 }
 
 // inDoubt returns a prepare of e, at one of groups, which has neither been told an outcome nor asked for one; or nil.

@@ -37,12 +37,12 @@ type test struct {
 	name, asks string
 	story      func(*model)
 
-	powerFails, runsAlone bool
+	powerFails bool
 }
 
 func scripts(tests []test) (all []script.Test) {
 	for _, t := range tests {
-		all = append(all, script.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails, RunsAlone: t.runsAlone})
+		all = append(all, script.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails})
 	}
 	return all
 }
@@ -63,7 +63,7 @@ func seedFor(s *script.Script, test string) {
 // Tests returns the tests of docs/from-scratch/shards.md, in the order of its pieces.
 func Tests() []script.Test {
 	return scripts([]test{
-		{piece: 1, name: "wrong-group", story: wrongGroupRefuses, runsAlone: true, // its start may compile the store
+		{piece: 1, name: "wrong-group", story: wrongGroupRefuses,
 			asks: "A client asks the wrong group: is it sent away?"},
 		{piece: 2, name: "one-move", story: oneMove,
 			asks: "A shard moves from a to b: does b have its keys, and has a stopped serving them?"},

@@ -1,18 +1,18 @@
 package mapping
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/lazyregexp"
 )
 
 // guess describes a field under the names that people give it.
 type guess struct {
-	begins       string         // the characters that its value may begin with
-	like, unlike *regexp.Regexp // for its folded name; unlike may be nil
-	plain        *regexp.Regexp // the folded names that leave no doubt
+	begins       string             // the characters that its value may begin with
+	like, unlike *lazyregexp.Regexp // for its folded name; unlike may be nil
+	plain        *lazyregexp.Regexp // the folded names that leave no doubt
 }
 
 // The characters that begin the JSON of each type.
@@ -22,32 +22,32 @@ const (
 )
 
 var (
-	anyName      = regexp.MustCompile(``)
-	termName     = regexp.MustCompile(`term|epoch|view|round`)
-	logTermName  = regexp.MustCompile(`(prev|prefix|before|last|log|includ|snap|conflict|^x).*(term|epoch|view|round)`)
-	positionName = regexp.MustCompile(`prev|prefix|before|last|index|idx|len`)
-	senderName   = regexp.MustCompile(`candidate|leader|sender|from|who|node|src|source|^me$|^id$`)
-	yesName      = regexp.MustCompile(`^(is)?(ok|succe\w*|accept(ed)?|(vote)?grant(ed)?|voted?)$`)
+	anyName      = lazyregexp.New(``)
+	termName     = lazyregexp.New(`term|epoch|view|round`)
+	logTermName  = lazyregexp.New(`(prev|prefix|before|last|log|includ|snap|conflict|^x).*(term|epoch|view|round)`)
+	positionName = lazyregexp.New(`prev|prefix|before|last|index|idx|len`)
+	senderName   = lazyregexp.New(`candidate|leader|sender|from|who|node|src|source|^me$|^id$`)
+	yesName      = lazyregexp.New(`^(is)?(ok|succe\w*|accept(ed)?|(vote)?grant(ed)?|voted?)$`)
 )
 
 // guesses holds a guess for each name in fields.
 var guesses = map[string]guess{
-	"Term":              {number, termName, logTermName, regexp.MustCompile(`^(cur|curr|current|leader|candidate|follower|reply|my)?term$`)},
-	"LastLogTerm":       {number, logTermName, nil, regexp.MustCompile(`last(log|entry)?term$`)},
-	"PrevLogTerm":       {number, logTermName, nil, regexp.MustCompile(`pre(v|vious)?(log|entry)?term$`)},
-	"LastIncludedTerm":  {number, logTermName, nil, regexp.MustCompile(`(last|included?|snap|snapshot)(log|entry)?term$`)},
-	"LastLogIndex":      {number, positionName, termName, regexp.MustCompile(`last(log|entry)?(index|idx)$`)},
-	"PrevLogIndex":      {number, positionName, termName, regexp.MustCompile(`pre(v|vious)?(log|entry)?(index|idx)$`)},
-	"LastIncludedIndex": {number, positionName, termName, regexp.MustCompile(`(last|included?|snap|snapshot)(log|entry)?(index|idx)$`)},
-	"LeaderCommit":      {number, regexp.MustCompile(`commit`), termName, regexp.MustCompile(`commit(t?ed)?(index|idx)?$`)},
-	"Index":             {number, regexp.MustCompile(`index|idx`), nil, regexp.MustCompile(`^(log|entry|command|cmd)?(index|idx)$`)},
+	"Term":              {number, termName, logTermName, lazyregexp.New(`^(cur|curr|current|leader|candidate|follower|reply|my)?term$`)},
+	"LastLogTerm":       {number, logTermName, nil, lazyregexp.New(`last(log|entry)?term$`)},
+	"PrevLogTerm":       {number, logTermName, nil, lazyregexp.New(`pre(v|vious)?(log|entry)?term$`)},
+	"LastIncludedTerm":  {number, logTermName, nil, lazyregexp.New(`(last|included?|snap|snapshot)(log|entry)?term$`)},
+	"LastLogIndex":      {number, positionName, termName, lazyregexp.New(`last(log|entry)?(index|idx)$`)},
+	"PrevLogIndex":      {number, positionName, termName, lazyregexp.New(`pre(v|vious)?(log|entry)?(index|idx)$`)},
+	"LastIncludedIndex": {number, positionName, termName, lazyregexp.New(`(last|included?|snap|snapshot)(log|entry)?(index|idx)$`)},
+	"LeaderCommit":      {number, lazyregexp.New(`commit`), termName, lazyregexp.New(`commit(t?ed)?(index|idx)?$`)},
+	"Index":             {number, lazyregexp.New(`index|idx`), nil, lazyregexp.New(`^(log|entry|command|cmd)?(index|idx)$`)},
 	"CandidateID":       {number + `"`, senderName, termName, anyName},
 	"LeaderID":          {number, senderName, termName, anyName},
-	"Entries":           {"[", anyName, nil, regexp.MustCompile(`entr|log|record`)},
-	"LastIncluded":      {"{", regexp.MustCompile(`^last`), nil, regexp.MustCompile(`^last(entry)?$`)},
-	"Done":              {boolean, regexp.MustCompile(`done|last|final|complete`), nil, regexp.MustCompile(`^(is)?done$`)},
-	"Success":           {boolean, regexp.MustCompile(`succe|^(is)?ok|accept|ack|result|status`), nil, yesName},
-	"VoteGranted":       {boolean, regexp.MustCompile(`grant|vote|succe|^(is)?ok|accept|yes|result`), regexp.MustCompile(`prevote`), yesName},
+	"Entries":           {"[", anyName, nil, lazyregexp.New(`entr|log|record`)},
+	"LastIncluded":      {"{", lazyregexp.New(`^last`), nil, lazyregexp.New(`^last(entry)?$`)},
+	"Done":              {boolean, lazyregexp.New(`done|last|final|complete`), nil, lazyregexp.New(`^(is)?done$`)},
+	"Success":           {boolean, lazyregexp.New(`succe|^(is)?ok|accept|ack|result|status`), nil, yesName},
+	"VoteGranted":       {boolean, lazyregexp.New(`grant|vote|succe|^(is)?ok|accept|yes|result`), lazyregexp.New(`prevote`), yesName},
 }
 
 // isPlain reports whether a name that looks like f can mean nothing else. PrevIndex is plain for PrevLogIndex.

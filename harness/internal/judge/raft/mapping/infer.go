@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/lazyregexp"
 )
 
 // Inference is what samples say about a store's messages.
@@ -63,12 +63,12 @@ func (in *inferrer) noteUnreadable(format string, args ...any) {
 // pathGuesses holds what the last part of each message's path usually contains. An earlier guess takes precedence.
 var pathGuesses = []struct {
 	kind raftwatch.Kind
-	like *regexp.Regexp
+	like *lazyregexp.Regexp
 }{
-	{raftwatch.PreVote, regexp.MustCompile(`prevote[^/.]*$`)},
-	{raftwatch.RequestVote, regexp.MustCompile(`(vote|elect|ballot)[^/.]*$`)},
-	{raftwatch.InstallSnapshot, regexp.MustCompile(`(snap|install)[^/.]*$`)},
-	{raftwatch.AppendEntries, regexp.MustCompile(`(append|entr|replicat|log)[^/.]*$`)},
+	{raftwatch.PreVote, lazyregexp.New(`prevote[^/.]*$`)},
+	{raftwatch.RequestVote, lazyregexp.New(`(vote|elect|ballot)[^/.]*$`)},
+	{raftwatch.InstallSnapshot, lazyregexp.New(`(snap|install)[^/.]*$`)},
+	{raftwatch.AppendEntries, lazyregexp.New(`(append|entr|replicat|log)[^/.]*$`)},
 }
 
 func (in *inferrer) inferPaths() {

@@ -9,11 +9,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/lazyregexp"
 )
 
 // Map says how a store's messages differ from those of the pages. The zero Map says that they do not.
@@ -99,7 +99,7 @@ func (m *Map) offsets() []offset {
 }
 
 // validName matches the names and paths that a Map can hold. None of them needs quotes in a shell.
-var validName = regexp.MustCompile(`^[\w./-]{1,80}$`)
+var validName = lazyregexp.New(`^[\w./-]{1,80}$`)
 
 // Parse reads settings of the form OURS=YOURS, which commas or spaces separate. A later setting overrides an earlier one.
 //

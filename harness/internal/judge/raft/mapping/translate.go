@@ -2,12 +2,12 @@ package mapping
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/lazyregexp"
 )
 
 // Whatever a Map does not know stays as it is: other paths, other fields, and a body that is not a JSON object.
@@ -97,7 +97,7 @@ func (m Map) toStore(of object, text []byte) []byte {
 
 // indexName matches the folded name of a field that holds an index. That includes a store's own, such as
 // ConflictIndex. Taking another number for an index does no harm, since the way back undoes it.
-var indexName = regexp.MustCompile(`index|idx|^leadercommit$|^match$`)
+var indexName = lazyregexp.New(`index|idx|^leadercommit$|^match$`)
 
 // shiftNumbers adds by to the numbers that the store counts from lower down. o has the names of the pages.
 func (m Map) shiftNumbers(o jsonObject, by int) {

@@ -117,8 +117,9 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 	return r.CrashResult
 }
 
-// hasTimeLeft reports whether another image may be tried. A store that is slow to start gets fewer.
-func (r *crashRun) hasTimeLeft() bool { return time.Since(r.began) < 45*time.Second }
+// hasTimeLeft reports whether another image may be tried. A store that is slow to start gets fewer. The limit
+// allows for the test rules, which may take half of the machine meanwhile.
+func (r *crashRun) hasTimeLeft() bool { return time.Since(r.began) < 90*time.Second }
 
 // converse holds a conversation with a node that starts on the image of a case, again if it could not be told.
 func (r *crashRun) converse(from crashCase, script func(*recordedConversation)) (c *recordedConversation) {

@@ -17,10 +17,6 @@ import (
 type Dialect struct {
 	Map mapping.Map // translates the store's messages to those of the pages
 
-	// RetriesAtOnce is set if a node may repeat a failed call without a pause. A relay then takes a moment to
-	// hang up, as a real network would. Otherwise that node would starve the others.
-	RetriesAtOnce bool
-
 	anyPath bool // every POST is taken for a message
 	known   atomic.Int32
 }

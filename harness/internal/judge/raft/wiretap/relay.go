@@ -117,12 +117,11 @@ func (r *relay) forward(q request) bool {
 	return err == nil && !answer.Close
 }
 
-// hangUp breaks the sender's connection, because its message or the reply is lost.
+// hangUp breaks the sender's connection, because its message or the reply is lost. It takes a moment, as a real
+// network would. Otherwise a node that repeats a failed call without a pause would starve the others.
 func (r *relay) hangUp() {
 	const pause = 20 * time.Millisecond
-	if r.dialect.RetriesAtOnce {
-		r.wait(pause, nil)
-	}
+	r.wait(pause, nil)
 	r.sender.abortConnection()
 }
 

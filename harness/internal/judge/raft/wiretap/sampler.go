@@ -18,7 +18,7 @@ type Sampler struct {
 // NewSampler returns a sampler without links. Its listeners and connections are closed when ctx ends.
 func NewSampler(ctx context.Context) Sampler {
 	unused := raftwatch.NewWatch(history.NewRecorder(history.Header{}), 0)
-	n := New(ctx, unused, &Dialect{RetriesAtOnce: true, anyPath: true})
+	n := New(ctx, unused, &Dialect{anyPath: true})
 	n.samples = new(mapping.Samples)
 	return Sampler{n, n.samples}
 }

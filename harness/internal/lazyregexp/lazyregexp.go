@@ -1,0 +1,24 @@
+// Package lazyregexp answers: how can a package have many patterns, and cost nothing at the start?
+//
+// The judge starts its own program for every node and every client, some 700 times in a run. Those
+// copies never match a pattern, so they should not compile any.
+package lazyregexp
+
+import (
+	"regexp"
+	"sync"
+)
+
+// Regexp is a pattern that is compiled when it is first used. It is safe for concurrent use.
+type Regexp struct{ compiled func() *regexp.Regexp }
+
+// New is like regexp.MustCompile, except that a bad pattern panics at its first use.
+func New(pattern string) *Regexp {
+	return &Regexp{sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })}
+}
+
+// MatchString reports whether s contains a match.
+func (r *Regexp) MatchString(s string) bool { return r.compiled().MatchString(s) }
+
+// FindString returns the leftmost match in s, or "".
+func (r *Regexp) FindString(s string) string { return r.compiled().FindString(s) }
