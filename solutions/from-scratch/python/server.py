@@ -14,7 +14,7 @@ import traceback
 import uuid
 from collections import defaultdict
 from collections.abc import Callable, Generator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from email.errors import MissingHeaderBodySeparatorDefect
 from email.message import Message
 from http.client import HTTPConnection, HTTPException
@@ -360,6 +360,9 @@ def connection_to(addr: str) -> Generator[HTTPConnection, None, None]:
         yield connection
     except Exception:
         connection.close()  # otherwise a late reply would answer the next message
+        with suppress(IndexError):
+            while True:  # the others may lead to the same dead process
+                idle[addr].pop().close()
         raise
     idle[addr].append(connection)
 

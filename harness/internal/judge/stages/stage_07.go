@@ -208,21 +208,27 @@ func awaitFollowers(c *rig.Cluster) {
 	c.R.ExitIfAborted()
 }
 
-// askOldLeader reads some keys and then writes one. A right store may leave each request unanswered, so the reads
-// are sent together. Judging the answers is left to the checkers.
+// askOldLeader reads some keys. Then it reads them again and writes one: a store may forget its doubts once a request
+// has failed. A right store may leave every request unanswered, so those of a round are sent together. Judging the
+// answers is left to the checkers.
 func askOldLeader(w *rig.Worker, old *rig.Server, names []string) {
 	var served atomic.Int64
 	var reads sync.WaitGroup
-	for _, key := range names {
-		reads.Go(func() {
-			if w.R.GetOnce(w.Timeout()+w.R.Slack(), old.Addr, key) {
-				served.Add(1)
-			}
-		})
+	readAll := func() {
+		for _, key := range names {
+			reads.Go(func() {
+				if w.R.GetOnce(w.Timeout()+w.R.Slack(), old.Addr, key) {
+					served.Add(1)
+				}
+			})
+		}
 	}
+	readAll()
 	reads.Wait()
+	readAll()
 	op := w.Put(names[0], w.Value(), nil)
-	w.R.Expect("old leader", true, "it answered %d of %d reads, and its answer to a write was: %s %s", served.Load(), len(names), op.Outcome, op.Error)
+	reads.Wait()
+	w.R.Expect("old leader", true, "it answered %d of %d reads, and its answer to a write was: %s %s", served.Load(), 2*len(names), op.Outcome, op.Error)
 }
 
 func lostReplyAndFailoverTest() Test {

@@ -18,7 +18,10 @@ func TestATestWithANewNameInheritsNoHints(t *testing.T) {
 }
 
 func TestFewTestsHaveTraits(t *testing.T) {
-	want := map[string]guide.Traits{"hello": {Prerequisite: true}, "rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true}}
+	want := map[string]guide.Traits{
+		"hello": {Prerequisite: true}, "contention": {RunsAlone: true},
+		"rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true},
+	}
 	levels, _ := UpTo(Last)
 	for _, level := range levels {
 		for _, test := range level.Tests {

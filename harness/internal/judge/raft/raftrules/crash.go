@@ -66,6 +66,8 @@ type crashTest struct {
 
 	// maxImages is how many images of the scripts are tried, and maxRecoveryImages how many of the starts on those.
 	maxImages, maxRecoveryImages int
+	// timeLimit is how long images are begun. A store that is slow to start gets fewer.
+	timeLimit time.Duration
 }
 
 // crashCase is an image, and the guarantees that a node on it must keep.
@@ -79,9 +81,9 @@ func (c crashCase) last() PowerFailure { return c.failures[len(c.failures)-1] }
 // crashRun is one run of a crashTest.
 type crashRun struct {
 	*session
-	rng   *rand.Rand
-	known map[caseKey]bool
-	began time.Time // when the first image was tried
+	rng      *rand.Rand
+	known    map[caseKey]bool
+	deadline time.Time // after which no image is begun
 	CrashResult
 }
 
@@ -106,7 +108,7 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 		return r.CrashResult
 	}
 
-	r.began = time.Now()
+	r.deadline = time.Now().Add(q.timeLimit)
 	recoveries, kept := r.tryCases(r.chooseCases(append(earlier, scripts...), q.maxImages), q.recover)
 	if kept { // if the time is up, this notes a gap
 		_, kept = r.tryCases(r.chooseCases(recoveries, q.maxRecoveryImages), q.recover)
@@ -116,10 +118,6 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 	}
 	return r.CrashResult
 }
-
-// hasTimeLeft reports whether another image may be tried. A store that is slow to start gets fewer. The limit
-// allows for the test rules, which may take half of the machine meanwhile.
-func (r *crashRun) hasTimeLeft() bool { return time.Since(r.began) < 90*time.Second }
 
 // converse holds a conversation with a node that starts on the image of a case, again if it could not be told.
 func (r *crashRun) converse(from crashCase, script func(*recordedConversation)) (c *recordedConversation) {
@@ -211,7 +209,7 @@ func (r *crashRun) converseSideBySide(cases []crashCase, held []*recordedConvers
 	var all sync.WaitGroup
 	for range sideBySide {
 		all.Go(func() {
-			for !failed.Load() && r.hasTimeLeft() {
+			for !failed.Load() && time.Now().Before(r.deadline) {
 				i := int(next.Add(1)) - 1
 				if i >= len(cases) {
 					return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
@@ -27,7 +28,10 @@ func (j Judge) AskCrashPoints(ctx context.Context) (CrashResult, error) {
 	}
 	r.ownEntries, r.ownSnapshots = log.entryBodies, log.snapshotBodies
 
-	q := crashTest{scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover, maxImages: 80, maxRecoveryImages: 12}
+	q := crashTest{
+		scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover, maxImages: 80, maxRecoveryImages: 12,
+		timeLimit: 90 * time.Second, // the test rules may take half of the machine meanwhile
+	}
 	if len(log.snapshots) > 0 {
 		q.scripts = append(q.scripts, log.installAndCompact)
 	} else if j.Stage >= 6 {

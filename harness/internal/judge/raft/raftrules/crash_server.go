@@ -5,13 +5,17 @@ import (
 	"maps"
 	"net/http"
 	"strings"
+	"time"
 )
 
 // This file has the script for a single server, which needs no messages of Raft.
 
 // AskServerCrashPoints is like AskCrashPoints, for a store without peers.
 func (j Judge) AskServerCrashPoints(ctx context.Context) CrashResult {
-	q := crashTest{scripts: []func(*recordedConversation){writeToServer}, recover: recoverServer, maxImages: 18, maxRecoveryImages: 6}
+	q := crashTest{
+		scripts: []func(*recordedConversation){writeToServer}, recover: recoverServer, maxImages: 18, maxRecoveryImages: 6,
+		timeLimit: 45 * time.Second,
+	}
 	return j.newCrashRun(ctx).ask(q)
 }
 

@@ -20,7 +20,7 @@ import (
 type Fate struct {
 	Lose        bool            // it never arrives, and the sender's connection breaks
 	LoseReply   bool            // it arrives, and the sender's connection breaks
-	Abandon     bool            // the sender's connection breaks at once, but the message stays on its way
+	Abandon     bool            // the sender's connection breaks, but the message stays on its way
 	Delay       time.Duration   // how long it waits before it goes on
 	Hold        <-chan struct{} // if not nil, it also waits until this is closed
 	RepeatAfter time.Duration   // if not 0, a copy follows that much later
