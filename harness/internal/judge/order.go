@@ -21,7 +21,8 @@ const (
 )
 
 // byUrgency returns the tests of a run by stages in the order in which they run, with the headings for that order.
-// A sheet needs every verdict, so none of its tests is urgent.
+// It marks as urgent those of stage 01, those that were red last time, and those of the newest level. A sheet
+// needs every verdict, so none of its tests is urgent.
 func (t *options) byUrgency(tests []placedTest) []placedTest {
 	if t.step == 0 || t.printJSON || t.onlyScenario != "" || t.pieces != (pieceRange{}) {
 		return tests

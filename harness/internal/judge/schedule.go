@@ -11,7 +11,7 @@ type lane int
 const (
 	oneServer  lane = iota
 	cluster         // three nodes or more, which mostly wait for elections
-	manyStarts      // it starts as many nodes as the machine can serve
+	manyStarts      // as many nodes as the machine can serve, one start after another
 )
 
 // laneLimits says how many tests of each lane may run at once.
@@ -63,8 +63,9 @@ func (s *schedule) hasRoomFor(test placedTest) bool {
 	return inLane < laneLimits[test.lane()]
 }
 
-// yieldsToClusters reports whether test must wait until the last cluster has started. It would keep every processor
-// busy. A cluster's request passes through a dozen threads, and each of them would then wait for its turn.
+// yieldsToClusters reports whether test must wait for a cluster to start. A test with many starts keeps every processor
+// busy. That slows a cluster badly, whose every request passes through a dozen threads. So it lets the clusters go
+// first, up to the next test that runs alone.
 func (s *schedule) yieldsToClusters(test placedTest) bool {
 	if test.lane() != manyStarts || test.isUrgent || test.exclusive {
 		return false

@@ -21,12 +21,13 @@ func set(d time.Duration) error { return unix.Prctl(unix.PR_SET_TIMERSLACK, uint
 
 // ForChildren gives slack to the processes that this thread starts, until restore is called.
 func ForChildren() (restore func()) {
-	_ = set(slack) // it only saves time
+	_ = set(slack) // a failure costs only time
 	return func() { _ = set(threadsDefault) }
 }
 
 // Restart gives slack to this program. A thread can set only its own, and the runtime's threads are running already,
-// so the program replaces itself with a copy. Call it first in main. It returns in that copy, or if there can be none.
+// so the program replaces itself with a copy. Call it first in main. It returns in the copy, or in the original
+// if the restart fails.
 func Restart() {
 	self, err := os.Executable()
 	if _, isCopy := os.LookupEnv(restartedVariable); isCopy || err != nil {
@@ -35,6 +36,6 @@ func Restart() {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	if set(slack) == nil {
-		_ = syscall.Exec(self, os.Args, append(os.Environ(), restartedVariable+"=1")) // it only saves time
+		_ = syscall.Exec(self, os.Args, append(os.Environ(), restartedVariable+"=1")) // a failure costs only time
 	}
 }

@@ -349,7 +349,7 @@ def rpc(addr: str, name: str, args: object, kind: type[M]) -> M | None:
 
 @contextmanager
 def connection_to(addr: str) -> Generator[HTTPConnection, None, None]:
-    """Lend a connection. A new one costs more than most messages, so it is kept for the next."""
+    """Lend a connection, and keep it for the next call: connecting costs more than a message."""
     try:
         connection = idle[addr].pop()
     except IndexError:
