@@ -63,19 +63,26 @@ func (s *schedule) hasRoomFor(test placedTest) bool {
 	return inLane < laneLimits[test.lane()]
 }
 
-// yieldsToClusters reports whether test must wait for a cluster to start. A test with many starts keeps every processor
-// busy. That slows a cluster badly, whose every request passes through a dozen threads. So it lets the clusters go
+// fewClusters is how many clusters may run beside a test with many starts.
+const fewClusters = 3
+
+// yieldsToClusters reports whether test must wait for clusters to end. A test with many starts keeps every processor
+// busy. That slows a cluster badly, whose every request passes through a dozen threads. So it lets most clusters go
 // first, up to the next test that runs alone.
 func (s *schedule) yieldsToClusters(test placedTest) bool {
 	if test.lane() != manyStarts || test.isUrgent || test.exclusive {
 		return false
 	}
-	for _, i := range s.waiting {
-		if other := s.tests[i]; other.exclusive || other.lane() == cluster {
-			return !other.exclusive
+	left := 0
+	for _, i := range slices.Concat(s.running, s.waiting) {
+		if s.tests[i].exclusive {
+			break
+		}
+		if s.tests[i].lane() == cluster {
+			left++
 		}
 	}
-	return false
+	return left > fewClusters
 }
 
 // end notes that test i is no longer running.

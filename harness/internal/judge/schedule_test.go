@@ -60,12 +60,13 @@ func TestNoOlderTestStartsBeforeThoseOfThePart(t *testing.T) {
 	})
 }
 
-func TestTestsThatStartManyNodesWaitForTheLastCluster(t *testing.T) {
+func TestTestsThatStartManyNodesWaitForMostClusters(t *testing.T) {
 	s := newSchedule(t, options{step: stages.Last})
 	play(t, s, 1, func(i int) {
-		isCluster := func(other int) bool { return s.tests[other].lane() == cluster }
+		isOther := func(other int) bool { return s.tests[other].lane() != cluster }
 		if s.tests[i].lane() == manyStarts {
-			assert.False(t, slices.ContainsFunc(s.waiting, isCluster), s.tests[i].Name)
+			clusters := slices.DeleteFunc(slices.Concat(s.running, s.waiting), isOther)
+			assert.LessOrEqual(t, len(clusters), fewClusters, s.tests[i].Name)
 		}
 	})
 }
