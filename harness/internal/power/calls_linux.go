@@ -44,11 +44,11 @@ func (s *Supply) inspectCall(c call) (how response, err error) {
 }
 
 func (s *Supply) inspectSync(c call) (how response, err error) {
-	d := descriptor{path: c.descriptorPath(0)}
-	if isOpen, err := d.isOpenForIO(); !isOpen {
+	link := c.descriptorPath(0)
+	if isOpen, err := isOpenForIO(link); !isOpen {
 		return carriedOut, err
 	}
-	err = d.withFile(func(path string) {
+	err = withFile(link, func(path string) {
 		if c.number != unix.SYS_SYNCFS {
 			how = s.beforeSync(path)
 		} else if shareFileSystem(path, s.disk.root) {
@@ -120,7 +120,7 @@ func (s *Supply) inspectWrite(c call) (how response, err error) {
 	if err != nil || w.span.from < 0 || w.span.from >= w.span.to {
 		return carriedOut, err
 	}
-	err = d.withFile(func(path string) { how = heldUnless(s.beforeSyncWrite(c.thread, path, w)) })
+	err = withFile(d.path, func(path string) { how = heldUnless(s.beforeSyncWrite(c.thread, path, w)) })
 	return how, err
 }
 
@@ -197,19 +197,19 @@ func (c call) descriptor(i int) (descriptor, error) {
 	return d, err
 }
 
-// isOpenForIO reports whether the descriptor was opened without O_PATH, which would forbid a sync. The mode
+// isOpenForIO reports whether a descriptor was opened without O_PATH, which would forbid a sync. The mode
 // of its link shows that, and costs less to read than its flags.
-func (d descriptor) isOpenForIO() (bool, error) {
-	link, err := os.Lstat(d.path)
-	return err == nil && link.Mode().Perm() != 0, err
+func isOpenForIO(link string) (bool, error) {
+	info, err := os.Lstat(link)
+	return err == nil && info.Mode().Perm() != 0, err
 }
 
-// withFile calls use with a path to the descriptor's file. The path stays good even if the caller dies
+// withFile calls use with a path to the file behind a descriptor's link. The path stays good even if the caller dies
 // meanwhile. Otherwise its directory would seem to be synced while it is empty.
-func (d descriptor) withFile(use func(path string)) error {
-	fd, err := unix.Open(d.path, unix.O_PATH|unix.O_CLOEXEC, 0)
+func withFile(link string, use func(path string)) error {
+	fd, err := unix.Open(link, unix.O_PATH|unix.O_CLOEXEC, 0)
 	if err != nil {
-		return &os.PathError{Op: "open", Path: d.path, Err: err}
+		return &os.PathError{Op: "open", Path: link, Err: err}
 	}
 	defer unix.Close(fd)
 	use(fmt.Sprint("/proc/self/fd/", fd))

@@ -49,9 +49,13 @@ func (c *contents) update(f *os.File, s byteRange) error {
 		return err
 	}
 	before := c.Pages
-	*c = c.resized(info.Size())
-	from, to := pageStart(s.from), min(s.to, c.Size)
-	maps.DeleteFunc(c.Pages, func(at int64, _ []byte) bool { return from <= at && at < to })
+	from, to := pageStart(s.from), min(s.to, info.Size())
+	if s == wholeFile { // as at most syncs
+		*c = contents{info.Size(), make(map[int64][]byte, len(before))}
+	} else {
+		*c = c.resized(info.Size())
+		maps.DeleteFunc(c.Pages, func(at int64, _ []byte) bool { return from <= at && at < to })
+	}
 
 	buffer := buffers.Get().(*[readSize]byte)
 	defer buffers.Put(buffer)
