@@ -98,7 +98,7 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 	}
 
 	running.Go(func() {
-		s := &schedule{tests: tests, waiting: j.startOrder(tests)}
+		s := newSchedule(tests)
 		for len(s.waiting) > 0 && ctx.Err() == nil {
 			if i, ok := s.startNext(); ok {
 				running.Go(func() { judge(i) })

@@ -1,28 +1,27 @@
 package judge
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
-// This file decides which tests run side by side.
+// This file decides when each test starts, and which tests run side by side.
 
 // lane is a kind of test. Each lane has a limit of its own, since a test of one kind may take ten times as much of
-// the machine as a test of another.
+// the machine as a test of the other.
 type lane int
 
 const (
-	oneServer  lane = iota
-	cluster         // three nodes or more, which mostly wait for elections
-	manyStarts      // as many nodes as the machine can serve, one start after another
+	oneServer lane = iota
+	manyNodes      // three or more, which mostly wait for elections
 )
 
 // laneLimits says how many tests of each lane may run at once.
-var laneLimits = map[lane]int{oneServer: 8, cluster: 6, manyStarts: 2}
+var laneLimits = map[lane]int{oneServer: 8, manyNodes: 7}
 
 func (test placedTest) lane() lane {
-	switch {
-	case test.Traits.StartsMany:
-		return manyStarts
-	case test.Topology != nil:
-		return cluster
+	if test.Topology != nil {
+		return manyNodes
 	}
 	return oneServer
 }
@@ -30,19 +29,51 @@ func (test placedTest) lane() lane {
 // schedule knows which tests are waiting and which are running. It is not safe for concurrent use.
 type schedule struct {
 	tests            []placedTest
-	waiting, running []int // indexes into tests; waiting is in the order of startOrder
+	waiting, running []int // indexes into tests; waiting is in the order of the starts
 }
 
-// startNext returns a test that may start now, and counts it as running. It may overtake a test that must
-// wait, unless that test is urgent or runs alone.
+func newSchedule(tests []placedTest) *schedule {
+	s := &schedule{tests: tests}
+	for i := range tests {
+		s.waiting = append(s.waiting, i)
+	}
+	slices.SortStableFunc(s.waiting, func(a, b int) int {
+		return cmp.Or(cmp.Compare(tests[a].wave(), tests[b].wave()), cmp.Compare(tests[a].turn(), tests[b].turn()))
+	})
+	return s
+}
+
+// wave says which tests start together. A test starts only after all those of the earlier waves have started.
+func (test placedTest) wave() urgency { return min(test.urgency, older) }
+
+// turn is the order of the starts within a wave. It keeps the machine busy to the end.
+func (test placedTest) turn() int {
+	switch {
+	case test.exclusive && test.wave() < older: // in the middle, it would wait for the others on a half-idle machine
+		return 0
+	case test.Traits.TakesLong && !test.exclusive:
+		return 1
+	case test.exclusive:
+		return 4
+	case test.Traits.StartsMany: // it uses the processors that the last clusters leave idle
+		return 3
+	}
+	return 2
+}
+
+// startNext returns a test that may start now, and counts it as running. It may overtake a test of its own
+// wave that must wait, unless that test runs alone.
 func (s *schedule) startNext() (i int, ok bool) {
 	for place, i := range s.waiting {
 		test := s.tests[i]
-		if s.hasRoomFor(test) && !s.yieldsToClusters(test) {
+		if test.wave() != s.tests[s.waiting[0]].wave() {
+			break
+		}
+		if s.hasRoomFor(test) {
 			s.waiting, s.running = slices.Delete(s.waiting, place, place+1), append(s.running, i)
 			return i, true
 		}
-		if test.isUrgent || test.exclusive {
+		if test.exclusive {
 			break
 		}
 	}
@@ -61,28 +92,6 @@ func (s *schedule) hasRoomFor(test placedTest) bool {
 		}
 	}
 	return inLane < laneLimits[test.lane()]
-}
-
-// fewClusters is how many clusters may run beside a test with many starts.
-const fewClusters = 3
-
-// yieldsToClusters reports whether test must wait for clusters to end. A test with many starts keeps every processor
-// busy. That slows a cluster badly, whose every request passes through a dozen threads. So it lets most clusters go
-// first, up to the next test that runs alone.
-func (s *schedule) yieldsToClusters(test placedTest) bool {
-	if test.lane() != manyStarts || test.isUrgent || test.exclusive {
-		return false
-	}
-	left := 0
-	for _, i := range slices.Concat(s.running, s.waiting) {
-		if s.tests[i].exclusive {
-			break
-		}
-		if s.tests[i].lane() == cluster {
-			left++
-		}
-	}
-	return left > fewClusters
 }
 
 // end notes that test i is no longer running.

@@ -12,10 +12,11 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 )
 
-func newSchedule(t *testing.T, o options) *schedule {
+func scheduleOf(t *testing.T, o options) *schedule {
 	o.outputDir = t.TempDir()
 	tests := o.byUrgency(o.tests())
-	return &schedule{tests: tests, waiting: o.startOrder(tests)}
+	tests[0].exclusive = true
+	return newSchedule(tests)
 }
 
 // play runs a schedule to its end, with tests that end in a random order. It calls started for each test.
@@ -33,7 +34,7 @@ func play(t *testing.T, s *schedule, seed uint64, started func(i int)) {
 
 func TestEveryTestStartsOnceAndWithinItsLimit(t *testing.T) {
 	for seed, o := range everyChoice() {
-		s := newSchedule(t, o)
+		s := scheduleOf(t, o)
 		all := slices.Clone(s.waiting)
 		var started []int
 		play(t, s, uint64(seed), func(i int) {
@@ -47,11 +48,12 @@ func TestEveryTestStartsOnceAndWithinItsLimit(t *testing.T) {
 			}
 		})
 		assert.ElementsMatch(t, all, started)
+		assert.Equal(t, 0, started[0], "the first test compiles the store")
 	}
 }
 
 func TestNoOlderTestStartsBeforeThoseOfThePart(t *testing.T) {
-	s := newSchedule(t, options{step: stages.Last, part: part.Members})
+	s := scheduleOf(t, options{step: stages.Last, part: part.Members})
 	play(t, s, 1, func(i int) {
 		isOfPart := func(other int) bool { return s.tests[other].Traits.IsScript }
 		if level := s.tests[i].level; 1 < level && level <= stages.Last {
@@ -60,23 +62,30 @@ func TestNoOlderTestStartsBeforeThoseOfThePart(t *testing.T) {
 	})
 }
 
-func TestTestsThatStartManyNodesWaitForMostClusters(t *testing.T) {
-	s := newSchedule(t, options{step: stages.Last})
-	play(t, s, 1, func(i int) {
-		isOther := func(other int) bool { return s.tests[other].lane() != cluster }
-		if s.tests[i].lane() == manyStarts {
-			clusters := slices.DeleteFunc(slices.Concat(s.running, s.waiting), isOther)
-			assert.LessOrEqual(t, len(clusters), fewClusters, s.tests[i].Name)
-		}
-	})
+// startsOf returns the names of the tests in the order of their starts.
+func startsOf(t *testing.T, s *schedule) (names []string) {
+	play(t, s, 1, func(i int) { names = append(names, s.tests[i].Name) })
+	return names
+}
+
+func TestLongTestsStartFirstAndTheBusiestLast(t *testing.T) {
+	names := startsOf(t, scheduleOf(t, options{step: stages.Last, part: part.Members}))
+	assert.Equal(t, []string{"hello", "baseline", "replace-all", "churn", "spare-disks"}, names[:5])
+	assert.Less(t, slices.Index(names, "crash-points"), slices.Index(names, "multi-key"))
+	assert.Equal(t, []string{"rules", "contention"}, names[len(names)-2:])
+}
+
+func TestTheRulesOfTheNewestStageWaitForNoLongTest(t *testing.T) {
+	for step := 5; step < stages.Last; step++ {
+		assert.Equal(t, []string{"hello", "baseline", "rules"}, startsOf(t, scheduleOf(t, options{step: step}))[:3])
+	}
 }
 
 func TestAfterAFailureOnlyEarlierTestsStart(t *testing.T) {
-	s := newSchedule(t, options{step: stages.Last})
+	s := scheduleOf(t, options{step: stages.Last})
 	names := namesOf(s.tests)
 	s.dropAfter(slices.Index(names, "one-map"))
-	var started []string
-	play(t, s, 1, func(i int) { started = append(started, names[i]) })
+	started := startsOf(t, s)
 	assert.Contains(t, started, "rules")
 	assert.NotContains(t, started, "all-die")
 }

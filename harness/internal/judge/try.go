@@ -290,8 +290,8 @@ type placedTest struct {
 	level         int    // the number of its level
 	heading       string // printed above it, unless the previous test has the same
 	exclusive     bool   // no other test may run at the same time
-	isUrgent      bool   // no later test may start before it; see byUrgency
 	failsByDesign bool   // its failure is the reason for the next stage
+	urgency       urgency
 }
 
 // allTests returns the tests up to level top, in order. 0 means all levels.

@@ -38,7 +38,7 @@ func crashPointsTest(stage int) Test {
 	return withCrashPoints(Test{
 		Name:   "crash-points",
 		Asks:   "The power fails between any two calls to a node's disk: does it start again, and keep to all that it has said?",
-		Traits: guide.Traits{StartsMany: true},
+		Traits: guide.Traits{StartsMany: true, TakesLong: true},
 	}, stage, func(r *rig.Run, j raftrules.Judge) (raftrules.CrashResult, error) {
 		return j.AskCrashPoints(r.Ctx)
 	})

@@ -39,7 +39,7 @@ func scripted(scripts []script.Test) (all []Test) {
 			Name: q.Name, Asks: q.Asks,
 			Run:      func(r *rig.Run) { runScript(r, q) },
 			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
-			Traits:   guide.Traits{IsScript: true, Piece: q.Piece},
+			Traits:   guide.Traits{IsScript: true, Piece: q.Piece, TakesLong: q.TakesLong},
 			Bare:     true, StartsNothing: true, Power: q.PowerFails,
 		})
 	}

@@ -33,8 +33,9 @@ func onTheDiskTest() Test {
 // onTheDisksTest is onTheDiskTest for a cluster.
 func onTheDisksTest(replace leaderReplacement) Test {
 	return withPowerCuts(Test{
-		Name: "on-the-disks",
-		Asks: "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
+		Name:   "on-the-disks",
+		Traits: guide.Traits{TakesLong: true},
+		Asks:   "The power may fail everywhere right after an answer: is the change on a quorum of disks by then?",
 	}, func(r *rig.Run) { cutClustersPower(r, replace) }, expectQuorumSynced)
 }
 

@@ -60,6 +60,7 @@ func longGoneTest(replace leaderReplacement) Test {
 	return Test{
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
+		Traits:   guide.Traits{TakesLong: true},
 		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
 			catchUpAfterCut(r, replace, func() {

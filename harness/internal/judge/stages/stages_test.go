@@ -20,7 +20,8 @@ func TestATestWithANewNameInheritsNoHints(t *testing.T) {
 func TestFewTestsHaveTraits(t *testing.T) {
 	want := map[string]guide.Traits{
 		"hello": {Prerequisite: true}, "contention": {RunsAlone: true},
-		"rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true},
+		"rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true, TakesLong: true},
+		"long-gone": {TakesLong: true}, "on-the-disks": {TakesLong: true},
 	}
 	levels, _ := UpTo(Last)
 	for _, level := range levels {

@@ -58,9 +58,9 @@ func Tests() []script.Test {
 			Asks: "Three members become one, and then three again: does the store work all the way?"},
 		{Piece: 6, Name: "own-term", Run: ownTerm,
 			Asks: "Two leaders in a row each remove another node: is the last seat sold once?"},
-		{Piece: 6, Name: "replace-all", Run: replaceAll, PowerFails: true,
+		{Piece: 6, Name: "replace-all", Run: replaceAll, PowerFails: true, TakesLong: true,
 			Asks: "All three machines are replaced, and the old ones come back: is there one store, with all its data?"},
-		{Piece: 6, Name: "churn", Run: churn, PowerFails: true,
+		{Piece: 6, Name: "churn", Run: churn, PowerFails: true, TakesLong: true,
 			Asks: "Clients count while members, links and processes change at random: is every number given out once?"},
 	}
 }

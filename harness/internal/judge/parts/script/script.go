@@ -25,6 +25,7 @@ type Test struct {
 	Run   func(*Script)
 
 	PowerFails bool // every kill is a power failure, if this machine can do that
+	TakesLong  bool // see guide.Traits
 }
 
 // Script is one run of a test. It is safe for concurrent use, apart from Rand and the methods that
