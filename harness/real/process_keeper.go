@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"runtime"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -35,7 +36,7 @@ func Keep(ctx context.Context, command []string) error {
 	if len(command) == 0 || !isPipe(lifelineFD) || !isPipe(reportsFD) {
 		return errors.New("only the harness itself can start a keeper")
 	}
-	runtime.GOMAXPROCS(1) // it does one thing at a time, and further threads would only be woken in vain
+	restoreProcessors()
 	syscall.CloseOnExec(lifelineFD)
 	syscall.CloseOnExec(reportsFD)
 	lifeline, reports := os.NewFile(lifelineFD, "lifeline"), os.NewFile(reportsFD, "reports")
@@ -82,6 +83,31 @@ func Keep(ctx context.Context, command []string) error {
 	cutPower(endedByItself)
 	fmt.Fprintln(reports, uint32(k.status))
 	return nil
+}
+
+// programsProcessors holds the program's GOMAXPROCS while the keeper has its own.
+const programsProcessors = "ZEYRHO_GOMAXPROCS"
+
+// withOneProcessor returns the environment of a keeper whose program must get env. A keeper does one thing at
+// a time, and further threads would only make its start slower.
+func withOneProcessor(env []string) []string {
+	var theirs string
+	for _, setting := range env {
+		if value, found := strings.CutPrefix(setting, "GOMAXPROCS="); found {
+			theirs = value
+		}
+	}
+	return append(env, "GOMAXPROCS=1", programsProcessors+"="+theirs)
+}
+
+// restoreProcessors undoes withOneProcessor for the program.
+func restoreProcessors() {
+	if theirs := os.Getenv(programsProcessors); theirs != "" {
+		os.Setenv("GOMAXPROCS", theirs)
+	} else {
+		os.Unsetenv("GOMAXPROCS")
+	}
+	os.Unsetenv(programsProcessors)
 }
 
 func isPipe(fd int) bool {

@@ -150,6 +150,28 @@ func TestAProgramEndsWithItsFirstProcess(t *testing.T) {
 	require.True(t, gone(child))
 }
 
+func TestAProgramGetsItsOwnGOMAXPROCSAndNotTheKeepers(t *testing.T) {
+	for setting, want := range map[string]string{"": "unset unset\n", "3": "3 unset\n"} {
+		t.Setenv("GOMAXPROCS", setting)
+		p := start(t, newWorld(t), kept("script", "sh", "-c", "echo ${GOMAXPROCS-unset} ${ZEYRHO_GOMAXPROCS-unset}"))
+		require.Equal(t, real.Exit{}, p.Exit())
+		assert.Equal(t, want, p.Stdout())
+	}
+}
+
+func TestOnlyASingleProcessOnLinuxNeedsNoKeeper(t *testing.T) {
+	for script, want := range map[string]bool{
+		"echo up; exec sleep 60":               runtime.GOOS != "linux",
+		"sleep 60 & echo up; wait":             true,
+		"(sleep 60 &); echo up; exec sleep 60": true, // an orphan
+	} {
+		p := start(t, newWorld(t), kept("script", "sh", "-c", script))
+		_, err := p.WaitLine(within(t, 10*time.Second), regexp.MustCompile("up"))
+		require.NoError(t, err)
+		assert.Equal(t, want, p.NeedsKeeper(), script)
+	}
+}
+
 func TestNoDescendantOutlivesAHarnessThatIsKilled(t *testing.T) {
 	harness := start(t, newWorld(t), helper("family harness"))
 	pids := pidsOf(t, harness)
