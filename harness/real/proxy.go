@@ -92,23 +92,27 @@ func (p *Proxy) listen(addr string) error {
 
 func (p *Proxy) accept(l net.Listener) {
 	for {
-		conn, err := l.Accept()
+		client, err := l.Accept()
 		if err != nil {
 			return // closed
 		}
-		k := &link{p: p, client: conn.(*net.TCPConn)}
-		k.ctx, k.cancel = context.WithCancel(context.Background())
 		p.mu.Lock()
 		if p.closed || p.listener != l {
-			p.mu.Unlock()
-			k.drop()
-			continue
+			reset(client.(*net.TCPConn))
+		} else {
+			p.serve(client.(*net.TCPConn))
 		}
-		p.links[k] = true
-		p.accepted++
-		p.wg.Go(k.run)
 		p.mu.Unlock()
 	}
+}
+
+// serve begins to carry a new connection. It is called with mu held.
+func (p *Proxy) serve(client conn) {
+	k := &link{p: p, client: client}
+	k.ctx, k.cancel = context.WithCancel(context.Background())
+	p.links[k] = true
+	p.accepted++
+	p.wg.Go(k.run)
 }
 
 // Addr returns the host:port that clients connect to.

@@ -37,11 +37,11 @@ func (k *link) look(d Direction) (way, <-chan struct{}) {
 	return w, k.p.changed
 }
 
-// link is one connection through a proxy: two sockets, and for each direction
+// link is one connection through a proxy: two ends, and for each direction
 // a goroutine that reads and one that writes.
 type link struct {
 	p      *Proxy
-	client *net.TCPConn
+	client conn
 	ctx    context.Context // ends when the link breaks
 	cancel context.CancelFunc
 
@@ -94,15 +94,15 @@ func (k *link) dial() bool {
 	}
 	ctx, cancel := context.WithTimeout(k.ctx, 5*time.Second)
 	defer cancel()
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", backend)
+	server, err := new(net.Dialer).DialContext(ctx, "tcp", backend)
 	if err != nil {
 		return false
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.server = conn.(*net.TCPConn)
+	k.server = server.(*net.TCPConn)
 	if k.ctx.Err() != nil { // drop came too early to see it
-		k.reset(k.server)
+		reset(k.server)
 	}
 	return k.ctx.Err() == nil
 }
@@ -111,21 +111,21 @@ func (k *link) dial() bool {
 // stream.
 func (k *link) drop() {
 	k.cancel()
-	k.reset(k.client)
+	reset(k.client)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.server != nil {
-		k.reset(k.server)
+		reset(k.server)
 	}
 }
 
-func (k *link) reset(conn *net.TCPConn) {
-	conn.SetLinger(0)
-	conn.Close()
+func reset(c conn) {
+	c.SetLinger(0)
+	c.Close()
 }
 
 // carry moves bytes in one direction until the stream ends or the link breaks.
-func (k *link) carry(d Direction, from, to *net.TCPConn) {
+func (k *link) carry(d Direction, from, to conn) {
 	queue := make(chan chunk, chunks)
 	var reading sync.WaitGroup
 	reading.Go(func() {
@@ -138,7 +138,7 @@ func (k *link) carry(d Direction, from, to *net.TCPConn) {
 	reading.Wait()
 }
 
-func (k *link) read(d Direction, from *net.TCPConn, queue chan<- chunk) {
+func (k *link) read(d Direction, from conn, queue chan<- chunk) {
 	buf := make([]byte, chunkSize)
 	for {
 		n, err := from.Read(buf)
@@ -198,7 +198,7 @@ func (k *link) saw(d Direction, b []byte) (lose bool) {
 
 // write delivers chunks according to the proxy's orders. It reports whether it reached the end of
 // the stream.
-func (k *link) write(d Direction, to *net.TCPConn, queue <-chan chunk) bool {
+func (k *link) write(d Direction, to conn, queue <-chan chunk) bool {
 	written := 0
 	for c := range queue {
 		if !k.until(d, c.read, func(w way) time.Duration { return w.delay }) {
@@ -220,7 +220,7 @@ func (k *link) write(d Direction, to *net.TCPConn, queue <-chan chunk) bool {
 
 // piece writes as much of b as a trickle allows at once, then waits for as long as those bytes
 // should take. written is the number of bytes that went before b.
-func (k *link) piece(d Direction, to *net.TCPConn, b []byte, written int) (int, bool) {
+func (k *link) piece(d Direction, to conn, b []byte, written int) (int, bool) {
 	if !k.thaw(d) {
 		return 0, false
 	}

@@ -42,7 +42,7 @@ func (k *link) detain(d *detention, first []byte, queue chan<- chunk) {
 	message := bytes.NewBuffer(bytes.Clone(first))
 	k.client.SetReadDeadline(time.Now().Add(20 * time.Millisecond)) // wait for the rest of the message
 	io.CopyN(message, k.client, chunks*chunkSize)
-	k.reset(k.client)
+	reset(k.client)
 
 	select {
 	case <-d.released:

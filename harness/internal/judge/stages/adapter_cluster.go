@@ -40,7 +40,7 @@ func linkThrough(c *rig.Cluster, tap *wiretap.Network) {
 			addr := c.Links[link].Addr()
 			if tap != nil {
 				var err error
-				addr, err = tap.Link(link.From, link.To, addr)
+				addr, err = tap.Link(link.From, link.To, c.Links[link].Dial)
 				c.R.Must(err)
 			}
 			peers[link.To] = addr

@@ -16,7 +16,7 @@ import (
 type relay struct {
 	*Network
 	from, to int
-	next     string
+	dial     func() (net.Conn, error)
 	sender   *stream
 	receiver *stream // nil until there is something to pass on
 }
@@ -75,9 +75,17 @@ func (r *relay) passUnparsed(why error) {
 // connect reports whether there is a connection to the receiver and makes one if there is none.
 func (r *relay) connect() bool {
 	if r.receiver == nil {
-		r.receiver, _ = r.dial(r.next) // the link may be cut
+		r.receiver, _ = r.newReceiver() // the link may be cut
 	}
 	return r.receiver != nil
+}
+
+func (r *relay) newReceiver() (*stream, error) {
+	conn, err := r.dial()
+	if err != nil {
+		return nil, err
+	}
+	return r.newStream(conn), nil
 }
 
 // forward carries a request and its response. It reports whether the connection goes on.
@@ -169,7 +177,7 @@ func (r *relay) deliverDuplicate(q request, call *raftwatch.Call, after time.Dur
 	if !r.wait(after, nil) {
 		return
 	}
-	to, err := r.dial(r.next)
+	to, err := r.newReceiver()
 	if err != nil {
 		return // the link is cut
 	}

@@ -19,28 +19,24 @@ var errTooLong = errors.New("a message is longer than 256 MiB")
 // stream is a connection from which HTTP is parsed. It keeps the bytes, so that they can be passed on
 // unchanged: a server that a reader has written may understand only its own client.
 type stream struct {
-	conn         *net.TCPConn
+	conn         tcpConn
 	parser       *bufio.Reader // reads from the stream itself
 	raw          []byte        // read from conn, and not yet taken
 	stopWatching func() bool   // stops watching the network's context
 }
 
+// tcpConn is what a stream needs of a *net.TCPConn.
+type tcpConn interface {
+	net.Conn
+	CloseWrite() error
+	SetLinger(seconds int) error
+}
+
 func (n *Network) newStream(conn net.Conn) *stream {
-	s := &stream{conn: conn.(*net.TCPConn)}
+	s := &stream{conn: conn.(tcpConn)}
 	s.parser = bufio.NewReader(s)
 	s.stopWatching = context.AfterFunc(n.ctx, func() { conn.Close() })
 	return s
-}
-
-// dialTimeout matters where a closed port does not refuse, as in WSL2 with mirrored networking.
-const dialTimeout = 5 * time.Second
-
-func (n *Network) dial(address string) (*stream, error) {
-	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(n.ctx, "tcp", address)
-	if err != nil {
-		return nil, err
-	}
-	return n.newStream(conn), nil
 }
 
 // Read implements io.Reader.

@@ -50,8 +50,8 @@ func New(ctx context.Context, w *raftwatch.Watch, d *Dialect) *Network {
 }
 
 // Link opens a relay for the messages from one node to another and returns its address. It passes
-// them on to next, which is a HOST:PORT.
-func (n *Network) Link(from, to int, next string) (string, error) {
+// them on through the connections that dial makes, which must have a TCP connection's CloseWrite and SetLinger.
+func (n *Network) Link(from, to int, dial func() (net.Conn, error)) (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err
@@ -68,7 +68,7 @@ func (n *Network) Link(from, to int, next string) (string, error) {
 				time.Sleep(10 * time.Millisecond)
 				continue
 			}
-			r := &relay{Network: n, from: from, to: to, next: next, sender: n.newStream(conn)}
+			r := &relay{Network: n, from: from, to: to, dial: dial, sender: n.newStream(conn)}
 			go r.run()
 		}
 	}()

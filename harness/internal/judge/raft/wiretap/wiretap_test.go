@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/real"
 )
 
 // link is a relay from n1 to a server that agrees to everything.
@@ -35,7 +36,7 @@ func newLink(t *testing.T) *link {
 
 	l.Network = wiretap.New(t.Context(), raftwatch.NewWatch(l.rec, 3), new(wiretap.Dialect))
 	var err error
-	l.addr, err = l.Link(1, 2, server.Listener.Addr().String())
+	l.addr, err = l.Link(1, 2, throughProxy(t, server.Listener.Addr()))
 	require.NoError(t, err)
 	return l
 }
@@ -103,7 +104,7 @@ func TestSilenceDoesNotDecideTheDialect(t *testing.T) {
 	defer server.Close()
 	dialect := new(wiretap.Dialect)
 	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
-	addr, err := n.Link(1, 2, server.Addr().String())
+	addr, err := n.Link(1, 2, throughProxy(t, server.Addr()))
 	require.NoError(t, err)
 	sender, err := net.Dial("tcp", addr)
 	require.NoError(t, err)
@@ -134,7 +135,7 @@ func TestAnotherProtocolPassesUnread(t *testing.T) {
 
 	dialect := new(wiretap.Dialect)
 	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
-	addr, err := n.Link(1, 2, echo.Addr().String())
+	addr, err := n.Link(1, 2, throughProxy(t, echo.Addr()))
 	require.NoError(t, err)
 	conn, err := net.Dial("tcp", addr)
 	require.NoError(t, err)
@@ -148,4 +149,13 @@ func TestAnotherProtocolPassesUnread(t *testing.T) {
 	require.Equal(t, said, string(heard))
 	require.True(t, dialect.IsForeign())
 	require.False(t, n.MessagesReadable())
+}
+
+// throughProxy returns what connects to a server as in a cluster.
+func throughProxy(t *testing.T, server net.Addr) func() (net.Conn, error) {
+	world := real.NewWorld(t.Context())
+	t.Cleanup(world.Close)
+	proxy, err := world.Proxy(server.String())
+	require.NoError(t, err)
+	return proxy.Dial
 }
