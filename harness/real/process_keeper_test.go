@@ -159,19 +159,6 @@ func TestAProgramGetsItsOwnGOMAXPROCSAndNotTheKeepers(t *testing.T) {
 	}
 }
 
-func TestOnlyASingleProcessOnLinuxNeedsNoKeeper(t *testing.T) {
-	for script, want := range map[string]bool{
-		"echo up; exec sleep 60":               runtime.GOOS != "linux",
-		"sleep 60 & echo up; wait":             true,
-		"(sleep 60 &); echo up; exec sleep 60": true, // an orphan
-	} {
-		p := start(t, newWorld(t), kept("script", "sh", "-c", script))
-		_, err := p.WaitLine(within(t, 10*time.Second), regexp.MustCompile("up"))
-		require.NoError(t, err)
-		assert.Equal(t, want, p.NeedsKeeper(), script)
-	}
-}
-
 func TestNoDescendantOutlivesAHarnessThatIsKilled(t *testing.T) {
 	harness := start(t, newWorld(t), helper("family harness"))
 	pids := pidsOf(t, harness)

@@ -93,30 +93,30 @@ type call struct {
 	args   [6]uint64
 }
 
-// receiveCall waits for the next call. If every thread with the filter has ended, it returns io.EOF from Linux 6.11
-// on, and waits for ever before that.
+// receiveCall waits for the next call. It returns io.EOF if every thread with the filter has ended.
 func receiveCall(listener int) (call, error) {
 	for {
+		ready := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}}
+		_, err := unix.Poll(ready, -1)
+		switch {
+		case errors.Is(err, unix.EINTR):
+			continue
+		case err != nil:
+			return call{}, os.NewSyscallError("poll", err)
+		case ready[0].Revents&unix.POLLHUP != 0:
+			return call{}, io.EOF
+		}
+
 		var c call
 		_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(listener), unix.SECCOMP_IOCTL_NOTIF_RECV, uintptr(unsafe.Pointer(&c)))
 		switch errno {
 		case 0:
 			return c, nil
-		case unix.EINTR:
-		case unix.ENOENT: // the caller was interrupted, or nobody is left
-			if isDeserted(listener) {
-				return call{}, io.EOF
-			}
+		case unix.EINTR, unix.ENOENT: // we were interrupted, or the caller was
 		default:
 			return c, os.NewSyscallError("ioctl", errno)
 		}
 	}
-}
-
-func isDeserted(listener int) bool {
-	state := []unix.PollFd{{Fd: int32(listener)}}
-	_, err := unix.Poll(state, 0)
-	return err == nil && state[0].Revents&unix.POLLHUP != 0
 }
 
 // isWaiting reports whether the caller is still there.

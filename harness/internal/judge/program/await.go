@@ -39,7 +39,6 @@ func (p *Program) Await(ctx context.Context, n *Node, process *real.Process) (to
 		if err := p.checkOwnProcess(ctx, n, process); err != nil {
 			return 0, err
 		}
-		p.noteProcesses(process)
 		if len(n.Peers) == 0 && !n.Untouched { // a node of a cluster cannot serve before the others have started
 			awaitServing(ctx, n.Addr)
 		}
@@ -75,17 +74,6 @@ func (p *Program) noteStartTime(n *Node, wasUp bool) time.Duration {
 	}
 	p.startTime = (cmp.Or(p.startTime, took) + took) / 2
 	return took
-}
-
-func (p *Program) noteProcesses(process *real.Process) {
-	needsKeeper := process.NeedsKeeper()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if needsKeeper {
-		p.needKeeper++
-	} else {
-		p.needNone++
-	}
 }
 
 // awaitListening waits until n accepts connections on its PORT, and says how often it has tried. If it is a node that

@@ -56,8 +56,6 @@ type Program struct {
 
 	mu        sync.Mutex
 	startTime time.Duration // how long a start takes, as a moving average; 0 until that is known
-	// How many of its starts were seen to need a keeper once they listened, and how many not.
-	needKeeper, needNone int
 }
 
 // New returns a program that has not been started yet.
@@ -80,13 +78,6 @@ func (p *Program) Slack() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return 2 * p.startTime
-}
-
-// IsOneProcess reports whether every start so far has been a single process, which needs no keeper.
-func (p *Program) IsOneProcess() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.needNone > 0 && p.needKeeper == 0
 }
 
 // defaultFirstStart is how long the first start may take by default: the program may have to be compiled.

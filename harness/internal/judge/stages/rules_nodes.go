@@ -169,9 +169,6 @@ func (n *loneNode) startWith(id int, peers map[int]string, adjust func(*real.Spe
 	spec.Prints = func(text string) { n.keepLine(node.Name, text) }
 	spec.MayEnd = true // the conversation reports that
 	adjust(&spec)
-	if spec.PowerDir == "" && n.runner.program.IsOneProcess() { // a keeper costs as much as a small store
-		spec.Keeper = nil
-	}
 	process, err := n.r.LaunchUntracked(spec) // constantly checking whether twenty programs are starved would starve them
 	if err != nil {
 		n.r.Fail(err)
