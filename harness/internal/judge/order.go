@@ -14,7 +14,7 @@ import (
 type urgency int
 
 const (
-	atOnce urgency = iota // stage 01, without which nothing else makes sense; and all tests, if byUrgency leaves them alone
+	foremost urgency = iota // stage 01, without which nothing else makes sense; and all tests, if byUrgency leaves them alone
 	redLastTime
 	newest  // the newest stage or part
 	older   // from the newest level down
@@ -59,7 +59,7 @@ func (t *options) urgencyOf(test placedTest, newestLevel int) urgency {
 	case test.failsByDesign:
 		return planned
 	case test.level == 1:
-		return atOnce
+		return foremost
 	case err == nil && !test.NeedsReadableMessages(): // another test must first show whether they are
 		return redLastTime
 	case test.level == newestLevel:

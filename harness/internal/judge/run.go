@@ -20,7 +20,7 @@ import (
 	"zeyrho/harness/internal/progress"
 )
 
-// judgeRun runs one test after another against a store, and prints the verdicts.
+// judgeRun runs the tests against a store, and prints the verdicts.
 type judgeRun struct {
 	*options
 	progressBar        *progress.Bar

@@ -13,7 +13,7 @@ type lane int
 
 const (
 	oneServer lane = iota
-	manyNodes      // three or more, which mostly wait for elections
+	manyNodes      // three or more
 )
 
 // laneLimits says how many tests of each lane may run at once.
@@ -44,21 +44,32 @@ func newSchedule(tests []placedTest) *schedule {
 }
 
 // wave says which tests start together. A test starts only after all those of the earlier waves have started.
+// A planned failure starts with the older tests, or it would have to run by itself at the end.
 func (test placedTest) wave() urgency { return min(test.urgency, older) }
 
 // turn is the order of the starts within a wave. It keeps the machine busy to the end.
-func (test placedTest) turn() int {
+type turn int
+
+const (
+	aloneFirst turn = iota // in the middle, a test that runs alone would wait for the others on a half-idle machine
+	long
+	ordinary
+	busy // it needs every processor, and so it makes up for the last clusters, which mostly wait
+	aloneLast
+)
+
+func (test placedTest) turn() turn {
 	switch {
-	case test.exclusive && test.wave() < older: // in the middle, it would wait for the others on a half-idle machine
-		return 0
-	case test.Traits.TakesLong && !test.exclusive:
-		return 1
+	case test.exclusive && test.wave() < older:
+		return aloneFirst
 	case test.exclusive:
-		return 4
-	case test.Traits.StartsMany: // it uses the processors that the last clusters leave idle
-		return 3
+		return aloneLast
+	case test.Traits.TakesLong:
+		return long
+	case test.Traits.StartsMany:
+		return busy
 	}
-	return 2
+	return ordinary
 }
 
 // startNext returns a test that may start now, and counts it as running. It may overtake a test of its own

@@ -50,7 +50,7 @@ func (c *contents) update(f *os.File, s byteRange) error {
 	}
 	before := c.Pages
 	from, to := pageStart(s.from), min(s.to, info.Size())
-	if s == wholeFile { // as at most syncs
+	if s == wholeFile { // the usual case
 		*c = contents{info.Size(), make(map[int64][]byte, len(before))}
 	} else {
 		*c = c.resized(info.Size())
