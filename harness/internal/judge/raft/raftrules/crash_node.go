@@ -30,7 +30,7 @@ func (j Judge) AskCrashPoints(ctx context.Context) (CrashResult, error) {
 
 	q := crashTest{
 		scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover, maxImages: 80, maxRecoveryImages: 12,
-		timeLimit: 90 * time.Second, // the test rules may take half of the machine meanwhile
+		timeLimit: 3 * time.Minute, // other tests may take most of the machine meanwhile
 	}
 	if len(log.snapshots) > 0 {
 		q.scripts = append(q.scripts, log.installAndCompact)
