@@ -85,10 +85,11 @@ func answerAt(addr string) string {
 	return string(body)
 }
 
-// freePorts returns the first of n ports in a row. They are below those that the system hands out.
+// freePorts returns the first of n ports in a row. They lie between those that package ports hands out
+// and those that the system does.
 func freePorts(t *testing.T, n int) int {
 	free := 0
-	for port := 20000 + os.Getpid()%1000*10; port < 32000; port++ {
+	for port := 30_000 + os.Getpid()%200*10; port < 32_700; port++ {
 		if free++; checkFree(port) != nil {
 			free = 0
 		} else if free == n {
