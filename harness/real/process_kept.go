@@ -37,7 +37,8 @@ func (w *World) startKept(p *Process) error {
 	k := &kept{lifeline: lifeline, reports: reports, lines: bufio.NewReader(reports)}
 	p.kept = k
 	p.cmd.ExtraFiles = []*os.File{theirLifeline, theirReports}
-	p.cmd.SysProcAttr, p.cmd.Env = keeperAttributes(), withOneProcessor(p.cmd.Env)
+	p.cmd.SysProcAttr = keeperAttributes()
+	p.cmd.Env = withOneProcessor(p.cmd.Env)
 	if p.PowerDir != "" {
 		var theirs []*os.File
 		theirs, err = p.connectPower()

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"zeyrho/harness/internal/ports"
+	"zeyrho/harness/internal/socket"
 )
 
 // Proxy is a link between clients and a server that the harness can break. It listens on a loopback
@@ -98,7 +100,7 @@ func (p *Proxy) accept(l net.Listener) {
 		}
 		p.mu.Lock()
 		if p.closed || p.listener != l {
-			reset(client.(*net.TCPConn))
+			socket.Reset(client.(*net.TCPConn))
 		} else {
 			p.serve(client.(*net.TCPConn))
 		}
@@ -106,8 +108,21 @@ func (p *Proxy) accept(l net.Listener) {
 	}
 }
 
+// Dial connects to the proxy from within this program, which costs much less than a socket. Like a *net.TCPConn,
+// the connection has the methods CloseWrite and SetLinger. A write returns once the proxy has taken its bytes.
+func (p *Proxy) Dial() (net.Conn, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.closed || p.listener == nil {
+		return nil, &net.OpError{Op: "dial", Net: "pipe", Err: syscall.ECONNREFUSED}
+	}
+	ours, theirs := socket.Pipe()
+	p.serve(ours)
+	return theirs, nil
+}
+
 // serve begins to carry a new connection. It is called with mu held.
-func (p *Proxy) serve(client conn) {
+func (p *Proxy) serve(client socket.Conn) {
 	k := &link{p: p, client: client}
 	k.ctx, k.cancel = context.WithCancel(context.Background())
 	p.links[k] = true

@@ -7,6 +7,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"zeyrho/harness/internal/socket"
 )
 
 // Direction is one way along a link.
@@ -41,7 +43,7 @@ func (k *link) look(d Direction) (way, <-chan struct{}) {
 // a goroutine that reads and one that writes.
 type link struct {
 	p      *Proxy
-	client conn
+	client socket.Conn
 	ctx    context.Context // ends when the link breaks
 	cancel context.CancelFunc
 
@@ -102,7 +104,7 @@ func (k *link) dial() bool {
 	defer k.mu.Unlock()
 	k.server = server.(*net.TCPConn)
 	if k.ctx.Err() != nil { // drop came too early to see it
-		reset(k.server)
+		socket.Reset(k.server)
 	}
 	return k.ctx.Err() == nil
 }
@@ -111,21 +113,16 @@ func (k *link) dial() bool {
 // stream.
 func (k *link) drop() {
 	k.cancel()
-	reset(k.client)
+	socket.Reset(k.client)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.server != nil {
-		reset(k.server)
+		socket.Reset(k.server)
 	}
 }
 
-func reset(c conn) {
-	c.SetLinger(0)
-	c.Close()
-}
-
 // carry moves bytes in one direction until the stream ends or the link breaks.
-func (k *link) carry(d Direction, from, to conn) {
+func (k *link) carry(d Direction, from, to socket.Conn) {
 	queue := make(chan chunk, chunks)
 	var reading sync.WaitGroup
 	reading.Go(func() {
@@ -138,7 +135,7 @@ func (k *link) carry(d Direction, from, to conn) {
 	reading.Wait()
 }
 
-func (k *link) read(d Direction, from conn, queue chan<- chunk) {
+func (k *link) read(d Direction, from socket.Conn, queue chan<- chunk) {
 	buf := make([]byte, chunkSize)
 	for {
 		n, err := from.Read(buf)
@@ -198,7 +195,7 @@ func (k *link) saw(d Direction, b []byte) (lose bool) {
 
 // write delivers chunks according to the proxy's orders. It reports whether it reached the end of
 // the stream.
-func (k *link) write(d Direction, to conn, queue <-chan chunk) bool {
+func (k *link) write(d Direction, to socket.Conn, queue <-chan chunk) bool {
 	written := 0
 	for c := range queue {
 		if !k.until(d, c.read, func(w way) time.Duration { return w.delay }) {
@@ -220,7 +217,7 @@ func (k *link) write(d Direction, to conn, queue <-chan chunk) bool {
 
 // piece writes as much of b as a trickle allows at once, then waits for as long as those bytes
 // should take. written is the number of bytes that went before b.
-func (k *link) piece(d Direction, to conn, b []byte, written int) (int, bool) {
+func (k *link) piece(d Direction, to socket.Conn, b []byte, written int) (int, bool) {
 	if !k.thaw(d) {
 		return 0, false
 	}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"zeyrho/harness/internal/socket"
 )
 
 // detention is an order to hold back one message.
@@ -42,7 +44,7 @@ func (k *link) detain(d *detention, first []byte, queue chan<- chunk) {
 	message := bytes.NewBuffer(bytes.Clone(first))
 	k.client.SetReadDeadline(time.Now().Add(20 * time.Millisecond)) // wait for the rest of the message
 	io.CopyN(message, k.client, chunks*chunkSize)
-	reset(k.client)
+	socket.Reset(k.client)
 
 	select {
 	case <-d.released:

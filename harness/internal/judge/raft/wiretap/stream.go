@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"os"
 	"time"
+
+	"zeyrho/harness/internal/socket"
 )
 
 // maxMessageSize is the size of the longest message that is read, in bytes.
@@ -19,21 +21,14 @@ var errTooLong = errors.New("a message is longer than 256 MiB")
 // stream is a connection from which HTTP is parsed. It keeps the bytes, so that they can be passed on
 // unchanged: a server that a reader has written may understand only its own client.
 type stream struct {
-	conn         tcpConn
+	conn         socket.Conn
 	parser       *bufio.Reader // reads from the stream itself
 	raw          []byte        // read from conn, and not yet taken
 	stopWatching func() bool   // stops watching the network's context
 }
 
-// tcpConn is what a stream needs of a *net.TCPConn.
-type tcpConn interface {
-	net.Conn
-	CloseWrite() error
-	SetLinger(seconds int) error
-}
-
 func (n *Network) newStream(conn net.Conn) *stream {
-	s := &stream{conn: conn.(tcpConn)}
+	s := &stream{conn: conn.(socket.Conn)}
 	s.parser = bufio.NewReader(s)
 	s.stopWatching = context.AfterFunc(n.ctx, func() { conn.Close() })
 	return s
@@ -117,8 +112,8 @@ func (s *stream) close() {
 
 // abortConnection breaks the connection, so that nobody mistakes that for the end of a response.
 func (s *stream) abortConnection() {
-	s.conn.SetLinger(0)
-	s.close()
+	s.stopWatching()
+	socket.Reset(s.conn)
 }
 
 // copyTo passes on what is left of s, without parsing it. If either side fails, it breaks both.

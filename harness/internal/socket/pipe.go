@@ -1,4 +1,4 @@
-package real
+package socket
 
 import (
 	"errors"
@@ -9,27 +9,7 @@ import (
 	"time"
 )
 
-// Dial connects to the proxy from within this program, which costs much less than a socket. Like a *net.TCPConn,
-// the connection has the methods CloseWrite and SetLinger. A write returns once the proxy has taken its bytes.
-func (p *Proxy) Dial() (net.Conn, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.closed || p.listener == nil {
-		return nil, &net.OpError{Op: "dial", Net: "pipe", Err: syscall.ECONNREFUSED}
-	}
-	ours, theirs := newPipe()
-	p.serve(ours)
-	return theirs, nil
-}
-
-// conn is what a link needs of a *net.TCPConn.
-type conn interface {
-	net.Conn
-	CloseWrite() error
-	SetLinger(seconds int) error
-}
-
-// pipeEnd is a conn in memory. It has a net.Pipe for each direction, since a single one cannot be half closed.
+// pipeEnd is a Conn in memory. It has a net.Pipe for each direction, since a single one cannot be half closed.
 type pipeEnd struct {
 	net.Conn // for reading
 	out      net.Conn
@@ -39,8 +19,9 @@ type pipeEnd struct {
 	hasEnded atomic.Bool // its stream has ended in good order, which a later reset does not undo
 }
 
-func newPipe() (a, b *pipeEnd) {
-	a, b = new(pipeEnd), new(pipeEnd)
+// Pipe returns the two ends of a connection in memory. A write returns once the other end has read its bytes.
+func Pipe() (Conn, Conn) {
+	a, b := new(pipeEnd), new(pipeEnd)
 	a.other, b.other = b, a
 	a.Conn, b.out = net.Pipe()
 	b.Conn, a.out = net.Pipe()
