@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"time"
 
 	"zeyrho/harness/internal/socket"
@@ -73,10 +74,15 @@ type request struct {
 	body, raw []byte
 }
 
+// readRequest reads a whole request. If the sender asks whether it may send the body, the relay says yes: the
+// receiver hears of a message only once its fate is known.
 func (s *stream) readRequest() (request, error) {
 	parsed, err := http.ReadRequest(s.parser)
 	if err != nil {
 		return request{}, err
+	}
+	if strings.EqualFold(parsed.Header.Get("Expect"), "100-continue") {
+		io.WriteString(s.conn, "HTTP/1.1 100 Continue\r\n\r\n") // if that fails, so does the next read
 	}
 	body, err := io.ReadAll(parsed.Body)
 	if err != nil {
@@ -91,17 +97,27 @@ type response struct {
 	body, raw []byte
 }
 
-// roundTrip sends q and reads the response.
+// roundTrip sends q and reads the final response.
 func (s *stream) roundTrip(q request) (response, error) {
 	if _, err := s.conn.Write(q.raw); err != nil {
 		return response{}, err
 	}
-	parsed, err := http.ReadResponse(s.parser, q.Request)
-	if err != nil {
-		return response{}, err
+	for {
+		parsed, err := http.ReadResponse(s.parser, q.Request)
+		if err != nil {
+			return response{}, err
+		}
+		body, err := io.ReadAll(parsed.Body)
+		raw := s.takeParsedBytes()
+		if err != nil || !isInterim(parsed.StatusCode) {
+			return response{parsed, body, raw}, err
+		}
 	}
-	body, err := io.ReadAll(parsed.Body)
-	return response{parsed, body, s.takeParsedBytes()}, err
+}
+
+// isInterim reports whether another response follows one with this status.
+func isInterim(status int) bool {
+	return status < http.StatusOK && status != http.StatusSwitchingProtocols
 }
 
 // close ends the connection in good order.

@@ -1,6 +1,7 @@
 package wiretap_test
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"net"
@@ -29,6 +30,7 @@ type link struct {
 func newLink(t *testing.T) *link {
 	l := &link{rec: history.NewRecorder(history.Header{}), arrived: make(chan string, 10)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body) // only then does it answer 100 Continue
 		l.arrived <- r.URL.Path
 		fmt.Fprint(w, `{"Success":true}`)
 	}))
@@ -67,6 +69,33 @@ func TestMessagesAreRecordedAndOtherRequestsPass(t *testing.T) {
 		}
 	}
 	require.Equal(t, []string{"n1 n2 heartbeat after 1, commit 0 true", "n2 n1 ack up to 1 true"}, told)
+}
+
+func TestExpectContinueIsAnsweredAndTheReplyFollows(t *testing.T) {
+	const message = `{"PrevLogIndex":1}`
+	l := newLink(t)
+	conn, err := net.Dial("tcp", l.addr)
+	require.NoError(t, err)
+	defer conn.Close()
+	require.NoError(t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+	responses := bufio.NewReader(conn)
+	expect := func(status int, want string) {
+		resp, err := http.ReadResponse(responses, nil)
+		require.NoError(t, err)
+		defer resp.Body.Close()
+		body, err := io.ReadAll(resp.Body)
+		require.NoError(t, err)
+		require.Equal(t, status, resp.StatusCode)
+		require.Equal(t, want, string(body))
+	}
+
+	for range 2 {
+		fmt.Fprintf(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n", len(message))
+		expect(http.StatusContinue, "")
+		fmt.Fprint(conn, message)
+		expect(http.StatusOK, `{"Success":true}`)
+	}
+	require.True(t, l.MessagesReadable())
 }
 
 func TestAMessageMeetsItsFate(t *testing.T) {
