@@ -50,7 +50,7 @@ func (e *pipeEnd) CloseWrite() error {
 	return e.out.Close()
 }
 
-func (e *pipeEnd) Close() error { return errors.Join(e.out.Close(), e.Conn.Close()) }
+func (e *pipeEnd) Close() error { return errors.Join(e.CloseWrite(), e.Conn.Close()) }
 
 // SetLinger with 0 makes Close a reset, as it does for TCP.
 func (e *pipeEnd) SetLinger(seconds int) error {
