@@ -24,10 +24,11 @@ var retryReasonFor = map[string]string{
 }
 
 // judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
+// Once ctx has ended, it starts no run, and its verdict means nothing.
 func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 	v, concurrent := j.runConcurrently(ctx, test)
 	needsQuiet := concurrent && !test.exclusive && v.restsOnClock()
-	if concurrent && v.result != grade.Inconclusive && !v.failedToStart() && !needsQuiet {
+	if ctx.Err() != nil || concurrent && v.result != grade.Inconclusive && !v.failedToStart() && !needsQuiet {
 		return v
 	}
 
@@ -66,6 +67,9 @@ func (j *judgeRun) runConcurrently(ctx context.Context, test placedTest) (v verd
 
 // runTestOnce runs a test. The caller holds j.runLock.
 func (j *judgeRun) runTestOnce(ctx context.Context, test placedTest) verdict {
+	if ctx.Err() != nil {
+		return verdict{placedTest: test}
+	}
 	v := decideVerdict(test, j.runner.Execute(ctx, test.Test, j.seed))
 	v.runner = j.runner
 	return v

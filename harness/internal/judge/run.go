@@ -68,7 +68,7 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 		if !test.failsByDesign {
 			all = append(all, v)
 		}
-		if !test.failsByDesign && j.endsRun(v) {
+		if j.endsRun(v) {
 			j.printBugs(v)
 			return all.status(), nil
 		}
@@ -77,46 +77,39 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	return j.conclude(ctx, all)
 }
 
-// startTests runs the tests in the background and returns a channel for each verdict. It starts no
-// test that comes after one which ends the run.
+// startTests runs the tests in the background and returns a channel for each verdict. A verdict that ends the run
+// calls off all later tests at once, so that no earlier test has to wait for them. Their channels stay empty.
 func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, tests []placedTest) []chan verdict {
 	verdicts := make([]chan verdict, len(tests))
-	for i := range verdicts {
-		verdicts[i] = make(chan verdict, 1)
-	}
-	ended := make(chan int, len(tests))
-	endsRun := make([]bool, len(tests))
-	judge := func(i int) {
-		defer func() { ended <- i }()
-		v := j.judgeTest(ctx, tests[i])
-		if ctx.Err() != nil {
-			os.RemoveAll(v.Dir) // nobody will hear of this run
-			return
-		}
-		endsRun[i] = j.endsRun(v)
-		verdicts[i] <- v
-	}
+	judges := make([]func(), len(tests))
+	for i, test := range tests {
+		wanted := ctx
+		laterWanted, callOffLater := context.WithCancel(ctx)
+		ctx = laterWanted
 
-	running.Go(func() {
-		s := newSchedule(tests)
-		for len(s.waiting) > 0 && ctx.Err() == nil {
-			if i, ok := s.startNext(); ok {
-				running.Go(func() { judge(i) })
-				continue
+		verdicts[i] = make(chan verdict, 1)
+		judges[i] = func() {
+			v := j.judgeTest(wanted, test)
+			if wanted.Err() != nil {
+				os.RemoveAll(v.Dir) // nobody will hear of this run
+				return
 			}
-			i := <-ended
-			s.end(i)
-			if endsRun[i] {
-				s.dropAfter(i)
+			if j.endsRun(v) {
+				callOffLater()
 			}
+			verdicts[i] <- v
 		}
-	})
+	}
+	running.Go(func() { newSchedule(tests).run(judges) })
 	return verdicts
 }
 
 // endsRun reports whether a verdict makes the later tests pointless. A sheet needs them all, unless
 // the store cannot even be talked to. Any Raft is blamed only once its messages are known to be read rightly.
 func (j *judgeRun) endsRun(v verdict) bool {
+	if v.failsByDesign {
+		return false
+	}
 	if j.printJSON {
 		return v.Traits.Prerequisite && v.result != grade.Pass
 	}

@@ -82,6 +82,49 @@ func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 	}
 }
 
+func TestAFailureCallsOffTheLaterTestsOnly(t *testing.T) {
+	t.Parallel()
+	earlier, failing, running, waiting := scripted("a", "✓"), scripted("b", "✗"), scripted("c", "✓"), scripted("d", "✓")
+	began, calledOff := make(chan struct{}), make(chan struct{})
+	earlier.Run = onceClosed(calledOff, earlier.Run)
+	failing.Run = onceClosed(began, failing.Run)
+	running.Run = func(r *rig.Run) {
+		close(began)
+		<-r.Ctx.Done()
+		close(calledOff)
+	}
+	waiting.exclusive, waiting.urgency = true, older
+	waiting.Run = func(*rig.Run) { t.Error("a test has started after the failure") }
+
+	j, out := newJudgeRun(t)
+	status, err := j.runTests(t.Context(), []placedTest{earlier, failing, running, waiting})
+	require.NoError(t, err)
+	assert.Equal(t, cmdline.ExitViolation, status)
+	assert.Regexp(t, `^✓ a: Well\? ✗ b: [^✓✗]*$`, unwrapped(out.String()))
+}
+
+// onceClosed returns a story that waits for gate, and then goes on as story does.
+func onceClosed(gate <-chan struct{}, story func(*rig.Run)) func(*rig.Run) {
+	return func(r *rig.Run) {
+		select {
+		case <-gate:
+			story(r)
+		case <-r.Ctx.Done():
+		}
+	}
+}
+
+func TestAPlannedFailureCallsOffNothing(t *testing.T) {
+	t.Parallel()
+	tests := []placedTest{scripted("a", "✓"), scripted("b", "✗"), scripted("c", "✗")}
+	tests[1].failsByDesign, tests[1].exclusive, tests[2].failsByDesign = true, true, true
+	j, out := newJudgeRun(t)
+	status, err := j.runTests(t.Context(), tests)
+	require.NoError(t, err)
+	assert.Equal(t, cmdline.ExitOK, status)
+	assert.Contains(t, out.String(), "✗ c:")
+}
+
 func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

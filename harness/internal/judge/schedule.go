@@ -54,7 +54,7 @@ const (
 	aloneFirst turn = iota // in the middle, a test that runs alone would wait for the others on a half-idle machine
 	long
 	ordinary
-	busy // it needs every processor, and so it makes up for the last clusters, which mostly wait
+	busy // it uses whatever the machine has left, and so it makes up for the last clusters, which mostly wait
 	aloneLast
 )
 
@@ -70,6 +70,22 @@ func (test placedTest) turn() turn {
 		return busy
 	}
 	return ordinary
+}
+
+// run calls jobs[i] when it is the turn of test i, and returns when all have returned.
+func (s *schedule) run(jobs []func()) {
+	ended := make(chan int)
+	for len(s.waiting) > 0 || len(s.running) > 0 {
+		i, ok := s.startNext()
+		if !ok {
+			s.end(<-ended)
+			continue
+		}
+		go func() {
+			jobs[i]()
+			ended <- i
+		}()
+	}
 }
 
 // startNext returns a test that may start now, and counts it as running. It may overtake a test of its own
@@ -108,9 +124,4 @@ func (s *schedule) hasRoomFor(test placedTest) bool {
 // end notes that test i is no longer running.
 func (s *schedule) end(i int) {
 	s.running = slices.DeleteFunc(s.running, func(other int) bool { return other == i })
-}
-
-// dropAfter makes sure that no test starts whose verdict would be printed after that of test i.
-func (s *schedule) dropAfter(i int) {
-	s.waiting = slices.DeleteFunc(s.waiting, func(other int) bool { return other > i })
 }

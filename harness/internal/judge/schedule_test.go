@@ -81,11 +81,20 @@ func TestTheRulesOfTheNewestStageWaitForNoLongTest(t *testing.T) {
 	}
 }
 
-func TestAfterAFailureOnlyEarlierTestsStart(t *testing.T) {
-	s := scheduleOf(t, options{step: stages.Last})
-	names := namesOf(s.tests)
-	s.dropAfter(slices.Index(names, "one-map"))
-	started := startsOf(t, s)
-	assert.Contains(t, started, "rules")
-	assert.NotContains(t, started, "all-die")
+// Only a cluster that has run shows whether the store's messages can be read, and so whether it may have five nodes.
+func TestFiveNodesStartAfterAnotherClusterHasEnded(t *testing.T) {
+	for step := stages.Last - 1; step <= stages.Last; step++ {
+		s := scheduleOf(t, options{step: step})
+		clustersStarted, checked := 0, false
+		play(t, s, 1, func(i int) {
+			if s.tests[i].NeedsReadableMessages() {
+				assert.GreaterOrEqual(t, clustersStarted, laneLimits[manyNodes], "stage %d", step)
+				checked = true
+			}
+			if s.tests[i].lane() == manyNodes {
+				clustersStarted++
+			}
+		})
+		assert.True(t, checked)
+	}
 }
