@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -87,9 +88,7 @@ func (s *runningStore) running() []*rig.Server {
 func (s *runningStore) Ask(q curl.Request) curl.Reply {
 	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
 	s.r.Until("", func() bool {
-		nodes := s.running()
-		first := max(0, slices.Index(nodes, s.answered.Load()))
-		for _, n := range slices.Concat(nodes[first:], nodes[:first]) {
+		for _, n := range script.BeginningWith(s.answered.Load(), s.running()) {
 			if a = s.r.Send(rig.OpTimeout+s.r.Slack(), q, n.Addr); a.IsDefinite() {
 				s.answered.Store(n)
 				return true

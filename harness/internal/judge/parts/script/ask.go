@@ -37,8 +37,7 @@ func (s *Script) Ask(g *Group, q Request) Answer {
 	began := time.Now()
 	a := noAnswer(errors.New("every node is down"))
 	s.Within(s.Limit(), func() bool {
-		for i, first := 0, g.Leader(); i < g.Nodes; i++ {
-			node := (first+i-1)%g.Nodes + 1
+		for _, node := range BeginningWith(g.Leader(), g.All()) {
 			if g.Addr(node) == "" {
 				continue
 			}
@@ -74,10 +73,10 @@ func (s *Script) AskAmong(g *Group, nodes []int, q Request, limit time.Duration)
 	line := Line{From: q.Sender, To: g.NameOf(slices.Sorted(slices.Values(nodes))...), Topic: q.Topic, At: s.lab.Now()}
 	began, patience := time.Now(), time.Second // a leader that is cut off may never answer
 	a := noAnswer(errors.New("every node is down"))
-	first := max(0, slices.Index(nodes, g.Leader()))
+	inTurn := BeginningWith(g.Leader(), nodes)
 	s.Within(limit, func() bool {
 		roundBegan := time.Now()
-		for _, node := range slices.Concat(nodes[first:], nodes[:first]) {
+		for _, node := range inTurn {
 			if left := limit - time.Since(began); g.Addr(node) != "" && left > 0 {
 				a = s.Send(g, node, q, min(patience, max(left, leastPatience)))
 			}
@@ -94,6 +93,13 @@ func (s *Script) AskAmong(g *Group, nodes []int, q Request, limit time.Duration)
 	line.Text = fmt.Sprintf("%s ⇒ %s", q.Text, a)
 	a.Line = s.Tell(line)
 	return a
+}
+
+// BeginningWith returns the order in which a client tries all: from first to the end, and then the rest. If first is
+// not among them, it keeps their order.
+func BeginningWith[T comparable](first T, all []T) []T {
+	i := max(0, slices.Index(all, first))
+	return slices.Concat(all[i:], all[:i])
 }
 
 // Send sends q to one node, once, and waits no longer than limit. It leaves the story alone.

@@ -47,9 +47,8 @@ func (s Store) askGroup(g *Group, q curl.Request) curl.Reply {
 	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
 	patience := time.Second // a leader that is cut off may never answer
 	s.Within(s.Limit(), func() bool {
-		nodes, roundBegan := g.Running(), time.Now()
-		first := max(0, slices.Index(nodes, g.Leader()))
-		for _, node := range slices.Concat(nodes[first:], nodes[:first]) {
+		roundBegan := time.Now()
+		for _, node := range BeginningWith(g.Leader(), g.Running()) {
 			a = s.client.SendWithin(s.ctx, patience+s.lab.Slack(), q, g.Addr(node))
 			if a.IsDefinite() {
 				g.leader.Store(int64(node))

@@ -150,9 +150,7 @@ func (e *episode) send(t *clientTxn) {
 func (e *episode) askMap(t *clientTxn) (a script.Answer) {
 	g, q := e.shardMap, t.request
 	e.Tell(script.Line{From: q.Sender, To: g.Name, Topic: e.topic, Text: q.Text})
-	nodes := g.Running()
-	first := max(0, slices.Index(nodes, g.Leader()))
-	for _, node := range slices.Concat(nodes[first:], nodes[:first]) {
+	for _, node := range script.BeginningWith(g.Leader(), g.Running()) {
 		if a = e.Send(g, node, q, e.Limit()); a.Status != http.StatusServiceUnavailable {
 			break
 		}

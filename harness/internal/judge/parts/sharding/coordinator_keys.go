@@ -3,7 +3,6 @@ package sharding
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,8 +13,7 @@ import (
 
 // askOwner sends q to one group after another, until one serves its key. If none does, the answer is 421.
 func (e *episode) askOwner(key int, q script.Request) (a script.Answer) {
-	first := slices.Index(e.groups, e.owners[firstCharacter(e.keys[key])])
-	for _, g := range slices.Concat(e.groups[first:], e.groups[:first]) {
+	for _, g := range script.BeginningWith(e.owners[firstCharacter(e.keys[key])], e.groups) {
 		if a = e.Ask(g, q.About(e.topic)); a.Status != wrongGroup {
 			break
 		}
