@@ -2,6 +2,7 @@ package wiretap
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -122,6 +123,10 @@ func (r *relay) forward(q request) bool {
 		call.RecordReplyArrived()
 	}
 	_, err = r.sender.conn.Write(answer.raw)
+	if err == nil && answer.StatusCode == http.StatusSwitchingProtocols {
+		r.passUnparsed(fmt.Errorf("their connection switches to %q", answer.Header.Get("Upgrade")))
+		return false
+	}
 	return err == nil && !answer.Close
 }
 
@@ -157,7 +162,7 @@ func (r *relay) deliver(to *stream, q request, call *raftwatch.Call) (response, 
 		call.RecordDelivery()
 	}
 	answer, err := to.roundTrip(q)
-	if call == nil || err != nil || answer.StatusCode >= http.StatusMultipleChoices {
+	if call == nil || err != nil || !answer.isSuccess() {
 		return answer, nil, err
 	}
 

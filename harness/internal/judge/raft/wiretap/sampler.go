@@ -32,7 +32,7 @@ func (r *relay) sample(q request, answer response, err error) {
 		return
 	}
 	e := mapping.Exchange{From: r.from, Path: q.URL.Path, Request: q.body}
-	if err == nil && answer.StatusCode < http.StatusMultipleChoices {
+	if err == nil && answer.isSuccess() {
 		e.Reply = answer.body
 	}
 	r.samples.Add(e)

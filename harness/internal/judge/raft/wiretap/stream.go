@@ -97,6 +97,10 @@ type response struct {
 	body, raw []byte
 }
 
+func (r response) isSuccess() bool {
+	return http.StatusOK <= r.StatusCode && r.StatusCode < http.StatusMultipleChoices
+}
+
 // roundTrip sends q and reads the final response.
 func (s *stream) roundTrip(q request) (response, error) {
 	if _, err := s.conn.Write(q.raw); err != nil {

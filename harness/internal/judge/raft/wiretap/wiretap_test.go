@@ -180,6 +180,38 @@ func TestAnotherProtocolPassesUnread(t *testing.T) {
 	require.False(t, n.MessagesReadable())
 }
 
+func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
+	const switched = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n\x00greeting"
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			fmt.Fprint(conn, switched)
+			io.Copy(conn, conn)
+			conn.Close()
+		}
+	}))
+	defer server.Close()
+	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), new(wiretap.Dialect))
+	addr, err := n.Link(1, 2, throughProxy(t, server.Listener.Addr()))
+	require.NoError(t, err)
+	conn, err := net.Dial("tcp", addr)
+	require.NoError(t, err)
+	defer conn.Close()
+	require.NoError(t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+	expect := func(want string) {
+		heard := make([]byte, len(want))
+		_, err := io.ReadFull(conn, heard)
+		require.NoError(t, err)
+		require.Equal(t, want, string(heard))
+	}
+
+	fmt.Fprint(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nUpgrade: h2c\r\nContent-Length: 2\r\n\r\n{}")
+	expect(switched)
+	fmt.Fprint(conn, "\x00frame")
+	expect("\x00frame")
+	require.False(t, n.MessagesReadable())
+}
+
 // throughProxy returns what connects to a server as in a cluster.
 func throughProxy(t *testing.T, server net.Addr) func() (net.Conn, error) {
 	world := real.NewWorld(t.Context())
