@@ -39,6 +39,12 @@ func (k *link) look(d Direction) (way, <-chan struct{}) {
 	return w, k.p.changed
 }
 
+// isSound reports whether direction d has no fault.
+func (k *link) isSound(d Direction) bool {
+	w, _ := k.look(d)
+	return w == way{}
+}
+
 // link is one connection through a proxy: two ends, and for each direction
 // a goroutine that reads and one that writes.
 type link struct {
@@ -139,7 +145,11 @@ func (k *link) read(d Direction, from socket.Conn, queue chan<- chunk) {
 	buf := make([]byte, chunkSize)
 	for {
 		n, err := from.Read(buf)
-		if n == 0 && err != io.EOF || n > 0 && k.saw(d, buf[:n]) {
+		isReset := n == 0 && err != io.EOF
+		if isReset && k.isSound(d) {
+			return // the link breaks once the bytes before the reset have arrived
+		}
+		if isReset || n > 0 && k.saw(d, buf[:n]) {
 			k.outlast()
 			k.drop()
 			return

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/socket"
 	"zeyrho/harness/real"
 )
 
@@ -50,6 +51,29 @@ func TestAnAnswerThatIsCutShortDoesNotEndInGoodOrder(t *testing.T) {
 		w.BreakAfter(real.ToClient, 10)
 		_, err = askOnce(t, dial)
 		assert.ErrorIs(t, err, syscall.ECONNRESET)
+	})
+}
+
+// A server resets a connection if it closes that with unread input, or has turned lingering off.
+func TestAnAnswerIsNotOvertakenByTheServersReset(t *testing.T) {
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer server.Close()
+	go func() {
+		for conn, err := server.Accept(); err == nil; conn, err = server.Accept() {
+			io.ReadFull(conn, make([]byte, len(lastRequest)))
+			io.WriteString(conn, "answer")
+			socket.Reset(conn.(*net.TCPConn))
+		}
+	}()
+
+	withEachWayIn(t, func(t *testing.T, w *web, dial func() (net.Conn, error)) {
+		w.SetBackend(server.Addr().String())
+		for range 200 {
+			answer, err := askOnce(t, dial)
+			require.ErrorIs(t, err, syscall.ECONNRESET)
+			require.Equal(t, "answer", answer)
+		}
 	})
 }
 
