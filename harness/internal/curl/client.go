@@ -84,8 +84,12 @@ type Client struct {
 	log  *Log // nil unless it records
 }
 
+// IdleLimit is how long a client keeps a connection that it does not use. Many servers hang up after a few
+// seconds of silence, and a write that is sent at that very moment gets no answer.
+const IdleLimit = time.Second
+
 // New returns a client that keeps its connections open and follows redirects. Close it when done.
-func New() *Client { return Over(&http.Transport{MaxIdleConnsPerHost: 16}) }
+func New() *Client { return Over(&http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: IdleLimit}) }
 
 // OneShot returns a client that opens a new connection for each request, as curl does.
 func OneShot() *Client { return Over(&http.Transport{DisableKeepAlives: true}) }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"time"
 
 	"zeyrho/harness/internal/excerpt"
@@ -37,6 +38,21 @@ func Dial(ctx context.Context, addr string) (net.Conn, error) {
 // limitedReader reads from a connection on which only short answers are due.
 func limitedReader(c net.Conn) *bufio.Reader { return bufio.NewReader(io.LimitReader(c, 1<<20)) }
 
+// readAnswer reads past interim answers, such as 100 Continue, unless their status is among the awaited.
+func readAnswer(in *bufio.Reader, awaited ...int) (*http.Response, error) {
+	for {
+		resp, err := http.ReadResponse(in, nil)
+		if err != nil || !IsInterim(resp.StatusCode) || slices.Contains(awaited, resp.StatusCode) {
+			return resp, err
+		}
+	}
+}
+
+// IsInterim reports whether another answer follows one with this status.
+func IsInterim(status int) bool {
+	return status < http.StatusOK && status != http.StatusSwitchingProtocols
+}
+
 // Raw sends bytes and returns the status of the answer.
 func Raw(ctx context.Context, addr, text string) (int, error) {
 	c, err := Dial(ctx, addr)
@@ -47,7 +63,7 @@ func Raw(ctx context.Context, addr, text string) (int, error) {
 	if _, err := io.WriteString(c, text); err != nil {
 		return 0, err
 	}
-	resp, err := http.ReadResponse(limitedReader(c), nil)
+	resp, err := readAnswer(limitedReader(c))
 	if err != nil {
 		return 0, excerpt.Error(err)
 	}
@@ -75,7 +91,7 @@ func Knock(addr string) bool {
 		defer c.Close()
 		c.SetDeadline(time.Now().Add(rawTimeout))
 		fmt.Fprintf(c, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n", Ping().Path, addr)
-		if a, err := http.ReadResponse(limitedReader(c), nil); err == nil {
+		if a, err := readAnswer(limitedReader(c)); err == nil {
 			io.Copy(io.Discard, a.Body)
 		}
 	}()
@@ -102,7 +118,7 @@ func HalfPut(ctx context.Context, addr, value string, slack time.Duration) (h *P
 	h = &PartialPut{conn: c, in: limitedReader(c), rest: value[len(value)/2:]}
 	fmt.Fprintf(c, "PUT /kv/half HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", addr, len(value))
 	c.SetReadDeadline(time.Now().Add(slack + time.Second))
-	status, err := h.status()
+	status, err := h.status(http.StatusContinue)
 	if errors.Is(err, os.ErrDeadlineExceeded) { // the server need not reply: after a while, the client may go ahead
 		status, err = http.StatusContinue, nil
 	}
@@ -125,9 +141,9 @@ func (h *PartialPut) Finish() (int, error) {
 	return h.status()
 }
 
-// status reads an answer. A 503 must say when to retry.
-func (h *PartialPut) status() (int, error) {
-	resp, err := http.ReadResponse(h.in, nil)
+// status reads an answer, as readAnswer does. A 503 must say when to retry.
+func (h *PartialPut) status(awaited ...int) (int, error) {
+	resp, err := readAnswer(h.in, awaited...)
 	if err != nil {
 		return 0, excerpt.Error(err)
 	}

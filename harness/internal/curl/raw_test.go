@@ -2,6 +2,9 @@ package curl
 
 import (
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"syscall"
 	"testing"
 	"time"
@@ -9,6 +12,28 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
+
+func TestInterimAnswersAreNotTakenForTheAnswer(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusEarlyHints)
+		io.Copy(io.Discard, r.Body) // answers 100 Continue, if asked
+		w.WriteHeader(http.StatusContinue)
+		w.WriteHeader(http.StatusNoContent)
+	}))
+	defer server.Close()
+	addr := server.Listener.Addr().String()
+
+	status, err := Raw(t.Context(), addr, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")
+	require.NoError(t, err)
+	assert.Equal(t, http.StatusNoContent, status)
+
+	put, refused, err := HalfPut(t.Context(), addr, "value", 0)
+	require.NoError(t, err)
+	require.Zero(t, refused)
+	status, err = put.Finish()
+	require.NoError(t, err)
+	assert.Equal(t, http.StatusNoContent, status)
+}
 
 // A listener whose queue is full neither accepts nor refuses, like a closed port in WSL2.
 func TestAPortThatDoesNotRefuseIsGivenUp(t *testing.T) {

@@ -52,7 +52,7 @@ func Client(ctx context.Context, args []string) (int, error) {
 	s, err := client.New(nodes[0], client.Config{
 		Timeout: *timeout, TryTimeout: min(3*time.Second, *timeout/2), MaxBackoff: 200 * time.Millisecond, Attempts: 1000,
 		Wrap: func(transport http.RoundTripper) http.RoundTripper {
-			transport.(*http.Transport).IdleConnTimeout = time.Second // many servers hang up after a few seconds of silence
+			transport.(*http.Transport).IdleConnTimeout = curl.IdleLimit
 			return &protocolAdapter{transport: transport, nodes: nodes, sessionless: *plain, byteBudget: *budget}
 		},
 	})

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/socket"
 )
 
@@ -113,15 +114,10 @@ func (s *stream) roundTrip(q request) (response, error) {
 		}
 		body, err := io.ReadAll(parsed.Body)
 		raw := s.takeParsedBytes()
-		if err != nil || !isInterim(parsed.StatusCode) {
+		if err != nil || !curl.IsInterim(parsed.StatusCode) {
 			return response{parsed, body, raw}, err
 		}
 	}
-}
-
-// isInterim reports whether another response follows one with this status.
-func isInterim(status int) bool {
-	return status < http.StatusOK && status != http.StatusSwitchingProtocols
 }
 
 // close ends the connection in good order.
