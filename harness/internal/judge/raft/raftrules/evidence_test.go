@@ -226,6 +226,25 @@ func TestAStoreWithOtherMessagesIsForeign(t *testing.T) {
 	}
 }
 
+func TestANodeThatHangsUpAfterEachMessageIsToldSo(t *testing.T) {
+	t.Parallel()
+	results, err := askAll(t, 7, func(n *raft) {
+		n.do.requestVotes = func(args voteArgs) {
+			ctx, hangUp := context.WithTimeout(n.ctx, 2*latency)
+			url := "http://" + n.followers[0].addr + raftwatch.Path + string(raftwatch.RequestVote)
+			request := httptest.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(encodeJSON(args)))
+			go func() {
+				defer hangUp()
+				n.network.RoundTrip(request)
+			}()
+		}
+	})
+	require.NoError(t, err)
+	require.Len(t, results, 1)
+	assert.Equal(t, Unknown, results[0].Verdict)
+	assert.Contains(t, results[0].Observed, "closes its side of the connection")
+}
+
 // withCheckQuorum makes a leader step down, in its term, unless a quorum has replied of late. A node that hears a leader ignores candidates.
 func withCheckQuorum(n *raft) {
 	heard, heardLeader := map[*follower]time.Time{}, time.Time{}

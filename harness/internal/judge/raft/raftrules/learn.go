@@ -71,8 +71,10 @@ func (c *conversation) collectSamples(follower *conversation) (first *call) {
 	began := time.Now()
 	var write *request
 	var done time.Time // when the write was answered, although no entry has been sent
+	hasHungUp := c.watchHangUps()
 	c.happensWithin(maxWait, func(m *call) bool {
 		switch {
+		case hasHungUp(m):
 		case m.isKind(raftwatch.RequestVote):
 			if !c.holdsElections {
 				c.holdsElections, c.electionTimeout = true, time.Since(began)
@@ -97,6 +99,30 @@ func (c *conversation) collectSamples(follower *conversation) (first *call) {
 		return c.peerPorts.unreadableMessage() != nil || !done.IsZero() && time.Since(done) > time.Second
 	})
 	return first
+}
+
+// watchHangUps returns a function that reports whether the node has hung up right after a message, until it
+// has once waited for a reply. If it never does, no rule can be judged, and the conversation ends.
+func (c *conversation) watchHangUps() func(*call) bool {
+	const moment, enough = 5 * time.Millisecond, 3
+	hasWaited, hangUps := false, 0
+	return func(m *call) bool {
+		if m == nil || hasWaited {
+			return false
+		}
+		select {
+		case <-time.After(moment):
+		case <-m.senderWaiting.Done():
+		}
+		if hasWaited = m.isAwaited(); hasWaited {
+			return false
+		}
+		if hangUps++; hangUps == enough {
+			c.end(Unknown, "your node closes its side of the connection right after each message, so the judge cannot tell "+
+				"when it stops waiting. Call neither shutdown nor close before the reply has come")
+		}
+		return true
+	}
 }
 
 // learnReply keeps the follower's reply to m as a sample, unless there is one.
