@@ -127,7 +127,7 @@ func (r *relay) forward(q request) bool {
 		r.passUnparsed(fmt.Errorf("their connection switches to %q", answer.Header.Get("Upgrade")))
 		return false
 	}
-	return err == nil && !answer.Close
+	return err == nil && !q.Close && !answer.Close
 }
 
 // hangUp breaks the sender's connection, because its message or the reply is lost. It takes a moment, as a real

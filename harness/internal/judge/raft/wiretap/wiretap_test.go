@@ -180,6 +180,24 @@ func TestAnotherProtocolPassesUnread(t *testing.T) {
 	require.False(t, n.MessagesReadable())
 }
 
+func TestASenderThatAsksForTheConnectionToCloseCanReadToItsEnd(t *testing.T) {
+	const reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}" // it need not repeat Connection: close
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			fmt.Fprint(conn, reply)
+			conn.Close()
+		}
+	}))
+	defer server.Close()
+	_, conn := connectTo(t, server.Listener.Addr())
+
+	fmt.Fprint(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}")
+	heard, err := io.ReadAll(conn)
+	require.NoError(t, err)
+	require.Equal(t, reply, string(heard))
+}
+
 func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 	const switched = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n\x00greeting"
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -191,13 +209,7 @@ func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), new(wiretap.Dialect))
-	addr, err := n.Link(1, 2, throughProxy(t, server.Listener.Addr()))
-	require.NoError(t, err)
-	conn, err := net.Dial("tcp", addr)
-	require.NoError(t, err)
-	defer conn.Close()
-	require.NoError(t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+	n, conn := connectTo(t, server.Listener.Addr())
 	expect := func(want string) {
 		heard := make([]byte, len(want))
 		_, err := io.ReadFull(conn, heard)
@@ -210,6 +222,18 @@ func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 	fmt.Fprint(conn, "\x00frame")
 	expect("\x00frame")
 	require.False(t, n.MessagesReadable())
+}
+
+// connectTo returns a connection from n1 to a server, and the network that relays it.
+func connectTo(t *testing.T, server net.Addr) (*wiretap.Network, net.Conn) {
+	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), new(wiretap.Dialect))
+	addr, err := n.Link(1, 2, throughProxy(t, server))
+	require.NoError(t, err)
+	conn, err := net.Dial("tcp", addr)
+	require.NoError(t, err)
+	t.Cleanup(func() { conn.Close() })
+	require.NoError(t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+	return n, conn
 }
 
 // throughProxy returns what connects to a server as in a cluster.
