@@ -118,8 +118,8 @@ func (c *conversation) watchHangUps() func(*call) bool {
 			return false
 		}
 		if hangUps++; hangUps == enough {
-			c.end(Unknown, "your node closes its side of the connection right after each message, so the judge cannot tell "+
-				"when it stops waiting. Call neither shutdown nor close before the reply has come")
+			c.end(Unknown, "your node closes its side of the connection right after each request, so the judge cannot tell "+
+				"how long your node waits. Call shutdown or close only after the reply, or after your timeout")
 		}
 		return true
 	}
