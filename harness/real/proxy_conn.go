@@ -39,10 +39,9 @@ func (k *link) look(d Direction) (way, <-chan struct{}) {
 	return w, k.p.changed
 }
 
-// isSound reports whether direction d has no fault.
-func (k *link) isSound(d Direction) bool {
+func (k *link) isFrozen(d Direction) bool {
 	w, _ := k.look(d)
-	return w == way{}
+	return w.frozen
 }
 
 // link is one connection through a proxy: two ends, and for each direction
@@ -146,7 +145,7 @@ func (k *link) read(d Direction, from socket.Conn, queue chan<- chunk) {
 	for {
 		n, err := from.Read(buf)
 		isReset := n == 0 && err != io.EOF
-		if isReset && k.isSound(d) {
+		if isReset && !k.isFrozen(d) {
 			return // the link breaks once the bytes before the reset have arrived
 		}
 		if isReset || n > 0 && k.saw(d, buf[:n]) {
@@ -194,13 +193,20 @@ func (k *link) saw(d Direction, b []byte) (lose bool) {
 	if d == ToServer && (k.request == "" || k.replied) {
 		k.request, k.replied = string(b[:min(len(b), 16)]), false
 	}
-	begins := d == ToClient && !k.replied // the start of a reply, not the rest of one
+	begins := d == ToClient && !k.replied && !isInterim(b) // the start of a reply, not the rest of one
 	if begins {
 		k.replied = true
 	}
 	request := k.request
 	k.mu.Unlock()
 	return begins && k.p.takeReply(request)
+}
+
+// isInterim reports whether b is nothing but an interim answer, such as 100 Continue. The server's work is
+// still to be done then.
+func isInterim(b []byte) bool {
+	_, rest, isWhole := bytes.Cut(b, []byte("\r\n\r\n"))
+	return bytes.HasPrefix(b, []byte("HTTP/1.1 1")) && isWhole && len(rest) == 0
 }
 
 // write delivers chunks according to the proxy's orders. It reports whether it reached the end of

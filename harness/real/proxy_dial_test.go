@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -69,7 +70,8 @@ func TestAnAnswerIsNotOvertakenByTheServersReset(t *testing.T) {
 
 	withEachWayIn(t, func(t *testing.T, w *web, dial func() (net.Conn, error)) {
 		w.SetBackend(server.Addr().String())
-		for range 200 {
+		for i := range 200 {
+			w.Delay(real.ToClient, time.Duration(i%2)*time.Millisecond)
 			answer, err := askOnce(t, dial)
 			require.ErrorIs(t, err, syscall.ECONNRESET)
 			require.Equal(t, "answer", answer)

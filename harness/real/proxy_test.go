@@ -226,6 +226,21 @@ func TestALostReplyIsLostAfterTheServerDidTheWork(t *testing.T) {
 	require.Error(t, err, "without methods, any reply")
 }
 
+func TestAnInterimAnswerIsNotTheReplyThatIsLost(t *testing.T) {
+	w := newWeb(t)
+	w.DropReply(1, "PUT")
+	conn := dial(t, w.Proxy)
+	require.NoError(t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+	io.WriteString(conn, "PUT / HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n")
+	_, err := io.ReadFull(conn, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n")))
+	require.NoError(t, err)
+
+	io.WriteString(conn, "x")
+	_, err = conn.Read(make([]byte, 1))
+	require.ErrorIs(t, err, syscall.ECONNRESET)
+	require.EqualValues(t, 1, w.asked.Load())
+}
+
 func TestATrickleTakesItsTime(t *testing.T) {
 	w := newWeb(t)
 	w.works(t)
