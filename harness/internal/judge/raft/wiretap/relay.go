@@ -102,6 +102,10 @@ func (r *relay) forward(q request) bool {
 		return false
 	}
 
+	if r.receiver != nil && r.receiver.hasEnded() { // servers close idle connections, and the sender could not see that
+		r.receiver.close()
+		r.receiver = nil
+	}
 	if !r.connect() {
 		r.hangUp()
 		return false

@@ -69,6 +69,14 @@ func (s *stream) isOpen() bool {
 	return open
 }
 
+// hasEnded reports, without waiting, whether the other end has closed the connection in good order.
+func (s *stream) hasEnded() bool {
+	s.conn.SetReadDeadline(time.Now())
+	defer s.conn.SetReadDeadline(time.Time{})
+	_, err := s.parser.Peek(1)
+	return errors.Is(err, io.EOF)
+}
+
 // request is a request as it was parsed, and as it was sent.
 type request struct {
 	*http.Request

@@ -1,7 +1,7 @@
 // Package wiretap answers: what do the nodes of a reader's cluster say to each other?
 //
 // Each node is given the address of a relay in place of each of its peers. A relay passes requests and
-// replies on, byte for byte, and tells a raftwatch.Watch about them. It can also lose, delay or repeat a
+// their final replies on, byte for byte, and tells a raftwatch.Watch about them. It can also lose, delay or repeat a
 // single message. It reads them through a mapping.Map. A store that speaks something else is passed through unread.
 package wiretap
 

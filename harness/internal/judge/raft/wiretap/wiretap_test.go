@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/socket"
 	"zeyrho/harness/real"
 )
 
@@ -190,12 +191,35 @@ func TestASenderThatAsksForTheConnectionToCloseCanReadToItsEnd(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	_, conn := connectTo(t, server.Listener.Addr())
+	_, conn := connectBy(t, throughProxy(t, server.Listener.Addr()))
 
 	fmt.Fprint(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}")
 	heard, err := io.ReadAll(conn)
 	require.NoError(t, err)
 	require.Equal(t, reply, string(heard))
+}
+
+func TestAServerMayCloseAnIdleConnection(t *testing.T) {
+	const reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
+	closed := make(chan struct{}, 2)
+	dial := func() (net.Conn, error) {
+		relays, servers := socket.Pipe()
+		go func() {
+			http.ReadRequest(bufio.NewReader(servers))
+			fmt.Fprint(servers, reply)
+			servers.Close()
+			closed <- struct{}{}
+		}()
+		return relays, nil
+	}
+	_, conn := connectBy(t, dial)
+
+	for range 2 {
+		fmt.Fprint(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nContent-Length: 2\r\n\r\n{}")
+		_, err := io.ReadFull(conn, make([]byte, len(reply)))
+		require.NoError(t, err)
+		<-closed
+	}
 }
 
 func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
@@ -209,7 +233,7 @@ func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	n, conn := connectTo(t, server.Listener.Addr())
+	n, conn := connectBy(t, throughProxy(t, server.Listener.Addr()))
 	expect := func(want string) {
 		heard := make([]byte, len(want))
 		_, err := io.ReadFull(conn, heard)
@@ -224,10 +248,10 @@ func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 	require.False(t, n.MessagesReadable())
 }
 
-// connectTo returns a connection from n1 to a server, and the network that relays it.
-func connectTo(t *testing.T, server net.Addr) (*wiretap.Network, net.Conn) {
+// connectBy returns a connection from n1 to the server that dial reaches, and the network that relays it.
+func connectBy(t *testing.T, dial func() (net.Conn, error)) (*wiretap.Network, net.Conn) {
 	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), new(wiretap.Dialect))
-	addr, err := n.Link(1, 2, throughProxy(t, server))
+	addr, err := n.Link(1, 2, dial)
 	require.NoError(t, err)
 	conn, err := net.Dial("tcp", addr)
 	require.NoError(t, err)
