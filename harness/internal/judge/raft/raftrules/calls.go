@@ -33,8 +33,9 @@ type peerPorts struct {
 // call is a message from the node, which waits for its reply.
 type call struct {
 	raftwatch.Message
-	to   int
-	body []byte
+	to       int
+	body     []byte
+	received time.Time
 
 	ports         *peerPorts
 	senderWaiting context.Context // ends when the node stops waiting
@@ -74,15 +75,16 @@ func (p *peerPorts) handler(peer int) http.HandlerFunc {
 			return
 		}
 		p.enqueue(m)
+		var reply []byte
 		select {
-		case reply := <-m.response:
-			if reply == nil {
-				panic(http.ErrAbortHandler) // hangs up
-			}
-			w.Header().Set("Content-Type", "application/json")
-			w.Write(reply)
+		case reply = <-m.response:
 		case <-m.senderWaiting.Done():
 		}
+		if reply == nil {
+			panic(http.ErrAbortHandler) // hangs up
+		}
+		w.Header().Set("Content-Type", "application/json")
+		w.Write(reply)
 	}
 }
 
@@ -94,7 +96,10 @@ func (p *peerPorts) readMessage(peer int, r *http.Request) *call {
 	}
 	name, isMessage := strings.CutPrefix(r.URL.Path, raftwatch.Path)
 	message, err := raftwatch.Read(name, body)
-	m := &call{Message: message, to: peer, body: body, ports: p, senderWaiting: r.Context(), response: make(chan []byte, 1)}
+	m := &call{
+		Message: message, to: peer, body: body, received: time.Now(),
+		ports: p, senderWaiting: r.Context(), response: make(chan []byte, 1),
+	}
 	known := m.FromLeader() || m.isKind(raftwatch.RequestVote) || m.isPreVote()
 
 	p.mu.Lock()

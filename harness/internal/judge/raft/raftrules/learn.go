@@ -104,10 +104,10 @@ func (c *conversation) collectSamples(follower *conversation) (first *call) {
 // watchHangUps returns a function that reports whether the node has hung up right after a message, until it
 // has once waited for a reply. If it never does, no rule can be judged, and the conversation ends.
 func (c *conversation) watchHangUps() func(*call) bool {
-	const moment, enough = 5 * time.Millisecond, 3
+	const moment, enough = 20 * time.Millisecond, 3
 	hasWaited, hangUps := false, 0
 	return func(m *call) bool {
-		if m == nil || hasWaited {
+		if m == nil || hasWaited || time.Since(m.received) > moment { // by now, any node may have given up
 			return false
 		}
 		select {
