@@ -24,7 +24,7 @@ var retryReasonFor = map[string]string{
 }
 
 // judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
-// Once ctx has ended, it starts no run, and its verdict means nothing.
+// Once ctx has ended, its verdict means nothing.
 func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 	v, concurrent := j.runConcurrently(ctx, test)
 	needsQuiet := concurrent && !test.exclusive && v.restsOnClock()
@@ -67,9 +67,6 @@ func (j *judgeRun) runConcurrently(ctx context.Context, test placedTest) (v verd
 
 // runTestOnce runs a test. The caller holds j.runLock.
 func (j *judgeRun) runTestOnce(ctx context.Context, test placedTest) verdict {
-	if ctx.Err() != nil {
-		return verdict{placedTest: test}
-	}
 	v := decideVerdict(test, j.runner.Execute(ctx, test.Test, j.seed))
 	v.runner = j.runner
 	return v
@@ -82,7 +79,7 @@ func (j *judgeRun) disableInterference(ctx context.Context, v verdict, othersRan
 		return ""
 	}
 	instrument := v.runner.Blame(ctx, v.Test, v.Outcome, othersRan)
-	if instrument == "" {
+	if instrument == "" || ctx.Err() != nil { // a trial that was called off shows nothing
 		return ""
 	}
 	j.runner = j.runner.Without(instrument)

@@ -89,6 +89,9 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 
 		verdicts[i] = make(chan verdict, 1)
 		judges[i] = func() {
+			if wanted.Err() != nil {
+				return
+			}
 			v := j.judgeTest(wanted, test)
 			if wanted.Err() != nil {
 				os.RemoveAll(v.Dir) // nobody will hear of this run

@@ -135,8 +135,21 @@ func awaitServing(ctx context.Context, addr string) {
 
 // peerPortProbe remembers whether a store's nodes listen for each other on PEER_PORT or on PORT.
 type peerPortProbe struct {
-	once sync.Once
-	used bool // true for PEER_PORT
+	mu      sync.Mutex
+	decided bool
+	used    bool // true for PEER_PORT
+}
+
+// isUsed reports whether the nodes listen on PEER_PORT. It calls probe to find out, unless that is known.
+// A probe that was called off decides nothing, since other tests may go on.
+func (p *peerPortProbe) isUsed(ctx context.Context, probe func() bool) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.decided {
+		p.used = probe()
+		p.decided = ctx.Err() == nil
+	}
+	return p.used
 }
 
 // locate sets n.PeerAddr to the address at which n listens for other nodes. The very first node decides for
@@ -150,9 +163,8 @@ func (p *peerPortProbe) locate(ctx context.Context, n *Node, process *real.Proce
 		})
 		return open
 	}
-	p.once.Do(func() { p.used = opens(firstLimit) })
 	switch {
-	case !p.used:
+	case !p.isUsed(ctx, func() bool { return opens(firstLimit) }):
 	case opens(limit):
 		return nil
 	case process.Ended():

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"context"
 	"net"
 	"testing"
 
@@ -35,6 +36,12 @@ func TestTheFirstNodeDecidesWhetherPeerPortIsUsed(t *testing.T) {
 	assert.Equal(t, "PORT", locate(&unused, open))
 
 	deaf := func() *Node { return &Node{PeerAddr: closed} }
+	var undecided peerPortProbe
+	calledOff, cancel := context.WithCancel(t.Context())
+	cancel()
+	undecided.locate(calledOff, deaf(), process, readyLimit, 0)
+	assert.Equal(t, open, locate(&undecided, open))
+
 	assert.NoError(t, unused.locate(t.Context(), deaf(), process, 0, 0))
 	assert.ErrorContains(t, used.locate(t.Context(), deaf(), process, 0, 0), "which is its PEER_PORT")
 	process.Kill()
