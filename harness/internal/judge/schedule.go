@@ -43,7 +43,7 @@ func newSchedule(tests []placedTest) *schedule {
 	return s
 }
 
-// wave says which tests start together. A wave begins once every test of the earlier waves has started.
+// wave groups the tests by urgency. No test starts while a test of an earlier wave is still waiting.
 // A planned failure starts with the older tests, or it would have to run by itself at the end.
 func (test placedTest) wave() urgency { return min(test.urgency, older) }
 

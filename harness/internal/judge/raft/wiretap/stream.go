@@ -57,10 +57,15 @@ func (s *stream) takeParsedBytes() []byte {
 // peek returns the next n bytes without taking them, or as many as come within limit. It also reports
 // whether more may come.
 func (s *stream) peek(n int, limit time.Duration) (next []byte, open bool) {
+	next, err := s.peekWithin(n, limit)
+	return next, err == nil || errors.Is(err, os.ErrDeadlineExceeded)
+}
+
+// peekWithin is like peek, but its error says why fewer than n bytes have come.
+func (s *stream) peekWithin(n int, limit time.Duration) ([]byte, error) {
 	s.conn.SetReadDeadline(time.Now().Add(limit))
 	defer s.conn.SetReadDeadline(time.Time{})
-	next, err := s.parser.Peek(n)
-	return next, err == nil || errors.Is(err, os.ErrDeadlineExceeded)
+	return s.parser.Peek(n)
 }
 
 // isOpen reports whether the other end has not hung up.
@@ -71,9 +76,7 @@ func (s *stream) isOpen() bool {
 
 // hasEnded reports, without waiting, whether the other end has closed the connection in good order.
 func (s *stream) hasEnded() bool {
-	s.conn.SetReadDeadline(time.Now())
-	defer s.conn.SetReadDeadline(time.Time{})
-	_, err := s.parser.Peek(1)
+	_, err := s.peekWithin(1, 0)
 	return errors.Is(err, io.EOF)
 }
 
