@@ -9,7 +9,7 @@
 . "$here/output.sh"
 
 # exercise_base prints the commit that the current exercise began from, or nothing if there is no
-# exercise. exercises/git.go writes it into the first commit of the exercise's branch.
+# exercise. exercises/internal/tool/git.go writes it into the first commit of the exercise's branch.
 exercise_base() {
 	branch=$(git branch --show-current 2>/dev/null) || return 0
 	case $branch in

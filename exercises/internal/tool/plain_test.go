@@ -1,4 +1,4 @@
-package main
+package tool
 
 import (
 	"regexp"
@@ -22,15 +22,15 @@ func TestAHintLosesItsMarkupAndKeepsItsCode(t *testing.T) {
 }
 
 func TestNoHintShowsALinkOrLeadsToTheZoo(t *testing.T) {
-	all, err := exercise.All("..")
+	all, err := exercise.All(repository)
 	require.NoError(t, err)
 	for _, e := range all {
 		if e.Dir == "" {
 			continue
 		}
-		hints, err := e.Hints("..")
+		hints, err := e.Hints(repository)
 		require.NoError(t, err)
-		mistakes := regexp.MustCompile(`(?m)^- \*.*(\n  .*)*`).FindAllString(contents(t, "../solutions/"+e.Dir+"/README.md"), -1)
+		mistakes := regexp.MustCompile(`(?m)^- \*.*(\n  .*)*`).FindAllString(contents(t, repository+"/solutions/"+e.Dir+"/README.md"), -1)
 		for _, hint := range append(hints, mistakes...) {
 			assert.NotRegexp(t, "\\]\\(\\.|zoo|```|^- \\*", plain(hint), e.ID)
 		}

@@ -1,4 +1,4 @@
-package main
+package material
 
 import (
 	"encoding/json"
@@ -19,7 +19,7 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-const workshop, projector = "../docs/workshop.md", "../docs/projector.html"
+const workshop, projector = repository + "/docs/workshop.md", repository + "/docs/projector.html"
 
 // plan is a plan of the workshop, as the projector's page has it.
 type plan struct {
@@ -29,21 +29,6 @@ type plan struct {
 		Title, Exercise string
 		Minutes         int
 	}
-}
-
-func contents(t *testing.T, file string) string {
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	return string(text)
-}
-
-// matches returns the first group of every match of pattern, and requires at least one.
-func matches(t *testing.T, pattern, text string) (found []string) {
-	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
-		found = append(found, m[1])
-	}
-	require.NotEmpty(t, found, pattern)
-	return found
 }
 
 func plans(t *testing.T) (all []plan) {
@@ -84,7 +69,7 @@ func TestThePlansGiveEveryExerciseItsMinutes(t *testing.T) {
 		}
 		delete(given, "")
 		for id, minutes := range given {
-			e, err := exercise.Find("..", id)
+			e, err := exercise.Find(repository, id)
 			require.NoError(t, err)
 			assert.GreaterOrEqual(t, minutes, e.Minutes, "%s, %s", p.Name, id)
 		}
@@ -94,7 +79,7 @@ func TestThePlansGiveEveryExerciseItsMinutes(t *testing.T) {
 func TestEverythingThatTheWorkshopNamesExists(t *testing.T) {
 	// A number such as 4.2 is taken for an exercise, so times are given in whole seconds.
 	both := contents(t, workshop) + matches(t, `(?s)id="data">(.*?)</script>`, contents(t, projector))[0]
-	all, err := exercise.All("..")
+	all, err := exercise.All(repository)
 	require.NoError(t, err)
 	exists := map[string]bool{}
 	for _, e := range all {
@@ -104,13 +89,13 @@ func TestEverythingThatTheWorkshopNamesExists(t *testing.T) {
 		id = strings.ToLower(strings.ReplaceAll(id, " ", "-"))
 		assert.True(t, exists[id], "there is no exercise %s", id)
 	}
-	tours := matches(t, `"name": "(.*?)"`, contents(t, "../harness/playground/world/tours.json"))
-	tours = append(tours, matches(t, `anchor: "(.*?)"`, contents(t, "../harness/playground/assets/challenge.js"))...)
+	tours := matches(t, `"name": "(.*?)"`, contents(t, repository+"/harness/playground/world/tours.json"))
+	tours = append(tours, matches(t, `anchor: "(.*?)"`, contents(t, repository+"/harness/playground/assets/challenge.js"))...)
 	assert.Subset(t, tours, matches(t, `(?:"tour": "|playground\.md#)([\w-]+)`, both))
 }
 
 func TestTheProjectorHasTheDrawingWithoutItsAnswers(t *testing.T) {
-	_, drawing, _ := strings.Cut(contents(t, "../docs/assets/04-torn.svg"), "</style>\n")
+	_, drawing, _ := strings.Cut(contents(t, repository+"/docs/assets/04-torn.svg"), "</style>\n")
 	answers := regexp.MustCompile(`(?m)^<(text class="say"|path class="mark").*\n|</svg>\s*`)
 	drawing = answers.ReplaceAllString(drawing, "")
 	for i, heading := range matches(t, `<text class="head".*?(>.*<)`, drawing) {

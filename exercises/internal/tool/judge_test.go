@@ -1,4 +1,4 @@
-package main
+package tool
 
 import (
 	"os"
@@ -23,9 +23,9 @@ func main() { fmt.Printf("word=%s\n", greet.Word()) }
 
 // newJudgesDesk returns a desk with the real Makefile and scripts, and a store in the folder mine.
 func newJudgesDesk(t *testing.T) desk {
-	scripts, err := filepath.Abs("../harness/scripts")
+	scripts, err := filepath.Abs(repository + "/harness/scripts")
 	require.NoError(t, err)
-	makefile := contents(t, "../Makefile")
+	makefile := contents(t, repository+"/Makefile")
 
 	d := newDesk(t)
 	t.Setenv("MAKEFLAGS", "")

@@ -1,4 +1,4 @@
-package main
+package material
 
 import (
 	"bufio"
@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	laptopsPage = "../docs/three-laptops.md"
+	laptopsPage = repository + "/docs/three-laptops.md"
 
 	// roomVariable is set once the test runs in its own namespaces. It names the laptops' directory.
 	roomVariable = "ZEYRHO_TEST_ROOM"
@@ -79,7 +79,7 @@ func runInOwnNamespaces(t *testing.T) {
 	dir := t.TempDir()
 	line := matches(t, "laptops: build -->[^<]*?```sh\n(.*)", contents(t, laptopsPage))[0]
 	build := exec.Command("sh", "-c", strings.Replace(line, ".build/", `"$0"/`, 1), dir)
-	build.Dir = ".."
+	build.Dir = repository
 	out, err = build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 

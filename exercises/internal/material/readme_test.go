@@ -1,4 +1,4 @@
-package main
+package material
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 )
 
 func TestTheReadmeListsEveryExercise(t *testing.T) {
-	all, err := exercise.All("..")
+	all, err := exercise.All(repository)
 	require.NoError(t, err)
 	var want strings.Builder
 	for _, e := range all {
@@ -19,6 +19,6 @@ func TestTheReadmeListsEveryExercise(t *testing.T) {
 			fmt.Fprintf(&want, "| %s | [%s](%s/README.md) | %d |\n", e.ID, e.Title, e.Dir, e.Minutes)
 		}
 	}
-	got := matches(t, `\| exercise \| minutes \|\n.*\n((?:\|.*\n)+)`, contents(t, "README.md"))[0]
+	got := matches(t, `\| exercise \| minutes \|\n.*\n((?:\|.*\n)+)`, contents(t, repository+"/exercises/README.md"))[0]
 	require.Equal(t, want.String(), got, "the table in exercises/README.md must have these rows:\n%s", want.String())
 }

@@ -1,4 +1,4 @@
-package main
+package material
 
 import (
 	"fmt"
@@ -39,7 +39,7 @@ func TestTheStartersOfYourOwnStoreAnswerTheFirstRequest(t *testing.T) {
 				t.Skipf("%s: %v %s", c.installed, err, out)
 			}
 			port := freePort(t)
-			cmd := exec.Command("sh", "-c", c.start, filepath.Join("your-own-store", file), t.TempDir())
+			cmd := exec.Command("sh", "-c", c.start, filepath.Join(repository, "exercises", "your-own-store", file), t.TempDir())
 			cmd.Env = append(os.Environ(), "PORT="+port)
 			cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // the group includes its children
 			var said strings.Builder

@@ -1,7 +1,8 @@
-package main
+package material
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -13,7 +14,7 @@ import (
 var threeCommands = regexp.MustCompile(`(?m)^ *go mod init .*\n *go mod edit .*\n *go mod tidy$`)
 
 func TestOurStoreRunsInAProgramOfYourOwn(t *testing.T) {
-	root, err := filepath.Abs("..")
+	root, err := filepath.Abs(repository)
 	require.NoError(t, err)
 	for page, c := range map[string]struct{ program, first, second string }{
 		"docs/inside/01-map.md":      {"map.go", "done 1 <nil>\n40 1 <nil>\n", "done 1 <nil>\n40 1 <nil>\n"},
@@ -24,24 +25,32 @@ func TestOurStoreRunsInAProgramOfYourOwn(t *testing.T) {
 			require.NoError(t, err)
 			commands := threeCommands.FindString(string(text))
 			require.NotEmpty(t, commands)
-			program, err := os.ReadFile(filepath.Join(root, "exercises/testdata", c.program))
+			program, err := os.ReadFile(filepath.Join("testdata", c.program))
 			require.NoError(t, err)
 
 			t.Setenv("GOFLAGS", "")
 			t.Setenv("GOSUMDB", "off") // the cached modules were checked on download, and a test needs no network
 			place := t.TempDir()
 			require.NoError(t, os.Symlink(root, filepath.Join(place, "zeyrho")))
-			d := desk{T: t}
 			t.Chdir(place)
-			d.write("mine/main.go", string(program))
-			d.run("sh", "-ec", "cd mine\n"+commands+"\ngo build -o ../elsewhere/mine")
+			require.NoError(t, os.Mkdir("mine", 0o755))
+			require.NoError(t, os.WriteFile("mine/main.go", program, 0o644))
+			sh(t, "cd mine\n"+commands+"\ngo build -o ../elsewhere/mine")
 			t.Chdir("elsewhere")
 			for _, want := range []string{c.first, c.second} {
-				require.Equal(t, want, d.run("./mine"))
+				require.Equal(t, want, sh(t, "./mine"))
 			}
 			for line := range strings.Lines(c.second) {
 				require.Contains(t, string(text), strings.TrimSpace(line), "the page shows what comes out")
 			}
 		})
 	}
+}
+
+// sh runs a script that must succeed and returns its output.
+func sh(t *testing.T, script string) string {
+	t.Helper()
+	out, err := exec.Command("sh", "-ec", script).CombinedOutput()
+	require.NoError(t, err, "%s: %s", script, out)
+	return string(out)
 }

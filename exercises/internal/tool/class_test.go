@@ -1,4 +1,4 @@
-package main
+package tool
 
 import (
 	"encoding/json"
@@ -26,7 +26,7 @@ func TestGradeSaysWhomItIsJudgingAndWhoHasNoGit(t *testing.T) {
 }
 
 func TestAStickWithoutGoHasItsReadmeAndNamesTheWayOut(t *testing.T) {
-	script, err := filepath.Abs("../harness/scripts/stick.sh")
+	script, err := filepath.Abs(repository + "/harness/scripts/stick.sh")
 	require.NoError(t, err)
 	d := newDesk(t)
 	d.run("git", "init", "-q", "-b", "main")
@@ -65,12 +65,12 @@ func TestTheRescueOfTheTornEndLeavesExactlyTwoCases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the journal's tests four times: FULL=1")
 	}
-	e, err := exercise.Find("..", "4.2")
+	e, err := exercise.Find(repository, "4.2")
 	require.NoError(t, err)
 	e.Dir += "/rescue"
 	root := t.TempDir()
 	for _, dir := range []string{e.Package, "exercises/" + e.Dir} {
-		require.NoError(t, os.CopyFS(filepath.Join(root, dir), os.DirFS("../"+dir)))
+		require.NoError(t, os.CopyFS(filepath.Join(root, dir), os.DirFS(repository+"/"+dir)))
 	}
 	require.NoError(t, e.Write(root))
 	file := filepath.Join(root, e.Package, "recover.go")
@@ -83,7 +83,7 @@ func TestTheRescueOfTheTornEndLeavesExactlyTwoCases(t *testing.T) {
 	tested := func(answers ...string) string {
 		require.NoError(t, os.WriteFile(file, []byte(strings.NewReplacer(answers...).Replace(string(rescued))), 0o644))
 		cmd := exec.Command("go", "test", "-short", "-failfast", "-vet=off", "-overlay", file+".json", "-run", e.Tests, "./"+e.Package)
-		cmd.Dir = ".."
+		cmd.Dir = repository
 		out, _ := cmd.CombinedOutput()
 		return string(out)
 	}

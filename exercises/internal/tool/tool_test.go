@@ -1,4 +1,4 @@
-package main
+package tool
 
 import (
 	"os"
@@ -16,10 +16,18 @@ import (
 // TestMain lets the test binary double as the tool, which saves building it.
 func TestMain(m *testing.M) {
 	if os.Getenv("BE_THE_TOOL") != "" {
-		main()
-		return
+		os.Exit(Main())
 	}
 	os.Exit(m.Run())
+}
+
+// repository is the path from this package to the top of the repository.
+const repository = "../../.."
+
+func contents(t *testing.T, file string) string {
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	return string(text)
 }
 
 // desk is a small, separate repository with the tool and one exercise.
@@ -113,7 +121,7 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 func TestTheListOffersAFewHuntsFromEveryStep(t *testing.T) {
 	steps := map[string]bool{}
 	for _, h := range offered {
-		_, err := exercise.Find("..", h.id)
+		_, err := exercise.Find(repository, h.id)
 		require.NoError(t, err)
 		step, _, _ := strings.Cut(h.id, ".")
 		steps[step] = true

@@ -1,4 +1,4 @@
-package main
+package tool
 
 import (
 	"os"
@@ -14,9 +14,9 @@ import (
 
 // newCourseDesk returns a committed desk that has the course's own rules for git.
 func newCourseDesk(t *testing.T) desk {
-	ignore, err := os.ReadFile("../.gitignore")
+	ignore, err := os.ReadFile(repository + "/.gitignore")
 	require.NoError(t, err)
-	attributes, err := os.ReadFile("../.gitattributes")
+	attributes, err := os.ReadFile(repository + "/.gitattributes")
 	require.NoError(t, err)
 	d := newDesk(t)
 	d.write(".gitignore", string(ignore))

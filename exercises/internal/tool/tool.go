@@ -1,0 +1,339 @@
+// Package tool answers: how is an exercise begun, judged and left?
+//
+// It is the program behind make exercise-N, make try and their kin. It imports no package that an
+// exercise changes, so that breaking a step cannot break the tool.
+package tool
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/zoo"
+)
+
+const usage = `usage: go run ./exercises [list | 4.2 | hunt-1.15 | try | watch | hint | rescue | solution | leave]
+Without an argument it lists the exercises and the numbers of all hunts; exercises/README.md explains how they work`
+
+// Main runs the verb that the command line names and returns the exit status.
+func Main() int {
+	err := run(os.Args[1:])
+	if _, said := errors.AsType[*exec.ExitError](err); err != nil && !said { // the harness has already explained, and said it best
+		fmt.Fprintln(os.Stderr, err)
+	}
+	if err != nil {
+		return 1
+	}
+	return 0
+}
+
+func run(args []string) error {
+	if len(args) == 0 {
+		err := list()
+		fmt.Printf("\nThese are the numbers of all hunts:\n%s\n", hunts())
+		return err
+	}
+	if len(args) == 1 && args[0] == "list" {
+		return list()
+	}
+	if args[0] == "grade" {
+		return grade(args[1:])
+	}
+	if len(args) > 1 || strings.HasPrefix(args[0], "-") {
+		return errors.New(usage)
+	}
+	branch, err := checkedOut()
+	if err != nil {
+		return err
+	}
+	id, here := strings.CutPrefix(branch, branches)
+	do := map[string]func(exercise.Exercise) error{"try": try, "watch": watch, "hint": hint, "rescue": rescue, "solution": solution, "leave": leave}[args[0]]
+	if do == nil {
+		id, here = args[0], true
+		do = func(e exercise.Exercise) error { return begin(e, branch) }
+	}
+	if !here {
+		return fmt.Errorf("you are on the branch %s, which is not an exercise. make exercises lists them, and make exercise-4.2 begins or continues one", branch)
+	}
+	e, err := exercise.Find(".", id)
+	if err != nil {
+		return fmt.Errorf("%w\nThe hunts have these numbers:\n%s", err, hunts())
+	}
+	return do(e)
+}
+
+// list prints the exercises, the hunts on offer, and any other hunt that has been begun.
+func list() error {
+	all, err := exercise.All(".")
+	marks := progress()
+	for _, e := range all {
+		if e.Dir != "" || marks[e.ID] != "" && !isOffered(e.ID) {
+			fmt.Printf("%1s %-9s %-42s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
+		}
+	}
+	fmt.Print("\nHunts: a store has a bug that nobody names, and a run shows it.\n\n")
+	for _, h := range offered {
+		fmt.Printf("%1s %-9s %-42s %s\n", marks[h.id], h.id, h.symptom, h.difficulty)
+	}
+	fmt.Println("\n… begun   ✓ solved   make exercise-4.2 or make hunt-1.17 begins or continues one.")
+	return err
+}
+
+// hunts returns the hunts' numbers and nothing else: a title would give the answer away.
+func hunts() (ranges string) {
+	all, _ := exercise.All(".")
+	ids := fmt.Sprint(all)
+	for i := range 1000 {
+		is := func(i int) bool { return strings.Contains(ids, fmt.Sprintf("{hunt-%d.%d ", i/100, i%100)) }
+		if is(i) && !is(i-1) {
+			ranges += fmt.Sprintf("  %d.%d", i/100, i%100)
+		} else if is(i) && !is(i+1) {
+			ranges += fmt.Sprintf("–%d", i%100)
+		}
+	}
+	return ranges
+}
+
+func begin(e exercise.Exercise, from string) error {
+	if err := enter(e, from); err != nil {
+		return err
+	}
+	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, e.Title, e.Minutes)
+	if e.Dir != "" {
+		fmt.Printf("  read   exercises/%s/README.md\n", e.Dir)
+	}
+	for _, file := range e.Writes {
+		fmt.Printf("  write  %s/%s, all of it\n", e.Package, file)
+	}
+	// The comment may be gone by now, but the exercise's first commit has it.
+	functions, _ := sh(`git grep -h -A99 "EXERCISE $1:" "HEAD^{/^begun: $1}" -- "$2" |
+		sed -nE '/EXERCISE/,/^func/ s/^(func (\([^)]*\) )?[^(]*\().*/\1/p' |
+		while read -r function; do git grep -nF "$function" -- "$2"; done | sed 's/ {.*//'`, e.ID, e.Package)
+	for function := range strings.Lines(functions) {
+		fmt.Printf("  write  %s\n", strings.TrimSpace(function))
+	}
+	fmt.Println("  type   make try, which shows what is wrong; see also make watch, hint, solution and leave")
+	return nil
+}
+
+// try judges the work by the tests and, once they pass, by the harness, which shows what the code
+// does to a store. The first time, the harness runs even if the tests fail, since its story is the
+// point of the exercise.
+func try(e exercise.Exercise) error {
+	first := untouched(e)
+	_, base := origin(e.ID)
+	wrong, played := error(nil), false
+	if e.Bug == nil {
+		wrong = tests(e, func() error { played = true; return play(e.Cell) })
+		if first && !played && e.Climb == nil && !errors.Is(wrong, errBuild) {
+			_ = play(e.Cell)
+		}
+	} else if theirs := unlike(base); theirs != nil { // otherwise nothing is left of the bug
+		wrong = play(e.Cell)
+		if wrong == nil && show("go", append([]string{"test", "-vet=off", "-short"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
+			wrong = errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test -short " + strings.Join(theirs, " "))
+		}
+	}
+	if wrong != nil {
+		return wrong
+	}
+	if changed := changedTests(e, base); changed != "" {
+		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", changed, base)
+	}
+	if now, _ := sh("git branch --show-current"); now != branches+e.ID {
+		return fmt.Errorf("\nyou switched to the branch %s in the meantime, so nothing was saved. Go back with make exercise-%s and try again", now, e.ID)
+	}
+	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
+	if err := save("solved: "+e.ID, true); err != nil {
+		return err
+	}
+	extra(e)
+	return nil
+}
+
+// extra climbs the milestones that the verdict does not need, and says how far the work has got.
+func extra(e exercise.Exercise) {
+	if e.Extra == nil {
+		return
+	}
+	fmt.Printf("\nThe milestones after %d are extra. If you like, go on:\n\n", len(e.Climb))
+	err := tests(e.WithExtra(), nil)
+	if err != nil {
+		fmt.Println(strings.Replace(err.Error(), "\nnot yet: ", "\nsolved, and the next extra is open: ", 1))
+		return
+	}
+	fmt.Println("✓ You have reached those, too.")
+}
+
+// tests runs the exercise's tests up to the first failure, and then the rest of its package's
+// tests, except for advice. Those say little that is new, so next runs at the same time. If next is
+// nil, the rest is left out.
+func tests(e exercise.Exercise, next func() error) error {
+	had, _ := strconv.Atoi(recall(e, "passed"))
+	passed, err := climb(".", e, had)
+	standing := ""
+	if e.Climb != nil {
+		standing = fmt.Sprintf("%d of %[1]d: all milestones are reached. This is one of the package's other tests.\n", passed)
+	}
+	remember(e, "passed", max(had, passed)) // the best result so far
+	if !errors.Is(err, errBuild) {
+		remember(e, "latest", passed)
+	}
+	if err == nil && e.Climb == nil {
+		err = test(".", e, 120, "", "run", e.Tests)
+	}
+	if err == nil && next != nil {
+		fmt.Println("✓ The tests of the exercise pass. Now for the rest.")
+		others := make(chan error)
+		skip := cmp.Or(e.Tests, ".")
+		if e.Advice != "" {
+			skip += "|" + e.Advice
+		}
+		go func() { others <- test(".", e, 120, standing, "skip", skip) }()
+		said := next()
+		err = cmp.Or(<-others, said)
+	}
+	f, _ := errors.AsType[failure](err)
+	remember(e, "failed", f.test)
+	return err
+}
+
+// play runs a cell with our harness and your steps.
+func play(c zoo.Cell) error {
+	if c.Scenario == "" {
+		return nil
+	}
+	judge, err := harness()
+	if err == nil {
+		err = show(judge, "run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief")
+	}
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
+		return errors.New("inconclusive: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
+	}
+	return err
+}
+
+// harness returns the path of the judging program. It is built once, not after every change to a
+// step. It builds the stores that it starts, and the steps compiled into it play no part in
+// judging.
+func harness() (string, error) {
+	program, _ := sh(`echo .build/judge-$(git rev-parse HEAD:harness | cut -c 1-12)`)
+	if _, missing := os.Stat(program); missing == nil {
+		return program, nil
+	}
+	fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time.")
+	_, err := sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
+	return program, err
+}
+
+// watch judges the work by its tests whenever a file of their package has changed.
+func watch(e exercise.Exercise) error {
+	if e.Bug != nil {
+		return errors.New("a hunt has no tests to watch: type make try")
+	}
+	for before := ""; ; time.Sleep(300 * time.Millisecond) {
+		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
+			before = now
+			wrong := tests(e, func() error { return nil })
+			fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
+			if wrong == nil {
+				extra(e)
+			}
+			fmt.Println("\nWaiting until you save a file. Ctrl-C ends this.")
+		}
+	}
+}
+
+// untouched reports whether this is the first action on an exercise. It returns true only once.
+func untouched(e exercise.Exercise) bool {
+	first := recall(e, "hints") == ""
+	if first {
+		remember(e, "hints", 0)
+	}
+	return first
+}
+
+// hint prints the mistakes that are known to fail the most recent failing test. If there are none,
+// or they have been shown already, it prints a hint from the page: the next hint or, in a long
+// exercise, the hint for the current milestone.
+func hint(e exercise.Exercise) error {
+	test := recall(e, "failed")
+	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
+		remember(e, "explained", test)
+		fmt.Printf("%s fails. It catches this, among other things:\n\n%s\n\nNot your mistake? Type make hint again.\n", test, plain(strings.Join(known, "\n")))
+		return nil
+	}
+	hints, err := e.Hints(".")
+	if len(hints) == 0 {
+		return cmp.Or(err, errors.New("there is no hint"))
+	}
+	if e.Climb != nil {
+		e = e.WithExtra()
+		passed, _ := strconv.Atoi(recall(e, "latest"))
+		n := min(e.Reached(passed), len(hints)-1)
+		fmt.Printf("Hint for milestone %d: %s\n\n%s\n", n+1, e.Climb[n].Title, plain(hints[n]))
+		return nil
+	}
+	n, _ := strconv.Atoi(recall(e, "hints"))
+	n = min(n+1, len(hints))
+	remember(e, "hints", n)
+	fmt.Printf("Hint %d of %d\n\n%s\n", n, len(hints), plain(hints[n-1]))
+	if n == len(hints) {
+		fmt.Println("\nThat was the last one; make solution shows ours.")
+	}
+	return nil
+}
+
+// solution shows the step's own answer as a diff against your code.
+func solution(e exercise.Exercise) error {
+	if untouched(e) {
+		fmt.Println("This shows the answer, and you have not tried yet: make try and make hint come first. To see it all the same, type make solution again.")
+		return nil
+	}
+	_, base := origin(e.ID)
+	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- steps ":!*_test.go"`, base); differs == nil {
+		fmt.Println("There is nothing to compare: what you have is what we have.")
+	} else if err := show("git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
+		return err
+	}
+	if e.Bug != nil {
+		fmt.Println("\nThe bug was this:", e.Bug.Title)
+	}
+	if e.Dir != "" {
+		fmt.Printf("\nWhy, and some wrong answers: solutions/%s/README.md\n", e.Dir)
+	}
+	return nil
+}
+
+func leave(e exercise.Exercise) error {
+	home, _ := origin(e.ID)
+	if err := save("left: "+e.ID, false); err != nil {
+		return err
+	}
+	return goTo(home)
+}
+
+// show runs a command before your eyes. Ctrl-C first ends the command, which may have to clean up,
+// and then the tool.
+func show(name string, args ...string) error {
+	fmt.Printf("\n$ %s %s\n", name, strings.Join(args, " "))
+	interrupts := make(chan os.Signal, 1)
+	signal.Notify(interrupts, os.Interrupt)
+	cmd := exec.Command(name, args...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	err := cmd.Run()
+	if signal.Stop(interrupts); len(interrupts) > 0 {
+		fmt.Fprintln(os.Stderr, "\ninterrupted: your work is as it was")
+		_ = syscall.Kill(os.Getpid(), syscall.SIGINT) // nobody catches it now
+		select {}
+	}
+	return err
+}
