@@ -83,6 +83,10 @@ func TestHelpFitsOneScreen(t *testing.T) {
 	}
 }
 
+func TestHelpOffersOurStepsAndThenYourStore(t *testing.T) {
+	assert.Regexp(t, `(?s)make run-N .*make step-N .*make scratch .*make judge-N `, typeAtMakefile(t, "make"))
+}
+
 func TestHelpAllNamesEveryVerb(t *testing.T) {
 	help := typeAtMakefile(t, "make help-all")
 	phony := typeAtMakefile(t, "sed -n 's/^.PHONY://p' Makefile")

@@ -46,8 +46,8 @@ run_part() {
 		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
 		;;
 	judge) run_with_one_alone '' "$(packages_of judge)" $judge ;;
-	readme) # one of its commands is make test, which is a part of its own
-		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/readme -type -tested
+	readme)
+		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/readme -type
 		;;
 	race)
 		find_race

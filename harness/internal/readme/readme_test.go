@@ -16,13 +16,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var (
-	typeThem = flag.Bool("type", false, "type the README's commands in a fresh clone")
-	tested   = flag.Bool("tested", false, "leave out make test, because the caller has just run it")
-)
+var typeThem = flag.Bool("type", false, "type the README's commands in a fresh clone")
 
 var (
-	shBlock = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
+	shBlock   = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
+	textBlock = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
 	// setting matches the variables that would change what make does. A newcomer has none of them.
 	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|FULL)=`)
 )
@@ -42,26 +40,35 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	root, err := filepath.Abs("../../..")
 	require.NoError(t, err)
 	home := emptyHome(t, root)
+	readme := succeed(t, root, "git show HEAD:README.md")
 	blocks := []block{
-		{"a new store is red", home, 2, `✗ hello`},
-		{"our store is green", filepath.Join(home, "zeyrho"), 0, `✓ leader-dies`},
+		{"step 01 answers and is red as planned", home, 0, `ok, version 1` + quotedLines(t, readme)},
+		{"a new store is red", filepath.Join(home, "zeyrho"), 2, `✗ hello`},
 		{"the download's starter is red", unpackDownload(t, root), 1, `✗ hello(?s:.*)answered: +501`},
 	}
 
-	found := shBlock.FindAllStringSubmatch(succeed(t, root, "git show HEAD:README.md"), -1)
+	found := shBlock.FindAllStringSubmatch(readme, -1)
 	require.Len(t, found, len(blocks), "each sh block of the committed README needs a row in this test")
 	t.Setenv("REPOSITORY", root)
 	for i, b := range blocks {
 		commands := strings.ReplaceAll(found[i][1], "ADDRESS", `"$REPOSITORY"`)
-		if *tested {
-			commands = strings.ReplaceAll("\n"+commands, "\nmake test\n", "\n")
-		}
 		t.Run(b.name, func(t *testing.T) {
 			said, status := typeIn(t, b.dir, commands)
 			assert.Equal(t, b.status, status, said)
 			assert.Regexp(t, b.verdict, said)
 		})
 	}
+}
+
+// quotedLines returns a regular expression for an output that has the lines which the README quotes,
+// whole and in their order.
+func quotedLines(t *testing.T, readme string) (pattern string) {
+	found := textBlock.FindAllStringSubmatch(readme, -1)
+	require.Len(t, found, 1, "the README quotes one output, that of make step-1")
+	for line := range strings.SplitSeq(strings.TrimSuffix(found[0][1], "\n"), "\n") {
+		pattern += `(?s:.*)(?m:^` + regexp.QuoteMeta(line) + `$)`
+	}
+	return pattern
 }
 
 // emptyHome returns an empty folder to clone into. Its path is the same in every run, because Go's
