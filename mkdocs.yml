@@ -69,7 +69,7 @@ markdown_extensions:
   - pymdownx.superfences
 
 # The first tab is the path. A test checks that each page's "Next" leads along it.
-# Everything about our own store is in the last tab, so that a newcomer sees only theirs.
+# The second has our steps, to which the end of each chapter leads.
 nav:
   - The course:
       - Home: index.md
@@ -107,29 +107,7 @@ nav:
           - "Understand: Sharding": 08-partitions.md
       - Two-phase commit: 08-two-phase-commit.md
       - Real systems: real-systems.md
-  - Go deeper:
-      - The theory: theory.md
-      - Bring your own Raft: your-own-raft.md
-      - A failure is a seed: from-scratch/simulator.md
-      - Challenges:
-          - Pre-vote: challenges/pre-vote.md
-          - Reads without the log: challenges/reads.md
-          - Group commit: challenges/group-commit.md
-          - Two-phase commit: challenges/two-phase-commit.md
-          - The coordinator: challenges/coordinator.md
-  - Teach it:
-      - The workshop: workshop.md
-      - Act out an election: election-game.md
-      - A cluster on three laptops: three-laptops.md
-      - A semester: semester.md
-      - Problems: problems.md
-      - Grading: grading.md
-  - Reference:
-      - Glossary: glossary.md
-      - The protocol: protocol.md
-      - How the judge works: your-own-store.md
-      - Further reading: further-reading.md
-  - Our store:
+  - The eight steps:
       - Overview: inside/index.md
       - 01 A map:
           - "Step 01: A map": source/steps/01-map/README.md.md
@@ -163,4 +141,27 @@ nav:
       - How the harness works: harness.md
       - The bug zoo: zoo.md
       - How fast it is: bench.md
-      - Backups: backup.md
+      - Backups and upgrades: backup.md
+  - Go deeper:
+      - The theory: theory.md
+      - Bring your own Raft: your-own-raft.md
+      - A failure is a seed: from-scratch/simulator.md
+      - Challenges:
+          - Pre-vote: challenges/pre-vote.md
+          - Reads without the log: challenges/reads.md
+          - Group commit: challenges/group-commit.md
+          - Two-phase commit: challenges/two-phase-commit.md
+          - The coordinator: challenges/coordinator.md
+  - Teach it:
+      - The workshop: workshop.md
+      - Act out an election: election-game.md
+      - A cluster on three laptops: three-laptops.md
+      - A semester: semester.md
+      - Problems: problems.md
+      - Grading: grading.md
+  - Reference:
+      - Glossary: glossary.md
+      - The protocol: protocol.md
+      - How the judge works: your-own-store.md
+      - Further reading: further-reading.md
+      - Other courses: other-courses.md

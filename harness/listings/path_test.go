@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -54,7 +56,7 @@ func thePath(t *testing.T) []string {
 	return names
 }
 
-func TestOurStoreHasItsOwnTab(t *testing.T) {
+func TestTheStepsHaveTheirOwnTab(t *testing.T) {
 	ours := []string{"docs/02-processes.md", "docs/matrix.md", "docs/harness.md", "docs/zoo.md", "docs/bench.md", "docs/backup.md"}
 	inside, err := pages("../../docs/inside")
 	require.NoError(t, err)
@@ -62,7 +64,32 @@ func TestOurStoreHasItsOwnTab(t *testing.T) {
 	for _, name := range inside {
 		ours = append(ours, "docs/inside/"+name)
 	}
-	assert.Subset(t, listedUnder(t, "  - Our store"), ours)
+	assert.Subset(t, listedUnder(t, "  - The eight steps"), ours)
+}
+
+func TestAChapterEndsWithItsStepAndItsExercises(t *testing.T) {
+	root := os.DirFS("../..")
+	matching := func(pattern string) []string {
+		names, err := fs.Glob(root, pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, names, pattern)
+		return names
+	}
+	for n := 1; n <= 8; n++ {
+		step := matching(fmt.Sprintf("steps/%02d-*/README.md", n))[0]
+		var endings string // several chapters may share a step's exercises
+		for _, chapter := range matching(fmt.Sprintf("docs/%02d-*.md", n)) {
+			sections := strings.Split(strings.Join(readPage(t, chapter).lines, "\n"), "\n## ")
+			ending := sections[len(sections)-1]
+			assert.Contains(t, ending, step, chapter)
+			assert.Contains(t, ending, fmt.Sprintf("make step-%d", n), chapter)
+			assert.Contains(t, ending, fmt.Sprintf("make exercise-%d.", n), chapter)
+			endings += ending
+		}
+		for _, exercise := range matching(fmt.Sprintf("exercises/%02d-*/*/README.md", n)) {
+			assert.Contains(t, endings, exercise)
+		}
+	}
 }
 
 // A page that is listed as moved needs no place in the menu, so it must have nothing to read.
