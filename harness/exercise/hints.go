@@ -1,7 +1,6 @@
 package exercise
 
 import (
-	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -13,12 +12,7 @@ import (
 // without a page, from what the zoo knows about the bug.
 func (e Exercise) Hints(root string) (hints []string, err error) {
 	if e.Dir == "" {
-		pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")
-		return []string{
-			"It is “" + e.Cell.Checker + "” that objects. Which promise is broken, and by which reply?",
-			"Search in the package " + pkg + ".",
-			"Read " + name + ". What would happen without each of its lines, and what is missing?",
-		}, nil
+		return e.huntHints(), nil
 	}
 	text, err := saved.ReadFile(filepath.Join(root, "exercises", e.Dir, "README.md"))
 	for _, m := range hint.FindAllStringSubmatch(string(text), -1) {

@@ -1,6 +1,12 @@
 package tool
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/exercise"
+)
 
 // offer is a hunt that the list recommends.
 type offer struct {
@@ -38,4 +44,29 @@ var offered = []offer{
 
 func isOffered(id string) bool {
 	return slices.ContainsFunc(offered, func(o offer) bool { return o.id == id })
+}
+
+// title returns what the list calls an exercise. For a hunt on offer, that is its symptom.
+func title(e exercise.Exercise) string {
+	for _, o := range offered {
+		if o.id == e.ID {
+			return o.symptom
+		}
+	}
+	return e.Title
+}
+
+// hunts returns the hunts' numbers and nothing else: a title would give the answer away.
+func hunts() (ranges string) {
+	all, _ := exercise.All(".")
+	ids := fmt.Sprint(all)
+	for i := range 1000 {
+		is := func(i int) bool { return strings.Contains(ids, fmt.Sprintf("{hunt-%d.%d ", i/100, i%100)) }
+		if is(i) && !is(i-1) {
+			ranges += fmt.Sprintf("  %d.%d", i/100, i%100)
+		} else if is(i) && !is(i+1) {
+			ranges += fmt.Sprintf("–%d", i%100)
+		}
+	}
+	return ranges
 }

@@ -87,26 +87,11 @@ func list() error {
 	return err
 }
 
-// hunts returns the hunts' numbers and nothing else: a title would give the answer away.
-func hunts() (ranges string) {
-	all, _ := exercise.All(".")
-	ids := fmt.Sprint(all)
-	for i := range 1000 {
-		is := func(i int) bool { return strings.Contains(ids, fmt.Sprintf("{hunt-%d.%d ", i/100, i%100)) }
-		if is(i) && !is(i-1) {
-			ranges += fmt.Sprintf("  %d.%d", i/100, i%100)
-		} else if is(i) && !is(i+1) {
-			ranges += fmt.Sprintf("–%d", i%100)
-		}
-	}
-	return ranges
-}
-
 func begin(e exercise.Exercise, from string) error {
 	if err := enter(e, from); err != nil {
 		return err
 	}
-	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, e.Title, e.Minutes)
+	fmt.Printf("%s %s (%d minutes)\n\n", e.ID, title(e), e.Minutes)
 	if e.Dir != "" {
 		fmt.Printf("  read   exercises/%s/README.md\n", e.Dir)
 	}

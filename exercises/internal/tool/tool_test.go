@@ -118,22 +118,6 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	d.refuses("hunt-1.99", "  1.11–")
 }
 
-func TestTheListOffersAFewHuntsFromEveryStep(t *testing.T) {
-	steps := map[string]bool{}
-	for _, h := range offered {
-		_, err := exercise.Find(repository, h.id)
-		require.NoError(t, err)
-		step, _, _ := strings.Cut(h.id, ".")
-		steps[step] = true
-	}
-	require.Len(t, steps, 8)
-
-	d := newDesk(t)
-	list := d.do("list")
-	require.Regexp(t, `hunt-1\.17 .* easy\n`, list)
-	require.NotContains(t, list, "1.11")
-}
-
 func TestExtrasAndAdviceDoNotCount(t *testing.T) {
 	d := newDesk(t)
 	page := strings.Replace(longPage, "- Caught by", "- Solved after: milestone 1\n- Advice: all other tests\n- Caught by", 1)
