@@ -60,3 +60,27 @@ func TestTheDoctorSeesWhetherAnOldGoMayGetANewOne(t *testing.T) {
 		require.Equal(t, setting != "auto", err != nil, "%s", text)
 	}
 }
+
+func TestTheDoctorSaysThatExercisesNeedARepository(t *testing.T) {
+	download := t.TempDir()
+	require.NoError(t, os.CopyFS(download+"/harness/scripts", os.DirFS("../scripts")))
+	require.NoError(t, os.WriteFile(download+"/go.mod", []byte("go 1.25\n"), 0o644))
+	doctorAfter := func(command string) string {
+		doctor := exec.Command("sh", "-ec", command+"; sh harness/scripts/doctor.sh")
+		doctor.Dir = download
+		doctor.Env = append(os.Environ(), "PATH="+oldGo(t)+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+os.DevNull)
+		said, err := doctor.CombinedOutput()
+		require.NoError(t, err, "the steps need no repository: %s", said)
+		return string(said)
+	}
+
+	said := doctorAfter("true")
+	require.Regexp(t, `optional \.git .*exercises and hunts need it`, said)
+	require.NotContains(t, said, "Everything you need")
+
+	require.Regexp(t, `optional \.git .*no commit`, doctorAfter("git init"))
+
+	said = doctorAfter("git -c user.name=Pat -c user.email=pat@localhost commit --allow-empty -m start")
+	require.Regexp(t, `ok +\.git`, said)
+	require.Contains(t, said, "Everything you need")
+}

@@ -7,6 +7,7 @@ cd "$(dirname "$0")/../.."
 . harness/scripts/clock.sh
 
 missing=0
+exercises=no # whether they can be begun here
 
 good() { printf '  ok       %-12s %s\n' "$1" "$2"; }
 bad() { # needed, and not there
@@ -130,6 +131,20 @@ tools() {
 	fi
 }
 
+# repository says whether exercises can make their branches here. In a worktree, .git is a file.
+repository() {
+	if [ ! -e .git ]; then
+		could .git 'not in this folder: exercises and hunts need it, to keep your work on branches'
+		note 'Use git clone instead of a download. Without a network, make exercise-1.1 says what to type.'
+	elif git rev-parse --verify HEAD >/dev/null 2>&1; then
+		good .git 'exercises and hunts keep your work on its branches'
+		exercises=yes
+	else
+		could .git 'is here, but git can read no commit in it: exercises and hunts need one'
+		note 'make exercise-1.1 says what to type.'
+	fi
+}
+
 race() {
 	if ! have go; then return; fi
 	if [ $missing -ne 0 ]; then return; fi # the reason has been shown already
@@ -227,6 +242,7 @@ echo
 system
 golang
 tools
+repository
 race
 syncs
 site
@@ -241,4 +257,8 @@ if [ $missing -ne 0 ]; then
 	echo 'Something you need is missing: see above.'
 	exit 1
 fi
-echo 'Everything you need is here.'
+if [ $exercises = yes ]; then
+	echo 'Everything you need is here.'
+else
+	echo 'The steps have everything they need. Exercises and hunts do not: see .git above.'
+fi
