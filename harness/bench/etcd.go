@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"zeyrho/harness/bench/clients"
-	"zeyrho/harness/lab/pipeline"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/pipeline"
 	"zeyrho/steps/08-transactions/mvcc"
 )
 

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/route"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 )
 
 // server is a server or a cluster, together with its users.

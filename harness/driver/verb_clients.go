@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/lab/pipeline"
-	"zeyrho/harness/lab/route"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
+	"zeyrho/steps/07-failover/pipeline"
 )
 
 // runClients has clients in this process use a cluster of step 07 for a while. They carry on for

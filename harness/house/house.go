@@ -6,7 +6,6 @@
 package house
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -124,35 +123,6 @@ func stepOf(p string) string {
 	}
 	number, _, _ := strings.Cut(rest, "-")
 	return number
-}
-
-// Staircase is the rule that a step, including its tests, imports only its own packages and those
-// of earlier steps. Only its program (main.go and package command) and its tests may use the lab.
-// The part of the lab that starts nodes imports nothing after step 04, so it knows nothing of
-// replication.
-func Staircase(t *Tree) (found []string) {
-	for _, f := range t.Go {
-		step, lab := stepOf(f.Path), f.Dir() == "harness/lab" || f.Dir() == "harness/lab/pipeline"
-		if step == "" && !lab {
-			continue
-		}
-		for _, imp := range f.Imports() {
-			rest, ok := strings.CutPrefix(imp, "zeyrho/")
-			if !ok {
-				continue
-			}
-			switch other := stepOf(rest); {
-			case strings.HasPrefix(rest, "harness/lab") && (lab || f.program() || f.Test()):
-			case isCommand(rest) && !f.Main() && !f.Test():
-				found = append(found, fmt.Sprintf("%s: imports %s, a program; only a main.go may", f.Path, imp))
-			case other == "":
-				found = append(found, fmt.Sprintf("%s: imports %s; a step imports steps only", f.Path, imp))
-			case other > cmp.Or(step, "04"):
-				found = append(found, fmt.Sprintf("%s: imports %s, a later step", f.Path, imp))
-			}
-		}
-	}
-	return found
 }
 
 // Recipes is the rule that every step has a program, a README and a recipe.

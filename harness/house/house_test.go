@@ -117,6 +117,19 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 	}
 }
 
+func TestAStepReachesNoLaterStepThroughTheLab(t *testing.T) {
+	for _, file := range []string{"steps/05-replication/command/a.go", "steps/05-replication/node/a_test.go"} {
+		found := house.Staircase(read(t, map[string]string{
+			file:                 `package a; import _ "zeyrho/harness/lab/a"`,
+			"harness/lab/a/a.go": `package a; import _ "zeyrho/harness/b"`,
+			"harness/b/b.go":     `package b; import _ "zeyrho/steps/07-failover/election"`,
+		}))
+		require.Len(t, found, 1, file)
+		assert.Contains(t, found[0], "step 05 needs a later step")
+		assert.Contains(t, found[0], "harness/lab/a → harness/b → steps/07-failover/election")
+	}
+}
+
 func TestImportsAreFollowedThroughOtherPackages(t *testing.T) {
 	const (
 		judge, simulator, matrix, rig = "harness/judge", "harness/simulate", "harness/internal/matrix", "harness/internal/rig"

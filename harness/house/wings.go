@@ -53,16 +53,27 @@ func within(dir string, wings ...[]string) bool {
 // forbidImports follows every import of the packages that belong to subject, and reports those that are forbidden.
 // It also checks the imports of their own tests, but does not follow those, since no reader compiles them. A test
 // may import the packages that reach both sides.
-func forbidImports(t *Tree, subject string, belongs, forbidden func(dir string) bool) (found []string) {
+func forbidImports(t *Tree, subject string, belongs, forbidden func(dir string) bool) []string {
+	return importRule{consequence: subject + " depends on it", belongs: belongs, forbidden: forbidden}.check(t)
+}
+
+// importRule says which packages some others must not reach.
+type importRule struct {
+	consequence        string // what a forbidden import means, in words
+	belongs, forbidden func(dir string) bool
+	followTests        bool // whether to follow the imports of their tests further, too
+}
+
+func (r importRule) check(t *Tree) (found []string) {
 	filesIn := map[string][]*File{}
 	chains := map[string]string{} // the shortest chain of imports to each package
 	var queue []string
 	for _, f := range t.Go {
 		dir := f.Dir()
-		if !f.Test() || belongs(dir) {
+		if !f.Test() || r.belongs(dir) {
 			filesIn[dir] = append(filesIn[dir], f)
 		}
-		if belongs(dir) && chains[dir] == "" {
+		if r.belongs(dir) && chains[dir] == "" {
 			chains[dir], queue = dir, append(queue, dir)
 		}
 	}
@@ -74,9 +85,9 @@ func forbidImports(t *Tree, subject string, belongs, forbidden func(dir string) 
 				chain := chains[f.Dir()] + " → " + dir
 				switch {
 				case !isOwn || f.Test() && within(dir, bothWings):
-				case forbidden(dir):
-					found = append(found, fmt.Sprintf("%s: imports %s, so %s depends on it (%s); move the code that needs it out of that chain", f.Path, imp, subject, chain))
-				case !f.Test() && chains[dir] == "":
+				case r.forbidden(dir):
+					found = append(found, fmt.Sprintf("%s: imports %s, so %s (%s); move the code that needs it out of that chain", f.Path, imp, r.consequence, chain))
+				case (!f.Test() || r.followTests) && chains[dir] == "":
 					chains[dir], queue = chain, append(queue, dir)
 				}
 			}

@@ -38,6 +38,22 @@ type Config struct {
 	verb []string // the arguments that Program needs before any flag; see Step.Shell
 }
 
+// replicas is how many nodes of a cluster hold the data.
+const replicas = 3
+
+// AddPlane adds a process for the control plane, which is node id. An id of 0 means none.
+func (c *Config) AddPlane(id int) error {
+	if id == 0 {
+		return nil
+	}
+	c.Nodes = id
+	c.Dir += "-controlplane"
+	if id <= replicas {
+		return fmt.Errorf("-plane %d: nodes 1 to %d hold the data here; the control plane needs a higher number", id, replicas)
+	}
+	return nil
+}
+
 // Cluster is a set of nodes, each of which is running, paused or down. It is safe for concurrent
 // use: calls are carried out one after another.
 //
@@ -65,7 +81,7 @@ type Cluster struct {
 // Start starts the nodes and returns when all of them are listening. If ctx ends first, no node is
 // left running. If a cluster is already running in the directory, the error wraps disk.ErrLocked.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
-	config.Nodes, config.Log = cmp.Or(config.Nodes, 3), cmp.Or(config.Log, slog.Default())
+	config.Nodes, config.Log = cmp.Or(config.Nodes, replicas), cmp.Or(config.Log, slog.Default())
 	d, err := disk.OpenDir(config.Dir)
 	c := &Cluster{config: config, fresh: true, dir: d}
 	if journals, _ := fs.Glob(os.DirFS(config.Dir), "*.journal"); journals != nil {

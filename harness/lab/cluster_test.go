@@ -146,6 +146,7 @@ func TestPortsThatAreTakenAreExchanged(t *testing.T) {
 	d := start(t, lab.Config{Port: 32_400}, t.TempDir())
 	require.NotContains(t, d.Address, "32400")
 	require.Contains(t, d.Greeting, "32400 or a port near it is taken; n1 is at "+d.urls()[0])
+	require.Contains(t, d.Greeting, "curl -iL -X PUT -d hello "+d.urls()[0]+"/kv/greeting")
 
 	_, err = sit(t.Context(), t, lab.Config{Port: 32_400, Known: true}, t.TempDir())
 	require.ErrorContains(t, err, "of the ports 32400 to 32402", "others would look for it there")

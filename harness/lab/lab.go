@@ -45,7 +45,7 @@ const (
 type Step struct {
 	// Config describes the step's clusters. Program, Args, Dir and Log follow from the flags.
 	Config
-	// Dial returns a client of the nodes at an address, URL[,URL...].
+	// Dial returns a client of the nodes at an address, URL[,URL...]. Nil means the program's own Client.
 	Dial func(address string, c client.Config) (*client.Client, error)
 	// DialWriter, if not nil, replaces Dial for the clients of "load".
 	DialWriter func(address string, c client.Config) (Writer, error)
@@ -64,6 +64,13 @@ type Step struct {
 // A node is this program, started again with the same words before its flags: the nodes of
 // "zeyrho run 7" are "zeyrho run 7 -serve" and so on.
 func (s Step) Shell(p *program.Program) {
+	if own := p.Client; s.Dial == nil {
+		s.Dial = func(address string, c client.Config) (*client.Client, error) {
+			talk, _, err := own(address, c)
+			return talk, err
+		}
+	}
+
 	var flags *flag.FlagSet
 	o, register := operator{level: s.Level}, p.Flags
 	p.Flags = func(f *flag.FlagSet) {
@@ -137,7 +144,7 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 	if n1 := c.nodes[0]; n1.port != s.Port && !s.Known {
 		said = append(said, fmt.Sprintf("%d or a port near it is taken; n1 is at %s.", s.Port, n1.url()))
 	}
-	said = slices.DeleteFunc(append(said, c.dir.Warning(), note, o.news(ctx)), func(line string) bool { return line == "" })
+	said = slices.DeleteFunc(append(said, c.dir.Warning(), note, o.news(ctx), curlAdvice(c.URLs())), func(line string) bool { return line == "" })
 	return program.Started{Address: strings.Join(c.URLs(), ","), Greeting: strings.Join(said, "\n"), Close: c.Close}, nil
 }
 
@@ -171,6 +178,15 @@ func (o *operator) news(ctx context.Context) string {
 	return cmp.Or(lacking(all), leads(all)+" leads") + `. "status" shows more.`
 }
 
+// curlAdvice returns a request to try on the nodes at urls. With -L, curl follows a node that sends it
+// to the leader.
+func curlAdvice(urls []string) string {
+	if len(urls) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("From another terminal: curl -iL -X PUT -d hello %s/kv/greeting", urls[0])
+}
+
 // second joins the cluster that is already running. It returns locked if that cluster's nodes do
 // not appear in time.
 func (s *Step) second(ctx context.Context, o *operator, locked error) (program.Started, error) {
@@ -186,7 +202,8 @@ func (s *Step) second(ctx context.Context, o *operator, locked error) (program.S
 	}
 	o.urls = func() []string { return s.running().URLs }
 	greeting := fmt.Sprintf("This is a second shell on the nodes in %s. They end with the first, process %d,\nand only that shell can kill or pause them. ", s.Dir, r.PID)
-	return program.Started{Address: strings.Join(r.URLs, ","), Greeting: greeting + o.news(ctx), Close: func() error { return nil }}, err
+	greeting += o.news(ctx) + "\n" + curlAdvice(r.URLs)
+	return program.Started{Address: strings.Join(r.URLs, ","), Greeting: greeting, Close: func() error { return nil }}, err
 }
 
 // running is the record that a running cluster leaves for its user's other shells. It is valid as

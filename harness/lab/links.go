@@ -24,7 +24,7 @@ func (n *node) links() string {
 	return "is cut off from " + strings.Join(others, ", ")
 }
 
-// tell sends the node that same line. The node itself then drops the messages; see package host.
+// tell sends the node that same line. The node itself then drops the messages; see package host of step 05.
 func (n *node) tell() {
 	if n.up() {
 		fmt.Fprintln(n.in, n.links())

@@ -1,8 +1,8 @@
-// Package pipeline answers: where is the client that shares messages? In harness/lab/pipeline.
+// Package pipeline answers: where is the client that shares messages? In steps/07-failover/pipeline.
 // This package only forwards to it.
 package pipeline
 
-import "zeyrho/harness/lab/pipeline"
+import "zeyrho/steps/07-failover/pipeline"
 
 // Pipeline is [pipeline.Pipeline].
 type Pipeline = pipeline.Pipeline

@@ -9,8 +9,6 @@ import (
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/06-catchup/catchup"
-	"zeyrho/steps/07-failover/election"
 )
 
 // Say adds a line to the conversation.
@@ -18,13 +16,13 @@ func (w *World) Say(format string, args ...any) { fmt.Fprintf(&w.Text, format+"\
 
 // Describe describes a log entry in words.
 func Describe(e node.Entry) string {
-	_, members := catchup.ReadChange(e.Record)
+	const memberRecord = 16 // the first byte of a change of the members, from step 06 on
 	switch {
 	case e.Index == 1:
 		return "settings"
 	case len(e.Record) == 0:
 		return "the term begins"
-	case members:
+	case e.Record[0] == memberRecord:
 		return string(e.Record[1:]) // the rest of the record is JSON
 	}
 	return machine.Describe(e.Index, e.Record)
@@ -69,7 +67,7 @@ func (w *World) changes(m *Member) {
 // candidacy returns the epoch for which m is a candidate, or 0 if it is not one.
 func (m *Member) candidacy() node.Epoch {
 	for _, module := range m.Modules {
-		if e, ok := module.(*election.Election); ok {
+		if e, ok := module.(interface{ Standing() node.Epoch }); ok {
 			return e.Standing()
 		}
 	}

@@ -18,13 +18,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/host"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/api"
+	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/store"

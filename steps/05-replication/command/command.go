@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/host"
+	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/store"
 )
@@ -32,23 +32,28 @@ func Run(name string, args []string) int {
 	step := host.Step{
 		Name:    "05-replication",
 		Usage:   fmt.Sprintf(usage, name),
-		Cluster: lab.Config{Port: 7005},
+		Port:    7005,
 		Segment: 64 << 20,
+		Kinds:   host.Kinds(),
 		Flags:   func(fs *flag.FlagSet, f *host.Flags) { f.RegisterAcks(fs) },
 		Open:    open,
 	}
-	return step.Program().Run(args)
+	p := step.Program()
+	lab.Step{Config: lab.Config{Port: step.Port}}.Shell(&p) // without -serve, the lab starts a cluster
+	return p.Run(args)
 }
 
 // open opens the node that the flags describe.
-func open(f *host.Flags, w host.World) (host.Part, error) {
+func open(h *host.Host) error {
+	f := h.Flags
 	n, err := store.Open(store.Config{
 		Self:        f.ID,
 		SegmentSize: f.Segment,
 		Replication: replication.Config{Peers: f.Others(), New: f.Settings(), Acks: f.Acks},
-	}, w, w.Disk)
+	}, h.World, h.World.Disk)
 	if err != nil {
-		return host.Part{}, err
+		return err
 	}
-	return host.Part{Node: &n.Node, Replication: n.Replication}, nil
+	host.Serve(h, n)
+	return nil
 }

@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/host"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/05-replication/store"

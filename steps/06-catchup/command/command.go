@@ -7,9 +7,10 @@ import (
 	"fmt"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/host"
+	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/host"
 	"zeyrho/steps/06-catchup/store"
 )
 
@@ -27,36 +28,41 @@ flags:
 // started; it takes the place of %[1]s in the usage.
 func Run(name string, args []string) int {
 	var c catchup.Config
-	step := host.Step{
+	step := host05.Step{
 		Name:    "06-catchup",
 		Usage:   fmt.Sprintf(usage, name),
-		Cluster: lab.Config{Port: 7006, Level: lab.Adds},
+		Port:    7006,
 		Segment: 4 << 20,
-		Flags: func(fs *flag.FlagSet, f *host.Flags) {
+		Kinds:   host.Kinds(),
+		Flags: func(fs *flag.FlagSet, f *host05.Flags) {
 			f.RegisterAcks(fs)
 			host.SnapshotFlags(fs, &c)
 			fs.BoolVar(&c.Join, "join", false, "join an existing cluster as a learner")
 		},
-		Open: func(f *host.Flags, w host.World) (host.Part, error) { return open(f, c, w) },
+		Open: func(h *host05.Host) error { return open(h, c) },
 	}
-	return step.Program().Run(args)
+	p := step.Program()
+	lab.Step{Config: lab.Config{Port: step.Port, Level: lab.Adds}}.Shell(&p) // without -serve, the lab starts a cluster
+	return p.Run(args)
 }
 
 // open opens the node that the flags describe.
-func open(f *host.Flags, c catchup.Config, w host.World) (host.Part, error) {
+func open(h *host05.Host, c catchup.Config) error {
+	f := h.Flags
 	if f.New && c.Join {
-		return host.Part{}, errors.New("-new and -join: a node either begins a cluster or joins one")
+		return errors.New("-new and -join: a node either begins a cluster or joins one")
 	}
 
-	c.Table = w.Table
+	c.Table = h.World.Table
 	n, err := store.Open(store.Config{
 		Self:        f.ID,
 		SegmentSize: f.Segment,
 		Catchup:     c,
 		Replication: replication.Config{Peers: f.Others(), New: f.Settings(), Acks: f.Acks},
-	}, w, w.Disk)
+	}, h.World, h.World.Disk)
 	if err != nil {
-		return host.Part{}, err
+		return err
 	}
-	return host.Part{Node: &n.Node, Replication: n.Catchup.Replication, Catchup: n.Catchup}, nil
+	host.Serve(h, n)
+	return nil
 }

@@ -4,7 +4,8 @@ package command
 import (
 	"fmt"
 
-	"zeyrho/harness/lab/host"
+	"zeyrho/harness/lab"
+	"zeyrho/steps/07-failover/host"
 	"zeyrho/steps/07-failover/store"
 )
 
@@ -24,6 +25,14 @@ flags:
 // Run runs the step with args and returns the exit status. The name is how the program was
 // started; it takes the place of %[1]s in the usage.
 func Run(name string, args []string) int {
-	program := host.Failover("07-failover", fmt.Sprintf(usage, name), 7007, store.Open).Program()
-	return program.Run(args)
+	options := &host.Options{Recipe: store.Open}
+	step := options.Step("07-failover", fmt.Sprintf(usage, name), 7007)
+	cluster := lab.Step{
+		Config: lab.Config{Port: step.Port, Level: lab.Elects},
+		Parsed: func(c *lab.Config) error { return c.AddPlane(int(options.Plane())) },
+	}
+
+	p := step.Program()
+	cluster.Shell(&p) // without -serve, the lab starts a cluster
+	return p.Run(args)
 }

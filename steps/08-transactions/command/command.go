@@ -2,19 +2,15 @@ package command
 
 import (
 	"errors"
-	"flag"
 	"fmt"
-	"log/slog"
-	"time"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/host"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"
 	"zeyrho/steps/05-replication/replication"
-	"zeyrho/steps/08-transactions/partition"
+	host07 "zeyrho/steps/07-failover/host"
 	"zeyrho/steps/08-transactions/txn"
 	"zeyrho/steps/08-transactions/wire"
 )
@@ -40,45 +36,21 @@ func Run(name string, args []string) int {
 	}
 
 	g := new(groupFlags)
-	step := host.Failover("08-transactions", fmt.Sprintf(usage, name), 7008, g.open)
-
-	defineFlags := step.Flags
-	step.Flags = func(fs *flag.FlagSet, f *host.Flags) {
-		defineFlags(fs, f)
-		g.define(fs, f)
+	options := &host07.Options{Recipe: g.open}
+	step := options.Step("08-transactions", fmt.Sprintf(usage, name), 7008)
+	extendStep(&step, g)
+	cluster := lab.Step{
+		Config:     lab.Config{Port: step.Port, Level: lab.Elects},
+		Parsed:     func(c *lab.Config) error { return errors.Join(c.AddPlane(int(options.Plane())), g.place(c)) },
+		DialWriter: g.dialWriter,
 	}
-	parsed := step.Parsed
-	step.Parsed = func(c *lab.Config) error { return errors.Join(parsed(c), g.place(c)) }
-	step.DialWriter = g.dialWriter
 
 	p := step.Program()
+	cluster.Shell(&p)                              // without -serve, the lab starts a cluster
 	p.Beside = append(p.Beside, "group", "groups") // set here, not in the step, because its nodes need them
 	extendServer(&p, g)
 	extendShell(&p, g)
 	return p.Run(args)
-}
-
-// extendServer makes the server of p accept transactions, even across groups.
-func extendServer(p *program.Program, g *groupFlags) {
-	open := p.Open
-	p.Open = func(log *slog.Logger) (program.Opened, error) {
-		all, err := g.dial(replication.Leader, client.Config{Timeout: 2 * time.Second, TryTimeout: time.Second})
-		if err != nil {
-			return program.Opened{}, err
-		}
-
-		o, err := open(log)
-		if err != nil {
-			return o, err
-		}
-		o = partition.Serve(o, all, g.self)
-		if g.all != nil && g.node != nil {
-			g.book.Log = log
-			g.book.Identify(g.host.Cluster, g.host.Advertise)
-			o = g.book.Serve(o, g.node, g.self)
-		}
-		return o, nil
-	}
 }
 
 // extendShell gives the shell of p the verbs for transactions and lets it talk to all groups.

@@ -5,9 +5,9 @@ import (
 	"net/http"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/route"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/wire"
 )

@@ -7,9 +7,9 @@ import (
 	"net/netip"
 
 	"zeyrho/harness/lab"
-	"zeyrho/harness/lab/host"
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	failover "zeyrho/steps/07-failover/store"
 	"zeyrho/steps/08-transactions/partition"

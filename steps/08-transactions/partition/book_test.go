@@ -11,12 +11,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/route"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/08-transactions/partition"
 )
 

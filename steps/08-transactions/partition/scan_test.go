@@ -13,10 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/route"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/partition"

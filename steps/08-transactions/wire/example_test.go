@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
-	"zeyrho/harness/lab/route"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/08-transactions/txn"
 	"zeyrho/steps/08-transactions/wire"
 )

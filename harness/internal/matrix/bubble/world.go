@@ -15,11 +15,11 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/limits"
-	"zeyrho/harness/lab/route"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/wire"
 )

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -11,17 +12,18 @@ import (
 
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/store"
 )
 
 // longSilence is how long a leader may be silent before clients are no longer sent to it. A healthy
 // leader speaks forty times in that time.
 const longSilence = 2 * time.Second
 
-// watch is a module for the nodes of steps 07 and 08. It decides nothing. It tells the operator
+// watch is a module that decides nothing. It tells the operator
 // when a node is in trouble, and what to do about it.
 type watch struct {
-	Part
-	log *slog.Logger
+	node *store.Node
+	log  *slog.Logger
 
 	silent    atomic.Bool   // whether the node has had no leader for longSilence; read outside turns
 	ledAt     time.Duration // when it last had a leader, or was started
@@ -37,9 +39,11 @@ type watch struct {
 // answers, with a heartbeat. So a member that was left behind by -force-new-cluster finds out.
 type whoLeads struct{ ClusterID string }
 
+var watchKinds = []reflect.Type{reflect.TypeFor[whoLeads]()}
+
 // Handle implements node.Module.
 func (w *watch) Handle(input any) {
-	r := w.Replication
+	r := w.node.Catchup.Replication
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case whoLeads:
@@ -55,7 +59,7 @@ func (w *watch) Handle(input any) {
 
 // Tick implements node.Module.
 func (w *watch) Tick() {
-	r := w.Replication
+	r := w.node.Catchup.Replication
 	w.ledAt = max(w.ledAt, r.Heard())
 	if r.Leads || w.ledAt == 0 {
 		w.ledAt = r.Now
@@ -69,7 +73,7 @@ func (w *watch) Tick() {
 	w.logWarning()
 
 	if w.silent.Load() {
-		for _, member := range w.Failover.Members.All() {
+		for _, member := range w.node.Members.All() {
 			if member.ID != r.Self {
 				r.Send(member.ID, whoLeads{r.Log.ClusterID})
 			}
@@ -94,8 +98,8 @@ const rejoin = `If the cluster of %v is the one to keep, stop %v, start it with 
 
 // alarm returns the node's alarm. If two clusters have met, it adds what to do.
 func (w *watch) alarm() string {
-	r := w.Replication
-	alarm := cmp.Or(w.obstacle(), r.Alarm(), w.Failover.Members.Fragility())
+	r := w.node.Catchup.Replication
+	alarm := cmp.Or(w.obstacle(), r.Alarm(), w.node.Members.Fragility())
 	if alarm == "" {
 		return ""
 	}
@@ -114,7 +118,7 @@ func (w *watch) alarm() string {
 // obstacle returns an alarm if the node has long been without a leader and knows why even a running majority
 // may not elect one. Otherwise it returns "".
 func (w *watch) obstacle() string {
-	m := w.Failover.Members
+	m := w.node.Members
 	switch {
 	case !w.silent.Load() || w.metStranger() || len(m.Voters()) == 0:
 		return ""
@@ -128,12 +132,12 @@ func (w *watch) obstacle() string {
 }
 
 func (w *watch) metStranger() bool {
-	return w.stranger != 0 && w.Node.Now-w.strangerAt < longSilence
+	return w.stranger != 0 && w.node.Now-w.strangerAt < longSilence
 }
 
 // advice explains how to get a leader if the node has long been without one. Otherwise it returns "".
 func (w *watch) advice() string {
-	m := w.Failover.Members
+	m := w.node.Members
 	switch {
 	case !w.silent.Load():
 		return ""
@@ -148,7 +152,7 @@ func (w *watch) advice() string {
 		voters = append(voters, v.ID.String())
 	}
 	needed := fmt.Sprintf("%d of the voters (%s) with whole logs, or else all of them", len(voters)/2+1, strings.Join(voters, ", "))
-	if w.Failover.Agent != nil {
+	if w.node.Agent != nil {
 		needed = "the control plane and " + needed
 	}
 	return fmt.Sprintf(`%v hears from no leader, and a new one needs %s. Start or reconnect those that are missing. `+

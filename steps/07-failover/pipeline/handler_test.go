@@ -18,11 +18,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/pipeline"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/locked"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
+	"zeyrho/steps/07-failover/pipeline"
 )
 
 func request(t *testing.T, method, url, body string, header ...string) *http.Request {

@@ -1,4 +1,4 @@
-package route_test
+package pipeline_test
 
 import (
 	"context"
@@ -6,15 +6,15 @@ import (
 	"log"
 	"sync"
 
-	"zeyrho/harness/lab/pipeline"
-	"zeyrho/harness/lab/route"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
+	"zeyrho/steps/07-failover/pipeline"
 )
 
 // Sixty-four clients write to the cluster of make run-7, and their requests travel together.
-func ExampleDial_sharedMessages() {
+func ExampleNew() {
 	ctx := context.Background()
 	shared := pipeline.New()
 	defer shared.Close()

@@ -36,14 +36,12 @@ type Flags struct {
 	QueueBytes int
 	QueueWait  time.Duration
 	WithParent bool
-
-	forceNew force // used from step 07 on
 }
 
 // register adds the flags to fs. The step's name and the segment size serve as defaults.
 func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	f.ID = 1
-	fs.Var(idFlag(&f.ID), "id", "this is node `N`")
+	fs.Var(IDFlag(&f.ID), "id", "this is node `N`")
 	fs.StringVar(&f.Dir, "dir", "", "keep the data in the directory `DIR`, which is created if necessary; by default each node has its own")
 	fs.StringVar(&f.Cluster, "cluster", step, "talk only to nodes of the cluster `NAME`")
 	fs.StringVar(&f.PeerListen, "peer-listen", "", "listen for other nodes at `HOST:PORT`; by default where -peers says, or on any free port")
@@ -57,8 +55,7 @@ func (f *Flags) register(fs *flag.FlagSet, step string, segment int64) {
 	fs.BoolVar(&f.WithParent, "with-parent", false, "exit when standard input closes, that is, with the process that holds its other end")
 }
 
-// RegisterAcks adds the flag -acks to fs, for steps that offer the choice. Without the flag, a
-// write needs a majority.
+// RegisterAcks adds the flag -acks to fs. Without the flag, a write needs a majority.
 func (f *Flags) RegisterAcks(fs *flag.FlagSet) {
 	fs.Var(&funcFlag{"majority", f.setAcks}, "acks", "acknowledge a write when it is on `DISKS`: async (the leader's), a number, majority, or all.\nGive all nodes the same value")
 }
@@ -102,7 +99,7 @@ func (f *Flags) completeAdvertise(listen string) error {
 	hasPeers := len(f.Others()) > 0
 	hasRemotePeers := slices.ContainsFunc(f.Others(), func(id node.ID) bool { return !isLocal(f.Peers[id]) })
 	hiddenFromPeers := isLocal(listen) && hasRemotePeers
-	listenWillDo := isDialable(listen) && !hiddenFromPeers
+	listenWillDo := IsDialable(listen) && !hiddenFromPeers
 	if f.Advertise == "" && hasPeers && !listenWillDo {
 		return fmt.Errorf("-listen %s does not tell others where clients reach this node: say so with -advertise http://HOST:PORT", listen)
 	}
@@ -115,7 +112,7 @@ func (f *Flags) completeAdvertise(listen string) error {
 
 	u, _ := url.Parse(f.Advertise) // client.New has checked it
 	address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "80"))
-	if hasPeers && !isDialable(address) {
+	if hasPeers && !IsDialable(address) {
 		return fmt.Errorf("-advertise %s: nobody can connect to that; it must be the address at which clients reach this node", f.Advertise)
 	}
 	return nil
@@ -126,7 +123,7 @@ func (f *Flags) checkPeers() error {
 	at := map[string]node.ID{f.Peers[f.ID]: f.ID}
 	for _, id := range f.Others() {
 		address := f.Peers[id]
-		if !isDialable(address) {
+		if !IsDialable(address) {
 			return fmt.Errorf("%v needs a HOST:PORT that others can connect to, and %.80q is not one", id, address)
 		}
 		if other, taken := at[address]; taken {
@@ -137,9 +134,9 @@ func (f *Flags) checkPeers() error {
 	return nil
 }
 
-// isDialable reports whether others can connect to a listening address: it must name a host and a
+// IsDialable reports whether others can connect to a listening address: it must name a host and a
 // port.
-func isDialable(address string) bool {
+func IsDialable(address string) bool {
 	at, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return false
@@ -193,15 +190,16 @@ func (f *funcFlag) Set(text string) error {
 	return f.set(text)
 }
 
-func idFlag(id *node.ID) *funcFlag {
+// IDFlag returns a flag whose value is the number of a node.
+func IDFlag(id *node.ID) flag.Value {
 	return &funcFlag{strconv.Itoa(int(*id)), func(text string) (err error) {
 		*id, err = node.ParseID(text)
 		return err
 	}}
 }
 
-// choice returns a flag whose value is one of several words.
-func choice[T ~string](value *T, of ...T) *funcFlag {
+// Choice returns a flag whose value is one of several words.
+func Choice[T ~string](value *T, of ...T) flag.Value {
 	return &funcFlag{string(*value), func(text string) error {
 		*value = T(text)
 		if !slices.Contains(of, *value) {

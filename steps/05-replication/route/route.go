@@ -34,7 +34,6 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/seen"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/client"
@@ -42,6 +41,7 @@ import (
 	"zeyrho/steps/05-replication/api"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/seen"
 )
 
 // Dial returns a client for the servers at address, URL[,URL...]. It reads at the given level.

@@ -2,19 +2,22 @@ package host
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"regexp"
 	"strings"
 
 	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/store"
 )
 
 // mayBeLost is the price of -force-new-cluster.
 const mayBeLost = "Writes that this node lacks are lost, even if they were acknowledged, and their versions will be used again. " +
 	"Writes that it has take effect, even if they were never acknowledged. All sessions end. " +
 	"The other members can rejoin only with empty directories"
+
+const forceUsage = "the last resort, when a majority is gone for good: with `NODE:CLUSTER` (\"id\" and \"cluster\" in GET /status),\n" +
+	"that node gives up that cluster and becomes the only member of a new one.\n" + mayBeLost
 
 var clusterID = regexp.MustCompile(`^[A-Z2-7]{12}$`)
 
@@ -26,7 +29,12 @@ type force struct {
 	cluster  string
 }
 
-func (f force) String() string { return f.survivor.String() + ":" + f.cluster }
+func (f force) String() string {
+	if f.survivor == 0 {
+		return ""
+	}
+	return f.survivor.String() + ":" + f.cluster
+}
 
 // clusterFor returns the cluster that node id must give up, or "".
 func (f force) clusterFor(id node.ID) string {
@@ -36,34 +44,31 @@ func (f force) clusterFor(id node.ID) string {
 	return f.cluster
 }
 
-// forceFlag adds the flag -force-new-cluster to fs.
-func forceFlag(fs *flag.FlagSet, f *force) {
-	set := func(text string) error {
-		if text == "" {
-			*f = force{}
-			return nil
-		}
-		name, cluster, _ := strings.Cut(text, ":")
-		survivor, err := node.ParseID(name)
-		if err != nil || !clusterID.MatchString(cluster) {
-			return errors.New(`it must be NODE:CLUSTER, the fields "id" and "cluster" in GET /status of the node to carry on with`)
-		}
-		*f = force{survivor, cluster}
+// Set implements flag.Value.
+func (f *force) Set(text string) error {
+	if text == "" {
+		*f = force{}
 		return nil
 	}
-	fs.Var(&funcFlag{"", set}, "force-new-cluster", "the last resort, when a majority is gone for good: with `NODE:CLUSTER` (\"id\" and \"cluster\" in GET /status),\n"+
-		"that node gives up that cluster and becomes the only member of a new one.\n"+mayBeLost)
+	name, cluster, _ := strings.Cut(text, ":")
+	survivor, err := node.ParseID(name)
+	if err != nil || !clusterID.MatchString(cluster) {
+		return errors.New(`it must be NODE:CLUSTER, the fields "id" and "cluster" in GET /status of the node to carry on with`)
+	}
+	*f = force{survivor, cluster}
+	return nil
 }
 
-// logForce logs what -force-new-cluster has done, if it was given.
-func logForce(log *slog.Logger, p Part, f force) {
+// LogForce logs what -force-new-cluster has done, if it was given.
+func (o *Options) LogForce(log *slog.Logger, n *store.Node) {
+	f := o.force
 	switch {
 	case f.survivor == 0:
-	case p.Failover.Forced:
+	case n.Forced:
 		log.Warn(fmt.Sprintf("-force-new-cluster: %v has left cluster %s, with its log up to %v, and is the only member of cluster %s. %s",
-			p.Node.Self, f.cluster, p.Node.Log.Last(), p.Node.Log.ClusterID, mayBeLost))
+			n.Self, f.cluster, n.Log.Last(), n.Log.ClusterID, mayBeLost))
 	default:
-		self := force{p.Node.Self, p.Node.Log.ClusterID}
+		self := force{n.Self, n.Log.ClusterID}
 		log.Warn(fmt.Sprintf("-force-new-cluster does nothing and can be removed: it is for %v, and this is %v", f, self))
 	}
 }

@@ -10,10 +10,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/route"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
 )
 
 func TestARequestFindsTheLeaderAndTheNextOnesGoThere(t *testing.T) {

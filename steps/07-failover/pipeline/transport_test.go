@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/pipeline"
+	"zeyrho/steps/07-failover/pipeline"
 )
 
 // ask sends a request and counts how often the client was told that it may have been sent.

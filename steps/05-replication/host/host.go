@@ -1,0 +1,172 @@
+// Package host answers: what makes a node a server?
+//
+// A node only computes. A Host gives it a directory, a loop, a port for its peers, and the flags that
+// say who it is and where the others are. It serves clients through package api, and operators through
+// routes of its own.
+//
+// Read Serve, which lists this step's routes and status, and then Step.open, which joins a node, its
+// transport and its server. You can skip the rest.
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+
+	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/05-replication/api"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/transport"
+)
+
+// World is what a node finds around it.
+type World struct {
+	node.Env
+	Disk  disk.Disk
+	Table func(node.ID, string) // is called with each member's peer address
+}
+
+// Host is a node with everything around it. A step may change its fields and add to it only in
+// Step.Open. After that, the node belongs to the loop.
+type Host struct {
+	Flags     *Flags
+	World     World
+	Log       *slog.Logger
+	Node      *node.Node
+	Loop      *node.Loop
+	Transport *transport.Transport
+	Store     *api.Store // turns clients' requests into inputs of the loop
+
+	Sent  func(node.Message)              // if not nil, is called by the loop with every outgoing message
+	Wrap  func(http.Handler) http.Handler // if not nil, puts a handler in front of all others
+	Leave func(ended <-chan struct{})     // if not nil, is called when a signal asks the node to stop
+
+	routes    map[string]map[string]Handler // keyed by path, then by method
+	reporters []func(Status)
+	parent    parent
+}
+
+// open opens a step's node and everything around it. The peer port is already being served when it
+// returns; the result holds what the caller should serve to clients.
+func (s Step) open(f *Flags, log *slog.Logger) (program.Opened, error) {
+	paceGarbage(0)
+	d, err := s.directory(f, log)
+	if err != nil {
+		return program.Opened{}, err
+	}
+	listener, err := net.Listen("tcp", f.PeerListen)
+	if err != nil {
+		return program.Opened{}, fmt.Errorf("-peer-listen %s: it must be a free HOST:PORT on this machine, and the others' -peers must name it: %w", f.PeerListen, err)
+	}
+
+	ctx, stop := context.WithCancel(context.Background())
+	h := s.newHost(ctx, f, d, log)
+	if err := s.Open(h); err != nil {
+		stop()
+		return program.Opened{}, errors.Join(fmt.Errorf("-dir %s: %w", d, err), listener.Close())
+	}
+	for id, address := range f.Peers { // the flag is newer than what the node found on its disk
+		h.Transport.Set(id, address)
+	}
+	go h.Transport.Serve(listener)
+	log.Info("opened", "node", f.ID, "dir", d, "found", h.Node.Log.Found, "peers", listener.Addr())
+	greeting := fmt.Sprintf("This is %v; its data is in %s: %v.", f.ID, d, h.Node.Log.Found)
+
+	// From here on, only the loop may touch the node.
+	var failed error
+	loopEnded := make(chan struct{})
+	running, end := context.WithCancel(context.Background())
+	go func() {
+		failed = h.Loop.Run(ctx, h.Node, h.send)
+		close(loopEnded)
+		end()
+	}()
+	if f.WithParent {
+		go h.parent.follow(os.Stdin, end)
+	}
+
+	o := program.Opened{
+		Store:    h.Store,
+		Status:   h.status,
+		Wrap:     h.wrap,
+		Ended:    running.Done(),
+		Greeting: greeting,
+		Close: func() error {
+			stop()
+			<-loopEnded
+			return errors.Join(failed, listener.Close(), h.Node.Close())
+		},
+	}
+	if h.Leave != nil {
+		o.Leave = func() { h.Leave(loopEnded) }
+	}
+	return o, nil
+}
+
+// newHost returns a host that has no node yet, but a loop to drive one and a transport to reach its
+// peers.
+func (s Step) newHost(ctx context.Context, f *Flags, d *disk.Dir, log *slog.Logger) *Host {
+	h := &Host{Flags: f, Log: log, Loop: node.NewLoop(), routes: map[string]map[string]Handler{}}
+	h.Loop.Room = f.QueueBytes
+	h.Loop.Wait = f.QueueWait
+
+	sender := transport.Sender{Cluster: f.Cluster, Self: f.ID, URL: f.Advertise}
+	if IsDialable(f.Peers[f.ID]) {
+		sender.Address = f.Peers[f.ID]
+	}
+	h.Transport = transport.New(ctx, transport.Config{Sender: sender, Log: log, Kinds: s.Kinds, Receive: h.receive})
+
+	h.World = World{Env: h.Loop, Disk: &dir{Dir: d}, Table: h.Transport.Set}
+	h.Store = &api.Store{Loop: h.Loop, ClientURL: h.clientURL, Levels: s.Levels}
+	return h
+}
+
+// receive hands a peer's message to the loop and reports whether the loop took it.
+func (h *Host) receive(m node.Message, size int) bool {
+	if !h.parent.reaches(m.From) {
+		return false
+	}
+	return h.Loop.Tell(m, size)
+}
+
+// send hands a message of the node to the transport.
+func (h *Host) send(m node.Message) {
+	if h.Sent != nil {
+		h.Sent(m)
+	}
+	if h.parent.reaches(m.To) {
+		h.Transport.Send(m)
+	}
+}
+
+// clientURL returns the URL at which clients reach the node id.
+func (h *Host) clientURL(id node.ID) string { return h.Transport.Peer(id).URL }
+
+// wrap puts the node's own handlers in front of the store's server. The last one added comes first.
+func (h *Host) wrap(inner http.Handler) http.Handler {
+	inner = h.Store.Wrap(inner)
+	inner = h.admin(inner)
+	if h.Wrap != nil {
+		inner = h.Wrap(inner)
+	}
+	return inner
+}
+
+// Do calls f in a turn of n and returns f's error once its writes are safe on disk.
+func Do(ctx context.Context, l *node.Loop, n *node.Node, f func() error) error {
+	err, lost := node.Ask(ctx, l, func(reply func(error)) any {
+		return func() {
+			err := f()
+			n.Out.Replies = append(n.Out.Replies, func() { reply(err) })
+		}
+	})
+	return errors.Join(lost, err)
+}
+
+// Do is the function Do for the node of h.
+func (h *Host) Do(ctx context.Context, f func() error) error { return Do(ctx, h.Loop, h.Node, f) }

@@ -1,0 +1,68 @@
+package host
+
+import (
+	"flag"
+	"log/slog"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/route"
+)
+
+// Step describes a step whose nodes this package runs.
+type Step struct {
+	Name    string // such as 05-replication
+	Usage   string
+	Port    int                         // default port for clients
+	Segment int64                       // default size of a journal file, in bytes
+	Kinds   []reflect.Type              // the types of the messages between nodes
+	Levels  []replication.Level         // read levels in addition to replication.Levels
+	Flags   func(*flag.FlagSet, *Flags) // adds the step's own flags
+	Open    func(*Host) error           // opens a node in the host's world, and gives it to the host
+}
+
+// Program returns the step's program, which serves one node or opens a shell on several.
+func (s Step) Program() program.Program {
+	f := new(Flags)
+	level := replication.Leader
+	var listen *flag.Flag
+	return program.Program{
+		Name:     s.Name,
+		Usage:    s.Usage,
+		Listen:   "127.0.0.1:" + strconv.Itoa(s.Port),
+		InFlight: 256,
+		Beside:   []string{"read"},
+		Flags: func(fs *flag.FlagSet) {
+			f.register(fs, s.Name, s.Segment)
+			s.levelFlag(fs, &level)
+			s.Flags(fs, f)
+			listen = fs.Lookup("listen")
+		},
+		Open: func(log *slog.Logger) (program.Opened, error) {
+			if err := f.complete(listen.Value.String()); err != nil {
+				return program.Opened{}, err
+			}
+			return s.open(f, log)
+		},
+		Client: func(address string, c client.Config) (*client.Client, []shell.Verb, error) {
+			routed, err := route.Dial(address, level, c)
+			return routed, nil, err
+		},
+	}
+}
+
+// levelFlag adds the flag -read to fs.
+func (s Step) levelFlag(fs *flag.FlagSet, level *replication.Level) {
+	all := slices.Concat(replication.Levels, s.Levels)
+	var names []string
+	for _, l := range all {
+		names = append(names, string(l))
+	}
+	fs.Var(Choice(level, all...), "read", "in the shell, read at `LEVEL`: "+strings.Join(names, ", "))
+}

@@ -1,0 +1,36 @@
+package host
+
+import (
+	"maps"
+	"net/http"
+
+	"zeyrho/steps/05-replication/replication"
+)
+
+// Promote returns the handler that makes this node the leader, by calling promote in a turn. It
+// answers with the new term.
+func Promote(h *Host, promote func() error) Handler {
+	return func(r *http.Request) (any, error) {
+		answer := map[string]string{}
+		err := h.Do(r.Context(), func() error {
+			err := promote()
+			answer["epoch"] = h.Node.Epoch.String()
+			return err
+		})
+		return answer, err
+	}
+}
+
+// Fence returns the handler that makes this node enter a term that no node leads. From then on, it
+// accepts nothing from any earlier leader. It answers with the node's status.
+func Fence(h *Host, module *replication.Replication) Handler {
+	return func(r *http.Request) (any, error) {
+		answer := Status{}
+		err := h.Do(r.Context(), func() error {
+			module.ObserveEpoch(h.Node.Epoch.Next(h.Node.Self))
+			maps.Copy(answer, h.nodeStatus())
+			return nil
+		})
+		return answer, err
+	}
+}

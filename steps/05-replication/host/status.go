@@ -1,0 +1,132 @@
+package host
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// Status is the JSON object that answers GET /status, or an object within it.
+type Status = map[string]any
+
+// AddStatus makes report part of every status. It is called in a turn, with the fields that were added
+// before its own.
+func (h *Host) AddStatus(report func(Status)) { h.reporters = append(h.reporters, report) }
+
+// status returns the fields that the node adds to GET /status. They describe the end of a turn, so
+// a node whose disk hangs can report only an alarm.
+func (h *Host) status() Status {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	s, err := node.Ask(ctx, h.Loop, func(reply func(Status)) any {
+		atEndOfTurn := func() { reply(h.nodeStatus()) }
+		return func() { h.Node.Out.Replies = append(h.Node.Out.Replies, atEndOfTurn) }
+	})
+	if err != nil {
+		return Status{"id": h.Flags.ID.String(), "role": "unknown", "alarm": err.Error()}
+	}
+	s["queued"], s["queued_bytes"] = h.Loop.Queued()
+	s["links"] = h.Transport.Status()
+	return s
+}
+
+// nodeStatus describes the node. It must be called in a turn.
+func (h *Host) nodeStatus() Status {
+	s := Status{"id": h.Node.Self.String(), "epoch": h.Node.Epoch.String()}
+	for _, report := range h.reporters {
+		report(s)
+	}
+	return s
+}
+
+// ReplicationStatus reports a node's log, its state machine and its role.
+func ReplicationStatus(r *replication.Replication) func(Status) {
+	return func(s Status) {
+		addLog(s, r)
+		addMachine(s, r.Machine)
+		addRole(s, r)
+	}
+}
+
+// addLog adds how far the log has got, and what holds it up.
+func addLog(s Status, r *replication.Replication) {
+	last := r.Log.Last()
+	maps.Copy(s, Status{
+		"alarm":      r.Alarm(),
+		"torn":       r.Torn,
+		"acks":       r.Quorum(voters(r)),
+		"pending":    r.Pending(),
+		"cluster":    r.Log.ClusterID,
+		"first":      r.Log.First(),
+		"last":       last.Index,
+		"last_epoch": last.Epoch.String(),
+		"synced":     r.Log.Synced(),
+		"committed":  r.Committed,
+		"applied":    r.Applied,
+		"syncs":      r.Log.Syncs(),
+		"rebuilt":    r.Rebuilt,
+	})
+}
+
+// voters counts this node and its voting followers.
+func voters(r *replication.Replication) int {
+	n := 1
+	for _, f := range r.Followers {
+		if r.Counts(f) {
+			n++
+		}
+	}
+	return n
+}
+
+// addMachine adds the fields that describe the state machine.
+func addMachine(s Status, m *machine.Machine) {
+	if m == nil {
+		s["keys"] = 0
+		s["sessions"] = 0
+		return
+	}
+	s["keys"] = m.Len()
+	s["sessions"] = m.Sessions()
+}
+
+// addRole adds who leads, and what this node knows as a leader or as a follower.
+func addRole(s Status, r *replication.Replication) {
+	s["leader"] = ""
+	if r.Leader() != 0 {
+		s["leader"] = r.Leader().String()
+	}
+
+	switch {
+	case r.Leads:
+		s["role"] = "leader"
+		s["peers"] = followers(r)
+	case r.Heard() > 0:
+		shown := r.Shown(nil)
+		s["role"] = "follower"
+		s["leader_heard_ms"] = (r.Env.Now() - r.Heard()).Milliseconds()
+		s["lag"] = shown.Behind
+		s["lag_seconds"] = shown.Age.Seconds()
+	default:
+		s["role"] = "starting"
+	}
+}
+
+// followers describes how far each follower has got.
+func followers(r *replication.Replication) []Status {
+	last := r.Log.Last().Index
+	all := []Status{} // so that JSON shows [] rather than null
+	for _, f := range r.Followers {
+		behind := last - min(f.Match, last)
+		one := Status{"id": f.ID.String(), "match": f.Match, "behind": behind, "foreign": f.Foreign}
+		if f.Contact() > 0 {
+			one["last_heard_ms"] = (r.Env.Now() - f.Contact()).Milliseconds()
+		}
+		all = append(all, one)
+	}
+	return all
+}

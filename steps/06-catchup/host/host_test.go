@@ -1,0 +1,82 @@
+package host_test
+
+import (
+	"encoding/json"
+	"flag"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/labtest"
+	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/03-server/server"
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/host"
+	"zeyrho/steps/06-catchup/store"
+)
+
+// serve opens a node of this step with these flags.
+func serve(t *testing.T, args string) (h *host05.Host, n *store.Node, o program.Opened) {
+	t.Helper()
+	step := host05.Step{Name: "test", Kinds: host.Kinds(), Flags: func(*flag.FlagSet, *host05.Flags) {}}
+	step.Open = func(empty *host05.Host) (err error) {
+		h = empty
+		n, err = store.Open(store.Config{Self: 1, Replication: replication.Config{New: h.Flags.Settings()}}, h.World, h.World.Disk)
+		require.NoError(t, err)
+		host.Serve(h, n)
+		return nil
+	}
+	o, err := labtest.Open(t, step.Program(), args)
+	require.NoError(t, err)
+	return h, n, o
+}
+
+func TestAMistakeInANewMemberIsNamed(t *testing.T) {
+	_, _, o := serve(t, "-new")
+	for body, want := range map[string]string{
+		`{"id": 4, "Peer": "a:1"}`:                    `unknown field "Peer"`,
+		`{"id": 4, "id": 5}`:                          `it names "id" twice`,
+		`{"id": 4, "voter": "yes"}`:                   "voter: it must be true or false",
+		`{"id": 4} {"id": 5}`:                         "something follows",
+		`{"id": 4}` + strings.Repeat(" ", 2000) + "x": "it is longer than",
+		"\xff\xfe{\x00}\x00":                          "save it as UTF-8",
+		``:                                            "it is empty",
+		`{"id": 4`:                                    "it is not JSON",
+		`[4]`:                                         "it must be an object",
+		`{"id": 70000}`:                               "id: it must be a whole number",
+		`{"id": 4, "peer": {"port": 1}}`:              "peer: it must be a string",
+		// What an editor adds is forgiven, so this gets as far as the address.
+		"\ufeff{\"id\": 4,\r\n\"peer\": \"nowhere\"}\r\n\r\n": `peer "nowhere"`,
+	} {
+		status, answer := labtest.Ask(o, "POST", "/members", body)
+		require.Equal(t, http.StatusBadRequest, status, body)
+		var p server.Problem
+		require.NoError(t, json.Unmarshal([]byte(answer), &p))
+		require.Contains(t, p.Detail, want)
+	}
+}
+
+// The next leader may have all the missing entries and send no snapshot.
+func TestATransferEndsWithItsLeader(t *testing.T) {
+	h, n, o := serve(t, "")
+	require.NotContains(t, o.Status()["snapshot"], "receiving")
+
+	first := node.Epoch(0).Next(2)
+	require.NoError(t, h.Do(t.Context(), func() error {
+		n.Catchup.ObserveEpoch(first)
+		n.Catchup.Send(2, catchup.Want{Offer: catchup.Offer{Epoch: first, At: node.Position{Index: 9, Epoch: first}, Size: 600}})
+		return nil
+	}))
+	require.Contains(t, o.Status()["snapshot"], "receiving")
+
+	require.NoError(t, h.Do(t.Context(), func() error {
+		n.Catchup.ObserveEpoch(first.Next(3))
+		return nil
+	}))
+	require.NotContains(t, o.Status()["snapshot"], "receiving")
+}

@@ -1,0 +1,43 @@
+package host
+
+import (
+	"net/http"
+	"slices"
+
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// addLearner returns the handler that adds a learner. It does not wait for the change to be committed.
+func addLearner(h *host05.Host, c *catchup.Catchup) host05.Handler {
+	return func(r *http.Request) (any, error) {
+		m, err := ReadMember(h, c, r)
+		if err != nil {
+			return nil, err
+		}
+		return nil, h.Do(r.Context(), func() error { return c.Add(snapshot.Member{ID: m.ID, Peer: m.Peer}) })
+	}
+}
+
+// learnerStatus reports the nodes that have joined, which are all learners.
+func learnerStatus(c *catchup.Catchup) func(host05.Status) {
+	return func(s host05.Status) {
+		s["learners"] = DescribeMembers(c.Members, c.Members)
+		hasJoined := slices.ContainsFunc(c.Members, func(m snapshot.Member) bool { return m.ID == c.Self })
+		if hasJoined && s["role"] == "follower" {
+			s["role"] = "learner"
+		}
+	}
+}
+
+// DescribeMembers lists the known members for an operator. The field "voter" says that a member is meant
+// to be a voter, and "counts" that it is one among the committed members.
+func DescribeMembers(known, committed []snapshot.Member) []host05.Status {
+	all := []host05.Status{}
+	for _, m := range known {
+		counts := m.Disk != 0 && slices.Contains(committed, m)
+		all = append(all, host05.Status{"id": m.ID.String(), "peer": m.Peer, "voter": m.Voter, "counts": counts})
+	}
+	return all
+}

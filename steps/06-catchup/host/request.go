@@ -1,0 +1,106 @@
+package host
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/saved"
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+)
+
+// MemberRequest is the body of POST /members.
+type MemberRequest struct {
+	ID    node.ID `json:"id"`
+	Peer  string  `json:"peer"`  // where the node listens for its peers, as HOST:PORT; "" means no change
+	Voter *bool   `json:"voter"` // nil means no change; this step ignores it, since it adds only learners
+}
+
+// ReadMember reads and checks the body of POST /members.
+func ReadMember(h *host05.Host, c *catchup.Catchup, r *http.Request) (MemberRequest, error) {
+	var m MemberRequest
+	if err := m.read(r.Body); err != nil {
+		return m, fmt.Errorf(`%w: the body must look like {"id": 4, "peer": "HOST:PORT"}: %v`, kv.ErrInvalid, err)
+	}
+	switch {
+	case m.Peer == "":
+		return m, nil
+	case !host05.IsDialable(m.Peer):
+		return m, fmt.Errorf("%w peer %.80q: it must be the HOST:PORT at which %v listens for other nodes", kv.ErrInvalid, m.Peer, m.ID)
+	}
+	return m, h.Do(r.Context(), func() error { return m.checkAddressIsFree(h, c) })
+}
+
+// read refuses a misspelt or repeated field, which would otherwise be skipped in silence.
+func (m *MemberRequest) read(body io.Reader) error {
+	const maxBody = 1 << 10
+	text, err := io.ReadAll(io.LimitReader(body, maxBody+1))
+	if err != nil {
+		return err
+	}
+	if len(text) > maxBody {
+		return fmt.Errorf("it is longer than %d bytes", maxBody)
+	}
+	text, err = saved.Unmarked(text)
+	if err != nil {
+		return err
+	}
+
+	in := jsontext.NewDecoder(bytes.NewReader(text))
+	if err := json.UnmarshalDecode(in, m, json.RejectUnknownMembers(true)); err != nil {
+		return explain(err)
+	}
+	if rest := bytes.TrimSpace(text[in.InputOffset():]); len(rest) > 0 {
+		return fmt.Errorf("something follows the end of the JSON: %.20q", rest)
+	}
+	return nil
+}
+
+// explain words an error of package json for an operator.
+func explain(err error) error {
+	if errors.Is(err, io.EOF) {
+		return errors.New("it is empty")
+	}
+	if wrong, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
+		if errors.Is(err, jsontext.ErrDuplicateName) {
+			return fmt.Errorf("it names %.60q twice", wrong.JSONPointer.LastToken())
+		}
+		return fmt.Errorf("it is not JSON: %v", wrong.Err)
+	}
+
+	wrong, ok := errors.AsType[*json.SemanticError](err)
+	if !ok {
+		return err
+	}
+	switch wrong.JSONPointer {
+	case "":
+		return errors.New("it must be an object")
+	case "/id":
+		return errors.New("id: it must be a whole number from 0 to 65535")
+	case "/peer":
+		return errors.New("peer: it must be a string")
+	case "/voter":
+		return errors.New("voter: it must be true or false")
+	}
+	return fmt.Errorf("unknown field %.60q; the fields are id, peer, voter", wrong.JSONPointer.LastToken())
+}
+
+// checkAddressIsFree returns an error if another node listens at m.Peer. It must be called in a turn.
+func (m *MemberRequest) checkAddressIsFree(h *host05.Host, c *catchup.Catchup) error {
+	taken := map[string]node.ID{h.Flags.Peers[c.Self]: c.Self, h.Flags.PeerListen: c.Self}
+	for _, f := range c.Followers {
+		taken[h.Transport.Peer(f.ID).Address] = f.ID
+	}
+	if other := taken[m.Peer]; other != 0 && other != m.ID {
+		return fmt.Errorf("%v already listens for other nodes at %s", other, m.Peer)
+	}
+	return nil
+}

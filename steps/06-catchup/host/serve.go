@@ -1,0 +1,30 @@
+// Package host answers: what does step 06 add to the server of step 05?
+//
+// Flags and a status for snapshots, and a route that adds a learner.
+package host
+
+import (
+	"reflect"
+	"slices"
+
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/store"
+)
+
+// Kinds returns the types of the messages that the nodes of this step send each other.
+func Kinds() []reflect.Type { return slices.Concat(host05.Kinds(), catchup.Kinds) }
+
+// Serve gives h its node, and this step's status and routes.
+func Serve(h *host05.Host, n *store.Node) {
+	r := n.Catchup.Replication
+	h.Node = &n.Node
+
+	h.AddStatus(host05.ReplicationStatus(r))
+	h.AddStatus(SnapshotStatus(h, n.Catchup))
+	h.AddStatus(learnerStatus(n.Catchup))
+
+	h.Handle("POST", "/promote", host05.Promote(h, n.Catchup.Promote))
+	h.Handle("POST", "/fence", host05.Fence(h, r))
+	h.Handle("POST", "/members", addLearner(h, n.Catchup))
+}

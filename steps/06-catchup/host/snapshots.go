@@ -1,0 +1,101 @@
+package host
+
+import (
+	"flag"
+	"time"
+
+	"zeyrho/steps/03-server/program"
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+)
+
+// SnapshotFlags adds the flags that say when snapshots are made.
+func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
+	program.Positive(fs, &c.Every, "snapshot-every", 8<<20, "make a snapshot after this many `BYTES` of log, or after the size of the last snapshot if that is more")
+	fs.Uint64Var(&c.Keep, "keep", 1000, "keep `N` entries that the snapshot covers, for followers that are a little behind")
+}
+
+// SnapshotStatus reports the snapshot on the disk and those that are on their way. To follow those, it
+// sets h.Sent.
+func SnapshotStatus(h *host05.Host, c *catchup.Catchup) func(host05.Status) {
+	all := transfers{}
+	h.Sent = func(m node.Message) { all.record(m, c.Now) }
+	return func(s host05.Status) { s["snapshot"] = describeSnapshots(c, all) }
+}
+
+func describeSnapshots(c *catchup.Catchup, all transfers) host05.Status {
+	at, size := c.Saved()
+	s := host05.Status{
+		"index":     at.Index,
+		"epoch":     at.Epoch.String(),
+		"bytes":     size,
+		"written":   c.Status.Written,
+		"fetched":   c.Status.Fetched,
+		"paused_ms": float64(c.Status.Paused.Microseconds()) / 1000,
+		"took_ms":   c.Status.Took.Milliseconds(),
+		"failed":    "",
+	}
+	if c.Status.Failed != nil {
+		s["failed"] = c.Status.Failed.Error()
+	}
+
+	in := all[0]
+	sameLeader := in.Epoch == c.Epoch // a new leader starts the snapshot transfer over
+	if sameLeader && !c.Log.Has(in.At) {
+		s["receiving"] = in.progress(c.Now)
+		s["percent"] = 100 * float64(in.Offset) / float64(in.Size)
+	}
+
+	sending := []host05.Status{}
+	for _, f := range c.Followers {
+		out := all[f.ID]
+		answers := c.Now-f.Contact() < 10*time.Second
+		if out.Offset < out.Size && answers {
+			one := out.progress(c.Now)
+			one["to"] = f.ID.String()
+			sending = append(sending, one)
+		}
+	}
+	s["sending"] = sending
+	return s
+}
+
+// transfer is a snapshot on its way. It is pieced together from the node's messages, because the
+// node itself keeps no record of it.
+type transfer struct {
+	catchup.Want
+	began time.Duration
+}
+
+// progress describes how far t has got.
+func (t transfer) progress(now time.Duration) host05.Status {
+	return host05.Status{"of": t.At.String(), "bytes": t.Offset, "size": t.Size, "seconds": (now - t.began).Seconds()}
+}
+
+// transfers is keyed by the receiving node; 0 means this node.
+type transfers map[node.ID]transfer
+
+// record notes what an outgoing message reveals about a snapshot transfer.
+func (all transfers) record(m node.Message, now time.Duration) {
+	var receiver node.ID
+	var w catchup.Want
+	switch body := m.Body.(type) {
+	case catchup.Want:
+		w = body
+	case catchup.Piece:
+		receiver = m.To
+		w = body.Want
+		w.Offset += int64(len(body.Data))
+	}
+	if w.Size <= 0 {
+		return
+	}
+
+	t := all[receiver]
+	if t.At != w.At || w.Offset < t.Offset { // it begins, or begins again
+		t.began = now
+	}
+	t.Want = w
+	all[receiver] = t
+}

@@ -1,0 +1,29 @@
+package controlplane
+
+import "fmt"
+
+// Describe returns the message in words, for a conversation.
+func (m Report) Describe() string {
+	what := "have entered"
+	switch {
+	case m.Leads && m.Followed:
+		what = "lead"
+	case m.Leads:
+		what = "lead, and am not followed, in"
+	case m.Over:
+		what = "lead no longer in"
+	}
+	remark := ""
+	if m.Torn {
+		remark = fmt.Sprintf(", but my log was torn in term %v", m.LostIn)
+	}
+	return fmt.Sprintf("I %s term %v; my log ends with %v%s", what, m.Epoch, m.Last, remark)
+}
+
+// Describe returns the message in words, for a conversation.
+func (m Order) Describe() string {
+	if m.Lead {
+		return fmt.Sprintf("lead in term %v", m.Epoch)
+	}
+	return fmt.Sprintf("it is term %v", m.Epoch)
+}

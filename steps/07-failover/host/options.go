@@ -1,0 +1,107 @@
+package host
+
+import (
+	"errors"
+	"flag"
+	"slices"
+	"time"
+
+	"zeyrho/steps/03-server/program"
+	"zeyrho/steps/04-journal/disk"
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	host06 "zeyrho/steps/06-catchup/host"
+	"zeyrho/steps/07-failover/controlplane"
+	"zeyrho/steps/07-failover/reads"
+	"zeyrho/steps/07-failover/store"
+)
+
+// Options holds the flags that are new in this step, and opens the node that they describe.
+type Options struct {
+	// Recipe opens a node with data: store.Open, or a function that builds on it.
+	Recipe func(store.Config, node.Env, disk.Disk) (*store.Node, error)
+
+	config store.Config // the settings that all nodes share
+	force  force
+}
+
+// Step returns a step whose nodes find their leader by themselves. It resets the flags to their defaults.
+func (o *Options) Step(name, usage string, port int) host05.Step {
+	o.config = store.Config{Failover: store.ByElection, Plane: controlplane.Config{Stage: controlplane.Leases, ID: 4}}
+	return host05.Step{
+		Name:    name,
+		Usage:   usage,
+		Port:    port,
+		Segment: 4 << 20,
+		Kinds:   Kinds(),
+		Levels:  []replication.Level{reads.Linearizable},
+		Flags:   o.register,
+		Open:    o.open,
+	}
+}
+
+func (o *Options) register(fs *flag.FlagSet, _ *host05.Flags) {
+	c := &o.config
+	fs.Var(host05.Choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
+	fs.Var(host05.Choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases), "stage", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
+	fs.Var(host05.IDFlag(&c.Plane.ID), "plane", "node `N` is the control plane, which holds no data")
+	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for this much `TIME`, or up to twice that")
+	fs.DurationVar(&c.Lease, "read-lease", 0, "once an elected leader has confirmed that it leads, it answers reads for this much `TIME` without asking again. That is safe if, in that time, two machines' clocks drift apart by less than -election-timeout minus this lease (default 0: it always asks)")
+	fs.Var(&o.force, "force-new-cluster", forceUsage)
+	host06.SnapshotFlags(fs, &c.Catchup)
+}
+
+// Plane returns the node that is the control plane, or 0 if the nodes elect their leader.
+func (o *Options) Plane() node.ID {
+	if o.config.Failover != store.ByControlPlane {
+		return 0
+	}
+	return o.config.Plane.ID
+}
+
+func (o *Options) open(h *host05.Host) error {
+	if h.Flags.ID == o.Plane() {
+		plane, err := o.OpenPlane(h.World)
+		if err != nil {
+			return err
+		}
+		ServePlane(h, plane)
+		return nil
+	}
+
+	n, err := o.OpenNode(h.Flags, h.World)
+	if err != nil {
+		return err
+	}
+	o.LogForce(h.Log, n)
+	Serve(h, n)
+	return nil
+}
+
+// OpenNode opens a node that holds data.
+func (o *Options) OpenNode(f *host05.Flags, w host05.World) (*store.Node, error) {
+	c := o.config
+	c.Self = f.ID
+	c.SegmentSize = f.Segment
+	c.New = f.Settings()
+	c.ForceNew = o.force.clusterFor(f.ID)
+	c.Catchup.Table = w.Table
+	c.Plane = o.planeConfig()
+	c.Peers = slices.DeleteFunc(f.Others(), func(id node.ID) bool { return id == o.Plane() })
+	return o.Recipe(c, w, w.Disk)
+}
+
+// OpenPlane opens the node that is the control plane.
+func (o *Options) OpenPlane(w host05.World) (*node.Node, error) {
+	if o.force.clusterFor(o.Plane()) != "" {
+		return nil, errors.New("-force-new-cluster is for a node with data, and this is the control plane")
+	}
+	return store.OpenPlane(o.planeConfig(), w, w.Disk)
+}
+
+func (o *Options) planeConfig() controlplane.Config {
+	c := o.config.Plane
+	c.Timeout = o.config.Timeout
+	return c
+}

@@ -1,0 +1,57 @@
+// Package host answers: what does step 07 add to the server of step 06?
+//
+// Flags that say who chooses the leader, routes that change the members, and advice for a cluster
+// that has no leader. There is no /fence, because a new leader fences the old one by itself.
+package host
+
+import (
+	"errors"
+	"net/http"
+	"reflect"
+	"slices"
+
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	host06 "zeyrho/steps/06-catchup/host"
+	"zeyrho/steps/07-failover/controlplane"
+	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/pipeline"
+	"zeyrho/steps/07-failover/reads"
+	"zeyrho/steps/07-failover/store"
+)
+
+// Kinds returns the types of the messages that the nodes of this step send each other.
+func Kinds() []reflect.Type {
+	return slices.Concat(host06.Kinds(), election.Kinds, reads.Kinds, controlplane.Kinds, watchKinds)
+}
+
+// Serve gives h its node, and this step's status and routes.
+func Serve(h *host05.Host, n *store.Node) {
+	r := n.Catchup.Replication
+	h.Node = &n.Node
+
+	w := &watch{node: n, log: h.Log}
+	n.Modules = append(n.Modules, w)
+	h.Store.Leaderless = w.silent.Load
+
+	h.AddStatus(host05.ReplicationStatus(r))
+	h.AddStatus(host06.SnapshotStatus(h, n.Catchup))
+	h.AddStatus(memberStatus(n, w))
+
+	a := admin{host: h, node: n, watch: w}
+	h.Handle("POST", "/promote", a.promote)
+	h.Handle("GET", "/members", a.listMembers)
+	h.Handle("POST", "/members", a.addMember)
+	h.Handle("DELETE", "/members/", a.removeMember)
+	h.Wrap = pipeline.Handler // POST /pipeline
+	h.Leave = a.handOver
+}
+
+// ServePlane is Serve for the control plane.
+func ServePlane(h *host05.Host, n *node.Node) {
+	h.Node = n
+	h.AddStatus(planeStatus)
+	h.Handle("POST", "/promote", func(*http.Request) (any, error) {
+		return nil, errors.New("it is the control plane and has no data")
+	})
+}

@@ -1,0 +1,77 @@
+package host
+
+import (
+	"slices"
+
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	host06 "zeyrho/steps/06-catchup/host"
+	"zeyrho/steps/06-catchup/snapshot"
+	"zeyrho/steps/07-failover/store"
+)
+
+// The conditions for having a leader.
+const (
+	withVotes = "a quorum (more than half of the voters) must be running and able to reach each other"
+	withPlane = "the control plane and a quorum (more than half of the voters) must be running and able to reach each other"
+)
+
+func planeStatus(s host05.Status) {
+	s["role"] = "plane"
+	s["note"] = "says who leads"
+	s["leaderless"] = withPlane
+}
+
+// memberStatus reports the members, the alarm, and the roles that are new in this step.
+func memberStatus(n *store.Node, w *watch) func(host05.Status) {
+	return func(s host05.Status) {
+		known := n.Members.All()
+		s["members"] = describeMembers(n)
+		s["alarm"] = w.alarm()
+
+		var candidacy node.Epoch
+		s["leaderless"] = withPlane
+		if n.Election != nil {
+			s["leaderless"] = withVotes
+			candidacy = n.Election.Standing()
+		}
+
+		votes := n.Members.Counts(n.Self, n.Disk)
+		switch {
+		case n.Leads, len(known) == 0, votes && candidacy == 0: // the role is already right
+		case votes:
+			s["role"] = "candidate"
+			s["note"] = "wants to lead term " + candidacy.String()
+		default:
+			s["role"] = "learner"
+			s["note"] = whyLearner(known, n.Self)
+		}
+	}
+}
+
+// describeMembers lists the members as far as n knows them. A node is a voter as soon as a log says
+// so, but an operator is told only once that entry is committed. Until then the leader could die
+// with the only copy, and nobody would know of the new voter.
+func describeMembers(n *store.Node) []host05.Status {
+	return host06.DescribeMembers(n.Members.All(), n.Catchup.Members)
+}
+
+// whyLearner says why the node id does not vote.
+func whyLearner(known []snapshot.Member, id node.ID) string {
+	switch {
+	case !isMember(known, id):
+		return "is not a member"
+	case isVoter(known, id):
+		return "becomes a voter when it has caught up"
+	}
+	return "is not a voter"
+}
+
+// isVoter reports whether the node id is meant to be a voter.
+func isVoter(all []snapshot.Member, id node.ID) bool {
+	return slices.ContainsFunc(all, func(m snapshot.Member) bool { return m.ID == id && m.Voter })
+}
+
+func isMember(all []snapshot.Member, id node.ID) bool {
+	return slices.ContainsFunc(all, func(m snapshot.Member) bool { return m.ID == id })
+}

@@ -1,0 +1,53 @@
+package command
+
+import (
+	"flag"
+	"log/slog"
+	"time"
+
+	"zeyrho/steps/03-server/client"
+	"zeyrho/steps/03-server/program"
+	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/08-transactions/host"
+	"zeyrho/steps/08-transactions/partition"
+)
+
+// extendStep adds the flags -group and -groups, and the status of transactions, to step 07.
+func extendStep(step *host05.Step, g *groupFlags) {
+	step07 := *step
+	step.Flags = func(fs *flag.FlagSet, f *host05.Flags) {
+		step07.Flags(fs, f)
+		g.define(fs, f)
+	}
+	step.Open = func(h *host05.Host) error {
+		if err := step07.Open(h); err != nil {
+			return err
+		}
+		h.AddStatus(host.MapStatus(h.Node))
+		return nil
+	}
+}
+
+// extendServer makes the server of p accept transactions (POST /txn), even across groups (POST /part).
+func extendServer(p *program.Program, g *groupFlags) {
+	open := p.Open
+	p.Open = func(log *slog.Logger) (program.Opened, error) {
+		all, err := g.dial(replication.Leader, client.Config{Timeout: 2 * time.Second, TryTimeout: time.Second})
+		if err != nil {
+			return program.Opened{}, err
+		}
+
+		o, err := open(log)
+		if err != nil {
+			return o, err
+		}
+		o = partition.Serve(o, all, g.self)
+		if g.all != nil && g.node != nil {
+			g.book.Log = log
+			g.book.Identify(g.host.Cluster, g.host.Advertise)
+			o = g.book.Serve(o, g.node, g.self)
+		}
+		return o, nil
+	}
+}
