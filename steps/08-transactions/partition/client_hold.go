@@ -15,8 +15,8 @@ import (
 // returns nil, they were unchanged from before look until after it. If a group has aborted its hold, the
 // error is a *mvcc.Conflict.
 //
-// The first group of a reader needs no hold. One request shows it at one instant, and the other
-// groups are the same at that instant as when look reads them.
+// The first group of a reader needs no hold. To read a and b: hold b, read both, release b. One
+// request shows a at one instant, and b was held at that instant, so the two answers fit together.
 func (v *view) whileHeld(ctx context.Context, parts []mvcc.Txn, groups []int, look func() error) error {
 	id := rand.Text()
 
@@ -32,14 +32,14 @@ func (v *view) whileHeld(ctx context.Context, parts []mvcc.Txn, groups []int, lo
 		}
 	}
 
-	first := look()
+	firstErr := look()
 	for _, i := range groups {
 		_, err := v.remotes[i].Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Release})
-		if first == nil {
-			first = err
+		if firstErr == nil {
+			firstErr = err
 		}
 	}
-	return unconfirmed(first)
+	return unconfirmed(firstErr)
 }
 
 // unconfirmed returns err without any doubt about an outcome. A reader has changed nothing.

@@ -13,7 +13,8 @@ import (
 )
 
 // Commit implements txn.Moment. It takes only the writes from t: each group's conditions are what
-// was read there.
+// was read there, which m has recorded (see client_snapshot.go). Only a transaction that writes, and
+// involves several groups, needs two-phase commit.
 func (m *readSnapshot) Commit(ctx context.Context, t mvcc.Txn) (kv.Version, error) {
 	parts, participants := m.split(t)
 	first := participants[0]
@@ -62,7 +63,8 @@ func (m *readSnapshot) split(t mvcc.Txn) (parts []mvcc.Txn, participants []int) 
 
 // commitAcross is the coordinator: it commits in several groups, or in none. It has them prepare one at
 // a time, last group first, and then the first group commits as the primary. Every coordinator uses
-// the same order, so no two can wait for each other.
+// the same order, so no two can wait for each other. Otherwise one could lock zoe in group c and wait
+// for nina in b, while another has locked nina and waits for zoe.
 //
 // Nothing happens until the primary commits. So silence from any other group counts as a no.
 func (m *readSnapshot) commitAcross(ctx context.Context, parts []mvcc.Txn, primary int, others []int) (kv.Version, error) {

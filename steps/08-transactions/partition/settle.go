@@ -10,6 +10,9 @@ import (
 
 // Settle ends a transaction that is in doubt at a participant. The primary says whether it has
 // committed, and its answer is final.
+//
+// Merely asking would not do: the primary might say "not yet" just before a slow coordinator's commit
+// arrives. So Settle tells it to abort, and whichever request reaches its log first wins.
 func Settle(ctx context.Context, primary, participant Poster, id string) error {
 	_, err := primary.Post(ctx, "/part", twophase.Part{ID: id, Do: twophase.Abort})
 	_, committed := errors.AsType[*mvcc.Conflict](err) // too late to abort

@@ -26,7 +26,8 @@ type Report struct {
 type Ask func(g Group, withItems bool) (Report, error)
 
 // Check returns the entry that a group, whose state is own, must log for r. It takes nothing on
-// trust from the mover: it asks the group of the previous step whether that has happened.
+// trust from the mover: it asks the group of the previous step whether that has happened. Told to
+// drop, for example, the giver first asks the taker whether it has taken the keys.
 //
 // A step that has happened stays so. The answer is therefore still true when the entry is applied,
 // however late that is.

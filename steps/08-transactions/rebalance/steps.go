@@ -61,9 +61,9 @@ func (m *Map) applyFreeze(v kv.Version, next State) kv.Result {
 	next.Move = m.narrow(next.Move)
 	next.Frozen = true
 	if slices.ContainsFunc(m.Open, func(p twophase.Part) bool { return next.Move.Span.Touches(*p.Txn) }) {
-		next.Step = Plan
+		next.Step = Plan // the keys are closed, but the freeze has not happened yet
 		m.save(v, next)
-		return kv.Result{}
+		return kv.Result{} // put off: see twophase.WasPutOff
 	}
 
 	items := m.itemsIn(next.Move.Span)
@@ -87,8 +87,9 @@ func (m *Map) applyCopy(v kv.Version, next State, items []Item) kv.Result {
 
 // applyTake begins to serve the copied keys.
 //
-// The giver's log may be longer than this group's. A key could then get a version it has had
-// before, and an old If-Match would hold. So the versions jump past the giver's: a Lamport clock.
+// Suppose nina arrives with version 90, and this group is at version 40. Fifty entries later, a put
+// could give her version 90 again, and an old If-Match would hold for a value that its client has never
+// seen. So this group's versions jump past the giver's: a Lamport clock.
 func (m *Map) applyTake(v kv.Version, next State) kv.Result {
 	now := max(v, next.Move.Clock+1)
 	next.Ahead += now - v

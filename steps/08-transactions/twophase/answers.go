@@ -6,8 +6,11 @@ import (
 )
 
 // vote says yes to p if the conditions of t hold: it carries out t and the command yes. Otherwise
-// it says no. A no is final, too. A key that had to be absent may be absent again when a copy of p
-// arrives, so unless the session table stops that copy, a note has to.
+// it says no.
+//
+// A no must be final. Suppose p needs x to be absent, x exists, and the client is told that nothing
+// has happened. Then x is deleted, and a delayed copy of p arrives, whose condition holds. If p is
+// numbered, the session table stops that copy. Otherwise a note has to.
 func (m *Map) vote(v kv.Version, p Part, t mvcc.Txn, yes kv.Command) kv.Result {
 	if !p.Numbered && m.Conflict(t) != nil {
 		m.Try(v, mvcc.Txn{}, noteOutcome(p, aborted))

@@ -66,7 +66,8 @@ func (m *Map) Apply(e kv.Entry) kv.Result {
 	return m.Map.Apply(e)
 }
 
-// Change implements machine.Changer.
+// Change implements machine.Changer. The entry is a Part, or an ordinary transaction, which must
+// respect the locks.
 func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	if bytes.HasPrefix(what, recordPrefix) {
 		p, err := Decode(what)
@@ -75,7 +76,7 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 		}
 		return m.applyPart(v, p), nil
 	}
-	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON {
+	if text, isJSON := bytes.CutPrefix(what, jsonPrefix); isJSON { // see compat_log.go
 		return m.applyJSON(v, text)
 	}
 
@@ -89,7 +90,8 @@ func (m *Map) Change(v kv.Version, what []byte) (kv.Result, error) {
 	return m.Try(v, t), nil
 }
 
-// applyPart hands p to the function for its request.
+// applyPart hands p to the function for its request, along with the note about its transaction.
+// Those functions write notes; indexing then takes or releases the locks to match.
 func (m *Map) applyPart(v kv.Version, p Part) kv.Result {
 	return m.indexing(p, func(n note) kv.Result {
 		switch p.Do {

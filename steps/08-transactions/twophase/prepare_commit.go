@@ -5,8 +5,15 @@ import (
 	"zeyrho/steps/08-transactions/mvcc"
 )
 
-// prepare locks the keys of p, if everything is still as its transaction saw it. As in the other
-// requests, n is the group's note about that transaction.
+// Each function here applies one request: p is the request, v the version of its entry, and n the
+// group's note about its transaction. A request that brings a share faces three questions, whose
+// functions are in answers.go:
+//
+//	repeat   Is there a note already? Then the note decides the answer.
+//	stop     Is a key locked, or not served here? Then nothing happens for now.
+//	vote     Is everything still as the transaction saw it? Then the answer is yes.
+
+// prepare locks the keys of p, if everything is still as its transaction saw it.
 func (m *Map) prepare(v kv.Version, p Part, n note) kv.Result {
 	if n.state != unknown {
 		return m.repeat(v, p, n)
@@ -42,6 +49,9 @@ func (m *Map) commitPrepared(v kv.Version, n note) kv.Result {
 }
 
 // abort makes sure that the transaction never commits in this group, unless it already has.
+//
+// It leaves a note even if the group has never heard of the transaction. A slow coordinator's commit
+// may still be on its way to the primary, and must be refused when it arrives.
 func (m *Map) abort(v kv.Version, p Part, n note) kv.Result {
 	switch n.state {
 	case unknown:

@@ -44,12 +44,17 @@ func runOnce(ctx context.Context, s Store, l Level, f func(tx kv.Store) error) (
 }
 
 // confirm returns refusal, the error of a transaction's function, if everything that the function
-// read was true at once. Otherwise "too little money" could come from half a transfer.
+// read was true at once. With one group it always was.
+//
+// With two, the function may read alice in one group after she has paid zoe, having read zoe in the
+// other before the money arrived. Its "too little money" then comes from half a transfer. So confirm
+// commits the reads alone, and a conflict makes Run start again.
 func (x *Tx) confirm(ctx context.Context, refusal error) error {
-	switch {
-	case errors.Is(x.ended, ErrGone):
+	if errors.Is(x.ended, ErrGone) {
 		return x.ended
-	case x.readsShareATimestamp(), isConflict(refusal), errors.Is(refusal, x.failure), errors.Is(refusal, ctx.Err()):
+	}
+	onlyPassedOn := isConflict(refusal) || errors.Is(refusal, x.failure) || errors.Is(refusal, ctx.Err())
+	if onlyPassedOn || x.readsShareATimestamp() {
 		return refusal
 	}
 

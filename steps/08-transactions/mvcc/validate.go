@@ -1,0 +1,79 @@
+package mvcc
+
+import (
+	"fmt"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/internal/strict"
+)
+
+// Limits on a transaction. Every node processes the whole of it in one turn and does nothing else
+// during that time. Its JSON may have at most kv.MaxValue bytes.
+const (
+	MaxKeys    = 1_000 // keys in If, Put and Delete
+	MaxRanges  = 100   // entries in Ranges
+	MaxScanned = 1_000 // keys in all those ranges together
+)
+
+// ErrTooLarge is wrapped when a transaction exceeds a limit.
+var ErrTooLarge = strict.ErrTooLarge
+
+// Check returns an error that wraps kv.ErrInvalid or ErrTooLarge if t cannot be carried out.
+func (t Txn) Check() error {
+	for _, r := range t.Ranges {
+		if r.Count < 0 || t.At == 0 {
+			return fmt.Errorf(`%w transaction: a range needs a count, and "at", the read timestamp at which it was seen`, kv.ErrInvalid)
+		}
+	}
+
+	writes := t.commands()
+	if err := t.checkSize(writes); err != nil {
+		return err
+	}
+	if err := checkWrites(writes); err != nil {
+		return err
+	}
+
+	for key := range t.If {
+		if err := kv.CheckKey(key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkSize returns an error if t, whose commands are writes, exceeds a limit.
+func (t Txn) checkSize(writes []kv.Command) error {
+	keys := len(t.If)
+	for _, c := range writes {
+		if _, counted := t.If[c.Key]; !counted {
+			keys++
+		}
+	}
+
+	scanned := 0
+	for _, r := range t.Ranges {
+		scanned += min(r.Count, MaxScanned+1) // so that the sum cannot overflow
+	}
+
+	if keys > MaxKeys || len(t.Ranges) > MaxRanges || scanned > MaxScanned {
+		return fmt.Errorf("%w: it has %d keys, and %d ranges with %d keys; at most %d, and %d with %d, can be compared",
+			ErrTooLarge, keys, len(t.Ranges), scanned, MaxKeys, MaxRanges, MaxScanned)
+	}
+	return nil
+}
+
+// checkWrites returns an error if a command is invalid, or if two write the same key.
+func checkWrites(writes []kv.Command) error {
+	written := map[string]bool{}
+	for _, c := range writes {
+		if err := c.Check(); err != nil {
+			return err
+		}
+		if written[c.Key] {
+			return fmt.Errorf("%w transaction: it writes %.60q twice", kv.ErrInvalid, c.Key)
+		}
+		written[c.Key] = true
+	}
+	return nil
+}
