@@ -98,7 +98,11 @@ func open(path string, size int64) (*Store, error) {
 	}
 	s := &Store{path: path, file: f, writer: newWriterLock(f),
 		mem: mem, reader: NewReader(mem), m: kv.NewMap()}
-	if err := s.touch(func() error { _, err := s.replay(); return err }); err != nil {
+	err = s.touch(func() error {
+		_, err := s.replay()
+		return err
+	})
+	if err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -108,11 +112,12 @@ func open(path string, size int64) (*Store, error) {
 // touch calls f, which uses the mapped memory. If the file has been cut short, some of
 // that memory is gone, and the kernel says so with a signal (SIGBUS).
 func (s *Store) touch(f func() error) (err error) {
-	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	previous := debug.SetPanicOnFault(true) // the signal becomes a panic, which can be recovered
+	defer debug.SetPanicOnFault(previous)
 	defer func() {
 		switch fault := recover().(type) {
 		case nil:
-		case interface{ Addr() uintptr }:
+		case interface{ Addr() uintptr }: // only the panic of a memory fault has an address
 			err = ErrCutShort
 		default:
 			panic(fault)
@@ -185,7 +190,10 @@ func (s *Store) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 		return kv.Result{}, err
 	}
 	var r kv.Result
-	err := s.touch(func() (err error) { r, err = s.do(ctx, codec.Append(nil, c)); return err })
+	err := s.touch(func() (err error) {
+		r, err = s.do(ctx, codec.Append(nil, c))
+		return err
+	})
 	if errors.Is(err, ErrBusy) && errors.Is(ctx.Err(), context.Canceled) {
 		err = fmt.Errorf("you stopped waiting: %w", err)
 	}
@@ -195,6 +203,9 @@ func (s *Store) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
 	return r, nil
 }
 
+// do appends a command under the writers' lock. Say this process has applied 5 entries, and others
+// have added 6 and 7. The first replay applies those. The command then becomes entry 8, and the
+// second replay applies it and returns its result.
 func (s *Store) do(ctx context.Context, payload []byte) (kv.Result, error) {
 	if err := s.writer.lock(ctx); err != nil {
 		return kv.Result{}, err

@@ -6,13 +6,15 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"slices"
 
 	"zeyrho/steps/01-map/kv"
 )
 
 // The limits on requests in flight and on the memory that their bodies take. The limit on
 // connections is in conns.go.
+//
+// Each limit is a semaphore: a channel with room for as many values as there are places. A request
+// takes a place by sending to the channel, and gives it back by receiving.
 
 // errBusy is the answer to a request over a limit.
 var errBusy = problemOf(kv.ErrOverloaded)
@@ -32,26 +34,6 @@ func (s *Server) askStore(r *http.Request, f func(context.Context) error, held .
 	ctx, cancel := context.WithTimeout(r.Context(), s.config.Timeout)
 	defer cancel()
 	return f(context.WithValue(ctx, placesKey{}, append(held, s.inflight)))
-}
-
-// placesKey is the key under which the context of a request lists the places that it holds, in the
-// order in which it took them.
-type placesKey struct{}
-
-// Aside is for a store that has to keep a request waiting for something else than its own work. It
-// gives the request's places to other requests while wait runs, and queues for them afterwards. The
-// store must itself limit how many requests wait, and should hold nothing large for them.
-func Aside(ctx context.Context, wait func(context.Context) error) error {
-	places, _ := ctx.Value(placesKey{}).([]chan struct{})
-	for _, place := range slices.Backward(places) {
-		<-place
-	}
-	defer func() {
-		for _, place := range places {
-			place <- struct{}{} // whoever holds it has a timeout
-		}
-	}()
-	return wait(context.WithValue(ctx, placesKey{}, nil))
 }
 
 const small = 64 << 10 // bytes; a body up to this size needs no room

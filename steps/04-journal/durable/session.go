@@ -25,9 +25,13 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 		return s.repeat(r, err)
 	}
 	a, err := s.ask(ctx, machine.Request{Identity: id, Command: c})
-	if err == nil || a.Err != nil || errors.Is(err, kv.ErrUnknown) {
+	applied := err == nil || a.Err != nil // a.Err comes from the state machine
+	if applied || errors.Is(err, kv.ErrUnknown) {
 		return a.Result, err
 	}
+
+	// This copy was refused, but "it did not happen" must hold for every copy. Say request 7 waits
+	// for a slow sync, the client retries, and the retry finds the queue full.
 	if s.isOpen(id) {
 		return kv.Result{}, fmt.Errorf("%w: this copy was refused: %w", session.ErrInProgress, err)
 	}
@@ -56,11 +60,13 @@ func (s *Store) count(j *job, by int) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.open[id] += by; s.open[id] == 0 {
+	s.open[id] += by
+	if s.open[id] == 0 {
 		delete(s.open, id)
 	}
 }
 
+// isOpen reports whether a copy of the request is queued or being written.
 func (s *Store) isOpen(id session.Identity) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -23,22 +23,7 @@ func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, 
 		replay = func(Entry) error { return nil }
 	}
 	j := &Journal{disk: d, config: c.withDefaults()}
-	var r Recovery
-	firsts, leftovers, err := j.find()
-	if err == nil && len(firsts) == 0 {
-		r.Created = true
-		firsts = []uint64{1}
-		err = segment{j.config.ID, 1}.create(d, nil)
-	}
-	for i, first := range firsts {
-		if err != nil {
-			break
-		}
-		err = j.recover(first, i == len(firsts)-1, replay, &r)
-	}
-	if err == nil {
-		err = j.secure(leftovers)
-	}
+	r, err := j.recoverAll(replay)
 	if err != nil {
 		if j.tail != nil {
 			j.tail.Close()
@@ -47,6 +32,32 @@ func Open(d disk.Disk, c Config, replay func(Entry) error) (*Journal, Recovery, 
 	}
 	r.Entries, r.Segments = j.next-j.First(), len(j.segments)
 	return j, r, nil
+}
+
+// recoverAll reads the segments in order, and then makes what it has read safe.
+func (j *Journal) recoverAll(replay func(Entry) error) (Recovery, error) {
+	var r Recovery
+	firsts, leftovers, err := j.find()
+	if err != nil {
+		return r, err
+	}
+
+	if len(firsts) == 0 {
+		r.Created = true
+		s := segment{id: j.config.ID, first: 1}
+		if err := s.create(j.disk, nil); err != nil {
+			return r, err
+		}
+		firsts = []uint64{s.first}
+	}
+
+	for i, first := range firsts {
+		last := i == len(firsts)-1
+		if err := j.recover(first, last, replay, &r); err != nil {
+			return r, err
+		}
+	}
+	return r, j.secure(leftovers)
 }
 
 // find returns the first index of each segment, in order, and the names of any unfinished
@@ -119,6 +130,10 @@ func (j *Journal) join(f disk.File, first uint64) (segment, error) {
 
 // torn decides what a bad frame is. If it is a commit that a power failure tore, torn cuts
 // it off. Otherwise torn reports damage.
+//
+// A power failure can tear only what was not yet synced. So the frame is damaged if it is not in
+// the last segment, if its checksums match although its contents are wrong, or if a later frame
+// proves its sync: entry 7 is bad, say, and the frame of entry 8 says "synced up to 7".
 func (j *Journal) torn(f disk.File, sc *scanner, why error, last bool, r *Recovery) error {
 	bad, ok := errors.AsType[*badFrame](why)
 	switch {
