@@ -87,6 +87,10 @@ func (l *Loop) Start(work, done func()) {
 
 // Run drives n until ctx ends or the disk fails. Before it returns, it waits for the jobs that may
 // still be using the disk.
+//
+// Each round waits for an input or a tick, takes whatever else is queued, runs a turn, syncs, and
+// lets the replies and messages out. The conditions on urgent and Busy only save syncs: while the
+// leader could not send new writes on anyway, they gather for one larger turn.
 func (l *Loop) Run(ctx context.Context, n *Node, send func(Message)) error {
 	defer l.jobs.Wait()
 	defer close(l.ended)
@@ -195,6 +199,9 @@ func Submit[T any](ctx context.Context, l *Loop, size int, input func(reply func
 	return await(ctx, l, &arrival{request: true, size: size}, input)
 }
 
+// await queues a request and waits for its answer. A client that gives up races with the node to
+// claim the request. If the client wins, the node will skip it, so it did not happen. If the node
+// has won, it may have happened.
 func await[T any](ctx context.Context, l *Loop, a *arrival, input func(reply func(T)) any) (answer T, err error) {
 	answers := make(chan T, 1)
 	a.input = input(func(t T) { answers <- t })

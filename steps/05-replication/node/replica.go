@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"zeyrho/steps/04-journal/disk"
-	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/machine"
 )
 
@@ -35,107 +34,6 @@ type Replica struct {
 	saved          HardState // the hard state as it is on the disk
 	forgetSnapshot bool      // step 06: the next Sync removes the snapshot
 	failed         error     // the disk error that ends the node, or nil
-}
-
-// Config configures a replica.
-type Config struct {
-	Journal journal.Config
-	NewMap  func() machine.Map
-	Step    Step // the step this node belongs to
-	From    Step // the earliest step whose directories it can open
-	// Snapshot is what the log continues from if it no longer has its first entries (step 06).
-	// Other is called with an entry before package machine sees it, and reports whether it has
-	// dealt with the entry itself. Both may be nil.
-	Snapshot Snapshot
-	Other    func(Entry) bool
-}
-
-// Open opens the replica on d, or creates an empty one.
-func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
-	newDisk := env.Rand() | 1 // the number of the disk, if it has none yet; never 0
-	c.Journal.ID = newDisk
-
-	r := &Replica{Env: env, Now: env.Now(), Self: self, config: c, disk: d}
-	lock, err := d.Lock()
-	if err != nil {
-		return nil, err
-	}
-	r.lock = lock
-	if err := r.load(); err != nil {
-		return nil, errors.Join(err, r.Close())
-	}
-
-	r.Step = c.Step
-	r.Owner = self
-	if r.Disk == 0 {
-		r.Disk = newDisk
-	}
-
-	lastEpoch := r.Log.Last().Epoch
-	if lastEpoch > r.Epoch { // the epoch file was removed: see AfterDamage
-		r.Epoch = lastEpoch
-		r.Leads = false
-	}
-	return r, nil
-}
-
-// load reads what is on the disk.
-func (r *Replica) load() (err error) {
-	r.HardState, err = loadHardState(r.disk)
-	if err != nil {
-		return err
-	}
-	canOpen := r.config.From <= r.Step && r.Step <= r.config.Step
-	if r.Step != 0 && !canOpen {
-		return WrongStep(r.Step)
-	}
-	if err := r.checkOwner(r.Self); err != nil {
-		return err
-	}
-
-	b, err := r.resetMachine()
-	if err != nil {
-		return err
-	}
-	r.Committed = b.Index
-
-	led := r.Leads // a cut clears it
-	r.config.Journal.Guard = r
-	r.Log, err = openLog(r.disk, r.config.Journal, b)
-	if err != nil {
-		return err
-	}
-	if r.lostEntries(led) {
-		err = r.BeforeCut()
-	}
-	r.saved = r.HardState // only now, because BeforeCut saves it
-	return err
-}
-
-// lostEntries reports whether the epoch file proves that the log once had more. The file is written
-// after the journal is created, and it says Leads only once the term's first entry is safe.
-func (r *Replica) lostEntries(led bool) bool {
-	journalGone := r.Disk != 0 && r.Log.Found.Created
-	reignGone := led && r.Log.Last().Epoch < r.Epoch
-	return journalGone || reignGone
-}
-
-// BeforeCut implements journal.Guard. A torn end looks like a write that was never completed, but
-// it may have been acknowledged and have rotted since. In that case other nodes have those entries.
-// So this node must stop leading, or it would give the same positions to different entries.
-func (r *Replica) BeforeCut() error {
-	r.Leads = false
-	r.MarkTorn()
-	return r.save(r.disk)
-}
-
-// BeforeUnfinishedCut implements journal.UnfinishedGuard. Nothing leaves a node before its turn is
-// synced, so no other node has heard of an unfinished write, and LostIn stays as it is. The node
-// stops leading all the same, in case somebody has shortened the file.
-func (r *Replica) BeforeUnfinishedCut() error {
-	r.Leads = false
-	r.Torn = true
-	return r.save(r.disk)
 }
 
 // resetMachine takes the state machine back to the beginning: to nothing or, in step 06, to the
@@ -250,8 +148,16 @@ func (r *Replica) Full(more int64) bool {
 	return ok && d.Free() < reserve+more
 }
 
-// Sync makes this turn's writes safe, the term first. An error ends the node: the state of its
-// disk is unknown until the next start reads it.
+// Sync makes this turn's writes safe. An error ends the node: the state of its disk is unknown
+// until the next start reads it.
+//
+// In most turns only the log has changed. If the hard state has too, the power may fail between the
+// two files, so the order matters. Say n2 is promoted to term 2.n2 and appends entry 10:
+//
+//  1. The epoch file gets the term, so that the log never has an entry of a term not yet entered.
+//  2. The log gets entry 10.
+//  3. The epoch file gets what is true only thanks to the log: that n2 leads or, at a follower,
+//     that a torn log is whole again.
 func (r *Replica) Sync() error {
 	first := r.HardState
 	first.Torn = r.Torn || r.saved.Torn // a log is torn until the entries that repair it are safe
@@ -280,13 +186,4 @@ func (r *Replica) writeDown(s HardState) {
 		r.failed = fmt.Errorf("write down term %v: %w", s.Epoch, err)
 	}
 	r.saved = s
-}
-
-// Close closes the replica without syncing.
-func (r *Replica) Close() error {
-	var err error
-	if r.Log != nil && r.Log.journal != nil {
-		err = r.Log.journal.Close()
-	}
-	return errors.Join(err, r.lock.Close())
 }

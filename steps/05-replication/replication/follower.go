@@ -60,6 +60,9 @@ func (r *Replication) noteLeader(m Append) {
 
 // follow makes the log match the leader's, as far as m shows it. It returns the last position at
 // which the two logs agree or, if m does not fit, the last at which they might.
+//
+// It cuts only at a conflict. Say this node has acknowledged entries 1 to 9, and a delayed message
+// brings 4 and 5. Cutting after 5 would erase entries that the leader has counted.
 func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	r.noteLeader(m)
 

@@ -66,9 +66,12 @@ type leading struct {
 	epochStart uint64
 }
 
-// BecomeLeader makes this node the leader of e, which must be one of its own terms. It appends
-// first even if that is empty, as a no-op entry, so that the log conflicts with any log that has a
-// longer tail from the previous term.
+// BecomeLeader makes this node the leader of e, which must be one of its own terms. It appends the
+// record first, or a no-op entry if first is empty.
+//
+// Why an entry that does nothing? Say n2 is promoted with 7 entries, and n3 has 9 from the previous
+// leader. A follower cuts its log only at a conflict, so n3 would keep entries 8 and 9 until a
+// client writes. The no-op, n2's entry 8, is that conflict.
 func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.ObserveEpoch(e)
 	r.Leads = true
@@ -134,6 +137,10 @@ func (f *Follower) advance(index uint64) {
 }
 
 // resume goes back after f has refused a message. The two logs cannot agree beyond at.
+//
+// Say both logs have entries 1 to 5 from term 1.n1. After those, f has 6 to 8 from 2.n2, and this
+// leader 6 to 9 from 3.n3. f refuses with at = 8@2.n2. The leader's entries from 6 on are of a
+// later term, so none can match. It resumes at 6, without trying 8 and 7 first.
 func (r *Replication) resume(f *Follower, at node.Position) {
 	f.next = r.Log.UpTo(at).Index + 1
 	f.inFlight = 0
@@ -164,7 +171,8 @@ func (r *Replication) ship() {
 
 		heartbeatDue := r.Now >= f.sent+heartbeat
 		answered := f.contact >= f.sent
-		if len(m.Entries) > 0 || heartbeatDue || (answered && r.readNeedsProof(f.sent)) {
+		readWaits := answered && r.readNeedsProof(f.sent) // step 07: a read need not wait for the next heartbeat
+		if len(m.Entries) > 0 || heartbeatDue || readWaits {
 			m.PrevSum = r.prevSum(m)
 			r.Send(f.ID, m)
 			f.sent = r.Now
@@ -175,7 +183,8 @@ func (r *Replication) ship() {
 	r.Out.Busy = len(r.pending) > fewWriters && !slices.ContainsFunc(r.Followers, r.ready)
 }
 
-// ready reports whether f may be sent more entries now.
+// ready reports whether f may be sent more entries now. While earlier entries are unanswered, new
+// ones must fit into Batch and, if f is a voter, wait for Gather to pass.
 func (r *Replication) ready(f *Follower) bool {
 	if f.inFlight == 0 {
 		return true
@@ -187,8 +196,11 @@ func (r *Replication) ready(f *Follower) bool {
 
 // commit commits the entries that a quorum has. The leader's own disk counts: it will have synced
 // before anything leaves the outbox. Only an entry of the leader's own term is committed by
-// counting, and it takes all earlier entries with it. An older entry may be on many disks and still
-// be cut off by a leader whose log is more up to date (Raft, section 5.4.2).
+// counting, and it takes all earlier entries with it (Raft, section 5.4.2).
+//
+// Say n1 alone has 5@1.n1, and n3, which led briefly, alone has 5@2.n3. Now n1 leads 3.n1 and
+// copies its entry 5 to n2. That makes two disks of three. But if n1 dies, n3's log ends in a later
+// term than n2's, so n3 is promoted and replaces the entry. Once n2 has 6@3.n1, its log wins.
 func (r *Replication) commit() {
 	index := reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match })
 	ownEpoch := r.Log.At(index).Epoch == r.Epoch
@@ -204,6 +216,8 @@ func (r *Replication) FollowedAt() time.Duration {
 }
 
 // reached returns the furthest point that a quorum has reached, counting the leader.
+//
+// If the leader is at 9, n2 at 7 and n3 at 4, then two disks have reached 7, and three only 4.
 func reached[T cmp.Ordered](r *Replication, own T, of func(*Follower) T) T {
 	points := []T{own} // one per voter
 	for _, f := range r.Followers {

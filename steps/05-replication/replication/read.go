@@ -89,6 +89,10 @@ func (r *Replication) Shown(err error) Shown {
 }
 
 // mayRead returns nil if q can be answered now, ErrNotYet if it must wait, or why it never can be.
+//
+// Say a session has seen 9@1.n1. If this log ends at 7@1.n1, the entry may be on its way, so the
+// read waits. If the log goes on with 8@2.n2, a leader without that entry has taken over, and it
+// will never come.
 func (r *Replication) mayRead(q Read) error {
 	switch q.Level {
 	case Leader:

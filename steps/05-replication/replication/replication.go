@@ -9,6 +9,9 @@
 // leader waits for no other node, but acknowledged writes can die with its disk. With all, nothing
 // dies, but a single absent node stops the writes. A majority lies in between.
 //
+// Each leader has a term of its own, which the code calls an Epoch. Term 2.n3 is the second, led by
+// n3, and the position 9@2.n3 is entry 9, written in that term.
+//
 // An operator says which node leads. The later term wins, and a node that hears of it obeys. So a
 // leader that has been replaced is harmless once it hears the news. Until then two nodes believe
 // that they lead, which is split brain: see step 07.
@@ -68,9 +71,9 @@ type Replication struct {
 	foreign node.ID       // a node that leads another cluster than this disk's; 0 if none
 	lost    string        // the alarm about committed entries that were cut off, or ""
 
-	leading
-	following
-	reading
+	leading   // see leader.go
+	following // see follower.go
+	reading   // see read.go
 }
 
 // New returns the module. A node that was leading when it stopped resumes leading, unless its log
@@ -130,6 +133,9 @@ func (r *Replication) Promote() error {
 // ObserveEpoch must be called with every term that the node hears of. If e is later than its own,
 // the node follows e. It also drops the messages it was about to send in the earlier term: by the
 // end of the turn they may no longer be true.
+//
+// Say n3 appends n1's entry 9 and puts an Ack into the outbox. In the same turn a later leader, n2,
+// replaces that entry. If the Ack left, n1 would count a copy that never reached n3's disk.
 func (r *Replication) ObserveEpoch(e node.Epoch) {
 	if e > r.Epoch {
 		r.StepDown()
@@ -154,7 +160,9 @@ func (r *Replication) StepDown() {
 	r.following = following{}
 }
 
-// Handle implements node.Module.
+// Handle implements node.Module. Unless a leader's disk has lost entries (see divergence.go),
+// checkAppend and checkAck only pass their messages on, to receiveAppend in follower.go and
+// receiveAck in leader.go.
 func (r *Replication) Handle(input any) {
 	switch in := input.(type) {
 	case Write:

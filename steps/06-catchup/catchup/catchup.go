@@ -46,6 +46,13 @@ type Map interface {
 // Catchup is the node.Module that makes and transfers snapshots. It must come after the replication
 // module, which it needs. Stored is separate because the replica needs it before either module
 // exists.
+//
+// Many names after "c." come from the embedded types:
+//
+//	at size disk Members    snapshot.go: the snapshot on this node's disk
+//	Every Keep Join         Config
+//	Followers Send          05-replication/replication/replication.go
+//	Log Applied Bytes Full  05-replication/node/replica.go
 type Catchup struct {
 	*replication.Replication
 	*Stored
@@ -77,8 +84,9 @@ const (
 func New(r *replication.Replication, s *Stored) *Catchup {
 	c := &Catchup{Replication: r, Stored: s}
 
-	// The voters are the followers that the node starts with. "All but the learners" would not do:
-	// a learner whose entry is cut off is forgotten, yet keeps answering.
+	// The voters are the followers that the node starts with. "All but the learners" would not do.
+	// If the entry that added n4 is cut off, n4 is no longer listed as a learner, but it is still a
+	// follower and keeps answering. Its disk would then count towards a quorum.
 	voters := r.Followers
 	r.Counts = func(f *replication.Follower) bool {
 		return slices.Contains(voters, f) && !c.isLearner(f.ID)
@@ -117,7 +125,9 @@ func (c *Catchup) due() bool {
 // grown returns how many bytes of log have been applied since the last snapshot.
 func (c *Catchup) grown() int64 { return c.Bytes - c.since }
 
-// interval returns how many bytes of log usually lie between two snapshots.
+// interval returns how many bytes of log usually lie between two snapshots. It grows with the
+// store. Writing a snapshot of 1 GiB after every 8 MiB of log would cost 128 bytes for each byte of
+// log; waiting for 1 GiB of log makes it one.
 func (c *Catchup) interval() int64 { return max(c.Every, c.size) }
 
 // needed reports whether a follower needs the current snapshot. If new snapshots replaced it faster
@@ -171,6 +181,9 @@ func (c *Catchup) save() {
 
 // adopt makes the snapshot that has just been written the current one and cuts the log, unless
 // the snapshot became useless while it was being written.
+//
+// That takes many turns. While n3 writes its snapshot of entry 500, a new leader may cut n3's log
+// back to 480, or send it a snapshot of entry 900.
 func (c *Catchup) adopt(at node.Position, size int64) {
 	previous := c.at.Index
 	cutOff := !c.Log.Has(at)          // its last entry is no longer part of the log

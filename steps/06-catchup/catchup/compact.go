@@ -5,6 +5,10 @@ import "zeyrho/steps/05-replication/replication"
 // compact removes the entries that the snapshot covers, except the last Keep and those that a live
 // follower still needs. For a follower, it keeps nothing that the previous snapshot covered;
 // previous is that snapshot's last index.
+//
+// Say the snapshot ends at entry 1000, the previous one at 600, and Keep is 100. Then the entries
+// up to 900 go. If n2 has only got to 750, the cut is at 750, which saves sending it a snapshot. If
+// n2 has only got to 200, the cut is at 600: one slow node must not make the log grow for ever.
 func (c *Catchup) compact(previous uint64) {
 	spared := min(c.at.Index, c.Keep)
 	cut := c.at.Index - spared

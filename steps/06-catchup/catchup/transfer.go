@@ -9,6 +9,18 @@ import (
 	"zeyrho/steps/06-catchup/snapshot"
 )
 
+// A snapshot transfer, for a follower n3 that needs entries which the leader n1 has cut off:
+//
+//	n1 → n3  Offer  my snapshot ends at entry 900 and has 300 KiB    receiveOffer
+//	n3 → n1  Want   from offset 0                                    sendPiece
+//	n1 → n3  Piece  256 KiB                                          take
+//	n3 → n1  Want   from offset 256 KiB                              sendPiece
+//	n1 → n3  Piece  44 KiB                                           take, install
+//
+// n1 repeats the Offer whenever n3 refuses a heartbeat. So n3 needs no timer: if a Want or a Piece
+// is lost, a later Offer makes it ask again. Once n3 has installed the snapshot, it acknowledges
+// entry 900, and replication goes on from there.
+
 // Offer announces the leader's snapshot to a follower that needs it. Offer, Want and Piece together
 // do the work of Raft's InstallSnapshot.
 type Offer struct {

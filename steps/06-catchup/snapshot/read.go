@@ -134,7 +134,13 @@ func (r *reader) more(kind byte) bool {
 func (r *reader) state() (s State) {
 	header := string(r.read(len(magic)))
 	r.check()
-	if header != magic && header != magic2 {
+
+	readSlot := r.slot
+	switch header {
+	case magic:
+	case magic2:
+		readSlot = r.slotOfVersion2
+	default:
 		r.fail(errors.New("it was written by another version of this program; use that one, or choose another directory"))
 	}
 
@@ -143,11 +149,7 @@ func (r *reader) state() (s State) {
 
 	r.next()
 	for r.more(kindSessions) {
-		slot := r.slot()
-		if header == magic { // version 2 has no checksum of the request
-			slot.Sum = uint32(r.number())
-		}
-		s.Sessions.Slots = append(s.Sessions.Slots, slot)
+		s.Sessions.Slots = append(s.Sessions.Slots, readSlot())
 	}
 
 	s.Map = tree.Restore(applied, r.items)
@@ -193,6 +195,7 @@ func (r *reader) slot() (s session.Slot) {
 	s.Number = r.number()
 	s.Result.Status = kv.Status(r.number())
 	s.Result.Version = kv.Version(r.number())
+	s.Sum = uint32(r.number())
 	return s
 }
 

@@ -33,11 +33,8 @@ import (
 //
 // A checksum has 4 bytes: the CRC-32C of everything before it in the file, except other checksums.
 // So a block that comes from elsewhere is noticed, and so is a missing block.
-//
-// In version 2 a session had no checksum of its request. Such snapshots are still read.
 const (
 	magic      = "zeyrho06\x03\x00\x00\x00"
-	magic2     = "zeyrho06\x02\x00\x00\x00"
 	blockBytes = 64 << 10 // a block ends once its payload reaches this size
 	syncBytes  = 8 << 20  // the most that one sync has to flush: commands wait for it, too
 )

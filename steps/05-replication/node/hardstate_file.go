@@ -1,0 +1,123 @@
+package node
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"io/fs"
+
+	"zeyrho/steps/04-journal/disk"
+)
+
+// The file "epoch" holds a HardState. Numbers are little-endian.
+//
+//	offset  bytes  what
+//	0       8      "zeyrho05"
+//	8       8      Disk
+//	16      8      Epoch
+//	24      1      Leads, 0 or 1
+//	25      1      Step
+//	26      1      Torn, 0 or 1
+//	27      1      zero
+//	28      2      Owner
+//	30      8      LostIn, only while the log is torn and LostIn differs from Epoch
+//	last    4      CRC-32C of everything before it
+//
+// That makes 34 bytes, or 42 with LostIn. An Owner of 0 is left out unless LostIn follows: see
+// compat.go.
+const (
+	epochFile     = "epoch"
+	epochFileSize = 34
+	tornFileSize  = 42
+	magic         = "zeyrho05"
+)
+
+// bytes returns the contents of the file.
+func (s HardState) bytes() []byte {
+	b := []byte(magic)
+	b = binary.LittleEndian.AppendUint64(b, s.Disk)
+	b = binary.LittleEndian.AppendUint64(b, uint64(s.Epoch))
+	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), 0)
+
+	needsLostIn := s.Torn && s.lostIn != s.Epoch
+	if s.Owner != 0 || needsLostIn {
+		b = binary.LittleEndian.AppendUint16(b, uint16(s.Owner))
+	}
+	if needsLostIn {
+		b = binary.LittleEndian.AppendUint64(b, uint64(s.lostIn))
+	}
+
+	sum := crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))
+	return binary.LittleEndian.AppendUint32(b, sum)
+}
+
+func flag(set bool) byte {
+	if set {
+		return 1
+	}
+	return 0
+}
+
+// loadHardState reads the file. If there is none, the node has never entered a term.
+func loadHardState(d disk.Disk) (s HardState, err error) {
+	f, err := d.Open(epochFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, nil
+	}
+	if err != nil {
+		return s, err
+	}
+	defer f.Close()
+
+	b := make([]byte, tornFileSize+1) // one byte more, to notice a file that is too long
+	n, err := f.ReadAt(b, 0)
+	if err != nil && err != io.EOF {
+		return s, err
+	}
+
+	s = HardState{
+		Disk:  binary.LittleEndian.Uint64(b[8:]),
+		Epoch: Epoch(binary.LittleEndian.Uint64(b[16:])),
+		Leads: b[24] == 1,
+		Step:  Step(b[25]),
+	}
+	if b[26] == 1 {
+		s.MarkTorn()
+	}
+	if n >= epochFileSize {
+		s.Owner = ID(binary.LittleEndian.Uint16(b[28:]))
+	}
+	if n == tornFileSize {
+		s.lostIn = Epoch(binary.LittleEndian.Uint64(b[30:]))
+	}
+	intact := string(b[:n]) == string(s.bytes()) // this compares the magic and the checksum, too
+	if !intact {
+		return s, fmt.Errorf("the file %q is damaged: a node that has forgotten its term and its vote must not go on. %s", epochFile, DamageAdvice)
+	}
+	return s, nil
+}
+
+// Create creates a file, replacing any leftover file of that name.
+func Create(d disk.Disk, name string) (disk.File, error) {
+	d.Remove(name) // if that fails, the next line does, too
+	return d.Create(name)
+}
+
+// save replaces the file. Once save has returned, the new state survives a power failure.
+func (s HardState) save(d disk.Disk) error {
+	const temporary = epochFile + ".new"
+	f, err := Create(d, temporary)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(f.Append(s.bytes()), f.Sync(), f.Close()); err != nil {
+		return err
+	}
+
+	if err := d.Rename(temporary, epochFile); err != nil {
+		return err
+	}
+	return d.SyncDir()
+}

@@ -1,0 +1,93 @@
+package node
+
+import (
+	"errors"
+
+	"zeyrho/steps/04-journal/disk"
+	"zeyrho/steps/04-journal/journal"
+	"zeyrho/steps/04-journal/machine"
+)
+
+// Config configures a replica.
+type Config struct {
+	Journal journal.Config
+	NewMap  func() machine.Map
+	Step    Step // the step this node belongs to
+	From    Step // the earliest step whose directories it can open
+	// Snapshot is what the log continues from if it no longer has its first entries (step 06).
+	// Other is called with an entry before package machine sees it, and reports whether it has
+	// dealt with the entry itself. Both may be nil.
+	Snapshot Snapshot
+	Other    func(Entry) bool
+}
+
+// Open opens the replica on d, or creates an empty one.
+func Open(env Env, self ID, d disk.Disk, c Config) (*Replica, error) {
+	newDisk := env.Rand() | 1 // the number of the disk, if it has none yet; never 0
+	c.Journal.ID = newDisk
+
+	r := &Replica{Env: env, Now: env.Now(), Self: self, config: c, disk: d}
+	lock, err := d.Lock()
+	if err != nil {
+		return nil, err
+	}
+	r.lock = lock
+	if err := r.load(); err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
+
+	r.Step = c.Step
+	r.Owner = self
+	if r.Disk == 0 {
+		r.Disk = newDisk
+	}
+
+	lastEpoch := r.Log.Last().Epoch
+	if lastEpoch > r.Epoch { // the epoch file was removed: see AfterDamage
+		r.Epoch = lastEpoch
+		r.Leads = false
+	}
+	return r, nil
+}
+
+// load reads what is on the disk.
+func (r *Replica) load() (err error) {
+	r.HardState, err = loadHardState(r.disk)
+	if err != nil {
+		return err
+	}
+	canOpen := r.config.From <= r.Step && r.Step <= r.config.Step
+	if r.Step != 0 && !canOpen {
+		return WrongStep(r.Step)
+	}
+	if err := r.checkOwner(r.Self); err != nil {
+		return err
+	}
+
+	b, err := r.resetMachine()
+	if err != nil {
+		return err
+	}
+	r.Committed = b.Index
+
+	led := r.Leads // openLog clears it if it cuts a torn end: see replica_torn.go
+	r.config.Journal.Guard = r
+	r.Log, err = openLog(r.disk, r.config.Journal, b)
+	if err != nil {
+		return err
+	}
+	if r.lostEntries(led) {
+		err = r.BeforeCut()
+	}
+	r.saved = r.HardState // only now, because BeforeCut saves it
+	return err
+}
+
+// Close closes the replica without syncing.
+func (r *Replica) Close() error {
+	var err error
+	if r.Log != nil && r.Log.journal != nil {
+		err = r.Log.journal.Close()
+	}
+	return errors.Join(err, r.lock.Close())
+}

@@ -1,0 +1,32 @@
+package node
+
+// Step 04 cuts off a torn end and carries on. A leader cannot. Say n1 leads term 1.n1, writes x as
+// entry 9 and sends it to n2. Then that frame rots, and n1 cuts it off at its next start. If n1
+// went on leading, its next write, y, would be 9@1.n1 as well. n2 would answer "I have that" and
+// keep x. So a node whose log has lost its end stops leading, and writes that down before the cut
+// removes the evidence.
+
+// lostEntries reports whether the epoch file proves that the log once had more. The file is written
+// after the journal is created, and it says Leads only once the term's first entry is safe.
+func (r *Replica) lostEntries(led bool) bool {
+	journalGone := r.Disk != 0 && r.Log.Found.Created
+	reignGone := led && r.Log.Last().Epoch < r.Epoch
+	return journalGone || reignGone
+}
+
+// BeforeCut implements journal.Guard. A garbled end looks like a write that was never completed,
+// but it may have been acknowledged and have rotted since.
+func (r *Replica) BeforeCut() error {
+	r.Leads = false
+	r.MarkTorn()
+	return r.save(r.disk)
+}
+
+// BeforeUnfinishedCut implements journal.UnfinishedGuard. Nothing leaves a node before its turn is
+// synced, so no other node has heard of an unfinished write, and LostIn stays as it is. The node
+// stops leading all the same, in case somebody has shortened the file.
+func (r *Replica) BeforeUnfinishedCut() error {
+	r.Leads = false
+	r.Torn = true
+	return r.save(r.disk)
+}
