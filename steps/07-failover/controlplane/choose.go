@@ -4,16 +4,24 @@ import (
 	"cmp"
 	"slices"
 
-	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/07-failover/members"
 )
 
-// choose returns a server that could take over c, or nil. Among those whose logs will do, it prefers
-// the server named longest ago: if naming a server was in vain last time, there may be a reason.
+// choose returns a server that could take over c, or nil. The plane holds an election on paper,
+// with the servers' reports for votes. Say the leader, n1, has died, n2's log ends at entry 9 and
+// n3's at entry 8 of the same term. Both would vote for n2, which makes two out of three. Only n3
+// would vote for n3, and rightly so: n1 and n2 may have committed entry 9.
+//
+// If several servers would win, choose takes the server named longest ago, and then the most
+// up-to-date log. Otherwise a server that reaches the plane but not its followers would be named
+// again and again.
+//
+// On a first reading, skip conclusive. It objects only if a disk has lost entries: see torn.go.
 func (p *Plane) choose(c *cluster) *server {
 	var candidates []*server
 	for _, s := range p.servers {
-		if s.ClusterID == c.id && p.hears(s) && p.elects(s, p.hears) && p.conclusive(s, p.hears) {
+		available := s.ClusterID == c.id && p.hears(s)
+		if available && p.elects(s, p.hears) && p.conclusive(s, p.hears) {
 			candidates = append(candidates, s)
 		}
 	}
@@ -52,9 +60,12 @@ func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	return isVoter && (hasQuorum || p.config.Stage == Any)
 }
 
-// agrees reports whether other has no objection to s leading; voter is other's entry in s.Voters.
-// If that entry names no disk yet, then s is the only real voter, and so s has everything. In that
-// case other's log does not matter, unless it belongs to another cluster.
+// agrees reports whether other would vote for s; voter is other's entry in s.Voters. The vote must
+// come from the disk that the entry names, because a new disk has forgotten what the old one
+// acknowledged.
+//
+// In a new cluster the entry may name no disk yet. Then s is the only real voter so far and has
+// every committed entry, so there are no logs to compare.
 func agrees(other *server, voter members.Voter, s *server) bool {
 	if other.foreignTo(s) {
 		return false
@@ -66,30 +77,4 @@ func agrees(other *server, voter members.Voter, s *server) bool {
 	sameDisk := other.Disk == voter.Disk
 	upToDate := !s.Last.Before(other.Last)
 	return sameDisk && upToDate
-}
-
-// conclusive reports whether s would still win if logs have lost their ends: see members.Conclusive.
-// A server may say so itself. And the leader that wrote a log which is more up to date than s's had
-// all of those entries, so it can vote for s only if it has lost some.
-func (p *Plane) conclusive(s *server, mayVote func(*server) bool) bool {
-	var votes []members.Voter
-	var torn []node.ID
-	for _, other := range p.servers {
-		if !mayVote(other) || other.foreignTo(s) {
-			continue
-		}
-		if s.Last.Before(other.Last) {
-			torn = append(torn, other.Last.Epoch.Leader())
-		} else {
-			votes = append(votes, members.Voter{ID: other.id, Disk: other.Disk})
-		}
-	}
-
-	whole := !s.Torn && !slices.Contains(torn, s.id)
-	for _, other := range p.servers {
-		if other.Torn && !members.Covers(s.id, s.Last, whole, other.LostIn) {
-			torn = append(torn, other.id)
-		}
-	}
-	return members.Conclusive(s.Voters, votes, torn) || p.config.Stage == Any
 }

@@ -78,6 +78,13 @@ func (p *Plane) Handle(input any) {
 }
 
 // answer tells a server the current term, and whether it should begin to lead.
+//
+// A failover takes several reports. Say n1 has died while leading term 1.n1:
+//
+//  1. n2 and n3 keep reporting. After a timeout, watchLeader names n2 for term 2.n2.
+//  2. Each finds that term in its next Order, enters it, and reports again. Now n1 is fenced.
+//  3. Their logs may have grown until then, so the votes are counted again, this time among the
+//     servers in 2.n2. If n2 still wins, its Order says Lead.
 func (p *Plane) answer(id node.ID, report Report) Order {
 	s := p.findOrAdd(id)
 	p.noteCluster(report.ClusterID, s.ClusterID)
@@ -109,8 +116,10 @@ func (p *Plane) recognise(s *server) {
 	}
 }
 
-// watchLeader replaces the leader when it is time. If the plane hears too few servers to carry on
-// without that leader, the plane itself may be cut off, so that time does not count.
+// watchLeader names a successor once c's leader has stepped down, or has not been well for a
+// timeout. That timeout runs only while there is a successor. Say the plane is cut off for a
+// minute, and then hears n2 and n3 a moment before it hears n1, the leader. If the minute counted,
+// it would replace a healthy leader.
 func (p *Plane) watchLeader(c *cluster) {
 	now := p.Env.Now()
 	leader := p.leaderOf(c)
@@ -174,6 +183,9 @@ func (p *Plane) inCurrentEpoch(s *server) bool { return s.Epoch == p.epochFor(s)
 
 // hears reports whether the plane has a recent report from s, and s had heard from the plane
 // shortly before sending it. A link that works in only one direction does not work.
+//
+// One number shows both. Every Order carries the plane's clock, and the next Report repeats it in
+// Heard. So Heard is recent only if a message has lately made the round trip.
 func (p *Plane) hears(s *server) bool {
 	ago := p.Env.Now() - s.Heard
 	return s.Heard > 0 && ago >= 0 && ago < p.config.Timeout/2

@@ -4,8 +4,8 @@
 // their votes, and it leads if a quorum votes for it: more than half of the voters. Two rules make
 // that safe.
 //
-// First, a vote fences the previous leader. The voter accepts nothing more from earlier terms
-// (Raft's terms), and it writes that down before it answers. So once a candidate has the votes of a
+// First, a vote fences the previous leader. The voter accepts nothing more from earlier terms,
+// and it writes that down before it answers. So once a candidate has the votes of a
 // quorum, the previous leader can no longer find a quorum to acknowledge anything.
 //
 // Second, a node votes only for a log that is at least as up to date as its own (later last term,
@@ -13,10 +13,16 @@
 // node in common. That node would not vote for a candidate that lacks the entry. (Raft, section
 // 5.4.1.)
 //
-// The rest keeps the peace. A candidate first asks whether it would be elected. This pre-vote
+// Say n1 commits entry 9 with n2 and dies, while n3's log ends at 8. If n3 asks first, n2 refuses.
+// When n2 asks, n3 enters term 2.n2 and says yes. Should n1 return, both refuse its entries.
+//
+// Two more rules keep the peace. A candidate first asks whether it would be elected. This pre-vote
 // changes nothing at the voter, and a node that still hears from a leader says no. So a bad link
 // unseats nobody. And a leader steps down when a quorum no longer follows it, so that its clients
 // are not kept waiting. (Ongaro's thesis, sections 6.2 and 9.6.)
+//
+// To follow an election, read Tick, becomeCandidate, vote, receiveVote and countVotes. Leave
+// everything about torn logs for later: it matters only if a disk has lost entries.
 package election
 
 import (
@@ -219,32 +225,10 @@ func (e *Election) vote(request VoteRequest) Vote {
 	return answer
 }
 
-// noticeTorn notes the nodes whose votes prove less than they seem to: a voter that has lost
-// entries which this node may lack, and the leader that wrote a log which is more up to date than
-// this node's. That leader had all of those entries, so it can vote for this node only if it has
-// lost some.
-func (e *Election) noticeTorn(from node.ID, answer Vote) {
-	if e.Log.Last().Before(answer.End) {
-		e.distrust(answer.End.Epoch.Leader())
-	}
-	if answer.Torn && !e.covers(answer.LostIn) {
-		e.distrust(from)
-	}
-}
-
-// covers reports whether this node has every committed entry that a log can have lost in lostIn.
-func (e *Election) covers(lostIn node.Epoch) bool {
-	whole := e.LostIn() == 0 && !slices.Contains(e.torn, e.Self)
-	return members.Covers(e.Self, e.Log.Last(), whole, lostIn)
-}
-
-func (e *Election) distrust(id node.ID) {
-	if !slices.Contains(e.torn, id) {
-		e.torn = append(e.torn, id)
-	}
-}
-
 // receiveVote takes a voter's answer, which may come late, or twice.
+//
+// Say n2 asks for votes in 2.n2, and then votes for n3 in 2.n3, which is later. A yes for 2.n2 may
+// still arrive, but n2 has fenced that term itself and must not lead it.
 func (e *Election) receiveVote(from node.ID, answer Vote) {
 	e.latest = max(e.latest, answer.Known)
 	if !answer.Yes {
@@ -282,6 +266,33 @@ func (e *Election) countVotes() {
 	e.torn = nil
 	e.BecomeLeader(e.request.Epoch, nil)
 	e.request.Epoch = 0
+}
+
+// noticeTorn learns from an answer which nodes may have lost entries that this node lacks. Their
+// votes prove nothing: see members/torn.go.
+//
+// The voter may say so itself. Or its log gives another node away. Say this log ends at 8@1.n1 and
+// the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for this
+// node all the same, it has lost that entry.
+func (e *Election) noticeTorn(from node.ID, answer Vote) {
+	if e.Log.Last().Before(answer.End) {
+		e.distrust(answer.End.Epoch.Leader())
+	}
+	if answer.Torn && !e.covers(answer.LostIn) {
+		e.distrust(from)
+	}
+}
+
+// covers reports whether this node has every committed entry that a log can have lost in lostIn.
+func (e *Election) covers(lostIn node.Epoch) bool {
+	whole := e.LostIn() == 0 && !slices.Contains(e.torn, e.Self)
+	return members.Covers(e.Self, e.Log.Last(), whole, lostIn)
+}
+
+func (e *Election) distrust(id node.ID) {
+	if !slices.Contains(e.torn, id) {
+		e.torn = append(e.torn, id)
+	}
 }
 
 // Next returns the term for which this node will be a candidate, and when, unless a leader speaks

@@ -46,6 +46,10 @@ func (m *Members) Tick() {
 
 // updateOneVoter writes a change for the first follower that should be a voter, but answers from a
 // disk that the log does not name.
+//
+// Replacing a disk takes two changes. Say the log names disk 71 for n3, and n3 answers from an
+// empty disk, 85. The first change sets its Disk to 0, which takes its vote away. Once n3 has
+// caught up, the second sets it to 85.
 func (m *Members) updateOneVoter() {
 	for _, f := range m.Followers {
 		member, ok := m.find(f.ID)
@@ -69,8 +73,10 @@ func (m *Members) updateOneVoter() {
 	}
 }
 
-// caughtUp reports whether f has the log up to the goal. The end of the log would be out of reach:
-// clients keep writing. (Ongaro's thesis, section 4.2.1.)
+// caughtUp reports whether f has the log up to the goal, which is what was committed a moment ago.
+// The end of the log would be out of reach: by the time f acknowledges entry 900, clients have
+// written 901 to 910. (Ongaro's thesis, section 4.2.1.) The goal must be an entry of this leader's
+// own term, because until one is committed, the leader does not know how far earlier leaders got.
 func (m *Members) caughtUp(f *replication.Follower) bool {
 	return f.Match >= m.goal && m.inOwnEpoch(m.goal)
 }

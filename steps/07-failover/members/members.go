@@ -5,11 +5,16 @@
 // commit. If it waited, the old members would be deciding whether the new ones are voters. (Raft,
 // section 6; Ongaro's thesis, chapter 4.)
 //
-// Only one change is made at a time. Then any quorum before the change and any quorum after it have
-// a node in common, so two leaders cannot each find a quorum of their own. For that, the previous
-// change must be committed. So must an entry of the leader's own term, because an earlier leader
-// may have begun a change that this leader knows nothing about. (This second condition was
-// overlooked at first and discovered in 2015.)
+// Only one change is made at a time. Going from n1–n3 to n1–n5 at once would allow two leaders: n1
+// and n2 are a quorum of the old three, and n3, n4 and n5 of the new five. With a single change,
+// any old quorum and any new one have a node in common. So the previous change must be committed
+// before the next begins.
+//
+// So must an entry of the leader's own term, because an earlier leader may have begun a change that
+// this leader knows nothing about. Say the voters are n1–n4. n1 adds n5, but only n5 hears of it.
+// n2 is elected, removes n1, and commits that with n3: two of three. Yet n1 can still be elected,
+// by n1, n4 and n5: three of five. Had n2 first committed an entry on three of the four, n4 would
+// have it and refuse n1. (This condition was overlooked until 2015.)
 //
 // A voter is a disk, not a node. A node that comes back with a new disk has forgotten its
 // acknowledgements and its votes. The leader notices and takes its vote away until it has caught up
@@ -35,7 +40,7 @@ import (
 //   - A leader is a voter.
 type Members struct {
 	*catchup.Catchup
-	first []node.ID // the other first members of a new cluster
+	first []node.ID // the other nodes that a new cluster begins with: its "first members"
 
 	current     []snapshot.Member
 	unapplied   []loggedChange // the changes after Applied, up to scanned
@@ -75,6 +80,10 @@ func (m *Members) All() []snapshot.Member {
 }
 
 // refresh works out the members again if the log has changed or more of it has been applied.
+//
+// Say entry 20 is the last applied, the members by then are n1–n3, and entry 22 adds n4. Then
+// current is n1–n4. If a new leader cuts off entry 22, there is nothing to undo: refresh starts
+// from n1–n3 again and finds no change.
 func (m *Members) refresh() {
 	sameLog := m.scanned == m.Log.Last()
 	sameApplied := m.refreshedAt > 0 && m.refreshedAt == m.Applied

@@ -29,7 +29,13 @@ func (m *Members) Majority(some []Voter) bool { return majority(m.Voters(), some
 // Alone reports whether there is at most one voter.
 func (m *Members) Alone() bool { return len(m.Voters()) <= 1 }
 
-// votersOf returns the voters among members. The log names a member's disk only while it is a voter.
+// votersOf returns the voters among members. The field Voter only says what a member is meant to
+// be. It has a vote while the log names its disk:
+//
+//	Voter   Disk
+//	false   0       a learner
+//	true    0       a future voter, which has yet to catch up
+//	true    not 0   a voter
 func votersOf(members []snapshot.Member) []Voter {
 	voters := make([]Voter, 0, len(members))
 	for _, member := range members {

@@ -6,6 +6,18 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
+// An election trusts that a voter still has every entry it acknowledged. A torn node, whose log has
+// lost its end, may not. Say n1 leads term 1.n1 and commits entry 9 with n2, while n3 lags behind.
+// Then n2 restarts, finds the frame of entry 9 garbled, and cuts it off:
+//
+//	n1  … 8 9
+//	n2  … 8     torn in term 1.n1
+//	n3  … 8
+//
+// n2 would now vote for n3, and the two would overwrite entry 9. But a power failure garbles frames
+// too, so ignoring every torn node would stop the store after ordinary crashes. Covers says for
+// which candidates a torn node's vote is still good, and Conclusive what the other candidates need.
+
 // Covers reports whether a candidate is sure to have every committed entry that a torn node has lost.
 // If so, that node's vote is as good as any. The node acknowledged those entries no later than in the
 // term lostIn; 0 means that it has not said when. The candidate's log ends at last, and whole says
@@ -13,7 +25,8 @@ import (
 //
 // A log that reaches into a later term is more up to date than the torn log ever was. Within lostIn,
 // only that term's leader can be sure: it synced every entry before it sent it, so no node ever had
-// more. Any other node may have missed the very entries that are lost.
+// more. Any other node may have missed the very entries that are lost. In the example, n2's vote
+// is good for n1 but not for n3.
 func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Epoch) bool {
 	if lostIn == 0 {
 		return false
@@ -30,12 +43,17 @@ func Covers(candidate node.ID, last node.Position, whole bool, lostIn node.Epoch
 // frame that has rotted looks exactly like one that a power failure has garbled. So the other
 // voters must be a quorum by themselves. Or else every voter must have said yes, even one with a
 // new disk: then no log is more up to date, and waiting would gain nothing.
+//
+// In the example, n3 has two votes but only one from a whole log, so it must wait for n1. If n1 has
+// entry 9, it says no. If its disk has died, it says yes, and the entry is gone whoever leads.
 func Conclusive(voters, votes []Voter, torn []node.ID) bool {
 	whole := slices.DeleteFunc(slices.Clone(votes), func(v Voter) bool { return slices.Contains(torn, v.ID) })
-	if len(whole) == len(votes) || majority(voters, whole) {
-		return true
-	}
+	noneTorn := len(whole) == len(votes)
+	return noneTorn || majority(voters, whole) || unanimous(voters, votes)
+}
 
+// unanimous reports whether every voter has said yes, from whichever disk it has now.
+func unanimous(voters, votes []Voter) bool {
 	for _, voter := range voters {
 		saidYes := slices.ContainsFunc(votes, func(v Voter) bool { return v.ID == voter.ID })
 		if !saidYes {

@@ -46,7 +46,15 @@ const (
 // New makes the module.
 func New(r *replication.Replication) *Reads { return &Reads{Replication: r} }
 
-// Handle implements node.Module.
+// Handle implements node.Module. A read at the follower n2 passes through all three cases:
+//
+//  1. The Read arrives at 100 ms and waits. Tick sends the leader ReadIndex{Sent: 100 ms}.
+//  2. The leader makes sure that it still leads, and answers that it has applied entry 9.
+//  3. n2 gets that At. What remains is a session read by a client that has seen entry 9, and step
+//     05 knows how to hold such a read until the entry is applied.
+//
+// A read that arrived at 103 ms must wait for the next question. The leader may have answered at
+// 101 ms and acknowledged entry 10 at 102 ms.
 func (r *Reads) Handle(input any) {
 	switch in := input.(type) {
 	case replication.Read:

@@ -37,8 +37,7 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	n.Catchup = catchup.New(r, stored)
 	n.Members = members.New(n.Catchup, c.Peers)
 
-	fromEarlierStep := c.New == nil && r.Log.Last().Index > 0 && len(n.Members.All()) == 0
-	if fromEarlierStep { // its epoch file may be too old to say so
+	if c.New == nil && n.hasLogOfEarlierStep() {
 		return nil, errors.Join(node.WrongStep(6), replica.Close())
 	}
 
@@ -55,6 +54,7 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		n.Succession = n.Election
 	}
 
+	// The modules tick in this order, so r ships in the same turn what those before it have appended.
 	n.Modules = []node.Module{n.Members, n.Succession, reads.New(r), r, n.Catchup}
 	return n, nil
 }
