@@ -7,11 +7,11 @@ import (
 )
 
 // huntHints returns the hints of a hunt without a page: how to read its run, then the bug's
-// package, then its function.
+// package, then its function. The first names no checker, because others may object too, or sooner.
 func (e Exercise) huntHints() []string {
 	pkg, name, _ := strings.Cut(path.Base(e.Bug.Edits[0].In), ".")
 	return []string{
-		"In the output of make try, read the lines under “" + e.Cell.Checker + ": violation”.\n" + leadFor(e.Cell.Checker),
+		"In the output of make try, read the lines under each “violation”.\n" + leadFor(e.Cell.Checker),
 		"Search in the package " + pkg + ".",
 		"Read " + name + ". What would happen without each of its lines, and what is missing?",
 	}
