@@ -146,16 +146,18 @@ func (t table) write(w io.Writer, nameWidth int) {
 	}
 }
 
-// WriteLegend prints the marks that WriteGrid shows, each with its meaning and its count.
+// WriteLegend prints the marks that WriteGrid shows, each with its meaning and its count. Each cell
+// counts under one mark.
 func (m *Matrix) WriteLegend(w io.Writer) {
 	n, weaker := map[Look]int{}, 0
 	for _, part := range m.table().parts() {
 		for _, s := range part.scenarios {
 			for _, column := range part.columns {
 				c := part.cells[place{s, column}]
-				n[c.Look()]++
 				if c.Weaker() {
 					weaker++
+				} else {
+					n[c.Look()]++
 				}
 			}
 		}

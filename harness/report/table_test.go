@@ -5,6 +5,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -71,6 +72,25 @@ func TestAMatrixInPartsShowsEveryCellBelowItsStep(t *testing.T) {
 		require.NotEmpty(t, row, "%s × %s", c.Scenario, c.Column)
 		below := string([]rune(row)[strings.Index(part, heading):])
 		assert.True(t, strings.HasPrefix(below, " "+c.Mark()), "%s × %s: %s", c.Scenario, c.Column, row)
+	}
+}
+
+func TestTheLegendCountsEachCellOnce(t *testing.T) {
+	color.NoColor = true
+	m := quick()
+	var grid, legend strings.Builder
+	m.WriteGrid(&grid)
+	m.WriteLegend(&legend)
+	for _, sign := range []string{"✓", "✗", "*", "–"} {
+		counts := regexp.MustCompile(regexp.QuoteMeta(sign) + `.*\((\d+)\)`)
+		sum := 0
+		for _, match := range counts.FindAllStringSubmatch(legend.String(), -1) {
+			n, err := strconv.Atoi(match[1])
+			require.NoError(t, err)
+			sum += n
+		}
+		assert.Positive(t, sum, sign)
+		assert.Equal(t, strings.Count(grid.String(), sign), sum, sign)
 	}
 }
 
