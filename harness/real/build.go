@@ -105,6 +105,8 @@ func (b Builder) build(ctx context.Context, pkg, program, overlay string) error 
 	}
 	cmd := exec.CommandContext(ctx, "go", append(args, "./"+pkg)...)
 	cmd.Dir = b.Root
+	// The compiler is quicker if it collects its garbage less often. The user's own GOGC comes later, and wins.
+	cmd.Env = append([]string{"GOGC=400"}, cmd.Environ()...)
 	out, err := cmd.CombinedOutput()
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Other scripts source this file.
+# Other scripts source this file, to wait for Go.
 
 # clock LABEL COMMAND...: runs a command that may take Go a while and shows how long it
 # has been running. The clock appears only if standard error is a terminal.
@@ -26,3 +26,7 @@ clock() {
 	printf '\r\033[K' >&2
 	return $status
 }
+
+# with_less_gc COMMAND...: runs go build or go vet, which are quicker if they collect their garbage less often.
+# It is not for go test or go run, whose programs would inherit the setting.
+with_less_gc() { env GOGC="${GOGC:-400}" "$@"; }

@@ -37,6 +37,30 @@ trap 'rmdir "$TMPDIR" 2>/dev/null || true' EXIT # others may be at work in it
 # tested DIR lists the packages below a directory that have tests. The others would only make noise.
 tested() { go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "./$1/..."; }
 
+# tested_smallest_first DIR lists the same, sorted by how many packages their tests import.
+# go test builds and reports in the order given.
+tested_smallest_first() {
+	go list -e -test -f '{{len .Deps}} {{.ImportPath}}' "./$1/..." | sort -n | sed -n 's/^[0-9]* \(.*\)\.test$/\1/p'
+}
+
+# precompile PURPOSE [-race] [-test] PACKAGES... compiles those of their imports that are not in Go's build cache,
+# and says so; go test would do it in silence. Errors are left to the command that needs the packages.
+precompile() {
+	purpose=$1
+	shift
+	mode=
+	if [ "$1" = -race ]; then mode=-race; fi
+	stale=$(go list -deps -f '{{if and .Stale .GoFiles (not .ForTest) (ne .Name "main")}}{{.ImportPath}}{{end}}' "$@" 2>/dev/null) || return 0
+	[ -n "$stale" ] || return 0
+
+	# shellcheck disable=SC2086 # the list is meant to be split
+	set -- $stale
+	noun=packages
+	if [ $# -eq 1 ]; then noun=package; fi
+	echo "building $# $noun for $purpose; Go keeps the result for next time"
+	clock building: listen with_less_gc go build $mode "$@" || true
+}
+
 # packages_of PART lists the packages that a part tests.
 packages_of() { for package in $(tested .); do [ "$(part_of "$package")" != "$1" ] || echo "$package"; done; }
 
@@ -61,24 +85,26 @@ gets_race() {
 	esac
 }
 
-# with_race and without_race print those of a list of packages that are tested that way.
+# with_race prints those of a list of packages that are tested with the race detector.
 with_race() { for package in $1; do ! gets_race "$package" || echo "$package"; done; }
-without_race() { for package in $1; do gets_race "$package" || echo "$package"; done; }
 
 # A program with the race detector would otherwise sleep for a second before it exits.
 export GORACE="atexit_sleep_ms=0 ${GORACE-}"
 
+# race_works fails, and says why, if the race detector does not work here. It needs a C compiler on Linux.
+# We find out by trying; go's build cache keeps the result.
+race_works() {
+	clock 'building the race detector:' listen with_less_gc go build -race -o /dev/null ./steps/01-map && return
+	go build -o /dev/null ./steps/01-map 2>/dev/null || return 0 # the sources are at fault, and the tests will say so
+	echo 'The race detector does not work here, so the tests run only WITHOUT it:'
+	echo "${found-}" | sed 's/^/  /'
+	echo '  It needs a C compiler; make doctor says how to get one.'
+	return 1
+}
+
 # find_race sets $race to the flag of the race detector, or to nothing if it does not work here.
-# It needs a C compiler on Linux. We find out by trying; go's build cache keeps the result.
 find_race() {
 	race=-race
-	if ! clock 'race detector' listen go build -race -o /dev/null ./steps/01-map; then
-		race=
-		if go build -o /dev/null ./steps/01-map 2>/dev/null; then
-			echo 'The race detector does not work here, so the tests run WITHOUT it:'
-			echo "${found-}" | sed 's/^/  /'
-			echo '  It needs a C compiler; make doctor says how to get one.'
-		fi
-	fi
+	race_works || race=
 	printf '%-12s %s\n' tests "${race:+with the race detector, where there are goroutines}"
 }

@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/clock.sh"
 . "$(dirname "$0")/output.sh"
 program=$build/$(basename "$1")
-clock "building ${1#./}:" go build -o "$program" "$1"
+clock "building ${1#./}:" with_less_gc go build -o "$program" "$1"
 shift
 terminal=$(stty -g 2>/dev/null) || exec "$program" "$@"
 
