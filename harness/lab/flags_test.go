@@ -1,7 +1,9 @@
 package lab_test
 
 import (
+	"bufio"
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -74,4 +76,23 @@ func TestANodeThatJoinsCannotLead(t *testing.T) {
 	require.NoError(t, err)
 	defer nodes.Close()
 	require.Contains(t, send(t, "POST", nodes.URLs()[3]+"/promote"), "is a learner")
+}
+
+func TestTheNodesThatAShellStartsBelongToItsGroup(t *testing.T) {
+	groups := filepath.Join(t.TempDir(), "groups")
+	require.NoError(t, os.WriteFile(groups, []byte(`[{"name": "solo", "from": "", "at": "http://127.0.0.1:32520"}]`), 0o644))
+	shell := exec.Command(build(t, "08-transactions"), "-dir", t.TempDir(), "-group", "solo", "-groups", groups)
+	in, err := shell.StdinPipe()
+	require.NoError(t, err)
+	out, err := shell.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, shell.Start())
+	defer shell.Wait()
+	defer in.Close()
+
+	fmt.Fprintln(in, "put k v")
+	answer, err := bufio.NewReader(out).ReadString('\n')
+	require.NoError(t, err)
+	require.Contains(t, answer, "ok")
+	require.Contains(t, get(t, "http://127.0.0.1:32520/layout"), `"solo"`)
 }

@@ -52,14 +52,16 @@ type Step struct {
 	// Parsed, if not nil, is called after the flags have been read and adjusts c to match them. At
 	// that point, Dir is the name of the cluster's default directory.
 	Parsed func(c *Config) error
+	// Shared names the flags in the program's Beside that the nodes need too.
+	Shared []string
 }
 
 // Shell sets up what p does without -serve. It opens a shell on a new cluster, on the cluster that
 // is already running in its directory, or on the nodes named by -connect.
 //
 // The program's name must begin with the number of the step, and it must have the flags -id, -dir,
-// -new, -advertise, -peers and -with-parent. Any other flag that was set, except those in p.Beside,
-// is passed on to the nodes as its Value.String.
+// -new, -advertise, -peers and -with-parent. Any other flag that was set is passed
+// on to the nodes as its Value.String, unless it is in p.Beside and not in s.Shared.
 //
 // A node is this program, started again with the same words before its flags: the nodes of
 // "zeyrho run 7" are "zeyrho run 7 -serve" and so on.
@@ -122,7 +124,8 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 		s.Dir, note = place.Default(s.Dir, fmt.Sprintf("zeyrho-%s-%d", s.Dir, os.Getuid()))
 	}
 	flags.Visit(func(f *flag.Flag) {
-		if f.Name != "dir" && !slices.Contains(p.Beside, f.Name) {
+		onlyForShell := slices.Contains(p.Beside, f.Name) && !slices.Contains(s.Shared, f.Name)
+		if f.Name != "dir" && !onlyForShell {
 			s.Args = append(s.Args, fmt.Sprintf("-%s=%v", f.Name, f.Value))
 		}
 	})

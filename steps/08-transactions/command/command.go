@@ -43,11 +43,12 @@ func Run(name string, args []string) int {
 		Config:     lab.Config{Port: step.Port, Level: lab.Elects},
 		Parsed:     func(c *lab.Config) error { return errors.Join(c.AddPlane(int(options.Plane())), g.place(c)) },
 		DialWriter: g.dialWriter,
+		Shared:     []string{"group", "groups"},
 	}
 
 	p := step.Program()
-	cluster.Shell(&p)                              // without -serve, the lab starts a cluster
-	p.Beside = append(p.Beside, "group", "groups") // set here, not in the step, because its nodes need them
+	cluster.Shell(&p) // without -serve, the lab starts a cluster
+	p.Beside = append(p.Beside, cluster.Shared...)
 	extendServer(&p, g)
 	extendShell(&p, g)
 	return p.Run(args)

@@ -23,22 +23,7 @@
 // without that flag takes the name from the first node that answers.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and
-// keep that in their logs. For lost disks and restored copies, see docs/backup.md.
-//
-// # Upgrading
-//
-// A node reads the logs of older versions, but an older node stops at a record that it does not
-// know. There is no way back. So keep to this order:
-//
-//  1. Upgrade the groups in the order of their keys. If their -cluster names differ, first restart them
-//     with one name.
-//  2. In each group, restart the followers with the new program first and the leader last. If a new
-//     node takes the lead early, upgrade the others at once.
-//  3. Upgrade the clients last. Move no border before that: a shell that has no verb "move" cannot
-//     follow one, so its scans are refused afterwards.
-//
-// A store gets its identity when it is founded. Stores that an older program founded have none, so
-// they can be told from newer stores, but from each other only by their layouts.
+// keep that in their logs. For lost disks, restored copies and upgrades, see docs/backup.md.
 //
 // "dump -dir DIR" prints the log of a node that is not running.
 package command
