@@ -33,6 +33,8 @@ func TestAHuntBeginsWithTheSymptomThatTheListGaveIt(t *testing.T) {
 	for _, h := range offered {
 		d.run("git", "branch", branches+h.id) // the desk has no step in which to plant the bug
 		require.Contains(t, list, h.id+" "+h.symptom)
-		require.Contains(t, d.do(h.id), h.id+" "+h.symptom)
+		said := d.do(h.id)
+		require.Contains(t, said, h.id+" "+h.symptom)
+		require.NotContains(t, said, "watch", "make watch refuses a hunt")
 	}
 }

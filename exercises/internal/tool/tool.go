@@ -105,7 +105,11 @@ func begin(e exercise.Exercise, from string) error {
 	for function := range strings.Lines(functions) {
 		fmt.Printf("  write  %s\n", strings.TrimSpace(function))
 	}
-	fmt.Println("  type   make try, which shows what is wrong; see also make watch, hint, solution and leave")
+	verbs := "hint, solution and leave"
+	if e.Bug == nil { // a hunt has no tests to watch
+		verbs = "watch, " + verbs
+	}
+	fmt.Println("  type   make try, which shows what is wrong; see also make", verbs)
 	return nil
 }
 
