@@ -11,8 +11,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"zeyrho/harness/internal/strictjson"
 	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/03-server/strictjson"
 )
 
 // Every line on disk is a JSON object with a "type": header, op or event.

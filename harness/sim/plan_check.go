@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/limits"
-	"zeyrho/harness/internal/strictjson"
+	"zeyrho/steps/03-server/strictjson"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
 	"zeyrho/steps/07-failover/controlplane"

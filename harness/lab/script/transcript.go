@@ -16,7 +16,7 @@ func (w *World) Say(format string, args ...any) { fmt.Fprintf(&w.Text, format+"\
 
 // Describe describes a log entry in words.
 func Describe(e node.Entry) string {
-	const memberRecord = 16 // the first byte of a change of the members, from step 06 on
+	const memberRecord = 16 // as in package catchup, which the tests of step 05 must not need
 	switch {
 	case e.Index == 1:
 		return "settings"

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"zeyrho/harness/internal/strictjson"
+	"zeyrho/steps/03-server/strictjson"
 )
 
 // Tour is a run with captions. Its moments are tied to events, not to a clock, so it stays true

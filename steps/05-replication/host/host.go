@@ -42,12 +42,12 @@ type Host struct {
 	Transport *transport.Transport
 	Store     *api.Store // turns clients' requests into inputs of the loop
 
-	Sent  func(node.Message)              // if not nil, is called by the loop with every outgoing message
 	Wrap  func(http.Handler) http.Handler // if not nil, puts a handler in front of all others
 	Leave func(ended <-chan struct{})     // if not nil, is called when a signal asks the node to stop
 
 	routes    map[string]map[string]Handler // keyed by path, then by method
 	reporters []func(Status)
+	observers []func(node.Message)
 	parent    parent
 }
 
@@ -134,10 +134,13 @@ func (h *Host) receive(m node.Message, size int) bool {
 	return h.Loop.Tell(m, size)
 }
 
+// OnSend makes the loop call observe with every outgoing message.
+func (h *Host) OnSend(observe func(node.Message)) { h.observers = append(h.observers, observe) }
+
 // send hands a message of the node to the transport.
 func (h *Host) send(m node.Message) {
-	if h.Sent != nil {
-		h.Sent(m)
+	for _, observe := range h.observers {
+		observe(m)
 	}
 	if h.parent.reaches(m.To) {
 		h.Transport.Send(m)

@@ -46,7 +46,7 @@ func TestAMistakeInANewMemberIsNamed(t *testing.T) {
 		`{"id": 4}` + strings.Repeat(" ", 2000) + "x": "it is longer than",
 		"\xff\xfe{\x00}\x00":                          "save it as UTF-8",
 		``:                                            "it is empty",
-		`{"id": 4`:                                    "it is not JSON",
+		`{"id": 4`:                                    "it ends too early",
 		`[4]`:                                         "it must be an object",
 		`{"id": 70000}`:                               "id: it must be a whole number",
 		`{"id": 4, "peer": {"port": 1}}`:              "peer: it must be a string",

@@ -1,17 +1,12 @@
 package host
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-
 	"zeyrho/steps/01-map/kv"
-	"zeyrho/steps/01-map/saved"
+	"zeyrho/steps/03-server/strictjson"
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
@@ -49,48 +44,7 @@ func (m *MemberRequest) read(body io.Reader) error {
 	if len(text) > maxBody {
 		return fmt.Errorf("it is longer than %d bytes", maxBody)
 	}
-	text, err = saved.Unmarked(text)
-	if err != nil {
-		return err
-	}
-
-	in := jsontext.NewDecoder(bytes.NewReader(text))
-	if err := json.UnmarshalDecode(in, m, json.RejectUnknownMembers(true)); err != nil {
-		return explain(err)
-	}
-	if rest := bytes.TrimSpace(text[in.InputOffset():]); len(rest) > 0 {
-		return fmt.Errorf("something follows the end of the JSON: %.20q", rest)
-	}
-	return nil
-}
-
-// explain words an error of package json for an operator.
-func explain(err error) error {
-	if errors.Is(err, io.EOF) {
-		return errors.New("it is empty")
-	}
-	if wrong, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-		if errors.Is(err, jsontext.ErrDuplicateName) {
-			return fmt.Errorf("it names %.60q twice", wrong.JSONPointer.LastToken())
-		}
-		return fmt.Errorf("it is not JSON: %v", wrong.Err)
-	}
-
-	wrong, ok := errors.AsType[*json.SemanticError](err)
-	if !ok {
-		return err
-	}
-	switch wrong.JSONPointer {
-	case "":
-		return errors.New("it must be an object")
-	case "/id":
-		return errors.New("id: it must be a whole number from 0 to 65535")
-	case "/peer":
-		return errors.New("peer: it must be a string")
-	case "/voter":
-		return errors.New("voter: it must be true or false")
-	}
-	return fmt.Errorf("unknown field %.60q; the fields are id, peer, voter", wrong.JSONPointer.LastToken())
+	return strictjson.Unmarshal(text, m)
 }
 
 // checkAddressIsFree returns an error if another node listens at m.Peer. It must be called in a turn.

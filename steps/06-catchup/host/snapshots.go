@@ -17,10 +17,10 @@ func SnapshotFlags(fs *flag.FlagSet, c *catchup.Config) {
 }
 
 // SnapshotStatus reports the snapshot on the disk and those that are on their way. To follow those, it
-// sets h.Sent.
+// watches the messages that h sends.
 func SnapshotStatus(h *host05.Host, c *catchup.Catchup) func(host05.Status) {
 	all := transfers{}
-	h.Sent = func(m node.Message) { all.record(m, c.Now) }
+	h.OnSend(func(m node.Message) { all.record(m, c.Now) })
 	return func(s host05.Status) { s["snapshot"] = describeSnapshots(c, all) }
 }
 

@@ -13,8 +13,9 @@
 // So must an entry of the leader's own term, because an earlier leader may have begun a change that
 // this leader knows nothing about. Say the voters are n1–n4. n1 adds n5, but only n5 hears of it.
 // n2 is elected, removes n1, and commits that with n3: two of three. Yet n1 can still be elected,
-// by n1, n4 and n5: three of five. Had n2 first committed an entry on three of the four, n4 would
-// have it and refuse n1. (This condition was overlooked until 2015.)
+// by n1, n4 and n5: three of five. Had n2 first committed an entry on three of the four, either n4
+// would have it and refuse n1, or n1 would have it in place of its change.
+// (This condition was overlooked until 2015.)
 //
 // A voter is a disk, not a node. A node that comes back with a new disk has forgotten its
 // acknowledgements and its votes. The leader notices and takes its vote away until it has caught up

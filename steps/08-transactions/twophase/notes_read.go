@@ -10,7 +10,7 @@ import (
 
 // A note's value is the record of a prepare or a hold, or an outcome and a checksum:
 //
-//	2pc prepare 2:T7 1:a txn put 3:zoe 3:110
+//	2pc prepare 2:T9 1:a txn put 3:zoe 3:110
 //	committed 5f0c…
 //	aborted 5f0c…
 

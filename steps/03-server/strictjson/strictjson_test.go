@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/strictjson"
+	"zeyrho/steps/03-server/strictjson"
 )
 
 type Base struct {
