@@ -15,7 +15,7 @@ import (
 	"zeyrho/harness/internal/judge/targets"
 )
 
-const judgeHelp = `usage: %[1]s %[2]s [ONLY=TEST] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
+const judgeHelp = `usage: %[1]s %[2]s [ONLY=TEST] [SEED=N] [SEEDS=N] [MINE=FOLDER] [RUN=COMMAND] [DATA=FOLDER] [MAP=SETTINGS]
 
 judge-N judges your store as stage N, from 1 to 8. It starts the store with sh start.sh,
 a script that %[1]s new writes. In place of N, you may name what comes after stage 08:
@@ -25,13 +25,15 @@ judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
 
   ONLY=kill               run one test
   ONLY=3, ONLY=1-6        run the tests of these pieces of a part
+  SEED=2                  draw other requests and faults; the default is 1
+  SEEDS=20                try 20 seeds, beginning with SEED, and stop at the first red one
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
   RUN='python3 store.py'  start the store with this command; it may use $PORT and $DIR
   DATA=/volume            put the store's DIR below this folder
   MAP=Success=OK          read the nodes' messages with these settings, which judge-raft proposes
 
 You can export any of these but DATA.
-For another seed, JSON and more: %[1]s try -h
+For JSON and more: %[1]s try -h
 `
 
 // doctorAdvice is the answer to the verb doctor.

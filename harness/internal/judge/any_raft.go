@@ -48,7 +48,7 @@ func (t *options) explainProposal(v verdict, settings string) string {
 		intro = "Not yet. Your Raft has its own names or numbers. That is no mistake, but the judge must know them before it can blame anything:"
 		outro = "Check that against your code. Then run it again with all of it:"
 	)
-	again := t.typedCommand + " MAP=" + settings
+	again := t.typedCommand + t.seedVariable() + " MAP=" + settings
 	if t.typedCommand == "" {
 		again = "-map " + describe.Word(settings)
 	} else if t.onlyScenario != "" {

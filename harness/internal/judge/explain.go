@@ -195,12 +195,22 @@ func indent(paragraphs ...[]string) string {
 }
 
 // rerunCommand returns the command that repeats one test.
-func (t *options) rerunCommand(s stages.Test) string {
+func (t *options) rerunCommand(s stages.Test) string { return t.commandFor(s.Name) }
+
+// commandFor returns the command that repeats a test or some pieces with this run's seed. "" means all tests.
+func (t *options) commandFor(only string) string {
+	typed, flags := t.typedWithMap(), t.testFlags()
+	if only != "" {
+		typed += " ONLY=" + only
+		flags = append(flags, "-scenario", only)
+	} else if t.level > 0 {
+		flags = append(flags, "-level", fmt.Sprint(t.level))
+	}
 	if t.typedCommand != "" {
-		return t.typedWithMap() + " ONLY=" + s.Name
+		return typed + t.seedVariable()
 	}
 	words := []string{cmdline.Harness(), "try"}
-	for _, word := range slices.Concat(t.testFlags(), []string{"-scenario", s.Name, "-seed", fmt.Sprint(t.seed), "--"}, t.command) {
+	for _, word := range slices.Concat(flags, []string{"-seed", fmt.Sprint(t.seed), "--"}, t.command) {
 		words = append(words, describe.Word(word))
 	}
 	return strings.Join(words, " ")

@@ -1,7 +1,7 @@
 // Package judge answers: what do the verbs try and grade say about a reader's own store?
 //
 // The tests are in package stages. This package picks them (try.go), runs
-// them (order.go, run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
+// them (seeds.go, order.go, run.go, retry.go), decides (verdict.go), explains a red line (explain.go, hints.go), and says
 // what could not be tested (summary.go).
 package judge
 
@@ -38,6 +38,8 @@ type options struct {
 	step          int    // the last stage whose guarantees are tested; 0 means the levels instead
 	onlyScenario  string // the only test to run; "" means all
 	seed          uint64
+	seedCount     uint64 // how many seeds to try, beginning with seed
+	seedChosen    bool   // the reader named seeds, so a line that repeats a run must name its seed
 	lang          string
 	dataDir       string // the folder below which the store keeps its files; "" means with the other output
 	historyPrefix string // prefix of the history files, so that two judges at once do not share them
@@ -57,7 +59,7 @@ type options struct {
 	anyRaft    bool // run the tests for a Raft that was not written along the pages
 	messageMap mapping.Map
 
-	typedCommand   string // the verb judge-N and its variables but ONLY and MAP, if that is what the reader typed
+	typedCommand   string // the verb judge-N and its variables but ONLY, MAP and the seeds, if that is what the reader typed
 	harnessCommand string // see Host.Harness
 
 	simulatorScript string // builds the simulator and runs the store in it; "" means that the store cannot be simulated
@@ -123,6 +125,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.BoolVar(&t.cluster, "cluster", false, "start three nodes, which find each other through ID and PEERS")
 	fs.StringVar(&t.onlyScenario, "scenario", "", "run only this test; with -part, also a piece such as 3, or pieces such as 1-6")
 	fs.Uint64Var(&t.seed, "seed", 1, "the seed that decides workloads and faults")
+	fs.Uint64Var(&t.seedCount, "seeds", 1, "try `N` seeds, beginning with -seed, and stop at the first that breaks a guarantee")
 	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
 	fs.StringVar(&t.workDir, "in", "", "run the command in this `folder`")
 	fs.DurationVar(&t.startTimeout, "start", 10*time.Minute, "how long the store may take to compile and listen")
@@ -138,16 +141,17 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 		return t.printSyncDetection()
 	}
 	t.command = fs.Args()
-	if err := checkStep(fs, t.step); err != nil {
+	t.seedChosen = isGiven(fs, "seed") || isGiven(fs, "seeds")
+	if err := cmp.Or(checkStep(fs, t.step), t.checkSeeds()); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	if err := t.check(); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	if *watch {
-		return rerunOnChange(ctx, t.out, t.storeCommand().InFolder(t.command), func() (int, error) { return t.run(ctx) })
+		return rerunOnChange(ctx, t.out, t.storeCommand().InFolder(t.command), func() (int, error) { return t.runSeeds(ctx, (*options).run) })
 	}
-	return t.run(ctx)
+	return t.runSeeds(ctx, (*options).run)
 }
 
 // printSyncDetection prints, as one word, how this machine finds a missing sync.
@@ -165,11 +169,15 @@ func (t *options) machineSight() sight.Sight {
 	return best
 }
 
+// isGiven reports whether the command line has set a flag.
+func isGiven(fs *flag.FlagSet, name string) (given bool) {
+	fs.Visit(func(f *flag.Flag) { given = given || f.Name == name })
+	return given
+}
+
 // checkStep refuses a -step that names no stage.
 func checkStep(fs *flag.FlagSet, step int) error {
-	given := false
-	fs.Visit(func(f *flag.Flag) { given = given || f.Name == "step" })
-	if given && (step < 1 || step > stages.Last) {
+	if isGiven(fs, "step") && (step < 1 || step > stages.Last) {
 		return fmt.Errorf("-step %d: the stages are 1 to %d", step, stages.Last)
 	}
 	return nil
@@ -320,7 +328,8 @@ func (t *options) allTests(top int) (all []placedTest) {
 			all = append(all, placedTest{Test: s, level: i + 1, heading: heading, exclusive: t.runsAlone(s, i+1)})
 		}
 	}
-	if t.printJSON && t.onlyScenario == "" { // a planned failure earns no point
+	omitsPlanned := t.printJSON || t.seedCount > 1 // a planned failure earns no point, and would look like a red seed
+	if omitsPlanned && t.onlyScenario == "" {
 		return all
 	}
 	for _, s := range next {

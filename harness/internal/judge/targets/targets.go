@@ -43,7 +43,11 @@ func (r Runner) Judge(ctx context.Context, which string, args []string) (int, er
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
-	vars, err := readVariables(args, "ONLY", "MINE", "RUN", "DATA", "MAP")
+	vars, err := readVariables(args, "ONLY", "MINE", "RUN", "DATA", "MAP", "SEED", "SEEDS")
+	if err != nil {
+		return cmdline.ExitUsage, err
+	}
+	seeds, err := seedFlags(vars, args)
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -52,31 +56,35 @@ func (r Runner) Judge(ctx context.Context, which string, args []string) (int, er
 		return cmdline.ExitUsage, err
 	}
 	typed := r.Command + " judge-" + g.name + vars.spell("MINE", "RUN", "DATA")
-	flags := slices.Concat(g.flags, []string{"-typed", typed},
+	flags := slices.Concat(g.flags, seeds, []string{"-typed", typed},
 		optional("-scenario", vars["ONLY"]), optional("-dir", cmdline.ExpandHome(vars["DATA"])), optional("-map", vars["MAP"]))
-	if !r.buildsStore(vars) {
-		return r.Host.Try(ctx, append(flags, store...))
+	if r.buildsStore(vars) {
+		flags = append(flags, "-simulator", simulatorScript)
 	}
 
-	if vars["ONLY"] == "" && g.name != anyRaft {
+	if r.buildsStore(vars) && vars["ONLY"] == "" && g.name != anyRaft {
 		if err := goStoreOf(vars).runUnitTests(ctx); err != nil {
 			return cmdline.ExitUsage, err
 		}
 	}
-	status, err := r.Host.Try(ctx, slices.Concat(flags, []string{"-simulator", simulatorScript}, store))
+	status, err := r.Host.Try(ctx, append(flags, store...))
 	if err == nil && status == cmdline.ExitViolation {
-		printAdvice(g, typed)
+		r.printAdvice(g, vars, typed)
 	}
 	return status, err
 }
 
 // printAdvice says what to do about a red line.
-func printAdvice(g goal, typed string) {
-	if g.name == anyRaft { // its verdict has the last word
-		return
+func (r Runner) printAdvice(g goal, vars variables, typed string) {
+	if r.buildsStore(vars) && g.name != anyRaft { // any Raft's verdict sums itself up
+		fmt.Println("To see what happened, open the file after Page: in a browser.")
+		fmt.Printf("After a change, %s builds your store again. Add ONLY=name to run one test.\n", typed+vars.spell("SEED", "SEEDS"))
 	}
-	fmt.Println("To see what happened, open the file after Page: in a browser.")
-	fmt.Printf("After a change, %s builds your store again. Add ONLY=name to run one test.\n", typed)
+	if r.InClone {
+		fmt.Println("Stuck? Read docs/stuck.md.")
+	} else {
+		fmt.Println("Stuck? Read docs/stuck.md, in the archive that this program came in.")
+	}
 }
 
 // Launch runs run-PART. args are its variables.
