@@ -46,6 +46,21 @@ func telltaleLines(t *testing.T, name string) (lines []string) {
 	return lines
 }
 
+// This test is here because a handout must leave it out.
+func TestScratchGivesOurAnswerToEachChallenge(t *testing.T) {
+	repository(t)
+	for _, name := range challenge.Names() {
+		mine := filepath.Join(t.TempDir(), "our answer")
+		said, status := runIn(t, root, "make", "scratch", "FROM="+name, "MINE="+mine)
+		require.Zero(t, status, said)
+		assert.Contains(t, said, "make judge-"+name)
+		_, status = runIn(t, mine, "grep", "-rqF", "-e", strings.Join(telltaleLines(t, name), "\n"), ".")
+		assert.Zero(t, status, "the folder lacks the answer to %s", name)
+		said, status = runIn(t, mine, "go", "test", ".") // make judge-NAME begins with that
+		assert.Zero(t, status, said)
+	}
+}
+
 func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 	repository(t)
 	dir := filepath.Join(t.TempDir(), "my class")
@@ -56,6 +71,12 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 	for _, name := range challenge.Names() {
 		found, status := runIn(t, dir, "git", "grep", "-F", "-e", strings.Join(telltaleLines(t, name), "\n"))
 		assert.Equal(t, 1, status, "the copy quotes the answer to %s:\n%s", name, found)
+
+		mine := filepath.Join(t.TempDir(), "mine")
+		said, status := runIn(t, dir, "make", "scratch", "FROM="+name, "MINE="+mine)
+		assert.NotZero(t, status)
+		assert.Contains(t, said, "lacks our answers to the challenges")
+		assert.NoDirExists(t, mine)
 	}
 	found, status := runIn(t, dir, "git", "grep", "-e", "](.*"+answersDir, "-e", "]([^)]*workflows/", "--", "*.md")
 	assert.Equal(t, 1, status, "a page links to something that is left out:\n%s", found)

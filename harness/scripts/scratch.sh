@@ -1,7 +1,7 @@
 #!/bin/sh
-# usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=raft] scratch.sh
+# usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=CHALLENGE | FROM=raft] scratch.sh
 # Starts the reader's own store in a folder outside the repository: go.mod, the given http.go, and a main.go
-# that refuses everything or, with FROM, our stage N, our answer to a part, or everything around a Raft.
+# that refuses everything or, with FROM, our stage N, our answer to a part or a challenge, or everything around a Raft.
 # It never overwrites a file.
 set -eu
 
@@ -9,10 +9,20 @@ set -eu
 . "$(dirname "$0")/destination.sh"
 
 from=${FROM:-0}
+answers=harness/internal/mistakes # make handout leaves it out
+
+need_answers() { # the FROM that the challenge builds on
+	[ -d "$answers" ] || die "This copy of the course was made for a class, and lacks our answers to the challenges." \
+		"docs/challenges/$from.md has hints. For a store to build on: make scratch FROM=$1$where"
+}
+
 case $from in
 [0-8] | 0[0-8]) from=${from#"${from%?}"} ;;
 raft | members | shards) ;;
-*) die "There is no stage '$from'. FROM=1 to FROM=8, FROM=members and FROM=shards begin with ours, and FROM=raft with all but a Raft; without FROM, you begin before stage 01." ;;
+pre-vote | reads | group-commit) need_answers 8 ;;
+two-phase-commit | coordinator) need_answers shards ;;
+*) die "There is no stage '$from'. FROM=1 to FROM=8, FROM=members and FROM=shards begin with ours, and FROM=raft with all but a Raft; without FROM, you begin before stage 01." \
+	"FROM also takes a challenge: pre-vote, reads, group-commit, two-phase-commit or coordinator." ;;
 esac
 
 check_destination "$mine" "$(pwd -P)" 'Name another folder: make scratch MINE=../another'
@@ -48,7 +58,8 @@ raft)
 	rm -f "$mine"/*_test.go # they need the clone
 	;;
 members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
-*) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
+[1-8]) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
+*) sh "$(dirname "$0")/run.sh" "./$answers/sources" "$mine" "$from" ;;
 esac
 chmod u+w "$mine"/*.go # the clone may be read-only
 printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
@@ -57,14 +68,12 @@ case $from in
 0) echo "Your store begins in $mine, with go.mod, http.go and a main.go that refuses every request." ;;
 raft) echo "Your store begins in $mine, with everything but a Raft. Connect yours in $mine/connect.go." ;;
 members | shards) echo "Your store begins in $mine, as a copy of our store with $from." ;;
-*) echo "Your store begins in $mine, as a copy of our stage 0$from." ;;
+[1-8]) echo "Your store begins in $mine, as a copy of our stage 0$from." ;;
+*) echo "Your store begins in $mine, as a copy of our answer to the challenge $from." ;;
 esac
-if [ "$from" = raft ]; then
-	echo "Read docs/your-own-raft.md. To have it judged: make judge-raft$where"
-elif [ "$from" = members ] || [ "$from" = shards ]; then
-	echo "To have it judged: make judge-$from$where"
-elif [ "$from" = 8 ]; then
-	echo "That is the last stage. To have it judged: make judge-8$where"
-else
-	echo "Read $(page $((from + 1))). To have it judged: make judge-$((from + 1))$where"
-fi
+case $from in
+raft) echo "Read docs/your-own-raft.md. To have it judged: make judge-raft$where" ;;
+[0-7]) echo "Read $(page $((from + 1))). To have it judged: make judge-$((from + 1))$where" ;;
+8) echo "That is the last stage. To have it judged: make judge-8$where" ;;
+*) echo "To have it judged: make judge-$from$where" ;;
+esac

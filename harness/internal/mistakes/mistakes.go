@@ -1,7 +1,8 @@
 // Package mistakes answers: which mistakes in a reader's store must the judge and the simulator find,
 // and which right stores must they accept?
 //
-// Only tests use it. Package mutant generates the small slips, so a mistake belongs here only if it is
+// Tests use it, and make scratch for our answers to the challenges.
+// Package mutant generates the small slips, so a mistake belongs here only if it is
 // larger than those, is in a table of the docs, or is the only test of a hint or of a rule's sentence.
 //
 // Each store is one file below testdata: a header, an empty line, and a diff without line numbers.
