@@ -160,6 +160,7 @@ nav:
       - Problems: problems.md
       - Grading: grading.md
   - Reference:
+      - When you are stuck: stuck.md
       - Glossary: glossary.md
       - The protocol: protocol.md
       - How the judge works: your-own-store.md

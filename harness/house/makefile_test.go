@@ -57,6 +57,11 @@ func TestAnExportedSettingCountsLikeOneOnTheCommandLine(t *testing.T) {
 	}
 }
 
+func TestTheJudgeCanTellATypedSeedFromAnExportedOne(t *testing.T) {
+	assert.Contains(t, typeAtMakefile(t, "SEEDS=20 make judge-4 SEED='a b'"), "<4><SEED=a b>\n")
+	assert.Contains(t, typeAtMakefile(t, "SEED=alice make judge-4 SEEDS=20"), "<4><SEEDS=20>\n")
+}
+
 func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
 	for verb, name := range map[string]string{"serve": "PORT", "run-members": "PORT", "judge-1": "DATA", "mutation": "FLAGS"} {
 		said := typeAtMakefile(t, name+"=4711 make "+verb)

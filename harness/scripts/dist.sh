@@ -66,7 +66,7 @@ archive() ( # TARGET: builds and packs it
 	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/zeyrho
 	cp LICENSE "$work/$name"
 	cp docs/from-scratch/index.md "$work/$name/docs/from-scratch"
-	cp docs/download.md docs/protocol.md docs/your-own-store.md docs/your-own-raft.md "$work/$name/docs"
+	cp docs/download.md docs/protocol.md docs/stuck.md docs/your-own-store.md docs/your-own-raft.md "$work/$name/docs"
 	licences >"$work/$name/LICENSES-THIRD-PARTY"
 	COPYFILE_DISABLE=1 tar -czf "$work/archives/$name.tar.gz" -C "$work" "$name" # macOS would add ._ files
 )

@@ -107,7 +107,7 @@ func read(t *testing.T, dir, name string) string {
 func TestTheArchiveWorksWithoutGo(t *testing.T) {
 	unpacked := unpack(t)
 	t.Run("it holds the licences and the protocol", func(t *testing.T) {
-		for _, name := range []string{"LICENSE", "docs/download.md", "docs/from-scratch/index.md", "docs/protocol.md", "docs/your-own-store.md"} {
+		for _, name := range []string{"LICENSE", "docs/download.md", "docs/from-scratch/index.md", "docs/protocol.md", "docs/stuck.md", "docs/your-own-store.md"} {
 			assert.Equal(t, read(t, root, name), read(t, unpacked, name))
 		}
 		assert.Regexp(t, `(?s)= Go =.*The Go Authors.*porcupine =.*Permission is hereby granted`, read(t, unpacked, "LICENSES-THIRD-PARTY"))
@@ -165,6 +165,8 @@ func starterIsJudgedWrong(u user) {
 	said := u.types(next, 1)
 	assert.Contains(u, said, "✗ hello")
 	assert.Contains(u, said, "501 Not Implemented")
+	assert.Contains(u, said, "docs/stuck.md")
+	assert.Contains(u, u.types("./zeyrho judge-1 SEED=3 SEEDS=2", 1), "To try it again: ./zeyrho judge-1 SEED=3\n")
 	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho judge-1 ONLY=hello)\n`, said), 1), "✗ hello")
 
 	said = u.types("./zeyrho try -- python3 store.py", 1)
