@@ -45,8 +45,9 @@ const FewSessions = 8
 func evictSessions(r *rig.Run) {
 	p := dropReplies(r, 1<<20)
 	defer p.DropReply(0)
+	addr := r.TheServer().Addr
 	for range FewSessions {
-		status, err := curl.Raw(r.Ctx, r.TheServer().Addr, "POST /sessions HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n")
+		status, err := curl.Raw(r.Ctx, addr, curl.Head("POST", "/sessions", addr)+"Content-Length: 0\r\n\r\n")
 		if err != nil || status != 201 {
 			r.Must(fmt.Errorf("open a session: status %d%s", status, excerpt.Suffix(err)))
 		}

@@ -20,7 +20,7 @@ func Transfers(r *rig.Run, move func(w *rig.Worker, from, to string, amount int)
 	var wrong atomic.Bool
 	r.Load("warm-up", 1, func(w *rig.Worker) {
 		for i := range accounts {
-			w.Put(account(i), fmt.Sprint(opening), nil)
+			w.Require(w.Put(account(i), fmt.Sprint(opening), nil))
 		}
 	})
 	r.Load(check.Liveness, 5, func(w *rig.Worker) {

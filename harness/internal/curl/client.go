@@ -31,22 +31,6 @@ const JSONHeader = "Content-Type: application/json"
 // Ping returns a read that every store can answer and that changes nothing.
 func Ping() Request { return Request{Method: http.MethodGet, Path: "/kv?limit=1"} }
 
-// String returns the curl command for q, assuming that the store listens on port 7070.
-func (q Request) String() string {
-	command := "curl -i"
-	if q.Method != http.MethodGet {
-		command += " -X " + q.Method
-	}
-	command += fmt.Sprintf(" 'http://127.0.0.1:7070%s'", q.Path)
-	for line := range strings.Lines(q.Header) {
-		command += fmt.Sprintf(" -H '%s'", strings.TrimSpace(line))
-	}
-	if q.Method == http.MethodPut || q.Method == http.MethodPost {
-		command += " -d " + excerpt.Word(q.Body)
-	}
-	return command
-}
-
 // Reply is what came back: an answer, or an error that says why there is none.
 type Reply struct {
 	*http.Response
@@ -75,6 +59,9 @@ func (a Reply) String() string {
 	if a.Text != "" {
 		text += ", and the body " + excerpt.Quote(a.Text)
 	}
+	if a.Request != nil && a.Request.Response != nil {
+		text += fmt.Sprintf(" (after a redirect to %s, which curl follows with -L)", excerpt.Line(a.Request.URL.String()))
+	}
 	return text
 }
 
@@ -89,12 +76,17 @@ type Client struct {
 const IdleLimit = time.Second
 
 // New returns a client that keeps its connections open and follows redirects. Close it when done.
-func New() *Client { return Over(&http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: IdleLimit}) }
+func New() *Client {
+	return Over(&http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: IdleLimit, DisableCompression: true})
+}
 
 // OneShot returns a client that opens a new connection for each request, as curl does.
-func OneShot() *Client { return Over(&http.Transport{DisableKeepAlives: true}) }
+func OneShot() *Client {
+	return Over(&http.Transport{DisableKeepAlives: true, DisableCompression: true})
+}
 
-// Over returns a client that sends its requests through transport and follows redirects.
+// Over returns a client that sends its requests through transport and follows redirects. Like curl, the transport
+// should not ask for compression.
 func Over(transport http.RoundTripper) *Client {
 	return &Client{http: http.Client{Transport: transport}}
 }
@@ -138,6 +130,7 @@ func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 		name, value, _ := strings.Cut(line, ":")
 		req.Header.Add(name, strings.TrimSpace(value))
 	}
+	AddDefaultHeaders(req.Header, q.Method)
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return Reply{Err: reword(err)}

@@ -90,7 +90,7 @@ func Knock(addr string) bool {
 	go func() {
 		defer c.Close()
 		c.SetDeadline(time.Now().Add(rawTimeout))
-		fmt.Fprintf(c, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n", Ping().Path, addr)
+		io.WriteString(c, Head(http.MethodGet, Ping().Path, addr)+"Connection: close\r\n\r\n")
 		if a, err := readAnswer(limitedReader(c)); err == nil {
 			io.Copy(io.Discard, a.Body)
 		}
@@ -116,7 +116,7 @@ func HalfPut(ctx context.Context, addr, value string, slack time.Duration) (h *P
 		return nil, 0, err
 	}
 	h = &PartialPut{conn: c, in: limitedReader(c), rest: value[len(value)/2:]}
-	fmt.Fprintf(c, "PUT /kv/half HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", addr, len(value))
+	fmt.Fprintf(c, "%sContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", Head(http.MethodPut, "/kv/half", addr), len(value))
 	c.SetReadDeadline(time.Now().Add(slack + time.Second))
 	status, err := h.status(http.StatusContinue)
 	if errors.Is(err, os.ErrDeadlineExceeded) { // the server need not reply: after a while, the client may go ahead

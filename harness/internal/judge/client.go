@@ -121,6 +121,8 @@ func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
 		return jsonResponse(r, http.StatusCreated, map[string]any{"session": "none"}), nil
 	}
 	r = r.Clone(r.Context())
+	r.Header.Del("User-Agent") // step 03's client names itself
+	curl.AddDefaultHeaders(r.Header, r.Method)
 	r.URL.Host = addrOf(t.nodes[t.currentNode%len(t.nodes)])
 	once := t.sessionless && r.Method != http.MethodGet
 	if once {

@@ -56,6 +56,12 @@ var protocolRows = map[string][]protocolRow{
 		{"GET", "/kv/seats", "", valueRead},
 		{"PUT", "/kv/large", "", statusOnly},
 		{"GET", "/kv/large", "", "body"},
+		{"GET", "/kv?prefix=large", "", "body"},
+		{"PUT", "/kv/null", "", statusOnly}, // every odd key has these five rows
+		{"GET", "/kv/null", "", "body"},
+		{"GET", "/kv?prefix=null", "", pageOfKeys},
+		{"GET", "/kv?prefix=n&after=null", "", "more"},
+		{"DELETE", "/kv/null", "", statusOnly},
 	},
 	"lost-reply": {
 		{"POST", "/sessions", "", jsonBody},
@@ -86,6 +92,8 @@ var protocolRows = map[string][]protocolRow{
 		{"GET", "/kv/dave", "", "etag-too-high"},
 		{"POST", "/txn", "", statusOnly},
 		{"GET", "/kv/carol", "", statusOnly},
+		{"POST", "/txn", "__proto__", statusOnly},
+		{"GET", "/kv/null", "", "body"}, // the first of the odd keys
 	},
 }
 

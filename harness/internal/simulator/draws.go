@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"zeyrho/harness/internal/awkward"
 )
 
 // Many bugs need a fault and unusual data at once. So each seed draws a few oddities for its clients' data and
@@ -13,15 +15,12 @@ import (
 type Draw string
 
 const (
-	oddKeys     Draw = "keys with odd characters, or 1000 bytes long"
+	oddKeys     Draw = "keys with odd characters, or hundreds of bytes long"
 	oddValues   Draw = "empty and binary values"
-	largeValues Draw = "a few values of 5 to 70 kB"
+	largeValues Draw = "a few values of 5 to 70 KiB"
 	fullValue   Draw = "a value of 1 MiB"
 	muchData    Draw = "2 MiB of data"
 )
-
-// maxValueSize is the protocol's limit.
-const maxValueSize = 1 << 20
 
 // drawData adds the draws of j, and the keys, to p. Leaving a draw out changes nothing else.
 func (j Job) drawData(p *plan) {
@@ -42,36 +41,31 @@ func (j Job) drawData(p *plan) {
 	p.keys = []string{"k0", "k1", "k2", "k3"}
 	p.accounts = []string{"acct-0", "acct-1", "acct-2"}
 	if p.has(oddKeys) {
-		order := rng.Perm(len(oddKeySuffixes))
+		suffixes := awkward.Keys()
+		order := rng.Perm(len(suffixes))
 		for i := range p.keys {
-			p.keys[i] += oddKeySuffixes[order[i]]
+			p.keys[i] += suffixes[order[i]]
 		}
 		for i := range p.accounts {
-			p.accounts[i] += oddKeySuffixes[order[len(p.keys)+i]]
+			p.accounts[i] += suffixes[order[len(p.keys)+i]]
 		}
 	}
 }
 
 func (p plan) has(d Draw) bool { return slices.Contains(p.draws, d) }
 
-// oddKeySuffixes holds what a format of a log or a snapshot may trip over. The protocol's tests use no slash.
-var oddKeySuffixes = []string{" a b ", "größe😀", "%2F%s%", "+&=?#", `"'\`, "\n\r\t", ",:;|", strings.Repeat(".", 1000)}
-
-// binarySuffix is not UTF-8, and ends in white space.
-const binarySuffix = "\x00\xff\"\\ \r\n"
-
 // disguise returns value, or the unusual value that the draws put in its place.
 func (c *client) disguise(value string) string {
 	p := c.world.plan
 	odd, large := c.dataRNG.IntN(4), c.dataRNG.IntN(150) == 0
-	size := pick(c.dataRNG, 5_000, 70_000)
+	size := pick(c.dataRNG, awkward.AbovePage, awkward.AboveBuffer)
 	switch {
 	case p.has(largeValues) && large:
 		return padded(value, size)
 	case p.has(oddValues) && odd == 0:
 		return ""
 	case p.has(oddValues) && odd == 1:
-		return value + binarySuffix
+		return value + awkward.Binary
 	}
 	return value
 }
@@ -80,10 +74,10 @@ func (c *client) disguise(value string) string {
 // they would take too long: a leader encodes them again for each try to reach a node that is down.
 func (p plan) loadSizes() (sizes []int) {
 	if p.has(largeValues) { // the others may all have been overwritten
-		sizes = append(sizes, 70_000)
+		sizes = append(sizes, awkward.AboveBuffer)
 	}
 	if p.has(fullValue) {
-		sizes = append(sizes, maxValueSize)
+		sizes = append(sizes, awkward.LargestValue)
 	}
 	if p.has(muchData) {
 		sizes = append(sizes, slices.Repeat([]int{128 << 10}, 16)...)

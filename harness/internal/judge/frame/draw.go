@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/cause"
 )
 
@@ -25,9 +26,7 @@ type hand struct {
 }
 
 const (
-	usualBuffer  = 64 << 10 // many libraries read no longer line or record, unless they are told to
-	largestValue = 1 << 20  // the protocol's limit
-	muchData     = 2 << 20
+	muchData = 2 << 20
 	// writesForCut is a number of entries after which the pages have cut the log.
 	writesForCut = 104
 )
@@ -41,15 +40,15 @@ func deal(n uint64, features Features, rng *rand.Rand) (h hand) {
 		return h
 	}
 	if n%3 == 0 {
-		h.largeFirst = usualBuffer + 1 + rng.IntN(usualBuffer)
+		h.largeFirst = awkward.UsualBuffer + 1 + rng.IntN(awkward.UsualBuffer)
 	}
 	switch n % 16 {
 	case 1:
-		h.largeLast = largestValue
+		h.largeLast = awkward.LargestValue
 	case 10:
 		h.muchData = true
 	case 2, 4, 6, 8, 12, 14:
-		h.largeLast = usualBuffer<<rng.IntN(3) + 1 + rng.IntN(usualBuffer)
+		h.largeLast = awkward.UsualBuffer<<rng.IntN(3) + 1 + rng.IntN(awkward.UsualBuffer)
 	}
 	return h
 }
@@ -75,7 +74,7 @@ func (f *Frame) Draw() {
 // needs a snapshot, and leaves the store the time to send it.
 func (f *Frame) FillSnapshot() {
 	if f.features.Large {
-		f.putLarge(largestValue)
+		f.putLarge(awkward.LargestValue)
 		f.putMany(writesForCut, 0)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/internal/awkward"
 )
 
 func TestAnySixteenTestsInARowDrawEverything(t *testing.T) {
@@ -13,13 +15,13 @@ func TestAnySixteenTestsInARowDrawEverything(t *testing.T) {
 		var seen hand
 		for n := first; n < first+16; n++ {
 			h := deal(n, Features{Large: true}, rng)
-			assert.LessOrEqual(t, max(h.largeFirst, h.largeLast), largestValue)
+			assert.LessOrEqual(t, max(h.largeFirst, h.largeLast), awkward.LargestValue)
 			seen.largeFirst, seen.largeLast = max(seen.largeFirst, h.largeFirst), max(seen.largeLast, h.largeLast)
 			seen.muchData, seen.cutLog, seen.restart = seen.muchData || h.muchData, seen.cutLog || h.cutLog, seen.restart || h.restart
 		}
 		assert.True(t, seen.muchData && seen.cutLog && seen.restart, "%+v", seen)
-		assert.Greater(t, seen.largeFirst, usualBuffer)
-		assert.Equal(t, largestValue, seen.largeLast)
+		assert.Greater(t, seen.largeFirst, awkward.UsualBuffer)
+		assert.Equal(t, awkward.LargestValue, seen.largeLast)
 	}
 }
 

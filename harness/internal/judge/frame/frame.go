@@ -17,7 +17,6 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -124,5 +123,5 @@ func (f *Frame) fail(e history.Event, q curl.Request, a curl.Reply, expected str
 		return
 	}
 	e.Node = Checker
-	f.r.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   %s", excerpt.Line(q.String()), a.String(), expected)
+	f.r.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   %s", q.String(), a.String(), expected)
 }

@@ -7,20 +7,11 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
 )
 
 // This file holds the writes that cost so little that every run makes them.
-
-// oddKeys are keys that a file format, a URL or a language's own map may mangle. None has a slash, since many
-// frameworks reject %2F.
-var oddKeys = []string{
-	"two\nlines", "tab\tand space ", `"quoted"`, "100%25", "a+b", "a=b&c?d#e", "a,b;c:d|e", "<&>", "grüße", "🦊", "__proto__", "007", "null",
-	strings.Repeat("long", 75),
-}
-
-// oddValues are values that a file format may mangle.
-var oddValues = []string{"", "caf\xe9 \x00\xff", "two\nlines\r\n", `{"Index":1}`, " \t", "\x00\x00\x00\x00"}
 
 // newKey returns a key that nobody has written.
 func (f *Frame) newKey(kind string) string { return fmt.Sprintf("drawn-%s-%d", kind, f.values.Add(1)) }
@@ -41,14 +32,14 @@ func deleteOf(key string) curl.Request {
 
 // Sow leaves things in the store that the ending will look for: odd keys and values, and a session's answer.
 func (f *Frame) Sow() {
-	keys := f.rng.Perm(len(oddKeys))
-	for i, value := range oddValues {
-		if i < 2 || f.rng.IntN(2) == 0 { // no run goes without the first two, which are mangled most often
+	for _, value := range awkward.Values() {
+		if value == "" || value == awkward.Binary || f.rng.IntN(3) == 0 { // those two are mangled most often
 			f.write(putOf(f.newKey("odd"), value))
 		}
 	}
-	for _, i := range keys[:len(keys)/4] {
-		f.write(f.put(oddKeys[i], 0))
+	keys := awkward.Keys()
+	for _, i := range f.rng.Perm(len(keys))[:len(keys)/4] {
+		f.write(f.put(keys[i], 0))
 	}
 	if f.features.Txns {
 		f.transact()

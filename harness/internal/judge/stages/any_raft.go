@@ -56,11 +56,11 @@ func ifMessagesReadable(t Test) Test {
 // smallHelloTest is hello without its large value, which a Raft that sends its whole tail with every
 // heartbeat may not commit in time.
 func smallHelloTest() Test {
-	const large = "/kv/large"
+	large := []string{"/kv/large", "/kv?prefix=large"}
 	t := helloTest()
 	t.Run = func(r *rig.Run) {
 		runProbes(r, "hello", func(g *prober) []probe {
-			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return p.Path == large })
+			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return slices.Contains(large, p.Path) })
 		})
 	}
 	t.Traits.RunsAlone = true // its requests have no session, so an election in the middle cannot be retried

@@ -59,7 +59,9 @@ func cutOffAndReturn(c *rig.Cluster) (seen rejoinEffect) {
 	r.RecordFault(rig.NodeName(away), "it is cut off until it has timed out twice")
 	net := rewire(c)
 	net.connectOnly(leader, other)
-	r.PutOnce(rig.OpTimeout, c.Node(leader).Addr, "seats", "missed")
+	if !r.PutOnce(rig.OpTimeout, c.Node(leader).Addr, "seats", "missed") {
+		recordMissedMoment(c, "the leader acknowledges a write while a follower is cut off")
+	}
 	awaitTimeouts(c, away)
 	if messagesReadable(c) && tap(c).Term(away) > term {
 		seen.terms = fmt.Sprintf(". While it was alone, it had raised its term from %d to %d", term, tap(c).Term(away))

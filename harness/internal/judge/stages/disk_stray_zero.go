@@ -39,7 +39,7 @@ func damageLog(r *rig.Run) {
 	lastKey := fmt.Sprint("k", writes)
 	r.Load("warm-up", 1, func(w *rig.Worker) {
 		for i := 1; i <= writes; i++ {
-			w.Put(fmt.Sprint("k", i), w.Value(), nil)
+			w.Require(w.Put(fmt.Sprint("k", i), w.Value(), nil))
 		}
 	})
 	s := r.TheServer()

@@ -87,8 +87,8 @@ func cutServersPower(r *rig.Run) {
 	}
 
 	for _, change := range []func(*rig.Worker){
-		func(w *rig.Worker) { w.Put("lone", w.Value(), nil) },
-		func(w *rig.Worker) { w.Delete("lone", nil) },
+		func(w *rig.Worker) { w.Require(w.Put("lone", w.Value(), nil)) },
+		func(w *rig.Worker) { w.Require(w.Delete("lone", nil)) },
 	} {
 		r.Load("warm-up", 1, change)
 		if endIfUnwatched(r, s) {

@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/excerpt"
@@ -54,7 +55,7 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 	if wrong == "" {
 		return true
 	}
-	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", excerpt.Line(q.Request.String()), a, excerpt.Line(wrong))
+	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, excerpt.Line(wrong))
 	if a.Err != nil {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
 		text += lastWords(s.Process)
@@ -70,8 +71,8 @@ func (g *prober) protocolProbes() []probe {
 	const seats, two, cheese = "/kv/seats", "/kv/a%20b", "/kv/k%C3%A4se"
 	const smile, tilde = "%F0%9F%98%80", "%EF%BD%9E" // UTF-8 and UTF-16 put these in different orders
 	const plusRule, orderRule = "In a query, + is a space and %2B is a plus", "Keys are compared by their UTF-8 bytes, so ～ comes before 😀"
-	large := strings.Repeat("0123456789abcdef", 1<<20/16)
-	return []probe{
+	large := strings.Repeat("0123456789abcdef", awkward.LargestValue/16)
+	basics := []probe{
 		{curl.Request{Method: "GET", Path: seats}, func(a curl.Reply) string {
 			if a.StatusCode == 404 {
 				return ""
@@ -79,7 +80,7 @@ func (g *prober) protocolProbes() []probe {
 			return "404 Not Found: nobody has written anything, and each run gets a new, empty DIR"
 		}},
 		{curl.Request{Method: "PUT", Path: seats, Body: "40"}, g.expectWritten},
-		{curl.Request{Method: "GET", Path: seats}, g.expectValue("40")},
+		{curl.Request{Method: "GET", Path: seats}, g.expectFirstValue("40")},
 		{curl.Request{Method: "PUT", Path: seats, Body: "39", Header: "If-Match: LAST"}, g.expectWritten},
 		{curl.Request{Method: "PUT", Path: seats, Body: "38", Header: "If-Match: OLD"}, g.expectConflict},
 		{curl.Request{Method: "DELETE", Path: seats, Header: "If-Match: OLD"}, g.expectConflict},
@@ -106,7 +107,9 @@ func (g *prober) protocolProbes() []probe {
 		{curl.Request{Method: "GET", Path: seats}, g.expectValue("")},
 		{curl.Request{Method: "PUT", Path: "/kv/large", Body: large}, g.expectWritten},
 		{curl.Request{Method: "GET", Path: "/kv/large"}, g.expectValue(large)},
+		{curl.Request{Method: "GET", Path: "/kv?prefix=large"}, g.expectListed("large", large)},
 	}
+	return append(basics, g.awkwardProbes()...)
 }
 
 // hasStatus accepts any of the statuses in want. The first is the one in the protocol.
@@ -158,6 +161,19 @@ func (g *prober) expectValue(value string) func(curl.Reply) string {
 			text += fmt.Sprintf("; that is %d bytes, not %d", len(value), len(a.Text))
 		}
 		return text
+	}
+}
+
+// expectFirstValue is expectValue for the first body that a store was sent. If only that body is wrong, the answer
+// names the header that the curl command does not show.
+func (g *prober) expectFirstValue(value string) func(curl.Reply) string {
+	const formRule = "Like curl -d, the PUT had Content-Type: application/x-www-form-urlencoded; the value is its raw body all the same"
+	return func(a curl.Reply) string {
+		expect := g.expectValue(value)
+		if a.StatusCode == 200 && a.Header.Get("ETag") == g.lastETag {
+			expect = because(formRule, expect)
+		}
+		return expect(a)
 	}
 }
 
@@ -247,9 +263,9 @@ func (g *prober) expectSameAnswer(a curl.Reply) string {
 	return fmt.Sprintf("204 No Content, ETag: %s: the answer that this request got the first time", g.lastETag)
 }
 
-// txnProbes sends one transaction that must commit and one that must not.
+// txnProbes sends one transaction that must commit and one that must not, and then some with odd keys.
 func (g *prober) txnProbes() []probe {
-	return []probe{
+	basics := []probe{
 		{curl.Request{Method: "PUT", Path: "/kv/alice", Body: "100"}, g.expectWritten},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90","dave":"10"},"delete":["nobody","alice"]}`}, g.expectCommitted},
 		{curl.Request{Method: "GET", Path: "/kv/alice"}, hasStatus(404)},
@@ -258,6 +274,7 @@ func (g *prober) txnProbes() []probe {
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`}, hasStatus(412)},
 		{curl.Request{Method: "GET", Path: "/kv/carol"}, hasStatus(404)},
 	}
+	return append(basics, g.awkwardTxnProbes()...)
 }
 
 // withTxnRetriesFirst makes a test begin with txnRetryProbes. A store that did not follow the stages may have

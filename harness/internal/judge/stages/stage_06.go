@@ -82,10 +82,10 @@ func longGoneTest(replace leaderReplacement) Test {
 
 // catchUpAfterCut is catchUp for a follower that is down while fill makes the others cut their logs.
 func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill func()) {
-	r.Load("warm-up", 1, func(w *rig.Worker) { w.Put("doomed", w.Value(), nil) })
+	r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Put("doomed", w.Value(), nil)) })
 	r.Load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has it in a snapshot of its own
 	catchUp(r, replace, func() {
-		r.Load("warm-up", 1, func(w *rig.Worker) { w.Delete("doomed", nil) })
+		r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Delete("doomed", nil)) })
 		fill()
 		writeWithoutSession(r)
 	})
@@ -96,7 +96,15 @@ func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill func()) {
 func writeWithoutSession(r *rig.Run) {
 	c := r.Cluster()
 	c.AwaitLeader()
+	written := false
 	for _, key := range workload.Keys(4) {
-		r.PutOnce(rig.OpTimeout, c.Node(c.Leader).Addr, key, "unnumbered "+key)
+		if r.PutOnce(rig.OpTimeout, c.Node(c.Leader).Addr, key, "unnumbered "+key) {
+			written = true
+		} else {
+			c.AwaitLeader()
+		}
+	}
+	if !written {
+		recordMissedMoment(c, "the leader acknowledges a write without a session")
 	}
 }

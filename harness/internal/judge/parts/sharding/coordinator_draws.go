@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -15,7 +16,7 @@ func (e *episode) oneIn(n int) bool { return e.rng.IntN(n) == 0 }
 func (e *episode) newValue() string {
 	e.written++
 	if e.oneIn(8) {
-		return fmt.Sprint(10*e.written, pick(e.rng, []string{` "<ü>"`, "\n🐍", `\u0041`}))
+		return fmt.Sprint(10*e.written, pick(e.rng, awkward.TextValues()))
 	}
 	return fmt.Sprint(10 * e.written)
 }

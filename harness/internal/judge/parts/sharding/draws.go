@@ -4,8 +4,11 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
+	"unicode"
 
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -14,13 +17,13 @@ import (
 // largestShard is the size of a shard that every store must move. The protocol's limit is half a megabyte.
 const largestShard = 450_000
 
-// oddShards mean something in a URL, in JSON, in a pattern or in a number, or take several bytes.
-var oddShards = strings.Split(`%"\?#*[&:0éß世🐍`, "")
+// oddKeyEnds returns what may follow a key's shard. A story shows keys as they are, so none has a control character.
+func oddKeyEnds() []string {
+	breaksLine := func(key string) bool { return strings.ContainsFunc(key, unicode.IsControl) }
+	return append(slices.DeleteFunc(awkward.Keys(), breaksLine), "")
+}
 
-// oddKeyEnds follow a key's shard. Only one is not ASCII, because the order of two such keys is not tested.
-var oddKeyEnds = []string{"", " 1", "%41", `"1"`, ":1", "ü", strings.Repeat("long", 50)}
-
-var oddValues = []string{"", "null", "two\nlines", `{"Status":409}`, "caf\xe9 \x00\xff", strings.Repeat("0123456789", 500)}
+var oddValues = append(awkward.Values(), strings.Repeat("0123456789", awkward.AbovePage/10))
 
 // style is what is odd about a conversation. A few oddities at a time find more than all at once.
 type style struct {
@@ -31,7 +34,7 @@ type style struct {
 func (m *model) drawStyle() style {
 	drawn := style{hasOddShards: m.oneIn(2), hasOddValues: m.oneIn(2), keyEnds: []string{"1", "2", "3"}}
 	if m.oneIn(2) {
-		drawn.keyEnds = shuffled(m.Rand, oddKeyEnds)[:3]
+		drawn.keyEnds = shuffled(m.Rand, oddKeyEnds())[:3]
 	}
 	return drawn
 }
@@ -52,7 +55,7 @@ func (m *model) unusedShard(odd bool) *shard {
 	const more = 'Ā' // the start of several hundred Latin letters
 	names := strings.Split("tuvwxyzabcdefghijklmnopqrsABCDEFGHIJKLMNOPQRSTUVWXYZ", "")
 	if odd {
-		names = append(shuffled(m.Rand, oddShards), names...)
+		names = append(shuffled(m.Rand, awkward.Characters()), names...)
 	}
 	for i := 0; ; i++ {
 		name := string(more + rune(i))

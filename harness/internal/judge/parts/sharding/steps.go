@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -59,7 +60,7 @@ func moveOddKeys(m *model) {
 	m.NewStory()
 	m.Suspect("A value is any bytes, and may be empty or large. The parcel must carry it unchanged.", func() {
 		m.send(a, putOf("v", ""))
-		m.send(a, putOf("vbytes", "caf\xe9 \x00\xff"))
+		m.send(a, putOf("vbytes", awkward.Binary))
 		m.send(a, putOf("vlarge", strings.Repeat("0123456789", 6400)))
 		m.move("v", b)
 		m.check("v", "vbytes", "vlarge")

@@ -35,7 +35,9 @@ func (m mapped) listen(ctx context.Context, handler http.Handler) (addr string, 
 // loopback is the network of a real node.
 type loopback struct{ *http.Transport }
 
-func newLoopback() loopback { return loopback{&http.Transport{DisableKeepAlives: true}} }
+func newLoopback() loopback {
+	return loopback{&http.Transport{DisableKeepAlives: true, DisableCompression: true}}
+}
 
 func (loopback) listen(ctx context.Context, handler http.Handler) (addr string, serve func(), err error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")

@@ -1,13 +1,17 @@
 package raftrules
 
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+
+	"zeyrho/harness/internal/awkward"
+)
 
 // The moves in this file give the node clients, and decide what becomes of those that wait.
 
 // write gives the node a client's write, if it may lead. Few are large.
 func (k *cluster) write(rng *rand.Rand) {
 	if k.mayLead() {
-		k.putOfSize(pick(rng, []int{0, 0, 0, 0, 600, 600, 5 * kibibyte, 70 * kibibyte}))
+		k.putOfSize(pick(rng, []int{0, 0, 0, 0, awkward.AboveSector, awkward.AboveSector, awkward.AbovePage, awkward.AboveBuffer}))
 		k.takeRequestsFor(2*pollInterval, hasEntries)
 	}
 }
