@@ -42,6 +42,12 @@ const AsidePhase = "aside"
 // Story marks an event as a line of a script's story.
 const Story = "story"
 
+// The kinds of event that point to a line of a story. They have its At and its Text.
+const (
+	FailedLine  = "failed-line"  // the request whose answer was wrong, or did not come
+	RelatedLine = "related-line" // an earlier request that must be shown, however long the story is
+)
+
 // Verdict is the kind of event whose text is a paragraph of what the judge has said about a ✗. Its Node is the checker
 // that has decided. Any lines after the first are a quotation.
 const Verdict = "verdict"
@@ -86,6 +92,7 @@ const (
 	LostContents   = "lost-contents"   // its name was on the disk, but it had never been synced
 	LostByRewrite  = "lost-by-rewrite" // it was emptied, and its new contents had not been synced
 	LostName       = "lost-name"       // its directory had not been synced
+	LostRemoval    = "lost-removal"    // the same, and so it is back under a name that it had given up
 	LostWrites     = "lost-writes"     // the writes since its last sync are gone
 	LostInherited  = "lost-inherited"  // the same, and they were written before the last restart
 	LostPart       = "lost-part"       // a part of a write that was being synced is there, and a part is not

@@ -77,7 +77,9 @@ func (v verdict) findingInBrief() string {
 	if brokeRule(v.finding) {
 		said = v.finding.Reason
 	}
-	said, _, _ = strings.Cut(said, ". ")
+	if v.finding.Cause != cause.CrashPoint { // that begins with what the judge did, and ends with what the node did
+		said, _, _ = strings.Cut(said, ". ")
+	}
 	return strings.TrimRight(said, ".:") + "."
 }
 

@@ -40,3 +40,8 @@ func TestEachOrdealIsATestForAnyRaft(t *testing.T) {
 		assert.True(t, slices.ContainsFunc(tests, func(test placedTest) bool { return test.Name == o.test }), o.test)
 	}
 }
+
+func TestTheLastLinesSayWhatANodeDidAfterThePowerFailed(t *testing.T) {
+	v := verdict{finding: check.Finding{Cause: cause.CrashPoint, Reason: "the power failed. Your node did not start\npanic"}}
+	assert.Regexp(t, `Your node did not start\.$`, v.findingInBrief())
+}

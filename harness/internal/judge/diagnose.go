@@ -28,27 +28,29 @@ func hintForCrash(f check.Finding, h history.History) string {
 		return hintRace
 	case again && printed.FileInTheWay.MatchesEndOf(lastWords):
 		return hintStaleLockFile
-	case hintByLoss(f, h) != "":
+	case again && hintByLoss(f, h) != "":
 		return hintByLoss(f, h)
-	case again && wroteToFullDisk(h):
+	case again && wroteToFullDisk(h) && printed.Unparsable.MatchesEndOf(lastWords):
 		return hintTornWrite
+	case again && wroteToFullDisk(h):
+		return unproven(hintTornWrite)
 	case again && printed.Unparsable.MatchesEndOf(lastWords):
 		return hintUnparsableFile
 	}
-	return ""
+	return unproven(hintByLoss(f, h))
 }
 
 // hintForServer returns the cause that the run of one server points to, whichever test was run, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
 	case f.Checker == "durability" && wroteToFullDisk(h):
-		return hintTornWrite
+		return unproven(hintTornWrite)
 	case forgotSession(f, h):
 		return hintForgottenSession + " " + hintReplaySessions
 	case f.Checker == "durability" && hadFault(h):
 		return hintForDurability(f, h)
 	case f.Checker == "versions" && hadFault(h):
-		return hintVersionsGoOn
+		return unproven(hintVersionsGoOn)
 	}
 	return ""
 }
@@ -61,7 +63,7 @@ func hintForEnding(f check.Finding, h history.History) string {
 	case isCluster && forgotSession(f, h):
 		return hintForgottenSession + " " + hintLoadEverything
 	case isCluster && wrong:
-		return hintLoadEverything
+		return unproven(hintLoadEverything)
 	case isCluster:
 		return ""
 	case f.Cause == cause.RetryDiffers:
@@ -94,14 +96,14 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 	case lost:
 		hint = hintQuorum
 	case f.Checker == "linearizability" && blamesRead(f, h):
-		return own.StaleRead
+		return unproven(own.StaleRead)
 	}
 
 	elects := t.step == 0 || t.step >= 7
 	if elects && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
 		hint += " " + hintStaleCandidate
 	}
-	return hint
+	return unproven(hint)
 }
 
 // rulesChecked reports whether the nodes' messages were checked against figure 2 throughout the run.
@@ -127,12 +129,12 @@ func hintForDurability(f check.Finding, h history.History) string {
 		switch {
 		case !slices.Contains(f.Ops, op.ID):
 		case op.Kind == history.Delete:
-			return hintLostDelete
+			return unproven(hintLostDelete)
 		case readUnwrittenValue(op, h):
 			return hintMangledValue
 		}
 	}
-	return hintUnwritten
+	return unproven(hintUnwritten)
 }
 
 // readUnwrittenValue reports whether read returned a value that nobody has put.
@@ -141,6 +143,9 @@ func readUnwrittenValue(read history.Op, h history.History) bool {
 	for _, op := range h.Ops {
 		if op.Kind == history.Put {
 			put[op.Value] = true
+		}
+		for _, w := range op.Writes {
+			put[w.Value] = put[w.Value] || !w.Deleted
 		}
 	}
 	if read.Kind == history.Get && read.Status == history.Done {

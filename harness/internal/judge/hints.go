@@ -55,7 +55,7 @@ var checkerHints = map[string]string{
 var causeHints = map[string]string{
 	cause.NoQuorumSynced: "A node must call SYNC before it counts its own copy of an entry or tells the leader that it has one.",
 	cause.NothingWritten: hintUnwritten + " Then call SYNC.",
-	cause.Unavailable:    "Your store answered 503 for seconds. If it holds elections, no node has won one. A node on its own must elect itself: its own vote is a quorum.",
+	cause.Unavailable:    "Your store answered 503 for seconds. If it holds elections, check that some node wins one. A node on its own must elect itself: its own vote is a quorum.",
 	cause.CrashPoint:     "Apart from temporary files, everything that had been written was on the disk, so no sync is missing. The files must make sense after every single call: change what belongs together in one rename, or in an order from which a start can recover. A start must also expect a leftover temporary file.",
 	cause.Unserved:       "",
 	cause.NotEmpty:       "Each test starts your store with a new, empty DIR. Keep all of its state there and nowhere else.",
@@ -122,17 +122,25 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 	case frame.ReachedEnding(h):
 		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
-		return s.Hints.Challenge
+		return unproven(s.Hints.Challenge)
 	}
 
-	symptom := s.Hints.ByChecker[f.Checker]
+	symptom := unproven(s.Hints.ByChecker[f.Checker])
 	if h.Header.Column != feature.YourNodes {
 		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
 	}
 	if forgotSession(f, h) {
-		return hintForgottenSession + " " + cmp.Or(s.Hints.WrongData, hintReplicateSessions)
+		return hintForgottenSession + " " + cmp.Or(unproven(s.Hints.WrongData), hintReplicateSessions)
 	}
 	return cmp.Or(symptom, t.hintForCluster(s.Hints, f, out))
+}
+
+// unproven marks a hint that rests only on which test and which checker are red. "" stays "".
+func unproven(hint string) string {
+	if hint == "" {
+		return ""
+	}
+	return "The run does not show the cause. Check this first: " + hint
 }
 
 // scriptHint returns the hint that a script has chosen, or "".

@@ -44,9 +44,9 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
 		{"contention", crash("fatal error: concurrent map writes"), hintRace},
 		{"contention", crash("out of memory"), ""},
-		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, testNamed(t, "lost-reply").Hints.ByChecker["linearizability"]},
+		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, unproven(testNamed(t, "lost-reply").Hints.ByChecker["linearizability"])},
 		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
-		{"cheap-reads", check.Finding{Checker: "challenge"}, testNamed(t, "cheap-reads").Hints.Challenge},
+		{"cheap-reads", check.Finding{Checker: "challenge"}, unproven(testNamed(t, "cheap-reads").Hints.Challenge)},
 		{"cheap-reads", check.Finding{Checker: "challenge", Cause: cause.Unserved}, ""},
 		{"cheap-reads", check.Finding{Checker: "overdue"}, ""},
 	} {
@@ -81,6 +81,7 @@ func TestATestGetsItsOwnHints(t *testing.T) {
 		s.Name = "any other name"
 		got := new(options).genericHint(s, f, rig.Outcome{Findings: []check.Finding{f}, History: h})
 		assert.Contains(t, got, c.want, "%s, %s", c.test, c.checker)
+		assert.Regexp(t, "^$|does not show the cause", got, "this history holds no evidence")
 		assert.Equal(t, c.want == "", got == "", "%s, %s: %s", c.test, c.checker, got)
 	}
 }
@@ -96,4 +97,10 @@ func TestAConsequenceQuotesNothing(t *testing.T) {
 		f := check.Finding{Checker: "crash", Verdict: check.Violation, Reason: "n1 ended" + introduction + "\nquoted"}
 		assert.Equal(t, []string{"In the same run, n1 ended"}, describeConsequence(rig.Outcome{Findings: []check.Finding{f}}))
 	}
+}
+
+func TestATransactionsValueIsNotCalledMangled(t *testing.T) {
+	h := history.History{Ops: []history.Op{{Kind: history.Txn, Writes: []history.Item{{Key: "k", Value: "old"}}}}}
+	assert.False(t, readUnwrittenValue(history.Op{Kind: history.Get, Status: history.Done, Value: "old"}, h))
+	assert.True(t, readUnwrittenValue(history.Op{Kind: history.Get, Status: history.Done, Value: "ol?"}, h))
 }

@@ -54,12 +54,20 @@ var lossHints = []lossHint{
 	{cause.LostName, hintSyncDirectory},
 	{cause.LostTruncation, "A truncation is a change like any other, and a later write may reach the disk without it. Call SYNC after you truncate a file, before you write to it again."},
 	{cause.LostInherited, "A program may be killed between a write and its sync. The next run reads that entry from the page cache and assumes it is durable. Call SYNC on the log when you open it."},
-	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts."},
+	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts." + unlessCutShort},
 	{cause.LostPart, "An unsynced write may be torn: its end may be missing, or a sector may be all zeros. When you open the log, truncate the file itself at the start of that entry. Otherwise the next entry is glued to the stump. If you already do, check the length: it counts bytes, newlines included."},
+	{cause.LostRemoval, hintFileIsBack},
 	{cause.LostTemporary, ""},
 }
 
-const hintSyncDirectory = "A file's name is stored in its directory. After you create, rename or remove a file, open the directory and call SYNC on that, too."
+const (
+	hintSyncDirectory = "A file's name is stored in its directory. After you create or rename a file, open the directory and call SYNC on that, too." + unlessCutShort
+	hintFileIsBack    = "A removed file may come back, and the run does not show whether that did the harm. Check which files a start reads if it finds an old one beside the new. " +
+		"(As text, 10 sorts before 9.) Only if an answer depends on the removal must you sync the directory first."
+
+	// unlessCutShort ends the hint for a loss that a right store suffers too.
+	unlessCutShort = " If you already do, the power failed before that call returned, which a store must survive: check how it reads its files when it starts."
+)
 
 // lossRank returns the index of an event's kind of loss in lossHints, or -1 if it is not a loss.
 func lossRank(e history.Event) int {

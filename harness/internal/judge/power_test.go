@@ -199,6 +199,7 @@ func TestOnlyALossThatCanBeTheCauseGivesAHint(t *testing.T) {
 		loss, hint string
 	}{
 		{4, cause.LostName, hintSyncDirectory},
+		{4, cause.LostRemoval, hintFileIsBack},
 		{9, cause.LostName, ""},
 		{4, cause.LostTemporary, ""},
 	} {

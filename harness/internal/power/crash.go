@@ -136,6 +136,12 @@ func (c change) createsDirectory() bool {
 	return slices.ContainsFunc(c.Names, func(n nameChange) bool { return n.IsNew && n.Mode.IsDir() })
 }
 
+// onlyRemoves reports whether c takes names away and gives none.
+func (c change) onlyRemoves() bool {
+	givesName := func(n nameChange) bool { return n != nameChange{fileName: n.fileName} }
+	return c.Kind == namesChanged && !slices.ContainsFunc(c.Names, givesName)
+}
+
 // isSyncedBy reports whether a sync of a file or directory makes c durable.
 func (c change) isSyncedBy(file fileNumber) bool {
 	return file == allFiles || file == c.File || slices.ContainsFunc(c.Names, func(n nameChange) bool { return n.Dir == file })
@@ -247,6 +253,8 @@ func (s *diskState) causeOfLoss(i int, fates []fate, path string) string {
 	c := s.changes[s.unsynced[i]]
 	emptiedFirst := i > 0 && fates[i-1] == survives && c.OldSize == 0 && s.changes[s.unsynced[i-1]].Kind == truncated
 	switch {
+	case c.onlyRemoves():
+		return cause.LostRemoval
 	case c.Kind == namesChanged:
 		return cause.LostName
 	case c.Kind == truncated:

@@ -87,7 +87,7 @@ func (s dirEntry) revertToDurable(how Ending) (Loss, error) {
 		return Loss{cause.LostName, "is gone: its directory was not synced after the file got this name"}, os.Remove(s.path)
 	}
 	if s.liveFile == nil {
-		return Loss{cause.LostName, "is back: its directory was not synced after the file was removed or renamed"}, s.replaceFile(s.durableFile, s.durableFile.contents)
+		return Loss{cause.LostRemoval, "is back: its directory was not synced after the file was removed or renamed"}, s.replaceFile(s.durableFile, s.durableFile.contents)
 	}
 
 	now, err := readContents(s.liveFile.openFile)

@@ -29,7 +29,7 @@ func TestEveryKindOfLossHasItsCause(t *testing.T) {
 		{WritesLost, "append b x; sync .", cause.LostContents, "b is empty: its name reached the disk"},
 		{WritesLost, "append b xy; rename b a; sync .", cause.LostContents, "a is empty: its name reached the disk, but its 2 bytes"},
 		{WritesLost, "append b x; sync b", cause.LostName, "b is gone"},
-		{WritesLost, "remove a", cause.LostName, "a is back"},
+		{WritesLost, "remove a", cause.LostRemoval, "a is back"},
 		{WritesLost, "append b x; sync b; rename b a", cause.LostName, "a is the earlier file"},
 		{WritesLost, "append a.new x", cause.LostTemporary, "a.new is gone"},
 		{WritesLost, "append a.tmp x", cause.LostTemporary, "a.tmp is gone"},

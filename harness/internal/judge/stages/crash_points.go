@@ -77,6 +77,9 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	}
 	node, _ := result.Node.(*recordedNode)
 	switch {
+	case result.RecordingErr != nil && sight.ForgetsRemovedFiles(r.Dir):
+		recordPowerStaysOn(r, sight.ErrSharedFolder)
+		return
 	case result.RecordingErr != nil:
 		recordPowerStaysOn(r, result.RecordingErr)
 		return
