@@ -5,6 +5,8 @@ import (
 	"os"
 	"slices"
 
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/stages"
 )
 
@@ -45,7 +47,7 @@ func (t *options) byUrgency(tests []placedTest) []placedTest {
 		}
 	}
 	slices.SortStableFunc(ordered, func(a, b placedTest) int {
-		if a.urgency != b.urgency || a.urgency == newest {
+		if a.urgency != b.urgency || a.urgency < older {
 			return cmp.Compare(a.urgency, b.urgency)
 		}
 		return cmp.Compare(b.level, a.level)
@@ -54,13 +56,12 @@ func (t *options) byUrgency(tests []placedTest) []placedTest {
 }
 
 func (t *options) urgencyOf(test placedTest, newestLevel int) urgency {
-	_, err := os.Stat(historyPagePath(t.historyPath(test))) // only a red line leaves a page
 	switch {
 	case test.failsByDesign:
 		return planned
 	case test.level == 1:
 		return foremost
-	case err == nil && !test.NeedsReadableMessages(): // another test must first show whether they are
+	case t.wasRed(test) && !test.NeedsReadableMessages(): // another test must first show whether they are
 		return redLastTime
 	case test.level == newestLevel:
 		return newest
@@ -68,4 +69,41 @@ func (t *options) urgencyOf(test placedTest, newestLevel int) urgency {
 		return newest
 	}
 	return older
+}
+
+// wasRed reports whether the latest run of a test ended in a ✗.
+func (t *options) wasRed(test placedTest) bool {
+	path := t.historyPath(test)
+	if _, err := os.Stat(historyPagePath(path)); err != nil { // every ✗ leaves a page, so most histories need not be read
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	h, err := history.Read(file)
+	return err == nil && eventsOf(h, cause.Verdict) != nil
+}
+
+const aboveOlderStages = "Now the earlier stages, newest first, in case a change has broken one."
+
+// headingsAbove returns the lines between the verdict on previous and the verdict on test.
+func (test placedTest) headingsAbove(previous placedTest) (lines []string) {
+	if test.failsByDesign {
+		lines = append(lines, "")
+	}
+	if test.urgency == older && previous.urgency != older {
+		lines = append(lines, aboveOlderStages)
+	}
+	if test.heading != previous.heading {
+		lines = append(lines, test.heading)
+	}
+	return lines
+}
+
+// isFoundation reports whether a ✗ in a later stage waits for this test, which may show the same bug more simply.
+// The tests of a cluster would take too long for that. Stage 01 has had its turn.
+func (test placedTest) isFoundation() bool {
+	return test.urgency == older && 1 < test.level && test.level <= firstStageWithDisk
 }

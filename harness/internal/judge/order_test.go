@@ -2,13 +2,15 @@ package judge
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/stages"
 )
@@ -37,14 +39,34 @@ func TestTheReaderHearsFirstAboutTheNewestTests(t *testing.T) {
 func TestWhatWasRedLastTimeComesFirst(t *testing.T) {
 	o := options{step: 7, outputDir: t.TempDir()}
 	tests := o.tests()
-	for _, name := range []string{"disk-full", "half-a-transfer"} {
-		page := historyPagePath(o.historyPath(tests[slices.Index(namesOf(tests), name)]))
-		require.NoError(t, os.MkdirAll(filepath.Dir(page), 0o755))
-		require.NoError(t, os.WriteFile(page, nil, 0o644))
+	for name, kind := range map[string]string{"disk-full": cause.Verdict, "half-a-transfer": cause.Verdict, "lost-reply": history.Seen} {
+		file := o.historyPath(tests[slices.Index(namesOf(tests), name)])
+		require.NoError(t, cmdline.WriteHistory(file, history.History{Events: []history.Event{{Kind: kind}}}))
+		require.NoError(t, os.WriteFile(historyPagePath(file), nil, 0o644))
 	}
 
 	ordered := o.byUrgency(tests)
 	assert.Equal(t, "disk-full", ordered[2].Name)
 	assert.Equal(t, "Red last time", ordered[2].heading)
+	assert.Equal(t, newest, ordered[3].urgency, "a green run that was viewed has a page too")
 	assert.Equal(t, "half-a-transfer", ordered[len(ordered)-1].Name, "a planned failure stays at the end")
+}
+
+func TestTheEarliestRedStageLeads(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ fourth, third, second, want string }{
+		{"✗", "✓", "✓", `^✗ fourth: [^✓✗]*$`},
+		{"✗", "✗", "✓", `^… fourth is red, [^✓✗]* ✗ third: [^✓✗]*$`},
+		{"✗", "✗", "✗", `^… fourth is red, [^✓✗]* ✗ second: [^✓✗]*$`},
+		{"✓", "✓", "✓", `^✓ fourth: Well\? ` + aboveOlderStages + ` ✓ third: Well\? ✓ second`},
+	} {
+		tests := []placedTest{scripted("fourth", c.fourth), scripted("third", c.third), scripted("second", c.second)}
+		for i, u := range []urgency{newest, older, older} {
+			tests[i].level, tests[i].urgency = 4-i, u
+		}
+		j, out := newJudgeRun(t)
+		_, err := j.runTests(t.Context(), tests)
+		require.NoError(t, err)
+		assert.Regexp(t, c.want, unwrapped(out.String()))
+	}
 }

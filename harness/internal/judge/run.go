@@ -48,19 +48,21 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	verdicts := j.startTests(ctx, &running, tests)
 
 	var all verdictList
+	var previous placedTest
 	for i, test := range tests {
-		if test.failsByDesign {
-			j.progressBar.Above(j.out, "")
+		for _, line := range test.headingsAbove(previous) {
+			j.progressBar.Above(j.out, line)
 		}
-		if i == 0 && test.heading != "" || i > 0 && test.heading != tests[i-1].heading {
-			j.progressBar.Above(j.out, test.heading)
-		}
+		previous = test
 		j.showNext(i, test.Name)
 		var v verdict
 		select {
 		case v = <-verdicts[i]:
 		case <-ctx.Done():
 			return cmdline.ExitUsage, ctx.Err()
+		}
+		if j.endsRun(v) {
+			v = j.leadWithEarliest(ctx, v, tests[i+1:], verdicts[i+1:])
 		}
 		if err := j.printVerdict(v); err != nil {
 			return cmdline.ExitUsage, err
@@ -77,13 +79,42 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	return j.conclude(ctx, all)
 }
 
+// leadWithEarliest returns the verdict to explain in place of red: the ✗ of the earliest stage among the remaining
+// tests that are foundations. If there is one, it says so. Otherwise it returns red.
+func (j *judgeRun) leadWithEarliest(ctx context.Context, red verdict, remaining []placedTest, verdicts []chan verdict) verdict {
+	lead := red
+	for i, test := range remaining {
+		if !test.isFoundation() || test.level >= lead.level {
+			continue
+		}
+		j.showWaiting(program.Notice{Text: "is red; checking the earlier test " + test.Name})
+		select {
+		case v := <-verdicts[i]:
+			if v.result == grade.Fail {
+				lead = v
+			}
+		case <-ctx.Done():
+			return red
+		}
+	}
+	if lead.level < red.level {
+		j.progressBar.Above(j.out, fmt.Sprintf("   … %s is red, but so is a test of an earlier stage. Fix that one first.\n%s", red.Name, lead.heading))
+	}
+	return lead
+}
+
 // startTests runs the tests in the background and returns a channel for each verdict. A verdict that ends the run
 // calls off all later tests at once, so that no earlier test has to wait for them. Their channels stay empty.
+// Only the foundations go on.
 func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, tests []placedTest) []chan verdict {
 	verdicts := make([]chan verdict, len(tests))
 	judges := make([]func(), len(tests))
+	wholeRun := ctx
 	for i, test := range tests {
 		wanted := ctx
+		if test.isFoundation() {
+			wanted = wholeRun
+		}
 		laterWanted, callOffLater := context.WithCancel(ctx)
 		ctx = laterWanted
 
