@@ -29,6 +29,8 @@ type row struct {
 	Text  string
 	Cells []cell // indexed like Lanes
 	Arrow *arrow // nil for a note
+
+	Failed bool // its answer was wrong, or did not come
 }
 
 // cell is a lane at the time of a step.
@@ -50,7 +52,7 @@ func (m *model) sequence() *sequence {
 	}
 	s := &sequence{Lanes: m.lanes()}
 	for _, step := range m.steps {
-		r := row{At: clock(step.At, 3), Who: whoOf(step), Text: step.Text}
+		r := row{At: clock(step.At, 3), Who: whoOf(step), Text: step.Text, Failed: m.hasFailed(step)}
 		for _, l := range s.Lanes {
 			state := m.stateOf(l, step.At)
 			r.Cells = append(r.Cells, cell{State: state})

@@ -131,3 +131,15 @@ func TestTheStepsFitOnAPhoneAndOpenAtTheirEnd(t *testing.T) {
 		Math.abs(bottom(".sheet") - bottom("li.step:last-child")) < 3 }`))
 	assert.Contains(t, b.Value(`drawn.join(" ")`), "a.n1 a.n2 map.n1 map.n2")
 }
+
+func TestAFailedRunVouchesForNoGuarantee(t *testing.T) {
+	text := written(t, failedMove("A retry got another answer."), []check.Finding{{Checker: "sessions", Verdict: check.Pass}})
+	assert.NotContains(t, withoutScripts(text), "sessions")
+}
+
+func TestTheFailedRequestIsMarked(t *testing.T) {
+	h := failedMove("freeze t, move 1 ⇒ 409")
+	freeze := h.Events[6]
+	h.Events = append(h.Events, history.Event{Kind: cause.FailedLine, At: freeze.At, Text: freeze.Text})
+	assert.Equal(t, []string{"✗ mover → a"}, matches(`class="step failed".*<b>([^<]*)`, written(t, h, nil)))
+}

@@ -40,6 +40,19 @@ func (m *model) predatesStory(f check.Finding) bool {
 
 func isStory(e history.Event) bool { return e.Code == cause.Story }
 
+// hasFailed reports whether a step is the request that a script has failed on.
+func (m *model) hasFailed(step history.Event) bool {
+	return m.failed != nil && isStory(step) && step.At == m.failed.At && step.Text == m.failed.Text
+}
+
+// failedLine returns the event that points to the request that a script has failed on, or nil.
+func failedLine(events []history.Event) *history.Event {
+	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == cause.FailedLine }); i >= 0 {
+		return &events[i]
+	}
+	return nil
+}
+
 func has(events []history.Event, kind string) bool {
 	return slices.ContainsFunc(events, func(e history.Event) bool { return e.Kind == kind })
 }

@@ -50,19 +50,14 @@ func (v *verdict) setsAside(checker string) bool {
 	return v != nil && checker == raftwatch.Checker && v.checker != checker
 }
 
-// worthShowing returns the findings that add something to the verdict.
+// worthShowing returns the findings that add something to the verdict. A checker that found nothing vouches for
+// nothing: the failure has cut the run short, and a script sees more than the history holds.
 func (v *verdict) worthShowing(findings []check.Finding) []check.Finding {
 	if v == nil {
 		return findings
 	}
 	return slices.DeleteFunc(slices.Clone(findings), func(f check.Finding) bool {
-		switch f.Verdict {
-		case check.Violation:
-			return v.setsAside(f.Checker)
-		case check.Pass:
-			return f.Checker == guide.ScriptChecker // it stands for no guarantee
-		}
-		return true // most often, the failure has ended the run before this checker's turn
+		return f.Verdict != check.Violation || v.setsAside(f.Checker)
 	})
 }
 

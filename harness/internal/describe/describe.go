@@ -123,6 +123,10 @@ func Items(items []history.Item, more bool) string {
 		if i == 0 {
 			sep = ": "
 		}
+		if it.Deleted {
+			s += sep + "delete " + Quote(it.Key)
+			continue
+		}
 		s += fmt.Sprintf("%s%s=%s", sep, Quote(it.Key), Quote(it.Value))
 		if it.Version > 0 {
 			s += fmt.Sprintf("@%d", it.Version)

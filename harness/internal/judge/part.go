@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/internal/judge/challenge"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/stages"
 )
 
@@ -108,24 +109,32 @@ func (j *judgeRun) partSummary(all verdictList) string {
 	return fmt.Sprintf("Your store has %s, and keeps the guarantees of all stages%s.", j.part, all.caveat())
 }
 
-// storyLines returns the end of a script's story, or nil if it has none.
-func storyLines(h history.History) []string {
-	const most = 20
-	var events []history.Event
-	width := 0
-	for _, e := range h.Events {
-		if e.Code == cause.Story {
-			events = append(events, e)
+// shortStory returns the end of a script's story, and the earlier lines that the failure may rest on. A line of
+// dots stands for those in between.
+func shortStory(h history.History) (kept []history.Event) {
+	story := slices.DeleteFunc(slices.Clone(h.Events), func(e history.Event) bool { return e.Code != cause.Story })
+	marks := slices.Concat(eventsOf(h, cause.FailedLine), eventsOf(h, cause.RelatedLine))
+	gap := history.Event{Text: "…"}
+	for i, e := range story {
+		isMarked := slices.ContainsFunc(marks, func(mark history.Event) bool { return mark.At == e.At && mark.Text == e.Text })
+		switch {
+		case isMarked || i >= len(story)-script.ShortStory:
+			kept = append(kept, e)
+		case kept == nil || kept[len(kept)-1] != gap:
+			kept = append(kept, gap)
 		}
 	}
+	return kept
+}
+
+// storyLines returns a script's story for the terminal, or nil if it has none.
+func storyLines(h history.History) []string {
+	events := shortStory(h)
 	if events == nil {
 		return nil
 	}
 
-	lines := []string{"What happened, each request ⇒ its answer:"}
-	if len(events) > most {
-		events, lines = events[len(events)-most:], append(lines, "  …")
-	}
+	lines, width := []string{"What happened, each request ⇒ its answer:"}, 0
 	who := func(e history.Event) string {
 		if e.Kind == history.Message {
 			return e.Node + " → " + e.To

@@ -90,7 +90,15 @@ const exitDelay = 100 * time.Millisecond
 func recordStory(r *rig.Run, lines []script.Line) {
 	const most = 200
 	var events []history.Event
-	for _, l := range lines[max(0, len(lines)-most):] {
+	for i, l := range lines {
+		switch {
+		case l.Failed:
+			events = append(events, history.Event{Kind: cause.FailedLine, At: l.At, Text: l.Text})
+		case l.Related:
+			events = append(events, history.Event{Kind: cause.RelatedLine, At: l.At, Text: l.Text})
+		case i < len(lines)-most:
+			continue
+		}
 		e := history.Event{Kind: history.Message, Node: l.From, To: l.To, Text: l.Text, At: l.At, Until: l.Until, Code: cause.Story}
 		if l.From == "" {
 			e.Kind, e.Node, e.To = history.Note, l.To, ""

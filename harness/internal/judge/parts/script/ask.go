@@ -51,8 +51,7 @@ func (s *Script) Ask(g *Group, q Request) Answer {
 		}
 		return false
 	})
-	line.Text = fmt.Sprintf("%s ⇒ %s", q.Text, a)
-	a.Line = s.Tell(line)
+	a.Line = s.Tell(line.answered(q, a))
 
 	switch {
 	case a.IsDefinite():
@@ -90,8 +89,7 @@ func (s *Script) AskAmong(g *Group, nodes []int, q Request, limit time.Duration)
 		}
 		return false
 	})
-	line.Text = fmt.Sprintf("%s ⇒ %s", q.Text, a)
-	a.Line = s.Tell(line)
+	a.Line = s.Tell(line.answered(q, a))
 	return a
 }
 
@@ -137,8 +135,7 @@ func (s *Script) AskNode(g *Group, node int, q Request, limit time.Duration) Ans
 	}
 	line := Line{From: q.Sender, To: g.NameOf(node), Topic: q.Topic, At: s.lab.Now()}
 	a := s.Send(g, node, q, limit)
-	line.Text = fmt.Sprintf("%s ⇒ %s", q.Text, a)
-	a.Line = s.Tell(line)
+	a.Line = s.Tell(line.answered(q, a))
 	return a
 }
 

@@ -9,8 +9,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -56,6 +54,14 @@ type Line struct {
 	Topic     string // the shard or key that it concerns; "" if it concerns all
 	At, Until int64  // by the lab's clock
 	Lost      bool   // the request has not arrived
+
+	Failed  bool // the failure is about this request
+	Related bool // it may have led to the failure, so it must be shown however long the story is
+
+	isRead  bool
+	status  int  // see Answer
+	isAsked bool // the script has sent it itself, and so knows the two fields above
+	omitted bool // see Omit
 }
 
 // Failure says why a script has ended early.
@@ -126,7 +132,7 @@ func (s *Script) Gap(what string) {
 func (s *Script) end(f Failure, key string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f.Story = s.linesAbout(cmp.Or(key, s.focus))
+	f.Story = s.storyOf(f.Saw, cmp.Or(key, s.focus))
 	if s.hint != nil {
 		f.Hint = s.hint()
 	}
@@ -238,12 +244,13 @@ func (s *Script) Note(to, format string, args ...any) {
 	}
 }
 
-// Omit takes a line out of the story, because its request was answered rightly and has changed nothing.
+// Omit takes a line out of the story, because its request was answered rightly and should have changed nothing.
+// It comes back if what follows casts doubt on that: see markSuspects.
 func (s *Script) Omit(l *Line) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.Over() {
-		s.story = slices.DeleteFunc(s.story, func(other *Line) bool { return other == l })
+	if l != nil && !s.Over() {
+		l.omitted = true
 	}
 }
 
@@ -263,40 +270,5 @@ func (s *Script) Story() []Line {
 	if s.failure != nil {
 		return s.failure.Story
 	}
-	return s.linesAbout("")
-}
-
-// linesAbout returns the lines about a key or its shard, or all lines for "", in the order of their requests.
-func (s *Script) linesAbout(key string) (lines []Line) {
-	for _, l := range s.story {
-		if key == "" || strings.HasPrefix(key, l.Topic) {
-			lines = append(lines, *l)
-		}
-	}
-	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
-	return foldRepeats(lines)
-}
-
-// foldRepeats shows a few lines that keep repeating only twice, and then says that they go on.
-func foldRepeats(lines []Line) (folded []Line) {
-	const longest = 3 // the steps of a move
-	same := func(a, b Line) bool { return a.From == b.From && a.To == b.To && a.Text == b.Text }
-	for len(lines) > 0 {
-		shown, skipped := 1, 0
-		for size := 1; size <= longest && skipped == 0; size++ {
-			end := size
-			for end < len(lines) && same(lines[end], lines[end-size]) {
-				end++
-			}
-			if end >= 4*size {
-				shown, skipped = 2*size, end-2*size
-			}
-		}
-		folded = append(folded, lines[:shown]...)
-		if skipped > 0 {
-			folded[len(folded)-1].Text += fmt.Sprintf(", and so on for %d more lines", skipped)
-		}
-		lines = lines[shown+skipped:]
-	}
-	return folded
+	return s.storyOf("", "")
 }

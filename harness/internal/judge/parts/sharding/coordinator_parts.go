@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/parts/script"
 )
@@ -24,7 +26,8 @@ type partPassage struct {
 	Txn     *script.Txn
 
 	from, to string
-	status   int // the group's answer; 0 if there was none
+	body     string // as it was sent
+	status   int    // the group's answer; 0 if there was none
 }
 
 // shownID shortens a random ID.
@@ -34,6 +37,16 @@ func (p partPassage) shownID() string {
 		return string(id[:end]) + "…" + string(id[len(id)-end:])
 	}
 	return excerpt.Line(p.ID)
+}
+
+// shownBody returns the body on one line. Only an unusually long one is cut short.
+func (p partPassage) shownBody() string {
+	const most = 400
+	body := strings.Join(strings.Fields(p.body), " ")
+	if len(body) > most {
+		body = body[:most] + "…"
+	}
+	return describe.Printable(body)
 }
 
 func (p partPassage) String() string {
@@ -120,7 +133,7 @@ func (l *partLog) passagesOf(e *episode) []partPassage {
 
 // readPart is the relay's readOther.
 func (t *theatre) readPart(from string, g *script.Group, q curl.Request) message {
-	p := partPassage{from: from, to: g.Name}
+	p := partPassage{from: from, to: g.Name, body: q.Body}
 	msg := message{from: from, to: g.Name, text: q.Method + " " + excerpt.Line(q.Path), isCall: strings.HasPrefix(q.Path, "/rpc/")}
 	if q.Path == "/rpc/Part" && json.Unmarshal([]byte(q.Body), &p) == nil {
 		msg.text = p.String()
@@ -148,6 +161,9 @@ func (t *theatre) readPart(from string, g *script.Group, q curl.Request) message
 		if a.Err == nil {
 			answer, passed.status = reply{a.StatusCode, a.Header.Get("ETag"), a.Text}, a.StatusOf(q)
 			said = fmt.Sprint(passed.status)
+		}
+		if passed.status == http.StatusBadRequest { // our summary would hide what is wrong with it
+			text = q.Method + " " + excerpt.Line(q.Path) + " " + p.shownBody()
 		}
 		line.Text = text + " ⇒ " + said
 		t.Tell(line)
@@ -178,6 +194,9 @@ func (l *partLog) inDoubt(e *episode, groups ...string) *partPassage {
 
 // diagnoseWait returns the reason for a lock that stays, if the parts show one.
 func (l *partLog) diagnoseWait(e *episode) string {
+	if hint := diagnoseMalformed(l.passagesOf(e)); hint != "" {
+		return hint
+	}
 	if p := l.inDoubt(e, groupNames...); p != nil {
 		return fmt.Sprintf("%s has prepared %s, and has neither been told its outcome nor asked for it. "+
 			"Whatever request meets the lock must lead to that question, even after a restart.", p.to, p.shownID())
@@ -202,7 +221,18 @@ func (l *partLog) diagnose(e *episode) string {
 		return fmt.Sprintf("Two transactions have had the ID %s. A group takes the second for a copy of the first, so an ID must be new, even after a restart.", reused)
 	}
 	passages := l.passagesOf(e)
-	return cmp.Or(diagnoseOutcomes(passages), diagnoseRetries(passages), diagnoseRefusals(passages, e.model.txns))
+	return cmp.Or(diagnoseOutcomes(passages), diagnoseRetries(passages), diagnoseRefusals(passages, e.model.txns), diagnoseMalformed(passages))
+}
+
+// diagnoseMalformed looks for a part that got 400, and is the last of its kind that its group has seen.
+func diagnoseMalformed(passages []partPassage) string {
+	for i, p := range slices.Backward(passages) {
+		isAlike := func(later partPassage) bool { return later.Do == p.Do && later.to == p.to }
+		if p.status == http.StatusBadRequest && !slices.ContainsFunc(passages[i+1:], isAlike) {
+			return fmt.Sprintf("%s answered a part from %s with 400, which means that it is malformed. Compare what your group accepts with the body that was sent: %s", p.to, p.from, p.shownBody())
+		}
+	}
+	return ""
 }
 
 // diagnoseOutcomes looks for a group that was told the wrong outcome, or was told too early.

@@ -76,7 +76,7 @@ func (m *model) start(sizes ...int) {
 
 // startBesideUngrouped starts a and b, and a store without GROUP, which it returns.
 func (m *model) startBesideUngrouped(nodesOfB int) *script.Group {
-	all := m.Start(groupSpec("a", 1), groupSpec("b", nodesOfB), script.Spec{Name: "no group", Nodes: 1})
+	all := m.Start(groupSpec("a", 1), groupSpec("b", nodesOfB), script.Spec{Name: "ungrouped", Nodes: 1})
 	m.groups = all[:2]
 	return all[2]
 }

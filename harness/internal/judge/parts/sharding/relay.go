@@ -154,7 +154,7 @@ func (r *relay) forward(w http.ResponseWriter, msg message) {
 	answer := msg.arrive(msg.text)
 	f := r.meetFate(msg, moment{name, true})
 	if !f.goesOn() {
-		r.Tell(script.Line{To: msg.to, Topic: msg.topic, Text: "that answer is lost" + msg.describeFate(f)})
+		r.Tell(script.Line{To: msg.to, Topic: msg.topic, Text: "its answer to “" + msg.text + "” is lost" + msg.describeFate(f)})
 	}
 	msg.deliver(w, f, answer)
 }
