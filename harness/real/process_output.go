@@ -15,6 +15,14 @@ type output struct {
 	mu   sync.Mutex
 	end  []byte
 	line []byte // the beginning of a line that has not ended yet
+
+	diverted *queue // if not nil, it receives the stream instead
+}
+
+func (o *output) divert(to *queue) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.diverted = to
 }
 
 // longestLine is how many bytes of a line are passed on.
@@ -24,6 +32,9 @@ const longestLine = 4 << 10
 func (o *output) Write(b []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if o.diverted != nil {
+		return o.diverted.Write(b)
+	}
 	o.end = append(o.end, b...)
 	o.end = o.end[max(0, len(o.end)-keep):]
 	if o.prints != nil {

@@ -49,18 +49,20 @@ func Client(ctx context.Context, args []string) (int, error) {
 		*connect = findStore(defaultStoreURL, oldDefaultStoreURL)
 	}
 	nodes := saved.List(*connect)
+	adapter := &protocolAdapter{nodes: nodes, sessionless: *plain, byteBudget: *budget}
 	s, err := client.New(nodes[0], client.Config{
 		Timeout: *timeout, TryTimeout: min(3*time.Second, *timeout/2), MaxBackoff: 200 * time.Millisecond, Attempts: 1000,
 		Wrap: func(transport http.RoundTripper) http.RoundTripper {
 			transport.(*http.Transport).IdleConnTimeout = curl.IdleLimit
-			return &protocolAdapter{transport: transport, nodes: nodes, sessionless: *plain, byteBudget: *budget}
+			adapter.transport = transport
+			return adapter
 		},
 	})
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
 	defer s.Close()
-	shell.Shell{Store: s}.Run(ctx)
+	shell.Shell{Store: adaptedStore{s, adapter}}.Run(ctx)
 	return cmdline.ExitOK, nil
 }
 
@@ -96,6 +98,8 @@ type protocolAdapter struct {
 
 	byteBudget    int64 // the limit on received; 0 means none
 	bytesReceived int64 // bytes in the bodies of all answers so far
+
+	actual error // what has happened, if the latest refusal was made up; see adaptedStore
 }
 
 const sessions = "/sessions"
@@ -117,6 +121,7 @@ var statusMeanings = map[int]string{
 
 // RoundTrip implements http.RoundTripper.
 func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
+	t.actual = nil
 	if t.sessionless && r.URL.Path == sessions {
 		return jsonResponse(r, http.StatusCreated, map[string]any{"session": "none"}), nil
 	}
@@ -137,9 +142,10 @@ func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if dial, ok := errors.AsType[*net.OpError](err); once && err != nil && !(ok && dial.Op == "dial") {
 		t.awaitStore(r)
-		return jsonResponse(r, http.StatusInternalServerError, map[string]any{"code": server.CodeUnknown, "detail": "nothing; no answer came: " + err.Error()}), nil
+		t.actual = fmt.Errorf("no answer came: %w", err)
+		return jsonResponse(r, http.StatusInternalServerError, map[string]any{"code": server.CodeUnknown}), nil
 	}
-	if err == nil && resp.StatusCode == http.StatusOK && r.Method != http.MethodGet { // most frameworks answer 200 by default
+	if err == nil && resp.StatusCode == http.StatusOK && r.Method != http.MethodGet && r.URL.Path != sessions { // most frameworks answer 200 by default
 		resp.StatusCode = http.StatusNoContent
 	}
 	return resp, err
@@ -188,6 +194,7 @@ func (t *protocolAdapter) addProblemBody(r *http.Request, resp *http.Response, o
 	_ = json.Unmarshal(body, &p) // if the body is not a Problem, the code stays empty
 	switch {
 	case status < 400: // a redirect to the leader; we try the next node instead
+		t.actual = fmt.Errorf("the last answer was a redirect (%d %s)", status, http.StatusText(status))
 		status, p.Code = http.StatusServiceUnavailable, server.CodeOverloaded
 	case status == http.StatusNotFound && r.Method == http.MethodDelete && r.Header.Get("If-Match") != "":
 		// RFC 9110, section 13.2.1, asks for 404 where we answer 412. Both say that the key is absent.

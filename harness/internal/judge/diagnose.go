@@ -22,6 +22,8 @@ func hintForCrash(f check.Finding, h history.History) string {
 	again := f.Cause == cause.NotRestarted
 	_, lastWords, _ := strings.Cut(f.Reason, "\n")
 	switch {
+	case hangHints[f.Cause] != "":
+		return hangHints[f.Cause]
 	case printed.BrokenConnection.MatchesEndOf(lastWords):
 		return hintBrokenConnection
 	case printed.Race.MatchesEndOf(lastWords):

@@ -110,11 +110,14 @@ func (r *Run) execute() {
 	})
 	run.Wait()
 	r.recordCrashes()
+	if r.failedAfterSilence() {
+		r.examineSilence()
+	}
 	r.adapter.AfterRun()
 
 	if err := errors.Join(context.Cause(r.Ctx), r.harnessErr); err != nil {
 		e := history.Event{Kind: r.adapter.EventKind(err), Text: err.Error()}
-		if errors.Is(err, errOldKeys) {
+		if errors.Is(err, ErrNotEmpty) {
 			e.Code = cause.NotEmpty
 		}
 		if wait, ok := errors.AsType[Overdue](err); ok {
@@ -124,10 +127,11 @@ func (r *Run) execute() {
 	}
 }
 
-// ErrNotEmpty is the error of a run whose store did not answer its first scan with an empty list.
-var ErrNotEmpty = errors.New("a new store must be empty")
-
-var errOldKeys = fmt.Errorf("%w", ErrNotEmpty) // the scan did not merely fail
+// The errors of a run whose store did not answer its first scan with an empty list.
+var (
+	ErrNotEmpty = errors.New("a new store must be empty")
+	ErrNoList   = errors.New("the test began by listing all keys, and got no list")
+)
 
 // start opens the store and checks that it is empty.
 func (r *Run) start() {
@@ -142,11 +146,10 @@ func (r *Run) start() {
 		if op.Outcome == history.OK && len(op.Items) == 0 {
 			return
 		}
-		complaint := ErrNotEmpty
-		if len(op.Items) > 0 {
-			complaint = errOldKeys
+		if op.Outcome == history.OK {
+			r.Must(fmt.Errorf("%w, but it lists the key %.60q", ErrNotEmpty, op.Items[0].Key))
 		}
-		err := fmt.Errorf("%w, but a scan says %s %s with %d items", complaint, op.Outcome, op.Error, len(op.Items))
+		err := fmt.Errorf("%w: %s", ErrNoList, op.Error)
 		if unanswered(op) {
 			err = Overdue{err, began}
 		}

@@ -24,6 +24,7 @@ type adapter struct {
 
 	frame      *frame.Frame // nil until it begins
 	powerFails bool         // the ending has begun
+	hangs      hangWatch
 }
 
 func adapterOf(r *rig.Run) *adapter { return rig.AdapterOf[*adapter](r) }
@@ -95,9 +96,9 @@ func (a *adapter) UnexpectedExit(p *real.Process) string {
 // EventKind blames the store for anything that does not happen in time.
 func (a *adapter) EventKind(err error) string {
 	switch {
-	case errors.Is(err, errStoreGone): // the crash is what counts
+	case errors.Is(err, errStoreGone), errors.Is(err, errStoreHangs): // the crash or the hang is what counts
 		return history.Note
-	case errors.Is(err, rig.ErrNotEmpty):
+	case errors.Is(err, rig.ErrNotEmpty), errors.Is(err, rig.ErrNoList):
 		return history.Crash
 	case errors.As(err, new(rig.Overdue)):
 		return history.Overdue

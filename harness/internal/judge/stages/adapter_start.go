@@ -129,6 +129,7 @@ func (a *adapter) AwaitReady(s *rig.Server) {
 		a.reportFailedStart(s, err)
 	}
 	state.cameUp, s.PeerAddr = true, state.PeerAddr
+	a.hangs.add(s)
 
 	if took == 0 && len(state.Peers) == 0 { // it was compiled, so time a second start
 		s.Kill()

@@ -54,6 +54,9 @@ func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raf
 		nodes := newLoneNodes(r)
 		newNode := func() raftrules.Node { return &recordedNode{loneNode: nodes.add().(*loneNode)} }
 		result, err := ask(r, nodes.newJudge(stage, newNode))
+		if hasHung(r) {
+			return
+		}
 		if foreign, ok := errors.AsType[raftrules.ForeignProtocolError](err); ok {
 			r.Rec.Event(history.Event{Kind: Absent, Text: foreign.Lacks})
 			return

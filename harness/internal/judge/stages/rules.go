@@ -29,6 +29,9 @@ func conversationsTest(stage int) Test {
 func runConversations(r *rig.Run, stage int) {
 	nodes := newLoneNodes(r)
 	results, err := nodes.newJudge(stage, nodes.add).Ask(r.Ctx)
+	if hasHung(r) {
+		return
+	}
 	if foreign, ok := errors.AsType[raftrules.ForeignProtocolError](err); ok {
 		r.Rec.Event(history.Event{Kind: Absent, Text: foreign.Lacks})
 		r.Expect(raftrules.Name, true, "no rule applies")

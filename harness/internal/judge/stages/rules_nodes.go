@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/program"
@@ -106,8 +105,7 @@ func (n *loneNode) Kill() {
 }
 
 func (n *loneNode) Starved(last time.Duration) bool {
-	h := n.r.Rec.History()
-	if rig.JudgeOverdue(&h, history.Event{At: n.r.Rec.Now(), Value: last.Seconds()}).Verdict != check.Violation {
+	if adapterOf(n.r.Run).machineWasBusy(last) {
 		return true
 	}
 	if len(n.starts) == 0 {

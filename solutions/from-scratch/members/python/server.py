@@ -8,6 +8,7 @@ import json
 import os
 import re
 import select
+import signal
 import sys
 import threading
 import traceback
@@ -95,8 +96,16 @@ class Response(NamedTuple):
 
 def serve(execute: Callable[[Command], Result]) -> None:
     """Call execute for each request. Each connection has a thread of its own."""
+    signal.signal(signal.SIGQUIT, print_stacks)
     with Server(int(env("PORT")), execute) as server:
         server.serve_forever()
+
+
+def print_stacks(_signal: int, interrupted: Any) -> None:
+    """Show where each thread is. The judge asks for that if the store hangs."""
+    for frame in (sys._current_frames() | {threading.get_ident(): interrupted}).values():
+        calls = reversed(traceback.format_stack(frame))
+        print("Thread (most recent call first):\n" + "".join(calls), file=sys.stderr)
 
 
 class Server(ThreadingTCPServer):  # HTTPServer looks up its own name, which can stall a Mac

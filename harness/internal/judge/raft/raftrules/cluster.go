@@ -255,12 +255,20 @@ func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
 	return r
 }
 
+// requestOf returns the request that carries m.
+func (c *conversation) requestOf(from int, m raftwatch.Message) curl.Request {
+	return curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(m.Kind), Body: string(c.encodeRequest(from, m)), Header: curl.JSONHeader}
+}
+
 // postRaw is like post, but returns the answer as it comes.
 func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
 	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
 	defer cancel()
-	q := curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(m.Kind), Body: string(c.encodeRequest(from, m)), Header: curl.JSONHeader}
+	q := c.requestOf(from, m)
 	a := c.client.Send(ctx, q, c.nodes)
+	if errors.Is(a.Err, context.DeadlineExceeded) {
+		c.examineWith(q)
+	}
 	if a.Err != nil {
 		return 0, nil, cmp.Or(ctx.Err(), a.Err)
 	}

@@ -166,6 +166,7 @@ func (c *conversation) abandonForTimer() {
 
 // endOnTimeout ends the conversation because the node has not done something for as long as maxWait.
 func (c *conversation) endOnTimeout(what string) {
+	c.examineLateNode()
 	c.endIfMachineStarved(maxWait)
 	c.failAsLate(what)
 }

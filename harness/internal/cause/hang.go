@@ -1,0 +1,9 @@
+package cause
+
+// What a node that hangs was seen to do.
+const (
+	HungOnLock        = "hung-on-lock"        // a thread waits for a lock
+	HungBusy          = "hung-busy"           // it keeps a processor busy
+	HungElsewhere     = "hung-elsewhere"      // neither
+	HungWithoutStacks = "hung-without-stacks" // it printed no stacks that the judge can read
+)

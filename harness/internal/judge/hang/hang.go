@@ -1,0 +1,191 @@
+// Package hang answers: does a reader's node hang, and where in their code?
+//
+// A node is examined only after a test has waited for it in vain, and before it is killed. Silence alone proves
+// little: a right node is silent while it is paused or starved, and may be while it lacks a quorum. So a node hangs
+// only if it could run, and either ignores a request that needs no other node, or can reach a quorum while its
+// stacks show a wait for a lock.
+package hang
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/real"
+)
+
+const (
+	// patience is how long a probe waits for its answer.
+	patience = 3 * time.Second
+	// lookInterval is how often the node's process is looked at in that time.
+	lookInterval = 250 * time.Millisecond
+	// dumpLimit is how long a node may take to print its stacks.
+	dumpLimit = 2 * time.Second
+)
+
+// Process is the part of a real.Process that an examination needs.
+type Process interface {
+	Halted() bool
+	Turns() real.Turns
+	Stacks(limit time.Duration) string
+}
+
+// Probe is a request that shows whether a node still answers.
+type Probe struct {
+	Name        string
+	Send        func(context.Context) curl.Reply
+	NeedsOthers bool // a right node may wait for other nodes before it answers
+}
+
+// NewProbe returns a probe that sends q straight to addr, on a new connection.
+func NewProbe(q curl.Request, addr string, needsOthers bool) Probe {
+	send := func(ctx context.Context) curl.Reply { return curl.OneShot().WithoutRedirects().Send(ctx, q, addr) }
+	return Probe{Name: q.Method + " " + excerpt.Line(q.Path), Send: send, NeedsOthers: needsOthers}
+}
+
+// Node is a node to examine.
+type Node struct {
+	Name      string
+	Process   Process
+	Probes    []Probe
+	HasQuorum bool // it can reach a majority of its group
+
+	// MachineWasBusy reports whether the machine has been too busy for the last while. It is called only
+	// if the system does not say how long a process has waited.
+	MachineWasBusy func(last time.Duration) bool
+}
+
+// Report describes a node that is silent although it can run.
+type Report struct {
+	Node  string
+	Hangs bool   // otherwise it may be waiting for other nodes
+	Dump  string // what it printed when it was asked for its stacks
+
+	ignored Probe
+	isBusy  bool // it has kept a processor busy
+	threads []thread
+}
+
+// Examine probes the nodes side by side, and reports on the silent node with the best evidence, or the first
+// of several. It returns nil if there is none. A silent node may not survive that.
+func Examine(ctx context.Context, nodes ...Node) *Report {
+	reports := make([]*Report, len(nodes))
+	var all sync.WaitGroup
+	for i, n := range nodes {
+		all.Go(func() { reports[i] = n.examine(ctx) })
+	}
+	all.Wait()
+
+	var best *Report
+	for _, r := range reports {
+		if r.weight() > best.weight() {
+			best = r
+		}
+	}
+	return best
+}
+
+func (r *Report) weight() int {
+	switch {
+	case r == nil:
+		return 0
+	case !r.Hangs:
+		return 1
+	case r.ignored.NeedsOthers:
+		return 2
+	}
+	return 3
+}
+
+func (n Node) examine(ctx context.Context) *Report {
+	before := n.Process.Turns()
+	ignored, isSilent := n.probe(ctx)
+	if !isSilent {
+		return nil
+	}
+	after := n.Process.Turns()
+	isBusy := after.Ran-before.Ran > patience/3
+	isStarved := !isBusy && after.Waited-before.Waited > patience/2
+	if isStarved || after == (real.Turns{}) && n.MachineWasBusy(patience) {
+		return nil
+	}
+
+	r := &Report{Node: n.Name, Dump: n.Process.Stacks(dumpLimit), ignored: ignored, isBusy: isBusy}
+	r.threads = parseStacks(r.Dump)
+	r.Hangs = !ignored.NeedsOthers || r.has(awaitsLock)
+	return r
+}
+
+// probe returns a probe that the node has ignored while it was not halted, if possible one that needs no other node.
+func (n Node) probe(ctx context.Context) (ignored Probe, found bool) {
+	probes := slices.DeleteFunc(slices.Clone(n.Probes), func(p Probe) bool { return p.NeedsOthers && !n.HasQuorum })
+	waiting, stopWaiting := context.WithCancel(ctx)
+	defer stopWaiting()
+	replies, done := make([]curl.Reply, len(probes)), make(chan struct{})
+	go func() {
+		defer close(done)
+		var all sync.WaitGroup
+		for i, p := range probes {
+			all.Go(func() { replies[i] = p.Send(waiting) })
+		}
+		all.Wait()
+	}()
+
+	for range patience / lookInterval { // no deadline: time in which the judge did not run must not count
+		select {
+		case <-done:
+			return ignored, false
+		case <-time.After(lookInterval):
+		}
+		if n.Process.Halted() {
+			return ignored, false
+		}
+	}
+	stopWaiting()
+	<-done
+	for i, a := range replies {
+		isSilent := a.Response == nil && errors.Is(a.Err, context.Canceled)
+		if isSilent && (!found || ignored.NeedsOthers && !probes[i].NeedsOthers) {
+			ignored, found = probes[i], true
+		}
+	}
+	return ignored, found && ctx.Err() == nil
+}
+
+func (r *Report) has(s state) bool {
+	return slices.ContainsFunc(r.threads, func(t thread) bool { return t.state == s })
+}
+
+// Event returns the event for a node that hangs. Its text follows the node's name.
+func (r *Report) Event() history.Event {
+	text := fmt.Sprintf("hangs. The test had waited in vain, so the judge sent one more request, %s. No answer came in %v", r.ignored.Name, patience)
+	if r.isBusy {
+		text += ", while the process kept a processor busy."
+	} else {
+		text += ", although the process was alive and not paused."
+	}
+	if r.threads != nil {
+		text += " This is where its threads were, innermost call first:\n\n" + strings.Join(describeThreads(r.threads), "\n")
+	}
+	return history.Event{Kind: history.Crash, Node: r.Node, Code: r.cause(), Text: text}
+}
+
+func (r *Report) cause() string {
+	switch {
+	case r.threads == nil:
+		return cause.HungWithoutStacks
+	case r.isBusy:
+		return cause.HungBusy
+	case r.has(awaitsLock):
+		return cause.HungOnLock
+	}
+	return cause.HungElsewhere
+}

@@ -1,0 +1,52 @@
+package raftrules
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/hang"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// Examiner is a Node that can find out whether it hangs.
+type Examiner interface {
+	// ExamineSilence ends the whole run if the node hangs.
+	ExamineSilence(probe hang.Probe, conversation []history.Event)
+}
+
+// examineLateNode has a node examined that has not acted in time.
+func (c *conversation) examineLateNode() {
+	if c.clusterSize == 1 {
+		c.examine(hang.NewProbe(curl.Ping(), c.clients, false))
+		return
+	}
+	c.examineWith(c.requestOf(c.nodeID%c.clusterSize+1, raftwatch.Message{Kind: raftwatch.AppendEntries}))
+}
+
+// examineWith has the node examined with q, a message from a played node.
+func (c *conversation) examineWith(q curl.Request) {
+	if c.owesReplies() {
+		addr := c.nodes
+		send := func(ctx context.Context) curl.Reply { return c.client.Send(ctx, q, addr) }
+		c.examine(hang.Probe{Name: q.Method + " " + q.Path, Send: send})
+	}
+}
+
+func (c *conversation) examine(probe hang.Probe) {
+	if node, ok := c.node.(Examiner); ok {
+		node.ExamineSilence(probe, c.rec.History().Events)
+	}
+}
+
+// owesReplies reports whether the store sends messages like ours, or at least refuses a call that it does not
+// know. A store with a protocol of its own may ignore us.
+func (c *conversation) owesReplies() bool {
+	if c.holdsElections || c.sendsHeartbeats {
+		return true
+	}
+	a := c.client.SendWithin(c.ctx, time.Second, curl.Request{Method: http.MethodPost, Path: "/no-such-call"}, c.nodes)
+	return a.Err == nil && a.StatusCode == http.StatusNotFound
+}

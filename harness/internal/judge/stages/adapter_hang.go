@@ -1,0 +1,160 @@
+package stages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/hang"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/real"
+)
+
+// This file decides when package hang examines the nodes of a run, and with which requests.
+
+var errStoreHangs = errors.New("the store hangs")
+
+// hangWatch is what a run keeps for that. It is safe for concurrent use.
+type hangWatch struct {
+	started  sync.Map // the latest startedServer of each name
+	examined sync.Once
+	reported sync.Once
+}
+
+// startedServer is one start of a server. Unlike a rig.Server, it does not change while faults go on.
+type startedServer struct {
+	name, addr, peerAddr string
+	id                   int
+	cluster              *rig.Cluster
+	process              *real.Process
+	power                *real.Power
+}
+
+func (w *hangWatch) add(s *rig.Server) {
+	w.started.Store(s.Name, startedServer{s.Name, s.Addr, s.PeerAddr, s.ID, s.Cluster, s.Process, s.Process.Power})
+}
+
+// servers returns the servers that have come up, by name.
+func (w *hangWatch) servers() (all []startedServer) {
+	for _, s := range w.started.Range {
+		all = append(all, s.(startedServer))
+	}
+	slices.SortFunc(all, func(a, b startedServer) int { return cmp.Compare(a.name, b.name) })
+	return all
+}
+
+// canRun reports whether s is free of the faults that silence a node.
+func (s startedServer) canRun() bool {
+	return !s.process.Asked() && !s.process.Halted() && (s.power == nil || !s.power.Stalled())
+}
+
+// hasQuorum reports whether s can reach most of the nodes in its group that have ever come up.
+func (s startedServer) hasQuorum(all []startedServer) bool {
+	isOpen := func(from, to int) bool {
+		link := s.cluster.Links[rig.NodeLink{From: from, To: to}]
+		return link != nil && !link.Blocked()
+	}
+	nodes, reached := 1, 1
+	for _, other := range all {
+		if s.cluster != nil && other.cluster == s.cluster && other.id != s.id {
+			nodes++
+			if other.canRun() && isOpen(s.id, other.id) && isOpen(other.id, s.id) {
+				reached++
+			}
+		}
+	}
+	return reached > nodes/2
+}
+
+// ExamineSilence implements rig.Examiner.
+func (a *adapter) ExamineSilence() {
+	a.hangs.examined.Do(func() {
+		h, all := a.run.History(), a.hangs.servers()
+		var nodes []hang.Node
+		for _, s := range all {
+			if s.canRun() {
+				nodes = append(nodes, hang.Node{Name: s.name, Process: s.process, Probes: a.probesFor(s, h), HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy})
+			}
+		}
+		a.reportHang(hang.Examine(a.run.Ctx, nodes...), func() {})
+	})
+}
+
+// staleHeartbeat changes nothing, and a node needs no other to answer it.
+var staleHeartbeat = curl.Request{
+	Method: http.MethodPost, Path: raftwatch.Path + string(raftwatch.AppendEntries), Header: curl.JSONHeader,
+	Body: `{"Term":0,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[],"LeaderCommit":0}`,
+}
+
+func (a *adapter) probesFor(s startedServer, h history.History) (probes []hang.Probe) {
+	for _, q := range append(likeLastUnanswered(h), curl.Ping(), noOpWrite("x")) {
+		probes = append(probes, hang.NewProbe(q, s.addr, s.cluster != nil))
+	}
+	wasRead := func(e history.Event) bool { return e.Kind == history.Message && e.Code != cause.Story }
+	speaksLikePages := !a.AnyRaft && !a.dialect.IsForeign() && (s.peerAddr == s.addr || slices.ContainsFunc(h.Events, wasRead))
+	if s.peerAddr != "" && speaksLikePages {
+		probes = append(probes, hang.NewProbe(staleHeartbeat, s.peerAddr, false))
+	}
+	return probes
+}
+
+// likeLastUnanswered returns a request like the last that waited in vain, if there is one. Perhaps only its kind hangs.
+func likeLastUnanswered(h history.History) []curl.Request {
+	methods := map[history.Kind]string{history.Get: http.MethodGet, history.Put: http.MethodPut, history.Delete: http.MethodDelete}
+	for _, op := range slices.Backward(h.Ops) {
+		if method, known := methods[op.Kind]; known && rig.WaitedInVain(op) {
+			return []curl.Request{{Method: method, Path: curl.KeyPath(op.Key), Body: op.Value}}
+		}
+	}
+	return nil
+}
+
+// ExamineSilence implements raftrules.Examiner.
+func (n *loneNode) ExamineSilence(probe hang.Probe, conversation []history.Event) {
+	a, p := adapterOf(n.r.Run), n.starts[len(n.starts)-1]
+	node := hang.Node{Name: p.Name, Process: p, Probes: []hang.Probe{probe}, MachineWasBusy: a.machineWasBusy}
+	if a.test.Topology == nil {
+		node.Name = rig.ServerName
+	}
+	a.reportHang(hang.Examine(n.r.Ctx, node), func() {
+		p.Kill()
+		n.r.Rec.Take(history.History{Events: conversation})
+		n.addToRun()
+	})
+}
+
+// reportHang ends the run if report is the first to show a hang. addEvidence is called before that.
+func (a *adapter) reportHang(report *hang.Report, addEvidence func()) {
+	if report == nil {
+		return
+	}
+	a.hangs.reported.Do(func() {
+		if report.Dump != "" {
+			a.run.Fail(os.WriteFile(filepath.Join(a.run.Dir, hang.DumpFile), []byte(report.Dump), 0o644))
+		}
+		if report.Hangs {
+			addEvidence()
+			a.run.Rec.Event(report.Event())
+			a.run.GiveUp(errStoreHangs)
+		}
+	})
+}
+
+// hasHung reports whether a hang has ended the run. Whatever was under way then proves nothing.
+func hasHung(r *rig.Run) bool { return errors.Is(context.Cause(r.Ctx), errStoreHangs) }
+
+func (a *adapter) machineWasBusy(last time.Duration) bool {
+	h := a.run.Rec.History()
+	return rig.JudgeOverdue(&h, history.Event{At: a.run.Rec.Now(), Value: last.Seconds()}).Verdict != check.Violation
+}

@@ -1,0 +1,45 @@
+package rig
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+)
+
+// Examiner is an Adapter that can find out why a store does not answer.
+type Examiner interface {
+	// ExamineSilence is called if a run has waited in vain and can no longer pass. The programs are still
+	// running, and so may the test be.
+	ExamineSilence()
+}
+
+// WaitedInVain reports whether op has waited long, and has not been served.
+func WaitedInVain(op history.Op) bool {
+	return op.Outcome != history.OK && (time.Duration(op.Return-op.Call) >= time.Second || namesTimeout(op.Error))
+}
+
+func (r *Run) examineSilence() {
+	if e, ok := r.adapter.(Examiner); ok {
+		e.ExamineSilence()
+	}
+}
+
+// failedAfterSilence reports whether a test that has ended calls for an Examiner.
+func (r *Run) failedAfterSilence() bool {
+	if _, ok := r.adapter.(Examiner); !ok || r.Ctx.Err() != nil {
+		return false
+	}
+	h := r.History()
+	isSilence := func(e history.Event) bool { return e.Late || e.Kind == history.Overdue || e.Kind == history.Trouble }
+	switch {
+	case errors.As(r.harnessErr, new(Overdue)), slices.ContainsFunc(h.Events, isSilence):
+		return true
+	case !slices.ContainsFunc(h.Ops, WaitedInVain):
+		return false
+	}
+	isViolation := func(f check.Finding) bool { return f.Verdict == check.Violation }
+	return r.harnessErr != nil || slices.ContainsFunc(r.job.Judge(&h), isViolation)
+}
