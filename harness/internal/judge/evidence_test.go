@@ -77,11 +77,11 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 	}
 }
 
-func TestAVoteThatCannotBeStagedIsNotGreen(t *testing.T) {
+func TestAVoteThatCannotBeStagedIsCalledUntested(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
-	requireVerdict(t, cmdline.ExitInconclusive, "still in the term of its vote", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
+	requireVerdict(t, cmdline.ExitOK, "skipped the term of the first", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
 }
 
 func TestAReplyThatNobodyAwaitsIsNotGreen(t *testing.T) {

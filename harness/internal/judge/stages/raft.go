@@ -66,14 +66,22 @@ func voteTwice(c *rig.Cluster, names []string) {
 	given := killVoter(c, net)
 	first, voter := given.candidate, given.voter
 
+	var pastTerm, oldWentFirst atomic.Bool // whether any node has shown a later term, and the old leader was the first
 	missed := watchForMessage(c, func(m *raftwatch.Call, reply raftwatch.Reply) bool {
+		if max(m.Term, reply.Term) > given.term && !pastTerm.Swap(true) {
+			oldWentFirst.Store(m.From == old && m.Term > given.term)
+		}
 		inThatTerm := m.Kind == raftwatch.RequestVote && m.Term == given.term
 		stoppedEarly := m.Kind == raftwatch.PreVote && !reply.Success
 		return m.From == old && m.To == voter && reply.Term <= given.term && (inThatTerm || stoppedEarly)
 	})
 	startWhenAsked(c, vote{candidate: old, voter: voter, term: given.term}, 1)
 	c.AwaitLeader(first)
-	if missed() {
+	switch {
+	case !missed():
+	case oldWentFirst.Load() && !tap(c).HasVoted(old, given.term):
+		recordGap(r, "your second candidate skipped the term of the first, so no node was asked for its vote twice in one term")
+	default:
 		recordMissedMoment(c, "the voter is asked again while it is still in the term of its vote")
 	}
 	readAndWriteAt(c, names, old, voter)

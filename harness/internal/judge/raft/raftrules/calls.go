@@ -46,7 +46,7 @@ type call struct {
 	watched   *raftwatch.Call
 	delivered bool            // its receiver has acted on it, and the next two fields are set
 	reply     raftwatch.Reply // which may not have reached the node yet
-	logEnd    int             // where the receiver's log ended then
+	receiver  peer            // its state then
 }
 
 // openPeerPorts opens a port for each played node and returns their addresses.
@@ -136,6 +136,7 @@ func (p *peerPorts) enqueue(m *call) {
 	p.preVotes++
 	p.mu.Unlock()
 	m.reply = raftwatch.Reply{Term: term, Success: true}
+	m.receiver = peer{term: term, log: []int{0}} // only the conversation may look at the played node
 	m.respond()
 }
 
@@ -198,19 +199,30 @@ func (m *call) answer() bool {
 	if m.isAwaited() {
 		m.watched.RecordReplyArrived()
 	}
-	m.respond()
+	filled := m.respond()
+	delete(c.unanswered, m.to)
+	if m.reply.Term <= m.Term { // a later term deposes a node, whatever else it is told
+		c.guessed.note(filled, m.FromLeader() && m.reply.Success)
+	}
 	return m.reply.Success
 }
 
-// respond sends m.reply.
-func (m *call) respond() {
+// respond sends m.reply, and returns its further fields.
+func (m *call) respond() []filledField {
+	at := situation{Message: m.Message, from: m.ports.node, to: m.to, receiver: m.receiver}
+	if form := m.ports.c.replyForm(replyKindOf(at, m.reply)); len(form.fields) > 0 { // a request may have megabytes
+		at.request = parseObject(m.body)
+	}
+	body, filled := m.ports.c.encodeReply(at, m.reply)
+
 	m.handled = true
 	m.arrived()
-	heard := m.ports.c.recordMessage(m.to, m.ports.node, m.reply.Describe(m.Message))
+	heard := m.ports.c.recordMessage(m.to, m.ports.node, m.reply.Describe(m.Message)+describeFields(filled))
 	if m.isAwaited() {
 		heard()
 	}
-	m.response <- m.ports.c.encodeReply(m.Message, m.reply, m.logEnd)
+	m.response <- body
+	return filled
 }
 
 // drop hangs up on m. It does so after a while, or a node that tries again at once would keep a

@@ -127,7 +127,7 @@ func (c *conversation) findsKey(key string) bool {
 
 // awaitRead reports whether the leader finds key. It repeats read if that fails.
 func (c *conversation) awaitRead(key string, read *request) bool {
-	c.awaitIfUnderstood("does not answer a read, although its followers acknowledge everything", func(m *call) bool {
+	c.awaitOrFail("does not answer a read, although its followers acknowledge everything", func(m *call) bool {
 		if read.status() == http.StatusNotFound {
 			return true
 		}

@@ -25,10 +25,17 @@ type playedCluster struct {
 	nodeLeads bool               // whether the node is taken to lead that term
 	base      raftwatch.Position // where the node's log ends when the script begins
 
-	maxCommit        int // the highest commit index that the node may have
-	nodeActivity     activity
-	leaderWasRefused bool // a played follower has refused the node's entries for want of earlier ones
-	hasChanged       bool // since its start, the node has changed its log or given a vote, or a reply has ended its term
+	maxCommit    int // the highest commit index that the node may have
+	nodeActivity activity
+	hasChanged   bool // since its start, the node has changed its log or given a vote, or a reply has ended its term
+
+	unanswered map[int]bool // the played nodes that have not replied since the node, as the leader, last wrote to them
+	obstacle   string       // what it says about the node's design if its timer gets in the way now, in every attempt
+
+	teachesDialect bool   // the node's requests are observed
+	probedSnapshot []byte // an InstallSnapshot that is not the sample yet
+	requestsSent   int
+	guessed        guesses
 
 	sentEntries map[raftwatch.Position]json.RawMessage // the entries that the node has made, as it has written them
 
@@ -65,6 +72,7 @@ func (c *conversation) addPeers(id int) {
 	}
 	c.watch = raftwatch.NewWatch(history.NewRecorder(history.Header{}), c.clusterSize)
 	c.watch.LogsStartEmpty()
+	c.unanswered = map[int]bool{}
 	for other := 1; other <= c.clusterSize; other++ {
 		if other != id {
 			c.peers = append(c.peers, &peer{id: other, clusterSize: c.clusterSize, log: []int{0}})
@@ -131,7 +139,12 @@ func (c *conversation) noteRequest(m *call) {
 	m.watched = c.watch.RecordSent(c.nodeID, m.to, m.Message)
 	if m.Commit > c.maxCommit {
 		c.nodeActivity.committed, c.maxCommit = true, m.Commit
-		c.understandsAcks.Store(true)
+	}
+	if m.FromLeader() {
+		c.unanswered[m.to] = true
+	}
+	if c.teachesDialect {
+		c.observeRequest(m)
 	}
 	if m.isKind(raftwatch.AppendEntries) && m.Commit > m.End().Index {
 		c.commitsBeyondMessages.Store(true)
@@ -170,8 +183,7 @@ func (c *conversation) deliverToPeer(m *call) bool {
 
 	m.watched.RecordDelivery()
 	m.reply = p.handleRequest(c.nodeID, request, covered)
-	m.delivered, m.logEnd = true, p.lastEntry().Index
-	c.leaderWasRefused = c.leaderWasRefused || m.FromLeader() && !m.reply.Success && m.reply.Term == m.Term
+	m.delivered, m.receiver = true, p.clone()
 	c.hasChanged = c.hasChanged || m.reply.Term > m.Term
 	m.watched.RecordReply(m.reply)
 	c.review()
@@ -230,8 +242,12 @@ func (c *conversation) send(from *peer, m raftwatch.Message) raftwatch.Reply {
 
 // post sends m over the network and returns the reply. It ends the conversation if there is none.
 func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
-	arrived := c.recordMessage(from, c.nodeID, c.describeRequest(m))
-	status, body, err := c.postRaw(from, m)
+	request, filled := c.encodeRequest(from, m)
+	if c.mindsGuesses.Load() {
+		c.guessed.note(filled, true)
+	}
+	arrived := c.recordMessage(from, c.nodeID, c.describeRequest(m)+describeFields(filled))
+	status, body, err := c.postBody(m.Kind, request)
 	arrived()
 	if errors.Is(err, context.DeadlineExceeded) {
 		c.failureUnrelated = true
@@ -257,14 +273,25 @@ func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
 
 // requestOf returns the request that carries m.
 func (c *conversation) requestOf(from int, m raftwatch.Message) curl.Request {
-	return curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(m.Kind), Body: string(c.encodeRequest(from, m)), Header: curl.JSONHeader}
+	body, _ := c.encodeRequest(from, m)
+	return rpc(m.Kind, body)
+}
+
+func rpc(kind raftwatch.Kind, body []byte) curl.Request {
+	return curl.Request{Method: http.MethodPost, Path: raftwatch.Path + string(kind), Body: string(body), Header: curl.JSONHeader}
 }
 
 // postRaw is like post, but returns the answer as it comes.
 func (c *conversation) postRaw(from int, m raftwatch.Message) (status int, body []byte, err error) {
+	request, _ := c.encodeRequest(from, m)
+	return c.postBody(m.Kind, request)
+}
+
+// postBody is like postRaw, for a request that has been written.
+func (c *conversation) postBody(kind raftwatch.Kind, request []byte) (status int, body []byte, err error) {
 	ctx, cancel := context.WithTimeout(c.ctx, maxWait)
 	defer cancel()
-	q := c.requestOf(from, m)
+	q := rpc(kind, request)
 	a := c.client.Send(ctx, q, c.nodes)
 	if errors.Is(a.Err, context.DeadlineExceeded) {
 		c.examineWith(q)

@@ -81,6 +81,7 @@ func (c *conversation) run(script func(*conversation)) {
 	var speaker sync.WaitGroup
 	speaker.Go(func() { script(c) })
 	speaker.Wait()
+	c.excuseGuesses()
 }
 
 // close kills the node before anybody hangs up on it, so that it has nothing to complain about.
@@ -160,6 +161,7 @@ func (c *conversation) skipUnlessApplicable(can bool, otherwise string) {
 
 // abandonForTimer gives up this attempt: the node's timer ran out before the moment that the rule is about.
 func (c *conversation) abandonForTimer() {
+	c.noteIfLeaderGaveUp()
 	c.retryable = true
 	c.end(Unknown, "your node's timer kept running out first")
 }

@@ -129,7 +129,7 @@ func (l *leaderLog) write(c *recordedConversation, written *atomic.Int64, client
 	}
 	for writing.Load() > 0 {
 		before := written.Load()
-		c.awaitIfUnderstood("stops answering writes, although one follower acknowledges everything", func(m *call) bool {
+		c.awaitOrFail("stops answering writes, although one follower acknowledges everything", func(m *call) bool {
 			l.follow(c, m)
 			return writing.Load() == 0 || written.Load() != before
 		})
@@ -220,7 +220,7 @@ func (c *conversation) listItems(answer func(*call)) items {
 func (c *conversation) awaitServed(otherwise, method, path, body string, answer func(*call)) []byte {
 	served := make(chan []byte, 1)
 	c.tasks.Go(func() { served <- c.requestUntilServed(method, path, body) })
-	c.awaitIfUnderstood(otherwise, func(m *call) bool {
+	c.awaitOrFail(otherwise, func(m *call) bool {
 		answer(m)
 		return len(served) > 0
 	})

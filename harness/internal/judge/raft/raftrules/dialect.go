@@ -3,8 +3,10 @@ package raftrules
 import (
 	"encoding/json"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -22,9 +24,13 @@ type dialect struct {
 	counters      map[string]int    // the fields of an entry that rise by one with each write, and their values before the first
 	refusesCopies bool              // it takes its own entries, but not those that the judge makes from them
 
-	mu           sync.Mutex     // guards the rest, which the played nodes read while it is learnt
-	logEndFields map[string]int // the fields of a reply that say where the follower's log ends, and what they add to that
-	samples      map[sampleKind]jsonObject
+	requestsSeen map[sampleKind][]observation
+	requestForms map[sampleKind]form
+	mindsGuesses atomic.Bool // it has refused a probe's request, perhaps because of a guessed field
+
+	mu         sync.Mutex // guards the rest, which the played nodes read while it is learnt
+	replyForms map[replyKind]form
+	samples    map[sampleKind]jsonObject
 }
 
 // sampleKind names a kind of JSON object.
@@ -97,8 +103,11 @@ func (s *session) copySample(kind sampleKind) jsonObject {
 	return o
 }
 
-// sampleKindOf returns the kind of sample that the AppendEntries m is.
+// sampleKindOf returns the kind of sample that the RequestVote or AppendEntries m is.
 func sampleKindOf(m raftwatch.Message) sampleKind {
+	if m.Kind == raftwatch.RequestVote {
+		return requestVoteSample
+	}
 	if len(m.Entries) == 0 {
 		return heartbeatSample
 	}
@@ -116,23 +125,22 @@ func (d *dialect) closestSample(m raftwatch.Message) sampleKind {
 }
 
 // encodeRequest writes m as the store would, if it were node from. Its entries must have been prepared.
-func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
+func (c *conversation) encodeRequest(from int, m raftwatch.Message) ([]byte, []filledField) {
 	var o jsonObject
+	kind := c.closestSample(m)
 	switch m.Kind {
 	case raftwatch.RequestVote:
-		o = c.copySample(requestVoteSample)
+		o, kind = c.copySample(requestVoteSample), requestVoteSample
 		o.set("lastlogindex", m.Last.Index)
 		o.set("lastlogterm", m.Last.Term)
 	case raftwatch.InstallSnapshot:
-		if o = parseObject(c.ownSnapshots[m.Last]); o == nil {
-			o = parseObject(c.snapshot.body)
-		}
+		o = parseObject(c.snapshotBody(m.Last))
 	default:
 		entries := make([]jsonObject, len(m.Entries))
 		for i, at := range m.Entries {
 			entries[i], c.lastSent = c.playedEntries[at].fields, at
 		}
-		o = c.copySample(c.closestSample(m))
+		o = c.copySample(kind)
 		o.set("prevlogindex", m.Prev.Index)
 		o.set("prevlogterm", m.Prev.Term)
 		if len(entries) > 0 || !c.hasSample(heartbeatSample) { // otherwise it keeps the store's own way to say none, such as null
@@ -144,47 +152,54 @@ func (c *conversation) encodeRequest(from int, m raftwatch.Message) []byte {
 	for _, sender := range []string{"candidateid", "candidate", "leaderid", "leader", "from", "id"} {
 		o.setID(sender, from)
 	}
-	return encodeJSON(o)
+
+	c.requestsSent++
+	var filled []filledField
+	for _, f := range c.requestForms[kind].fill(situation{Message: m, from: from, to: c.nodeID, serial: c.requestsSent}, o) {
+		if m.Kind == raftwatch.InstallSnapshot && (o[f.name] == nil || !c.requestForms[kind].varies(f.name)) {
+			continue // a snapshot borrows the form of an AppendEntries
+		}
+		o[f.name] = f.value
+		if folded := raftwatch.FoldName(f.name); f.guessed || folded != "candidateid" && folded != "leaderid" { // the transcript names the sender
+			filled = append(filled, f)
+		}
+	}
+	return encodeJSON(o), filled
 }
 
-// encodeReply writes the reply to m as the store would, for a follower whose log ends at logEnd. An
-// acknowledgement may say how far the logs match. In any other field, a refusal keeps what a follower
-// with an empty log says about where to go back to.
-func (s *session) encodeReply(m raftwatch.Message, r raftwatch.Reply, logEnd int) []byte {
+// snapshotBody returns the store's InstallSnapshot that ends at last.
+func (c *conversation) snapshotBody(last raftwatch.Position) []byte {
+	switch {
+	case c.probedSnapshot != nil:
+		return c.probedSnapshot
+	case c.ownSnapshots[last] != nil:
+		return c.ownSnapshots[last]
+	}
+	return c.snapshot.body
+}
+
+// encodeReply writes r as one of the store's nodes would in that situation.
+func (s *session) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filledField) {
 	var o jsonObject
 	switch {
-	case !m.FromLeader():
+	case !at.FromLeader():
 		o = s.copySample(voteSample)
 	case !r.Success:
 		o = s.copySample(refusalSample)
 	default:
 		o = s.copySample(ackSample)
-		for _, name := range []string{"matchindex", "match", "lastindex", "lastlogindex", "index"} {
-			o.set(name, m.End().Index)
-		}
-		o.set("nextindex", m.End().Index+1)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for name, plus := range s.logEndFields {
-		o.set(name, logEnd+plus)
+	filled := s.replyForm(replyKindOf(at, r)).fill(at, o)
+	maps.DeleteFunc(o, func(name string, _ json.RawMessage) bool {
+		return !slices.Contains(knownInReplies, raftwatch.FoldName(name))
+	})
+	for _, f := range filled {
+		o[f.name] = f.value
 	}
 	o.set("term", r.Term)
 	o.set("success", r.Success)
 	o.set("votegranted", r.Success)
-	return encodeJSON(o)
-}
-
-// repliesHaveExtraFields reports whether the store's replies have fields that the pages do not know.
-func (s *session) repliesHaveExtraFields() bool {
-	for _, kind := range []sampleKind{ackSample, refusalSample} {
-		for name := range s.copySample(kind) {
-			if raftwatch.FoldName(name) != "term" && raftwatch.FoldName(name) != "success" {
-				return true
-			}
-		}
-	}
-	return false
+	return encodeJSON(o), filled
 }
 
 // jsonObject is a JSON object whose fields can be changed without changing how their names are spelt.

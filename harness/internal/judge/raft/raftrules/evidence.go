@@ -68,8 +68,6 @@ func (c *conversation) requirePromptCommit(index int, write *request, led bool) 
 	case gaveUp && !led:
 		c.abandonForTimer()
 	case gaveUp:
-	case !shown && c.mayMisunderstand():
-		c.end(Skipped, cannotFillInReason)
 	case !shown:
 		c.skipUnlessPrerequisite(false, "a leader that commits")
 	case acknowledged.IsZero(): // it committed too early, but only after the watch

@@ -134,7 +134,9 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 		{"entries that a snapshot covers are skipped", refuseIf(func(n *raft, a appendArgs) bool { return a.PrevLogIndex < n.firstIndex() }), Skipped, false, "refuses a message"},
 		{"one slow reply stops no heartbeat", waitsForReplies, Skipped, false, "advice: "},
 		{"an earlier term is not committed by counting", withNoOp, Skipped, false, "begins its term with an entry"},
-		{"two disks of three are enough", both(neverCommits, withLogEnd), Skipped, false, cannotFillInReason},
+		{"two disks of three are enough", both(neverCommits, withOddField), Skipped, false, cannotFillInReason},
+		{"a candidate has used its own vote", withTermsOfItsOwn, Skipped, false, "as soon as it has restarted"},
+		{"a candidate has used its own vote", both(withTermsOfItsOwn, onABusyMachine), Unknown, true, "timer kept running out"},
 		{"a refusal is no vote", withoutElections, Skipped, true, "needs elections"},
 		{"one disk is not enough", neverCommits, Skipped, true, "needs a leader that commits"},
 		{"an earlier term is not committed by counting", neverCommits, Skipped, true, "needs a leader that commits"},
@@ -307,11 +309,40 @@ func withWholeTails(n *raft) {
 	n.do.learnCommit = func(a appendArgs) { n.commit(min(a.LeaderCommit, n.lastIndex())) }
 }
 
+// withEntriesInHeartbeats leaves a leader no message that arrives while its entries are lost.
+func withEntriesInHeartbeats(n *raft) {
+	withWholeTails(n)
+	n.do.learnCommit = n.learnCommit
+	n.timeout = 150 * time.Millisecond
+}
+
+// withTermsOfItsOwn makes a node campaign only in terms that no other node would, and skip some at each start.
+func withTermsOfItsOwn(n *raft) {
+	n.do.campaign = func() {
+		for (n.term+1-n.id)%(len(n.followers)+1) != 0 {
+			n.term++
+		}
+		n.campaign()
+	}
+	n.do.start = func() {
+		n.start()
+		n.observe(n.term + 2)
+	}
+}
+
+func TestALeaderThatStepsDownIsElectedAgainToShowThatNoClientHoldsItUp(t *testing.T) {
+	t.Parallel()
+	result := askOne(t, "a client that has left holds nobody up", both(withCheckQuorum, withEntriesInHeartbeats))
+	assert.Equal(t, Kept, result.Verdict, result.Observed)
+}
+
 // rightNodes holds right nodes that differ from the pages' node.
 var rightNodes = map[string]func(*raft){
-	"a no-op entry and a further field":              both(withNoOp, withLogEnd),
-	"a pre-vote and short timeouts":                  both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
-	"a check of the quorum, and one entry at a time": both(withCheckQuorum, oneEntryAtATime),
+	"a no-op entry and a further field":                   both(withNoOp, withLogEnd),
+	"a check of the quorum, and entries in heartbeats":    both(withCheckQuorum, withEntriesInHeartbeats),
+	"terms of its own, and a hint that the judge guesses": both(withTermsOfItsOwn, withHints(halfWay)),
+	"a pre-vote and short timeouts":                       both(withPreVote, func(n *raft) { n.timeout = 150 * time.Millisecond }),
+	"a check of the quorum, and one entry at a time":      both(withCheckQuorum, oneEntryAtATime),
 	"a candidate that checks only the term, and a leader that begins after its commit index": func(n *raft) {
 		n.do.isVote = func(a voteArgs, r reply, _ bool) bool { return r.Success && n.term == a.Term }
 		n.do.lead = func() {

@@ -3,7 +3,6 @@ package raftrules
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"net/http"
@@ -23,7 +22,7 @@ func (s *session) learnDialect() ([]Result, error) {
 	follower, leader := s.newConversation(s.ctx), s.newConversation(s.ctx)
 	defer follower.close()
 	defer leader.close()
-	leader.yieldsSamples = true
+	leader.yieldsSamples, leader.teachesDialect = true, true
 
 	follower.run(func(c *conversation) { c.startNode(2) })
 	if follower.verdict != Kept {
@@ -58,9 +57,9 @@ func (s *session) learnDialect() ([]Result, error) {
 	if !s.hasSample(ackSample) && !s.replicates {
 		return nil, ForeignProtocolError{"replies like those on the pages"}
 	}
-	log := s.tryCopies(follower, terms)
-	if s.replicates && s.holdsElections && s.repliesHaveExtraFields() && !s.refusesCopies {
-		s.learnLogEnds(follower, log)
+	s.tryCopies(follower, terms)
+	if s.needsProbes() {
+		s.learnReplies((*probe).provokeReplies)
 	}
 	return nil, nil
 }
@@ -125,38 +124,23 @@ func (c *conversation) watchHangUps() func(*call) bool {
 	}
 }
 
-// learnReply keeps the follower's reply to m as a sample, unless there is one.
+// learnReply keeps the follower's reply to m as a sample, unless there is one. It also gives a provisional form.
 func (s *session) learnReply(follower *conversation, kind sampleKind, m raftwatch.Message) {
 	if s.hasSample(kind) {
 		return
 	}
-	status, body, err := follower.postRaw(1, m)
-	if _, unread := m.ReadReply(body); err == nil && unread == nil && status == http.StatusOK {
-		s.keepSample(kind, body)
+	request, _ := follower.encodeRequest(1, m)
+	status, body, err := follower.postBody(m.Kind, request)
+	if _, unread := m.ReadReply(body); err != nil || unread != nil || status != http.StatusOK {
+		return
 	}
-}
+	s.keepSample(kind, body)
 
-// learnLogEnds finds the fields in which a follower says where its log ends, whether or not it matches the
-// leader's that far. A name does not tell that from the last index that matches. follower has been sent log.
-func (s *session) learnLogEnds(follower *conversation, log []int) {
-	leader := &peer{term: 4 * termJump, log: log}
-	prev := leader.lastEntry().Index
-	leader.propose(7)
-	last := leader.lastEntry().Index
-	m := leader.appendRequest(prev, last)
-	follower.prepareEntries(leader, m)
-	follower.postRaw(1, m)
-	_, body, _ := follower.postRaw(1, inTerm(leader.term+termJump, heartbeat(m.Entries[0], 0))) // no reply has no fields
-
+	at := situation{Message: m, from: 1, to: follower.nodeID, request: parseObject(request), receiver: peer{log: []int{0}}}
+	right := at.receiver.handleRequest(1, m, nil)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.logEndFields = map[string]int{}
-	for name, value := range parseObject(body) {
-		var index int
-		if json.Unmarshal(value, &index) == nil && (index == last || index == last+1) {
-			s.logEndFields[raftwatch.FoldName(name)] = index - last
-		}
-	}
+	s.replyForms[replyKindOf(at, right)] = newReplyForm([]observation{{at, parseObject(body)}})
 }
 
 // entryFromFiles looks for a sample of an entry in a log with one line of JSON for each. The pages

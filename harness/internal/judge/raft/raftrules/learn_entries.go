@@ -68,18 +68,18 @@ func findCounters(log []json.RawMessage) map[string]int {
 }
 
 // tryCopies finds out whether the store refuses the judge's entries, although it takes as many of its own, which have
-// those terms. A store that takes neither has a bug, for the rules to find. It returns the log that follower was sent.
-func (s *session) tryCopies(follower *conversation, terms []int) (log []int) {
+// those terms. A store that takes neither has a bug, for the rules to find.
+func (s *session) tryCopies(follower *conversation, terms []int) {
 	if len(s.sampledLog) < alikeWrites {
-		return []int{0}
+		return
 	}
-	log = slices.Clone(terms)
+	log := slices.Clone(terms)
 	for index := 1; index < len(log) && s.holdsElections; index++ {
 		log[index]++
 	}
 	shortened := s.sampledLog[:len(s.sampledLog)-(alikeWrites-1)] // copies stand in for the rest
 	if follower.takesLog(log, shortened) {
-		return log
+		return
 	}
 
 	// That follower has had other messages, so new ones must show the difference.
@@ -92,7 +92,6 @@ func (s *session) tryCopies(follower *conversation, terms []int) (log []int) {
 	if taken, started := isTaken(log, shortened); started && !taken {
 		s.refusesCopies, _ = isTaken(terms, s.sampledLog)
 	}
-	return log
 }
 
 // takesLog reports whether the node, whose log is empty, accepts entries of those terms and lives through their commit.

@@ -45,7 +45,7 @@ func (m *memoryNode) Start(id int, peers map[int]string) (clients, nodes string,
 
 	var followers []*follower
 	for _, peer := range slices.Sorted(maps.Keys(peers)) {
-		followers = append(followers, &follower{addr: peers[peer]})
+		followers = append(followers, &follower{id: peer, addr: peers[peer]})
 	}
 	n := newRaft(p, id, followers, &m.disk, m.rng)
 	m.change(n)

@@ -43,6 +43,7 @@ const (
 )
 
 type follower struct {
+	id                    int
 	addr                  string
 	nextIndex, matchIndex int
 }
@@ -54,6 +55,7 @@ type entry struct {
 }
 
 type appendArgs struct {
+	envelope
 	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int
 	Entries                                       []entry
 	HasData                                       bool `json:",omitempty"` // see TestAMessageWithEntriesIsNotMadeFromAHeartbeat
@@ -62,13 +64,19 @@ type appendArgs struct {
 func (a appendArgs) end() int { return a.PrevLogIndex + len(a.Entries) }
 
 type snapshotArgs struct {
+	envelope
 	Term         int
 	LastIncluded entry
 }
 
-type voteArgs struct{ Term, CandidateID, LastLogIndex, LastLogTerm int }
+type voteArgs struct {
+	envelope
+	Term, CandidateID, LastLogIndex, LastLogTerm int
+}
 
 type reply struct {
+	envelope
+	hints
 	Term    int
 	Success bool
 }
@@ -140,7 +148,7 @@ func (n *raft) firstIndex() int          { return n.log[0].Index }
 func (n *raft) lastIndex() int           { return n.firstIndex() + len(n.log) - 1 }
 func (n *raft) at(index int) entry       { return n.log[index-n.firstIndex()] }
 func (n *raft) quorum() int              { return (len(n.followers)+1)/2 + 1 }
-func (n *raft) reply(success bool) reply { return reply{n.term, success} }
+func (n *raft) reply(success bool) reply { return reply{Term: n.term, Success: success} }
 
 func (n *raft) has(index, term int) bool {
 	return index <= n.firstIndex() || index <= n.lastIndex() && n.at(index).Term == term
@@ -312,7 +320,7 @@ func (n *raft) onAppendReply(f *follower, a appendArgs, r reply) {
 }
 
 func (n *raft) sendSnapshot(f *follower) {
-	a := snapshotArgs{n.term, n.log[0]}
+	a := snapshotArgs{Term: n.term, LastIncluded: n.log[0]}
 	if r, ok := n.do.call(f, raftwatch.InstallSnapshot, a); ok && r.Success {
 		f.matchIndex, f.nextIndex = a.LastIncluded.Index, a.LastIncluded.Index+1
 	}
@@ -370,7 +378,7 @@ func (n *raft) campaign() {
 }
 
 func (n *raft) voteRequest() voteArgs {
-	return voteArgs{n.term, n.id, n.lastIndex(), n.at(n.lastIndex()).Term}
+	return voteArgs{Term: n.term, CandidateID: n.id, LastLogIndex: n.lastIndex(), LastLogTerm: n.at(n.lastIndex()).Term}
 }
 
 func (n *raft) requestVotes(a voteArgs) {

@@ -100,10 +100,12 @@ var electionMistakes = map[string][]mistake{
 			n.do.follow = func(term int) bool { return n.follow(max(term, n.term)) }
 		}},
 		{"an old snapshot is accepted", "accepted this InstallSnapshot of term 200", func(n *raft) {
-			n.do.onSnapshot = func(a snapshotArgs) reply { return n.onSnapshot(snapshotArgs{n.term, a.LastIncluded}) }
+			n.do.onSnapshot = func(a snapshotArgs) reply {
+				return n.onSnapshot(snapshotArgs{Term: n.term, LastIncluded: a.LastIncluded})
+			}
 		}},
 		{"the reply repeats the request's term", "its reply says term 200", func(n *raft) {
-			n.do.onAppend = func(a appendArgs) reply { return reply{a.Term, n.onAppend(a).Success} }
+			n.do.onAppend = func(a appendArgs) reply { return reply{Term: a.Term, Success: n.onAppend(a).Success} }
 		}},
 	},
 	"the term survives a restart": {
@@ -225,10 +227,14 @@ var electionMistakes = map[string][]mistake{
 	},
 	"a candidate says where its log ends": {
 		{"LastLogTerm is the current term", "says that its log ends with entry 2 of term 201", func(n *raft) {
-			n.do.voteRequest = func() voteArgs { return voteArgs{n.term, n.id, n.lastIndex(), n.term} }
+			n.do.voteRequest = func() voteArgs {
+				return voteArgs{Term: n.term, CandidateID: n.id, LastLogIndex: n.lastIndex(), LastLogTerm: n.term}
+			}
 		}},
 		{"LastLogIndex is the log's length", "says that its log ends with entry 3 of term 100", func(n *raft) {
-			n.do.voteRequest = func() voteArgs { return voteArgs{n.term, n.id, len(n.log), n.at(n.lastIndex()).Term} }
+			n.do.voteRequest = func() voteArgs {
+				return voteArgs{Term: n.term, CandidateID: n.id, LastLogIndex: len(n.log), LastLogTerm: n.at(n.lastIndex()).Term}
+			}
 		}},
 	},
 	"only a log that is up to date gets the vote": {

@@ -18,6 +18,11 @@ type peer struct {
 	matchIndex map[int]int  // while it leads: the last entry that each other node has acknowledged
 }
 
+// clone returns the state of p as a follower, which later messages do not change.
+func (p *peer) clone() peer {
+	return peer{id: p.id, term: p.term, votedFor: p.votedFor, log: slices.Clone(p.log), commitIndex: p.commitIndex}
+}
+
 func (p *peer) leads() bool { return p.matchIndex != nil }
 
 func (p *peer) quorum() int { return p.clusterSize/2 + 1 }

@@ -133,7 +133,7 @@ func (c *conversation) commitWrite() raftwatch.Position {
 	first := c.firstPeer()
 	before := first.lastEntry()
 	var write *request
-	c.awaitIfUnderstood("does not answer a write, although one follower acknowledges everything, which makes two disks of three", func(m *call) bool {
+	c.awaitOrFail("does not answer a write, although one follower acknowledges everything, which makes two disks of three", func(m *call) bool {
 		if c.isFor(first, m) {
 			m.answer()
 		} else if m != nil && hasEntries(m) {
@@ -145,24 +145,12 @@ func (c *conversation) commitWrite() raftwatch.Position {
 	return first.lastEntry()
 }
 
-// awaitIfUnderstood is like awaitOrFail, for something that the node does only if it understands the played
-// followers.
-func (c *conversation) awaitIfUnderstood(otherwise string, done func(*call) bool) {
-	defer func() {
-		if c.verdict == Broken && c.restsOnClock && c.mayMisunderstand() && c.node.Ended() == "" {
-			c.verdict, c.observed = Skipped, cannotFillInReason
-		}
-	}()
-	c.awaitOrFail(otherwise, done)
+// noteIfLeaderGaveUp notes an obstacle if the node has stopped leading while the script kept a quorum from replying.
+func (c *conversation) noteIfLeaderGaveUp() {
+	if c.nodeLeads && c.watch.Term(c.nodeID) > c.term && c.clusterSize-len(c.unanswered) < c.firstPeer().quorum() {
+		c.obstacle = "your leader steps down when no quorum replies, before the situation can arise"
+	}
 }
-
-// mayMisunderstand reports whether the played followers may not have said enough, because the store's own say more
-// than the pages' do. A store that has committed on their acknowledgements understands those.
-func (c *conversation) mayMisunderstand() bool {
-	return c.repliesHaveExtraFields() && (c.leaderWasRefused || !c.understandsAcks.Load())
-}
-
-const cannotFillInReason = "the judge cannot fill in the extra fields of your replies"
 
 // sendsNothingComplaint is what a leader does wrong if it keeps an entry to itself.
 const sendsNothingComplaint = "accepts a write as the leader, but never replicates it"

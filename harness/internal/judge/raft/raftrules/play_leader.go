@@ -105,6 +105,15 @@ func (c *conversation) grantsVote(p *peer) bool {
 	return c.askUntilHeard(func() raftwatch.Reply { return c.send(p, c.campaign(p, c.term)) })
 }
 
+// grantsVoteAfterRestart is like grantsVote, but restarts the node first.
+func (c *conversation) grantsVoteAfterRestart(p *peer) bool {
+	c.restartNode(c.nodeID)
+	c.obstacle = "your node is in a later term as soon as it has restarted, so nobody can ask for the same vote again"
+	granted := c.grantsVote(p)
+	c.obstacle = ""
+	return granted
+}
+
 // askUntilHeard reports whether the node grants the request that ask sends. A node may ignore candidates while it
 // believes in a leader (section 6 of the paper), so the request is repeated until it listens.
 func (c *conversation) askUntilHeard(ask func() raftwatch.Reply) bool {

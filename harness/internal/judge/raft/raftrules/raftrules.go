@@ -3,6 +3,7 @@
 // For each rule it starts one node and plays the others, so that every message arrives at the
 // very moment that the rule is about. It knows only the names that the pages from scratch give to
 // messages. Commands and snapshots are opaque: it takes a sample from the node and sends that back.
+// What a store's further fields mean, it learns from the store's own nodes (fields*.go).
 //
 // The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
 // messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Most are
@@ -131,6 +132,7 @@ func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 
 func (j Judge) newSession(ctx context.Context, n network) *session {
 	s := &session{Judge: j, ctx: ctx, network: n, admission: newAdmission(), snapshotTaken: make(chan struct{})}
+	s.requestsSeen, s.requestForms, s.replyForms = map[sampleKind][]observation{}, map[sampleKind]form{}, map[replyKind]form{}
 	s.endSampling = sync.OnceFunc(func() { close(s.snapshotTaken) })
 	return s
 }
@@ -144,7 +146,6 @@ type session struct {
 	admission *admission
 
 	begun, done           atomic.Int64 // conversations
-	understandsAcks       atomic.Bool  // its leader has committed an entry that played followers have acknowledged
 	commitsBeyondMessages atomic.Bool  // its leader has sent a LeaderCommit beyond the end of the message
 
 	snapshotTaken chan struct{} // closed once cutsLog and snapshot are final

@@ -24,6 +24,7 @@ type trial struct {
 	Result
 	breach       *raftwatch.Breach // nil unless a message has broken a rule
 	nodeActivity activity
+	guessed      guesses
 }
 
 func (s *session) drawScripts() (all []script) {
@@ -71,7 +72,7 @@ func (s *session) tryScript(ctx context.Context, one script) trial {
 	if result.IsCertain() {
 		one.moves = one.moves[:made]
 	}
-	t := trial{script: one, Result: result, breach: k.breach, nodeActivity: k.nodeActivity}
+	t := trial{script: one, Result: result, breach: k.breach, nodeActivity: k.nodeActivity, guessed: k.guessed}
 	t.Events = slices.DeleteFunc(t.Events, func(e history.Event) bool { return e.Kind == history.Message && e.Until == 0 })
 	return t
 }
@@ -145,11 +146,12 @@ func (s *session) summariseTrials(tried []trial) Result {
 		all = all.and(t.nodeActivity)
 	}
 
+	misled := slices.IndexFunc(tried, func(t trial) bool { return t.guessed.names != nil })
 	switch {
+	case (!all.accepted || !all.committed) && misled >= 0:
+		return s.randomResult(Skipped, tried[misled].guessed.reason())
 	case !all.accepted:
 		return s.randomResult(Unknown, "your node accepted no entry in any of them")
-	case !all.committed && s.repliesHaveExtraFields():
-		return s.randomResult(Skipped, "your node never committed: "+cannotFillInReason)
 	case !all.committed:
 		return s.randomResult(Unknown, "your node committed no entry in any of them")
 	}

@@ -108,7 +108,7 @@ func askCommitNeverGoesBack(c *conversation) {
 	c.sendAsLeader(heartbeat(committed, committed.Index))
 	c.sendAsLeader(heartbeat(c.base, c.base.Index))
 	c.makeLeader()
-	c.awaitIfUnderstood("was told that an entry is committed, and no longer knows that as the leader", func(m *call) bool {
+	c.awaitOrFail("was told that an entry is committed, and no longer knows that as the leader", func(m *call) bool {
 		return c.isFromCurrentLeader(m) && m.Commit >= committed.Index
 	})
 }
@@ -177,17 +177,22 @@ func askDeposedLeaderDoesNotGuess(c *conversation) {
 func askGoneClientBlocksNobody(c *conversation) {
 	c.startForElection()
 	c.leadWithOneWrite()
-	write, gaveUp := c.put(), false
+	write := c.put()
 	c.awaitNewEntry().drop()
 	c.happensWithin(maxWait+initialWatchTime, func(m *call) bool { // the pages give a client five seconds
-		gaveUp = m.isKind(raftwatch.RequestVote) && m.Term > c.term
-		return gaveUp || write.status() != 0
+		return write.status() != 0 || m.isKind(raftwatch.RequestVote) && m.Term > c.term
 	})
 	write.hangUp()
-	if gaveUp {
-		c.electNode()
-	}
-	c.commitWrite()
+
+	c.loses, c.nodeLeads = nothing, false // it may have stepped down, which shows only at its next election
+	var next *request
+	c.awaitOrFail("does not answer a write, although the others grant every vote and acknowledge everything", func(m *call) bool {
+		if m.isKind(raftwatch.RequestVote) {
+			m.answer()
+		}
+		next = c.retryWrite(next)
+		return next.succeeded()
+	})
 	c.beginNewTerm()
 	c.hasEntry(c.base)
 }
@@ -284,7 +289,7 @@ func askFirstReadIsFresh(c *conversation) {
 	c.leadWithOneWrite()
 	c.loses = nothing
 	write := c.put()
-	c.awaitIfUnderstood("does not answer a second write", func(*call) bool { return write.status() != 0 })
+	c.awaitOrFail("does not answer a second write", func(*call) bool { return write.status() != 0 })
 	if !write.succeeded() {
 		c.abandonForTimer()
 	}

@@ -76,8 +76,7 @@ func askLaterTermFreesVote(c *conversation) {
 
 func askVoteSurvivesRestart(c *conversation) {
 	c.voteOnce()
-	c.restartNode(c.nodeID)
-	c.require(!c.grantsVote(c.secondPeer()), "voted for two candidates in term %d, with a restart in between", c.term)
+	c.require(!c.grantsVoteAfterRestart(c.secondPeer()), "voted for two candidates in term %d, with a restart in between", c.term)
 }
 
 func askWinsElection(c *conversation) {
@@ -282,8 +281,7 @@ func askCandidateUsedOwnVote(c *conversation) {
 	c.startForElection()
 	c.term = c.awaitElection(c.term, noElectionComplaint).Term
 	c.require(!c.grantsVote(c.secondPeer()), "is a candidate in term %d, and voted for another", c.term)
-	c.restartNode(c.nodeID)
-	c.require(!c.grantsVote(c.secondPeer()), "was a candidate in term %d, and voted for another after a restart", c.term)
+	c.require(!c.grantsVoteAfterRestart(c.secondPeer()), "was a candidate in term %d, and voted for another after a restart", c.term)
 }
 
 // askFollowsWinner cannot see the node's role: no quorum is left for it in that term.

@@ -84,7 +84,7 @@ func askGoesBackWhenRefused(c *conversation) {
 	c.sendEntries(c.base, c.entry(3))
 	c.makeLeader()
 	var write *request
-	c.awaitIfUnderstood(fmt.Sprintf("never sends entry %d to a follower whose log is empty", first.Index), func(*call) bool {
+	c.awaitOrFail(fmt.Sprintf("never sends entry %d to a follower whose log is empty", first.Index), func(*call) bool {
 		write = c.retryWrite(write)
 		return c.secondPeer().hasEntry(first)
 	})
@@ -126,6 +126,7 @@ func (c *conversation) acknowledgeEarlierWrite() (acknowledged int, second *requ
 	sendsLater := c.happensWithin(2*initialWatchTime, func(m *call) bool { return c.isFromCurrentLeader(m) && m.End().Index > early.End().Index })
 	if !early.isAwaited() {
 		c.skipUnlessApplicable(sendsLater, needsSeveralEntries)
+		c.obstacle = "your leader stops waiting for a reply before it sends the next entry"
 		c.abandonForTimer()
 	}
 	early.answer()
@@ -139,7 +140,7 @@ func askCountsOnlyWhatItSent(c *conversation) {
 
 func askCommitsWhileOthersWait(c *conversation) {
 	acknowledged, _ := c.acknowledgeEarlierWrite()
-	c.awaitIfUnderstood(fmt.Sprintf("does not commit entry %d, which a quorum has, as long as a later entry is waiting", acknowledged), func(m *call) bool {
+	c.awaitOrFail(fmt.Sprintf("does not commit entry %d, which a quorum has, as long as a later entry is waiting", acknowledged), func(m *call) bool {
 		if c.isFor(c.firstPeer(), m) && m.End().Index <= acknowledged { // a leader that pipelines may have gone back
 			m.answer()
 		}
@@ -174,7 +175,7 @@ func askSendsMixedSizes(c *conversation) {
 	c.loses = nothing
 	for _, size := range []int{large, large, large, 1} {
 		write := c.putOfSize(size)
-		c.awaitIfUnderstood("does not answer a large write, although one follower acknowledges everything", func(m *call) bool {
+		c.awaitOrFail("does not answer a large write, although one follower acknowledges everything", func(m *call) bool {
 			keepSecondAway(m)
 			return write.status() != 0
 		})
@@ -182,14 +183,14 @@ func askSendsMixedSizes(c *conversation) {
 			continue
 		}
 		var small *request // a store may refuse a large value, but it must go on
-		c.awaitIfUnderstood("commits nothing after some large writes, although one follower acknowledges everything", func(m *call) bool {
+		c.awaitOrFail("commits nothing after some large writes, although one follower acknowledges everything", func(m *call) bool {
 			keepSecondAway(m)
 			small = c.retryWrite(small)
 			return small.succeeded()
 		})
 		c.end(Skipped, "your store answers a large write with %d", write.status())
 	}
-	c.awaitIfUnderstood("never sends all its entries to a follower that lags, if some of them are large", func(m *call) bool {
+	c.awaitOrFail("never sends all its entries to a follower that lags, if some of them are large", func(m *call) bool {
 		if c.isFromCurrentLeader(m) {
 			compare(m)
 		}

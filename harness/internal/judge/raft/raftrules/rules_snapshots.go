@@ -59,7 +59,7 @@ func askSendsSnapshot(c *conversation) {
 
 	c.noteCut(true, nil)
 	filled := time.Now()
-	c.awaitIfUnderstood("has cut its log, and sends no snapshot to a follower whose log is empty", func(m *call) bool {
+	c.awaitOrFail("has cut its log, and sends no snapshot to a follower whose log is empty", func(m *call) bool {
 		if !seesSnapshot(m) && c.isFromCurrentLeader(m) && c.keepSecondPeerEmpty(m) && time.Since(filled) > initialWatchTime {
 			c.noteCut(false, nil)
 			c.end(Skipped, "needs a log that is cut")
@@ -69,6 +69,7 @@ func askSendsSnapshot(c *conversation) {
 	c.require(lost.Last.Index > 0 && c.firstPeer().hasEntry(lost.Last), "says that its snapshot ends at %v, but has committed no such entry", lost.Last)
 	if c.snapshot == nil {
 		c.snapshotLog = c.ownLog(c.firstPeer(), lost.Last.Index)
+		c.learnSnapshotReply(lost)
 	}
 	c.noteCut(true, lost)
 
@@ -77,7 +78,7 @@ func askSendsSnapshot(c *conversation) {
 		return c.isFor(c.secondPeer(), m) && m.isKind(raftwatch.InstallSnapshot)
 	})
 	var write *request
-	c.awaitIfUnderstood("does not continue with the entries after its snapshot, although the follower has accepted it", func(m *call) bool {
+	c.awaitOrFail("does not continue with the entries after its snapshot, although the follower has accepted it", func(m *call) bool {
 		write = c.retryWrite(write)
 		return c.isFor(c.secondPeer(), m) && hasEntries(m) && m.answer()
 	})
@@ -168,7 +169,7 @@ func askSendsSnapshotJustBehindCut(c *conversation) {
 	var write *request
 	committed := 0
 	var pastCut time.Time // when the leader was first seen to have committed more than that
-	c.awaitIfUnderstood("sends no snapshot to a follower that lacks just the last entry that it covers", func(m *call) bool {
+	c.awaitOrFail("sends no snapshot to a follower that lacks just the last entry that it covers", func(m *call) bool {
 		if write != nil && write.succeeded() && committed <= cut {
 			write = nil
 		}
@@ -207,7 +208,7 @@ func askPassesOnSnapshot(c *conversation) {
 	c.startOnSnapshot()
 	c.makeLeader()
 	var write *request
-	c.awaitIfUnderstood("was sent a snapshot, and as the leader does not send it to a follower that needs it", func(m *call) bool {
+	c.awaitOrFail("was sent a snapshot, and as the leader does not send it to a follower that needs it", func(m *call) bool {
 		write = c.retryWrite(write)
 		if c.isFromCurrentLeader(m) && m.isKind(raftwatch.InstallSnapshot) {
 			c.require(m.Last == c.base || m.Last.Index > c.base.Index, "was sent a snapshot up to %v, and says that it ends at %v", c.base, m.Last)

@@ -139,13 +139,15 @@ func (s *session) askSideBySide(asked []rule, scripts []script) round {
 	return all
 }
 
-// askRule holds the conversation about r, again if it could not be told.
+// askRule holds the conversation about r, again if it could not be told. If every attempt meets the same obstacle,
+// on a machine that is not busy, the rule cannot be asked of this design.
 func (s *session) askRule(ctx context.Context, r rule) Result {
 	if r.takesSnapshot {
 		defer s.endSampling()
 	}
 	var result Result
 	watchTime := initialWatchTime
+	obstacles := map[string]int{}
 	for range maxAttempts {
 		c := s.newConversation(ctx)
 		c.skipsQueue, c.yieldsSamples = r.takesSnapshot || r.waitsLong, r.takesSnapshot
@@ -156,6 +158,12 @@ func (s *session) askRule(ctx context.Context, r rule) Result {
 		}
 		c.run(r.script)
 		result, watchTime = c.result(r), c.watchTime
+		if c.retryable && c.obstacle != "" && !c.node.Starved(time.Since(c.started)) {
+			obstacles[c.obstacle]++
+		}
+		if obstacles[c.obstacle] == maxAttempts {
+			result.Verdict, result.Observed = Skipped, c.obstacle
+		}
 		if result.Verdict == Kept && c.watch != nil {
 			result.ending = c.holdEnding(r)
 		}
@@ -211,7 +219,7 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 		switch {
 		case result.Verdict == Broken && !s.isAdvice(r, result):
 			return result
-		case result.BlocksGreenVerdict(), result.Observed == cannotFillInReason && !line.BlocksGreenVerdict():
+		case result.BlocksGreenVerdict(), strings.HasPrefix(result.Observed, cannotFillInReason) && !line.BlocksGreenVerdict():
 			line.Verdict, line.Observed, line.lacksPrerequisite = result.Verdict, r.name+": "+result.Observed, result.lacksPrerequisite
 		case result.Verdict != Kept && !r.askedOnce:
 			untested = append(untested, "“"+r.name+"”")
