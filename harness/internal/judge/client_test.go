@@ -26,13 +26,35 @@ func serverAnswering(t *testing.T, status int, body string) string {
 	return s.URL
 }
 
-func adaptedClient(t *testing.T, url string, budget int64) *client.Client {
+func adaptedClient(t *testing.T, url string, budget int64) adaptedStore {
+	adapter := &protocolAdapter{nodes: []string{url}, sessionless: true, byteBudget: budget}
 	c, err := client.New(url, client.Config{Timeout: 10 * time.Second, Attempts: 1, Wrap: func(transport http.RoundTripper) http.RoundTripper {
-		return &protocolAdapter{transport: transport, nodes: []string{url}, sessionless: true, byteBudget: budget}
+		adapter.transport = transport
+		return adapter
 	}})
 	require.NoError(t, err)
 	t.Cleanup(c.Close)
-	return c
+	return adaptedStore{c, adapter}
+}
+
+func TestAnErrorQuotesOnlyAStatusThatTheStoreHasSent(t *testing.T) {
+	hangsUp := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPut {
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	defer hangsUp.Close()
+	put := kv.Command{Op: kv.OpPut, Key: "k"}
+	_, err := adaptedClient(t, hangsUp.URL, 0).Do(t.Context(), put)
+	require.ErrorIs(t, err, kv.ErrUnknown)
+	assert.ErrorContains(t, err, "no answer came")
+	assert.NotContains(t, err.Error(), "Internal Server Error")
+
+	_, err = adaptedClient(t, serverAnswering(t, http.StatusTemporaryRedirect, ""), 0).Do(t.Context(), put)
+	assert.EqualError(t, err, `write "k": the last answer was a redirect (307 Temporary Redirect)`)
+
+	_, err = adaptedClient(t, serverAnswering(t, http.StatusInternalServerError, ""), 0).Do(t.Context(), put)
+	assert.ErrorContains(t, err, "500 Internal Server Error")
 }
 
 func TestNotFoundForAConditionalDeleteIsAConflictWithAnAbsentKey(t *testing.T) {

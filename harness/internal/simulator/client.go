@@ -273,7 +273,7 @@ func (c *client) answerOf(op history.Op, r result) (history.Answer, bool) {
 	a := history.Answer{Outcome: history.OK, Version: r.Version, Value: string(r.Value), Node: c.targetNode.name}
 	switch {
 	case r.Status == http.StatusServiceUnavailable:
-		return history.Answer{Outcome: history.Fail, Error: "the status 503"}, true
+		return history.Answer{Outcome: history.Fail, Error: "the node refused, or was down"}, true
 	case r.Status >= 500:
 		return history.Answer{Outcome: history.Unknown, Error: "no answer came"}, true
 	case r.Status == http.StatusOK:

@@ -58,6 +58,8 @@ type Node struct {
 	Probes    []Probe
 	HasQuorum bool // it can reach a majority of its group
 
+	LastServed string // the last operation that it has served; "" if that is not known
+
 	// MachineWasBusy reports whether the machine has been too busy for the last while. It is called only
 	// if the system does not say how long a process has waited.
 	MachineWasBusy func(last time.Duration) bool
@@ -69,9 +71,10 @@ type Report struct {
 	Hangs bool   // otherwise it may be waiting for other nodes
 	Dump  string // what it printed when it was asked for its stacks
 
-	ignored Probe
-	isBusy  bool // it has kept a processor busy
-	threads []thread
+	lastServed string
+	ignored    Probe
+	isBusy     bool // it has kept a processor busy
+	threads    []thread
 }
 
 // Examine probes the nodes side by side, and reports on the silent node with the best evidence, or the first
@@ -118,7 +121,7 @@ func (n Node) examine(ctx context.Context) *Report {
 		return nil
 	}
 
-	r := &Report{Node: n.Name, Dump: n.Process.Stacks(dumpLimit), ignored: ignored, isBusy: isBusy}
+	r := &Report{Node: n.Name, Dump: n.Process.Stacks(dumpLimit), lastServed: n.LastServed, ignored: ignored, isBusy: isBusy}
 	r.threads = parseStacks(r.Dump)
 	r.Hangs = !ignored.NeedsOthers || r.has(awaitsLock)
 	return r
@@ -166,11 +169,14 @@ func (r *Report) has(s state) bool {
 
 // Event returns the event for a node that hangs. Its text follows the node's name.
 func (r *Report) Event() history.Event {
-	text := fmt.Sprintf("hangs. The test had waited in vain, so the judge sent one more request, %s. No answer came in %v", r.ignored.Name, patience)
+	text := fmt.Sprintf("hangs. The test had waited in vain, so the judge also tried %s. No answer came in %v", r.ignored.Name, patience)
 	if r.isBusy {
 		text += ", while the process kept a processor busy."
 	} else {
 		text += ", although the process was alive and not paused."
+	}
+	if r.lastServed != "" {
+		text += " The last operation served in the test's history: " + r.lastServed + "."
 	}
 	if r.threads != nil {
 		text += " This is where its threads were, innermost call first:\n\n" + strings.Join(describeThreads(r.threads), "\n")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"zeyrho/harness/internal/curl"
@@ -51,16 +52,20 @@ func linkThrough(c *rig.Cluster, tap *wiretap.Network) {
 
 // WaitForLeader asks every running node, and takes the first that answers as the leader.
 func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {
-	err := c.R.Until("a node leads", func() (found bool) {
-		for _, n := range c.Nodes {
-			if n.Process.Ended() || slices.Contains(but, n.ID) {
-				continue
-			}
-			if leads := answersAsLeader(n); leads && !found {
-				c.Leader, found = n.ID, true
+	err := c.R.Until("a node leads", func() bool {
+		leads := make([]bool, len(c.Nodes))
+		var asking sync.WaitGroup // side by side, so that the waits for silent nodes do not add up
+		for i, n := range c.Nodes {
+			if !n.Process.Ended() && !slices.Contains(but, n.ID) {
+				asking.Go(func() { leads[i] = answersAsLeader(n) })
 			}
 		}
-		return found
+		asking.Wait()
+		first := slices.Index(leads, true)
+		if first >= 0 {
+			c.Leader = c.Nodes[first].ID
+		}
+		return first >= 0
 	})
 	return explainNoLeader(c, err, but)
 }

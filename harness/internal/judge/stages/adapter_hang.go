@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -83,9 +84,15 @@ func (a *adapter) ExamineSilence() {
 		h, all := a.run.History(), a.hangs.servers()
 		var nodes []hang.Node
 		for _, s := range all {
-			if s.canRun() {
-				nodes = append(nodes, hang.Node{Name: s.name, Process: s.process, Probes: a.probesFor(s, h), HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy})
+			if !s.canRun() {
+				continue
 			}
+			n := hang.Node{Name: s.name, Process: s.process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy}
+			n.Probes = a.probesFor(s, n.HasQuorum, h)
+			if len(all) == 1 { // a history does not say which node has served an operation
+				n.LastServed = lastServed(h)
+			}
+			nodes = append(nodes, n)
 		}
 		a.reportHang(hang.Examine(a.run.Ctx, nodes...), func() {})
 	})
@@ -97,16 +104,27 @@ var staleHeartbeat = curl.Request{
 	Body: `{"Term":0,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[],"LeaderCommit":0}`,
 }
 
-func (a *adapter) probesFor(s startedServer, h history.History) (probes []hang.Probe) {
+func (a *adapter) probesFor(s startedServer, hasQuorum bool, h history.History) (probes []hang.Probe) {
 	for _, q := range append(likeLastUnanswered(h), curl.Ping(), noOpWrite("x")) {
 		probes = append(probes, hang.NewProbe(q, s.addr, s.cluster != nil))
 	}
 	wasRead := func(e history.Event) bool { return e.Kind == history.Message && e.Code != cause.Story }
-	speaksLikePages := !a.AnyRaft && !a.dialect.IsForeign() && (s.peerAddr == s.addr || slices.ContainsFunc(h.Events, wasRead))
-	if s.peerAddr != "" && speaksLikePages {
-		probes = append(probes, hang.NewProbe(staleHeartbeat, s.peerAddr, false))
+	peerAddr := cmp.Or(s.peerAddr, s.addr)
+	speaksLikePages := !a.AnyRaft && !a.dialect.IsForeign() && (peerAddr == s.addr && hasQuorum || slices.ContainsFunc(h.Events, wasRead))
+	if s.cluster != nil && speaksLikePages {
+		probes = append(probes, hang.NewProbe(staleHeartbeat, peerAddr, false))
 	}
 	return probes
+}
+
+// lastServed describes the operation that was answered last, or returns "". It may have left a lock behind.
+func lastServed(h history.History) string {
+	served := slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return op.Outcome != history.OK })
+	if len(served) == 0 {
+		return ""
+	}
+	op := slices.MaxFunc(served, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) })
+	return fmt.Sprintf("%s %.60q ⇒ %s", op.Kind, op.Key, op.Status)
 }
 
 // likeLastUnanswered returns a request like the last that waited in vain, if there is one. Perhaps only its kind hangs.
