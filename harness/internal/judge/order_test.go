@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -65,8 +66,21 @@ func TestTheEarliestRedStageLeads(t *testing.T) {
 			tests[i].level, tests[i].urgency = 4-i, u
 		}
 		j, out := newJudgeRun(t)
+		j.foundationWait = time.Hour
 		_, err := j.runTests(t.Context(), tests)
 		require.NoError(t, err)
 		assert.Regexp(t, c.want, unwrapped(out.String()))
 	}
+}
+
+func TestASlowFoundationDoesNotHoldBackAFailure(t *testing.T) {
+	t.Parallel()
+	red, slow := scripted("red", "✗"), scripted("slow", "✗")
+	red.level, slow.level, slow.urgency = 3, 2, older
+	slow.Run = onceClosed(nil, slow.Run)
+	j, out := newJudgeRun(t)
+	j.foundationWait = time.Millisecond
+	_, err := j.runTests(t.Context(), []placedTest{red, slow})
+	require.NoError(t, err)
+	assert.Regexp(t, `^✗ red: `, unwrapped(out.String()))
 }

@@ -1,12 +1,14 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -26,6 +28,8 @@ type judgeRun struct {
 	progressBar        *progress.Bar
 	quotedTraceback    bool // a traceback has been quoted below a green line
 	saidSyncsUnchecked bool // it has been said that this machine cannot see a sync
+
+	foundationWait time.Duration // 0 means usualFoundationWait
 
 	// runLock guards runner and oneAtATime. First attempts share it. A retry holds it exclusively, so that
 	// nothing else loads the machine.
@@ -79,28 +83,41 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	return j.conclude(ctx, all)
 }
 
+// usualFoundationWait is how long a ✗ is held back for the foundations. A reader is waiting for it.
+const usualFoundationWait = 4 * time.Second
+
 // leadWithEarliest returns the verdict to explain in place of red: the ✗ of the earliest stage among the remaining
-// tests that are foundations. If there is one, it says so. Otherwise it returns red.
+// foundations that end in time. If there is one, it says so. Otherwise it returns red.
 func (j *judgeRun) leadWithEarliest(ctx context.Context, red verdict, remaining []placedTest, verdicts []chan verdict) verdict {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(j.foundationWait, usualFoundationWait))
+	defer cancel()
 	lead := red
 	for i, test := range remaining {
 		if !test.isFoundation() || test.level >= lead.level {
 			continue
 		}
 		j.showWaiting(program.Notice{Text: "is red; checking the earlier test " + test.Name})
-		select {
-		case v := <-verdicts[i]:
-			if v.result == grade.Fail {
-				lead = v
-			}
-		case <-ctx.Done():
-			return red
+		if v, ok := awaitVerdict(ctx, verdicts[i]); ok && v.result == grade.Fail {
+			lead = v
 		}
 	}
 	if lead.level < red.level {
 		j.progressBar.Above(j.out, fmt.Sprintf("   … %s is red, but so is a test of an earlier stage. Fix that one first.\n%s", red.Name, lead.heading))
 	}
 	return lead
+}
+
+// awaitVerdict returns a verdict that is already in, or that comes before ctx ends.
+func awaitVerdict(ctx context.Context, from <-chan verdict) (v verdict, ok bool) {
+	if len(from) > 0 {
+		return <-from, true
+	}
+	select {
+	case v = <-from:
+		return v, true
+	case <-ctx.Done():
+		return v, false
+	}
 }
 
 // startTests runs the tests in the background and returns a channel for each verdict. A verdict that ends the run
