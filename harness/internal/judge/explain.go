@@ -46,7 +46,7 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 		}
 	default:
 		if involvesConflict(f, out.History) {
-			text += " (a conflict is the answer 412)"
+			text += " (a conflict is the answer 412, or 404 to a conditional DELETE)"
 		}
 	}
 	return raftwatch.Heading(f.Checker) + ": " + text
