@@ -27,6 +27,16 @@ func (r *Run) examineSilence() {
 	}
 }
 
+// unlessExamined returns a, unless setbacks have brought in an Examiner. Its probes may write, and are not in the
+// history, so a right answer could look wrong. The caller then waits for the run to end, and its outcome is unknown.
+func (r *Run) unlessExamined(a history.Answer) history.Answer {
+	if _, ok := r.adapter.(Examiner); !ok || r.setbacks.Load() < maxSetbacks {
+		return a
+	}
+	<-r.Ctx.Done()
+	return history.Answer{Outcome: history.Unknown, Error: check.CutShort}
+}
+
 // failedAfterSilence reports whether a test that has ended calls for an Examiner.
 func (r *Run) failedAfterSilence() bool {
 	if _, ok := r.adapter.(Examiner); !ok || r.Ctx.Err() != nil {

@@ -141,6 +141,7 @@ func (w *Worker) Do(op history.Op) history.Op {
 	if a.Outcome == history.Unknown && ctx.Err() != nil {
 		w.Close() // it may still answer, but nobody waits any longer
 	}
+	a = w.R.unlessExamined(a)
 	if a.Outcome != history.OK && w.R.Ctx.Err() != nil {
 		a.Error = check.CutShort
 	}
