@@ -35,24 +35,24 @@ func hintForCrash(f check.Finding, h history.History) string {
 	case again && wroteToFullDisk(h) && printed.Unparsable.MatchesEndOf(lastWords):
 		return hintTornWrite
 	case again && wroteToFullDisk(h):
-		return unproven(hintTornWrite)
+		return guide.Unproven(hintTornWrite)
 	case again && printed.Unparsable.MatchesEndOf(lastWords):
 		return hintUnparsableFile
 	}
-	return unproven(hintByLoss(f, h))
+	return guide.Unproven(hintByLoss(f, h))
 }
 
 // hintForServer returns the cause that the run of one server points to, whichever test was run, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
 	case f.Checker == "durability" && wroteToFullDisk(h):
-		return unproven(hintTornWrite)
+		return guide.Unproven(hintTornWrite)
 	case forgotSession(f, h):
 		return hintForgottenSession + " " + hintReplaySessions
 	case f.Checker == "durability" && hadFault(h):
 		return hintForDurability(f, h)
 	case f.Checker == "versions" && hadFault(h):
-		return unproven(hintVersionsGoOn)
+		return guide.Unproven(hintVersionsGoOn)
 	}
 	return ""
 }
@@ -65,7 +65,7 @@ func hintForEnding(f check.Finding, h history.History) string {
 	case isCluster && forgotSession(f, h):
 		return hintForgottenSession + " " + hintLoadEverything
 	case isCluster && wrong:
-		return unproven(hintLoadEverything)
+		return guide.Unproven(hintLoadEverything)
 	case isCluster:
 		return ""
 	case f.Cause == cause.RetryDiffers:
@@ -98,14 +98,14 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 	case lost:
 		hint = hintQuorum
 	case f.Checker == "linearizability" && blamesRead(f, h):
-		return unproven(own.StaleRead)
+		return guide.Unproven(own.StaleRead)
 	}
 
 	elects := t.step == 0 || t.step >= 7
 	if elects && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
 		hint += " " + hintStaleCandidate
 	}
-	return unproven(hint)
+	return guide.Unproven(hint)
 }
 
 // rulesChecked reports whether the nodes' messages were checked against figure 2 throughout the run.
@@ -131,12 +131,12 @@ func hintForDurability(f check.Finding, h history.History) string {
 		switch {
 		case !slices.Contains(f.Ops, op.ID):
 		case op.Kind == history.Delete:
-			return unproven(hintLostDelete)
+			return guide.Unproven(hintLostDelete)
 		case readUnwrittenValue(op, h):
 			return hintMangledValue
 		}
 	}
-	return unproven(hintUnwritten)
+	return guide.Unproven(hintUnwritten)
 }
 
 // readUnwrittenValue reports whether read returned a value that nobody has put.

@@ -122,25 +122,17 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 	case frame.ReachedEnding(h):
 		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
-		return unproven(s.Hints.Challenge)
+		return guide.Unproven(s.Hints.Challenge)
 	}
 
-	symptom := unproven(s.Hints.ByChecker[f.Checker])
+	symptom := guide.Unproven(s.Hints.ByChecker[f.Checker])
 	if h.Header.Column != feature.YourNodes {
 		return cmp.Or(hintForServer(f, h), symptom, checkerHints[f.Checker])
 	}
 	if forgotSession(f, h) {
-		return hintForgottenSession + " " + cmp.Or(unproven(s.Hints.WrongData), hintReplicateSessions)
+		return hintForgottenSession + " " + cmp.Or(guide.Unproven(s.Hints.WrongData), hintReplicateSessions)
 	}
 	return cmp.Or(symptom, t.hintForCluster(s.Hints, f, out))
-}
-
-// unproven marks a hint that rests only on which test and which checker are red. "" stays "".
-func unproven(hint string) string {
-	if hint == "" {
-		return ""
-	}
-	return "The run does not show the cause. Check this first: " + hint
 }
 
 // scriptHint returns the hint that a script has chosen, or "".

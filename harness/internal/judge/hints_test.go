@@ -44,9 +44,9 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
 		{"contention", crash("fatal error: concurrent map writes"), hintRace},
 		{"contention", crash("out of memory"), ""},
-		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, unproven(testNamed(t, "lost-reply").Hints.ByChecker["linearizability"])},
+		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{2}}, guide.Unproven(testNamed(t, "lost-reply").Hints.ByChecker["linearizability"])},
 		{"lost-reply", check.Finding{Checker: "linearizability", Ops: []int{1}}, ""},
-		{"cheap-reads", check.Finding{Checker: "challenge"}, unproven(testNamed(t, "cheap-reads").Hints.Challenge)},
+		{"cheap-reads", check.Finding{Checker: "challenge"}, guide.Unproven(testNamed(t, "cheap-reads").Hints.Challenge)},
 		{"cheap-reads", check.Finding{Checker: "challenge", Cause: cause.Unserved}, ""},
 		{"cheap-reads", check.Finding{Checker: "overdue"}, ""},
 	} {

@@ -50,3 +50,11 @@ type Traits struct {
 
 // ScriptChecker is the checker of every test that is a script.
 const ScriptChecker = "script"
+
+// Unproven marks a hint that rests only on where a test went red. "" stays "".
+func Unproven(hint string) string {
+	if hint == "" {
+		return ""
+	}
+	return "The run does not show the cause. Check this first: " + hint
+}

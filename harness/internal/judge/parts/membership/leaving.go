@@ -177,7 +177,7 @@ func replaceAll(s *script.Script) {
 	c.Kill(c.g, 4, 5, 6)
 	c.Split(c.g, side(1, 2, 3), side(4, 5, 6))
 	c.Revive(c.g, 1, 2, 3, 4, 5)
-	c.Suspect("The old machines have gone back to an earlier list. Each must use the last list in its log.", func() { c.servesNot(electionTime, 1, 2, 3) })
+	c.Suspect("The old machines may have gone back to an earlier list. Each must use the last list in its log.", func() { c.servesNot(electionTime, 1, 2, 3) })
 	c.expect("tom", "150", 4, 5)
 	c.Heal(c.g)
 	c.expect("tom", "150", 4, 5)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/guide"
 )
 
 // Test is a script, and what the judge says about it.
@@ -42,8 +43,8 @@ type Script struct {
 
 	mu      sync.Mutex
 	story   []*Line
-	hint    func() string // nil unless a probe is under way; see Suspect
-	focus   string        // see Focus
+	hint    func(Failure) string // nil unless a probe is under way; see Suspect
+	focus   string               // see Focus
 	failure *Failure
 }
 
@@ -134,7 +135,7 @@ func (s *Script) end(f Failure, key string) {
 	defer s.mu.Unlock()
 	f.Story = s.storyOf(f.Saw, cmp.Or(key, s.focus))
 	if s.hint != nil {
-		f.Hint = s.hint()
+		f.Hint = s.hint(f)
 	}
 	s.setFailure(&f)
 }
@@ -147,19 +148,29 @@ func (s *Script) setFailure(f *Failure) {
 }
 
 // Suspect runs probe. If that fails, hint names the cause. A hint needs evidence, so the script must have
-// seen the store behave until the one act that the hint is about.
+// seen the store behave until the one act that the hint is about. A wait in vain has too many causes, so after
+// one the hint is marked as unproven.
 func (s *Script) Suspect(hint string, probe func()) {
-	s.Diagnose(func() string { return hint }, probe)
+	s.withHint(probe, func(f Failure) string {
+		if f.Waited > 0 {
+			return guide.Unproven(hint)
+		}
+		return hint
+	})
 }
 
 // Diagnose is Suspect for a hint that is worked out when probe fails. hint must not call the script.
 func (s *Script) Diagnose(hint func() string, probe func()) {
+	s.withHint(probe, func(Failure) string { return hint() })
+}
+
+func (s *Script) withHint(probe func(), hint func(Failure) string) {
 	s.setHint(hint)
 	defer s.setHint(nil)
 	probe()
 }
 
-func (s *Script) setHint(hint func() string) {
+func (s *Script) setHint(hint func(Failure) string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hint = hint

@@ -187,6 +187,10 @@ func TestAHintBelongsToItsProbe(t *testing.T) {
 	s, _, _ = startFake(t, nil)
 	s.Suspect("hint", func() { s.Fail("meanwhile") })
 	assert.Equal(t, "hint", s.Failure().Hint)
+
+	s, _, _ = startFake(t, nil)
+	s.Suspect("hint", func() { s.FailLate(time.Second, "no answer") })
+	assert.Regexp(t, "^The run does not show the cause.* hint$", s.Failure().Hint)
 }
 
 func TestAStoryHoldsOnlyWhatMatters(t *testing.T) {

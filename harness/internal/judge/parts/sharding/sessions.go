@@ -59,7 +59,7 @@ func (m *model) becomeGroupA(store *script.Group, unknown *session) {
 	store.SetEnv("GROUP=a")
 	m.Restart(store)
 	m.Expect(store, script.Delete("ann"), http.StatusOK) // it has been kept, and the real group a must not be asked for it
-	m.Suspect("The replay has carried out a write that got 410. What an entry does must never change, so open an unknown session outside Apply, with an entry of its own.", func() {
+	m.Suspect("The replay may have carried out a write that got 410. What an entry does must never change, so open an unknown session outside Apply, with an entry of its own.", func() {
 		m.Expect(store, script.Get("amy"), http.StatusNotFound)
 	})
 }

@@ -169,7 +169,7 @@ func lateMover(m *model) {
 	late(install, 2)
 	late(freeze, 1)
 	late(drop, 1)
-	m.Suspect("A late step has changed the frozen shard. A drop is due only directly after the freeze of the same move.", func() {
+	m.Suspect("A late step must not change the frozen shard. A drop is due only directly after the freeze of the same move.", func() {
 		m.repeat(install, "t", 2)
 		m.check("tom")
 		m.repeat(freeze, "t", 3)
