@@ -7,3 +7,6 @@ const (
 	HungElsewhere     = "hung-elsewhere"      // neither
 	HungWithoutStacks = "hung-without-stacks" // it printed no stacks that the judge can read
 )
+
+// SilentWithoutStacks is the kind of event about a node that may hang or wait for others, and printed no stacks.
+const SilentWithoutStacks = "silent-without-stacks"

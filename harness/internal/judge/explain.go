@@ -125,6 +125,9 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 			parts = append(parts, describe.Wrap(hint, wrapWidth))
 		}
 	}
+	for _, e := range eventsOf(out.History, cause.SilentWithoutStacks) {
+		parts = append(parts, describe.Wrap(e.Text+" "+hintGetStacks, wrapWidth))
+	}
 	return parts
 }
 

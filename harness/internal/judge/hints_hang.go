@@ -9,7 +9,8 @@ var hangHints = map[string]string{
 	cause.HungBusy: "Look for an endless loop in these stacks.",
 	cause.HungElsewhere: "The judge sees no thread that waits for a lock. If one of these is handling a request, find out what it waits for. " +
 		"If none is, check that your server takes several connections at once, and that every path sends an answer.",
-	cause.HungWithoutStacks: "A deadlock or an endless loop would look like this, and so would a server that takes one connection at a time. " +
-		"Stacks would tell, but the judge got none. Go and Java print them on SIGQUIT. In Python, add faulthandler.register(signal.SIGQUIT) and run the test again. " +
-		"Otherwise start the store by hand, make it hang, and attach a debugger: gdb -p PID -batch -ex 'thread apply all bt', or node inspect -p PID.",
+	cause.HungWithoutStacks: "A deadlock or an endless loop would look like this, and so would a server that takes one connection at a time. " + hintGetStacks,
 }
+
+const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java print them on SIGQUIT. In Python, add faulthandler.register(signal.SIGQUIT) and run the test again. " +
+	"Otherwise start the store by hand, make it hang, and attach a debugger: gdb -p PID -batch -ex 'thread apply all bt', or node inspect -p PID."

@@ -184,6 +184,15 @@ func (r *Report) Event() history.Event {
 	return history.Event{Kind: history.Crash, Node: r.Node, Code: r.cause(), Text: text}
 }
 
+// Doubt returns the event for a node that is not known to hang, if that is for lack of its stacks.
+func (r *Report) Doubt() (e history.Event, ok bool) {
+	if r.Hangs || r.threads != nil {
+		return e, false
+	}
+	text := fmt.Sprintf("The judge also tried %s at %s, and no answer came in %v. That node may hang, or may be waiting for the others.", r.ignored.Name, r.Node, patience)
+	return history.Event{Kind: cause.SilentWithoutStacks, Node: r.Node, Text: text}, true
+}
+
 func (r *Report) cause() string {
 	switch {
 	case r.threads == nil:

@@ -100,3 +100,10 @@ func TestStacksShowOnlyTheReadersFrames(t *testing.T) {
 		assert.Equal(t, append([]string{"Waiting for a lock (2 threads):"}, frames...), describeThreads(parseStacks(stack+"\n"+stack)))
 	}
 }
+
+func TestOnlyMissingStacksLeaveADoubt(t *testing.T) {
+	for r, want := range map[*Report]bool{{}: true, {Hangs: true}: false, {threads: parseStacks(goroutine("select"))}: false} {
+		_, got := r.Doubt()
+		assert.Equal(t, want, got, "%+v", r)
+	}
+}

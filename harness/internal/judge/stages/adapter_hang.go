@@ -161,6 +161,9 @@ func (a *adapter) reportHang(report *hang.Report, addEvidence func()) {
 		if report.Dump != "" {
 			a.run.Fail(os.WriteFile(filepath.Join(a.run.Dir, hang.DumpFile), []byte(report.Dump), 0o644))
 		}
+		if e, ok := report.Doubt(); ok {
+			a.run.Rec.Event(e)
+		}
 		if report.Hangs {
 			addEvidence()
 			a.run.Rec.Event(report.Event())
