@@ -65,7 +65,8 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 		case <-ctx.Done():
 			return cmdline.ExitUsage, ctx.Err()
 		}
-		if j.endsRun(v) {
+		isHang := hangHints[v.finding.Cause] != "" // the reader has waited long, and no other test would say more
+		if j.endsRun(v) && !isHang {
 			v = j.leadWithEarliest(ctx, v, tests[i+1:], verdicts[i+1:])
 		}
 		if err := j.printVerdict(v); err != nil {
