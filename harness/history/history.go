@@ -170,6 +170,7 @@ type Header struct {
 	World    string `json:"world"`  // "real" or "sim"
 	Seed     uint64 `json:"seed"`
 	Shown    uint64 `json:"shown,omitempty"` // if there were several runs, the seed of the one recorded here
+	Store    string `json:"store,omitempty"` // after a ✗ of the judge, a digest that tells one reader's store from another
 }
 
 // History is what happened in a run.

@@ -2,6 +2,7 @@ package real
 
 import (
 	"errors"
+	"net/netip"
 	"os"
 	"slices"
 	"syscall"
@@ -86,4 +87,18 @@ func servers(tree []member, port int) (found []member) {
 		}
 	}
 	return found
+}
+
+// ListensAt returns the TCP addresses at which the program's processes are seen to listen, in order. It connects
+// to none of them. It sees them only on Linux, and with a keeper.
+func (p *Process) ListensAt() (all []netip.AddrPort) {
+	if p.kept == nil {
+		return nil
+	}
+	byPid, _ := listeningAddrs(p.kept.tree())
+	for _, addrs := range byPid {
+		all = append(all, addrs...)
+	}
+	slices.SortFunc(all, netip.AddrPort.Compare)
+	return slices.Compact(all)
 }

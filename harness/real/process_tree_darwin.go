@@ -3,6 +3,7 @@ package real
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -74,3 +75,6 @@ func listeners(_ []member, port int) (pids map[int]bool, complete bool) {
 	}
 	return pids, err == nil
 }
+
+// listeningAddrs finds nothing, since macOS has no /proc.
+func listeningAddrs([]member) (addrs map[int][]netip.AddrPort, complete bool) { return nil, false }

@@ -1,9 +1,13 @@
 package real
 
 import (
+	"encoding/binary"
+	"encoding/hex"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -93,8 +97,20 @@ func lookUp(pid int) (m member, ok bool) {
 // listeners returns the pids in tree that hold a socket which listens on port. complete is false
 // if the system hides its sockets, or a process's files.
 func listeners(tree []member, port int) (pids map[int]bool, complete bool) {
-	sockets := listeningSockets(port)
+	addrs, complete := listeningAddrs(tree)
 	pids = map[int]bool{}
+	for pid := range addrs {
+		if slices.ContainsFunc(addrs[pid], func(a netip.AddrPort) bool { return int(a.Port()) == port }) {
+			pids[pid] = true
+		}
+	}
+	return pids, complete
+}
+
+// listeningAddrs returns where each pid in tree listens. complete is as for listeners.
+func listeningAddrs(tree []member) (addrs map[int][]netip.AddrPort, complete bool) {
+	sockets := listeningSockets()
+	addrs = map[int][]netip.AddrPort{}
 	complete = unix.Access("/proc/net/tcp", unix.R_OK) == nil
 	for _, m := range tree {
 		dir := fmt.Sprintf("/proc/%d/fd", m.pid)
@@ -103,28 +119,39 @@ func listeners(tree []member, port int) (pids map[int]bool, complete bool) {
 		for _, file := range files {
 			target, err := os.Readlink(filepath.Join(dir, file.Name()))
 			complete = complete && !os.IsPermission(err)
-			if sockets[target] {
-				pids[m.pid] = true
+			if addr, listens := sockets[target]; listens {
+				addrs[m.pid] = append(addrs[m.pid], addr)
 			}
 		}
 	}
-	return pids, complete
+	return addrs, complete
 }
 
-// listeningSockets returns the sockets that listen on port, by their names in /proc/PID/fd.
-func listeningSockets(port int) map[string]bool {
+// listeningSockets returns the addresses of the sockets that listen, by their names in /proc/PID/fd.
+func listeningSockets() map[string]netip.AddrPort {
 	// 0: 0100007F:1B9E 00000000:0000 0A 00000000:00000000 00:00000000 00000000 1000 0 9978487 …
 	const address, state, inode, listening = 1, 3, 9, "0A"
-	suffix := fmt.Sprintf(":%04X", port)
-	sockets := map[string]bool{}
+	sockets := map[string]netip.AddrPort{}
 	for _, table := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
 		text, _ := os.ReadFile(table)
 		for line := range strings.Lines(string(text)) {
 			f := strings.Fields(line)
-			if len(f) > inode && f[state] == listening && strings.HasSuffix(f[address], suffix) {
-				sockets["socket:["+f[inode]+"]"] = true
+			if len(f) > inode && f[state] == listening {
+				sockets["socket:["+f[inode]+"]"] = parseSocketAddr(f[address])
 			}
 		}
 	}
 	return sockets
+}
+
+// parseSocketAddr reads an address such as 0100007F:1B9E. Its host consists of 32-bit words in the machine's byte order.
+func parseSocketAddr(text string) netip.AddrPort {
+	hostText, portText, _ := strings.Cut(text, ":")
+	raw, _ := hex.DecodeString(hostText)
+	for word := raw; len(word) >= 4; word = word[4:] {
+		binary.NativeEndian.PutUint32(word, binary.BigEndian.Uint32(word))
+	}
+	host, _ := netip.AddrFromSlice(raw)
+	port, _ := strconv.ParseUint(portText, 16, 16)
+	return netip.AddrPortFrom(host.Unmap(), uint16(port))
 }

@@ -65,7 +65,7 @@ func hintForEnding(f check.Finding, h history.History) string {
 	case isCluster && forgotSession(f, h):
 		return hintForgottenSession + " " + hintLoadEverything
 	case isCluster && wrong:
-		return guide.Unproven(hintLoadEverything)
+		return guide.Unproven(withSizeHint(hintLoadEverything, f, h))
 	case isCluster:
 		return ""
 	case f.Cause == cause.RetryDiffers:
@@ -136,7 +136,7 @@ func hintForDurability(f check.Finding, h history.History) string {
 			return hintMangledValue
 		}
 	}
-	return guide.Unproven(hintUnwritten)
+	return guide.Unproven(withSizeHint(hintUnwritten, f, h))
 }
 
 // readUnwrittenValue reports whether read returned a value that nobody has put.

@@ -82,6 +82,7 @@ func TestAVoteThatCannotBeStagedIsCalledUntested(t *testing.T) {
 		t.Skip("takes ten seconds: FULL=1")
 	}
 	requireVerdict(t, cmdline.ExitOK, "skipped the term of the first", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
+	requireVerdict(t, cmdline.ExitOK, "begins a new term as soon as it starts", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-restart-begins-an-election"))
 }
 
 func TestAReplyThatNobodyAwaitsIsNotGreen(t *testing.T) {

@@ -2,6 +2,8 @@ package judge
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"os"
 	"slices"
 
@@ -39,11 +41,11 @@ func (t *options) byUrgency(tests []placedTest) []placedTest {
 	for i := range ordered {
 		test := &ordered[i]
 		test.urgency = t.urgencyOf(*test, top.level)
-		switch test.urgency {
-		case redLastTime:
-			test.heading = "Red last time"
-		case newest:
+		if test.urgency != foremost && test.urgency != planned && t.isNewest(*test, top.level) {
 			test.heading = top.heading
+		}
+		if test.urgency == redLastTime {
+			test.heading += " (red last time)"
 		}
 	}
 	slices.SortStableFunc(ordered, func(a, b placedTest) int {
@@ -63,15 +65,23 @@ func (t *options) urgencyOf(test placedTest, newestLevel int) urgency {
 		return foremost
 	case t.wasRed(test) && !test.NeedsReadableMessages(): // another test must first show whether they are
 		return redLastTime
-	case test.level == newestLevel:
-		return newest
-	case test.Traits.ListsRules && t.step < stages.Last: // each stage up to 07 adds its own rules
+	case t.isNewest(test, newestLevel):
 		return newest
 	}
 	return older
 }
 
-// wasRed reports whether the latest run of a test ended in a ✗.
+// isNewest reports whether a test belongs to the newest level. Each stage up to 07 adds its own rules.
+func (t *options) isNewest(test placedTest, newestLevel int) bool {
+	return test.level == newestLevel || test.Traits.ListsRules && t.step < stages.Last
+}
+
+// storeDigest identifies the store by its command and its folder, so it stays the same when the code changes.
+func (t *options) storeDigest() string {
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %q", t.workDir, t.command)))
+}
+
+// wasRed reports whether the latest run of a test was of this store, and ended in a ✗.
 func (t *options) wasRed(test placedTest) bool {
 	path := t.historyPath(test)
 	if _, err := os.Stat(historyPagePath(path)); err != nil { // every ✗ leaves a page, so most histories need not be read
@@ -83,10 +93,13 @@ func (t *options) wasRed(test placedTest) bool {
 	}
 	defer file.Close()
 	h, err := history.Read(file)
-	return err == nil && eventsOf(h, cause.Verdict) != nil
+	return err == nil && h.Header.Store == t.storeDigest() && eventsOf(h, cause.Verdict) != nil
 }
 
 const aboveOlderStages = "Now the earlier stages, newest first, in case a change has broken one."
+
+// aboveUnbroken is the heading of a planned failure that has not happened.
+const aboveUnbroken = "A test of the next stage, which does not count yet"
 
 // headingsAbove returns the lines between the verdict on previous and the verdict on test.
 func (test placedTest) headingsAbove(previous placedTest) (lines []string) {

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 )
 
@@ -42,15 +43,20 @@ func TestWhatWasRedLastTimeComesFirst(t *testing.T) {
 	tests := o.tests()
 	for name, kind := range map[string]string{"disk-full": cause.Verdict, "half-a-transfer": cause.Verdict, "lost-reply": history.Seen} {
 		file := o.historyPath(tests[slices.Index(namesOf(tests), name)])
-		require.NoError(t, cmdline.WriteHistory(file, history.History{Events: []history.Event{{Kind: kind}}}))
+		require.NoError(t, cmdline.WriteHistory(file, history.History{Header: history.Header{Store: o.storeDigest()}, Events: []history.Event{{Kind: kind}}}))
 		require.NoError(t, os.WriteFile(historyPagePath(file), nil, 0o644))
 	}
 
 	ordered := o.byUrgency(tests)
 	assert.Equal(t, "disk-full", ordered[2].Name)
-	assert.Equal(t, "Red last time", ordered[2].heading)
+	assert.Equal(t, "4. a write-ahead log (red last time)", ordered[2].heading)
 	assert.Equal(t, newest, ordered[3].urgency, "a green run that was viewed has a page too")
 	assert.Equal(t, "half-a-transfer", ordered[len(ordered)-1].Name, "a planned failure stays at the end")
+
+	for _, other := range []options{{command: []string{"./other"}}, {workDir: "other"}} {
+		other.step, other.outputDir = o.step, o.outputDir
+		assert.Equal(t, newest, other.byUrgency(tests)[2].urgency, "another store was red")
+	}
 }
 
 func TestTheEarliestRedStageLeads(t *testing.T) {
@@ -83,4 +89,22 @@ func TestASlowFoundationDoesNotHoldBackAFailure(t *testing.T) {
 	_, err := j.runTests(t.Context(), []placedTest{red, slow})
 	require.NoError(t, err)
 	assert.Regexp(t, `^✗ red: `, unwrapped(out.String()))
+}
+
+func TestOnlyAFailureIsSaidToBreak(t *testing.T) {
+	for mark, heading := range map[string]string{"✗": "What still breaks", "✓": aboveUnbroken} {
+		next := scripted("next", mark)
+		next.failsByDesign, next.heading = true, "What still breaks"
+		j, out := newJudgeRun(t)
+		_, err := j.runTests(t.Context(), []placedTest{scripted("first", "✓"), next})
+		require.NoError(t, err)
+		assert.Contains(t, unwrapped(out.String()), "Well? "+heading+" "+mark+" next")
+	}
+}
+
+func TestLaterRulesMayFollowFromTheFirst(t *testing.T) {
+	broken := history.Event{Kind: raftrules.Name, Code: string(raftrules.Broken)}
+	kept := history.Event{Kind: raftrules.Name, Code: string(raftrules.Kept)}
+	assert.Empty(t, adviseOnLaterRules(history.History{Events: []history.Event{broken, kept}}))
+	assert.NotEmpty(t, adviseOnLaterRules(history.History{Events: []history.Event{broken, kept, broken}}))
 }

@@ -18,6 +18,7 @@ import (
 // with what the terminal has said, so that any page of it leads with that.
 func (t *options) keepFailure(v verdict, file string) error {
 	h := v.History
+	h.Header.Store = t.storeDigest()
 	h.Events = slices.Clone(h.Events)
 	for _, text := range t.verdictParagraphs(v) {
 		if text != "" {

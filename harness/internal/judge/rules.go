@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/raft/raftrules"
@@ -41,7 +42,15 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
-	return text + "\n" + indent(conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
+	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
+}
+
+// adviseOnLaterRules returns a paragraph if several rules were broken.
+func adviseOnLaterRules(h history.History) []string {
+	if strings.Count(listBrokenRules(h), "\n") < 2 {
+		return nil
+	}
+	return describe.Wrap("Start with the first ✗. The later ones may follow from the same bug, even if your code for their rules is right.", wrapWidth)
 }
 
 func paintRule(v raftrules.Verdict, line string) string {

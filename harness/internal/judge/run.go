@@ -54,10 +54,9 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	var all verdictList
 	var previous placedTest
 	for i, test := range tests {
-		for _, line := range test.headingsAbove(previous) {
-			j.progressBar.Above(j.out, line)
+		if !test.failsByDesign {
+			j.printHeadings(test, previous)
 		}
-		previous = test
 		j.showNext(i, test.Name)
 		var v verdict
 		select {
@@ -65,6 +64,13 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 		case <-ctx.Done():
 			return cmdline.ExitUsage, ctx.Err()
 		}
+		if test.failsByDesign { // its heading depends on its verdict
+			if v.finding.Verdict != check.Violation {
+				test.heading = aboveUnbroken
+			}
+			j.printHeadings(test, previous)
+		}
+		previous = test
 		isHang := hangHints[v.finding.Cause] != "" // the reader has waited long, and no other test would say more
 		if j.endsRun(v) && !isHang {
 			v = j.leadWithEarliest(ctx, v, tests[i+1:], verdicts[i+1:])
@@ -82,6 +88,12 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 	}
 	running.Wait() // the simulator needs the processors
 	return j.conclude(ctx, all)
+}
+
+func (j *judgeRun) printHeadings(test, previous placedTest) {
+	for _, line := range test.headingsAbove(previous) {
+		j.progressBar.Above(j.out, line)
+	}
 }
 
 // usualFoundationWait is how long a ✗ is held back for the foundations. A reader is waiting for it.

@@ -103,7 +103,8 @@ def serve(execute: Callable[[Command], Result]) -> None:
 
 def print_stacks(_signal: int, interrupted: Any) -> None:
     """Show where each thread is. The judge asks for that if the store hangs."""
-    for frame in (sys._current_frames() | {threading.get_ident(): interrupted}).values():
+    frames = sys._current_frames()  # pyright: ignore[reportPrivateUsage]
+    for frame in (frames | {threading.get_ident(): interrupted}).values():
         calls = reversed(traceback.format_stack(frame))
         print("Thread (most recent call first):\n" + "".join(calls), file=sys.stderr)
 

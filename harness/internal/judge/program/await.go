@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/curl"
@@ -79,8 +80,9 @@ func (p *Program) noteStartTime(n *Node, wasUp bool) time.Duration {
 // awaitListening waits until n accepts connections on its PORT, and says how often it has tried. If it is a node that
 // needs a quorum first, open is false and there is no error.
 func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Process, limit time.Duration) (open bool, knocks int, err error) {
+	var settledElsewhere atomic.Bool
 	if !p.hurried || p.Slack() == 0 {
-		defer p.showProgress(n, process)()
+		defer p.showProgress(n, process, func() { settledElsewhere.Store(true) })()
 	}
 	listens := curl.Knock
 	if n.Untouched {
@@ -89,15 +91,26 @@ func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Pro
 	inTime := poll.Until(ctx, limit, func() bool {
 		open = listens(n.Addr)
 		knocks++
-		return open || process.Ended() || p.needsQuorum(n)
+		return open || process.Ended() || p.needsQuorum(n) || settledElsewhere.Load()
 	})
 	switch {
 	case process.Ended():
 		return false, knocks, fmt.Errorf("it %s", DescribeExit(process.Exit()))
 	case !inTime:
-		return false, knocks, fmt.Errorf("nobody is listening at %s, which is its PORT, after %v", n.Addr, limit.Round(time.Second))
+		return false, knocks, unheardError(n, process, limit)
+	case !open && settledElsewhere.Load():
+		return false, knocks, unheardError(n, process, n.Waited())
 	}
 	return open, knocks, nil
+}
+
+// unheardError says that n does not listen on its PORT, and where it does.
+func unheardError(n *Node, process *real.Process, waited time.Duration) error {
+	text := fmt.Sprintf("nobody is listening at %s, which is its PORT, after %v", n.Addr, waited.Round(time.Second))
+	if addrs := effortOf(n, process).elsewhere; addrs != "" {
+		text += ". It must take PORT from its environment and listen there on 127.0.0.1, but your command listens at " + addrs
+	}
+	return errors.New(text)
 }
 
 // needsQuorum reports whether n seems to wait for the other nodes before it listens on PORT: it

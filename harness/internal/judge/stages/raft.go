@@ -11,6 +11,8 @@ import (
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/poll"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -77,19 +79,48 @@ func voteTwice(c *rig.Cluster, names []string) {
 	})
 	startWhenAsked(c, vote{candidate: old, voter: voter, term: given.term}, 1)
 	c.AwaitLeader(first)
-	switch {
-	case !missed():
-	case oldWentFirst.Load() && !tap(c).HasVoted(old, given.term):
-		recordGap(r, "your second candidate skipped the term of the first, so no node was asked for its vote twice in one term")
-	default:
-		recordMissedMoment(c, "the voter is asked again while it is still in the term of its vote")
-	}
+	wasMissed := missed()
+	skippedTerm := wasMissed && oldWentFirst.Load() && !tap(c).HasVoted(old, given.term)
 	readAndWriteAt(c, names, old, voter)
 
 	r.Note(rig.NodeName(first), "clients ask it, and it reaches the voter again")
 	net.connectOnly(first, voter)
 	readAndWriteAt(c, names, first, voter)
 	net.heal()
+
+	switch {
+	case !wasMissed:
+	case skippedTerm:
+		recordGap(r, "your second candidate skipped the term of the first, so no node was asked for its vote twice in one term")
+	case campaignsAtStart(c, voter):
+		recordGap(r, "your node begins a new term as soon as it starts. Raft allows that, but nobody can then ask it again in the term of its vote, so this test's question cannot apply")
+	default:
+		recordMissedMoment(c, "the voter is asked again while it is still in the term of its vote")
+	}
+}
+
+// campaignsAtStart reports whether a node asks for votes in a new term as soon as it starts. It restarts the node
+// several times, because one start may be so slow that an ordinary election timer runs out.
+func campaignsAtStart(c *rig.Cluster, node int) bool {
+	const restarts, atOnce = 3, 50 * time.Millisecond
+	c.R.RecordFault(rig.NodeName(node), "kill -9 and restart, to see whether it begins a new term at once")
+	defer tap(c).SetPolicy(nil)
+	for range restarts {
+		c.Node(node).Kill()
+		before := tap(c).Term(node)
+		var asked atomic.Bool
+		tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+			if m.From == node && m.Kind == raftwatch.RequestVote && m.Term > before {
+				asked.Store(true)
+			}
+			return loseMessage
+		})
+		c.Start(node)
+		if !poll.Until(c.R.Ctx, atOnce, asked.Load) {
+			return false
+		}
+	}
+	return true
 }
 
 func staleLogTest() Test {

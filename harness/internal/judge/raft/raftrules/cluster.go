@@ -259,6 +259,7 @@ func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
 		c.failUnrelated("hung up on this %s instead of replying", m.Kind)
 	}
 	if status != http.StatusOK {
+		c.routeMissing = status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
 		c.failUnrelated("answered POST %s%s with status %d", raftwatch.Path, m.Kind, status)
 	}
 	r, err := m.ReadReply(body)

@@ -60,6 +60,7 @@ type conversation struct {
 	observed          string
 	symptom           symptom
 	lacksPrerequisite bool // see skipUnlessPrerequisite
+	routeMissing      bool // a message got the status for an unknown path or method
 	replyUnreadable   bool // a reply could not be read, which has nothing to do with the rule
 	failureUnrelated  bool // what went wrong need not be the rule's doing
 	restsOnClock      bool // the node did not act in time
@@ -97,6 +98,9 @@ func (c *conversation) close() {
 	}
 }
 
+const hintMissingRoute = "An HTTP server gives that status if it has no route for the request. Register a handler for POST at exactly that path. " +
+	"A handler must answer 200, even if it refuses the message."
+
 func (c *conversation) result(r rule) Result {
 	sentence := r.sentence
 	if c.failureUnrelated && sentence != "" {
@@ -104,6 +108,9 @@ func (c *conversation) result(r rule) Result {
 	}
 	if c.replyUnreadable {
 		sentence = ""
+	}
+	if c.routeMissing {
+		sentence = hintMissingRoute
 	}
 	return Result{
 		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence, sentence: r.sentence,

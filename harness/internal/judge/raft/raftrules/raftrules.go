@@ -165,10 +165,10 @@ func (s *session) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
 // Only the first ✗ is explained, so it gets the sentence of a later one too: if possible, of one that has seen more.
 func pointToLaterRule(results []Result) {
 	first := slices.IndexFunc(results, func(r Result) bool { return r.Verdict == Broken })
-	if first < 0 || !results[first].failureUnrelated {
+	if first < 0 || !results[first].failureUnrelated || results[first].Rule == hintMissingRoute {
 		return
 	}
-	later := slices.DeleteFunc(slices.Clone(results[first+1:]), func(r Result) bool { return r.Verdict != Broken || r.sentence == "" })
+	later := slices.DeleteFunc(slices.Clone(results[first+1:]), func(r Result) bool { return r.Verdict != Broken || r.sentence == "" || r.Rule == hintMissingRoute })
 	if len(later) == 0 {
 		return
 	}
