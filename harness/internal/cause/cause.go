@@ -21,6 +21,12 @@ const (
 // Gap is the kind of event whose text names a part of a test that could not be run against this store.
 const Gap = "gap"
 
+// OneConnection is the kind of event whose text gives the evidence that a store serves one connection at a time.
+const OneConnection = "one-connection"
+
+// Setbacks marks the event that ends a run in which too many operations have waited in vain.
+const Setbacks = "setbacks"
+
 // Hint is the kind of event whose text names the cause that a script has evidence for.
 const Hint = "hint"
 

@@ -10,8 +10,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -122,6 +124,8 @@ func (c *Client) Send(ctx context.Context, q Request, addr string) Reply {
 
 func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 	began := time.Now()
+	var reused atomic.Bool
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(c httptrace.GotConnInfo) { reused.Store(c.Reused) }})
 	req, err := http.NewRequestWithContext(ctx, q.Method, "http://"+addr+q.Path, strings.NewReader(q.Body))
 	if err != nil {
 		return Reply{Err: err}
@@ -133,7 +137,7 @@ func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 	AddDefaultHeaders(req.Header, q.Method)
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return Reply{Err: reword(err)}
+		return Reply{Err: reword(err, reused.Load())}
 	}
 	defer resp.Body.Close()
 
@@ -148,10 +152,13 @@ func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 }
 
 // ErrClosed is the error of a request whose connection was closed before any answer.
-var ErrClosed = errors.New("the connection was closed before an answer came (a server that means to close it must say Connection: close in the previous answer)")
+var ErrClosed = errors.New("the connection was closed before an answer came")
+
+// KeepAliveRule follows ErrClosed if the connection had carried an earlier answer.
+const KeepAliveRule = " (a server that means to close it must say Connection: close in the previous answer)"
 
 // reword rewords an error from net/http for somebody who is writing a server.
-func reword(err error) error {
+func reword(err error, connectionReused bool) error {
 	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err
 	}
@@ -160,6 +167,9 @@ func reword(err error) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded)
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), closedWhileIdle:
+		if connectionReused {
+			return fmt.Errorf("%w%s", ErrClosed, KeepAliveRule)
+		}
 		return ErrClosed
 	}
 	return excerpt.Error(err)

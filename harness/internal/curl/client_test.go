@@ -40,3 +40,16 @@ func TestARedirectIsFollowedUnlessTheClientIsToldOtherwise(t *testing.T) {
 	assert.Equal(t, http.StatusOK, OneShot().Send(t.Context(), Ping(), follower).StatusCode)
 	assert.Equal(t, http.StatusTemporaryRedirect, OneShot().WithoutRedirects().Send(t.Context(), Ping(), follower).StatusCode)
 }
+
+func TestTheKeepAliveRuleIsNamedOnlyAfterAnEarlierAnswer(t *testing.T) {
+	addr := serve(t, func(_ http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			panic(http.ErrAbortHandler)
+		}
+	})
+	c, post := New(), Request{Method: http.MethodPost, Path: "/sessions"}
+	defer c.Close()
+	assert.Equal(t, ErrClosed, c.Send(t.Context(), post, addr).Err)
+	assert.True(t, c.Send(t.Context(), Ping(), addr).OK())
+	assert.ErrorContains(t, c.Send(t.Context(), post, addr).Err, KeepAliveRule)
+}

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/excerpt"
@@ -99,7 +98,8 @@ type protocolAdapter struct {
 	byteBudget    int64 // the limit on received; 0 means none
 	bytesReceived int64 // bytes in the bodies of all answers so far
 
-	actual error // what has happened, if the latest refusal was made up; see adaptedStore
+	actual      string // what has happened in place of the latest refusal; see adaptedStore
+	acceptedKey string // the Idempotency-Key of the latest write that got 2xx, 404 or 412
 }
 
 const sessions = "/sessions"
@@ -113,15 +113,8 @@ var problemCodes = map[int]server.Code{
 	http.StatusServiceUnavailable: server.CodeOverloaded,
 }
 
-// statusMeanings explains a status.
-var statusMeanings = map[int]string{
-	http.StatusGone:     cause.ForgottenSession,
-	http.StatusConflict: "a later request of the session has already arrived",
-}
-
 // RoundTrip implements http.RoundTripper.
 func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
-	t.actual = nil
 	if t.sessionless && r.URL.Path == sessions {
 		return jsonResponse(r, http.StatusCreated, map[string]any{"session": "none"}), nil
 	}
@@ -134,6 +127,9 @@ func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Header.Del("Idempotency-Key")
 	}
 	resp, err := t.send(r)
+	if key := r.Header.Get("Idempotency-Key"); key != "" && err == nil && isResult(resp.StatusCode) {
+		t.acceptedKey = key
+	}
 	if err == nil && resp.StatusCode >= 300 {
 		resp, err = t.addProblemBody(r, resp, once)
 	}
@@ -142,13 +138,18 @@ func (t *protocolAdapter) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if dial, ok := errors.AsType[*net.OpError](err); once && err != nil && !(ok && dial.Op == "dial") {
 		t.awaitStore(r)
-		t.actual = fmt.Errorf("no answer came: %w", err)
+		t.actual = "no answer came: " + err.Error()
 		return jsonResponse(r, http.StatusInternalServerError, map[string]any{"code": server.CodeUnknown}), nil
 	}
 	if err == nil && resp.StatusCode == http.StatusOK && r.Method != http.MethodGet && r.URL.Path != sessions { // most frameworks answer 200 by default
 		resp.StatusCode = http.StatusNoContent
 	}
 	return resp, err
+}
+
+// isResult reports whether a status says that the store has evaluated a write.
+func isResult(status int) bool {
+	return status < 300 || status == http.StatusNotFound || status == http.StatusPreconditionFailed
 }
 
 // send passes r on to the store and counts the answer against the budget.
@@ -190,11 +191,12 @@ func (t *protocolAdapter) addProblemBody(r *http.Request, resp *http.Response, o
 		t.sessionless = true
 		return t.RoundTrip(r)
 	}
+	t.actual = t.describeRefusal(r, status, strings.TrimSpace(string(body)))
 	var p server.Problem
 	_ = json.Unmarshal(body, &p) // if the body is not a Problem, the code stays empty
 	switch {
 	case status < 400: // a redirect to the leader; we try the next node instead
-		t.actual = fmt.Errorf("the last answer was a redirect (%d %s)", status, http.StatusText(status))
+		t.actual = fmt.Sprintf("the last answer was a redirect (%d %s)", status, http.StatusText(status))
 		status, p.Code = http.StatusServiceUnavailable, server.CodeOverloaded
 	case status == http.StatusNotFound && r.Method == http.MethodDelete && r.Header.Get("If-Match") != "":
 		// RFC 9110, section 13.2.1, asks for 404 where we answer 412. Both say that the key is absent.
@@ -209,11 +211,7 @@ func (t *protocolAdapter) addProblemBody(r *http.Request, resp *http.Response, o
 	if v, err := server.ParseETag(resp.Header.Get("ETag")); err == nil {
 		p.Version = &v
 	}
-	p.Detail = excerpt.Line(cmp.Or(p.Detail, strings.TrimSpace(string(body)), "no details"))
-	if meaning, known := statusMeanings[status]; known {
-		p.Detail = meaning + " (" + p.Detail + ")"
-	}
-	out := jsonResponse(r, status, map[string]any{"code": p.Code, "detail": p.Detail, "version": cmp.Or(p.Version, new(kv.Version))})
+	out := jsonResponse(r, status, map[string]any{"code": p.Code, "version": cmp.Or(p.Version, new(kv.Version))})
 	out.Header = resp.Header
 	return out, nil
 }

@@ -51,7 +51,7 @@ func TestAnErrorQuotesOnlyAStatusThatTheStoreHasSent(t *testing.T) {
 	assert.NotContains(t, err.Error(), "Internal Server Error")
 
 	_, err = adaptedClient(t, serverAnswering(t, http.StatusTemporaryRedirect, ""), 0).Do(t.Context(), put)
-	assert.EqualError(t, err, `write "k": the last answer was a redirect (307 Temporary Redirect)`)
+	assert.EqualError(t, err, `write "k": the last answer was a redirect (307 Temporary Redirect) (tries: 1)`)
 
 	_, err = adaptedClient(t, serverAnswering(t, http.StatusInternalServerError, ""), 0).Do(t.Context(), put)
 	assert.ErrorContains(t, err, "500 Internal Server Error")
@@ -94,4 +94,35 @@ func TestTheClientFindsAStoreAtItsFormerPortButNotAirPlay(t *testing.T) {
 	assert.Equal(t, store, findStore(store, other))
 	assert.Equal(t, other, findStore(nobody, other))
 	assert.Equal(t, nobody, findStore(nobody, airPlay))
+}
+
+func TestARefusalIsNotGivenWordsThatTheStoreDidNotSend(t *testing.T) {
+	for status, want := range map[int]string{
+		http.StatusConflict:            "409 Conflict. The request had Idempotency-Key: s/3, and the session's last request to get a normal answer had s/1.",
+		http.StatusInternalServerError: "500 Internal Server Error",
+		http.StatusBadRequest:          "400 Bad Request",
+	} {
+		store := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.Header.Get("Idempotency-Key") {
+			case "":
+				w.WriteHeader(http.StatusCreated)
+				io.WriteString(w, `{"session":"s"}`)
+			case "s/1":
+				w.Header().Set("ETag", `"1"`)
+			default:
+				w.WriteHeader(status)
+			}
+		}))
+		t.Cleanup(store.Close)
+		c := adaptedClient(t, store.URL, 0)
+		c.adapter.sessionless = false
+		put := kv.Command{Op: kv.OpPut, Key: "k"}
+		_, err := c.Do(t.Context(), put)
+		require.NoError(t, err)
+		_, err = c.Do(t.Context(), put)
+		require.Error(t, err)
+		_, err = c.Do(t.Context(), put)
+		require.ErrorContains(t, err, "your store answered "+want)
+		assert.NotRegexp(t, "says|body|code", err.Error())
+	}
 }

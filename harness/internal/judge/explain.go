@@ -31,19 +31,20 @@ const wrapWidth = 74
 func findingSentence(f check.Finding, out rig.Outcome) string {
 	text := f.Reason
 	switch f.Checker {
-	case "harness", "crash", guide.ScriptChecker:
+	case "crash", guide.ScriptChecker:
 		return text
+	case "harness":
+		return rewordErrors(text, out.History)
+	case "overdue":
+		text = rewordErrors(text, out.History)
 	case raftwatch.Checker:
 		text += "."
 	case "hello", "numbers", "txn", "txns", frame.Checker: // these quote a request and its answer
-		return "\n" + text
+		return "\n" + rewordErrors(text, out.History)
 	case "liveness":
-		text += describeLatency(out.History)
+		text = rewordErrors(withoutLastError(text, out.History)+describeLatency(out.History), out.History)
 	case "answered":
-		text = describe.Unpadded(text)
-		if _, found := printed.FirstTraceback(out.History); !found {
-			text += out.Said
-		}
+		return rewordErrors(describe.Unpadded(describeUnserved(f, out.History)), out.History)
 	default:
 		if involvesConflict(f, out.History) {
 			text += " (a conflict is the answer 412, or 404 to a conditional DELETE)"
@@ -118,6 +119,9 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	}
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
+	}
+	for _, e := range eventsOf(out.History, cause.OneConnection) {
+		parts = append(parts, describe.Wrap(e.Text, wrapWidth))
 	}
 	if f.Verdict == check.Violation {
 		parts = append(parts, quoteLosses(f, out.History))

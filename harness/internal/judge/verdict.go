@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -13,6 +14,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -45,6 +47,7 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	if lacking := lackingEvidence(out.History); f.Verdict == check.Pass && lacking != "" {
 		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: "no guarantee was broken, but " + lacking}
 	}
+	f = blameTraceback(f, out.History)
 	full := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.DiskFull })
 	if full >= 0 && f.Verdict != check.Pass {
 		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: out.History.Events[full].Text}
@@ -59,6 +62,28 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 		v.result = grade.Inconclusive
 	}
 	return v
+}
+
+// blameTraceback returns f, unless setbacks have left the run open and the store printed a traceback during, or just
+// before, a request that it never served. That is a violation, if the machine was not too busy.
+func blameTraceback(f check.Finding, h history.History) check.Finding {
+	gaveUp := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Code == cause.Setbacks })
+	if f.Verdict != check.Inconclusive || !gaveUp {
+		return f
+	}
+	tb, found := printed.FirstTraceback(h)
+	i := slices.IndexFunc(h.Ops, func(op history.Op) bool {
+		isNear := op.Call-int64(time.Second) < tb.At && tb.At <= op.Return
+		return isNear && rig.WaitedInVain(op) && op.Error != check.CutShort
+	})
+	if !found || i < 0 {
+		return f
+	}
+	op := h.Ops[i]
+	waited := time.Duration(op.Return - op.Call).Seconds()
+	text := fmt.Sprintf("so many requests failed that the judge ended the test. Around the time of the error below, "+
+		"a client sent a %s of %.60q. It gave up after %.1f s.", op.Kind, op.Key, waited)
+	return rig.JudgeOverdue(&h, history.Event{At: op.Return, Value: waited, Text: text})
 }
 
 const ownLoadAdvice = "Look for a loop that never waits: one that polls without sleeping, or retries a failed call at once. " +

@@ -59,7 +59,7 @@ type Outcome struct {
 	History  history.History
 	CPU      time.Duration // processor time used by the run's programs, not counting the harness
 	Dir      string        // where a reader's own store left its files, if it broke a guarantee
-	Said     string        // that store's last words, ready to append to a sentence
+	Said     string        // that store's last words if it ended by itself, ready to append to a sentence
 }
 
 // Execute runs a job and judges it. If the harness itself could not do something, the outcome
@@ -115,8 +115,11 @@ func (r *Run) execute() {
 	}
 	r.adapter.AfterRun()
 
-	if err := errors.Join(context.Cause(r.Ctx), r.harnessErr); err != nil {
+	if err := joinDistinct(context.Cause(r.Ctx), r.harnessErr); err != nil {
 		e := history.Event{Kind: r.adapter.EventKind(err), Text: err.Error()}
+		if e.Kind == history.Trouble && r.setbacks.Load() >= maxSetbacks {
+			e.Code = cause.Setbacks
+		}
 		if errors.Is(err, ErrNotEmpty) {
 			e.Code = cause.NotEmpty
 		}
@@ -125,6 +128,14 @@ func (r *Run) execute() {
 		}
 		r.Rec.Event(e)
 	}
+}
+
+// joinDistinct is errors.Join, but leaves out first if second wraps it.
+func joinDistinct(first, second error) error {
+	if errors.Is(second, first) {
+		return second
+	}
+	return errors.Join(first, second)
 }
 
 // The errors of a run whose store did not answer its first scan with an empty list.

@@ -25,6 +25,7 @@ type adapter struct {
 	frame      *frame.Frame // nil until it begins
 	powerFails bool         // the ending has begun
 	hangs      hangWatch
+	lastWords  string // from the latest node that ended by itself
 }
 
 func adapterOf(r *rig.Run) *adapter { return rig.AdapterOf[*adapter](r) }
@@ -106,7 +107,15 @@ func (a *adapter) EventKind(err error) string {
 	return history.Trouble
 }
 
-func (a *adapter) AfterRun() { a.noteRealFullDisk() }
+func (a *adapter) AfterRun() {
+	a.noteRealFullDisk()
+	a.noteOneConnection()
+	for _, p := range a.run.Processes() {
+		if p.Ended() && !p.Asked() && !isClient(p) {
+			a.lastWords = lastWords(p)
+		}
+	}
+}
 
 // CleanUp keeps the store's files and its output, unless the run passed.
 func (a *adapter) CleanUp(findings []check.Finding) (said string) {
@@ -120,8 +129,7 @@ func (a *adapter) CleanUp(findings []check.Finding) (said string) {
 			starts[p.Name]++
 			name := fmt.Sprintf("%s-said-%d.txt", p.Name, starts[p.Name])
 			os.WriteFile(filepath.Join(a.run.Dir, name), []byte(p.Stdout()+p.Stderr()), 0o644)
-			said = lastWords(p)
 		}
 	}
-	return said
+	return a.lastWords
 }

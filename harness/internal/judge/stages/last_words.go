@@ -17,6 +17,9 @@ func lastWords(p *real.Process) string {
 	if said == "" {
 		return ""
 	}
+	if !p.Ended() {
+		return guide.OutputSoFar + "\n" + said
+	}
 	return guide.LastWords + "\n" + said
 }
 

@@ -44,7 +44,6 @@ func runProbes(r *rig.Run, checker string, probes func(*prober) []probe) (ok boo
 
 // runProbe asks q and reports whether the answer is right.
 func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
-	s := r.TheServer()
 	known := strings.NewReplacer("OLD", g.previousETag, "LAST", g.lastETag, "NOW", strings.Trim(g.lastETag, `"`), "SESSION", g.session)
 	q.Header, q.Body = known.Replace(q.Header), known.Replace(q.Body)
 	a := r.CurlLeader(q.Request)
@@ -58,7 +57,6 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, excerpt.Line(wrong))
 	if a.Err != nil {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
-		text += lastWords(s.Process)
 	}
 	r.RecordObservation(history.Event{Node: checker, Late: rig.ShowsNoAnswer(a), Code: frame.CauseOf(a)}, false, "%s", text)
 	return false
