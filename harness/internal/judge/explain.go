@@ -173,7 +173,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
 	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if drawn := frame.Drawn(out.History); drawn != "" {
-		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (the seed's choice, perhaps unrelated)")
+		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (the seed's choice)")
 	}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
