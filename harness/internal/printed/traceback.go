@@ -170,3 +170,17 @@ func (t Traceback) Quote() []string {
 	}
 	return lines
 }
+
+// HasTraceback reports whether output has a traceback of any kind, even one that FirstTraceback skips.
+func HasTraceback(output string) bool {
+	var lines []history.Event
+	for line := range strings.SplitSeq(StripColours(output), "\n") {
+		lines = append(lines, history.Event{Text: line})
+	}
+	for i := range lines {
+		if n, _ := tracebackAtStart(lines[i:]); n > 0 {
+			return true
+		}
+	}
+	return false
+}

@@ -23,6 +23,16 @@ func lastWords(p *real.Process) string {
 	return guide.LastWords + "\n" + said
 }
 
+// printedRow returns a row of a verdict with the latest output of a running program, or "". Tracebacks and
+// last words are quoted elsewhere.
+func printedRow(p *real.Process) string {
+	said := cmp.Or(lastLines(p.Stderr()), lastLines(p.Stdout()))
+	if said == "" || p.Ended() || printed.HasTraceback(p.Stderr()+"\n"+p.Stdout()) {
+		return ""
+	}
+	return "\nprinted:    " + strings.ReplaceAll(said, "\n", "\n            ")
+}
+
 // lastLines returns the end of a program's output, without colours and logged requests.
 func lastLines(output string) string {
 	const most = 10
