@@ -13,6 +13,11 @@ import (
 // Keys returns keys that a URL, a pattern, a file format or a language's own map may mangle. A test may also
 // append them to a name of its own. None has a slash, since many frameworks reject %2F.
 func Keys() []string {
+	return KeysUpTo(304) // more than a file's name, or a length in one byte, can hold
+}
+
+// KeysUpTo is like Keys, but its longest key has that many bytes.
+func KeysUpTo(longest int) []string {
 	return []string{
 		"null",
 		"007",
@@ -23,7 +28,7 @@ func Keys() []string {
 		"?a=b&c#d",
 		"*[,;:|<.>%s",
 		"white\t\r space ",
-		strings.Repeat("overlong", 38), // more than a file's name, or a length in one byte, can hold
+		strings.Repeat("overlong", longest)[:longest],
 		"1+1",
 		"two\nlines",
 	}

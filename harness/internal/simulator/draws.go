@@ -15,7 +15,7 @@ import (
 type Draw string
 
 const (
-	oddKeys     Draw = "keys with odd characters, or hundreds of bytes long"
+	oddKeys     Draw = "keys with odd characters, or 1000 bytes long"
 	oddValues   Draw = "empty and binary values"
 	largeValues Draw = "a few values of 5 to 70 KiB"
 	fullValue   Draw = "a value of 1 MiB"
@@ -41,7 +41,7 @@ func (j Job) drawData(p *plan) {
 	p.keys = []string{"k0", "k1", "k2", "k3"}
 	p.accounts = []string{"acct-0", "acct-1", "acct-2"}
 	if p.has(oddKeys) {
-		suffixes := awkward.Keys()
+		suffixes := awkward.KeysUpTo(1000)
 		order := rng.Perm(len(suffixes))
 		for i := range p.keys {
 			p.keys[i] += suffixes[order[i]]
