@@ -24,6 +24,16 @@ const Gap = "gap"
 // OneConnection is the kind of event whose text gives the evidence that a store serves one connection at a time.
 const OneConnection = "one-connection"
 
+// The kinds of event that say what was seen in the DIR of a single server.
+const (
+	FilesAtStart = "files-at-start" // its text names the newest file with data, or is ""; its Value is that file's age in seconds
+	FilesAtEnd   = "files-at-end"   // the same, after the run
+	Overwritten  = "overwritten"    // its text names a file whose beginning was changed in place after a restart
+)
+
+// Excused is the kind of event whose text names a rule that went wrong, perhaps only because the judge had guessed a field.
+const Excused = "excused"
+
 // Setbacks marks the event that ends a run in which too many operations have waited in vain.
 const Setbacks = "setbacks"
 

@@ -101,8 +101,7 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 		return guide.Unproven(own.StaleRead)
 	}
 
-	elects := t.step == 0 || t.step >= 7
-	if elects && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
+	if t.mayElect() && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
 		hint += " " + hintStaleCandidate
 	}
 	return guide.Unproven(hint)

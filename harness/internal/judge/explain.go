@@ -100,7 +100,7 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 	case test.Traits.IsScript:
 		parts = slices.Insert(parts, 0, storyLines(out.History))
 	default:
-		parts = append(parts, lastMessages(f, out.History))
+		parts = append(parts, tallyMessages(f, out.History), lastMessages(f, out.History))
 	}
 	return indent(append(parts, t.nextSteps(test, f, out, file))...)
 }
@@ -148,6 +148,18 @@ func describeConsequence(out rig.Outcome) []string {
 	return describe.WrapFirst("In the same run, "+said, wrapWidth)
 }
 
+// stallCheckers holds the checkers that object when a cluster makes no progress.
+var stallCheckers = []string{"overdue", "liveness", "quorum", "catch-up"}
+
+// tallyMessages sums up what the nodes of a stalled cluster have sent, or returns nil.
+func tallyMessages(f check.Finding, h history.History) []string {
+	stalled := slices.Contains(stallCheckers, f.Checker) || f.Cause == cause.Unavailable
+	if !stalled || !rulesChecked(h) {
+		return nil
+	}
+	return trace.Tally(h)
+}
+
 // lastMessages returns the messages before a violation, or nil if none were read.
 func lastMessages(f check.Finding, h history.History) []string {
 	if f.Cause == cause.CrashPoint { // the judge has played the other nodes
@@ -173,7 +185,7 @@ func lastMessages(f check.Finding, h history.History) []string {
 func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, file string) []string {
 	lines := []string{"Again:    " + t.rerunCommand(test.Test), "Files:    " + cmdline.Near(out.Dir), "History:  " + file}
 	if drawn := frame.Drawn(out.History); drawn != "" {
-		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (the seed's choice)")
+		lines = slices.Insert(lines, 1, "Drawn:    "+drawn+" (maybe unrelated)")
 	}
 	if f.Verdict == check.Violation {
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")

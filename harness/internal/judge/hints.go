@@ -55,7 +55,6 @@ var checkerHints = map[string]string{
 var causeHints = map[string]string{
 	cause.NoQuorumSynced: "A node must call SYNC before it counts its own copy of an entry or tells the leader that it has one.",
 	cause.NothingWritten: hintUnwritten + " Then call SYNC.",
-	cause.Unavailable:    "Your store answered 503 for seconds. If it holds elections, check that some node wins one. A node on its own must elect itself: its own vote is a quorum.",
 	cause.CrashPoint:     "Apart from temporary files, everything that had been written was on the disk, so no sync is missing. The files must make sense after every single call: change what belongs together in one rename, or in an order from which a start can recover. A start must also expect a leftover temporary file.",
 	cause.Unserved:       "",
 	cause.NotEmpty:       "Each test starts your store with a new, empty DIR. Keep all of its state there and nowhere else.",
@@ -63,7 +62,8 @@ var causeHints = map[string]string{
 
 // The hints that the run itself points to, whichever test was run. See diagnose.go.
 const (
-	hintUnwritten         = "The write must be in a file under DIR before the answer goes out. If you do write it there, it may still be sitting in one of your program's buffers: flush it. If it is in the file, check how the file is read at startup."
+	hintWriteAndFlush     = "The write must be in a file under DIR before the answer goes out. If you do write it there, it may still be sitting in one of your program's buffers: flush it."
+	hintUnwritten         = hintWriteAndFlush + " If it is in the file, check how the file is read at startup."
 	hintMangledValue      = "Values are bytes and need not be text. A value must come back from your files exactly as it was put, byte for byte."
 	hintLostDelete        = "A delete is a write, too. It must be in a file under DIR before the answer goes out, and it must be replayed at startup."
 	hintStaleLockFile     = "Your store's last words say that a file is in its way. After kill -9, a lock file is still there."
@@ -87,7 +87,7 @@ const (
 
 // hint returns the usual cause of a violation, or "" if the run points to none.
 func (t *options) hint(s stages.Test, f check.Finding, out rig.Outcome) string {
-	hint := t.genericHint(s, f, out)
+	hint := withFileHint(t.genericHint(s, f, out), f, out.History)
 	if t.lang == "python" && strings.Contains(hint, "SYNC") {
 		return strings.ReplaceAll(hint, "SYNC", syncCalls[t.lang]) + " " + hintFullSyncOnMac
 	}
@@ -111,6 +111,8 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return hintByLoss(f, h)
 	case brokeRule(f): // it names its own cause
 		return ""
+	case f.Cause == cause.Unavailable:
+		return t.hintForUnavailable(h)
 	case s.Traits.IsScript && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:

@@ -6,6 +6,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/judge/guide"
 )
 
 const hintLongRecord = "Can your store read such a long record at startup? Some readers stop at a limit, as Go's bufio.Scanner does at 64 KiB, " +
@@ -20,7 +21,7 @@ func withSizeHint(usual string, f check.Finding, h history.History) string {
 	lost := h.Ops[i]
 	switch {
 	case isLargeWrite(lost):
-		return "The value is large. " + hintLongRecord + " If that is not it: " + usual
+		return guide.Before("The value is large. "+hintLongRecord, usual)
 	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return isLargeWrite(op) && op.Return < lost.Call }):
 		return usual + " A large value was written earlier. " + hintLongRecord
 	}

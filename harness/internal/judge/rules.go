@@ -5,6 +5,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/raft/raftrules"
@@ -27,7 +28,7 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	case v.finding.Verdict != check.Pass && v.finding.Checker != raftrules.Name: // the run itself went wrong
 		return text + "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)
 	case !broken:
-		return text + j.newTraceback(v.History)
+		return text + adviseOnGuesses(v.History) + j.newTraceback(v.History)
 	}
 
 	steps := j.nextSteps(test, v.finding, v.Outcome, file)
@@ -43,6 +44,18 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	}
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
 	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
+}
+
+const guessAdvice = "A – that names a guess is not a pass. That conversation went wrong, and the judge cannot tell whether its guess or a bug of yours " +
+	"is the cause. To get a verdict, take the named fields out of your messages for one run, or give them a meaning that the judge knows: " +
+	"see “One rule at a time” in docs/your-own-store.md."
+
+// adviseOnGuesses returns a paragraph if a guess has excused a rule, or "".
+func adviseOnGuesses(h history.History) string {
+	if eventsOf(h, cause.Excused) == nil {
+		return ""
+	}
+	return "\n" + indent(describe.Wrap(guessAdvice, wrapWidth))
 }
 
 // adviseOnLaterRules returns a paragraph if several rules were broken.

@@ -121,6 +121,9 @@ func (v verdict) skippedRules() string {
 	if n == 0 {
 		return ""
 	}
+	if excused := len(eventsOf(v.History, cause.Excused)); excused > 0 {
+		return fmt.Sprintf("%s (%d went wrong after a guess by the judge and may hide a bug; ONLY=rules says what to do)", describe.Plural(n, "rule"), excused)
+	}
 	return describe.Plural(n, "rule") + " (ONLY=rules lists them)"
 }
 

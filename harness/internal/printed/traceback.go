@@ -68,10 +68,15 @@ const maxTracebackLines = 100
 
 // findTraceback finds the first traceback in one node's lines that no injected fault explains.
 func findTraceback(all []history.Event) (begin, end int, found bool) {
+	return findTracebackFunc(all, func(cause string) bool { return !causedByFault.MatchString(cause) })
+}
+
+// findTracebackFunc finds the first traceback whose cause is wanted.
+func findTracebackFunc(all []history.Event, wanted func(cause string) bool) (begin, end int, found bool) {
 	for i := range all {
 		near := all[i:min(len(all), i+maxTracebackLines)]
 		n, cause := tracebackAtStart(near)
-		if n > 0 && !causedByFault.MatchString(cause) {
+		if n > 0 && wanted(cause) {
 			return i, i + n, true
 		}
 	}
@@ -177,10 +182,6 @@ func HasTraceback(output string) bool {
 	for line := range strings.SplitSeq(StripColours(output), "\n") {
 		lines = append(lines, history.Event{Text: line})
 	}
-	for i := range lines {
-		if n, _ := tracebackAtStart(lines[i:]); n > 0 {
-			return true
-		}
-	}
-	return false
+	_, _, found := findTracebackFunc(lines, func(string) bool { return true })
+	return found
 }

@@ -30,6 +30,8 @@ type Server struct {
 	FileLimitBlocks int // size limit for its files from the next start on, in blocks of 512 bytes; 0 means none
 	Attached        any // belongs to the adapter
 
+	BeforeLaunch func() // if not nil, it is called before each start
+
 	proxies map[int]*real.Proxy // the link of each worker, if it is not a node
 }
 
@@ -41,6 +43,9 @@ func (s *Server) Start() {
 
 // Launch is the first half of Start: it does not wait.
 func (s *Server) Launch() {
+	if s.BeforeLaunch != nil {
+		s.BeforeLaunch()
+	}
 	spec := s.R.adapter.ServerSpec(s)
 	if s.FileLimitBlocks > 0 {
 		spec.Args = append([]string{"-c", fmt.Sprintf(`ulimit -f %d; exec "$0" "$@"`, s.FileLimitBlocks*512/shellBlock()), spec.Path}, spec.Args...)

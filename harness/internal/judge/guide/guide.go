@@ -3,6 +3,8 @@
 // Each test in package stages carries these values, so the judge never looks at a test's name.
 package guide
 
+import "strings"
+
 // Hints are the usual causes of a red line in one test. Any of them may be empty. The judge
 // replaces the word SYNC with the name of that call in the reader's language.
 type Hints struct {
@@ -56,5 +58,15 @@ func Unproven(hint string) string {
 	if hint == "" {
 		return ""
 	}
-	return "The run does not show the cause. Check this first: " + hint
+	return unproven + hint
+}
+
+const unproven = "The run does not show the cause. Check this first: "
+
+// Before puts a hint that has evidence before the usual one, which may be "".
+func Before(hint, usual string) string {
+	if usual == "" {
+		return hint
+	}
+	return hint + " If that is not it: " + strings.TrimPrefix(usual, unproven)
 }

@@ -24,6 +24,7 @@ type adapter struct {
 
 	frame      *frame.Frame // nil until it begins
 	powerFails bool         // the ending has begun
+	files      fileWatch    // zero unless the test has a single server
 	hangs      hangWatch
 	lastWords  string // from the latest node that ended by itself
 }
@@ -34,7 +35,10 @@ func (a *adapter) Open() {
 	switch {
 	case a.test.StartsNothing:
 	case a.test.Topology == nil:
-		a.run.AddServer().Start()
+		s := a.run.AddServer()
+		a.files = fileWatch{dir: s.Dir, rec: a.run.Rec}
+		s.BeforeLaunch = a.files.beforeStart
+		s.Start()
 	default:
 		for _, c := range a.addClusters() {
 			a.linkWatched(c)
@@ -108,6 +112,9 @@ func (a *adapter) EventKind(err error) string {
 }
 
 func (a *adapter) AfterRun() {
+	if a.files.dir != "" {
+		a.files.finish()
+	}
 	a.noteRealFullDisk()
 	a.noteOneConnection()
 	for _, p := range a.run.Processes() {

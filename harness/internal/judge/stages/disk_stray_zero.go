@@ -57,6 +57,7 @@ func damageLog(r *rig.Run) {
 	}
 	damaged := bytes.Join(lines, nil)
 	damaged[at] = 0
+	adapterOf(r).files.closeFiles() // so that the store is not blamed for this change
 	r.Must(os.WriteFile(path, damaged, 0o644))
 	r.RecordFault("store", fmt.Sprintf("kill -9; byte %d of %s, in line %d of %d, becomes a zero", at, filepath.Base(path), line+1, len(lines)))
 

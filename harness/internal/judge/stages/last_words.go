@@ -13,7 +13,7 @@ import (
 
 // lastWords returns the last lines a program wrote, formatted to end a sentence.
 func lastWords(p *real.Process) string {
-	said := cmp.Or(lastLines(p.Stderr()), lastLines(p.Stdout()))
+	said := latestOutput(p)
 	if said == "" {
 		return ""
 	}
@@ -23,14 +23,19 @@ func lastWords(p *real.Process) string {
 	return guide.LastWords + "\n" + said
 }
 
-// printedRow returns a row of a verdict with the latest output of a running program, or "". Tracebacks and
-// last words are quoted elsewhere.
+// printedRow returns a row of a verdict with the latest output of a running program, or "". Last words are
+// quoted elsewhere. So is a traceback, unless the judge may have caused it by hanging up.
 func printedRow(p *real.Process) string {
-	said := cmp.Or(lastLines(p.Stderr()), lastLines(p.Stdout()))
+	said := latestOutput(p)
 	if said == "" || p.Ended() || printed.HasTraceback(p.Stderr()+"\n"+p.Stdout()) {
 		return ""
 	}
 	return "\nprinted:    " + strings.ReplaceAll(said, "\n", "\n            ")
+}
+
+// latestOutput returns the end of what p has printed, preferring its standard error.
+func latestOutput(p *real.Process) string {
+	return cmp.Or(lastLines(p.Stderr()), lastLines(p.Stdout()))
 }
 
 // lastLines returns the end of a program's output, without colours and logged requests.

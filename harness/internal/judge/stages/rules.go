@@ -69,6 +69,9 @@ func runConversations(r *rig.Run, stage int) {
 			line += ": " + one.Brief
 		}
 		r.Rec.Event(history.Event{Kind: raftrules.Name, Text: line, Code: string(one.Verdict)})
+		if one.IsExcused() {
+			r.Rec.Event(history.Event{Kind: cause.Excused, Text: one.Name})
+		}
 		if n, started := one.Node.(*loneNode); started && red < 0 {
 			n.addToRun()
 		}

@@ -145,7 +145,7 @@ func (c *conversation) describeRequest(m raftwatch.Message) string {
 // showLastCopy adds to the transcript the last entry that the judge has made for the node, if there is one.
 func (c *conversation) showLastCopy() {
 	if e, found := c.playedEntries[c.lastSent]; found && e.origin != own {
-		text := fmt.Sprintf("was sent copies of its own entries, last %v as %.200s", c.lastSent, encodeJSON(e.fields))
+		text := fmt.Sprintf("(for reference: the entries that the judge sent earlier were modelled on your own; %v was %.200s)", c.lastSent, encodeJSON(e.fields))
 		c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.nodeID), Text: text})
 	}
 }

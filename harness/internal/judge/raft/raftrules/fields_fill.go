@@ -161,13 +161,22 @@ func (g *guesses) reason() string {
 	return cannotFillInReason + strings.Join(g.names, " and ") + ", and its guess may have misled your node"
 }
 
+// IsExcused reports whether the rule was skipped because a guess may be why its conversation went wrong.
+func (r Result) IsExcused() bool {
+	return r.Verdict == Skipped && strings.Contains(r.Observed, cannotFillInReason)
+}
+
 // excuseGuesses skips the rule if a guess may be why the conversation has gone wrong.
 func (c *conversation) excuseGuesses() {
 	if c.guessed.names == nil || c.teachesDialect {
 		return
 	}
 	if c.lacksPrerequisite || c.verdict == Broken && (c.guessed.mayMislead || c.restsOnClock || c.failureUnrelated) {
-		c.verdict, c.observed, c.symptom = Skipped, c.guessed.reason(), symptom{}
+		reason := c.guessed.reason()
+		if c.verdict == Broken {
+			reason += ", which " + c.observed
+		}
+		c.verdict, c.observed, c.symptom = Skipped, reason, symptom{}
 		c.lacksPrerequisite, c.restsOnClock = false, false
 	}
 }

@@ -146,6 +146,7 @@ func TestAGuessExcusesOnlyWhatItCanCause(t *testing.T) {
 	byLetter := withSetOfVoters(func(id int) string { return string(rune('a' + id)) })
 	result := askOne(t, "a refusal acknowledges nothing", byLetter)
 	assert.Contains(t, result.Observed, cannotFillInReason+"Src")
+	assert.True(t, result.IsExcused())
 	assert.False(t, result.Verdict == Broken || result.BlocksGreenVerdict())
 
 	result = askOne(t, "one disk is not enough", both(byLetter, commitIf(func(*raft, int) bool { return true })))

@@ -219,7 +219,7 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 		switch {
 		case result.Verdict == Broken && !s.isAdvice(r, result):
 			return result
-		case result.BlocksGreenVerdict(), strings.HasPrefix(result.Observed, cannotFillInReason) && !line.BlocksGreenVerdict():
+		case result.BlocksGreenVerdict(), result.IsExcused() && !line.BlocksGreenVerdict():
 			line.Verdict, line.Observed, line.lacksPrerequisite = result.Verdict, r.name+": "+result.Observed, result.lacksPrerequisite
 		case result.Verdict != Kept && !r.askedOnce:
 			untested = append(untested, "“"+r.name+"”")

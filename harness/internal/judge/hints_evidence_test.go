@@ -1,0 +1,64 @@
+package judge
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+func TestTheHintForLostDataFollowsTheFiles(t *testing.T) {
+	put := history.Op{Kind: history.Put, Outcome: history.OK, Status: history.Done, Return: 2}
+	usual := guide.Unproven(hintUnwritten)
+	hintAfter := func(events ...history.Event) string {
+		return withFileHint(usual, check.Finding{Checker: "durability"}, history.History{Ops: []history.Op{put}, Events: events})
+	}
+	overwritten := history.Event{Kind: cause.Overwritten, Text: "wal"}
+	assert.Regexp(t, `^After a restart.*"wal".*O_APPEND`, hintAfter(overwritten))
+	assert.Equal(t, usual, hintAfter(overwritten, history.Event{Kind: history.Note, Code: cause.LostWrites}))
+	assert.Contains(t, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 3}), "a single byte")
+	assert.Equal(t, usual, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 1}, history.Event{Kind: cause.FilesAtStart, At: 3, Text: "wal"}))
+}
+
+func TestTheHintForALoneNodeFollowsTheFiles(t *testing.T) {
+	hintAt := func(step int, file string, age float64) string {
+		return (&options{step: step}).hintForUnavailable(history.History{Events: []history.Event{{Kind: cause.FilesAtEnd, Text: file, Value: age}}})
+	}
+	assert.Regexp(t, "same clock.*own vote", hintAt(7, "", 0))
+	assert.Regexp(t, "wrote to no file.*same clock", hintAt(7, "wal", 5))
+	assert.Regexp(t, `"vote".*own vote is a quorum.$`, hintAt(7, "vote", 0.2))
+	assert.NotContains(t, hintAt(5, "", 0), "timer")
+}
+
+func TestAStalledClusterGetsATally(t *testing.T) {
+	request := func(to, term string) history.Event {
+		return history.Event{Kind: history.Message, Node: "n1", To: to, Code: string(raftwatch.RequestVote), Epoch: term}
+	}
+	refusal := history.Event{Kind: history.Message, Node: "n2", To: "n1", Code: raftwatch.Denied}
+	fault := history.Event{Kind: history.Fault}
+	h := history.History{Events: []history.Event{
+		request("n2", "8"), fault, refusal, request("n2", "9"), request("n3", "9"), refusal, request("n2", "10"), {Kind: history.Overdue}, fault,
+	}}
+	assert.Equal(t, []string{
+		"  n1 → n2  vote requests in terms 9 to 10: 2 sent ⇒ 0 yes, 1 no",
+		"  n1 → n3  vote requests in term 9: 1 sent ⇒ 0 yes, 0 no",
+	}, tallyMessages(check.Finding{Checker: "overdue"}, h)[1:])
+	assert.Empty(t, tallyMessages(check.Finding{Checker: "durability"}, h))
+
+	h.Events = h.Events[:2]
+	assert.Contains(t, tallyMessages(check.Finding{Checker: "overdue"}, h)[0], "no Raft request")
+}
+
+func TestAnExcusedRuleIsNoPlainPass(t *testing.T) {
+	v := decided("rules", nil, history.Event{Kind: raftrules.Name, Code: string(raftrules.Skipped)}, history.Event{Kind: cause.Excused})
+	j := &judgeRun{options: &options{step: 7}}
+	assert.Contains(t, unwrapped(j.ruleLines(v.placedTest, v, "")), "To get a verdict")
+	assert.Contains(t, j.summary(verdictList{v}), "may hide a bug")
+	assert.Contains(t, v.remarks(), "may hide a bug")
+}
