@@ -107,6 +107,8 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 	byCause, named := causeHints[f.Cause]
 	wrong := slices.Contains(wrongDataCheckers, f.Checker)
 	switch {
+	case wrong && s.Hints.Unavoidable != "" && hadFault(h) && !endedBeforeFaults(f, h):
+		return s.Hints.Unavoidable
 	case (wrong || brokeRule(f) || f.Cause == cause.CrashPoint) && hintByLoss(f, h) != "":
 		return hintByLoss(f, h)
 	case brokeRule(f): // it names its own cause

@@ -14,6 +14,9 @@ type Hints struct {
 	// Challenge is the hint for a challenge's own checker and for wrong data. It must not give the answer away.
 	Challenge string
 
+	// Unavoidable is the hint for wrong data in a test whose fault no store of its kind can survive.
+	Unavoidable string
+
 	// The remaining fields apply only to a cluster, and only to wrong data: an answer that says the
 	// wrong thing, as opposed to a late answer or none.
 

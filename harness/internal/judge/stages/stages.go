@@ -18,7 +18,9 @@ func UpTo(n int) (levels []Level, next []Test) {
 	n = min(n, Last)
 	switch n {
 	case 4: // this failure and the next are best seen without the feature that cures them
-		next = []Test{fromCase(cases.DiskGone(), guide.Hints{})}
+		next = []Test{fromCase(cases.DiskGone(), guide.Hints{
+			Unavoidable: "The judge has deleted DIR. No single server survives that: stage 05 keeps copies on other nodes.",
+		})}
 	case 7:
 		next = onCluster(halfATransferTest())
 	case Last:
