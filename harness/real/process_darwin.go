@@ -1,6 +1,7 @@
 package real
 
 import (
+	"errors"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -52,3 +53,10 @@ func (p *Process) Files() (n int, ok bool) { return 0, false }
 // lockedBy would report whether a process has a flock on the file at path;
 // macOS does not say.
 func lockedBy(int, string) (mine, known bool) { return false, false }
+
+// MayAwaitOthers reports whether an idle program may be waiting for something outside its own processes. macOS
+// does not say, so it may.
+func (p *Process) MayAwaitOthers(...int) bool { return true }
+
+// forbidCoreFile would keep a signal from leaving a core file of another process.
+func forbidCoreFile(int) error { return errors.ErrUnsupported }

@@ -88,3 +88,6 @@ func lockedBy(pid int, path string) (mine, known bool) {
 	}
 	return false, false // freed just now, or hidden from us
 }
+
+// forbidCoreFile keeps a signal from leaving a core file of the process.
+func forbidCoreFile(pid int) error { return unix.Prlimit(pid, unix.RLIMIT_CORE, &unix.Rlimit{}, nil) }

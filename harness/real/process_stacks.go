@@ -28,12 +28,30 @@ func (p *Process) servers() []member {
 	return nil
 }
 
-// Stacks sends SIGQUIT to the process that listens on Port, and returns what the program prints within limit.
-// Go and Java print the stacks of all their threads. The program may end, and nothing that it prints from
+// innermost returns the processes that listen on Port or, if none does, those without children. The others are launchers.
+func (p *Process) innermost() []member {
+	if found := p.servers(); len(found) > 0 || p.kept == nil {
+		return found
+	}
+	tree := p.kept.tree()
+	return slices.DeleteFunc(slices.Clone(tree), func(m member) bool {
+		return slices.ContainsFunc(tree, func(child member) bool { return child.parent == m.pid })
+	})
+}
+
+// Stacks asks the program for the stacks of its threads, and returns what it prints within limit. Go and Java
+// answer SIGQUIT, and Python's faulthandler SIGABRT. The program may end, and nothing that it prints from
 // now on counts as its output.
 func (p *Process) Stacks(limit time.Duration) string {
 	const lull = 300 * time.Millisecond // a program that has printed nothing for so long is done
-	asked := slices.DeleteFunc(p.servers(), member.lacksQuitHandler)
+	asked := map[member]syscall.Signal{}
+	for _, m := range p.innermost() {
+		if m.mayCatch(syscall.SIGQUIT) {
+			asked[m] = syscall.SIGQUIT
+		} else if m.mayCatch(syscall.SIGABRT) && forbidCoreFile(m.pid) == nil {
+			asked[m] = syscall.SIGABRT
+		}
+	}
 	if len(asked) == 0 || p.Ended() {
 		return ""
 	}
@@ -41,7 +59,9 @@ func (p *Process) Stacks(limit time.Duration) string {
 	p.stdout.divert(dump)
 	p.stderr.divert(dump)
 	p.asked.Store(true)
-	signalAll(asked, syscall.SIGQUIT) // if that fails, nothing is printed
+	for m, s := range asked {
+		m.signal(s) // if that fails, nothing is printed
+	}
 
 	var text strings.Builder
 	for began := time.Now(); time.Since(began) < limit; {
@@ -60,11 +80,11 @@ func (p *Process) Stacks(limit time.Duration) string {
 	return text.String()
 }
 
-// lacksQuitHandler reports whether it is certain that SIGQUIT would at most leave a core file. Only Linux says.
-func (m member) lacksQuitHandler() bool {
+// mayCatch reports whether m may have a handler for s. Only Linux says that it has none.
+func (m member) mayCatch(s syscall.Signal) bool {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", m.pid))
 	_, mask, _ := strings.Cut(string(status), "SigCgt:")
 	var caught uint64
 	_, err := fmt.Sscanf(mask, "%x", &caught)
-	return err == nil && caught&(1<<(syscall.SIGQUIT-1)) == 0
+	return err != nil || caught&(1<<(s-1)) != 0
 }

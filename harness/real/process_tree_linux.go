@@ -132,13 +132,9 @@ func listeningSockets() map[string]netip.AddrPort {
 	// 0: 0100007F:1B9E 00000000:0000 0A 00000000:00000000 00:00000000 00000000 1000 0 9978487 …
 	const address, state, inode, listening = 1, 3, 9, "0A"
 	sockets := map[string]netip.AddrPort{}
-	for _, table := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
-		text, _ := os.ReadFile(table)
-		for line := range strings.Lines(string(text)) {
-			f := strings.Fields(line)
-			if len(f) > inode && f[state] == listening {
-				sockets["socket:["+f[inode]+"]"] = parseSocketAddr(f[address])
-			}
+	for _, f := range readRows("/proc/net/tcp", "/proc/net/tcp6") {
+		if len(f) > inode && f[state] == listening {
+			sockets["socket:["+f[inode]+"]"] = parseSocketAddr(f[address])
 		}
 	}
 	return sockets

@@ -34,6 +34,9 @@ func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
+	if needsQuiet {
+		j.showRetry(test)
+	}
 	if !concurrent || needsQuiet {
 		v = j.runTestOnce(ctx, test)
 	}
@@ -48,6 +51,7 @@ func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
 		} else if why = j.disableInterference(ctx, v, othersRan); why == "" {
 			break
 		}
+		j.showRetry(test)
 		reasons := append(v.retryReasons, why)
 		v, othersRan = j.runTestOnce(ctx, test), false
 		v.retryReasons = reasons

@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/ink"
@@ -40,6 +41,7 @@ type judgeRun struct {
 	mu            sync.Mutex
 	finishedCount int    // how many verdicts are in
 	nextTest      string // the test whose verdict comes next
+	showedCount   bool   // a test has said how far it has come
 }
 
 // runTests prints the verdicts in order, up to the first broken guarantee. It returns the exit status for
@@ -71,7 +73,7 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 			j.printHeadings(test, previous)
 		}
 		previous = test
-		isHang := hangHints[v.finding.Cause] != "" // the reader has waited long, and no other test would say more
+		isHang := hangHints[v.finding.Cause] != "" || v.finding.Cause == cause.StalledStart // the reader has waited long, and no other test would say more
 		if j.endsRun(v) && !isHang {
 			v = j.leadWithEarliest(ctx, v, tests[i+1:], verdicts[i+1:])
 		}
@@ -225,6 +227,9 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		}
 		text += j.newTraceback(v.History)
 	}
+	for _, e := range eventsOf(v.History, cause.SilentWithStacks) {
+		text += indent(describe.WrapFirst(e.Text, wrapWidth))
+	}
 	j.progressBar.Above(j.out, text)
 
 	if v.finding.Verdict == check.Violation && !test.failsByDesign {
@@ -280,6 +285,16 @@ func (j *judgeRun) showNext(i int, name string) {
 	j.showWaiting(program.Notice{})
 }
 
+// showRetry says that a test starts over, if the reader might otherwise see its count go backwards.
+func (j *judgeRun) showRetry(test placedTest) {
+	j.mu.Lock()
+	showedCount := j.showedCount
+	j.mu.Unlock()
+	if showedCount {
+		j.showWaiting(program.Notice{Text: "running " + test.Name + " again, from its start", Kind: program.Progress})
+	}
+}
+
 // showWaiting shows what the judge is waiting for.
 func (j *judgeRun) showWaiting(n program.Notice) {
 	if n.Kind == program.Warning {
@@ -295,5 +310,6 @@ func (j *judgeRun) showWaiting(n program.Notice) {
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	j.showedCount = j.showedCount || n.Kind == program.Progress
 	j.progressBar.Show(j.finishedCount, strings.TrimSpace(j.nextTest+"  "+n.Text))
 }

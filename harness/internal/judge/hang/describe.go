@@ -39,6 +39,18 @@ func groupThreads(threads []thread) (groups []group) {
 	return groups
 }
 
+// describeStacks returns the text that ends an event, or "" if the node has printed nothing.
+func (r *Report) describeStacks() string {
+	const pointer = DumpFile + ", in the folder after “Files:”."
+	switch {
+	case r.threads != nil:
+		return " This is where its threads were, innermost call first:\n\n" + strings.Join(describeThreads(r.threads), "\n") + "\nAll stacks are in " + pointer
+	case r.Dump != "":
+		return " What it printed when it was asked for its stacks is in " + pointer
+	}
+	return ""
+}
+
 // describeThreads returns the lines that show the most telling stacks.
 func describeThreads(threads []thread) (lines []string) {
 	shown, omitted := map[state]int{}, 0
@@ -57,7 +69,7 @@ func describeThreads(threads []thread) (lines []string) {
 		}
 	}
 	if omitted > 0 {
-		lines = append(lines, fmt.Sprintf("Not shown: %s. See %s in the folder after “Files:”.", describe.Plural(omitted, "thread"), DumpFile))
+		lines = append(lines, fmt.Sprintf("Not shown: %s.", describe.Plural(omitted, "thread")))
 	}
 	return lines
 }

@@ -3,15 +3,15 @@
 // A node is examined only after a test has waited for it in vain, and before it is killed. Silence alone proves
 // little: a right node is silent while it is paused or starved, and may be while it lacks a quorum. So a node hangs
 // only if it could run, and either ignores a request that needs no other node, or can reach a quorum while its
-// stacks show a wait for a lock.
+// stacks show a wait for a lock. Whether a start has stalled is decided in package program.
 package hang
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -59,6 +59,7 @@ type Node struct {
 	HasQuorum bool // it can reach a majority of its group
 
 	LastServed string // the last operation that it has served; "" if that is not known
+	Background string // sentences about what it has been through, such as a power failure; may be ""
 
 	// MachineWasBusy reports whether the machine has been too busy for the last while. It is called only
 	// if the system does not say how long a process has waited.
@@ -71,19 +72,46 @@ type Report struct {
 	Hangs bool   // otherwise it may be waiting for other nodes
 	Dump  string // what it printed when it was asked for its stacks
 
-	lastServed string
-	ignored    Probe
-	isBusy     bool // it has kept a processor busy
-	threads    []thread
+	stalledStart string // what was seen of a node that has not come up
+	background   string
+	lastServed   string
+	ignored      Probe
+	isBusy       bool // it has kept a processor busy
+	threads      []thread
 }
 
 // Examine probes the nodes side by side, and reports on the silent node with the best evidence, or the first
 // of several. It returns nil if there is none. A silent node may not survive that.
 func Examine(ctx context.Context, nodes ...Node) *Report {
-	reports := make([]*Report, len(nodes))
+	return FindSilent(ctx, nodes...).Examine(ctx)
+}
+
+// Silent holds nodes that have ignored a probe although they could run.
+type Silent []*silentNode
+
+type silentNode struct {
+	Node
+	ignored Probe
+	isBusy  bool
+}
+
+// FindSilent is the first half of Examine. It only sends the probes, so a test may still pass afterwards.
+func FindSilent(ctx context.Context, nodes ...Node) Silent {
+	found := make(Silent, len(nodes))
 	var all sync.WaitGroup
 	for i, n := range nodes {
-		all.Go(func() { reports[i] = n.examine(ctx) })
+		all.Go(func() { found[i] = n.checkSilence(ctx) })
+	}
+	all.Wait()
+	return slices.DeleteFunc(found, func(n *silentNode) bool { return n == nil })
+}
+
+// Examine is the second half of the function Examine.
+func (s Silent) Examine(ctx context.Context) *Report {
+	reports := make([]*Report, len(s))
+	var all sync.WaitGroup
+	for i, n := range s {
+		all.Go(func() { reports[i] = n.report(ctx) })
 	}
 	all.Wait()
 
@@ -108,7 +136,7 @@ func (r *Report) weight() int {
 	return 3
 }
 
-func (n Node) examine(ctx context.Context) *Report {
+func (n Node) checkSilence(ctx context.Context) *silentNode {
 	before := n.Process.Turns()
 	ignored, isSilent := n.probe(ctx)
 	if !isSilent {
@@ -120,11 +148,27 @@ func (n Node) examine(ctx context.Context) *Report {
 	if isStarved || after == (real.Turns{}) && n.MachineWasBusy(patience) {
 		return nil
 	}
+	return &silentNode{n, ignored, isBusy}
+}
 
-	r := &Report{Node: n.Name, Dump: n.Process.Stacks(dumpLimit), lastServed: n.LastServed, ignored: ignored, isBusy: isBusy}
-	r.threads = parseStacks(r.Dump)
-	r.Hangs = !ignored.NeedsOthers || r.has(awaitsLock)
+// report takes the stacks while the ignored probe is under way again. A handler may have left when its client hung up.
+func (n *silentNode) report(ctx context.Context) *Report {
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	sending.Go(func() { n.ignored.Send(ctx) })
+	time.Sleep(lookInterval)
+
+	r := n.askForStacks()
+	r.ignored, r.isBusy = n.ignored, n.isBusy
+	r.Hangs = !n.ignored.NeedsOthers || r.has(awaitsLock)
 	return r
+}
+
+func (n Node) askForStacks() *Report {
+	dump := n.Process.Stacks(dumpLimit)
+	return &Report{Node: n.Name, Dump: dump, threads: parseStacks(dump), lastServed: n.LastServed, background: n.Background}
 }
 
 // probe returns a probe that the node has ignored while it was not halted, if possible one that needs no other node.
@@ -169,6 +213,14 @@ func (r *Report) has(s state) bool {
 
 // Event returns the event for a node that hangs. Its text follows the node's name.
 func (r *Report) Event() history.Event {
+	text := cmp.Or(r.stalledStart, r.describeSilence())
+	if r.background != "" {
+		text += " " + r.background
+	}
+	return history.Event{Kind: history.Crash, Node: r.Node, Code: r.cause(), Text: text + r.describeStacks()}
+}
+
+func (r *Report) describeSilence() string {
 	text := fmt.Sprintf("hangs. The test had waited in vain, so the judge also tried %s. No answer came in %v", r.ignored.Name, patience)
 	if r.isBusy {
 		text += ", while the process kept a processor busy."
@@ -178,23 +230,25 @@ func (r *Report) Event() history.Event {
 	if r.lastServed != "" {
 		text += " The last operation served in the test's history: " + r.lastServed + "."
 	}
-	if r.threads != nil {
-		text += " This is where its threads were, innermost call first:\n\n" + strings.Join(describeThreads(r.threads), "\n")
-	}
-	return history.Event{Kind: history.Crash, Node: r.Node, Code: r.cause(), Text: text}
+	return text
 }
 
-// Doubt returns the event for a node that is not known to hang, if that is for lack of its stacks.
+// Doubt returns the event for a node that is not known to hang.
 func (r *Report) Doubt() (e history.Event, ok bool) {
-	if r.Hangs || r.threads != nil {
+	if r.Hangs {
 		return e, false
 	}
 	text := fmt.Sprintf("The judge also tried %s at %s, and no answer came in %v. That node may hang, or may be waiting for the others.", r.ignored.Name, r.Node, patience)
+	if r.threads != nil {
+		return history.Event{Kind: cause.SilentWithStacks, Node: r.Node, Text: text + r.describeStacks()}, true
+	}
 	return history.Event{Kind: cause.SilentWithoutStacks, Node: r.Node, Text: text}, true
 }
 
 func (r *Report) cause() string {
 	switch {
+	case r.stalledStart != "":
+		return cause.StalledStart
 	case r.threads == nil:
 		return cause.HungWithoutStacks
 	case r.isBusy:

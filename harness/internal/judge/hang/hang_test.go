@@ -2,9 +2,11 @@ package hang
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -101,9 +103,46 @@ func TestStacksShowOnlyTheReadersFrames(t *testing.T) {
 	}
 }
 
-func TestOnlyMissingStacksLeaveADoubt(t *testing.T) {
-	for r, want := range map[*Report]bool{{}: true, {Hangs: true}: false, {threads: parseStacks(goroutine("select"))}: false} {
-		_, got := r.Doubt()
-		assert.Equal(t, want, got, "%+v", r)
+func TestANodeThatMayBeWaitingShowsItsFrames(t *testing.T) {
+	_, isDoubted := (&Report{Hangs: true}).Doubt()
+	assert.False(t, isDoubted)
+	e, _ := new(Report).Doubt()
+	assert.Equal(t, cause.SilentWithoutStacks, e.Kind)
+	for _, status := range []string{"running", "chan send", "IO wait"} {
+		e, _ = (&Report{threads: parseStacks(goroutine(status))}).Doubt()
+		assert.Regexp(t, `(?s)may hang.*node\.go:20.*stacks\.txt`, e.Text)
 	}
+}
+
+func TestAStalledStartShowsWhatCameBeforeAndItsFrames(t *testing.T) {
+	n := Node{Process: &fakeProcess{dump: goroutine("sleep")}, Background: "The power failed."}
+	why := errors.New("nobody is listening")
+	assert.Regexp(t, `(?s)^hangs before it listens.*The power failed.*node\.go:20.*stacks\.txt`, ExamineStart(n, why, false).Event().Text)
+	assert.NotContains(t, ExamineStart(n, why, true).Event().Text, "hangs", "it may only have the wrong port")
+}
+
+// bodyReader has a handler only while a client is connected.
+type bodyReader struct {
+	fakeProcess
+	clients atomic.Int32
+}
+
+func (p *bodyReader) Stacks(time.Duration) string {
+	if p.clients.Load() == 0 {
+		return ""
+	}
+	return goroutine("IO wait")
+}
+
+func TestStacksAreTakenWhileARequestIsUnderWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var p bodyReader
+		send := func(ctx context.Context) curl.Reply {
+			p.clients.Add(1)
+			defer p.clients.Add(-1)
+			<-ctx.Done()
+			return curl.Reply{Err: ctx.Err()}
+		}
+		assert.Contains(t, Examine(t.Context(), Node{Process: &p, Probes: []Probe{{Send: send}}}).Event().Text, "node.go:20")
+	})
 }

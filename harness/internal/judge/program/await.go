@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/curl"
@@ -80,10 +79,12 @@ func (p *Program) noteStartTime(n *Node, wasUp bool) time.Duration {
 // awaitListening waits until n accepts connections on its PORT, and says how often it has tried. If it is a node that
 // needs a quorum first, open is false and there is no error.
 func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Process, limit time.Duration) (open bool, knocks int, err error) {
-	var settledElsewhere atomic.Bool
 	if !p.hurried || p.Slack() == 0 {
-		defer p.showProgress(n, process, func() { settledElsewhere.Store(true) })()
+		defer p.showProgress()()
 	}
+	stalled, stopWatching := p.watchStart(portOf(n.Addr), func() effort { return effortOf(n, process) })
+	defer stopWatching()
+	givenUp := false
 	listens := curl.Knock
 	if n.Untouched {
 		listens = curl.Accepts
@@ -91,17 +92,31 @@ func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Pro
 	inTime := poll.Until(ctx, limit, func() bool {
 		open = listens(n.Addr)
 		knocks++
-		return open || process.Ended() || p.needsQuorum(n) || settledElsewhere.Load()
+		givenUp = !open && stalled() >= stallLimit+p.Slack()
+		return open || process.Ended() || p.needsQuorum(n) || givenUp
 	})
 	switch {
 	case process.Ended():
 		return false, knocks, fmt.Errorf("it %s", DescribeExit(process.Exit()))
+	case givenUp, !inTime && ctx.Err() == nil && stalled() >= minStall:
+		return false, knocks, StalledError{unheardError(n, process, n.Waited()), len(process.ListensAt()) > 0}
 	case !inTime:
 		return false, knocks, unheardError(n, process, limit)
-	case !open && settledElsewhere.Load():
-		return false, knocks, unheardError(n, process, n.Waited())
 	}
 	return open, knocks, nil
+}
+
+// AwaitPort waits for a node that Await has left waiting for a quorum, and that can reach one now.
+func (p *Program) AwaitPort(ctx context.Context, n Node, process *real.Process) error {
+	n.IsIsolated = func() bool { return false }
+	_, _, err := p.awaitListening(ctx, &n, process, p.laterStartLimit())
+	return err
+}
+
+// StalledError is the error of a command that does not listen on PORT, is idle, and is not seen to wait for anything.
+type StalledError struct {
+	error
+	ListensElsewhere bool
 }
 
 // unheardError says that n does not listen on its PORT, and where it does.
@@ -109,6 +124,8 @@ func unheardError(n *Node, process *real.Process, waited time.Duration) error {
 	text := fmt.Sprintf("nobody is listening at %s, which is its PORT, after %v", n.Addr, waited.Round(time.Second))
 	if addrs := effortOf(n, process).elsewhere; addrs != "" {
 		text += ". It must take PORT from its environment and listen there on 127.0.0.1, but your command listens at " + addrs
+	} else if len(n.Peers) > 0 && curl.Accepts(n.PeerAddr) {
+		text += ". It listens on its PEER_PORT, but that is only for the other nodes: clients use PORT"
 	}
 	return errors.New(text)
 }

@@ -85,11 +85,13 @@ const defaultFirstStart = 10 * time.Minute
 
 // StartLimit returns how long the next start may take.
 func (p *Program) StartLimit() time.Duration {
-	if slack := p.Slack(); slack > 0 {
-		return 2*readyLimit + 5*slack
+	if p.Slack() > 0 {
+		return p.laterStartLimit()
 	}
 	return cmp.Or(p.FirstStart, defaultFirstStart)
 }
+
+func (p *Program) laterStartLimit() time.Duration { return 2*readyLimit + 5*p.Slack() }
 
 // Node is one copy of the program: a single server, or a node of a cluster.
 type Node struct {
@@ -118,6 +120,9 @@ type Node struct {
 // unbufferedPythonEnv makes Python print at once. Into a pipe it prints in blocks, and kill -9 loses the last.
 const unbufferedPythonEnv = "PYTHONUNBUFFERED=1"
 
+// pythonStacksEnv makes any Python program answer real.Process.Stacks.
+const pythonStacksEnv = "PYTHONFAULTHANDLER=1"
+
 // Spec describes the next start of n. Start that process at once, and then call Await. The ports stay reserved
 // until ctx ends.
 func (p *Program) Spec(ctx context.Context, n *Node) (spec real.Spec, err error) {
@@ -130,7 +135,7 @@ func (p *Program) Spec(ctx context.Context, n *Node) (spec real.Spec, err error)
 			return spec, err
 		}
 	}
-	env := []string{fmt.Sprint("PORT=", portOf(n.Addr)), "DIR=" + n.Dir, unbufferedPythonEnv}
+	env := []string{fmt.Sprint("PORT=", portOf(n.Addr)), "DIR=" + n.Dir, unbufferedPythonEnv, pythonStacksEnv}
 	if len(n.Peers) > 0 {
 		if n.PeerAddr, err = ports.Reserve(ctx); err != nil {
 			return spec, err

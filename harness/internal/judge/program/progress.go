@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/real"
@@ -19,18 +20,24 @@ const (
 	wrongPort   = "Does your program listen on the PORT in its environment?"
 )
 
-// lookInterval is how often the judge looks at a command that does not listen yet.
-const lookInterval = 5 * time.Second
-
-// idleLooks is how many looks in a row must find a command idle, and listening elsewhere, before the judge gives up.
-// Listening alone shows nothing, since a build tool may do that too.
-const idleLooks = 3
+const (
+	// lookInterval is how often the judge looks at a command that does not listen yet.
+	lookInterval = 2500 * time.Millisecond
+	// warnAfter is how long a start may take without a warning.
+	warnAfter = 10 * time.Second
+	// stallLimit is how long a first start may be stalled: idle, with nothing to wait for.
+	stallLimit = 5 * lookInterval
+	// minStall is how long a start that has run out of time must have been stalled for that to be the reason.
+	minStall = 2 * lookInterval
+)
 
 // effort is what a command has done so far.
 type effort struct {
-	ran       time.Duration // by the processes that are still there
-	printed   string
-	elsewhere string // the addresses at which it listens, apart from its PEER_PORT
+	ran            time.Duration // by the processes that are still there
+	waited         time.Duration // for a processor
+	printed        string
+	elsewhere      string // the addresses at which it listens, apart from its PEER_PORT
+	mayAwaitOthers bool   // such as a build daemon or a download; the other nodes do not count
 }
 
 func effortOf(n *Node, process *real.Process) effort {
@@ -40,7 +47,15 @@ func effortOf(n *Node, process *real.Process) effort {
 			addrs = append(addrs, addr.String())
 		}
 	}
-	return effort{process.Turns().Ran, process.Stdout() + process.Stderr(), strings.Join(addrs, " and ")}
+	peerPorts := []int{portOf(n.PeerAddr)}
+	for _, addr := range n.Peers {
+		peerPorts = append(peerPorts, portOf(addr))
+	}
+	turns := process.Turns()
+	return effort{
+		ran: turns.Ran, waited: turns.Waited, printed: process.Stdout() + process.Stderr(),
+		elsewhere: strings.Join(addrs, " and "), mayAwaitOthers: process.MayAwaitOthers(peerPorts...),
+	}
 }
 
 // differsFrom reports whether the command has done more since before than a server does that waits for requests.
@@ -56,57 +71,62 @@ func (e effort) whereItListens() string {
 	return " Your command listens at " + e.elsewhere + "."
 }
 
-// showProgress tells the reader what the judge is waiting for, if n is slow to start, until stop is called.
-// It calls giveUp if n has settled at another address.
-func (p *Program) showProgress(n *Node, process *real.Process, giveUp func()) (stop func()) {
+// showProgress tells the reader what the judge is waiting for, if a start is slow, until stop is called.
+func (p *Program) showProgress() (stop func()) {
 	what := "starting your store…"
 	if p.Slack() > 0 {
 		what = "restarting your store…"
 	}
 	progress := time.AfterFunc(time.Second, func() { p.Tell(Notice{what, Passing}) })
-
-	ctx, cancel := context.WithCancel(context.Background())
-	var watcher sync.WaitGroup
-	watcher.Go(func() {
-		if p.warnWhileUnheard(ctx, portOf(n.Addr), func() effort { return effortOf(n, process) }) {
-			giveUp()
-		}
-	})
 	return func() {
 		progress.Stop()
-		cancel()
-		watcher.Wait()
 		p.Tell(Notice{})
 	}
 }
 
-// warnWhileUnheard says why a start may be taking so long, until ctx ends. It doubts the port only if the command
-// is idle, and the store has never listened. Each warning is given once, however many starts there are.
-// It returns early, with true, if such a command stays idle while it listens elsewhere.
-func (p *Program) warnWhileUnheard(ctx context.Context, port int, look func() effort) (settledElsewhere bool) {
-	ticks := time.Tick(lookInterval)
-	var before effort
-	idle := 0
-	for looks := 0; ; looks++ {
-		select {
-		case <-ticks:
-		case <-ctx.Done():
-			return false
+// watchStart looks at a command that does not listen yet, until stop is called. stalled returns for how long
+// the command has been idle, with nothing to wait for.
+func (p *Program) watchStart(port int, look func() effort) (stalled func() time.Duration, stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var stalledLooks atomic.Int64
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		var before effort
+		for waited := lookInterval; ; waited += lookInterval {
+			select {
+			case <-time.After(lookInterval):
+			case <-ctx.Done():
+				return
+			}
+			now := look()
+			isAtWork := waited == lookInterval || now.differsFrom(before) // every program does something at first
+			isStarved := now.waited-before.waited > lookInterval/2
+			if isAtWork || isStarved || now.mayAwaitOthers {
+				stalledLooks.Store(0)
+			} else {
+				stalledLooks.Add(1)
+			}
+			if waited >= warnAfter {
+				p.warnUnheard(port, isAtWork, now)
+			}
+			before = now
 		}
-		now := look()
-		switch {
-		case looks == 0: // every program does something at first
-		case now.differsFrom(before):
-			idle = 0
-			p.warnOnce(port, stillAtWork, now)
-		case p.Slack() == 0:
-			idle++
-			p.warnOnce(port, wrongPort, now)
-		}
-		if idle >= idleLooks && now.elsewhere != "" {
-			return true
-		}
-		before = now
+	})
+	stalled = func() time.Duration { return time.Duration(stalledLooks.Load()) * lookInterval }
+	return stalled, func() {
+		cancel()
+		watcher.Wait()
+	}
+}
+
+// warnUnheard says why a start may be taking so long. It doubts the port only if the command is idle, and the store
+// has never listened. Each warning is given once, however many starts there are.
+func (p *Program) warnUnheard(port int, isAtWork bool, seen effort) {
+	switch {
+	case isAtWork:
+		p.warnOnce(port, stillAtWork, seen)
+	case p.Slack() == 0:
+		p.warnOnce(port, wrongPort, seen)
 	}
 }
 

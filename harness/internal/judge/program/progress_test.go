@@ -1,7 +1,6 @@
 package program
 
 import (
-	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,9 +13,9 @@ func TestThePortIsDoubtedOnceAndOnlyIfTheCommandIsIdle(t *testing.T) {
 		var said []string
 		p := New(Config{Tell: func(n Notice) { said = append(said, n.Text) }})
 		waitAMinute := func(p *Program, look func() effort) {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			defer cancel()
-			p.warnWhileUnheard(ctx, 7, look)
+			_, stop := p.watchStart(7, look)
+			defer stop()
+			<-time.After(time.Minute)
 		}
 		began := time.Now()
 		builds := func() effort { return effort{ran: time.Since(began)} }
@@ -36,21 +35,22 @@ func TestThePortIsDoubtedOnceAndOnlyIfTheCommandIsIdle(t *testing.T) {
 	})
 }
 
-func TestOnlyAnIdleCommandThatListensElsewhereIsGivenUp(t *testing.T) {
+func TestOnlyAnIdleCommandWithNothingToWaitForIsStalled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var said string
-		givesUp := func(look func() effort) bool {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			defer cancel()
-			return New(Config{Tell: func(n Notice) { said = n.Text }}).warnWhileUnheard(ctx, 7, look)
+		stalls := func(look func() effort) bool {
+			stalled, stop := New(Config{}).watchStart(7, look)
+			defer stop()
+			<-time.After(16 * time.Second)
+			return stalled() >= stallLimit
 		}
 		const addr = "127.0.0.1:5000"
 		began := time.Now()
-		assert.True(t, givesUp(func() effort { return effort{elsewhere: addr} }))
-		assert.Equal(t, 20*time.Second, time.Since(began))
-		assert.Contains(t, said, addr)
+		assert.True(t, stalls(func() effort { return effort{} }))
+		assert.True(t, stalls(func() effort { return effort{elsewhere: addr} }))
 
-		assert.False(t, givesUp(func() effort { return effort{ran: time.Since(began), elsewhere: addr} }), "a build tool at work")
-		assert.False(t, givesUp(func() effort { return effort{} }), "it may be waiting for a build daemon")
+		assert.False(t, stalls(func() effort { return effort{ran: time.Since(began), elsewhere: addr} }), "it compiles")
+		assert.False(t, stalls(func() effort { return effort{waited: time.Since(began)} }), "it is starved")
+		assert.False(t, stalls(func() effort { return effort{printed: time.Now().String()} }), "it prints")
+		assert.False(t, stalls(func() effort { return effort{mayAwaitOthers: true, elsewhere: addr} }), "its daemon works")
 	})
 }

@@ -52,6 +52,10 @@ func linkThrough(c *rig.Cluster, tap *wiretap.Network) {
 
 // WaitForLeader asks every running node, and takes the first that answers as the leader.
 func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {
+	return a.examineDuring(func() error { return pollForLeader(c, but) })
+}
+
+func pollForLeader(c *rig.Cluster, but []int) error {
 	err := c.R.Until("a node leads", func() bool {
 		leads := make([]bool, len(c.Nodes))
 		var asking sync.WaitGroup // side by side, so that the waits for silent nodes do not add up

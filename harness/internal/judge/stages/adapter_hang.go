@@ -17,6 +17,8 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/hang"
+	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -81,21 +83,51 @@ func (s startedServer) hasQuorum(all []startedServer) bool {
 // ExamineSilence implements rig.Examiner.
 func (a *adapter) ExamineSilence() {
 	a.hangs.examined.Do(func() {
-		h, all := a.run.History(), a.hangs.servers()
-		var nodes []hang.Node
-		for _, s := range all {
-			if !s.canRun() {
-				continue
-			}
-			n := hang.Node{Name: s.name, Process: s.process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy}
-			n.Probes = a.probesFor(s, n.HasQuorum, h)
-			if len(all) == 1 { // a history does not say which node has served an operation
-				n.LastServed = lastServed(h)
-			}
-			nodes = append(nodes, n)
-		}
-		a.reportHang(hang.Examine(a.run.Ctx, nodes...), func() {})
+		h := a.run.History()
+		a.reportHang(hang.Examine(a.run.Ctx, a.nodesToExamine(h, likeLastUnanswered(h))...), func() {})
 	})
+}
+
+// probeAfter is how long a wait goes on before the nodes are probed beside it. The probes then end about when it does.
+const probeAfter = 7 * time.Second
+
+// examineDuring calls wait, whose failure must fail the test. If that takes long, it probes the nodes meanwhile, with
+// requests that change nothing. They are asked for their stacks only if the wait is in vain.
+func (a *adapter) examineDuring(wait func() error) error {
+	ctx, cancel := context.WithCancel(a.run.Ctx)
+	defer cancel()
+	found := make(chan hang.Silent, 1)
+	probing := time.AfterFunc(probeAfter+a.run.Slack(), func() {
+		found <- hang.FindSilent(ctx, a.nodesToExamine(a.run.History(), nil)...)
+	})
+	err := wait()
+	if probing.Stop() {
+		return err
+	}
+	if err == nil {
+		cancel()
+	}
+	if silent := <-found; len(silent) > 0 && ctx.Err() == nil {
+		a.hangs.examined.Do(func() { a.reportHang(silent.Examine(ctx), func() {}) })
+	}
+	return err
+}
+
+// nodesToExamine returns the nodes that can run. Their probes change nothing, apart from the further requests.
+func (a *adapter) nodesToExamine(h history.History, further []curl.Request) (nodes []hang.Node) {
+	all := a.hangs.servers()
+	for _, s := range all {
+		if !s.canRun() {
+			continue
+		}
+		n := hang.Node{Name: s.name, Process: s.process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy}
+		n.Probes = a.probesFor(s, n.HasQuorum, h, further)
+		if len(all) == 1 { // a history does not say which node has served an operation
+			n.LastServed = lastServed(h)
+		}
+		nodes = append(nodes, n)
+	}
+	return nodes
 }
 
 // staleHeartbeat changes nothing, and a node needs no other to answer it.
@@ -104,8 +136,8 @@ var staleHeartbeat = curl.Request{
 	Body: `{"Term":0,"PrevLogIndex":0,"PrevLogTerm":0,"Entries":[],"LeaderCommit":0}`,
 }
 
-func (a *adapter) probesFor(s startedServer, hasQuorum bool, h history.History) (probes []hang.Probe) {
-	for _, q := range append(likeLastUnanswered(h), curl.Ping(), noOpWrite("x")) {
+func (a *adapter) probesFor(s startedServer, hasQuorum bool, h history.History, further []curl.Request) (probes []hang.Probe) {
+	for _, q := range append(slices.Clip(further), curl.Ping(), noOpWrite("x")) {
 		probes = append(probes, hang.NewProbe(q, s.addr, s.cluster != nil))
 	}
 	wasRead := func(e history.Event) bool { return e.Kind == history.Message && e.Code != cause.Story }
@@ -140,13 +172,45 @@ func likeLastUnanswered(h history.History) []curl.Request {
 
 // ExamineSilence implements raftrules.Examiner.
 func (n *loneNode) ExamineSilence(probe hang.Probe, conversation []history.Event) {
+	n.reportHang(hang.Examine(n.r.Ctx, n.toExamine(probe)), conversation)
+}
+
+// AwaitPort implements raftrules.Examiner.
+func (n *loneNode) AwaitPort() error {
+	err := adapterOf(n.r.Run).program.AwaitPort(n.r.Ctx, *n.latest, n.starts[len(n.starts)-1])
+	n.reportHang(examineStart(n.toExamine(), err), nil)
+	return err
+}
+
+// NotePowerFailures implements raftrules.Examiner.
+func (n *loneNode) NotePowerFailures(all []raftrules.PowerFailure) { n.powerFailures = all }
+
+// examineStart returns nil unless err says that the node's start has stalled.
+func examineStart(n hang.Node, err error) *hang.Report {
+	if stalled, ok := errors.AsType[program.StalledError](err); ok {
+		return hang.ExamineStart(n, stalled, stalled.ListensElsewhere)
+	}
+	return nil
+}
+
+func (n *loneNode) toExamine(probes ...hang.Probe) hang.Node {
 	a, p := adapterOf(n.r.Run), n.starts[len(n.starts)-1]
-	node := hang.Node{Name: p.Name, Process: p, Probes: []hang.Probe{probe}, MachineWasBusy: a.machineWasBusy}
+	node := hang.Node{Name: p.Name, Process: p, Probes: probes, MachineWasBusy: a.machineWasBusy}
 	if a.test.Topology == nil {
 		node.Name = rig.ServerName
 	}
-	a.reportHang(hang.Examine(n.r.Ctx, node), func() {
-		p.Kill()
+	if n.powerFailures != nil {
+		node.Background = "Before that, " + describePowerFailures(n.powerFailures) + " It was restarted on what was left."
+	} else if len(n.starts) > 1 {
+		node.Background = "It had been restarted on its own files."
+	}
+	return node
+}
+
+func (n *loneNode) reportHang(report *hang.Report, conversation []history.Event) {
+	adapterOf(n.r.Run).reportHang(report, func() {
+		n.Kill()
+		n.r.Fail(recordPowerFailures(n.r.Run, n.powerFailures))
 		n.r.Rec.Take(history.History{Events: conversation})
 		n.addToRun()
 	})

@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/hang"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/power"
@@ -151,9 +152,16 @@ func (a *adapter) AwaitReady(s *rig.Server) {
 func (a *adapter) reportFailedStart(s *rig.Server, why error) {
 	s.Process.MayEnd = true // the exit is reported here, not a second time
 	e := history.Event{Kind: history.Crash, Node: s.Name, Code: cause.NotStarted, Text: "did not start"}
+	node := hang.Node{Name: s.Name, Process: s.Process}
 	if stateOf(s).cameUp {
 		e.Code, e.Text = cause.NotRestarted, "did not start again"
+		node.Background = "It had been running before, and did not start again on its own files."
 	}
+	a.reportHang(examineStart(node, why), func() {})
+	if hasHung(a.run.Run) {
+		runtime.Goexit()
+	}
+
 	e.Text += ": " + why.Error() + lastWords(s.Process)
 	if !s.Process.Ended() { // it may yet start
 		e.Late, e.Value = true, stateOf(s).Waited().Seconds()

@@ -111,19 +111,31 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	if node.failure != "" { // Runner.Blame finds out whether the image is the cause
 		r.Rec.Event(history.Event{Kind: history.Note, Node: recoveryChecker, Code: node.failure, Text: "it has exited at its start"})
 	}
-	story := ""
-	for i, f := range result.Failures {
-		if i == 0 {
-			story = fmt.Sprintf("the power failed %s: %s.", f.Operation, f.When)
-		} else {
-			story += fmt.Sprintf(" After a restart, it failed again %s: %s.", f.Operation, f.When)
-		}
+	r.Must(recordPowerFailures(r, result.Failures))
+	story := describePowerFailures(result.Failures)
+	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on what was left, and %s.", story, subject, result.Observed)
+}
+
+// describePowerFailures returns a sentence for each failure. The first begins in lower case.
+func describePowerFailures(all []raftrules.PowerFailure) string {
+	story := fmt.Sprintf("the power failed %s: %s.", all[0].Operation, all[0].When)
+	for _, f := range all[1:] {
+		story += fmt.Sprintf(" After a restart, it failed again %s: %s.", f.Operation, f.When)
+	}
+	return story
+}
+
+// recordPowerFailures notes what each failure has lost, and keeps the files that it has left.
+func recordPowerFailures(r *rig.Run, all []raftrules.PowerFailure) error {
+	for i, f := range all {
 		for _, loss := range f.Losses {
 			r.Rec.Event(history.Event{Kind: history.Note, Node: rig.ServerName, Code: loss.Cause, Text: power.LossNotePrefix + loss.Text})
 		}
-		r.Must(f.Restore(filepath.Join(r.Dir, fmt.Sprint("after-power-failure-", i+1))))
+		if err := f.Restore(filepath.Join(r.Dir, fmt.Sprint("after-power-failure-", i+1))); err != nil {
+			return err
+		}
 	}
-	r.RecordObservation(history.Event{Node: recoveryChecker, Code: cause.CrashPoint}, false, "%s %s was restarted on what was left, and %s.", story, subject, result.Observed)
+	return nil
 }
 
 // recordedNode is a raftrules.RecordedNode.

@@ -64,6 +64,9 @@ type loneNode struct {
 	starts  []*real.Process
 	failure string        // the cause, if it has exited at a start
 	lines   []printedLine // guarded by mu
+
+	latest        *program.Node            // as it was last started
+	powerFailures []raftrules.PowerFailure // those that have left its files
 }
 
 // maxPrintedLines is how many of the lines that a node prints are kept.
@@ -172,9 +175,10 @@ func (n *loneNode) startWith(id int, peers map[int]string, adjust func(*real.Spe
 		n.r.Fail(err)
 		return "", "", err
 	}
-	n.starts = append(n.starts, process)
+	n.starts, n.latest = append(n.starts, process), node
 
 	if _, err = n.program.Await(n.r.Ctx, node, process); err != nil {
+		n.reportHang(examineStart(n.toExamine(), err), nil)
 		err = fmt.Errorf("did not start: %w", err)
 	}
 	if err != nil && process.Ended() {

@@ -260,6 +260,7 @@ func (c *recordedConversation) startRecorded(start func()) {
 	if c.from.failures != nil {
 		c.now.operation = "during the restart"
 		c.restore(c.from.last().Image)
+		c.notePowerFailures()
 	}
 	c.claims = []claim{c.now}
 	c.recordedNode().RecordNextStart()
@@ -308,6 +309,7 @@ func (c *recordedConversation) failPowerAgain(start func()) {
 	crash := c.recording.Durable()
 	c.restore(crash.Image)
 	c.from.failures = append(slices.Clip(c.from.failures), PowerFailure{crash, "when it had accepted further writes"})
+	c.notePowerFailures()
 	c.rec.Event(history.Event{Kind: history.Fault, Node: raftwatch.NodeName(c.nodeID), Text: "the power fails again"})
 	start()
 }

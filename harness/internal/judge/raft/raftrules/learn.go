@@ -57,6 +57,11 @@ func (s *session) learnDialect() ([]Result, error) {
 	if !s.hasSample(ackSample) && !s.replicates {
 		return nil, ForeignProtocolError{"replies like those on the pages"}
 	}
+	if !s.replicates && leader.peerPorts.unknownRequest() == nil { // perhaps no write has reached it
+		if leader.run((*conversation).awaitPort); leader.verdict != Kept {
+			return []Result{leader.result(startRule)}, nil
+		}
+	}
 	s.tryCopies(follower, terms)
 	if s.needsProbes() {
 		s.learnReplies((*probe).provokeReplies)

@@ -15,6 +15,34 @@ import (
 type Examiner interface {
 	// ExamineSilence ends the whole run if the node hangs.
 	ExamineSilence(probe hang.Probe, conversation []history.Event)
+	// AwaitPort waits until the node, which can reach a quorum, listens for clients. It ends the whole run if the node has stalled.
+	AwaitPort() error
+	// NotePowerFailures says which failures have left the files of the node's next start.
+	NotePowerFailures([]PowerFailure)
+}
+
+// awaitPort answers the node's messages until it listens for clients. It may want a quorum first.
+func (c *conversation) awaitPort() {
+	node, ok := c.node.(Examiner)
+	if !ok || curl.Accepts(c.clients) {
+		return
+	}
+	done := make(chan error, 1)
+	c.tasks.Go(func() { done <- node.AwaitPort() })
+	for len(done) == 0 {
+		c.happensWithin(maxWait, func(*call) bool { return len(done) > 0 })
+	}
+	if err := <-done; err != nil {
+		c.endIfMachineStarved(maxWait)
+		c.restsOnClock = true
+		c.failUnrelated("did not start: %v", err)
+	}
+}
+
+func (c *recordedConversation) notePowerFailures() {
+	if node, ok := c.node.(Examiner); ok {
+		node.NotePowerFailures(c.from.failures)
+	}
 }
 
 // examineLateNode has a node examined that has not acted in time.
