@@ -26,10 +26,13 @@ const OneConnection = "one-connection"
 
 // The kinds of event that say what was seen in the DIR of a single server.
 const (
-	FilesAtStart = "files-at-start" // its text names the newest file with data, or is ""; its Value is that file's age in seconds
+	FilesAtStart = "files-at-start" // its text names the newest file with data, or is NoData; its Value is that file's age in seconds
 	FilesAtEnd   = "files-at-end"   // the same, after the run
 	Overwritten  = "overwritten"    // its text names a file whose beginning was changed in place after a restart
 )
+
+// NoData stands for the name of a file if no file has any data. No path below DIR is written like that.
+const NoData = "/"
 
 // Excused is the kind of event whose text names a rule that went wrong, perhaps only because the judge had guessed a field.
 const Excused = "excused"

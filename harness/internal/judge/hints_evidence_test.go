@@ -22,18 +22,18 @@ func TestTheHintForLostDataFollowsTheFiles(t *testing.T) {
 	overwritten := history.Event{Kind: cause.Overwritten, Text: "wal"}
 	assert.Regexp(t, `^After a restart.*"wal".*O_APPEND`, hintAfter(overwritten))
 	assert.Equal(t, usual, hintAfter(overwritten, history.Event{Kind: history.Note, Code: cause.LostWrites}))
-	assert.Contains(t, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 3}), "a single byte")
-	assert.Equal(t, usual, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 1}, history.Event{Kind: cause.FilesAtStart, At: 3, Text: "wal"}))
+	assert.Contains(t, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 3, Text: cause.NoData}), "a single byte")
+	assert.Equal(t, usual, hintAfter(history.Event{Kind: cause.FilesAtStart, At: 1, Text: cause.NoData}, history.Event{Kind: cause.FilesAtStart, At: 3, Text: "wal"}))
 }
 
 func TestTheHintForALoneNodeFollowsTheFiles(t *testing.T) {
 	hintAt := func(step int, file string, age float64) string {
 		return (&options{step: step}).hintForUnavailable(history.History{Events: []history.Event{{Kind: cause.FilesAtEnd, Text: file, Value: age}}})
 	}
-	assert.Regexp(t, "same clock.*own vote", hintAt(7, "", 0))
+	assert.Regexp(t, "same clock.*own vote", hintAt(7, cause.NoData, 0))
 	assert.Regexp(t, "wrote to no file.*same clock", hintAt(7, "wal", 5))
 	assert.Regexp(t, `"vote".*own vote is a quorum.$`, hintAt(7, "vote", 0.2))
-	assert.NotContains(t, hintAt(5, "", 0), "timer")
+	assert.NotContains(t, hintAt(5, cause.NoData, 0), "timer")
 }
 
 func TestAStalledClusterGetsATally(t *testing.T) {

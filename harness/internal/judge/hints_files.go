@@ -46,7 +46,7 @@ func restartedWithoutData(h history.History) bool {
 			return op.Kind == history.Put && op.Outcome == history.OK && op.Status == history.Done && op.Return < start.At
 		}
 		if slices.ContainsFunc(h.Ops, isEarlierPut) {
-			return start.Text == ""
+			return start.Text == cause.NoData
 		}
 	}
 	return false
@@ -64,7 +64,7 @@ func (t *options) hintForUnavailable(h history.History) string {
 		return seen
 	case !t.mayElect():
 		return alone + "Such a node must serve requests itself. If it already holds elections: " + hintOwnVote
-	case files[0].Text == "":
+	case files[0].Text == cause.NoData:
 		return alone + "No file under DIR held a single byte. " + noElection
 	case files[0].Value > longestElectionTimeout.Seconds():
 		return alone + fmt.Sprintf("In the last %.1f s, it wrote to no file under DIR. ", files[0].Value) + noElection

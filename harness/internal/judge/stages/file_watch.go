@@ -72,7 +72,7 @@ func (w *fileWatch) look(kind string) {
 	case latest != "":
 		w.rec.Event(history.Event{Kind: kind, Text: latest, Value: time.Since(changed).Seconds()})
 	case err == nil:
-		w.rec.Event(history.Event{Kind: kind})
+		w.rec.Event(history.Event{Kind: kind, Text: cause.NoData})
 	}
 }
 

@@ -37,5 +37,5 @@ func TestOnlyAChangeInPlaceCountsAsOverwriting(t *testing.T) {
 		texts[e.Kind] = append(texts[e.Kind], e.Text)
 	}
 	assert.Equal(t, []string{"emptied", "overwritten"}, texts[cause.Overwritten])
-	assert.NotEmpty(t, texts[cause.FilesAtEnd][0])
+	assert.NotEqual(t, cause.NoData, texts[cause.FilesAtEnd][0])
 }
