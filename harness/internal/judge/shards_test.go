@@ -100,7 +100,7 @@ func reopenStage08(t *testing.T, name string, env []string, then func(*script.Sc
 	answered := map[*script.Request]script.Answer{}
 	write := func(key string) {
 		session := s.Expect(g, script.OpenSession(), http.StatusCreated).Session
-		q := script.Put(key, "caf\xe9").If(0).Numbered(session, "s", 1)
+		q := script.PutIf(key, "caf\xe9", 0).Numbered(session, "s", 1)
 		answered[&q] = s.Expect(g, q, http.StatusOK)
 		s.Expect(g, script.Transact(script.Txn{Put: map[string]string{key + "1": "1", key + "2": "2"}}), http.StatusOK)
 		s.Expect(g, script.Delete(key+"2"), http.StatusOK)

@@ -191,7 +191,7 @@ func (c *cluster) newSeat() string {
 
 // sell reports whether one of the nodes has sold the seat to the buyer in time.
 func (c *cluster) sell(seat, buyer string, limit time.Duration, nodes ...int) bool {
-	q := script.Put(seat, buyer).If(0)
+	q := script.PutIf(seat, buyer, 0)
 	q.Sender = buyer
 	a := c.AskAmong(c.g, nodes, q, limit)
 	if a.Status == http.StatusPreconditionFailed { // an earlier attempt may have got through

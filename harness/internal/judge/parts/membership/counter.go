@@ -48,7 +48,7 @@ func (c *cluster) increment(ctr *counter, node int) bool {
 		return false
 	}
 	next := c.checkRead(read, least, node) + 1
-	written := c.Send(c.g, node, script.Put("count", fmt.Sprint(next)).If(read.Version), commitTime)
+	written := c.Send(c.g, node, script.PutIf("count", fmt.Sprint(next), read.Version), commitTime)
 	if !written.OK() {
 		return written.IsDefinite()
 	}

@@ -58,16 +58,16 @@ func readAnswer(q Request, resp curl.Reply) Answer {
 	a.Version, _ = strconv.Atoi(strings.Trim(resp.Header.Get("ETag"), `"`)) // 0 if there is none
 	var err error
 	switch {
-	case !a.OK() && strings.HasPrefix(q.path, rpcPath):
+	case !a.OK() && strings.HasPrefix(q.sent.Path, rpcPath):
 		a.text = "HTTP " + a.text
 	case !a.OK():
-	case strings.HasPrefix(q.path, rpcPath):
+	case strings.HasPrefix(q.sent.Path, rpcPath):
 		err = a.readResult()
-	case strings.HasPrefix(q.path, "/kv?"):
+	case strings.HasPrefix(q.sent.Path, "/kv?"):
 		err = a.readList()
-	case q.method == http.MethodPost:
+	case q.sent.Method == http.MethodPost:
 		err = a.readObject()
-	case q.method == http.MethodGet:
+	case q.sent.Method == http.MethodGet:
 		a.text = Shown(a.Body)
 	}
 	if err != nil {
@@ -128,10 +128,4 @@ func DescribeItems(items []Item) string {
 }
 
 // Shown returns a value as a story shows it: in quotes, so that it is not taken for a status, and cut short.
-func Shown(value string) string {
-	const most = 24
-	if len(value) > most {
-		return fmt.Sprintf("%q… (%d bytes)", value[:most], len(value))
-	}
-	return strconv.Quote(value)
-}
+func Shown(value string) string { return excerpt.Value(value) }

@@ -112,7 +112,7 @@ func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Ans
 		end := s.lab.Requests().BeginPrepared(q.prepares)
 		defer func() { end(a.Status >= http.StatusBadRequest && a.Status != http.StatusInternalServerError) }()
 	}
-	reply := sender.SendWithin(s.ctx, limit, curl.Request{Method: q.method, Path: q.path, Body: q.body, Header: q.header()}, addr)
+	reply := sender.SendWithin(s.ctx, limit, q.sent, addr)
 	if reply.Err != nil {
 		return noAnswer(shorten(reply.Err))
 	}
@@ -159,7 +159,7 @@ func (s *Script) Expect(g *Group, q Request, want ...int) Answer {
 		}
 	}
 	statuses := strings.ReplaceAll(strings.Trim(fmt.Sprint(want), "[]"), " ", " or ")
-	if q.method == http.MethodPut || q.method == http.MethodDelete {
+	if q.sent.Method == http.MethodPut || q.sent.Method == http.MethodDelete {
 		statuses = strings.ReplaceAll(statuses, "200", "204")
 	}
 	if a.Line != nil {

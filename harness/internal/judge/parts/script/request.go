@@ -3,13 +3,11 @@ package script
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
-	"net/url"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // Request is something to ask a group.
@@ -18,73 +16,78 @@ type Request struct {
 	Text   string // what the story calls it
 	Topic  string // see Line
 
-	method, path, body string
-	ifVersion          *int
-	idempotencyKey     string
-	prepares           string // the body of a transaction that the request may apply, now or later
-	repeatable         bool   // sending it twice does no harm
+	sent       curl.Request
+	prepares   string // the body of a transaction that the request may apply, now or later
+	repeatable bool   // sending it twice does no harm
 }
+
+// Txn is the body of a transaction.
+type Txn = requests.Txn
 
 const client = "client"
 
+// From returns a client's request, with its key as the topic. The story calls its session by its name. For an
+// alias, leave the session out and call Numbered.
+func From(r requests.Request) Request {
+	if r.InSession {
+		r.InSession = false
+		return From(r).Numbered(r.Session, r.Session, r.Number)
+	}
+	return Request{Sender: client, Text: describe(r), Topic: r.Key, sent: r.HTTP(), repeatable: r.IsRead()}
+}
+
+func describe(r requests.Request) string {
+	text := string(r.Verb) + " " + r.Key
+	switch {
+	case r.InTxn:
+		return "txn " + r.Txn().String()
+	case r.Verb == requests.List:
+		text += "…"
+	case r.Verb == requests.Put:
+		text += " = " + Shown(r.Value)
+	}
+	if version, isConditional := r.Txn().If[r.Key]; isConditional {
+		text += " if " + requests.DescribeVersion(version)
+	}
+	return text
+}
+
 // Get returns a request that reads a key.
 func Get(key string) Request {
-	return Request{Sender: client, Text: "get " + key, Topic: key, method: http.MethodGet, path: curl.KeyPath(key), repeatable: true}
+	return From(requests.Request{Form: requests.Form{Verb: requests.Get}, Key: key})
 }
 
 // List returns a request for the keys that begin with prefix.
 func List(prefix string) Request {
-	path := "/kv?limit=1000&prefix=" + url.QueryEscape(prefix)
-	return Request{Sender: client, Text: "list " + prefix + "…", Topic: prefix, method: http.MethodGet, path: path, repeatable: true}
+	return From(requests.Request{Form: requests.Form{Verb: requests.List}, Key: prefix})
 }
 
 // Put returns a request that writes a key.
 func Put(key, value string) Request {
-	return Request{Sender: client, Text: fmt.Sprintf("put %s = %s", key, Shown(value)), Topic: key, method: http.MethodPut, path: curl.KeyPath(key), body: value}
+	return From(requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value})
+}
+
+// PutIf is Put with the condition that the key is at a version; 0 means absent.
+func PutIf(key, value string, version int) Request {
+	form := requests.Form{Verb: requests.Put, Condition: requests.IfVersion}
+	if version == 0 {
+		form.Condition = requests.IfAbsent
+	}
+	return From(requests.Request{Form: form, Key: key, Value: value, Version: version})
 }
 
 // Delete returns a request that deletes a key.
 func Delete(key string) Request {
-	return Request{Sender: client, Text: "delete " + key, Topic: key, method: http.MethodDelete, path: curl.KeyPath(key)}
+	return From(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key})
 }
 
 // OpenSession returns a request for a new session.
 func OpenSession() Request {
-	return Request{Sender: client, Text: "open a session", method: http.MethodPost, path: "/sessions", repeatable: true}
+	return Request{Sender: client, Text: "open a session", sent: post("/sessions", ""), repeatable: true}
 }
 
-// Txn is the body of a transaction.
-type Txn struct {
-	If     map[string]int    `json:"if,omitempty"`
-	Put    map[string]string `json:"put,omitempty"`
-	Delete []string          `json:"delete,omitempty"`
-}
-
-// Keys returns every key that t reads or writes.
-func (t Txn) Keys() []string {
-	return slices.Concat(slices.Sorted(maps.Keys(t.If)), slices.Sorted(maps.Keys(t.Put)), t.Delete)
-}
-
-// String returns t as a story shows it.
-func (t Txn) String() string {
-	var parts []string
-	for _, key := range slices.Sorted(maps.Keys(t.If)) {
-		parts = append(parts, fmt.Sprintf("if %s is %s", key, describeCondition(t.If[key])))
-	}
-	for _, key := range slices.Sorted(maps.Keys(t.Put)) {
-		parts = append(parts, fmt.Sprintf("put %s = %s", key, Shown(t.Put[key])))
-	}
-	for _, key := range t.Delete {
-		parts = append(parts, "delete "+key)
-	}
-	return "{" + strings.Join(parts, ", ") + "}"
-}
-
-func describeCondition(version int) string {
-	if version == 0 {
-		return "absent"
-	}
-	return fmt.Sprint("at version ", version)
+func post(path, body string) curl.Request {
+	return curl.Request{Method: http.MethodPost, Path: path, Body: body, Header: curl.JSONHeader}
 }
 
 // Transact returns a request for a transaction.
@@ -96,7 +99,7 @@ func Transact(t Txn) Request {
 
 // RawTransact is Transact with a body that may be anything. The story shows that body.
 func RawTransact(body string) Request {
-	return Request{Sender: client, Text: "txn " + body, method: http.MethodPost, path: "/txn", body: body}
+	return Request{Sender: client, Text: "txn " + body, sent: post("/txn", body)}
 }
 
 // Call returns a POST /rpc/NAME. All of them are idempotent.
@@ -108,7 +111,7 @@ func Call(sender, name, text string, args any) Request {
 
 // RawCall is Call with a body that may be anything. The story shows that body.
 func RawCall(sender, name, body string) Request {
-	return Request{Sender: sender, Text: name + " " + body, method: http.MethodPost, path: rpcPath + name, body: body, repeatable: true}
+	return Request{Sender: sender, Text: name + " " + body, sent: post(rpcPath+name, body), repeatable: true}
 }
 
 const rpcPath = "/rpc/"
@@ -123,16 +126,9 @@ func encode(v any) string {
 	return strings.TrimSpace(text.String())
 }
 
-// If returns q with the condition that its key is at a version; 0 means absent.
-func (q Request) If(version int) Request {
-	q.ifVersion = &version
-	q.Text += " if " + describeCondition(version)
-	return q
-}
-
 // Numbered returns q as a write of a session. The story calls the session by its alias.
 func (q Request) Numbered(session, alias string, number int) Request {
-	q.idempotencyKey = fmt.Sprintf("%s/%d", session, number)
+	q.sent.Header = strings.TrimSpace(fmt.Sprintf("%s\nIdempotency-Key: %s/%d", q.sent.Header, session, number))
 	q.Text += fmt.Sprintf(" as %s/%d", alias, number)
 	return q.Harmless()
 }
@@ -153,22 +149,4 @@ func (q Request) Preparing(t Txn) Request {
 func (q Request) About(topic string) Request {
 	q.Topic = topic
 	return q
-}
-
-func (q Request) header() string {
-	var lines []string
-	switch {
-	case q.ifVersion == nil:
-	case *q.ifVersion == 0:
-		lines = append(lines, "If-None-Match: *")
-	default:
-		lines = append(lines, fmt.Sprintf(`If-Match: "%d"`, *q.ifVersion))
-	}
-	if q.idempotencyKey != "" {
-		lines = append(lines, "Idempotency-Key: "+q.idempotencyKey)
-	}
-	if q.method == http.MethodPost {
-		lines = append(lines, curl.JSONHeader)
-	}
-	return strings.Join(lines, "\n")
 }

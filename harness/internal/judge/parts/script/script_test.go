@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // fakeLab is a Lab with one group, whose nodes are handlers.
@@ -118,8 +119,8 @@ func TestRequestsFollowTheProtocol(t *testing.T) {
 	})
 	for want, q := range map[string]Request{
 		"GET /kv/%C3%BC%2F%3F||||": Get("ü/?"),
-		"PUT /kv/k||*||v":          Put("k", "v").If(0),
-		`DELETE /kv/k|"3"||S/2|`:   Delete("k").If(3).Numbered("S", "s1", 2),
+		"PUT /kv/k||*||v":          PutIf("k", "v", 0),
+		`DELETE /kv/k|"3"||S/2|`:   From(requests.Request{Form: requests.Form{Verb: requests.Delete, Condition: requests.IfVersion, InSession: true}, Key: "k", Version: 3, Session: "S", Number: 2}),
 	} {
 		a := s.Ask(g, q)
 		assert.Equal(t, want, a.Body)

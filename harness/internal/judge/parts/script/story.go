@@ -18,7 +18,7 @@ const arrow = " ⇒ "
 // answered returns l as the line of a request and its answer.
 func (l Line) answered(q Request, a Answer) Line {
 	l.Text = q.Text + arrow + a.String()
-	l.isAsked, l.isRead, l.status = true, q.method == http.MethodGet, a.Status
+	l.isAsked, l.isRead, l.status = true, q.sent.Method == http.MethodGet, a.Status
 	return l
 }
 

@@ -49,8 +49,9 @@ func topicOf(t script.Txn) (name string) {
 
 // onCondition makes a put a compare-and-set.
 func (w *write) onCondition(version int) *write {
-	w.request = w.request.If(version)
-	w.effect.If = map[string]int{w.effect.Keys()[0]: version}
+	key := w.effect.Keys()[0]
+	w.request = script.PutIf(key, w.effect.Put[key], version)
+	w.effect.If = map[string]int{key: version}
 	return w
 }
 
