@@ -60,9 +60,18 @@ func (l scriptedLevel) requireAllGreen(t *testing.T, command ...string) {
 	for _, s := range l.Tests {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			requireVerdict(t, cmdline.ExitOK, "✓ "+placedTest{Test: s}.title()+": "+s.Asks, l.arguments(s.Name, command...)...)
+			l.requireGreen(t, s, command...)
 		})
 	}
+}
+
+// requireGreen runs one of l's tests, and returns the folder with the judge's files.
+func (l scriptedLevel) requireGreen(t *testing.T, s stages.Test, command ...string) (outputDir string) {
+	outputDir = t.TempDir()
+	status, said := tryInto(t, outputDir, l.arguments(s.Name, command...)...)
+	require.Equal(t, cmdline.ExitOK, status, "%s", said)
+	require.Contains(t, unwrapped(said), "✓ "+placedTest{Test: s}.title()+": "+s.Asks)
+	return outputDir
 }
 
 // concurrentScripts are the tests with several clients. A wrong store ends them early.
@@ -75,7 +84,13 @@ func TestOurAnswerPassesEveryScript(t *testing.T) {
 		if hasRaceDetector() && testing.Short() && l.flag == "-part" {
 			l.Tests = slices.DeleteFunc(slices.Clone(l.Tests), func(s stages.Test) bool { return !slices.Contains(concurrentScripts, s.Name) })
 		}
-		l.requireAllGreen(t, storeProgram(t, l.Name))
+		program := storeProgram(t, l.Name)
+		for _, s := range l.Tests {
+			t.Run(s.Name, func(t *testing.T) {
+				t.Parallel()
+				assertEveryPairReached(t, l.requireGreen(t, s, program), s)
+			})
+		}
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
 )
 
@@ -25,6 +26,10 @@ func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 			require.Equal(t, cmdline.ExitOK, status, "%s", said)
 			guarantees, breaks, _ := strings.Cut(said, "What still breaks\n")
 			assert.NotContains(t, guarantees, "✗")
+			levels, _ := stages.UpTo(step)
+			for _, level := range levels {
+				assertEveryPairReached(t, dir, level.Tests...)
+			}
 			if next == "" {
 				assert.Empty(t, breaks)
 				assertFaultsHappened(t, dir)

@@ -46,6 +46,7 @@ type Traits struct {
 	Prerequisite bool // unless it passes, no later test can be run
 	RunsAlone    bool // no other test may run at the same time
 	StartsMany   bool // it starts as many nodes at once as the machine can serve
+	Enumerates   bool // its cases come from a pairwise.Table, and it records how many pairs it has reached
 	TakesLong    bool // it takes longer than most tests of its kind, and so it starts before them
 	ListsRules   bool // its history has a verdict on each rule, which is shown below its own
 	IsScript     bool // it tells its own story, and chooses its own hint; see package script

@@ -39,7 +39,7 @@ func scripted(scripts []script.Test) (all []Test) {
 			Name: q.Name, Asks: q.Asks,
 			Run:      func(r *rig.Run) { runScript(r, q) },
 			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
-			Traits:   guide.Traits{IsScript: true, Piece: q.Piece, TakesLong: q.TakesLong},
+			Traits:   guide.Traits{IsScript: true, Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
 			Bare:     true, StartsNothing: true, Power: q.PowerFails,
 		})
 	}
@@ -65,6 +65,9 @@ func runScript(r *rig.Run, q script.Test) {
 		})
 	}
 	q.Run(s)
+	for _, e := range s.Pairs() {
+		r.Rec.Event(e)
+	}
 	if !s.Over() && a.storyWentWell() {
 		a.frame.End()
 	}

@@ -46,12 +46,6 @@ func withTxns(tests []Test) []Test {
 	return tests
 }
 
-// successors maps the name of a test that others have made needless to the test that finds the same mistakes.
-var successors = map[string]string{"ghost": "kill"}
-
-// IsCalled reports whether name selects t.
-func (t Test) IsCalled(name string) bool { return t.Name == name || t.Name == successors[name] }
-
 // All returns every test, some of them more than once.
 func All() (all []Test) {
 	stages, _ := UpTo(Last)

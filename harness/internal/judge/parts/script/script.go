@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
 )
@@ -25,6 +26,7 @@ type Test struct {
 
 	PowerFails bool // every kill is a power failure, if this machine can do that
 	TakesLong  bool // see guide.Traits
+	Enumerates bool // see guide.Traits
 }
 
 // Script is one run of a test. It is safe for concurrent use, apart from Rand and the methods that
@@ -45,6 +47,7 @@ type Script struct {
 	story   []*Line
 	hint    func(Failure) string // nil unless a probe is under way; see Suspect
 	focus   string               // see Focus
+	pairs   []history.Event      // see RecordPairs
 	failure *Failure
 }
 
