@@ -34,7 +34,8 @@ type relay struct {
 
 	mu       sync.Mutex
 	traps    map[place]*trap
-	copies   []message // they are still on their way
+	orders   map[string]addressOrder // by topic
+	copies   []message               // they are still on their way
 	passages []passage
 }
 
@@ -57,7 +58,9 @@ type reply struct {
 // groupNames are the groups behind a relay.
 var groupNames = []string{"a", "b", "c"}
 
-func newRelay(s *script.Script) *relay { return &relay{Script: s, traps: map[place]*trap{}} }
+func newRelay(s *script.Script) *relay {
+	return &relay{Script: s, traps: map[place]*trap{}, orders: map[string]addressOrder{}}
+}
 
 // start starts the groups, each with one node and the variables that env adds, and a shard map that reaches them
 // through the relay.
@@ -77,23 +80,13 @@ func (r *relay) start(nodesOfMap int, env func(group string) []string) (groups [
 func (r *relay) listen(sender string) string {
 	var routes []string
 	for i, name := range groupNames {
-		nodes := []func(http.ResponseWriter, message){
-			func(w http.ResponseWriter, msg message) { msg.deliver(w, lose, reply{}) },
-			func(w http.ResponseWriter, msg message) { msg.deliver(w, sayNoLeader, reply{}) },
-			r.forward,
-		}
-		if name == "b" { // the leader is not always the last
-			slices.Reverse(nodes)
-		}
-		for _, node := range nodes {
+		for address := range len(addressOrder{}) {
 			l, err := net.Listen("tcp", "127.0.0.1:0")
 			if err != nil {
 				r.Abandon("the judge can listen for your nodes' requests (%v)", err)
 				return ""
 			}
-			server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-				node(w, r.receive(req, sender, i))
-			})}
+			server := &http.Server{Handler: r.addressHandler(sender, i, address)}
 			context.AfterFunc(r.Context(), func() { server.Close() })
 			go server.Serve(l)
 			routes = append(routes, name+"="+l.Addr().String())

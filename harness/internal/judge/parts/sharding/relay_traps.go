@@ -35,6 +35,21 @@ const (
 	sayNoLeader      // the sender gets 503, which is true only before the message arrives
 )
 
+func (f fate) String() string {
+	return [...]string{
+		pass:        "delivered",
+		delay:       "delayed",
+		duplicate:   "repeated",
+		lose:        "lost",
+		strand:      "lost, with a late copy",
+		sayUnknown:  "answered with 500",
+		sayNoLeader: "answered with 503",
+	}[f]
+}
+
+// isPossibleAt reports whether a right network and a right group can cause f at a moment.
+func (f fate) isPossibleAt(at moment) bool { return f != sayNoLeader || !at.after }
+
 func (f fate) goesOn() bool { return f == pass || f == delay || f == duplicate }
 
 // trap waits for one moment of one topic, such as a shard's move, and springs once.
