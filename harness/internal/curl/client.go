@@ -51,6 +51,9 @@ func (a Reply) IsDefinite() bool {
 
 // String describes the reply in one line.
 func (a Reply) String() string {
+	if a.Err != nil && a.Response != nil {
+		return "only a part: " + a.Err.Error()
+	}
 	if a.Err != nil {
 		return "nothing: " + a.Err.Error()
 	}

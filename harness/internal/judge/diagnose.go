@@ -29,7 +29,7 @@ func hintForCrash(f check.Finding, h history.History) string {
 	case printed.Race.MatchesEndOf(lastWords):
 		return hintRace
 	case again && printed.FileInTheWay.MatchesEndOf(lastWords):
-		return hintStaleLockFile
+		return hintAlreadyExists
 	case again && hintByLoss(f, h) != "":
 		return hintByLoss(f, h)
 	case again && wroteToFullDisk(h) && printed.Unparsable.MatchesEndOf(lastWords):

@@ -41,13 +41,15 @@ func TestAStalledClusterGetsATally(t *testing.T) {
 		return history.Event{Kind: history.Message, Node: "n1", To: to, Code: string(raftwatch.RequestVote), Epoch: term}
 	}
 	refusal := history.Event{Kind: history.Message, Node: "n2", To: "n1", Code: raftwatch.Denied}
+	notFound := history.Event{Kind: history.Message, Node: "n3", To: "n1", Code: raftwatch.Failed, Text: "HTTP 404"}
 	fault := history.Event{Kind: history.Fault}
 	h := history.History{Events: []history.Event{
-		request("n2", "8"), fault, refusal, request("n2", "9"), request("n3", "9"), refusal, request("n2", "10"), {Kind: history.Overdue}, fault,
+		request("n2", "8"), fault, refusal, request("n2", "9"), request("n3", "9"), refusal, notFound, request("n2", "10"), {Kind: history.Overdue}, fault,
 	}}
 	assert.Equal(t, []string{
 		"  n1 → n2  vote requests in terms 9 to 10: 2 sent ⇒ 0 yes, 1 no",
 		"  n1 → n3  vote requests in term 9: 1 sent ⇒ 0 yes, 0 no",
+		"  n3 answered 1 request with HTTP 404",
 	}, tallyMessages(check.Finding{Checker: "overdue"}, h)[1:])
 	assert.Empty(t, tallyMessages(check.Finding{Checker: "durability"}, h))
 

@@ -39,7 +39,7 @@ func TestAHintNeedsEvidence(t *testing.T) {
 		want    string
 	}{
 		{"kill", crash("TypeError: fetch failed"), hintBrokenConnection},
-		{"kill", crash("mkdir lock: file exists"), hintStaleLockFile},
+		{"kill", crash("mkdir lock: file exists"), hintAlreadyExists},
 		{"kill", crash("unexpected end of JSON input"), hintUnparsableFile},
 		{"kill", crash("connection refused\nTraceback:\n  p[3]\nKeyError: 3"), ""},
 		{"contention", crash("fatal error: concurrent map writes"), hintRace},

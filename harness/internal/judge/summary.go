@@ -169,7 +169,7 @@ func (j *judgeRun) summary(all verdictList) string {
 		text = fmt.Sprintf("No guarantee of %s was broken, but a test marked ? is still open.", passed)
 	}
 	text += all.describeNotTested()
-	if j.step < stages.Last {
+	if j.step < stages.Last && all.has(grade.Pass) {
 		text += fmt.Sprintf(" Next: stage %02d.", j.step+1)
 	}
 	return text

@@ -45,7 +45,7 @@ type options struct {
 	historyPrefix string // prefix of the history files, so that two judges at once do not share them
 
 	workDir      string        // the folder in which the command runs; "" means the current one
-	startTimeout time.Duration // how long the first start may take
+	startTimeout time.Duration // how long the first start may take; see program.Config
 	printJSON    bool          // go on after a failure, and print a grade.Sheet instead of a line for each test
 	failFast     bool          // end the test rules with the first rule that it finds broken
 
@@ -128,7 +128,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	fs.Uint64Var(&t.seedCount, "seeds", 1, "try `N` seeds, beginning with -seed, and stop at the first that breaks a guarantee")
 	fs.StringVar(&t.dataDir, "dir", "", "put DIR below this `folder`, such as a volume of a container; the default is the current folder")
 	fs.StringVar(&t.workDir, "in", "", "run the command in this `folder`")
-	fs.DurationVar(&t.startTimeout, "start", 10*time.Minute, "how long the store may take to compile and listen")
+	fs.DurationVar(&t.startTimeout, "start", 10*time.Minute, "how long the store may take to compile and listen; without this flag, the judge gives up on an idle one sooner")
 	fs.BoolVar(&t.printJSON, "json", false, "go on after a broken guarantee, and print the verdicts and points as one line of JSON")
 	fs.BoolVar(&t.failFast, "failfast", false, "end the test rules as soon as any rule is broken, and print only that one")
 	watch := fs.Bool("watch", false, "try again whenever you change a file in this folder, or one that the command names")
@@ -147,6 +147,9 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	}
 	if err := t.check(); err != nil {
 		return cmdline.ExitUsage, err
+	}
+	if !isGiven(fs, "start") {
+		t.startTimeout = 0
 	}
 	if *watch {
 		return rerunOnChange(ctx, t.out, t.storeCommand().InFolder(t.command), func() (int, error) { return t.runSeeds(ctx, (*options).run) })

@@ -16,7 +16,7 @@ const (
 	maxFrames = 4 // for each group
 )
 
-var headings = map[state]string{running: "Running", awaitsLock: "Waiting for a lock", elsewhere: "Elsewhere"}
+var headings = map[state]string{running: "Running", awaitsLock: "Waiting for a lock", elsewhere: "Not at a lock"}
 
 // group is the threads that have the same stack.
 type group struct {

@@ -6,7 +6,7 @@ import "fmt"
 func ExamineStart(n Node, why error, listensElsewhere bool) *Report {
 	r := n.askForStacks()
 	r.Hangs = true
-	r.stalledStart = fmt.Sprintf("hangs before it listens: %v. It is idle, and the judge sees no build or download that it could be waiting for.", why)
+	r.stalledStart = fmt.Sprintf("hangs before it listens: %v. It hardly uses a processor, and the judge sees no build or download that it could be waiting for.", why)
 	if listensElsewhere {
 		r.stalledStart = fmt.Sprintf("is idle, and no client can reach it: %v.", why)
 	}

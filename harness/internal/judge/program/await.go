@@ -85,6 +85,7 @@ func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Pro
 	stalled, stopWatching := p.watchStart(portOf(n.Addr), func() effort { return effortOf(n, process) })
 	defer stopWatching()
 	givenUp := false
+	hasChosenLimit := p.Slack() == 0 && p.FirstStart != 0 // the reader has said how long this start may take
 	listens := curl.Knock
 	if n.Untouched {
 		listens = curl.Accepts
@@ -92,7 +93,7 @@ func (p *Program) awaitListening(ctx context.Context, n *Node, process *real.Pro
 	inTime := poll.Until(ctx, limit, func() bool {
 		open = listens(n.Addr)
 		knocks++
-		givenUp = !open && stalled() >= stallLimit+p.Slack()
+		givenUp = !open && !hasChosenLimit && stalled() >= stallLimit+p.Slack()
 		return open || process.Ended() || p.needsQuorum(n) || givenUp
 	})
 	switch {

@@ -26,7 +26,7 @@ import (
 type Config struct {
 	Command    []string      // see Command.Prepare
 	Keeper     []string      // see real.Spec; may be nil
-	FirstStart time.Duration // how long the first start may take; 0 means ten minutes
+	FirstStart time.Duration // how long the first start may take; 0 means ten minutes, unless it stalls
 	Tell       func(Notice)  // called during a long wait, and with the zero Notice afterwards; may be nil
 }
 

@@ -23,7 +23,7 @@ type Store struct {
 	Dir     string               // holds its files, which are kept if a run does not pass
 	Tell    func(program.Notice) // see program.Config
 
-	FirstStart time.Duration // how long the first start may take; 0 means ten minutes
+	FirstStart time.Duration // how long the first start may take; 0 means ten minutes, unless it stalls
 
 	AnyRaft bool        // the store was not written along the pages, so what is only their habit is not demanded
 	Map     mapping.Map // how its messages differ from those of the pages

@@ -115,7 +115,7 @@ func (f ForeignProtocolError) Error() string { return "the store has no " + f.La
 const maxAttempts = 4
 
 // Ask returns a result for each rule of the stage, in the order of the pages, then one for a log that is only a snapshot,
-// one for the random conversations, and one for the endings. If no node can be started, it returns only that result. The error is a ForeignProtocolError.
+// one for the random conversations, and one for the endings. If no node can be started, or it campaigns without a pause, it returns only that result. The error is a ForeignProtocolError.
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	n := mapped{newLoopback(), j.Map}
 	if j.FailFast {

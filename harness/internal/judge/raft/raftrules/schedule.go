@@ -38,8 +38,25 @@ func (s *session) askAll() ([]Result, error) {
 	if failed, err := s.learnDialect(); err != nil || failed != nil {
 		return failed, err
 	}
-
+	if storm, found := s.findElectionStorm(); found {
+		return []Result{storm}, nil
+	}
 	return s.askRules(s.rulesOfStage(), s.drawScripts()), nil
+}
+
+// givesVotersTime names the rule against elections that follow each other at once.
+const givesVotersTime = "a candidate gives the voters time"
+
+// findElectionStorm asks that rule first if the node did not wait before its first election. Dozens of nodes that
+// campaign without a pause would take minutes, and show nothing else.
+func (s *session) findElectionStorm() (storm Result, found bool) {
+	if s.Stage < 7 || !s.holdsElections || s.electionTimeout >= shortestTimeout {
+		return Result{}, false
+	}
+	r := rules[slices.IndexFunc(rules, func(r rule) bool { return r.name == givesVotersTime })]
+	r.hasNoEnding = true
+	storm = s.askRule(s.ctx, r)
+	return storm, storm.IsCertain()
 }
 
 func (s *session) rulesOfStage() []rule {

@@ -8,7 +8,7 @@ import (
 )
 
 // In the event for a request or a reply, Epoch is its term. The Code of a request is its Kind, or
-// Heartbeat. The Code of a reply is one of the other five.
+// Heartbeat. The Code of a reply is one of the others.
 const (
 	Heartbeat = "heartbeat" // an AppendEntries without entries
 
@@ -17,11 +17,12 @@ const (
 	Accepted = "accepted" // a leader's message
 	Rejected = "rejected"
 	Replied  = "replied" // a message that is not Raft's
+	Failed   = "failed"  // an HTTP error, which the event's text names
 )
 
 // IsReply reports whether a Message event is a reply.
 func IsReply(e history.Event) bool {
-	return slices.Contains([]string{Granted, Denied, Accepted, Rejected, Replied}, e.Code)
+	return slices.Contains([]string{Granted, Denied, Accepted, Rejected, Replied, Failed}, e.Code)
 }
 
 func (c *Call) requestEvent() history.Event {

@@ -130,6 +130,16 @@ func (c *Call) RecordReply(r Reply) {
 	w.recordBreach(c.To, w.rules.checkReply(c))
 }
 
+// RecordHTTPError records that the receiver has answered with an error. No rule rests on such an answer.
+func (c *Call) RecordHTTPError(status int) {
+	w := c.watch
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c.arrived()
+	answerArrived := w.rec.Lasting(history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: fmt.Sprint("HTTP ", status), Code: Failed})
+	answerArrived()
+}
+
 // RecordReplyArrived records that the reply reaches the sender. Call it after RecordReply, and before the sender can
 // act on the reply.
 func (c *Call) RecordReplyArrived() {

@@ -117,6 +117,9 @@ func (x exchange) replyCode() string {
 
 // replyInShort leaves out of a reply what its request has said already.
 func (x exchange) replyInShort() string {
+	if x.reply.Code == raftwatch.Failed {
+		return x.reply.Text
+	}
 	if x.reply.Epoch == x.request.Epoch || x.reply.Epoch == "" {
 		return replyWords[x.reply.Code]
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -33,12 +34,29 @@ func Tally(h history.History) []string {
 		lines = append(lines, fmt.Sprintf("  %s → %s  %s%s: %d sent ⇒ %d yes, %d no", f.from, f.to, f.sort, describeTerms(c.terms), c.sent, c.yes, c.no))
 	}
 	slices.Sort(lines)
+	lines = append(lines, describeHTTPErrors(events)...)
 
 	heading := fmt.Sprintf("Since the last fault or start (%.3f s), the judge saw ", time.Duration(since).Seconds())
 	if lines == nil {
 		return []string{heading + "no Raft request."}
 	}
 	return append([]string{heading + "these requests:"}, lines...)
+}
+
+// describeHTTPErrors returns a line for each node and each error that it has answered with.
+func describeHTTPErrors(messages []history.Event) (lines []string) {
+	type answer struct{ node, status string }
+	counts := map[answer]int{}
+	for _, e := range messages {
+		if e.Code == raftwatch.Failed {
+			counts[answer{e.Node, e.Text}]++
+		}
+	}
+	for a, count := range counts {
+		lines = append(lines, fmt.Sprintf("  %s answered %s with %s", a.node, describe.Plural(count, "request"), a.status))
+	}
+	slices.Sort(lines)
+	return lines
 }
 
 // lastStretch returns the events that Tally covers, and when they begin.

@@ -166,8 +166,12 @@ func (r *relay) deliver(to *stream, q request, call *raftwatch.Call) (response, 
 		call.RecordDelivery()
 	}
 	answer, err := to.roundTrip(q)
-	if call == nil || err != nil || !answer.isSuccess() {
+	if call == nil || err != nil {
 		return answer, nil, err
+	}
+	if !answer.isSuccess() {
+		call.RecordHTTPError(answer.StatusCode)
+		return answer, nil, nil
 	}
 
 	reply, err := call.ReadReply(r.dialect.Map.ReplyToPages(q.URL.Path, answer.body))
