@@ -22,6 +22,7 @@ import (
 //	10-20 c1 scan a after b limit 2 -> ba=1@3 bb=2@4 more
 //	10-20 c1 txn x:1,2+5 y: -> done       of lists: reads "1 2" and writes "1 2 5"; y is absent. Or conflict, fail
 //	10-? c1 txn x+5                       all we know is that it would append 5
+//	10-20 c1 across x@4 y=7 z= -> done    across groups: if x is at version 4, put y and delete z
 //	15 fault n1 kill -9                   an event
 //	15 sample n1 rss 100
 //	15 position n1 epoch 1.n1 written 5 synced 5 committed 4 applied 4
@@ -94,6 +95,10 @@ func text(s string) string { return strings.ReplaceAll(s, "\x00", "") }
 func parse(t *testing.T, op *history.Op, words []string) {
 	_, err := fmt.Sscanf(words[0], "c%d", &op.Client)
 	require.NoError(t, err)
+	if words[1] == "across" {
+		parseAcrossGroups(t, op, words[2:])
+		return
+	}
 	if op.Kind = history.Kind(words[1]); op.Kind == history.Txn {
 		transaction(op, words[2:])
 		return

@@ -79,6 +79,11 @@ type Op struct {
 	More    bool    `json:"more,omitempty"`    // more keys follow the page of an OK scan
 	Error   string  `json:"error,omitempty"`   // when not OK: what the client was told
 
+	// Conditions holds the version that a transaction requires of each of some keys; 0 is "absent".
+	Conditions []Item `json:"conditions,omitempty"`
+	// AcrossGroups marks a transaction of two-phase commit. Each group numbers its own writes, so it has no Version.
+	AcrossGroups bool `json:"acrossGroups,omitempty"`
+
 	// At is the end of the history that a read shows, or a write's place in it. It is set only when
 	// the outcome is OK and the client was told.
 	At Place `json:"at,omitzero"`

@@ -186,8 +186,8 @@ type Client struct {
 }
 
 // Begin records that the client is about to ask for op. The caller sets Kind, Key, Value, If,
-// After, Limit, Level and Writes; the rest is filled in. Ask the store after Begin has returned,
-// and call End when the answer arrives.
+// After, Limit, Level, Writes, Conditions and AcrossGroups; the rest is filled in. Ask the store
+// after Begin has returned, and call End when the answer arrives.
 func (c *Client) Begin(op Op) *Call {
 	if c.busy {
 		panic("history: a client began an operation before its last one ended")

@@ -71,6 +71,8 @@ func (op *Op) problem() string {
 		return "is not a scan, and yet has the fields of one"
 	case op.Kind != Txn && op.Writes != nil:
 		return "is not a transaction, and yet has the writes of one"
+	case op.Kind != Txn && (op.Conditions != nil || op.AcrossGroups):
+		return "is not a transaction, and yet has the fields of one"
 	case op.Kind == Txn && (op.Key != "" || op.Level != "" && op.Level != "snapshot"):
 		return fmt.Sprintf("is a transaction, and yet has the key %q or the level %q", op.Key, op.Level)
 	}

@@ -74,6 +74,7 @@ func (a Reply) String() string {
 type Client struct {
 	http http.Client
 	log  *Log // nil unless it records
+	to   Recipient
 }
 
 // IdleLimit is how long a client keeps a connection that it does not use. Many servers hang up after a few
@@ -119,7 +120,7 @@ func (c *Client) SendWithin(ctx context.Context, limit time.Duration, q Request,
 
 // Send sends q to addr, once, and waits for the whole answer.
 func (c *Client) Send(ctx context.Context, q Request, addr string) Reply {
-	recordAnswer := c.log.begin(q)
+	recordAnswer := c.log.begin(q, c.to)
 	a := c.send(ctx, q, addr)
 	recordAnswer(a)
 	return a

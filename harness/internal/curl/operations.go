@@ -69,9 +69,10 @@ func versionIn(etag string) uint64 {
 	return version
 }
 
-// txnOf returns the writes of a transaction's body. A history has no place for its conditions.
+// txnOf returns the conditions and the writes of a transaction's body.
 func txnOf(body string) (op history.Op, ok bool) {
 	var txn struct {
+		If     map[string]uint64
 		Put    map[string]string
 		Delete []string
 	}
@@ -79,6 +80,9 @@ func txnOf(body string) (op history.Op, ok bool) {
 		return op, false
 	}
 	op.Kind = history.Txn
+	for _, key := range slices.Sorted(maps.Keys(txn.If)) {
+		op.Conditions = append(op.Conditions, history.Item{Key: key, Version: txn.If[key]})
+	}
 	for _, key := range slices.Sorted(maps.Keys(txn.Put)) {
 		op.Writes = append(op.Writes, history.Item{Key: key, Value: txn.Put[key]})
 	}
@@ -114,6 +118,9 @@ func answerTo(op history.Op, a Reply) history.Answer {
 // successOf reads an answer whose status is 2xx.
 func successOf(op history.Op, a Reply) (said history.Answer, fits bool) {
 	said = history.Answer{Outcome: history.OK, Status: history.Done}
+	if op.AcrossGroups { // a version in its answer means nothing
+		return said, true
+	}
 	if op.Kind == history.Scan {
 		said.Items, said.More, fits = a.Page()
 		return said, fits

@@ -22,12 +22,14 @@ type Log struct {
 	mu       sync.Mutex
 	idle     []*history.Client
 	numbered map[writeID]*operation
+	parts    map[string]map[string]*part // by ID and group
 }
 
 // writeID is an Idempotency-Key. It is zero for a request without one.
 type writeID struct {
-	session string
-	number  int
+	session    string
+	number     int
+	atShardMap bool // its sessions may have the same names as a group's
 }
 
 // operation is a request, and what is known about all its copies.
@@ -49,7 +51,9 @@ type Exchange struct {
 }
 
 // NewLog returns a log that writes to rec.
-func NewLog(rec *history.Recorder) *Log { return &Log{rec: rec, numbered: map[writeID]*operation{}} }
+func NewLog(rec *history.Recorder) *Log {
+	return &Log{rec: rec, numbered: map[writeID]*operation{}, parts: map[string]map[string]*part{}}
+}
 
 // Recording returns a client like c that writes every request for keys into log.
 func (c *Client) Recording(log *Log) *Client {
@@ -58,8 +62,24 @@ func (c *Client) Recording(log *Log) *Client {
 	return &copied
 }
 
+// Recipient is a cluster of a sharded store.
+type Recipient struct {
+	Group      string
+	IsShardMap bool // it coordinates the transactions that it gets
+}
+
+// To returns a client like c whose requests are recorded as sent to r.
+func (c *Client) To(r Recipient) *Client {
+	copied := *c
+	copied.to = r
+	return &copied
+}
+
 // begin records that q is about to be sent. It returns a function that records the answer.
-func (l *Log) begin(q Request) (end func(Reply)) {
+func (l *Log) begin(q Request, to Recipient) (end func(Reply)) {
+	if l != nil && q.Path == partPath {
+		return l.beginPart(q, to.Group)
+	}
 	op, isAboutKeys := operationOf(q)
 	if l == nil || !isAboutKeys {
 		return func(Reply) {}
@@ -67,7 +87,9 @@ func (l *Log) begin(q Request) (end func(Reply)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
+	op.AcrossGroups = op.Kind == history.Txn && to.IsShardMap
 	id := writeIDOf(q)
+	id.atShardMap = id.session != "" && to.IsShardMap
 	o := l.numbered[id]
 	if o == nil {
 		o = &operation{Op: op, id: id, client: l.takeClient()}
@@ -78,19 +100,6 @@ func (l *Log) begin(q Request) (end func(Reply)) {
 	}
 	o.underWay++
 	return func(a Reply) { l.end(o, Exchange{q, a}) }
-}
-
-// BeginPrepared records a transaction that the caller is about to pass to a coordinator or a participant. No
-// answer names its version, so it stays unknown, unless end is told that the store has refused it.
-func (l *Log) BeginPrepared(txn string) (end func(refused bool)) {
-	recordAnswer := l.begin(Request{Method: http.MethodPost, Path: "/txn", Body: txn})
-	return func(refused bool) {
-		status := http.StatusInternalServerError
-		if refused {
-			status = http.StatusServiceUnavailable
-		}
-		recordAnswer(Reply{Response: &http.Response{StatusCode: status, Status: "an answer from two-phase commit, which names no version"}})
-	}
 }
 
 func (l *Log) end(o *operation, e Exchange) {
@@ -124,11 +133,15 @@ func (l *Log) takeClient() *history.Client {
 }
 
 // LastWrites returns the last write of each session, if it has been settled. A store must still know those answers.
+// It leaves out the sessions of a shard map.
 func (l *Log) LastWrites() (all []Exchange) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last := map[string]*operation{}
 	for id, o := range l.numbered {
+		if id.atShardMap {
+			continue
+		}
 		if known := last[id.session]; known == nil || known.id.number < id.number {
 			last[id.session] = o
 		}
@@ -145,7 +158,7 @@ func (l *Log) LastWrites() (all []Exchange) {
 func writeIDOf(q Request) writeID {
 	session, text, _ := strings.Cut(q.header("Idempotency-Key"), "/")
 	number, _ := strconv.Atoi(text) // 0 if there is none
-	return writeID{session, number}
+	return writeID{session: session, number: number}
 }
 
 // AnswerOf translates the response to a put into an answer for the history.

@@ -50,7 +50,7 @@ func TestAnAnswerMeansTheSameInEveryTest(t *testing.T) {
 		{Ping(), reply(200, "", `nonsense`), "scan unknown  0"},
 	} {
 		rec := history.NewRecorder(history.Header{})
-		NewLog(rec).begin(c.q)(c.a)
+		NewLog(rec).begin(c.q, Recipient{})(c.a)
 		h := rec.History()
 		require.NoError(t, history.Validate(h))
 		assert.Equal(t, c.want, summary(h.Ops[0]), "%s ⇒ %s", c.q, c.a)
@@ -70,7 +70,7 @@ func TestTheCopiesOfASessionsWriteAreOneOperation(t *testing.T) {
 	rec := history.NewRecorder(history.Header{})
 	log := NewLog(rec)
 	send := func(number int, a Reply) {
-		log.begin(Request{Method: "PUT", Path: "/kv/k", Header: fmt.Sprint("Idempotency-Key: s/", number)})(a)
+		log.begin(Request{Method: "PUT", Path: "/kv/k", Header: fmt.Sprint("Idempotency-Key: s/", number)}, Recipient{})(a)
 	}
 	outcomes := func() (all []string) {
 		for _, op := range rec.History().Ops {

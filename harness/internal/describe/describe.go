@@ -57,7 +57,7 @@ func Request(op history.Op) string {
 		s += " = " + Quote(op.Value)
 	}
 	if op.Kind == history.Txn {
-		s = "txn that reads " + Items(op.Items, op.More) + " and writes " + Items(op.Writes, false)
+		s = txnRequest(op)
 	}
 	if op.Kind == history.Scan && op.After != "" {
 		s += " after " + Quote(op.After)
@@ -75,6 +75,29 @@ func Request(op history.Op) string {
 	return s
 }
 
+func txnRequest(op history.Op) string {
+	writes := "writes " + Items(op.Writes, false)
+	if len(op.Conditions) == 0 {
+		return "txn that reads " + Items(op.Items, op.More) + " and " + writes
+	}
+	s := "txn that " + writes + ", if "
+	for i, c := range op.Conditions {
+		const mostConditions = 6
+		if i == mostConditions {
+			return s + " …"
+		}
+		if i > 0 {
+			s += " and "
+		}
+		if c.Version == 0 {
+			s += Quote(c.Key) + " is absent"
+		} else {
+			s += fmt.Sprintf("%s is at version %d", Quote(c.Key), c.Version)
+		}
+	}
+	return s
+}
+
 // Answer describes the answer to an operation.
 func Answer(op history.Op) string {
 	switch {
@@ -88,6 +111,8 @@ func Answer(op history.Op) string {
 		return "conflict, nothing was written"
 	case op.Status == history.Conflict:
 		return fmt.Sprintf("conflict, the key is at version %d", op.Version)
+	case op.AcrossGroups:
+		return "committed"
 	case op.Kind == history.Scan:
 		return Items(op.Items, op.More)
 	case op.Kind == history.Get:

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
 )
 
@@ -88,6 +89,8 @@ func commonCheckersOf(o options, q placedTest) string {
 		return inMemoryCheckers
 	case ofShards && 0 < q.Traits.Piece && q.Traits.Piece < sharding.CounterPiece:
 		return shardsCheckers
+	case slices.ContainsFunc(slices.Concat(sharding.TwoPhaseTests(), sharding.CoordinatorTests()), func(t script.Test) bool { return t.Name == q.Name }):
+		return shardsCheckers + " linearizability serializability"
 	case ofShards:
 		return shardsCheckers + " linearizability"
 	}
@@ -143,6 +146,9 @@ func badHistories(test, checker string) []history.History {
 		return oneClient(check.Quiet, put)
 	case "durability", "linearizability", "model", "counter":
 		return oneClient(check.Quiet, put, lost)
+	case "serializability":
+		txn := history.Op{Kind: history.Txn, AcrossGroups: true, Writes: []history.Item{{Key: "counter", Value: "1"}}, Status: history.Done}
+		return oneClient(check.Quiet, txn, lost)
 	case "versions":
 		return oneClient(check.Quiet, put, history.Op{Kind: history.Put, Key: "other", Value: "2", Status: history.Done, Version: 1})
 	case "scan":

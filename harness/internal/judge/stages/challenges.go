@@ -21,8 +21,8 @@ func Challenges() []Level {
 		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
 		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
 		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
-		{challenge.TwoPhaseCommit, sharded(scripted(sharding.TwoPhaseTests()))},
-		{challenge.Coordinator, sharded(scripted(sharding.CoordinatorTests()))},
+		{challenge.TwoPhaseCommit, acrossGroups(scripted(sharding.TwoPhaseTests()))},
+		{challenge.Coordinator, acrossGroups(scripted(sharding.CoordinatorTests()))},
 	})
 }
 
@@ -110,4 +110,12 @@ func mostSyncsSince(c *rig.Cluster, before []int) int {
 		}
 	}
 	return most
+}
+
+// acrossGroups returns tests, whose transactions may span the groups of a sharded store.
+func acrossGroups(tests []Test) []Test {
+	for i := range tests {
+		tests[i].acrossGroups = true
+	}
+	return sharded(tests)
 }

@@ -27,7 +27,11 @@ func (t Test) commonCheckers() (all []check.Checker) {
 	if !t.sharded { // these two need one counter for all keys
 		all = append(all, check.Versions, check.Scans)
 	}
-	return append(all, check.Once)
+	all = append(all, check.Once)
+	if t.acrossGroups {
+		all = append(all, check.Serializable)
+	}
+	return all
 }
 
 // Judge runs all checkers of t on a history; see rig.Judge.

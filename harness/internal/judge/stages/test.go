@@ -37,6 +37,7 @@ type Test struct {
 	place             int  // its index among the tests that have a frame, which decides what a seed draws for it
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
+	acrossGroups      bool // its transactions may span groups
 	versionsMayRepeat bool // even a key's own versions need not grow yet
 }
 

@@ -106,12 +106,7 @@ func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Ans
 	if addr == "" {
 		return noAnswer(errors.New("the node is down"))
 	}
-	sender := s.client
-	if q.prepares != "" {
-		sender = s.client.Recording(nil)
-		end := s.lab.Requests().BeginPrepared(q.prepares)
-		defer func() { end(a.Status >= http.StatusBadRequest && a.Status != http.StatusInternalServerError) }()
-	}
+	sender := s.client.To(g.recipient())
 	reply := sender.SendWithin(s.ctx, limit, q.sent, addr)
 	if reply.Err != nil {
 		return noAnswer(shorten(reply.Err))
@@ -121,6 +116,11 @@ func (s *Script) Send(g *Group, node int, q Request, limit time.Duration) (a Ans
 		g.leader.Store(int64(node))
 	}
 	return a
+}
+
+func (g *Group) recipient() curl.Recipient {
+	isRoutes := func(variable string) bool { return strings.HasPrefix(variable, "ROUTES=") }
+	return curl.Recipient{Group: g.Name, IsShardMap: slices.ContainsFunc(g.Env, isRoutes)}
 }
 
 // Forward sends one node's request to the leader of g, once. That is no client's request, so it stays out of the history.

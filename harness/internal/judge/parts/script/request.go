@@ -17,8 +17,7 @@ type Request struct {
 	Topic  string // see Line
 
 	sent       curl.Request
-	prepares   string // the body of a transaction that the request may apply, now or later
-	repeatable bool   // sending it twice does no harm
+	repeatable bool // sending it twice does no harm
 }
 
 // Txn is the body of a transaction.
@@ -136,12 +135,6 @@ func (q Request) Numbered(session, alias string, number int) Request {
 // Harmless returns q, marked as a request that may be sent again if its outcome is unknown.
 func (q Request) Harmless() Request {
 	q.repeatable = true
-	return q
-}
-
-// Preparing returns q, a request that may apply t, now or later, and whose answer does not give the keys' versions.
-func (q Request) Preparing(t Txn) Request {
-	q.prepares = encode(t)
 	return q
 }
 
