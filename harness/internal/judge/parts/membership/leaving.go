@@ -117,6 +117,7 @@ func removedReturns(s *script.Script) {
 func downToOne(s *script.Script) {
 	c := start(s, 3, 3)
 	c.write("tom", "100", c.members...)
+	c.sendEveryForm()
 	const alone = "One member is a quorum by itself. It must win without any reply, and commit without any."
 	for _, hint := range []string{"Once its removal is committed, a leader must step down, so that the members elect one of their own.", alone} {
 		leader, rest := c.settle(c.members...)
@@ -152,6 +153,7 @@ func downToOne(s *script.Script) {
 func replaceAll(s *script.Script) {
 	c := start(s, 6, 3, 4, 5, 6)
 	c.write("tom", "100", c.members...)
+	c.sendEveryForm()
 	c.ForceSnapshot(c.g, "filler")
 	c.Kill(c.g, 1, 2, 3)
 	c.Revive(c.g, 1, 2)

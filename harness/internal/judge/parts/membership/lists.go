@@ -12,6 +12,7 @@ import (
 func replaceOne(s *script.Script) {
 	c := start(s, 4, 3, 4)
 	c.write("tom", "100", c.members...)
+	c.sendEveryForm()
 	_, followers := c.settle()
 	dead := followers[1]
 	c.Kill(c.g, dead)

@@ -6,18 +6,14 @@ import "zeyrho/harness/internal/judge/parts/script"
 
 func spareDisks(s *script.Script) {
 	c := start(s, 5, 3)
+	all := c.everyRequest()
 	leader, followers := c.settle()
 	spares := side(leader, 4, 5)
 	c.Split(c.g, spares, followers)
 	c.sellOnBothSides(spares, followers, "The leader has counted the disks of spare machines. Only members count towards a commit.")
 
 	c.NewStory()
-	c.write("tom", "100", followers...)
-	if a := c.AskAmong(c.g, spares, script.Get("tom"), commitTime); a.IsDefinite() {
-		c.Suspect("A leader must hear from a majority of the members before it answers a read. Spare machines confirm nothing.", func() {
-			c.Fail("%s are cut off from a majority of the members, and answered “get tom” with %s.", c.names(spares...), a)
-		})
-	}
+	c.answersNone(all, spares, followers)
 }
 
 // spareVotes leaves a follower to be elected by the spare machines, and then lets it meet a member. If it leads

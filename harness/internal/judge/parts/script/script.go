@@ -268,6 +268,19 @@ func (s *Script) Omit(l *Line) {
 	}
 }
 
+// OmitRefusals runs do, and then omits those of its writes that were refused.
+func (s *Script) OmitRefusals(do func()) {
+	began := s.lab.Now()
+	do()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range s.story {
+		if l.At >= began && l.isRefusedWrite() && !s.Over() {
+			l.omitted = true
+		}
+	}
+}
+
 // NewStory forgets the lines so far, which have nothing to do with what follows.
 func (s *Script) NewStory() {
 	s.mu.Lock()

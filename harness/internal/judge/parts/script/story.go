@@ -54,6 +54,7 @@ func (s *Script) storyOf(saw, key string) (lines []Line) {
 			lines[i].Failed = true
 			markSuspects(lines[:i], l)
 			markWrites(lines[:i], l, isHidden)
+			markRefusal(lines[:i], l)
 			break
 		}
 	}
@@ -77,6 +78,17 @@ func markSuspects(earlier []Line, failed Line) {
 		case failed.isRead && l.isRefusedWrite() && strings.HasPrefix(failed.Topic, l.Topic):
 			earlier[i].Related = true
 		default:
+			return
+		}
+	}
+}
+
+// markRefusal marks the last time that a failed request was refused before, if that is omitted. The store may have
+// remembered the refusal.
+func markRefusal(earlier []Line, failed Line) {
+	for i, l := range slices.Backward(earlier) {
+		if l.omitted && l.isRefusedWrite() && l.To == failed.To && l.request() == failed.request() {
+			earlier[i].Related = true
 			return
 		}
 	}

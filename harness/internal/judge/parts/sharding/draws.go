@@ -39,6 +39,14 @@ func (m *model) drawStyle() style {
 	return drawn
 }
 
+// drawKeyEnd returns an odd end for a key, or mostly none.
+func (m *model) drawKeyEnd() string {
+	if m.oneIn(4) {
+		return "-" + pick(m.Rand, oddKeyEnds())
+	}
+	return ""
+}
+
 func (m *model) oneIn(n int) bool { return m.Rand.IntN(n) == 0 }
 
 func pick[T any](rng *rand.Rand, from []T) T { return from[rng.IntN(len(from))] }

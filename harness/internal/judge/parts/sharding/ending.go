@@ -5,12 +5,7 @@ func (m *model) lookAgain() {
 	if m.Over() {
 		return
 	}
-	m.Suspect("These answers were right until the restart. All that a group knows must be in its log, and in its snapshot.", func() {
-		m.lookAtShards()
-		for _, t := range m.prepared() {
-			m.checkLocks(t)
-		}
-	})
+	m.lookAfterRestart()
 	if m.mover != nil {
 		m.mover.lookAtMap()
 		return
@@ -31,6 +26,30 @@ func (m *model) lookAgain() {
 		m.look(sh)
 	}
 	m.retryLastWrites()
+}
+
+func (m *model) lookAfterRestart() {
+	m.Suspect("These answers were right until the restart. All that a group knows must be in its log, and in its snapshot.", func() {
+		m.lookAtShards()
+		for _, t := range m.prepared() {
+			m.Focus(topicOf(*t.txn))
+			m.checkLocks(t)
+		}
+		m.Focus("")
+	})
+}
+
+// readBack follows an enumeration. It looks at everything in memory, and again once the groups have replayed their
+// logs. Then it makes all take a snapshot, from which the ending restarts them.
+func (m *model) readBack() {
+	m.retell()
+	m.lookAtShards()
+	m.Restart(m.groups...)
+	m.lookAfterRestart()
+	m.retryLastWrites()
+	for _, g := range m.groups {
+		m.snapshot(g)
+	}
 }
 
 // someShards draws a few of the checkedShards.

@@ -123,10 +123,16 @@ func (m *moverModel) await(ops []*operation, hint string) {
 // settle ends a shard's unfinished move, and makes a further one. Once plans are written down, the operator has
 // another group in mind by then.
 func (m *moverModel) settle(sh *shard, hint string) {
-	source, to := sh.owner, m.unsettled[sh]
+	to := m.unsettled[sh]
 	if m.piece >= piecePlan {
 		to = m.otherThan(to)
 	}
+	m.settleAt(sh, to, hint)
+}
+
+// settleAt is settle with the group that the operator asks for first.
+func (m *moverModel) settleAt(sh *shard, to *script.Group, hint string) {
+	source := sh.owner
 	m.moveTo(sh, to, hint)
 	m.moveTo(sh, m.otherThan(to, source), hint)
 	m.awaitDrops(sh)
@@ -155,12 +161,9 @@ func (m *moverModel) writeAnywhere(sh *shard) {
 	}
 }
 
-// maybeLengthenLog may give the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
-func (m *moverModel) maybeLengthenLog() {
+// lengthenLog gives the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
+func (m *moverModel) lengthenLog() {
 	const clients, each = 8, 13
-	if m.oneIn(2) {
-		return
-	}
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {

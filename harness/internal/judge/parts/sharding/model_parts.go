@@ -30,14 +30,10 @@ func part(do, id string, txn *script.Txn) script.Request {
 	if txn != nil {
 		text += " " + txn.String()
 	}
-	q := script.Call("coordinator", "Part", text, struct {
+	return script.Call("coordinator", "Part", text, struct {
 		Do, ID string
 		Txn    *script.Txn `json:",omitempty"`
 	}{do, id, txn})
-	if txn != nil {
-		q = q.Preparing(*txn)
-	}
-	return q
 }
 
 func writing(key, value string) *script.Txn { return &script.Txn{Put: map[string]string{key: value}} }
@@ -150,7 +146,7 @@ func (m *model) askForVote(t *transaction, q script.Request) bool {
 	if isAway {
 		reasons = append(reasons, wrongGroup)
 	}
-	if !m.conditionsHold(*t.txn) || isAway && t.txn.If != nil { // g cannot know the versions of another group's keys
+	if !m.conditionsHold(*t.txn) || isAway && len(t.txn.If) > 0 { // g cannot know the versions of another group's keys
 		reasons = append(reasons, stale)
 	}
 	mayAgree := len(reasons) == 0 && (held == nil || held.mayBeShared)
@@ -205,11 +201,16 @@ func (m *model) repeatParts(t *transaction) {
 	}
 }
 
-// checkLocks has a reader, a writer and another transaction try each key of a prepared transaction.
+// checkLocks has readers, a writer, another transaction and a mover try each key of a prepared transaction.
 func (m *model) checkLocks(t *transaction) {
+	if m.Over() {
+		return
+	}
 	for _, key := range t.txn.Keys() {
 		m.get(t.group, key)
+		m.list(t.group, key)
 		m.send(t.group, putOf(key, "1"))
-		m.sendPart(t.group, prepare, m.unusedID(), writing(key, "1"))
+		m.sendVote(t.group, prepare, *writing(key, "1"))
+		m.freeze(firstCharacter(key))
 	}
 }

@@ -115,21 +115,6 @@ func (m *model) check(keys ...string) {
 	}
 }
 
-// checkRefusals sends every kind of request for a key to a group that does not serve it.
-func (m *model) checkRefusals(g *script.Group, key string) {
-	m.get(g, key)
-	m.send(g, putOf(key, "1"))
-	m.send(g, putOf(key, "1").onCondition(1_000_000))
-	m.send(g, deleteOf(key))
-	m.Suspect("A list has a key too: its prefix.", func() { m.list(g, m.shardOf(key).name) })
-	m.Suspect("Check the keys in all three parts of a transaction, even those that it only reads, and before its conditions.", func() {
-		m.send(g, txnOf(script.Txn{Put: map[string]string{key: "1"}}))
-		m.send(g, txnOf(script.Txn{Delete: []string{key}}))
-		m.send(g, txnOf(script.Txn{If: map[string]int{key + "x": 0}}))
-		m.send(g, txnOf(script.Txn{If: map[string]int{key: 1_000_000}}))
-	})
-}
-
 // look asks every group for a key of a shard, and its owner for some more, deleted ones too, and for its list.
 // The story of a failure leaves out the other keys.
 func (m *model) look(sh *shard) {

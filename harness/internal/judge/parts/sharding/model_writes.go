@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // write is a put, a delete or a transaction. It may be sent more than once if it has a session.
@@ -22,14 +23,15 @@ type write struct {
 type session struct {
 	name, alias string
 	writes      []*write
+	opening     *script.Line
 }
 
 func putOf(key, value string) *write {
-	return &write{request: script.Put(key, value), effect: script.Txn{Put: map[string]string{key: value}}}
+	return writeOf(requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value})
 }
 
 func deleteOf(key string) *write {
-	return &write{request: script.Delete(key), effect: script.Txn{Delete: []string{key}}, needs: key}
+	return writeOf(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key})
 }
 
 func txnOf(t script.Txn) *write {
@@ -60,13 +62,21 @@ func (m *model) openSession(g *script.Group) *session {
 	s := &session{alias: fmt.Sprint("s", len(m.sessions)+1)}
 	q := script.OpenSession()
 	q.Text = "open session " + s.alias
-	s.name = m.Expect(g, q, http.StatusCreated, http.StatusOK).Session
+	a := m.Expect(g, q, http.StatusCreated, http.StatusOK)
+	s.name, s.opening = a.Session, a.Line
 	for _, other := range m.sessions {
 		if other.name == s.name {
 			m.Fail("The sessions %s and %s have both got the name %s. A session is good at every group, so no two groups may hand out the same name.", other.alias, s.alias, script.Shown(s.name))
 		}
 	}
 	m.sessions = append(m.sessions, s)
+	return s
+}
+
+// openSessionAnywhere opens a session at some group, and keeps that out of the story.
+func (m *model) openSessionAnywhere() *session {
+	s := m.openSession(pick(m.Rand, m.groups))
+	m.Omit(s.opening)
 	return s
 }
 
@@ -83,7 +93,7 @@ func (m *model) put(key string) { m.send(m.shardOf(key).owner, putOf(key, m.newV
 
 // send sends a write to g, for the first time or again.
 func (m *model) send(g *script.Group, w *write) {
-	if g.Nodes > 1 && w.effect.If == nil && w.needs == "" { // an election may leave its outcome unknown
+	if g.Nodes > 1 && len(w.effect.If) == 0 && w.needs == "" { // an election may leave its outcome unknown
 		w.request = w.request.Harmless()
 	}
 	a := m.Ask(g, w.request)
@@ -123,7 +133,8 @@ func (m *model) judgeOutcome(g *script.Group, w *write, a script.Answer) {
 	if !m.conditionsHold(w.effect) {
 		want, why = http.StatusPreconditionFailed, "its condition does not hold, so the answer must be 412"
 	}
-	if w.needs != "" && m.shardOf(w.needs).items[w.needs].Version == 0 {
+	isAbsent := w.needs != "" && m.shardOf(w.needs).items[w.needs].Version == 0
+	if isAbsent && (want == http.StatusOK || a.Status == http.StatusNotFound) { // with a condition, 412 is right too
 		want, why = http.StatusNotFound, "there is no such key, so the answer must be 404"
 	}
 	switch {

@@ -39,27 +39,33 @@ func moves(base *model) {
 func stepLost(base *model) {
 	const hint = "Only 200 and 409 settle a step: after anything else, it must be sent again."
 	m := startMover(base, 1)
-	shards := m.newShards(len(everyMoment))
-	m.failAtEveryMoment(shards, lose, hint)
-	m.failAtEveryMoment(shards, sayUnknown, hint)
+	values := moveValues{
+		moments: m.watchMove(),
+		fates:   everyStepFate,
+		targets: []moveTarget{toDestination},
+		orders:  everyOrder,
+		clients: everyMoveClient(),
+	}
+	m.enumerate(moveSearch{moveValues: values, atOnce: 1, hint: hint}) // a mover does not wait for many clients
+	m.readBack()
 }
 
 func moverDies(base *model) {
 	const hint = "The shard map does not know of the move that was interrupted. Write the plan down before its first step, and never take it back."
 	m := startMover(base, 1)
-	shards := m.newShards(len(everyMoment))
-	m.failAtEveryMoment(shards, lose, hint)
-	m.holdAtEveryMoment(shards, func([]*operation) []*operation {
-		m.Restart(m.shardMap)
-		return nil
-	}, strand, hint)
+	values := moveValues{moments: m.watchMove(), fates: []fate{lose, strand}, targets: everyMoveTarget}
+	search := moveSearch{moveValues: values, atOnce: 16, hint: hint}
+	m.enumerate(search) // the mover only gives up
+	search.interrupt = func([]*heldMove) { m.Restart(m.shardMap) }
+	m.enumerate(search)
 }
 
 func moverOvertaken(base *model) {
 	const hint = "The slow mover wrote to the shard map after the quick one had. It must change a plan only if nobody else has since it read that plan."
 	const attempts = 2
 	m := startMover(base, 3)
-	m.holdAtEveryMoment(m.newShards(len(everyMoment)), m.overtake, pass, hint)
+	values := moveValues{moments: m.watchMove(), fates: everyStepFate, targets: everyMoveTarget}
+	m.enumerate(moveSearch{moveValues: values, atOnce: 8, interrupt: m.overtake, hint: hint})
 	for range attempts {
 		if m.overtakeAtAnotherLeader() {
 			return
@@ -68,15 +74,17 @@ func moverOvertaken(base *model) {
 	m.Gap("your shard map did not change its leader twice while one mover waited, so a lock could pass for compare-and-set")
 }
 
-// overtake asks for each shard at the third group, and gives those moves time to end.
-func (m *moverModel) overtake(held []*operation) (ops []*operation) {
-	const patience = 500 * time.Millisecond // a store may make the second request wait for the first
-	for _, op := range held {
-		ops = append(ops, m.begin(m.shardMap.Leader(), op.shard, m.otherThan(op.shard.owner, op.to)))
+// overtake asks for a second move of each shard, and gives those moves time to end.
+func (m *moverModel) overtake(held []*heldMove) {
+	const patience = 80 * time.Millisecond // for each; a store may make the second request wait for the first
+	for _, h := range held {
+		h.ops = append(h.ops, m.begin(m.shardMap.Leader(), h.shard, h.groups[h.next]))
 	}
-	m.Within(patience, func() bool { return !slices.ContainsFunc(ops, func(op *operation) bool { return !op.isAnswered() }) })
-	m.Note("mover", "the first one goes on")
-	return ops
+	isUnderWay := func(h *heldMove) bool { return !h.ops[1].isAnswered() }
+	m.Within(time.Duration(len(held))*patience, func() bool { return !slices.ContainsFunc(held, isUnderWay) })
+	for _, h := range held {
+		m.Tell(script.Line{To: "mover", Topic: h.shard.name, Text: "the first one goes on"})
+	}
 }
 
 // overtakeAtAnotherLeader keeps a mover waiting while its node loses the lead, another node's mover overtakes it,

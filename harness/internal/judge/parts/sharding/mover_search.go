@@ -1,13 +1,10 @@
 package sharding
 
 import (
-	"slices"
 	"time"
-
-	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// This file disturbs the reader's mover: at every moment of a move in turn, or at random.
+// This file disturbs the reader's mover at random, with several faults in one move.
 
 // newShards returns shards with a key each, which have never moved.
 func (m *moverModel) newShards(n int) (shards []*shard) {
@@ -52,7 +49,7 @@ func (m *moverModel) drawFates(sh *shard) {
 	m.relay.removeTraps(sh.name)
 	for _, at := range everyMoment {
 		f := pick(m.Rand, []fate{delay, duplicate, lose, strand, sayUnknown, sayNoLeader})
-		if m.oneIn(3) && (f != sayNoLeader || !at.after) {
+		if m.oneIn(3) && f.isPossibleAt(at) {
 			m.relay.setTrap(sh.name, at).fate <- f
 		}
 	}
@@ -72,18 +69,6 @@ func (m *moverModel) drawOperations(sh *shard) (ops []*operation) {
 	return ops
 }
 
-// failAtEveryMoment moves a shard for each of the six moments, and gives its step that fate there.
-func (m *moverModel) failAtEveryMoment(shards []*shard, f fate, hint string) {
-	m.NewStory()
-	var ops []*operation
-	for i, at := range shuffled(m.Rand, everyMoment) {
-		m.relay.removeTraps(shards[i].name)
-		m.relay.setTrap(shards[i].name, at).fate <- f
-		ops = append(ops, m.begin(m.shardMap.Leader(), shards[i], m.otherThan(shards[i].owner)))
-	}
-	m.settleAfter(ops, hint)
-}
-
 // settleAfter waits for some operations, lets clients write, and then settles their shards.
 func (m *moverModel) settleAfter(ops []*operation, hint string) {
 	m.await(ops, hint)
@@ -93,51 +78,4 @@ func (m *moverModel) settleAfter(ops []*operation, hint string) {
 			m.settle(op.shard, hint)
 		}
 	}
-}
-
-// interruption happens while some moves are held. It returns the operations that it has begun.
-type interruption func(held []*operation) []*operation
-
-// holdAtEveryMoment holds a move at each of the six moments, calls interrupt, and then gives the steps a fate.
-// That takes one round, or more if the mover does not make several moves at once.
-func (m *moverModel) holdAtEveryMoment(shards []*shard, interrupt interruption, f fate, hint string) {
-	atOnce := len(everyMoment)
-	for left := shuffled(m.Rand, everyMoment); len(left) > 0 && !m.Over(); {
-		m.NewStory()
-		leader := m.AwaitLeader(m.shardMap)
-		var ops, held []*operation
-		var traps []*trap
-		for i, at := range left[:min(atOnce, len(left))] {
-			m.relay.removeTraps(shards[i].name)
-			traps = append(traps, m.relay.setTrap(shards[i].name, at))
-			ops = append(ops, m.begin(leader, shards[i], m.otherThan(shards[i].owner)))
-		}
-		m.awaitTraps(traps, shards[0], left[0])
-
-		var missed []moment
-		for i, t := range traps {
-			if t.sprung.Swap(true) { // one that has not sprung never will
-				held = append(held, ops[i])
-				m.Tell(script.Line{To: "mover", Topic: shards[i].name, Text: "is held up " + left[i].String()})
-			} else {
-				missed = append(missed, left[i])
-			}
-		}
-		ops = append(ops, interrupt(held)...)
-		for _, t := range traps {
-			t.fate <- f
-		}
-		m.settleAfter(ops, hint)
-		left, atOnce = append(missed, left[len(traps):]...), len(held)
-	}
-}
-
-// awaitTraps waits until one trap has sprung, and a little longer for the others. The first is for sh and at.
-func (m *moverModel) awaitTraps(traps []*trap, sh *shard, at moment) {
-	const patience = 200 * time.Millisecond
-	isSprung := func(t *trap) bool { return t.sprung.Load() }
-	if !m.Within(m.Limit(), func() bool { return slices.ContainsFunc(traps, isSprung) }) {
-		m.FailLate(m.Limit(), "Your mover was asked to move shard %s, and has sent no %s.", sh.name, at.do)
-	}
-	m.Within(patience, func() bool { return !slices.ContainsFunc(traps, func(t *trap) bool { return !isSprung(t) }) })
 }

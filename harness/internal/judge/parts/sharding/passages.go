@@ -37,6 +37,14 @@ func hasServed(passages []passage, since int, group string) bool {
 	return false
 }
 
+// standsAt reports whether a move has got no further than a moment. It takes only that move's steps.
+func standsAt(passages []passage, at moment) bool {
+	if at.after {
+		return len(passages) > 0 && passages[len(passages)-1].Do == at.do
+	}
+	return !slices.ContainsFunc(passages, func(p passage) bool { return p.Do == at.do })
+}
+
 // keepsCopy reports whether a group has frozen the shard, and has taken no step since.
 func keepsCopy(passages []passage, group string) bool {
 	return lastTaken(passages, group, freeze) > max(lastTaken(passages, group, install), lastTaken(passages, group, drop))

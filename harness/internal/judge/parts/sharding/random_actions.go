@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // drawActions returns a random conversation about two shards of three keys each. It keeps to the test's piece.
@@ -64,13 +65,12 @@ func (m *model) drawStep(shard int) action {
 }
 
 func drawRead(rng *rand.Rand, shard int) action {
-	target, number, isList := drawTarget(rng), rng.IntN(3), rng.IntN(2) == 0
+	isWrite := func(form requests.Form) bool { return !form.IsRead() }
+	form := pick(rng, slices.DeleteFunc(requests.All(requests.Features{}), isWrite))
+	target, number := drawTarget(rng), rng.IntN(3)
 	return func(c *conversation) {
-		if key := c.key(shard, number); isList {
-			c.list(c.target(target, key), c.shard(shard).name)
-		} else {
-			c.get(c.target(target, key), key)
-		}
+		key := c.key(shard, number)
+		c.ask(requests.Request{Form: form, Key: key}, nil, c.target(target, key))
 	}
 }
 
@@ -107,32 +107,26 @@ func (m *model) drawWrite(shard int) action {
 	}
 }
 
-// drawContents returns a function that makes a put, a compare-and-set, a delete or a transaction.
+// drawContents returns a function that makes a write of any form.
 func drawContents(rng *rand.Rand, shard, otherShard int) func(*conversation) *write {
-	kind, number, isStale := rng.IntN(6), rng.IntN(3), rng.IntN(3) == 0
-	odd := rng.IntN(2 * len(oddValues))
+	form := pick(rng, requests.Writes(requests.Features{Txns: true}))
+	if rng.IntN(4) == 0 { // most forms need a key that exists
+		form = requests.Form{Verb: requests.Put}
+	}
+	number, isStale, odd := rng.IntN(3), rng.IntN(3) == 0, rng.IntN(2*len(oddValues))
 	return func(c *conversation) *write {
-		key := c.key(shard, number)
-		version := c.shardOf(key).items[key].Version
+		r := c.requestFor(form, c.key(shard, number))
 		if isStale {
-			version = max(0, version-1)
-		}
-		switch kind {
-		case 0:
-			return deleteOf(key)
-		case 1:
-			return putOf(key, c.newValue()).onCondition(version)
-		case 2:
-			other := c.key(otherShard, (number+1)%3)
-			return txnOf(script.Txn{If: map[string]int{key: version}, Put: map[string]string{other: c.newValue()}})
-		case 3:
-			other := c.key(otherShard, (number+1)%3)
-			return txnOf(script.Txn{Put: map[string]string{key: c.newValue()}, Delete: []string{other}})
+			r.Version = max(1, r.Version-1)
 		}
 		if c.hasOddValues && odd < len(oddValues) {
-			return putOf(key, oddValues[odd])
+			r.Value = oddValues[odd]
 		}
-		return putOf(key, c.newValue())
+		if !form.InTxn {
+			return writeOf(r)
+		}
+		r.Other = c.key(otherShard, (number+1)%3)
+		return txnOf(asText(r.Txn()))
 	}
 }
 

@@ -28,7 +28,9 @@ func (m *model) playSequel() {
 	}
 	if m.mover != nil {
 		m.mover.wander(moverRounds)
-		m.mover.maybeLengthenLog()
+		if m.oneIn(2) {
+			m.mover.lengthenLog()
+		}
 	} else {
 		m.converse(m.withElections(m.drawActions(actions)))
 		m.maybeSnapshot() // what is left unfinished is then only in the log

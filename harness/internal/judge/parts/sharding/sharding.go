@@ -7,7 +7,8 @@
 //
 // Every other test has three acts. Its story is fixed, so that a failure has a short trace and a hint. The seed draws
 // a sequel, from all that the test's piece may demand (sequel.go). In the ending, all nodes restart, and the
-// model looks again at everything that it knows (ending.go).
+// model looks again at everything that it knows (ending.go). Where the cases are few, the story enumerates them: a move
+// that is held up (move_*.go), and a key that is locked (two_phase_locks.go).
 package sharding
 
 import (
@@ -38,11 +39,12 @@ type test struct {
 	story      func(*model)
 
 	powerFails bool
+	enumerates bool
 }
 
 func scripts(tests []test) (all []script.Test) {
 	for _, t := range tests {
-		all = append(all, script.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails})
+		all = append(all, script.Test{Piece: t.piece, Name: t.name, Asks: t.asks, Run: t.run, PowerFails: t.powerFails, Enumerates: t.enumerates})
 	}
 	return all
 }
@@ -91,11 +93,11 @@ func Tests() []script.Test {
 			asks: "Clients count while shards move and leaders lose power: is every increment applied once?"},
 		{piece: 8, name: "moves", story: moves,
 			asks: "Your mover is asked for one move after another: does the shard arrive each time?"},
-		{piece: 8, name: "step-lost", story: stepLost,
+		{piece: 8, name: "step-lost", story: stepLost, enumerates: true,
 			asks: "A step or its answer is lost: does the move end when it is asked for again?"},
-		{piece: 9, name: "mover-dies", story: moverDies, powerFails: true,
+		{piece: 9, name: "mover-dies", story: moverDies, enumerates: true, powerFails: true,
 			asks: "The mover dies before or after each step: can the shard still go anywhere?"},
-		{piece: 10, name: "mover-overtaken", story: moverOvertaken,
+		{piece: 10, name: "mover-overtaken", story: moverOvertaken, enumerates: true,
 			asks: "One mover is held up, and another overtakes it: does the shard map stay true?"},
 		{piece: 10, name: "two-movers", story: twoMovers,
 			asks: "Several movers begin at once: does exactly one group end up with the shard?"},

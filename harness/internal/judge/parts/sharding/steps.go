@@ -59,11 +59,18 @@ func moveOddKeys(m *model) {
 	a, b := m.groups[0], m.groups[1]
 	m.NewStory()
 	m.Suspect("A value is any bytes, and may be empty or large. The parcel must carry it unchanged.", func() {
-		m.send(a, putOf("v", ""))
-		m.send(a, putOf("vbytes", awkward.Binary))
-		m.send(a, putOf("vlarge", strings.Repeat("0123456789", 6400)))
+		keys := []string{"v"}
+		m.send(a, putOf("v", strings.Repeat("0123456789", awkward.AboveBuffer/10)))
+		for i, value := range awkward.Values() {
+			key := fmt.Sprint("v", i)
+			m.send(a, putOf(key, value))
+			keys = append(keys, key)
+		}
 		m.move("v", b)
-		m.check("v", "vbytes", "vlarge")
+		for _, key := range keys {
+			m.get(b, key)
+		}
+		m.list(b, "v")
 	})
 
 	m.NewStory()

@@ -13,7 +13,7 @@ import (
 // TwoPhaseTests returns the tests of docs/challenges/two-phase-commit.md.
 func TwoPhaseTests() []script.Test {
 	return scripts([]test{
-		{name: "locks", story: locks,
+		{name: "locks", story: locks, enumerates: true,
 			asks: "A group has prepared: does it keep everybody away from the keys, until it hears the outcome?"},
 		{name: "in-doubt", story: inDoubt, powerFails: true,
 			asks: "The coordinator dies, and the groups restart: can somebody else still finish its transaction?"},
@@ -21,8 +21,6 @@ func TwoPhaseTests() []script.Test {
 			asks: "A slow coordinator commits, and somebody else aborts: does only the first count?"},
 		{name: "late-copies", story: lateCopies,
 			asks: "Requests arrive again after their transaction has ended: do they change nothing?"},
-		{name: "lock-and-move", story: lockAndMove,
-			asks: "A shard is to move while one of its keys is locked: does the transaction survive?"},
 		{name: "bad-parts", story: badParts,
 			asks: "A coordinator sends nonsense: is it refused, and nothing locked?"},
 		{name: "bank", story: bank, powerFails: true,
@@ -42,29 +40,15 @@ func (m *model) startAccounts(nodes int) (a, b *script.Group) {
 }
 
 func locks(m *model) {
-	a, b := m.startAccounts(anySize)
+	a, b := m.startAccounts(1)
 	m.put("zak")
 	read, written := m.shardOf("z").items["zed"].Version, m.shardOf("z").items["zoe"].Version
 	m.sendPart(b, prepare, "T1", &script.Txn{If: map[string]int{"zed": read}, Put: map[string]string{"zoe": "110", "zia": "1"}, Delete: []string{"zak"}})
 	m.sendPart(a, commit, "T1", writing("ann", "90"))
-	m.Suspect("A prepare locks every key that it puts or deletes, even one that does not exist yet.", func() {
-		for _, w := range []*write{putOf("zoe", "1"), deleteOf("zoe"), putOf("zia", "2"), putOf("zak", "1"), txnOf(*writing("zoe", "1"))} {
-			m.send(b, w)
-		}
-		m.sendPart(b, prepare, "T2", writing("zoe", "1"))
-	})
-	m.Suspect("The transaction has been committed at a, so b's old values are stale. A lock must keep readers away too.", func() {
-		m.get(b, "zoe")
-		m.get(b, "zak")
-		m.send(b, txnOf(script.Txn{If: map[string]int{"zoe": written}}))
-	})
-	m.Suspect("A list reads every key with its prefix, even one that a prepared transaction is about to create.", func() { m.list(b, "zi") })
-	m.Suspect("A condition must still hold at the commit, so a prepare also locks the keys that it only reads.", func() {
-		m.send(b, putOf("zed", "1"))
-		m.sendPart(b, prepare, "T3", writing("zed", "1"))
-	})
 	m.get(b, "zz")
 	m.put("zz")
+	m.move("y", b) // other shards are free to go
+	m.move("y", a)
 	m.sendPart(b, commit, "T1", nil)
 	m.check("zak", "zed")
 
@@ -72,10 +56,16 @@ func locks(m *model) {
 	m.sendPart(b, prepare, "T4", &script.Txn{If: map[string]int{"zoe": written}, Put: map[string]string{"zed": "1"}})
 	m.sendPart(a, prepare, "T5", writing("zoe", "1"))
 	m.sendPart(a, commit, "T6", &script.Txn{If: map[string]int{"ann": 0}, Put: map[string]string{"ann": "1"}})
+
+	m.tryEveryLock()
+
+	m.NewStory()
 	m.sendPart(b, prepare, "T7", writing("zed", "1"))
 	m.sendPart(b, prepare, "T8", writing("zoe", "1"))
 	m.sendPart(b, abort, "T7", nil)
 	m.check("zed", "ann", "zoe")
+	m.checkLocks(m.prepareIn(m.shardOf("ann")))
+	m.readBack()
 }
 
 func inDoubt(m *model) {
@@ -152,32 +142,6 @@ func lateCopies(m *model) {
 		m.repeatParts(m.transaction(a, "T5"))
 	})
 	m.get(a, "ann")
-
-	m.NewStory()
-	retried := m.openSession(b).next(putOf("zoe", "5"))
-	m.sendPart(b, prepare, "T6", writing("zoe", "1"))
-	m.send(b, retried)
-	m.sendPart(b, abort, "T6", nil)
-	m.Suspect("Like a 421, a 423 means that the write did not happen. It must not be kept in the session.", func() { m.send(b, retried) })
-	m.get(b, "zoe")
-}
-
-func lockAndMove(m *model) {
-	a, b := m.startAccounts(anySize)
-	m.sendPart(b, prepare, "T1", writing("zoe", "110"))
-	m.Suspect("The commit will come to this group, so the shard must stay until it has.", func() { m.freeze("z") })
-	m.get(b, "zed")
-	m.move("y", b) // other shards are free to go
-	m.move("y", a)
-	m.sendPart(b, commit, "T1", nil)
-	m.sendPart(b, prepare, "T2", &script.Txn{If: map[string]int{"zia": 0}})
-	m.Suspect("A key that was only read is locked too. At another group, anybody could write it.", func() { m.freeze("z") })
-	m.sendPart(b, abort, "T2", nil)
-	m.freeze("z")
-	m.sendPart(b, prepare, "T3", writing("zoe", "1"))
-	m.install("z", a)
-	m.get(a, "zoe")
-	m.sendPart(b, commit, "T1", nil)
 }
 
 func badParts(m *model) {
