@@ -29,6 +29,7 @@ func TestShardsSurviveAnOperatorsSlips(t *testing.T) {
 			p := shardsProgram{programIn(t, "shards", "shards", language), language}
 			t.Run("old directories open and learn their owners", p.opensOldDirectories)
 			t.Run("a move passes no wrong address", p.movesOnlyToTheGroupAskedFor)
+			t.Run("a client cannot write a plan", p.keepsItsPlans)
 			t.Run("a replacement without GROUP stays out", p.keepsAStrangerOut)
 		})
 	}
@@ -94,6 +95,19 @@ func (p shardsProgram) movesOnlyToTheGroupAskedFor(t *testing.T) {
 	assert.Contains(t, m.move(t, "b"), `"Status":200`)
 	assert.Contains(t, m.move(t, "c"), `"Status":200`)
 	assert.Equal(t, "100", c.await(t, 200, "GET /kv/tom"))
+}
+
+func (p shardsProgram) keepsItsPlans(t *testing.T) {
+	m, dir := freeAddress(t), t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("shards/testdata/9bce0d2d/"+p.language+"/map")))
+	p.run(t, m, dir, "ROUTES=a="+string(freeAddress(t)))
+	plan := m.await(t, 200, "GET /kv/t")
+	m.expect(t, 400, request{"PUT /kv/t", "", "100"})
+	m.expect(t, 400, request{"DELETE /kv/t", "", ""})
+	m.expect(t, 400, request{"POST /txn", "", `{"put":{"t":"100"}}`})
+	m.expect(t, 400, request{"POST /txn", "", `{"delete":["t"]}`})
+	m.expect(t, 204, request{"PUT /kv/tom", "", "100"})
+	assert.Equal(t, plan, m.await(t, 200, "GET /kv/t"))
 }
 
 func (p shardsProgram) keepsAStrangerOut(t *testing.T) {

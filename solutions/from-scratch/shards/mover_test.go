@@ -1,4 +1,4 @@
-// The rules of piece 12: a step reaches only its own group, and a 200 for a move is true.
+// The rules of piece 12: a step reaches only its own group, a 200 for a move is true, and only the mover writes plans.
 
 package main
 
@@ -72,6 +72,28 @@ func TestAMoveGets200OnlyIfTheGroupServesTheShard(t *testing.T) {
 	for _, to := range []string{"a", "b", "b"} {
 		if got := n.Move(toJSON(MoveArgs{Shard: "t", To: to})); got.Status == OK {
 			t.Errorf("a move to %s got 200, but %[1]s does not serve the shard", to)
+		}
+	}
+}
+
+func TestAClientCannotWriteAPlan(t *testing.T) {
+	routeTo(t, "a", func(AddressedStep) int { return OK })
+	n := leaderOf(t, "")
+	for _, c := range []struct {
+		cmd  Command
+		want int
+	}{
+		{Command{Op: "put", Key: "t"}, BadRequest},
+		{Command{Op: "delete", Key: "ü"}, BadRequest},
+		{Command{Op: "txn", Txn: Txn{Put: map[string]string{"t": "1"}}}, BadRequest},
+		{Command{Op: "txn", Txn: Txn{Delete: []string{"t"}}}, BadRequest},
+		{Command{Op: "txn", Txn: Txn{If: map[string]int{"t": 0}}}, OK},
+		{Command{Op: "get", Key: "t"}, NotFound},
+		{Command{Op: "list", Key: "t"}, OK},
+		{Command{Op: "put", Key: "tom"}, OK},
+	} {
+		if got := n.ExecuteInGroup(c.cmd); got.Status != c.want {
+			t.Errorf("the shard map answers %d to %+v, and must answer %d", got.Status, c.cmd, c.want)
 		}
 	}
 }

@@ -30,6 +30,9 @@ func (s *Store) ApplyOnce(cmd Command) Result {
 
 // ExecuteInGroup is Execute for a store in which another group may have opened the session.
 func (n *Node) ExecuteInGroup(cmd Command) Result {
+	if startedAs() == shardMap && writesPlan(cmd) {
+		return Result{Status: BadRequest}
+	}
 	result := n.Execute(cmd)
 	if result.Status != NoSession || group == "" {
 		return result

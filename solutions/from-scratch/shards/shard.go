@@ -36,3 +36,10 @@ func keysOf(cmd Command) []string {
 	}
 	return keys
 }
+
+// writesPlan reports whether a command writes a key under which the shard map keeps a plan.
+func writesPlan(cmd Command) bool {
+	isRead := cmd.Op == "get" || cmd.Op == "list"
+	cmd.Txn.If = nil // a condition only reads
+	return !isRead && slices.ContainsFunc(keysOf(cmd), isShard)
+}

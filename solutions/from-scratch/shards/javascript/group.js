@@ -2,9 +2,10 @@
 // These functions need the node, which imports the store, so they are not in step.js or session.js.
 
 import { BAD_REQUEST, NO_SESSION, OK } from "./http.js";
+import { SHARD_MAP, startedAs } from "./owner.js";
 import { fieldsOf } from "./parcel.js";
 import { execute } from "./replication.js";
-import { GROUP, isShard, WRONG_GROUP } from "./shard.js";
+import { GROUP, isShard, WRONG_GROUP, writesPlan } from "./shard.js";
 
 /** @import { Command } from "./http.js" */
 /** @import { Node } from "./node.js" */
@@ -37,6 +38,9 @@ export async function executeStep(n, body) {
  * @param {Command} cmd
  */
 export async function executeInGroup(n, cmd) {
+  if (startedAs() === SHARD_MAP && writesPlan(cmd)) {
+    return { Status: BAD_REQUEST };
+  }
   const result = await execute(n, cmd);
   if (!GROUP || result.Status !== NO_SESSION) {
     return result;

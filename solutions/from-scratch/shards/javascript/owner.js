@@ -6,7 +6,7 @@ import { readFile, replaceFile } from "./wal.js";
 /** @import { Node } from "./node.js" */
 
 // The owners of a directory, apart from "group NAME".
-const SHARD_MAP = "the shard map";
+export const SHARD_MAP = "the shard map";
 const UNSHARDED = "a store without a group";
 
 /** Returns the owner that the environment names. */

@@ -59,3 +59,14 @@ export function keysOf({ Key, Txn }) {
   }
   return Key ? [Key] : [];
 }
+
+/**
+ * Reports whether a command writes a key under which the shard map keeps a plan.
+ * @param {Command} cmd
+ */
+export function writesPlan({ Op, Key, Txn }) {
+  if (Txn !== undefined) {
+    return [...Object.keys(Txn.Put), ...Txn.Delete].some(isShard);
+  }
+  return (Op === "put" || Op === "delete") && isShard(Key);
+}

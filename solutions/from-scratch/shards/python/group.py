@@ -8,6 +8,7 @@ import sys
 from collections.abc import Callable
 
 from node import Node
+from owner import SHARD_MAP, started_as
 from replication import execute
 from server import (
     BAD_REQUEST,
@@ -21,7 +22,7 @@ from server import (
     to_json,
     utf8,
 )
-from shard import GROUP, WRONG_GROUP, is_shard
+from shard import GROUP, WRONG_GROUP, is_shard, writes_plan
 
 
 def execute_step(n: Node, body: bytes) -> Result:
@@ -48,6 +49,8 @@ def execute_in_group(n: Node, cmd: Command) -> Result:
 
     The open is an entry of its own, because an old entry that got 410 must get it in every replay.
     """
+    if started_as() == SHARD_MAP and writes_plan(cmd):
+        return Result(Status=BAD_REQUEST)
     result = execute(n, cmd)
     if not GROUP or result["Status"] != NO_SESSION:
         return result

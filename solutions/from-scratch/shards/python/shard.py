@@ -44,3 +44,10 @@ def keys_of(cmd: Command) -> list[str]:
         return [*txn["If"], *txn["Put"], *txn["Delete"]]  # another group's key would look absent
     key = cmd.get("Key")
     return [key] if key else []
+
+
+def writes_plan(cmd: Command) -> bool:
+    """Report whether a command writes a key under which the shard map keeps a plan."""
+    if "Txn" in cmd:
+        return any(is_shard(key) for key in [*cmd["Txn"]["Put"], *cmd["Txn"]["Delete"]])
+    return cmd.get("Op") in ("put", "delete") and is_shard(cmd.get("Key"))
