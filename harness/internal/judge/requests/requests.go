@@ -82,6 +82,9 @@ func Writes(features Features) []Form {
 // IsRead reports whether a request of this form never changes anything.
 func (f Form) IsRead() bool { return f.Verb == Get || f.Verb == List }
 
+// NeedsKey reports whether a write of this form has its full effect only if its key exists.
+func (f Form) NeedsKey() bool { return f.Condition == IfVersion || f.Verb == Delete }
+
 // String returns a name that no other form has, such as "put if absent in a session".
 func (f Form) String() string {
 	name := strings.TrimSpace(string(f.Verb) + " " + string(f.Condition))
