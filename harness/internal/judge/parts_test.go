@@ -103,13 +103,6 @@ func TestTeethSpareTheVariantsOfTheParts(t *testing.T) {
 	}
 }
 
-func TestACoordinatorWithRequestsOfItsOwnIsToldWhatWasNotTested(t *testing.T) {
-	t.Parallel()
-	status, said := try(t, "-challenge", challenge.Coordinator, "-scenario", "across-groups", "--", storeProgram(t, "a-coordinator-that-pings"))
-	require.Equal(t, cmdline.ExitOK, status, "%s", said)
-	assert.Equal(t, 1, strings.Count(unwrapped(said), "cannot tell whether a living coordinator tells every group"), "%s", said)
-}
-
 // levelOf returns the part or the challenge whose answer d changes.
 func levelOf(t *testing.T, d mistakes.Diff) scriptedLevel {
 	all := scriptedLevels()

@@ -1,59 +1,154 @@
 package sharding
 
 import (
+	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
+	"slices"
 	"strings"
-	"time"
 
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/judge/requests"
 )
 
-// This file holds an episode's reads and plain writes, which go to the groups.
+// This file holds a trial's reads and writes of single keys, which go to the groups.
+
+var (
+	plainGet    = requests.Form{Verb: requests.Get}
+	plainPut    = requests.Form{Verb: requests.Put}
+	plainDelete = requests.Form{Verb: requests.Delete}
+)
+
+// look reads every key, and waits for its lock.
+func (t *trial) look() {
+	keys := t.rng.Perm(keysPerTrial)
+	for _, key := range slices.DeleteFunc(keys, t.isReadable) { // so all groups start their recovery at once
+		t.insistAtGroup(plainGet, key)
+	}
+}
+
+// peek reads every key once, and reports whether all were served.
+func (t *trial) peek() bool {
+	return len(slices.DeleteFunc(t.rng.Perm(keysPerTrial), t.isReadable)) == 0
+}
+
+// isReadable reads a key once. The story leaves out a refusal.
+func (t *trial) isReadable(key int) bool {
+	_, a := t.askGroup(plainGet, key)
+	if isTurnedAway(a) {
+		t.Omit(a.Line)
+	}
+	return !isTurnedAway(a)
+}
+
+func isTurnedAway(a script.Answer) bool { return a.Status == locked || a.Status == wrongGroup }
+
+// insistAtGroup sends requests of a form until one is served. The story shows only the last.
+func (t *trial) insistAtGroup(form requests.Form, key int) {
+	var q script.Request
+	var last script.Answer
+	isServed := t.poll(t.Limit(), func() bool {
+		t.Omit(last.Line)
+		q, last = t.askGroup(form, key)
+		return !isTurnedAway(last)
+	})
+	if !isServed {
+		t.failWaiting(q.Text, last)
+	}
+}
+
+// askGroup sends a request of a form to a key's group, once, and judges the answer.
+func (t *trial) askGroup(form requests.Form, key int) (script.Request, script.Answer) {
+	t.noteAnswers()
+	switch form.Verb {
+	case requests.Get:
+		return t.get(key)
+	case requests.List:
+		return t.list(key)
+	}
+	return t.write(form, key)
+}
 
 // askOwner sends q to one group after another, until one serves its key. If none does, the answer is 421.
-func (e *episode) askOwner(key int, q script.Request) (a script.Answer) {
-	for _, g := range script.BeginningWith(e.owners[firstCharacter(e.keys[key])], e.groups) {
-		if a = e.Ask(g, q.About(e.topic)); a.Status != wrongGroup {
+func (t *trial) askOwner(key int, q script.Request) (a script.Answer) {
+	for _, g := range script.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups) {
+		if a = t.Ask(g, q.About(t.topic)); a.Status != wrongGroup {
 			break
 		}
-		e.Omit(a.Line)
+		t.Omit(a.Line)
 	}
 	return a
 }
 
-// read gets a key, once, and reports whether it was served.
-func (e *episode) read(key int) (a script.Answer, served bool) {
-	e.noteAnswers()
-	name := e.keys[key]
-	a = e.askOwner(key, script.Get(name))
-	item := script.Item{Key: name, Value: []byte(a.Body), Version: a.Version}
+func (t *trial) get(key int) (script.Request, script.Answer) {
+	q := script.Get(t.keys[key])
+	a := t.askOwner(key, q)
+	var item script.Item
 	switch {
-	case e.Over(), a.Status == locked, a.Status == wrongGroup:
-		return a, false
-	case a.Status == http.StatusNotFound:
-		item = script.Item{Key: name}
-	case !a.OK():
-		e.fail(script.Failure{Saw: fmt.Sprintf("%s answered “get %s” with %s. The answer must be 200, 404, 421 or 423.", a.Line.To, name, a)})
-		return a, false
+	case t.Over(), isTurnedAway(a):
+		return q, a
+	case a.OK():
+		item = script.Item{Value: []byte(a.Body), Version: a.Version}
+	case a.Status != http.StatusNotFound:
+		t.failStatus(q, a, "200, 404, 421 or 423")
 	}
+	isOldNews := t.model.isCertain(key) && item.Version == t.lastSeen[key].Version
+	t.judgeItem(q, a, key, item)
+	if isOldNews {
+		t.Omit(a.Line)
+	}
+	return q, a
+}
 
-	value, wasCertain := string(item.Value), e.model.isCertain(key)
-	if !e.model.noteRead(key, value) {
-		e.fail(script.Failure{
-			Saw: fmt.Sprintf("%s answered “get %s” with %s. By the earlier answers, it must be %s: a transaction happens in all its groups or in none, and only once.",
-				a.Line.To, name, a, describeValues(e.model.valuesOf(key))),
-			Hint: e.parts.diagnoseRead(e, a.Line.To),
-		})
+func (t *trial) list(key int) (script.Request, script.Answer) {
+	prefix := t.prefixIn(t.shards[key])
+	q := script.List(prefix)
+	a := t.askOwner(key, q)
+	switch {
+	case t.Over(), isTurnedAway(a):
+	case hasMorePages(a): // a key that is missing may still exist
+	case a.OK():
+		t.judgeList(prefix, a)
+	default:
+		t.failStatus(q, a, "200, 421 or 423")
 	}
-	if version, seen := e.versions[value]; seen && version != item.Version {
-		e.fail(script.Failure{Saw: fmt.Sprintf("%s answered “get %s” with %s, but that value had version %d before. It was written twice.", a.Line.To, name, a, version)})
+	return q, a
+}
+
+func hasMorePages(list script.Answer) bool {
+	var page struct{ More bool }
+	return json.Unmarshal([]byte(list.Body), &page) == nil && page.More
+}
+
+// judgeList judges what a list says about the trial's keys.
+func (t *trial) judgeList(prefix string, a script.Answer) {
+	for key, name := range t.keys {
+		var item script.Item
+		if i := slices.IndexFunc(a.Items, func(listed script.Item) bool { return listed.Key == name }); i >= 0 {
+			item = a.Items[i]
+		}
+		if strings.HasPrefix(name, prefix) {
+			t.judgeItem(script.List(prefix), a, key, item)
+		}
 	}
-	if value == string(e.lastSeen[key].Value) && wasCertain {
-		e.Omit(a.Line) // it has shown nothing new
+}
+
+// judgeItem judges what an answer says about a key. The zero item means that the key is absent.
+func (t *trial) judgeItem(q script.Request, a script.Answer, key int, item script.Item) {
+	value := string(item.Value)
+	said := fmt.Sprintf("By %s's answer to “%s”, %s is %s", a.Line.To, q.Text, t.keys[key], describeValues([]string{value}))
+	if !t.model.noteRead(key, value) {
+		saw := fmt.Sprintf("%s. By the earlier answers, it must be %s: a transaction happens in all its groups or in none, and only once.", said, describeValues(t.model.valuesOf(key)))
+		if t.main != nil && t.main.isOvertaken() {
+			saw += sessionOrder
+		}
+		t.fail(script.Failure{Saw: saw, Hint: t.parts.diagnoseRead(t, a.Line.To)})
 	}
-	e.versions[value], e.lastSeen[key] = item.Version, item
-	return a, true
+	if version, seen := t.versions[value]; seen && version != item.Version {
+		t.fail(script.Failure{Saw: fmt.Sprintf("%s at version %d, but that value had version %d before. It was written twice.", said, item.Version, version)})
+	}
+	t.versions[value], t.lastSeen[key] = item.Version, item
 }
 
 func describeValues(values []string) string {
@@ -68,94 +163,66 @@ func describeValues(values []string) string {
 	return strings.Join(all, " or ")
 }
 
-// look reads every key. Nobody sends anything else meanwhile, so the reader alone must get a lock cleared.
-func (e *episode) look() {
-	for _, key := range e.rng.Perm(keysPerEpisode) {
-		if last, served := e.readWithin(key, e.Limit()); !served {
-			e.failWaiting("get "+e.keys[key], last)
-		}
-	}
+// newWrite adds a write to the model. It has no keys yet.
+func (t *trial) newWrite() *clientTxn {
+	txn := &clientTxn{name: "that txn", expects: map[int]string{}, writes: map[int]string{}}
+	t.model.add(txn)
+	return txn
 }
 
-// readWithin reads a key until it is served. The story shows only the first refusal.
-func (e *episode) readWithin(key int, limit time.Duration) (last script.Answer, served bool) {
-	refusals := 0
-	e.poll(limit, func() bool {
-		if last, served = e.read(key); !served {
-			refusals++
-		}
-		if !served && refusals > 1 {
-			e.Omit(last.Line)
-		}
-		return served
-	})
-	return last, served
+// addKey makes txn do with a key what a form says, at the version that was last seen. It returns that as a request.
+func (t *trial) addKey(txn *clientTxn, form requests.Form, key int) requests.Request {
+	form.InSession = false // see setSession
+	q := requests.Request{Form: form, Key: t.keys[key], Version: t.lastSeen[key].Version}
+	switch {
+	case form.Condition == requests.IfAbsent:
+		txn.expects[key] = absent
+	case form.Condition == requests.IfVersion && q.Version == 0: // it has none, so demand what it never had
+		q.Version, txn.expects[key] = math.MaxInt32, t.newValue()
+	case form.Condition == requests.IfVersion:
+		txn.expects[key] = string(t.lastSeen[key].Value)
+	}
+	switch form.Verb {
+	case requests.Put:
+		q.Value = t.newValue()
+		txn.writes[key] = q.Value
+	case requests.Delete:
+		txn.writes[key] = absent
+	}
+	return q
 }
 
-// keepReading reads the keys for some time, or until all have been served.
-func (e *episode) keepReading(limit time.Duration) {
-	keys, deadline := e.rng.Perm(keysPerEpisode), time.Now().Add(limit)
-	for _, key := range keys {
-		e.read(key) // so that every group's locks have been met
+func (t *trial) write(form requests.Form, key int) (script.Request, script.Answer) {
+	txn := t.newWrite()
+	txn.request = script.From(t.addKey(txn, form, key))
+	if form.InSession {
+		txn.setSession(t.openSession(t.groups[key]), fmt.Sprint("r", txn.index), 1)
 	}
-	for _, key := range keys {
-		e.readWithin(key, time.Until(deadline))
+	t.model.noteSent(txn)
+	q, a := txn.request, t.askOwner(key, txn.request)
+	status := a.Status
+	if a.OK() {
+		status = http.StatusOK
 	}
+	fits := t.model.noteAnswer(txn, status)
+
+	switch {
+	case t.Over(), isTurnedAway(a):
+	case status == http.StatusNotFound && form.Verb == requests.Delete && !form.InTxn:
+		t.judgeItem(q, a, key, script.Item{})
+	case !a.OK() && status != stale:
+		t.failStatus(q, a, "a success, 412, 421 or 423")
+	case !fits:
+		t.fail(script.Failure{Saw: fmt.Sprintf("%s answered “%s” with %s. By the earlier answers, that is wrong: a transaction happens in all its groups or in none, and only once.", a.Line.To, q.Text, a)})
+	case a.OK() && form.Verb == requests.Put:
+		value := txn.writes[key]
+		t.versions[value], t.lastSeen[key] = a.Version, script.Item{Value: []byte(value), Version: a.Version}
+	case a.OK() && form.Verb == requests.Delete:
+		t.lastSeen[key] = script.Item{}
+	}
+	return q, a
 }
 
-// expectNoLocks demands that a coordinator which has lived to answer leaves no lock for others to clear.
-func (e *episode) expectNoLocks() {
-	e.Within(e.Limit(), func() bool { return e.parts.inDoubt(e, groupNames...) == nil })
-	if p := e.parts.inDoubt(e, groupNames...); p != nil {
-		e.fail(script.Failure{
-			Waited: e.Limit(), Saw: fmt.Sprintf("%s has prepared %s, and nobody has brought it the outcome.", p.to, p.shownID()),
-			Hint: "The recovery is for a coordinator that has died. One that lives must tell every group that may have prepared.",
-		})
-	}
-	if e.parts.hasOthers.Load() {
-		e.Gap("your nodes send requests that are neither parts nor steps, so the judge cannot tell whether a living coordinator tells every group")
-	}
-	e.look()
-}
-
-// overwrite gives a key a new value at its group, or deletes it, as any client may.
-func (e *episode) overwrite(key int) script.Answer {
-	if e.oneIn(3) {
-		return e.write(key, absent)
-	}
-	return e.write(key, e.newValue())
-}
-
-// write is overwrite with a value of the caller's choice.
-func (e *episode) write(key int, value string) (a script.Answer) {
-	q := script.Put(e.keys[key], value)
-	if value == absent {
-		q = script.Delete(e.keys[key])
-	} else if e.oneIn(4) {
-		q = script.Transact(*writing(e.keys[key], value))
-	}
-	t := &clientTxn{writes: map[int]string{key: value}}
-	e.model.add(t)
-	e.model.noteSent(t)
-	a = e.askOwner(key, q)
-	if a.OK() || a.Status == http.StatusNotFound {
-		a.Status = http.StatusOK
-	}
-	e.model.noteAnswer(t, a.Status) // any answer fits, and later reads show whether it was true
-	return a
-}
-
-// overwriteAll writes every key, and insists.
-func (e *episode) overwriteAll() {
-	for _, key := range e.rng.Perm(keysPerEpisode) {
-		var last script.Answer
-		isWritten := e.poll(e.Limit(), func() bool {
-			e.Omit(last.Line)
-			last = e.overwrite(key)
-			return last.OK()
-		})
-		if !isWritten {
-			e.failWaiting("a write of "+e.keys[key], last)
-		}
-	}
+func (t *trial) failStatus(q script.Request, a script.Answer, allowed string) {
+	t.fail(script.Failure{Saw: fmt.Sprintf("%s answered “%s” with %s. The answer must be %s.", a.Line.To, q.Text, a, allowed)})
 }

@@ -8,14 +8,14 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
-// This file knows which values an episode's keys may have. A transaction may take effect at any instant between
+// This file knows which values a trial's keys may have. A transaction may take effect at any instant between
 // its request and its answer, or at any later one if that answer left it unknown. So the model keeps every world
 // that fits the answers so far. An answer is wrong if it leaves no world.
 
-// keysPerEpisode is the number of an episode's keys.
-const keysPerEpisode = 4
+// keysPerTrial is the number of a trial's keys.
+const keysPerTrial = 4
 
-// absent stands for the value of a key that does not exist. No episode writes it.
+// absent stands for the value of a key that does not exist. No trial writes it.
 const absent = ""
 
 // What has become of a transaction in one world.
@@ -27,7 +27,7 @@ const (
 
 // world is one way in which things may have gone.
 type world struct {
-	values   [keysPerEpisode]string
+	values   [keysPerTrial]string
 	outcomes string // a byte for each transaction
 }
 
@@ -40,6 +40,7 @@ type clientTxn struct {
 	name       string // what the story calls it
 	request    script.Request
 	hasSession bool
+	later      []*clientTxn // the transactions that follow it in its session
 
 	underWay   int  // how many of its copies have not been answered
 	wasUnknown bool // a copy has left the outcome unknown
@@ -49,7 +50,12 @@ type clientTxn struct {
 // wasRefused reports whether every copy of t has been told that it did not happen, and may be sent again.
 func (t *clientTxn) wasRefused() bool { return t.answer == 0 && t.underWay == 0 && !t.wasUnknown }
 
-// worlds is the model of one episode.
+// isOvertaken reports whether a later transaction of t's session has got 200. From then on, t must not take effect.
+func (t *clientTxn) isOvertaken() bool {
+	return slices.ContainsFunc(t.later, func(next *clientTxn) bool { return next.answer == http.StatusOK })
+}
+
+// worlds is the model of one trial.
 type worlds struct {
 	txns     []*clientTxn
 	possible map[world]bool
@@ -92,7 +98,9 @@ func (m *worlds) advance() {
 			if queue[0].outcomes[t.index] != pending || t.underWay == 0 && !t.wasUnknown {
 				continue
 			}
-			if next := queue[0].after(t); !m.possible[next] {
+			next := queue[0].after(t)
+			isTooLate := next.outcomes[t.index] == happened && t.isOvertaken()
+			if !isTooLate && !m.possible[next] {
 				m.possible[next], queue = true, append(queue, next)
 			}
 		}
@@ -141,7 +149,7 @@ func (m *worlds) noteAnswer(t *clientTxn, status int) bool {
 	case status == stale:
 		t.answer = status
 		return m.keep(has(conflicted))
-	case status == 0 || status == http.StatusInternalServerError:
+	case status == 0, status == http.StatusInternalServerError, status == http.StatusConflict:
 		t.wasUnknown = true
 	case t.wasRefused():
 		return m.keep(has(pending))

@@ -17,7 +17,7 @@ import (
 )
 
 // This file reads what a reader's coordinator and groups send each other. It passes on any request. Those that are
-// parts of an episode can be trapped, are told in its story, and choose its hint.
+// parts of a trial can be trapped, are told in its story, and choose its hint.
 
 // partPassage is a POST /rpc/Part that has reached its group.
 type partPassage struct {
@@ -62,50 +62,42 @@ func (p partPassage) String() string {
 
 func (p partPassage) is(do string) bool { return p.Do == do && p.status == done }
 
-// partLog knows which episode a part belongs to, and which parts have arrived. It is safe for concurrent use.
+// partLog knows which trial a part belongs to, and which parts have arrived. It is safe for concurrent use.
 type partLog struct {
 	mu     sync.Mutex
-	byKey  map[string]*partsOfEpisode
-	byID   map[string]*partsOfEpisode
-	reused string // an ID that has come with the keys of two episodes; "" if none has
+	byKey  map[string]*partsOfTrial
+	byID   map[string]*partsOfTrial
+	reused string // an ID that has come with the keys of two trials; "" if none has
 
 	hasOthers atomic.Bool // a request has been neither a part nor a step, so the parts tell only some of the story
 }
 
-type partsOfEpisode struct {
+type partsOfTrial struct {
 	topic               string
 	messages, questions int // how many the coordinator has sent, and the groups
 	passages            []partPassage
+	isCutOff            atomic.Bool // the coordinator's messages are lost
 }
 
-// momentOf returns a moment of the coordinator's n-th message.
-func momentOf(n int, after bool) moment {
-	return moment{fmt.Sprint("coordinator's message ", n), after}
-}
+func messageName(n int) string { return fmt.Sprint("coordinator's message ", n) }
 
 func questionName(n int) string { return fmt.Sprint("groups' message ", n) }
 
-func (l *partLog) register(e *episode) {
+func (l *partLog) register(t *trial) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.byKey == nil {
-		l.byKey, l.byID = map[string]*partsOfEpisode{}, map[string]*partsOfEpisode{}
+		l.byKey, l.byID = map[string]*partsOfTrial{}, map[string]*partsOfTrial{}
 	}
-	parts := &partsOfEpisode{topic: e.topic}
-	for _, key := range e.keys {
+	parts := &partsOfTrial{topic: t.topic}
+	t.isCutOff = &parts.isCutOff
+	for _, key := range t.keys {
 		l.byKey[key] = parts
 	}
 }
 
-// restartCount makes the coordinator's next message for e number 1.
-func (l *partLog) restartCount(e *episode) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.byKey[e.keys[0]].messages = 0
-}
-
-// episodeOf returns the parts that p belongs with: by its keys, or else by its ID.
-func (l *partLog) episodeOf(p partPassage) *partsOfEpisode {
+// trialOf returns the parts that p belongs with: by its keys, or else by its ID.
+func (l *partLog) trialOf(p partPassage) *partsOfTrial {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, key := range cmp.Or(p.Txn, &script.Txn{}).Keys() {
@@ -116,7 +108,7 @@ func (l *partLog) episodeOf(p partPassage) *partsOfEpisode {
 			l.byID[p.ID] = parts
 		}
 	}
-	return cmp.Or(l.byID[p.ID], &partsOfEpisode{topic: "(none)"})
+	return cmp.Or(l.byID[p.ID], &partsOfTrial{topic: "(none)"})
 }
 
 func (l *partLog) hasAny() bool {
@@ -125,37 +117,38 @@ func (l *partLog) hasAny() bool {
 	return len(l.byID) > 0
 }
 
-func (l *partLog) passagesOf(e *episode) []partPassage {
+func (l *partLog) passagesOf(t *trial) []partPassage {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.Clone(l.byKey[e.keys[0]].passages)
+	return slices.Clone(l.byKey[t.keys[0]].passages)
 }
 
 // readPart is the relay's readOther.
-func (t *theatre) readPart(from string, g *script.Group, q curl.Request) message {
+func (d *deployment) readPart(from string, g *script.Group, q curl.Request) message {
 	p := partPassage{from: from, to: g.Name, body: q.Body}
 	msg := message{from: from, to: g.Name, text: q.Method + " " + excerpt.Line(q.Path), isCall: strings.HasPrefix(q.Path, "/rpc/")}
 	if q.Path == "/rpc/Part" && json.Unmarshal([]byte(q.Body), &p) == nil {
 		msg.text = p.String()
 	} else {
-		t.parts.hasOthers.Store(true)
+		d.parts.hasOthers.Store(true)
 	}
-	parts := t.parts.episodeOf(p)
-	msg.topic = parts.topic
+	parts := d.parts.trialOf(p)
+	isQuestion := slices.Contains(groupNames, from)
+	msg.topic, msg.isLost = parts.topic, parts.isCutOff.Load() && !isQuestion
 
 	msg.name = func() string {
-		t.parts.mu.Lock()
-		defer t.parts.mu.Unlock()
-		if slices.Contains(groupNames, from) {
+		d.parts.mu.Lock()
+		defer d.parts.mu.Unlock()
+		if isQuestion {
 			parts.questions++
 			return questionName(parts.questions)
 		}
 		parts.messages++
-		return momentOf(parts.messages, false).do
+		return messageName(parts.messages)
 	}
 	msg.arrive = func(text string) reply {
-		line := script.Line{From: from, To: g.Name, Topic: msg.topic, At: t.Now()}
-		a := t.Forward(g, q)
+		line := script.Line{From: from, To: g.Name, Topic: msg.topic, At: d.Now()}
+		a := d.Forward(g, q)
 		passed, said := p, "no answer"
 		var answer reply
 		if a.Err == nil {
@@ -166,21 +159,21 @@ func (t *theatre) readPart(from string, g *script.Group, q curl.Request) message
 			text = q.Method + " " + excerpt.Line(q.Path) + " " + p.shownBody()
 		}
 		line.Text = text + " ⇒ " + said
-		t.Tell(line)
-		t.parts.mu.Lock()
-		defer t.parts.mu.Unlock()
+		d.Tell(line)
+		d.parts.mu.Lock()
+		defer d.parts.mu.Unlock()
 		parts.passages = append(parts.passages, passed)
 		return answer
 	}
 	return msg
 }
 
-// inDoubt returns a prepare of e, at one of groups, which has neither been told an outcome nor asked for one; or nil.
-func (l *partLog) inDoubt(e *episode, groups ...string) *partPassage {
+// inDoubt returns a prepare of t, at one of groups, which has neither been told an outcome nor asked for one; or nil.
+func (l *partLog) inDoubt(t *trial, groups ...string) *partPassage {
 	if l.hasOthers.Load() {
 		return nil
 	}
-	passages := l.passagesOf(e)
+	passages := l.passagesOf(t)
 	for _, p := range passages {
 		isAboutOutcome := func(other partPassage) bool {
 			return other.ID == p.ID && other.Do != prepare && (other.to == p.to || other.from == p.to)
@@ -193,11 +186,11 @@ func (l *partLog) inDoubt(e *episode, groups ...string) *partPassage {
 }
 
 // diagnoseWait returns the reason for a lock that stays, if the parts show one.
-func (l *partLog) diagnoseWait(e *episode) string {
-	if hint := diagnoseMalformed(l.passagesOf(e)); hint != "" {
+func (l *partLog) diagnoseWait(t *trial) string {
+	if hint := diagnoseMalformed(l.passagesOf(t)); hint != "" {
 		return hint
 	}
-	if p := l.inDoubt(e, groupNames...); p != nil {
+	if p := l.inDoubt(t, groupNames...); p != nil {
 		return fmt.Sprintf("%s has prepared %s, and has neither been told its outcome nor asked for it. "+
 			"Whatever request meets the lock must lead to that question, even after a restart.", p.to, p.shownID())
 	}
@@ -205,23 +198,23 @@ func (l *partLog) diagnoseWait(e *episode) string {
 }
 
 // diagnoseRead returns the reason for a wrong value at a group, if that group cannot have known an outcome.
-func (l *partLog) diagnoseRead(e *episode, group string) string {
-	if p := l.inDoubt(e, group); p != nil {
+func (l *partLog) diagnoseRead(t *trial, group string) string {
+	if p := l.inDoubt(t, group); p != nil {
 		return fmt.Sprintf("%s has prepared %s, and no outcome has reached it. If it serves those keys, it has given up by itself. Only the primary may decide.", p.to, p.shownID())
 	}
 	return ""
 }
 
-// diagnose returns the mistake that the parts of e show, or "".
-func (l *partLog) diagnose(e *episode) string {
+// diagnose returns the mistake that the parts of t show, or "".
+func (l *partLog) diagnose(t *trial) string {
 	l.mu.Lock()
 	reused := l.reused
 	l.mu.Unlock()
 	if reused != "" {
 		return fmt.Sprintf("Two transactions have had the ID %s. A group takes the second for a copy of the first, so an ID must be new, even after a restart.", reused)
 	}
-	passages := l.passagesOf(e)
-	return cmp.Or(diagnoseOutcomes(passages), diagnoseRetries(passages), diagnoseRefusals(passages, e.model.txns), diagnoseMalformed(passages))
+	passages := l.passagesOf(t)
+	return cmp.Or(diagnoseOutcomes(passages), diagnoseRetries(passages), diagnoseRefusals(passages, t.model.txns), diagnoseMalformed(passages))
 }
 
 // diagnoseMalformed looks for a part that got 400, and is the last of its kind that its group has seen.

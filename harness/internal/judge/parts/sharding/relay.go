@@ -44,6 +44,7 @@ type message struct {
 	from, to    string
 	topic, text string // see script.Line
 	isCall      bool   // its status is in the body of the answer
+	isLost      bool   // its sender is cut off
 
 	name   func() string           // what a trap calls it; the leader's address asks once
 	arrive func(text string) reply // gives it to its group, and tells the story
@@ -154,6 +155,9 @@ func (r *relay) forward(w http.ResponseWriter, msg message) {
 
 // meetFate returns a message's fate at a moment, once it has delayed or copied the message as that fate demands.
 func (r *relay) meetFate(msg message, at moment) fate {
+	if msg.isLost {
+		return lose
+	}
 	f := r.fateAt(place{msg.topic, at})
 	switch f {
 	case delay:
