@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
@@ -113,6 +114,9 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	parts := [][]string{describe.WrapFirst(said, wrapWidth)}
 	if brokeRule(f) {
 		parts = append(parts, describeConsequence(out))
+	}
+	if story := heldwrites.CaseOf(f, out.History); story != "" {
+		parts = append(parts, describe.Wrap(story, wrapWidth))
 	}
 	if frame.ReachedEnding(out.History) && !test.Traits.IsScript && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))

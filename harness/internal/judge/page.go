@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/page"
 )
@@ -46,7 +47,7 @@ func (t *options) verdictParagraphs(v verdict) []string {
 		}
 		return []string{saw, rule, listBrokenRules(v.History)}
 	}
-	paragraphs := []string{findingSentence(f, v.Outcome)}
+	paragraphs := []string{findingSentence(f, v.Outcome), heldwrites.CaseOf(f, v.History)}
 	paragraphs = append(paragraphs, measurementsOf(v.History)...)
 	if frame.ReachedEnding(v.History) && !v.Traits.IsScript {
 		paragraphs = append(paragraphs, inTheEnding)

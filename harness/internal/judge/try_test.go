@@ -83,7 +83,7 @@ func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 		{"07-failover", "-cluster -scenario forgotten-vote", false},
 		{"07-failover", "-step 7 -scenario leader-burns", true},
 		{"07-failover", "-step 7 -scenario follower-returns", true},
-		{"07-failover", "-step 7 -scenario lost-reply-and-failover", true},
+		{"07-failover", "-step 7 -scenario held-writes", true},
 		{"04-journal", "-step 4", true},
 		{"04-journal", "", true},
 		{"08-transactions", "", true},

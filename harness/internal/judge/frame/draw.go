@@ -11,12 +11,12 @@ import (
 	"zeyrho/harness/internal/cause"
 )
 
-// hand is what one run has drawn of the things that take time. Each run gets a few and leaves the rest plain,
+// draws is what one run has drawn of the things that take time. Each run gets a few and leaves the rest plain,
 // which finds more than all at once (Groce et al., Swarm Testing, 2012).
 //
 // Megabytes come after the story. A right store may stop for a moment to take a snapshot of them, and lose its
 // leader, which would upset what most stories stage.
-type hand struct {
+type draws struct {
 	largeFirst int  // the size of a value that is written before the story; 0 means none
 	cutLog     bool // the store has had so many writes before the story that its log was cut
 	restart    bool // it has been restarted before the story, so a cluster is in a later term
@@ -27,13 +27,13 @@ type hand struct {
 
 const (
 	muchData = 2 << 20
-	// writesForCut is a number of entries after which the pages have cut the log.
-	writesForCut = 104
+	// WritesForCut is a number of entries after which the pages have cut the log.
+	WritesForCut = 104
 )
 
-// deal returns the n-th hand. The things take turns, each at its own pace, and are not left to chance: that way
+// choose returns the n-th draws of a cycle. The things take turns, each at its own pace, and are not left to chance: that way
 // every list of tests meets them, in other combinations for each seed.
-func deal(n uint64, features Features, rng *rand.Rand) (h hand) {
+func choose(n uint64, features Features, rng *rand.Rand) (h draws) {
 	h.cutLog = n%5 == 3
 	h.restart = n%7 == 5
 	if !features.Large {
@@ -55,15 +55,15 @@ func deal(n uint64, features Features, rng *rand.Rand) (h hand) {
 
 // Draw does what the run has drawn for the time before its story.
 func (f *Frame) Draw() {
-	if size := f.hand.largeFirst; size > 0 {
+	if size := f.draws.largeFirst; size > 0 {
 		f.putLarge(size)
 	}
-	if f.hand.cutLog {
-		writes := writesForCut + f.rng.IntN(writesForCut/4)
+	if f.draws.cutLog {
+		writes := WritesForCut + f.rng.IntN(WritesForCut/4)
 		f.note("%d earlier writes", writes)
 		f.putMany(writes, 0)
 	}
-	if f.hand.restart && !f.Failed() {
+	if f.draws.restart && !f.Failed() {
 		f.note("an earlier restart")
 		f.store.Restart()
 		f.write(f.put(f.newKey("restarted"), 0))
@@ -75,17 +75,17 @@ func (f *Frame) Draw() {
 func (f *Frame) FillSnapshot() {
 	if f.features.Large {
 		f.putLarge(awkward.LargestValue)
-		f.putMany(writesForCut, 0)
+		f.putMany(WritesForCut, 0)
 	}
 }
 
 // drawLast does what the run has drawn for the time after its story.
 func (f *Frame) drawLast() {
 	const bulkyValue = 128 << 10
-	if size := f.hand.largeLast; size > 0 {
+	if size := f.draws.largeLast; size > 0 {
 		f.putLarge(size)
 	}
-	if f.hand.muchData {
+	if f.draws.muchData {
 		f.note("%d MiB of data", muchData>>20)
 		f.putMany(muchData/bulkyValue, bulkyValue)
 	}

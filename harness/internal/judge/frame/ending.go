@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // End follows every story in which nothing has gone wrong. The store gets a few last writes, the power fails
@@ -35,7 +36,7 @@ func (f *Frame) End() {
 	if !f.features.Sharded {
 		key := f.newKey("last") // its version must be new
 		f.write(f.put(key, 0))
-		read := curl.Request{Method: http.MethodGet, Path: curl.KeyPath(key)}
+		read := requests.Request{Form: requests.Form{Verb: requests.Get}, Key: key}.HTTP()
 		if a, ok := f.ask(read); ok && !a.OK() {
 			f.fail(history.Event{}, read, a, "200 OK, and the value that was just written")
 		}

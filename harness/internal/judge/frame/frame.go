@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -48,8 +49,9 @@ type Frame struct {
 	r        *rig.Run
 	store    Store
 	features Features
-	hand     hand
+	draws    draws
 	rng      *rand.Rand
+	formRNG  *rand.Rand // chooses among the forms of requests, so that a new form changes no other draw
 
 	values   atomic.Int64 // how many have been made up
 	sessions sync.Map     // the names of those that it has opened
@@ -57,11 +59,15 @@ type Frame struct {
 	failed   atomic.Bool  // nothing more is sent
 }
 
-// New returns the frame for the test that has this place in the list of all. Neighbours draw different things.
-func New(r *rig.Run, store Store, features Features, place int) *Frame {
-	const stream = 1000 // so that the story's own draws stay the same, whatever the frame draws
-	rng := rand.New(rand.NewPCG(r.Seed, stream+uint64(place)))
-	return &Frame{r: r, store: store, features: features, hand: deal(r.Seed+uint64(place), features, rng), rng: rng}
+// New returns the frame for a run of a test. Its draws depend only on the seed and the test's name.
+func New(r *rig.Run, store Store, features Features, test string) *Frame {
+	const stream, formStream = 1000, 2000 // so that the story's own draws stay the same, whatever the frame draws
+	offset := offsetOf(test)
+	rng := rand.New(rand.NewPCG(r.Seed, stream+offset))
+	return &Frame{
+		r: r, store: store, features: features, draws: choose(r.Seed+offset, features, rng),
+		rng: rng, formRNG: rand.New(rand.NewPCG(r.Seed, formStream+offset)),
+	}
 }
 
 // Failed reports whether the frame has got a wrong answer, or none.
@@ -94,14 +100,21 @@ func (f *Frame) askIfOffered(q curl.Request) (a curl.Reply, ok bool) {
 }
 
 // write sends a write that no store may refuse. The history's checkers judge whether a condition held.
-func (f *Frame) write(q curl.Request) {
+// It returns the version that the write has got, or 0.
+func (f *Frame) write(w requests.Request) (version int) {
+	q := w.HTTP()
 	a, ok := f.ask(q)
 	switch {
-	case !ok, a.OK() && a.Version() > 0, a.StatusCode == http.StatusNotFound && q.Method == http.MethodDelete:
-	case a.StatusCode == http.StatusPreconditionFailed && q.Header != "":
+	case ok && a.OK() && a.Version() > 0:
+		return int(a.Version())
+	case !ok, a.StatusCode == http.StatusNotFound && q.Method == http.MethodDelete:
+	case a.StatusCode == http.StatusPreconditionFailed && w.Condition != requests.Always:
+	case w.InTxn:
+		f.fail(history.Event{Code: CauseOf(a)}, q, a, "200 OK, and a version")
 	default:
 		f.fail(history.Event{Code: CauseOf(a)}, q, a, fmt.Sprintf("204 No Content, and an ETag. A key is any text, and a value is up to 1 MiB of bytes; this one has %d", len(q.Body)))
 	}
+	return 0
 }
 
 // CauseOf returns the cause that a wrong answer shows by its status alone, or "".

@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // This file holds the writes that cost so little that every run makes them.
@@ -17,17 +19,17 @@ import (
 func (f *Frame) newKey(kind string) string { return fmt.Sprintf("drawn-%s-%d", kind, f.values.Add(1)) }
 
 // put returns a write of a value that nobody has written, padded to size bytes.
-func (f *Frame) put(key string, size int) curl.Request {
+func (f *Frame) put(key string, size int) requests.Request {
 	value := fmt.Sprint("d", f.values.Add(1))
 	return putOf(key, value+strings.Repeat("+", max(0, size-len(value))))
 }
 
-func putOf(key, value string) curl.Request {
-	return curl.Request{Method: http.MethodPut, Path: curl.KeyPath(key), Body: value}
+func putOf(key, value string) requests.Request {
+	return requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value}
 }
 
-func deleteOf(key string) curl.Request {
-	return curl.Request{Method: http.MethodDelete, Path: curl.KeyPath(key)}
+func deleteOf(key string) requests.Request {
+	return requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key}
 }
 
 // Sow leaves things in the store that the ending will look for: odd keys and values, and a session's answer.
@@ -58,8 +60,9 @@ func (f *Frame) transact() {
 
 // txn returns a transaction that deletes a key and writes two new ones.
 func (f *Frame) txn(deleted string) curl.Request {
-	body := fmt.Sprintf(`{"put":{%q:"1",%q:""},"delete":[%q]}`, f.newKey("txn"), f.newKey("txn"), deleted)
-	return curl.Request{Method: http.MethodPost, Path: "/txn", Body: body, Header: curl.JSONHeader}
+	txn := requests.Txn{Put: map[string]string{f.newKey("txn"): "1", f.newKey("txn"): ""}, Delete: []string{deleted}}
+	body, _ := json.Marshal(txn) // strings cannot fail
+	return curl.Request{Method: http.MethodPost, Path: "/txn", Body: string(body), Header: curl.JSONHeader}
 }
 
 // openSession returns the name of a new session. No name may come twice, even after a restart.
@@ -84,28 +87,50 @@ func (f *Frame) useSession() {
 	if !ok {
 		return
 	}
-	numbered := func(q curl.Request, number int) curl.Request {
-		q.Header = strings.TrimSpace(fmt.Sprintf("%s\nIdempotency-Key: %s/%d", q.Header, session, number))
-		return q
-	}
+	q := f.put(f.newKey("session"), 0)
+	q.InSession, q.Session, q.Number = true, session, 1
+	q.Version = f.write(q)
 
-	key := f.newKey("session")
-	f.write(numbered(f.put(key, 0), 1))
-	switch f.rng.IntN(4) {
-	case 0:
-		f.write(numbered(f.put(key, 0), 2))
-		f.write(f.put(key, 0))
-	case 1:
-		f.write(numbered(deleteOf(key), 2))
-		f.write(f.put(key, 0))
-	case 2: // 412
-		ifAbsent := f.put(key, 0)
-		ifAbsent.Header = "If-None-Match: *"
-		f.write(numbered(ifAbsent, 2))
-		f.write(deleteOf(key))
-	case 3: // 404
-		absent := f.newKey("session")
-		f.write(numbered(deleteOf(absent), 2))
-		f.write(f.put(absent, 0))
+	wanted := effect(f.rng.IntN(int(effectCount)))
+	_, hasTxns := f.offered.Load("/txn")
+	forms := slices.DeleteFunc(requests.Writes(requests.Features{Sessions: true, Txns: hasTxns}), func(form requests.Form) bool {
+		return !form.InSession || !wanted.isPossibleFor(form)
+	})
+	q.Form, q.Number = forms[f.formRNG.IntN(len(forms))], 2
+	q.Value, q.Other = q.Value+"-again", q.Key+"-other"
+	if wanted == findsNothing {
+		q.Key = f.newKey("session")
 	}
+	f.write(q)
+
+	if wanted == conflicts {
+		f.write(deleteOf(q.Key))
+	} else {
+		f.write(f.put(q.Key, 0))
+	}
+}
+
+// effect is what a write does. A store may keep the answers of one effect and forget the others.
+type effect int
+
+const (
+	puts effect = iota
+	deletes
+	conflicts    // 412
+	findsNothing // 404
+	effectCount
+)
+
+// isPossibleFor reports whether a write of this form has the effect. Except for findsNothing, its key is at the version
+// that it names.
+func (e effect) isPossibleFor(form requests.Form) bool {
+	switch {
+	case e == findsNothing:
+		return form.Verb == requests.Delete && form.Condition == requests.Always && !form.InTxn
+	case form.Condition == requests.IfAbsent:
+		return e == conflicts
+	case form.Verb == requests.Delete:
+		return e == deletes
+	}
+	return e == puts
 }

@@ -26,7 +26,7 @@ import (
 func AnyRaft() []Level {
 	const wholeRaft = 7 // the stage that completes it
 	rules := conversationsTest(wholeRaft)
-	return numberPlaces([]Level{
+	return []Level{
 		{"one node", onCluster(messagesTest(), ifMessagesReadable(rules))},
 		{"replication", onCluster(
 			smallHelloTest(), oneMapTest(), allDieTest(), leaderBurnsTest(replaceByElection),
@@ -34,10 +34,11 @@ func AnyRaft() []Level {
 			ifMessagesReadable(crashPointsTest(wholeRaft)),
 		)},
 		{"failover", onCluster(
-			leaderDiesTest(), splitTest(), leaderPausedTest(), ifEndpointExists("/sessions", lostReplyAndFailoverTest()),
+			leaderDiesTest(), splitTest(), leaderPausedTest(),
 			forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
+			ifEndpointExists("/sessions", heldWritesTest()),
 		)},
-	})
+	}
 }
 
 // ifMessagesReadable skips s if an earlier test has found that the store's messages cannot be read.

@@ -17,13 +17,13 @@ import (
 // Challenges returns what a store can be asked after the last stage. A level's name is the
 // challenge's. The tests that measure something need Store.Beside.
 func Challenges() []Level {
-	return numberPlaces([]Level{
+	return []Level{
 		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
 		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
 		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
 		{challenge.TwoPhaseCommit, acrossGroups(scripted(sharding.TwoPhaseTests()))},
 		{challenge.Coordinator, acrossGroups(scripted(sharding.CoordinatorTests()))},
-	})
+	}
 }
 
 // Figure is the kind of event whose text is a measurement of the store, beside that of stage 08.

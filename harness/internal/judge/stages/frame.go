@@ -28,7 +28,7 @@ func runFramed(r *rig.Run) {
 		return
 	}
 
-	a.frame = frame.New(r, &runningStore{r: r}, a.features(), a.test.place)
+	a.frame = frame.New(r, &runningStore{r: r}, a.features(), currentName(a.test.Name))
 	if !a.test.BeginsEmpty {
 		sow(r)
 	}

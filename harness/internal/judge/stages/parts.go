@@ -17,10 +17,10 @@ import (
 
 // Parts returns what a store is asked in the parts that follow the last stage. A level's name is the part's.
 func Parts() []Level {
-	return numberPlaces([]Level{
+	return []Level{
 		{part.Members, withTxns(scripted(membership.Tests()))},
 		{part.Shards, sharded(scripted(sharding.Tests()))},
-	})
+	}
 }
 
 // sharded returns tests, whose keys are spread over several groups.
@@ -54,7 +54,7 @@ func runScript(r *rig.Run, q script.Test) {
 	defer s.Close()
 	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
 	a := adapterOf(r)
-	a.frame = frame.New(r, script.Store{Script: s}, a.features(), a.test.place)
+	a.frame = frame.New(r, script.Store{Script: s}, a.features(), currentName(a.test.Name))
 	if !a.test.sharded { // those stories draw through their model
 		s.BeforeStory(func() {
 			a.frame.Sow()

@@ -79,5 +79,8 @@ func (rn *Runner) timeout(t Test) time.Duration {
 	if t.Traits.StartsMany { // each conversation has its own limits, and may first wait its turn
 		limit += 9 * time.Minute
 	}
+	if t.Traits.Enumerates { // it waits for many elections, each with its own limit
+		limit += 2 * time.Minute
+	}
 	return limit
 }

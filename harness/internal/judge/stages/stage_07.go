@@ -7,9 +7,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -20,8 +20,8 @@ import (
 // stage07 returns the tests of stage 07, in the order of the verdict.
 func stage07() Level {
 	return Level{"failover", onCluster(
-		leaderDiesTest(), splitTest(), leaderPausedTest(), lostReplyAndFailoverTest(),
-		forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(),
+		leaderDiesTest(), splitTest(), leaderPausedTest(),
+		forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(), heldWritesTest(),
 	)}
 }
 
@@ -231,26 +231,23 @@ func askOldLeader(w *rig.Worker, old *rig.Server, names []string) {
 	w.R.Expect("old leader", true, "it answered %d of %d reads, and its answer to a write was: %s %s", served.Load(), 2*len(names), op.Outcome, op.Error)
 }
 
-func lostReplyAndFailoverTest() Test {
-	const workers, each = 4, 30
+func heldWritesTest() Test {
 	run := func(r *rig.Run) {
 		c := r.Cluster()
-		lose := rig.Fault{Text: "the leader's replies are lost; then kill -9, and another node leads", Do: func() {
-			findLeader(c)
-			cases.DropRepliesAndKillLeader(c)
-		}}
-		workload.LoadContended(r, workers, 2, each, workload.Keys(3), workload.SpreadFaults(r, 2, workers*each, lose)...)
+		requireTraffic(c)
+		target := heldwrites.Target{
+			Cluster: c, Store: &runningStore{r: r}, FindLeader: func() { findLeader(c) }, MayHaveTxns: adapterOf(r).test.mayHaveTxns,
+		}
+		if messagesReadable(c) {
+			target.Tap = tap(c)
+		}
+		heldwrites.Run(target)
 	}
 	return Test{
-		Name: "lost-reply-and-failover",
-		Asks: "The reply is lost, the leader dies, and the client asks its successor: is the write applied once?",
-		Run:  run, Patience: rig.OpTimeout,
-		Checkers: guarantee.Durable(workers),
-		Hints: guide.Hints{
-			ByChecker: guide.ForCheckers(
-				"The client sent the same Idempotency-Key to the next leader. Every node must know the sessions, so they must go through the log.",
-				"retried", "counter", "sessions",
-			),
-		},
+		Name:     "held-writes",
+		Asks:     "A write is held at each of its messages, meets a rival or its own retry, and may lose its leader: is it applied at most once, and as its answer says?",
+		Run:      run,
+		Checkers: []check.Checker{check.Witness(heldwrites.Checker)},
+		Traits:   guide.Traits{Enumerates: true, TakesLong: true},
 	}
 }

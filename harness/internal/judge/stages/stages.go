@@ -14,7 +14,6 @@ const Last = 8
 // is the reason for the next stage; after the last stage, there is none.
 func UpTo(n int) (levels []Level, next []Test) {
 	all := []Level{stage01(), stage02(), stage03(), stage04(), stage05(n), stage06(n), stage07(), stage08()}
-	numberPlaces(all)
 	n = min(n, Last)
 	switch n {
 	case 4: // this failure and the next are best seen without the feature that cures them

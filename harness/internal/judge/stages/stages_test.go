@@ -21,7 +21,8 @@ func TestFewTestsHaveTraits(t *testing.T) {
 	want := map[string]guide.Traits{
 		"hello": {Prerequisite: true}, "contention": {RunsAlone: true},
 		"rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true, TakesLong: true},
-		"long-gone": {TakesLong: true}, "on-the-disks": {TakesLong: true},
+		"held-writes": {Enumerates: true, TakesLong: true},
+		"long-gone":   {TakesLong: true}, "on-the-disks": {TakesLong: true},
 	}
 	levels, _ := UpTo(Last)
 	for _, level := range levels {

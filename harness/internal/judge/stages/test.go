@@ -34,7 +34,6 @@ type Test struct {
 	BeginsEmpty     bool // nothing is written before the story
 	NeedsLittleData bool // nothing is drawn before it that takes space
 
-	place             int  // its index among the tests that have a frame, which decides what a seed draws for it
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
 	acrossGroups      bool // its transactions may span groups
@@ -69,20 +68,6 @@ func (t Test) Column() string {
 // store might also support only three nodes.
 func (t Test) NeedsReadableMessages() bool {
 	return slices.ContainsFunc(t.Topology, func(g topology.Group) bool { return g.Nodes > clusterSize })
-}
-
-// numberPlaces tells each test that has a frame its place among them, and returns levels.
-func numberPlaces(levels []Level) []Level {
-	place := 0
-	for _, level := range levels {
-		for i, t := range level.Tests {
-			if t.hasFrame() {
-				level.Tests[i].place = place
-				place++
-			}
-		}
-	}
-	return levels
 }
 
 // inMemory returns t, for a store that need not keep anything yet.

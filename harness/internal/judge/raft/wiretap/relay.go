@@ -112,6 +112,9 @@ func (r *relay) forward(q request) bool {
 	}
 	answer, reply, err := r.deliver(r.receiver, q, call)
 	r.sample(q, answer, err)
+	if err == nil && fate.OnResponse != nil {
+		fate.OnResponse()
+	}
 	if reply != nil && fate.OnReply != nil {
 		fate.OnReply(*reply)
 	}
@@ -148,7 +151,7 @@ func (r *relay) record(q request) (*raftwatch.Call, Fate) {
 	path, body := r.dialect.Map.RequestToPages(q.URL.Path, q.body)
 	name, isMessage := strings.CutPrefix(path, raftwatch.Path)
 	if !isMessage || name == "" || r.samples != nil {
-		return nil, Fate{}
+		return nil, r.fateOfForwarded(r.to)
 	}
 	r.dialect.learn(q.raw) // the connection may have begun with a client's request
 	m, err := raftwatch.Read(name, body)

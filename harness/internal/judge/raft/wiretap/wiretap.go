@@ -25,6 +25,8 @@ type Fate struct {
 	Hold        <-chan struct{} // if not nil, it also waits until this is closed
 	RepeatAfter time.Duration   // if not 0, a copy follows that much later
 
+	// OnResponse, if not nil, is called once the receiver has responded, readably or not. The response waits for it.
+	OnResponse func()
 	// OnReply, if not nil, is called with the reply before the sender gets it.
 	OnReply func(raftwatch.Reply)
 	// OnAwaitedReply, if not nil, is called after OnReply if the sender has not hung up by then.
@@ -37,11 +39,12 @@ type Policy func(*raftwatch.Call) Fate
 // Network is the relays of one cluster. It is safe for concurrent use.
 type Network struct {
 	*raftwatch.Watch
-	ctx      context.Context
-	dialect  *Dialect
-	samples  *mapping.Samples // nil unless the network is a Sampler's
-	policy   atomic.Pointer[Policy]
-	observer atomic.Pointer[func(*raftwatch.Call, raftwatch.Reply)]
+	ctx           context.Context
+	dialect       *Dialect
+	samples       *mapping.Samples // nil unless the network is a Sampler's
+	policy        atomic.Pointer[Policy]
+	forwardPolicy atomic.Pointer[func(to int) Fate]
+	observer      atomic.Pointer[func(*raftwatch.Call, raftwatch.Reply)]
 }
 
 // New returns a network without links. Its listeners and connections are closed when ctx ends.
@@ -83,6 +86,10 @@ func (n *Network) MessagesReadable() bool {
 // SetPolicy lets p choose the fate of the messages from now on. With nil, all are delivered.
 func (n *Network) SetPolicy(p Policy) { n.policy.Store(&p) }
 
+// SetForwardPolicy is SetPolicy for the requests that are not messages, such as a client's request that a follower
+// passes on. They are never repeated.
+func (n *Network) SetForwardPolicy(p func(to int) Fate) { n.forwardPolicy.Store(&p) }
+
 // SetObserver has f called with every message that is answered from now on, whatever the policy. It is
 // called by many goroutines at once.
 func (n *Network) SetObserver(f func(*raftwatch.Call, raftwatch.Reply)) { n.observer.Store(&f) }
@@ -92,6 +99,14 @@ func (n *Network) fateOf(c *raftwatch.Call) Fate {
 		return (*p)(c)
 	}
 	return Fate{}
+}
+
+func (n *Network) fateOfForwarded(to int) (fate Fate) {
+	if p := n.forwardPolicy.Load(); p != nil && *p != nil {
+		fate = (*p)(to)
+	}
+	fate.RepeatAfter = 0
+	return fate
 }
 
 // wait waits for d, and then for hold unless it is nil. It reports whether the network is still open.

@@ -1,0 +1,29 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
+)
+
+func TestTeethSpareFollowersThatForwardWrites(t *testing.T) {
+	skipIfShort(t, "twenty seconds for each store")
+	test, flags := findTest(t, "held-writes")
+	for _, store := range []string{"forwarding", "proxying"} {
+		t.Run(store, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			status, said := tryInto(t, dir, slices.Concat(flags, []string{"--"}, storeCommand(t, store))...)
+			require.Equal(t, cmdline.ExitOK, status, "%s", said)
+			assertEveryPairReached(t, dir, test.Test)
+			holdsForwarded := func(e history.Event) bool { return strings.Contains(e.Text, "the follower forwards") }
+			assert.True(t, slices.ContainsFunc(eventsOf(readHistory(t, dir, test.Name), history.Fault), holdsForwarded))
+		})
+	}
+}

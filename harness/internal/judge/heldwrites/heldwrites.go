@@ -1,0 +1,194 @@
+// Package heldwrites answers: does a client's write happen at most once, and as its answer says, whatever meets it on its way?
+//
+// A case (table.go) holds a write at one of the messages that it causes, lets a rival touch its key, and gives the message
+// a fate. The cases with the same message and fate share a round (round.go), each on keys of its own. No case
+// has an expectation: the model (model.go) and the checkers of every test decide.
+package heldwrites
+
+import (
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/pairwise"
+	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig"
+)
+
+// Checker is the name under which the test records what it has seen itself.
+const Checker = "writes"
+
+// keyPrefix begins the keys of all cases.
+const keyPrefix = "case-"
+
+// Target is three running nodes of a store that has sessions.
+type Target struct {
+	*rig.Cluster
+	Store       frame.Store
+	Tap         *wiretap.Network // nil if the messages cannot be read
+	FindLeader  func()           // sets Cluster.Leader, even if followers answer as if they led
+	MayHaveTxns bool
+}
+
+// test is one run.
+type test struct {
+	Target
+	design   design
+	client   *curl.Client
+	sessions sessionPool
+	traffic  traffic
+	failed   atomic.Bool
+
+	roundCount     int
+	cases          []*testCase
+	reached        []choice
+	hasHeldMessage bool
+}
+
+// Run runs cases with every pair of the table's values. It leaves their keys in a snapshot, for the test's ending.
+func Run(target Target) {
+	t := &test{
+		Target:   target,
+		client:   curl.OneShot().Recording(target.R.Requests),
+		sessions: sessionPool{idle: map[requests.Form][]requests.Request{}},
+		traffic:  traffic{installed: map[int]bool{}},
+	}
+	if t.Tap != nil {
+		stop := t.traffic.listen(t.Tap)
+		defer stop()
+	}
+	t.learnDesign()
+	t.R.Rec.Phase("faults")
+	t.cover()
+	t.readBack(keyPrefix, t.cases)
+	t.cutLog()
+	t.recordEvidence()
+}
+
+// learnDesign watches the store take a transaction, and a write at a follower.
+func (t *test) learnDesign() {
+	t.design = design{isReadable: t.Tap != nil, sendsSnapshots: true} // until prepareBySnapshot sees none
+	if t.MayHaveTxns {
+		a, ok := t.ask(requests.Request{Form: requests.Form{Verb: requests.Put, InTxn: true}, Key: "in-a-txn", Value: "x"}.HTTP())
+		t.design.hasTxns = ok && a.OK()
+	}
+	t.exitIfFailed()
+
+	t.FindLeader()
+	t.R.Sleep(100 * time.Millisecond) // the slower follower learns who leads
+	follower, _ := t.Followers()
+	t.traffic.locked(func() { t.traffic.forwarded = 0 })
+	a := t.R.Curl(put("at-a-follower", "x"), t.Node(follower).Addr)
+	t.design.refuses = isUnavailable(a)
+	t.traffic.locked(func() { t.design.forwards = a.OK() && t.traffic.forwarded > 0 })
+}
+
+func put(key, value string) curl.Request {
+	return requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value}.HTTP()
+}
+
+// cover runs cases until every pair is reached. A stray election may spoil a round, so it tries again, unless most
+// cases were spoilt: then the store's design is the cause.
+func (t *test) cover() {
+	const attempts = 3
+	planned := 0
+	for range attempts {
+		choices := t.design.table().Complete(t.R.Rand, t.reached)
+		rounds := t.newRounds(choices)
+		var cases []*testCase
+		for _, r := range rounds {
+			cases = append(cases, r.cases...)
+		}
+		t.cases = append(t.cases, cases...)
+		t.prepareBySnapshot(slices.DeleteFunc(cases, func(c *testCase) bool { return c.origin != fromSnapshot }))
+
+		before := len(t.reached)
+		for _, r := range rounds {
+			t.runRound(r)
+		}
+		planned += len(choices)
+		if len(t.reached)-before == len(choices) || len(t.reached) < planned/2 {
+			return
+		}
+	}
+}
+
+// prepareBySnapshot prepares cases. Then each node in turn falls so far behind that a snapshot replaces its state.
+func (t *test) prepareBySnapshot(cases []*testCase) {
+	if len(cases) == 0 {
+		return
+	}
+	sideBySide(t, cases, t.prepare)
+	t.FindLeader()
+	t.traffic.locked(func() { clear(t.traffic.installed) })
+	a, b := t.Followers()
+	for _, n := range []int{a, b, t.Leader} {
+		t.R.RecordFault(rig.NodeName(n), "kill -9; it is restarted when it needs a snapshot")
+		t.Node(n).Kill()
+		t.AwaitLeader()
+		t.cutLog()
+		t.Start(n)
+		if t.design.isReadable && !t.within(rig.ClientTimeout, t.traffic.shows(func() bool { return t.traffic.installed[n] })) {
+			t.design.sendsSnapshots = false
+			return
+		}
+	}
+}
+
+// cutLog makes so many writes that the pages would take a snapshot.
+func (t *test) cutLog() {
+	const keys = 16
+	var writes []curl.Request
+	for i := range frame.WritesForCut {
+		writes = append(writes, put(fmt.Sprint("filler-", i%keys), fmt.Sprint(t.R.Rand.Uint32())))
+	}
+	sideBySide(t, writes, func(q curl.Request) { t.require(q) })
+}
+
+// recordEvidence records how much of the table has come about.
+func (t *test) recordEvidence() {
+	possible, missed := t.design.table().Count(t.reached)
+	t.R.Rec.Event(pairwise.Event(possible, missed))
+	gap := func(what string) { t.R.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
+	switch {
+	case len(t.reached) == 0 && !t.hasHeldMessage:
+		t.R.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: a write waits for a message that is held"})
+	case !t.design.isReadable:
+		gap("the judge cannot read your nodes' messages, so it held whole links, and no message came late or twice")
+	case len(missed) > 0:
+		gap(fmt.Sprintf("the judge did not see every write at the message that it held, and so reached %d of %d pairs of circumstances", possible-len(missed), possible))
+	}
+	if !t.design.sendsSnapshots {
+		gap(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", frame.WritesForCut))
+	}
+	t.R.Expect(Checker, true, "the model explains all %d cases", len(t.cases))
+}
+
+// within reports whether holds came true before limit had passed.
+func (t *test) within(limit time.Duration, holds func() bool) bool {
+	err := t.R.Within(limit, "", holds)
+	t.R.ExitIfAborted()
+	return err == nil
+}
+
+// fail records the first wrong answer. Any goroutine may call it.
+func (t *test) fail(e history.Event, text string) {
+	if t.failed.Swap(true) || t.R.Ctx.Err() != nil {
+		return
+	}
+	e.Kind, e.Node, e.Text = history.Broken, Checker, text
+	t.R.Rec.Event(e)
+}
+
+func (t *test) exitIfFailed() {
+	t.R.ExitIfAborted()
+	if t.failed.Load() {
+		t.R.Abort()
+	}
+}
