@@ -71,6 +71,8 @@ func (m *model) drawSessionForm() requests.Form {
 // letClientsIn sends each client's request to the old and the new group. A mover may lose patience and send its
 // step again, so no step arrives meanwhile, and those that have arrived say who serves the shard.
 func (m *moverModel) letClientsIn(h *heldMove) {
+	m.relay.arriving.Lock()
+	defer m.relay.arriving.Unlock()
 	passages := m.relay.passagesOf(h.shard.name)
 	h.isReached = standsAt(passages[h.ops[0].since:], h.at)
 

@@ -32,6 +32,8 @@ type relay struct {
 	isDown      atomic.Bool // every message is lost
 	silence     atomic.Pointer[silence]
 
+	arriving sync.RWMutex // while a script holds it, no step is between its group and passages
+
 	mu       sync.Mutex
 	traps    map[place]*trap
 	orders   map[string]addressOrder // by topic
@@ -127,6 +129,8 @@ func (r *relay) stepMessage(st step, g *script.Group, body string) message {
 	arrive := func(text string) reply {
 		q := script.RawCall("mover", "Step", body).About(st.Shard)
 		q.Text = text
+		r.arriving.RLock()
+		defer r.arriving.RUnlock()
 		a := r.Ask(g, q)
 		r.mu.Lock()
 		r.passages = append(r.passages, passage{st, g.Name, a.Status})
