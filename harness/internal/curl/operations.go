@@ -96,7 +96,7 @@ func txnOf(body string) (op history.Op, ok bool) {
 func answerTo(op history.Op, a Reply) history.Answer {
 	unknown := history.Answer{Outcome: history.Unknown, Error: a.String()}
 	switch {
-	case a.Err != nil, a.StatusCode >= 500 && a.StatusCode != http.StatusServiceUnavailable:
+	case a.LeavesUnknown():
 		return unknown
 	case a.OK():
 		if said, fits := successOf(op, a); fits {
@@ -113,6 +113,16 @@ func answerTo(op history.Op, a Reply) history.Answer {
 		return history.Answer{Outcome: history.OK, Status: history.Absent}
 	}
 	return history.Answer{Outcome: history.Fail, Error: a.String()}
+}
+
+// LeavesUnknown reports whether the request may or may not have happened. A 503 says that it has not, unless
+// it has the code with which our steps ask for a retry of a session's write.
+func (a Reply) LeavesUnknown() bool {
+	if a.Err == nil && a.StatusCode == http.StatusServiceUnavailable {
+		var problem struct{ Code string }
+		return json.Unmarshal([]byte(a.Text), &problem) == nil && problem.Code == "in-progress"
+	}
+	return a.Err != nil || a.StatusCode >= http.StatusInternalServerError
 }
 
 // successOf reads an answer whose status is 2xx.

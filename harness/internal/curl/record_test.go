@@ -38,6 +38,8 @@ func TestAnAnswerMeansTheSameInEveryTest(t *testing.T) {
 		{put, reply(204, `"7"`, ""), "put ok done 7"},
 		{put, reply(204, "", ""), "put unknown  0"},
 		{put, reply(503, "", ""), "put fail  0"},
+		{put, reply(503, "", `{"code":"in-progress"}`), "put unknown  0"},
+		{put, reply(503, "", `{"code":"overloaded"}`), "put fail  0"},
 		{put, reply(421, "", ""), "put fail  0"},
 		{put, reply(412, "", ""), "put fail  0"},
 		{put, reply(500, "", ""), "put unknown  0"},

@@ -25,7 +25,7 @@ const (
 
 func outcomeOf(a curl.Reply) outcome {
 	switch {
-	case a.Err != nil, a.StatusCode >= http.StatusInternalServerError && a.StatusCode != http.StatusServiceUnavailable:
+	case a.LeavesUnknown():
 		return unknown
 	case a.OK():
 		return changed
