@@ -115,6 +115,7 @@ const (
 	LostWrites     = "lost-writes"     // the writes since its last sync are gone
 	LostInherited  = "lost-inherited"  // the same, and they were written before the last restart
 	LostPart       = "lost-part"       // a part of a write that was being synced is there, and a part is not
+	LostAtomicity  = "lost-atomicity"  // the same, and the store has applied the part of a request that is there
 	LostTruncation = "lost-truncation" // it had been truncated, but not synced
 	LostTemporary  = "lost-temporary"  // any of these, for a file whose name says that nothing depends on it
 )

@@ -55,6 +55,7 @@ var lossHints = []lossHint{
 	{cause.LostTruncation, "A truncation is a change like any other, and a later write may reach the disk without it. Call SYNC after you truncate a file, before you write to it again."},
 	{cause.LostInherited, "A program may be killed between a write and its sync. The next run reads that entry from the page cache and assumes it is durable. Call SYNC on the log when you open it."},
 	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts." + unlessCutShort},
+	{cause.LostAtomicity, "One call to write is not atomic: a power failure may keep its first record and lose the next. Put all that a request changes into one record, including its number in the session. Or end its records with a marker, and drop them at the start if that is missing."},
 	{cause.LostPart, "An unsynced write may be torn: its end may be missing, or a sector may be all zeros. When you open the log, truncate the file itself at the start of that entry. Otherwise the next entry is glued to the stump. If you already do, check the length: it counts bytes, newlines included."},
 	{cause.LostRemoval, hintFileIsBack},
 	{cause.LostTemporary, ""},

@@ -129,6 +129,9 @@ func describePowerFailures(all []raftrules.PowerFailure) string {
 func recordPowerFailures(r *rig.Run, all []raftrules.PowerFailure) error {
 	for i, f := range all {
 		for _, loss := range f.Losses {
+			if f.SplitsWrite && loss.Cause == cause.LostPart {
+				loss.Cause = cause.LostAtomicity
+			}
 			r.Rec.Event(history.Event{Kind: history.Note, Node: rig.ServerName, Code: loss.Cause, Text: power.LossNotePrefix + loss.Text})
 		}
 		if err := f.Restore(filepath.Join(r.Dir, fmt.Sprint("after-power-failure-", i+1))); err != nil {

@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -24,6 +25,7 @@ type loneNodes struct {
 	r          *rig.Control
 	runner     *Runner
 	program    *program.Program
+	forms      []requests.Form
 	startSlots chan struct{} // a place for each start that may be under way, since a start needs a processor
 
 	mu  sync.Mutex
@@ -35,14 +37,16 @@ func newLoneNodes(r *rig.Run) *loneNodes {
 	if a.isDisabled(cause.ConcurrentStarts) {
 		starts = 1
 	}
-	return &loneNodes{r: a.run, runner: a.Runner, program: a.program.Hurried(), startSlots: make(chan struct{}, starts)}
+	forms := requests.All(requests.Features{Sessions: !a.AnyRaft, Txns: a.test.mayHaveTxns})
+	return &loneNodes{r: a.run, runner: a.Runner, program: a.program.Hurried(), forms: forms, startSlots: make(chan struct{}, starts)}
 }
 
 // newJudge returns a judge for the rules of a stage, which gets its nodes from newNode.
 func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules.Judge {
 	return raftrules.Judge{
 		Stage: stage, Seed: l.r.Seed, NewNode: newNode, Now: l.r.Rec.Now,
-		Map: l.runner.dialect.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
+		Forms: l.forms,
+		Map:   l.runner.dialect.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
 		Progress: func(done, begun int) {
 			l.program.Tell(program.Notice{Text: fmt.Sprintf("still running: %d of %d conversations are done", done, begun), Kind: program.Progress})
 		},

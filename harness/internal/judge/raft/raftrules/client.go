@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // sampleKey is the key in the samples, which played leaders send again and again. So a read of it says nothing about
@@ -21,6 +22,7 @@ const sampleKey = "seats"
 // request is a client's request to the node. It runs in the background.
 type request struct {
 	key, value string // value is empty for a read
+	name       string // see nameOf
 	began      time.Time
 	hangUp     func()
 	httpStatus atomic.Int64 // the HTTP status; 0 until there is one, and hungUp if there never will be
@@ -41,42 +43,59 @@ func (r *request) outcome() history.Outcome {
 	return r.op.Outcome
 }
 
-// sendClientRequest sends the node a PUT or a GET, and records it in the conversation's history.
-func (c *conversation) sendClientRequest(kind history.Kind, key, value string) *request {
+// sendClientRequest sends the node q, which reads its key or sets it, and records it in the conversation's history.
+func (c *conversation) sendClientRequest(q requests.Request) *request {
 	ctx, hangUp := context.WithCancel(c.ctx)
-	r := &request{key: key, value: value, began: time.Now(), hangUp: hangUp}
-	q := curl.Request{Method: http.MethodGet, Path: "/kv/" + key, Body: value}
-	if kind == history.Put {
-		q.Method = http.MethodPut
+	r := &request{key: q.Key, value: q.Value, name: nameOf(q), began: time.Now(), hangUp: hangUp}
+	kind := history.Put
+	if q.IsRead() {
+		kind = history.Get
 	}
-	name, addr := raftwatch.NodeName(c.nodeID), c.clients
-	what := fmt.Sprintf("%s of %q", q.Method, key)
-	if len(value) >= kibibyte {
-		what += fmt.Sprintf(" (%d KiB)", len(value)/kibibyte)
+	if q.InTxn { // every form of transaction sets its other key
+		q.Key, q.Other = "with-"+q.Key, q.Key
+	}
+	name, addr, what := raftwatch.NodeName(c.nodeID), c.clients, r.name
+	if len(q.Value) >= kibibyte {
+		what += fmt.Sprintf(" (%d KiB)", len(q.Value)/kibibyte)
 	}
 
 	c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: "gets a client's " + what})
-	running := c.rec.Client().Begin(history.Op{Kind: kind, Key: key, Value: value})
+	running := c.rec.Client().Begin(history.Op{Kind: kind, Key: r.key, Value: r.value})
 	c.tasks.Go(func() {
-		a := c.client.Send(ctx, q, addr)
+		a := c.client.Send(ctx, q.HTTP(), addr)
 		if a.Err != nil {
 			r.op = running.End(history.Answer{Outcome: history.Unknown})
 			r.httpStatus.Store(hungUp)
 			return
 		}
-		r.op = running.End(interpret(kind, a.StatusCode, a.Text))
+		r.op = running.End(interpret(q, a))
 		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", what, a.StatusCode)})
 		r.httpStatus.Store(int64(a.StatusCode))
 	})
 	return r
 }
 
-// interpret returns what an answer means under the protocol.
-func interpret(kind history.Kind, status int, body string) history.Answer {
+// nameOf returns what a transcript calls q.
+func nameOf(q requests.Request) string {
 	switch {
-	case status/100 == 2:
-		return history.Answer{Outcome: history.OK, Status: history.Done, Value: body}
-	case status == http.StatusNotFound && kind == history.Get:
+	case q.InTxn:
+		return fmt.Sprintf("transaction that puts %q", q.Key)
+	case q.Verb == requests.List:
+		return fmt.Sprintf("list of %q", q.Key)
+	case q.Condition != requests.Always:
+		return fmt.Sprintf("conditional PUT of %q", q.Key)
+	}
+	return fmt.Sprintf("%s of %q", q.HTTP().Method, q.Key)
+}
+
+// interpret returns what an answer says about the key of q.
+func interpret(q requests.Request, a curl.Reply) history.Answer {
+	switch status := a.StatusCode; {
+	case a.OK() && q.Verb == requests.List:
+		return findInPage(q.Key, a)
+	case a.OK():
+		return history.Answer{Outcome: history.OK, Status: history.Done, Value: a.Text}
+	case status == http.StatusNotFound && q.Verb == requests.Get:
 		return history.Answer{Outcome: history.OK, Status: history.Absent}
 	case status == http.StatusServiceUnavailable:
 		return history.Answer{Outcome: history.Fail}
@@ -84,20 +103,47 @@ func interpret(kind history.Kind, status int, body string) history.Answer {
 	return history.Answer{Outcome: history.Unknown}
 }
 
+// findInPage takes the answer to a list, whose prefix is key, for the answer to a get.
+func findInPage(key string, a curl.Reply) history.Answer {
+	page, _, ok := a.Page()
+	if !ok {
+		return history.Answer{Outcome: history.Unknown}
+	}
+	for _, it := range page {
+		if it.Key == key {
+			return history.Answer{Outcome: history.OK, Status: history.Done, Value: it.Value}
+		}
+	}
+	return history.Answer{Outcome: history.OK, Status: history.Absent}
+}
+
+// The forms that every store understands. Written conversations use no others.
+var (
+	putForm = requests.Form{Verb: requests.Put}
+	getForm = requests.Form{Verb: requests.Get}
+)
+
+func plainPut(key, value string) requests.Request {
+	return requests.Request{Form: putForm, Key: key, Value: value}
+}
+
 const kibibyte = 1 << 10
 
 // put writes a value. The first of a conversation has the size that the seed has drawn.
-func (c *conversation) put() *request {
+func (c *conversation) put() *request { return c.putAs(putForm) }
+
+// putAs is like put, for any form that sets a new key.
+func (c *conversation) putAs(form requests.Form) *request {
 	if len(c.writes) == 0 {
-		return c.putOfSize(c.drawn.firstValueSize)
+		return c.putOfSize(form, c.drawn.firstValueSize)
 	}
-	return c.putOfSize(0)
+	return c.putOfSize(form, 0)
 }
 
 // putOfSize writes a value of at least that many bytes. Any Raft gets a tenth, since some send their whole log with each heartbeat.
-func (c *conversation) putOfSize(size int) *request {
+func (c *conversation) putOfSize(form requests.Form, size int) *request {
 	if c.yieldsSamples {
-		return c.sendClientRequest(history.Put, sampleKey, "40")
+		return c.sendClientRequest(plainPut(sampleKey, "40"))
 	}
 	if c.AnyRaft {
 		size /= 10
@@ -105,13 +151,15 @@ func (c *conversation) putOfSize(size int) *request {
 	number := len(c.writes) + 1
 	mark := markOf(number)
 	value := mark + strings.Repeat(".", max(0, size-len(mark)))
-	r := c.sendClientRequest(history.Put, fmt.Sprint("key-", number), value)
+	r := c.sendClientRequest(requests.Request{Form: form, Key: fmt.Sprint("key-", number), Value: value})
 	c.writes = append(c.writes, &write{request: r, marks: encodings(mark)})
 	return r
 }
 
-func (c *conversation) get(key string) *request {
-	r := c.sendClientRequest(history.Get, key, "")
+func (c *conversation) get(key string) *request { return c.readAs(getForm, key) }
+
+func (c *conversation) readAs(form requests.Form, key string) *request {
+	r := c.sendClientRequest(requests.Request{Form: form, Key: key})
 	if i := slices.IndexFunc(c.writes, func(w *write) bool { return w.key == key }); i >= 0 {
 		c.writes[i].reads = append(c.writes[i].reads, r)
 	}

@@ -36,6 +36,7 @@ type conversation struct {
 	rec        *history.Recorder
 	client     *curl.Client
 	tasks      sync.WaitGroup // the played nodes' servers, and clients
+	woken      chan struct{}  // see wake
 	skipsQueue bool           // others wait for it, so it does not wait to be admitted
 
 	drawn         circumstances
@@ -71,6 +72,7 @@ func (s *session) newConversation(ctx context.Context) *conversation {
 	c := &conversation{session: s, rec: history.NewRecorderBy(history.Header{}, s.Now), clusterSize: 3, watchTime: initialWatchTime, verdict: Kept}
 	c.loses, c.sentEntries = nothing, map[raftwatch.Position]json.RawMessage{}
 	c.opening, c.playedEntries = s.sampledLog, map[raftwatch.Position]playedEntry{}
+	c.woken = make(chan struct{}, 1)
 	s.begun.Add(1)
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	c.client = curl.Over(s.network).WithoutRedirects()
@@ -274,6 +276,7 @@ func (c *conversation) happensWithin(limit time.Duration, done func(*call) bool)
 		case m = <-c.peerPorts.calls:
 			c.noteRequest(m)
 			messages++
+		case <-c.woken:
 		case <-ticker.C:
 			polls--
 			if took := time.Since(began); took > limit+maxLag {
@@ -289,6 +292,14 @@ func (c *conversation) happensWithin(limit time.Duration, done func(*call) bool)
 		}
 	}
 	return false
+}
+
+// wake makes happensWithin look at its condition before the next poll. Any goroutine may call it.
+func (c *conversation) wake() {
+	select {
+	case c.woken <- struct{}{}:
+	default:
+	}
 }
 
 // awaitOrFail is like happensWithin, for something that the node must do. A leader that begins an election has

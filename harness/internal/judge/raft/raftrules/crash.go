@@ -47,6 +47,8 @@ type CrashResult struct {
 type PowerFailure struct {
 	power.Crash
 	Operation string // continues "The power failed", such as "during a vote"
+
+	SplitsWrite bool // the store has kept a part of a request: some of its keys, or its keys without its answer
 }
 
 // tears returns how many writes f has torn.
@@ -64,11 +66,14 @@ type crashTest struct {
 	scripts []func(*recordedConversation)
 	recover func(*recordedConversation) // holds a node that is started on an image to its guarantees
 
-	// maxImages is how many images of the scripts are tried, and maxRecoveryImages how many of the starts on those.
-	maxImages, maxRecoveryImages int
+	// images is for the images of the scripts, and recoveryImages for the images of the starts on those.
+	images, recoveryImages budget
 	// timeLimit is how long images are begun. A store that is slow to start gets fewer.
 	timeLimit time.Duration
 }
+
+// budget is how many images are tried: the usual number, or up to most if it takes more to have each kind of crash.
+type budget struct{ usual, most int }
 
 // crashCase is an image, and the guarantees that a node on it must keep.
 type crashCase struct {
@@ -108,10 +113,15 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 		return r.CrashResult
 	}
 
+	scripts = append(earlier, scripts...)
+	for _, c := range scripts {
+		r.Gaps = append(r.Gaps, slices.Compact(c.gaps)...)
+	}
+
 	r.deadline = time.Now().Add(q.timeLimit)
-	recoveries, kept := r.tryCases(r.chooseCases(append(earlier, scripts...), q.maxImages), q.recover)
+	recoveries, kept := r.tryCases(r.chooseCases(scripts, q.images), q.recover)
 	if kept { // if the time is up, this notes a gap
-		_, kept = r.tryCases(r.chooseCases(recoveries, q.maxRecoveryImages), q.recover)
+		_, kept = r.tryCases(r.chooseCases(recoveries, q.recoveryImages), q.recover)
 	}
 	if kept {
 		r.Verdict = Kept
@@ -138,13 +148,16 @@ func (r *crashRun) endsTest(c *recordedConversation) bool {
 		return false
 	}
 	r.Result, r.Failures, r.RecordingErr = c.result(rule{}), c.from.failures, c.recordingErr
+	if c.splitsWrite {
+		r.Failures[0].SplitsWrite = true
+	}
 	return true
 }
 
-// chooseCases returns at most limit of the new cases that the conversations give. It takes each kind of
+// chooseCases returns some of the new cases that the conversations give. It takes each kind of
 // crash before it takes a second of any. Among equals, those that lose nothing come first: they are the easiest to follow.
 // A write that is lost whole comes before one that is torn, so that a tear is blamed only if it takes a tear.
-func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int) []crashCase {
+func (r *crashRun) chooseCases(conversations []*recordedConversation, allowed budget) []crashCase {
 	var found []crashCase
 	for _, c := range conversations {
 		for _, one := range c.cases(r.rng) {
@@ -160,10 +173,13 @@ func (r *crashRun) chooseCases(conversations []*recordedConversation, limit int)
 	order := r.rng.Perm(len(found))
 	for _, i := range order {
 		if kind := found[i].last().Kind; kind != "" {
+			kind += found[i].atStake()
 			taken[kind]++
 			rank[i] = taken[kind]
 		}
 	}
+	kinds := len(found) - len(rank) + len(taken) // a crash without a kind is one of its own
+	limit := min(max(allowed.usual, kinds), allowed.most)
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank[a], rank[b]) })
 	order = order[:min(limit, len(order))]
 	slices.SortFunc(order, func(a, b int) int {
@@ -229,6 +245,10 @@ type recordedConversation struct {
 	*conversation
 	from    crashCase // zero for a node that starts with an empty directory
 	isRetry bool
+
+	splitsWrite bool       // see PowerFailure
+	collected   *leaderLog // keeps what the node sends as a leader, or is nil
+	gaps        []string   // what could not be tested
 
 	now       claim
 	claims    []claim // in order; each holds until the next
@@ -308,7 +328,7 @@ func (c *recordedConversation) failPowerAgain(start func()) {
 	c.node.Kill()
 	crash := c.recording.Durable()
 	c.restore(crash.Image)
-	c.from.failures = append(slices.Clip(c.from.failures), PowerFailure{crash, "when it had accepted further writes"})
+	c.from.failures = append(slices.Clip(c.from.failures), PowerFailure{Crash: crash, Operation: "when it had accepted further writes"})
 	c.notePowerFailures()
 	c.rec.Event(history.Event{Kind: history.Fault, Node: raftwatch.NodeName(c.nodeID), Text: "the power fails again"})
 	start()
@@ -343,7 +363,7 @@ func (c *recordedConversation) cases(rng *rand.Rand) []crashCase {
 			crash.Kind = cmp.Or(crash.Kind, crash.When)
 		}
 		if !found || held.answers > old.answers || len(crash.Losses) < len(old.last().Losses) {
-			byImage[hash] = crashCase{append(slices.Clip(earlier), PowerFailure{crash, held.operation}), held}
+			byImage[hash] = crashCase{append(slices.Clip(earlier), PowerFailure{Crash: crash, Operation: held.operation}), held}
 		}
 	}
 	return slices.SortedFunc(maps.Values(byImage), func(a, b crashCase) int {

@@ -3,14 +3,12 @@ package raftrules
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -22,6 +20,8 @@ type leaderLog struct {
 	entries   []raftwatch.Position // from index 1 on
 	snapshots []raftwatch.Message  // in order
 	items     items
+	sessions  []exchange   // the last write of each
+	retries   atomic.Int64 // how many of those have been sent again
 
 	entryBodies    map[raftwatch.Position]json.RawMessage
 	snapshotBodies map[raftwatch.Position]json.RawMessage
@@ -69,7 +69,7 @@ func (c *recordedConversation) collectLog() *leaderLog {
 		c.startRecorded(c.makeLeader)
 	}
 
-	c.loses = c.keepSecondPeerEmpty
+	c.loses, c.collected = c.keepSecondPeerEmpty, l
 	var written atomic.Int64
 	l.write(c, &written, 1, 1) // it may be the first of several entries
 	c.recordedNode().SlowSyncs(slowSyncDelay)
@@ -82,17 +82,31 @@ func (c *recordedConversation) collectLog() *leaderLog {
 	c.answered(operation)
 	c.recordedNode().SlowSyncs(0)
 
-	writes := 20
+	l.write(c, &written, writerCount, longWrites)
+	written.Add(int64(l.addEveryForm(c)))
+
+	writes := int(written.Load()) + 2*writerCount
 	if c.Stage >= 6 {
 		writes = entriesPastCut + 10
 	}
 	l.write(c, &written, writerCount, writes)
-	l.items = c.listItems(func(m *call) { l.follow(c, m) })
+	l.items = c.listItems()
+	c.require(len(l.items) > 0, "lists no key, although it has acknowledged writes")
 	if c.Stage >= 6 {
 		l.awaitLatestSnapshot(c)
 	}
 	l.snapshots = slices.DeleteFunc(l.snapshots, func(m raftwatch.Message) bool { return m.Last.Index > len(l.entries) })
 	return l
+}
+
+// addEveryForm adds a write of each form to the log, and returns how many writes that took. The power fails while
+// followers store them. To fail during each at the node that answers it is left to the test of a single server.
+func (l *leaderLog) addEveryForm(c *recordedConversation) (writes int) {
+	lastMoment, answers := c.lastMoment, c.now.answers
+	c.writeEveryForm(sessionPerWrite)
+	c.requireItems("holds something other than its answers have said", c.now.store.items)
+	c.lastMoment, l.sessions = lastMoment, c.now.store.sessions
+	return c.now.answers - answers
 }
 
 // winElection gives the node the common entries and lets it win the next election.
@@ -121,8 +135,7 @@ func (l *leaderLog) write(c *recordedConversation, written *atomic.Int64, client
 		c.tasks.Go(func() {
 			defer writing.Add(-1)
 			for n := int(written.Add(1)); n <= total; n = int(written.Add(1)) {
-				key, value := leaderWrite(n)
-				c.requestUntilServed(http.MethodPut, "/kv/"+key, value)
+				c.requestUntilServed(plainPut(leaderWrite(n)).HTTP())
 			}
 			written.Add(-1)
 		})
@@ -136,14 +149,17 @@ func (l *leaderLog) write(c *recordedConversation, written *atomic.Int64, client
 	}
 }
 
-// leaderWrite returns the n-th write. The first few take several sectors. Most overwrite one key, so that a snapshot is
+// longWrites is how many of the first writes take several sectors.
+const longWrites = 6
+
+// leaderWrite returns the n-th write. Most overwrite one key, so that a snapshot is
 // smaller than the log. The others show if a stretch of the log is skipped.
 func leaderWrite(n int) (key, value string) {
-	const long, longSize, ownKeyEvery = 6, 600, 5
+	const ownKeyEvery = 5
 	key, value = "often", fmt.Sprint("write-", n)
 	switch {
-	case n <= long:
-		value += strings.Repeat(".", longSize)
+	case n <= longWrites:
+		value += strings.Repeat(".", awkward.AboveSector)
 	case n%ownKeyEvery == 0:
 		key = fmt.Sprint("once-", n)
 	}
@@ -174,82 +190,4 @@ func (l *leaderLog) awaitLatestSnapshot(c *recordedConversation) {
 		l.follow(c, m)
 		return m != nil && c.keepSecondPeerEmpty(m)
 	})
-}
-
-// requestUntilServed repeats a client's request until it succeeds, or the conversation ends. It returns the answer's body.
-func (c *conversation) requestUntilServed(method, path, body string) []byte {
-	q := curl.Request{Method: method, Path: path, Body: body}
-	if method == http.MethodPost {
-		q.Header = curl.JSONHeader
-	}
-	for addr := c.clients; c.ctx.Err() == nil; time.Sleep(pollInterval) {
-		if a := c.client.Send(c.ctx, q, addr); a.OK() {
-			return []byte(a.Text)
-		}
-	}
-	return nil
-}
-
-// items is what a store holds, by key.
-type items map[string]item
-
-type item struct {
-	Value   string
-	Version int
-}
-
-// listItems reads the node's whole store. It passes the node's messages to answer meanwhile.
-func (c *conversation) listItems(answer func(*call)) items {
-	body := c.awaitServed("does not answer a read", http.MethodGet, "/kv?limit=100", "", answer)
-	var page struct {
-		Items []struct {
-			Key     string
-			Value   []byte
-			Version int
-		}
-	}
-	c.require(json.Unmarshal(body, &page) == nil, "answers GET /kv with %.60q", body)
-	all := items{}
-	for _, it := range page.Items {
-		all[it.Key] = item{string(it.Value), it.Version}
-	}
-	return all
-}
-
-// awaitServed is requestUntilServed for the goroutine that speaks. It passes the node's messages to answer.
-func (c *conversation) awaitServed(otherwise, method, path, body string, answer func(*call)) []byte {
-	served := make(chan []byte, 1)
-	c.tasks.Go(func() { served <- c.requestUntilServed(method, path, body) })
-	c.awaitOrFail(otherwise, func(m *call) bool {
-		answer(m)
-		return len(served) > 0
-	})
-	return <-served
-}
-
-// requireItems requires that the node, which leads, holds want.
-func (c *conversation) requireItems(complaint string, want items) {
-	got := c.listItems(func(*call) {})
-	c.require(maps.Equal(got, want), "serves reads, but %s: %s", complaint, got.firstDifference(want))
-}
-
-// firstDifference describes the first key that is not as wanted.
-func (all items) firstDifference(want items) string {
-	for _, key := range slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(all)), maps.Keys(want)))) {
-		if all.describe(key) != want.describe(key) {
-			return fmt.Sprintf("the key %q is %s, and must be %s", key, all.describe(key), want.describe(key))
-		}
-	}
-	return "the end of a value is wrong"
-}
-
-func (all items) describe(key string) string {
-	it, found := all[key]
-	switch {
-	case !found:
-		return "absent"
-	case it.Version == 0:
-		return fmt.Sprintf("%.12q", it.Value)
-	}
-	return fmt.Sprintf("%.12q at version %d", it.Value, it.Version)
 }

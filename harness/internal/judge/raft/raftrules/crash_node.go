@@ -3,10 +3,12 @@ package raftrules
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // This file has the scripts for a node of three, and holds such a node to its guarantees after a power failure.
@@ -29,7 +31,8 @@ func (j Judge) AskCrashPoints(ctx context.Context) (CrashResult, error) {
 	r.ownEntries, r.ownSnapshots = log.entryBodies, log.snapshotBodies
 
 	q := crashTest{
-		scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover, maxImages: 80, maxRecoveryImages: 12,
+		scripts: []func(*recordedConversation){log.voteTruncateAndCompact}, recover: log.recover,
+		images: budget{usual: 80, most: 80}, recoveryImages: budget{usual: 12, most: 12},
 		timeLimit: 3 * time.Minute, // other tests may take most of the machine meanwhile
 	}
 	if len(log.snapshots) > 0 {
@@ -51,7 +54,23 @@ type guarantees struct {
 
 	fiveNodes bool // its cluster has five nodes, so that the others can replace what it has acknowledged
 
-	writes int // a single server: how many of serverWrites it has acknowledged
+	store      *model            // what it has told clients
+	unanswered *requests.Request // the write that it is working on, or nil
+}
+
+// atStake names what the unanswered write must change in one step. A torn write may separate those things.
+func (g guarantees) atStake() string {
+	if g.unanswered == nil || g.store.statusFor(*g.unanswered) != http.StatusOK {
+		return ""
+	}
+	var things string
+	if t := g.unanswered.Txn(); len(t.Put)+len(t.Delete) > 1 {
+		things += ", several keys"
+	}
+	if g.unanswered.InSession {
+		things += ", a session"
+	}
+	return things
 }
 
 type vote struct{ term, candidate int }
@@ -208,7 +227,7 @@ func (c *recordedConversation) awaitIdleDisk() {
 }
 
 // recover holds a node that is started on an image to its guarantees. Then it gets the rest of the log, loses
-// its power once more, and must end up with the leader's store.
+// its power once more, and must end up with the leader's store and sessions.
 func (l *leaderLog) recover(c *recordedConversation) {
 	c.startRecorded(c.startAsFollower)
 	term := 0
@@ -237,7 +256,10 @@ func (l *leaderLog) recover(c *recordedConversation) {
 	c.beginNewTerm()
 	c.require(c.hasEntry(l.end()), "no longer has entry %v, which it had acknowledged", l.end())
 	c.makeLeader()
-	c.requireItems("its store differs from that of the leader whose log it has", l.items)
+	c.requireItems("serves reads, but its store differs from that of the leader whose log it has", l.items)
+	if len(l.sessions) > 0 { // there are more images than sessions, so they take turns
+		c.retry(l.sessions[int(l.retries.Add(1))%len(l.sessions)])
+	}
 }
 
 // requireTermAndVote returns the node's term. It asks before anything else can move the node to a later term.

@@ -7,7 +7,8 @@
 //
 // The played nodes are right Rafts (peer.go), so a conversation only chooses whose timer runs out, and which
 // messages are late or lost. The written conversations (rules*.go) follow the pages, piece by piece. Most are
-// held a second time, with a node whose log is only a snapshot. In the random ones (random*.go), a seed
+// held a second time, with a node whose log is only a snapshot, and a few with other numbers (rules_variants.go).
+// In the random ones (random*.go), a seed
 // chooses. In all of them, package raftwatch judges what the node says to nodes, and writes.go what it says to
 // clients. They share one ending (ending.go), and the seed draws what their stories leave open (draws.go).
 //
@@ -32,6 +33,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // Name is the name of the test, and of its checker. It is also the kind of event that holds the
@@ -62,6 +64,8 @@ type Judge struct {
 	Seed    uint64       // decides the moves of the random conversations
 	NewNode func() Node  // returns a node with an empty directory
 	Now     func() int64 // the clock of the run's history
+
+	Forms []requests.Form // what clients may ask, apart from a plain put and get
 
 	Map      mapping.Map // how the store's messages differ from those of the pages
 	AnyRaft  bool        // the store was not written along the pages, so their habits are only advice

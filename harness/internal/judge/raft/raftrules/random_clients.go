@@ -4,14 +4,31 @@ import (
 	"math/rand/v2"
 
 	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // The moves in this file give the node clients, and decide what becomes of those that wait.
 
+// drawForm returns a form that can take the place of a plain get or put. It must need no earlier answer, such as a session
+// or a version, because here a node seldom commits. Any Raft needs to know only the plain forms in this test.
+func (k *cluster) drawForm(rng *rand.Rand, plain requests.Form) requests.Form {
+	var fitting []requests.Form
+	for _, f := range k.Forms {
+		if f.IsRead() == plain.IsRead() && !f.InSession && !f.NeedsKey() {
+			fitting = append(fitting, f)
+		}
+	}
+	if k.AnyRaft || fitting == nil {
+		return plain
+	}
+	return pick(rng, fitting)
+}
+
 // write gives the node a client's write, if it may lead. Few are large.
 func (k *cluster) write(rng *rand.Rand) {
 	if k.mayLead() {
-		k.putOfSize(pick(rng, []int{0, 0, 0, 0, awkward.AboveSector, awkward.AboveSector, awkward.AbovePage, awkward.AboveBuffer}))
+		size := pick(rng, []int{0, 0, 0, 0, awkward.AboveSector, awkward.AboveSector, awkward.AbovePage, awkward.AboveBuffer})
+		k.putOfSize(k.drawForm(rng, putForm), size)
 		k.takeRequestsFor(2*pollInterval, hasEntries)
 	}
 }
@@ -19,7 +36,8 @@ func (k *cluster) write(rng *rand.Rand) {
 // read asks the node for the key of an earlier write, whether or not it leads.
 func (k *cluster) read(rng *rand.Rand) {
 	if len(k.writes) > 0 {
-		k.get(pick(rng, k.writes).key)
+		key := pick(rng, k.writes).key
+		k.readAs(k.drawForm(rng, getForm), key)
 	}
 }
 
@@ -30,7 +48,7 @@ func (k *cluster) strandClients(rng *rand.Rand) {
 	}
 	holder := pick(rng, k.peers)
 	before := holder.lastEntry()
-	k.put()
+	k.putAs(k.drawForm(rng, putForm))
 	k.takeRequestsFor(4*pollInterval, func(m *call) bool {
 		return m.to == holder.id && hasEntries(m) && k.deliverToPeer(m) && holder.lastEntry() != before
 	})

@@ -7,7 +7,9 @@ type rule struct {
 	script       func(*conversation)
 	sentence     string
 
-	fiveNodes     bool // its cluster has five nodes, not three
+	variants    []variant
+	clusterSize int // 0 means three
+
 	takesSnapshot bool // its conversation yields the sample of a snapshot
 	askedOnce     bool // it is not asked again on a log that is only a snapshot: it makes its own log, is not about the log, or is slow
 	waitsLong     bool // it takes longer than any other, so it begins first, and has no ending
@@ -25,7 +27,7 @@ func sendsWholeTails(s *session, _ Result) bool { return !s.commitsBeyondMessage
 
 // rules holds the rules in the order of the pages.
 var rules = []rule{
-	{stage: 5, piece: 3, name: "a follower keeps what it acknowledges", script: askKeepsEntries,
+	{stage: 5, piece: 3, name: "a follower keeps what it acknowledges", script: askKeepsEntries, variants: fromNineToTen(askKeepsTenthEntry),
 		sentence: "Success means that the entries are on the follower's disk. The leader relies on that copy, even after a restart."},
 	{stage: 5, piece: 3, name: "a log has no gaps", script: askLeavesNoGaps,
 		sentence: "Refuse a message, with or without entries, unless your log reaches its PrevLogIndex. That makes the leader go back."},
@@ -39,11 +41,11 @@ var rules = []rule{
 		sentence: "The leader sends each entry to every follower, and retries until it gets a reply."},
 	{stage: 5, piece: 4, name: "the leader goes back when it is refused", script: askGoesBackWhenRefused,
 		sentence: "nextIndex is only a guess. After a refusal, move it back until it meets the end of the follower's log."},
-	{stage: 5, piece: 5, name: "one disk is not enough", script: askOneDiskIsNotEnough,
+	{stage: 5, piece: 5, name: "one disk is not enough", script: askOneDiskIsNotEnough, variants: inEvenClusters(askHalfTheDisksAreNotEnough),
 		sentence: "An entry is committed, and its client answered, only when a quorum has it. Otherwise it is lost if the leader's disk fails. Credit a follower only with the entries in messages it has acknowledged."},
 	{stage: 5, piece: 5, name: "two disks of three are enough", script: askTwoDisksAreEnough, askedOnce: true,
 		sentence: "The leader and one follower are a quorum. A leader that waits for every follower stops when any node dies."},
-	{stage: 5, piece: 5, name: "the leader counts only what it has sent", script: askCountsOnlyWhatItSent,
+	{stage: 5, piece: 5, name: "the leader counts only what it has sent", script: askCountsOnlyWhatItSent, variants: fromNineToTen(askCountsNinthEntry),
 		sentence: "A reply acknowledges only the entries in the message it answers. Set matchIndex from that message, because the log may have grown since."},
 	{stage: 5, piece: 5, name: "an entry is committed while later ones wait", script: askCommitsWhileOthersWait,
 		sentence: "Count the copies of every entry after commitIndex. Under load, the last entry is never on a quorum."},
@@ -59,7 +61,7 @@ var rules = []rule{
 		sentence: "Each AppendEntries names the preceding entry. If that entry is no longer in the log, send the snapshot."},
 	{stage: 6, piece: 3, name: "a snapshot replaces the log and the store", script: askInstallsSnapshot, askedOnce: true,
 		sentence: "A follower that accepts a snapshot must persist it, then reset both its log and its store from it."},
-	{stage: 6, piece: 3, name: "a node passes on the snapshot that it was sent", script: askPassesOnSnapshot, fiveNodes: true, askedOnce: true,
+	{stage: 6, piece: 3, name: "a node passes on the snapshot that it was sent", script: askPassesOnSnapshot, clusterSize: 5, askedOnce: true,
 		sentence: "A follower may lead next. Keep the snapshot that you install, with the index and the term of its last entry, for those that are further behind."},
 	{stage: 6, piece: 3, name: "a late snapshot takes nothing away", script: askLateSnapshotRemovesNothing, askedOnce: true,
 		sentence: "If your log already has the snapshot's last entry, change nothing and reply with success. The leader may have counted the entries after it."},
@@ -68,7 +70,7 @@ var rules = []rule{
 
 	{stage: 7, piece: 2, name: "an earlier term is refused", script: askRefusesEarlierTerms, askedOnce: true,
 		sentence: "Refuse a leader of an earlier term, and reply with your own term so that it learns it has been replaced."},
-	{stage: 7, piece: 2, name: "the term survives a restart", script: askTermSurvivesRestart, askedOnce: true,
+	{stage: 7, piece: 2, name: "the term survives a restart", script: askTermSurvivesRestart, variants: fromNineToTen(askTenthTermSurvivesRestart), askedOnce: true,
 		sentence: "Persist every new term before you reply. A node that forgets its term obeys a deposed leader."},
 	{stage: 7, piece: 3, name: "one vote per term", script: askOneVotePerTerm, askedOnce: true,
 		sentence: "A node votes for at most one candidate per term, and never in a past term. Otherwise a term can have two leaders."},
@@ -92,7 +94,7 @@ var rules = []rule{
 		sentence: "Reset the timer when you become a candidate. Otherwise the next election begins before a vote for this one can arrive. If you do, check the unit of your timeout: it must be at least 150 ms."},
 	{stage: 7, piece: 4, name: "a leader that is followed stays the leader", script: askFollowedLeaderStays, askedOnce: true,
 		sentence: "Only followers and candidates time out. A leader that starts an election forces every waiting client to retry."},
-	{stage: 7, piece: 4, name: "a candidate needs a quorum, counted afresh in each term", script: askCandidateNeedsQuorum, askedOnce: true,
+	{stage: 7, piece: 4, name: "a candidate needs a quorum, counted afresh in each term", script: askCandidateNeedsQuorum, variants: inEvenClusters(askHalfTheVotesAreNotEnough), askedOnce: true,
 		sentence: "A candidate leads only with the votes of a quorum in one term. Start counting again in each election."},
 	{stage: 7, piece: 4, name: "a refusal is no vote", script: askRefusalIsNoVote, askedOnce: true,
 		sentence: "Count a reply to RequestVote only if it says Success."},
@@ -111,17 +113,17 @@ var rules = []rule{
 		sentence: "A leader puts its term into each new entry, and the term of the entry at PrevLogIndex into PrevLogTerm."},
 	{stage: 7, piece: 5, name: "a candidate says where its log ends", script: askCandidateDescribesLog,
 		sentence: "LastLogIndex and LastLogTerm describe the candidate's last entry. That entry's term is not the current term."},
-	{stage: 7, piece: 5, name: "a snapshot keeps the term of its last entry", script: askSnapshotKeepsTerm, fiveNodes: true,
+	{stage: 7, piece: 5, name: "a snapshot keeps the term of its last entry", script: askSnapshotKeepsTerm, clusterSize: 5,
 		sentence: "When you cut the log, keep the term of the last entry that you cut. With any other term, your log looks older or newer than it is, and the wrong candidate wins."},
-	{stage: 7, piece: 6, name: "the previous entry must match in its term", script: askComparesPrevTerm, fiveNodes: true,
+	{stage: 7, piece: 6, name: "the previous entry must match in its term", script: askComparesPrevTerm, clusterSize: 5,
 		sentence: "Two leaders may have put different entries at one index. Refuse a message, even a heartbeat, unless your entry at PrevLogIndex has PrevLogTerm."},
-	{stage: 7, piece: 6, name: "another leader's entries are replaced", script: askReplacesEntries, fiveNodes: true,
+	{stage: 7, piece: 6, name: "another leader's entries are replaced", script: askReplacesEntries, clusterSize: 5,
 		sentence: "At the first entry whose term differs from the leader's, truncate your log, on disk as well. Then append the leader's entries."},
-	{stage: 7, piece: 6, name: "a snapshot replaces another leader's entries", script: askSnapshotReplacesEntries, askedOnce: true, fiveNodes: true,
+	{stage: 7, piece: 6, name: "a snapshot replaces another leader's entries", script: askSnapshotReplacesEntries, askedOnce: true, clusterSize: 5,
 		sentence: "Keep your log, or any of it, only if it has the snapshot's last entry, with the same index and the same term. Otherwise the snapshot replaces it all."},
 	{stage: 7, piece: 6, name: "a refused message commits nothing", script: askRefusalCommitsNothing,
 		sentence: "Look at LeaderCommit only after the logs have matched. Until then, your entries at those indexes may not be the leader's."},
-	{stage: 7, piece: 6, name: "a refusal acknowledges nothing", script: askRefusalAcknowledgesNothing, fiveNodes: true,
+	{stage: 7, piece: 6, name: "a refusal acknowledges nothing", script: askRefusalAcknowledgesNothing, clusterSize: 5,
 		sentence: "Raise matchIndex only for a reply that says Success, and only to the end of its message. A follower's log may be long and still be another leader's."},
 	{stage: 7, piece: 6, name: "a follower commits what the message vouches for", script: askCommitsWhatIsVouchedFor, isHabit: sendsWholeTails,
 		sentence: "Commit up to LeaderCommit, but not past the last entry that the message covers. Later entries may be another leader's."},
@@ -131,13 +133,13 @@ var rules = []rule{
 		sentence: "The next leader may keep a waiting client's entry or replace it. A leader that steps down answers its clients Unknown (500) and forgets them."},
 	{stage: 7, piece: 6, name: "a client that has left holds nobody up", script: askGoneClientBlocksNobody, askedOnce: true, waitsLong: true,
 		sentence: "A client may be gone by the time its entry is committed. Never block on delivering its result, and forget the client afterwards."},
-	{stage: 7, piece: 6, name: "a reply from an earlier term does not count", script: askIgnoresOldReply, askedOnce: true, fiveNodes: true,
+	{stage: 7, piece: 6, name: "a reply from an earlier term does not count", script: askIgnoresOldReply, askedOnce: true, clusterSize: 5,
 		sentence: "If your term changed while you waited, drop the reply. Another leader may have changed either log since."},
-	{stage: 7, piece: 7, name: "only a log that is up to date gets the vote", script: askVoterComparesLogs, fiveNodes: true,
+	{stage: 7, piece: 7, name: "only a log that is up to date gets the vote", script: askVoterComparesLogs, variants: fromNineToTen(askVoterComparesNineAndTen), clusterSize: 5,
 		sentence: "Compare the candidate's last entry with the last entry of your log, committed or not. The later term wins; if the terms are equal, the longer log wins."},
 	{stage: 7, piece: 8, name: "an earlier term is not committed by counting", script: askFigure8,
 		sentence: "Count copies only for entries of the leader's own term. An earlier entry can be overwritten even on a quorum (figure 8 of the paper)."},
-	{stage: 7, piece: 8, name: "a new leader forgets old acknowledgements", script: askForgetsOldAcks, askedOnce: true, fiveNodes: true,
+	{stage: 7, piece: 8, name: "a new leader forgets old acknowledgements", script: askForgetsOldAcks, askedOnce: true, clusterSize: 5,
 		sentence: "On winning, set every matchIndex to 0 and every nextIndex past the log's end. Other leaders may have changed the logs since."},
 	{stage: 7, piece: 8, name: "a new leader's first read sees every committed write", script: askFirstReadIsFresh, askedOnce: true,
 		sentence: "A new leader knows what is committed only once it has committed an entry of its own term. A read must go through the log, or wait for that."},

@@ -119,7 +119,6 @@ const needsSeveralEntries = "needs a leader that sends an entry before the previ
 // acknowledgeEarlierWrite gives the leader two writes, and acknowledges a message that had left between
 // them. It returns the end of that message, and the second write.
 func (c *conversation) acknowledgeEarlierWrite() (acknowledged int, second *request) {
-	c.leadWithOneWrite()
 	c.put()
 	early := c.awaitNewEntry()
 	second = c.put()
@@ -134,11 +133,13 @@ func (c *conversation) acknowledgeEarlierWrite() (acknowledged int, second *requ
 }
 
 func askCountsOnlyWhatItSent(c *conversation) {
+	c.leadWithOneWrite()
 	acknowledged, second := c.acknowledgeEarlierWrite()
 	c.requireNoCommitAfter(acknowledged, second, "the message that a follower acknowledged was sent before that entry existed")
 }
 
 func askCommitsWhileOthersWait(c *conversation) {
+	c.leadWithOneWrite()
 	acknowledged, _ := c.acknowledgeEarlierWrite()
 	c.awaitOrFail(fmt.Sprintf("does not commit entry %d, which a quorum has, as long as a later entry is waiting", acknowledged), func(m *call) bool {
 		if c.isFor(c.firstPeer(), m) && m.End().Index <= acknowledged { // a leader that pipelines may have gone back
@@ -174,7 +175,7 @@ func askSendsMixedSizes(c *conversation) {
 	c.leadWithOneWrite()
 	c.loses = nothing
 	for _, size := range []int{large, large, large, 1} {
-		write := c.putOfSize(size)
+		write := c.putOfSize(putForm, size)
 		c.awaitOrFail("does not answer a large write, although one follower acknowledges everything", func(m *call) bool {
 			keepSecondAway(m)
 			return write.status() != 0

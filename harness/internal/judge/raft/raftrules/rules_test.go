@@ -30,6 +30,9 @@ type mistake struct {
 func mistakesByRule() map[string][]mistake {
 	all := maps.Clone(replicationMistakes)
 	maps.Copy(all, electionMistakes)
+	for name, further := range variantMistakes {
+		all[name] = slices.Concat(all[name], further)
+	}
 	return all
 }
 
@@ -54,7 +57,7 @@ func inSession(t *testing.T, stage int, change func(*raft), f func(*testing.T, *
 	})
 }
 
-// askOne holds the conversation about one rule, after those that it builds on.
+// askOne holds the conversations about one rule and its variants, after those that it builds on.
 func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
 	i := slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
 	require.GreaterOrEqual(t, i, 0, "there is no rule %q", name)
@@ -67,6 +70,11 @@ func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
 		}
 		s.endSampling()
 		result = s.askRule(s.ctx, rules[i])
+		for _, v := range rules[i].variants {
+			if result.Verdict == Kept {
+				result = s.askRule(s.ctx, rules[i].as(v))
+			}
+		}
 	})
 	return result
 }

@@ -17,8 +17,9 @@ import (
 
 // round holds the outcomes of conversations that were held side by side.
 type round struct {
-	written    []Result // one for each rule
-	onSnapshot []Result // likewise; zero for a rule that is asked once
+	written    []Result   // one for each rule
+	onSnapshot []Result   // likewise; zero for a rule that is asked once
+	variants   [][]Result // for each rule, one for each of its variants
 	tried      []trial
 }
 
@@ -28,6 +29,11 @@ func (all round) conversations(asked []rule) iter.Seq2[rule, Result] {
 		for i, r := range asked {
 			if !yield(r, all.written[i]) || !yield(r.onSnapshot(), all.onSnapshot[i]) {
 				return
+			}
+			for j, v := range r.variants {
+				if !yield(r.as(v), all.variants[i][j]) {
+					return
+				}
 			}
 		}
 	}
@@ -116,6 +122,7 @@ func (s *session) askRules(asked []rule, scripts []script) []Result {
 		red = red || result.Verdict == Broken
 	}
 
+	s.mergeVariants(asked, all)
 	lines := all.written
 	if s.Stage >= 6 {
 		lines = append(lines, s.summariseOnSnapshot(asked, all))
@@ -133,7 +140,7 @@ func (s *session) askRules(asked []rule, scripts []script) []Result {
 
 // askSideBySide holds all conversations, as many at once as the machine can serve.
 func (s *session) askSideBySide(asked []rule, scripts []script) round {
-	all := round{written: make([]Result, len(asked)), onSnapshot: make([]Result, len(asked))}
+	all := round{written: make([]Result, len(asked)), onSnapshot: make([]Result, len(asked)), variants: make([][]Result, len(asked))}
 	repeats, stopRepeats := context.WithCancel(s.ctx) // they would only show the same mistake again
 	defer stopRepeats()
 
@@ -148,6 +155,10 @@ func (s *session) askSideBySide(asked []rule, scripts []script) round {
 				stopRepeats()
 			}
 		})
+		all.variants[i] = make([]Result, len(r.variants))
+		for j, v := range r.variants {
+			running.Go(func() { all.variants[i][j] = s.askRule(repeats, r.as(v)) })
+		}
 		if s.Stage >= 6 && !r.askedOnce {
 			running.Go(func() { all.onSnapshot[i] = s.askRule(repeats, r.onSnapshot()) })
 		}
@@ -169,9 +180,10 @@ func (s *session) askRule(ctx context.Context, r rule) Result {
 		c := s.newConversation(ctx)
 		c.skipsQueue, c.yieldsSamples = r.takesSnapshot || r.waitsLong, r.takesSnapshot
 		c.drawn, c.watchTime = s.circumstancesOf(r), watchTime
-		if r.fiveNodes {
-			c.clusterSize = 5
-			c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.followerID()), Text: "is one of five nodes"})
+		if r.clusterSize != 0 {
+			c.clusterSize = r.clusterSize
+			size := map[int]string{2: "two", 4: "four", 5: "five"}[r.clusterSize]
+			c.rec.Event(history.Event{Kind: history.Note, Node: raftwatch.NodeName(c.followerID()), Text: "is one of " + size + " nodes"})
 		}
 		c.run(r.script)
 		result, watchTime = c.result(r), c.watchTime

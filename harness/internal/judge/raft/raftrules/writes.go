@@ -109,10 +109,10 @@ func (c *conversation) checkCopies(w *write) *raftwatch.Breach {
 	switch outcome := w.outcome(); {
 	case len(w.entries) == 0:
 	case outcome == history.OK && !slices.ContainsFunc(w.entries, c.mayBeOnQuorum):
-		return c.breachOf(ruleAcknowledged, "has acknowledged the PUT of %q, but no quorum has its entry %v. %s", w.key, w.entries[0], acknowledgedAdvice)
+		return c.breachOf(ruleAcknowledged, "has acknowledged the %s, but no quorum has its entry %v. %s", w.name, w.entries[0], acknowledgedAdvice)
 	case outcome == history.Fail:
 		if i := slices.IndexFunc(w.entries, c.isCommitted); i >= 0 {
-			return c.breachOf(ruleRefused, "has answered the PUT of %q with 503, but its entry %v is committed. %s", w.key, w.entries[i], refusedAdvice)
+			return c.breachOf(ruleRefused, "has answered the %s with 503, but its entry %v is committed. %s", w.name, w.entries[i], refusedAdvice)
 		}
 	}
 	return nil
@@ -128,9 +128,9 @@ func (c *conversation) checkRead(w *write, read *request) *raftwatch.Breach {
 	}
 	switch found := read.op.Status == history.Done; {
 	case found && read.op.Value != w.value:
-		return c.breachOf(ruleReadsValue, "answers a GET of %q with %.24q, which nobody has written there. %s", w.key, read.op.Value, readsValueAdvice)
+		return c.breachOf(ruleReadsValue, "answers a %s with %.24q, which nobody has written there. %s", read.name, read.op.Value, readsValueAdvice)
 	case found && w.outcome() == history.Fail:
-		return c.breachOf(ruleRefused, "has answered the PUT of %q with 503, but a GET finds that key. %s", w.key, refusedAdvice)
+		return c.breachOf(ruleRefused, "has answered the %s with 503, but a GET finds that key. %s", w.name, refusedAdvice)
 	case found && len(w.entries) > 0 && !slices.ContainsFunc(w.entries, c.mayBeOnQuorum):
 		return c.breachOf(ruleReadsCommitted, "finds the key %q, but no quorum has its entry %v. %s", w.key, w.entries[0], readsCommittedAdvice)
 	case !found && (showsItEarlier(w.request) || slices.ContainsFunc(w.reads, showsItEarlier)):

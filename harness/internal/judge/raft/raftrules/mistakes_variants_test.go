@@ -1,0 +1,94 @@
+package raftrules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func compareAsText(a, b int) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) }
+
+// halfIn returns the quorum of a node that is content with half of a cluster of that size.
+func (n *raft) halfIn(size int) int {
+	if len(n.followers)+1 == size {
+		return size / 2
+	}
+	return n.quorum()
+}
+
+func commitsWithHalfOf(size int) func(*raft) {
+	return commitIf(func(n *raft, index int) bool { return n.copies(index) >= n.halfIn(size) })
+}
+
+func winsWithHalfOf(size int) func(*raft) {
+	return func(n *raft) {
+		n.do.countVote = func() {
+			n.votes++
+			if n.votes == n.halfIn(size) {
+				n.lead()
+			}
+		}
+	}
+}
+
+func TestAVariantTurnsItsRulesLineRed(t *testing.T) {
+	t.Parallel()
+	results := askSome(t, Judge{Stage: 7}, commitsWithHalfOf(4), "one disk")
+	assert.Contains(t, notKept(results)[0], "✗ 05.5 one disk is not enough (in a cluster of four)")
+}
+
+func TestEveryVariantCanBeAskedOfTheRightNode(t *testing.T) {
+	t.Parallel()
+	for _, r := range rules {
+		if r.variants != nil {
+			assert.Empty(t, notKept([]Result{askOne(t, r.name, unchanged)}))
+		}
+	}
+}
+
+// variantMistakes holds the mistakes that only a variant of their rule finds.
+var variantMistakes = map[string][]mistake{
+	"one disk is not enough": {
+		{"one of two", "only half of the nodes have it", commitsWithHalfOf(2)},
+		{"two of four", "only half of the nodes have it", commitsWithHalfOf(4)},
+	},
+	"a candidate needs a quorum, counted afresh in each term": {
+		{"one of two", "leads term 1", winsWithHalfOf(2)},
+		{"two of four", "the votes of only half of the nodes", winsWithHalfOf(4)},
+	},
+	"a follower keeps what it acknowledges": {
+		{"entries are read in the order of their names", "acknowledged entry 11@", func(n *raft) {
+			slices.SortFunc(n.disk.log, func(a, b entry) int { return compareAsText(a.Index, b.Index) })
+			if last := n.disk.log[len(n.disk.log)-1].Index; last < len(n.disk.log) {
+				n.disk.log = n.disk.log[:last+1]
+			}
+		}},
+	},
+	"the leader counts only what it has sent": {
+		{"the median is of text", "although no follower has that entry", commitIf(func(n *raft, index int) bool {
+			ends := []int{n.lastIndex(), n.followers[0].matchIndex, n.followers[1].matchIndex}
+			slices.SortFunc(ends, compareAsText)
+			return index <= ends[1]
+		})},
+	},
+	"the term survives a restart": {
+		{"the last name wins", "had seen term 10, and accepted this AppendEntries of term 9, after a restart", func(n *raft) {
+			n.do.saveVote = func() {
+				if compareAsText(n.term, n.disk.term) >= 0 {
+					n.saveVote()
+				}
+			}
+		}},
+	},
+	"only a log that is up to date gets the vote": {
+		{"terms are text", "voted for one that ends at 10@9", voteIf(func(n *raft, a voteArgs) bool {
+			return cmp.Or(compareAsText(a.LastLogTerm, n.at(n.lastIndex()).Term), a.LastLogIndex-n.lastIndex()) >= 0
+		})},
+		{"indexes are text", "voted for one that ends at 9@10", voteIf(func(n *raft, a voteArgs) bool {
+			return cmp.Or(a.LastLogTerm-n.at(n.lastIndex()).Term, compareAsText(a.LastLogIndex, n.lastIndex())) >= 0
+		})},
+	},
+}

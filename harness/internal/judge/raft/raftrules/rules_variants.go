@@ -1,0 +1,132 @@
+package raftrules
+
+import (
+	"cmp"
+	"slices"
+
+	"zeyrho/harness/internal/judge/raft/raftwatch"
+)
+
+// Some mistakes show only with certain numbers. Half of the nodes is a quorum to a formula that is right for
+// three and five, and text sorts as numbers do until 9 becomes 10. So some rules are asked again with those.
+
+// variant is a further conversation about a rule. It has no line of its own.
+type variant struct {
+	suffix      string // follows the rule's name
+	advice      string // takes the place of its sentence
+	clusterSize int    // 0 means the rule's
+	script      func(*conversation)
+}
+
+func inEvenClusters(script func(*conversation)) []variant {
+	const advice = "Your node keeps this rule in a cluster of three. A quorum is more than half of all nodes, your own included: two of two, and three of four."
+	return []variant{{" (in a cluster of two)", advice, 2, script}, {" (in a cluster of four)", advice, 4, script}}
+}
+
+func fromNineToTen(script func(*conversation)) []variant {
+	const advice = `Your node keeps this rule with other numbers. Check whether it sorts or compares them as text, where "10" comes before "9".`
+	return []variant{{" (where 9 becomes 10)", advice, 0, script}}
+}
+
+// as returns the rule that v asks.
+func (r rule) as(v variant) rule {
+	return rule{
+		stage: r.stage, piece: r.piece, name: r.name + v.suffix, sentence: v.advice,
+		script: v.script, clusterSize: cmp.Or(v.clusterSize, r.clusterSize), hasNoEnding: true,
+	}
+}
+
+// mergeVariants puts a variant that has failed in the place of its rule's line. It does nothing while a written
+// rule is broken, since that mistake may be the cause, rather than the numbers.
+func (s *session) mergeVariants(asked []rule, all round) {
+	for i, r := range asked {
+		for j, v := range r.variants {
+			if slices.ContainsFunc(all.written, isBroken) || all.written[i].Verdict != Kept {
+				break
+			}
+			result := &all.variants[i][j]
+			if result.RestsOnClock { // see askRules
+				*result = s.askRule(s.ctx, r.as(v))
+			}
+			if result.Verdict == Broken || result.Verdict == Unknown {
+				all.written[i] = *result
+			}
+		}
+	}
+}
+
+// isForMinority reports whether m goes to one of the played nodes that, with the node, are one short of a quorum.
+func (c *conversation) isForMinority(m *call) bool {
+	return slices.Contains(c.peers[:c.firstPeer().quorum()-2], c.peer(m.to))
+}
+
+func askHalfTheDisksAreNotEnough(c *conversation) {
+	c.loses = func(m *call) bool { return hasEntries(m) && !c.isForMinority(m) }
+	c.makeLeader()
+	var write *request
+	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
+		write = c.retryWrite(write)
+		return c.extendsFirstPeer(m)
+	})
+	c.requireNoCommitAfter(c.base.Index, write, "only half of the nodes have it")
+}
+
+func askHalfTheVotesAreNotEnough(c *conversation) {
+	c.startForElection()
+	var term int
+	c.awaitOrFail(noElectionComplaint, func(m *call) bool {
+		c.requireNotLeading(m)
+		if !m.isKind(raftwatch.RequestVote) || m.to != c.firstPeer().id || !m.isAwaited() {
+			return false
+		}
+		term = m.Term
+		return !c.isForMinority(m) || m.answer()
+	})
+	c.requireNoLeadership(term, "leads term %d with the votes of only half of the nodes", term)
+}
+
+func askKeepsTenthEntry(c *conversation) {
+	c.beginNewTerm()
+	last := c.sendEntries(c.base, c.entry(8))
+	for n := 9; n <= 11; n++ { // a log in segments may begin a new one only between appends
+		last = c.sendEntries(last, c.entry(n))
+	}
+	c.restartNode(c.nodeID)
+	c.require(c.hasEntry(last), "acknowledged entry %v, but does not have it after a restart", last)
+	c.sendEntries(last, c.newEntry())
+}
+
+// askCountsNinthEntry has the leader's log end at 10, one follower's at 9, and the other's at 0.
+func askCountsNinthEntry(c *conversation) {
+	for last := c.leadWithOneWrite(); last.Index < 8; {
+		last = c.commitWrite()
+	}
+	acknowledged, second := c.acknowledgeEarlierWrite()
+	c.requireNoCommitAfter(acknowledged, second, "no follower has that entry")
+}
+
+func askTenthTermSurvivesRestart(c *conversation) {
+	c.startAsFollower()
+	c.electPeerIn(c.firstPeer(), 9)
+	late := c.dispatch(c.leader, inTerm(c.term, heartbeat(c.base, 0)))
+	c.deliverToNode(late)
+	c.showLaterTerm()
+	c.requireRefusal(late.Duplicate(), "")
+	c.restartNode(c.nodeID)
+	c.requireRefusal(late.Duplicate(), ", after a restart")
+}
+
+// askVoterComparesNineAndTen has the node's log end at 10@10, and its rivals' at 10@9 and 9@10.
+func askVoterComparesNineAndTen(c *conversation) {
+	c.startAsFollower()
+	earlier, leader, shorter := c.peers[0], c.peers[1], c.peers[2]
+	c.electPeerIn(earlier, 9)
+	c.entry(10)
+	c.electPeerIn(leader, 10)
+	c.replicateTo(shorter, c.entry(9))
+	own := c.sendEntries(c.base, c.entry(10))
+	for _, rival := range []*peer{earlier, shorter} {
+		c.beginElection()
+		c.require(!c.grantsVote(rival), "has a log that ends at %v, and voted for one that ends at %v", own, rival.lastEntry())
+	}
+}
