@@ -61,7 +61,7 @@ func shuffled[T any](rng *rand.Rand, all []T) (mixed []T) {
 // unusedShard returns a shard that nobody has touched: an odd one while they last, or else the most readable.
 func (m *model) unusedShard(odd bool) *shard {
 	const more = 'Ā' // the start of several hundred Latin letters
-	names := strings.Split("tuvwxyzabcdefghijklmnopqrsABCDEFGHIJKLMNOPQRSTUVWXYZ", "")
+	names := strings.Split("tuvwxyzdefghijklmnopqrsABCDEFGHIJKLMNOPQRSTUVWXYZ", "") // a, b and c name groups
 	if odd {
 		names = append(shuffled(m.Rand, awkward.Characters()), names...)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -30,6 +31,7 @@ func randomMoves(m *model) {
 	const conversations, length = 2, 150
 	m.start(1, 1, 1)
 	m.outwait(func() {
+		m.moveEveryOddShard()
 		for range conversations {
 			m.converse(m.drawActions(length))
 		}
@@ -37,12 +39,27 @@ func randomMoves(m *model) {
 	m.converse(withRestarts(m.Rand, m.drawActions(length)))
 }
 
+// moveEveryOddShard moves each shard with an awkward name away from a plain one.
+func (m *model) moveEveryOddShard() {
+	odd := len(awkward.Characters())
+	var actions []action
+	for shard := range odd + 1 {
+		actions = append(actions, func(c *conversation) { c.put(c.key(shard, 0)) })
+	}
+	for shard := range odd {
+		actions = append(actions, func(c *conversation) { c.moveOn(c.shard(shard)) })
+	}
+	m.converseIn(style{hasOddShards: true, keyEnds: []string{"1", "2", "3"}}, actions)
+}
+
 // converse plays actions with a model of their own, and then adds what that model knows to m.
-func (m *model) converse(actions []action) {
+func (m *model) converse(actions []action) { m.converseIn(m.drawStyle(), actions) }
+
+func (m *model) converseIn(drawn style, actions []action) {
 	for _, g := range m.fillableGroups() {
 		m.fillerKey(g) // an attempt that fails must not be the one that has moved it
 	}
-	c := m.newConversation(m.drawStyle())
+	c := m.newConversation(drawn)
 	if failure := m.attempt(c, actions); failure != nil {
 		m.Adopt(m.shorten(c, actions, failure))
 	}

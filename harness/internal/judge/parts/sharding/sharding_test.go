@@ -1,6 +1,7 @@
 package sharding
 
 import (
+	"math/rand/v2"
 	"net/http"
 	"testing"
 	"time"
@@ -36,6 +37,26 @@ func TestShrinkingKeepsOnlyTheActionsThatMatter(t *testing.T) {
 		return nil
 	}
 	assert.Len(t, shrink(actions, play(actions), time.Minute, play).Story, 3)
+}
+
+func TestAFewMovesHaveEveryPair(t *testing.T) {
+	values := moveValues{everyMoment, everyStepFate, []moveTarget{toDestination}, everyOrder, everyMoveClient()}
+	plans := values.cover(rand.New(rand.NewPCG(1, 0)))
+	var cases []moveCase
+	for _, plan := range plans {
+		cases = append(cases, plan.cases...)
+	}
+	_, missed := values.table().Count(cases)
+	assert.Empty(t, missed)
+	assert.Less(t, len(plans), len(cases)/3)
+}
+
+func TestAMoveThatHasGoneOnIsNotAtItsMoment(t *testing.T) {
+	passages := []passage{{step{freeze, "t", 1}, "a", http.StatusOK}, {step{install, "t", 1}, "b", http.StatusOK}}
+	for _, at := range []moment{{freeze, true}, {install, false}} {
+		assert.True(t, standsAt(passages[:1], at), at)
+		assert.False(t, standsAt(passages, at), at)
+	}
 }
 
 func TestATimeoutIsNotShrunk(t *testing.T) {

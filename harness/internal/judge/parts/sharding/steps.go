@@ -149,6 +149,7 @@ func moverRepeats(m *model) {
 		m.install("u", m.groups[1])
 		m.check("uma")
 	})
+	m.snapshot(m.groups[0]) // v is still frozen, and the ending repeats its freeze after a restart
 }
 
 func lateMover(m *model) {
