@@ -237,7 +237,7 @@ func (c *client) runOp(op history.Op, cmd command, then func(history.Op)) {
 				return
 			}
 			ended := call.End(answer)
-			if ended.Outcome == history.Fail {
+			if ended.Outcome == history.Fail && op.Kind != history.Txn {
 				op.Value = anotherValue(op.Value)
 				c.write(op, then)
 				return

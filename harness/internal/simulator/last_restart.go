@@ -15,6 +15,15 @@ import (
 func (w *world) runLastRestart() {
 	w.rec.Phase(check.Quiet)
 	w.writeLoad()
+	w.restartAndLook()
+	if w.job.sendsEveryForm() {
+		w.writeEveryForm()
+		w.restartAndLook()
+	}
+}
+
+// restartAndLook cuts the power everywhere. Then the clients read, repeat their last writes, and write again.
+func (w *world) restartAndLook() {
 	w.restartEverywhere()
 
 	sessions := slices.DeleteFunc(slices.Clone(w.clients.all), func(c *client) bool { return c.sessionless })
