@@ -19,11 +19,10 @@ func runRules(t *testing.T, step int, store string) (status int, said string) {
 
 // unscriptedMistakes are found by no written conversation. Each store has the rule that it breaks.
 var unscriptedMistakes = map[string]string{
-	"a-loser-clears-its-vote":            `07\.3 one vote per term`,
-	"a-late-reply-takes-the-term-back":   `07\.[23]`,
-	"a-winner-clears-its-vote":           `07\.3 one vote per term`,
-	"a-snapshot-takes-the-term-back":     `07\.2`,
-	"the-quorum-forgets-the-node-itself": `0(5\.5|7\.4)`,
+	"a-loser-clears-its-vote":          `07\.3 one vote per term`,
+	"a-late-reply-takes-the-term-back": `07\.[23]`,
+	"a-winner-clears-its-vote":         `07\.3 one vote per term`,
+	"a-snapshot-takes-the-term-back":   `07\.2`,
 }
 
 func TestRandomConversationsFindWhatNoWrittenOneDoes(t *testing.T) {
@@ -35,6 +34,12 @@ func TestRandomConversationsFindWhatNoWrittenOneDoes(t *testing.T) {
 			assert.Regexp(t, "✗ "+rule+`.* \(in a random conversation of seed 1\)`, said)
 		})
 	}
+}
+
+func TestAQuorumThatIsRightOnlyForOddClustersBreaksAWrittenRule(t *testing.T) {
+	status, said := runRules(t, 8, "the-quorum-forgets-the-node-itself")
+	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	assert.Contains(t, said, "✗ 05.5 one disk is not enough (in a cluster of two)")
 }
 
 // evidenceCases are stores that would pass a rule if it were enough that nothing bad happens.
