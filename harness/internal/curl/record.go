@@ -81,13 +81,14 @@ func (l *Log) begin(q Request, to Recipient) (end func(Reply)) {
 		return l.beginPart(q, to.Group)
 	}
 	op, isAboutKeys := operationOf(q)
-	if l == nil || !isAboutKeys {
+	isAboutTheMap := to.IsShardMap && op.Kind != history.Txn // its own keys are not the store's
+	if l == nil || !isAboutKeys || isAboutTheMap {
 		return func(Reply) {}
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	op.AcrossGroups = op.Kind == history.Txn && to.IsShardMap
+	op.AcrossGroups = to.IsShardMap
 	id := writeIDOf(q)
 	id.atShardMap = id.session != "" && to.IsShardMap
 	o := l.numbered[id]

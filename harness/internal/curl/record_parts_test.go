@@ -26,6 +26,12 @@ func TestATransactionAtTheShardMapHasItsRealOutcome(t *testing.T) {
 	assert.Equal(t, []history.Item{{Key: "zoe", Version: 7}}, ops[0].Conditions)
 }
 
+func TestTheShardMapsOwnKeysStayOutOfTheHistory(t *testing.T) {
+	rec := history.NewRecorder(history.Header{})
+	NewLog(rec).begin(Request{Method: "PUT", Path: "/kv/filler"}, Recipient{IsShardMap: true})(reply(204, `"1"`, ""))
+	assert.Empty(t, rec.History().Ops)
+}
+
 func TestThePartsOfATransactionAreOneOperation(t *testing.T) {
 	type message struct {
 		group, do string
