@@ -59,9 +59,10 @@ func shuffled[T any](rng *rand.Rand, all []T) (mixed []T) {
 }
 
 // unusedShard returns a shard that nobody has touched: an odd one while they last, or else the most readable.
+// None has the name of a group.
 func (m *model) unusedShard(odd bool) *shard {
 	const more = 'Ā' // the start of several hundred Latin letters
-	names := strings.Split("tuvwxyzdefghijklmnopqrsABCDEFGHIJKLMNOPQRSTUVWXYZ", "") // a, b and c name groups
+	names := strings.Split("tuvwxyzdefghijklmnopqrsABCDEFGHIJKLMNOPQRSTUVWXYZ", "")
 	if odd {
 		names = append(shuffled(m.Rand, awkward.Characters()), names...)
 	}
