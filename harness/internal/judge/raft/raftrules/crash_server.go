@@ -11,7 +11,7 @@ import (
 func (j Judge) AskServerCrashPoints(ctx context.Context) CrashResult {
 	q := crashTest{
 		scripts: []func(*recordedConversation){writeToServer}, recover: recoverServer,
-		images: budget{usual: 18, most: 144}, recoveryImages: budget{usual: 6, most: 6},
+		images: budget{usual: 18, most: 86}, recoveryImages: budget{usual: 6, most: 6},
 		timeLimit: 45 * time.Second,
 	}
 	return j.newCrashRun(ctx).ask(q)
