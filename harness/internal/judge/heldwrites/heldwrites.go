@@ -160,7 +160,7 @@ func (t *test) recordEvidence() {
 	case len(t.reached) == 0 && !t.hasHeldMessage:
 		t.R.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: a write waits for a message that is held"})
 	case !t.design.isReadable:
-		gap("the judge cannot read your nodes' messages, so it held whole links, and no message came late or twice")
+		gap("the judge cannot read your nodes' messages, so it held whole links, no message came late or twice, and it cannot tell whether a snapshot was sent")
 	case len(missed) > 0:
 		gap(fmt.Sprintf("the judge did not see every write at the message that it held, and so reached %d of %d pairs of circumstances", possible-len(missed), possible))
 	}

@@ -89,7 +89,7 @@ type origin string
 
 const (
 	fromLog      origin = "through the log"
-	fromSnapshot origin = "in a snapshot"
+	fromSnapshot origin = "before each node fell far enough behind for a snapshot"
 )
 
 // choice is a row of the table.

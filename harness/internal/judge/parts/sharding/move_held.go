@@ -69,11 +69,15 @@ func (m *moverModel) enumerate(search moveSearch) {
 		search.atOnce = max(1, len(held))
 	}
 
-	m.RecordPairs(search.table().Count(reached))
+	possible, missed := search.table().Count(reached)
+	m.RecordPairs(possible, missed)
 	for _, at := range everyMoment {
 		if !slices.ContainsFunc(reached, func(c moveCase) bool { return c.at == at }) {
 			m.Abandon("your mover is held up %s", at)
 		}
+	}
+	if len(missed) > 0 {
+		m.Gap("some moves could not be held at the chosen step, so not every pair of cases was tried")
 	}
 }
 
