@@ -88,6 +88,20 @@ func TestCoordinatorSettlesASessionsOldTransactionFirst(t *testing.T) {
 	wantEqual(t, "a copy of s/2 that was admitted long ago", n.coordinate(overtaken), Superseded)
 }
 
+func TestCoordinatorSettlesBeforeAnEmptyTransactionToo(t *testing.T) {
+	n, _, b := startCoordinator(t)
+	n.Move(toJSON(MoveArgs{"z", "b"}))
+	empty := Command{Op: "txn", Session: "s", Seq: 2}
+	b.cutOff.Store(true)
+	wantEqual(t, "s/1", putSeq(n, "s", 1, "zoe"), Unknown)
+	wantEqual(t, "s/2, while s/1 is in doubt", n.ExecuteOrCoordinate(empty).Status, TryAgain)
+	b.cutOff.Store(false)
+	wantEqual(t, "s/2", n.ExecuteOrCoordinate(empty).Status, OK)
+	b.apply(<-b.late)
+	wantEqual(t, "zoe after the late commit of s/1", b.get("zoe").Status, NotFound)
+	wantEqual(t, "an empty transaction without a session", n.ExecuteOrCoordinate(Command{Op: "txn"}).Status, OK)
+}
+
 func TestCoordinatorKeepsClientsFromItsAttempts(t *testing.T) {
 	n, _, _ := startCoordinator(t)
 	wantEqual(t, "a transaction on a group's key of one character", putSeq(n, "s", 1, "t"), OK)
