@@ -83,8 +83,8 @@ func badTxns(d *deployment) {
 // coordinatorDies has a death for each way to meet a lock. A recovery may clear all locks of its group, so a get
 // would hide that a list starts none.
 func coordinatorDies(d *deployment) {
-	moments, _ := d.watchCommit()
-	d.cover(deathsTable(moments), func(cases []txnCase) []txnCase {
+	moments, _ := d.watchCommit(0)
+	d.cover(deathsTable(slices.Concat(moments, d.watchSmallCommits())), func(cases []txnCase) []txnCase {
 		trials := d.newTrials(cases)
 		for _, kinds := range rivalsByEntrance {
 			round := slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return !slices.Contains(kinds, t.rival.kind) })
@@ -126,7 +126,7 @@ func releaseAfterDeath(trials []*trial) {
 
 func noNews(d *deployment) {
 	const outage = 4 * time.Second
-	moments, _ := d.watchCommit()
+	moments, _ := d.watchCommit(0)
 	d.cover(outagesTable(moments), func(cases []txnCase) []txnCase {
 		trials := d.newTrials(cases)
 		holdUntilDeath(trials)
@@ -135,7 +135,7 @@ func noNews(d *deployment) {
 		d.Restart(d.shardMap)
 		releaseAfterDeath(trials)
 		inEach(trials, func(t *trial) { t.poll(outage, t.peek) })
-		d.forceSnapshots(d.groups)
+		d.forceSnapshots()
 		d.Restart(d.groups...)
 		d.Note("network", "is healed")
 		d.isDown.Store(false)
@@ -145,15 +145,17 @@ func noNews(d *deployment) {
 }
 
 func heldTxns(d *deployment) {
-	moments, firstCommit := d.watchCommit()
+	moments, firstCommit := d.watchCommit(0)
 	followUps, questions := d.watchRecovery(firstCommit)
 	d.cover(writersTable(d.Rand, moments), d.disturb)
 	d.cover(lossesTable(slices.Concat(moments, followUps, questions)), d.disturb)
 	d.cover(rivalsTable(slices.Concat(moments, questions)), d.disturb)
+	d.cover(shortcutsTable(d.watchSmallCommits()), d.disturb)
 
-	d.Restart(d.everyGroup()...)
+	d.Restart(append(slices.Clone(d.groups), d.shardMap)...)
 	inEachLane(d.lanes, d.lookAtLane)
-	d.forceSnapshots(d.everyGroup()) // for the ending
+	d.forceSnapshots() // for the ending
+	lengthenLog(d.Script, d.shardMap)
 }
 
 // disturb runs cases in which the coordinator lives, and returns those that came to their moment.

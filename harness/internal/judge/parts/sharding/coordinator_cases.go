@@ -21,14 +21,13 @@ type txnCase struct {
 	session txnSession
 	origin  keyOrigin
 
-	others        keyRole // the role of the keys in the other groups
-	groupsLeftOut int
-	isOutdated    bool // the key changes between the client's read and its transaction
+	others     keyRole // the role of the keys in the other groups
+	isOutdated bool    // the key changes between the client's read and its transaction
 }
 
 func (c txnCase) String() string {
 	facts := []string{fmt.Sprintf("a transaction %s has “%s” at %s, on a key that %s", c.session, c.role, groupNames[c.group], c.origin)}
-	if c.when != (txnMoment{}) {
+	if c.when.at != (moment{}) {
 		facts = append(facts, "it is held "+c.when.String())
 		if c.rival.kind != noRival {
 			facts = append(facts, "its rival is "+c.rival.String())
@@ -148,7 +147,7 @@ func overTxnFates(fates ...fate) txnDimension {
 func shapesTable() txnTable {
 	return newTxnTable(overRoles(), overGroups(),
 		pairwise.Over("other keys' role", func(c *txnCase) *keyRole { return &c.others }, everyRole()...),
-		pairwise.Over("groups left out", func(c *txnCase) *int { return &c.groupsLeftOut }, 0, 1, 2),
+		pairwise.Over("groups left out", func(c *txnCase) *int { return &c.when.groupsLeftOut }, 0, 1, 2),
 		pairwise.Over("outdated", func(c *txnCase) *bool { return &c.isOutdated }, false, true))
 }
 
@@ -189,13 +188,23 @@ func rivalsTable(moments []txnMoment) txnTable {
 		pairwise.Over("rival", func(c *txnCase) *rival { return &c.rival }, everyRival()...))
 }
 
+// shortcutsTable is for transactions with fewer groups. Its rivals are those that the coordinator itself must handle.
+func shortcutsTable(moments []txnMoment) txnTable {
+	return newTxnTable(overTxnMoments(moments), overRoles(), overGroups(),
+		overTxnFates(pass, duplicate, lose, strand, sayUnknown, sayNoLeader),
+		pairwise.Over("rival", func(c *txnCase) *rivalKind { return &c.rival.kind }, noRival, rivalRetry, rivalNext, rivalMove))
+}
+
 // deathsTable lets every kind of rival find what a coordinator leaves behind, at whichever moment it dies.
 func deathsTable(moments []txnMoment) txnTable {
 	table := newTxnTable(overTxnMoments(moments), overRoles(), overGroups(),
 		pairwise.Over("rival", func(c *txnCase) *rivalKind { return &c.rival.kind }, slices.Concat(rivalsByEntrance...)...),
 		overTxnFates(strand))
-	table.IsPossible = func(c txnCase) bool { // a retry must follow every move
-		return c.isPossible() && (c.session == withSession || !c.rival.movesShards())
+	table.IsPossible = func(c txnCase) bool {
+		if c.rival.movesShards() { // a retry follows, which may find its keys at a group that took no part
+			return c.session == withSession
+		}
+		return c.isPossible() && c.when.groupsLeftOut == 0
 	}
 	return table
 }

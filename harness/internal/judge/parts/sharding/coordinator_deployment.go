@@ -1,7 +1,6 @@
 package sharding
 
 import (
-	"slices"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -18,8 +17,9 @@ type deployment struct {
 	shardMap *script.Group
 	parts    partLog
 
-	names      *model // it only hands out shards
-	lanes      []*lane
+	names      *model  // it only hands out shards
+	spare      []*lane // they have the most readable names, and are kept for the lanes that many trials share
+	lanes      []*lane // in use
 	trialCount int
 	reached    []txnCase
 }
@@ -36,6 +36,10 @@ func startDeployment(s *script.Script, nodesOfMap int) *deployment {
 	d.readOther = d.readPart
 	d.groups, d.shardMap = d.start(nodesOfMap, func(group string) []string { return []string{"PRIMARIES=" + d.listen(group)} })
 	d.names.groups = d.groups
+	const spareLanes = 12
+	for range spareLanes {
+		d.spare = append(d.spare, d.newLane())
+	}
 	s.AtEnd(d.retryAndLook)
 	return d
 }
@@ -78,16 +82,16 @@ func reachedCases(trials []*trial) (reached []txnCase) {
 
 // newTrials returns a trial for each case, in new lanes whose shards have been brought to their groups.
 func (d *deployment) newTrials(cases []txnCase) (trials []*trial) {
-	const mostInLane = 32
+	const mostInLane = 128
 	var shared *lane
 	firstNew := len(d.lanes)
 	for _, c := range cases {
 		if c.rival.movesShards() {
-			trials = append(trials, d.newTrial(c, d.newLane()))
+			trials = append(trials, d.newTrial(c, d.takeLane(false)))
 			continue
 		}
 		if shared == nil || len(shared.trials) == mostInLane {
-			shared = d.newLane()
+			shared = d.takeLane(true)
 		}
 		trials = append(trials, d.newTrial(c, shared))
 	}
@@ -98,8 +102,18 @@ func (d *deployment) newTrials(cases []txnCase) (trials []*trial) {
 func (d *deployment) newLane() *lane {
 	l := &lane{owners: map[string]*script.Group{}}
 	for range d.groups {
-		shard := d.names.unusedShard(len(d.lanes) > 0 && d.names.oneIn(3)).name
+		shard := d.names.unusedShard(len(d.spare)+len(d.lanes) > 0 && d.names.oneIn(5)).name
 		l.shards, l.owners[shard] = append(l.shards, shard), d.groups[0]
+	}
+	return l
+}
+
+// takeLane puts a lane into use.
+func (d *deployment) takeLane(isShared bool) (l *lane) {
+	if isShared && len(d.spare) > 0 {
+		l, d.spare = d.spare[0], d.spare[1:]
+	} else {
+		l = d.newLane()
 	}
 	d.lanes = append(d.lanes, l)
 	return l
@@ -120,6 +134,11 @@ func (d *deployment) placeShards(l *lane) {
 	for i, shard := range l.shards {
 		if l.owners[shard] != d.groups[i] {
 			operator.move(shard, d.groups[i])
+		}
+	}
+	for _, t := range l.trials[1:] {
+		if t.origin != keyIsLocal {
+			d.Tell(script.Line{To: d.shardMap.Name, Topic: t.topic, Text: "has moved these keys to other groups"})
 		}
 	}
 }
@@ -160,19 +179,11 @@ func inEach(trials []*trial, do func(*trial)) {
 	all.Wait()
 }
 
-func (d *deployment) everyGroup() []*script.Group {
-	return append(slices.Clone(d.groups), d.shardMap)
-}
-
-// forceSnapshots makes groups cut their logs. No test moves the shards of the first lane.
-func (d *deployment) forceSnapshots(groups []*script.Group) {
+// forceSnapshots makes the groups cut their logs. No test moves the shards of the first lane.
+func (d *deployment) forceSnapshots() {
 	var all sync.WaitGroup
-	for _, g := range groups {
-		key := "filler"
-		if i := slices.Index(d.groups, g); i >= 0 {
-			key = d.lanes[0].shards[i] + "-filler"
-		}
-		all.Go(func() { d.ForceSnapshot(g, key) })
+	for i, g := range d.groups {
+		all.Go(func() { d.ForceSnapshot(g, d.lanes[0].shards[i]+"-filler") })
 	}
 	all.Wait()
 }

@@ -14,6 +14,8 @@ import (
 type txnMoment struct {
 	at   moment
 	loss moment // the zero value means that nothing was lost
+
+	groupsLeftOut int // a transaction with fewer groups has other messages
 }
 
 func (m txnMoment) isInRecovery() bool { return m.loss != moment{} }
@@ -23,6 +25,8 @@ func (m txnMoment) isQuestion() bool { return m.at.do == questionName(1) }
 
 func (m txnMoment) String() string {
 	switch {
+	case m.groupsLeftOut > 0:
+		return fmt.Sprintf("%s, with keys in %d of the groups", m.at, len(groupNames)-m.groupsLeftOut)
 	case !m.isInRecovery():
 		return m.at.String()
 	case m.loss.after:
@@ -34,8 +38,8 @@ func (m txnMoment) String() string {
 func beforeAndAfter(message string) []moment { return []moment{{message, false}, {message, true}} }
 
 // watchCommit returns the moments of an undisturbed transaction, and the number of its first commit message.
-func (d *deployment) watchCommit() (moments []txnMoment, firstCommit int) {
-	t := d.newTrials([]txnCase{{}})[0]
+func (d *deployment) watchCommit(groupsLeftOut int) (moments []txnMoment, firstCommit int) {
+	t := d.newTrials([]txnCase{{when: txnMoment{groupsLeftOut: groupsLeftOut}}})[0]
 	t.setUp()
 	t.insist(t.main)
 	t.look()
@@ -49,10 +53,19 @@ func (d *deployment) watchCommit() (moments []txnMoment, firstCommit int) {
 	}
 	for i := range max(1, len(messages)) { // a coordinator that cannot be held still meets its rivals
 		for _, at := range beforeAndAfter(messageName(i + 1)) {
-			moments = append(moments, txnMoment{at: at})
+			moments = append(moments, txnMoment{at: at, groupsLeftOut: groupsLeftOut})
 		}
 	}
 	return moments, 1 + max(0, slices.IndexFunc(messages, func(msg sent) bool { return msg.do == commit }))
+}
+
+// watchSmallCommits returns the moments of transactions with fewer groups, for which a coordinator may take a shortcut.
+func (d *deployment) watchSmallCommits() (all []txnMoment) {
+	for groupsLeftOut := 1; groupsLeftOut < len(d.groups); groupsLeftOut++ {
+		moments, _ := d.watchCommit(groupsLeftOut)
+		all = append(all, moments...)
+	}
+	return all
 }
 
 // watchRecovery loses the first commit, or its answer. It returns the moments of what the store sends then: the
@@ -61,7 +74,7 @@ func (d *deployment) watchRecovery(firstCommit int) (followUps, questions []txnM
 	var cases []txnCase
 	for _, loss := range beforeAndAfter(messageName(firstCommit)) {
 		for _, at := range slices.Concat(beforeAndAfter(messageName(firstCommit+1)), beforeAndAfter(questionName(1))) {
-			cases = append(cases, txnCase{when: txnMoment{at, loss}})
+			cases = append(cases, txnCase{when: txnMoment{at: at, loss: loss}})
 		}
 	}
 	for _, c := range d.disturb(cases) {

@@ -113,7 +113,7 @@ func (t *trial) setUp() {
 	}
 
 	forms := map[int]requests.Form{}
-	for i := range len(t.groups) - t.groupsLeftOut {
+	for i := range len(t.groups) - t.when.groupsLeftOut {
 		key := (t.group + i) % len(t.groups)
 		forms[key] = t.roles[key].form()
 		if firstCharacter(t.keys[extraKey]) == t.shards[key] {

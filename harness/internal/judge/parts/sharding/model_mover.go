@@ -162,18 +162,18 @@ func (m *moverModel) writeAnywhere(sh *shard) {
 }
 
 // lengthenLog gives the shard map a reason for a snapshot. It opens sessions, because the map's keys are the mover's.
-func (m *moverModel) lengthenLog() {
+func lengthenLog(s *script.Script, shardMap *script.Group) {
 	const clients, each = 8, 13
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
 			for range each {
-				m.AwaitLeader(m.shardMap)
+				s.AwaitLeader(shardMap)
 			}
 		})
 	}
 	all.Wait()
-	m.Note(m.shardMap.Name, "opens %d sessions, and may take a snapshot", clients*each)
+	s.Note(shardMap.Name, "opens %d sessions, and may take a snapshot", clients*each)
 }
 
 // lookAtMap is the shard map's part of the ending: it must know where each shard is, and finish what it has begun.

@@ -29,7 +29,7 @@ func (m *model) playSequel() {
 	if m.mover != nil {
 		m.mover.wander(moverRounds)
 		if m.oneIn(2) {
-			m.mover.lengthenLog()
+			lengthenLog(m.Script, m.mover.shardMap)
 		}
 	} else {
 		m.converse(m.withElections(m.drawActions(actions)))
