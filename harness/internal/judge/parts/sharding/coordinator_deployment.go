@@ -47,6 +47,7 @@ func startDeployment(s *script.Script, nodesOfMap int) *deployment {
 // cover has run try cases until they have reached every pair of a table. run returns those that came to their moment.
 func (d *deployment) cover(table txnTable, run func([]txnCase) []txnCase) {
 	const mostPasses = 5
+	reachedBefore := len(d.reached)
 	possible, missed := 0, []string(nil)
 	for range mostPasses {
 		if d.Over() {
@@ -64,7 +65,7 @@ func (d *deployment) cover(table txnTable, run func([]txnCase) []txnCase) {
 	case len(missed) == 0:
 	case !d.parts.hasAny():
 		d.Gap("your coordinator sends no POST /rpc/Part, so it was not held between its messages")
-	case len(missed) == possible:
+	case len(d.reached) == reachedBefore:
 		d.Abandon("your coordinator sends again the messages that it sent for its first transaction")
 	default:
 		d.Gap("some transactions sent fewer messages than the first, so they were not held at every one")
