@@ -170,6 +170,9 @@ func protocolSentences(t *testing.T) (all []demanding) {
 	for _, p := range passages {
 		_, heading, _ := strings.Cut(p.Place, ": ")
 		tests := namesIn(levels[max(firstStageOf[heading], 1)-1:]...)
+		if firstStageOf[heading] == stages.Last { // this test of stage 07 sends transactions once a store has them
+			tests = append(tests, "held-writes")
+		}
 		all = append(all, demanding{Passage: p, tests: append(tests, scriptsOf(strings.ToLower(heading))...)})
 	}
 	return all

@@ -91,7 +91,7 @@ func TestHintsFollowTheEvidence(t *testing.T) {
 		{"nothing-is-replayed", "ghost", "must be in a file under DIR"},
 		{"deletes-are-not-logged", "ghost", "A delete is a write"},
 		{"values-are-taken-for-text", "ghost", "Values are bytes"},
-		{"a-lock-file-is-in-the-way", "disk-full", "a lock file is still there"},
+		{"a-lock-file-is-in-the-way", "disk-full", "even a lock file"},
 	} {
 		t.Run(c.store, func(t *testing.T) {
 			requireVerdict(t, cmdline.ExitViolation, c.hint, "-scenario", c.test, "--", storeProgram(t, c.store))
