@@ -29,8 +29,8 @@ func bank(m *model) {
 		for _, g := range m.groups {
 			leader := g.Leader()
 			s.Kill(g, leader)
-			s.Revive(g, leader)
 			awaitPayments(s, &paid)
+			s.Revive(g, leader) // any sooner, and it could be its own successor
 		}
 		stop()
 		s.Focus("zed")
