@@ -82,7 +82,7 @@ func describeLatency(h history.History) (text string) {
 		text = fmt.Sprintf(". A typical answer took %v, and the slowest %v", took[len(took)/2].Round(time.Millisecond), slices.Max(took).Round(time.Millisecond))
 	}
 	if failed.Error != "" {
-		text += ". The last error: " + excerpt.Line(failed.Error)
+		text += ". The last error: " + excerpt.Line(whyFailed(failed))
 	}
 	return text
 }

@@ -47,12 +47,17 @@ func describeUnserved(f check.Finding, h history.History) string {
 		return f.Reason
 	}
 	op := h.Ops[i]
-	why := op.Error
-	if _, rest, named := strings.Cut(why, fmt.Sprintf(" %q: ", op.Key)); named {
-		why = strings.TrimPrefix(rest, kv.ErrUnknown.Error()+": ")
-	}
 	return fmt.Sprintf("%sa request failed while the judge was injecting no fault. Client %d sent a %s of %.60q at %.3f s: %s.",
-		excuse, op.Client, op.Kind, op.Key, time.Duration(op.Call).Seconds(), why)
+		excuse, op.Client, op.Kind, op.Key, time.Duration(op.Call).Seconds(), whyFailed(op))
+}
+
+// whyFailed returns op's error, without the client's words on the request and its outcome.
+func whyFailed(op history.Op) string {
+	_, why, named := strings.Cut(op.Error, fmt.Sprintf(" %q: ", op.Key))
+	if !named {
+		return op.Error
+	}
+	return strings.TrimPrefix(why, kv.ErrUnknown.Error()+": ")
 }
 
 // withoutLastError removes the error that check.Live quotes, which may be the judge's own doing.

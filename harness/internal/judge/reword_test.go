@@ -48,6 +48,14 @@ func TestRewordingLeavesOneLastError(t *testing.T) {
 	assert.Contains(t, said, "no room")
 }
 
+func TestTheLastErrorKeepsItsExplanation(t *testing.T) {
+	const session = "5f0356f4721e49d0a3acea4f50d54ba7"
+	const why = "your store answered 409 Conflict. The request had Idempotency-Key: " + session + "/44, and the session's last request " +
+		"to get a normal answer had " + session + "/9. In the protocol, 409 is for a number lower than the session's latest"
+	h := historyOfFailedPuts(`write "k": it may have happened: ` + why)
+	assert.Equal(t, ". The last error: "+why, describeLatency(h))
+}
+
 func TestRewordingDropsTheKeepAliveRuleAfterAPanic(t *testing.T) {
 	assert.Equal(t, curl.KeepAliveRule, rewordErrors(curl.KeepAliveRule, history.History{}))
 	assert.Empty(t, rewordErrors(curl.KeepAliveRule, history.History{Events: []history.Event{printedPanic(0)}}))
