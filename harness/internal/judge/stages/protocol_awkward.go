@@ -34,7 +34,7 @@ func (g *prober) itemProbes(key, value string) []probe {
 	rule := fmt.Sprintf("A key is any text, here %s, and a value is any bytes", excerpt.Quote(key))
 	written := fmt.Sprintf("The last PUT wrote the key %s, as %s", excerpt.Quote(key), path)
 	if strings.Contains(path, "+") {
-		written += ". In a path, + is a plus"
+		written += ". In a path, + is a plus. Only in a query does it stand for a space"
 	}
 	following := fmt.Sprintf("/kv?prefix=%s&after=%s", url.QueryEscape(initial), url.QueryEscape(key))
 	noneFollows := fmt.Sprintf("No key begins with the character %q and comes after %s", initial, excerpt.Quote(key))

@@ -106,7 +106,7 @@ const hintMissingRoute = "An HTTP server gives that status if it has no route fo
 func (c *conversation) result(r rule) Result {
 	sentence := r.sentence
 	if c.failureUnrelated && sentence != "" {
-		sentence = "That happened while the judge tested this rule: " + sentence
+		sentence = "That happened in the test of this rule, which need not be the cause: " + sentence
 	}
 	if c.replyUnreadable {
 		sentence = ""

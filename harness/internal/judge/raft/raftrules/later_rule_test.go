@@ -16,3 +16,14 @@ func TestAMissingRouteBlamesNoRule(t *testing.T) {
 		assert.Equal(t, missing, results[0].Rule == hintMissingRoute, "%d: %s", status, results[0].Rule)
 	}
 }
+
+func TestALaterRuleIsACauseOnlyIfItHasSeenMoreThanACrash(t *testing.T) {
+	crash := Result{Verdict: Broken, sentence: "One rule.", failureUnrelated: true}
+	onlyCrashes := []Result{crash, crash}
+	pointToLaterRule(onlyCrashes)
+	assert.NotContains(t, onlyCrashes[0].Rule, "cause")
+
+	withBreach := []Result{crash, crash, {Verdict: Broken, sentence: "Another rule."}}
+	pointToLaterRule(withBreach)
+	assert.Contains(t, withBreach[0].Rule, "may be the cause instead: Another rule.")
+}

@@ -176,6 +176,10 @@ func pointToLaterRule(results []Result) {
 	if len(later) == 0 {
 		return
 	}
-	best := later[max(0, slices.IndexFunc(later, func(r Result) bool { return !r.failureUnrelated }))]
-	results[first].Rule += fmt.Sprintf(" Your node also fails “%s”, which may be the cause instead: %s", best.Name, best.sentence)
+	telling := slices.IndexFunc(later, func(r Result) bool { return !r.failureUnrelated })
+	if telling < 0 {
+		results[first].Rule += fmt.Sprintf(" Your node also ends or fails to reply in the test of “%s”: %s", later[0].Name, later[0].sentence)
+		return
+	}
+	results[first].Rule += fmt.Sprintf(" Your node also fails “%s”, which may be the cause instead: %s", later[telling].Name, later[telling].sentence)
 }
