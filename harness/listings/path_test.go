@@ -109,6 +109,13 @@ func TestNextLeadsAlongTheMenu(t *testing.T) {
 	}
 }
 
+func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
+	names := listedUnder(t, "  - Teach it")
+	for i, name := range names[:len(names)-1] {
+		assert.Equal(t, names[i+1], nextOf(t, name), "after %s", name)
+	}
+}
+
 func TestEveryPageEndsWithOneNext(t *testing.T) {
 	names, err := pages("../../docs")
 	require.NoError(t, err)
