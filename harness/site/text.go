@@ -63,8 +63,17 @@ func (s *Site) text(name, text string) string {
 	}
 	if s.Repo != "" {
 		page = strings.Replace(page, "Clone the repository", "[Clone the repository]("+s.Repo+")", 1)
+		page = strings.Replace(page, "the releases of this repository", "[the releases of this repository]("+s.releases()+")", 1)
 	}
 	return page
+}
+
+// releases returns the address of the repository's releases.
+func (s *Site) releases() string {
+	if strings.HasPrefix(s.Repo, "https://gitlab.com/") {
+		return s.Repo + "/-/releases"
+	}
+	return s.Repo + "/releases"
 }
 
 // link converts the target of a link or a picture.
