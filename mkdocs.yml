@@ -164,5 +164,6 @@ nav:
       - Glossary: glossary.md
       - The protocol: protocol.md
       - How the judge works: your-own-store.md
+      - Our store as a Go library: library.md
       - Further reading: further-reading.md
       - Other courses: other-courses.md
