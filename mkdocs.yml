@@ -146,6 +146,7 @@ nav:
       - The theory: theory.md
       - Bring your own Raft: your-own-raft.md
       - A failure is a seed: from-scratch/simulator.md
+      - Two slips of the operator: from-scratch/operator-slips.md
       - Challenges:
           - Pre-vote: challenges/pre-vote.md
           - Reads without the log: challenges/reads.md

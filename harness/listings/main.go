@@ -36,7 +36,7 @@
 //	                        open as the shell "harness as launched"
 //	launch: coordinator     the same with our answer to that challenge, on any page
 //
-// The page of a part is replayed in the same way, from stage 08.
+// The page of a part is replayed in the same way, from stage 08, and together with its sequel if it has one.
 // A try must follow each fold of pieces, and a signature in the prose must be the stage's.
 // Pieces are never refreshed: change them by hand, along with the stages.
 //

@@ -31,6 +31,19 @@ var (
 	signature = regexp.MustCompile("`(func [^`]+)`")
 )
 
+// sequels holds, for the page of a part, the optional page that has its last pieces.
+var sequels = map[string]string{"docs/from-scratch/shards.md": "docs/from-scratch/operator-slips.md"}
+
+// replayedWith returns the pages that share a reader's program with the page at path, in their order.
+func replayedWith(path string) []string {
+	for first, sequel := range sequels {
+		if path == first || path == sequel {
+			return []string{first, sequel}
+		}
+	}
+	return []string{path}
+}
+
 // A replay does what the reader of a page does: it begins with the previous stage, types in each
 // piece, and runs each command.
 type replay struct {
@@ -244,7 +257,7 @@ func goFiles(folder string) (map[string]string, error) {
 	return files, nil
 }
 
-// endReplay checks that the page has led to its stage, and that it has the form of such a page.
+// endReplay checks that the page has led to its stage, unless a sequel follows, and that it has the form of such a page.
 func (c *checker) endReplay(s *stage, p *page) error {
 	if s.replay == nil {
 		return nil
@@ -260,7 +273,7 @@ func (c *checker) endReplay(s *stage, p *page) error {
 	both := maps.Clone(got)
 	maps.Copy(both, want)
 	for _, name := range slices.Sorted(maps.Keys(both)) {
-		if got[name] != want[name] {
+		if got[name] != want[name] && sequels[p.path] == "" {
 			c.report(p, len(p.lines), "the pieces do not add up to %s/%s:\n%s", s.replay.ours, name, diff([]string{got[name]}, []string{want[name]}))
 		}
 	}

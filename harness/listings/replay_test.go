@@ -52,6 +52,14 @@ func TestAPageThatMisleadsIsReported(t *testing.T) {
 	}
 }
 
+func TestAPageAndItsSequelAreReplayedTogether(t *testing.T) {
+	both := []string{"docs/from-scratch/shards.md", "docs/from-scratch/operator-slips.md"}
+	for _, path := range both {
+		assert.Equal(t, both, replayedWith(path))
+	}
+	assert.Equal(t, []string{"docs/index.md"}, replayedWith("docs/index.md"))
+}
+
 func TestOnlyThePageOfAStageHasPieces(t *testing.T) {
 	c, _ := checkSmall(t, false, firstPiece)
 	require.Len(t, c.findings, 1)

@@ -218,7 +218,11 @@ func stagePieces(t *testing.T) (all []demanding) {
 // partPieces gives a piece the tests that ONLY= chooses with its number.
 func partPieces(t *testing.T) (all []demanding) {
 	for _, name := range part.Names() {
-		for _, p := range piecesOf(t, name+".md") {
+		pieces := piecesOf(t, name+".md")
+		if name == "shards" {
+			pieces = append(pieces, piecesOf(t, "operator-slips.md")...)
+		}
+		for _, p := range pieces {
 			var tests []string
 			for _, q := range (&options{step: stages.Last, part: name}).tests() {
 				if q.Traits.Piece == p.Piece {
