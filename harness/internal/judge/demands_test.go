@@ -215,14 +215,16 @@ func stagePieces(t *testing.T) (all []demanding) {
 	return all
 }
 
-// partPieces gives a piece the tests that ONLY= chooses with its number.
+// partPieces gives a piece the tests that ONLY= chooses with its number, and the protocol's confessions about its part.
 func partPieces(t *testing.T) (all []demanding) {
 	for _, name := range part.Names() {
 		pieces := piecesOf(t, name+".md")
 		if name == "shards" {
 			pieces = append(pieces, piecesOf(t, "operator-slips.md")...)
 		}
+		confessed := confessionsAbout(t, name)
 		for _, p := range pieces {
+			p.Confessions += "\n" + confessed
 			var tests []string
 			for _, q := range (&options{step: stages.Last, part: name}).tests() {
 				if q.Traits.Piece == p.Piece {
@@ -233,6 +235,14 @@ func partPieces(t *testing.T) (all []demanding) {
 		}
 	}
 	return all
+}
+
+// confessionsAbout returns what the protocol's section on a part says that the judge doesn't test.
+func confessionsAbout(t *testing.T, name string) string {
+	passages := protocolSentences(t)
+	i := slices.IndexFunc(passages, func(p demanding) bool { return strings.EqualFold(p.Place, "protocol.md: "+name) })
+	require.GreaterOrEqual(t, i, 0, "protocol.md has no section on %s", name)
+	return passages[i].Confessions
 }
 
 func piecesOf(t *testing.T, page string) []demand.Passage {
