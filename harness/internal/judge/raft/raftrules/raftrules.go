@@ -19,6 +19,33 @@
 //
 // A rule is kept only if the moment that it is about came, and the node was seen to act rightly after
 // it. For a rule that forbids something, evidence.go says what counts as that.
+//
+// # What the played nodes send
+//
+// A played leader's log begins as the store's own leader's did, and goes on with copies of one write.
+// A copy differs only in its index, its term, and any field that rose by one from each of three equal
+// writes to the next. A trace shows such a counter.
+//
+// To learn what further fields mean, it provokes each kind of reply from two of the store's nodes, and
+// looks for a meaning that explains every value. A played node can fill in:
+//
+//   - in any message: a constant, its sender, its receiver;
+//   - in a request: a serial number, the number of entries, the last of their indexes;
+//   - in a reply: an echo of the request, the match index, the end of its log, its commit index, its vote;
+//   - in a refusal: the conflicting term, where that term begins, the last entry that could match.
+//
+// # What varies
+//
+// The second round, on a log that is only a snapshot, omits the rules that set up their own snapshot,
+// those that are not about the log, and the one about large entries.
+//
+// In a random conversation, the played nodes campaign, send entries and snapshots, and answer late,
+// twice or never. Clients send gets, lists, puts, conditional puts and, at stage 08, transactions, of
+// mixed sizes. The node compacts its log, is deposed while clients wait, and is restarted. Most
+// random conversations end with a restart, and so do a few written ones.
+//
+// The seed also draws the node's number, the size of a value, whether entries are committed in their
+// own term or in a later one, and which conversations end with a restart.
 package raftrules
 
 import (
