@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"sync"
 	"testing"
@@ -196,6 +197,19 @@ func TestIdeasAreExplainedWhenTheyFirstMatter(t *testing.T) {
 		r.do("#go")
 	}
 	assert.Contains(t, r.Text(".role"), "2.n3")
+}
+
+func TestATermIsExplainedWithOneOnTheScreen(t *testing.T) {
+	r := open(t, "")
+	r.do("#go", "#go", "#go")
+	example := regexp.MustCompile(`(\d+\.n\d) is term`).FindStringSubmatch(r.Text("#note"))
+	require.NotNil(t, example, r.Text("#note"))
+	assert.Contains(t, r.Text(".role"), example[1])
+}
+
+func TestEmptyLogsHaveNoScrollbars(t *testing.T) {
+	r := open(t, "tour=one-click-two-fates&embed")
+	assert.Equal(t, "0", r.Value(`[...document.querySelectorAll(".logbook")].filter(e => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight).length`))
 }
 
 func TestAProjectorShowsNoTextBelow14Pixels(t *testing.T) {

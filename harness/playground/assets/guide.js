@@ -87,7 +87,15 @@ function forward() {
 
 const back = () => jump(guide.cards.findLast(at => at < now) ?? 0);
 
-// Each idea has a test for whether an edition shows it.
+// explainTerms takes its example from the edition: the latest term that has had a leader.
+function explainTerms(edition) {
+  const terms = edition.state.nodes.map(n => n.epoch.split(".")).filter(([, leader]) => leader);
+  const [number, leader] = terms.sort(([a], [b]) => b - a)[0] ?? [];
+  const example = leader ? `: ${number}.${leader} is term ${number}, led by ${leader}` : "";
+  return `A term is one leader's reign${example}. Each has a colour and begins with an empty box, a no-op entry.`;
+}
+
+// Each idea has a test for whether an edition shows it, and a text, or a function that makes one for that edition.
 const entries = n => n.log.map((e, i) => ({ ...e, index: n.first + i }));
 const ideas = [
   [e => e.state.nodes.some(n => n.leads), "The double ring marks the leader. The small dots are its heartbeats and the answers."],
@@ -96,22 +104,24 @@ const ideas = [
   [e => e.state.nodes.some(worried), "The orange slice is the election timeout: it grows while a node hears no leader. Once it is full, the node may become a candidate."],
   [e => e.state.nodes.some(n => n.votes), "A candidate has a dot for each node. The filled ones are its votes, or at first its pre-votes. It needs more than half."],
   [e => e.state.nodes.some(n => n.first > 1), "A grey box is an entry that log compaction has removed, because a snapshot covers it."],
-  [e => e.epochsMatter, "A term is one leader's reign: 2.n3 is the second, and n3's. Each has a colour and begins with an empty box, a no-op entry."],
+  [e => e.epochsMatter, explainTerms],
   [e => e.state.nodes.some(n => n.up && entries(n).some(x => x.text && x.index > n.committed)), "A dashed box is not committed yet: as far as that node knows, no quorum has it."],
   [e => !e.kind.groups && e.state.nodes.filter(n => n.leads).length > 1, "Two double rings are a split brain: two nodes believe that they lead."],
   [e => e.state.cuts.length > 0, "A cross marks a link that loses every message. Nodes that live but cannot reach each other are in a network partition."],
 ];
 const explained = new Set();
 let noted = null; // the moment at which the note was chosen
+let notedIdea;
 
 // drawNote explains something that is in the picture for the first time, whenever the clock stops.
 function drawNote() {
   if (playing || noted === now) return;
   noted = now;
-  const shown = ideas.filter(([shows]) => editions.some(shows)).map(([, text]) => text), note = $("#note");
-  const text = shown.find(t => !explained.has(t)) ?? shown.find(t => t === note.textContent) ?? "";
-  explained.add(text);
-  note.textContent = text;
+  const shown = ideas.filter(([shows]) => editions.some(shows));
+  notedIdea = shown.find(idea => !explained.has(idea)) ?? shown.find(idea => idea === notedIdea);
+  explained.add(notedIdea);
+  const [shows, text = ""] = notedIdea ?? [];
+  $("#note").textContent = typeof text === "function" ? text(editions.find(shows)) : text;
 }
 
 // notice says something above the editions until the next click.
