@@ -146,6 +146,7 @@ nav:
       - The theory: theory.md
       - Bring your own Raft: your-own-raft.md
       - A failure is a seed: from-scratch/simulator.md
+      - Two slips of the operator: from-scratch/operator-slips.md
       - Challenges:
           - Pre-vote: challenges/pre-vote.md
           - Reads without the log: challenges/reads.md
@@ -164,5 +165,6 @@ nav:
       - Glossary: glossary.md
       - The protocol: protocol.md
       - How the judge works: your-own-store.md
+      - Our store as a Go library: library.md
       - Further reading: further-reading.md
       - Other courses: other-courses.md
