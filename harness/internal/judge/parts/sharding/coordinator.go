@@ -140,9 +140,21 @@ func noNews(d *deployment) {
 		d.Note("network", "is healed")
 		d.isDown.Store(false)
 		inEach(trials, (*trial).conclude)
+
+		d.restartFromLog(d.newTrials(cases))
 		return reachedCases(trials)
 	})
 }
+
+// restartFromLog restarts every node in the middle of transactions, before further requests can lead to a snapshot.
+func (d *deployment) restartFromLog(trials []*trial) {
+	holdUntilDeath(trials)
+	d.restartAll()
+	releaseAfterDeath(trials)
+	inEach(trials, (*trial).conclude)
+}
+
+func (d *deployment) restartAll() { d.Restart(append(slices.Clone(d.groups), d.shardMap)...) }
 
 func heldTxns(d *deployment) {
 	moments, firstCommit := d.watchCommit(0)
@@ -152,7 +164,7 @@ func heldTxns(d *deployment) {
 	d.cover(rivalsTable(slices.Concat(moments, questions)), d.disturb)
 	d.cover(shortcutsTable(d.watchSmallCommits()), d.disturb)
 
-	d.Restart(append(slices.Clone(d.groups), d.shardMap)...)
+	d.restartAll()
 	inEachLane(d.lanes, d.lookAtLane)
 	d.forceSnapshots() // for the ending
 	lengthenLog(d.Script, d.shardMap)
