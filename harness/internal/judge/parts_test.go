@@ -137,7 +137,7 @@ func (c redCase) requireScriptObjects(t *testing.T) {
 		h = readHistory(t, dir, s.Name)
 		failure = scriptFailure(h)
 		saw, hint = failure.Text, scriptHint(h)
-		if regexp.MustCompile(c.Saw).MatchString(saw) && strings.Contains(hint, c.Hint) {
+		if regexp.MustCompile(c.Saw).MatchString(saw) && strings.Contains(hint, c.Hint) && (c.Hint == "") == (hint == "") {
 			break
 		}
 		t.Logf("an attempt has missed it: %q, %q", saw, hint)

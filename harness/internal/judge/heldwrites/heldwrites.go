@@ -80,6 +80,17 @@ func (t *test) learnDesign() {
 	}
 	t.exitIfFailed()
 
+	const attempts = 3 // during an election, a follower that forwards refuses too
+	for range attempts {
+		t.askFollower()
+		if !t.design.refuses {
+			return
+		}
+	}
+}
+
+// askFollower sends a follower a write, and notes whether it refuses or forwards it.
+func (t *test) askFollower() {
 	t.FindLeader()
 	t.R.Sleep(100 * time.Millisecond) // the slower follower learns who leads
 	follower, _ := t.Followers()

@@ -220,8 +220,9 @@ func (s *Script) ForceSnapshot(g *Group, key string) {
 			done = done && (hasCut[node] || g.Addr(node) == "")
 		}
 		if done {
-			break
+			s.Note(g.NameOf(g.All()...), "takes a snapshot, after %d writes of another key", writes)
+			return
 		}
 	}
-	s.Note(g.NameOf(g.All()...), "takes a snapshot, after %d writes of another key", writes)
+	s.Note(g.NameOf(g.All()...), "gets %d writes of another key, more than stage 06 lets a log keep", writes)
 }

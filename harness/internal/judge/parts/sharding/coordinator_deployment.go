@@ -46,8 +46,8 @@ func startDeployment(s *script.Script, nodesOfMap int) *deployment {
 
 // cover has run try cases until they have reached every pair of a table. run returns those that came to their moment.
 func (d *deployment) cover(table txnTable, run func([]txnCase) []txnCase) {
-	const mostPasses = 5
-	reachedBefore := len(d.reached)
+	const mostPasses, mostInVain = 5, 2
+	reachedBefore, inVain := len(d.reached), 0
 	possible, missed := 0, []string(nil)
 	for range mostPasses {
 		if d.Over() {
@@ -56,7 +56,10 @@ func (d *deployment) cover(table txnTable, run func([]txnCase) []txnCase) {
 		reached := run(table.Complete(d.Rand, d.reached))
 		d.reached = append(d.reached, reached...)
 		possible, missed = table.Count(d.reached)
-		if len(missed) == 0 || len(reached) == 0 {
+		if len(reached) == 0 {
+			inVain++
+		}
+		if len(missed) == 0 || inVain == mostInVain {
 			break
 		}
 	}
