@@ -1,6 +1,6 @@
 #!/bin/sh
 # usage: [VERSION=NAME] dist.sh FOLDER [TARGET...]
-# Writes an archive of the program zeyrho for each target to FOLDER, and SHA256SUMS. A target is
+# Writes an archive of the program zeyrho and the pages for each target to FOLDER, and SHA256SUMS. A target is
 # SYSTEM/PROCESSOR, in Go's words. The target "here" is this machine, built with Go's usual
 # settings: it reuses what is already compiled, but may not run anywhere else.
 set -eu
@@ -24,11 +24,15 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 mkdir -p "$out" "$work/bundle" "$work/archives"
 
+# The pages, which are the same in every archive.
+go run -buildvcs=false ./harness site -o "$work/site"
+go run -buildvcs=false ./harness/internal/offline "$work/site" "$work/docs"
+
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
 cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml docs/protocol.md docs/your-own-store.md "$work/bundle"
-go run -buildvcs=false ./harness play -o "$work/bundle/playground.html" >/dev/null
+cp "$work/docs/play.html" "$work/bundle/playground.html"
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
 entries=
 for file in "$work"/bundle/*; do
@@ -60,13 +64,12 @@ archive() ( # TARGET: builds and packs it
 	fi
 	name=zeyrho-$(go env GOOS)-$(go env GOARCH)
 	echo "Building $name."
-	mkdir -p "$work/$name/docs/from-scratch"
+	mkdir -p "$work/$name"
 	rm "$work/bundle/stage-08"
 	go build $portable -buildvcs=false -ldflags '-s -w' -o "$work/bundle/stage-08" ./solutions/from-scratch/08
 	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/zeyrho
 	cp LICENSE "$work/$name"
-	cp docs/from-scratch/index.md "$work/$name/docs/from-scratch"
-	cp docs/download.md docs/protocol.md docs/stuck.md docs/your-own-store.md docs/your-own-raft.md "$work/$name/docs"
+	cp -R "$work/docs" "$work/$name"
 	licences >"$work/$name/LICENSES-THIRD-PARTY"
 	COPYFILE_DISABLE=1 tar -czf "$work/archives/$name.tar.gz" -C "$work" "$name" # macOS would add ._ files
 )

@@ -106,12 +106,20 @@ func read(t *testing.T, dir, name string) string {
 
 func TestTheArchiveWorksWithoutGo(t *testing.T) {
 	unpacked := unpack(t)
-	t.Run("it holds the licences and the protocol", func(t *testing.T) {
-		for _, name := range []string{"LICENSE", "docs/download.md", "docs/from-scratch/index.md", "docs/protocol.md", "docs/stuck.md", "docs/your-own-store.md"} {
-			assert.Equal(t, read(t, root, name), read(t, unpacked, name))
-		}
+	t.Run("it holds the licences", func(t *testing.T) {
+		assert.Equal(t, read(t, root, "LICENSE"), read(t, unpacked, "LICENSE"))
 		assert.Regexp(t, `(?s)= Go =.*The Go Authors.*porcupine =.*Permission is hereby granted`, read(t, unpacked, "LICENSES-THIRD-PARTY"))
 	})
+	for name, check := range map[string]func(*testing.T, string){
+		"it holds every page":               holdsEveryPage,
+		"no link is dead":                   noLinkIsDead,
+		"it holds the pages that are named": holdsThePagesThatAreNamed,
+		"it lacks the challenges' answers":  lacksTheAnswers,
+		"a browser shows its pages":         browserShowsThePages,
+		"no page is taken for a source":     holdsNoSources,
+	} {
+		t.Run(name, func(t *testing.T) { check(t, unpacked) })
+	}
 	for name, check := range map[string]func(user){
 		"a cluster outlives its leader":            clusterOutlivesItsLeader,
 		"every step is there":                      everyStepIsThere,
@@ -165,7 +173,7 @@ func starterIsJudgedWrong(u user) {
 	said := u.types(next, 1)
 	assert.Contains(u, said, "✗ hello")
 	assert.Contains(u, said, "501 Not Implemented")
-	assert.Contains(u, said, "docs/stuck.md")
+	assert.Contains(u, said, "docs/stuck.html")
 	assert.Contains(u, u.types("./zeyrho judge-1 SEED=3 SEEDS=2", 1), "To try it again: ./zeyrho judge-1 SEED=3\n")
 	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho judge-1 ONLY=hello)\n`, said), 1), "✗ hello")
 

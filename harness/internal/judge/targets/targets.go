@@ -83,7 +83,7 @@ func (r Runner) printAdvice(g goal, vars variables, typed string) {
 	if r.InClone {
 		fmt.Println("Stuck? Read docs/stuck.md.")
 	} else {
-		fmt.Println("Stuck? Read docs/stuck.md, in the archive that this program came in.")
+		fmt.Println("Stuck? Open docs/stuck.html in a browser. It came in the archive with this program.")
 	}
 }
 

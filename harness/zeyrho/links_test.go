@@ -1,0 +1,114 @@
+package main_test
+
+import (
+	"html"
+	"io/fs"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/parser"
+	htmlrenderer "github.com/yuin/goldmark/renderer/html"
+)
+
+var (
+	script    = regexp.MustCompile(`(?s)(<script[^>]*>).*?</script>`)
+	attribute = regexp.MustCompile(`\s(href|src|data-src|id)="([^"]*)"`)
+	startTag  = regexp.MustCompile(`<[a-z][^>]*>`)
+)
+
+// page is what a browser or a viewer of Markdown finds in a file.
+type page struct{ links, loads, anchors []string }
+
+func parsePage(t *testing.T, name, text string) (p page) {
+	if path.Ext(name) == ".md" {
+		var rendered strings.Builder
+		viewer := goldmark.New(goldmark.WithExtensions(extension.Table),
+			goldmark.WithParserOptions(parser.WithAutoHeadingID()), goldmark.WithRendererOptions(htmlrenderer.WithUnsafe()))
+		require.NoError(t, viewer.Convert([]byte(text), &rendered))
+		text = rendered.String()
+	}
+	for _, tag := range startTag.FindAllString(script.ReplaceAllString(text, "$1"), -1) {
+		for _, m := range attribute.FindAllStringSubmatch(tag, -1) {
+			switch value := html.UnescapeString(m[2]); {
+			case m[1] == "id":
+				p.anchors = append(p.anchors, value)
+			case strings.HasPrefix(tag, "<a "):
+				p.links = append(p.links, value)
+			default:
+				p.loads = append(p.loads, value)
+			}
+		}
+	}
+	return p
+}
+
+// filesIn returns the text of every file, by its name.
+func filesIn(t *testing.T, folder fs.FS) map[string]string {
+	files := map[string]string{}
+	require.NoError(t, fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		text, err := fs.ReadFile(folder, name)
+		files[name] = string(text)
+		return err
+	}))
+	return files
+}
+
+// followLinks follows every link of every page without a network. It returns those that are dead, and
+// how many it followed. A link to another site counts as alive, but a picture from there does not.
+func followLinks(t *testing.T, folder fs.FS) (dead []string, followed int) {
+	files, pages := filesIn(t, folder), map[string]page{}
+	for name, text := range files {
+		if ext := path.Ext(name); ext == ".md" || ext == ".html" {
+			pages[name] = parsePage(t, name, text)
+		}
+	}
+	exists := func(from string, to *url.URL) bool {
+		file := from
+		if to.Path != "" {
+			file = path.Join(path.Dir(from), to.Path)
+		}
+		_, found := files[file]
+		isSetting := path.Base(file) == "play.html" && strings.Contains(to.Fragment, "=") // such as a tour
+		return found && !path.IsAbs(to.Path) && (to.Fragment == "" || isSetting || slices.Contains(pages[file].anchors, to.Fragment))
+	}
+	for name, p := range pages {
+		for _, target := range slices.Concat(p.links, p.loads) {
+			to, err := url.Parse(target)
+			require.NoError(t, err, name)
+			isElsewhere := to.Scheme != "" || to.Host != ""
+			if to.Scheme == "data" || isElsewhere && !slices.Contains(p.loads, target) {
+				continue
+			}
+			followed++
+			if isElsewhere || !exists(name, to) {
+				dead = append(dead, name+": "+target)
+			}
+		}
+	}
+	return dead, followed
+}
+
+func TestADeadLinkIsFound(t *testing.T) {
+	dead, _ := followLinks(t, fstest.MapFS{
+		"a.md": {Data: []byte("# The top\n[a](#the-top) [b](in/b.html#here) [c](https://example.org) `[code](x)`\n" +
+			"[d](gone.md) [e](#bottom) [f](in) [g](../a.md) [h](/a.md) ![i](gone.svg)")},
+		"in/b.html": {Data: []byte(`<p id="here"><a href="../a.md#the-top"></a><a href="../a.md#here"></a>` +
+			`<script src="gone.js"></script><img src="https://example.org/x.png">`)},
+	})
+	assert.ElementsMatch(t, []string{
+		"a.md: gone.md", "a.md: #bottom", "a.md: in", "a.md: ../a.md", "a.md: /a.md", "a.md: gone.svg",
+		"in/b.html: ../a.md#here", "in/b.html: gone.js", "in/b.html: https://example.org/x.png",
+	}, dead)
+}
