@@ -34,3 +34,35 @@ jobs:
           path: .build/runs
           if-no-files-found: ignore
           include-hidden-files: true
+  container: # a Mac's way to power failures: the development container, which is Linux on arm64 there
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [test, judge, download, languages]
+    name: ${{ matrix.part }} (container, arm64)
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6 # for the container's command line
+        with:
+          node-version: '24'
+      - run: npm install --global @devcontainers/cli@0.92.0
+      - run: devcontainer up --workspace-folder .
+      - name: The judge can cut the power # otherwise those tests would be skipped
+        run: devcontainer exec --workspace-folder . sh -ec 'make doctor; go run ./harness try -sight | grep -x power'
+      - name: Install the other languages, as the page Set up says
+        run: |
+          devcontainer exec --workspace-folder . sh -ec '
+            sudo apt-get install --yes nodejs npm
+            sudo apt-get install --yes default-jdk-headless
+            sudo apt-get install --yes rustup && rustup default stable
+            node --version; javac -version; cargo --version'
+      - run: devcontainer exec --workspace-folder . .ci/run ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: runs-${{ matrix.part }}-container
+          path: .build/runs
+          if-no-files-found: ignore
+          include-hidden-files: true

@@ -84,3 +84,15 @@ func TestTheReadersStoreOutlivesTheDevelopmentContainer(t *testing.T) {
 	assert.Contains(t, settings, `"mounts": ["source=${localWorkspaceFolder}/../mine,target=/workspaces/mine,type=bind"]`)
 	assert.Contains(t, settings, `"initializeCommand": ["mkdir", "-p", "${localWorkspaceFolder}/../mine"]`, "Docker refuses to mount a missing folder")
 }
+
+func TestTheWorkflowFollowsTheAdviceForTheContainerOnArm64(t *testing.T) {
+	_, job, _ := strings.Cut(readFromRoot(t, ".github/workflows/test.yml"), "\n  container:")
+	assert.Regexp(t, `runs-on: \S+-arm\n`, job)
+	assert.Contains(t, job, "try -sight | grep -x power")
+
+	advice := regexp.MustCompile("`(sudo apt-get install [^`]+)`").FindAllStringSubmatch(readFromRoot(t, "docs/from-scratch/index.md"), -1)
+	require.NotEmpty(t, advice)
+	for _, m := range advice {
+		assert.Contains(t, strings.ReplaceAll(job, " --yes", ""), m[1]+"\n")
+	}
+}
