@@ -43,7 +43,6 @@ extra:
   generator: false
   # These pages only point onwards, for those who come by an old address. They are built, but not in the menu.
   moved:
-    - download.md
     - your-disk.md
 
 extra_css:
@@ -165,6 +164,7 @@ nav:
       - Glossary: glossary.md
       - The protocol: protocol.md
       - How the judge works: your-own-store.md
+      - The download: download.md
       - Our store as a Go library: library.md
       - Further reading: further-reading.md
       - Other courses: other-courses.md

@@ -47,7 +47,7 @@ function tourCard() {
   return { ...card, go: "Now break it yourself", more: more.filter(Boolean).join(""), build: buildThis(tours[guide.number]) };
 }
 
-// The course's pages are next door on the site, and in a clone. The download has none.
+// The course's pages are next door on the site, in a clone, and in the unpacked download.
 const onSite = location.pathname.endsWith("/play.html");
 let inClone = false;
 
