@@ -78,7 +78,7 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 		assert.Contains(t, said, "lacks our answers to the challenges")
 		assert.NoDirExists(t, mine)
 	}
-	found, status := runIn(t, dir, "git", "grep", "-e", "](.*"+answersDir, "-e", "]([^)]*workflows/", "--", "*.md")
+	found, status := runIn(t, dir, "git", "grep", "-e", "](.*"+strings.TrimPrefix(answersDir, "harness/"), "-e", "]([^)]*workflows/", "--", "*.md")
 	assert.Equal(t, 1, status, "a page links to something that is left out:\n%s", found)
 	found, status = runIn(t, dir, "git", "grep", "-E", "schedule:|macos-", "--", ".github/*.yml")
 	assert.Equal(t, 1, status, "the class would pay for our workflows:\n%s", found)

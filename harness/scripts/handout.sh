@@ -69,7 +69,7 @@ mkdir "$work/copy"
 	git init --quiet --template=
 	git symbolic-ref HEAD refs/heads/main
 	# A link to something that is left out becomes plain text, because a broken link would stop make docs.
-	for gone in "$answers" workflows/full.yml workflows/test.yml workflows/release.yml; do
+	for gone in "${answers#harness/}" workflows/full.yml workflows/test.yml workflows/release.yml; do
 		git grep --no-index -l "](.*$gone" -- '*.md' | while read -r page; do
 			sed "s|\[\([^]]*\)]([^):]*${gone}[^)]*)|\1|g" "$page" >../page
 			cat ../page >"$page"
