@@ -134,7 +134,12 @@ func noNews(d *deployment) {
 		d.Note("network", "loses every request between the shard map and the groups, and between the groups")
 		d.Restart(d.shardMap)
 		releaseAfterDeath(trials)
-		inEach(trials, func(t *trial) { t.poll(outage, t.peek) })
+		inEach(trials, func(t *trial) {
+			if t.main.hasSession {
+				t.send(t.main) // a retry that can learn nothing
+			}
+			t.poll(outage, t.peek)
+		})
 		d.forceSnapshots()
 		d.Restart(d.groups...)
 		d.Note("network", "is healed")

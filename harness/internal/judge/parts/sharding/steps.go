@@ -225,6 +225,7 @@ func thereAndBack(m *model) {
 	m.put("tim")
 	m.put("tom")
 	m.put("ted")
+	m.check("tom", "tim", "ted") // a group may keep what it has read
 	m.handOver("t", b)
 	m.send(b, deleteOf("tom"))
 	m.put("ted")
@@ -236,6 +237,7 @@ func thereAndBack(m *model) {
 
 	m.NewStory()
 	m.put("uma")
+	m.check("uma")
 	m.handOver("u", b)
 	m.send(b, deleteOf("uma"))
 	m.handOver("u", a)
