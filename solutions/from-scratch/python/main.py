@@ -1,4 +1,4 @@
-"""A key-value store on Raft: the finished stage 08, in Python with threads.
+"""A key-value store, in Python with threads.
 
 To run it by hand: PORT=7070 DIR=. python3 main.py
 This file only checks the version, in a syntax that even Python 2 can read. The rest is in start.py.
