@@ -12,6 +12,8 @@ const { values, positionals } = parseArgs({
 });
 const [folder] = positionals;
 const names = fs.readdirSync(folder).filter((name) => name.endsWith(".py"));
+// The earlier stages import server.py, but have no copy of it.
+const modules = ["server", ...names.map((name) => path.basename(name, ".py"))];
 
 const settings = {
   "target-version": "py311",
@@ -19,7 +21,7 @@ const settings = {
   lint: {
     select: ["E", "W", "F", "I", "B", "UP", "C4", "RET", "SIM", "ANN", "RUF"],
     ignore: ["ANN401"], // JSON is Any until it has been checked
-    isort: { "known-first-party": names.map((name) => path.basename(name, ".py")) },
+    isort: { "known-first-party": modules },
   },
 };
 const workspace = new ruff.Workspace(settings, ruff.PositionEncoding.Utf32);

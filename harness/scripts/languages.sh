@@ -1,7 +1,8 @@
 #!/bin/sh
-# usage: languages.sh [lint | test | judge]
+# usage: languages.sh [lint | test | judge | stages [N...]]
 # Checks the finished store in Python and in JavaScript: lints it, checks its types, tests what it
-# refuses, and judges it as stage 08. The parts on top of stage 08 are linted and judged too.
+# refuses, and judges it as stage 08. The parts on top of stage 08 are linted and judged too, and so are
+# the earlier stages in Python. Each of those must also fail the test that opens the next stage; 0 is the starter.
 # The linters come from npm, in the versions of harness/linters/package-lock.json, and go into .build/linters.
 set -eu
 
@@ -10,6 +11,9 @@ here=$(dirname "$0")
 
 # Each part is NAME:PIECES. Its stores are in $stores/NAME/python and $stores/NAME/javascript.
 parts='members:1-6 shards:1-10'
+
+# The test that opens each stage, from 01 to 08.
+openers='hello contention lost-reply kill disk-gone months-of-writes leader-dies half-a-transfer'
 
 stores=solutions/from-scratch
 settings=harness/linters
@@ -40,25 +44,34 @@ lint() {
 	need npm npm --version
 	check npm 'The linters could not be installed, so they did not run. npm needs the network the first time.' install_linters
 	[ $failed -eq 0 ] || return 0
-	check biome "To format: $biome --write $settings/ruff.cjs" sh -c "$biome $settings/ruff.cjs"
+	javascript="$settings/ruff.cjs $stores/javascript $stores/*/javascript"
+	check biome "To format: $biome --write $javascript" sh -c "$biome $javascript"
 	check tsc '' $bin/tsc --project $settings # all the stores at once
-	lint_stores 08 $stores
-	for part in $parts; do
-		lint_stores "${part%:*}" "$stores/${part%:*}"
+	set -- exercises/your-own-store/python $stores/*/python $stores/python
+	check ruff "To format: node $settings/ruff.cjs --write FOLDER" lint_python "$@"
+	check pyright '' check_types "$@"
+}
+
+lint_python() { # FOLDER...
+	status=0
+	for folder; do
+		node $settings/ruff.cjs "$folder" || status=1
 	done
+	return $status
 }
 
-lint_stores() { # NAME, FOLDER
-	echo "$1:"
-	check ruff "To format: node $settings/ruff.cjs --write $2/python" node $settings/ruff.cjs "$2/python"
-	check pyright '' check_types "$2/python"
-	check biome "To format: $biome --write $2/javascript" sh -c "$biome $2/javascript"
-}
-
-# Pyright gets one store at a time, because the stores' modules have the same names.
-check_types() { # FOLDER
-	printf '{"extends": "../../%s", "include": ["../../%s"], "extraPaths": ["../../%s"]}\n' \
-		$settings/pyrightconfig.json "$1" "$1" >$tools/pyrightconfig.json &&
+# The stores' modules have the same names, so each store is an environment of its own. An earlier stage
+# finds server.py in a folder that holds nothing else: it must not get away with importing a later stage's file.
+check_types() { # FOLDER...
+	mkdir -p $tools/given && cp $stores/python/server.py $tools/given || return
+	folders=
+	environments=
+	for folder; do
+		folders="$folders${folders:+, }\"../../$folder\""
+		environments="$environments${environments:+, }{\"root\": \"../../$folder\", \"extraPaths\": [\"given\"]}"
+	done
+	printf '{"extends": "../../%s", "include": [%s], "executionEnvironments": [%s]}\n' \
+		$settings/pyrightconfig.json "$folders" "$environments" >$tools/pyrightconfig.json &&
 		$bin/pyright --warnings --project $tools
 }
 
@@ -67,10 +80,15 @@ requests() {
 	check requests '' go test -count 1 ./solutions/from-scratch
 }
 
-judge() {
-	# The judge starts a store hundreds of times. So leave out a launcher such as pyenv's, and the installed
-	# packages, and keep the compiled modules.
+# The judge starts a store hundreds of times. So leave out a launcher such as pyenv's, and the installed
+# packages, and keep the compiled modules.
+judge_python() { # NAME, FOLDER, ONLY
 	interpreter=$(python3 -c 'import shlex, sys; print(shlex.quote(sys.executable))')
+	env ONLY="$3" PYTHONDONTWRITEBYTECODE= PYTHONPYCACHEPREFIX="$PWD/.build/python" \
+		RUN="$interpreter -S '$2/main.py'" sh "$here/judge.sh" "$1"
+}
+
+judge() {
 	judge_stores 08 $stores ''
 	for part in $parts; do
 		judge_stores "${part%:*}" "$stores/${part%:*}" "${part#*:}"
@@ -79,9 +97,33 @@ judge() {
 
 judge_stores() { # NAME, FOLDER, PIECES
 	echo "$1:"
-	check python '' env ONLY="$3" PYTHONDONTWRITEBYTECODE= PYTHONPYCACHEPREFIX="$PWD/.build/python" \
-		RUN="$interpreter -S $2/python/main.py" sh "$here/judge.sh" "$1"
+	check python '' judge_python "$1" "$2/python" "$3"
 	check javascript '' env ONLY="$3" RUN="node $2/javascript/main.js" sh "$here/judge.sh" "$1"
+}
+
+# Each stage is judged in the folder that a reader would get.
+stages() { # N...
+	work=$(mktemp -d)
+	trap 'rm -rf "$work"' EXIT
+	trap 'exit 130' INT TERM
+	for stage; do
+		check "python 0$stage" '' judge_stage "$stage"
+	done
+}
+
+# After a stage's own tests, the judge runs the next stage's opener, which does not count. The starter has only that.
+judge_stage() { # N
+	MINE=$work/$1 FROM=$1 sh "$here/scratch.sh" python >/dev/null || return
+	if [ "$1" = 0 ]; then
+		judge_python 1 "$work/$1" '' >"$work/verdict" || true # red, as the grep below demands
+	else
+		judge_python "$1" "$work/$1" '' >"$work/verdict" || { cat "$work/verdict"; return 1; }
+	fi
+	opener=$(echo "$openers" | cut -d ' ' -f $(($1 + 1)))
+	grep -q "✗ $opener:" "$work/verdict" && return
+	cat "$work/verdict"
+	echo "It must fail $opener, which opens the next stage."
+	return 1
 }
 
 need 'Python 3.11 or later' python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))'
@@ -91,13 +133,19 @@ case ${1-} in
 lint) lint ;;
 test) requests ;;
 judge) judge ;;
+stages)
+	shift
+	[ $# -gt 0 ] || set -- 0 1 2 3 4 5 6 7
+	stages "$@"
+	;;
 '')
 	lint
 	requests
+	stages 0 1 2 3 4 5 6 7
 	judge
 	;;
 *)
-	echo 'usage: languages.sh [lint | test | judge]' >&2
+	echo 'usage: languages.sh [lint | test | judge | stages [N...]]' >&2
 	exit 2
 	;;
 esac
