@@ -41,6 +41,12 @@ func (s goStore) files(suffix string) (paths []string) {
 	return paths
 }
 
+// hasOnlyScript reports whether the folder holds a store in another language: a start.sh, and no Go.
+func (s goStore) hasOnlyScript() bool {
+	_, err := os.Stat(s.folder + "/" + StartScript)
+	return err == nil && s.files(".go") == nil
+}
+
 // build compiles the store for a verb, and returns the program.
 func (s goStore) build(ctx context.Context, verb string, g goal) (string, error) {
 	if err := s.checkSources(verb, g); err != nil {
@@ -79,10 +85,15 @@ func (s goStore) checkSources(verb string, g goal) error {
 		if g.from != "" {
 			scratch += " FROM=" + g.from
 		}
-		return refusef(`There is no Go program in %s.
+		inPython := scratch + " IN=python"
+		if g.from == anyRaft { // what is around a Raft exists only in Go
+			inPython = "make scratch IN=python"
+		}
+		return refusef(`There is no Go program in %s, and no start.sh.
   To start one:          %s
+  To start in Python:    %[4]s
   If it is elsewhere:    make %[3]s MINE=../another
-  In another language:   make %[3]s RUN='python3 ../mine/store.py'`, s.folder, scratch+s.where, verb)
+  In another language:   make %[3]s RUN='node ../mine/store.js'`, s.folder, scratch+s.where, verb, inPython+s.where)
 	}
 	hasMain := func(file string) bool {
 		text, err := os.ReadFile(file)

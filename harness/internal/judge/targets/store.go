@@ -14,11 +14,13 @@ import (
 	"zeyrho/harness/internal/describe"
 )
 
-// StartScript is the script with which the download starts a store.
+// StartScript is the script that starts a store, unless make builds it.
 const StartScript = "start.sh"
 
 // buildsStore reports whether the store is a Go program that we build.
-func (r Runner) buildsStore(vars variables) bool { return r.InClone && vars["RUN"] == "" }
+func (r Runner) buildsStore(vars variables) bool {
+	return r.InClone && vars["RUN"] == "" && !goStoreOf(vars).hasOnlyScript()
+}
 
 // storeFlags returns the last arguments of try or launch, which say how to start the store. It builds a Go program first.
 func (r Runner) storeFlags(ctx context.Context, verb string, g goal, vars variables) ([]string, error) {
@@ -27,6 +29,9 @@ func (r Runner) storeFlags(ctx context.Context, verb string, g goal, vars variab
 		return []string{"--", program}, err
 	}
 	mine := cmdline.ExpandHome(vars["MINE"])
+	if r.InClone && vars["RUN"] == "" {
+		mine = goStoreOf(vars).folder // make has a default of its own
+	}
 	flags := append(optional("-in", mine), "--")
 	if run := vars["RUN"]; run != "" {
 		return slices.Concat(flags, commandOf(ctx, run, mine)), nil
@@ -35,7 +40,7 @@ func (r Runner) storeFlags(ctx context.Context, verb string, g goal, vars variab
 	if _, err := os.Stat(script); err != nil {
 		return nil, fmt.Errorf(`there is no %s to start your store.
   To begin a store:     %[2]s new python
-  If you have one:      echo 'exec python3 store.py' >%[4]s
+  If you have one:      echo 'exec python3 main.py' >%[4]s
   If it is elsewhere:   %[2]s %[3]s MINE=../other`, script, r.Command, verb, describe.Word(script))
 	}
 	return append(flags, "sh", StartScript), nil

@@ -2,7 +2,7 @@
 //
 // They are targets of make, and verbs of the download. For both, this package turns them into the
 // flags of try and launch. The two differ only in how they find a store that RUN does not name:
-// make builds a Go program (go_store.go), and the download runs a script (store.go).
+// make builds a Go program if there is one (go_store.go), and the download always runs a script (store.go).
 package targets
 
 import (

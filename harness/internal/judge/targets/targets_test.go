@@ -75,3 +75,25 @@ func TestTheDownloadStartsTheScriptOrRun(t *testing.T) {
 		assert.Equal(t, want, strings.Join(flags, " "))
 	}
 }
+
+func TestMakeStartsTheScriptOfAFolderWithoutGo(t *testing.T) {
+	above := t.TempDir()
+	t.Chdir(above)
+	require.NoError(t, os.Mkdir("clone", 0o755))
+	require.NoError(t, os.Mkdir("mine", 0o755))
+	require.NoError(t, os.WriteFile("mine/"+StartScript, nil, 0o644))
+	t.Chdir("clone")
+	inClone := Runner{InClone: true}
+	for want, vars := range map[string]variables{
+		"-in ../mine -- sh start.sh":            {},
+		"-in " + above + "/mine -- sh start.sh": {"MINE": above + "/mine"},
+		"-- ./store":                            {"RUN": "./store"},
+	} {
+		flags, err := inClone.storeFlags(t.Context(), "judge-1", goal{}, vars)
+		require.NoError(t, err)
+		assert.Equal(t, want, strings.Join(flags, " "))
+	}
+
+	require.NoError(t, os.WriteFile("../mine/main.go", nil, 0o644))
+	assert.True(t, inClone.buildsStore(variables{}), "a Go program gets its unit tests and the simulator, even with a script")
+}
