@@ -63,7 +63,7 @@ func TestTheJudgeCanTellATypedSeedFromAnExportedOne(t *testing.T) {
 }
 
 func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
-	for verb, name := range map[string]string{"serve": "PORT", "run-members": "PORT", "judge-1": "DATA", "mutation": "FLAGS"} {
+	for verb, name := range map[string]string{"serve": "PORT", "run-members": "PORT", "judge-1": "DATA", "mutation": "FLAGS", "scratch": "IN"} {
 		said := typeAtMakefile(t, name+"=4711 make "+verb)
 		assert.NotContains(t, said, "4711")
 		assert.Contains(t, said, name+" in the environment is ignored")

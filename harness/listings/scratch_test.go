@@ -142,6 +142,8 @@ func TestTheVerbsSayWhatToDo(t *testing.T) {
 	nowhere := filepath.Join(t.TempDir(), "nowhere")
 	for want, args := range map[string][]string{
 		"FROM=1 to FROM=8":               {"scratch", "FROM=9", "MINE=" + nowhere},
+		"IN=go or IN=python":             {"scratch", "IN=rust", "MINE=" + nowhere},
+		"make scratch IN=python FROM=8":  {"scratch", "IN=python", "FROM=reads", "MINE=" + nowhere},
 		"is a file":                      {"scratch", "MINE=go.mod"},
 		"inside the course's repository": {"scratch", "MINE=.build/not/here"},
 		"make judge-1 to make judge-8":   {"judge-9"},

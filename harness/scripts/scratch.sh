@@ -1,8 +1,8 @@
 #!/bin/sh
-# usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=CHALLENGE | FROM=raft] scratch.sh
-# Starts the reader's own store in a folder outside the repository: go.mod, the given http.go, and a main.go
-# that refuses everything or, with FROM, our stage N, our answer to a part or a challenge, or everything around a Raft.
-# It never overwrites a file.
+# usage: [MINE=FOLDER] [FROM=N | FROM=PART | FROM=CHALLENGE | FROM=raft] scratch.sh [go | python]
+# Starts the reader's own store in a folder outside the repository: the given files, and a program that refuses
+# everything or, with FROM, our stage N, our answer to a part or a challenge, or everything around a Raft.
+# The last two exist only in Go. It never overwrites a file.
 set -eu
 
 . "$(dirname "$0")/mine.sh"
@@ -11,25 +11,38 @@ set -eu
 from=${FROM:-0}
 answers=harness/internal/mistakes # make handout leaves it out
 
+case ${1:-go} in
+go | Go) language=go extension=go in='' ;;
+python | Python) language=python extension=py in=' IN=python' ;;
+*) die "There are no stages in '$1'. Type IN=go or IN=python, or leave IN out for Go." \
+	'For a starter in JavaScript, Java or Rust, see docs/from-scratch/index.md.' ;;
+esac
+
+need_go() { # the FROM to offer in its place
+	[ $language = go ] || die "FROM=$from exists only in Go." "For a store in Python to build on: make scratch$in FROM=$1$where"
+}
+
 need_answers() { # the FROM that the challenge builds on
+	need_go "$1"
 	[ -d "$answers" ] || die "This copy of the course was made for a class, and lacks our answers to the challenges." \
 		"docs/challenges/$from.md has hints. For a store to build on: make scratch FROM=$1$where"
 }
 
 case $from in
 [0-8] | 0[0-8]) from=${from#"${from%?}"} ;;
-raft | members | shards) ;;
+members | shards) ;;
+raft) need_go 4 ;;
 pre-vote | reads | group-commit) need_answers 8 ;;
 two-phase-commit | coordinator) need_answers shards ;;
 *) die "There is no stage '$from'. FROM=1 to FROM=8, FROM=members and FROM=shards begin with ours, and FROM=raft with all but a Raft; without FROM, you begin before stage 01." \
 	"FROM also takes a challenge: pre-vote, reads, group-commit, two-phase-commit or coordinator." ;;
 esac
 
-check_destination "$mine" "$(pwd -P)" 'Name another folder: make scratch MINE=../another'
-for file in "$mine"/*.go "$mine/go.mod"; do
+check_destination "$mine" "$(pwd -P)" "Name another folder: make scratch$in MINE=../another"
+for file in "$mine"/*.go "$mine/go.mod" "$mine/start.sh" "$mine"/*."$extension"; do
 	if [ -e "$file" ] || [ -L "$file" ]; then
 		die "There is already a program in $mine, and it is left as it is." \
-			"Move that folder away, or name another: make scratch${FROM:+ FROM=$from} MINE=../another"
+			"Move that folder away, or name another: make scratch$in${FROM:+ FROM=$from} MINE=../another"
 	fi
 done
 if [ "$from" = raft ] && { [ -e "$mine/course" ] || [ -L "$mine/course" ]; }; then
@@ -38,34 +51,60 @@ if [ "$from" = raft ] && { [ -e "$mine/course" ] || [ -L "$mine/course" ]; }; th
 fi
 
 if ! mkdir -p "$mine" || [ ! -w "$mine" ]; then
-	die "You may not write to $mine. Name another folder: make scratch MINE=~/mine"
+	die "You may not write to $mine. Name another folder: make scratch$in MINE=~/mine"
 fi
 
-case $from in
-0)
-	cp solutions/from-scratch/01/http.go "$mine"
-	cat >"$mine/main.go" <<'GO'
+write_go() {
+	case $from in
+	0)
+		cp solutions/from-scratch/01/http.go "$mine"
+		cat >"$mine/main.go" <<'GO'
 package main
 
 func main() {
 	serve(func(Command) Result { return Result{Status: BadRequest} })
 }
 GO
-	;;
-raft)
-	cp -R exercises/your-own-raft/*.go exercises/your-own-raft/course "$mine"
-	chmod -R u+w "$mine/course"
-	rm -f "$mine"/*_test.go # they need the clone
-	;;
-members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
-[1-8]) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
-*) sh "$(dirname "$0")/run.sh" "./$answers/sources" "$mine" "$from" ;;
-esac
-chmod u+w "$mine"/*.go # the clone may be read-only
-printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
+		;;
+	raft)
+		cp -R exercises/your-own-raft/*.go exercises/your-own-raft/course "$mine"
+		chmod -R u+w "$mine/course"
+		rm -f "$mine"/*_test.go # they need the clone
+		;;
+	members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
+	[1-8]) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
+	*) sh "$(dirname "$0")/run.sh" "./$answers/sources" "$mine" "$from" ;;
+	esac
+	chmod u+w "$mine"/*.go # the clone may be read-only
+	printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
+}
+
+# A test compares the result with harness/internal/pythonstage, from which the download takes its files.
+write_python() {
+	finished=solutions/from-scratch/python
+	case $from in
+	0) folder=exercises/your-own-store/python ;;
+	[1-7]) folder=solutions/from-scratch/0$from/python ;;
+	8) folder=$finished ;;
+	*) folder=solutions/from-scratch/$from/python ;;
+	esac
+	cp "$folder"/*.py "$mine"
+	for given in main.py server.py start.sh; do
+		[ -e "$mine/$given" ] || cp "$finished/$given" "$mine"
+	done
+	chmod u+w "$mine"/*.py "$mine/start.sh" # the clone may be read-only
+}
+
+if [ $language = go ]; then
+	write_go
+	starter='go.mod, http.go and a main.go'
+else
+	write_python
+	starter='server.py, main.py, start.sh and a start.py'
+fi
 
 case $from in
-0) echo "Your store begins in $mine, with go.mod, http.go and a main.go that refuses every request." ;;
+0) echo "Your store begins in $mine, with $starter that refuses every request." ;;
 raft) echo "Your store begins in $mine, with everything but a Raft. Connect yours in $mine/connect.go." ;;
 members | shards) echo "Your store begins in $mine, as a copy of our store with $from." ;;
 [1-8]) echo "Your store begins in $mine, as a copy of our stage 0$from." ;;

@@ -36,7 +36,7 @@ if [ -n "${RUN-}" ] || [ ! -e "$1" ]; then
 	die "The simulator runs only stores in Go, and finds them by their folder: $mine." \
 		"  To start one:          make scratch$where" \
 		"  If it is elsewhere:    make sim-$stage MINE=../another" \
-		"  In another language:   make judge-$stage RUN='python3 ../mine/store.py'"
+		"  In another language:   skip the simulator, and type make judge-$stage$where"
 fi
 
 build_program 'The simulator' harness/simulate simulate
