@@ -28,7 +28,7 @@ judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
   SEED=2                  draw other requests and faults; the default is 1
   SEEDS=20                try 20 seeds, beginning with SEED, and stop at the first red one
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
-  RUN='python3 store.py'  start the store with this command; it may use $PORT and $DIR
+  RUN='python3 main.py'   start the store with this command; it may use $PORT and $DIR
   DATA=/volume            put the store's DIR below this folder
   MAP=Success=OK          read the nodes' messages with these settings, which judge-raft proposes
 

@@ -16,7 +16,7 @@ It starts each with sh start.sh, and opens a shell in which you can kill and sta
 The nodes begin empty. Ctrl-D ends them and deletes their data.
 
   MINE=../other           the folder that holds start.sh, or in which RUN runs; the default is this one
-  RUN='python3 store.py'  start each node with this command; it may use $PORT and $DIR
+  RUN='python3 main.py'   start each node with this command; it may use $PORT and $DIR
   PORT=8070               the first of the ports to use; the default is 7070
 `
 
