@@ -6,6 +6,7 @@
 //	<!-- code: steps/01-map/kv/map.go Map.Apply -->        a declaration, or several
 //	<!-- code: steps/01-map/kv/map.go Map.Apply nodoc -->  without the comment above it
 //	<!-- code: FILE Map.Apply lines "if err" .. "}" -->    a part of it, or of a file
+//	<!-- python: 04 -->                                    what that stage changes in our Python
 //	<!-- run: go run ./steps/01-map -h -->                 what bash prints for a line
 //	<!-- run -->                                           each line "$ command" is run
 //	<!-- shell: steps/01-map -->                           each line "> request" is sent

@@ -131,7 +131,7 @@ func sourcePage(file string) string {
 	return strings.ReplaceAll("source/"+file+".md", "/.", "/_")
 }
 
-var languages = map[string]string{".go": "go", ".sh": "sh", ".diff": "diff", ".yml": "yaml"}
+var languages = map[string]string{".go": "go", ".py": "python", ".sh": "sh", ".diff": "diff", ".yml": "yaml"}
 
 // source makes the page of a file, or of a directory.
 func (s *Site) source(file string) error {
