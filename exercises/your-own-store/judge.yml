@@ -1,6 +1,6 @@
 # Judges your store on every push, and shows the table in the run's summary.
 # Copy this file to .github/workflows/judge.yml in the repository of your store, and fill in env.
-# That repository needs a script start.sh that starts the store, such as: exec python3 store.py
+# That repository needs a script start.sh that starts the store, such as: exec python3 main.py
 name: judge
 on: push
 permissions:

@@ -99,7 +99,7 @@ func (h Host) Try(ctx context.Context, args []string) (int, error) {
 func (t *options) try(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("try", `Judges a store of your own, in any language:
 
-  go run ./harness try -- python3 store.py
+  go run ./harness try -- python3 main.py
 
 The program is started with PORT and DIR in its environment. It must listen on PORT
 and keep its files in DIR; docs/protocol.md lists the requests that it must answer.
@@ -188,7 +188,7 @@ func checkStep(fs *flag.FlagSet, step int) error {
 
 // check refuses arguments that make no sense, before anything is started.
 func (t *options) check() error {
-	if err := t.storeCommand().Check("try -- python3 store.py"); err != nil {
+	if err := t.storeCommand().Check("try -- python3 main.py"); err != nil {
 		return err
 	}
 	if t.lang == "" {
