@@ -44,7 +44,7 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	blocks := []block{
 		{"step 01 answers and is red as planned", home, 0, `ok, version 1` + quotedLines(t, readme)},
 		{"a new store is red", filepath.Join(home, "zeyrho"), 2, `✗ hello`},
-		{"the download's starter is red", unpackDownload(t, root), 1, `✗ hello(?s:.*)answered: +501`},
+		{"the download's starter is red", unpackDownload(t, root), 1, `✗ hello(?s:.*)answered: +400`},
 	}
 
 	found := shBlock.FindAllStringSubmatch(readme, -1)
