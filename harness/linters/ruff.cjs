@@ -1,5 +1,5 @@
-// usage: node ruff.cjs [--write] FOLDER
-// Lints the Python files of a folder and checks their format; --write formats them.
+// usage: node ruff.cjs [--write] FOLDER...
+// Lints the Python files of each folder and checks their format; --write formats them.
 // Ruff's makers publish it on npm only as a library, so this is its command line.
 const fs = require("node:fs");
 const path = require("node:path");
@@ -10,32 +10,28 @@ const { values, positionals } = parseArgs({
   options: { write: { type: "boolean" } },
   allowPositionals: true,
 });
-const [folder] = positionals;
-const names = fs.readdirSync(folder).filter((name) => name.endsWith(".py"));
-// The earlier stages import server.py, but have no copy of it.
-const modules = ["server", ...names.map((name) => path.basename(name, ".py"))];
 
-const settings = {
-  "target-version": "py311",
-  "line-length": 100,
-  lint: {
-    select: ["E", "W", "F", "I", "B", "UP", "C4", "RET", "SIM", "ANN", "RUF"],
-    ignore: ["ANN401"], // JSON is Any until it has been checked
-    isort: { "known-first-party": modules },
-  },
-};
-const workspace = new ruff.Workspace(settings, ruff.PositionEncoding.Utf32);
+function workspaceFor(names) {
+  // The earlier stages import server.py, but have no copy of it.
+  const modules = ["server", ...names.map((name) => path.basename(name, ".py"))];
+  const settings = {
+    "target-version": "py311",
+    "line-length": 100,
+    lint: {
+      select: ["E", "W", "F", "I", "B", "UP", "C4", "RET", "SIM", "ANN", "RUF"],
+      ignore: ["ANN401"], // JSON is Any until it has been checked
+      isort: { "known-first-party": modules },
+    },
+  };
+  return new ruff.Workspace(settings, ruff.PositionEncoding.Utf32);
+}
 
 function report(finding) {
   console.log(finding);
   process.exitCode = 1;
 }
 
-if (names.length === 0) {
-  report(`${folder}: no Python files`);
-}
-for (const name of names) {
-  const file = path.join(folder, name);
+function lint(workspace, file) {
   if (values.write) {
     fs.writeFileSync(file, workspace.format(fs.readFileSync(file, "utf8")));
   }
@@ -45,5 +41,16 @@ for (const name of names) {
   }
   if (workspace.format(source) !== source) {
     report(`${file}: not formatted`);
+  }
+}
+
+for (const folder of positionals) {
+  const names = fs.readdirSync(folder).filter((name) => name.endsWith(".py"));
+  if (names.length === 0) {
+    report(`${folder}: no Python files`);
+  }
+  const workspace = workspaceFor(names);
+  for (const name of names) {
+    lint(workspace, path.join(folder, name));
   }
 }

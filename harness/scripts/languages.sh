@@ -48,16 +48,8 @@ lint() {
 	check biome "To format: $biome --write $javascript" sh -c "$biome $javascript"
 	check tsc '' $bin/tsc --project $settings # all the stores at once
 	set -- exercises/your-own-store/python $stores/*/python $stores/python
-	check ruff "To format: node $settings/ruff.cjs --write FOLDER" lint_python "$@"
+	check ruff "To format: node $settings/ruff.cjs --write FOLDER" node $settings/ruff.cjs "$@"
 	check pyright '' check_types "$@"
-}
-
-lint_python() { # FOLDER...
-	status=0
-	for folder; do
-		node $settings/ruff.cjs "$folder" || status=1
-	done
-	return $status
 }
 
 # The stores' modules have the same names, so each store is an environment of its own. An earlier stage
