@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/judge/part"
-	"zeyrho/harness/internal/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 )
 
 func pythonStage(t *testing.T, stage string) map[string]string {

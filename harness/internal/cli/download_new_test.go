@@ -12,7 +12,7 @@ import (
 
 	"zeyrho/harness/internal/cli"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 )
 
 // inEmptyFolder moves the test to an empty folder. It returns the clone, and a download that has it as its bundle.

@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 )
 
-const root = "../../.."
+const root = "../../../.."
 
 func TestTheEarlierStagesKeepNoCopyOfAGivenFile(t *testing.T) {
 	for n := range 8 {
