@@ -38,6 +38,10 @@ entries=
 for file in "$work"/bundle/*; do
 	entries="$entries${entries:+,} \"harness/zeyrho/bundle/${file##*/}\": \"$file\""
 done
+for file in exercises/your-own-store/python/*.py solutions/from-scratch/*/python/*.py solutions/from-scratch/python/*.py \
+	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/internal/judge/pythonstage
+	entries="$entries, \"harness/zeyrho/bundle/$file\": \"$file\""
+done
 printf '{"Replace": {%s}}\n' "$entries" >"$work/overlay.json"
 
 licence() { # TITLE, FOLDER: prints the licence in that folder, and fails if there is none

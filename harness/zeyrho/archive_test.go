@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"zeyrho/harness/internal/judge/pythonstage"
 	"zeyrho/steps/04-journal/disk"
 
 	"github.com/stretchr/testify/assert"
@@ -124,6 +125,8 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 		"a cluster outlives its leader":            clusterOutlivesItsLeader,
 		"every step is there":                      everyStepIsThere,
 		"a starter is judged wrong":                starterIsJudgedWrong,
+		"Python begins at any stage":               pythonBeginsAtAnyStage,
+		"a released Python starter is judged":      releasedPythonStarterIsJudged,
 		"a right store is judged right":            rightStoreIsJudgedRight,
 		"a class is graded":                        classIsGraded,
 		"judge-N takes make's variables":           judgeTakesVariables,
@@ -162,22 +165,47 @@ func everyStepIsThere(u user) {
 	assert.FileExists(u, filepath.Join(u.dir, "mine.kv"))
 }
 
-func starterIsJudgedWrong(u user) {
+func (u user) installPython() {
 	python, err := exec.Command("python3", "-c", "import sys; print(sys.executable, end='')").Output()
 	if err != nil {
 		u.Skip("needs python3")
 	}
 	u.install(string(python), "python3")
+}
 
+func pythonBeginsAtAnyStage(u user) {
+	for _, from := range strings.Fields("0 1 2 3 4 5 6 7 8 members shards") {
+		u.types("./zeyrho new python FROM="+from+" MINE="+from, 0)
+		files, err := pythonstage.Files(os.DirFS(root), from)
+		require.NoError(u, err)
+		for name, text := range files {
+			assert.Equal(u, text, read(u.T, u.dir, from+"/"+name))
+		}
+	}
+	u.installPython()
+	assert.Contains(u, u.types(hello+" MINE=4", 0), "✓ hello")
+}
+
+// Earlier releases wrote these two files.
+func releasedPythonStarterIsJudged(u user) {
+	u.installPython()
+	u.write("store.py", read(u.T, root, "exercises/your-own-store/store.py"))
+	u.write("start.sh", "exec python3 store.py\n")
+	assert.Contains(u, u.types("./zeyrho new python", 3), "there is already a store.py")
+	assert.Contains(u, u.types(hello, 1), "501 Not Implemented")
+}
+
+func starterIsJudgedWrong(u user) {
+	u.installPython()
 	next := u.find(`(?m)^  (\./zeyrho judge-1)$`, u.types("./zeyrho new python", 0))
 	said := u.types(next, 1)
 	assert.Contains(u, said, "✗ hello")
-	assert.Contains(u, said, "501 Not Implemented")
+	assert.Contains(u, said, "400 Bad Request")
 	assert.Contains(u, said, "docs/stuck.html")
 	assert.Contains(u, u.types("./zeyrho judge-1 SEED=3 SEEDS=2", 1), "To try it again: ./zeyrho judge-1 SEED=3\n")
 	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho judge-1 ONLY=hello)\n`, said), 1), "✗ hello")
 
-	said = u.types("./zeyrho try -- python3 store.py", 1)
+	said = u.types("./zeyrho try -- python3 main.py", 1)
 	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho try .*)`, said), 1), "✗ hello")
 }
 
@@ -240,8 +268,12 @@ func freshDeletesData(u user) {
 
 func newOverwritesNothing(u user) {
 	for _, language := range []string{"go", "java", "javascript", "python", "rust"} {
+		folder := "exercises/your-own-store/"
+		if language == "python" {
+			folder = "solutions/from-scratch/python/"
+		}
 		file := u.find(`Written: (\S+)`, u.types("./zeyrho new "+language, 0))
-		assert.Equal(u, read(u.T, root, "exercises/your-own-store/"+file), read(u.T, u.dir, file))
+		assert.Equal(u, read(u.T, root, folder+file), read(u.T, u.dir, file))
 
 		u.types("echo mine >"+file, 0)
 		assert.Contains(u, u.types("./zeyrho new "+language, 3), "there is already a "+file)
@@ -267,7 +299,7 @@ func commandsAreSpeltAsStarted(u user) {
 	require.NoError(u, os.Symlink(program, filepath.Join(u.dir, "my zeyrho")))
 	for _, self := range []string{"./zeyrho", "zeyrho", "'./my zeyrho'"} {
 		assert.Contains(u, u.types(self+" -h", 0), "usage: "+self+" VERB")
-		assert.Contains(u, u.types(self+" try -h", 0), "\n  "+self+" try -- python3 store.py")
+		assert.Contains(u, u.types(self+" try -h", 0), "\n  "+self+" try -- python3 main.py")
 		assert.Contains(u, u.types(self+" run 3 -h", 0), "\n  "+self+" run 3 -serve")
 	}
 

@@ -32,7 +32,7 @@ var growths = map[string]growth{
 		"Wal.java", "class Wal { static final int STATUS = %s; }\n"},
 	"javascript": {"node --version", "", "store.js", []string{"const http", "const wal = require(\"./wal.js\");\nconst http", "(501)", "(wal.status)"},
 		"wal.js", "exports.status = %s;\n"},
-	"python": {"python3 --version", "", "store.py", []string{"import os", "import os, wal", "(501)", "(wal.STATUS)"},
+	"python": {"python3 --version", "", "start.py", []string{"from server", "import wal\nfrom server", "=BAD_REQUEST", `=wal.STATUS if cmd["Op"] == "put" else 404`},
 		"wal.py", "STATUS: int = %s\n"},
 	"rust": {"cargo --version", "cargo", "store.rs", []string{"(501,", "(wal::STATUS.try_into().unwrap(),", "fn main", "mod wal;\nfn main"},
 		"wal.rs", "pub const STATUS: u32 = %s;\n"}, // try_into needs edition 2021
