@@ -31,26 +31,26 @@ const (
 	WritesForCut = 104
 )
 
-// choose returns the n-th draws of a cycle. The things take turns, each at its own pace, and are not left to chance: that way
+// drawsFor returns the n-th draws of a cycle. The things take turns, each at its own pace, and are not left to chance: that way
 // every list of tests meets them, in other combinations for each seed.
-func choose(n uint64, features Features, rng *rand.Rand) (h draws) {
-	h.cutLog = n%5 == 3
-	h.restart = n%7 == 5
+func drawsFor(n uint64, features Features, rng *rand.Rand) (d draws) {
+	d.cutLog = n%5 == 3
+	d.restart = n%7 == 5
 	if !features.Large {
-		return h
+		return d
 	}
 	if n%3 == 0 {
-		h.largeFirst = awkward.UsualBuffer + 1 + rng.IntN(awkward.UsualBuffer)
+		d.largeFirst = awkward.UsualBuffer + 1 + rng.IntN(awkward.UsualBuffer)
 	}
 	switch n % 16 {
 	case 1:
-		h.largeLast = awkward.LargestValue
+		d.largeLast = awkward.LargestValue
 	case 10:
-		h.muchData = true
+		d.muchData = true
 	case 2, 4, 6, 8, 12, 14:
-		h.largeLast = awkward.UsualBuffer<<rng.IntN(3) + 1 + rng.IntN(awkward.UsualBuffer)
+		d.largeLast = awkward.UsualBuffer<<rng.IntN(3) + 1 + rng.IntN(awkward.UsualBuffer)
 	}
-	return h
+	return d
 }
 
 // Draw does what the run has drawn for the time before its story.

@@ -14,7 +14,7 @@ func TestAnySixteenTestsInARowDrawEverything(t *testing.T) {
 	for first := range uint64(120) {
 		var seen draws
 		for n := first; n < first+16; n++ {
-			h := choose(n, Features{Large: true}, rng)
+			h := drawsFor(n, Features{Large: true}, rng)
 			assert.LessOrEqual(t, max(h.largeFirst, h.largeLast), awkward.LargestValue)
 			seen.largeFirst, seen.largeLast = max(seen.largeFirst, h.largeFirst), max(seen.largeLast, h.largeLast)
 			seen.muchData, seen.cutLog, seen.restart = seen.muchData || h.muchData, seen.cutLog || h.cutLog, seen.restart || h.restart
@@ -27,7 +27,7 @@ func TestAnySixteenTestsInARowDrawEverything(t *testing.T) {
 
 func TestAStoreThatNeedNotTakeLargeValuesGetsNone(t *testing.T) {
 	for n := range uint64(120) {
-		h := choose(n, Features{}, rand.New(rand.NewPCG(1, n)))
+		h := drawsFor(n, Features{}, rand.New(rand.NewPCG(1, n)))
 		assert.Equal(t, draws{cutLog: h.cutLog, restart: h.restart}, h)
 	}
 }

@@ -65,7 +65,7 @@ func New(r *rig.Run, store Store, features Features, test string) *Frame {
 	offset := offsetOf(test)
 	rng := rand.New(rand.NewPCG(r.Seed, stream+offset))
 	return &Frame{
-		r: r, store: store, features: features, draws: choose(r.Seed+offset, features, rng),
+		r: r, store: store, features: features, draws: drawsFor(r.Seed+offset, features, rng),
 		rng: rng, formRNG: rand.New(rand.NewPCG(r.Seed, formStream+offset)),
 	}
 }

@@ -32,8 +32,8 @@ func deleteOf(key string) requests.Request {
 	return requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: key}
 }
 
-// Sow leaves things in the store that the ending will look for: odd keys and values, and a session's answer.
-func (f *Frame) Sow() {
+// WriteOddData leaves things in the store that the ending will look for: odd keys and values, and a session's answer.
+func (f *Frame) WriteOddData() {
 	for _, value := range awkward.Values() {
 		if value == "" || value == awkward.Binary || f.rng.IntN(3) == 0 { // those two are mangled most often
 			f.write(putOf(f.newKey("odd"), value))

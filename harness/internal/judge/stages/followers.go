@@ -88,7 +88,7 @@ func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 	late, other := c.Followers()
 	r.RecordFault(rig.NodeName(late), "kill -9")
 	c.Node(late).Kill()
-	sow(r)
+	writeOddData(r)
 	write()
 
 	r.RecordFault(rig.NodeName(late), "it is restarted; kill -9 of "+rig.NodeName(other))

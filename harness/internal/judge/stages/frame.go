@@ -30,7 +30,7 @@ func runFramed(r *rig.Run) {
 
 	a.frame = frame.New(r, &runningStore{r: r}, a.features(), currentName(a.test.Name))
 	if !a.test.BeginsEmpty {
-		sow(r)
+		writeOddData(r)
 	}
 	if !a.test.BeginsEmpty && !a.test.NeedsLittleData {
 		draw(r)
@@ -41,8 +41,8 @@ func runFramed(r *rig.Run) {
 	}
 }
 
-// sow makes the frame's everyday writes. A story may call it again, at a moment that it cares about.
-func sow(r *rig.Run) { inFrame(r, (*frame.Frame).Sow) }
+// writeOddData makes the frame's everyday writes. A story may call it again, at a moment that it cares about.
+func writeOddData(r *rig.Run) { inFrame(r, (*frame.Frame).WriteOddData) }
 
 // draw does what the seed has drawn. A story that needs little data may call it once that need is over.
 func draw(r *rig.Run) { inFrame(r, (*frame.Frame).Draw) }

@@ -57,7 +57,7 @@ func runScript(r *rig.Run, q script.Test) {
 	a.frame = frame.New(r, script.Store{Script: s}, a.features(), currentName(a.test.Name))
 	if !a.test.sharded { // those stories draw through their model
 		s.BeforeStory(func() {
-			a.frame.Sow()
+			a.frame.WriteOddData()
 			a.frame.Draw()
 			if a.frame.Failed() {
 				s.Close()

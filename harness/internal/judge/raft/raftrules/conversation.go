@@ -30,7 +30,7 @@ const (
 
 // conversation is one node, and the others that are played for it. Only one goroutine speaks.
 type conversation struct {
-	*session
+	*suite
 	ctx        context.Context
 	cancel     func()
 	rec        *history.Recorder
@@ -68,8 +68,8 @@ type conversation struct {
 	retryable         bool // a timer got in the way, so another attempt may tell more
 }
 
-func (s *session) newConversation(ctx context.Context) *conversation {
-	c := &conversation{session: s, rec: history.NewRecorderBy(history.Header{}, s.Now), clusterSize: 3, watchTime: initialWatchTime, verdict: Kept}
+func (s *suite) newConversation(ctx context.Context) *conversation {
+	c := &conversation{suite: s, rec: history.NewRecorderBy(history.Header{}, s.Now), clusterSize: 3, watchTime: initialWatchTime, verdict: Kept}
 	c.loses, c.sentEntries = nothing, map[raftwatch.Position]json.RawMessage{}
 	c.opening, c.playedEntries = s.sampledLog, map[raftwatch.Position]playedEntry{}
 	c.woken = make(chan struct{}, 1)

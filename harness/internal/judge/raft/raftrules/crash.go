@@ -85,7 +85,7 @@ func (c crashCase) last() PowerFailure { return c.failures[len(c.failures)-1] }
 
 // crashRun is one run of a crashTest.
 type crashRun struct {
-	*session
+	*suite
 	rng      *rand.Rand
 	known    map[caseKey]bool
 	deadline time.Time // after which no image is begun
@@ -98,7 +98,7 @@ type caseKey struct {
 }
 
 func (j Judge) newCrashRun(ctx context.Context) *crashRun {
-	return &crashRun{session: j.newSession(ctx, mapped{newLoopback(), j.Map}), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
+	return &crashRun{suite: j.newSuite(ctx, mapped{newLoopback(), j.Map}), rng: rand.New(rand.NewPCG(j.Seed, 0)), known: map[caseKey]bool{}}
 }
 
 // ask runs the scripts and tries their images, and the images of the conversations in earlier.

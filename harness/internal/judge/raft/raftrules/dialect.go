@@ -86,7 +86,7 @@ func (d *dialect) entriesHaveTerms() bool {
 
 // copySample returns a copy of a sample. Some stores leave out fields that are zero, so the copy gains
 // any of the pages' fields that it lacks.
-func (s *session) copySample(kind sampleKind) jsonObject {
+func (s *suite) copySample(kind sampleKind) jsonObject {
 	s.mu.Lock()
 	o := jsonObject{}
 	maps.Copy(o, s.samples[kind])
@@ -179,7 +179,7 @@ func (c *conversation) snapshotBody(last raftwatch.Position) []byte {
 }
 
 // encodeReply writes r as one of the store's nodes would in that situation.
-func (s *session) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filledField) {
+func (s *suite) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filledField) {
 	var o jsonObject
 	switch {
 	case !at.FromLeader():

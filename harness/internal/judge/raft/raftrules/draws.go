@@ -27,6 +27,6 @@ func drawCircumstances(rng *rand.Rand) circumstances {
 }
 
 // circumstancesOf returns the circumstances of a written conversation. They are the same at each attempt.
-func (s *session) circumstancesOf(r rule) circumstances {
+func (s *suite) circumstancesOf(r rule) circumstances {
 	return drawCircumstances(rand.New(rand.NewPCG(s.Seed, uint64(crc32.ChecksumIEEE([]byte(r.sentence))))))
 }

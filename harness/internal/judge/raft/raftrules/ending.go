@@ -177,7 +177,7 @@ func (c *conversation) holdEnding(r rule) *ending {
 }
 
 // summariseEndings returns one line for the endings of all written conversations.
-func (s *session) summariseEndings(asked []rule, all round) Result {
+func (s *suite) summariseEndings(asked []rule, all round) Result {
 	line := s.endingsResult(Kept, "")
 	var seen activity
 	for _, t := range all.tried {
@@ -212,6 +212,6 @@ func (s *session) summariseEndings(asked []rule, all round) Result {
 	return line
 }
 
-func (s *session) endingsResult(v Verdict, observed string) Result {
+func (s *suite) endingsResult(v Verdict, observed string) Result {
 	return Result{Piece: s.allPieces(), Name: "a node keeps its word to nodes and clients, also after a restart", Verdict: v, Observed: observed}
 }

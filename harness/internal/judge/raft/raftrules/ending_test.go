@@ -120,7 +120,7 @@ func TestOnlyAnEntryThatCannotBeCommittedMayGet503(t *testing.T) {
 		"another entry is committed": {refuseOnceAnotherIsCommitted, Kept},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSession(t, 7, c.change, func(t *testing.T, s *session) {
+			inSuite(t, 7, c.change, func(t *testing.T, s *suite) {
 				_, err := s.learnDialect()
 				require.NoError(t, err)
 				s.askRule(s.ctx, rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])

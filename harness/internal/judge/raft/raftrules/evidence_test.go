@@ -173,7 +173,7 @@ func TestARunThatEndsEarlyBlamesNoNode(t *testing.T) {
 	t.Parallel()
 	neverReplies := answerAppends(func(n *raft, _ http.ResponseWriter) { <-n.ctx.Done() })
 	for _, budget := range []time.Duration{maxWait / 2, 3 * maxWait / 2} { // during the first wait, and before it can be repeated
-		inSession(t, 5, both(withoutElections, neverReplies), func(t *testing.T, s *session) {
+		inSuite(t, 5, both(withoutElections, neverReplies), func(t *testing.T, s *suite) {
 			ctx, cancel := context.WithTimeout(s.ctx, budget)
 			defer cancel()
 			s.ctx = ctx
@@ -200,7 +200,7 @@ func TestTheRandomLineNeedsEvidence(t *testing.T) {
 		},
 	} {
 		for _, trials := range tried {
-			assert.Equal(t, want, new(session).summariseTrials(trials).Verdict, "%+v", trials)
+			assert.Equal(t, want, new(suite).summariseTrials(trials).Verdict, "%+v", trials)
 		}
 	}
 }
@@ -362,7 +362,7 @@ func TestTheWrittenConversationsKeepTheRulesOfRaft(t *testing.T) {
 		change func(*raft)
 	}{"ours": {7, unchanged}, "a no-op entry": {7, withNoOp}, "no elections": {6, withoutElections}} {
 		t.Run(name, func(t *testing.T) {
-			inSession(t, c.stage, c.change, func(t *testing.T, s *session) {
+			inSuite(t, c.stage, c.change, func(t *testing.T, s *suite) {
 				_, err := s.learnDialect()
 				require.NoError(t, err)
 				s.askRule(s.ctx, rules[slices.IndexFunc(rules, func(r rule) bool { return r.takesSnapshot })])
@@ -379,7 +379,7 @@ func TestTheWrittenConversationsKeepTheRulesOfRaft(t *testing.T) {
 	}
 }
 
-func assertPlayedNodesKeepTheRules(t *testing.T, s *session, r rule) {
+func assertPlayedNodesKeepTheRules(t *testing.T, s *suite, r rule) {
 	script := r.script
 	r.script = func(c *conversation) {
 		defer func() {
@@ -443,7 +443,7 @@ func TestNodesAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
 
 func TestALongTestReportsItsProgress(t *testing.T) {
 	t.Parallel()
-	inSession(t, 5, unchanged, func(t *testing.T, s *session) {
+	inSuite(t, 5, unchanged, func(t *testing.T, s *suite) {
 		var reports [][2]int
 		s.Progress = func(done, begun int) { reports = append(reports, [2]int{done, begun}) }
 		stop := s.reportProgress()

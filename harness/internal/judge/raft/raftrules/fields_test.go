@@ -132,7 +132,7 @@ func TestAPlayedFollowerGivesTheHintThatTheStoreWould(t *testing.T) {
 		" (Back 5, BackTerm 7, Settled 2)":            startOfTerm,
 		" (Back 1 as a guess, BackTerm 7, Settled 2)": halfWay,
 	} {
-		inSession(t, 7, withHints(back), func(t *testing.T, s *session) {
+		inSuite(t, 7, withHints(back), func(t *testing.T, s *suite) {
 			_, err := s.learnDialect()
 			require.NoError(t, err)
 			_, filled := s.encodeReply(refusal, raftwatch.Reply{Term: 9})

@@ -18,7 +18,7 @@ var startRule = rule{stage: 5, piece: 2, name: "a node of three starts", sentenc
 // learnDialect finds out the store's dialect from two nodes. One gets to lead and is given a write. The
 // other is sent what the first sends, to see how the store replies. If a node does not start, learn
 // returns that result.
-func (s *session) learnDialect() ([]Result, error) {
+func (s *suite) learnDialect() ([]Result, error) {
 	follower, leader := s.newConversation(s.ctx), s.newConversation(s.ctx)
 	defer follower.close()
 	defer leader.close()
@@ -130,7 +130,7 @@ func (c *conversation) watchHangUps() func(*call) bool {
 }
 
 // learnReply keeps the follower's reply to m as a sample, unless there is one. It also gives a provisional form.
-func (s *session) learnReply(follower *conversation, kind sampleKind, m raftwatch.Message) {
+func (s *suite) learnReply(follower *conversation, kind sampleKind, m raftwatch.Message) {
 	if s.hasSample(kind) {
 		return
 	}
@@ -150,7 +150,7 @@ func (s *session) learnReply(follower *conversation, kind sampleKind, m raftwatc
 
 // entryFromFiles looks for a sample of an entry in a log with one line of JSON for each. The pages
 // have a follower take entries before they have a leader send any.
-func (s *session) entryFromFiles(dir string) {
+func (s *suite) entryFromFiles(dir string) {
 	files := os.DirFS(dir)
 	names, _ := fs.Glob(files, "*") // fails only for a bad pattern
 	for _, name := range names {

@@ -69,7 +69,7 @@ func findCounters(log []json.RawMessage) map[string]int {
 
 // tryCopies finds out whether the store refuses the judge's entries, although it takes as many of its own, which have
 // those terms. A store that takes neither has a bug, for the rules to find.
-func (s *session) tryCopies(follower *conversation, terms []int) {
+func (s *suite) tryCopies(follower *conversation, terms []int) {
 	if len(s.sampledLog) < alikeWrites {
 		return
 	}

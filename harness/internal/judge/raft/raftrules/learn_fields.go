@@ -24,7 +24,7 @@ func (c *conversation) observeRequest(m *call) {
 }
 
 // needsProbes reports whether the store may have further fields that are not understood yet.
-func (s *session) needsProbes() bool {
+func (s *suite) needsProbes() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, f := range s.replyForms {
@@ -50,7 +50,7 @@ type probe struct {
 }
 
 // learnReplies runs script on two new nodes with different numbers, and learns from their replies.
-func (s *session) learnReplies(script func(*probe)) {
+func (s *suite) learnReplies(script func(*probe)) {
 	var probes []*probe
 	var running sync.WaitGroup
 	for _, id := range []int{2, 3} {

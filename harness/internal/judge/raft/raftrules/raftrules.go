@@ -123,26 +123,26 @@ const maxAttempts = 4
 func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	n := mapped{newLoopback(), j.Map}
 	if j.FailFast {
-		if first, found := j.newSession(ctx, n).askUntilBroken(); found {
+		if first, found := j.newSuite(ctx, n).askUntilBroken(); found {
 			return []Result{first}, nil
 		}
 	}
-	results, err := j.newSession(ctx, n).askAll()
+	results, err := j.newSuite(ctx, n).askAll()
 	if !j.AnyRaft { // otherwise each of the Causes is explained
 		pointToLaterRule(results)
 	}
 	return results, err
 }
 
-func (j Judge) newSession(ctx context.Context, n network) *session {
-	s := &session{Judge: j, ctx: ctx, network: n, admission: newAdmission(), snapshotTaken: make(chan struct{})}
+func (j Judge) newSuite(ctx context.Context, n network) *suite {
+	s := &suite{Judge: j, ctx: ctx, network: n, admission: newAdmission(), snapshotTaken: make(chan struct{})}
 	s.requestsSeen, s.requestForms, s.replyForms = map[sampleKind][]observation{}, map[sampleKind]form{}, map[replyKind]form{}
 	s.endSampling = sync.OnceFunc(func() { close(s.snapshotTaken) })
 	return s
 }
 
-// session is what all conversations with one store share.
-type session struct {
+// suite is what all conversations with one store share.
+type suite struct {
 	Judge
 	dialect
 	ctx       context.Context
@@ -163,7 +163,7 @@ type session struct {
 }
 
 // hasTerms reports whether messages have terms. A store may have come further than the stage that is asked.
-func (s *session) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
+func (s *suite) hasTerms() bool { return s.Stage >= 7 || s.holdsElections }
 
 // pointToLaterRule helps if the first broken rule has only seen the node end or fall silent, and so may not be the cause.
 // Only the first ✗ is explained, so it gets the sentence of a later one too: if possible, of one that has seen more.

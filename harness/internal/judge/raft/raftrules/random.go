@@ -27,7 +27,7 @@ type trial struct {
 	guessed      guesses
 }
 
-func (s *session) drawScripts() (all []script) {
+func (s *suite) drawScripts() (all []script) {
 	for i := range randomScriptCount {
 		rng := rand.New(rand.NewPCG(s.Seed, uint64(i)))
 		all = append(all, drawScript(rng, clusterSizes[i%len(clusterSizes)]))
@@ -36,7 +36,7 @@ func (s *session) drawScripts() (all []script) {
 }
 
 // tryScripts holds a conversation for each script, side by side.
-func (s *session) tryScripts(ctx context.Context, all []script) []trial {
+func (s *suite) tryScripts(ctx context.Context, all []script) []trial {
 	tried := make([]trial, len(all))
 	var running sync.WaitGroup
 	for i := range all {
@@ -46,7 +46,7 @@ func (s *session) tryScripts(ctx context.Context, all []script) []trial {
 	return tried
 }
 
-func (s *session) tryScript(ctx context.Context, one script) trial {
+func (s *suite) tryScript(ctx context.Context, one script) trial {
 	c := s.newConversation(ctx)
 	c.clusterSize, c.drawn = one.clusterSize, one.circumstances
 	id := c.followerID()
@@ -95,7 +95,7 @@ func (k *cluster) startRandomNode(one script, id int) {
 }
 
 // randomResult returns the line for all random conversations.
-func (s *session) randomResult(v Verdict, observed string) Result {
+func (s *suite) randomResult(v Verdict, observed string) Result {
 	name := fmt.Sprintf("%d random conversations, in clusters of two to five", randomScriptCount)
 	return Result{Piece: s.allPieces(), Name: name, Verdict: v, Observed: observed}
 }
@@ -106,7 +106,7 @@ func certainFailures(tried []trial) []trial {
 }
 
 // summariseTrialsBriefly is summariseTrials for a store that has broken a written rule. It holds no further conversation.
-func (s *session) summariseTrialsBriefly(tried []trial) Result {
+func (s *suite) summariseTrialsBriefly(tried []trial) Result {
 	if certain := certainFailures(tried); len(certain) > 0 {
 		t := shortestTrial(certain)
 		line := s.failureResult(t)
@@ -125,7 +125,7 @@ func (s *session) summariseTrialsBriefly(tried []trial) Result {
 }
 
 // summariseTrials returns the result of the random conversations. It cuts a failure down first.
-func (s *session) summariseTrials(tried []trial) Result {
+func (s *suite) summariseTrials(tried []trial) Result {
 	if certain := certainFailures(tried); len(certain) > 0 {
 		return s.failureResult(s.shrinkInTime(shortestTrial(certain)))
 	}
@@ -159,7 +159,7 @@ func (s *session) summariseTrials(tried []trial) Result {
 }
 
 // failureResult returns the line for a trial that has failed.
-func (s *session) failureResult(t trial) Result {
+func (s *suite) failureResult(t trial) Result {
 	line := s.randomResult(Broken, t.Observed)
 	line.Events, line.Node, line.RestsOnClock = t.Events, t.Node, t.RestsOnClock
 	line.symptom = t.symptom

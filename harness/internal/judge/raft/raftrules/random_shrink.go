@@ -9,7 +9,7 @@ import (
 
 // shrinkInTime shrinks a failure for as long as a reader may be kept waiting. One that rests on the clock
 // would take too long.
-func (s *session) shrinkInTime(t trial) trial {
+func (s *suite) shrinkInTime(t trial) trial {
 	ctx, cancel := context.WithTimeout(s.ctx, 9*time.Second)
 	defer cancel()
 	for !t.RestsOnClock && !s.FailFast && ctx.Err() == nil {

@@ -16,14 +16,14 @@ type rule struct {
 	hasNoEnding   bool // its node is not restarted at the end, to save time
 
 	// isHabit reports whether a Raft from elsewhere may break the rule without harm. It is nil for a rule of the paper.
-	isHabit func(*session, Result) bool
+	isHabit func(*suite, Result) bool
 }
 
 // keepsRunning reports whether the node has broken the rule without ending.
-func keepsRunning(_ *session, r Result) bool { return !r.failureUnrelated }
+func keepsRunning(_ *suite, r Result) bool { return !r.failureUnrelated }
 
 // sendsWholeTails reports whether the store's own leader has never called more committed than its message held.
-func sendsWholeTails(s *session, _ Result) bool { return !s.commitsBeyondMessages.Load() }
+func sendsWholeTails(s *suite, _ Result) bool { return !s.commitsBeyondMessages.Load() }
 
 // rules holds the rules in the order of the pages.
 var rules = []rule{

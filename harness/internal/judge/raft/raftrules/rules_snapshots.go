@@ -103,7 +103,7 @@ func (c *conversation) fillLog(enough func(*call) bool) {
 }
 
 // noteCut notes whether the store cuts its log, and the snapshot if it has sent one. The first snapshot is final.
-func (s *session) noteCut(cuts bool, snapshot *call) {
+func (s *suite) noteCut(cuts bool, snapshot *call) {
 	if s.snapshot != nil {
 		return
 	}
@@ -114,7 +114,7 @@ func (s *session) noteCut(cuts bool, snapshot *call) {
 }
 
 // hasWholeSnapshot waits for the store's own InstallSnapshot, and reports whether the played nodes can send it.
-func (s *session) hasWholeSnapshot() bool {
+func (s *suite) hasWholeSnapshot() bool {
 	<-s.snapshotTaken
 	return s.snapshot != nil && !s.snapshot.Partial
 }

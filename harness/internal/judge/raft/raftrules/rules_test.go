@@ -41,8 +41,8 @@ const neverRed = "the log is cut"
 
 func unchanged(*raft) {}
 
-// inSession calls f with a session whose nodes run in this process, on a virtual clock.
-func inSession(t *testing.T, stage int, change func(*raft), f func(*testing.T, *session)) {
+// inSuite calls f with a suite whose nodes run in this process, on a virtual clock.
+func inSuite(t *testing.T, stage int, change func(*raft), f func(*testing.T, *suite)) {
 	synctest.Test(t, func(t *testing.T) {
 		const seed = 1
 		network, began := newMemoryNetwork(), time.Now()
@@ -52,7 +52,7 @@ func inSession(t *testing.T, stage int, change func(*raft), f func(*testing.T, *
 			NewNode: func() Node { return newMemoryNode(network, seed, change) },
 			Now:     func() int64 { return int64(time.Since(began)) },
 		}
-		f(t, j.newSession(t.Context(), network))
+		f(t, j.newSuite(t.Context(), network))
 		wait(context.Background(), time.Minute) // lets the last timers run out
 	})
 }
@@ -61,7 +61,7 @@ func inSession(t *testing.T, stage int, change func(*raft), f func(*testing.T, *
 func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
 	i := slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
 	require.GreaterOrEqual(t, i, 0, "there is no rule %q", name)
-	inSession(t, 7, change, func(t *testing.T, s *session) {
+	inSuite(t, 7, change, func(t *testing.T, s *suite) {
 		failed, err := s.learnDialect()
 		require.NoError(t, err)
 		require.Empty(t, failed)
@@ -80,7 +80,7 @@ func askOne(t *testing.T, name string, change func(*raft)) (result Result) {
 }
 
 func askAll(t *testing.T, stage int, change func(*raft)) (results []Result, err error) {
-	inSession(t, stage, change, func(_ *testing.T, s *session) { results, err = s.askAll() })
+	inSuite(t, stage, change, func(_ *testing.T, s *suite) { results, err = s.askAll() })
 	return results, err
 }
 
@@ -89,7 +89,7 @@ func askSome(t *testing.T, j Judge, change func(*raft), parts ...string) (result
 	asked := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool {
 		return !r.takesSnapshot && !slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(r.name, part) })
 	})
-	inSession(t, j.Stage, change, func(t *testing.T, s *session) {
+	inSuite(t, j.Stage, change, func(t *testing.T, s *suite) {
 		s.AnyRaft = j.AnyRaft
 		_, err := s.learnDialect()
 		require.NoError(t, err)
@@ -256,7 +256,7 @@ func TestRandomConversationsFindWhatNoWrittenOneAsks(t *testing.T) {
 	} {
 		t.Run(m.name, func(t *testing.T) {
 			var lines []string
-			inSession(t, 7, m.change, func(t *testing.T, s *session) {
+			inSuite(t, 7, m.change, func(t *testing.T, s *suite) {
 				_, err := s.learnDialect()
 				require.NoError(t, err)
 				s.endSampling()
@@ -301,7 +301,7 @@ func TestTheShortCutFindsAMistakeAndInventsNone(t *testing.T) {
 		},
 		"": unchanged,
 	} {
-		inSession(t, 5, both(withoutElections, change), func(t *testing.T, s *session) {
+		inSuite(t, 5, both(withoutElections, change), func(t *testing.T, s *suite) {
 			first, found := s.askUntilBroken()
 			assert.Equal(t, want != "", found)
 			assert.Equal(t, want, first.Name)

@@ -38,7 +38,7 @@ func (r rule) as(v variant) rule {
 
 // mergeVariants puts a variant that has failed in the place of its rule's line. It does nothing while a written
 // rule is broken, since that mistake may be the cause, rather than the numbers.
-func (s *session) mergeVariants(asked []rule, all round) {
+func (s *suite) mergeVariants(asked []rule, all round) {
 	for i, r := range asked {
 		for j, v := range r.variants {
 			if slices.ContainsFunc(all.written, isBroken) || all.written[i].Verdict != Kept {

@@ -39,7 +39,7 @@ func (all round) conversations(asked []rule) iter.Seq2[rule, Result] {
 	}
 }
 
-func (s *session) askAll() ([]Result, error) {
+func (s *suite) askAll() ([]Result, error) {
 	defer s.reportProgress()()
 	if failed, err := s.learnDialect(); err != nil || failed != nil {
 		return failed, err
@@ -55,7 +55,7 @@ const givesVotersTime = "a candidate gives the voters time"
 
 // findElectionStorm asks that rule first if the node did not wait before its first election. Dozens of nodes that
 // campaign without a pause would take minutes, and show nothing else.
-func (s *session) findElectionStorm() (storm Result, found bool) {
+func (s *suite) findElectionStorm() (storm Result, found bool) {
 	if s.Stage < 7 || !s.holdsElections || s.electionTimeout >= shortestTimeout {
 		return Result{}, false
 	}
@@ -65,13 +65,13 @@ func (s *session) findElectionStorm() (storm Result, found bool) {
 	return storm, storm.IsCertain()
 }
 
-func (s *session) rulesOfStage() []rule {
+func (s *suite) rulesOfStage() []rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })
 }
 
 // askUntilBroken is a short cut for a store that probably has a mistake. It holds only the written conversations, and
 // returns the first that ends with a broken rule.
-func (s *session) askUntilBroken() (first Result, found bool) {
+func (s *suite) askUntilBroken() (first Result, found bool) {
 	if failed, err := s.learnDialect(); err != nil || failed != nil {
 		return first, false
 	}
@@ -96,7 +96,7 @@ func (s *session) askUntilBroken() (first Result, found bool) {
 	return first, first.Verdict == Broken
 }
 
-func (s *session) askRules(asked []rule, scripts []script) []Result {
+func (s *suite) askRules(asked []rule, scripts []script) []Result {
 	all := s.askSideBySide(asked, scripts)
 
 	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
@@ -139,7 +139,7 @@ func (s *session) askRules(asked []rule, scripts []script) []Result {
 }
 
 // askSideBySide holds all conversations, as many at once as the machine can serve.
-func (s *session) askSideBySide(asked []rule, scripts []script) round {
+func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 	all := round{written: make([]Result, len(asked)), onSnapshot: make([]Result, len(asked)), variants: make([][]Result, len(asked))}
 	repeats, stopRepeats := context.WithCancel(s.ctx) // they would only show the same mistake again
 	defer stopRepeats()
@@ -169,7 +169,7 @@ func (s *session) askSideBySide(asked []rule, scripts []script) round {
 
 // askRule holds the conversation about r, again if it could not be told. If every attempt meets the same obstacle,
 // on a machine that is not busy, the rule cannot be asked of this design.
-func (s *session) askRule(ctx context.Context, r rule) Result {
+func (s *suite) askRule(ctx context.Context, r rule) Result {
 	if r.takesSnapshot {
 		defer s.endSampling()
 	}
@@ -220,10 +220,10 @@ func (r rule) onSnapshot() rule {
 const needsRulesAbove = "needs the rules above"
 
 // allPieces is the number of such a line.
-func (s *session) allPieces() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
+func (s *suite) allPieces() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
 
 // summariseOnSnapshot returns one line for all rules on a log that is only a snapshot.
-func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
+func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 	line := Result{Piece: s.allPieces(), Name: "the same rules, on a log that is only a snapshot", Verdict: Skipped}
 	if slices.ContainsFunc(all.written, isBroken) {
 		line.Observed = needsRulesAbove
@@ -263,7 +263,7 @@ func (s *session) summariseOnSnapshot(asked []rule, all round) Result {
 func isBroken(r Result) bool { return r.Verdict == Broken }
 
 // isAdvice reports whether this store may break r as it has.
-func (s *session) isAdvice(r rule, broken Result) bool {
+func (s *suite) isAdvice(r rule, broken Result) bool {
 	return s.AnyRaft && r.isHabit != nil && r.isHabit(s, broken)
 }
 
@@ -271,7 +271,7 @@ func (s *session) isAdvice(r rule, broken Result) bool {
 const progressInterval = 20 * time.Second
 
 // reportProgress calls s.Progress at each interval, until stop is called.
-func (s *session) reportProgress() (stop func()) {
+func (s *suite) reportProgress() (stop func()) {
 	ctx, cancel := context.WithCancel(s.ctx)
 	var reporter sync.WaitGroup
 	reporter.Go(func() {
