@@ -44,9 +44,9 @@ func (b blunder) String() string {
 
 // send sends b once.
 func (b blunder) send(ctx context.Context, w *bubble.World) error {
-	talk := wire.Client{Client: w.Client(b.to.At, replication.Leader, client.Config{Attempts: 1})}
-	defer talk.Close()
-	_, err := talk.Post(ctx, "/move", b.Request)
+	kvClient := wire.Client{Client: w.Client(b.to.At, replication.Leader, client.Config{Attempts: 1})}
+	defer kvClient.Close()
+	_, err := kvClient.Post(ctx, "/move", b.Request)
 	return err
 }
 

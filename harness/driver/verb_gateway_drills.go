@@ -37,12 +37,12 @@ func drillWrites(w *bubble.World, leader string) error {
 		}
 
 		key := fmt.Sprint("drill", n)
-		talk := w.Client(leader, replication.Leader, client.Config{Attempts: 1 + w.Rand.IntN(3), Backoff: time.Millisecond})
+		kvClient := w.Client(leader, replication.Leader, client.Config{Attempts: 1 + w.Rand.IntN(3), Backoff: time.Millisecond})
 		var r kv.Result
 		var err error
-		w.Follow(script, func() { r, err = talk.Do(ctx, kv.Put(key, nil).IfVersion(0)) })
-		it, readErr := talk.Get(ctx, key)
-		talk.Close()
+		w.Follow(script, func() { r, err = kvClient.Do(ctx, kv.Put(key, nil).IfVersion(0)) })
+		it, readErr := kvClient.Get(ctx, key)
+		kvClient.Close()
 
 		right := !it.Exists()
 		switch {

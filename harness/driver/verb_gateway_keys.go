@@ -35,10 +35,10 @@ func useKeys(w *bubble.World, c config) {
 		first := w.Rand.IntN(len(nodes))
 		at := strings.Join(slices.Concat(nodes[first:], nodes[:first]), ",")
 		level := levels[n%len(levels)]
-		talk := w.Client(at, level, drawPatience(w.Rand))
-		diary := w.Recorder.Client()
-		u := &worker{rnd: w.Rand, n: n, keys: urlKeys, store: record(local(talk, 0), diary), seen: map[string][]uint64{}, odd: true}
-		together := &txnWorker{transactional: wire.Client{Client: talk}, diary: diary, rng: w.Rand}
+		kvClient := w.Client(at, level, drawPatience(w.Rand))
+		recorder := w.Recorder.Client()
+		u := &worker{rnd: w.Rand, n: n, keys: urlKeys, store: record(local(kvClient, 0), recorder), seen: map[string][]uint64{}, odd: true}
+		together := &txnWorker{transactional: wire.Client{Client: kvClient}, recorder: recorder, rng: w.Rand}
 		mayTransact := feature.Transactions.In(c.column) && level == replication.Leader
 
 		keepAsking(w.Rand, c.ops/c.clients, func(ctx context.Context) {

@@ -28,14 +28,14 @@ var moveSteps = []rebalance.Step{rebalance.Freeze, rebalance.Copy, rebalance.Tak
 // moveDrill sends the steps of a move by hand and lets something happen between two of them.
 // Nothing else goes wrong, so a map knows the value and the version that each key must have.
 type moveDrill struct {
-	ctx   context.Context
-	world *bubble.World
-	talk  *partition.Client
-	ways  map[string]wire.Client // keyed by group name
-	keys  []string
-	truth map[string]kv.Item
-	move  rebalance.Move // the latest move; its first key is move.Span.From
-	story []string
+	ctx          context.Context
+	world        *bubble.World
+	client       *partition.Client
+	groupClients map[string]wire.Client // keyed by group name
+	keys         []string
+	truth        map[string]kv.Item
+	move         rebalance.Move // the latest move; its first key is move.Span.From
+	story        []string
 }
 
 // drillMoves runs a few drills on a new store. The last may give a group another past.
@@ -66,9 +66,9 @@ func drillMoves(w *bubble.World, _ config) {
 // dial gives the drill new clients, which know only the first layout.
 func (d *moveDrill) dial() {
 	w := d.world
-	d.talk, d.ways = w.GroupsClient(client.Config{}), map[string]wire.Client{}
+	d.client, d.groupClients = w.GroupsClient(client.Config{}), map[string]wire.Client{}
 	for _, g := range append(slices.Clone(w.Groups), w.Spare) {
-		d.ways[g.Name] = wire.Client{Client: w.Client(g.At, replication.Leader, client.Config{})}
+		d.groupClients[g.Name] = wire.Client{Client: w.Client(g.At, replication.Leader, client.Config{})}
 	}
 }
 
@@ -98,7 +98,7 @@ func (d *moveDrill) useKeys() error {
 
 // planAny plans a move at random.
 func (d *moveDrill) planAny() error {
-	s, err := d.talk.Layout(d.ctx)
+	s, err := d.client.Layout(d.ctx)
 	if err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ func (d *moveDrill) plan(l rebalance.Layout, goal rebalance.Group) error {
 	}
 	d.tell("plan move %d: %v, from %s to %s", m.Number(), m.Span, m.Giver, m.Taker)
 	plan := rebalance.Request{Move: m.Number(), Do: rebalance.Plan, Group: goal.Name, From: goal.From, At: goal.At}
-	if _, err := d.ways[l.Groups[0].Name].Post(d.ctx, "/move", plan); err != nil {
+	if _, err := d.groupClients[l.Groups[0].Name].Post(d.ctx, "/move", plan); err != nil {
 		return err
 	}
 	d.move = m
@@ -124,7 +124,7 @@ func (d *moveDrill) plan(l rebalance.Layout, goal rebalance.Group) error {
 func (d *moveDrill) send(steps ...rebalance.Step) error {
 	for _, step := range steps {
 		d.tell("%s", step)
-		if _, err := d.ways[d.move.Where(step).Name].Post(d.ctx, "/move", rebalance.Request{Move: d.move.Number(), Do: step}); err != nil {
+		if _, err := d.groupClients[d.move.Where(step).Name].Post(d.ctx, "/move", rebalance.Request{Move: d.move.Number(), Do: step}); err != nil {
 			return err
 		}
 		d.world.ExpectOneServer(d.keys)
@@ -145,7 +145,7 @@ func (d *moveDrill) finish() error {
 
 // askForMove learns the latest move from the first group. It may be smaller than its plan.
 func (d *moveDrill) askForMove() error {
-	s, err := d.talk.Layout(d.ctx)
+	s, err := d.client.Layout(d.ctx)
 	if err == nil {
 		d.move = s.Move
 	}
@@ -162,7 +162,7 @@ func (d *moveDrill) compare(keys ...string) error {
 	for _, key := range keys {
 		var got kv.Item
 		expectAvailable(d.world, key, func() (err error) {
-			got, err = d.talk.Get(d.ctx, key)
+			got, err = d.client.Get(d.ctx, key)
 			return err
 		})
 		want := d.truth[key]
@@ -179,7 +179,7 @@ func (d *moveDrill) rewrite(keys ...string) error {
 	for _, key := range keys {
 		d.tell("put %q", key)
 		old, value := d.truth[key].Version, fmt.Append(nil, d.world.Rand.Uint32())
-		r, err := d.talk.Do(d.ctx, kv.Put(key, value).IfVersion(old))
+		r, err := d.client.Do(d.ctx, kv.Put(key, value).IfVersion(old))
 		if err != nil || r.Status != kv.Done || r.Version <= old {
 			return fmt.Errorf("it was at version %d and must get a greater one, but the answer is %s", old, outcomeOf(r, err))
 		}
@@ -204,7 +204,7 @@ func (d *moveDrill) goAllTheWay() error {
 	}
 	moves, goal := []rebalance.Move{d.move}, d.move.Goal
 	d.tell("a mover goes on until %s begins at %q", goal.Name, goal.From)
-	if err := d.talk.Move(d.ctx, partition.Group(goal), func(m rebalance.Move) { moves = append(moves, m) }); err != nil {
+	if err := d.client.Move(d.ctx, partition.Group(goal), func(m rebalance.Move) { moves = append(moves, m) }); err != nil {
 		return err
 	}
 
@@ -332,10 +332,10 @@ func (d *moveDrill) raceFreeze() error {
 	var frozen atomic.Bool
 	for i := range written {
 		writers.Go(func() {
-			talk := d.world.GroupsClient(client.Config{})
+			kvClient := d.world.GroupsClient(client.Config{})
 			for errs[i] == nil && !frozen.Load() {
 				value := fmt.Append(nil, d.world.Rand.Uint32())
-				r, err := talk.Do(d.ctx, kv.Put(key, value))
+				r, err := kvClient.Do(d.ctx, kv.Put(key, value))
 				written[i], errs[i] = kv.Item{Key: key, Value: value, Version: r.Version}, err
 			}
 		})

@@ -26,7 +26,7 @@ const longestWait = time.Second
 // name versions from before a move.
 func moveKeys(w *bubble.World, c config) {
 	newUser := func(u *txnWorker, n int) func(context.Context) {
-		plain := &worker{rnd: w.Rand, n: n, keys: listKeys[1:6], store: record(local(u, 0), u.diary), seen: map[string][]uint64{}}
+		plain := &worker{rnd: w.Rand, n: n, keys: listKeys[1:6], store: record(local(u, 0), u.recorder), seen: map[string][]uint64{}}
 		return func(ctx context.Context) {
 			if op := plain.next(); op.Kind != history.Scan {
 				plain.note(plain.store(ctx, op))
@@ -57,7 +57,7 @@ func moveAccounts(w *bubble.World, c config) {
 func moveBorders(w *bubble.World, c config, keys []string, newUser func(*txnWorker, int) func(context.Context), look func(*txnWorker, context.Context)) {
 	openMovable(w, keys, pick(w.Rand, 1, 1, 1, 1, 1, 1, 1, 3))
 	dial := func(patience client.Config) *txnWorker {
-		return &txnWorker{transactional: w.GroupsClient(patience), diary: w.Recorder.Client(), rng: w.Rand}
+		return &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
 	}
 	var moved atomic.Bool
 	w.Disturb(c.clients+2, func(n int) {
@@ -99,15 +99,15 @@ func expectAvailable(w *bubble.World, key string, read func() error) {
 
 // settleBorders finishes a move that nobody has needed, and ends every prepared transaction.
 func settleBorders(ctx context.Context, w *bubble.World, keys []string) {
-	talk := w.GroupsClient(client.Config{})
-	if err := talk.Move(ctx, w.Groups[0], func(rebalance.Move) {}); err != nil { // the first group is already there
+	kvClient := w.GroupsClient(client.Config{})
+	if err := kvClient.Move(ctx, w.Groups[0], func(rebalance.Move) {}); err != nil { // the first group is already there
 		w.Expect("shares", false, "nothing was broken, but the last move cannot be finished: %v", err)
 		return
 	}
 	w.ExpectSettled()
 
 	if w.Prepared() {
-		if err := deleteAll(ctx, talk, keys); err != nil {
+		if err := deleteAll(ctx, kvClient, keys); err != nil {
 			w.Expect("rest", false, "%v", err)
 		}
 	}
@@ -131,16 +131,16 @@ func drawGoal(w *bubble.World, l rebalance.Layout, keys []string) rebalance.Grou
 func keepMoving(w *bubble.World, keys []string, moved *atomic.Bool) {
 	const few = 2
 	m := &mover{world: w, keys: keys, moved: moved}
-	talk := m.dial()
+	kvClient := m.dial()
 	for n := 0; n < few || n < 100 && !moved.Load(); n++ {
 		if n >= few {
-			talk = m.dial()
+			kvClient = m.dial()
 		}
 		time.Sleep(time.Duration(w.Rand.Int64N(int64(400 * time.Millisecond))))
 		ctx, cancel := context.WithTimeout(context.Background(), stormLasts)
 		m.die = cancel
-		if s, err := talk.Layout(ctx); err == nil {
-			_ = talk.Move(ctx, partition.Group(drawGoal(w, s.Layout, keys)), func(rebalance.Move) {}) // a mover may fail anywhere
+		if s, err := kvClient.Layout(ctx); err == nil {
+			_ = kvClient.Move(ctx, partition.Group(drawGoal(w, s.Layout, keys)), func(rebalance.Move) {}) // a mover may fail anywhere
 		}
 		cancel()
 	}
@@ -157,10 +157,10 @@ type mover struct {
 // dial returns a client of all groups that takes its steps through m.
 func (m *mover) dial() *partition.Client {
 	w, patience := m.world, drawPatience(m.world.Rand)
-	talk, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
+	kvClient, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
 		return moverWay{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
 	})
-	return talk
+	return kvClient
 }
 
 // moverWay is how a mover reaches a group. The mover may pause or blunder before any step, and die

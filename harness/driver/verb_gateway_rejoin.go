@@ -106,7 +106,7 @@ func (d *moveDrill) expectRefused(g rebalance.Group, disputed []string) error {
 // rejoin tells g to rejoin. It must set aside exactly the keys in strays, as they are in old.
 func (d *moveDrill) rejoin(g rebalance.Group, strays []string, old map[string]kv.Item) error {
 	d.tell("rejoin %s", g.Name)
-	if _, err := d.ways[g.Name].Post(d.ctx, "/rejoin", map[string]string{"group": g.Name}); err != nil {
+	if _, err := d.groupClients[g.Name].Post(d.ctx, "/rejoin", map[string]string{"group": g.Name}); err != nil {
 		return err
 	}
 	if err := d.hearOthers(); err != nil {

@@ -52,7 +52,7 @@ func useGroups(w *bubble.World, c config, keys []string, work, look func(*txnWor
 	settings := drawGroups(w.Rand, keys)
 	w.Open(settings)
 	dial := func(patience client.Config) *txnWorker {
-		u := &txnWorker{transactional: w.GroupsClient(patience), diary: w.Recorder.Client(), rng: w.Rand}
+		u := &txnWorker{transactional: w.GroupsClient(patience), recorder: w.Recorder.Client(), rng: w.Rand}
 		if len(w.Groups) == 1 {
 			u.transactional = wire.Client{Client: w.Client(w.Groups[0].At, replication.Leader, patience)}
 		}
@@ -89,7 +89,7 @@ func (u *txnWorker) touchLists(ctx context.Context) {
 	key := pick(u.rng, listKeys...)
 	switch u.rng.IntN(8) {
 	case 0, 1:
-		record(local(u, 0), u.diary)(ctx, get(key))
+		record(local(u, 0), u.recorder)(ctx, get(key))
 	case 2:
 		u.appendAlone(ctx, key)
 	case 3:
@@ -123,7 +123,7 @@ func (u *txnWorker) longer(list string) string {
 
 // appendAlone appends with a get and a conditional put. Together they are a transaction on one key.
 func (u *txnWorker) appendAlone(ctx context.Context, key string) {
-	call := u.diary.Begin(history.Op{Kind: history.Txn})
+	call := u.recorder.Begin(history.Op{Kind: history.Txn})
 	old, err := u.Get(ctx, key)
 	if err != nil {
 		call.End(answerError(err))
@@ -139,7 +139,7 @@ func (u *txnWorker) appendAlone(ctx context.Context, key string) {
 // scanLists scans everything outside a transaction. It records the page as a transaction that reads
 // every list, because a page must show one state of the store.
 func (u *txnWorker) scanLists(ctx context.Context) {
-	call := u.diary.Begin(history.Op{Kind: history.Txn})
+	call := u.recorder.Begin(history.Op{Kind: history.Txn})
 	plain := &recordedTx{ctx: ctx, Store: u}
 	plain.readRange(kv.Range{}, listKeys)
 	a := answerResult(kv.Result{Status: kv.Done}, plain.err)
@@ -198,7 +198,7 @@ func (tx *recordedTx) setBalance(key string, balance int) {
 
 // audit reads all accounts in one transaction, page by page, and records that as one scan.
 func (u *txnWorker) audit(ctx context.Context) {
-	call := u.diary.Begin(scan("acct-"))
+	call := u.recorder.Begin(scan("acct-"))
 	a := history.Answer{Outcome: history.OK, Status: history.Done}
 	_, err := txn.Run(ctx, u, pick(u.rng, txn.Serializable, txn.Snapshot), func(tx kv.Store) error {
 		a.Items = nil

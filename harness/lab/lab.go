@@ -68,8 +68,8 @@ type Step struct {
 func (s Step) Shell(p *program.Program) {
 	if own := p.Client; s.Dial == nil {
 		s.Dial = func(address string, c client.Config) (*client.Client, error) {
-			talk, _, err := own(address, c)
-			return talk, err
+			kvClient, _, err := own(address, c)
+			return kvClient, err
 		}
 	}
 
@@ -92,9 +92,9 @@ func (s Step) Shell(p *program.Program) {
 		if o.nodes != nil && s.Level < Elects {
 			c.Attempts = 12 // about 2 s; only this shell can name the next leader, so waiting is pointless
 		}
-		talk, err := s.Dial(address, c)
+		kvClient, err := s.Dial(address, c)
 		l := load{prefix: s.Load, dial: func() (Writer, error) { return s.writer(address, c) }}
-		return talk, append(o.verbs(), verb("load [N | off | rising | hashed]", l.run)), err
+		return kvClient, append(o.verbs(), verb("load [N | off | rising | hashed]", l.run)), err
 	}
 }
 

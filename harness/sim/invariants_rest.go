@@ -73,7 +73,7 @@ func (h *host) leftOver() string {
 	if r := h.process.replication; r != nil && r.Leads && r.Refuse != nil {
 		return fmt.Sprintf("leads, but still refuses all writes: %v", r.Refuse)
 	}
-	complete := h.w.many(func(other *host) bool { return other.process == nil }) == 0
+	complete := h.w.countHosts(func(other *host) bool { return other.process == nil }) == 0
 	if alarm := h.process.fragility; alarm != nil && complete && alarm() != "" {
 		return "still warns, although all nodes are up: " + alarm()
 	}

@@ -69,17 +69,17 @@ func withSlowElections(cells []Cell) []Cell {
 // placeFlags returns the flags that tell node i how to reach its peers, and how clients reach it.
 func placeFlags(c *rig.Cluster, i int) []string {
 	var place, peers []string
-	ways := c.LinksFrom(i)
+	links := c.LinksFrom(i)
 	if i != controlPlaneID {
 		place = []string{"-advertise", c.ClientProxies[i-1].URL()}
 	}
 	if hasControlPlane(c.R) {
 		place = append(place, "-failover", "controlplane", "-plane", fmt.Sprint(controlPlaneID))
 		if i != controlPlaneID {
-			ways = append(ways, rig.NodeLink{From: i, To: controlPlaneID})
+			links = append(links, rig.NodeLink{From: i, To: controlPlaneID})
 		}
 	}
-	for _, w := range ways {
+	for _, w := range links {
 		peers = append(peers, fmt.Sprintf("%d=%s", w.To, c.Links[w].Addr()))
 	}
 	return append(place, "-peers", strings.Join(peers, ","))

@@ -22,10 +22,10 @@ func TestAWorldMeetsWithFaultsAndComesToRest(t *testing.T) {
 		w.Open(bubble.Settings{Borders: []string{"m"}, Nodes: 3, Sessions: 100, Room: 1 << 20})
 		done := make([][]string, 2)
 		w.Disturb(len(done), func(n int) {
-			talk := w.GroupsClient(client.Config{Timeout: time.Second})
+			kvClient := w.GroupsClient(client.Config{Timeout: time.Second})
 			for i := range 30 {
 				key := fmt.Sprint([]string{"a", "z"}[i%2], n, "-", i)
-				if _, err := talk.Do(context.Background(), kv.Put(key, nil)); err == nil {
+				if _, err := kvClient.Do(context.Background(), kv.Put(key, nil)); err == nil {
 					done[n] = append(done[n], key)
 				}
 			}

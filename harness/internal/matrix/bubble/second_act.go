@@ -92,8 +92,8 @@ func (w *World) compareAll(g partition.Group, nodes []*host, before contents) er
 	var levels []replication.Level // a group without a share answers no client
 	if from, hasShare := before.border(g); hasShare {
 		levels = recipe.Levels(w.column)
-		talk := w.Client(g.At, replication.Leader, client.Config{Timeout: backToWork})
-		if _, err := talk.Do(context.Background(), kv.Delete(from+"\x00absent")); err != nil {
+		kvClient := w.Client(g.At, replication.Leader, client.Config{Timeout: backToWork})
+		if _, err := kvClient.Do(context.Background(), kv.Delete(from+"\x00absent")); err != nil {
 			return fmt.Errorf("group %s accepts no write within %v: %w", g.Name, backToWork, err)
 		}
 	}

@@ -121,21 +121,21 @@ func (w *World) nodesOf(group string) []*host {
 func (w *World) Client(at string, level replication.Level, c client.Config) *client.Client {
 	c.Dial = w.network.dialServer
 	c.Wrap = wire.Wrap
-	talk, err := route.Dial(at, level, c)
+	kvClient, err := route.Dial(at, level, c)
 	if err != nil {
 		panic(err) // the addresses are the world's own
 	}
-	return talk
+	return kvClient
 }
 
 // GroupsClient returns a client of all groups.
 func (w *World) GroupsClient(c client.Config) *partition.Client { return w.dialGroups(w.Groups, c) }
 
 func (w *World) dialGroups(all partition.Groups, c client.Config) *partition.Client {
-	talk, _ := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) { // only this function could fail
+	kvClient, _ := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) { // only this function could fail
 		return wire.Client{Client: w.Client(g.At, replication.Leader, c)}, nil
 	})
-	return talk
+	return kvClient
 }
 
 // HTTP returns a way to send requests by hand. It follows no redirects.
