@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/simulator"
@@ -22,7 +23,7 @@ func simulateMembers(t *testing.T, s store, flags ...string) (int, string) {
 
 func requireMembersPass(t *testing.T, s store, seeds string) {
 	status, output := simulateMembers(t, s, "-seeds", seeds)
-	assert.Equal(t, exitOK, status)
+	assert.Equal(t, cmdline.ExitOK, status)
 	assert.Contains(t, output, "of the part members")
 }
 
@@ -57,7 +58,7 @@ func TestASeedShowsTheBugOf2015(t *testing.T) {
 		return
 	}
 	status, output := simulateMembers(t, s, "-seed", "1")
-	assert.Equal(t, exitViolation, status)
+	assert.Equal(t, cmdline.ExitViolation, status)
 	assert.Regexp(t, `MEMBERS=1,2.*A committed entry never changes.*is asked for the members \d,\d,\d ⇒ 200.*make sim-members SEED=1 `, output)
 }
 
@@ -87,6 +88,6 @@ func TestAStoreWithoutSetMembersIsToldSo(t *testing.T) {
 	}
 	t.Parallel()
 	status, output := simulateMembers(t, copyStage(t, 8))
-	require.Equal(t, exitViolation, status)
+	require.Equal(t, cmdline.ExitViolation, status)
 	assert.Contains(t, output, "does not handle SetMembers")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/simulator"
@@ -24,15 +25,15 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 		status int
 		says   string
 	}{
-		"sim-a-loop":             {exitInconclusive, "computes and never waits"},
-		"sim-a-deadlock":         {exitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
-		"sim-endless-output":     {exitInconclusive, "prints without end"},
-		"sim-endless-allocation": {exitViolation, "out of memory.*128 MiB"},
-		"sim-endless-writing":    {exitInconclusive, "writes so much without a sync"},
-		"sim-a-panic":            {exitViolation, `index out of range.*node.go:\d+`},
-		"sim-an-exit":            {exitViolation, "ended, although nobody had told it to"},
-		"sim-a-missing-call":     {exitInconclusive, "path_symlink, which the simulator lacks"},
-		"sim-a-slow-start":       {exitInconclusive, "answered almost nothing"},
+		"sim-a-loop":             {cmdline.ExitInconclusive, "computes and never waits"},
+		"sim-a-deadlock":         {cmdline.ExitViolation, `deadlock: goroutines wait for a lock at node.go:\d+`},
+		"sim-endless-output":     {cmdline.ExitInconclusive, "prints without end"},
+		"sim-endless-allocation": {cmdline.ExitViolation, "out of memory.*128 MiB"},
+		"sim-endless-writing":    {cmdline.ExitInconclusive, "writes so much without a sync"},
+		"sim-a-panic":            {cmdline.ExitViolation, `index out of range.*node.go:\d+`},
+		"sim-an-exit":            {cmdline.ExitViolation, "ended, although nobody had told it to"},
+		"sim-a-missing-call":     {cmdline.ExitInconclusive, "path_symlink, which the simulator lacks"},
+		"sim-a-slow-start":       {cmdline.ExitInconclusive, "answered almost nothing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -46,30 +47,30 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 func TestACompileErrorNamesTheReadersFile(t *testing.T) {
 	t.Parallel()
 	status, output := simulate(t, 4, copyStage(t, 4, inMain("nonsense()")))
-	assert.Equal(t, exitError, status, output)
+	assert.Equal(t, cmdline.ExitUsage, status, output)
 	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, oneLine(output))
 
 	status, output = simulate(t, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Flock\n"}))
-	assert.Equal(t, exitInconclusive, status, output)
+	assert.Equal(t, cmdline.ExitInconclusive, status, output)
 	assert.Regexp(t, `not for WebAssembly.* lock.go:5:\d+: undefined`, oneLine(output))
 }
 
 func TestTheRaceDetectorInGOFLAGSIsLeftOut(t *testing.T) {
 	t.Setenv("GOFLAGS", "-race")
 	status, output := simulate(t, 4, copyStage(t, 4), "-seeds", "1")
-	assert.Equal(t, exitOK, status, output)
+	assert.Equal(t, cmdline.ExitOK, status, output)
 }
 
 func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
 	t.Parallel()
 	status, output := simulate(t, 4, sharedStore(t, "sim-files-in-folders"), "-seeds", "2")
-	assert.Equal(t, exitOK, status, output)
+	assert.Equal(t, cmdline.ExitOK, status, output)
 }
 
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 	t.Parallel()
 	status, output := simulate(t, 8, sharedStore(t, "sim-refuses-transfers"), "-seed", "1")
-	assert.Equal(t, exitInconclusive, status, output)
+	assert.Equal(t, cmdline.ExitInconclusive, status, output)
 	assert.Contains(t, output, "no transfer succeeded")
 }
 
@@ -82,7 +83,7 @@ func TestAStoreWithOtherMessagesIsJudgedByItsAnswers(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(s.dir, name), bytes.ReplaceAll(text, []byte(`"AppendEntries"`), []byte(`"Copy"`)), 0o644))
 	}
 	status, output := simulate(t, 5, s, "-seeds", "4")
-	assert.Equal(t, exitOK, status, output)
+	assert.Equal(t, cmdline.ExitOK, status, output)
 	assert.Contains(t, output, "Only its answers were judged")
 }
 
@@ -111,12 +112,12 @@ func TestItLooksAtTheProgramThatGoBuilds(t *testing.T) {
 			}`},
 	}
 	status, output := simulate(t, 4, copyStage(t, 4, unusual...), "-seeds", "2")
-	assert.Equal(t, exitOK, status, output)
+	assert.Equal(t, cmdline.ExitOK, status, output)
 	assert.Contains(t, output, "Your changes to rpc in http.go were not tested")
 
 	imports := edit{"send.go", "", "package main\n\nimport _ \"store/transport\"\n"}
 	status, output = simulate(t, 4, copyStage(t, 4, unusual[0], imports))
-	assert.Equal(t, exitInconclusive, status, output)
+	assert.Equal(t, cmdline.ExitInconclusive, status, output)
 	assert.Contains(t, output, "transport/dial.go:5 uses Dial of package net")
 }
 
