@@ -32,12 +32,20 @@ type disk struct {
 
 // find returns the file or directory at path, or nil if there is none.
 func (d *disk) find(path string) (*inode, error) {
+	return findOrOpen(d.inodes, path, func(open *os.File, info fs.FileInfo) *inode {
+		return &inode{openFile: open, access: permissionsOf(info)}
+	})
+}
+
+// findOrOpen returns the entry of known for the file or directory at path, or nil if there is no such file. If it is
+// not known yet, it is opened, and newEntry takes it over.
+func findOrOpen[T any](known map[fileID]*T, path string, newEntry func(*os.File, fs.FileInfo) *T) (*T, error) {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
 		return nil, ignoreGone(err)
 	}
-	if known := d.inodes[fileIDOf(info)]; known != nil {
-		return known, nil
+	if entry := known[fileIDOf(info)]; entry != nil {
+		return entry, nil
 	}
 
 	open, err := os.Open(path)
@@ -47,12 +55,12 @@ func (d *disk) find(path string) (*inode, error) {
 	if info, err = open.Stat(); err != nil { // the path may mean another file by now
 		return nil, errors.Join(err, open.Close())
 	}
-	if known := d.inodes[fileIDOf(info)]; known != nil {
-		return known, open.Close()
+	if entry := known[fileIDOf(info)]; entry != nil {
+		return entry, open.Close()
 	}
-	n := &inode{openFile: open, access: permissionsOf(info)}
-	d.inodes[fileIDOf(info)] = n
-	return n, nil
+	entry := newEntry(open, info)
+	known[fileIDOf(info)] = entry
+	return entry, nil
 }
 
 // ignoreGone returns nil if err says that a file is gone. The program goes on while the disk looks.

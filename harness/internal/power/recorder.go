@@ -3,7 +3,6 @@ package power
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -165,27 +164,9 @@ func (f *recordedFile) quoted() string {
 
 // find returns the file or directory at path, or nil if there is none.
 func (r *recorder) find(path string) (*recordedFile, error) {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
-		return nil, ignoreGone(err)
-	}
-	if known := r.files[fileIDOf(info)]; known != nil {
-		return known, nil
-	}
-
-	open, err := os.Open(path)
-	if err != nil {
-		return nil, ignoreGone(err)
-	}
-	if info, err = open.Stat(); err != nil { // the path may mean another file by now
-		return nil, errors.Join(err, open.Close())
-	}
-	if known := r.files[fileIDOf(info)]; known != nil {
-		return known, open.Close()
-	}
-	f := &recordedFile{number: rootDir + fileNumber(len(r.files)), openFile: open, mode: info.Mode(), contents: contents{Pages: map[int64][]byte{}}}
-	r.files[fileIDOf(info)] = f
-	return f, nil
+	return findOrOpen(r.files, path, func(open *os.File, info os.FileInfo) *recordedFile {
+		return &recordedFile{number: rootDir + fileNumber(len(r.files)), openFile: open, mode: info.Mode(), contents: contents{Pages: map[int64][]byte{}}}
+	})
 }
 
 func (r *recorder) record(c change) {
