@@ -37,13 +37,11 @@ func Contention() Case {
 	}
 }
 
-const killAsks = "kill -9 under load, then a restart: is every acknowledged write still there?"
-
 // Kill kills the server once. The first loss is easier to see if nothing is written over it.
 func Kill() Case {
 	return Case{
 		Name:     "kill",
-		Asks:     killAsks,
+		Asks:     "kill -9 under load, then a restart: is every acknowledged write still there?",
 		Run:      func(r *rig.Run) { LoadWithKills(r, 4, 1, 100) },
 		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Liveness(4)},
 	}
@@ -53,7 +51,7 @@ func Kill() Case {
 func KillRestart(restart func(r *rig.Run, i int) rig.Fault) Case {
 	return Case{
 		Name:     "kill-restart",
-		Asks:     killAsks,
+		Asks:     "kill -9 again and again under load: is every acknowledged write still there?",
 		Run:      func(r *rig.Run) { killOften(r, restart) },
 		Checkers: guarantee.With(guarantee.Durable(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
 	}
