@@ -1,6 +1,7 @@
 package rig
 
 import (
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ func (r *Run) Curl(q curl.Request, addr string) curl.Reply {
 // CurlLeader is Curl for the server, or for whichever node leads. It retries after a 503, which is
 // safe: a store may need a moment after it has started, or for an election. A leader that is deposed
 // answers 500, "it may have happened", so a cluster is also asked again if that can do no harm.
-func (r *Run) CurlLeader(q curl.Request) (a curl.Reply) {
+func (r *Run) CurlLeader(q curl.Request) curl.Reply {
 	servers := []*Server{r.TheServer()}
 	retried := []int{http.StatusServiceUnavailable}
 	if c, ok := r.OnlyCluster(); ok {
@@ -37,11 +38,18 @@ func (r *Run) CurlLeader(q curl.Request) (a curl.Reply) {
 			}
 		}
 	}
-	began := time.Now()
-	r.Within(OpTimeout, "", func() bool {
-		return slices.ContainsFunc(servers, func(s *Server) bool {
-			a = r.Curl(q, s.Addr)
-			return a.Err != nil || !slices.Contains(retried, a.StatusCode)
+	settles := func(_ *Server, a curl.Reply) bool { return a.Err != nil || !slices.Contains(retried, a.StatusCode) }
+	return r.AskInTurn(q, func() []*Server { return servers }, ClientTimeout, OpTimeout, settles)
+}
+
+// AskInTurn sends q to one of servers after another, round after round, until a reply settles it or limit has passed.
+// It waits for each reply for patience, and the store's slack. It returns the last one.
+func (r *Run) AskInTurn(q curl.Request, servers func() []*Server, patience, limit time.Duration, settles func(*Server, curl.Reply) bool) curl.Reply {
+	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
+	r.Within(limit, "", func() bool {
+		return slices.ContainsFunc(servers(), func(s *Server) bool {
+			a = r.Send(patience+r.Slack(), q, s.Addr)
+			return settles(s, a)
 		})
 	})
 	a.Waited = time.Since(began)

@@ -42,9 +42,12 @@ func (r *Run) Within(limit time.Duration, what string, holds func() bool) error 
 	return Overdue{fmt.Errorf("waited %v %s: %s", limit.Round(100*time.Millisecond), inVain, what), began}
 }
 
-// Until is like Within, with a limit that allows for a busy machine.
+// WaitLimit is a limit for Within that allows for a busy machine.
+func (r *Run) WaitLimit() time.Duration { return 2*OpTimeout + r.Slack() }
+
+// Until is Within, with WaitLimit.
 func (r *Run) Until(what string, holds func() bool) error {
-	return r.Within(2*OpTimeout+r.Slack(), what, holds)
+	return r.Within(r.WaitLimit(), what, holds)
 }
 
 // Await is like Until, but ends the run if the condition never holds.

@@ -1,10 +1,8 @@
 package stages
 
 import (
-	"errors"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -86,18 +84,13 @@ func (s *runningStore) running() []*rig.Server {
 }
 
 func (s *runningStore) Ask(q curl.Request) curl.Reply {
-	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
-	s.r.Until("", func() bool {
-		for _, n := range script.BeginningWith(s.answered.Load(), s.running()) {
-			if a = s.r.Send(rig.OpTimeout+s.r.Slack(), q, n.Addr); a.IsDefinite() {
-				s.answered.Store(n)
-				return true
-			}
+	servers := func() []*rig.Server { return script.BeginningWith(s.answered.Load(), s.running()) }
+	return s.r.AskInTurn(q, servers, rig.OpTimeout, s.r.WaitLimit(), func(n *rig.Server, a curl.Reply) bool {
+		if a.IsDefinite() {
+			s.answered.Store(n)
 		}
-		return false
+		return a.IsDefinite()
 	})
-	a.Waited = time.Since(began)
-	return a
 }
 
 func (s *runningStore) Restart() {

@@ -37,19 +37,13 @@ func (s *Script) Ask(g *Group, q Request) Answer {
 	began := time.Now()
 	a := noAnswer(errors.New("every node is down"))
 	s.Within(s.Limit(), func() bool {
-		for _, node := range BeginningWith(g.Leader(), g.All()) {
-			if g.Addr(node) == "" {
-				continue
-			}
+		return g.AskInTurn(g.All(), func(node int) bool {
 			a = s.Send(g, node, q, answerTimeout+s.lab.Slack())
 			if a.IsDefinite() && g.Name == "" { // a group with a name answers as one
 				line.To = g.NameOf(node)
 			}
-			if a.IsDefinite() || a.Status != http.StatusServiceUnavailable && !q.repeatable {
-				return true
-			}
-		}
-		return false
+			return a.IsDefinite() || a.Status != http.StatusServiceUnavailable && !q.repeatable
+		})
 	})
 	a.Line = s.Tell(line.answered(q, a))
 
@@ -70,27 +64,38 @@ func (s *Script) AskAmong(g *Group, nodes []int, q Request, limit time.Duration)
 		return notAsked
 	}
 	line := Line{From: q.Sender, To: g.NameOf(slices.Sorted(slices.Values(nodes))...), Topic: q.Topic, At: s.lab.Now()}
-	began, patience := time.Now(), time.Second // a leader that is cut off may never answer
+	began := time.Now()
 	a := noAnswer(errors.New("every node is down"))
-	inTurn := BeginningWith(g.Leader(), nodes)
-	s.Within(limit, func() bool {
-		roundBegan := time.Now()
-		for _, node := range inTurn {
-			if left := limit - time.Since(began); g.Addr(node) != "" && left > 0 {
-				a = s.Send(g, node, q, min(patience, max(left, leastPatience)))
-			}
-			if a.IsDefinite() {
-				line.To = g.NameOf(node)
-				return true
-			}
+	s.askWithBackoff(g, nodes, limit, 1.5, func(node int, patience time.Duration) bool {
+		if left := limit - time.Since(began); left > 0 {
+			a = s.Send(g, node, q, min(patience, max(left, leastPatience)))
 		}
-		if time.Since(roundBegan) >= patience { // or the store is slow
-			patience = min(patience*3/2, answerTimeout)
+		if a.IsDefinite() {
+			line.To = g.NameOf(node)
 		}
-		return false
+		return a.IsDefinite()
 	})
 	a.Line = s.Tell(line.answered(q, a))
 	return a
+}
+
+// askWithBackoff repeats AskInTurn until the request is settled or limit has passed. The patience for one answer
+// begins short, because a leader that is cut off may never answer. It grows by factor, because the store may be slow.
+func (s *Script) askWithBackoff(g *Group, nodes []int, limit time.Duration, factor float64, ask func(node int, patience time.Duration) bool) {
+	patience := time.Second
+	s.Within(limit, func() bool {
+		began := time.Now()
+		isSettled := g.AskInTurn(nodes, func(node int) bool { return ask(node, patience) })
+		if time.Since(began) >= patience {
+			patience = min(time.Duration(factor*float64(patience)), answerTimeout)
+		}
+		return isSettled
+	})
+}
+
+// AskInTurn calls ask for each of nodes that is up, from the leader on, until it reports that its request is settled.
+func (g *Group) AskInTurn(nodes []int, ask func(node int) bool) (isSettled bool) {
+	return slices.ContainsFunc(BeginningWith(g.Leader(), nodes), func(node int) bool { return g.Addr(node) != "" && ask(node) })
 }
 
 // BeginningWith returns the order in which a client tries all: from first to the end, and then the rest. If first is

@@ -45,20 +45,12 @@ func (s Store) groupsWithKeys() []*Group {
 
 func (s Store) askGroup(g *Group, q curl.Request) curl.Reply {
 	a, began := curl.Reply{Err: errors.New("every node is down")}, time.Now()
-	patience := time.Second // a leader that is cut off may never answer
-	s.Within(s.Limit(), func() bool {
-		roundBegan := time.Now()
-		for _, node := range BeginningWith(g.Leader(), g.Running()) {
-			a = s.client.SendWithin(s.ctx, patience+s.lab.Slack(), q, g.Addr(node))
-			if a.IsDefinite() {
-				g.leader.Store(int64(node))
-				return true
-			}
+	s.askWithBackoff(g, g.Running(), s.Limit(), 2, func(node int, patience time.Duration) bool {
+		a = s.client.SendWithin(s.ctx, patience+s.lab.Slack(), q, g.Addr(node))
+		if a.IsDefinite() {
+			g.leader.Store(int64(node))
 		}
-		if time.Since(roundBegan) >= patience { // or the store is slow
-			patience = min(2*patience, answerTimeout)
-		}
-		return false
+		return a.IsDefinite()
 	})
 	a.Waited = time.Since(began)
 	return a

@@ -57,11 +57,10 @@ func (t *trial) send(txn *clientTxn) awaited {
 func (t *trial) askMap(txn *clientTxn) (a script.Answer) {
 	g, q := t.shardMap, txn.request
 	t.Tell(script.Line{From: q.Sender, To: g.Name, Topic: t.topic, Text: q.Text})
-	for _, node := range script.BeginningWith(g.Leader(), g.Running()) {
-		if a = t.Send(g, node, q, t.Limit()); a.Status != http.StatusServiceUnavailable {
-			break
-		}
-	}
+	g.AskInTurn(g.Running(), func(node int) bool {
+		a = t.Send(g, node, q, t.Limit())
+		return a.Status != http.StatusServiceUnavailable
+	})
 	if a.OK() {
 		a = a.WithoutVersion()
 	}

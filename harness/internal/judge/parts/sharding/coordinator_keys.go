@@ -70,13 +70,18 @@ func (t *trial) askGroup(form requests.Form, key int) (script.Request, script.An
 	return t.write(form, key)
 }
 
-// askOwner sends q to one group after another, until one serves its key. If none does, the answer is 421.
-func (t *trial) askOwner(key int, q script.Request) (a script.Answer) {
-	for _, g := range script.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups) {
-		if a = t.Ask(g, q.About(t.topic)); a.Status != wrongGroup {
+// askOwner is askGroups, beginning with the group that should own key.
+func (t *trial) askOwner(key int, q script.Request) script.Answer {
+	return askGroups(t.Script, script.BeginningWith(t.owners[firstCharacter(t.keys[key])], t.groups), q.About(t.topic))
+}
+
+// askGroups sends q to one group after another, until one serves its key. If none does, the answer is 421.
+func askGroups(s *script.Script, groups []*script.Group, q script.Request) (a script.Answer) {
+	for _, g := range groups {
+		if a = s.Ask(g, q); a.Status != wrongGroup {
 			break
 		}
-		t.Omit(a.Line)
+		s.Omit(a.Line)
 	}
 	return a
 }

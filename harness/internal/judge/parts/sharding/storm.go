@@ -143,13 +143,12 @@ func (ctr *counter) noteAcknowledged(value int64) {
 func (c countingClient) askAnywhere(q script.Request) (a script.Answer) {
 	limit := 2 * c.Limit() // a move may have to wait for an election in each group
 	served := c.Within(limit, func() bool {
+		var shuffled []*script.Group
 		for _, i := range c.rng.Perm(len(c.groups)) {
-			if a = c.Ask(c.groups[i], q); a.Status != wrongGroup {
-				return true
-			}
-			c.Omit(a.Line)
+			shuffled = append(shuffled, c.groups[i])
 		}
-		return false
+		a = askGroups(c.Script, shuffled, q)
+		return a.Status != wrongGroup
 	})
 	if !served {
 		c.FailLate(limit, "For %v, every group answered “%s” with 421.", limit.Round(time.Second), q.Text)
