@@ -54,7 +54,13 @@ type Scenario struct {
 
 	// Hints and Traits are for the judge.
 	Hints  guide.Hints
-	Traits guide.Traits
+	Traits traits
+}
+
+// traits are a test's own, and what its kind implies.
+type traits struct {
+	guide.Traits
+	IsScript, ListsRules bool
 }
 
 // Cell returns the cell of a column and world.

@@ -36,9 +36,10 @@ func (c Cell) ofMatrix() matrix.Cell {
 }
 
 func fromTest(t stages.Test) Scenario {
-	return Scenario{Name: t.Name, Question: t.Asks, Hints: t.Hints, Traits: t.Traits, Cells: []Cell{{
+	traits := traits{Traits: t.Traits, IsScript: t.Kind == stages.Script, ListsRules: t.Kind == stages.Rules}
+	return Scenario{Name: t.Name, Question: t.Asks, Hints: t.Hints, Traits: traits, Cells: []Cell{{
 		Column: t.Column(), World: Real, Expect: Pass, Question: t.Asks,
-		Patience: t.Patience, Bare: t.Bare, Plain: t.Plain, startsNothing: t.StartsNothing,
+		Patience: t.Patience, Bare: t.Kind != stages.Story, Plain: t.Plain,
 		Run: fromRig(t.Run), Checkers: t.AllCheckers(), origin: &t,
 	}}}
 }
@@ -48,9 +49,16 @@ func (c Cell) ofJudge(s Scenario) stages.Test {
 	if c.origin != nil {
 		t = *c.origin
 	}
-	t.Name, t.Asks, t.Hints, t.Traits = s.Name, s.Question, s.Hints, s.Traits
-	t.Patience, t.Bare, t.Plain, t.StartsNothing = c.Patience, c.Bare, c.Plain, c.startsNothing
-	t.Run, t.Checkers = c.runInRig, c.Checkers
+	t.Name, t.Asks, t.Hints, t.Traits = s.Name, s.Question, s.Hints, s.Traits.Traits
+	t.Patience, t.Plain, t.Run, t.Checkers = c.Patience, c.Plain, c.runInRig, c.Checkers
+	switch {
+	case c.startsNothing:
+		t.Kind = stages.Standalone
+	case c.Bare && t.Kind == stages.Story:
+		t.Kind = stages.Protocol
+	case !c.Bare && t.Kind == stages.Protocol:
+		t.Kind = stages.Story
+	}
 	if feature.Cluster.In(c.Column) {
 		return t.OnCluster()
 	}

@@ -75,7 +75,7 @@ func TestAChallengeIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 func TestEveryTestOfAChallengeHasAHint(t *testing.T) {
 	for _, level := range stages.Challenges() {
 		for _, s := range level.Tests {
-			if s.Traits.IsScript { // it chooses its hint as it runs
+			if s.Kind == stages.Script { // it chooses its hint as it runs
 				cases := casesOf(s.Name, redCases(t, mistakes.Wrong, mistakes.Parts))
 				assert.True(t, slices.ContainsFunc(cases, func(c redCase) bool { return c.Hint != "" }), s.Name)
 			} else {

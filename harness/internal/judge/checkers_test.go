@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
+	"zeyrho/harness/internal/judge/stages"
 )
 
 // The checkers that every test has, as far as its store gives their guarantees.
@@ -81,7 +82,7 @@ var checkersOf = map[string]string{
 
 // commonCheckersOf returns the checkers that a test must have without listing them. A new test gets all.
 func commonCheckersOf(o options, q placedTest) string {
-	ofShards := q.Traits.IsScript && o.part == part.Shards
+	ofShards := q.Kind == stages.Script && o.part == part.Shards
 	switch {
 	case slices.Contains([]string{"rules", "crash-point", "crash-points"}, q.Name):
 		return ""
@@ -104,7 +105,7 @@ func TestEveryCheckerOfEveryTestObjectsToABadHistory(t *testing.T) {
 	for _, o := range everyChoice() {
 		for _, q := range o.tests() {
 			listed := checkersOf[q.Name]
-			if q.Traits.IsScript {
+			if q.Kind == stages.Script {
 				listed = guide.ScriptChecker
 			}
 			var want []string

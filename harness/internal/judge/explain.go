@@ -96,9 +96,9 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 	parts := t.describeViolation(test, f, out)
 	switch {
 	case f.Verdict != check.Violation:
-	case test.Traits.IsScript && brokeRule(f):
+	case test.Kind == stages.Script && brokeRule(f):
 		parts = append(slices.Insert(parts, 0, storyLines(out.History)), lastMessages(f, out.History))
-	case test.Traits.IsScript:
+	case test.Kind == stages.Script:
 		parts = slices.Insert(parts, 0, storyLines(out.History))
 	default:
 		parts = append(parts, tallyMessages(f, out.History), lastMessages(f, out.History))
@@ -118,7 +118,7 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if story := heldwrites.CaseOf(f, out.History); story != "" {
 		parts = append(parts, describe.Wrap(story, wrapWidth))
 	}
-	if frame.ReachedEnding(out.History) && !test.Traits.IsScript && f.Verdict == check.Violation { // a script's story says so
+	if frame.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
 	}
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {

@@ -115,7 +115,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return ""
 	case f.Cause == cause.Unavailable:
 		return t.hintForUnavailable(h)
-	case s.Traits.IsScript && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
+	case s.Kind == stages.Script && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:
 		return byCause

@@ -73,7 +73,7 @@ func (t *options) urgencyOf(test placedTest, newestLevel int) urgency {
 
 // isNewest reports whether a test belongs to the newest level. Each stage up to 07 adds its own rules.
 func (t *options) isNewest(test placedTest, newestLevel int) bool {
-	return test.level == newestLevel || test.Traits.ListsRules && t.step < stages.Last
+	return test.level == newestLevel || test.Kind == stages.Rules && t.step < stages.Last
 }
 
 // storeDigest identifies the store by its command and its folder, so it stays the same when the code changes.

@@ -12,6 +12,7 @@ import (
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/page"
 )
 
@@ -49,7 +50,7 @@ func (t *options) verdictParagraphs(v verdict) []string {
 	}
 	paragraphs := []string{findingSentence(f, v.Outcome), heldwrites.CaseOf(f, v.History)}
 	paragraphs = append(paragraphs, measurementsOf(v.History)...)
-	if frame.ReachedEnding(v.History) && !v.Traits.IsScript {
+	if frame.ReachedEnding(v.History) && v.Kind != stages.Script {
 		paragraphs = append(paragraphs, inTheEnding)
 	}
 	return append(paragraphs, t.hint(v.Test, f, v.Outcome), strings.Join(quoteLosses(f, v.History), "\n"))

@@ -129,7 +129,7 @@ func runRedCases(t *testing.T, cases []redCase) {
 				t.Parallel()
 			}
 			c.skipIfBlind(t)
-			if q.Traits.IsScript {
+			if q.Kind == stages.Script {
 				c.requireScriptObjects(t)
 			} else {
 				c.requireCheckersObject(t)

@@ -214,7 +214,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	}
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)
-	} else if test.Traits.ListsRules {
+	} else if test.Kind == stages.Rules {
 		text += j.ruleLines(test, v, file)
 	} else if v.finding.Verdict != check.Pass {
 		text += "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)

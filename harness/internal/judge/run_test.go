@@ -32,7 +32,7 @@ func scripted(name, marks string) placedTest {
 	dictated := func(*history.History) check.Finding {
 		return check.Finding{Checker: "dictated", Verdict: verdicts[mark], Reason: "as scripted"}
 	}
-	test := stages.Test{Name: name, Asks: "Well?", Bare: true, Ending: stages.NoEnding, Run: run, Checkers: []check.Checker{dictated}}
+	test := stages.Test{Name: name, Asks: "Well?", Kind: stages.Protocol, Ending: stages.NoEnding, Run: run, Checkers: []check.Checker{dictated}}
 	return placedTest{Test: test, level: 1}
 }
 

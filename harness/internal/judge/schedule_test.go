@@ -55,7 +55,7 @@ func TestEveryTestStartsOnceAndWithinItsLimit(t *testing.T) {
 func TestNoOlderTestStartsBeforeThoseOfThePart(t *testing.T) {
 	s := scheduleOf(t, options{step: stages.Last, part: part.Members})
 	play(t, s, 1, func(i int) {
-		isOfPart := func(other int) bool { return s.tests[other].Traits.IsScript }
+		isOfPart := func(other int) bool { return s.tests[other].Kind == stages.Script }
 		if level := s.tests[i].level; 1 < level && level <= stages.Last {
 			assert.False(t, slices.ContainsFunc(s.waiting, isOfPart), s.tests[i].Name)
 		}

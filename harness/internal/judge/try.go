@@ -345,7 +345,7 @@ func (t *options) allTests(top int) (all []placedTest) {
 // mostly wait, and so they run side by side. The measurements of a challenge need the whole machine.
 func (t *options) runsAlone(test stages.Test, level int) bool {
 	isStage := t.anyRaft || t.step > 0 && level <= stages.Last
-	return test.Traits.RunsAlone || !isStage && !test.Traits.IsScript
+	return test.Traits.RunsAlone || !isStage && test.Kind != stages.Script
 }
 
 // tests returns the tests that the flags select.

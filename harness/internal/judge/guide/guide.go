@@ -48,8 +48,6 @@ type Traits struct {
 	StartsMany   bool // it starts as many nodes at once as the machine can serve
 	Enumerates   bool // its cases come from a pairwise.Table, and it records how many pairs it has reached
 	TakesLong    bool // it takes longer than most tests of its kind, and so it starts before them
-	ListsRules   bool // its history has a verdict on each rule, which is shown below its own
-	IsScript     bool // it tells its own story, and chooses its own hint; see package script
 
 	Piece int // the piece of a part's page that turns it green; 0 if it belongs to no part
 }

@@ -33,7 +33,7 @@ func adapterOf(r *rig.Run) *adapter { return rig.AdapterOf[*adapter](r) }
 
 func (a *adapter) Open() {
 	switch {
-	case a.test.StartsNothing:
+	case !kinds[a.test.Kind].startedStore:
 	case a.test.Topology == nil:
 		s := a.run.AddServer()
 		a.files = fileWatch{dir: s.Dir, rec: a.run.Rec}

@@ -96,7 +96,7 @@ func messagesTest() Test {
 	return Test{
 		Name: messagesName,
 		Asks: "Can the judge read what your nodes say to each other?",
-		Bare: true, StartsNothing: true, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
+		Kind: Standalone, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
 		Traits: guide.Traits{Prerequisite: true, RunsAlone: true},
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// This file holds the checkers that judge every test: what was acknowledged is there, and what was refused never shows.
+// This file holds the common checkers: what was acknowledged is there, and what was refused never shows.
 
 // commonCheckers returns them, in the order in which their findings explain most. It leaves out only those
 // whose guarantee the store of t does not give.
 func (t Test) commonCheckers() (all []check.Checker) {
-	if t.StartsNothing && !t.Traits.IsScript { // each conversation, or image of a disk, has a history of its own
+	if !kinds[t.Kind].checkers {
 		return nil
 	}
 	if t.hasFrame() {

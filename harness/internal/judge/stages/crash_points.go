@@ -64,7 +64,7 @@ func withCrashPoints(t Test, stage int, ask func(*rig.Run, raftrules.Judge) (raf
 		recordCrashResult(r, result)
 	}
 	t.Checkers = []check.Checker{check.Witness(recoveryChecker)}
-	t.Bare, t.StartsNothing, t.Power = true, true, true
+	t.Kind, t.Power = Standalone, true
 	return t
 }
 

@@ -12,43 +12,59 @@ import (
 	"zeyrho/harness/internal/rig"
 )
 
-// This file puts the frame around the story of every test that runs on a server or a cluster.
+// This file puts the frame around the story of a test.
 
-// hasFrame reports whether t has draws and an ending. The tests that play other nodes, or start a store on the
-// images of a disk, have endings of their own.
-func (t Test) hasFrame() bool { return t.Ending != NoEnding && (!t.StartsNothing || t.Traits.IsScript) }
+// hasFrame reports whether t has draws and an ending.
+func (t Test) hasFrame() bool { return kinds[t.Kind].frame && t.Ending != NoEnding }
 
-// runFramed runs a test's story, with the draws before it and the ending after it.
-func runFramed(r *rig.Run) {
+// runTest runs a test, in its frame if it has one.
+func runTest(r *rig.Run) {
 	a := adapterOf(r)
-	if !a.test.hasFrame() || a.test.Traits.IsScript { // a script starts its own nodes; see runScript
+	if !a.test.hasFrame() || a.test.Kind == Script { // a script has a store of its own; see runScript
 		a.test.Run(r)
 		return
 	}
+	a.runInFrame(&runningStore{r: r}, func() { settle(r) }, func(prepare func()) bool {
+		prepare()
+		a.test.Run(r)
+		return true
+	})
+}
 
-	a.frame = frame.New(r, &runningStore{r: r}, a.features(), currentName(a.test.Name))
-	if !a.test.BeginsEmpty {
-		writeOddData(r)
+// runInFrame runs a story between its draws and its ending. The story must call prepare once its store is up, and
+// report whether it has come to its end. afterWrites is called after each part of the preparation.
+func (a *adapter) runInFrame(store frame.Store, afterWrites func(), story func(prepare func()) bool) {
+	a.frame = frame.New(a.run.Run, store, a.features(), currentName(a.test.Name))
+	prepare := func() {
+		if a.test.BeginsEmpty {
+			return
+		}
+		a.frame.WriteOddData()
+		afterWrites()
+		if !a.test.NeedsLittleData {
+			a.frame.Draw()
+			afterWrites()
+		}
 	}
-	if !a.test.BeginsEmpty && !a.test.NeedsLittleData {
-		draw(r)
-	}
-	a.test.Run(r)
-	if a.storyWentWell() {
+	if story(prepare) && a.storyWentWell() {
 		a.frame.End()
 	}
 }
 
-// writeOddData makes the frame's everyday writes. A story may call it again, at a moment that it cares about.
+// writeOddData repeats the frame's first writes, at a moment that a story cares about.
 func writeOddData(r *rig.Run) { inFrame(r, (*frame.Frame).WriteOddData) }
 
 // draw does what the seed has drawn. A story that needs little data may call it once that need is over.
 func draw(r *rig.Run) { inFrame(r, (*frame.Frame).Draw) }
 
 func inFrame(r *rig.Run, do func(*frame.Frame)) {
-	f := adapterOf(r).frame
-	do(f)
-	if f.Failed() {
+	do(adapterOf(r).frame)
+	settle(r)
+}
+
+// settle ends the run if a write of the frame has failed. Otherwise it waits until a cluster has a leader.
+func settle(r *rig.Run) {
+	if adapterOf(r).frame.Failed() {
 		r.Abort()
 	}
 	if c, ok := r.OnlyCluster(); ok {

@@ -102,7 +102,7 @@ func (rn *Runner) startsAndStaysUp(ctx context.Context, t Test, dir string, numb
 	}
 	probe := Test{
 		Name: name, Run: run, Checkers: []check.Checker{check.Witness(name)},
-		Topology: t.Topology, Power: t.needsPower(), Bare: true, StartsNothing: true,
+		Topology: t.Topology, Power: t.needsPower(), Kind: Standalone,
 	}
 	out := rn.Execute(ctx, probe, uint64(number))
 	os.RemoveAll(out.Dir)

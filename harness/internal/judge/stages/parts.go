@@ -6,7 +6,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/membership"
@@ -27,6 +26,7 @@ func Parts() []Level {
 func sharded(tests []Test) []Test {
 	for i, t := range tests {
 		tests[i].sharded = true
+		tests[i].BeginsEmpty = true // these stories draw through their model
 		tests[i].versionsMayRepeat = 0 < t.Traits.Piece && t.Traits.Piece < sharding.CounterPiece
 	}
 	return tests
@@ -39,8 +39,8 @@ func scripted(scripts []script.Test) (all []Test) {
 			Name: q.Name, Asks: q.Asks,
 			Run:      func(r *rig.Run) { runScript(r, q) },
 			Checkers: []check.Checker{check.Witness(guide.ScriptChecker)},
-			Traits:   guide.Traits{IsScript: true, Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
-			Bare:     true, StartsNothing: true, Power: q.PowerFails,
+			Traits:   guide.Traits{Piece: q.Piece, TakesLong: q.TakesLong, Enumerates: q.Enumerates},
+			Kind:     Script, Power: q.PowerFails,
 		})
 	}
 	return onCluster(all...)
@@ -54,23 +54,19 @@ func runScript(r *rig.Run, q script.Test) {
 	defer s.Close()
 	defer func() { recordStory(r, s.Story()) }() // a node that does not start ends this goroutine
 	a := adapterOf(r)
-	a.frame = frame.New(r, script.Store{Script: s}, a.features(), currentName(a.test.Name))
-	if !a.test.sharded { // those stories draw through their model
-		s.BeforeStory(func() {
-			a.frame.WriteOddData()
-			a.frame.Draw()
-			if a.frame.Failed() {
-				s.Close()
-			}
-		})
+	endIfFailed := func() {
+		if a.frame.Failed() {
+			s.Close()
+		}
 	}
-	q.Run(s)
-	for _, e := range s.Pairs() {
-		r.Rec.Event(e)
-	}
-	if !s.Over() && a.storyWentWell() {
-		a.frame.End()
-	}
+	a.runInFrame(script.Store{Script: s}, endIfFailed, func(prepare func()) bool {
+		s.BeforeStory(prepare)
+		q.Run(s)
+		for _, e := range s.Pairs() {
+			r.Rec.Event(e)
+		}
+		return !s.Over()
+	})
 
 	switch f := s.Failure(); {
 	case f == nil && !s.Over():

@@ -17,12 +17,12 @@ import (
 // red, and it has the machine to itself.
 func conversationsTest(stage int) Test {
 	return Test{
-		Name: raftrules.Name,
-		Asks: "The judge plays the other nodes, and talks to yours: does it follow each rule?",
-		Bare: true, StartsNothing: true,
+		Name:     raftrules.Name,
+		Asks:     "The judge plays the other nodes, and talks to yours: does it follow each rule?",
+		Kind:     Rules,
 		Run:      func(r *rig.Run) { runConversations(r, stage) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},
-		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true, ListsRules: true},
+		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true},
 	}
 }
 

@@ -59,14 +59,14 @@ func (rn *Runner) With(env ...string) *Runner {
 // Execute runs a test once and judges it.
 func (rn *Runner) Execute(ctx context.Context, t Test, seed uint64) rig.Outcome {
 	if t.NeedsReadableMessages() && rn.dialect.IsForeign() {
-		t = Test{Name: t.Name, Run: skipUnreadableMessages, Checkers: t.Checkers, Topology: t.Topology, Bare: true, StartsNothing: true}
+		t = Test{Name: t.Name, Run: skipUnreadableMessages, Checkers: t.Checkers, Topology: t.Topology, Kind: Standalone}
 	}
 	header := history.Header{Scenario: t.Name, Column: t.Column(), World: rig.Real, Seed: seed}
 	return rig.Execute(ctx, rig.Job{
-		Header: header, Env: rn.env, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: t.Bare,
+		Header: header, Env: rn.env, Size: rig.Thorough, Timeout: rn.timeout(t), Patience: t.Patience, Bare: !kinds[t.Kind].emptyCheck,
 		Dir:     filepath.Join(rn.Dir, strings.Join(rn.env, " "), fmt.Sprintf("%s-%s-%s-%d", t.Name, header.Column, header.World, seed)),
 		Adapter: func(c *rig.Control) rig.Adapter { return &adapter{Runner: rn, run: c, test: t} },
-		Run:     runFramed, Judge: t.Judge, RecordsRequests: true,
+		Run:     runTest, Judge: t.Judge, RecordsRequests: true,
 	})
 }
 

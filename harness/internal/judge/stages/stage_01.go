@@ -16,7 +16,7 @@ func helloTest() Test {
 	return Test{
 		Name: "hello",
 		Asks: "Does it speak the protocol?",
-		Bare: true, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")},
+		Kind: Protocol, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")},
 		Traits: guide.Traits{Prerequisite: true},
 	}
 }

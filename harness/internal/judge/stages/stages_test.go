@@ -20,7 +20,7 @@ func TestATestWithANewNameInheritsNoHints(t *testing.T) {
 func TestFewTestsHaveTraits(t *testing.T) {
 	want := map[string]guide.Traits{
 		"hello": {Prerequisite: true}, "contention": {RunsAlone: true},
-		"rules": {StartsMany: true, ListsRules: true}, "crash-points": {StartsMany: true, TakesLong: true},
+		"rules": {StartsMany: true}, "crash-points": {StartsMany: true, TakesLong: true},
 		"held-writes": {Enumerates: true, TakesLong: true},
 		"long-gone":   {TakesLong: true}, "on-the-disks": {TakesLong: true},
 	}
@@ -28,6 +28,8 @@ func TestFewTestsHaveTraits(t *testing.T) {
 	for _, level := range levels {
 		for _, test := range level.Tests {
 			assert.Equal(t, want[test.Name], test.Traits, test.Name)
+			assert.Equal(t, test.Name == "rules", test.Kind == Rules, test.Name)
+			assert.NotEqual(t, Script, test.Kind, test.Name)
 		}
 	}
 }
@@ -51,7 +53,7 @@ func TestConnectingTwoNodesCutsOffAllOthers(t *testing.T) {
 		net.heal()
 		r.Expect("healed", len(open()) == 20, "%d links are open", len(open()))
 	}
-	test := Test{Run: run, Checkers: []check.Checker{check.Witness("healed")}, Topology: topology.Single(5), Bare: true, StartsNothing: true}
+	test := Test{Run: run, Checkers: []check.Checker{check.Witness("healed")}, Topology: topology.Single(5), Kind: Standalone}
 	finding := check.All(Store{Dir: t.TempDir()}.NewRunner().Execute(t.Context(), test, 1).Findings)
 	assert.Equal(t, check.Pass, finding.Verdict, finding.Reason)
 }

@@ -17,19 +17,18 @@ type Test struct {
 	Name     string          // what ONLY= takes
 	Asks     string          // one sentence: what happens, and what must hold
 	Run      func(*rig.Run)  // makes the history; the store has been started and is empty
-	Checkers []check.Checker // judge the history, apart from those that judge every test; see checkers.go
+	Checkers []check.Checker // judge the history, apart from the common checkers; see checkers.go
 	Hints    guide.Hints     // the usual causes of a red line
 
+	Kind     Kind
 	Traits   guide.Traits
 	Topology topology.Topology // nil means a single server; see onCluster
 	Patience time.Duration     // the clients' timeout for a request; 0 means 2 s
 
-	Power         bool // every kill is a power failure, if this machine can do that
-	Plain         bool // clients do not use sessions
-	Bare          bool // skip the initial check that the store is empty
-	StartsNothing bool // Run starts the store's programs itself
+	Power bool // every kill is a power failure, if this machine can do that
+	Plain bool // clients do not use sessions
 
-	// Every test has a frame; see package frame. These fields say what its story cannot bear.
+	// These fields say which parts of its frame the story cannot bear; see package frame.
 	Ending          Ending
 	BeginsEmpty     bool // nothing is written before the story
 	NeedsLittleData bool // nothing is drawn before it that takes space

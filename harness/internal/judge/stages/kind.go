@@ -1,0 +1,27 @@
+package stages
+
+// Kind says how a test meets the store. The table kinds says what follows from that.
+type Kind int
+
+// The kinds of test.
+const (
+	Story      Kind = iota // clients and faults on a running store; most tests are stories
+	Protocol               // single requests to a store that may not be able to list its keys yet
+	Script                 // it starts its own groups, tells its own story and chooses its own hint; see package script
+	Standalone             // it starts a node for each conversation or image of a disk, and judges each by itself
+	Rules                  // the same, and its history has a verdict on each rule, which is shown below its own
+)
+
+// kinds says what a test gets without asking for it.
+var kinds = map[Kind]struct {
+	startedStore bool // its server or cluster is up before Run is called
+	emptyCheck   bool // a first list must show no keys
+	frame        bool // draws and an ending, unless the test has NoEnding; see frame.go
+	checkers     bool // the common checkers; see checkers.go
+}{
+	Story:      {startedStore: true, emptyCheck: true, frame: true, checkers: true},
+	Protocol:   {startedStore: true, frame: true, checkers: true},
+	Script:     {frame: true, checkers: true},
+	Standalone: {},
+	Rules:      {},
+}
