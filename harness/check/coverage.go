@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	coverageChecker finder = "coverage"
+	coverageChecker finder = cause.CoverageChecker
 	empty           finder = "empty"
 )
 

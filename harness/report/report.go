@@ -11,6 +11,7 @@ import (
 	"github.com/fatih/color"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/scenario"
 )
@@ -85,7 +86,7 @@ func telling(c scenario.Cell, findings []check.Finding) check.Finding {
 		switch {
 		case f.Verdict == check.Violation && !planned:
 			r = 4
-		case f.Verdict == check.Inconclusive && f.Checker == "harness":
+		case f.Verdict == check.Inconclusive && f.Checker == cause.HarnessChecker:
 			r = 3 // most likely the reason why the others could not decide
 		case f.Verdict == check.Inconclusive:
 			r = 2

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -63,7 +64,7 @@ func LostReply() Case {
 		Name: "lost-reply",
 		Asks: "The reply to a write gets lost and the client tries again: is the write applied once?",
 		Run:  loseReplies,
-		Checkers: guarantee.With(guarantee.Atomic(), check.Witness("retried"), check.Once, guarantee.Liveness(4), check.Counter("counter"),
+		Checkers: guarantee.With(guarantee.Atomic(), check.Witness(cause.RetriedChecker), check.Once, guarantee.Liveness(4), check.Counter("counter"),
 			check.Coverage(check.Need{Unknown: 1, Faults: []string{"the reply", "every reply"}})),
 	}
 }
@@ -74,7 +75,7 @@ func LostReplyAndKill() Case {
 		Name:     "lost-reply-and-kill",
 		Asks:     "The reply is lost, the server is killed, the client tries again: is the command applied exactly once, and does it last?",
 		Run:      loseRepliesAndKill,
-		Checkers: guarantee.With(guarantee.Durable(4), check.Witness("retried"), check.Coverage(check.Need{OK: 120, Faults: []string{"the replies to a client are lost"}})),
+		Checkers: guarantee.With(guarantee.Durable(4), check.Witness(cause.RetriedChecker), check.Coverage(check.Need{OK: 120, Faults: []string{"the replies to a client are lost"}})),
 	}
 }
 

@@ -31,7 +31,7 @@ func loseReplies(r *rig.Run) {
 func dropAllReplies(r *rig.Run) {
 	p := r.TheServer().Proxy(r.SomeWorker().N)
 	before := r.Rec.Counts().Unknown
-	r.ExpectInTime("retried", before == 0, "the replies that were lost one at a time left %d operations unknown: a retry should have settled them", before)
+	r.ExpectInTime(cause.RetriedChecker, before == 0, "the replies that were lost one at a time left %d operations unknown: a retry should have settled them", before)
 	p.DropReply(1<<20, "PUT", "DELETE")
 	defer p.DropReply(0)
 	r.Await("a client gives up", func() bool { return r.Rec.Counts().Unknown > before })
@@ -87,11 +87,11 @@ func checkRetried(r *rig.Run, restarts []Span) {
 		case op.Outcome == history.OK:
 			told++
 		case cause.SaysForgotten(op.Error):
-			r.Expect("retried", false, "a write that was sent again after the restart got the answer: %s", op.Error)
+			r.Expect(cause.RetriedChecker, false, "a write that was sent again after the restart got the answer: %s", op.Error)
 		}
 	}
 	if told > 0 {
-		r.Expect("retried", true, "%d writes were sent before the server was killed and retried after its restart, and their clients learnt the outcome", told)
+		r.Expect(cause.RetriedChecker, true, "%d writes were sent before the server was killed and retried after its restart, and their clients learnt the outcome", told)
 	}
 }
 

@@ -119,10 +119,3 @@ const (
 	LostTruncation = "lost-truncation" // it had been truncated, but not synced
 	LostTemporary  = "lost-temporary"  // any of these, for a file whose name says that nothing depends on it
 )
-
-// The checkers that judge every run, although no test lists them. An adapter records under these names.
-const (
-	RaftChecker      = "figure 2"   // the first broken rule of Raft, in a reader's cluster
-	RestChecker      = "rest"       // the counters of our nodes, which must be zero once all requests have ended
-	SecondActChecker = "second-act" // the second act of a run of our cluster; package sim says what that is for
-)

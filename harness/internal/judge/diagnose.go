@@ -45,13 +45,13 @@ func hintForCrash(f check.Finding, h history.History) string {
 // hintForServer returns the cause that the run of one server points to, whichever test was run, or "".
 func hintForServer(f check.Finding, h history.History) string {
 	switch {
-	case f.Checker == "durability" && wroteToFullDisk(h):
+	case f.Checker == cause.DurabilityChecker && wroteToFullDisk(h):
 		return guide.Unproven(hintTornWrite)
 	case forgotSession(f, h):
 		return hintForgottenSession + " " + hintReplaySessions
-	case f.Checker == "durability" && hadFault(h):
+	case f.Checker == cause.DurabilityChecker && hadFault(h):
 		return hintForDurability(f, h)
-	case f.Checker == "versions" && hadFault(h):
+	case f.Checker == cause.VersionsChecker && hadFault(h):
 		return guide.Unproven(hintVersionsGoOn)
 	}
 	return ""
@@ -82,7 +82,7 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 		return ""
 	}
 	checked := rulesChecked(h)
-	lost := hasViolation(out, "durability") || hasViolation(out, "versions") // a version that is used twice is a lost write, too
+	lost := hasViolation(out, cause.DurabilityChecker) || hasViolation(out, cause.VersionsChecker) // a version that is used twice is a lost write, too
 
 	hint := own.WrongData
 	switch {
@@ -97,7 +97,7 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 		return hintMessagesUnread + " " + own.Rule
 	case lost:
 		hint = hintQuorum
-	case f.Checker == "linearizability" && blamesRead(f, h):
+	case f.Checker == cause.LinearizabilityChecker && blamesRead(f, h):
 		return guide.Unproven(own.StaleRead)
 	}
 
@@ -115,7 +115,7 @@ func rulesChecked(h history.History) bool {
 }
 
 // wrongDataCheckers holds the checkers that object to what an answer says, and not to when it came.
-var wrongDataCheckers = []string{"durability", "linearizability", "versions", "counter", "sessions", "retried", "numbers", "bank"}
+var wrongDataCheckers = []string{cause.DurabilityChecker, cause.LinearizabilityChecker, cause.VersionsChecker, cause.CounterChecker, cause.SessionsChecker, cause.RetriedChecker, cause.NumbersChecker, cause.BankChecker}
 
 // forgotSession reports whether the store, after a fault, denied a session that it had opened.
 func forgotSession(f check.Finding, h history.History) bool {

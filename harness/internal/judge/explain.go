@@ -32,19 +32,19 @@ const wrapWidth = 74
 func findingSentence(f check.Finding, out rig.Outcome) string {
 	text := f.Reason
 	switch f.Checker {
-	case "crash", guide.ScriptChecker:
+	case cause.CrashChecker, guide.ScriptChecker:
 		return text
-	case "harness":
+	case cause.HarnessChecker:
 		return rewordErrors(text, out.History)
-	case "overdue":
+	case cause.OverdueChecker:
 		text = rewordErrors(text, out.History)
 	case raftwatch.Checker:
 		text += "."
-	case "hello", "numbers", "txn", "txns", frame.Checker: // these quote a request and its answer
+	case cause.HelloChecker, cause.NumbersChecker, cause.TxnChecker, cause.TxnsChecker, frame.Checker: // these quote a request and its answer
 		return "\n" + rewordErrors(text, out.History)
-	case "liveness":
+	case cause.LivenessChecker:
 		text = rewordErrors(withoutLastError(text, out.History)+describeLatency(out.History), out.History)
-	case "answered":
+	case cause.AnsweredChecker:
 		return rewordErrors(describe.Unpadded(describeUnserved(f, out.History)), out.History)
 	default:
 		if involvesConflict(f, out.History) {
@@ -58,7 +58,7 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 // according to the model.
 func involvesConflict(f check.Finding, h history.History) bool {
 	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {
-		return slices.Contains(f.Ops, op.ID) && (op.Status == history.Conflict || f.Checker == "model" && op.If != nil)
+		return slices.Contains(f.Ops, op.ID) && (op.Status == history.Conflict || f.Checker == cause.ModelChecker && op.If != nil)
 	})
 }
 
@@ -153,7 +153,7 @@ func describeConsequence(out rig.Outcome) []string {
 }
 
 // stallCheckers holds the checkers that object when a cluster makes no progress.
-var stallCheckers = []string{"overdue", "liveness", "quorum", "catch-up"}
+var stallCheckers = []string{cause.OverdueChecker, cause.LivenessChecker, cause.QuorumChecker, cause.CatchUpChecker}
 
 // tallyMessages sums up what the nodes of a stalled cluster have sent, or returns nil.
 func tallyMessages(f check.Finding, h history.History) []string {
@@ -195,7 +195,7 @@ func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, f
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}
 	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
-	if blamed >= 0 && f.Checker == "linearizability" {
+	if blamed >= 0 && f.Checker == cause.LinearizabilityChecker {
 		key := excerpt.Word(out.History.Ops[blamed].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
 			cmp.Or(t.harnessCommand, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))

@@ -47,7 +47,7 @@ func guessLanguage(command []string) string {
 
 // checkerHints holds the hints that fit a checker in any test. A test's own are in its stages.Test.
 var checkerHints = map[string]string{
-	"versions": "There is one counter for the whole store, and every put or delete takes the next number.",
+	cause.VersionsChecker: "There is one counter for the whole store, and every put or delete takes the next number.",
 }
 
 // causeHints holds the hints for what a finding names as its cause. They are tried first. An
@@ -99,7 +99,7 @@ func (t *options) hint(s stages.Test, f check.Finding, out rig.Outcome) string {
 // the weakest, and stops where the run shows no more.
 func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) string {
 	h := out.History
-	if f.Checker == "crash" && f.Cause != cause.NotEmpty {
+	if f.Checker == cause.CrashChecker && f.Cause != cause.NotEmpty {
 		return hintForCrash(f, h)
 	}
 
@@ -125,7 +125,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return checkerHints[f.Checker]
 	case frame.ReachedEnding(h):
 		return hintForEnding(f, h)
-	case s.Hints.Challenge != "" && (wrong || f.Checker == "challenge"):
+	case s.Hints.Challenge != "" && (wrong || f.Checker == cause.ChallengeChecker):
 		return guide.Unproven(s.Hints.Challenge)
 	}
 

@@ -33,7 +33,7 @@ func withFileHint(usual string, f check.Finding, h history.History) string {
 	if files := eventsOf(h, cause.Overwritten); files != nil {
 		return guide.Before(fmt.Sprintf(hintOverwritten, files[0].Text), usual)
 	}
-	if f.Checker == "durability" && restartedWithoutData(h) {
+	if f.Checker == cause.DurabilityChecker && restartedWithoutData(h) {
 		return "Your store had acknowledged writes, but at the restart no file under DIR held a single byte. " + hintWriteAndFlush
 	}
 	return usual

@@ -6,6 +6,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/awkward"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 )
 
@@ -15,7 +16,7 @@ const hintLongRecord = "Can your store read such a long record at startup? Some 
 // withSizeHint adds to the usual hint for a lost write, if that write was large or came after a large one.
 func withSizeHint(usual string, f check.Finding, h history.History) string {
 	i := slices.IndexFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Put && slices.Contains(f.Ops, op.ID) })
-	if f.Checker != "durability" || i < 0 {
+	if f.Checker != cause.DurabilityChecker || i < 0 {
 		return usual
 	}
 	lost := h.Ops[i]

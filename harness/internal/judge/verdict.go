@@ -35,7 +35,7 @@ type verdict struct {
 func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	v := verdict{placedTest: test, Outcome: out}
 	f := decidingFinding(out.Findings)
-	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == "crash")
+	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == cause.CrashChecker)
 	if absent := eventsOf(out.History, stages.Absent); absent != nil && !wrongAnyway {
 		v.result, v.skipReason = grade.Skipped, absent[0].Text
 		if absent[0].Node == string(sight.Blind) {
@@ -45,12 +45,12 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	}
 
 	if lacking := lackingEvidence(out.History); f.Verdict == check.Pass && lacking != "" {
-		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: "no guarantee was broken, but " + lacking}
+		f = check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: "no guarantee was broken, but " + lacking}
 	}
 	f = blameTraceback(f, out.History)
 	full := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.DiskFull })
 	if full >= 0 && f.Verdict != check.Pass {
-		f = check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: out.History.Events[full].Text}
+		f = check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: out.History.Events[full].Text}
 	}
 	v.finding = explainOwnLoad(f, out.History)
 	switch f.Verdict {
@@ -98,7 +98,7 @@ func explainOwnLoad(f check.Finding, h history.History) check.Finding {
 	}
 	reason := fmt.Sprintf("Your store itself keeps the judge from running: it %s during this test. %s The test stayed open because %s",
 		h.Events[load].Text, ownLoadAdvice, f.Reason)
-	return check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: reason, Cause: cause.OwnLoad}
+	return check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: reason, Cause: cause.OwnLoad}
 }
 
 // lackingEvidence says why a run in which nothing went wrong has shown nothing, or returns "". It
@@ -144,7 +144,7 @@ func decidingFinding(all []check.Finding) check.Finding {
 	}
 	decides := check.All(all)
 	for _, f := range all {
-		if f.Checker == "crash" || f.Checker == "harness" && decides.Verdict != check.Violation {
+		if f.Checker == cause.CrashChecker || f.Checker == cause.HarnessChecker && decides.Verdict != check.Violation {
 			return f
 		}
 	}

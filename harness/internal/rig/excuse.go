@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 )
 
@@ -27,21 +28,21 @@ const minHoldUp = 250 * time.Millisecond
 type wait struct{ from, to time.Duration }
 
 // excuseIfStarved makes f inconclusive if it complains only of missing answers, and somebody was held
-// up while they were due. cause is the event that f reports, if f does not come from a checker.
+// up while they were due. reported is the event behind f, if f does not come from a checker.
 //
 // A planned violation is excused only if the harness itself did not run: a store that hangs may well
 // make others wait.
-func excuseIfStarved(h *history.History, f check.Finding, cause *history.Event, planned bool) check.Finding {
+func excuseIfStarved(h *history.History, f check.Finding, reported *history.Event, planned bool) check.Finding {
 	if f.Verdict != check.Violation {
 		return f
 	}
-	waits, missing := missingAnswers(h, f, cause)
+	waits, missing := missingAnswers(h, f, reported)
 	if !missing {
 		return f
 	}
 
 	var held time.Duration
-	if cause == nil { // a checker's complaint may go back to any moment of the run
+	if reported == nil { // a checker's complaint may go back to any moment of the run
 		run := wholeRun(h)
 		harness, programs := heldUp(h, run)
 		held = harness
@@ -68,19 +69,19 @@ func excuseIfStarved(h *history.History, f check.Finding, cause *history.Event, 
 }
 
 // timingCheckers lists the checkers that measure time or count answers and never look at what an answer says.
-var timingCheckers = []string{"gap", "liveness", "convergence", "reign", "shed", "paused"}
+var timingCheckers = []string{cause.GapChecker, cause.LivenessChecker, "convergence", "reign", "shed", "paused"}
 
 // missingAnswers reports whether f complains of nothing but missing answers. It returns the waits
 // for them, as far as they are known.
-func missingAnswers(h *history.History, f check.Finding, cause *history.Event) (waits []wait, only bool) {
-	if cause != nil {
-		return []wait{waitBefore(*cause)}, cause.Late
+func missingAnswers(h *history.History, f check.Finding, reported *history.Event) (waits []wait, only bool) {
+	if reported != nil {
+		return []wait{waitBefore(*reported)}, reported.Late
 	}
 
 	timed := slices.Contains(timingCheckers, f.Checker)
 	for _, e := range h.Events {
 		switch {
-		case e.Kind == history.Phase && e.Text == check.Liveness && f.Checker == "liveness":
+		case e.Kind == history.Phase && e.Text == check.Liveness && f.Checker == cause.LivenessChecker:
 			waits = append(waits, wait{time.Duration(e.At), time.Duration(e.At) + OpTimeout})
 		case e.Kind != history.Broken || e.Node != f.Checker:
 		case e.Late || timed:

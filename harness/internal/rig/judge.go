@@ -27,7 +27,7 @@ func Judge(h *history.History, checkers []check.Checker, planned string) []check
 				findings = slices.Insert(findings, 0, check.Witness(cause.RaftChecker)(h))
 			}
 		case history.Crash:
-			crash := check.Finding{Checker: "crash", Verdict: check.Violation, Reason: describeCrash(h, e), Cause: e.Code}
+			crash := check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation, Reason: describeCrash(h, e), Cause: e.Code}
 			if panicked.MatchString(e.Text) {
 				panics = append(panics, crash)
 			} else {
@@ -36,7 +36,7 @@ func Judge(h *history.History, checkers []check.Checker, planned string) []check
 		case history.Overdue:
 			ends = append(ends, JudgeOverdue(h, e))
 		case history.Trouble:
-			ends = append(ends, check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: e.Text})
+			ends = append(ends, check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: e.Text})
 		}
 	}
 	for i, f := range findings {
@@ -59,5 +59,5 @@ var panicked = regexp.MustCompile(`\b(panic|fatal error)\b`)
 // JudgeOverdue judges a wait in vain, which began e.Value seconds before e.
 func JudgeOverdue(h *history.History, e history.Event) check.Finding {
 	e.Late = true
-	return excuseIfStarved(h, check.Finding{Checker: "overdue", Verdict: check.Violation, Reason: e.Text}, &e, false)
+	return excuseIfStarved(h, check.Finding{Checker: cause.OverdueChecker, Verdict: check.Violation, Reason: e.Text}, &e, false)
 }

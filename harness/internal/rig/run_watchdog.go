@@ -9,6 +9,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 )
 
 // maxWindDown is how long a run may take to end its programs and judge its history, once its context has ended.
@@ -38,7 +39,7 @@ func (r *Run) hungOutcome() Outcome {
 		reason += ". Please report it, with the file " + file
 	}
 	r.Rec.Event(history.Event{Kind: history.Trouble, Text: reason})
-	finding := check.Finding{Checker: "harness", Verdict: check.Inconclusive, Reason: reason}
+	finding := check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: reason}
 	return Outcome{Findings: []check.Finding{finding}, History: r.Rec.History(), Dir: r.Dir}
 }
 

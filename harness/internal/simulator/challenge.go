@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/challenge"
 )
 
@@ -14,7 +15,7 @@ import (
 // nothing goes wrong but what its script does. So whatever it measures is the store's own doing.
 
 // ChallengeChecker is the checker for whatever a challenge demands.
-const ChallengeChecker = "challenge"
+const ChallengeChecker = cause.ChallengeChecker
 
 // challengeScripts holds each challenge's script, by the challenge's name.
 var challengeScripts = map[string]func(*challengeRun){challenge.PreVote: checkPreVote, challenge.Reads: checkCheapReads, challenge.GroupCommit: checkGroupCommit}

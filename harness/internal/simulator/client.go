@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 )
 
 const (
@@ -283,7 +284,7 @@ func (c *client) answerOf(op history.Op, r result) (history.Answer, bool) {
 	case r.Status == http.StatusPreconditionFailed && (op.If != nil || op.Kind == history.Txn):
 		a.Status = history.Conflict
 	case r.Status == http.StatusGone:
-		c.world.reportViolation("sessions", "at %.3f s, %s answered NoSession for the session %s, which the store had opened: it has forgotten the session. Sessions must survive in the log and in snapshots",
+		c.world.reportViolation(cause.SessionsChecker, "at %.3f s, %s answered NoSession for the session %s, which the store had opened: it has forgotten the session. Sessions must survive in the log and in snapshots",
 			c.world.now.Seconds(), c.targetNode.name, c.session)
 		return a, false
 	default:

@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 )
 
 // Every run ends in the same way, whatever its seed, part or challenge. A store may look right for as long as
@@ -115,7 +116,7 @@ func (c *client) repeatLastWrite(done func()) {
 		}
 		again, ok := c.answerOf(first, r)
 		if ok && (again.Status != first.Status || again.Version != first.Version) {
-			c.world.reportViolation("sessions", "at %.3f s, after a restart, %s got write %d of the session %s again and answered %q with version %d. The first answer was %q with version %d. A repeated write must get its first answer, and change nothing",
+			c.world.reportViolation(cause.SessionsChecker, "at %.3f s, after a restart, %s got write %d of the session %s again and answered %q with version %d. The first answer was %q with version %d. A repeated write must get its first answer, and change nothing",
 				c.world.now.Seconds(), again.Node, cmd.Seq, cmd.Session, again.Status, again.Version, first.Status, first.Version)
 		}
 		done()

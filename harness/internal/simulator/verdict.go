@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -112,10 +113,10 @@ func (w *world) collectFindings(h *history.History) []check.Finding {
 // mayBeASymptom reports whether a wrong answer says more than f: the store has stalled, has missed a script's
 // demand, or has lost a session in the last restart, perhaps along with much else.
 func (w *world) mayBeASymptom(f check.Finding) bool {
-	if f.Checker == "sessions" {
+	if f.Checker == cause.SessionsChecker {
 		return w.clients.allKeysRead
 	}
-	return slices.Contains([]string{"liveness", ChallengeChecker, MembersChecker}, f.Checker)
+	return slices.Contains([]string{cause.LivenessChecker, ChallengeChecker, MembersChecker}, f.Checker)
 }
 
 // judgeAnswers runs every checker on all that the clients have asked and heard.
@@ -172,7 +173,7 @@ func (w *world) reportStall(complaint string) {
 		}
 		lines = append(lines, line)
 	}
-	w.reportViolation("liveness", "%s", strings.Join(lines, "\n"))
+	w.reportViolation(cause.LivenessChecker, "%s", strings.Join(lines, "\n"))
 }
 
 // lockCallerFrame matches the frames of package sync at the top of a goroutine's stack, and then the file and

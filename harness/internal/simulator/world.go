@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/simdisk"
 )
@@ -203,7 +204,7 @@ func (w *world) reportViolation(checker, format string, args ...any) {
 func (w *world) reportCrash(n *node) {
 	const text = "ended, although nobody had told it to"
 	w.rec.Event(history.Event{Kind: history.Crash, Node: n.name, Text: text})
-	w.end(check.Finding{Checker: "crash", Verdict: check.Violation, Reason: fmt.Sprintf("at %.3f s, %s %s", w.now.Seconds(), n.name, text)})
+	w.end(check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation, Reason: fmt.Sprintf("at %.3f s, %s %s", w.now.Seconds(), n.name, text)})
 }
 
 func (w *world) otherNodes(than *node) []*node {

@@ -60,7 +60,7 @@ func smallHelloTest() Test {
 	large := []string{"/kv/large", "/kv?prefix=large"}
 	t := helloTest()
 	t.Run = func(r *rig.Run) {
-		runProbes(r, "hello", func(g *prober) []probe {
+		runProbes(r, cause.HelloChecker, func(g *prober) []probe {
 			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return slices.Contains(large, p.Path) })
 		})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/sight"
@@ -83,7 +84,7 @@ func compareSyncs(c *rig.Cluster) {
 		recordUnserved(r, "nothing is broken, but only %d of %d writes were acknowledged", ours.writes, writerCount*writesEach)
 		return
 	}
-	r.Expect(challengeChecker, writesPerSync*ours.syncs <= ours.writes, "a node synced %d times for %d writes, and %d are allowed", ours.syncs, ours.writes, ours.writes/writesPerSync)
+	r.Expect(cause.ChallengeChecker, writesPerSync*ours.syncs <= ours.writes, "a node synced %d times for %d writes, and %d are allowed", ours.syncs, ours.writes, ours.writes/writesPerSync)
 }
 
 func measureConcurrentWrites(c *rig.Cluster, syncTakes time.Duration) writeCost {
@@ -132,7 +133,7 @@ func compareLatency(c *rig.Cluster) {
 		slower = float64(ours) > noise*float64(theirs)
 	}
 	recordMeasurement(c.R, "a lone write takes", milliseconds(ours), milliseconds(theirs))
-	c.R.ExpectInTime(challengeChecker, !slower, "in each of %d rounds, your store took over a quarter longer for a write than stage 08", rounds)
+	c.R.ExpectInTime(cause.ChallengeChecker, !slower, "in each of %d rounds, your store took over a quarter longer for a write than stage 08", rounds)
 }
 
 // timeOfWrite returns the median time that one client waits for a write.
@@ -182,5 +183,5 @@ func stallEachDisk(c *rig.Cluster) {
 		c.Start(other)
 		awaitFollowers(c)
 	}
-	r.Expect(challengeChecker, true, "the clients' reads decide")
+	r.Expect(cause.ChallengeChecker, true, "the clients' reads decide")
 }

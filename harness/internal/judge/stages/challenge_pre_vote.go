@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -31,7 +32,7 @@ func rejoinTwice(c *rig.Cluster) {
 	theirs := measureOnStage08(r, cutOffAndReturn)
 	ours := cutOffAndReturn(c)
 	recordMeasurement(r, "longest pause in writes after its return", milliseconds(ours.pause), milliseconds(theirs.pause))
-	r.ExpectInTime(challengeChecker, !ours.deposed, "%s led and could always reach a quorum, but it was deposed when %s came back%s", rig.NodeName(leader), rig.NodeName(away), ours.terms)
+	r.ExpectInTime(cause.ChallengeChecker, !ours.deposed, "%s led and could always reach a quorum, but it was deposed when %s came back%s", rig.NodeName(leader), rig.NodeName(away), ours.terms)
 	if ours.deposed {
 		return
 	}
@@ -42,7 +43,7 @@ func rejoinTwice(c *rig.Cluster) {
 	awaitTimeouts(c, away)
 	reconnect()
 	kept := r.PutOnce(rig.OpTimeout, c.Node(leader).Addr, "seats", "last") && currentTerm(c) == term
-	r.ExpectInTime(challengeChecker, kept, "%s was deposed when %s lost touch with it, although the third node still heard its heartbeats", rig.NodeName(leader), rig.NodeName(away))
+	r.ExpectInTime(cause.ChallengeChecker, kept, "%s was deposed when %s lost touch with it, although the third node still heard its heartbeats", rig.NodeName(leader), rig.NodeName(away))
 }
 
 // rejoinEffect is what clients notice of a node that comes back.
@@ -128,7 +129,7 @@ func deafenLeader(c *rig.Cluster) {
 	theirs := measureOnStage08(r, timeToStepDown)
 	ours := timeToStepDown(c)
 	recordMeasurement(r, "until it refuses clients", inWords(ours), inWords(theirs))
-	r.ExpectInTime(challengeChecker, ours < twoTimeouts, "%s has heard from no other node for %v, and still does not answer a write with 503", rig.NodeName(old), twoTimeouts)
+	r.ExpectInTime(cause.ChallengeChecker, ours < twoTimeouts, "%s has heard from no other node for %v, and still does not answer a write with 503", rig.NodeName(old), twoTimeouts)
 	recordGapIfUnreadable(c, "a leader that can still be heard steps down, too")
 	if ours >= twoTimeouts || !messagesReadable(c) {
 		return
@@ -143,7 +144,7 @@ func deafenLeader(c *rig.Cluster) {
 	})
 	err := c.WaitForLeader(deaf)
 	r.ExitIfAborted()
-	r.ExpectInTime(challengeChecker, err == nil, "%s can be heard but hears no reply, so it commits nothing, and the other two have not replaced it", rig.NodeName(deaf))
+	r.ExpectInTime(cause.ChallengeChecker, err == nil, "%s can be heard but hears no reply, so it commits nothing, and the other two have not replaced it", rig.NodeName(deaf))
 }
 
 // timeToStepDown cuts the leader off until it refuses a write, or until twoTimeouts has passed.
@@ -204,7 +205,7 @@ func leaveUnevenPair(c *rig.Cluster) {
 	r.RecordFault(rig.NodeName(third), "kill -9; the other two reach each other again")
 	c.Node(third).Kill()
 	tap(c).SetPolicy(nil)
-	if hasQuorum(c, challengeChecker, "%s has the longer log and %s the later term, and together they are a quorum", rig.NodeName(old), rig.NodeName(later)) {
+	if hasQuorum(c, cause.ChallengeChecker, "%s has the longer log and %s the later term, and together they are a quorum", rig.NodeName(old), rig.NodeName(later)) {
 		r.ReadBack("seats")
 	}
 }

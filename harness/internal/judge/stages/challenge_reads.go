@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -44,9 +45,9 @@ func compareReads(c *rig.Cluster) {
 
 	if ours.entries >= 0 {
 		recordMeasurement(r, fmt.Sprintf("entries for %d reads", countedReads), fmt.Sprint(ours.entries), fmt.Sprint(theirs.entries))
-		r.Expect(challengeChecker, ours.entries == 0, "nobody wrote, but the log grew by %d entries during %d reads", ours.entries, countedReads)
+		r.Expect(cause.ChallengeChecker, ours.entries == 0, "nobody wrote, but the log grew by %d entries during %d reads", ours.entries, countedReads)
 	} else {
-		r.Expect(challengeChecker, !ours.resized, "nobody wrote, but the files in the leader's DIR changed their size during %d reads", countedReads)
+		r.Expect(cause.ChallengeChecker, !ours.resized, "nobody wrote, but the files in the leader's DIR changed their size during %d reads", countedReads)
 	}
 
 	if ours.syncs < 0 {
@@ -54,7 +55,7 @@ func compareReads(c *rig.Cluster) {
 		return
 	}
 	recordMeasurement(r, fmt.Sprintf("syncs for %d reads", countedReads), fmt.Sprint(ours.syncs), fmt.Sprint(theirs.syncs))
-	r.Expect(challengeChecker, ours.syncs == 0, "nobody wrote, but a node synced %d times during %d reads", ours.syncs, countedReads)
+	r.Expect(cause.ChallengeChecker, ours.syncs == 0, "nobody wrote, but a node synced %d times during %d reads", ours.syncs, countedReads)
 }
 
 func costOfReads(c *rig.Cluster) (cost readCost) {
@@ -141,7 +142,7 @@ func readFromNewLeader(c *rig.Cluster) {
 	recordGapIfUnreadable(c, "the new leader was asked before it had committed anything")
 	err := r.Until("a node answers a read", readEverywhere)
 	r.ExitIfAborted()
-	r.ExpectInTime(challengeChecker, err == nil, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
+	r.ExpectInTime(cause.ChallengeChecker, err == nil, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
 }
 
 func oldReplyTest() Test {
@@ -169,7 +170,7 @@ func confirmWithOldReplies(c *rig.Cluster) {
 	if !awaited.Load() {
 		recordGap(c.R, "your leader had stopped waiting for each reply by the time it was replaced, so none could mislead it")
 	}
-	c.R.Expect(challengeChecker, true, "the clients' reads decide")
+	c.R.Expect(cause.ChallengeChecker, true, "the clients' reads decide")
 }
 
 // holdRepliesPastElection calls awaited if an old reply finds the old leader still waiting for it.

@@ -29,9 +29,6 @@ func Challenges() []Level {
 // Figure is the kind of event whose text is a measurement of the store, beside that of stage 08.
 const Figure = "figure"
 
-// challengeChecker is the checker for whatever a challenge demands beyond right answers.
-const challengeChecker = "challenge"
-
 // withChallengeScript returns t, which runs script on a cluster that has elected a leader.
 func withChallengeScript(t Test, script func(*rig.Cluster), checkers ...check.Checker) Test {
 	t.Run = func(r *rig.Run) {
@@ -41,7 +38,7 @@ func withChallengeScript(t Test, script func(*rig.Cluster), checkers ...check.Ch
 		r.Rec.Phase("faults")
 		script(c)
 	}
-	t.Checkers = append(checkers, check.Witness(challengeChecker))
+	t.Checkers = append(checkers, check.Witness(cause.ChallengeChecker))
 	t.BeginsEmpty = true // like the store that it is compared with
 	return t
 }
@@ -56,7 +53,7 @@ func measureOnStage08[T any](r *rig.Run, measure func(*rig.Cluster) T) (result T
 	t := withChallengeScript(Test{Name: "stage-08", Power: a.test.needsPower(), Ending: NoEnding}, func(c *rig.Cluster) {
 		result = measure(c)
 		measured = true
-		c.R.Expect(challengeChecker, true, "it was measured")
+		c.R.Expect(cause.ChallengeChecker, true, "it was measured")
 	})
 	out := reference.NewRunner().Execute(r.Ctx, onCluster(t)[0], r.Seed)
 	if !measured {
@@ -67,7 +64,7 @@ func measureOnStage08[T any](r *rig.Run, measure func(*rig.Cluster) T) (result T
 
 // recordUnserved records that a store did not serve the requests that a challenge was about to measure.
 func recordUnserved(r *rig.Run, format string, args ...any) {
-	r.RecordObservation(history.Event{Node: challengeChecker, Late: true, Code: cause.Unserved}, false, format, args...)
+	r.RecordObservation(history.Event{Node: cause.ChallengeChecker, Late: true, Code: cause.Unserved}, false, format, args...)
 }
 
 // recordMeasurement records a measurement.

@@ -5,6 +5,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
@@ -55,7 +56,7 @@ func (t Test) AllCheckers() []check.Checker {
 // countsAnswers reports whether a checker objects to missing answers. A wrong answer says more, so the common
 // checkers come before those that end a list.
 func countsAnswers(checker string) bool {
-	return slices.Contains([]string{"answered", "gap", "liveness", "coverage"}, checker)
+	return slices.Contains([]string{cause.AnsweredChecker, cause.GapChecker, cause.LivenessChecker, cause.CoverageChecker}, checker)
 }
 
 // nameOf returns the name that the findings of c have.

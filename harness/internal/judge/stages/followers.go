@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
@@ -76,7 +77,7 @@ func breakLinks(c *rig.Cluster, i int) {
 }
 
 func catchUpCheckers() []check.Checker {
-	return []check.Checker{check.Witness("catch-up"), guarantee.AnsweredWithoutFaults}
+	return []check.Checker{check.Witness(cause.CatchUpChecker), guarantee.AnsweredWithoutFaults}
 }
 
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the
@@ -94,7 +95,7 @@ func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 	r.RecordFault(rig.NodeName(late), "it is restarted; kill -9 of "+rig.NodeName(other))
 	c.Node(other).Kill()
 	c.Start(late)
-	if !hasQuorum(c, "catch-up", "%s is back and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), rig.NodeName(other)) {
+	if !hasQuorum(c, cause.CatchUpChecker, "%s is back and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), rig.NodeName(other)) {
 		return
 	}
 	r.Load("warm-up", 4, workload.MixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
@@ -33,7 +34,7 @@ func Levels(cluster bool) []Level {
 func clientPausedTest() Test {
 	return fromCase(cases.ClientPaused(), guide.Hints{
 		ByChecker: map[string]string{
-			"gap": "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
+			cause.GapChecker: "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
 		},
 	})
 }
@@ -45,8 +46,8 @@ func rollingRestartTest() Test {
 	}
 	return fromCase(cases.RollingRestart(drain), guide.Hints{
 		ByChecker: map[string]string{
-			"linearizability": "Read your files before you listen: the very first client must see everything.",
-			"drain":           "After SIGTERM, accept no new connections, finish the requests in flight, and exit.",
+			cause.LinearizabilityChecker: "Read your files before you listen: the very first client must see everything.",
+			"drain":                      "After SIGTERM, accept no new connections, finish the requests in flight, and exit.",
 		},
 	})
 }

@@ -3,6 +3,7 @@ package stages
 import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 )
@@ -16,7 +17,7 @@ func helloTest() Test {
 	return Test{
 		Name: "hello",
 		Asks: "Does it speak the protocol?",
-		Kind: Protocol, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, "hello", (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness("hello")},
+		Kind: Protocol, Ending: NoEnding, Run: func(r *rig.Run) { runProbes(r, cause.HelloChecker, (*prober).protocolProbes) }, Checkers: []check.Checker{check.Witness(cause.HelloChecker)},
 		Traits: guide.Traits{Prerequisite: true},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
@@ -23,7 +24,7 @@ func contentionTest() Test {
 	return inMemory(fromCase(cases.Contention(), guide.Hints{
 		ByChecker: guide.ForCheckers(
 			"Two requests ran concurrently. Checking the condition, assigning a version and writing must be one atomic step, under one lock. Reads need that lock, too.",
-			"versions", "scan", "linearizability", "counter",
+			cause.VersionsChecker, cause.ScanChecker, cause.LinearizabilityChecker, cause.CounterChecker,
 		),
 	}))
 }

@@ -2,6 +2,7 @@ package stages
 
 import (
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 )
 
@@ -14,8 +15,8 @@ func lostReplyTest() Test {
 	t := fromCase(cases.LostReply(), guide.Hints{
 		ByChecker: guide.ForCheckers(
 			"The same Idempotency-Key arrived twice. The second time, repeat the first answer and change nothing.",
-			"linearizability", "counter", "sessions",
+			cause.LinearizabilityChecker, cause.CounterChecker, cause.SessionsChecker,
 		),
 	})
-	return withProbesFirst("numbers", inMemory(t), (*prober).sessionProbes)
+	return withProbesFirst(cause.NumbersChecker, inMemory(t), (*prober).sessionProbes)
 }

@@ -2,6 +2,7 @@ package stages
 
 import (
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 )
 
@@ -20,7 +21,7 @@ func killTest() Test { return beforeSyncs(fromCase(cases.Kill(), guide.Hints{}))
 func killRestartTest() Test {
 	return beforeSyncs(fromCase(cases.KillRestart(cases.PlainRestart), guide.Hints{
 		ByChecker: map[string]string{
-			"linearizability": "Everything acknowledged before the kill must still be there after it, including deletes and versions.",
+			cause.LinearizabilityChecker: "Everything acknowledged before the kill must still be there after it, including deletes and versions.",
 		},
 	}))
 }
@@ -29,7 +30,7 @@ func lostReplyAndKillTest() Test {
 	return fromCase(cases.LostReplyAndKill(), guide.Hints{
 		ByChecker: guide.ForCheckers(
 			"The same Idempotency-Key arrived before and after the kill. Each session's last answer must be persisted, too.",
-			"retried", "counter", "sessions",
+			cause.RetriedChecker, cause.CounterChecker, cause.SessionsChecker,
 		),
 	})
 }

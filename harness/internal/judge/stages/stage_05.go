@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
@@ -114,10 +115,10 @@ func leaderBurnsTest(replace leaderReplacement) Test {
 		Name:     "leader-burns",
 		Asks:     "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Patience: rig.OpTimeout, Run: func(r *rig.Run) { destroyLeader(r, replace) },
-		Checkers: []check.Checker{check.Witness("quorum"), guarantee.AnsweredWithoutFaults, guarantee.Liveness(4)},
+		Checkers: []check.Checker{check.Witness(cause.QuorumChecker), guarantee.AnsweredWithoutFaults, guarantee.Liveness(4)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				"quorum": "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
+				cause.QuorumChecker: "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
 			},
 			WrongData:      "The leader may answer only when a follower has the entry on disk. Also, a follower that receives an entry twice must keep it once.",
 			EndsInElection: true,
@@ -134,7 +135,7 @@ func destroyLeader(r *rig.Run, replace leaderReplacement) {
 	successor, third := c.Followers()
 	r.RecordFault(rig.NodeName(third), "kill -9")
 	c.Node(third).Kill()
-	if !hasQuorum(c, "quorum", "%s is down, but the other two are a quorum", rig.NodeName(third)) {
+	if !hasQuorum(c, cause.QuorumChecker, "%s is down, but the other two are a quorum", rig.NodeName(third)) {
 		return
 	}
 	c.Leader = leader // the successor may have answered for it
@@ -169,7 +170,7 @@ func followerReturnsTest(replace leaderReplacement) Test {
 		},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				"catch-up": "A leader must find out where a follower's log ends and send everything after that. (If those entries have been compacted, the follower needs a snapshot.)",
+				cause.CatchUpChecker: "A leader must find out where a follower's log ends and send everything after that. (If those entries have been compacted, the follower needs a snapshot.)",
 			},
 			Rule:           "A follower must refuse entries that would leave a gap, and must not commit past the entries it has been sent.",
 			EndsInElection: true,

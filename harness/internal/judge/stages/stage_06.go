@@ -5,6 +5,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
@@ -71,8 +72,8 @@ func longGoneTest(replace leaderReplacement) Test {
 		},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				"catch-up": sendSnapshot,
-				"bounds":   "A follower that is down must not stop the leader from compacting its log.",
+				cause.CatchUpChecker: sendSnapshot,
+				"bounds":             "A follower that is down must not stop the leader from compacting its log.",
 			},
 			WrongData:      sendSnapshot,
 			EndsInElection: true,

@@ -7,6 +7,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/guarantee"
@@ -20,7 +21,7 @@ func stage08() Level {
 }
 
 func transactionsTest() Test {
-	return withTxnRetriesFirst("txns", withProbesFirst("txns", transfersAtOnceTest(), (*prober).txnProbes))
+	return withTxnRetriesFirst(cause.TxnsChecker, withProbesFirst(cause.TxnsChecker, transfersAtOnceTest(), (*prober).txnProbes))
 }
 
 // transfersAtOnceTest moves money with POST /txn, on condition that neither account has changed
@@ -28,13 +29,13 @@ func transactionsTest() Test {
 func transfersAtOnceTest() Test {
 	t := fromCase(cases.MultiKey(), guide.Hints{
 		ByChecker: map[string]string{
-			"bank": "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
+			cause.BankChecker: "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
 		},
 	})
-	t.Checkers = guarantee.With([]check.Checker{check.Witness("txn")}, t.Checkers...)
+	t.Checkers = guarantee.With([]check.Checker{check.Witness(cause.TxnChecker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
 		cases.Transfers(r, transferInTxn)
-		r.Expect("txn", true, describe.AsGuaranteed)
+		r.Expect(cause.TxnChecker, true, describe.AsGuaranteed)
 	}
 	return t
 }
@@ -53,7 +54,7 @@ func transferInTxn(w *rig.Worker, from, to string, amount int) {
 	}
 	committed := got.Err == nil && got.StatusCode == http.StatusOK && got.Version() > 0
 	if !committed && (got.Err != nil || got.StatusCode != http.StatusPreconditionFailed) {
-		e := history.Event{Node: "txn", Late: isUnknown} // a busy machine may have deposed it unseen
+		e := history.Event{Node: cause.TxnChecker, Late: isUnknown} // a busy machine may have deposed it unseen
 		w.R.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
 	}
 }
