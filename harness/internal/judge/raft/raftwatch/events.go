@@ -12,17 +12,18 @@ import (
 const (
 	Heartbeat = "heartbeat" // an AppendEntries without entries
 
-	Granted  = "granted" // a vote
-	Denied   = "denied"
-	Accepted = "accepted" // a leader's message
-	Rejected = "rejected"
-	Replied  = "replied" // a message that is not Raft's
-	Failed   = "failed"  // an HTTP error, which the event's text names
+	Granted    = "granted"     // a vote
+	PreGranted = "pre-granted" // a pre-vote, which binds nobody
+	Denied     = "denied"
+	Accepted   = "accepted" // a leader's message
+	Rejected   = "rejected"
+	Replied    = "replied" // a message that is not Raft's
+	Failed     = "failed"  // an HTTP error, which the event's text names
 )
 
 // IsReply reports whether a Message event is a reply.
 func IsReply(e history.Event) bool {
-	return slices.Contains([]string{Granted, Denied, Accepted, Rejected, Replied, Failed}, e.Code)
+	return slices.Contains([]string{Granted, PreGranted, Denied, Accepted, Rejected, Replied, Failed}, e.Code)
 }
 
 func (c *Call) requestEvent() history.Event {
@@ -39,6 +40,8 @@ func (c *Call) replyEvent() history.Event {
 	switch {
 	case !c.IsRaft():
 		e.Code = Replied
+	case c.Kind == PreVote && c.reply.Success:
+		e.Code = PreGranted
 	case vote && c.reply.Success:
 		e.Code = Granted
 	case vote:

@@ -127,11 +127,12 @@ func (x exchange) replyInShort() string {
 }
 
 var replyWords = map[string]string{
-	raftwatch.Granted:  "granted",
-	raftwatch.Denied:   "refused",
-	raftwatch.Accepted: "ack",
-	raftwatch.Rejected: "refuse",
-	raftwatch.Replied:  "a reply",
+	raftwatch.Granted:    "granted",
+	raftwatch.PreGranted: "granted",
+	raftwatch.Denied:     "refused",
+	raftwatch.Accepted:   "ack",
+	raftwatch.Rejected:   "refuse",
+	raftwatch.Replied:    "a reply",
 }
 
 // isBlocked reports whether a message was sent on a faulty link, or to a node that was down.

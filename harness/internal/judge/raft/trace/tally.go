@@ -89,7 +89,7 @@ func countFlows(messages []history.Event) map[flow]flowCount {
 			}
 		case c.yes+c.no == c.sent: // its request was sent earlier
 			continue
-		case e.Code == raftwatch.Granted, e.Code == raftwatch.Accepted:
+		case e.Code == raftwatch.Granted, e.Code == raftwatch.PreGranted, e.Code == raftwatch.Accepted:
 			c.yes++
 		default:
 			c.no++
@@ -104,7 +104,7 @@ func flowOf(e history.Event) (f flow, isRaft bool) {
 	switch e.Code {
 	case string(raftwatch.RequestVote), string(raftwatch.PreVote):
 		return flow{e.Node, e.To, voteRequests}, true
-	case raftwatch.Granted, raftwatch.Denied:
+	case raftwatch.Granted, raftwatch.PreGranted, raftwatch.Denied:
 		return flow{e.To, e.Node, voteRequests}, true
 	case string(raftwatch.AppendEntries), string(raftwatch.InstallSnapshot), raftwatch.Heartbeat:
 		return flow{e.Node, e.To, leaderMessages}, true
