@@ -4,10 +4,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 )
-
-const answeredChecker finder = cause.AnsweredChecker
 
 // CutShort is the error of an operation that was under way when the harness ended the run.
 // The store is not to blame for it.

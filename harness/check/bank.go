@@ -7,10 +7,7 @@ import (
 	"strconv"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 )
-
-const bankChecker finder = cause.BankChecker
 
 // Bank returns the checker for a bank. Accounts are the keys that begin with prefix, and they hold
 // decimal numbers. Transfers move money between them, so anybody who sees all accounts at once must

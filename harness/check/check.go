@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 )
 
 // Verdict is the conclusion of a checker, or of a whole run.
@@ -95,6 +96,30 @@ func inCallOrder(ops []history.Op) []*history.Op {
 
 // finder makes the findings of one checker.
 type finder string
+
+// The checkers. Those whose findings the judge tells apart take their names from package cause.
+const (
+	answeredChecker     finder = cause.AnsweredChecker
+	bankChecker         finder = cause.BankChecker
+	convergenceChecker  finder = "convergence"
+	countersChecker     finder = cause.CounterChecker
+	coverageChecker     finder = cause.CoverageChecker
+	durabilityChecker   finder = cause.DurabilityChecker
+	empty               finder = "empty"
+	gap                 finder = cause.GapChecker
+	isolationChecker    finder = "isolation"
+	linChecker          finder = cause.LinearizabilityChecker
+	livenessChecker     finder = cause.LivenessChecker
+	modelChecker        finder = cause.ModelChecker
+	onCallChecker       finder = "on-call"
+	replicasChecker     finder = "replicas"
+	scansChecker        finder = cause.ScanChecker
+	serializableChecker finder = "serializability"
+	sessionChecker      finder = "session"
+	sessionsChecker     finder = cause.SessionsChecker
+	tornChecker         finder = "torn"
+	versionsChecker     finder = cause.VersionsChecker
+)
 
 func (name finder) pass() Finding { return Finding{Checker: string(name), Verdict: Pass} }
 

@@ -11,11 +11,6 @@ import (
 	"zeyrho/harness/internal/describe"
 )
 
-const (
-	coverageChecker finder = cause.CoverageChecker
-	empty           finder = "empty"
-)
-
 // Need lists what must happen in a run for its verdict to mean anything.
 type Need struct {
 	OK        int                  // operations that are ok

@@ -8,13 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
-)
-
-const (
-	livenessChecker finder = cause.LivenessChecker
-	gap             finder = cause.GapChecker
 )
 
 // Live returns the checker for recovery: within the given time after the phase Liveness begins, the

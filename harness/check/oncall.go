@@ -7,8 +7,6 @@ import (
 	"zeyrho/harness/history"
 )
 
-const onCallChecker finder = "on-call"
-
 // OnCall is the checker for doctors. A doctor on call is a key that begins with "on-call-" and the
 // name of a ward. Once somebody has been seen in a ward, no later scan may find it empty.
 func OnCall(h *history.History) Finding {

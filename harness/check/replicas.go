@@ -11,11 +11,6 @@ import (
 	"zeyrho/harness/internal/describe"
 )
 
-const (
-	replicasChecker    finder = "replicas"
-	convergenceChecker finder = "convergence"
-)
-
 // Agree returns the checker for copies: once the writes have stopped, the given number of nodes
 // must hold the same keys, with the same values and versions. It looks at full scans at the level
 // "stale" in the phase Quiet, if the history says which node answered them.

@@ -9,8 +9,6 @@ import (
 	"zeyrho/harness/internal/describe"
 )
 
-const serializableChecker finder = "serializability"
-
 // Serializable is the checker for transactions across groups. Each takes effect at one instant between
 // its call and its return, and all its conditions hold at that instant. If it met a conflict, one of them
 // did not hold. One of unknown outcome may take effect at any instant after its call, or never. The same

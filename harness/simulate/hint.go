@@ -18,7 +18,7 @@ import (
 
 // hint names the usual cause of a violation, where there is evidence of it.
 func (s invocation) hint(ctx context.Context, r simulator.Result) ([]string, error) {
-	if f := r.DecidingFinding(); f.Verdict != check.Violation || f.Checker == simulator.ChallengeChecker {
+	if f := r.DecidingFinding(); f.Verdict != check.Violation || f.Checker == cause.ChallengeChecker {
 		return nil, nil
 	}
 	needsLoss, err := s.failureNeeds(ctx, r, cause.LostWrites, func(j *simulator.Job) { j.KeepsWrites = true })

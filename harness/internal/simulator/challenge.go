@@ -14,9 +14,6 @@ import (
 // A challenge's run is a run of the last stage with one more phase. In that phase, all nodes are up, and
 // nothing goes wrong but what its script does. So whatever it measures is the store's own doing.
 
-// ChallengeChecker is the checker for whatever a challenge demands.
-const ChallengeChecker = cause.ChallengeChecker
-
 // challengeScripts holds each challenge's script, by the challenge's name.
 var challengeScripts = map[string]func(*challengeRun){challenge.PreVote: checkPreVote, challenge.Reads: checkCheapReads, challenge.GroupCommit: checkGroupCommit}
 
@@ -58,7 +55,7 @@ func (w *world) runChallenge(script func(*challengeRun)) {
 // expect ends the run unless the store has met the challenge's demand.
 func (a *challengeRun) expect(met bool, format string, args ...any) {
 	if !met && !a.ended {
-		a.reportViolation(ChallengeChecker, format, args...)
+		a.reportViolation(cause.ChallengeChecker, format, args...)
 	}
 }
 

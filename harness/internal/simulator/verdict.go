@@ -116,7 +116,7 @@ func (w *world) mayBeASymptom(f check.Finding) bool {
 	if f.Checker == cause.SessionsChecker {
 		return w.clients.allKeysRead
 	}
-	return slices.Contains([]string{cause.LivenessChecker, ChallengeChecker, MembersChecker}, f.Checker)
+	return slices.Contains([]string{cause.LivenessChecker, cause.ChallengeChecker, MembersChecker}, f.Checker)
 }
 
 // judgeAnswers runs every checker on all that the clients have asked and heard.
