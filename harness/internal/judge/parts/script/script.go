@@ -15,6 +15,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/poll"
 )
 
 // Test is a script, and what the judge says about it.
@@ -214,12 +215,7 @@ func (s *Script) Adopt(f *Failure) {
 func (s *Script) Now() int64 { return s.lab.Now() }
 
 // Sleep waits for d, or until the script is over.
-func (s *Script) Sleep(d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-s.ctx.Done():
-	}
-}
+func (s *Script) Sleep(d time.Duration) { poll.Sleep(s.ctx, d) }
 
 // Within reports whether holds came true before limit had passed. It asks less and less often, so that a store
 // which never gives in doesn't keep the machine busy.

@@ -143,11 +143,7 @@ func (ctr *counter) noteAcknowledged(value int64) {
 func (c countingClient) askAnywhere(q script.Request) (a script.Answer) {
 	limit := 2 * c.Limit() // a move may have to wait for an election in each group
 	served := c.Within(limit, func() bool {
-		var shuffled []*script.Group
-		for _, i := range c.rng.Perm(len(c.groups)) {
-			shuffled = append(shuffled, c.groups[i])
-		}
-		a = askGroups(c.Script, shuffled, q)
+		a = askGroups(c.Script, shuffled(c.rng, c.groups), q)
 		return a.Status != wrongGroup
 	})
 	if !served {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/poll"
 )
 
 // startRule is the rule that every other builds on. It gets a line only if it is broken.
@@ -114,10 +115,7 @@ func (c *conversation) watchHangUps() func(*call) bool {
 		if m == nil || hasWaited || time.Since(m.received) > moment { // by now, any node may have given up
 			return false
 		}
-		select {
-		case <-time.After(moment):
-		case <-m.senderWaiting.Done():
-		}
+		poll.Sleep(m.senderWaiting, moment)
 		if hasWaited = m.isAwaited(); hasWaited {
 			return false
 		}

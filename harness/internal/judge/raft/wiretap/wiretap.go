@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/poll"
 )
 
 // Fate is what happens to one message. The zero Fate delivers it at once.
@@ -112,10 +113,7 @@ func (n *Network) fateOfForwarded(to int) (fate Fate) {
 // wait waits for d, and then for hold unless it is nil. It reports whether the network is still open.
 func (n *Network) wait(d time.Duration, hold <-chan struct{}) bool {
 	if d > 0 {
-		select {
-		case <-time.After(d):
-		case <-n.ctx.Done():
-		}
+		poll.Sleep(n.ctx, d)
 	}
 	if hold != nil {
 		select {
