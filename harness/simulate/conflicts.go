@@ -67,37 +67,35 @@ func keysOf(op history.Op) (keys []string) {
 
 // lateCopies returns the last copies of clients' writes that arrived before the violation, if a client's
 // answer has shown it.
-func lateCopies(r simulator.Result) (lines []string) {
-	f := r.DecidingFinding()
-	if f.Verdict != check.Violation || f.Checker == raftwatch.Checker {
+func lateCopies(r simulator.Result) []string {
+	if r.DecidingFinding().Checker == raftwatch.Checker {
 		return nil
 	}
-	end := cmp.Or(trace.EndOf(*r.History, f.Ops), int64(r.Simulated))
-	for _, e := range r.History.Events {
-		if e.Code == simulator.LateCopyCode && e.At <= end {
-			lines = append(lines, fmt.Sprintf("  %6.3f s  %s %s", time.Duration(e.At).Seconds(), e.Node, e.Text))
-		}
-	}
-	if lines == nil {
-		return nil
-	}
-	return append([]string{"The last writes that arrived twice, and must count only once:"}, lines[max(0, len(lines)-contextOps):]...)
+	return lastEvents(r, simulator.LateCopyCode, "The last writes that arrived twice, and must count only once:")
 }
 
 // lastRequests returns the operator's last requests before a violation. A search shows only the end of the
 // story, and they may have come long before that.
-func lastRequests(r simulator.Result) (lines []string) {
+func lastRequests(r simulator.Result) []string {
+	return lastEvents(r, simulator.RequestCode, "The operator's last requests, each ⇒ its status:")
+}
+
+// lastEvents returns a heading and the last events with a code before the violation, or nil if there are none.
+func lastEvents(r simulator.Result, code, heading string) (lines []string) {
 	f := r.DecidingFinding()
+	if f.Verdict != check.Violation {
+		return nil
+	}
 	end := cmp.Or(trace.EndOf(*r.History, f.Ops), int64(r.Simulated))
 	for _, e := range r.History.Events {
-		if e.Code == simulator.RequestCode && e.At <= end && f.Verdict == check.Violation {
+		if e.Code == code && e.At <= end {
 			lines = append(lines, fmt.Sprintf("  %6.3f s  %s %s", time.Duration(e.At).Seconds(), e.Node, e.Text))
 		}
 	}
 	if lines == nil {
 		return nil
 	}
-	return append([]string{"The operator's last requests, each ⇒ its status:"}, lines[max(0, len(lines)-contextOps):]...)
+	return append([]string{heading}, lines[max(0, len(lines)-contextOps):]...)
 }
 
 func opLine(op history.Op) string {

@@ -79,17 +79,22 @@ func txnOf(body string) (op history.Op, ok bool) {
 	if json.Unmarshal([]byte(body), &txn) != nil {
 		return op, false
 	}
-	op.Kind = history.Txn
-	for _, key := range slices.Sorted(maps.Keys(txn.If)) {
-		op.Conditions = append(op.Conditions, history.Item{Key: key, Version: txn.If[key]})
+	return TxnOp(txn.If, txn.Put, txn.Delete), true
+}
+
+// TxnOp returns a transaction as a history records it.
+func TxnOp(conditions map[string]uint64, put map[string]string, deleted []string) history.Op {
+	op := history.Op{Kind: history.Txn}
+	for _, key := range slices.Sorted(maps.Keys(conditions)) {
+		op.Conditions = append(op.Conditions, history.Item{Key: key, Version: conditions[key]})
 	}
-	for _, key := range slices.Sorted(maps.Keys(txn.Put)) {
-		op.Writes = append(op.Writes, history.Item{Key: key, Value: txn.Put[key]})
+	for _, key := range slices.Sorted(maps.Keys(put)) {
+		op.Writes = append(op.Writes, history.Item{Key: key, Value: put[key]})
 	}
-	for _, key := range txn.Delete {
+	for _, key := range deleted {
 		op.Writes = append(op.Writes, history.Item{Key: key, Deleted: true})
 	}
-	return op, true
+	return op
 }
 
 // answerTo returns what a says about op. An answer that does not fit the protocol leaves op unknown.

@@ -2,10 +2,10 @@ package simulator
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -76,16 +76,9 @@ func (c *client) sendWrite(q requests.Request, then func(history.Op)) {
 		return
 	}
 
-	op, sent := history.Op{Kind: history.Txn}, &txn{If: map[string]uint64{}, Put: t.Put, Delete: t.Delete}
+	sent := &txn{If: map[string]uint64{}, Put: t.Put, Delete: t.Delete}
 	if version, isConditional := t.If[q.Key]; isConditional {
 		sent.If[q.Key] = uint64(version)
-		op.Conditions = []history.Item{{Key: q.Key, Version: uint64(version)}}
 	}
-	for _, key := range slices.Sorted(maps.Keys(t.Put)) {
-		op.Writes = append(op.Writes, history.Item{Key: key, Value: t.Put[key]})
-	}
-	for _, key := range t.Delete {
-		op.Writes = append(op.Writes, history.Item{Key: key, Deleted: true})
-	}
-	c.runOp(op, c.withSession(command{Op: "txn", Txn: sent}), then)
+	c.runOp(curl.TxnOp(sent.If, sent.Put, sent.Delete), c.withSession(command{Op: "txn", Txn: sent}), then)
 }
