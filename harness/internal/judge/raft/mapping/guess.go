@@ -71,7 +71,7 @@ func looksLike(f field, name string, samples []sample) bool {
 // hasType reports whether some sample has a value in that field which begins with one of the characters.
 func hasType(samples []sample, name, begins string) bool {
 	return slices.ContainsFunc(samples, func(s sample) bool {
-		value := s.jsonObject[name]
+		value := s.JSONObject[name]
 		return len(value) > 0 && strings.IndexByte(begins, value[0]) >= 0
 	})
 }

@@ -138,20 +138,20 @@ func quoteAll(names []string) string {
 
 // sample is a JSON object, and the node whose request it belongs to.
 type sample struct {
-	jsonObject
+	JSONObject
 	from int
 }
 
 func requests(exchanges []Exchange) (all []sample) {
 	for _, e := range exchanges {
-		all = append(all, sample{parseObject(e.Request), e.From})
+		all = append(all, sample{ParseObject(e.Request), e.From})
 	}
 	return all
 }
 
 func replies(exchanges []Exchange) (all []sample) {
 	for _, e := range exchanges {
-		all = append(all, sample{parseObject(e.Reply), e.From})
+		all = append(all, sample{ParseObject(e.Reply), e.From})
 	}
 	return all
 }
@@ -160,7 +160,7 @@ func replies(exchanges []Exchange) (all []sample) {
 func (in *inferrer) entries(exchanges []Exchange) (all []sample) {
 	for _, request := range requests(exchanges) {
 		if last := in.lastEntry(request); last != nil {
-			all = append(all, sample{parseObject(last), request.from})
+			all = append(all, sample{ParseObject(last), request.from})
 		}
 	}
 	return all
@@ -175,13 +175,13 @@ func (in *inferrer) lastEntry(request sample) json.RawMessage {
 }
 
 // get returns the value of a field, or nil.
-func (o jsonObject) get(name string) json.RawMessage { return o[o.spelling(name)] }
+func (o JSONObject) get(name string) json.RawMessage { return o[o.spelling(name)] }
 
 // inferNames finds the store's names for the fields of one kind of object.
 func (in *inferrer) inferNames(of object, samples []sample) {
-	spelt := jsonObject{}
+	spelt := JSONObject{}
 	for _, s := range samples {
-		maps.Copy(spelt, s.jsonObject)
+		maps.Copy(spelt, s.JSONObject)
 	}
 	take := func(name string) bool {
 		found := spelt.spelling(name)

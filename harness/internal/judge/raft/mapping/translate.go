@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,7 +73,7 @@ func (m Map) toPages(of object, text []byte) []byte {
 	if m.keepsBodies() {
 		return text
 	}
-	return editObject(text, func(o jsonObject) {
+	return editObject(text, func(o JSONObject) {
 		o.rename(of, m.name, func(f field) string { return f.name })
 		for _, name := range omittedIfZero[of] {
 			if m.indexesFromZero && o.spelling(name) == "" {
@@ -88,7 +89,7 @@ func (m Map) toStore(of object, text []byte) []byte {
 	if m.keepsBodies() {
 		return text
 	}
-	return editObject(text, func(o jsonObject) {
+	return editObject(text, func(o JSONObject) {
 		m.editEntries(o, m.toStore)
 		m.shiftNumbers(o, -1)
 		o.rename(of, func(f field) string { return f.name }, m.name)
@@ -100,7 +101,7 @@ func (m Map) toStore(of object, text []byte) []byte {
 var indexName = lazyregexp.New(`index|idx|^leadercommit$|^match$`)
 
 // shiftNumbers adds by to the numbers that the store counts from lower down. o has the names of the pages.
-func (m Map) shiftNumbers(o jsonObject, by int) {
+func (m Map) shiftNumbers(o JSONObject, by int) {
 	for name, value := range o {
 		n, quoted, ok := readNumber(value)
 		if !ok {
@@ -133,12 +134,12 @@ func writeNumber(n int, quoted bool) json.RawMessage {
 	return json.RawMessage(strconv.Itoa(n))
 }
 
-// jsonObject is a JSON object whose values have not been parsed.
-type jsonObject map[string]json.RawMessage
+// JSONObject is a JSON object whose values have not been parsed.
+type JSONObject map[string]json.RawMessage
 
-// parseObject returns nil unless text is a JSON object.
-func parseObject(text []byte) jsonObject {
-	var o jsonObject
+// ParseObject returns nil unless text is a JSON object.
+func ParseObject(text []byte) JSONObject {
+	var o JSONObject
 	if json.Unmarshal(text, &o) != nil {
 		return nil
 	}
@@ -146,8 +147,8 @@ func parseObject(text []byte) jsonObject {
 }
 
 // editObject returns text after edit, or unchanged if it is not a JSON object.
-func editObject(text []byte, edit func(jsonObject)) []byte {
-	o := parseObject(text)
+func editObject(text []byte, edit func(JSONObject)) []byte {
+	o := ParseObject(text)
 	if o == nil {
 		return text
 	}
@@ -157,7 +158,7 @@ func editObject(text []byte, edit func(jsonObject)) []byte {
 }
 
 // spelling returns how o spells a name, or "" if it has no such field.
-func (o jsonObject) spelling(name string) string {
+func (o JSONObject) spelling(name string) string {
 	for spelt := range o {
 		if sameName(spelt, name) {
 			return spelt
@@ -167,8 +168,8 @@ func (o jsonObject) spelling(name string) string {
 }
 
 // rename renames all fields at once, so two of them may swap their names.
-func (o jsonObject) rename(of object, from, to func(field) string) {
-	renamed := jsonObject{}
+func (o JSONObject) rename(of object, from, to func(field) string) {
+	renamed := JSONObject{}
 	for _, f := range fields {
 		if f.of != of || from(f) == to(f) {
 			continue
@@ -178,13 +179,11 @@ func (o jsonObject) rename(of object, from, to func(field) string) {
 			delete(o, spelt)
 		}
 	}
-	for name, value := range renamed {
-		o[name] = value
-	}
+	maps.Copy(o, renamed)
 }
 
 // editEntries translates the entries in o, which has the names of the pages.
-func (m Map) editEntries(o jsonObject, translate func(object, []byte) []byte) {
+func (m Map) editEntries(o JSONObject, translate func(object, []byte) []byte) {
 	if m.keepsEntries() { // they are most of a message, and some leaders repeat them with every heartbeat
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -206,13 +207,7 @@ func (s *suite) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filledFi
 type jsonObject map[string]json.RawMessage
 
 // parseObject returns nil unless text is a JSON object.
-func parseObject(text []byte) jsonObject {
-	var o jsonObject
-	if json.Unmarshal(text, &o) != nil {
-		return nil
-	}
-	return o
-}
+func parseObject(text []byte) jsonObject { return jsonObject(mapping.ParseObject(text)) }
 
 // encodeJSON is for numbers, booleans and objects, which cannot fail.
 func encodeJSON(value any) []byte {
