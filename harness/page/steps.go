@@ -8,6 +8,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/describe"
 )
 
 // This file picks the steps of a run that can be told one by one. A step is a message, or a note about
@@ -83,30 +84,10 @@ func conversationSteps(events []history.Event) (steps []history.Event) {
 			steps = append(steps, e)
 		}
 	}
-	return withoutRepeats(steps)
-}
-
-// withoutRepeats replaces each long run of steps that only repeat recent ones, as heartbeats do, with a note.
-func withoutRepeats(steps []history.Event) (kept []history.Event) {
-	const recent, short = 8, 3
-	isNew := func(e history.Event) bool {
-		same := func(o history.Event) bool { return o.Node == e.Node && o.To == e.To && o.Text == e.Text }
-		return !slices.ContainsFunc(kept[max(0, len(kept)-recent):], same)
-	}
-	for len(steps) > 0 {
-		run := slices.IndexFunc(steps, isNew)
-		if run < 0 {
-			run = len(steps)
-		}
-		if run > short {
-			kept = append(kept, history.Event{At: steps[0].At, Kind: history.Note, Text: fmt.Sprintf("… %d more like these", run)})
-		} else {
-			run = max(run, 1)
-			kept = append(kept, steps[:run]...)
-		}
-		steps = steps[run:]
-	}
-	return kept
+	same := func(a, b history.Event) bool { return a.Node == b.Node && a.To == b.To && a.Text == b.Text }
+	return describe.FoldRepeats(steps, same, func(first history.Event, text string) history.Event {
+		return history.Event{At: first.At, Kind: history.Note, Text: text}
+	})
 }
 
 // requestSteps returns a step for each operation. Any of nodes may have got it.

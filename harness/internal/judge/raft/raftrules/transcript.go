@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/describe"
 )
 
 // Transcript returns heading and the end of a conversation, a line for each event. It returns nil if nothing was said.
@@ -22,7 +23,8 @@ func Transcript(heading string, events []history.Event) []string {
 			lines = append(lines, fmt.Sprintf("  %s       %s", e.Node, e.Text))
 		}
 	}
-	lines = foldRepetitions(lines)
+	same := func(a, b string) bool { return a == b }
+	lines = describe.FoldRepeats(lines, same, func(_, note string) string { return "           " + note })
 	if len(lines) > most {
 		lines = slices.Concat([]string{"  …"}, lines[len(lines)-most:])
 	}
@@ -33,25 +35,4 @@ func Transcript(heading string, events []history.Event) []string {
 		heading += " (5@2 is entry 5, of term 2)"
 	}
 	return append([]string{heading + ":"}, lines...)
-}
-
-// foldRepetitions replaces a run of lines that only repeat recent ones, as heartbeats and retries do.
-// A short run stays, because the same test may get another answer.
-func foldRepetitions(lines []string) (folded []string) {
-	const recent, short = 8, 3
-	for len(lines) > 0 {
-		before := folded[max(0, len(folded)-recent):]
-		run := slices.IndexFunc(lines, func(line string) bool { return !slices.Contains(before, line) })
-		if run < 0 {
-			run = len(lines)
-		}
-		if run > short {
-			folded = append(folded, fmt.Sprintf("           … %d more like these", run))
-		} else {
-			run = max(run, 1)
-			folded = append(folded, lines[:run]...)
-		}
-		lines = lines[run:]
-	}
-	return folded
 }
