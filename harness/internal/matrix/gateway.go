@@ -44,8 +44,8 @@ func gatewayBank() Scenario {
 }
 
 // behindGateway returns a cell for a workload that ends with requests by hand.
-func behindGateway(workload string, seeds int, checkers ...check.Checker) Cell {
-	load := gatewayLoad{what: workload, seeds: seeds, batch: 5, clients: 5, ops: 150}
+func behindGateway(what string, seeds int, checkers ...check.Checker) Cell {
+	load := gatewayLoad{what: what, seeds: seeds, batch: 5, clients: 5, ops: 150}
 	return load.cell(guarantee.With(checkers, guarantee.AnsweredWithoutFaults, check.Witness("answers"))...)
 }
 

@@ -56,8 +56,8 @@ func moverDies() Scenario {
 }
 
 // whileMoving returns a cell in which two movers work alongside the clients of a workload.
-func whileMoving(workload string, checkers ...check.Checker) Cell {
-	load := gatewayLoad{what: workload, seeds: 20, batch: 20, clients: 3, ops: 18}
+func whileMoving(what string, checkers ...check.Checker) Cell {
+	load := gatewayLoad{what: what, seeds: 20, batch: 20, clients: 3, ops: 18}
 	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{guarantee.AnsweredWithoutFaults})...)
 }
 

@@ -32,10 +32,10 @@ func From(r requests.Request) Request {
 		r.InSession = false
 		return From(r).Numbered(r.Session, r.Session, r.Number)
 	}
-	return Request{Sender: client, Text: describe(r), Topic: r.Key, sent: r.HTTP(), repeatable: r.IsRead()}
+	return Request{Sender: client, Text: describeRequest(r), Topic: r.Key, sent: r.HTTP(), repeatable: r.IsRead()}
 }
 
-func describe(r requests.Request) string {
+func describeRequest(r requests.Request) string {
 	text := string(r.Verb) + " " + r.Key
 	switch {
 	case r.InTxn:
