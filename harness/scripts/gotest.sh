@@ -79,7 +79,7 @@ gets_race() {
 	*/journal | */node | */snapshot | */tree | */mutant) [ -z "$short" ] ;;
 	# The judge, and what it runs on.
 	*/internal/judge | */internal/judge/* | */mistakes | */mistakes/*) true ;;
-	*/rig | */curl | */power | */printed | */ports | */excerpt | */matrix | */scenario | */real) true ;;
+	*/rig | */curl | */power | */printed | */ports | */describe | */matrix | */scenario | */real) true ;;
 	zeyrho/harness*) [ -z "$short" ] ;;
 	*) true ;;
 	esac

@@ -7,7 +7,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
@@ -49,7 +49,7 @@ func evictSessions(r *rig.Run) {
 	for range FewSessions {
 		status, err := curl.Raw(r.Ctx, addr, curl.Head("POST", "/sessions", addr)+"Content-Length: 0\r\n\r\n")
 		if err != nil || status != 201 {
-			r.Must(fmt.Errorf("open a session: status %d%s", status, excerpt.Suffix(err)))
+			r.Must(fmt.Errorf("open a session: status %d%s", status, describe.ErrorSuffix(err)))
 		}
 	}
 }

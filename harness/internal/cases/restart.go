@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -95,14 +95,14 @@ func (d Drain) Restart(s *rig.Server, want ...int) Span {
 	return timed(r, func() {
 		r.Must(s.Process.Terminate())
 		err := r.Until("the server refuses newcomers", func() bool { return !curl.Accepts(s.Addr) })
-		r.ExpectInTime("drain", err == nil, "the server was told to stop (SIGTERM) and accepts no new connections%s", excerpt.Suffix(err))
+		r.ExpectInTime("drain", err == nil, "the server was told to stop (SIGTERM) and accepts no new connections%s", describe.ErrorSuffix(err))
 		for _, put := range puts {
 			status, err := put.Finish()
 			if slices.Contains(d.WriteStatuses, status) {
 				status = http.StatusNoContent
 			}
 			put.call.End(curl.AnswerOf(status, put.ETag))
-			r.Expect("drain", err == nil && slices.Contains(want, status), "a request that was half sent at SIGTERM got the answer %d%s", status, excerpt.Suffix(err))
+			r.Expect("drain", err == nil && slices.Contains(want, status), "a request that was half sent at SIGTERM got the answer %d%s", status, describe.ErrorSuffix(err))
 		}
 		d.CheckExit(s)
 		s.Kill()
@@ -136,7 +136,7 @@ func beginPuts(s *rig.Server, want []int) (puts []openPut) {
 			continue
 		}
 		if err != nil || refused != 0 {
-			r.Must(fmt.Errorf("a put before the restart: refused with %d%s", refused, excerpt.Suffix(err)))
+			r.Must(fmt.Errorf("a put before the restart: refused with %d%s", refused, describe.ErrorSuffix(err)))
 		}
 		puts = append(puts, openPut{h, call})
 	}

@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // Request is a request as you would type it for curl.
@@ -57,15 +57,15 @@ func (a Reply) String() string {
 	if a.Err != nil {
 		return "nothing: " + a.Err.Error()
 	}
-	text := excerpt.Line(a.Status)
+	text := describe.Excerpt(a.Status)
 	if tag := a.Header.Get("ETag"); tag != "" {
-		text += ", ETag: " + excerpt.Line(tag)
+		text += ", ETag: " + describe.Excerpt(tag)
 	}
 	if a.Text != "" {
-		text += ", and the body " + excerpt.Quote(a.Text)
+		text += ", and the body " + describe.QuotedExcerpt(a.Text)
 	}
 	if a.Request != nil && a.Request.Response != nil {
-		text += fmt.Sprintf(" (after a redirect to %s, which curl follows with -L)", excerpt.Line(a.Request.URL.String()))
+		text += fmt.Sprintf(" (after a redirect to %s, which curl follows with -L)", describe.Excerpt(a.Request.URL.String()))
 	}
 	return text
 }
@@ -147,12 +147,12 @@ func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 
 	body, err := io.ReadAll(io.LimitReader(resp.Body, LongestAnswer+1))
 	if len(body) > LongestAnswer {
-		return Reply{Err: fmt.Errorf("the answer began with %s and went on for more than %d MiB; no answer in the protocol is that long", excerpt.Line(resp.Status), LongestAnswer>>20)}
+		return Reply{Err: fmt.Errorf("the answer began with %s and went on for more than %d MiB; no answer in the protocol is that long", describe.Excerpt(resp.Status), LongestAnswer>>20)}
 	}
 	if errors.Is(err, context.DeadlineExceeded) && resp.ContentLength < 0 && resp.TransferEncoding == nil {
-		err = fmt.Errorf("the answer began with %s but never ended; it needs a Content-Length, or the server must close the connection after it", excerpt.Line(resp.Status))
+		err = fmt.Errorf("the answer began with %s but never ended; it needs a Content-Length, or the server must close the connection after it", describe.Excerpt(resp.Status))
 	}
-	return Reply{resp, string(body), excerpt.Error(err), time.Since(began)}
+	return Reply{resp, string(body), describe.ErrorExcerpt(err), time.Since(began)}
 }
 
 // ErrClosed is the error of a request whose connection was closed before any answer.
@@ -176,5 +176,5 @@ func reword(err error, connectionReused bool) error {
 		}
 		return ErrClosed
 	}
-	return excerpt.Error(err)
+	return describe.ErrorExcerpt(err)
 }

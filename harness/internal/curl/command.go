@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 )
 
 // This file keeps a request and its curl command the same, so that a reader can repeat what the judge did.
@@ -57,7 +56,7 @@ func (q Request) String() string {
 		command = withBody(command, q.Body)
 	}
 	if len(command) > longestCommand {
-		return fmt.Sprintf("%s %s, with a body of %d bytes (too long to show as a command)", q.Method, excerpt.Line(q.Path), len(q.Body))
+		return fmt.Sprintf("%s %s, with a body of %d bytes (too long to show as a command)", q.Method, describe.Excerpt(q.Path), len(q.Body))
 	}
 	return command
 }

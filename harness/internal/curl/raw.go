@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // This file writes to a connection itself, for what no HTTP client would do: send nonsense, stop
@@ -65,7 +65,7 @@ func Raw(ctx context.Context, addr, text string) (int, error) {
 	}
 	resp, err := readAnswer(limitedReader(c))
 	if err != nil {
-		return 0, excerpt.Error(err)
+		return 0, describe.ErrorExcerpt(err)
 	}
 	defer resp.Body.Close()
 	return resp.StatusCode, nil
@@ -145,7 +145,7 @@ func (h *PartialPut) Finish() (int, error) {
 func (h *PartialPut) status(awaited ...int) (int, error) {
 	resp, err := readAnswer(h.in, awaited...)
 	if err != nil {
-		return 0, excerpt.Error(err)
+		return 0, describe.ErrorExcerpt(err)
 	}
 	if resp.StatusCode == http.StatusServiceUnavailable && resp.Header.Get("Retry-After") == "" {
 		return 0, errors.New("a 503 without Retry-After")

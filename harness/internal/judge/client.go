@@ -15,7 +15,7 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
@@ -156,7 +156,7 @@ func isResult(status int) bool {
 func (t *protocolAdapter) send(r *http.Request) (*http.Response, error) {
 	resp, err := t.transport.RoundTrip(r)
 	if err != nil {
-		return nil, excerpt.Error(err)
+		return nil, describe.ErrorExcerpt(err)
 	}
 	if t.byteBudget > 0 && resp.StatusCode < 300 { // translate shortens the others
 		resp.Body = countedBody{resp.Body, t}
@@ -202,7 +202,7 @@ func (t *protocolAdapter) addProblemBody(r *http.Request, resp *http.Response, o
 		// RFC 9110, section 13.2.1, asks for 404 where we answer 412. Both say that the key is absent.
 		return jsonResponse(r, http.StatusPreconditionFailed, map[string]any{"code": server.CodeConflict, "version": 0}), nil
 	case p.Code != "":
-		p.Code = server.Code(excerpt.Line(string(p.Code)))
+		p.Code = server.Code(describe.Excerpt(string(p.Code)))
 	case once && problemCodes[status] == "" && status >= 500:
 		p.Code = server.CodeUnknown
 	default:

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/lazyregexp"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
@@ -69,19 +69,19 @@ func (e rewordedError) Unwrap() error { return e.err }
 func (t *protocolAdapter) describeRefusal(r *http.Request, status int, body string) string {
 	text := strings.TrimSpace(fmt.Sprintf("your store answered %d %s", status, http.StatusText(status)))
 	if body != "" {
-		text += fmt.Sprintf(", with the body %q", excerpt.Line(body))
+		text += fmt.Sprintf(", with the body %q", describe.Excerpt(body))
 	}
 	key := r.Header.Get("Idempotency-Key")
 	if key == "" || status != http.StatusGone && status != http.StatusConflict {
 		return text
 	}
 
-	text += ". The request had Idempotency-Key: " + excerpt.Line(key)
+	text += ". The request had Idempotency-Key: " + describe.Excerpt(key)
 	if status == http.StatusGone {
 		return text + ". In the protocol, 410 means that " + cause.ForgottenSession
 	}
 	if path.Dir(t.acceptedKey) == path.Dir(key) {
-		text += ", and the session's last request to get a normal answer had " + excerpt.Line(t.acceptedKey)
+		text += ", and the session's last request to get a normal answer had " + describe.Excerpt(t.acceptedKey)
 	}
 	return text + ". In the protocol, 409 is for a number lower than the session's latest"
 }

@@ -12,7 +12,6 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/heldwrites"
@@ -82,7 +81,7 @@ func describeLatency(h history.History) (text string) {
 		text = fmt.Sprintf(". A typical answer took %v, and the slowest %v", took[len(took)/2].Round(time.Millisecond), slices.Max(took).Round(time.Millisecond))
 	}
 	if failed.Error != "" {
-		text += ". The last error: " + excerpt.Line(failed.Error)
+		text += ". The last error: " + describe.Excerpt(failed.Error)
 	}
 	return text
 }
@@ -196,7 +195,7 @@ func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, f
 	}
 	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
 	if blamed >= 0 && f.Checker == cause.LinearizabilityChecker {
-		key := excerpt.Word(out.History.Ops[blamed].Key)
+		key := describe.WordExcerpt(out.History.Ops[blamed].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
 			cmp.Or(t.harnessCommand, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))
 	}

@@ -9,7 +9,6 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/power"
 )
@@ -101,7 +100,7 @@ func quoteLosses(f check.Finding, h history.History) []string {
 
 	lines := []string{"What the power failures did to your files:"}
 	for _, e := range all[:min(len(all), most)] {
-		text := excerpt.Line(e.Text)
+		text := describe.Excerpt(e.Text)
 		if e.Node != "server" {
 			text = fmt.Sprintf("on %s, %s", e.Node, text)
 		}

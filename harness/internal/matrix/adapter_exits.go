@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/matrix/culprit"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -73,5 +73,5 @@ func stopsWhenAsked(r *rig.Run, checker string, p *real.Process) {
 	}
 	r.Must(p.Terminate())
 	exit, err := r.AwaitExit(p)
-	r.ExpectInTime(checker, err == nil, "after all this, %s was asked to stop and %v%s", p.Name, exit, excerpt.Suffix(err))
+	r.ExpectInTime(checker, err == nil, "after all this, %s was asked to stop and %v%s", p.Name, exit, describe.ErrorSuffix(err))
 }

@@ -12,7 +12,6 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -180,7 +179,7 @@ func awaitIdle(c *rig.Cluster) bool {
 			}
 			var now counters
 			if err := getJSON(c, n.ID, "/status", &now); err != nil || now != (counters{}) {
-				state = fmt.Sprintf("%s counts %d requests in flight, %d bytes in its queue and %d pending writes%s", n.Name, now.InFlight, now.QueuedBytes, now.Pending, excerpt.Suffix(err))
+				state = fmt.Sprintf("%s counts %d requests in flight, %d bytes in its queue and %d pending writes%s", n.Name, now.InFlight, now.QueuedBytes, now.Pending, describe.ErrorSuffix(err))
 				return false
 			}
 		}

@@ -16,7 +16,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
@@ -151,7 +151,7 @@ func expectRefusal(w *rig.Worker, line, word string) {
 	op, err := w.Client().Ask(ctx, line)
 	w.R.Must(err)
 	ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
-	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", excerpt.Quote(line), word, op.Outcome, excerpt.Quote(op.Error))
+	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), word, op.Outcome, describe.QuotedExcerpt(op.Error))
 }
 
 // refusesToStart starts the step's program and expects it to exit at once, with the given status
@@ -167,7 +167,7 @@ func expectStartRefused(r *rig.Run, checker string, status int, word string, arg
 	said := p.Stderr()
 	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
 	first, _, _ := strings.Cut(said, "\n")
-	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, excerpt.Quote(first), excerpt.Suffix(err))
+	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, describe.QuotedExcerpt(first), describe.ErrorSuffix(err))
 	p.Kill()
 }
 
@@ -246,7 +246,7 @@ type badRequest struct {
 func refusesRequests(r *rig.Run, all []badRequest, addr string) {
 	for _, q := range all {
 		status, err := curl.Raw(r.Ctx, addr, q.text)
-		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", excerpt.Quote(q.text), status, q.status, excerpt.Suffix(err))
+		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", describe.QuotedExcerpt(q.text), status, q.status, describe.ErrorSuffix(err))
 	}
 }
 

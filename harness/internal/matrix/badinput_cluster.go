@@ -14,7 +14,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 )
@@ -96,7 +96,7 @@ func badNodes(r *rig.Run) {
 	} {
 		refusal, err := post(c, p.cluster, c.Leader, other, p.flipped)
 		fits := strings.Contains(refusal, p.says) && (refusal == "") == (p.says == "")
-		r.Expect("refusal", err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q, and should be with %q%s", p.cluster, p.flipped, refusal, p.says, excerpt.Suffix(err))
+		r.Expect("refusal", err == nil && fits, "a post from cluster %q with bits %b flipped is refused with %q, and should be with %q%s", p.cluster, p.flipped, refusal, p.says, describe.ErrorSuffix(err))
 	}
 	for i, n := range c.Nodes {
 		if n.Process.Ended() {
@@ -146,7 +146,7 @@ func badTransactions(r *rig.Run) {
 			err = json.Unmarshal([]byte(a.Text), &problem)
 			problem.Code = fmt.Sprint(a.StatusCode, " ", problem.Code)
 		}
-		r.Expect("refusal", err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, excerpt.Quote(q.body), problem.Code, q.want, excerpt.Suffix(err))
+		r.Expect("refusal", err == nil && problem.Code == q.want, "%s %s got %s; expected %s%s", q.request, describe.QuotedExcerpt(q.body), problem.Code, q.want, describe.ErrorSuffix(err))
 	}
 }
 
@@ -175,7 +175,7 @@ func badScripts(r *rig.Run) {
 		adapterOf(r).addCPUTime(shell.ProcessState)
 		status := shell.ProcessState.ExitCode()
 		ok := status == s.status && strings.Contains(string(said), s.says)
-		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, excerpt.Suffix(ctx.Err()))
+		r.Expect("refusal", ok, "the script %q ended with status %d and said %q; expected %d and %q%s", s.lines, status, said, s.status, s.says, describe.ErrorSuffix(ctx.Err()))
 		cancel()
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -60,7 +60,7 @@ func serverFlags(r *rig.Run) {
 		r.Expect("flags", f.Last > 0 && f.Synced == f.Last, "without -sync, entry %d has been acknowledged, and the journal is synced up to entry %d", f.Last, f.Synced)
 	}
 	err := r.Within(rig.OpTimeout, "the log names the request", func() bool { return strings.Contains(s.Process.Stderr(), "/kv/flagged") })
-	r.ExpectInTime("flags", err == nil, "with -verbose, a put must be logged%s", excerpt.Suffix(err))
+	r.ExpectInTime("flags", err == nil, "with -verbose, a put must be logged%s", describe.ErrorSuffix(err))
 }
 
 // journalFlags tries -sync, -queue-wait and dump.
@@ -77,14 +77,14 @@ func journalFlags(r *rig.Run) {
 		f := countersOf(r, lazy)
 		return f.Last > 1 && f.Synced == f.Last
 	})
-	r.ExpectInTime("flags", err == nil, "with -sync 100ms, a write must be synced although no other follows%s", excerpt.Suffix(err))
+	r.ExpectInTime("flags", err == nil, "with -sync 100ms, a write must be synced although no other follows%s", describe.ErrorSuffix(err))
 	f := countersOf(r, never)
 	r.Expect("flags", f.Synced < f.Last, "with -sync never, entry %d has been acknowledged, and the journal is synced up to entry %d", f.Last, f.Synced)
 
 	hasty := startWithFlags(r, "hasty", "-queue-wait", "1ns")
 	defer hasty.Process.Kill()
 	err = r.Within(time.Second, "a put is refused", func() bool { return putAt(r, hasty) == http.StatusServiceUnavailable })
-	r.ExpectInTime("flags", err == nil, "with -queue-wait 1ns, writes must be refused for having waited too long%s", excerpt.Suffix(err))
+	r.ExpectInTime("flags", err == nil, "with -queue-wait 1ns, writes must be refused for having waited too long%s", describe.ErrorSuffix(err))
 	checkDump(r, lazy.Dir)
 }
 
@@ -95,6 +95,6 @@ func checkDump(r *rig.Run, dir string) {
 	exit, err := r.AwaitExit(p)
 	r.Must(err)
 	const write = `put "flagged" "v"`
-	r.Expect("flags", exit.Code == 0 && strings.Contains(p.Stdout(), write), "dump must show %s. It %v and printed %s", write, exit, excerpt.Quote(p.Stdout()))
+	r.Expect("flags", exit.Code == 0 && strings.Contains(p.Stdout(), write), "dump must show %s. It %v and printed %s", write, exit, describe.QuotedExcerpt(p.Stdout()))
 	r.Expect("flags", maps.EqualFunc(before, readJournal(r, dir), bytes.Equal), "dump must leave the journal as it was")
 }

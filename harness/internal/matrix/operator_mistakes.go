@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // writeBadMaps starts a node on maps of partitions that have one mistake each. It must refuse to
@@ -38,7 +38,7 @@ func (o *operator) writeBadMaps() {
 func (o *operator) refusesMap(file, what, says string) {
 	said, status, err := o.run("", "-serve", "-new", "-listen", o.a.Addr, "-dir", filepath.Join(o.r.Dir, "unused"), "-group", "a", "-groups", file)
 	o.r.Expect("refusal", status == 1 && strings.Contains(said, says),
-		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, excerpt.Suffix(err))
+		"a node whose map is %s must exit with status 1 and say %q; it said %q, and its status was %d%s", what, says, said, status, describe.ErrorSuffix(err))
 }
 
 // mistakeDirectory starts a node of another group on the directory of n, which must not be running.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -50,7 +50,7 @@ func (o *operator) runShellScript(script string, want ...string) {
 	if time.Since(began) >= shellPatience {
 		record = o.r.ExpectInTime
 	}
-	record("shell", difference == "", "the operator typed %q%s%s", script, difference, excerpt.Suffix(err))
+	record("shell", difference == "", "the operator typed %q%s%s", script, difference, describe.ErrorSuffix(err))
 }
 
 // firstDifference describes the first of lines that does not fit its pattern, or returns "".
@@ -75,5 +75,5 @@ func (o *operator) expectReadOfOtherGroup(shell *real.Client, when string) {
 	ctx, cancel := context.WithTimeout(o.r.Ctx, 2*rig.OpTimeout)
 	defer cancel()
 	a, err := shell.Do(ctx, history.Op{Kind: history.Get, Key: "zoe"})
-	o.r.Expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), excerpt.Suffix(err))
+	o.r.Expect("addresses", a.Value == "5", "%s, a shell that stays open must read zoe = 5; it got %q%s", when, cmp.Or(a.Error, a.Value), describe.ErrorSuffix(err))
 }

@@ -5,7 +5,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -26,7 +26,7 @@ func rollingRestart() Scenario {
 func ourDrain() cases.Drain {
 	return cases.Drain{WriteStatuses: []int{http.StatusNoContent}, CheckExit: func(s *rig.Server) {
 		exit, err := s.R.AwaitExit(s.Process)
-		s.R.Expect("drain", err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, excerpt.Suffix(err))
+		s.R.Expect("drain", err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, describe.ErrorSuffix(err))
 	}}
 }
 

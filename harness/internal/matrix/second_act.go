@@ -8,7 +8,7 @@ import (
 
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/matrix/recipe"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/steps/05-replication/replication"
@@ -79,7 +79,7 @@ func servesSameData(c *rig.Cluster, n *rig.Server, level replication.Level, befo
 	case err != nil:
 		c.R.ExpectInTime(cause.SecondActChecker, false, "%s. %s", said, describeNodes(c))
 	case now.Text != before.Text:
-		c.R.Expect(cause.SecondActChecker, false, "%s, but before it was %s", said, excerpt.Quote(before.Text))
+		c.R.Expect(cause.SecondActChecker, false, "%s, but before it was %s", said, describe.QuotedExcerpt(before.Text))
 	}
 	return err == nil && now.Text == before.Text
 }

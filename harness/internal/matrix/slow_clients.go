@@ -17,7 +17,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
@@ -55,7 +55,7 @@ func runSlowClients(r *rig.Run) {
 		io.WriteString(c, strings.Repeat(askLarge(0), 50)) // after a refusal, the next request is already waiting
 	}
 	refused := awaitLargeValueStatus(r, http.StatusServiceUnavailable)
-	r.ExpectInTime("bounds", refused == nil, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", largeAnswerSlots, excerpt.Suffix(refused))
+	r.ExpectInTime("bounds", refused == nil, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", largeAnswerSlots, describe.ErrorSuffix(refused))
 	r.TryLoad("faults", 2, func(w *rig.Worker) {
 		for s.connected() > 0 && time.Since(s.start) < slowBound && r.Ctx.Err() == nil {
 			workload.MixedOps(2, workload.Keys(3))(w)
@@ -68,7 +68,7 @@ func runSlowClients(r *rig.Run) {
 	checkMemory(r, server, 128<<20)
 	workload.CheckLiveness(r, 2)
 	served := awaitLargeValueStatus(r, http.StatusOK)
-	r.ExpectInTime("patience", served == nil, "clients that read nothing ought to be cut off, so that others get large answers again%s", excerpt.Suffix(served))
+	r.ExpectInTime("patience", served == nil, "clients that read nothing ought to be cut off, so that others get large answers again%s", describe.ErrorSuffix(served))
 	checkOpenFiles(r, server, idle)
 }
 
@@ -88,7 +88,7 @@ func awaitLargeValueStatus(r *rig.Run, want int) error {
 	err := r.Within(slowBound, fmt.Sprintf("a large value is answered with %d", want), func() bool {
 		r.Sleep(50 * time.Millisecond)
 		status, err := curl.Raw(r.Ctx, r.TheServer().Addr, askLarge(0))
-		last = fmt.Sprintf("%d%s", status, excerpt.Suffix(err))
+		last = fmt.Sprintf("%d%s", status, describe.ErrorSuffix(err))
 		return err == nil && status == want
 	})
 	if err != nil {
@@ -131,7 +131,7 @@ func readTogether(r *rig.Run) {
 			}
 			want := values[i][from : from+len(piece)]
 			if _, err := io.ReadFull(bodies[i], piece); err != nil || string(piece) != want {
-				r.Expect("bytes", false, "large values are read at the same moment, and from byte %d on one of them is %s, but %s was written%s", from, excerpt.Quote(string(piece)), excerpt.Quote(want), excerpt.Suffix(err))
+				r.Expect("bytes", false, "large values are read at the same moment, and from byte %d on one of them is %s, but %s was written%s", from, describe.QuotedExcerpt(string(piece)), describe.QuotedExcerpt(want), describe.ErrorSuffix(err))
 				return
 			}
 		}
@@ -152,7 +152,7 @@ func checkConnectionLimit(r *rig.Run, s *slowClientSet) {
 		return
 	}
 	r.ExpectInTime("bounds", stay <= maxConnections, "%d of %d slow clients are still connected; the server's limit is %d", stay, len(s.conns), maxConnections)
-	r.ExpectInTime("patience", err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, excerpt.Suffix(err))
+	r.ExpectInTime("patience", err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, describe.ErrorSuffix(err))
 }
 
 // maxConnections is the number of connections that the server may keep.

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // maxLines is how many of a node's last lines are kept. Each is cut to the length of an excerpt.
@@ -51,7 +51,7 @@ func (l *Log) Add(at int64, node, line string) {
 		l.nodes[node] = new(nodeLines)
 	}
 	n := l.nodes[node]
-	text := strings.Clone(excerpt.Line(line))
+	text := strings.Clone(describe.Excerpt(line))
 	n.lastLines = append(n.lastLines, history.Event{At: at, Kind: history.Print, Node: node, Text: text})
 	if len(n.lastLines) >= 2*maxLines {
 		n.trim()

@@ -18,7 +18,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/real"
 )
 
@@ -30,7 +30,7 @@ func TestAnAssertionThatQuotesAMissingAnswerIsLate(t *testing.T) {
 		late   bool
 	}{
 		{context.DeadlineExceeded, true},
-		{excerpt.Suffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), true},
+		{describe.ErrorSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), true},
 		{r.Within(-1, "a node leads", func() bool { return false }), true},
 		{curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded)}, true},
 		{status(http.StatusServiceUnavailable), false},

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 )
 
 const (
@@ -65,7 +64,7 @@ func describeThreads(threads []thread) (lines []string) {
 			if i == 0 {
 				text = strings.TrimSuffix(text+": "+f.source(), ": ")
 			}
-			lines = append(lines, "  "+excerpt.Line(text))
+			lines = append(lines, "  "+describe.Excerpt(text))
 		}
 	}
 	if omitted > 0 {

@@ -18,7 +18,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/real"
 )
 
@@ -48,7 +48,7 @@ type Probe struct {
 // NewProbe returns a probe that sends q straight to addr, on a new connection.
 func NewProbe(q curl.Request, addr string, needsOthers bool) Probe {
 	send := func(ctx context.Context) curl.Reply { return curl.OneShot().WithoutRedirects().Send(ctx, q, addr) }
-	return Probe{Name: q.Method + " " + excerpt.Line(q.Path), Send: send, NeedsOthers: needsOthers}
+	return Probe{Name: q.Method + " " + describe.Excerpt(q.Path), Send: send, NeedsOthers: needsOthers}
 }
 
 // Node is a node to examine.

@@ -11,7 +11,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/requests"
 )
@@ -150,7 +150,7 @@ func (s state) String() string {
 	}
 	var items []string
 	for _, key := range slices.Sorted(maps.Keys(s)) {
-		items = append(items, fmt.Sprintf("%s is %s at version %d", excerpt.Line(key), excerpt.Quote(s[key].Value), s[key].Version))
+		items = append(items, fmt.Sprintf("%s is %s at version %d", describe.Excerpt(key), describe.QuotedExcerpt(s[key].Value), s[key].Version))
 	}
 	return strings.Join(items, ", ")
 }

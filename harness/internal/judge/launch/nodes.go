@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/real"
 )
@@ -57,7 +57,7 @@ func (sh *shell) startOne(n *node) error {
 		return err
 	}
 	spec.MayEnd = true
-	spec.Prints = func(line string) { sh.say("[%s] %s", n.Name, excerpt.Line(line)) }
+	spec.Prints = func(line string) { sh.say("[%s] %s", n.Name, describe.Excerpt(line)) }
 	process, err := sh.world.Start(spec)
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // Keys returns every key that t reads or writes.
@@ -21,7 +21,7 @@ func (t Txn) String() string {
 		parts = append(parts, fmt.Sprintf("if %s is %s", key, DescribeVersion(t.If[key])))
 	}
 	for _, key := range slices.Sorted(maps.Keys(t.Put)) {
-		parts = append(parts, fmt.Sprintf("put %s = %s", key, excerpt.Value(t.Put[key])))
+		parts = append(parts, fmt.Sprintf("put %s = %s", key, describe.ValueExcerpt(t.Put[key])))
 	}
 	for _, key := range t.Delete {
 		parts = append(parts, "delete "+key)

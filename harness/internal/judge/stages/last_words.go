@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/real"
@@ -49,7 +49,7 @@ func lastLines(output string) string {
 	}
 	lines = lines[max(0, len(lines)-most):]
 	for i, line := range lines {
-		lines[i] = excerpt.Line(line)
+		lines[i] = describe.Excerpt(line)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -16,7 +16,6 @@ import (
 	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
@@ -54,7 +53,7 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 	if wrong == "" {
 		return true
 	}
-	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, excerpt.Line(wrong))
+	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, describe.Excerpt(wrong))
 	if a.Err != nil {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
 		text += printedRow(r.TheServer().Process)
@@ -155,7 +154,7 @@ func (g *prober) expectValue(value string) func(curl.Reply) string {
 		if a.StatusCode == 200 && a.Text == value && a.Header.Get("ETag") == g.lastETag {
 			return ""
 		}
-		text := fmt.Sprintf("200 OK, ETag: %s, as in the answer to the PUT, and the body %s", g.lastETag, excerpt.Quote(value))
+		text := fmt.Sprintf("200 OK, ETag: %s, as in the answer to the PUT, and the body %s", g.lastETag, describe.QuotedExcerpt(value))
 		if len(a.Text) != len(value) {
 			text += fmt.Sprintf("; that is %d bytes, not %d", len(value), len(a.Text))
 		}

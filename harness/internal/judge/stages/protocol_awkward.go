@@ -9,7 +9,7 @@ import (
 
 	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // This file tries all the odd keys and values that a later test may draw, in every place where they can stand.
@@ -31,13 +31,13 @@ func (g *prober) awkwardProbes() (all []probe) {
 // itemProbes writes, reads, lists and deletes a key. No other key may begin with the same character.
 func (g *prober) itemProbes(key, value string) []probe {
 	path, initial := curl.KeyPath(key), string([]rune(key)[0])
-	rule := fmt.Sprintf("A key is any text, here %s, and a value is any bytes", excerpt.Quote(key))
-	written := fmt.Sprintf("The last PUT wrote the key %s, as %s", excerpt.Quote(key), path)
+	rule := fmt.Sprintf("A key is any text, here %s, and a value is any bytes", describe.QuotedExcerpt(key))
+	written := fmt.Sprintf("The last PUT wrote the key %s, as %s", describe.QuotedExcerpt(key), path)
 	if strings.Contains(path, "+") {
 		written += ". In a path, + is a plus"
 	}
 	following := fmt.Sprintf("/kv?prefix=%s&after=%s", url.QueryEscape(initial), url.QueryEscape(key))
-	noneFollows := fmt.Sprintf("No key begins with the character %q and comes after %s", initial, excerpt.Quote(key))
+	noneFollows := fmt.Sprintf("No key begins with the character %q and comes after %s", initial, describe.QuotedExcerpt(key))
 	return []probe{
 		{curl.Request{Method: "PUT", Path: path, Body: value}, because(rule, g.expectWritten)},
 		{curl.Request{Method: "GET", Path: path}, because(rule, g.expectValue(value))},
@@ -57,7 +57,7 @@ func (g *prober) expectListed(key, value string) func(curl.Reply) string {
 		}
 		encoded := base64.StdEncoding.EncodeToString([]byte(value))
 		return fmt.Sprintf(`200 OK, and the body {"items":[{"key":%s,"value":%s,"version":%s}],"more":false}, where the value is in standard base64`,
-			excerpt.Quote(key), excerpt.Quote(encoded), version)
+			describe.QuotedExcerpt(key), describe.QuotedExcerpt(encoded), version)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 )
 
 // Answer is what a node has said.
@@ -50,7 +50,9 @@ func (a Answer) WithoutVersion() Answer {
 	return a
 }
 
-func noAnswer(err error) Answer { return Answer{text: "no answer (" + excerpt.Line(err.Error()) + ")"} }
+func noAnswer(err error) Answer {
+	return Answer{text: "no answer (" + describe.Excerpt(err.Error()) + ")"}
+}
 
 // readAnswer interprets the response to q.
 func readAnswer(q Request, resp curl.Reply) Answer {
@@ -119,7 +121,7 @@ func DescribeItems(items []Item) string {
 	const most = 4
 	var parts []string
 	for _, item := range items[:min(len(items), most)] {
-		parts = append(parts, fmt.Sprintf("%s = %s at version %d", excerpt.Line(item.Key), Shown(string(item.Value)), item.Version))
+		parts = append(parts, fmt.Sprintf("%s = %s at version %d", describe.Excerpt(item.Key), Shown(string(item.Value)), item.Version))
 	}
 	if len(items) > most {
 		parts = append(parts, fmt.Sprint("and ", len(items)-most, " more"))
@@ -128,4 +130,4 @@ func DescribeItems(items []Item) string {
 }
 
 // Shown returns a value as a story shows it: in quotes, so that it is not taken for a status, and cut short.
-func Shown(value string) string { return excerpt.Value(value) }
+func Shown(value string) string { return describe.ValueExcerpt(value) }

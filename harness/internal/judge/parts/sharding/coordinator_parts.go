@@ -12,7 +12,6 @@ import (
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -33,10 +32,10 @@ type partPassage struct {
 // shownID shortens a random ID.
 func (p partPassage) shownID() string {
 	const end = 4
-	if id := []rune(excerpt.Line(p.ID)); len(id) > 3*end {
+	if id := []rune(describe.Excerpt(p.ID)); len(id) > 3*end {
 		return string(id[:end]) + "…" + string(id[len(id)-end:])
 	}
-	return excerpt.Line(p.ID)
+	return describe.Excerpt(p.ID)
 }
 
 // shownBody returns the body on one line. Only an unusually long one is cut short.
@@ -50,12 +49,12 @@ func (p partPassage) shownBody() string {
 }
 
 func (p partPassage) String() string {
-	text := excerpt.Line(p.Do) + " " + p.shownID()
+	text := describe.Excerpt(p.Do) + " " + p.shownID()
 	if p.Txn != nil && len(p.Txn.Keys()) > 0 {
 		text += " " + p.Txn.String()
 	}
 	if name, _ := p.Primary.(string); p.Do == prepare && name != "" {
-		text += ", primary " + excerpt.Line(name)
+		text += ", primary " + describe.Excerpt(name)
 	}
 	return text
 }
@@ -126,7 +125,7 @@ func (l *partLog) passagesOf(t *trial) []partPassage {
 // readPart is the relay's readOther.
 func (d *deployment) readPart(from string, g *script.Group, q curl.Request) message {
 	p := partPassage{from: from, to: g.Name, body: q.Body}
-	msg := message{from: from, to: g.Name, text: q.Method + " " + excerpt.Line(q.Path), isCall: strings.HasPrefix(q.Path, "/rpc/")}
+	msg := message{from: from, to: g.Name, text: q.Method + " " + describe.Excerpt(q.Path), isCall: strings.HasPrefix(q.Path, "/rpc/")}
 	if q.Path == "/rpc/Part" && json.Unmarshal([]byte(q.Body), &p) == nil {
 		msg.text = p.String()
 	} else {
@@ -156,7 +155,7 @@ func (d *deployment) readPart(from string, g *script.Group, q curl.Request) mess
 			said = fmt.Sprint(passed.status)
 		}
 		if passed.status == http.StatusBadRequest { // our summary would hide what is wrong with it
-			text = q.Method + " " + excerpt.Line(q.Path) + " " + p.shownBody()
+			text = q.Method + " " + describe.Excerpt(q.Path) + " " + p.shownBody()
 		}
 		line.Text = text + " ⇒ " + said
 		d.Tell(line)

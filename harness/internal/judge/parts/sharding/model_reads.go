@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -99,7 +99,7 @@ func (m *model) listAll(g *script.Group) {
 	a := m.Ask(g, script.List(""))
 	for _, item := range a.Items {
 		if sh := m.shards[firstCharacter(item.Key)]; sh != nil && !sh.unchecked && sh.owner != g {
-			m.Fail("%s listed %s, but %s. A list without a prefix must leave out the keys that its group does not serve.", g.Name, excerpt.Line(item.Key), sh.whereabouts())
+			m.Fail("%s listed %s, but %s. A list without a prefix must leave out the keys that its group does not serve.", g.Name, describe.Excerpt(item.Key), sh.whereabouts())
 		}
 	}
 	m.Omit(a.Line)

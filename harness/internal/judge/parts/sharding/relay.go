@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -115,10 +115,10 @@ func (r *relay) receive(req *http.Request, sender string, i int) message {
 		req.Header.WriteSubset(&header, map[string]bool{"Accept-Encoding": true, "Connection": true, "Content-Length": true})
 		return r.readOther(sender, g, curl.Request{Method: req.Method, Path: req.URL.RequestURI(), Header: header.String(), Body: string(body)})
 	default:
-		r.Fail("Your mover sent %s %s to %s, with the body %s. It may only send steps, as POST /rpc/Step.", req.Method, excerpt.Line(req.URL.Path), g.Name, script.Shown(string(body)))
+		r.Fail("Your mover sent %s %s to %s, with the body %s. It may only send steps, as POST /rpc/Step.", req.Method, describe.Excerpt(req.URL.Path), g.Name, script.Shown(string(body)))
 		panic(http.ErrAbortHandler)
 	}
-	st.Do, st.Shard = excerpt.Line(st.Do), excerpt.Line(st.Shard)
+	st.Do, st.Shard = describe.Excerpt(st.Do), describe.Excerpt(st.Shard)
 	if gaveUp := r.keepSilent(req.Context(), st); gaveUp {
 		panic(http.ErrAbortHandler)
 	}
