@@ -5,7 +5,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -24,7 +23,7 @@ func Baseline(oddKey string) Case {
 		Name:     "baseline",
 		Asks:     "One user, no fault: does the store behave like a map with versions?",
 		Run:      func(r *rig.Run) { r.Load("warm-up", 1, workload.AllKindsOfOps(r.Scaled(150), oddKey)) },
-		Checkers: []check.Checker{check.StartedEmpty, guarantee.AnsweredWithoutFaults, check.Model, check.Coverage(check.Need{OK: 120, Conflicts: 5})},
+		Checkers: []check.Checker{check.StartedEmpty, workload.AnsweredWithoutFaults, check.Model, check.Coverage(check.Need{OK: 120, Conflicts: 5})},
 	}
 }
 
@@ -34,7 +33,7 @@ func Contention() Case {
 		Name:     "contention",
 		Asks:     "Several users write the same keys at the same moment: is anything lost?",
 		Run:      Contended,
-		Checkers: guarantee.With(guarantee.Atomic(), check.Counter("counter")),
+		Checkers: workload.With(workload.AtomicCheckers(), check.Counter("counter")),
 	}
 }
 
@@ -44,7 +43,7 @@ func Kill() Case {
 		Name:     "kill",
 		Asks:     "kill -9 under load, then a restart: is every acknowledged write still there?",
 		Run:      func(r *rig.Run) { LoadWithKills(r, 4, 1, 100) },
-		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Liveness(4)},
+		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(4)},
 	}
 }
 
@@ -54,7 +53,7 @@ func KillRestart(restart func(r *rig.Run, i int) rig.Fault) Case {
 		Name:     "kill-restart",
 		Asks:     "kill -9 again and again under load: is every acknowledged write still there?",
 		Run:      func(r *rig.Run) { killOften(r, restart) },
-		Checkers: guarantee.With(guarantee.Durable(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
+		Checkers: workload.With(workload.DurableCheckers(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
 	}
 }
 
@@ -64,7 +63,7 @@ func LostReply() Case {
 		Name: "lost-reply",
 		Asks: "The reply to a write gets lost and the client tries again: is the write applied once?",
 		Run:  loseReplies,
-		Checkers: guarantee.With(guarantee.Atomic(), check.Witness(cause.RetriedChecker), check.Once, guarantee.Liveness(4), check.Counter("counter"),
+		Checkers: workload.With(workload.AtomicCheckers(), check.Witness(cause.RetriedChecker), check.Once, workload.Liveness(4), check.Counter("counter"),
 			check.Coverage(check.Need{Unknown: 1, Faults: []string{"the reply", "every reply"}})),
 	}
 }
@@ -75,7 +74,7 @@ func LostReplyAndKill() Case {
 		Name:     "lost-reply-and-kill",
 		Asks:     "The reply is lost, the server is killed, the client tries again: is the command applied exactly once, and does it last?",
 		Run:      loseRepliesAndKill,
-		Checkers: guarantee.With(guarantee.Durable(4), check.Witness(cause.RetriedChecker), check.Coverage(check.Need{OK: 120, Faults: []string{"the replies to a client are lost"}})),
+		Checkers: workload.With(workload.DurableCheckers(4), check.Witness(cause.RetriedChecker), check.Coverage(check.Need{OK: 120, Faults: []string{"the replies to a client are lost"}})),
 	}
 }
 
@@ -85,7 +84,7 @@ func ClientPaused() Case {
 		Name:     "client-paused",
 		Asks:     "One client is paused at the worst moment: do the others have to wait for it?",
 		Run:      pauseAsker,
-		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Linearizable, check.Versions, check.Gap("faults", time.Second), guarantee.Liveness(4), check.Witness("paused")},
+		Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Linearizable, check.Versions, check.Gap("faults", time.Second), workload.Liveness(4), check.Witness("paused")},
 	}
 }
 
@@ -95,7 +94,7 @@ func RollingRestart(d Drain) Case {
 		Name:     "rolling-restart",
 		Asks:     "A busy server is asked to stop (SIGTERM) and is then restarted: does it answer every request it accepted?",
 		Run:      d.restartUnderLoad,
-		Checkers: guarantee.With(DrainCheckers(), check.Durable, guarantee.Linearizable, check.Versions),
+		Checkers: workload.With(DrainCheckers(), check.Durable, workload.Linearizable, check.Versions),
 	}
 }
 
@@ -105,7 +104,7 @@ func MultiKey() Case {
 		Name:     "multi-key",
 		Asks:     "Money moves between two keys while others look: is the total always right?",
 		Run:      func(r *rig.Run) { Transfers(r, transfer) },
-		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Bank("acct-", accounts*opening, "liveness", "quiet"), check.Versions},
+		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Bank("acct-", accounts*opening, "liveness", "quiet"), check.Versions},
 	}
 }
 
@@ -115,7 +114,7 @@ func DiskGone() Case {
 		Name:     "disk-gone",
 		Asks:     "The machine burns, and its disk with it: does every acknowledged write survive somewhere?",
 		Run:      destroyDisk,
-		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Liveness(4), check.Coverage(check.Need{OK: 120, Faults: []string{"the server is killed"}})},
+		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(4), check.Coverage(check.Need{OK: 120, Faults: []string{"the server is killed"}})},
 	}
 }
 

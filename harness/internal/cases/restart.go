@@ -11,7 +11,6 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -21,7 +20,7 @@ const StartSample = "start"
 
 // DrainCheckers returns the checkers for a server that answers every request it has accepted.
 func DrainCheckers() []check.Checker {
-	return []check.Checker{guarantee.AnsweredWithoutFaults, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, guarantee.Liveness(4)}
+	return []check.Checker{workload.AnsweredWithoutFaults, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, workload.Liveness(4)}
 }
 
 // restartGap judges how long nobody was served during a restart. Some stores take longer to start

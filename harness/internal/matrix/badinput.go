@@ -18,27 +18,27 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
 )
 
 func badInput() Scenario {
-	checkers := []check.Checker{guarantee.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
+	checkers := []check.Checker{workload.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
 	return Scenario{
 		Name: "bad-input",
 		Asks: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
 		Cells: append([]Cell{
-			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: guarantee.With(checkers, check.Witness("page"))}, "map"),
+			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: workload.With(checkers, check.Witness("page"))}, "map"),
 			withParts(Cell{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),
-			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: guarantee.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
 			{
 				Column: "04", World: Real, Expect: Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
-				Flags: []string{"-segment", "65536"}, Checkers: guarantee.With(checkers, check.Witness("bounds"), check.Witness("flags")),
+				Flags: []string{"-segment", "65536"}, Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags")),
 			},
 		}, withSlowElections(forColumns(clustered, Cell{
 			World: Real, Expect: Pass, Run: sendBadInput(badRequests, badNodes), Flags: []string{"-segment", "65536"}, Lazy: true,
-			Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Witness("bounds"))...),
+			Checkers: workload.With(checkers, append(convergenceCheckers, check.Witness("bounds"))...),
 		}))...),
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -21,7 +20,7 @@ func baseline() Scenario {
 	shared := cases.Baseline("kä/6")
 	run, checkers := shared.Run, shared.Checkers
 	return rowOf(shared, append([]Cell{
-		{Column: "01", World: Real, Expect: Pass, Checkers: guarantee.With(checkers, check.Witness("api")), Run: func(r *rig.Run) {
+		{Column: "01", World: Real, Expect: Pass, Checkers: workload.With(checkers, check.Witness("api")), Run: func(r *rig.Run) {
 			// The shell copies every value, so only a caller of the API can see whether the map
 			// holds on to the caller's slice.
 			ops, ok, said := runLibraryLoad(r, []check.Checker{check.Model}, "model", "-ops", fmt.Sprint(r.Scaled(2000)))
@@ -31,7 +30,7 @@ func baseline() Scenario {
 		withParts(Cell{Column: "02", World: Real, Expect: Pass, Checkers: checkers, Run: run}, "stripes"),
 		{Column: "03", World: Real, Expect: Pass, Checkers: checkers, Run: run},
 		{Column: "04", World: Real, Expect: Pass, Checkers: checkers, Run: run},
-	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Checkers: guarantee.With(checkers, convergenceCheckers...), Run: func(r *rig.Run) {
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Checkers: workload.With(checkers, convergenceCheckers...), Run: func(r *rig.Run) {
 		run(r)
 		r.ReadBack()
 	}})...))
@@ -56,19 +55,19 @@ func contention() Scenario {
 		},
 		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
 		withParts(Cell{
-			Column: "04", World: Real, Expect: Pass, Checkers: guarantee.With(guarantee.Atomic(), check.Counter("counter"), check.Witness("shared"), check.Witness("closed")),
+			Column: "04", World: Real, Expect: Pass, Checkers: workload.With(workload.AtomicCheckers(), check.Counter("counter"), check.Witness("shared"), check.Witness("closed")),
 			Run: func(r *rig.Run) {
 				runHeld(r, "sharing")
 				cases.Contended(r)
 			},
 		}, "commits"),
-	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: cases.Contended, Checkers: guarantee.With(guarantee.Atomic(), append(convergenceCheckers, check.Counter("counter"))...)})...))
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: cases.Contended, Checkers: workload.With(workload.AtomicCheckers(), append(convergenceCheckers, check.Counter("counter"))...)})...))
 }
 
 // runGoroutines drives stores inside one process, from several goroutines.
 func runGoroutines(r *rig.Run, stores ...string) {
 	for _, store := range stores {
-		ops, ok, said := runLibraryLoad(r, []check.Checker{guarantee.Linearizable, check.Versions, check.Scans},
+		ops, ok, said := runLibraryLoad(r, []check.Checker{workload.Linearizable, check.Versions, check.Scans},
 			"goroutines", "-store", store, "-clients", "8", "-ops", fmt.Sprint(r.Scaled(1000)))
 		adapterOf(r).driverOps = ops
 		r.Expect("goroutines", ok, "%s, %d operations by 8 goroutines: %s", store, len(ops), said)
@@ -93,20 +92,20 @@ func runInterleavings(r *rig.Run, stores ...string) {
 }
 
 func manyProcesses() Scenario {
-	checkers := guarantee.With(guarantee.Atomic(), check.Torn("k"), check.Counter("counter"))
+	checkers := workload.With(workload.AtomicCheckers(), check.Torn("k"), check.Counter("counter"))
 	return Scenario{
 		Name: "many-processes",
 		Asks: "Several processes use one store: do they all see the same data?",
 		Cells: append([]Cell{
 			{
 				Column: "01", World: Real, Expect: Fails, FixedBy: "02", Checker: "linearizability", Run: func(r *rig.Run) { sharedFileLoad(r) },
-				Checkers: []check.Checker{guarantee.Linearizable},
+				Checkers: []check.Checker{workload.Linearizable},
 				Why:      "Every process has a map of its own: what one writes, the others never see.",
 			},
-			{Column: "02", World: Real, Expect: Pass, Run: manyProcesses02, Checkers: guarantee.With(checkers, check.Witness("handles"))},
-			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: manyProcesses03, Checkers: guarantee.With(checkers, check.Witness("one-owner"))}, "sessions", "outcomes"),
-			{Column: "04", World: Real, Expect: Pass, Run: manyProcesses04, Checkers: guarantee.With(checkers, check.Witness("one-owner"))},
-		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: manyProcesses04, Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Witness("one-owner"))...)})...),
+			{Column: "02", World: Real, Expect: Pass, Run: manyProcesses02, Checkers: workload.With(checkers, check.Witness("handles"))},
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: manyProcesses03, Checkers: workload.With(checkers, check.Witness("one-owner"))}, "sessions", "outcomes"),
+			{Column: "04", World: Real, Expect: Pass, Run: manyProcesses04, Checkers: workload.With(checkers, check.Witness("one-owner"))},
+		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: manyProcesses04, Checkers: workload.With(checkers, append(convergenceCheckers, check.Witness("one-owner"))...)})...),
 	}
 }
 
@@ -122,7 +121,7 @@ func sharedFileLoad(r *rig.Run, faults ...rig.Fault) {
 // manyProcesses02 adds an accident peculiar to step 02: a process opens the file a second time and closes
 // that handle again. It must keep its lock.
 func manyProcesses02(r *rig.Run) {
-	_, ok, said := runLibraryLoad(r, []check.Checker{guarantee.Linearizable, check.Versions}, "handles", "-ops", fmt.Sprint(r.Scaled(400)))
+	_, ok, said := runLibraryLoad(r, []check.Checker{workload.Linearizable, check.Versions}, "handles", "-ops", fmt.Sprint(r.Scaled(400)))
 	r.Expect("handles", ok, "one process opens the file twice and closes one of the two: %s", said)
 	sharedFileLoad(r)
 }

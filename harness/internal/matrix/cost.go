@@ -11,9 +11,9 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 func monthsOfWrites() Scenario {
@@ -23,7 +23,7 @@ func monthsOfWrites() Scenario {
 		Asks: cases.MonthsOfWritesAsks,
 		Cells: []Cell{
 			{
-				Column: "02", World: Real, Expect: Fails, FixedBy: "06", Checker: "bounds", Run: fillUp, Flags: []string{"-size", fmt.Sprint(smallFile)}, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("full"), guarantee.AnsweredWithoutFaults, check.Durable},
+				Column: "02", World: Real, Expect: Fails, FixedBy: "06", Checker: "bounds", Run: fillUp, Flags: []string{"-size", fmt.Sprint(smallFile)}, Checkers: []check.Checker{check.Witness("bounds"), check.Witness("full"), workload.AnsweredWithoutFaults, check.Durable},
 				Why: why,
 			},
 			{

@@ -3,7 +3,6 @@ package matrix
 import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -20,7 +19,7 @@ func diskErrors() Scenario {
 					cases.FullDisk(r, cases.RestartWithLimit)
 				},
 				Checkers: []check.Checker{
-					guarantee.AnsweredWithoutFaults, check.Witness("acknowledged"), check.Witness("told"), check.Witness("full"), check.Durable, guarantee.Linearizable, check.Versions, check.Once, guarantee.Liveness(3),
+					workload.AnsweredWithoutFaults, check.Witness("acknowledged"), check.Witness("told"), check.Witness("full"), check.Durable, workload.Linearizable, check.Versions, check.Once, workload.Liveness(3),
 					check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
 				},
 			}, "journal", "directory"),
@@ -40,7 +39,7 @@ func bitRot() Scenario {
 		Cells: append([]Cell{
 			{
 				Column: "04", World: Real, Expect: Safe, Run: rottenFiles, Flags: []string{"-segment", "8192"},
-				Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Witness("refusal"), check.Durable, check.Versions},
+				Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness("refusal"), check.Durable, check.Versions},
 			},
 			journalCell("bit-rot", Safe, "refusal"),
 		}, lostEndCells()...),

@@ -6,9 +6,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // withParts returns c, which first has the driver compare parts of its step with their models. Each
@@ -16,7 +16,7 @@ import (
 // own store must have none.
 func withParts(c Cell, trials ...string) Cell {
 	for _, name := range trials {
-		c.Checkers = guarantee.With(c.Checkers, check.Witness(name))
+		c.Checkers = workload.With(c.Checkers, check.Witness(name))
 	}
 	run := c.Run
 	c.Run = func(r *rig.Run) {

@@ -10,8 +10,8 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // The scenarios in this file run the steps' own clients, servers and loops in one process, behind a
@@ -22,7 +22,7 @@ func badGateway() Scenario {
 		Name: "bad-gateway",
 		Asks: "Requests and replies are lost, late, doubled and refused, and nodes fail as they serve them: is any client told that nothing happened when something did? Is every counter zero afterwards?",
 		Cells: forColumns(clustered, behindGateway("keys", 7,
-			check.Once, freshOnly(guarantee.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
+			check.Once, freshOnly(workload.Linearizable), freshOnly(check.Scans), check.Session, check.Versions)),
 	}
 }
 
@@ -46,7 +46,7 @@ func gatewayBank() Scenario {
 // behindGateway returns a cell for a workload that ends with requests by hand.
 func behindGateway(what string, seeds int, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: what, seeds: seeds, batch: 5, clients: 5, ops: 150}
-	return load.cell(guarantee.With(checkers, guarantee.AnsweredWithoutFaults, check.Witness("answers"))...)
+	return load.cell(workload.With(checkers, workload.AnsweredWithoutFaults, check.Witness("answers"))...)
 }
 
 // gatewayLoad is a workload of the driver's verb gateway.

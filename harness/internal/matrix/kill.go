@@ -7,7 +7,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -20,12 +19,12 @@ func killRestart() Scenario {
 	return rowOf(shared, []Cell{
 		{
 			Column: "01", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability",
-			Run: func(r *rig.Run) { cases.LoadWithKills(r, 1, 1, 100) }, Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Liveness(1)},
+			Run: func(r *rig.Run) { cases.LoadWithKills(r, 1, 1, 100) }, Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(1)},
 			Why: why,
 		},
 		{
 			Column: "02", World: Real, Expect: Pass, Run: func(r *rig.Run) { cases.LoadWithKills(r, 4, 3, 5) },
-			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Durable, guarantee.Liveness(4), guarantee.Linearizable, check.Versions, check.Coverage(check.Need{OK: 100, Faults: []string{"kill -9"}})},
+			Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Durable, workload.Liveness(4), workload.Linearizable, check.Versions, check.Coverage(check.Need{OK: 100, Faults: []string{"kill -9"}})},
 		},
 		{
 			Column: "03", World: Real, Expect: Fails, FixedBy: "04", Checker: "durability",
@@ -61,7 +60,7 @@ func holderKilled() Scenario {
 		Cells: []Cell{{
 			Column: "02", World: Real, Expect: Pass, Run: killHolders, Flags: largeFileFlags,
 			Checkers: []check.Checker{
-				guarantee.AnsweredWithoutFaults, guarantee.Linearizable, check.Versions, guarantee.Liveness(4), check.Torn("k"), check.Counter("counter"),
+				workload.AnsweredWithoutFaults, workload.Linearizable, check.Versions, workload.Liveness(4), check.Torn("k"), check.Counter("counter"),
 				check.Gap("faults", 2*time.Second), check.Coverage(check.Need{OK: 150, Faults: []string{"a client is stopped"}}), check.Witness("holder"),
 			},
 		}},

@@ -10,7 +10,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -21,7 +20,7 @@ func hastyPromotion() Scenario {
 		Asks: "An operator promotes the node with the longest log while the leader is still writing: is anything lost?",
 		Cells: forColumns(feature.Without(feature.Failover, clustered), Cell{
 			World: Real, Expect: Pass, Run: promoteInHaste,
-			Checkers: guarantee.With(guarantee.With(guarantee.Durable(4), convergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
+			Checkers: workload.With(workload.With(workload.DurableCheckers(4), convergenceCheckers...), check.Coverage(check.Need{OK: 200, Faults: []string{"an operator"}})),
 		}),
 	}
 }
@@ -52,7 +51,7 @@ func sharedMessages() Scenario {
 		Cells: forColumns(feature.Failover.Columns(), Cell{
 			World: Real, Expect: Pass, Run: shareMessages,
 			Checkers: []check.Checker{
-				check.Durable, guarantee.Linearizable, check.Versions,
+				check.Durable, workload.Linearizable, check.Versions,
 				check.Coverage(check.Need{OK: 250, Unknown: 1, Faults: []string{"the leader is paused for a moment", "the leader is paused and replaced"}}),
 			},
 		}),

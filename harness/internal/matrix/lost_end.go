@@ -10,7 +10,6 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -20,7 +19,7 @@ func lostEndCells() []Cell {
 	return forColumns(feature.Without(feature.Failover, clustered), Cell{
 		World: Real, Expect: Safe, Run: restoreLeader, Lazy: true,
 		Asks:     "The leader's journal is replaced by an earlier copy, so nothing looks torn: does anybody notice?",
-		Checkers: guarantee.With(guarantee.With(guarantee.Durable(2), convergenceCheckers...), check.Witness("refusal")),
+		Checkers: workload.With(workload.With(workload.DurableCheckers(2), convergenceCheckers...), check.Witness("refusal")),
 	})
 }
 

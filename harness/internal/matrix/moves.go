@@ -11,8 +11,8 @@ import (
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // In the scenarios of this file, the borders between groups move. The simulated cells run behind the
@@ -22,7 +22,7 @@ func movingKeys() Scenario {
 	return Scenario{
 		Name:  "moving-keys",
 		Asks:  "Two movers shift borders, pause and die, and a third group joins, while clients with old maps read, write and scan: does every key behave as if it had stayed where it was?",
-		Cells: forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", guarantee.Linearizable, keyByKey(check.Versions))),
+		Cells: forColumns(feature.Transactions.Columns(), whileMoving("moving-keys", workload.Linearizable, keyByKey(check.Versions))),
 	}
 }
 
@@ -41,13 +41,13 @@ func movingBank() Scenario {
 		Asks: "Accounts move between groups while money moves between accounts. Movers die halfway, and so do leaders: is the total always right?",
 		Cells: append(forColumns(feature.Transactions.Columns(), whileMoving("moving-transfers", bank)), Cell{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: moveAndDie,
-			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
+			Checkers: []check.Checker{workload.AnsweredWithoutFaults, bank, listsOnly(check.Isolation), check.Witness("shares"), workedAfterMove},
 		}),
 	}
 }
 
 func moverDies() Scenario {
-	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(guarantee.With(moveAssertions(), check.Witness("model"))...)
+	c := gatewayLoad{what: "movers", seeds: 20, batch: 20, calm: true}.cell(workload.With(moveAssertions(), check.Witness("model"))...)
 	return Scenario{
 		Name:  "mover-dies",
 		Asks:  "A move is abandoned after any step, overtaken by the next, or meets a write or a prepared transaction: does every key keep its value and its version, and is it back within a second?",
@@ -58,7 +58,7 @@ func moverDies() Scenario {
 // whileMoving returns a cell in which two movers work alongside the clients of a workload.
 func whileMoving(what string, checkers ...check.Checker) Cell {
 	load := gatewayLoad{what: what, seeds: 20, batch: 20, clients: 3, ops: 18}
-	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{guarantee.AnsweredWithoutFaults})...)
+	return load.cell(slices.Concat(checkers, moveAssertions(), []check.Checker{workload.AnsweredWithoutFaults})...)
 }
 
 // moveAssertions returns the checkers of every simulated run with moves. If no border has moved,

@@ -7,7 +7,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
@@ -21,7 +20,7 @@ func badNetwork() Scenario {
 		Asks: "Messages between nodes are delayed, lost, cut short and corrupted, and followers restart: do all nodes end up with the same data?",
 		Cells: forColumns(clustered, Cell{
 			World: Real, Expect: Pass, Run: injectLinkFaults,
-			Checkers: guarantee.With(guarantee.With(guarantee.Durable(4), convergenceCheckers...), check.Coverage(check.Need{
+			Checkers: workload.With(workload.With(workload.DurableCheckers(4), convergenceCheckers...), check.Coverage(check.Need{
 				OK: 200, Faults: []string{"slow", "a thin line", "bits are flipped", "connections break", "messages are cut short", "nothing arrives", "restart", "old connections are dead"},
 			})),
 		}),
@@ -116,8 +115,8 @@ func followerReads() Scenario {
 		Asks: "You write to the leader and read from a follower that lags behind: do you get the newest value? Do you ever go back in time?",
 		Cells: forColumns(clustered, Cell{
 			World: Real, Expect: Fails, FixedBy: "07", Checker: "linearizability", Run: readBehind,
-			Checkers: guarantee.With([]check.Checker{
-				check.Answered("start", "warm-up", "faults", check.Liveness, check.Quiet), guarantee.Linearizable, check.Session, check.Durable, check.Versions, check.Once, guarantee.Liveness(4),
+			Checkers: workload.With([]check.Checker{
+				check.Answered("start", "warm-up", "faults", check.Liveness, check.Quiet), workload.Linearizable, check.Session, check.Durable, check.Versions, check.Once, workload.Liveness(4),
 				check.Coverage(check.Need{OK: 150, Faults: []string{"slow"}}),
 			}, convergenceCheckers...),
 			Why: "A stale read: a follower answers from its own copy, and the leader may have moved on. A client that carries along what it has seen never goes back in time (monotonic reads), but it may miss a write that others already know about.",

@@ -10,8 +10,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 func overload() Scenario {
@@ -23,9 +23,9 @@ func overload() Scenario {
 			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: flood, Checkers: checkers}, "places"),
 			withParts(Cell{
 				Column: "04", World: Real, Expect: Pass, Run: floodQueue, Flags: []string{"-batch", "1", "-queue-bytes", "4096", "-inflight", "400"},
-				Checkers: guarantee.With(checkers, check.Witness("abandoned"), check.Witness("late")),
+				Checkers: workload.With(checkers, check.Witness("abandoned"), check.Witness("late")),
 			}, "queue"),
-		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: floodCluster, Checkers: guarantee.With(checkers, convergenceCheckers...)})...),
+		}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: floodCluster, Checkers: workload.With(checkers, convergenceCheckers...)})...),
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 )
@@ -19,7 +18,7 @@ func rollingRestart() Scenario {
 	return rowOf(shared, append([]Cell{
 		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: checkers},
 		{Column: "04", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
-	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: rollNodes, Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Durable, guarantee.Linearizable, check.Versions)...)})...))
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: rollNodes, Checkers: workload.With(checkers, append(convergenceCheckers, check.Durable, workload.Linearizable, check.Versions)...)})...))
 }
 
 // ourDrain demands the protocol's own status for a write, and an exit with status 0.

@@ -19,7 +19,6 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
@@ -31,7 +30,7 @@ func slowClients() Scenario {
 		Asks: "Hundreds of clients send nothing, send very slowly, or ask for a lot and read none of it: is an honest client still served, in bounded memory?",
 		Cells: withSlowElections(forColumns(feature.Server.Columns(), Cell{
 			World: Real, Expect: Pass, Run: runSlowClients, Flags: []string{"-timeout", "1s", "-connections", fmt.Sprint(maxConnections)},
-			Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Linearizable, check.Gap("faults", time.Second), guarantee.Liveness(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},
+			Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Linearizable, check.Gap("faults", time.Second), workload.Liveness(2), check.Coverage(check.Need{OK: 100}), check.Witness("bounds"), check.Witness("patience"), check.Witness("bytes")},
 		})),
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // The scenarios in this file read and change several keys at a time. From step 08 on, their
@@ -61,7 +61,7 @@ func txnCell(what string, checker check.Checker) Cell {
 		}, "txns", "-what", what, "-clients", "6", "-ops", fmt.Sprint(r.Scaled(200)), "-for", fmt.Sprintf("%ds", r.Scaled(50)))
 	}
 	return Cell{Column: "08", World: Real, Expect: Pass, Run: run, Checkers: []check.Checker{
-		guarantee.AnsweredWithoutFaults, checker, check.Versions,
+		workload.AnsweredWithoutFaults, checker, check.Versions,
 		check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 200}, Faults: []string{"its replies are lost"}}),
 	}}
 }

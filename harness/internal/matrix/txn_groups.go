@@ -12,8 +12,8 @@ import (
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 func prepareAndKill() Scenario {
@@ -23,7 +23,7 @@ func prepareAndKill() Scenario {
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: prepareAndDie,
 			Checkers: []check.Checker{
-				guarantee.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
+				workload.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
 				check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 40, history.Scan: 3}, Faults: []string{"its replies are lost", "kill -9 between prepare and commit", "the whole group is away"}}),
 			},
 		}},

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -12,11 +11,11 @@ import (
 func liveKeys() []string { return []string{"live0", "live1", "live2"} }
 
 // CheckLiveness follows the faults: everything has been repaired, and n users must be served again.
-// guarantee.Liveness judges that.
+// Liveness judges that.
 func CheckLiveness(r *rig.Run, n int) {
-	r.Load(check.Liveness, n, MixedOps(guarantee.RecoveryOps, liveKeys()))
+	r.Load(check.Liveness, n, MixedOps(RecoveryOps, liveKeys()))
 	h := r.Rec.History()
-	if guarantee.Liveness(n)(&h).Verdict == check.Violation {
+	if Liveness(n)(&h).Verdict == check.Violation {
 		r.NoteNodes(check.Liveness)
 	}
 }

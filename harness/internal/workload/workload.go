@@ -1,4 +1,4 @@
-// Package workload answers: what do the clients of a test do, and when do its faults strike?
+// Package workload answers: what do the clients of a test do, when do its faults strike, and which checkers judge that?
 package workload
 
 import (

@@ -9,7 +9,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/rig"
@@ -157,7 +156,7 @@ func syncFirstTest() Test {
 		Name:  "sync-first",
 		Asks:  "One disk of a bare quorum hangs in a sync, and then the power fails: did any answer leave before that sync?",
 		Hints: guide.Hints{Challenge: "An entry counts towards the quorum only once the sync that covers it has ended. That holds for the leader's own copy too."},
-	}, stallEachDisk, guarantee.AnsweredWithoutFaults)
+	}, stallEachDisk, workload.AnsweredWithoutFaults)
 }
 
 // stallEachDisk leaves the leader one follower, and stalls first the leader's disk and then the

@@ -6,9 +6,9 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // This file holds the common checkers: what was acknowledged is there, and what was refused never shows.
@@ -23,7 +23,7 @@ func (t Test) commonCheckers() (all []check.Checker) {
 		all = append(all, frame.Ended, check.Durable)
 	}
 	if !t.versionsMayRepeat {
-		all = append(all, guarantee.Linearizable)
+		all = append(all, workload.Linearizable)
 	}
 	if !t.sharded { // these two need one counter for all keys
 		all = append(all, check.Versions, check.Scans)

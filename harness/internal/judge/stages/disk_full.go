@@ -13,8 +13,8 @@ import (
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 	"zeyrho/harness/real"
 )
 
@@ -26,7 +26,7 @@ func diskFullTest() Test {
 		Asks: "The disk fills up in the middle of a write: does the store start again and keep the writes that follow?",
 		Run:  fillDisk, NeedsLittleData: true,
 		Checkers: []check.Checker{
-			guarantee.AnsweredWithoutFaults, guarantee.Liveness(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
+			workload.AnsweredWithoutFaults, workload.Liveness(3), check.Coverage(check.Need{OK: 100, Faults: []string{"no file may grow"}}),
 		},
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // strayZeroTest damages a log of the kind that the pages describe. Only in such a log can one zero be told from
@@ -23,7 +23,7 @@ func strayZeroTest() Test {
 		Name: "stray-zero",
 		Asks: "The disk turns one byte of an early entry into a zero: does the store stop, rather than drop the later entries?",
 		Run:  damageLog, Ending: NoEnding,
-		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, check.Witness(damageChecker)},
+		Checkers: []check.Checker{workload.AnsweredWithoutFaults, check.Witness(damageChecker)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				damageChecker: "Only the end of a log can be torn. A sector that was never written is zeros up to its end, so a single zero is damage. Stop at a line that you cannot read: it may be an acknowledged write, and so may all the later ones.",

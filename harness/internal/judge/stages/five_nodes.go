@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/rig"
@@ -21,7 +20,7 @@ func fiveNodesTest() Test {
 		Name:     "five-nodes",
 		Asks:     "Five nodes, of which two are cut off and two die, on a network that loses, delays and repeats messages: do clients see one store?",
 		Topology: topology.Single(5), Run: func(r *rig.Run) { disruptFiveNodes(r, workers) },
-		Checkers: []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Liveness(workers), check.Coverage(check.Need{OK: 60})},
+		Checkers: []check.Checker{workload.AnsweredWithoutFaults, workload.Liveness(workers), check.Coverage(check.Need{OK: 60})},
 	}
 }
 

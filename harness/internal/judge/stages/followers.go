@@ -8,7 +8,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -77,7 +76,7 @@ func breakLinks(c *rig.Cluster, i int) {
 }
 
 func catchUpCheckers() []check.Checker {
-	return []check.Checker{check.Witness(cause.CatchUpChecker), guarantee.AnsweredWithoutFaults}
+	return []check.Checker{check.Witness(cause.CatchUpChecker), workload.AnsweredWithoutFaults}
 }
 
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the

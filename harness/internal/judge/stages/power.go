@@ -9,10 +9,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // The tests in this file cut the power of a reader's store while clients write. Where this machine
@@ -52,7 +52,7 @@ func withPowerCuts(t Test, cutPower func(*rig.Run), synced func(*rig.Run, histor
 			r.Rec.Event(history.Event{Kind: Absent, Node: string(sight.Blind), Text: why.Error()})
 		}
 	}
-	t.Checkers = []check.Checker{check.Witness("synced"), guarantee.AnsweredWithoutFaults}
+	t.Checkers = []check.Checker{check.Witness("synced"), workload.AnsweredWithoutFaults}
 	t.Patience, t.Power = rig.OpTimeout, true
 	return t
 }

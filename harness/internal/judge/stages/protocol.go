@@ -16,9 +16,9 @@ import (
 	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // probe is a request and a check of its answer. expectedIfWrong returns the right answer, or ""
@@ -207,7 +207,7 @@ func (g *prober) expectPage(key, value string, more bool) func(curl.Reply) strin
 // withProbesFirst makes a test begin with probes and end there if an answer is wrong.
 func withProbesFirst(checker string, t Test, probes func(*prober) []probe) Test {
 	run := t.Run
-	t.Checkers = guarantee.With([]check.Checker{check.Witness(checker)}, t.Checkers...)
+	t.Checkers = workload.With([]check.Checker{check.Witness(checker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
 		if runProbes(r, checker, probes) {
 			run(r)

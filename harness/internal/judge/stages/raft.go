@@ -8,7 +8,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
@@ -35,7 +34,7 @@ func withRaftScript(t Test, moment string, script func(c *rig.Cluster, names []s
 		recordGapIfUnreadable(c, moment)
 		checkAfterHealing(r, 3, names...)
 	}
-	t.Checkers = []check.Checker{guarantee.AnsweredWithoutFaults, guarantee.Liveness(3)}
+	t.Checkers = []check.Checker{workload.AnsweredWithoutFaults, workload.Liveness(3)}
 	return t
 }
 

@@ -8,7 +8,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/workload"
@@ -57,7 +56,7 @@ func allDieTest() Test {
 		Name: "all-die",
 		Asks: "Nodes are killed, one at a time and all at once: do they come back with all their data?",
 		Run:  killNodes, Patience: rig.OpTimeout,
-		Checkers: guarantee.With(guarantee.Durable(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
+		Checkers: workload.With(workload.DurableCheckers(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
 	}
 }
 
@@ -115,7 +114,7 @@ func leaderBurnsTest(replace leaderReplacement) Test {
 		Name:     "leader-burns",
 		Asks:     "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Patience: rig.OpTimeout, Run: func(r *rig.Run) { destroyLeader(r, replace) },
-		Checkers: []check.Checker{check.Witness(cause.QuorumChecker), guarantee.AnsweredWithoutFaults, guarantee.Liveness(4)},
+		Checkers: []check.Checker{check.Witness(cause.QuorumChecker), workload.AnsweredWithoutFaults, workload.Liveness(4)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				cause.QuorumChecker: "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",

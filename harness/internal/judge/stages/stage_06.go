@@ -6,7 +6,6 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
@@ -23,7 +22,7 @@ func boundedLogTest() Test {
 		Name:     "months-of-writes",
 		Asks:     cases.MonthsOfWritesAsks,
 		Patience: rig.OpTimeout, Run: writeBeyondLogLimit, NeedsLittleData: true,
-		Checkers: []check.Checker{check.Witness("bounds"), guarantee.AnsweredWithoutFaults},
+		Checkers: []check.Checker{check.Witness("bounds"), workload.AnsweredWithoutFaults},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
@@ -62,7 +61,7 @@ func longGoneTest(replace leaderReplacement) Test {
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
 		Traits:   guide.Traits{TakesLong: true},
-		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
+		Patience: rig.OpTimeout, Checkers: workload.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
 			catchUpAfterCut(r, replace, func() {
 				writeBeyondLogLimit(r)

@@ -7,7 +7,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/heldwrites"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
@@ -32,7 +31,7 @@ func leaderDiesTest() Test {
 		Asks: "The leader dies, and nobody steps in: does the cluster soon accept writes again?",
 		Run:  func(r *rig.Run) { loseLeader(r, soon) },
 		Checkers: []check.Checker{
-			guarantee.AnsweredWithoutFaults, check.Gap("faults", soon), guarantee.Liveness(3),
+			workload.AnsweredWithoutFaults, check.Gap("faults", soon), workload.Liveness(3),
 			check.Coverage(check.Need{OK: 100, Faults: []string{"kill -9"}}),
 		},
 	}
@@ -90,7 +89,7 @@ func splitTest() Test {
 func withIsolatedLeader(t Test, how isolation) Test {
 	t.Run = func(r *rig.Run) { deposeLeader(r, how) }
 	t.Checkers = []check.Checker{
-		check.Witness("old leader"), guarantee.AnsweredWithoutFaults, guarantee.Liveness(3),
+		check.Witness("old leader"), workload.AnsweredWithoutFaults, workload.Liveness(3),
 		check.Coverage(check.Need{OK: 150, Faults: []string{how.beginText, how.askText}}),
 	}
 	return t

@@ -10,9 +10,9 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/workload"
 )
 
 // stage08 returns the tests of stage 08, in the order of the verdict.
@@ -32,7 +32,7 @@ func transfersAtOnceTest() Test {
 			cause.BankChecker: "A transaction is atomic: no client may see half of it. Check all conditions, write everything, and only then let the next request in.",
 		},
 	})
-	t.Checkers = guarantee.With([]check.Checker{check.Witness(cause.TxnChecker)}, t.Checkers...)
+	t.Checkers = workload.With([]check.Checker{check.Witness(cause.TxnChecker)}, t.Checkers...)
 	t.Run = func(r *rig.Run) {
 		cases.Transfers(r, transferInTxn)
 		r.Expect(cause.TxnChecker, true, describe.AsGuaranteed)

@@ -1,7 +1,4 @@
-// Package guarantee answers: which checkers stand for the guarantees that many tests share?
-//
-// Package check takes its limits as arguments. Here they get the values that the judge and the matrix both use.
-package guarantee
+package workload
 
 import (
 	"slices"
@@ -10,6 +7,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/rig"
 )
+
+// Package check takes its limits as arguments. Here they get the values that the judge and the matrix both use.
 
 // AnsweredWithoutFaults judges the phases in which nothing is broken.
 var AnsweredWithoutFaults = check.Answered("start", "warm-up", check.Liveness, check.Quiet)
@@ -23,18 +22,18 @@ func With(checkers []check.Checker, more ...check.Checker) []check.Checker {
 	return slices.Concat(checkers, more)
 }
 
-// Atomic returns the checkers for a store whose operations on single keys are atomic.
-func Atomic() []check.Checker {
+// AtomicCheckers returns the checkers for a store whose operations on single keys are atomic.
+func AtomicCheckers() []check.Checker {
 	return []check.Checker{AnsweredWithoutFaults, Linearizable, check.Versions, check.Scans, check.Coverage(check.Need{OK: 100})}
 }
 
-// Durable returns the checkers for a server that loses nothing and applies nothing twice.
-func Durable(workers int) []check.Checker {
+// DurableCheckers returns the checkers for a server that loses nothing and applies nothing twice.
+func DurableCheckers(workers int) []check.Checker {
 	return []check.Checker{AnsweredWithoutFaults, check.Durable, Linearizable, check.Versions, check.Scans, check.Once, check.Counter("counter"), Liveness(workers)}
 }
 
 // RecoveryOps is the number of operations that each user must complete once the faults are over.
 const RecoveryOps = 15
 
-// Liveness judges whether n users are served again after the faults; see workload.CheckLiveness.
+// Liveness judges whether n users are served again after the faults; see CheckLiveness.
 func Liveness(n int) check.Checker { return check.Live(n, RecoveryOps, rig.OpTimeout) }
