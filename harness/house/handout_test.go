@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 )
 
 const answersDir = "harness/internal/mistakes"
@@ -49,7 +49,7 @@ func telltaleLines(t *testing.T, name string) (lines []string) {
 // This test is here because a handout must leave it out.
 func TestScratchGivesOurAnswerToEachChallenge(t *testing.T) {
 	repository(t)
-	for _, name := range challenge.Names() {
+	for _, name := range course.Challenges() {
 		mine := filepath.Join(t.TempDir(), "our answer")
 		said, status := runIn(t, root, "make", "scratch", "FROM="+name, "MINE="+mine)
 		require.Zero(t, status, said)
@@ -68,7 +68,7 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 	require.Zero(t, status, said)
 
 	assert.NoDirExists(t, filepath.Join(dir, answersDir))
-	for _, name := range challenge.Names() {
+	for _, name := range course.Challenges() {
 		found, status := runIn(t, dir, "git", "grep", "-F", "-e", strings.Join(telltaleLines(t, name), "\n"))
 		assert.Equal(t, 1, status, "the copy quotes the answer to %s:\n%s", name, found)
 

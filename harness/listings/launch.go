@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"net"
 
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 )
 
 const (
@@ -46,7 +46,7 @@ func (s *stage) launchAnswer(ctx context.Context, name string) error {
 	if err := s.succeed(ctx, s.real("go run ./harness/internal/mistakes/plant $TMP/store "+name)); err != nil {
 		return err
 	}
-	return s.launch(ctx, challenge.Needs(name))
+	return s.launch(ctx, course.PartNeededBy(name))
 }
 
 // freePorts returns the first of n free ports in a row. Like the ports that pages show, they have four digits.

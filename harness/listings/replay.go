@@ -13,8 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/real"
 )
@@ -27,7 +26,7 @@ const (
 )
 
 var (
-	stagePage = regexp.MustCompile(`^docs/from-scratch/(?:(\d\d)-.*|(` + strings.Join(part.Names(), "|") + `))\.md$`)
+	stagePage = regexp.MustCompile(`^docs/from-scratch/(?:(\d\d)-.*|(` + strings.Join(course.Parts(), "|") + `))\.md$`)
 	signature = regexp.MustCompile("`(func [^`]+)`")
 )
 
@@ -153,7 +152,7 @@ func (s *stage) follow(ctx context.Context, b block) error {
 	switch {
 	case !b.is("piece") && !b.is("try") && b.directive.options["launch"] == "":
 		return nil
-	case challenge.Needs(b.directive.options["launch"]) != "":
+	case course.PartNeededBy(b.directive.options["launch"]) != "":
 		return s.launchAnswer(ctx, b.directive.options["launch"])
 	case s.replay == nil:
 		return fmt.Errorf("%s: only the page of a stage, docs/from-scratch/NN-name.md, has a program to work on", b.directive)

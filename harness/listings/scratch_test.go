@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // These tests are for what the pages from scratch rest on: the stages and the two verbs of make.
@@ -88,7 +88,7 @@ func TestScratchGivesEverythingAroundARaft(t *testing.T) {
 }
 
 func TestScratchGivesOurAnswerToEachPart(t *testing.T) {
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		mine := t.TempDir()
 		said, ok := typeMake(t, "scratch", "FROM="+name, "MINE="+mine)
 		require.True(t, ok, said)
@@ -101,7 +101,7 @@ func TestScratchGivesOurAnswerToEachPart(t *testing.T) {
 
 func TestRunningAPartWithoutAProgramSaysHowToGetOne(t *testing.T) {
 	nowhere := filepath.Join(t.TempDir(), "nowhere")
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		said, ok := typeMake(t, "run-"+name, "MINE="+nowhere)
 		assert.False(t, ok)
 		assert.Contains(t, said, "There is no Go program")

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/simulator"
 )
@@ -16,7 +16,7 @@ import (
 const bugOf2015 = "sim-no-commit-in-its-own-term"
 
 func simulateMembers(t *testing.T, s store, flags ...string) (int, string) {
-	status, output := simulate(t, simulator.LastStage, s, append(flags, "-part", part.Members)...)
+	status, output := simulate(t, simulator.LastStage, s, append(flags, "-part", course.Members)...)
 	t.Log(output)
 	return status, oneLine(output)
 }
@@ -34,7 +34,7 @@ func TestOurWayToChangeTheMembersPasses(t *testing.T) {
 		seeds = "2"
 	}
 	// It shares the program of another test. A name that no store has chooses the one that they build on.
-	requireMembersPass(t, sharedStore(t, bugOf2015).choose(part.Members), seeds)
+	requireMembersPass(t, sharedStore(t, bugOf2015).choose(course.Members), seeds)
 }
 
 func TestTeethSpareOtherWaysToChangeTheMembers(t *testing.T) {
@@ -54,7 +54,7 @@ func TestASeedShowsTheBugOf2015(t *testing.T) {
 	t.Parallel()
 	s := sharedStore(t, bugOf2015)
 	if testing.Short() { // taking the faults away is slow
-		assert.Regexp(t, "^✗", firstVerdictOf(t, s.compile(t), s.options(t, "-part", part.Members, "-seed", "1")))
+		assert.Regexp(t, "^✗", firstVerdictOf(t, s.compile(t), s.options(t, "-part", course.Members, "-seed", "1")))
 		return
 	}
 	status, output := simulateMembers(t, s, "-seed", "1")
@@ -68,13 +68,13 @@ func TestTeethFindTheBugsOfMembers(t *testing.T) {
 	}
 	t.Parallel()
 	for _, d := range diffsIn(t, mistakes.Simulator) {
-		if d.On != part.Members {
+		if d.On != course.Members {
 			continue
 		}
 		t.Run(d.Name, func(t *testing.T) {
 			t.Parallel()
 			s := sharedStore(t, d.Name)
-			verdict := firstVerdictOf(t, s.compile(t), s.options(t, "-part", part.Members))
+			verdict := firstVerdictOf(t, s.compile(t), s.options(t, "-part", course.Members))
 			headline, _, _ := strings.Cut(verdict, "\n")
 			t.Log(headline)
 			assert.Regexp(t, "^✗", verdict)

@@ -9,8 +9,7 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge"
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/targets"
 )
@@ -47,7 +46,7 @@ func (d Download) judgeStage(which string) func(context.Context, []string) (int,
 	return func(ctx context.Context, args []string) (int, error) {
 		if cmdline.AsksForHelp(args) {
 			name := cmp.Or(strings.Trim(which, "0123456789"), "N")
-			fmt.Printf(judgeHelp, cmdline.Harness(), "judge-"+name, part.List(), challenge.List())
+			fmt.Printf(judgeHelp, cmdline.Harness(), "judge-"+name, course.ListParts(), course.ListChallenges())
 			return cmdline.ExitOK, flag.ErrHelp
 		}
 		return d.targets().Judge(ctx, which, args)

@@ -8,8 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // This file lets the download take the Makefile's words, so that a reader types ./zeyrho for make.
@@ -27,11 +26,11 @@ func (d Download) makeVerb(args []string) (verb, bool) {
 		v.run = d.judgeStage(which)
 	case kind == "problems":
 		v.run = printProblems(which)
-	case kind == "fresh" && slices.Contains(part.Names(), which):
+	case kind == "fresh" && slices.Contains(course.Parts(), which):
 		v.run = refuse("there is no data to delete. The nodes begin empty each time you type %s run-%s", cmdline.Harness(), which)
 	case kind == "run" || kind == "fresh":
 		v.run = d.refuseStep(kind, which)
-	case kind == "sim" && (which == part.Shards || challenge.Needs(which) == part.Shards):
+	case kind == "sim" && (which == course.Shards || course.PartNeededBy(which) == course.Shards):
 		v.run = refuse("the simulator runs one group, and %[2]s needs several.\nTo test your store: %[1]s judge-%[2]s", cmdline.Harness(), which)
 	case kind == "sim":
 		v.run = refuse("the simulator needs the sources, Go, and a store written in Go.\nSkip this command. To test your store: %s judge-%s", cmdline.Harness(), which)

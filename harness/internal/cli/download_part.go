@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 const runPartHelp = `usage: %[1]s run-%[2]s [MINE=FOLDER] [RUN=COMMAND] [PORT=NUMBER]
@@ -22,7 +22,7 @@ The nodes begin empty. Ctrl-D ends them and deletes their data.
 
 // partVerbs returns the verbs judge-PART and run-PART for every part.
 func (d Download) partVerbs() (all []verb) {
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		all = append(all,
 			verb{"judge-" + name, "judge your store with " + name + "; ONLY=1-3 tests three pieces", d.judgeStage(name)},
 			verb{"run-" + name, "start nodes of your store, to try " + name + " by hand", d.runPart(name)})

@@ -9,19 +9,19 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 func TestTheVerbsOfAPartSayWhatToTypeInstead(t *testing.T) {
 	t.Setenv("MINE", filepath.Join(t.TempDir(), "nowhere"))
 	advice := map[string]string{
-		"judge-shard":          part.List(),
-		"run-shard":            part.List(),
-		"protocol shard":       part.List(),
+		"judge-shard":          course.ListParts(),
+		"run-shard":            course.ListParts(),
+		"protocol shard":       course.ListParts(),
 		"sim-shards":           "one group",
 		"sim-two-phase-commit": "judge-two-phase-commit",
 	}
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		advice["judge-"+name] = "judge-" + name + " MINE=../other"
 		advice["judge-"+name+" RUN=true ONLY=99"] = "the pieces of " + name
 		advice["run-"+name] = "run-" + name + " MINE=../other"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // referencePages are the pages that the verb protocol prints, in order.
@@ -28,7 +28,7 @@ var sectionsOf = map[string][]string{
 // sectionsFor returns the headings for a stage or a part, or nil if which is neither.
 // A part has one section, whose heading is its name.
 func sectionsFor(which string) []string {
-	if slices.Contains(part.Names(), which) {
+	if slices.Contains(course.Parts(), which) {
 		return []string{strings.ToUpper(which[:1]) + which[1:]}
 	}
 	return sectionsOf[strings.TrimPrefix(which, "0")]
@@ -38,13 +38,13 @@ func sectionsFor(which string) []string {
 func (d Download) runProtocol(_ context.Context, args []string) (int, error) {
 	set := cmdline.Flags("protocol [N | PART]", `Prints the requests that your store must answer, and how it is judged.
 With N, from 1 to 8, it prints only what that stage needs.
-With the name of a part, it prints what that part adds: `+part.List()+".")
+With the name of a part, it prints what that part adds: `+course.ListParts()+".")
 	if err := cmdline.ParseFlags(set, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	wanted := sectionsFor(set.Arg(0))
 	if set.NArg() > 1 || set.NArg() == 1 && wanted == nil {
-		return cmdline.ExitUsage, fmt.Errorf("there is no stage %q: name one from 1 to 8, a part (%s), or nothing for the whole protocol", strings.Join(set.Args(), " "), part.List())
+		return cmdline.ExitUsage, fmt.Errorf("there is no stage %q: name one from 1 to 8, a part (%s), or nothing for the whole protocol", strings.Join(set.Args(), " "), course.ListParts())
 	}
 	for _, name := range referencePages {
 		page, err := d.file(name)

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cli"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // protocol returns what the verb protocol prints.
@@ -50,13 +50,13 @@ func TestTheProtocolIsPrintedForOneStage(t *testing.T) {
 }
 
 func TestTheProtocolIsPrintedForEachPart(t *testing.T) {
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		said := protocol(t, name)
 		assert.Regexp(t, `(?i)^## `+name+`\n`, said, "the page needs a section with the part's name")
 		assert.Equal(t, 1, strings.Count("\n"+said, "\n##"), name)
 	}
 	for _, word := range []string{"GROUP", "ROUTES", "/rpc/Step", "/rpc/Move"} {
-		assert.Contains(t, protocol(t, part.Shards), word)
+		assert.Contains(t, protocol(t, course.Shards), word)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/real"
@@ -17,7 +17,7 @@ import (
 
 // challengeLevels returns the levels of the challenge that the flags name, if they name one.
 func (t *options) challengeLevels() (all []stages.Level) {
-	for _, name := range challenge.UpTo(t.challenge) {
+	for _, name := range course.ChallengesUpTo(t.challenge) {
 		if level, named := levelNamed(stages.Challenges(), name); named {
 			all = append(all, level)
 		}
@@ -30,7 +30,7 @@ func (t *options) checkChallenge() error {
 	if t.challenge == "" {
 		return nil
 	}
-	if err := challenge.Check(t.challenge); err != nil {
+	if err := course.CheckChallenge(t.challenge); err != nil {
 		return err
 	}
 	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {
@@ -73,7 +73,7 @@ func buildStage08(ctx context.Context, file string) error {
 
 // referenceProgram returns the program that a challenge measures too. If it has to be made, it goes into dir.
 func (t *options) referenceProgram(ctx context.Context, dir string) (string, error) {
-	if !slices.Contains(challenge.OfOneGroup(), t.challenge) || t.referencePath != "" {
+	if !slices.Contains(course.ChallengesOfOneGroup(), t.challenge) || t.referencePath != "" {
 		return t.referencePath, nil
 	}
 	file := filepath.Join(dir, "stage-08")

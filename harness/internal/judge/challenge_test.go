@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
@@ -20,13 +20,13 @@ func onChallenge(t *testing.T, challenge, store string) []string {
 }
 
 func needsCountedSyncs(t *testing.T, name string) {
-	if name == challenge.GroupCommit {
+	if name == course.GroupCommit {
 		needSight(t, sight.Power)
 	}
 }
 
 func TestEveryChallengeCanBeMet(t *testing.T) {
-	for _, name := range challenge.OfOneGroup() { // parts_test.go has the others
+	for _, name := range course.ChallengesOfOneGroup() { // parts_test.go has the others
 		level, _ := levelNamed(stages.Challenges(), name)
 		t.Run(level.Name, func(t *testing.T) {
 			needsCountedSyncs(t, level.Name)
@@ -56,7 +56,7 @@ func TestTeethFindEveryShortcutThroughAChallenge(t *testing.T) {
 			requireVerdict(t, cmdline.ExitViolation, c.Hint, append([]string{"-scenario", c.Test}, args...)...)
 		})
 	}
-	assert.Subset(t, covered, challenge.OfOneGroup())
+	assert.Subset(t, covered, course.ChallengesOfOneGroup())
 }
 
 func TestAMachineThatCannotCountSyncsSaysSo(t *testing.T) {

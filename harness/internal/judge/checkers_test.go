@@ -11,8 +11,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
 	"zeyrho/harness/internal/judge/stages"
@@ -82,7 +82,7 @@ var checkersOf = map[string]string{
 
 // commonCheckersOf returns the checkers that a test must have without listing them. A new test gets all.
 func commonCheckersOf(o options, q placedTest) string {
-	ofShards := q.Kind == stages.Script && o.part == part.Shards
+	ofShards := q.Kind == stages.Script && o.part == course.Shards
 	switch {
 	case slices.Contains([]string{"rules", "crash-point", "crash-points"}, q.Name):
 		return ""

@@ -11,8 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
@@ -190,7 +189,7 @@ func scriptsOf(name string) []string {
 
 // challengeSentences returns the protocol of each challenge that has its own.
 func challengeSentences(t *testing.T) (all []demanding) {
-	for name, nextHeading := range map[string]string{challenge.TwoPhaseCommit: "Where to read", challenge.Coordinator: "Try it by hand"} {
+	for name, nextHeading := range map[string]string{course.TwoPhaseCommit: "Where to read", course.Coordinator: "Try it by hand"} {
 		passages, err := demand.Sentences(repository(t), "challenges/"+name+".md", "The protocol", nextHeading)
 		require.NoError(t, err)
 		for _, p := range passages {
@@ -217,7 +216,7 @@ func stagePieces(t *testing.T) (all []demanding) {
 
 // partPieces gives a piece the tests that ONLY= chooses with its number.
 func partPieces(t *testing.T) (all []demanding) {
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		for _, p := range piecesOf(t, name+".md") {
 			var tests []string
 			for _, q := range (&options{step: stages.Last, part: name}).tests() {

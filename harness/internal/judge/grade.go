@@ -15,9 +15,8 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/progress"
 )
 
@@ -49,8 +48,8 @@ The exit status is 0 whatever the verdicts are.
 `+securityWarning)
 	var g gradeOptions
 	cmdline.StageVar(fs, &g.tryOptions.step, "test stages 1 to `N`; the default is the five levels for one server")
-	fs.StringVar(&g.tryOptions.part, "part", "", "test all stages, and the part `NAME`: "+part.List())
-	fs.StringVar(&g.tryOptions.challenge, "challenge", "", "test all stages, and the challenge `NAME`: "+challenge.List())
+	fs.StringVar(&g.tryOptions.part, "part", "", "test all stages, and the part `NAME`: "+course.ListParts())
+	fs.StringVar(&g.tryOptions.challenge, "challenge", "", "test all stages, and the challenge `NAME`: "+course.ListChallenges())
 	fs.IntVar(&g.seeds, "seeds", 1, "run each test with the seeds 1 to `N`; its point needs them all")
 	fs.DurationVar(&g.limit, "limit", 5*time.Minute, "how long judging one store with one seed may take")
 	fs.DurationVar(&g.tryOptions.startTimeout, "start", time.Minute, "how long a store may take to compile and listen")

@@ -12,7 +12,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 )
@@ -29,7 +29,7 @@ func TestTheReaderHearsFirstAboutTheNewestTests(t *testing.T) {
 		"kill":        {step: 4},
 		"rules":       {step: 7},
 		"multi-key":   {step: stages.Last},
-		"spare-disks": {step: stages.Last, part: part.Members},
+		"spare-disks": {step: stages.Last, part: course.Members},
 	} {
 		o.outputDir = t.TempDir()
 		names := namesOf(o.byUrgency(o.tests()))

@@ -9,9 +9,8 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/stages"
 )
@@ -31,7 +30,7 @@ func levelNamed(levels []stages.Level, name string) (stages.Level, bool) {
 
 // checkPart refuses a -part that makes no sense. One that does implies the last stage.
 func (t *options) checkPart() error {
-	if needed := challenge.Needs(t.challenge); t.challenge != "" && t.part != "" && t.part != needed {
+	if needed := course.PartNeededBy(t.challenge); t.challenge != "" && t.part != "" && t.part != needed {
 		return errors.New("a challenge brings the parts that it needs: leave out -part")
 	} else if needed != "" {
 		t.part = needed
@@ -39,7 +38,7 @@ func (t *options) checkPart() error {
 	if t.part == "" {
 		return nil
 	}
-	if err := part.Check(t.part); err != nil {
+	if err := course.CheckPart(t.part); err != nil {
 		return err
 	}
 	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {

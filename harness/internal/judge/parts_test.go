@@ -13,9 +13,8 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
 )
@@ -33,7 +32,7 @@ func scriptedLevels() (all []scriptedLevel) {
 		all = append(all, scriptedLevel{level, "-part"})
 	}
 	for _, level := range stages.Challenges() {
-		if challenge.Needs(level.Name) != "" {
+		if course.PartNeededBy(level.Name) != "" {
 			all = append(all, scriptedLevel{level, "-challenge"})
 		}
 	}
@@ -183,7 +182,7 @@ func TestPiecesChooseTheirTests(t *testing.T) {
 		"3-4":  "mover-repeats late-mover there-and-back",
 		"9-10": "mover-dies mover-overtaken two-movers",
 	} {
-		o := options{part: part.Shards, onlyScenario: pieces, startTimeout: 1}
+		o := options{part: course.Shards, onlyScenario: pieces, startTimeout: 1}
 		require.NoError(t, o.checkTests())
 		var names []string
 		for _, q := range o.tests() {
@@ -207,7 +206,7 @@ func TestThePiecesOfAPartAreInOrder(t *testing.T) {
 func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 	const pieces = "the pieces of shards are 1 to 10"
 	for flags, want := range map[string]string{
-		"-part paxos":                      "there is no part \"paxos\": choose from " + part.List(),
+		"-part paxos":                      "there is no part \"paxos\": choose from " + course.ListParts(),
 		"-part shards -step 7":             "leave out -step",
 		"-part shards -level 1":            "leave out -step",
 		"-part shards -cluster":            "leave out -step",

@@ -12,8 +12,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
@@ -25,11 +24,11 @@ func everyChoice() []options {
 	for step := 1; step < stages.Last; step++ {
 		all = append(all, options{step: step})
 	}
-	for _, name := range part.Names() {
+	for _, name := range course.Parts() {
 		all = append(all, options{step: stages.Last, part: name})
 	}
-	for _, name := range challenge.Names() {
-		all = append(all, options{step: stages.Last, part: challenge.Needs(name), challenge: name})
+	for _, name := range course.Challenges() {
+		all = append(all, options{step: stages.Last, part: course.PartNeededBy(name), challenge: name})
 	}
 	return append(all, options{}, options{cluster: true})
 }

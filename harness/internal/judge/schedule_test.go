@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/stages"
 )
 
@@ -53,7 +53,7 @@ func TestEveryTestStartsOnceAndWithinItsLimit(t *testing.T) {
 }
 
 func TestNoOlderTestStartsBeforeThoseOfThePart(t *testing.T) {
-	s := scheduleOf(t, options{step: stages.Last, part: part.Members})
+	s := scheduleOf(t, options{step: stages.Last, part: course.Members})
 	play(t, s, 1, func(i int) {
 		isOfPart := func(other int) bool { return s.tests[other].Kind == stages.Script }
 		if level := s.tests[i].level; 1 < level && level <= stages.Last {
@@ -69,7 +69,7 @@ func startsOf(t *testing.T, s *schedule) (names []string) {
 }
 
 func TestLongTestsStartFirstAndTheBusiestLast(t *testing.T) {
-	names := startsOf(t, scheduleOf(t, options{step: stages.Last, part: part.Members}))
+	names := startsOf(t, scheduleOf(t, options{step: stages.Last, part: course.Members}))
 	assert.Equal(t, []string{"hello", "baseline", "replace-all", "churn", "spare-disks"}, names[:5])
 	assert.Less(t, slices.Index(names, "crash-points"), slices.Index(names, "multi-key"))
 	assert.Equal(t, []string{"rules", "contention"}, names[len(names)-2:])

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 )
@@ -72,7 +72,7 @@ func (n *oneNode) DiskUse(int) int64 {
 
 func TestTheDataOfStage08OpensAsGroupA(t *testing.T) {
 	t.Parallel()
-	reopenStage08(t, part.Shards, []string{"GROUP=a"}, func(s *script.Script, g *script.Group) {
+	reopenStage08(t, course.Shards, []string{"GROUP=a"}, func(s *script.Script, g *script.Group) {
 		s.Expect(g, script.RawCall("mover", "Step", `{"Do":"freeze","Shard":"s","Move":1}`), http.StatusOK)
 		s.Expect(g, script.Get("snapshot"), http.StatusMisdirectedRequest)
 	})
@@ -83,7 +83,7 @@ func TestTheDataOfStage08OpensWithOneMemberAndMoreMachines(t *testing.T) {
 	absent := httptest.NewServer(http.NotFoundHandler())
 	defer absent.Close()
 	env := []string{"ID=1", "MEMBERS=1", fmt.Sprintf("PEERS=2=%s,3=%[1]s", absent.Listener.Addr())}
-	reopenStage08(t, part.Members, env, func(s *script.Script, g *script.Group) {
+	reopenStage08(t, course.Members, env, func(s *script.Script, g *script.Group) {
 		s.Expect(g, script.RawCall("operator", "SetMembers", `{"Members":[1]}`), http.StatusOK)
 		s.Expect(g, script.RawCall("operator", "SetMembers", `{"Members":[1,2,3]}`), http.StatusBadRequest)
 	})

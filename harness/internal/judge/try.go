@@ -19,8 +19,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/sight"
@@ -117,8 +116,8 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	})
 	fs.StringVar(&t.typedCommand, "typed", "", "for judge-N: begin the lines that repeat a test with this `command`")
 	fs.StringVar(&t.simulatorScript, "simulator", "", "for judge-N: if a test needs a power failure that this machine cannot give, run this `script`")
-	fs.StringVar(&t.part, "part", "", "test the part `NAME`, and all stages: "+part.List())
-	fs.StringVar(&t.challenge, "challenge", "", "test the challenge `NAME`, and all stages: "+challenge.List())
+	fs.StringVar(&t.part, "part", "", "test the part `NAME`, and all stages: "+course.ListParts())
+	fs.StringVar(&t.challenge, "challenge", "", "test the challenge `NAME`, and all stages: "+course.ListChallenges())
 	fs.StringVar(&t.referencePath, "beside", "", "compare the figures of a challenge with this `program`; the default is our stage 08")
 	fs.IntVar(&t.level, "level", 0, "climb no further than this `level`")
 	cmdline.StageVar(fs, &t.step, "test stages 1 to `N`, then show what still breaks")

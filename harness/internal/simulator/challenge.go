@@ -8,14 +8,14 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // A challenge's run is a run of the last stage with one more phase. In that phase, all nodes are up, and
 // nothing goes wrong but what its script does. So whatever it measures is the store's own doing.
 
 // challengeScripts holds each challenge's script, by the challenge's name.
-var challengeScripts = map[string]func(*challengeRun){challenge.PreVote: checkPreVote, challenge.Reads: checkCheapReads, challenge.GroupCommit: checkGroupCommit}
+var challengeScripts = map[string]func(*challengeRun){course.PreVote: checkPreVote, course.Reads: checkCheapReads, course.GroupCommit: checkGroupCommit}
 
 // Measurement is a number that a challenge has measured. Less is better.
 type Measurement struct {

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/topology"
 )
 
@@ -18,7 +18,7 @@ type manoeuvre struct {
 	run    func(*operator)
 }
 
-func (j Job) hasOperator() bool { return j.Part == part.Members }
+func (j Job) hasOperator() bool { return j.Part == course.Members }
 
 func (j Job) hasManoeuvres() bool { return j.hasOperator() && j.Seed%2 == 1 }
 

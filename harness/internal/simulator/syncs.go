@@ -3,7 +3,7 @@ package simulator
 import (
 	"time"
 
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // A system call stops the program's only thread, so no other goroutine runs during a sync. Where that
@@ -20,7 +20,7 @@ type syncCount struct {
 func (p *process) announceSync(a []uint64) errno {
 	n := p.node
 	var sleep time.Duration
-	if w := n.world; w.job.Challenge == challenge.GroupCommit || w.now < n.stalledUntil {
+	if w := n.world; w.job.Challenge == course.GroupCommit || w.now < n.stalledUntil {
 		n.syncs.announced++
 		sleep = max(n.syncTime(), w.minSyncTime)
 	}

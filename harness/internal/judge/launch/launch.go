@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/real"
 )
@@ -31,14 +31,14 @@ func run(ctx context.Context, args, keeper []string, in io.Reader, out io.Writer
 
 It opens a shell in which you can kill and start them; type help there. The nodes begin
 empty. Ctrl-D ends them and deletes their data.`)
-	name := fs.String("part", "", "start the nodes for the part `NAME`: "+part.List())
+	name := fs.String("part", "", "start the nodes for the part `NAME`: "+course.ListParts())
 	firstPort := fs.Int("port", 7070, "the first of the `ports` to use")
 	workDir := fs.String("in", "", "run the command in this `folder`")
 	if err := cmdline.ParseFlags(fs, args); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	command := program.Command{Words: fs.Args(), Dir: *workDir}
-	if err := errors.Join(part.Check(*name), checkPort(*firstPort), command.Check("launch -part shards -- python3 main.py")); err != nil {
+	if err := errors.Join(course.CheckPart(*name), checkPort(*firstPort), command.Check("launch -part shards -- python3 main.py")); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	words, err := command.Prepare()

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // setUp starts the nodes that a part begins with.
 func (sh *shell) setUp(name string, firstPort int) error {
-	if name == part.Members {
+	if name == course.Members {
 		return sh.setUpMembers(firstPort)
 	}
 	return sh.setUpShards(firstPort)

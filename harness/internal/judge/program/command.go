@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 // Command is what a reader has given to start their store. It is often sh start.sh. People save that script with any
@@ -71,7 +71,7 @@ func (c Command) Script() string {
 // on standard error where that differs from what the reader would get by hand. It also takes the variables
 // that turn a part on out of this process's environment, since the store would inherit them.
 func (c Command) Prepare() ([]string, error) {
-	for _, name := range part.Variables { // tcsh sets GROUP by itself
+	for _, name := range course.PartVariables { // tcsh sets GROUP by itself
 		os.Unsetenv(name)
 	}
 	text := c.Script()

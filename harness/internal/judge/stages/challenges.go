@@ -8,7 +8,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/parts/sharding"
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/rig"
@@ -18,11 +18,11 @@ import (
 // challenge's. The tests that measure something need Store.Beside.
 func Challenges() []Level {
 	return []Level{
-		{challenge.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
-		{challenge.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
-		{challenge.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
-		{challenge.TwoPhaseCommit, acrossGroups(scripted(sharding.TwoPhaseTests()))},
-		{challenge.Coordinator, acrossGroups(scripted(sharding.CoordinatorTests()))},
+		{course.PreVote, onCluster(returningNodeTest(), lonelyLeaderTest(), twoSurvivorsTest())},
+		{course.Reads, onCluster(cheapReadsTest(), firstReadTest(), oldReplyTest())},
+		{course.GroupCommit, onCluster(sharedSyncsTest(), loneClientTest(), syncFirstTest())},
+		{course.TwoPhaseCommit, acrossGroups(scripted(sharding.TwoPhaseTests()))},
+		{course.Coordinator, acrossGroups(scripted(sharding.CoordinatorTests()))},
 	}
 }
 

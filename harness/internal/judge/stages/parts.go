@@ -6,8 +6,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/judge/part"
 	"zeyrho/harness/internal/judge/parts/membership"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/parts/sharding"
@@ -17,8 +17,8 @@ import (
 // Parts returns what a store is asked in the parts that follow the last stage. A level's name is the part's.
 func Parts() []Level {
 	return []Level{
-		{part.Members, withTxns(scripted(membership.Tests()))},
-		{part.Shards, sharded(scripted(sharding.Tests()))},
+		{course.Members, withTxns(scripted(membership.Tests()))},
+		{course.Shards, sharded(scripted(sharding.Tests()))},
 	}
 }
 

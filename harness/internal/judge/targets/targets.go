@@ -14,9 +14,8 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge"
-	"zeyrho/harness/internal/judge/challenge"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/launch"
-	"zeyrho/harness/internal/judge/part"
 )
 
 // Runner runs targets for make or for the download.
@@ -89,7 +88,7 @@ func (r Runner) printAdvice(g goal, vars variables, typed string) {
 
 // Launch runs run-PART. args are its variables.
 func (r Runner) Launch(ctx context.Context, name string, args []string) (int, error) {
-	if err := part.Check(name); err != nil {
+	if err := course.CheckPart(name); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	vars, err := readVariables(args, "MINE", "RUN", "PORT")
@@ -135,18 +134,18 @@ func (r Runner) goalOf(which string) (goal, error) {
 		return goal{name: n, flags: []string{"-step", n}, ours: solutions + "0" + n}, nil
 	case which == anyRaft:
 		return goal{name: which, flags: []string{"-raft"}, from: anyRaft, ours: "exercises/your-own-raft"}, nil
-	case slices.Contains(part.Names(), which):
+	case slices.Contains(course.Parts(), which):
 		return partGoal(which), nil
-	case slices.Contains(challenge.Names(), which):
+	case slices.Contains(course.Challenges(), which):
 		g := goal{name: which, flags: []string{"-challenge", which}, ours: solutions + "08"}
-		if needed := challenge.Needs(which); needed != "" {
+		if needed := course.PartNeededBy(which); needed != "" {
 			g.from, g.ours = needed, solutions+needed
 		}
 		return g, nil
 	}
 
 	choice := fmt.Sprintf("The verbs are %[1]s judge-1 to %[1]s judge-8.\nIn place of the number, you may name %s, a part (%s) or a challenge (%s).",
-		r.Command, anyRaft, part.List(), challenge.List())
+		r.Command, anyRaft, course.ListParts(), course.ListChallenges())
 	if regexp.MustCompile(`^[a-z]{2}`).MatchString(which) {
 		return goal{}, fmt.Errorf("there is no challenge or part %q. %s", which, choice)
 	}

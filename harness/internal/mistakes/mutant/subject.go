@@ -7,8 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"zeyrho/harness/internal/judge/challenge"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/mistakes"
 )
 
@@ -19,14 +18,14 @@ type Subject struct {
 
 // Parts returns the subjects that come on top of the stage: the parts, and the challenge that ends them.
 func Parts() (all []Subject) {
-	for _, name := range append(part.Names(), challenge.Coordinator) {
+	for _, name := range append(course.Parts(), course.Coordinator) {
 		all = append(all, Subject{name})
 	}
 	return all
 }
 
 // IsChallenge reports whether the subject is the answer to a challenge, which is a diff on a part.
-func (s Subject) IsChallenge() bool { return challenge.Needs(s.Part) != "" }
+func (s Subject) IsChallenge() bool { return course.PartNeededBy(s.Part) != "" }
 
 // String returns the subject's name.
 func (s Subject) String() string { return cmp.Or(s.Part, fmt.Sprintf("%02d", Stage)) }
@@ -46,7 +45,7 @@ func Original(root string) (Source, error) { return Subject{}.Original(root) }
 // its own. The tests are left out.
 func (s Subject) Original(root string) (Source, error) {
 	if s.IsChallenge() {
-		return withAnswers(root, challenge.UpTo(s.Part))
+		return withAnswers(root, course.ChallengesUpTo(s.Part))
 	}
 	module, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
@@ -78,7 +77,7 @@ func (s Subject) Original(root string) (Source, error) {
 
 // withAnswers returns the part that some challenges need, with our answers to them.
 func withAnswers(root string, challenges []string) (Source, error) {
-	source, err := Subject{challenge.Needs(challenges[0])}.Original(root)
+	source, err := Subject{course.PartNeededBy(challenges[0])}.Original(root)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +86,7 @@ func withAnswers(root string, challenges []string) (Source, error) {
 
 // base returns what the subject adds its lines to, or nil.
 func (s Subject) base(root string) (Source, error) {
-	switch challenges := challenge.UpTo(s.Part); {
+	switch challenges := course.ChallengesUpTo(s.Part); {
 	case s.IsChallenge():
 		return withAnswers(root, challenges[:len(challenges)-1])
 	case s.Part != "":

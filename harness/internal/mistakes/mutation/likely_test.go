@@ -6,11 +6,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/mistakes/mutant"
 )
 
-var shards = mutant.Subject{Part: part.Shards}
+var shards = mutant.Subject{Part: course.Shards}
 
 func TestTheLikelyTestsExist(t *testing.T) {
 	stage, err := mutant.Original("../../../..")

@@ -18,7 +18,7 @@ import (
 	"syscall"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/mistakes/mutant"
 	"zeyrho/harness/real"
 )
@@ -88,7 +88,7 @@ func parseFlags(args []string) (options, error) {
 		fmt.Fprint(fs.Output(), usage)
 		fs.PrintDefaults()
 	}
-	fs.Func("part", "mutate the part `NAME` in place of stage 08: "+part.List()+", the challenge coordinator, or all for one after another", func(name string) error {
+	fs.Func("part", "mutate the part `NAME` in place of stage 08: "+course.ListParts()+", the challenge coordinator, or all for one after another", func(name string) error {
 		if name == "all" {
 			o.subjects = mutant.Parts()
 			return nil
@@ -97,7 +97,7 @@ func parseFlags(args []string) (options, error) {
 		if slices.Contains(mutant.Parts(), o.subjects[0]) {
 			return nil
 		}
-		return part.Check(name)
+		return course.CheckPart(name)
 	})
 	fs.Func("only", "take the mutants whose name matches this `regexp`; a name begins with its file", func(text string) (err error) {
 		o.only, err = regexp.Compile(text)
