@@ -8,7 +8,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Need lists what must happen in a run for its verdict to mean anything.

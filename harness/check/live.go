@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Live returns the checker for recovery: within the given time after the phase Liveness begins, the

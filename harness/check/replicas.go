@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Agree returns the checker for copies: once the writes have stopped, the given number of nodes

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // A page of a scan says something not only about its items, but about every key that it could have

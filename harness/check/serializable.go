@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Serializable is the checker for transactions across groups. Each takes effect at one instant between

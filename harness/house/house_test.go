@@ -99,7 +99,7 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a test from within":                {house.OutsideTests, "steps/01-map/kv/a_test.go", "package kv", "make it kv_test"},
 		"a test that sleeps":                {house.NoMagic, "harness/a_test.go", "package a\nimport \"time\"\nfunc f() { time.Sleep(1) }", "a_test.go:3:12: time.Sleep"},
 		"the judge imports the matrix":      {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/harness/internal/matrix/audit"`, "so the judge depends on it"},
-		"a shared package takes a side":     {house.Wings, "harness/internal/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "so a package that both sides use depends on it"},
+		"a shared package takes a side":     {house.Wings, "harness/internal/text/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "so a package that both sides use depends on it"},
 		"the judge uses our Raft":           {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
 		"a test of the judge uses our Raft": {house.Wings, "harness/internal/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
 		"an init function":                  {house.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // timeIn matches a word that may be a duration as Go prints it. It also matches quoted strings, so

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // rated matches what the simulator records for a fault that hits at random: "twice, 97 in a thousand".

@@ -16,7 +16,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/text/printed"
 )
 
 //go:embed assets

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"zeyrho/harness/internal/procfs"
+	"zeyrho/harness/internal/sys/procfs"
 )
 
 // attributes makes a child die with the harness. It also gives the child a process group of its

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"zeyrho/harness/internal/procfs"
+	"zeyrho/harness/internal/sys/procfs"
 )
 
 // keeperAttributes is like attributes, but lets a keeper outlive the harness: it has to clean up.

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/internal/ports"
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/ports"
+	"zeyrho/harness/internal/sys/socket"
 )
 
 // Proxy is a link between clients and a server that the harness can break. It listens on a loopback

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/socket"
 )
 
 // Direction is one way along a link.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/socket"
 )
 
 // detention is an order to hold back one message.

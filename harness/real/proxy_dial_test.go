@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/socket"
 	"zeyrho/harness/real"
 )
 

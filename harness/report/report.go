@@ -12,7 +12,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/ink"
+	"zeyrho/harness/internal/text/ink"
 	"zeyrho/harness/scenario"
 )
 

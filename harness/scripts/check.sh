@@ -47,7 +47,7 @@ run_part() {
 		;;
 	judge) run_with_one_alone '' "$(packages_of judge)" $judge ;;
 	readme)
-		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/readme -type
+		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/docs/readme -type
 		;;
 	race)
 		find_race

@@ -7,8 +7,8 @@ part_of() {
 	case ${1#zeyrho/}/ in
 	harness/judge/* | harness/internal/judge/* | harness/internal/mistakes/*) echo judge ;;
 	harness/simulate/* | harness/internal/simulator/*) echo simulator ;;
-	harness/house/* | harness/internal/readme/*) echo house ;;
-	harness/listings/* | harness/site/* | harness/internal/pictures/* | harness/bench/*) echo pages ;;
+	harness/house/* | harness/internal/docs/readme/*) echo house ;;
+	harness/listings/* | harness/site/* | harness/internal/docs/pictures/* | harness/bench/*) echo pages ;;
 	exercises/* | harness/exercise/* | harness/zoo/* | harness/search/*) echo exercises ;;
 	harness/zeyrho/* | harness/internal/cli/*) echo download ;;
 	*) echo test ;;

@@ -6,7 +6,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // judgeLiveness checks that the clients have been served since the faults were healed. If not, it

@@ -9,11 +9,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/simulator"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/ink"
 )
 
 // contextOps is how many of the last operations on its key are shown with one that is blamed.

@@ -10,10 +10,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/raft/trace"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/simulator"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // hint names the usual cause of a violation, where there is evidence of it.

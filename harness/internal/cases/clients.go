@@ -1,8 +1,8 @@
 package cases
 
 import (
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // Contended has eight users fight over four keys and a counter.

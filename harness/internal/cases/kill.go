@@ -1,8 +1,8 @@
 package cases
 
 import (
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // LoadWithKills kills and restarts whatever holds the data, the given number of times.

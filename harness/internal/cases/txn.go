@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 const (

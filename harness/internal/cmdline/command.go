@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Near returns path as you would type it in the current directory.

@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Request is a request as you would type it for curl.

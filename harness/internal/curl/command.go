@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file keeps a request and its curl command the same, so that a reader can repeat what the judge did.

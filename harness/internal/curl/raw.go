@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file writes to a connection itself, for what no HTTP client would do: send nonsense, stop

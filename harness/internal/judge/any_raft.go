@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file holds what is particular to -raft and -map, which are for a Raft that was not written along the pages.

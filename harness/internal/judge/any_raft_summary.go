@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file sums up a run with -raft: how many bugs there are, or what was shown. The last lines make sense on their own.

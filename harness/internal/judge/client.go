@@ -15,8 +15,8 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/saved"

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/lazyregexp"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 )

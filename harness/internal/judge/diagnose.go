@@ -11,8 +11,8 @@ import (
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // This file chooses among the hints of hints.go by what the history of a run shows.

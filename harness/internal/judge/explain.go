@@ -11,7 +11,6 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/heldwrites"
@@ -19,8 +18,9 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // wrapWidth is where the text below a verdict is wrapped.

@@ -17,7 +17,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/grade"
-	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/text/progress"
 )
 
 const securityWarning = `This runs code that others wrote, and it can do whatever you can do here. Use a virtual machine or

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // writeSubmission makes a student's folder in dir, with script as its start.sh.

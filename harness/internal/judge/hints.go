@@ -14,8 +14,8 @@ import (
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // syncCalls holds each language's name for the function that waits until a file is on the disk.

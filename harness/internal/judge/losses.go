@@ -8,9 +8,9 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/power"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // lossNotes returns the notes about what power failures have done to files, without their common beginning.

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/text/printed"
 	"zeyrho/steps/01-map/kv"
 )
 

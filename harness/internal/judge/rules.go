@@ -6,10 +6,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/raft/raftrules"
-	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/ink"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // ruleLines returns what follows the verdict on the conversations: a line for each rule, and then

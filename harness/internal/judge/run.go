@@ -14,13 +14,13 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/printed"
-	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/ink"
+	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // judgeRun runs the tests against a store, and prints the verdicts.

@@ -17,8 +17,8 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/progress"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // The tests in this file dictate what the checkers find, and look at what the judge makes of it.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync"
 
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // blankSheet returns the tests that earn points, with none of them run.

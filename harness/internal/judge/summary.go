@@ -12,11 +12,11 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file says what a run has shown, and what it could not test. The simulator makes up for a power

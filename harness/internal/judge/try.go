@@ -24,8 +24,8 @@ import (
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/progress"
-	"zeyrho/harness/internal/timerslack"
+	"zeyrho/harness/internal/sys/timerslack"
+	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/real"
 )
 

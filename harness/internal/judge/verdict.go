@@ -14,8 +14,8 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // verdict is the outcome of a test.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/matrix/culprit"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -11,8 +11,8 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file asks our nodes about themselves: who leads, who votes, and whether they have come to rest.

@@ -14,9 +14,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // badStarts starts nodes with impossible settings. Later steps take the same flags.

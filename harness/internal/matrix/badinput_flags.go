@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // The scenarios in this file need no faults: users are enough.

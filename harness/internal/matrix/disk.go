@@ -3,8 +3,8 @@ package matrix
 import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 func diskErrors() Scenario {

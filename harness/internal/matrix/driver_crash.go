@@ -7,8 +7,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/crash"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // The driver runs step 04 on a simulated disk; see package crash.

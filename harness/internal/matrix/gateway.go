@@ -8,10 +8,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // The scenarios in this file run the steps' own clients, servers and loops in one process, behind a

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // lostEndCells are for the steps in which a leader that restarts goes on leading.

@@ -11,8 +11,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/ports"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 )
 

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // writeBadMaps starts a node on maps of partitions that have one mistake each. It must refuse to

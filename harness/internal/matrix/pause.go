@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 func clientPaused() Scenario {

@@ -5,9 +5,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // The scenario in this file stops servers gently and starts them again, while clients use them.

@@ -16,11 +16,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"zeyrho/harness/internal/procfs"
+	"zeyrho/harness/internal/sys/procfs"
 )
 
 // This file works out what a reported call will make durable. A call that the kernel will refuse makes

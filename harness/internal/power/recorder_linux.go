@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"zeyrho/harness/internal/procfs"
+	"zeyrho/harness/internal/sys/procfs"
 )
 
 // recordCall is inspectCall for a supply that records. If it holds the call, it calls resume later. A

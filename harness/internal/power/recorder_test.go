@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"zeyrho/harness/internal/procfs"
+	"zeyrho/harness/internal/sys/procfs"
 )
 
 // The program "fill" writes that many pieces of that size.

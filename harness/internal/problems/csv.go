@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // csvText returns a header, and a row for each sheet.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/ink"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/ink"
 )
 
 // The verdicts on an answer. They are also the words in the CSV.

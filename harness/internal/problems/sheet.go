@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 const (

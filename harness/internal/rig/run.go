@@ -11,7 +11,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/text/printed"
 	"zeyrho/harness/real"
 )
 

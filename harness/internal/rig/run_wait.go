@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/real"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Require ends the run unless op was acknowledged. It is for a write that the rest of a test takes for granted:

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file holds what the clients do in stage 08: they move money between accounts.

@@ -15,7 +15,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // process is one start of the reader's program. It is a coroutine: either the world runs, or one

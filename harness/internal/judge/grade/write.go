@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Text returns the sheet as it is printed in a terminal.

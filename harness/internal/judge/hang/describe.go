@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 const (

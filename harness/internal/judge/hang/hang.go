@@ -18,7 +18,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

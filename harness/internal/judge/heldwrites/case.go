@@ -11,9 +11,9 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // testCase is a choice with keys of its own, and what has happened to them.

@@ -16,7 +16,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/program"
-	"zeyrho/harness/internal/ports"
+	"zeyrho/harness/internal/sys/ports"
 )
 
 // The pages of both parts run the launcher with our answers: see harness/listings. These tests are for the rest.

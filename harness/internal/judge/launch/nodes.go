@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/program"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/program"
-	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/internal/sys/poll"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/real"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/ports"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 )
 

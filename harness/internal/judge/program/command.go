@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Command is what a reader has given to start their store. It is often sh start.sh. People save that script with any

@@ -18,7 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"zeyrho/harness/internal/ports"
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/harness/real"
 )
 

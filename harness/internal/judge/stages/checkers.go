@@ -5,10 +5,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // This file holds the common checkers: what was acknowledged is there, and what was refused never shows.

@@ -8,8 +8,8 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/printed"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/printed"
 	"zeyrho/harness/real"
 )
 

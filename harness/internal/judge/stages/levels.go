@@ -5,9 +5,9 @@ import (
 
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Levels returns what the verb try tests without -step: the levels for one server or, with cluster, for

@@ -9,7 +9,7 @@ import (
 
 	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file tries all the odd keys and values that a later test may draw, in every place where they can stand.

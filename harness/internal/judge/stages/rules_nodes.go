@@ -15,8 +15,8 @@ import (
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/requests"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/printed"
 	"zeyrho/harness/real"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // stage05 returns the tests of stage 05, in the order of the verdict, for a store that has come as far as the stage reached.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // StartScript is the script with which the download starts a store.

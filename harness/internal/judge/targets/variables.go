@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // variables holds the values of MINE, RUN and the like. A variable that was typed has an entry, even if it is empty.

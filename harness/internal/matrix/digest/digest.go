@@ -6,7 +6,7 @@ import (
 	"hash/maphash"
 	"iter"
 
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/steps/01-map/kv"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/mistakes/mutant"
-	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // runner has each mutant evaluated and prints the results.

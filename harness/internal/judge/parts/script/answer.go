@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Answer is what a node has said.

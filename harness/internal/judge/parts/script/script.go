@@ -15,7 +15,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/guide"
-	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // Test is a script, and what the judge says about it.

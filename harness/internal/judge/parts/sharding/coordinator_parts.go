@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file reads what a reader's coordinator and groups send each other. It passes on any request. Those that are

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // elsewhere returns the first shard of these keys that g does not serve, or nil.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/parts/script"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // relay stands between a reader's shard map and the groups. To a sender, each group has three nodes: one that is

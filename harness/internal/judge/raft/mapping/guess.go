@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // guess describes a field under the names that people give it.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // Inference is what samples say about a store's messages.

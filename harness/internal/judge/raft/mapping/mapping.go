@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // Map says how a store's messages differ from those of the pages. The zero Map says that they do not.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // Whatever a Map does not know stays as it is: other paths, other fields, and a body that is not a JSON object.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // This file decides which red lines one bug may explain. It goes by what the node was seen to do, and never by

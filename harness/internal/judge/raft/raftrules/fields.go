@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // This file finds out what a further field means: one that a store's messages have, and the pages' do not.

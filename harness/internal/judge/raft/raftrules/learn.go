@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // startRule is the rule that every other builds on. It gets a line only if it is broken.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Transcript returns heading and the end of a conversation, a line for each event. It returns nil if nothing was said.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // flow is one sort of request from one node to another.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/socket"
 )
 
 // maxMessageSize is the size of the longest message that is read, in bytes.

@@ -14,7 +14,7 @@ import (
 
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
-	"zeyrho/harness/internal/poll"
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // Fate is what happens to one message. The zero Fate delivers it at once.

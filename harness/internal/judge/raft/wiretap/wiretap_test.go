@@ -16,7 +16,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/socket"
 	"zeyrho/harness/real"
 )
 

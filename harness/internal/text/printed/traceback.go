@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // Traceback is the short form of a traceback or a panic.

@@ -17,7 +17,7 @@ import (
 
 var retake = flag.Bool("retake", false, "write the pictures and their words, instead of checking them")
 
-const root = "../../.."
+const root = "../../../.."
 
 // picturePath returns where the pages find a picture.
 func picturePath(name string) string { return filepath.Join(root, "docs", "assets", name) }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"zeyrho/harness/internal/lazyregexp"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // maxLines is how many of a node's last lines are kept. Each is cut to the length of an excerpt.

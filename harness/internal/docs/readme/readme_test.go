@@ -37,7 +37,7 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	if !*typeThem {
 		t.Skip("clones and builds the repository: -type")
 	}
-	root, err := filepath.Abs("../../..")
+	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	home := emptyHome(t, root)
 	readme := succeed(t, root, "git show HEAD:README.md")

@@ -1,7 +1,7 @@
 // Storepicture draws the store that the reader builds in docs/from-scratch, as SVG.
 //
-//	go run ./harness/internal/storepicture      the finished store
-//	go run ./harness/internal/storepicture 04   the same, with stage 04's part lit
+//	go run ./harness/internal/docs/storepicture      the finished store
+//	go run ./harness/internal/docs/storepicture 04   the same, with stage 04's part lit
 //
 // The pages call it through the directive "drawn" (see go doc ./harness/listings), so after a change
 // here, make refresh redraws docs/assets/store*.svg.
@@ -17,7 +17,7 @@ import (
 func main() {
 	page := strings.Join(os.Args[1:], " ")
 	if page != finished && !slices.Contains(pages, page) {
-		fmt.Fprintf(os.Stderr, "usage: go run ./harness/internal/storepicture [%s]\n", strings.Join(pages, "|"))
+		fmt.Fprintf(os.Stderr, "usage: go run ./harness/internal/docs/storepicture [%s]\n", strings.Join(pages, "|"))
 		os.Exit(2)
 	}
 	fmt.Print(draw(page))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"zeyrho/harness/internal/socket"
+	"zeyrho/harness/internal/sys/socket"
 )
 
 func TestAResetShowsUnlessTheStreamHasEndedBefore(t *testing.T) {
