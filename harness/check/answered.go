@@ -6,8 +6,6 @@ import (
 	"zeyrho/harness/history"
 )
 
-const answeredChecker finder = "answered"
-
 // CutShort is the error of an operation that was under way when the harness ended the run.
 // The store is not to blame for it.
 const CutShort = "the harness ended the run"

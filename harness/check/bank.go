@@ -9,8 +9,6 @@ import (
 	"zeyrho/harness/history"
 )
 
-const bankChecker finder = "bank"
-
 // Bank returns the checker for a bank. Accounts are the keys that begin with prefix, and they hold
 // decimal numbers. Transfers move money between them, so anybody who sees all accounts at once must
 // see total. The checker looks at every page that shows all accounts, in the given phases. (Several

@@ -8,12 +8,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
-	"zeyrho/harness/internal/describe"
-)
-
-const (
-	coverageChecker finder = "coverage"
-	empty           finder = "empty"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Need lists what must happen in a run for its verdict to mean anything.

@@ -8,12 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
-)
-
-const (
-	livenessChecker finder = "liveness"
-	gap             finder = "gap"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Live returns the checker for recovery: within the given time after the phase Liveness begins, the

@@ -8,12 +8,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
-)
-
-const (
-	replicasChecker    finder = "replicas"
-	convergenceChecker finder = "convergence"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Agree returns the checker for copies: once the writes have stopped, the given number of nodes

@@ -6,10 +6,8 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/describe"
+	"zeyrho/harness/internal/text/describe"
 )
-
-const serializableChecker finder = "serializability"
 
 // Serializable is the checker for transactions across groups. Each takes effect at one instant between
 // its call and its return, and all its conditions hold at that instant. If it met a conflict, one of them

@@ -7,8 +7,8 @@ part_of() {
 	case ${1#zeyrho/}/ in
 	harness/judge/* | harness/internal/judge/* | harness/internal/mistakes/*) echo judge ;;
 	harness/simulate/* | harness/internal/simulator/*) echo simulator ;;
-	harness/house/* | harness/internal/readme/*) echo house ;;
-	harness/listings/* | harness/site/* | harness/internal/pictures/* | harness/bench/*) echo pages ;;
+	harness/house/* | harness/internal/docs/readme/*) echo house ;;
+	harness/listings/* | harness/site/* | harness/internal/docs/pictures/* | harness/bench/*) echo pages ;;
 	exercises/* | harness/exercise/* | harness/zoo/* | harness/search/*) echo exercises ;;
 	harness/zeyrho/* | harness/internal/cli/*) echo download ;;
 	*) echo test ;;
@@ -79,7 +79,7 @@ gets_race() {
 	*/journal | */node | */snapshot | */tree | */mutant) [ -z "$short" ] ;;
 	# The judge, and what it runs on.
 	*/internal/judge | */internal/judge/* | */mistakes | */mistakes/*) true ;;
-	*/rig | */curl | */power | */printed | */ports | */excerpt | */matrix | */scenario | */real) true ;;
+	*/rig | */curl | */power | */printed | */ports | */describe | */matrix | */scenario | */real) true ;;
 	zeyrho/harness*) [ -z "$short" ] ;;
 	*) true ;;
 	esac

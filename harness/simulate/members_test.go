@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/simulator"
 )
@@ -15,14 +16,14 @@ import (
 const bugOf2015 = "sim-no-commit-in-its-own-term"
 
 func simulateMembers(t *testing.T, s store, flags ...string) (int, string) {
-	status, output := simulate(t, simulator.LastStage, s, append(flags, "-part", part.Members)...)
+	status, output := simulate(t, simulator.LastStage, s, append(flags, "-part", course.Members)...)
 	t.Log(output)
 	return status, oneLine(output)
 }
 
 func requireMembersPass(t *testing.T, s store, seeds string) {
 	status, output := simulateMembers(t, s, "-seeds", seeds)
-	assert.Equal(t, exitOK, status)
+	assert.Equal(t, cmdline.ExitOK, status)
 	assert.Contains(t, output, "of the part members")
 }
 
@@ -33,7 +34,7 @@ func TestOurWayToChangeTheMembersPasses(t *testing.T) {
 		seeds = "2"
 	}
 	// It shares the program of another test. A name that no store has chooses the one that they build on.
-	requireMembersPass(t, sharedStore(t, bugOf2015).choose(part.Members), seeds)
+	requireMembersPass(t, sharedStore(t, bugOf2015).choose(course.Members), seeds)
 }
 
 func TestTeethSpareOtherWaysToChangeTheMembers(t *testing.T) {
@@ -53,11 +54,11 @@ func TestASeedShowsTheBugOf2015(t *testing.T) {
 	t.Parallel()
 	s := sharedStore(t, bugOf2015)
 	if testing.Short() { // taking the faults away is slow
-		assert.Regexp(t, "^✗", firstVerdictOf(t, s.compile(t), s.options(t, "-part", part.Members, "-seed", "1")))
+		assert.Regexp(t, "^✗", firstVerdictOf(t, s.compile(t), s.options(t, "-part", course.Members, "-seed", "1")))
 		return
 	}
 	status, output := simulateMembers(t, s, "-seed", "1")
-	assert.Equal(t, exitViolation, status)
+	assert.Equal(t, cmdline.ExitViolation, status)
 	assert.Regexp(t, `MEMBERS=1,2.*A committed entry never changes.*is asked for the members \d,\d,\d ⇒ 200.*make sim-members SEED=1 `, output)
 }
 
@@ -67,13 +68,13 @@ func TestTeethFindTheBugsOfMembers(t *testing.T) {
 	}
 	t.Parallel()
 	for _, d := range diffsIn(t, mistakes.Simulator) {
-		if d.On != part.Members {
+		if d.On != course.Members {
 			continue
 		}
 		t.Run(d.Name, func(t *testing.T) {
 			t.Parallel()
 			s := sharedStore(t, d.Name)
-			verdict := firstVerdictOf(t, s.compile(t), s.options(t, "-part", part.Members))
+			verdict := firstVerdictOf(t, s.compile(t), s.options(t, "-part", course.Members))
 			headline, _, _ := strings.Cut(verdict, "\n")
 			t.Log(headline)
 			assert.Regexp(t, "^✗", verdict)
@@ -87,6 +88,6 @@ func TestAStoreWithoutSetMembersIsToldSo(t *testing.T) {
 	}
 	t.Parallel()
 	status, output := simulateMembers(t, copyStage(t, 8))
-	require.Equal(t, exitViolation, status)
+	require.Equal(t, cmdline.ExitViolation, status)
 	assert.Contains(t, output, "does not handle SetMembers")
 }

@@ -9,11 +9,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // StartSample is the name of the sample that records how many seconds a start took.
@@ -21,7 +20,7 @@ const StartSample = "start"
 
 // DrainCheckers returns the checkers for a server that answers every request it has accepted.
 func DrainCheckers() []check.Checker {
-	return []check.Checker{guarantee.AnsweredWithoutFaults, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, guarantee.Liveness(4)}
+	return []check.Checker{workload.AnsweredWithoutFaults, check.Witness("drain"), check.Coverage(check.Need{OK: 100, Faults: []string{"SIGTERM"}}), restartGap, workload.Liveness(4)}
 }
 
 // restartGap judges how long nobody was served during a restart. Some stores take longer to start
@@ -95,14 +94,14 @@ func (d Drain) Restart(s *rig.Server, want ...int) Span {
 	return timed(r, func() {
 		r.Must(s.Process.Terminate())
 		err := r.Until("the server refuses newcomers", func() bool { return !curl.Accepts(s.Addr) })
-		r.ExpectInTime("drain", err == nil, "the server was told to stop (SIGTERM) and accepts no new connections%s", excerpt.Suffix(err))
+		r.ExpectInTime("drain", err == nil, "the server was told to stop (SIGTERM) and accepts no new connections%s", describe.ErrorSuffix(err))
 		for _, put := range puts {
 			status, err := put.Finish()
 			if slices.Contains(d.WriteStatuses, status) {
 				status = http.StatusNoContent
 			}
 			put.call.End(curl.AnswerOf(status, put.ETag))
-			r.Expect("drain", err == nil && slices.Contains(want, status), "a request that was half sent at SIGTERM got the answer %d%s", status, excerpt.Suffix(err))
+			r.Expect("drain", err == nil && slices.Contains(want, status), "a request that was half sent at SIGTERM got the answer %d%s", status, describe.ErrorSuffix(err))
 		}
 		d.CheckExit(s)
 		s.Kill()
@@ -136,7 +135,7 @@ func beginPuts(s *rig.Server, want []int) (puts []openPut) {
 			continue
 		}
 		if err != nil || refused != 0 {
-			r.Must(fmt.Errorf("a put before the restart: refused with %d%s", refused, excerpt.Suffix(err)))
+			r.Must(fmt.Errorf("a put before the restart: refused with %d%s", refused, describe.ErrorSuffix(err)))
 		}
 		puts = append(puts, openPut{h, call})
 	}

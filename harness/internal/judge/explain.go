@@ -11,8 +11,6 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/heldwrites"
@@ -20,8 +18,9 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/printed"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/printed"
 )
 
 // wrapWidth is where the text below a verdict is wrapped.
@@ -32,19 +31,19 @@ const wrapWidth = 74
 func findingSentence(f check.Finding, out rig.Outcome) string {
 	text := f.Reason
 	switch f.Checker {
-	case "crash", guide.ScriptChecker:
+	case cause.CrashChecker, guide.ScriptChecker:
 		return text
-	case "harness":
+	case cause.HarnessChecker:
 		return rewordErrors(text, out.History)
-	case "overdue":
+	case cause.OverdueChecker:
 		text = rewordErrors(text, out.History)
 	case raftwatch.Checker:
 		text += "."
-	case "hello", "numbers", "txn", "txns", frame.Checker: // these quote a request and its answer
+	case cause.HelloChecker, cause.NumbersChecker, cause.TxnChecker, cause.TxnsChecker, frame.Checker: // these quote a request and its answer
 		return "\n" + rewordErrors(text, out.History)
-	case "liveness":
+	case cause.LivenessChecker:
 		text = rewordErrors(withoutLastError(text, out.History)+describeLatency(out.History), out.History)
-	case "answered":
+	case cause.AnsweredChecker:
 		return rewordErrors(describe.Unpadded(describeUnserved(f, out.History)), out.History)
 	default:
 		if involvesConflict(f, out.History) {
@@ -58,7 +57,7 @@ func findingSentence(f check.Finding, out rig.Outcome) string {
 // according to the model.
 func involvesConflict(f check.Finding, h history.History) bool {
 	return slices.ContainsFunc(h.Ops, func(op history.Op) bool {
-		return slices.Contains(f.Ops, op.ID) && (op.Status == history.Conflict || f.Checker == "model" && op.If != nil)
+		return slices.Contains(f.Ops, op.ID) && (op.Status == history.Conflict || f.Checker == cause.ModelChecker && op.If != nil)
 	})
 }
 
@@ -82,7 +81,7 @@ func describeLatency(h history.History) (text string) {
 		text = fmt.Sprintf(". A typical answer took %v, and the slowest %v", took[len(took)/2].Round(time.Millisecond), slices.Max(took).Round(time.Millisecond))
 	}
 	if failed.Error != "" {
-		text += ". The last error: " + excerpt.Line(whyFailed(failed))
+		text += ". The last error: " + describe.Excerpt(whyFailed(failed))
 	}
 	return text
 }
@@ -96,9 +95,9 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 	parts := t.describeViolation(test, f, out)
 	switch {
 	case f.Verdict != check.Violation:
-	case test.Traits.IsScript && brokeRule(f):
+	case test.Kind == stages.Script && brokeRule(f):
 		parts = append(slices.Insert(parts, 0, storyLines(out.History)), lastMessages(f, out.History))
-	case test.Traits.IsScript:
+	case test.Kind == stages.Script:
 		parts = slices.Insert(parts, 0, storyLines(out.History))
 	default:
 		parts = append(parts, tallyMessages(f, out.History), lastMessages(f, out.History))
@@ -118,7 +117,7 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if story := heldwrites.CaseOf(f, out.History); story != "" {
 		parts = append(parts, describe.Wrap(story, wrapWidth))
 	}
-	if frame.ReachedEnding(out.History) && !test.Traits.IsScript && f.Verdict == check.Violation { // a script's story says so
+	if frame.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
 	}
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
@@ -153,7 +152,7 @@ func describeConsequence(out rig.Outcome) []string {
 }
 
 // stallCheckers holds the checkers that object when a cluster makes no progress.
-var stallCheckers = []string{"overdue", "liveness", "quorum", "catch-up"}
+var stallCheckers = []string{cause.OverdueChecker, cause.LivenessChecker, cause.QuorumChecker, cause.CatchUpChecker}
 
 // tallyMessages sums up what the nodes of a stalled cluster have sent, or returns nil.
 func tallyMessages(f check.Finding, h history.History) []string {
@@ -195,8 +194,8 @@ func (t *options) nextSteps(test placedTest, f check.Finding, out rig.Outcome, f
 		lines = append(lines, "Page:     "+historyPagePath(file)+"  (open it in a browser)")
 	}
 	blamed := slices.IndexFunc(out.History.Ops, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
-	if blamed >= 0 && f.Checker == "linearizability" {
-		key := excerpt.Word(out.History.Ops[blamed].Key)
+	if blamed >= 0 && f.Checker == cause.LinearizabilityChecker {
+		key := describe.WordExcerpt(out.History.Ops[blamed].Key)
 		lines = append(lines, fmt.Sprintf("Draw it:  %s judge -html %s -key %s %s",
 			cmp.Or(t.harnessCommand, cmdline.Harness()), describe.Word(cmdline.Output("key.html")), key, describe.Word(file)))
 	}

@@ -14,13 +14,13 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/describe"
-	"zeyrho/harness/internal/ink"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/printed"
-	"zeyrho/harness/internal/progress"
+	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/ink"
+	"zeyrho/harness/internal/text/printed"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // judgeRun runs the tests against a store, and prints the verdicts.
@@ -214,7 +214,7 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	}
 	if settings, proposed := v.proposedMap(); proposed {
 		text += "\n" + j.explainProposal(v, settings)
-	} else if test.Traits.ListsRules {
+	} else if test.Kind == stages.Rules {
 		text += j.ruleLines(test, v, file)
 	} else if v.finding.Verdict != check.Pass {
 		text += "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)

@@ -17,8 +17,8 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
-	"zeyrho/harness/internal/progress"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // The tests in this file dictate what the checkers find, and look at what the judge makes of it.
@@ -32,7 +32,7 @@ func scripted(name, marks string) placedTest {
 	dictated := func(*history.History) check.Finding {
 		return check.Finding{Checker: "dictated", Verdict: verdicts[mark], Reason: "as scripted"}
 	}
-	test := stages.Test{Name: name, Asks: "Well?", Bare: true, Ending: stages.NoEnding, Run: run, Checkers: []check.Checker{dictated}}
+	test := stages.Test{Name: name, Asks: "Well?", Kind: stages.Protocol, Ending: stages.NoEnding, Run: run, Checkers: []check.Checker{dictated}}
 	return placedTest{Test: test, level: 1}
 }
 

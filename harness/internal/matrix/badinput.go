@@ -15,30 +15,30 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"
 )
 
 func badInput() Scenario {
-	checkers := []check.Checker{guarantee.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
+	checkers := []check.Checker{workload.AnsweredWithoutFaults, check.Model, check.Witness("refusal"), check.Coverage(check.Need{OK: 40})}
 	return Scenario{
 		Name: "bad-input",
 		Asks: "Somebody sends nonsense of every kind: is the answer always a clear error, with nothing lost?",
 		Cells: append([]Cell{
-			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: guarantee.With(checkers, check.Witness("page"))}, "map"),
+			withParts(Cell{Column: "01", World: Real, Expect: Pass, Run: sendBadInput(), Checkers: workload.With(checkers, check.Witness("page"))}, "map"),
 			withParts(Cell{Column: "02", World: Real, Expect: Pass, Run: sendBadInput(badFiles), Flags: []string{"-size", fmt.Sprint(4 << 20)}, Checkers: checkers}, "codec", "file"),
-			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: guarantee.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
+			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
 			{
 				Column: "04", World: Real, Expect: Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
-				Flags: []string{"-segment", "65536"}, Checkers: guarantee.With(checkers, check.Witness("bounds"), check.Witness("flags")),
+				Flags: []string{"-segment", "65536"}, Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags")),
 			},
 		}, withSlowElections(forColumns(clustered, Cell{
 			World: Real, Expect: Pass, Run: sendBadInput(badRequests, badNodes), Flags: []string{"-segment", "65536"}, Lazy: true,
-			Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Witness("bounds"))...),
+			Checkers: workload.With(checkers, append(convergenceCheckers, check.Witness("bounds"))...),
 		}))...),
 	}
 }
@@ -151,7 +151,7 @@ func expectRefusal(w *rig.Worker, line, word string) {
 	op, err := w.Client().Ask(ctx, line)
 	w.R.Must(err)
 	ok := op.Outcome == history.Fail && strings.Contains(op.Error, word)
-	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", excerpt.Quote(line), word, op.Outcome, excerpt.Quote(op.Error))
+	w.R.Expect("refusal", ok, "the line %s must be refused with a message that mentions %q: %s %s", describe.QuotedExcerpt(line), word, op.Outcome, describe.QuotedExcerpt(op.Error))
 }
 
 // refusesToStart starts the step's program and expects it to exit at once, with the given status
@@ -167,7 +167,7 @@ func expectStartRefused(r *rig.Run, checker string, status int, word string, arg
 	said := p.Stderr()
 	ok := err == nil && exit.Code == status && strings.Contains(said, word) && !strings.Contains(said, "goroutine ")
 	first, _, _ := strings.Cut(said, "\n")
-	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, excerpt.Quote(first), excerpt.Suffix(err))
+	r.Expect(checker, ok, "started with %q, it %v; its message must mention %q: %s%s", args, exit, word, describe.QuotedExcerpt(first), describe.ErrorSuffix(err))
 	p.Kill()
 }
 
@@ -246,7 +246,7 @@ type badRequest struct {
 func refusesRequests(r *rig.Run, all []badRequest, addr string) {
 	for _, q := range all {
 		status, err := curl.Raw(r.Ctx, addr, q.text)
-		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", excerpt.Quote(q.text), status, q.status, excerpt.Suffix(err))
+		r.Expect("refusal", err == nil && status == q.status, "%s got status %d; expected %d%s", describe.QuotedExcerpt(q.text), status, q.status, describe.ErrorSuffix(err))
 	}
 }
 

@@ -7,12 +7,11 @@ import (
 	"time"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
 	"zeyrho/harness/internal/feature"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // lostEndCells are for the steps in which a leader that restarts goes on leading.
@@ -20,7 +19,7 @@ func lostEndCells() []Cell {
 	return forColumns(feature.Without(feature.Failover, clustered), Cell{
 		World: Real, Expect: Safe, Run: restoreLeader, Lazy: true,
 		Asks:     "The leader's journal is replaced by an earlier copy, so nothing looks torn: does anybody notice?",
-		Checkers: guarantee.With(guarantee.With(guarantee.Durable(2), convergenceCheckers...), check.Witness("refusal")),
+		Checkers: workload.With(workload.With(workload.DurableCheckers(2), convergenceCheckers...), check.Witness("refusal")),
 	})
 }
 
@@ -46,7 +45,7 @@ func restoreLeader(r *rig.Run) {
 		var status struct{ Role, Alarm string }
 		return getJSON(c, c.Leader, "/status", &status) == nil && status.Role != "leader" && status.Alarm != ""
 	})
-	r.Expect("refusal", noticed == nil, "%s lacks a write that its followers have, and it must stop leading and raise an alarm%s", leader.Name, excerpt.Suffix(noticed))
+	r.Expect("refusal", noticed == nil, "%s lacks a write that its followers have, and it must stop leading and raise an alarm%s", leader.Name, describe.ErrorSuffix(noticed))
 
 	c.Leader = 2
 	promoted := r.Send(time.Second, curl.Request{Method: http.MethodPost, Path: "/promote"}, c.Node(c.Leader).Addr)

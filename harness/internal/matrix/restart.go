@@ -5,10 +5,9 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/excerpt"
-	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // The scenario in this file stops servers gently and starts them again, while clients use them.
@@ -19,14 +18,14 @@ func rollingRestart() Scenario {
 	return rowOf(shared, append([]Cell{
 		{Column: "03", World: Real, Expect: Pass, Run: shared.Run, Checkers: checkers},
 		{Column: "04", World: Real, Expect: Pass, Run: shared.Run, Checkers: shared.Checkers},
-	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: rollNodes, Checkers: guarantee.With(checkers, append(convergenceCheckers, check.Durable, guarantee.Linearizable, check.Versions)...)})...))
+	}, forColumns(clustered, Cell{World: Real, Expect: Pass, Run: rollNodes, Checkers: workload.With(checkers, append(convergenceCheckers, check.Durable, workload.Linearizable, check.Versions)...)})...))
 }
 
 // ourDrain demands the protocol's own status for a write, and an exit with status 0.
 func ourDrain() cases.Drain {
 	return cases.Drain{WriteStatuses: []int{http.StatusNoContent}, CheckExit: func(s *rig.Server) {
 		exit, err := s.R.AwaitExit(s.Process)
-		s.R.Expect("drain", err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, excerpt.Suffix(err))
+		s.R.Expect("drain", err == nil && exit.Code == 0 && exit.Signal == 0, "the server %v%s", exit, describe.ErrorSuffix(err))
 	}}
 }
 

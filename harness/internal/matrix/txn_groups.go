@@ -10,10 +10,10 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
+	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
-	"zeyrho/harness/internal/excerpt"
-	"zeyrho/harness/internal/guarantee"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
 func prepareAndKill() Scenario {
@@ -23,7 +23,7 @@ func prepareAndKill() Scenario {
 		Cells: []Cell{{
 			Column: "08", World: Real, Expect: Pass, Groups: true, Bare: true, Run: prepareAndDie,
 			Checkers: []check.Checker{
-				guarantee.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
+				workload.AnsweredWithoutFaults, check.Bank("acct-", 0, "faults", check.Quiet), listsOnly(check.Isolation), check.Witness("blocked"),
 				check.Coverage(check.Need{Unknown: 1, Kinds: map[history.Kind]int{history.Txn: 40, history.Scan: 3}, Faults: []string{"its replies are lost", "kill -9 between prepare and commit", "the whole group is away"}}),
 			},
 		}},
@@ -87,7 +87,7 @@ func abandonPrepared(c *rig.Cluster) {
 	began := time.Now()
 	err := c.R.Until("the transaction ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
 	c.R.ExitIfAborted()
-	c.R.ExpectInTime("blocked", err == nil, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), excerpt.Suffix(err))
+	c.R.ExpectInTime("blocked", err == nil, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), describe.ErrorSuffix(err))
 }
 
 // prepared returns the number of transactions that are still prepared at the leader.

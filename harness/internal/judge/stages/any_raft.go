@@ -60,7 +60,7 @@ func smallHelloTest() Test {
 	large := []string{"/kv/large", "/kv?prefix=large"}
 	t := helloTest()
 	t.Run = func(r *rig.Run) {
-		runProbes(r, "hello", func(g *prober) []probe {
+		runProbes(r, cause.HelloChecker, func(g *prober) []probe {
 			return slices.DeleteFunc(g.protocolProbes(), func(p probe) bool { return slices.Contains(large, p.Path) })
 		})
 	}
@@ -96,7 +96,7 @@ func messagesTest() Test {
 	return Test{
 		Name: messagesName,
 		Asks: "Can the judge read what your nodes say to each other?",
-		Bare: true, StartsNothing: true, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
+		Kind: Standalone, Run: inferMap, Checkers: []check.Checker{check.Witness(messagesName)},
 		Traits: guide.Traits{Prerequisite: true, RunsAlone: true},
 	}
 }

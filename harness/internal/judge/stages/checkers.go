@@ -5,24 +5,25 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/cases/workload"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
 )
 
-// This file holds the checkers that judge every test: what was acknowledged is there, and what was refused never shows.
+// This file holds the common checkers: what was acknowledged is there, and what was refused never shows.
 
 // commonCheckers returns them, in the order in which their findings explain most. It leaves out only those
 // whose guarantee the store of t does not give.
 func (t Test) commonCheckers() (all []check.Checker) {
-	if t.StartsNothing && !t.Traits.IsScript { // each conversation, or image of a disk, has a history of its own
+	if !kinds[t.Kind].checkers {
 		return nil
 	}
 	if t.hasFrame() {
 		all = append(all, frame.Ended, check.Durable)
 	}
 	if !t.versionsMayRepeat {
-		all = append(all, guarantee.Linearizable)
+		all = append(all, workload.Linearizable)
 	}
 	if !t.sharded { // these two need one counter for all keys
 		all = append(all, check.Versions, check.Scans)
@@ -55,7 +56,7 @@ func (t Test) AllCheckers() []check.Checker {
 // countsAnswers reports whether a checker objects to missing answers. A wrong answer says more, so the common
 // checkers come before those that end a list.
 func countsAnswers(checker string) bool {
-	return slices.Contains([]string{"answered", "gap", "liveness", "coverage"}, checker)
+	return slices.Contains([]string{cause.AnsweredChecker, cause.GapChecker, cause.LivenessChecker, cause.CoverageChecker}, checker)
 }
 
 // nameOf returns the name that the findings of c have.

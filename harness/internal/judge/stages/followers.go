@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/cases/workload"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // This file finds out what a follower of the reader's store holds. Nobody can look into a follower, so a test
@@ -76,7 +76,7 @@ func breakLinks(c *rig.Cluster, i int) {
 }
 
 func catchUpCheckers() []check.Checker {
-	return []check.Checker{check.Witness("catch-up"), guarantee.AnsweredWithoutFaults}
+	return []check.Checker{check.Witness(cause.CatchUpChecker), workload.AnsweredWithoutFaults}
 }
 
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the
@@ -88,13 +88,13 @@ func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 	late, other := c.Followers()
 	r.RecordFault(rig.NodeName(late), "kill -9")
 	c.Node(late).Kill()
-	sow(r)
+	writeOddData(r)
 	write()
 
 	r.RecordFault(rig.NodeName(late), "it is restarted; kill -9 of "+rig.NodeName(other))
 	c.Node(other).Kill()
 	c.Start(late)
-	if !hasQuorum(c, "catch-up", "%s is back and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), rig.NodeName(other)) {
+	if !hasQuorum(c, cause.CatchUpChecker, "%s is back and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), rig.NodeName(other)) {
 		return
 	}
 	r.Load("warm-up", 4, workload.MixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this

@@ -4,9 +4,10 @@ import (
 	"net/http"
 
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/excerpt"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Levels returns what the verb try tests without -step: the levels for one server or, with cluster, for
@@ -33,7 +34,7 @@ func Levels(cluster bool) []Level {
 func clientPausedTest() Test {
 	return fromCase(cases.ClientPaused(), guide.Hints{
 		ByChecker: map[string]string{
-			"gap": "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
+			cause.GapChecker: "One slow client is blocking the others. Give each connection a thread of its own, and don't hold a lock while you read a request.",
 		},
 	})
 }
@@ -45,8 +46,8 @@ func rollingRestartTest() Test {
 	}
 	return fromCase(cases.RollingRestart(drain), guide.Hints{
 		ByChecker: map[string]string{
-			"linearizability": "Read your files before you listen: the very first client must see everything.",
-			"drain":           "After SIGTERM, accept no new connections, finish the requests in flight, and exit.",
+			cause.LinearizabilityChecker: "Read your files before you listen: the very first client must see everything.",
+			"drain":                      "After SIGTERM, accept no new connections, finish the requests in flight, and exit.",
 		},
 	})
 }
@@ -54,5 +55,5 @@ func rollingRestartTest() Test {
 // expectExit ignores the exit status: some launchers, and Java, have their own ideas about it.
 func expectExit(s *rig.Server) {
 	_, err := s.R.AwaitExit(s.Process)
-	s.R.ExpectInTime("drain", err == nil, "your store was asked to stop, and every request has been answered, so it must exit%s", excerpt.Suffix(err))
+	s.R.ExpectInTime("drain", err == nil, "your store was asked to stop, and every request has been answered, so it must exit%s", describe.ErrorSuffix(err))
 }

@@ -7,10 +7,10 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/cases/workload"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // stage05 returns the tests of stage 05, in the order of the verdict, for a store that has come as far as the stage reached.
@@ -56,7 +56,7 @@ func allDieTest() Test {
 		Name: "all-die",
 		Asks: "Nodes are killed, one at a time and all at once: do they come back with all their data?",
 		Run:  killNodes, Patience: rig.OpTimeout,
-		Checkers: guarantee.With(guarantee.Durable(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
+		Checkers: workload.With(workload.DurableCheckers(6), check.Coverage(check.Need{OK: 150, Faults: []string{"kill -9"}})),
 	}
 }
 
@@ -114,10 +114,10 @@ func leaderBurnsTest(replace leaderReplacement) Test {
 		Name:     "leader-burns",
 		Asks:     "The leader burns, and its disk with it: does a follower have every acknowledged write?",
 		Patience: rig.OpTimeout, Run: func(r *rig.Run) { destroyLeader(r, replace) },
-		Checkers: []check.Checker{check.Witness("quorum"), guarantee.AnsweredWithoutFaults, guarantee.Liveness(4)},
+		Checkers: []check.Checker{check.Witness(cause.QuorumChecker), workload.AnsweredWithoutFaults, workload.Liveness(4)},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				"quorum": "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
+				cause.QuorumChecker: "The leader must not wait for every follower. With three nodes, the leader and one follower make a quorum.",
 			},
 			WrongData:      "The leader may answer only when a follower has the entry on disk. Also, a follower that receives an entry twice must keep it once.",
 			EndsInElection: true,
@@ -134,7 +134,7 @@ func destroyLeader(r *rig.Run, replace leaderReplacement) {
 	successor, third := c.Followers()
 	r.RecordFault(rig.NodeName(third), "kill -9")
 	c.Node(third).Kill()
-	if !hasQuorum(c, "quorum", "%s is down, but the other two are a quorum", rig.NodeName(third)) {
+	if !hasQuorum(c, cause.QuorumChecker, "%s is down, but the other two are a quorum", rig.NodeName(third)) {
 		return
 	}
 	c.Leader = leader // the successor may have answered for it
@@ -169,7 +169,7 @@ func followerReturnsTest(replace leaderReplacement) Test {
 		},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				"catch-up": "A leader must find out where a follower's log ends and send everything after that. (If those entries have been compacted, the follower needs a snapshot.)",
+				cause.CatchUpChecker: "A leader must find out where a follower's log ends and send everything after that. (If those entries have been compacted, the follower needs a snapshot.)",
 			},
 			Rule:           "A follower must refuse entries that would leave a gap, and must not commit past the entries it has been sent.",
 			EndsInElection: true,

@@ -5,11 +5,11 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/internal/cases"
-	"zeyrho/harness/internal/guarantee"
+	"zeyrho/harness/internal/cases/workload"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/rig"
-	"zeyrho/harness/internal/workload"
 )
 
 // stage06 returns the tests of stage 06, in the order of the verdict, for a store that has come as far as the stage reached.
@@ -22,7 +22,7 @@ func boundedLogTest() Test {
 		Name:     "months-of-writes",
 		Asks:     cases.MonthsOfWritesAsks,
 		Patience: rig.OpTimeout, Run: writeBeyondLogLimit, NeedsLittleData: true,
-		Checkers: []check.Checker{check.Witness("bounds"), guarantee.AnsweredWithoutFaults},
+		Checkers: []check.Checker{check.Witness("bounds"), workload.AnsweredWithoutFaults},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				"bounds": "Periodically write a snapshot of the store and drop the log entries it covers.",
@@ -61,7 +61,7 @@ func longGoneTest(replace leaderReplacement) Test {
 		Name:     "long-gone",
 		Asks:     "A follower comes back after months, when the log has been cut: does it catch up?",
 		Traits:   guide.Traits{TakesLong: true},
-		Patience: rig.OpTimeout, Checkers: guarantee.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
+		Patience: rig.OpTimeout, Checkers: workload.With(catchUpCheckers(), check.Witness("bounds")), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
 			catchUpAfterCut(r, replace, func() {
 				writeBeyondLogLimit(r)
@@ -71,8 +71,8 @@ func longGoneTest(replace leaderReplacement) Test {
 		},
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
-				"catch-up": sendSnapshot,
-				"bounds":   "A follower that is down must not stop the leader from compacting its log.",
+				cause.CatchUpChecker: sendSnapshot,
+				"bounds":             "A follower that is down must not stop the leader from compacting its log.",
 			},
 			WrongData:      sendSnapshot,
 			EndsInElection: true,

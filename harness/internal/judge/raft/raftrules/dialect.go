@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
@@ -86,7 +87,7 @@ func (d *dialect) entriesHaveTerms() bool {
 
 // copySample returns a copy of a sample. Some stores leave out fields that are zero, so the copy gains
 // any of the pages' fields that it lacks.
-func (s *session) copySample(kind sampleKind) jsonObject {
+func (s *suite) copySample(kind sampleKind) jsonObject {
 	s.mu.Lock()
 	o := jsonObject{}
 	maps.Copy(o, s.samples[kind])
@@ -179,7 +180,7 @@ func (c *conversation) snapshotBody(last raftwatch.Position) []byte {
 }
 
 // encodeReply writes r as one of the store's nodes would in that situation.
-func (s *session) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filledField) {
+func (s *suite) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filledField) {
 	var o jsonObject
 	switch {
 	case !at.FromLeader():
@@ -206,13 +207,7 @@ func (s *session) encodeReply(at situation, r raftwatch.Reply) ([]byte, []filled
 type jsonObject map[string]json.RawMessage
 
 // parseObject returns nil unless text is a JSON object.
-func parseObject(text []byte) jsonObject {
-	var o jsonObject
-	if json.Unmarshal(text, &o) != nil {
-		return nil
-	}
-	return o
-}
+func parseObject(text []byte) jsonObject { return jsonObject(mapping.ParseObject(text)) }
 
 // encodeJSON is for numbers, booleans and objects, which cannot fail.
 func encodeJSON(value any) []byte {
