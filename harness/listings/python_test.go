@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/pythonstage"
 )
 
@@ -83,7 +83,7 @@ func TestAPythonDiffIsCheckedAndRefreshed(t *testing.T) {
 
 // The download takes its files from package pythonstage, so this also shows that both give the same.
 func TestScratchGivesEachPythonStage(t *testing.T) {
-	for _, from := range append(strings.Fields("0 1 2 3 04 5 6 7 8"), part.Names()...) {
+	for _, from := range append(strings.Fields("0 1 2 3 04 5 6 7 8"), course.Parts()...) {
 		mine := filepath.Join(t.TempDir(), "my store")
 		said, ok := typeMake(t, "scratch", "IN=python", "FROM="+from, "MINE="+mine)
 		require.True(t, ok, said)

@@ -26,7 +26,7 @@ mkdir -p "$out" "$work/bundle" "$work/archives"
 
 # The pages, which are the same in every archive.
 go run -buildvcs=false ./harness site -o "$work/site"
-go run -buildvcs=false ./harness/internal/offline "$work/site" "$work/docs"
+go run -buildvcs=false ./harness/internal/docs/offline "$work/site" "$work/docs"
 
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/zeyrho/bundle, so that nothing is written among the sources.

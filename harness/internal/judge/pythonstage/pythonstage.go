@@ -11,7 +11,7 @@ import (
 	"regexp"
 	"slices"
 
-	"zeyrho/harness/internal/judge/part"
+	"zeyrho/harness/internal/judge/course"
 )
 
 const (
@@ -35,10 +35,10 @@ func Folder(stage string) (string, error) {
 		return starter, nil
 	case stage == "8" || stage == "08":
 		return finished, nil
-	case slices.Contains(part.Names(), stage):
+	case slices.Contains(course.Parts(), stage):
 		return solutions + stage + "/python", nil
 	}
-	return "", fmt.Errorf("there is no %q in Python: name a stage from 1 to 8, or a part (%s)", stage, part.List())
+	return "", fmt.Errorf("there is no %q in Python: name a stage from 1 to 8, or a part (%s)", stage, course.ListParts())
 }
 
 // Files returns the text of each file of a stage or a part, by name. repository is laid out like a clone.

@@ -5,7 +5,7 @@
 // needs nothing but Go. Run it in the root of the repository:
 //
 //	go run ./harness site -o SITE
-//	go run ./harness/internal/offline SITE FOLDER
+//	go run ./harness/internal/docs/offline SITE FOLDER
 //
 // A source file that a page links to comes as a page, as on the site. The file itself would do harm:
 // readers keep their store next to docs, and a starter's script compiles every source that it finds.
@@ -22,7 +22,7 @@ import (
 
 func main() {
 	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: go run ./harness/internal/offline SITE FOLDER\nSITE is what go run ./harness site has written. make dist does both.")
+		fmt.Fprintln(os.Stderr, "usage: go run ./harness/internal/docs/offline SITE FOLDER\nSITE is what go run ./harness site has written. make dist does both.")
 		os.Exit(2)
 	}
 	c := course{repository: os.DirFS("."), site: os.DirFS(os.Args[1]), out: os.Args[2]}
