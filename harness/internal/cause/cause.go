@@ -91,7 +91,7 @@ const (
 	Unserved         = "unserved"          // anything, so that a challenge had nothing to measure
 )
 
-// RestsOnClock marks a note in a run whose conversations have found nothing but a node that did not act in time.
+// RestsOnClock marks a note in a run that has found nothing but a node that did not act in time.
 const RestsOnClock = "rests-on-clock"
 
 // RuleOverdue marks a rule of Raft that a node broke only by not acting in time.

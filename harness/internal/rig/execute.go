@@ -126,6 +126,9 @@ func (r *Run) execute() {
 		if wait, ok := errors.AsType[Overdue](err); ok {
 			e.Late, e.Value = true, time.Since(wait.Since).Seconds()
 		}
+		if e.Late && errors.Is(err, ErrNoList) && r.Ctx.Err() == nil { // no node hangs, so the client that has just started may be at fault
+			r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.RestsOnClock, Text: "the first request was not answered in time"})
+		}
 		r.Rec.Event(e)
 	}
 }

@@ -1,8 +1,10 @@
 package rig
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,6 +14,8 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/topology"
 )
 
@@ -88,6 +92,28 @@ func TestOnlyMembersAreFollowers(t *testing.T) {
 		followers[0], followers[1] = r.Cluster().Followers()
 	}))
 	assert.Equal(t, [2]int{1, 2}, followers)
+}
+
+func TestARequestThatTheRunsEndCutsShortBlamesNobody(t *testing.T) {
+	for timeout, want := range map[time.Duration]check.Verdict{time.Millisecond: check.Inconclusive, time.Minute: check.Violation} {
+		synctest.Test(t, func(t *testing.T) {
+			job := unstartedJob(t, nil, func(r *Run) {
+				r.Within(time.Second, "", func() bool { return false })
+				r.Expect("txn", false, "answered: %s", curl.Reply{Err: errors.New("no answer")})
+			})
+			job.Timeout, job.Simulated = timeout, true
+			job.Judge = func(h *history.History) []check.Finding { return Judge(h, []check.Checker{check.Witness("txn")}, "") }
+			assert.Equal(t, want, check.All(Execute(t.Context(), job).Findings).Verdict, timeout)
+		})
+	}
+}
+
+func TestOnlyAFirstListThatIsLateRestsOnTheClock(t *testing.T) {
+	for err, want := range map[error]bool{Overdue{ErrNoList, time.Now()}: true, ErrNoList: false, Overdue{errors.New("no leader"), time.Now()}: false} {
+		out := Execute(t.Context(), unstartedJob(t, nil, func(r *Run) { r.Must(err) }))
+		isNoted := slices.ContainsFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.RestsOnClock })
+		assert.Equal(t, want, isNoted, err)
+	}
 }
 
 func TestARunThatHangsIsInconclusiveAndSaysWhere(t *testing.T) {

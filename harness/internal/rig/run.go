@@ -2,6 +2,7 @@ package rig
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
@@ -116,12 +117,21 @@ func (r *Run) ExpectInTime(checker string, ok bool, format string, args ...any) 
 
 // RecordObservation is Expect for an event that has more to say, such as a cause. e.Node is the checker.
 func (r *Run) RecordObservation(e history.Event, ok bool, format string, args ...any) {
+	if !ok && slices.ContainsFunc(args, r.isCutShort) {
+		return // the run is undecided, and execute says why
+	}
 	e.Kind, e.Text = history.Seen, fmt.Sprintf(format, args...)
 	if !ok {
 		e.Kind = history.Broken
 		e.Late = e.Late || slices.ContainsFunc(args, ShowsNoAnswer)
 	}
 	r.Rec.Event(e)
+}
+
+// isCutShort reports whether quoted is a request that got no answer because the whole run's time was up.
+func (r *Run) isCutShort(quoted any) bool {
+	a, isReply := quoted.(curl.Reply)
+	return isReply && a.Err != nil && errors.Is(r.Ctx.Err(), context.DeadlineExceeded)
 }
 
 // Scaled returns n, or ten times n at size Full.
