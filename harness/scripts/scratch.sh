@@ -11,15 +11,16 @@ set -eu
 from=${FROM:-0}
 answers=harness/internal/mistakes # make handout leaves it out
 
+# Apart from sources in its own language or in Go, the file $clash shows that a folder is taken.
 case ${1:-go} in
-go | Go) language=go extension=go in='' ;;
-python | Python) language=python extension=py in=' IN=python' ;;
+go | Go) language=go extension=go clash=start.py in='' ;;
+python | Python) language=python extension=py clash=start.sh in=' IN=python' ;;
 *) die "There are no stages in '$1'. Type IN=go or IN=python, or leave IN out for Go." \
 	'For a starter in JavaScript, Java or Rust, see docs/from-scratch/index.md.' ;;
 esac
 
 need_go() { # the FROM to offer in its place
-	[ $language = go ] || die "FROM=$from exists only in Go." "For a store in Python to build on: make scratch$in FROM=$1$where"
+	[ "$language" = go ] || die "FROM=$from exists only in Go." "For a store in Python to build on: make scratch$in FROM=$1$where"
 }
 
 need_answers() { # the FROM that the challenge builds on
@@ -39,7 +40,7 @@ two-phase-commit | coordinator) need_answers shards ;;
 esac
 
 check_destination "$mine" "$(pwd -P)" "Name another folder: make scratch$in MINE=../another"
-for file in "$mine"/*.go "$mine/go.mod" "$mine/start.sh" "$mine"/*."$extension"; do
+for file in "$mine"/*.go "$mine/go.mod" "$mine"/*."$extension" "$mine/$clash"; do
 	if [ -e "$file" ] || [ -L "$file" ]; then
 		die "There is already a program in $mine, and it is left as it is." \
 			"Move that folder away, or name another: make scratch$in${FROM:+ FROM=$from} MINE=../another"
@@ -95,7 +96,7 @@ write_python() {
 	chmod u+w "$mine"/*.py "$mine/start.sh" # the clone may be read-only
 }
 
-if [ $language = go ]; then
+if [ "$language" = go ]; then
 	write_go
 	starter='go.mod, http.go and a main.go'
 else
