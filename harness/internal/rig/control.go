@@ -60,6 +60,10 @@ var errOtherStore = errors.New("this test was written for another kind of store:
 // Control is an adapter's side of a run. It sets up what a test then finds in place.
 type Control struct{ *Run }
 
+// StoryFailed reports whether the test's story has broken a guarantee. The story must be over: only the first
+// call runs the checkers.
+func (c *Control) StoryFailed() bool { return c.storyFailed() }
+
 // AddServer sets up the store's only server. It does not start it.
 func (c *Control) AddServer() *Server {
 	c.server = c.NewServer(ServerName)

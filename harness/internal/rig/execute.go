@@ -75,6 +75,7 @@ func Execute(ctx context.Context, job Job) Outcome {
 		Ctx: ctx, Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Rec: history.NewRecorder(job.Header), Dir: job.Dir, Size: job.Size,
 		job: job, world: real.NewWorld(ctx), client: curl.New(), giveUp: giveUp,
 	}
+	r.storyFailed = sync.OnceValue(r.hasViolation)
 	r.once = curl.NewLog(r.Rec)
 	if job.RecordsRequests {
 		r.recordRequests()
@@ -95,6 +96,11 @@ func (r *Run) executeAndJudge() Outcome {
 	out.Findings = r.job.Judge(&out.History)
 	out.Said = r.adapter.CleanUp(out.Findings)
 	return out
+}
+
+func (r *Run) hasViolation() bool {
+	h := r.History()
+	return check.All(r.job.Judge(&h)).Verdict == check.Violation
 }
 
 // execute runs the test in a goroutine of its own, which Run.Must can end. It records anything that

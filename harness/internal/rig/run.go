@@ -43,6 +43,7 @@ type Run struct {
 	aborted       atomic.Bool  // see Abort
 	setbacks      atomic.Int64 // see maxSetbacks
 	giveUp        context.CancelCauseFunc
+	storyFailed   func() bool // see Control.StoryFailed
 
 	mu         sync.Mutex
 	harnessErr error           // the first thing that the harness itself could not do

@@ -50,6 +50,5 @@ func (r *Run) failedAfterSilence() bool {
 	case !slices.ContainsFunc(h.Ops, WaitedInVain):
 		return false
 	}
-	isViolation := func(f check.Finding) bool { return f.Verdict == check.Violation }
-	return r.harnessErr != nil || slices.ContainsFunc(r.job.Judge(&h), isViolation)
+	return r.harnessErr != nil || r.storyFailed() // an ending that waits in vain records a late event
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/frame"
@@ -77,11 +76,12 @@ func (a *adapter) features() frame.Features {
 	return frame.Features{Sessions: !a.test.Plain, Txns: a.test.mayHaveTxns, Large: !a.AnyRaft, Sharded: a.test.sharded}
 }
 
-// storyWentWell reports whether the run may go on to its ending. Otherwise that could only hide the cause.
+// storyWentWell reports whether the run may go on to its ending. After a violation, that would overwrite
+// the files that show the cause.
 func (a *adapter) storyWentWell() bool {
 	h := a.run.History()
 	wasCutShort := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == Absent || e.Kind == history.Trouble })
-	return !wasCutShort && a.run.Ctx.Err() == nil && check.All(a.test.Judge(&h)).Verdict != check.Violation
+	return !wasCutShort && a.run.Ctx.Err() == nil && !a.run.StoryFailed()
 }
 
 // runningStore is a frame.Store for the server or the cluster of a run.
