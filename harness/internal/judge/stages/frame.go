@@ -19,7 +19,7 @@ func (t Test) hasFrame() bool { return kinds[t.Kind].frame && t.Ending != NoEndi
 // runTest runs a test, in its frame if it has one.
 func runTest(r *rig.Run) {
 	a := adapterOf(r)
-	if !a.test.hasFrame() || a.test.Kind == Script { // a script has a store of its own; see runScript
+	if a.test.Kind == Script { // a script has a store of its own; see runScript
 		a.test.Run(r)
 		return
 	}
@@ -30,9 +30,13 @@ func runTest(r *rig.Run) {
 	})
 }
 
-// runInFrame runs a story between its draws and its ending. The story must call prepare once its store is up, and
-// report whether it has come to its end. afterWrites is called after each part of the preparation.
+// runInFrame runs a story between its draws and its ending, if it has them. The story must call prepare once its
+// store is up, and report whether it has come to its end. afterWrites is called after each part of the preparation.
 func (a *adapter) runInFrame(store frame.Store, afterWrites func(), story func(prepare func()) bool) {
+	if !a.test.hasFrame() {
+		story(func() {})
+		return
+	}
 	a.frame = frame.New(a.run.Run, store, a.features(), currentName(a.test.Name))
 	prepare := func() {
 		if a.test.BeginsEmpty {

@@ -16,7 +16,7 @@ import (
 type Test struct {
 	Name     string          // what ONLY= takes
 	Asks     string          // one sentence: what happens, and what must hold
-	Run      func(*rig.Run)  // makes the history; the store has been started and is empty
+	Run      func(*rig.Run)  // makes the history; Kind says what it finds in place
 	Checkers []check.Checker // judge the history, apart from the common checkers; see checkers.go
 	Hints    guide.Hints     // the usual causes of a red line
 
