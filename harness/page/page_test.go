@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,6 +16,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/page"
 )
 
@@ -241,10 +241,7 @@ func TestALongRunFitsInAPage(t *testing.T) {
 
 func TestARunOfAnyStepHasAPage(t *testing.T) {
 	for _, name := range []string{"01-contention", "01-many-processes", "03-kill-restart", "03-lost-reply-and-kill", "04-months-of-writes"} {
-		f, err := os.Open("../../docs/runs/" + name + ".jsonl")
-		require.NoError(t, err)
-		h, err := history.Read(f)
-		f.Close()
+		h, err := cmdline.ReadHistory("../../docs/runs/" + name + ".jsonl")
 		require.NoError(t, err)
 		assert.Contains(t, written(t, &h, check.Judge(&h, check.Durable)), "<h1>"+h.Header.Scenario)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/real"
 )
@@ -158,10 +159,7 @@ func historyFile(outputDir, test string) string {
 }
 
 func readHistory(t testing.TB, outputDir, test string) history.History {
-	file, err := os.Open(historyFile(outputDir, test))
-	require.NoError(t, err)
-	defer file.Close()
-	h, err := history.Read(file)
+	h, err := cmdline.ReadHistory(historyFile(outputDir, test))
 	require.NoError(t, err)
 	return h
 }

@@ -7,8 +7,8 @@ import (
 	"os"
 	"slices"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
 )
 
@@ -87,12 +87,7 @@ func (t *options) wasRed(test placedTest) bool {
 	if _, err := os.Stat(historyPagePath(path)); err != nil { // every ✗ leaves a page, so most histories need not be read
 		return false
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	h, err := history.Read(file)
+	h, err := cmdline.ReadHistory(path)
 	return err == nil && h.Header.Store == t.storeDigest() && eventsOf(h, cause.Verdict) != nil
 }
 

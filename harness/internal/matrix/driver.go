@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
 )
@@ -23,20 +24,10 @@ func drive(r *rig.Run, verb string, args ...string) (h history.History, exit str
 	out := filepath.Join(r.Dir, verb+".jsonl")
 	_, exit, err := adapterOf(r).runDriver(r.Ctx, append([]string{verb, "-seed", fmt.Sprint(r.Seed), "-out", out}, args...)...)
 	r.Must(err)
-	h, err = readHistory(out)
+	h, err = cmdline.ReadHistory(out)
 	r.Must(err)
 	exit, _, _ = strings.Cut(exit, "\n")
 	return h, exit
-}
-
-// readHistory reads a history that the driver wrote.
-func readHistory(file string) (h history.History, err error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return h, err
-	}
-	defer f.Close()
-	return history.Read(f)
 }
 
 // driverJSON runs a verb of the driver with the run's seed and decodes the JSON that it prints. If the

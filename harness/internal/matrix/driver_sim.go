@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/search"
@@ -96,7 +97,7 @@ func simulate(r *rig.Run, name string) {
 		adapterOf(r).driverFindings = got.Findings
 		return
 	}
-	h, err := readHistory(file)
+	h, err := cmdline.ReadHistory(file)
 	r.Must(err)
 	if got.Verdict != check.Pass { // after a pass, the seed is merely the last of many
 		text := fmt.Sprintf("this cell tries several simulated seeds, and this is number %d. To cut it down: go run ./harness shrink -scenario %s -steps %s -seed %[1]d",
@@ -143,7 +144,7 @@ func (rn *Runner) SimulatePlan(ctx context.Context, file string) (got sim.Report
 	if got, err = rn.runSim(ctx, "-plan", file, "-events", "-out", out); err != nil {
 		return got, h, err
 	}
-	h, err = readHistory(out)
+	h, err = cmdline.ReadHistory(out)
 	return got, h, err
 }
 
@@ -153,5 +154,5 @@ func (rn *Runner) SimulateSeed(ctx context.Context, scenario, column string, see
 	if _, err := rn.runSim(ctx, "-column", column, "-scenario", scenario, "-seed", fmt.Sprint(seed), "-events", "-out", out); err != nil {
 		return history.History{}, err
 	}
-	return readHistory(out)
+	return cmdline.ReadHistory(out)
 }

@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 )
@@ -82,7 +83,7 @@ func tryGateway(r *rig.Run, l gatewayLoad, seeds int, passes func(*history.Histo
 			"-clients", fmt.Sprint(max(1, l.clients)), "-ops", fmt.Sprint(max(1, l.ops)), "-seed", fmt.Sprint(first), "-seeds", fmt.Sprint(min(l.batch, seeds-done)))
 		r.Must(err)
 		for file := range strings.Lines(string(files)) {
-			h, err = readHistory(strings.TrimSuffix(file, "\n"))
+			h, err = cmdline.ReadHistory(strings.TrimSuffix(file, "\n"))
 			r.Must(err)
 			if !passes(&h) {
 				return

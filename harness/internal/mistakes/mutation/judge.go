@@ -158,12 +158,8 @@ func readHistories(dir string) (map[string]history.History, error) {
 		if filepath.Ext(file.Name()) != ".jsonl" {
 			continue
 		}
-		f, err := os.Open(filepath.Join(dir, file.Name()))
+		h, err := cmdline.ReadHistory(filepath.Join(dir, file.Name()))
 		if err != nil {
-			return nil, err
-		}
-		h, err := history.Read(f)
-		if err := errors.Join(err, f.Close()); err != nil {
 			return nil, err
 		}
 		all[h.Header.Scenario] = h
