@@ -3,6 +3,7 @@ package raftrules
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -84,14 +85,8 @@ func (c *conversation) askForVoteAgain() {
 
 // awaitCampaign holds the node's next RequestVote, which shows its term and where its log ends. No leader has
 // written to it since its restart, so it has both from its disk.
-func (c *conversation) awaitCampaign() (asked *call) {
-	c.awaitOrFail(noElectionComplaint, func(m *call) bool {
-		if m.isKind(raftwatch.RequestVote) {
-			asked = m.hold()
-		}
-		return asked != nil
-	})
-	return asked
+func (c *conversation) awaitCampaign() *call {
+	return c.awaitRequestVote(math.MinInt, noElectionComplaint, func(*call) {})
 }
 
 // canWin reports whether a quorum would grant the vote that the node has asked for.

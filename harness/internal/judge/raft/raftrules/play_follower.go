@@ -17,9 +17,14 @@ func (c *conversation) startForElection() {
 }
 
 // awaitElection waits for a RequestVote of a term after the given one, and holds it.
-func (c *conversation) awaitElection(after int, otherwise string) (asked *call) {
+func (c *conversation) awaitElection(after int, otherwise string) *call {
+	return c.awaitRequestVote(after, otherwise, c.requireNotLeading)
+}
+
+// awaitRequestVote holds the node's first RequestVote in a term above after. It calls see for every poll until then.
+func (c *conversation) awaitRequestVote(after int, otherwise string, see func(*call)) (asked *call) {
 	c.awaitOrFail(otherwise, func(m *call) bool {
-		c.requireNotLeading(m)
+		see(m)
 		if m.isKind(raftwatch.RequestVote) && m.Term > after {
 			asked = m.hold()
 		}

@@ -201,14 +201,7 @@ func (c *conversation) skipIfLeadsUnelected(m *call) {
 // askWaitsForVotes counts elections since before the start, so no delay of the judge can make them seem close.
 func askWaitsForVotes(c *conversation) {
 	c.startForElection()
-	var first *call
-	c.awaitOrFail(noElectionComplaint, func(m *call) bool {
-		c.skipIfLeadsUnelected(m)
-		if m.isKind(raftwatch.RequestVote) && m.Term > c.term {
-			first = m.hold()
-		}
-		return first != nil
-	})
+	first := c.awaitRequestVote(c.term, noElectionComplaint, c.skipIfLeadsUnelected)
 	terms := map[int]bool{}
 	count := func(m *call) {
 		c.skipIfLeadsUnelected(m)
