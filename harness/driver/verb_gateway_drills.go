@@ -62,21 +62,21 @@ func drillWrites(w *bubble.World, leader string) error {
 	return nil
 }
 
-// sketch describes a transaction. It deletes without reading, as a request by hand can.
-type sketch struct {
+// txnSpec describes a transaction. It deletes without reading, as a request by hand can.
+type txnSpec struct {
 	value                string
 	reads, puts, deletes []string
 }
 
-func (s sketch) String() string {
+func (s txnSpec) String() string {
 	return fmt.Sprintf("reads %q, puts %q and deletes %q", s.reads, s.puts, s.deletes)
 }
 
-// drawSketch draws a transaction that puts a key and reads another and does something more to each
+// drawTxnSpec draws a transaction that puts a key and reads another and does something more to each
 // key that it does not put, with the given odds.
-func drawSketch(w *bubble.World, value string, keys []string, percent int) sketch {
+func drawTxnSpec(w *bubble.World, value string, keys []string, percent int) txnSpec {
 	order := w.Rand.Perm(len(keys))
-	s := sketch{value: value, reads: []string{keys[order[0]]}, puts: []string{keys[order[1]]}}
+	s := txnSpec{value: value, reads: []string{keys[order[0]]}, puts: []string{keys[order[1]]}}
 	for _, key := range keys {
 		if key != s.puts[0] && w.Rand.IntN(100) < percent {
 			list := pick(w.Rand, &s.reads, &s.puts, &s.puts, &s.deletes, &s.deletes)
@@ -87,7 +87,7 @@ func drawSketch(w *bubble.World, value string, keys []string, percent int) sketc
 }
 
 // begin does everything but commit.
-func (s sketch) begin(ctx context.Context, store txn.Store) (*txn.Tx, error) {
+func (s txnSpec) begin(ctx context.Context, store txn.Store) (*txn.Tx, error) {
 	tx := txn.Begin(deleting{store.Moment(), s.deletes}, txn.Serializable)
 	for _, key := range s.reads {
 		if _, err := tx.Get(ctx, key); err != nil {
@@ -103,7 +103,7 @@ func (s sketch) begin(ctx context.Context, store txn.Store) (*txn.Tx, error) {
 }
 
 // applyTo does to a map what the transaction does to a store.
-func (s sketch) applyTo(values map[string]string) {
+func (s txnSpec) applyTo(values map[string]string) {
 	for _, key := range s.puts {
 		values[key] = s.value
 	}
@@ -134,8 +134,8 @@ type commitDrill struct {
 	world         *bubble.World
 	hasty, calm   transactional // the clients of the first and of the second
 	keys          []string
-	first, second sketch
-	plain         sketch // puts outside a transaction, between the two commits
+	first, second txnSpec
+	plain         txnSpec // puts outside a transaction, between the two commits
 	mishap        bubble.Mishap
 	struck        string // the kind of request that met the mishap
 }
@@ -152,11 +152,11 @@ func drillCommits(w *bubble.World, hasty, calm transactional, drills int) error 
 	for range drills {
 		d := &commitDrill{
 			world: w, hasty: hasty, calm: calm, keys: keys,
-			first: drawSketch(w, "first", keys, 95), second: drawSketch(w, "second", keys, 10),
+			first: drawTxnSpec(w, "first", keys, 95), second: drawTxnSpec(w, "second", keys, 10),
 			mishap: pick(w.Rand, bubble.Refused, bubble.RequestLost, bubble.ReplyLost),
 		}
 		if w.Rand.IntN(3) == 0 {
-			d.plain = sketch{value: "plain", puts: pick(w.Rand, keys[1:], keys[1:], keys[:2])}
+			d.plain = txnSpec{value: "plain", puts: pick(w.Rand, keys[1:], keys[1:], keys[:2])}
 		}
 		if err := d.run(ctx); err != nil {
 			between := ""

@@ -49,7 +49,7 @@ func drillMoves(w *bubble.World, _ config) {
 
 	err := d.rewrite(keys...)
 	for n := 0; n < 3 && err == nil; n++ {
-		err = d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.blunder, d.blunder, d.goAllTheWay))
+		err = d.run(pick(w.Rand, d.abandon, d.planAnother, d.overtakeCopy, d.overtakeDrop, d.leavePrepared, d.raceFreeze, d.sendWrongSteps, d.sendWrongSteps, d.goAllTheWay))
 	}
 	if err == nil {
 		err = pick(w.Rand, d.scanAsOlderShell, d.restoreCopy, d.restoreCopy, d.mixStores)()

@@ -158,21 +158,21 @@ type mover struct {
 func (m *mover) dial() *partition.Client {
 	w, patience := m.world, drawPatience(m.world.Rand)
 	kvClient, _ := partition.NewClient(w.Groups, func(g partition.Group) (partition.Remote, error) { // only this function could fail
-		return moverWay{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
+		return moverClient{wire.Client{Client: w.Client(g.At, replication.Leader, patience)}, m}, nil
 	})
 	return kvClient
 }
 
-// moverWay is how a mover reaches a group. The mover may pause or blunder before any step, and die
+// moverClient is how a mover reaches a group. The mover may pause or make a mistake before any step, and die
 // after it.
-type moverWay struct {
+type moverClient struct {
 	wire.Client
 	mover *mover
 }
 
 // Post implements partition.Poster.
-func (way moverWay) Post(ctx context.Context, path string, what any) (kv.Version, error) {
-	m, w, r := way.mover, way.mover.world, what.(rebalance.Request)
+func (c moverClient) Post(ctx context.Context, path string, what any) (kv.Version, error) {
+	m, w, r := c.mover, c.mover.world, what.(rebalance.Request)
 	suffer := func(fault string) {
 		w.Recorder.Event(history.Event{Kind: history.Fault, Node: "mover", Text: fmt.Sprintf("%s %s of move %d", fault, r.Do, r.Move)})
 	}
@@ -181,14 +181,14 @@ func (way moverWay) Post(ctx context.Context, path string, what any) (kv.Version
 		time.Sleep(time.Duration(w.Rand.Int64N(int64(time.Second))))
 	}
 	if w.Rand.IntN(4) == 0 {
-		b := drawBlunder(w, m.keys, r.Move)
+		b := drawWrongStep(w, m.keys, r.Move)
 		suffer(fmt.Sprintf("it sends %v, before", b))
 		if b.send(ctx, w) == nil {
 			w.ExpectOneServer(m.keys)
 		}
 	}
 
-	v, err := way.Client.Post(ctx, path, what)
+	v, err := c.Client.Post(ctx, path, what)
 	if slices.Contains([]rebalance.Step{rebalance.Take, rebalance.Drop}, r.Do) && err == nil {
 		m.moved.Store(true)
 		w.ExpectOneServer(m.keys)

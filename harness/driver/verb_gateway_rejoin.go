@@ -63,7 +63,7 @@ func (d *moveDrill) forgetMove() error {
 func (d *moveDrill) sendAgain() {
 	d.tell("a mover sends all steps again")
 	for _, step := range moveSteps {
-		_ = blunder{rebalance.Request{Move: d.move.Number(), Do: step}, d.move.Where(step)}.send(d.ctx, d.world)
+		_ = wrongStep{rebalance.Request{Move: d.move.Number(), Do: step}, d.move.Where(step)}.send(d.ctx, d.world)
 	}
 }
 

@@ -17,12 +17,12 @@ import (
 // groups presents several groups as one store. Its user may die in the middle of any transaction.
 type groups struct {
 	*partition.Client
-	life *life
+	countdown *countdown
 }
 
-// life is a client's lifespan, counted in requests for parts of transactions. The client never
+// countdown is a client's lifespan, counted in requests for parts of transactions. The client never
 // hears the answer to its last request and sends nothing after it.
-type life struct {
+type countdown struct {
 	left int
 	draw func() int
 }
@@ -33,20 +33,20 @@ func dialGroups(file string, patience time.Duration, rng *rand.Rand, mortal bool
 	if err != nil {
 		return nil, err
 	}
-	l := &life{draw: func() int { return -1 }} // it never gets to 0
+	remaining := &countdown{draw: func() int { return -1 }} // it never gets to 0
 	if mortal {
-		l.draw = func() int { return 1 + rng.IntN(16) }
+		remaining.draw = func() int { return 1 + rng.IntN(16) }
 	}
 	c, err := partition.NewClient(all, func(g partition.Group) (partition.Remote, error) {
 		s, err := dialTxn(g.At, client.Config{TryTimeout: patience / 2, Timeout: patience})
-		return way{s, l}, err
+		return crashingClient{s, remaining}, err
 	})
-	return groups{c, l}, err
+	return groups{c, remaining}, err
 }
 
-// Moment implements txn.Store. Here a transaction begins, and with it a new life.
+// Moment implements txn.Store. Here a transaction begins, and with it a new countdown.
 func (g groups) Moment() txn.Moment {
-	g.life.left = g.life.draw()
+	g.countdown.left = g.countdown.draw()
 	return g.Client.Moment()
 }
 
@@ -59,19 +59,19 @@ func (g groups) Scan(ctx context.Context, r kv.Range) (p kv.Page, err error) {
 	return p, err
 }
 
-// way is how a client reaches a group while it lives.
-type way struct {
+// crashingClient is how a client reaches a group while it lives.
+type crashingClient struct {
 	wire.Client
-	life *life
+	countdown *countdown
 }
 
 // Post implements partition.Poster.
-func (w way) Post(ctx context.Context, path string, what any) (v kv.Version, err error) {
-	if w.life.left != 0 {
-		v, err = w.Client.Post(ctx, path, what)
-		w.life.left--
+func (c crashingClient) Post(ctx context.Context, path string, what any) (v kv.Version, err error) {
+	if c.countdown.left != 0 {
+		v, err = c.Client.Post(ctx, path, what)
+		c.countdown.left--
 	}
-	if w.life.left == 0 {
+	if c.countdown.left == 0 {
 		return 0, kv.ErrUnknown
 	}
 	return v, err

@@ -10,13 +10,13 @@ import (
 // rehearsals is how many runs it takes to learn which events a scenario has.
 const rehearsals = 4
 
-// rehearsed holds the result of rehearse, as a func() []string, for each scenario and column.
-var rehearsed sync.Map
+// discoveredEvents holds the result of discoverEvents, as a func() []string, for each scenario and column.
+var discoveredEvents sync.Map
 
-// rehearse returns the events that occur in the plans that stage draws. It finds them by running a
+// discoverEvents returns the events that occur in the plans that stage draws. It finds them by running a
 // few such plans, always the same ones.
-func rehearse(scenario, column string, stage func(*generator)) []string {
-	events, _ := rehearsed.LoadOrStore([2]string{scenario, column}, sync.OnceValue(func() []string {
+func discoverEvents(scenario, column string, stage func(*generator)) []string {
+	events, _ := discoveredEvents.LoadOrStore([2]string{scenario, column}, sync.OnceValue(func() []string {
 		occurred := map[string]bool{starts: true} // so that there is one, even if every run fails at once
 		for seed := range uint64(rehearsals) {
 			g := newGenerator(scenario, column, seed)
@@ -45,12 +45,12 @@ func eventsOf(p Plan) map[string]bool {
 	return w.occurred
 }
 
-// ambush draws a plan with stage, which must keep the cluster busy, and adds faults that wait for
+// withTriggeredFaults draws a plan with stage, which must keep the cluster busy, and adds faults that wait for
 // events. Every kind of event is equally likely, however rarely it occurs. Each pair of an event and
 // a fault is set several times, so that it meets the cluster in several states.
-func (g *generator) ambush(stage func(*generator), pairs int) {
+func (g *generator) withTriggeredFaults(stage func(*generator), pairs int) {
 	stage(g)
-	events := rehearse(g.Scenario, g.Column, stage)
+	events := discoverEvents(g.Scenario, g.Column, stage)
 	for _, event := range events {
 		if strings.HasPrefix(event, sends) && g.rng.IntN(2) == 0 {
 			g.burst(event, atMessage[g.rng.IntN(len(atMessage))])

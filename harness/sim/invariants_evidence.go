@@ -21,9 +21,9 @@ const evidence = "evidence"
 // electionTimeout is the default of step 07.
 const electionTimeout = 500 * time.Millisecond
 
-// dossier is what one process has been told. Times are by its own clock, and disks are bits: see
+// receivedEvidence is what one process has been told. Times are by its own clock, and disks are bits: see
 // host.bit.
-type dossier struct {
+type receivedEvidence struct {
 	turn     time.Duration // when its latest turn began
 	endedAt  node.Position // the end of its log at that time
 	followed time.Duration // when it started or, before this turn, last heard from its leader
@@ -47,19 +47,19 @@ type answers struct {
 	sent  time.Duration // when the latest message it answered was sent
 }
 
-// newDossier returns the dossier of a process that starts now, or nil if the scenario has no use for
+// newEvidence returns the evidence of a process that starts now, or nil if the scenario has no use for
 // one.
-func newDossier(h *host) *dossier {
+func newEvidence(h *host) *receivedEvidence {
 	if !h.w.wantsEvidence || h == h.w.plane {
 		return nil
 	}
 	now := h.clock.at(h.w.now)
-	return &dossier{turn: now, followed: now, answers: map[answerer]answers{}, votes: map[election.VoteRequest]uint64{}}
+	return &receivedEvidence{turn: now, followed: now, answers: map[answerer]answers{}, votes: map[election.VoteRequest]uint64{}}
 }
 
-// file adds the messages of a turn that is about to begin to the node's dossier.
+// file adds the messages of a turn that is about to begin to the node's evidence.
 func (g *invariants) file(h *host, batch []any) {
-	d, p, now := h.dossier, h.process, h.clock.at(g.w.now)
+	d, p, now := h.evidence, h.process, h.clock.at(g.w.now)
 	if d == nil {
 		return
 	}
@@ -92,9 +92,9 @@ func (g *invariants) file(h *host, batch []any) {
 	}
 }
 
-// justified checks a turn that has ended against the node's dossier.
+// justified checks a turn that has ended against the node's evidence.
 func (g *invariants) justified(h *host, out node.Outbox) {
-	d, p := h.dossier, h.process
+	d, p := h.evidence, h.process
 	if d == nil {
 		return
 	}
@@ -125,7 +125,7 @@ func (g *invariants) quorum(h *host, disks uint64) bool {
 
 // answered returns the disks whose answers to this leader satisfy ok.
 func (h *host) answered(ok func(answers) bool) (disks uint64) {
-	for who, a := range h.dossier.answers {
+	for who, a := range h.evidence.answers {
 		if who.epoch == h.process.Epoch && ok(a) {
 			disks |= 1 << who.bit
 		}
@@ -136,7 +136,7 @@ func (h *host) answered(ok func(answers) bool) (disks uint64) {
 // elected reports whether a quorum has said yes to one of the wanted requests of a node. Votes for
 // different requests do not add up.
 func (g *invariants) elected(h *host, wanted func(election.VoteRequest) bool) bool {
-	for request, disks := range h.dossier.votes {
+	for request, disks := range h.evidence.votes {
 		if wanted(request) && g.quorum(h, disks) {
 			return true
 		}
@@ -147,7 +147,7 @@ func (g *invariants) elected(h *host, wanted func(election.VoteRequest) bool) bo
 // justifiedLeader checks that a leader commits only what a quorum has acknowledged and, where the
 // nodes elect, that it still hears from a quorum.
 func (g *invariants) justifiedLeader(h *host) {
-	d, p := h.dossier, h.process
+	d, p := h.evidence, h.process
 	if !g.w.system.elects || g.who(h) == nil {
 		return
 	}
@@ -163,10 +163,10 @@ func (g *invariants) justifiedLeader(h *host) {
 	}
 }
 
-// justifiedReign checks that a node which begins to lead has received the votes of a quorum.
-func (g *invariants) justifiedReign(h *host, e node.Epoch) {
+// checkElected checks that a node which begins to lead has received the votes of a quorum.
+func (g *invariants) checkElected(h *host, e node.Epoch) {
 	binding := func(r election.VoteRequest) bool { return r.Epoch == e && !r.PreVote }
-	if h.dossier != nil && !g.w.system.plane && g.who(h) != nil && !g.elected(h, binding) {
+	if h.evidence != nil && !g.w.system.plane && g.who(h) != nil && !g.elected(h, binding) {
 		g.w.fail("lead on votes", "%v leads term %v, but has not received the votes of a quorum", h.id, e)
 	}
 }
@@ -176,7 +176,7 @@ func (g *invariants) justifiedCandidate(h *host, r election.VoteRequest) {
 	sameLog := func(pre election.VoteRequest) bool { return pre.PreVote && pre.Last == r.Last }
 	switch {
 	case r.PreVote:
-	case r.Transfer != 0 && r.Transfer > h.dossier.summoned:
+	case r.Transfer != 0 && r.Transfer > h.evidence.summoned:
 		g.w.fail("campaign on pre-votes", "%v says “%v”, but that leader has not handed over to it", h.id, script.Message(r))
 	case r.Transfer == 0 && !g.elected(h, sameLog):
 		g.w.fail("campaign on pre-votes", "%v says “%v”, but has not received the pre-votes of a quorum", h.id, script.Message(r))
@@ -186,7 +186,7 @@ func (g *invariants) justifiedCandidate(h *host, r election.VoteRequest) {
 // justifiedVote checks that a node says yes only to a log that is up to date, and not while a
 // leader's lease may rest on it.
 func (g *invariants) justifiedVote(h *host, v election.Vote) {
-	d := h.dossier
+	d := h.evidence
 	switch {
 	case !v.Yes:
 	case v.Last.Before(d.endedAt) && v.Last.Before(last(h)):
@@ -209,7 +209,7 @@ type arrival struct {
 // lease.
 func (g *invariants) justifiedRead(h *host, q query, came arrival, r reply) {
 	upToDate := slices.Contains([]replication.Level{replication.Leader, reads.Linearizable}, q.Level)
-	if h.dossier == nil || !g.w.system.elects || !upToDate || r.Err != nil {
+	if h.evidence == nil || !g.w.system.elects || !upToDate || r.Err != nil {
 		return
 	}
 	if r.At.Index < came.committed {
@@ -228,7 +228,7 @@ func (g *invariants) justifiedChange(h *host, e *node.Entry) {
 	previous := g.changed[e.Epoch]
 	g.changed[e.Epoch] = e.Index
 	restarted := !h.process.Leads // if so, it has forgotten what it had committed
-	if h.dossier == nil || !g.w.system.elects || g.most == 0 || restarted {
+	if h.evidence == nil || !g.w.system.elects || g.most == 0 || restarted {
 		return
 	}
 	if needed := max(previous, g.begins[e.Epoch]); h.process.Committed < needed {

@@ -83,18 +83,18 @@ func (w *world) send(m node.Message) {
 
 // carry delivers m after d. It must be the same message then.
 func (w *world) carry(m node.Message, d time.Duration, event int) {
-	sum := cargo(m)
+	sum := payloadChecksum(m)
 	w.after(d, func() {
-		if cargo(m) != sum {
+		if payloadChecksum(m) != sum {
 			w.fail("a sent message must not change", "%v has sent a message to %v, and has then written over the entries or bytes that the message shares with its log or buffer. It now says “%s”", m.From, m.To, script.Message(m.Body))
 		}
 		w.deliver(m, event)
 	})
 }
 
-// cargo returns a checksum of the parts of m that are not copied with it. A real transport reads them
+// payloadChecksum returns a checksum of the parts of m that are not copied with it. A real transport reads them
 // some time after the turn.
-func cargo(m node.Message) (sum hash) {
+func payloadChecksum(m node.Message) (sum hash) {
 	switch b := m.Body.(type) {
 	case replication.Append:
 		for _, e := range b.Entries {

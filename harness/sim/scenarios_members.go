@@ -77,7 +77,7 @@ func (g *generator) forcedByMistake() {
 // forced returns a copy of h's disk on which a new cluster has been forced. That cluster must have the
 // keys of h's whole log, committed or not, and none of its sessions.
 func (w *world) forced(f *Fault, h *host) *simdisk.Disk {
-	d, env := h.disk.Clone(), &alone{f.Draw}
+	d, env := h.disk.Clone(), &standaloneEnv{f.Draw}
 	c := w.plan.config(h.id, false, env)
 	old, err := recipe.Open(w.plan.Column, c, env, h.disk.Clone())
 	if err != nil {

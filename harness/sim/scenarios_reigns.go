@@ -40,7 +40,7 @@ func (g *generator) rottenEnds() {
 		g.replaceLeader(at + sec)
 		early := Trigger{Event: beginsToLead, Delay: Span(g.between(10*ms, 60*ms))}
 		g.at(at+sec, Fault{Kind: RotEnd, Node: self, When: early, For: Span(g.between(ms, 30*ms))})
-		g.at(at+sec, Fault{Kind: Repeat, When: Trigger{Event: g.consent()}, For: Span(g.between(100*ms, 300*ms))})
+		g.at(at+sec, Fault{Kind: Repeat, When: Trigger{Event: g.acceptanceEvent()}, For: Span(g.between(100*ms, 300*ms))})
 		g.at(at+2*sec, Fault{Kind: Takeover})
 	}
 }
@@ -54,8 +54,8 @@ func (g *generator) replaceLeader(at time.Duration) {
 	g.at(at+ms, Fault{Kind: Takeover})
 }
 
-// consent returns the event by which a node is accepted as the leader.
-func (g *generator) consent() string {
+// acceptanceEvent returns the event by which a node is accepted as the leader.
+func (g *generator) acceptanceEvent() string {
 	switch {
 	case feature.ControlPlane.In(g.Column):
 		return sends + "Order (Lead)"

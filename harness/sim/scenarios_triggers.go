@@ -21,7 +21,7 @@ func triggerScenarios() []Scenario {
 			Name:     "worst-moment",
 			Question: "Faults strike just as a message leaves or arrives, a role changes or a file is written: is anything lost, and does any node act without evidence?",
 			Judges:   append(standardExcept(), "scan", evidence), Needs: []string{triggers, "repeat", "hold", "drop", "power"},
-			Quick: 40, generate: func(g *generator) { g.ambush((*generator).restless, 10) },
+			Quick: 40, generate: func(g *generator) { g.withTriggeredFaults((*generator).restless, 10) },
 		},
 		{
 			Name:     "short-reigns",
@@ -33,7 +33,7 @@ func triggerScenarios() []Scenario {
 			Name: "odd-transactions", columns: feature.Transactions.Columns(),
 			Question: "Transactions over two groups only delete, or scan from anywhere, while faults strike at the worst moment: does each see its own writes, and all or nothing of the others?",
 			Judges:   strings.Fields("empty liveness " + evidence), Needs: []string{triggers, "clients died"},
-			Quick: 3, Client: oddTransactions, generate: func(g *generator) { g.ambush((*generator).twoSmallGroups, 4) },
+			Quick: 3, Client: oddTransactions, generate: func(g *generator) { g.withTriggeredFaults((*generator).twoSmallGroups, 4) },
 		},
 	}
 }

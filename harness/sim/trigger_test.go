@@ -99,7 +99,7 @@ func TestATriggerThatMakesNoSenseIsRefused(t *testing.T) {
 func TestRehearsalsFindEveryKindOfMessage(t *testing.T) {
 	var events []string
 	for _, column := range []string{"07-election", "07-controlplane"} {
-		events = append(events, rehearse("worst-moment", column, (*generator).restless)...)
+		events = append(events, discoverEvents("worst-moment", column, (*generator).restless)...)
 	}
 	for _, kind := range slices.Concat(replication.Kinds, catchup.Kinds, election.Kinds, reads.Kinds, controlplane.Kinds) {
 		found := slices.ContainsFunc(events, func(e string) bool { return strings.HasPrefix(e+" ", sends+kind.Name()+" ") })

@@ -78,7 +78,7 @@ func (g *gateway) before(h *host, inner http.Handler) http.Handler {
 		}
 		f, struck := g.draw(x)
 		if !struck {
-			x.suffer(g.mishap(x))
+			x.applyMishap(g.mishap(x))
 			return
 		}
 		text := fmt.Sprintf("%s: %s %s", f.name, x.kind(), r.Header.Get("Idempotency-Key"))

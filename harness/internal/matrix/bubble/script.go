@@ -51,8 +51,8 @@ func (g *gateway) mishap(x *exchange) Mishap {
 	return g.script(x.kind(), x.host.group+identity)
 }
 
-// suffer answers the request, or fails to, as m says.
-func (x *exchange) suffer(m Mishap) {
+// applyMishap answers the request, or fails to, as m says.
+func (x *exchange) applyMishap(m Mishap) {
 	switch m {
 	case Served:
 		x.reply(x.serve(x.request.Context()))
@@ -116,7 +116,7 @@ func (w *World) Abandon(key string) {
 		}
 		for n := range int64(steps) {
 			ctx, cancel := context.WithCancel(context.Background())
-			leaving := &fickle{Context: ctx, leave: cancel}
+			leaving := &countdownContext{Context: ctx, leave: cancel}
 			leaving.waits.Store(n)
 			h.current().store.Get(leaving, key) // any answer will do
 			cancel()
@@ -124,14 +124,14 @@ func (w *World) Abandon(key string) {
 	}
 }
 
-// fickle is a context that ends when it has been waited on a number of times.
-type fickle struct {
+// countdownContext is a context that ends when it has been waited on a number of times.
+type countdownContext struct {
 	context.Context
 	leave func()
 	waits atomic.Int64
 }
 
-func (f *fickle) Done() <-chan struct{} {
+func (f *countdownContext) Done() <-chan struct{} {
 	if f.waits.Add(-1) < 0 {
 		f.leave()
 	}

@@ -13,16 +13,16 @@ import (
 	"zeyrho/steps/08-transactions/wire"
 )
 
-// blunder is a request of a mover who is wrong: any step, to any group, perhaps with another move's
+// wrongStep is a request of a mover who is wrong: any step, to any group, perhaps with another move's
 // number or a made-up plan. A group may accept or refuse it, but no key may come to harm.
-type blunder struct {
+type wrongStep struct {
 	rebalance.Request
 	to rebalance.Group
 }
 
-// drawBlunder draws a blunder for the time of move n.
-func drawBlunder(w *bubble.World, keys []string, n int) blunder {
-	b := blunder{to: rebalance.Group(pick(w.Rand, w.Groups[0], w.Groups[1], w.Spare))}
+// drawWrongStep draws a wrongStep for the time of move n.
+func drawWrongStep(w *bubble.World, keys []string, n int) wrongStep {
+	b := wrongStep{to: rebalance.Group(pick(w.Rand, w.Groups[0], w.Groups[1], w.Spare))}
 	b.Move = n + pick(w.Rand, 0, 0, 0, 0, 0, 0, -1, 1, 2)
 	b.Do = pick(w.Rand, moveSteps...)
 	if w.Rand.IntN(5) == 0 {
@@ -34,7 +34,7 @@ func drawBlunder(w *bubble.World, keys []string, n int) blunder {
 	return b
 }
 
-func (b blunder) String() string {
+func (b wrongStep) String() string {
 	text := fmt.Sprintf("%s of move %d to %s", b.Do, b.Move, b.to.Name)
 	if b.Do == rebalance.Plan {
 		text += fmt.Sprintf(" (%s begins at %q, and is at %q)", b.Group, b.From, b.At)
@@ -43,23 +43,23 @@ func (b blunder) String() string {
 }
 
 // send sends b once.
-func (b blunder) send(ctx context.Context, w *bubble.World) error {
+func (b wrongStep) send(ctx context.Context, w *bubble.World) error {
 	kvClient := wire.Client{Client: w.Client(b.to.At, replication.Leader, client.Config{Attempts: 1})}
 	defer kvClient.Close()
 	_, err := kvClient.Post(ctx, "/move", b.Request)
 	return err
 }
 
-// blunder lets a mover who is wrong loose on a move that has got anywhere. Most of its steps go to
+// sendWrongSteps lets a mover who is wrong loose on a move that has got anywhere. Most of its steps go to
 // the right group, which then has to find out whether they are due.
-func (d *moveDrill) blunder() error {
+func (d *moveDrill) sendWrongSteps() error {
 	if err := d.sendSome(); err != nil {
 		return err
 	}
 
 	w := d.world
 	for range 16 {
-		b := drawBlunder(w, d.keys, d.move.Number())
+		b := drawWrongStep(w, d.keys, d.move.Number())
 		if w.Rand.IntN(4) > 0 {
 			b.to = d.move.Where(b.Do)
 		}
