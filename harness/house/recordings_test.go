@@ -1,12 +1,9 @@
 package house_test
 
 import (
-	"bytes"
-	"compress/gzip"
 	"fmt"
 	"go/scanner"
 	"go/token"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -18,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
 )
 
 // The pages quote the runs in docs/runs, and judging a run again repeats its old sentences.
@@ -95,14 +93,7 @@ func recordings(t *testing.T) map[string]history.History {
 	require.NotEmpty(t, paths)
 	all := map[string]history.History{}
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		require.NoError(t, err)
-		var r io.Reader = bytes.NewReader(text)
-		if strings.HasSuffix(path, ".gz") {
-			r, err = gzip.NewReader(r)
-			require.NoError(t, err, path)
-		}
-		all[filepath.Base(path)], err = history.Read(r)
+		all[filepath.Base(path)], err = cmdline.ReadHistory(path)
 		require.NoError(t, err, path)
 	}
 	return all

@@ -1,7 +1,6 @@
 package page_test
 
 import (
-	"compress/gzip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"zeyrho/harness/browsertest"
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/page"
 )
 
@@ -37,12 +37,7 @@ func show(t *testing.T, b *browsertest.Tab, h *history.History, findings []check
 
 // staleRead is a run of real processes whose nodes were measured only before and after the faults.
 func staleRead(t *testing.T) (*history.History, []check.Finding) {
-	f, err := os.Open("../../docs/runs/05-follower-reads.jsonl.gz")
-	require.NoError(t, err)
-	defer f.Close()
-	r, err := gzip.NewReader(f)
-	require.NoError(t, err)
-	h, err := history.Read(r)
+	h, err := cmdline.ReadHistory("../../docs/runs/05-follower-reads.jsonl.gz")
 	require.NoError(t, err)
 	write := slices.IndexFunc(h.Ops, func(op history.Op) bool { return op.Kind == history.Put && op.Phase == "faults" && op.Version > 0 })
 	return &h, []check.Finding{{Checker: "c", Verdict: check.Violation, Reason: "a stale read", Ops: []int{h.Ops[write].ID}}}

@@ -1,4 +1,4 @@
-package cli
+package cmdline
 
 import (
 	"compress/gzip"
@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/scenario"
 )
 
 // largestHistory is the limit on a history file, in bytes. It is more than a million operations.
@@ -16,8 +15,25 @@ const largestHistory = 256 << 20
 
 var errHistoryTooLarge = fmt.Errorf("a history may have at most %d MiB, unpacked; record a shorter run", largestHistory>>20)
 
-// readHistory reads a history from a file, which may be packed with gzip.
-func readHistory(f *os.File) (history.History, error) {
+// WriteHistory writes h to a file, as JSON lines.
+func WriteHistory(file string, h history.History) error {
+	return WriteTo(file, func(w io.Writer) error { return history.Write(w, h) })
+}
+
+// ReadHistory reads a history from a file, which may be packed with gzip.
+func ReadHistory(file string) (h history.History, err error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return h, err
+	}
+	defer f.Close()
+	if h, err = readWithinLimit(f); err != nil {
+		return h, fmt.Errorf("%s: %w", file, err)
+	}
+	return h, nil
+}
+
+func readWithinLimit(f *os.File) (history.History, error) {
 	info, err := f.Stat()
 	if err != nil {
 		return history.History{}, err
@@ -48,24 +64,4 @@ func (l *limited) Read(p []byte) (int, error) {
 		return n, errHistoryTooLarge
 	}
 	return n, err
-}
-
-// loadHistory reads a history and finds the cell that it belongs to.
-func loadHistory(file string) (h history.History, sc scenario.Scenario, cell scenario.Cell, err error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return h, sc, cell, err
-	}
-	defer f.Close()
-	if h, err = readHistory(f); err != nil {
-		return h, sc, cell, fmt.Errorf("%s: %w", file, err)
-	}
-	if sc, err = scenario.Find(h.Header.Scenario); err != nil {
-		return h, sc, cell, fmt.Errorf("%s: %w", file, err)
-	}
-	cell, ok := sc.Cell(h.Header.Column, h.Header.World)
-	if !ok {
-		return h, sc, cell, fmt.Errorf("%s: scenario %s has no cell for step %.40q", file, sc.Name, h.Header.Column)
-	}
-	return h, sc, cell, nil
 }
