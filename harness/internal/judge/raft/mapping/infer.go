@@ -168,14 +168,14 @@ func (in *inferrer) entries(exchanges []Exchange) (all []sample) {
 
 func (in *inferrer) lastEntry(request sample) json.RawMessage {
 	var entries []json.RawMessage
-	if json.Unmarshal(request.get(in.Map.name(field{"AppendEntries", "Entries"})), &entries) != nil || len(entries) == 0 {
+	if json.Unmarshal(request.Get(in.Map.name(field{"AppendEntries", "Entries"})), &entries) != nil || len(entries) == 0 {
 		return nil
 	}
 	return entries[len(entries)-1]
 }
 
-// get returns the value of a field, or nil.
-func (o JSONObject) get(name string) json.RawMessage { return o[o.spelling(name)] }
+// Get returns the value of a field, or nil.
+func (o JSONObject) Get(name string) json.RawMessage { return o[o.spelling(name)] }
 
 // inferNames finds the store's names for the fields of one kind of object.
 func (in *inferrer) inferNames(of object, samples []sample) {
@@ -285,7 +285,7 @@ func (in *inferrer) setOffset(isLowered *bool, lowered bool, evidence string) {
 // lowest returns the lowest number in a field, and whether any sample has the field. Where it is left out, it is zero.
 func lowest(samples []sample, name string) (n int, seen bool) {
 	for i, s := range samples {
-		value, _, ok := readNumber(s.get(name))
+		value, _, ok := readNumber(s.Get(name))
 		seen = seen || ok
 		if i == 0 || value < n {
 			n = value
@@ -298,7 +298,7 @@ func lowest(samples []sample, name string) (n int, seen bool) {
 func senderOffset(samples []sample, name string) (offset int, consistent bool) {
 	offsets, seen := map[int]bool{}, false
 	for _, s := range samples {
-		n, _, ok := readNumber(s.get(name))
+		n, _, ok := readNumber(s.Get(name))
 		offset, seen = n-s.from, seen || ok
 		offsets[offset] = true
 	}

@@ -216,14 +216,7 @@ func encodeJSON(value any) []byte {
 }
 
 // get returns the field with that folded name, or nil.
-func (o jsonObject) get(folded string) json.RawMessage {
-	for name, value := range o {
-		if raftwatch.FoldName(name) == folded {
-			return value
-		}
-	}
-	return nil
-}
+func (o jsonObject) get(folded string) json.RawMessage { return mapping.JSONObject(o).Get(folded) }
 
 // number returns the field with exactly that name, and reports whether it is a whole number.
 func (o jsonObject) number(name string) (n int, ok bool) {
