@@ -57,8 +57,7 @@ func weekendRaft(t *testing.T, edits ...string) string {
 
 func TestADoubtfulMapIsProposedBeforeAnythingElseIsAsked(t *testing.T) {
 	t.Parallel()
-	status, said := try(t, "-raft", "-typed", "make judge-raft", "-scenario", "rules", "--", weekendRaft(t, "PrevIndex", "Before"))
-	require.Equal(t, cmdline.ExitInconclusive, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitInconclusive, "-raft", "-typed", "make judge-raft", "-scenario", "rules", "--", weekendRaft(t, "PrevIndex", "Before"))
 	assert.Contains(t, said, "? messages")
 	assert.Contains(t, said, "In AppendEntries, Before looks like PrevLogIndex")
 	assert.Contains(t, said, "make judge-raft MAP="+strings.Replace(weekendMap, "=PrevIndex", "=Before", 1)+" ONLY=rules\n")
@@ -68,8 +67,7 @@ func TestADoubtfulMapIsProposedBeforeAnythingElseIsAsked(t *testing.T) {
 
 func TestACoursesRaftNeedsNoMapAndRestartsFromItsSnapshot(t *testing.T) {
 	t.Parallel()
-	status, said := try(t, "-raft", "-scenario", "long-gone", "--", courseRaft(t))
-	require.Equal(t, cmdline.ExitOK, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitOK, "-raft", "-scenario", "long-gone", "--", courseRaft(t))
 	assert.Contains(t, said, "- The node with ID=1 calls itself 0: nodes-from=0")
 	assert.Contains(t, said, "✓ long-gone")
 	assert.NotContains(t, said, "no snapshot was sent")
@@ -78,8 +76,7 @@ func TestACoursesRaftNeedsNoMapAndRestartsFromItsSnapshot(t *testing.T) {
 func TestAClusterIsWatchedThroughItsMap(t *testing.T) {
 	t.Parallel()
 	commitsAtOnce := weekendRaft(t, "n.Base:]), n.commit}", "n.Base:]), n.last()}")
-	status, said := try(t, "-raft", "-map", weekendMap, "-scenario", "one-map", "--", commitsAtOnce)
-	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitViolation, "-raft", "-map", weekendMap, "-scenario", "one-map", "--", commitsAtOnce)
 	assert.Contains(t, unwrapped(said), "but only 1 of 3 nodes are known to have it")
 	assert.Contains(t, said, "-raft -map "+weekendMap+" -scenario one-map")
 }
@@ -88,8 +85,7 @@ func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 	skipIfShort(t, "a minute")
 	for name, program := range map[string]string{"weekend": weekendRaft(t), "course": courseRaft(t)} {
 		t.Run(name, func(t *testing.T) {
-			status, said := try(t, "-raft", "--", program)
-			require.Equal(t, cmdline.ExitOK, status, "%s", said)
+			said := requireStatus(t, cmdline.ExitOK, "-raft", "--", program)
 			assert.NotContains(t, said, "✗")
 			assert.Contains(t, said, "Nothing was found in your Raft, in 19 tests.")
 		})
@@ -104,8 +100,7 @@ func TestABugInAnyRaftIsNamed(t *testing.T) {
 		"a late snapshot takes nothing away":           {"kept = n.Log[args.SnapIndex-n.Base:]", ""},
 	} {
 		t.Run(line, func(t *testing.T) {
-			status, said := try(t, "-raft", "-map", weekendMap, "--", weekendRaft(t, edit...))
-			require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+			said := requireStatus(t, cmdline.ExitViolation, "-raft", "-map", weekendMap, "--", weekendRaft(t, edit...))
 			assert.Regexp(t, `✗ \S+ `+line, said)
 			assert.Contains(t, said, " 1 bug")
 		})
@@ -115,8 +110,7 @@ func TestABugInAnyRaftIsNamed(t *testing.T) {
 func TestTwoBugsInAnyRaftGetAStoryEach(t *testing.T) {
 	skipIfShort(t, "twenty seconds")
 	program := weekendRaft(t, "n.cfg.Persist(state, n.snapshot)", "_ = state", " && n.termAt(onQuorum) == n.Term", "")
-	status, said := try(t, "-raft", "-map", weekendMap, "-scenario", "rules", "--", program)
-	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitViolation, "-raft", "-map", weekendMap, "-scenario", "rules", "--", program)
 	assert.Regexp(t, `Bug 1 .*after a restart.* Bug 2 .*figure 8.* It looks like 2 bugs: 1\. .* 2\. `, unwrapped(said))
 	t.Log("the judge says:\n" + said)
 }
@@ -125,8 +119,7 @@ func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {
 	skipIfShort(t, "five seconds")
 	program := weekendRaft(t, "PrevIndex", "A", "PrevTerm", "B")
 	settings := strings.Replace(weekendMap, "PrevLogTerm=PrevTerm,PrevLogIndex=PrevIndex,", "", 1)
-	status, said := try(t, "-raft", "-map", settings, "-scenario", "rules", "--", program)
-	require.Equal(t, cmdline.ExitOK, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitOK, "-raft", "-map", settings, "-scenario", "rules", "--", program)
 	assert.Contains(t, unwrapped(said), `AppendEntries has no field PrevLogIndex, but it has "A", "B". If one of these is right, add it to MAP: PrevLogIndex=A or PrevLogIndex=B`)
 	assert.Contains(t, said, "– rules: skipped")
 }

@@ -59,8 +59,7 @@ func TestWhatAStoreSaysIsShortAndStaysText(t *testing.T) {
 func TestAScriptThatCannotStartEndsTheRun(t *testing.T) {
 	script := filepath.Join(t.TempDir(), "start.sh")
 	require.NoError(t, os.WriteFile(script, []byte("#!/bin/sh\r\ntrue\r\n"), 0o755))
-	status, said := try(t, "--", script)
-	assert.Equal(t, cmdline.ExitViolation, status)
+	said := requireStatus(t, cmdline.ExitViolation, "--", script)
 	assert.Equal(t, 1, strings.Count(said, "carriage return"), "%s", said)
 }
 
@@ -75,8 +74,7 @@ func TestAStoreBehindAScriptMayDrain(t *testing.T) {
 	t.Parallel()
 	program := builtStep(t, "04-journal")
 	script := strings.TrimPrefix(stepScripts["04-journal"], "exec ") + " >>store.log 2>&1; true"
-	status, said := try(t, "-scenario", "rolling-restart", "-in", t.TempDir(), "--", "sh", "-c", script, program)
-	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+	requireStatus(t, cmdline.ExitOK, "-scenario", "rolling-restart", "-in", t.TempDir(), "--", "sh", "-c", script, program)
 }
 
 // listensLate runs a node of step 07, and relays PORT to it only once that node knows a leader.

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"testing"
@@ -11,19 +10,17 @@ import (
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/mistakes"
 )
 
 // buildWithSlip builds the solution of stage 07 with a change to one file, and returns the program.
 func buildWithSlip(t *testing.T, name, pattern, replacement string) string {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(repository(t), "solutions/from-scratch/07"))))
-	file := filepath.Join(dir, name)
-	text, err := os.ReadFile(file)
+	source, err := mistakes.Load(repository(t), "07")
 	require.NoError(t, err)
-	text = regexp.MustCompile(pattern).ReplaceAll(text, []byte(replacement))
-	require.NoError(t, os.WriteFile(file, text, 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module mine\n\ngo 1.26\n"), 0o644))
-	runGo(t, dir, "build", "-buildvcs=false", "-o", "store", ".")
+	source[name] = regexp.MustCompile(pattern).ReplaceAllString(source[name], replacement)
+	dir := t.TempDir()
+	require.NoError(t, source.Write(dir))
+	require.NoError(t, mistakes.Compile(dir, "store"))
 	return filepath.Join(dir, "store")
 }
 
@@ -36,8 +33,7 @@ func TestTeethAStalledStartIsShownWithItsFrames(t *testing.T) {
 		"crash-point": {"wal.go", `data = data\[:whole\]`, "for whole < len(data) { <-make(chan int) }", `hangs before it listens.* the power failed .* in OpenLog`},
 	} {
 		t.Run(test, func(t *testing.T) {
-			status, said := try(t, "-step", "7", "-scenario", test, "--", buildWithSlip(t, c.file, c.pattern, c.replacement))
-			assert.Equal(t, cmdline.ExitViolation, status, said)
+			said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", test, "--", buildWithSlip(t, c.file, c.pattern, c.replacement))
 			assert.Regexp(t, c.want, unwrapped(said))
 		})
 	}
@@ -52,8 +48,7 @@ func TestTeethADeadlockIsShownInEveryKindOfTest(t *testing.T) {
 			if test == "crash-points" {
 				needSight(t, sight.Power)
 			}
-			status, said := try(t, "-step", "7", "-scenario", test, "--", store)
-			assert.Equal(t, cmdline.ExitViolation, status, said)
+			said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", test, "--", store)
 			assert.Regexp(t, `hangs\. .* in \(\*Node\)\.commit: n\.mu\.Lock\(\) .* deadlock`, unwrapped(said))
 		})
 	}

@@ -167,12 +167,18 @@ func readHistory(t testing.TB, outputDir, test string) history.History {
 // unwrapped returns text on one line, with single spaces.
 func unwrapped(text string) string { return strings.Join(strings.Fields(text), " ") }
 
+// requireStatus runs try, requires an exit status, and returns what it has printed.
+func requireStatus(t *testing.T, want int, args ...string) (said string) {
+	t.Helper()
+	got, said := try(t, args...)
+	require.Equal(t, want, got, "%s", said)
+	return said
+}
+
 // requireVerdict runs try, and requires an exit status and some words, however they are wrapped.
 func requireVerdict(t *testing.T, status int, words string, args ...string) {
 	t.Helper()
-	got, said := try(t, args...)
-	require.Equal(t, status, got, "%s", said)
-	require.Contains(t, unwrapped(said), words)
+	require.Contains(t, unwrapped(requireStatus(t, status, args...)), words)
 }
 
 // needSight skips the test unless this machine can find a missing sync in that way.

@@ -43,8 +43,7 @@ func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 func TestAStageDoesNotKeepTheNextStagesGuarantees(t *testing.T) {
 	t.Parallel()
 	program := stageProgram(t, 2)
-	status, said := try(t, "-step", "3", "--", program)
-	assert.Equal(t, cmdline.ExitViolation, status)
+	said := requireStatus(t, cmdline.ExitViolation, "-step", "3", "--", program)
 	assert.Contains(t, said, "✗ lost-reply:")
 	assert.Contains(t, said, "try -step 3 -scenario lost-reply -seed 1 -- ")
 	assert.NotContains(t, said, "2. concurrency", "nothing is said after the first broken guarantee")
@@ -57,8 +56,7 @@ func TestTeethSpareTheVariantsOfTheStages(t *testing.T) {
 			continue // parts_test.go has those of the parts
 		}
 		t.Run(v.Name, func(t *testing.T) {
-			status, said := try(t, "-step", fmt.Sprint(v.Stage()), "--", storeProgram(t, v.Name))
-			require.Equal(t, cmdline.ExitOK, status, "%s", said)
+			requireStatus(t, cmdline.ExitOK, "-step", fmt.Sprint(v.Stage()), "--", storeProgram(t, v.Name))
 		})
 	}
 }

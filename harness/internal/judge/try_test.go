@@ -51,8 +51,7 @@ func ServeRetryOnFullDisk() error {
 func TestAFullStoreMayAskToTryAgain(t *testing.T) {
 	t.Parallel()
 	self := testBinary(t)
-	status, said := try(t, "-scenario", "disk-full", "--", self, "retry-on-full-disk")
-	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitOK, "-scenario", "disk-full", "--", self, "retry-on-full-disk")
 	assert.Contains(t, said, "✓")
 }
 
@@ -95,8 +94,7 @@ func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 			} else {
 				t.Parallel()
 			}
-			status, said := try(t, append(strings.Fields(x.flags), "--", "sh", "-c", stepScripts[x.step], built["steps/"+x.step])...)
-			assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+			said := requireStatus(t, cmdline.ExitOK, append(strings.Fields(x.flags), "--", "sh", "-c", stepScripts[x.step], built["steps/"+x.step])...)
 			assert.Contains(t, said, "✓")
 		})
 	}

@@ -187,15 +187,13 @@ func TestAForgottenSessionIsNamed(t *testing.T) {
 func TestAPanicIsShownOnceBelowAGreenLine(t *testing.T) {
 	t.Parallel()
 	program := stageProgram(t, 4)
-	status, said := try(t, "-level", "1", "--", "sh", "-c", `echo "http: panic serving 127.0.0.1:9: nil map" >&2; exec "$0"`, program)
-	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitOK, "-level", "1", "--", "sh", "-c", `echo "http: panic serving 127.0.0.1:9: nil map" >&2; exec "$0"`, program)
 	assert.Equal(t, 1, strings.Count(said, "nil map"), "%s", said)
 }
 
 func TestARedLineShowsTheRuleItsMessagesAndAPage(t *testing.T) {
 	t.Parallel()
-	status, said := try(t, "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "forgets-its-vote"))
-	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	said := requireStatus(t, cmdline.ExitViolation, "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "forgets-its-vote"))
 	assert.Regexp(t, `(?s)\n +a rule of Raft: n\d votes for.*\n +✗ +[\d.]+ s  n\d → n\d  vote for me`, said)
 	assert.FileExists(t, regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(said)[1])
 }
