@@ -1,4 +1,4 @@
-package cli
+package cmdline
 
 import (
 	"io"
@@ -14,7 +14,7 @@ func TestAHistoryPastTheLimitIsRefusedUnread(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "huge.jsonl")
 	require.NoError(t, os.WriteFile(file, nil, 0o644))
 	require.NoError(t, os.Truncate(file, largestHistory+1))
-	_, _, _, err := loadHistory(file)
+	_, err := ReadHistory(file)
 	require.EqualError(t, err, file+": a history may have at most 256 MiB, unpacked; record a shorter run")
 }
 
