@@ -48,9 +48,9 @@ compile() { # PACKAGE, NAME, FLAGS...
 	if [ ! -d "$sources" ]; then
 		copy_base || return
 	fi
-	# The compiler is quicker if it collects its garbage less often, and the linker without a debugger's tables.
+	# The linker is quicker without a debugger's tables.
 	mkdir -p "$programs" &&
-		GOGC=${GOGC:-400} go build -C "$sources" -ldflags '-s -w' "$@" -o "$(CDPATH='' cd -P "$programs" && pwd -P)/$name" "./$package"
+		with_less_gc go build -C "$sources" -ldflags '-s -w' "$@" -o "$(CDPATH='' cd -P "$programs" && pwd -P)/$name" "./$package"
 }
 
 build_program() { # TITLE, PACKAGE, NAME, FLAGS...: builds $programs/NAME, or ends the script

@@ -82,10 +82,8 @@ func (t *options) referenceProgram(ctx context.Context, dir string) (string, err
 
 // measurementsOf returns the measurements of a run.
 func measurementsOf(h history.History) (all []string) {
-	for _, e := range h.Events {
-		if e.Kind == stages.Figure {
-			all = append(all, e.Text)
-		}
+	for _, e := range eventsOf(h, stages.Figure) {
+		all = append(all, e.Text)
 	}
 	return all
 }

@@ -54,7 +54,7 @@ func pathsToWatch(command []string) []string {
 	}
 	home, _ := os.UserHomeDir()
 	holdsMuchElse := func(folder string) bool {
-		return slices.ContainsFunc([]string{"/", "/tmp", os.TempDir(), home}, func(other string) bool { return sameFile(folder, other) })
+		return slices.ContainsFunc([]string{"/", "/tmp", os.TempDir(), home}, func(other string) bool { return cmdline.SameFile(folder, other) })
 	}
 	roots := []string{"."}
 	for _, word := range words {
@@ -74,12 +74,6 @@ func pathsToWatch(command []string) []string {
 		}
 	}
 	return roots
-}
-
-func sameFile(a, b string) bool {
-	one, errA := os.Stat(a)
-	other, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(one, other)
 }
 
 // folderCovers reports whether watching folder includes path.

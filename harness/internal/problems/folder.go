@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"zeyrho/harness/internal/cmdline"
 )
 
 // markPath marks a file, or the files in a folder and its subfolders, in the order of their names.
@@ -21,7 +23,7 @@ func markPath(path, table string) (sheets []markedSheet) {
 		file := filepath.Join(path, e.Name())
 		info, err := os.Stat(file)
 		switch {
-		case strings.HasPrefix(e.Name(), ".") || strings.HasSuffix(e.Name(), "~") || isSameFile(file, table):
+		case strings.HasPrefix(e.Name(), ".") || strings.HasSuffix(e.Name(), "~") || cmdline.SameFile(file, table):
 		case err == nil && !e.IsDir() && !info.Mode().IsRegular(): // a pipe would block, and a link to a folder may loop
 			sheets = append(sheets, notMarked(file, errors.New("it isn't an ordinary file")))
 		default:
@@ -29,10 +31,4 @@ func markPath(path, table string) (sheets []markedSheet) {
 		}
 	}
 	return sheets
-}
-
-func isSameFile(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }

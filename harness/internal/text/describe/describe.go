@@ -133,10 +133,7 @@ func Op(op history.Op) string {
 // Items lists as many keys, values and versions as fit on a line. If more is set, it adds that the
 // list is not complete.
 func Items(items []history.Item, more bool) string {
-	s := fmt.Sprintf("%d keys", len(items))
-	if len(items) == 1 {
-		s = "1 key"
-	}
+	s := Plural(len(items), "key")
 	if more {
 		s += ", and there are more"
 	}

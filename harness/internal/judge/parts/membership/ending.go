@@ -21,7 +21,7 @@ func (c *cluster) lookAgain() {
 func (c *cluster) checkQuorum() {
 	const hint = "This came after the last restart. A quorum is more than half of the latest list, which a node must find in its log or its snapshot."
 	leader, followers := c.settle(c.g.Running()...)
-	c.Rand.Shuffle(len(followers), func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
+	followers = c.shuffled(followers)
 	needed := len(c.members) / 2
 	if needed == 0 || needed > len(followers) || c.g.Addr(leader) == "" {
 		return

@@ -2,7 +2,6 @@ package script
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -10,6 +9,7 @@ import (
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/topology"
 )
 
 // Lab runs the reader's program. A method that starts a node ends the calling goroutine if it cannot.
@@ -102,17 +102,10 @@ func (s *Script) AwaitLeader(g *Group) int {
 }
 
 // All returns the numbers of the group's nodes.
-func (g *Group) All() (nodes []int) {
-	for i := range g.Nodes {
-		nodes = append(nodes, i+1)
-	}
-	return nodes
-}
+func (g *Group) All() []int { return g.Except() }
 
 // Except returns all nodes but the given ones.
-func (g *Group) Except(some ...int) []int {
-	return slices.DeleteFunc(g.All(), func(node int) bool { return slices.Contains(some, node) })
-}
+func (g *Group) Except(some ...int) []int { return topology.Group{Nodes: g.Nodes}.Except(some...) }
 
 // Leader returns the node that last gave a definite answer.
 func (g *Group) Leader() int { return int(g.leader.Load()) }

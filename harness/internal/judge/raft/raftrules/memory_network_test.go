@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"sync"
 	"time"
+
+	"zeyrho/harness/internal/sys/poll"
 )
 
 // latency is how long a message travels. No timer is a multiple of it, so few things happen at one instant.
@@ -84,10 +86,6 @@ func (s memoryServer) serve(r *http.Request, response chan<- *http.Response) {
 
 // wait lets d pass, and reports whether ctx has outlived it.
 func wait(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
+	poll.Sleep(ctx, d)
+	return ctx.Err() == nil
 }
