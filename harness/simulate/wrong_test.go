@@ -37,8 +37,7 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			status, output := simulate(t, 4, sharedStore(t, name), "-seeds", "1")
-			assert.Equal(t, c.status, status, output)
+			output := requireStatus(t, c.status, 4, sharedStore(t, name), "-seeds", "1")
 			assert.Regexp(t, c.says, oneLine(output))
 		})
 	}
@@ -46,31 +45,26 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 
 func TestACompileErrorNamesTheReadersFile(t *testing.T) {
 	t.Parallel()
-	status, output := simulate(t, 4, copyStage(t, 4, inMain("nonsense()")))
-	assert.Equal(t, cmdline.ExitUsage, status, output)
+	output := requireStatus(t, cmdline.ExitUsage, 4, copyStage(t, 4, inMain("nonsense()")))
 	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, oneLine(output))
 
-	status, output = simulate(t, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Flock\n"}))
-	assert.Equal(t, cmdline.ExitInconclusive, status, output)
+	output = requireStatus(t, cmdline.ExitInconclusive, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Flock\n"}))
 	assert.Regexp(t, `not for WebAssembly.* lock.go:5:\d+: undefined`, oneLine(output))
 }
 
 func TestTheRaceDetectorInGOFLAGSIsLeftOut(t *testing.T) {
 	t.Setenv("GOFLAGS", "-race")
-	status, output := simulate(t, 4, copyStage(t, 4), "-seeds", "1")
-	assert.Equal(t, cmdline.ExitOK, status, output)
+	requireStatus(t, cmdline.ExitOK, 4, copyStage(t, 4), "-seeds", "1")
 }
 
 func TestFilesMayBeInFoldersAndBeWrittenInTheMiddle(t *testing.T) {
 	t.Parallel()
-	status, output := simulate(t, 4, sharedStore(t, "sim-files-in-folders"), "-seeds", "2")
-	assert.Equal(t, cmdline.ExitOK, status, output)
+	requireStatus(t, cmdline.ExitOK, 4, sharedStore(t, "sim-files-in-folders"), "-seeds", "2")
 }
 
 func TestAStoreThatRefusesEveryTransferIsNotGreen(t *testing.T) {
 	t.Parallel()
-	status, output := simulate(t, 8, sharedStore(t, "sim-refuses-transfers"), "-seed", "1")
-	assert.Equal(t, cmdline.ExitInconclusive, status, output)
+	output := requireStatus(t, cmdline.ExitInconclusive, 8, sharedStore(t, "sim-refuses-transfers"), "-seed", "1")
 	assert.Contains(t, output, "no transfer succeeded")
 }
 
@@ -82,8 +76,7 @@ func TestAStoreWithOtherMessagesIsJudgedByItsAnswers(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(s.dir, name), bytes.ReplaceAll(text, []byte(`"AppendEntries"`), []byte(`"Copy"`)), 0o644))
 	}
-	status, output := simulate(t, 5, s, "-seeds", "4")
-	assert.Equal(t, cmdline.ExitOK, status, output)
+	output := requireStatus(t, cmdline.ExitOK, 5, s, "-seeds", "4")
 	assert.Contains(t, output, "Only its answers were judged")
 }
 
@@ -111,13 +104,11 @@ func TestItLooksAtTheProgramThatGoBuilds(t *testing.T) {
 				}
 			}`},
 	}
-	status, output := simulate(t, 4, copyStage(t, 4, unusual...), "-seeds", "2")
-	assert.Equal(t, cmdline.ExitOK, status, output)
+	output := requireStatus(t, cmdline.ExitOK, 4, copyStage(t, 4, unusual...), "-seeds", "2")
 	assert.Contains(t, output, "Your changes to rpc in http.go were not tested")
 
 	imports := edit{"send.go", "", "package main\n\nimport _ \"store/transport\"\n"}
-	status, output = simulate(t, 4, copyStage(t, 4, unusual[0], imports))
-	assert.Equal(t, cmdline.ExitInconclusive, status, output)
+	output = requireStatus(t, cmdline.ExitInconclusive, 4, copyStage(t, 4, unusual[0], imports))
 	assert.Contains(t, output, "transport/dial.go:5 uses Dial of package net")
 }
 
