@@ -136,3 +136,13 @@ func TestARunThatHangsIsInconclusiveAndSaysWhere(t *testing.T) {
 		assert.Contains(t, string(stacks), "rig.(*Run).execute")
 	})
 }
+
+func TestAStoryIsJudgedOnceAndThenTheWholeRun(t *testing.T) {
+	job := unstartedJob(t, nil, func(r *Run) {
+		assert.False(t, (&Control{r}).StoryFailed())
+		r.Expect("ending", false, "a key is lost")
+		assert.False(t, (&Control{r}).StoryFailed())
+	})
+	job.Judge = func(h *history.History) []check.Finding { return check.Judge(h, check.Witness("ending")) }
+	assert.Equal(t, check.Violation, check.All(Execute(t.Context(), job).Findings).Verdict)
+}
