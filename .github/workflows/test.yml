@@ -38,7 +38,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [test, judge, download, languages]
+        part: [test, judge, race, download, languages]
     name: ${{ matrix.part }} (container, arm64)
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 60

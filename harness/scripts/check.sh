@@ -45,7 +45,7 @@ run_part() {
 		run '' "$(packages_of house)"
 		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
 		;;
-	judge) run_with_one_alone '' "$(packages_of judge)" $judge ;;
+	judge) run_with_one_alone "${short:+-skip=^TestThePartsAndChallengesFail}" "$(packages_of judge)" $judge ;; # race runs that test
 	readme)
 		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/docs/readme -type
 		;;

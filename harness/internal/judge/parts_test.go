@@ -76,7 +76,7 @@ func (l scriptedLevel) requireGreen(t *testing.T, s stages.Test, command ...stri
 // concurrentScripts are the tests with several clients. A wrong store ends them early.
 var concurrentScripts = []string{"churn", "moving-storm", "two-movers", "bank"}
 
-// With the race detector, only the concurrentScripts of a part run at every change, and its others need FULL=1. The red cases
+// With the race detector, only the concurrentScripts of a part run, and its others need FULL=1. The red cases
 // show the detector their code, and make languages puts them to right answers.
 func TestOurAnswerPassesEveryScript(t *testing.T) {
 	forEachLevel(t, func(t *testing.T, l scriptedLevel) {

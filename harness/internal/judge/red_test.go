@@ -64,17 +64,23 @@ Checker: the checker that must object: words of its reason
 // To run the wrong stores of one test:
 //
 //	go test ./harness/internal/judge -run 'WrongStores/^kill$'
-func TestEveryTestFailsItsWrongStores(t *testing.T) {
+func TestTheStagesFailTheirWrongStores(t *testing.T) {
 	cases := redCases(t, mistakes.Wrong)
 	for _, name := range testNames() {
-		t.Run(name, func(t *testing.T) {
-			own := casesOf(name, cases)
-			if len(own) == 0 {
-				t.Fatalf(missingWrongStore, name, mistakes.Home, mistakes.Wrong)
-			}
-			runRedCases(t, own)
-		})
+		assert.NotEmptyf(t, casesOf(name, cases), missingWrongStore, name, mistakes.Home, mistakes.Wrong)
 	}
+	runByTest(t, slices.DeleteFunc(cases, func(c redCase) bool { return c.followsStages(t) }))
+}
+
+// This takes minutes, so check.sh leaves it to the part race.
+func TestThePartsAndChallengesFailTheirWrongStores(t *testing.T) {
+	runByTest(t, slices.DeleteFunc(redCases(t, mistakes.Wrong), func(c redCase) bool { return !c.followsStages(t) }))
+}
+
+// followsStages reports whether c's test belongs to a part or a challenge.
+func (c redCase) followsStages(t *testing.T) bool {
+	q, _ := findTest(t, c.Test)
+	return q.Kind == stages.Script || q.isChallenge()
 }
 
 func TestTeethOfTheScripts(t *testing.T) {

@@ -37,7 +37,7 @@ const Home = "harness/internal/mistakes/testdata"
 
 // The folders. A folder decides which of our tests run its stores.
 const (
-	Wrong          = "wrong"           // at least one for each of the judge's tests; they run at every change
+	Wrong          = "wrong"           // at least one for each of the judge's tests; .ci/run all runs them
 	Classic        = "classic"         // each removes a rule from a stage; the judge and the simulator must find it
 	Shortcuts      = "shortcuts"       // wrong answers to the challenges of one group; likewise
 	Parts          = "parts"           // further bugs that the scripts of the parts must find
