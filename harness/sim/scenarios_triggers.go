@@ -156,7 +156,7 @@ func ownWrites(c *Client) {
 			want[key] = c.Value()
 			x.Put(key, want[key])
 		}
-		got = x.scan(kv.Range{Prefix: prefix, Limit: 1 + c.IntN(3)})
+		got = x.scan(kv.Range{Prefix: prefix, Limit: 1 + c.IntN(3)}, func(kv.Item) {})
 	})
 
 	maps.DeleteFunc(want, func(key, _ string) bool { return !strings.HasPrefix(key, prefix) })

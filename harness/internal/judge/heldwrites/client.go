@@ -11,11 +11,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"golang.org/x/sync/errgroup"
-
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/requests"
 )
 
@@ -137,15 +136,7 @@ func (t *test) list(prefix string) (all []history.Item) {
 // sideBySide calls do for each item, as several clients. It ends the run if the test has failed.
 func sideBySide[T any](t *test, items []T, do func(T)) {
 	const clients = 16
-	var all errgroup.Group
-	all.SetLimit(clients)
-	for _, item := range items {
-		all.Go(func() error {
-			do(item)
-			return nil
-		})
-	}
-	t.R.Must(all.Wait())
+	pairwise.SideBySide(clients, items, do)
 	t.exitIfFailed()
 }
 

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // Dimension is one of the things that vary in a case of type C.
@@ -178,4 +180,17 @@ func (s pairSet) countNew(r row) (n int) {
 		}
 	}
 	return n
+}
+
+// SideBySide calls do for each case, at most limit at a time.
+func SideBySide[T any](limit int, cases []T, do func(T)) {
+	var all errgroup.Group
+	all.SetLimit(limit)
+	for _, c := range cases {
+		all.Go(func() error {
+			do(c)
+			return nil
+		})
+	}
+	all.Wait()
 }

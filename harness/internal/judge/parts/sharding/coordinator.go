@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -170,7 +171,7 @@ func heldTxns(d *deployment) {
 	d.cover(shortcutsTable(d.watchSmallCommits()), d.disturb)
 
 	d.restartAll()
-	inEachLane(d.lanes, d.lookAtLane)
+	pairwise.SideBySide(mostBusy, d.lanes, d.lookAtLane)
 	d.forceSnapshots() // for the ending
 	lengthenLog(d.Script, d.shardMap)
 }

@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
@@ -99,7 +100,7 @@ func (d *deployment) newTrials(cases []txnCase) (trials []*trial) {
 		}
 		trials = append(trials, d.newTrial(c, shared))
 	}
-	inEachLane(d.lanes[firstNew:], d.placeShards)
+	pairwise.SideBySide(mostBusy, d.lanes[firstNew:], d.placeShards)
 	return trials
 }
 
@@ -150,18 +151,6 @@ func (d *deployment) placeShards(l *lane) {
 // mostBusy is how many trials or lanes send requests at once. Many more would only make the store's timeouts expire.
 const mostBusy = 8
 
-func inEachLane(lanes []*lane, do func(*lane)) {
-	var all errgroup.Group
-	all.SetLimit(mostBusy)
-	for _, l := range lanes {
-		all.Go(func() error {
-			do(l)
-			return nil
-		})
-	}
-	all.Wait()
-}
-
 // inEach calls do for all trials, a few at a time. One that waits for a lock makes way for the next, so that many
 // share the store's wait for a dead coordinator.
 func inEach(trials []*trial, do func(*trial)) {
@@ -194,7 +183,7 @@ func (d *deployment) forceSnapshots() {
 
 // retryAndLook is the ending. All nodes have just been restarted.
 func (d *deployment) retryAndLook() {
-	inEachLane(d.lanes, func(l *lane) {
+	pairwise.SideBySide(mostBusy, d.lanes, func(l *lane) {
 		for _, t := range l.trials {
 			if t.main.hasSession && t.main.answer != 0 {
 				t.retry()
