@@ -62,8 +62,7 @@ func TestTeethFindEveryShortcutThroughAChallenge(t *testing.T) {
 func TestAMachineThatCannotCountSyncsSaysSo(t *testing.T) {
 	t.Parallel()
 	stage := stageProgram(t, 8)
-	status, said := tryWithSight(t, sight.Blind, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
-	assert.Equal(t, cmdline.ExitInconclusive, status)
+	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitInconclusive, "-scenario", "shared-syncs", "-challenge", "group-commit", "-beside", stage, "--", stage)
 	assert.Contains(t, said, "shared-syncs: not checked, because syncs cannot be counted")
 }
 

@@ -37,8 +37,7 @@ func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
 
 func TestCrashPointsAreNotCheckedWhereThePowerCannotBeCut(t *testing.T) {
 	t.Parallel()
-	status, said := tryWithSight(t, sight.Blind, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
-	assert.Equal(t, cmdline.ExitOK, status)
+	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitOK, "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, "vote-before-term"))
 	assert.Contains(t, unwrapped(said), "– crash-points: not checked, because the power cannot be cut here The reason: "+sight.Variable)
 }
 

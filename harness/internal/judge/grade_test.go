@@ -134,8 +134,7 @@ func TestAFailureDoesNotEndTheTestsAndAMachineWithoutSightCostsNoPoint(t *testin
 	dir := t.TempDir()
 	script := startScript(t, "a-retry-is-applied-again-with-a-log")
 	writeSubmission(t, dir, "ada", script)
-	status, said := tryWithSight(t, sight.Blind, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
-	assert.Equal(t, cmdline.ExitViolation, status)
+	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
 	assert.Equal(t, "stage 2, 7 of 9", fmt.Sprintf("%s, %d of %d", s.Verdict, s.Points, s.Possible), s.Why)

@@ -196,14 +196,15 @@ func needSight(t *testing.T, way sight.Sight) {
 	}
 }
 
-// tryWithSight is try on a machine that finds a missing sync in that way. The environment chooses the
+// requireStatusWithSight is requireStatus on a machine that finds a missing sync in that way. The environment chooses the
 // way, so the judge gets a process of its own.
-func tryWithSight(t *testing.T, way sight.Sight, args ...string) (status int, said string) {
+func requireStatusWithSight(t *testing.T, way sight.Sight, want int, args ...string) (said string) {
 	needSight(t, way)
 	cmd := harnessCommand(t, t.TempDir(), append([]string{"try"}, args...)...)
 	cmd.Env = append(os.Environ(), sight.Variable+"="+string(way))
 	cmd.Stderr = t.Output()
 	text, err := cmd.Output()
 	require.NotNil(t, cmd.ProcessState, "%v", err)
-	return cmd.ProcessState.ExitCode(), string(text)
+	require.Equal(t, want, cmd.ProcessState.ExitCode(), "%s", text)
+	return string(text)
 }

@@ -31,8 +31,7 @@ func (c diskCase) run(t *testing.T, way sight.Sight) {
 		skipIfShort(t, "seconds")
 	}
 	t.Parallel()
-	status, said := tryWithSight(t, way, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
-	require.Equal(t, c.status, status, "%s", said)
+	said := requireStatusWithSight(t, way, c.status, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
 	assert.Contains(t, unwrapped(said), c.words)
 }
 
@@ -116,8 +115,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 			if step == 5 {
 				skipIfShort(t, "half a minute")
 			}
-			status, said := tryWithSight(t, sight.Blind, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
-			require.Equal(t, cmdline.ExitOK, status, "%s", said)
+			said := requireStatusWithSight(t, sight.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
 			assert.Contains(t, said, "   – on-the-disk: not checked")
 			assert.Contains(t, unwrapped(said), "Untested: a power failure of your real program, in on-the-disk")
@@ -152,10 +150,9 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 			require.NoError(t, os.WriteFile(script, fmt.Appendf(nil, `echo "sim-$1 DISK=$DISK"; exit %d`, c.simulator), 0o644))
 			store := stageProgram(t, c.stage)
 
-			status, said := tryWithSight(t, c.way, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
-			require.Equal(t, c.status, status, "%s", said)
+			said := requireStatusWithSight(t, c.way, c.status, "-simulator", script, "-step", fmt.Sprint(c.stage), "-scenario", c.only, "--", store)
 			assert.Equal(t, c.simulated, strings.Contains(said, fmt.Sprintf("sim-%d DISK=1", c.stage)), "%s", said)
-			assert.Equal(t, c.simulated && status == cmdline.ExitOK, strings.Contains(said, "Untested:"), "%s", said)
+			assert.Equal(t, c.simulated && c.status == cmdline.ExitOK, strings.Contains(said, "Untested:"), "%s", said)
 			assert.Contains(t, unwrapped(said), c.words)
 		})
 	}
@@ -185,8 +182,7 @@ func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
 func TestSightIsOneWord(t *testing.T) {
 	for _, want := range []sight.Sight{sight.Power, sight.Cache, sight.Blind} {
 		t.Run(string(want), func(t *testing.T) {
-			status, said := tryWithSight(t, want, "-sight", "-dir", t.TempDir())
-			assert.Equal(t, cmdline.ExitOK, status)
+			said := requireStatusWithSight(t, want, cmdline.ExitOK, "-sight", "-dir", t.TempDir())
 			assert.Equal(t, string(want)+"\n", said)
 		})
 	}
