@@ -1,13 +1,14 @@
 package simulator
 
 import (
-	"container/heap"
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tidwall/btree"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -25,7 +26,7 @@ type world struct {
 	resumeMarker *resumeMarker
 
 	now         time.Duration
-	timers      timerHeap
+	timers      *btree.BTreeG[timer]
 	timersSet   int // numbers the timers
 	resumeCount int // how often a process has been resumed
 
@@ -76,7 +77,7 @@ type node struct {
 }
 
 func newWorld(p *program, job Job, marker *resumeMarker) *world {
-	w := &world{program: p, job: job, plan: job.drawPlan(), resumeMarker: marker, triggerCounts: map[trigger]int{}}
+	w := &world{program: p, job: job, plan: job.drawPlan(), resumeMarker: marker, triggerCounts: map[trigger]int{}, timers: btree.NewBTreeG(timer.before)}
 	header := history.Header{Scenario: "storm", Column: fmt.Sprintf("%02d-yours", job.Stage), World: "sim", Seed: job.Seed}
 	w.rec = history.NewRecorderBy(header, func() int64 { return int64(w.now) })
 	w.watch = raftwatch.NewGroupWatch(w.rec, w.plan.group)
@@ -143,7 +144,7 @@ func (w *world) run() {
 // runUntil sets off one timer after another, until done reports true or the run is over.
 func (w *world) runUntil(done func() bool) {
 	for !w.ended && !done() {
-		next := heap.Pop(&w.timers).(timer)
+		next, _ := w.timers.PopMin()
 		w.now = next.at
 		next.do()
 		if w.watch != nil && w.watch.Broken() {
@@ -261,27 +262,14 @@ type timer struct {
 	do     func()
 }
 
-// timerHeap holds the pending timers, earliest first.
-type timerHeap []timer
-
-func (q timerHeap) Len() int      { return len(q) }
-func (q timerHeap) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *timerHeap) Push(a any)   { *q = append(*q, a.(timer)) }
-
-func (q timerHeap) Less(i, j int) bool {
-	if q[i].at != q[j].at {
-		return q[i].at < q[j].at
+func (t timer) before(other timer) bool {
+	if t.at != other.at {
+		return t.at < other.at
 	}
-	return q[i].number < q[j].number
-}
-
-func (q *timerHeap) Pop() any {
-	last := (*q)[len(*q)-1]
-	*q = (*q)[:len(*q)-1]
-	return last
+	return t.number < other.number
 }
 
 func (w *world) scheduleAfter(d time.Duration, do func()) {
 	w.timersSet++
-	heap.Push(&w.timers, timer{w.now + d, w.timersSet, do})
+	w.timers.Set(timer{w.now + d, w.timersSet, do})
 }
