@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"zeyrho/harness/internal/sys/socket"
 )
 
 // network joins listeners and those who dial them, by pipes.
@@ -20,8 +22,7 @@ type network struct {
 
 // listen takes over an address for as long as alive lasts. When that ends, so do the connections.
 func (n *network) listen(alive context.Context, address string) net.Listener {
-	l := &listener{alive: alive, conns: make(chan net.Conn)}
-	l.open, l.close = context.WithCancel(alive)
+	l := &listener{socket.Listen(alive), alive}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.listeners[address] = l
@@ -48,38 +49,21 @@ func (n *network) dial(ctx context.Context, _, address string) (net.Conn, error)
 
 	near, far := net.Pipe()
 	select {
-	case l.conns <- far:
+	case l.Conns <- far:
 		context.AfterFunc(l.alive, func() { far.Close() })
 		return near, nil
-	case <-l.open.Done():
+	case <-l.Open.Done():
 		return nil, refused
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-// listener is a net.Listener for pipes.
+// listener is the server at an address.
 type listener struct {
-	alive, open context.Context
-	close       func() // ends open
-	conns       chan net.Conn
+	*socket.Listener
+	alive context.Context
 }
-
-func (l *listener) Accept() (net.Conn, error) {
-	select {
-	case c := <-l.conns:
-		return c, nil
-	case <-l.open.Done():
-		return nil, net.ErrClosed
-	}
-}
-
-func (l *listener) Close() error {
-	l.close()
-	return nil
-}
-
-func (l *listener) Addr() net.Addr { return new(net.TCPAddr) }
 
 // link is a connection from one node to another. It takes time, and it may be cut, mute or noisy.
 type link struct {

@@ -8,43 +8,25 @@ import (
 	"sync/atomic"
 	"testing/synctest"
 
+	"zeyrho/harness/internal/sys/socket"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/server"
 )
 
 // site is a server of step 03 that is reached through pipes. It is also the server's listener.
 type site struct {
-	conns chan net.Conn
-	open  context.Context
-	shut  func()     // ends open
+	*socket.Listener
 	stop  func()     // tells the server to drain
 	ended chan error // what Run has returned
 }
 
 func serve(store server.Store, c server.Config) *site {
-	s := &site{conns: make(chan net.Conn), ended: make(chan error, 1)}
-	s.open, s.shut = context.WithCancel(context.Background())
+	s := &site{Listener: socket.Listen(context.Background()), ended: make(chan error, 1)}
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop, c.Log = stop, slog.New(slog.DiscardHandler)
 	go func() { s.ended <- server.New(store, c).Run(ctx, s) }()
 	return s
 }
-
-func (s *site) Accept() (net.Conn, error) {
-	select {
-	case c := <-s.conns:
-		return c, nil
-	case <-s.open.Done():
-		return nil, net.ErrClosed
-	}
-}
-
-func (s *site) Close() error {
-	s.shut()
-	return nil
-}
-
-func (s *site) Addr() net.Addr { return new(net.TCPAddr) }
 
 // serverEnd is the server's end of a pipe.
 type serverEnd struct {
@@ -62,8 +44,8 @@ func (s *site) connect() (net.Conn, *serverEnd) {
 	near, far := net.Pipe()
 	end := &serverEnd{Conn: far}
 	select {
-	case s.conns <- end:
-	case <-s.open.Done():
+	case s.Conns <- end:
+	case <-s.Open.Done():
 		end.Close()
 	}
 	return near, end

@@ -327,7 +327,7 @@ func (c *crowd) drain() {
 	c.tell("the server is told to stop")
 	c.site.stop()
 	synctest.Wait()
-	c.need(c.site.open.Err() != nil, "the server was told to stop, but still listens")
+	c.need(c.site.Open.Err() != nil, "the server was told to stop, but still listens")
 	if all := c.those(idle); len(all) > 0 {
 		c.ask(all[0], "get", "GET /kv/a", 0)
 		c.receive(all[0], "503 draining, Retry-After 1")

@@ -1,7 +1,10 @@
 // Package socket answers: what do a proxy and a relay need of a TCP connection, and how can memory stand in for one?
 package socket
 
-import "net"
+import (
+	"context"
+	"net"
+)
 
 // Conn is a *net.TCPConn, or an end of a Pipe.
 type Conn interface {
@@ -15,3 +18,35 @@ func Reset(c Conn) {
 	c.SetLinger(0)
 	c.Close()
 }
+
+// Listener is a net.Listener that accepts the connections sent to Conns.
+type Listener struct {
+	Conns  chan net.Conn
+	Open   context.Context // ends when the listener is closed
+	cancel func()
+}
+
+// Listen returns a listener that closes when ctx ends, at the latest.
+func Listen(ctx context.Context) *Listener {
+	ctx, cancel := context.WithCancel(ctx)
+	return &Listener{make(chan net.Conn), ctx, cancel}
+}
+
+// Accept waits for the next connection.
+func (l *Listener) Accept() (net.Conn, error) {
+	select {
+	case c := <-l.Conns:
+		return c, nil
+	case <-l.Open.Done():
+		return nil, net.ErrClosed
+	}
+}
+
+// Close makes Accept fail from now on.
+func (l *Listener) Close() error {
+	l.cancel()
+	return nil
+}
+
+// Addr returns an empty address.
+func (l *Listener) Addr() net.Addr { return new(net.TCPAddr) }
