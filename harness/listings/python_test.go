@@ -42,8 +42,7 @@ func TestThePythonDiffsOnThePagesLeadFromTheStarterToStage08(t *testing.T) {
 		t.Skip("needs patch")
 	}
 	mine := t.TempDir()
-	said, ok := typeMake(t, "scratch", "IN=python", "MINE="+mine)
-	require.True(t, ok, said)
+	makeSucceeds(t, "scratch", "IN=python", "MINE="+mine)
 	for n := 1; n <= 8; n++ {
 		names, err := filepath.Glob(fmt.Sprintf("../../docs/from-scratch/%02d-*.md", n))
 		require.NoError(t, err)
@@ -85,8 +84,7 @@ func TestAPythonDiffIsCheckedAndRefreshed(t *testing.T) {
 func TestScratchGivesEachPythonStage(t *testing.T) {
 	for _, from := range append(strings.Fields("0 1 2 3 04 5 6 7 8"), course.Parts()...) {
 		mine := filepath.Join(t.TempDir(), "my store")
-		said, ok := typeMake(t, "scratch", "IN=python", "FROM="+from, "MINE="+mine)
-		require.True(t, ok, said)
+		makeSucceeds(t, "scratch", "IN=python", "FROM="+from, "MINE="+mine)
 		assert.Equal(t, pythonStage(t, from), allFiles(t, mine), from)
 	}
 }
@@ -95,8 +93,7 @@ func TestScratchInPythonOverwritesNothingAndJoinsNoOtherStore(t *testing.T) {
 	for _, name := range []string{"store.py", "start.sh", "main.go"} {
 		mine := t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(mine, name), []byte("mine"), 0o644))
-		said, ok := typeMake(t, "scratch", "IN=python", "FROM=4", "MINE="+mine)
-		assert.False(t, ok)
+		said := makeFails(t, "scratch", "IN=python", "FROM=4", "MINE="+mine)
 		assert.Contains(t, said, "make scratch IN=python FROM=4 MINE=../another")
 		assert.Equal(t, map[string]string{name: "mine"}, allFiles(t, mine))
 	}
@@ -104,9 +101,7 @@ func TestScratchInPythonOverwritesNothingAndJoinsNoOtherStore(t *testing.T) {
 
 func TestScratchPutsNoGoIntoAPythonStore(t *testing.T) {
 	mine := t.TempDir()
-	said, ok := typeMake(t, "scratch", "IN=python", "MINE="+mine)
-	require.True(t, ok, said)
-	said, ok = typeMake(t, "scratch", "FROM=4", "MINE="+mine)
-	assert.False(t, ok, said)
+	makeSucceeds(t, "scratch", "IN=python", "MINE="+mine)
+	makeFails(t, "scratch", "FROM=4", "MINE="+mine)
 	assert.Equal(t, pythonStage(t, "0"), allFiles(t, mine))
 }

@@ -32,6 +32,18 @@ func typeMake(t *testing.T, args ...string) (said string, ok bool) {
 	return string(out), err == nil
 }
 
+func makeSucceeds(t *testing.T, args ...string) string {
+	said, ok := typeMake(t, args...)
+	require.True(t, ok, "make %q\n%s", args, said)
+	return said
+}
+
+func makeFails(t *testing.T, args ...string) string {
+	said, ok := typeMake(t, args...)
+	require.False(t, ok, "make %q\n%s", args, said)
+	return said
+}
+
 func stageFiles(t *testing.T, folder string) map[string]string {
 	t.Helper()
 	files, err := goFiles(folder)
@@ -53,27 +65,23 @@ func TestEveryStageHasAPageAndTheGivenFile(t *testing.T) {
 
 func TestScratchStartsAFolder(t *testing.T) {
 	mine := filepath.Join(t.TempDir(), "my new", "store")
-	said, ok := typeMake(t, "scratch", "MINE="+mine)
-	require.True(t, ok, said)
+	said := makeSucceeds(t, "scratch", "MINE="+mine)
 	assert.Contains(t, said, "Read docs/from-scratch/01-map.md")
 	assert.Contains(t, said, "make judge-1 MINE='"+mine+"'")
 	assert.Equal(t, []string{"http.go", "main.go"}, slices.Sorted(maps.Keys(stageFiles(t, mine))))
 	assert.FileExists(t, filepath.Join(mine, "go.mod"))
 
-	said, ok = typeMake(t, "judge-1", "MINE="+mine)
-	assert.False(t, ok)
+	said = makeFails(t, "judge-1", "MINE="+mine)
 	assert.Contains(t, said, "✗ hello")
 
 	require.NoError(t, os.Remove(filepath.Join(mine, "main.go")))
-	said, ok = typeMake(t, "judge-1", "MINE="+mine)
-	assert.False(t, ok)
+	said = makeFails(t, "judge-1", "MINE="+mine)
 	assert.Contains(t, said, "There is no func main")
 }
 
 func TestScratchGivesEverythingAroundARaft(t *testing.T) {
 	mine := t.TempDir()
-	said, ok := typeMake(t, "scratch", "FROM=raft", "MINE="+mine)
-	require.True(t, ok, said)
+	said := makeSucceeds(t, "scratch", "FROM=raft", "MINE="+mine)
 	assert.Contains(t, said, "make judge-raft MINE="+mine)
 	for _, name := range []string{"http.go", "store.go", "session.go"} {
 		assert.Equal(t, stageFiles(t, stages+"07")[name], stageFiles(t, mine)[name], "exercises/your-own-raft/%s must be stage 07's", name)
@@ -81,8 +89,7 @@ func TestScratchGivesEverythingAroundARaft(t *testing.T) {
 	assert.FileExists(t, filepath.Join(mine, "course", "labrpc", "labrpc.go"))
 	assert.NoFileExists(t, filepath.Join(mine, "host_test.go"))
 
-	said, ok = typeMake(t, "judge-raft", "MINE="+mine, "MAP=Success=OK")
-	assert.False(t, ok)
+	said = makeFails(t, "judge-raft", "MINE="+mine, "MAP=Success=OK")
 	assert.Contains(t, said, "no Raft is connected yet: edit connect.go")
 	assert.Contains(t, said, "make judge-raft MINE="+mine+" MAP=Success=OK ONLY=messages")
 }
@@ -90,8 +97,7 @@ func TestScratchGivesEverythingAroundARaft(t *testing.T) {
 func TestScratchGivesOurAnswerToEachPart(t *testing.T) {
 	for _, name := range course.Parts() {
 		mine := t.TempDir()
-		said, ok := typeMake(t, "scratch", "FROM="+name, "MINE="+mine)
-		require.True(t, ok, said)
+		said := makeSucceeds(t, "scratch", "FROM="+name, "MINE="+mine)
 		assert.Contains(t, said, "make judge-"+name+" MINE="+mine)
 		assert.Equal(t, stageFiles(t, stages+name), stageFiles(t, mine))
 		assert.Equal(t, stageFiles(t, stages+"08")["http.go"], stageFiles(t, mine)["http.go"], "a part must not change the given file")
@@ -102,8 +108,7 @@ func TestScratchGivesOurAnswerToEachPart(t *testing.T) {
 func TestRunningAPartWithoutAProgramSaysHowToGetOne(t *testing.T) {
 	nowhere := filepath.Join(t.TempDir(), "nowhere")
 	for _, name := range course.Parts() {
-		said, ok := typeMake(t, "run-"+name, "MINE="+nowhere)
-		assert.False(t, ok)
+		said := makeFails(t, "run-"+name, "MINE="+nowhere)
 		assert.Contains(t, said, "There is no Go program")
 		assert.Contains(t, said, "make scratch FROM=8 MINE="+nowhere)
 		assert.Contains(t, said, "make run-"+name+" RUN=")
@@ -113,8 +118,7 @@ func TestRunningAPartWithoutAProgramSaysHowToGetOne(t *testing.T) {
 
 func TestTheSimulatorSendsSeveralGroupsToTheJudge(t *testing.T) {
 	for _, name := range []string{"shards", "two-phase-commit", "coordinator"} {
-		said, ok := typeMake(t, "sim-"+name, "MINE=../other")
-		assert.False(t, ok)
+		said := makeFails(t, "sim-"+name, "MINE=../other")
 		assert.Contains(t, said, "make judge-"+name+" MINE=../other")
 	}
 }
@@ -123,11 +127,9 @@ func TestScratchOverwritesNothing(t *testing.T) {
 	for _, name := range []string{"http.go", "store.go", "go.mod"} {
 		mine := t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(mine, name), []byte("mine"), 0o644))
-		said, ok := typeMake(t, "scratch", "FROM=4", "MINE="+mine)
-		assert.False(t, ok)
+		said := makeFails(t, "scratch", "FROM=4", "MINE="+mine)
 		assert.Contains(t, said, "make scratch FROM=4 MINE=../another")
-		said, ok = typeMake(t, "scratch", "FROM=4", "MINE="+mine+"/new/..")
-		assert.False(t, ok)
+		said = makeFails(t, "scratch", "FROM=4", "MINE="+mine+"/new/..")
 		assert.Contains(t, said, "a folder that does not exist")
 		left, err := os.ReadDir(mine)
 		require.NoError(t, err)
@@ -149,8 +151,7 @@ func TestTheVerbsSayWhatToDo(t *testing.T) {
 		"make judge-1 to make judge-8":   {"judge-9"},
 		"There is no Go program":         {"judge-1", "MINE=" + nowhere},
 	} {
-		said, ok := typeMake(t, args...)
-		assert.False(t, ok, args)
+		said := makeFails(t, args...)
 		assert.Contains(t, said, want)
 	}
 	assert.NoDirExists(t, nowhere)
@@ -163,11 +164,9 @@ func TestJudgeStopsAtTheCompilerAndTheUnitTests(t *testing.T) {
 		"A unit test fails":          {"more_test.go", "import \"testing\"\nfunc TestIt(t *testing.T) { t.Fail() }"},
 	} {
 		mine := t.TempDir()
-		said, ok := typeMake(t, "scratch", "FROM=01", "MINE="+mine)
-		require.True(t, ok, said)
+		makeSucceeds(t, "scratch", "FROM=01", "MINE="+mine)
 		require.NoError(t, os.WriteFile(filepath.Join(mine, c.file), []byte("package main\n"+c.text), 0o644))
-		said, ok = typeMake(t, "judge-1", "MINE="+mine)
-		assert.False(t, ok)
+		said := makeFails(t, "judge-1", "MINE="+mine)
 		assert.Contains(t, said, want)
 		assert.NotContains(t, said, "hello")
 	}
@@ -177,8 +176,7 @@ func TestJudgeStartsACommand(t *testing.T) {
 	store := filepath.Join(t.TempDir(), "my store")
 	said, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", store, stages+"01").CombinedOutput()
 	require.NoError(t, err, "%s", said)
-	verdict, ok := typeMake(t, "judge-1", "ONLY=hello", "RUN=env '"+store+"'")
-	assert.True(t, ok, verdict)
+	verdict := makeSucceeds(t, "judge-1", "ONLY=hello", "RUN=env '"+store+"'")
 	assert.Contains(t, verdict, "✓ hello")
 }
 
@@ -201,8 +199,7 @@ func TestJudgePutsTheDataWhereItIsTold(t *testing.T) {
 func TestEachOfOurStagesIsBuiltToAProgramOfItsOwn(t *testing.T) {
 	for _, stage := range []string{"01", "02"} {
 		program := "../../.build/stages/" + stage + "/store"
-		said, ok := typeMake(t, "judge-1", "ONLY=hello", "MINE=solutions/from-scratch/"+stage+"/")
-		require.True(t, ok, said)
+		makeSucceeds(t, "judge-1", "ONLY=hello", "MINE=solutions/from-scratch/"+stage+"/")
 		built, err := buildinfo.ReadFile(program)
 		require.NoError(t, err)
 		assert.Equal(t, "zeyrho/solutions/from-scratch/"+stage, built.Path)
@@ -223,10 +220,8 @@ func TestJudgeBuildsIntoTheReadersFolderFromBehindASymbolicLink(t *testing.T) {
 	require.NoError(t, os.MkdirAll(filepath.Join(link, relative), 0o755)) // where the shell believes the folder to be
 	t.Setenv("PWD", link)
 
-	said, ok := typeMake(t, "scratch", "FROM=1", "MINE="+relative)
-	require.True(t, ok, said)
-	said, ok = typeMake(t, "judge-1", "ONLY=hello", "MINE="+relative)
-	assert.True(t, ok, said)
+	makeSucceeds(t, "scratch", "FROM=1", "MINE="+relative)
+	makeSucceeds(t, "judge-1", "ONLY=hello", "MINE="+relative)
 	assert.FileExists(t, filepath.Join(mine, "store"))
 }
 
