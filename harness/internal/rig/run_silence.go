@@ -50,5 +50,6 @@ func (r *Run) failedAfterSilence() bool {
 	case !slices.ContainsFunc(h.Ops, WaitedInVain):
 		return false
 	}
-	return r.harnessErr != nil || r.storyFailed() // an ending that waits in vain records a late event
+	waitedInLastLook := func(op history.Op) bool { return op.Phase == check.Quiet && WaitedInVain(op) }
+	return r.harnessErr != nil || r.storyFailed() || slices.ContainsFunc(h.Ops, waitedInLastLook) && r.hasViolation()
 }
