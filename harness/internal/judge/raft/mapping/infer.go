@@ -175,7 +175,12 @@ func (in *inferrer) lastEntry(request sample) json.RawMessage {
 }
 
 // Get returns the value of a field, or nil.
-func (o JSONObject) Get(name string) json.RawMessage { return o[o.spelling(name)] }
+func (o JSONObject) Get(name string) json.RawMessage {
+	if spelt := o.spelling(name); spelt != "" {
+		return o[spelt]
+	}
+	return nil
+}
 
 // inferNames finds the store's names for the fields of one kind of object.
 func (in *inferrer) inferNames(of object, samples []sample) {
