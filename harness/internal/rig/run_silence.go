@@ -7,6 +7,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 )
 
 // Examiner is an Adapter that can find out why a store does not answer.
@@ -50,6 +51,7 @@ func (r *Run) failedAfterSilence() bool {
 	case !slices.ContainsFunc(h.Ops, WaitedInVain):
 		return false
 	}
-	waitedInLastLook := func(op history.Op) bool { return op.Phase == check.Quiet && WaitedInVain(op) }
-	return r.harnessErr != nil || r.storyFailed() || slices.ContainsFunc(h.Ops, waitedInLastLook) && r.hasViolation()
+	ending := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == cause.Ending })
+	waitedInEnding := func(op history.Op) bool { return ending >= 0 && op.Call >= h.Events[ending].At && WaitedInVain(op) }
+	return r.harnessErr != nil || r.storyFailed() || slices.ContainsFunc(h.Ops, waitedInEnding) && r.hasViolation()
 }
