@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/course"
@@ -15,15 +14,14 @@ import (
 
 const bugOf2015 = "sim-no-commit-in-its-own-term"
 
-func simulateMembers(t *testing.T, s store, flags ...string) (int, string) {
-	status, output := simulate(t, simulator.LastStage, s, append(flags, "-part", course.Members)...)
+func simulateMembers(t *testing.T, status int, s store, flags ...string) string {
+	output := requireStatus(t, status, simulator.LastStage, s, append(flags, "-part", course.Members)...)
 	t.Log(output)
-	return status, oneLine(output)
+	return oneLine(output)
 }
 
 func requireMembersPass(t *testing.T, s store, seeds string) {
-	status, output := simulateMembers(t, s, "-seeds", seeds)
-	assert.Equal(t, cmdline.ExitOK, status)
+	output := simulateMembers(t, cmdline.ExitOK, s, "-seeds", seeds)
 	assert.Contains(t, output, "of the part members")
 }
 
@@ -57,8 +55,7 @@ func TestASeedShowsTheBugOf2015(t *testing.T) {
 		assert.Regexp(t, "^✗", firstVerdictOf(t, s.compile(t), s.options(t, "-part", course.Members, "-seed", "1")))
 		return
 	}
-	status, output := simulateMembers(t, s, "-seed", "1")
-	assert.Equal(t, cmdline.ExitViolation, status)
+	output := simulateMembers(t, cmdline.ExitViolation, s, "-seed", "1")
 	assert.Regexp(t, `MEMBERS=1,2.*A committed entry never changes.*is asked for the members \d,\d,\d ⇒ 200.*make sim-members SEED=1 `, output)
 }
 
@@ -87,7 +84,6 @@ func TestAStoreWithoutSetMembersIsToldSo(t *testing.T) {
 		t.Skip("it compiles one more store: FULL=1")
 	}
 	t.Parallel()
-	status, output := simulateMembers(t, copyStage(t, 8))
-	require.Equal(t, cmdline.ExitViolation, status)
+	output := simulateMembers(t, cmdline.ExitViolation, copyStage(t, 8))
 	assert.Contains(t, output, "does not handle SetMembers")
 }

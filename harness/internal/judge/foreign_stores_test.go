@@ -15,14 +15,14 @@ import (
 	"zeyrho/harness/real"
 )
 
-// tryPython runs try on a Python program.
-func tryPython(t *testing.T, flags, program string, args ...string) (status int, said string) {
+// tryPython runs try on a Python program, and requires an exit status.
+func tryPython(t *testing.T, status int, flags, program string, args ...string) (said string) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("needs python3")
 	}
 	file := filepath.Join(t.TempDir(), "store.py")
 	require.NoError(t, os.WriteFile(file, []byte(program), 0o644))
-	return try(t, slices.Concat(strings.Fields(flags), []string{"--", "python3", file}, args)...)
+	return requireStatus(t, status, slices.Concat(strings.Fields(flags), []string{"--", "python3", file}, args)...)
 }
 
 // scriptedServer is a server that runs its argument for each request.
@@ -46,8 +46,7 @@ func TestWhatAStoreSaysIsShortAndStaysText(t *testing.T) {
 		`red \x1b]0;title\ax`: `print("\x1b[31mred\x1b[0m \x1b]0;title\a" + "x" * 9999)`,
 	} {
 		t.Run(want, func(t *testing.T) {
-			status, said := tryPython(t, "-scenario hello", scriptedServer, answer)
-			assert.Equal(t, cmdline.ExitViolation, status)
+			said := tryPython(t, cmdline.ExitViolation, "-scenario hello", scriptedServer, answer)
 			assert.Contains(t, said, want)
 			assert.Less(t, len(said), 3000)
 			assert.False(t, strings.ContainsAny(said, "\x1b\a\r\u009b"), "%q", said)
@@ -107,6 +106,5 @@ while True:
 
 func TestANodeMayWaitForAMajorityBeforeItListens(t *testing.T) {
 	skipIfShort(t, "a quarter of a minute")
-	status, said := tryPython(t, "-cluster -scenario all-die", listensLate, builtStep(t, "07-failover"))
-	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+	tryPython(t, cmdline.ExitOK, "-cluster -scenario all-die", listensLate, builtStep(t, "07-failover"))
 }

@@ -6,15 +6,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
 )
 
-// runRules runs the test rules on a store.
-func runRules(t *testing.T, step int, store string) (status int, said string) {
+// runRules runs the test rules on a store, and requires an exit status.
+func runRules(t *testing.T, status, step int, store string) (said string) {
 	skipIfShort(t, "seconds")
-	return try(t, "-step", fmt.Sprint(step), "-scenario", "rules", "--", storeProgram(t, store))
+	return requireStatus(t, status, "-step", fmt.Sprint(step), "-scenario", "rules", "--", storeProgram(t, store))
 }
 
 // unscriptedMistakes are found by no written conversation. Each store has the rule that it breaks.
@@ -29,16 +28,14 @@ func TestRandomConversationsFindWhatNoWrittenOneDoes(t *testing.T) {
 	skipIfShort(t, "seconds for each mistake")
 	for store, rule := range unscriptedMistakes {
 		t.Run(store, func(t *testing.T) {
-			status, said := runRules(t, 8, store)
-			require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+			said := runRules(t, cmdline.ExitViolation, 8, store)
 			assert.Regexp(t, "✗ "+rule+`.* \(in a random conversation of seed 1\)`, said)
 		})
 	}
 }
 
 func TestAQuorumThatIsRightOnlyForOddClustersBreaksAWrittenRule(t *testing.T) {
-	status, said := runRules(t, 8, "the-quorum-forgets-the-node-itself")
-	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	said := runRules(t, cmdline.ExitViolation, 8, "the-quorum-forgets-the-node-itself")
 	assert.Contains(t, said, "✗ 05.5 one disk is not enough (in a cluster of two)")
 }
 
@@ -59,22 +56,19 @@ func TestARuleIsGreenOnlyWithEvidence(t *testing.T) {
 	skipIfShort(t, "seconds for each store")
 	for _, c := range evidenceCases {
 		t.Run(c.store, func(t *testing.T) {
-			status, said := runRules(t, 8, c.store)
-			assert.Equal(t, c.status, status, "%s", said)
+			said := runRules(t, c.status, 8, c.store)
 			assert.Regexp(t, regexp.MustCompile(c.pattern), unwrapped(said))
 		})
 	}
 }
 
 func TestAStageThatLacksItsLastPieceShowsTheOthersInGreen(t *testing.T) {
-	status, said := runRules(t, 7, "an-earlier-term-is-committed-by-counting")
-	assert.Equal(t, cmdline.ExitViolation, status, "%s", said)
+	said := runRules(t, cmdline.ExitViolation, 7, "an-earlier-term-is-committed-by-counting")
 	assert.NotRegexp(t, `[✗?–] 0([56]\.\d|7\.[1-7]) `, said)
 }
 
 func TestARaftKeepsTheRulesOfAnEarlierStage(t *testing.T) {
-	status, said := runRules(t, 5, "08")
-	assert.Equal(t, cmdline.ExitOK, status, "%s", said)
+	runRules(t, cmdline.ExitOK, 5, "08")
 }
 
 func TestAStoreWithItsOwnMessagesSkipsTheRules(t *testing.T) {
