@@ -197,3 +197,8 @@ func TestARedLineShowsTheRuleItsMessagesAndAPage(t *testing.T) {
 	assert.Regexp(t, `(?s)\n +a rule of Raft: n\d votes for.*\n +✗ +[\d.]+ s  n\d → n\d  vote for me`, said)
 	assert.FileExists(t, regexp.MustCompile(`Page: +(\S+)`).FindStringSubmatch(said)[1])
 }
+
+func TestAWriteThatIsSentOnlyOnceMayMeetAnElection(t *testing.T) {
+	t.Parallel()
+	requireVerdict(t, cmdline.ExitOK, "✓ long-gone", "-step", "7", "-scenario", "long-gone", "--", storeProgram(t, "deposed-for-one-write"))
+}

@@ -96,6 +96,7 @@ func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill func()) {
 func writeWithoutSession(r *rig.Run) {
 	c := r.Cluster()
 	c.AwaitLeader()
+	r.Rec.Phase("faults") // these writes are never retried, so an election may turn one away
 	written := false
 	for _, key := range workload.Keys(4) {
 		if r.PutOnce(rig.OpTimeout, c.Node(c.Leader).Addr, key, "unnumbered "+key) {
