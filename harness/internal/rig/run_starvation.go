@@ -28,6 +28,7 @@ func (r *Run) watchStarvation() (stop func()) {
 				return
 			case <-ticker.C:
 			}
+			runtime.Gosched() // a timer jumps the run queue, in which the goroutines that carry messages must wait
 			felt += pulse
 			if d := time.Since(last); d > late {
 				r.Rec.Event(history.Event{Kind: history.HeldUp, Text: "the harness did not run", Value: d.Seconds()})

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -69,6 +70,27 @@ func TestTimeThatIsLostWhileLookingAtTheProgramsIsRecorded(t *testing.T) {
 	stop := r.watchStarvation()
 	r.Sleep(time.Second)
 	r.mu.Unlock()
+	stop()
+	h := r.Rec.History()
+	harness, programs := heldUp(&h, wholeRun(&h))
+	assert.Greater(t, harness+programs, time.Second/2)
+}
+
+// Each goroutine's turn is short, so timers fire on time. But a message would queue behind all of them.
+func TestALongRunQueueInTheHarnessIsRecorded(t *testing.T) {
+	r := &Run{Ctx: t.Context(), Rec: history.NewRecorder(history.Header{})}
+	stop := r.watchStarvation()
+	var busy sync.WaitGroup
+	for range 500 * runtime.GOMAXPROCS(0) {
+		busy.Go(func() {
+			for range 3 {
+				for began := time.Now(); time.Since(began) < time.Millisecond; {
+				}
+				runtime.Gosched()
+			}
+		})
+	}
+	busy.Wait()
 	stop()
 	h := r.Rec.History()
 	harness, programs := heldUp(&h, wholeRun(&h))
