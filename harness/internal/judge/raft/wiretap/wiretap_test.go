@@ -133,12 +133,7 @@ func TestSilenceDoesNotDecideTheDialect(t *testing.T) {
 	require.NoError(t, err)
 	defer server.Close()
 	dialect := new(wiretap.Dialect)
-	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
-	addr, err := n.Link(1, 2, throughProxy(t, server.Addr()))
-	require.NoError(t, err)
-	sender, err := net.Dial("tcp", addr)
-	require.NoError(t, err)
-	defer sender.Close()
+	_, sender := connectBy(t, dialect, throughProxy(t, server.Addr()))
 
 	receiver, err := server.Accept() // the relay has noticed the silence
 	require.NoError(t, err)
@@ -164,12 +159,7 @@ func TestAnotherProtocolPassesUnread(t *testing.T) {
 	}()
 
 	dialect := new(wiretap.Dialect)
-	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
-	addr, err := n.Link(1, 2, throughProxy(t, echo.Addr()))
-	require.NoError(t, err)
-	conn, err := net.Dial("tcp", addr)
-	require.NoError(t, err)
-	defer conn.Close()
+	n, conn := connectBy(t, dialect, throughProxy(t, echo.Addr()))
 
 	const said = "\x00\x01 some binary protocol"
 	fmt.Fprint(conn, said)
@@ -191,7 +181,7 @@ func TestASenderThatAsksForTheConnectionToCloseCanReadToItsEnd(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	_, conn := connectBy(t, throughProxy(t, server.Listener.Addr()))
+	_, conn := connectBy(t, new(wiretap.Dialect), throughProxy(t, server.Listener.Addr()))
 
 	fmt.Fprint(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}")
 	heard, err := io.ReadAll(conn)
@@ -212,7 +202,7 @@ func TestAServerMayCloseAnIdleConnection(t *testing.T) {
 		}()
 		return relays, nil
 	}
-	_, conn := connectBy(t, dial)
+	_, conn := connectBy(t, new(wiretap.Dialect), dial)
 
 	for range 2 {
 		fmt.Fprint(conn, "POST /rpc/AppendEntries HTTP/1.1\r\nHost: n2\r\nContent-Length: 2\r\n\r\n{}")
@@ -233,7 +223,7 @@ func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	n, conn := connectBy(t, throughProxy(t, server.Listener.Addr()))
+	n, conn := connectBy(t, new(wiretap.Dialect), throughProxy(t, server.Listener.Addr()))
 	expect := func(want string) {
 		heard := make([]byte, len(want))
 		_, err := io.ReadFull(conn, heard)
@@ -249,8 +239,8 @@ func TestAConnectionThatSwitchesProtocolsPassesUnread(t *testing.T) {
 }
 
 // connectBy returns a connection from n1 to the server that dial reaches, and the network that relays it.
-func connectBy(t *testing.T, dial func() (net.Conn, error)) (*wiretap.Network, net.Conn) {
-	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), new(wiretap.Dialect))
+func connectBy(t *testing.T, dialect *wiretap.Dialect, dial func() (net.Conn, error)) (*wiretap.Network, net.Conn) {
+	n := wiretap.New(t.Context(), raftwatch.NewWatch(history.NewRecorder(history.Header{}), 3), dialect)
 	addr, err := n.Link(1, 2, dial)
 	require.NoError(t, err)
 	conn, err := net.Dial("tcp", addr)
