@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/real"
 	"zeyrho/harness/report"
 )
@@ -299,11 +300,10 @@ func TestAPageGetsItsTableBetweenTheMarks(t *testing.T) {
 	for range 2 { // a second refresh changes nothing
 		require.NoError(t, Refresh(page, "bench", example().Markdown))
 	}
-	got, err := os.ReadFile(page)
-	require.NoError(t, err)
-	assert.Equal(t, "before\n"+begin+"\n"+example().Markdown()+"\n"+end+"after\n", string(got))
-	assert.Contains(t, string(got), "| --- | --- |")
-	assert.Contains(t, string(got), "| one | 30 ns, 1 alloc | 20 ns, 2 allocs | 1.50 (1.50–1.50) | ≤ 2, 1 alloc | ok |\n")
+	got := testdir.Text(t, page)
+	assert.Equal(t, "before\n"+begin+"\n"+example().Markdown()+"\n"+end+"after\n", got)
+	assert.Contains(t, got, "| --- | --- |")
+	assert.Contains(t, got, "| one | 30 ns, 1 alloc | 20 ns, 2 allocs | 1.50 (1.50–1.50) | ≤ 2, 1 alloc | ok |\n")
 	require.ErrorIs(t, Refresh(page+"x", "bench", nil), os.ErrNotExist)
 }
 

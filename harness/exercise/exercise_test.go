@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/zoo"
 )
 
@@ -158,7 +159,6 @@ func TestAnExerciseReplacesWholeFiles(t *testing.T) {
 	e, err := exercise.Find(root, "1.9")
 	require.NoError(t, err)
 	require.NoError(t, e.Write(root))
-	text, err := os.ReadFile(filepath.Join(root, "steps/01-a/greet/greet.go"))
-	require.NoError(t, err)
-	require.Equal(t, "// Package greet is silent.\npackage greet\n\nfunc Word() string { return word }\n", string(text))
+	text := testdir.Text(t, filepath.Join(root, "steps/01-a/greet/greet.go"))
+	require.Equal(t, "// Package greet is silent.\npackage greet\n\nfunc Word() string { return word }\n", text)
 }

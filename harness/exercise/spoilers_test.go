@@ -1,7 +1,6 @@
 package exercise_test
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/zoo"
 )
 
@@ -53,9 +53,8 @@ func pages(t *testing.T, pattern string) map[string]string {
 	require.NotEmpty(t, files)
 	texts := map[string]string{}
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		texts[strings.TrimPrefix(file, "../../docs/")] = string(text)
+		text := testdir.Text(t, file)
+		texts[strings.TrimPrefix(file, "../../docs/")] = text
 	}
 	return texts
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/house"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 var refresh = flag.Bool("refresh", false, "rewrite exports.txt from the sources")
@@ -23,9 +24,8 @@ func TestExportsAreListed(t *testing.T) {
 	if *refresh {
 		require.NoError(t, os.WriteFile("exports.txt", []byte(strings.Join(names, "\n")+"\n"), 0o644))
 	}
-	text, err := os.ReadFile("exports.txt")
-	require.NoError(t, err)
-	listed := strings.Fields(string(text))
+	text := testdir.Text(t, "exports.txt")
+	listed := strings.Fields(text)
 
 	for _, name := range without(names, listed) {
 		t.Errorf("%s is newly exported; unless other programs need it, unexport it or move it below internal/", name)

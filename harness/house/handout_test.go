@@ -1,7 +1,6 @@
 package house_test
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 const answersDir = "harness/internal/mistakes"
@@ -32,11 +32,10 @@ func handout(t *testing.T, args ...string) (said string, status int) {
 
 // telltaleLines returns the long lines of a challenge's answer that the stages do not print anyway.
 func telltaleLines(t *testing.T, name string) (lines []string) {
-	answer, err := os.ReadFile(filepath.Join(root, answersDir, "testdata", "answers", name+".diff"))
-	require.NoError(t, err)
+	answer := testdir.Text(t, filepath.Join(root, answersDir, "testdata", "answers", name+".diff"))
 	printed, status := runIn(t, root, "git", "grep", "-h", "", "--", "solutions/from-scratch")
 	require.Zero(t, status)
-	for line := range strings.Lines(string(answer)) {
+	for line := range strings.Lines(answer) {
 		line, isAdded := strings.CutPrefix(line, "+")
 		if line = strings.TrimSpace(line); isAdded && len(line) >= 40 && !strings.Contains(printed, line) {
 			lines = append(lines, line)

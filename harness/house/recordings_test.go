@@ -16,6 +16,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // The pages quote the runs in docs/runs, and judging a run again repeats its old sentences.
@@ -28,10 +29,9 @@ func TestRecordingsSayWhatTheProgramsSay(t *testing.T) {
 }
 
 func TestEveryRecordingHasItsCommand(t *testing.T) {
-	script, err := os.ReadFile("../scripts/recordings.sh")
-	require.NoError(t, err)
+	script := testdir.Text(t, "../scripts/recordings.sh")
 	var rows, want []string
-	for _, row := range regexp.MustCompile(`(?m)^\S+\.jsonl.*`).FindAllString(string(script), -1) {
+	for _, row := range regexp.MustCompile(`(?m)^\S+\.jsonl.*`).FindAllString(script, -1) {
 		rows = append(rows, strings.Join(strings.Fields(row), " "))
 	}
 	for file, h := range recordings(t) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab"
 )
 
@@ -106,9 +107,7 @@ func withFlag(t *testing.T, program, flag string) string {
 }
 
 func logOf(t *testing.T, config lab.Config, node string) string {
-	text, err := os.ReadFile(filepath.Join(config.Dir, node+".log"))
-	require.NoError(t, err)
-	return string(text)
+	return testdir.Text(t, filepath.Join(config.Dir, node+".log"))
 }
 
 func TestAnOldMemberIsToldHowToRejoin(t *testing.T) {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // TestTheDocumentsTellTheTruth is the check of the repository itself.
@@ -122,9 +124,7 @@ func checkSmallTo(t *testing.T, d depth, refresh bool, text string, more ...stri
 	write("docs/index.md", strings.ReplaceAll(text, "´", "`"))
 	c, err := check(t.Context(), root, refresh, d, nil)
 	require.NoError(t, err)
-	after, err := os.ReadFile(filepath.Join(root, "docs/index.md"))
-	require.NoError(t, err)
-	return c, strings.ReplaceAll(string(after), "`", "´")
+	return c, strings.ReplaceAll(testdir.Text(t, filepath.Join(root, "docs/index.md")), "`", "´")
 }
 
 // truths are directives with blocks that are right.
@@ -282,7 +282,6 @@ func TestTwoGroupsOfNodesGetPortsOfTheirOwn(t *testing.T) {
 	require.NotEqual(t, typed, s.real(typed))
 	require.Len(t, s.real(typed), len(typed))
 	require.Equal(t, typed, s.shown(s.real(typed)))
-	groups, err := os.ReadFile(s.groups)
-	require.NoError(t, err)
-	require.Contains(t, string(groups), strings.TrimPrefix(strings.TrimSuffix(s.real(typed), "/kv/zoe"), "curl "))
+	groups := testdir.Text(t, s.groups)
+	require.Contains(t, groups, strings.TrimPrefix(strings.TrimSuffix(s.real(typed), "/kv/zoe"), "curl "))
 }

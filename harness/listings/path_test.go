@@ -12,14 +12,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // readPage reads a page by its path from the root of the repository.
 func readPage(t *testing.T, name string) *page {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("../..", name))
-	require.NoError(t, err)
-	p, err := parsePage(name, string(text))
+	text := testdir.Text(t, filepath.Join("../..", name))
+	p, err := parsePage(name, text)
 	require.NoError(t, err)
 	return p
 }
@@ -128,9 +129,8 @@ func TestEveryPageEndsWithOneNext(t *testing.T) {
 // Other sites link to our pages. Each line of the file is a page and the anchors that it must keep.
 // When you rename or move a section, leave <a id="old-name"></a> where a reader can find the way.
 func TestPublishedAddressesLeadSomewhere(t *testing.T) {
-	text, err := os.ReadFile("testdata/addresses.txt")
-	require.NoError(t, err)
-	for line := range strings.Lines(string(text)) {
+	text := testdir.Text(t, "testdata/addresses.txt")
+	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
 		anchors := readPage(t, words[0]).anchors()
 		for _, anchor := range words[1:] {

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/xml"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // A picture that names functions says which: data-code="FILE NAME", as a code directive does.
@@ -22,9 +23,8 @@ func TestPicturesNameWhatIsThere(t *testing.T) {
 	require.NoError(t, err)
 	named := map[string]int{}
 	for _, path := range pictures {
-		picture, err := os.ReadFile(path)
-		require.NoError(t, err)
-		for _, m := range regexp.MustCompile(`data-code="([^"]*)"`).FindAllStringSubmatch(string(picture), -1) {
+		picture := testdir.Text(t, path)
+		for _, m := range regexp.MustCompile(`data-code="([^"]*)"`).FindAllStringSubmatch(picture, -1) {
 			_, err := code(root, m[1])
 			require.NoError(t, err, path)
 			named[filepath.Base(path)]++
@@ -46,9 +46,7 @@ func TestPicturesFitAPhone(t *testing.T) {
 			continue
 		}
 		t.Run(filepath.Base(path), func(t *testing.T) {
-			picture, err := os.ReadFile(path)
-			require.NoError(t, err)
-			assert.Empty(t, pictureFlaws(string(picture)))
+			assert.Empty(t, pictureFlaws(testdir.Text(t, path)))
 		})
 	}
 }

@@ -14,26 +14,13 @@ import (
 
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/pythonstage"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func pythonStage(t *testing.T, stage string) map[string]string {
 	t.Helper()
 	files, err := pythonstage.Files(os.DirFS("../.."), stage)
 	require.NoError(t, err)
-	return files
-}
-
-// allFiles returns the text of every file in a folder, by name.
-func allFiles(t *testing.T, folder string) map[string]string {
-	t.Helper()
-	entries, err := os.ReadDir(folder)
-	require.NoError(t, err)
-	files := map[string]string{}
-	for _, e := range entries {
-		text, err := os.ReadFile(filepath.Join(folder, e.Name()))
-		require.NoError(t, err)
-		files[e.Name()] = string(text)
-	}
 	return files
 }
 
@@ -55,7 +42,7 @@ func TestThePythonDiffsOnThePagesLeadFromTheStarterToStage08(t *testing.T) {
 		cmd.Stdin = strings.NewReader(strings.Join(p.blocks[i].body, "\n") + "\n")
 		out, err := cmd.CombinedOutput()
 		require.NoError(t, err, "%s: %s", p.path, out)
-		require.Equal(t, pythonStage(t, fmt.Sprint(n)), allFiles(t, mine), p.path)
+		require.Equal(t, pythonStage(t, fmt.Sprint(n)), testdir.Files(t, mine), p.path)
 	}
 }
 
@@ -85,7 +72,7 @@ func TestScratchGivesEachPythonStage(t *testing.T) {
 	for _, from := range append(strings.Fields("0 1 2 3 04 5 6 7 8"), course.Parts()...) {
 		mine := filepath.Join(t.TempDir(), "my store")
 		makeSucceeds(t, "scratch", "IN=python", "FROM="+from, "MINE="+mine)
-		assert.Equal(t, pythonStage(t, from), allFiles(t, mine), from)
+		assert.Equal(t, pythonStage(t, from), testdir.Files(t, mine), from)
 	}
 }
 
@@ -95,7 +82,7 @@ func TestScratchInPythonOverwritesNothingAndJoinsNoOtherStore(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(mine, name), []byte("mine"), 0o644))
 		said := makeFails(t, "scratch", "IN=python", "FROM=4", "MINE="+mine)
 		assert.Contains(t, said, "make scratch IN=python FROM=4 MINE=../another")
-		assert.Equal(t, map[string]string{name: "mine"}, allFiles(t, mine))
+		assert.Equal(t, map[string]string{name: "mine"}, testdir.Files(t, mine))
 	}
 }
 
@@ -103,5 +90,5 @@ func TestScratchPutsNoGoIntoAPythonStore(t *testing.T) {
 	mine := t.TempDir()
 	makeSucceeds(t, "scratch", "IN=python", "MINE="+mine)
 	makeFails(t, "scratch", "FROM=4", "MINE="+mine)
-	assert.Equal(t, pythonStage(t, "0"), allFiles(t, mine))
+	assert.Equal(t, pythonStage(t, "0"), testdir.Files(t, mine))
 }

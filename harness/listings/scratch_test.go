@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // These tests are for what the pages from scratch rest on: the stages and the two verbs of make.
@@ -131,12 +132,7 @@ func TestScratchOverwritesNothing(t *testing.T) {
 		assert.Contains(t, said, "make scratch FROM=4 MINE=../another")
 		said = makeFails(t, "scratch", "FROM=4", "MINE="+mine+"/new/..")
 		assert.Contains(t, said, "a folder that does not exist")
-		left, err := os.ReadDir(mine)
-		require.NoError(t, err)
-		assert.Len(t, left, 1)
-		text, err := os.ReadFile(filepath.Join(mine, name))
-		require.NoError(t, err)
-		assert.Equal(t, "mine", string(text))
+		assert.Equal(t, map[string]string{name: "mine"}, testdir.Files(t, mine))
 	}
 }
 

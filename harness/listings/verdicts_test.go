@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	judged "zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // verdictLine matches a line in which try gives a verdict, also in a quotation. Its groups are the
@@ -59,9 +59,8 @@ func TestPagesShowOnlyTestsThatExist(t *testing.T) {
 	require.NoError(t, err)
 	verdicts := 0
 	for _, path := range paths {
-		text, err := os.ReadFile(filepath.Join(root, path))
-		require.NoError(t, err)
-		for i, line := range strings.Split(string(text), "\n") {
+		text := testdir.Text(t, filepath.Join(root, path))
+		for i, line := range strings.Split(text, "\n") {
 			m := verdictLine.FindStringSubmatch(line)
 			if m == nil {
 				continue

@@ -1,12 +1,13 @@
 package main
 
 import (
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func TestTheRingShowsWhatTheChapterSays(t *testing.T) {
@@ -17,7 +18,6 @@ func TestTheRingShowsWhatTheChapterSays(t *testing.T) {
 	}
 	assert.Equal(t, 2, strings.Count(got.String(), "→"), "keys that move")
 
-	want, err := os.ReadFile("../../docs/assets/08-ring.svg")
-	require.NoError(t, err)
-	assert.Equal(t, string(want), got.String(), "go run ./harness/plot 08-ring > docs/assets/08-ring.svg redraws it")
+	want := testdir.Text(t, "../../docs/assets/08-ring.svg")
+	assert.Equal(t, want, got.String(), "go run ./harness/plot 08-ring > docs/assets/08-ring.svg redraws it")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/real"
 )
 
@@ -30,11 +31,10 @@ func TestThePicturesOfTheDocumentsAreUpToDate(t *testing.T) {
 		"06-transfer.svg":     {"06-transfer"},
 		"07-election.svg":     {"07-election"},
 	} {
-		want, err := os.ReadFile(assets(picture))
-		require.NoError(t, err)
+		want := testdir.Text(t, assets(picture))
 		var got bytes.Buffer
 		require.NoError(t, run(args, &got))
-		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s > docs/assets/%s redraws it", args, picture)
+		assert.Equal(t, want, got.String(), "go run ./harness/plot %s > docs/assets/%s redraws it", args, picture)
 	}
 }
 

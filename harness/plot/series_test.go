@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/bench"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/real"
 )
 
@@ -20,11 +21,10 @@ func TestThePicturesOfSeriesAreUpToDate(t *testing.T) {
 	require.NoError(t, err)
 	for picture, name := range map[string]string{"05-acks": "acks", "06-growth": "growth", "07-failover": "failover"} {
 		path := filepath.Join(root, "docs", "assets", picture)
-		want, err := os.ReadFile(path + ".svg")
-		require.NoError(t, err)
+		want := testdir.Text(t, path+".svg")
 		var got bytes.Buffer
 		require.NoError(t, run([]string{name, path + ".json"}, &got))
-		assert.Equal(t, string(want), got.String(), "go run ./harness/plot %s docs/assets/%s.json > docs/assets/%s.svg redraws it", name, picture, picture)
+		assert.Equal(t, want, got.String(), "go run ./harness/plot %s docs/assets/%s.json > docs/assets/%s.svg redraws it", name, picture, picture)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/report"
 	"zeyrho/harness/scenario"
 )
@@ -63,9 +64,7 @@ func TestTheMatrixTellsTheLooksApartWithoutColour(t *testing.T) {
 		require.NoError(t, os.MkdirAll("testdata", 0o755))
 		require.NoError(t, os.WriteFile(golden, out.Bytes(), 0o644))
 	}
-	want, err := os.ReadFile(golden)
-	require.NoError(t, err)
-	assert.Equal(t, string(want), out.String())
+	assert.Equal(t, testdir.Text(t, golden), out.String())
 	marks := map[string]bool{}
 	for _, c := range cells() {
 		marks[c.Mark()] = true

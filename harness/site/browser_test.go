@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 const repo = "https://git.example.org/store"
@@ -37,9 +38,7 @@ func publish(t *testing.T) published {
 }
 
 func (p published) read(t *testing.T, name string) string {
-	text, err := os.ReadFile(filepath.Join(p.dir, name))
-	require.NoError(t, err)
-	return string(text)
+	return testdir.Text(t, filepath.Join(p.dir, name))
 }
 
 // The site is built once, because that takes most of a minute.

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/site"
 )
 
@@ -31,8 +32,7 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "workshop.html#the-plan", "text": "the plan"},
 			{"location": "workshop.html#your-answers", "text": "secret"}]}`), 0o644))
 		require.NoError(t, site.PruneIndex(file))
-		got, err := os.ReadFile(file)
-		require.NoError(t, err)
+		got := testdir.Text(t, file)
 		assert.JSONEq(t, `{"config": {"lang": ["en"]}, "`+key+`": [
 			{"location": "04-journal.html#torn", "text": "a torn write", "boost": 3},
 			{"location": "from-scratch/04-log.html", "text": "a log", "boost": 3, "tags": ["WAL"]},
@@ -43,7 +43,7 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "source/exercises/04-journal/9-journal/README.md.html#the-format", "text": "Frames. "},
 			{"location": "election-game.html#round-1", "text": "Who wins? "},
 			{"location": "workshop.html", "text": ""},
-			{"location": "workshop.html#the-plan", "text": "the plan"}]}`, string(got))
+			{"location": "workshop.html#the-plan", "text": "the plan"}]}`, got)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/site"
 )
 
@@ -30,9 +31,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 	}
 	require.NoError(t, s.Write(false))
 	read := func(name string) string {
-		text, err := os.ReadFile(filepath.Join(out, name))
-		require.NoError(t, err)
-		return string(text)
+		return testdir.Text(t, filepath.Join(out, name))
 	}
 	index := read("index.md")
 	assert.Contains(t, index, "[Clone the repository](https://git.example.org/store)")
@@ -74,9 +73,7 @@ func convert(t *testing.T, files map[string]string) (read func(name string) stri
 	s := site.Site{Root: root, Out: out, Play: func(io.Writer) error { return nil }}
 	require.NoError(t, s.Write(false))
 	return func(name string) string {
-		text, err := os.ReadFile(filepath.Join(out, name))
-		require.NoError(t, err)
-		return string(text)
+		return testdir.Text(t, filepath.Join(out, name))
 	}
 }
 

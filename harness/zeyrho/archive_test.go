@@ -23,6 +23,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 var dist = flag.String("dist", "", "test this machine's archive in `FOLDER`, instead of building one")
@@ -100,9 +102,7 @@ func (u user) find(pattern, text string) string {
 }
 
 func read(t *testing.T, dir, name string) string {
-	text, err := os.ReadFile(filepath.Join(dir, name))
-	require.NoError(t, err)
-	return string(text)
+	return testdir.Text(t, filepath.Join(dir, name))
 }
 
 func TestTheArchiveWorksWithoutGo(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/scenario"
 	"zeyrho/harness/zoo"
 )
@@ -56,11 +57,10 @@ func TestEveryBugOfThePageCanBeHunted(t *testing.T) {
 		}
 		require.True(t, *refresh, "%s has no number yet; give it one with: go test ./harness/zoo -run Page -refresh", b.ID)
 		path := filepath.Join(root, b.File)
-		text, err := os.ReadFile(path)
-		require.NoError(t, err)
+		text := testdir.Text(t, path)
 		last[b.ID[:2]] = max(last[b.ID[:2]], 10) + 1
 		hunt := fmt.Sprintf("\nHunt: %s.%d\n\n@@ ", strings.TrimLeft(b.ID[:2], "0"), last[b.ID[:2]])
-		require.NoError(t, os.WriteFile(path, []byte(strings.Replace(string(text), "\n\n@@ ", hunt, 1)), 0o644))
+		require.NoError(t, os.WriteFile(path, []byte(strings.Replace(text, "\n\n@@ ", hunt, 1)), 0o644))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"zeyrho/harness/internal/cli"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/pythonstage"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // inEmptyFolder moves the test to an empty folder. It returns the clone, and a download that has it as its bundle.
@@ -25,18 +26,6 @@ func inEmptyFolder(t *testing.T) (fs.FS, cli.Download) {
 	return os.DirFS(root), cli.Download{Files: os.DirFS(files)}
 }
 
-func filesIn(t *testing.T, folder string) map[string]string {
-	entries, err := os.ReadDir(folder)
-	require.NoError(t, err)
-	files := map[string]string{}
-	for _, e := range entries {
-		text, err := os.ReadFile(filepath.Join(folder, e.Name()))
-		require.NoError(t, err)
-		files[e.Name()] = string(text)
-	}
-	return files
-}
-
 func TestNewPythonBeginsWithAnyStage(t *testing.T) {
 	clone, download := inEmptyFolder(t)
 	for from, next := range map[string]string{"0": "1", "1": "2", "04": "5", "7": "8", "8": "8", "members": "members", "shards": "shards"} {
@@ -45,7 +34,7 @@ func TestNewPythonBeginsWithAnyStage(t *testing.T) {
 		assert.Contains(t, said, " judge-"+next+" MINE='"+folder+"'\n")
 		want, err := pythonstage.Files(clone, from)
 		require.NoError(t, err)
-		assert.Equal(t, want, filesIn(t, folder))
+		assert.Equal(t, want, testdir.Files(t, folder))
 	}
 }
 
@@ -55,7 +44,7 @@ func TestNewPythonLeavesAnyPythonStoreAlone(t *testing.T) {
 			_, download := inEmptyFolder(t)
 			require.NoError(t, os.WriteFile(name, []byte("mine"), 0o644))
 			assert.Equal(t, cmdline.ExitUsage, download.Run([]string{"new", "python"}))
-			assert.Equal(t, map[string]string{name: "mine"}, filesIn(t, "."))
+			assert.Equal(t, map[string]string{name: "mine"}, testdir.Files(t, "."))
 		})
 	}
 }
@@ -65,5 +54,5 @@ func TestNewWritesNothingIfItRefuses(t *testing.T) {
 	for _, args := range []string{"", "cobol", "python 4", "python from=4", "python FROM=9", "python FROM=reads", "rust FROM=4"} {
 		assert.Equal(t, cmdline.ExitUsage, download.Run(strings.Fields("new MINE=mine "+args)), args)
 	}
-	assert.Empty(t, filesIn(t, "."))
+	assert.Empty(t, testdir.Files(t, "."))
 }

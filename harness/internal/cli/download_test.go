@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/internal/cli"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // protocol returns what the verb protocol prints.
@@ -36,9 +37,7 @@ func printed(t *testing.T, download cli.Download, args ...string) string {
 	os.Stdout = stdout
 	require.Zero(t, status)
 
-	said, err := os.ReadFile(out.Name())
-	require.NoError(t, err)
-	return string(said)
+	return testdir.Text(t, out.Name())
 }
 
 func TestTheProtocolIsPrintedForOneStage(t *testing.T) {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,13 +8,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/scenario"
 )
 
 func readFromRoot(t *testing.T, name string) string {
-	text, err := os.ReadFile("../../../" + name)
-	require.NoError(t, err)
-	return string(text)
+	return testdir.Text(t, "../../../"+name)
 }
 
 func TestTheWeeklyRunHasEveryColumn(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // weekendMap is the map for the Raft in testdata/weekend.
@@ -45,12 +46,11 @@ func weekendRaft(t *testing.T, edits ...string) string {
 	return buildOnce(t, "weekend "+strings.Join(edits, " "), func(program string) {
 		dir := hostWith(t, "weekend")
 		file := filepath.Join(dir, "weekend", "weekend.go")
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
+		text := testdir.Text(t, file)
 		for edit := range slices.Chunk(edits, 2) {
-			require.Contains(t, string(text), edit[0])
+			require.Contains(t, text, edit[0])
 		}
-		require.NoError(t, os.WriteFile(file, []byte(strings.NewReplacer(edits...).Replace(string(text))), 0o644))
+		require.NoError(t, os.WriteFile(file, []byte(strings.NewReplacer(edits...).Replace(text)), 0o644))
 		runGo(t, dir, "build", "-buildvcs=false", "-o", program)
 	})
 }

@@ -19,6 +19,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -106,9 +107,8 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "a-file"), nil, 0o644))
 
 	sheets := runGrade(t, dir, args...)
-	text, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
-	require.NoError(t, err)
-	rows, err := csv.NewReader(strings.NewReader(string(text))).ReadAll()
+	text := testdir.Text(t, filepath.Join(dir, "marks.csv"))
+	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
 	require.Len(t, rows, 1+20)
 	assert.Equal(t, "student,verdict,points,possible,hello,baseline,contention,lost-reply,figures,why,again", strings.Join(rows[0], ","))
@@ -149,9 +149,7 @@ func TestATeacherLearnsWhatAFolderLacksInATableThatExcelReads(t *testing.T) {
 	sheets := runGrade(t, dir, "-step", "08", "-csv", "marks.csv", "-bom", "Zoë", "bob")
 	assert.Regexp(t, `^The command names start.sh, .* "kv/start.sh": move`, sheets[0].Why)
 	assert.NotContains(t, sheets[1].Why, "The command names")
-	marks, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
-	require.NoError(t, err)
-	assert.Regexp(t, "^\uFEFFstudent,.*\r\n\"Zoë\",", string(marks))
+	assert.Regexp(t, "^\uFEFFstudent,.*\r\n\"Zoë\",", testdir.Text(t, filepath.Join(dir, "marks.csv")))
 }
 
 func TestTheFiguresOfAChallengeAreOnTheSheet(t *testing.T) {
@@ -192,9 +190,8 @@ func TestAStoreDoesNotEscapeTheLaterSeedsByBeingSlow(t *testing.T) {
 	writeSubmission(t, dir, "ada", neverListens)
 	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "-limit", "3s", "ada")[0]
 	assert.Equal(t, grade.TooSlow, s.Verdict)
-	pids, err := os.ReadFile(filepath.Join(dir, "ada/pids"))
-	require.NoError(t, err)
-	assert.Len(t, strings.Fields(string(pids)), 2, "a start for each seed")
+	pids := testdir.Text(t, filepath.Join(dir, "ada/pids"))
+	assert.Len(t, strings.Fields(pids), 2, "a start for each seed")
 }
 
 func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
@@ -216,15 +213,12 @@ func TestAnInterruptedRunGoesOnWhereItStopped(t *testing.T) {
 	}
 	require.Error(t, cmd.Wait())
 	require.Equal(t, cmdline.ExitInterrupted, cmd.ProcessState.ExitCode())
-	marks, err := os.ReadFile(filepath.Join(dir, "marks.csv"))
-	require.NoError(t, err)
-	assert.Regexp(t, `(?m)^"cy","not judged",.*Its turn has not come`, string(marks))
+	marks := testdir.Text(t, filepath.Join(dir, "marks.csv"))
+	assert.Regexp(t, `(?m)^"cy","not judged",.*Its turn has not come`, marks)
 
 	startsAfter := func() string {
 		require.Len(t, runGrade(t, dir, "ada", "bob", "cy"), 3)
-		text, err := os.ReadFile(filepath.Join(dir, "starts"))
-		require.NoError(t, err)
-		return strings.Join(strings.Fields(string(text)), " ")
+		return strings.Join(strings.Fields(testdir.Text(t, filepath.Join(dir, "starts"))), " ")
 	}
 	writeSubmission(t, dir, "bob", "echo bob-changed >>../starts; exit 1")
 	writeSubmission(t, dir, "cy", "echo cy >>../starts; exit 1")

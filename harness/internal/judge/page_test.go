@@ -2,7 +2,6 @@ package judge
 
 import (
 	"html"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -27,9 +27,7 @@ func assertPageAgrees(t *testing.T, said string, h history.History) (lead string
 	t.Helper()
 	named := pageLine.FindStringSubmatch(said)
 	require.NotNil(t, named, "%s", said)
-	content, err := os.ReadFile(named[1])
-	require.NoError(t, err)
-	page := string(content)
+	page := testdir.Text(t, named[1])
 
 	article := firstArticle.FindStringSubmatch(page)
 	require.True(t, article != nil && article[1] == "verdict", "the page does not lead with the verdict")

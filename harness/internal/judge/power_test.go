@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // diskCase is a store, and what a test must say about it.
@@ -83,9 +84,7 @@ func TestLMDBIsBlamedOnlyIfItDoesNotSync(t *testing.T) {
 func lmdbStore(t *testing.T) string {
 	source, err := mistakes.Load(repository(t), "04")
 	require.NoError(t, err)
-	log, err := os.ReadFile(filepath.Join("testdata", "lmdb", "wal.go"))
-	require.NoError(t, err)
-	source["wal.go"] = string(log)
+	source["wal.go"] = testdir.Text(t, filepath.Join("testdata", "lmdb", "wal.go"))
 	dir := t.TempDir()
 	require.NoError(t, source.Write(dir))
 	require.NoError(t, mistakes.Compile(dir, "store"))

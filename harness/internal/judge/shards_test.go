@@ -18,6 +18,7 @@ import (
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // oneNode is a script.Lab with a single node, whose program can be changed between starts.
@@ -111,10 +112,9 @@ func reopenStage08(t *testing.T, name string, env []string, then func(*script.Sc
 	write("log")
 	last := s.Expect(g, script.Put("über", "1"), http.StatusOK).Version
 	before := s.Expect(g, script.List(""), http.StatusOK).Items
-	wal, err := os.ReadFile(filepath.Join(node.dir, "wal"))
-	require.NoError(t, err)
-	require.Contains(t, string(wal), `"Snapshot"`)
-	require.Contains(t, string(wal), "log-refused", "the refused write must be there to be replayed")
+	wal := testdir.Text(t, filepath.Join(node.dir, "wal"))
+	require.Contains(t, wal, `"Snapshot"`)
+	require.Contains(t, wal, "log-refused", "the refused write must be there to be replayed")
 
 	node.program, node.env = storeProgram(t, name), env
 	s.Restart(g)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/real"
 )
 
@@ -29,9 +30,8 @@ func guarantees(t *testing.T) (root string, sections []string) {
 	t.Helper()
 	root, err := real.Root(".")
 	require.NoError(t, err)
-	text, err := os.ReadFile(filepath.Join(root, "harness", "guarantees.md"))
-	require.NoError(t, err)
-	sections = strings.Split(string(text), "\n## ")[1:]
+	text := testdir.Text(t, filepath.Join(root, "harness", "guarantees.md"))
+	sections = strings.Split(text, "\n## ")[1:]
 	require.Len(t, sections, 8)
 	return root, sections
 }

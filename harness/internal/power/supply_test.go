@@ -11,22 +11,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // files maps the names in a directory to their contents.
-type files map[string]string
-
-func filesOf(t *testing.T, dir string) files {
-	entries, err := os.ReadDir(dir)
-	require.NoError(t, err)
-	all := files{}
-	for _, e := range entries {
-		data, err := os.ReadFile(filepath.Join(dir, e.Name()))
-		require.NoError(t, err)
-		all[e.Name()] = string(data)
-	}
-	return all
-}
+type files = map[string]string
 
 // newSupply returns a supply for a new directory, in which the file a safely holds "old".
 func newSupply(t *testing.T, onStall func()) (s *Supply, dir string) {
@@ -106,7 +96,7 @@ func TestOnlyWhatWasSyncedIsLeft(t *testing.T) {
 			losses, err := s.CutPower()
 			require.NoError(t, err)
 
-			assert.Equal(t, c.want, filesOf(t, dir))
+			assert.Equal(t, c.want, testdir.Files(t, dir))
 			assert.Equal(t, c.loss == "", len(losses) == 0, "%q", losses)
 			assert.Contains(t, fmt.Sprint(losses), c.loss)
 		})
@@ -132,7 +122,7 @@ func TestAnAppendCanBeLeftInPart(t *testing.T) {
 		s.EndWith(c.how)
 		_, err := s.CutPower()
 		require.NoError(t, err)
-		assert.Equal(t, files{"a": c.want}, filesOf(t, dir), "%.20s", c.script)
+		assert.Equal(t, files{"a": c.want}, testdir.Files(t, dir), "%.20s", c.script)
 	}
 }
 
@@ -152,18 +142,18 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 		t.Run(c.before+"; kill; "+c.after, func(t *testing.T) {
 			s, dir := newSupply(t, nil)
 			runScript(t, s, dir, c.before)
-			written := filesOf(t, dir)
+			written := testdir.Files(t, dir)
 			s.EndWith(PowerStaysOn)
 			_, err := s.CutPower()
 			require.NoError(t, err)
-			require.Equal(t, written, filesOf(t, dir))
+			require.Equal(t, written, testdir.Files(t, dir))
 
 			s, err = New(dir, nil)
 			require.NoError(t, err)
 			runScript(t, s, dir, c.after)
 			_, err = s.CutPower()
 			require.NoError(t, err)
-			assert.Equal(t, c.want, filesOf(t, dir))
+			assert.Equal(t, c.want, testdir.Files(t, dir))
 		})
 	}
 }
@@ -173,7 +163,7 @@ func TestAFileMayBeSyncedUnderANameOutsideTheDirectory(t *testing.T) {
 	runScript(t, s, dir, "append ../b x; sync ../b; rename ../b a; sync .")
 	_, err := s.CutPower()
 	require.NoError(t, err)
-	assert.Equal(t, files{"a": "x"}, filesOf(t, dir))
+	assert.Equal(t, files{"a": "x"}, testdir.Files(t, dir))
 }
 
 func TestASyncOfEverythingSavesNamesAndContents(t *testing.T) {
@@ -182,7 +172,7 @@ func TestASyncOfEverythingSavesNamesAndContents(t *testing.T) {
 	require.True(t, s.beforeSyncAll())
 	_, err := s.CutPower()
 	require.NoError(t, err)
-	assert.Equal(t, files{"b": "x"}, filesOf(t, dir))
+	assert.Equal(t, files{"b": "x"}, testdir.Files(t, dir))
 }
 
 func TestAStalledDiskEndsNoSync(t *testing.T) {
@@ -196,7 +186,7 @@ func TestAStalledDiskEndsNoSync(t *testing.T) {
 
 	_, err := s.CutPower()
 	require.NoError(t, err)
-	assert.Equal(t, files{"a": "old"}, filesOf(t, dir))
+	assert.Equal(t, files{"a": "old"}, testdir.Files(t, dir))
 }
 
 func TestARiskySyncIsOneThatCouldEmptyAFile(t *testing.T) {
@@ -212,7 +202,7 @@ func TestASupplyThatMissedACallChangesNothing(t *testing.T) {
 	s.noteError(os.ErrPermission)
 	_, err := s.CutPower()
 	assert.ErrorIs(t, err, os.ErrPermission)
-	assert.Equal(t, files{"a": "oldx"}, filesOf(t, dir))
+	assert.Equal(t, files{"a": "oldx"}, testdir.Files(t, dir))
 }
 
 func TestAFileWithHolesComesBackAsItWas(t *testing.T) {
@@ -221,12 +211,12 @@ func TestAFileWithHolesComesBackAsItWas(t *testing.T) {
 	require.NoError(t, os.Truncate(path, 1<<20))
 	runScript(t, s, dir, "append a x")
 	require.NoError(t, os.Truncate(path, 2<<20))
-	want := filesOf(t, dir)
+	want := testdir.Files(t, dir)
 	runScript(t, s, dir, "sync a; append a y")
 
 	_, err := s.CutPower()
 	require.NoError(t, err)
-	assert.True(t, want["a"] == filesOf(t, dir)["a"], "the contents differ")
+	assert.True(t, want["a"] == testdir.Files(t, dir)["a"], "the contents differ")
 	info, err := os.Stat(path)
 	require.NoError(t, err)
 	assert.Equal(t, os.FileMode(0o600), info.Mode())

@@ -16,6 +16,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 const programVariable = "POWER_TEST_PROGRAM"
@@ -177,7 +179,7 @@ func TestEveryWayToSyncIsSeen(t *testing.T) {
 
 			_, err := s.CutPower()
 			require.NoError(t, err)
-			assert.Equal(t, files{"a": want}, filesOf(t, dir))
+			assert.Equal(t, files{"a": want}, testdir.Files(t, dir))
 		})
 	}
 }
@@ -200,7 +202,7 @@ func TestOnlyTheWritesThroughADescriptorWithODSYNCAreSafe(t *testing.T) {
 				_, err = s.CutPower()
 				require.NoError(t, err)
 			}
-			assert.Equal(t, want, strings.TrimRight(filesOf(t, dir)["a"], "\x00"))
+			assert.Equal(t, want, strings.TrimRight(testdir.Files(t, dir)["a"], "\x00"))
 		})
 	}
 }
@@ -225,7 +227,7 @@ func TestAStalledProgramCanBeKilled(t *testing.T) {
 
 	_, err := s.CutPower()
 	require.NoError(t, err)
-	assert.Equal(t, files{"a": "old"}, filesOf(t, dir))
+	assert.Equal(t, files{"a": "old"}, testdir.Files(t, dir))
 }
 
 func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
@@ -244,7 +246,7 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 		require.NoError(t, err)
 		start(t, s, cmd)
 		require.True(t, bufio.NewScanner(output).Scan())
-		filesOf(t, dir) // meanwhile, the next sync begins
+		testdir.Files(t, dir) // meanwhile, the next sync begins
 		require.NoError(t, cmd.Process.Kill())
 		require.ErrorContains(t, cmd.Wait(), "killed")
 
@@ -263,7 +265,7 @@ func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
 	assert.Equal(t, carriedOut, how)
 	_, err = s.CutPower()
 	require.NoError(t, err)
-	assert.Equal(t, files{"a": "old", "b": "x"}, filesOf(t, dir))
+	assert.Equal(t, files{"a": "old", "b": "x"}, testdir.Files(t, dir))
 }
 
 func TestAProgramOfAnotherArchitectureIsNotJudged(t *testing.T) {

@@ -13,6 +13,8 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // classSize is how many seeds the tests draw.
@@ -90,9 +92,8 @@ func TestEachChapterNamesItsProblemsAndTeachesThem(t *testing.T) {
 		for _, p := range c.problems {
 			assert.True(t, strings.Contains(string(page), "**"+p.title+".**"), "%s lacks %q", c.page, p.title)
 			name, heading := c.reading(p)
-			reading, err := os.ReadFile("../../../docs/" + name)
-			require.NoError(t, err)
-			assert.True(t, strings.Contains(string(reading), "# "+heading+"\n"), "%s has no heading %q", name, heading)
+			reading := testdir.Text(t, "../../../docs/"+name)
+			assert.True(t, strings.Contains(reading, "# "+heading+"\n"), "%s has no heading %q", name, heading)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // solvedSheet returns a sheet of chapter 7 with right answers.
@@ -199,9 +200,7 @@ func TestTheTableNeverReplacesASheet(t *testing.T) {
 	file := save(t, text)
 	_, err := markSheets(&strings.Builder{}, []string{"-csv", file, save(t, text)})
 	require.ErrorContains(t, err, "must end in .csv")
-	kept, err := os.ReadFile(file)
-	require.NoError(t, err)
-	assert.Equal(t, text, string(kept))
+	assert.Equal(t, text, testdir.Text(t, file))
 }
 
 func TestABadCommandLinePrintsNoSheet(t *testing.T) {

@@ -2,7 +2,6 @@ package rig
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/topology"
 )
 
@@ -131,9 +131,7 @@ func TestARunThatHangsIsInconclusiveAndSaysWhere(t *testing.T) {
 		files, _ := filepath.Glob(filepath.Join(temp, "zeyrho-hung-*"))
 		require.Len(t, files, 1)
 		assert.Contains(t, finding.Reason, files[0])
-		stacks, err := os.ReadFile(files[0])
-		require.NoError(t, err)
-		assert.Contains(t, string(stacks), "rig.(*Run).execute")
+		assert.Contains(t, testdir.Text(t, files[0]), "rig.(*Run).execute")
 	})
 }
 

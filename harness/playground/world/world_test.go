@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/playground/world"
 )
 
@@ -70,8 +70,7 @@ func TestAPaymentHappensAsAWholeOrNotAtAll(t *testing.T) {
 
 // This is what keeps the captions true when the nodes change.
 func TestEveryTourEndsAsItSays(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/playground.md")
-	require.NoError(t, err)
+	page := testdir.Text(t, "../../../docs/playground.md")
 	for _, tour := range world.Tours() {
 		t.Run(tour.Name, func(t *testing.T) {
 			run, w, err := tour.Play()
@@ -85,7 +84,7 @@ func TestEveryTourEndsAsItSays(t *testing.T) {
 			}
 			assert.Equal(t, tour.Ends == "", broken == "")
 			assert.True(t, strings.HasPrefix(broken, tour.Ends))
-			assert.Contains(t, string(page), `<a id="`+tour.Name+`"></a>[`+tour.Title+"]", "links to it go there")
+			assert.Contains(t, page, `<a id="`+tour.Name+`"></a>[`+tour.Title+"]", "links to it go there")
 			assert.Equal(t, tour.Name, strings.ToLower(strings.NewReplacer(" ", "-", ",", "").Replace(tour.Title)))
 
 			assert.Equal(t, w.State(), replay(t, run, w.At()).State(), "the same script gave a different run")

@@ -1,13 +1,14 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func files(texts map[string]string) fstest.MapFS {
@@ -23,9 +24,7 @@ func written(t *testing.T, repository, site map[string]string) (out string, read
 	c := course{repository: files(repository), site: files(site), out: t.TempDir()}
 	require.NoError(t, c.write())
 	return c.out, func(name string) string {
-		text, err := os.ReadFile(filepath.Join(c.out, name))
-		require.NoError(t, err)
-		return string(text)
+		return testdir.Text(t, filepath.Join(c.out, name))
 	}
 }
 

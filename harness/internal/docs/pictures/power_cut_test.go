@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 const (
@@ -108,7 +109,7 @@ func TestThePowerCutIsWhatTheJudgeSays(t *testing.T) {
 }
 
 func TestThePowerCutIsDrawnFromItsWords(t *testing.T) {
-	assert.Equal(t, drawPowerCut(read(t, wordsPath(powerCut))), read(t, picturePath(powerCut)), "make pictures")
+	assert.Equal(t, drawPowerCut(testdir.Text(t, wordsPath(powerCut))), testdir.Text(t, picturePath(powerCut)), "make pictures")
 }
 
 func TestThePowerCutPlaysAndHasAStill(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/playground"
 )
 
@@ -111,7 +112,7 @@ func TestThePageOfAFailedRun(t *testing.T) {
 			save(t, name, screenshot(t, b, "body"), votes+b.Text(labels+", #story .seen-now"))
 		}
 		said += votes + b.Text(labels+", #story li") + "\n"
-		if len(stale(read(t, wordsPath(name)), said)) == 0 {
+		if len(stale(testdir.Text(t, wordsPath(name)), said)) == 0 {
 			return
 		}
 	}

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 var retake = flag.Bool("retake", false, "write the pictures and their words, instead of checking them")
@@ -24,12 +26,6 @@ func picturePath(name string) string { return filepath.Join(root, "docs", "asset
 
 // wordsPath returns the file that holds a picture's words.
 func wordsPath(name string) string { return filepath.Join("testdata", name+".txt") }
-
-func read(t *testing.T, file string) string {
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	return string(text)
-}
 
 // save writes a picture and its words.
 func save(t *testing.T, name string, picture []byte, words string) {
@@ -58,7 +54,7 @@ func stale(pictured, said string) []string {
 
 // assertFresh checks that a program has said all of a picture's words.
 func assertFresh(t *testing.T, name, said string) {
-	pictured := read(t, wordsPath(name))
+	pictured := testdir.Text(t, wordsPath(name))
 	require.NotEmpty(t, phrases(pictured))
 	assert.Empty(t, stale(pictured, said), "%s shows words that are no longer said: make pictures", name)
 }
@@ -99,7 +95,7 @@ func (s store) make(args ...string) (said string, ok bool) {
 // edit replaces a text that a file has once.
 func (s store) edit(name, from, to string) {
 	file := filepath.Join(s.dir, name)
-	text := read(s.t, file)
+	text := testdir.Text(s.t, file)
 	require.Equal(s.t, 1, strings.Count(text, from), "%s must have %q once", name, from)
 	require.NoError(s.t, os.WriteFile(file, []byte(strings.Replace(text, from, to, 1)), 0o644))
 }

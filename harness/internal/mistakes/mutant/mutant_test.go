@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func namesOf(t *testing.T, s Source) (names []string) {
@@ -114,7 +116,5 @@ func TestWriteLeavesAnExistingFolderAlone(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "mine")
 	require.NoError(t, Source{"a.go": "first"}.Write(dir))
 	require.ErrorIs(t, Source{"a.go": "second"}.Write(dir), os.ErrExist)
-	text, err := os.ReadFile(filepath.Join(dir, "a.go"))
-	require.NoError(t, err)
-	assert.Equal(t, "first", string(text))
+	assert.Equal(t, "first", testdir.Text(t, filepath.Join(dir, "a.go")))
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes/mutant"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func chosen(t *testing.T, flags string) (names string) {
@@ -43,10 +43,9 @@ func TestTheFlagsChooseMutants(t *testing.T) {
 }
 
 func TestTheWeeklyRunTakesEveryMutantOnce(t *testing.T) {
-	workflow, err := os.ReadFile("../../../../.github/workflows/full.yml")
-	require.NoError(t, err)
+	workflow := testdir.Text(t, "../../../../.github/workflows/full.yml")
 	names := map[mutant.Subject]string{}
-	for _, job := range regexp.MustCompile(`make mutation FLAGS='(.*)'`).FindAllStringSubmatch(string(workflow), -1) {
+	for _, job := range regexp.MustCompile(`make mutation FLAGS='(.*)'`).FindAllStringSubmatch(workflow, -1) {
 		o, err := parseFlags(strings.Fields(job[1]))
 		require.NoError(t, err)
 		for _, subject := range o.subjects {

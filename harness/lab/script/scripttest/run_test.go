@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/05-replication/node"
 )
@@ -76,9 +77,7 @@ func TestAScriptMayBeSavedAsEditorsSaveIt(t *testing.T) {
 	})
 	assert.Equal(t, 1, greeted)
 
-	after, err := os.ReadFile(path)
-	require.NoError(t, err)
-	assert.Equal(t, text, string(after), "the file is left as it was")
+	assert.Equal(t, text, testdir.Text(t, path), "the file is left as it was")
 }
 
 func TestNodesThatTalkForEverAreAPanicAndAPanicEndsAScript(t *testing.T) {
