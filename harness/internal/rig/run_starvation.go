@@ -28,11 +28,13 @@ func (r *Run) watchStarvation() (stop func()) {
 				return
 			case <-ticker.C:
 			}
-			runtime.Gosched() // a timer jumps the run queue, in which the goroutines that carry messages must wait
 			felt += pulse
 			if d := time.Since(last); d > late {
 				r.Rec.Event(history.Event{Kind: history.HeldUp, Text: "the harness did not run", Value: d.Seconds()})
 			}
+			// A timer jumps the run queue in which messages wait, so join that queue. The store may have
+			// filled it, so this wait only costs pulses, and starved decides whose load it is.
+			runtime.Gosched()
 			if time.Since(looked) > window {
 				turns := r.turnsSince(before)
 				d := time.Since(looked) // on a starved machine, taking that look may have taken most of it

@@ -93,8 +93,8 @@ func TestALongRunQueueInTheHarnessIsRecorded(t *testing.T) {
 	busy.Wait()
 	stop()
 	h := r.Rec.History()
-	harness, programs := heldUp(&h, wholeRun(&h))
-	assert.Greater(t, harness+programs, time.Second/2)
+	_, programs := heldUp(&h, wholeRun(&h))
+	assert.Greater(t, programs, time.Second/2)
 }
 
 func TestAStoreThatSpinsOrHangsIsNotStarved(t *testing.T) {
