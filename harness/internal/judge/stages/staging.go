@@ -113,6 +113,9 @@ func startWhenAsked(c *rig.Cluster, v vote, elections int) {
 	var asked, answered atomic.Bool
 	started := make(chan struct{})
 	tap(c).SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
+		if answered.Load() { // after a pre-vote, the real request follows at once
+			return wiretap.Fate{}
+		}
 		tooEarly := m.Kind == raftwatch.RequestVote && m.Term < v.term
 		if m.From != v.candidate || m.To != v.voter || tooEarly || asked.Swap(true) {
 			return loseMessage
