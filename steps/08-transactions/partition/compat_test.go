@@ -80,6 +80,6 @@ func TestAShellThatCannotFollowAMoveMayNotScanAfterOne(t *testing.T) {
 	require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "p"}, func(rebalance.Move) {}))
 	require.Equal(t, 421, scan(older))
 	require.Equal(t, 200, scan(http.DefaultClient))
-	_, err := s.each[0].Scan(t.Context(), kv.Range{Limit: 100}) // today's client, without a map
+	_, err := s.dialGroup(0).Scan(t.Context(), kv.Range{Limit: 100}) // today's client, without a map
 	require.NoError(t, err)
 }
