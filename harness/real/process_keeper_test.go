@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -19,6 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/labtest"
 	"zeyrho/harness/real"
 )
 
@@ -177,10 +179,8 @@ func TestSIGTERMGoesToTheProcessThatListens(t *testing.T) {
 		"behind a script that lingers": `"$0" "$1"; sleep 60`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			require.NoError(t, err)
-			port := l.Addr().(*net.TCPAddr).Port
-			l.Close()
+			reserved := netip.MustParseAddrPort(labtest.FreeAddress(t))
+			port := int(reserved.Port())
 			spec := kept("adapter", "sh", "-c", script, os.Args[0], strconv.Itoa(port))
 			spec.Port = port
 			p := start(t, newWorld(t), spec)

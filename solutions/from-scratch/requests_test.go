@@ -215,18 +215,15 @@ type store string
 // start runs a store until the test ends, and gives it the key k at version 1.
 func start(t *testing.T, args []string) store {
 	t.Helper()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	addr := free.Addr().(*net.TCPAddr)
-	require.NoError(t, free.Close())
+	s := freeAddress(t)
+	_, port, _ := net.SplitHostPort(string(s))
 
 	cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
-	cmd.Env = append(os.Environ(), fmt.Sprint("PORT=", addr.Port), "DIR="+t.TempDir(), "PEERS=", "PYTHONDONTWRITEBYTECODE=1")
+	cmd.Env = append(os.Environ(), "PORT="+port, "DIR="+t.TempDir(), "PEERS=", "PYTHONDONTWRITEBYTECODE=1")
 	cmd.Stderr = t.Output()
 	require.NoError(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test's context has killed it
 
-	s := store(addr.String())
 	require.Eventually(t, func() bool {
 		status, _, _ := s.send(request{line: "GET /kv"})
 		return status == 200

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/labtest"
 )
 
 // These tests make an operator's slips with our answer to shards, in each language.
@@ -175,8 +177,5 @@ func (s store) move(t *testing.T, to string) string {
 
 func freeAddress(t *testing.T) store {
 	t.Helper()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer free.Close()
-	return store(free.Addr().String())
+	return store(labtest.FreeAddress(t))
 }

@@ -14,16 +14,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-)
 
-// freePort returns a free port on loopback.
-func freePort(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer l.Close()
-	_, port, _ := net.SplitHostPort(l.Addr().String())
-	return port
-}
+	"zeyrho/harness/lab/labtest"
+)
 
 func TestTheStartersOfYourOwnStoreAnswerTheFirstRequest(t *testing.T) {
 	for file, c := range map[string]struct{ installed, start string }{
@@ -38,7 +31,7 @@ func TestTheStartersOfYourOwnStoreAnswerTheFirstRequest(t *testing.T) {
 			if out, err := exec.Command("sh", "-c", c.installed).CombinedOutput(); err != nil {
 				t.Skipf("%s: %v %s", c.installed, err, out)
 			}
-			port := freePort(t)
+			_, port, _ := net.SplitHostPort(labtest.FreeAddress(t))
 			cmd := exec.Command("sh", "-c", c.start, filepath.Join(repository, "exercises", "your-own-store", file), t.TempDir())
 			cmd.Env = append(os.Environ(), "PORT="+port)
 			cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // the group includes its children

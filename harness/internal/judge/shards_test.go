@@ -19,6 +19,7 @@ import (
 	"zeyrho/harness/internal/judge/parts/script"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/labtest"
 )
 
 // oneNode is a script.Lab with a single node, whose program can be changed between starts.
@@ -50,10 +51,7 @@ func (n *oneNode) SetEnv(env []string)          { n.env = env }
 func (n *oneNode) Tap() *wiretap.Network        { return nil }
 
 func (n *oneNode) Start(...int) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(n.t, err)
-	n.addr = l.Addr().String()
-	require.NoError(n.t, l.Close())
+	n.addr = labtest.FreeAddress(n.t)
 	_, port, _ := net.SplitHostPort(n.addr)
 	n.running = exec.Command(n.program)
 	n.running.Env, n.running.Stderr = append([]string{"PORT=" + port, "DIR=" + n.dir}, n.env...), n.t.Output()

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/steps/03-server/program"
 )
 
@@ -42,11 +42,11 @@ func Ask(o program.Opened, method, path, body string) (int, string) {
 	return answer.Code, answer.Body.String()
 }
 
-// FreeAddress returns an address on this machine at which nobody listens.
+// FreeAddress returns an address on this machine at which nobody listens. It is reserved until the
+// test ends, so a server can start late or restart without losing it to another test.
 func FreeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := ports.Reserve(t.Context())
 	require.NoError(t, err)
-	defer l.Close()
-	return l.Addr().String()
+	return address
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/labtest"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"
@@ -31,7 +32,7 @@ import (
 func unstarted(t *testing.T, borders ...string) *served {
 	s := &served{t: t}
 	for i, from := range borders {
-		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + reserveAddress(t)})
+		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + labtest.FreeAddress(t)})
 	}
 	s.Client = s.dial(client.Config{}, "")
 	return s
