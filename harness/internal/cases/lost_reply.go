@@ -31,10 +31,21 @@ func loseReplies(r *rig.Run) {
 func dropAllReplies(r *rig.Run) {
 	p := r.TheServer().Proxy(r.SomeWorker().N)
 	before := r.Rec.Counts().Unknown
-	r.ExpectInTime(cause.RetriedChecker, before == 0, "the replies that were lost one at a time left %d operations unknown: a retry should have settled them", before)
+	expect := r.ExpectInTime
+	if slices.ContainsFunc(r.Rec.History().Ops, endedUnknownEarly) {
+		expect = r.Expect
+	}
+	expect(cause.RetriedChecker, before == 0, "the replies that were lost one at a time left %d operations unknown: a retry should have settled them", before)
 	p.DropReply(1<<20, "PUT", "DELETE")
 	defer p.DropReply(0)
 	r.Await("a client gives up", func() bool { return r.Rec.Counts().Unknown > before })
+}
+
+// endedUnknownEarly reports whether op ended without an outcome although its client had time left. A busy
+// machine does not explain that.
+func endedUnknownEarly(op history.Op) bool {
+	ended := op.Return > op.Call
+	return op.Outcome == history.Unknown && ended && !rig.GaveUp(op)
 }
 
 // FewSessions is the number of sessions that the server remembers: enough for the workers.

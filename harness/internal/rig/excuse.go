@@ -138,8 +138,12 @@ func heldUp(h *history.History, w wait) (harness, programs time.Duration) {
 // unanswered reports whether op ended without an answer. A refusal is an answer, unless it says “try
 // again” and the client did so until its time was up.
 func unanswered(op history.Op) bool {
-	gaveUp := time.Duration(op.Return-op.Call) >= time.Second || namesTimeout(op.Error)
-	return op.Outcome == history.Unknown || op.Outcome == history.Fail && gaveUp
+	return op.Outcome == history.Unknown || op.Outcome == history.Fail && GaveUp(op)
+}
+
+// GaveUp reports whether op, which did not succeed, may have ended because its client's time was up.
+func GaveUp(op history.Op) bool {
+	return time.Duration(op.Return-op.Call) >= time.Second || namesTimeout(op.Error)
 }
 
 // ShowsNoAnswer reports whether something that an assertion quotes is the lack of an answer. A
