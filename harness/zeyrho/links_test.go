@@ -2,8 +2,8 @@ package main_test
 
 import (
 	"html"
-	"io/fs"
 	"net/url"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -17,6 +17,8 @@ import (
 	"github.com/yuin/goldmark/extension"
 	"github.com/yuin/goldmark/parser"
 	htmlrenderer "github.com/yuin/goldmark/renderer/html"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 var (
@@ -51,24 +53,10 @@ func parsePage(t *testing.T, name, text string) (p page) {
 	return p
 }
 
-// filesIn returns the text of every file, by its name.
-func filesIn(t *testing.T, folder fs.FS) map[string]string {
-	files := map[string]string{}
-	require.NoError(t, fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		text, err := fs.ReadFile(folder, name)
-		files[name] = string(text)
-		return err
-	}))
-	return files
-}
-
 // followLinks follows every link of every page without a network. It returns those that are dead, and
 // how many it followed. A link to another site counts as alive, but a picture from there does not.
-func followLinks(t *testing.T, folder fs.FS) (dead []string, followed int) {
-	files, pages := filesIn(t, folder), map[string]page{}
+func followLinks(t *testing.T, folder string) (dead []string, followed int) {
+	files, pages := testdir.Files(t, folder), map[string]page{}
 	for name, text := range files {
 		if ext := path.Ext(name); ext == ".md" || ext == ".html" {
 			pages[name] = parsePage(t, name, text)
@@ -101,12 +89,14 @@ func followLinks(t *testing.T, folder fs.FS) (dead []string, followed int) {
 }
 
 func TestADeadLinkIsFound(t *testing.T) {
-	dead, _ := followLinks(t, fstest.MapFS{
+	folder := t.TempDir()
+	require.NoError(t, os.CopyFS(folder, fstest.MapFS{
 		"a.md": {Data: []byte("# The top\n[a](#the-top) [b](in/b.html#here) [c](https://example.org) `[code](x)`\n" +
 			"[d](gone.md) [e](#bottom) [f](in) [g](../a.md) [h](/a.md) ![i](gone.svg)")},
 		"in/b.html": {Data: []byte(`<p id="here"><a href="../a.md#the-top"></a><a href="../a.md#here"></a>` +
 			`<script src="gone.js"></script><img src="https://example.org/x.png">`)},
-	})
+	}))
+	dead, _ := followLinks(t, folder)
 	assert.ElementsMatch(t, []string{
 		"a.md: gone.md", "a.md: #bottom", "a.md: in", "a.md: ../a.md", "a.md: /a.md", "a.md: gone.svg",
 		"in/b.html: ../a.md#here", "in/b.html: gone.js", "in/b.html: https://example.org/x.png",

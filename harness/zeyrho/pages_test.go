@@ -13,11 +13,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func holdsEveryPage(t *testing.T, unpacked string) {
 	linkMarks := regexp.MustCompile(`\]\([^)\s]*\)|\[`)
-	for name, text := range filesIn(t, os.DirFS(root+"/docs")) {
+	for name, text := range testdir.Files(t, root+"/docs") {
 		held := read(t, unpacked, "docs/"+name)
 		if page, isPage := strings.CutSuffix(name, ".md"); isPage {
 			assert.Equal(t, linkMarks.ReplaceAllString(text, ""), linkMarks.ReplaceAllString(held, ""), "only the links of %s may differ", name)
@@ -29,7 +30,7 @@ func holdsEveryPage(t *testing.T, unpacked string) {
 }
 
 func noLinkIsDead(t *testing.T, unpacked string) {
-	dead, followed := followLinks(t, os.DirFS(unpacked))
+	dead, followed := followLinks(t, unpacked)
 	assert.Empty(t, dead)
 	assert.Greater(t, followed, 1000)
 	t.Logf("followed %d links", followed)
@@ -46,7 +47,7 @@ func holdsThePagesThatAreNamed(t *testing.T, unpacked string) {
 
 func lacksTheAnswers(t *testing.T, unpacked string) {
 	var pages strings.Builder
-	for name, text := range filesIn(t, os.DirFS(unpacked+"/docs")) {
+	for name, text := range testdir.Files(t, unpacked+"/docs") {
 		assert.NotContains(t, name, "internal/mistakes")
 		pages.WriteString(html.UnescapeString(text))
 	}
@@ -56,10 +57,10 @@ func lacksTheAnswers(t *testing.T, unpacked string) {
 		t.Skip("a handout has no answers to look for")
 	}
 	var stages strings.Builder
-	for _, text := range filesIn(t, os.DirFS(root+"/solutions/from-scratch")) {
+	for _, text := range testdir.Files(t, root+"/solutions/from-scratch") {
 		stages.WriteString(text)
 	}
-	for name, answer := range filesIn(t, os.DirFS(answers)) {
+	for name, answer := range testdir.Files(t, answers) {
 		for line := range strings.Lines(answer) {
 			line, isAdded := strings.CutPrefix(line, "+")
 			line = strings.TrimSpace(line)
@@ -72,7 +73,7 @@ func lacksTheAnswers(t *testing.T, unpacked string) {
 
 // The reader's store is in the same folder, and start.sh compiles what it finds below that.
 func holdsNoSources(t *testing.T, unpacked string) {
-	for name := range filesIn(t, os.DirFS(unpacked)) {
+	for name := range testdir.Files(t, unpacked) {
 		assert.NotContains(t, []string{".go", ".java", ".jar", ".rs"}, path.Ext(name), name)
 	}
 }

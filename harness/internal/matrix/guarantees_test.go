@@ -1,8 +1,6 @@
 package matrix_test
 
 import (
-	"io/fs"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -47,16 +45,14 @@ func checkers(t *testing.T, root string) map[string]bool {
 	}
 
 	for _, dir := range []string{"steps", "harness", "exercises"} {
-		require.NoError(t, filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(path, "_test.go") {
-				return err
+		for name, text := range testdir.Files(t, filepath.Join(root, dir)) {
+			if !strings.HasSuffix(name, "_test.go") {
+				continue
 			}
-			text, err := os.ReadFile(path)
-			for _, m := range testName.FindAllSubmatch(text, -1) {
-				known[string(m[1])] = true
+			for _, m := range testName.FindAllStringSubmatch(text, -1) {
+				known[m[1]] = true
 			}
-			return err
-		}))
+		}
 	}
 	return known
 }

@@ -16,7 +16,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/program"
-	"zeyrho/harness/internal/sys/ports"
+	"zeyrho/harness/lab/labtest"
 )
 
 // The pages of both parts run the launcher with our answers: see harness/listings. These tests are for the rest.
@@ -34,15 +34,9 @@ func answering(t *testing.T, status int, body string) string {
 	})
 }
 
-// dead returns the address of a node that is not running.
-func dead(t *testing.T) string {
-	addr, err := ports.Reserve(t.Context())
-	require.NoError(t, err)
-	return addr
-}
-
 func TestTheGatewayFindsTheLeader(t *testing.T) {
-	g := gateway{client: curl.OneShot(), nodes: []string{dead(t), answering(t, 503, ""), answering(t, 412, "here")}}
+	dead := labtest.FreeAddress(t)
+	g := gateway{client: curl.OneShot(), nodes: []string{dead, answering(t, 503, ""), answering(t, 412, "here")}}
 	a := g.ask(t.Context(), curl.Request{Method: http.MethodPut, Path: "/kv/k"})
 	assert.Equal(t, "412 here", fmt.Sprint(a.status, " ", string(a.body)))
 

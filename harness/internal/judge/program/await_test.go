@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/sys/ports"
+	"zeyrho/harness/lab/labtest"
 	"zeyrho/harness/real"
 )
 
@@ -21,8 +21,7 @@ func TestTheFirstNodeDecidesWhetherPeerPortIsUsed(t *testing.T) {
 	require.NoError(t, err)
 	defer listener.Close()
 	open := listener.Addr().String()
-	closed, err := ports.Reserve(t.Context())
-	require.NoError(t, err)
+	closed := labtest.FreeAddress(t)
 	locate := func(p *peerPortProbe, peerAddr string) string {
 		n := &Node{Addr: "PORT", PeerAddr: peerAddr}
 		p.locate(t.Context(), n, process, 0, 0)

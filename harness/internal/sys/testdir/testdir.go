@@ -2,6 +2,7 @@
 package testdir
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -17,14 +18,15 @@ func Text(t testing.TB, file string) string {
 	return string(text)
 }
 
-// Files returns the text of every file in dir, by name. It fails the test if dir holds a folder.
+// Files returns the text of every regular file below dir, by its path from there.
 func Files(t testing.TB, dir string) map[string]string {
 	t.Helper()
-	entries, err := os.ReadDir(dir)
-	require.NoError(t, err)
 	files := map[string]string{}
-	for _, e := range entries {
-		files[e.Name()] = Text(t, filepath.Join(dir, e.Name()))
-	}
+	require.NoError(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() {
+			files[name] = Text(t, filepath.Join(dir, name))
+		}
+		return err
+	}))
 	return files
 }
