@@ -54,7 +54,5 @@ func TestNewWritesNothingIfItRefuses(t *testing.T) {
 	for _, args := range []string{"", "cobol", "python 4", "python from=4", "python FROM=9", "python FROM=reads", "rust FROM=4"} {
 		assert.Equal(t, cmdline.ExitUsage, download.Run(strings.Fields("new MINE=mine "+args)), args)
 	}
-	left, err := os.ReadDir(".")
-	require.NoError(t, err)
-	assert.Empty(t, left)
+	assert.Empty(t, testdir.Files(t, "."))
 }

@@ -18,14 +18,18 @@ func Text(t testing.TB, file string) string {
 	return string(text)
 }
 
-// Files returns the text of every regular file below dir, by its path from there.
+// Files returns the text of every file below dir, by its path from there.
+// Links and empty folders are listed without text, so that a comparison notices a stray one.
 func Files(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
 	require.NoError(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
 			files[name] = Text(t, filepath.Join(dir, name))
+		} else {
+			files[name] = ""
 		}
+		delete(files, filepath.Dir(name)) // the parent is not empty, or it is dir itself
 		return err
 	}))
 	return files
