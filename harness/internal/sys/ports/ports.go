@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"os"
 	"syscall"
 )
 
@@ -43,6 +44,10 @@ func Reserve(ctx context.Context) (string, error) {
 // tryToBind binds a port and frees it again. It does not set SO_REUSEADDR, so it also fails while the system
 // remembers a connection of an earlier server.
 func tryToBind(port int) error {
+	// Package os probes for pidfds on first use, with a fork that ignores the lock below. Get that over with.
+	if self, err := os.FindProcess(os.Getpid()); err == nil {
+		self.Release()
+	}
 	syscall.ForkLock.RLock() // a child that was forked now would hold the port until its exec
 	defer syscall.ForkLock.RUnlock()
 	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
