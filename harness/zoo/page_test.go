@@ -23,10 +23,9 @@ var refresh = flag.Bool("refresh", false, "write the tables of bugs into docs/zo
 func TestThePageListsTheBugs(t *testing.T) {
 	all, root := bugs(t)
 	path := filepath.Join(root, "docs", "zoo.md")
-	page, err := os.ReadFile(path)
-	require.NoError(t, err)
+	page := testdir.Text(t, path)
 	const begin, end = "<!-- zoo -->\n", "<!-- /zoo -->\n"
-	head, rest, ok := strings.Cut(string(page), begin)
+	head, rest, ok := strings.Cut(page, begin)
 	require.True(t, ok, "the page has a place for the bugs")
 	_, tail, ok := strings.Cut(rest, end)
 	require.True(t, ok, "the place has an end")
@@ -35,7 +34,7 @@ func TestThePageListsTheBugs(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(want), 0o644))
 		return
 	}
-	require.Equal(t, want, string(page), "the page differs from the bugs; fix it with: go test ./harness/zoo -run Page -refresh")
+	require.Equal(t, want, page, "the page differs from the bugs; fix it with: go test ./harness/zoo -run Page -refresh")
 }
 
 // Hunters know a bug by a number that never changes. The page links to every bug, so it does not
@@ -68,10 +67,9 @@ func TestEveryCheckerThatThePageNamesIsDefined(t *testing.T) {
 	all, root := bugs(t)
 	defined := map[string]bool{}
 	for _, name := range []string{"zoo.md", "harness.md"} {
-		page, err := os.ReadFile(filepath.Join(root, "docs", name))
-		require.NoError(t, err)
-		for _, m := range regexp.MustCompile(`(?m)(?:^[-|]| and) \*\*([a-z-]+)\.?\*\*`).FindAllSubmatch(page, -1) {
-			defined[string(m[1])] = true
+		page := testdir.Text(t, filepath.Join(root, "docs", name))
+		for _, m := range regexp.MustCompile(`(?m)(?:^[-|]| and) \*\*([a-z-]+)\.?\*\*`).FindAllStringSubmatch(page, -1) {
+			defined[m[1]] = true
 		}
 	}
 	for _, b := range all {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -86,11 +85,10 @@ func TestASheetFitsOnPaperAndIsPlainASCII(t *testing.T) {
 
 func TestEachChapterNamesItsProblemsAndTeachesThem(t *testing.T) {
 	for _, c := range chapters() {
-		page, err := os.ReadFile("../../../docs/" + c.page)
-		require.NoError(t, err)
-		assert.True(t, strings.Contains(string(page), "make problems-"+c.name+" "), "%s lacks the command", c.page)
+		page := testdir.Text(t, "../../../docs/"+c.page)
+		assert.True(t, strings.Contains(page, "make problems-"+c.name+" "), "%s lacks the command", c.page)
 		for _, p := range c.problems {
-			assert.True(t, strings.Contains(string(page), "**"+p.title+".**"), "%s lacks %q", c.page, p.title)
+			assert.True(t, strings.Contains(page, "**"+p.title+".**"), "%s lacks %q", c.page, p.title)
 			name, heading := c.reading(p)
 			reading := testdir.Text(t, "../../../docs/"+name)
 			assert.True(t, strings.Contains(reading, "# "+heading+"\n"), "%s has no heading %q", name, heading)

@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"bytes"
 	"encoding/csv"
 	"os"
 	"path/filepath"
@@ -49,10 +48,9 @@ func encode(t *testing.T, e encoding.Encoding, text string) string {
 }
 
 func readTable(t *testing.T, file string) [][]string {
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.True(t, utf8.Valid(text))
-	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	text := testdir.Text(t, file)
+	require.True(t, utf8.ValidString(text))
+	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
 	return rows
 }
