@@ -20,6 +20,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"zeyrho/harness/internal/sys/ports"
 	"zeyrho/steps/04-journal/disk"
 )
 
@@ -243,7 +244,7 @@ func (c Config) room(port, n int) (int, error) {
 	for range 1000 {
 		taken := port == 0
 		for i := range n {
-			taken = taken || !free(port+i) || !free(port+i+100)
+			taken = taken || !free(port+i)
 		}
 		switch {
 		case !taken:
@@ -256,8 +257,5 @@ func (c Config) room(port, n int) (int, error) {
 	return 0, fmt.Errorf("cannot find %d free ports between %d and %d", n, lowestPort, highestPort)
 }
 
-// free reports whether nobody is listening on a port.
-func free(port int) bool {
-	l, err := net.Listen("tcp", at(port))
-	return err == nil && l.Close() == nil
-}
+// free reports whether a node can listen at a port, and at the port 100 above it.
+func free(port int) bool { return ports.IsFree(port) && ports.IsFree(port+100) }

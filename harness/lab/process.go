@@ -82,7 +82,7 @@ func (c *Cluster) start(ctx context.Context, n *node, first bool, flags ...strin
 		return os.RemoveAll(c.file(n.name(), ".removed"))
 	}
 	err = fmt.Errorf("does not listen: %w", errors.Join(err, n.end(syscall.SIGKILL)))
-	if !free(n.port) || !free(n.port+100) {
+	if !free(n.port) {
 		err = fmt.Errorf("%w: it %w", errClash, err)
 	}
 	return err

@@ -4,7 +4,6 @@ package ports
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -31,7 +30,7 @@ func Reserve(ctx context.Context) (string, error) {
 		if err != nil {
 			continue
 		}
-		if tryToBind(port) != nil {
+		if tryToBind(port, reuseOff) != nil {
 			reservation.Close()
 			continue
 		}
@@ -41,9 +40,14 @@ func Reserve(ctx context.Context) (string, error) {
 	return "", fmt.Errorf("no port from %d to %d is free on 127.0.0.1", firstPort, firstPort+portCount-1)
 }
 
-// tryToBind binds a port and frees it again. It does not set SO_REUSEADDR, so it also fails while the system
-// remembers a connection of an earlier server.
-func tryToBind(port int) error {
+// IsFree reports whether a Go server can listen at a loopback port.
+func IsFree(port int) bool { return tryToBind(port, reuseOn) == nil }
+
+// The values of SO_REUSEADDR. Without it, a port is also taken while the system remembers an earlier server's connection.
+const reuseOff, reuseOn = 0, 1
+
+// tryToBind binds a port and frees it again. It never listens: an early client would get a reset in place of a refusal, and not retry.
+func tryToBind(port, reuse int) error {
 	// Package os probes for pidfds on first use, with a fork that ignores the lock below. Get that over with.
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
 		self.Release()
@@ -54,8 +58,11 @@ func tryToBind(port int) error {
 	if err != nil {
 		return err
 	}
-	err = syscall.Bind(socket, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}})
-	return errors.Join(err, syscall.Close(socket))
+	defer syscall.Close(socket)
+	if err := syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, reuse); err != nil {
+		return err
+	}
+	return syscall.Bind(socket, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}})
 }
 
 func loopback(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }

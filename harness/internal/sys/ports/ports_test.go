@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"net/netip"
 	"os/exec"
 	"syscall"
 	"testing"
@@ -47,10 +48,28 @@ func TestAPortThatTheSystemRemembersDoesNotCountAsFree(t *testing.T) {
 	_, err = io.ReadAll(client)
 	require.NoError(t, err)
 	require.NoError(t, client.Close())
+	port := server.Addr().(*net.TCPAddr).Port
+	require.False(t, IsFree(port))
 	require.NoError(t, server.Close())
 
-	err = tryToBind(server.Addr().(*net.TCPAddr).Port)
-	require.ErrorIs(t, err, syscall.EADDRINUSE)
+	require.ErrorIs(t, tryToBind(port, reuseOff), syscall.EADDRINUSE)
+	require.True(t, IsFree(port), "a Go server can listen there all the same")
+}
+
+func TestAClientIsRefusedWhileItsPortIsTried(t *testing.T) {
+	addr, err := Reserve(t.Context())
+	require.NoError(t, err)
+	trying, done := context.WithCancel(t.Context())
+	go func() {
+		defer done()
+		for range 20_000 {
+			IsFree(int(netip.MustParseAddrPort(addr).Port()))
+		}
+	}()
+	for trying.Err() == nil {
+		_, err := net.Dial("tcp", addr)
+		require.ErrorIs(t, err, syscall.ECONNREFUSED)
+	}
 }
 
 func TestAPortIsFreeAtOnceWhileProgramsAreStarted(t *testing.T) {
