@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/cause"
@@ -44,7 +45,7 @@ func dropAllReplies(r *rig.Run) {
 // endedUnknownEarly reports whether op ended without an outcome although its client had time left. A busy
 // machine does not explain that.
 func endedUnknownEarly(op history.Op) bool {
-	ended := op.Return > op.Call
+	ended := op.Return > op.Call && op.Error != check.CutShort
 	return op.Outcome == history.Unknown && ended && !rig.GaveUp(op)
 }
 
