@@ -54,7 +54,7 @@ func parsePage(t *testing.T, name, text string) (p page) {
 }
 
 // followLinks follows every link of every page without a network. It returns those that are dead, and
-// how many it followed. A link to another site counts as alive, but a picture from there does not.
+// how many it followed. A link to another site counts as alive, but a picture from there does not, nor does a target without text.
 func followLinks(t *testing.T, folder string) (dead []string, followed int) {
 	files, pages := testdir.Files(t, folder), map[string]page{}
 	for name, text := range files {
@@ -67,7 +67,7 @@ func followLinks(t *testing.T, folder string) (dead []string, followed int) {
 		if to.Path != "" {
 			file = path.Join(path.Dir(from), to.Path)
 		}
-		_, found := files[file]
+		found := files[file] != ""
 		isSetting := path.Base(file) == "play.html" && strings.Contains(to.Fragment, "=") // such as a tour
 		return found && !path.IsAbs(to.Path) && (to.Fragment == "" || isSetting || slices.Contains(pages[file].anchors, to.Fragment))
 	}
@@ -92,13 +92,14 @@ func TestADeadLinkIsFound(t *testing.T) {
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, fstest.MapFS{
 		"a.md": {Data: []byte("# The top\n[a](#the-top) [b](in/b.html#here) [c](https://example.org) `[code](x)`\n" +
-			"[d](gone.md) [e](#bottom) [f](in) [g](../a.md) [h](/a.md) ![i](gone.svg)")},
+			"[d](gone.md) [e](#bottom) [f](in) [f](empty) [g](../a.md) [h](/a.md) ![i](gone.svg)")},
+		"empty": {Mode: os.ModeDir},
 		"in/b.html": {Data: []byte(`<p id="here"><a href="../a.md#the-top"></a><a href="../a.md#here"></a>` +
 			`<script src="gone.js"></script><img src="https://example.org/x.png">`)},
 	}))
 	dead, _ := followLinks(t, folder)
 	assert.ElementsMatch(t, []string{
-		"a.md: gone.md", "a.md: #bottom", "a.md: in", "a.md: ../a.md", "a.md: /a.md", "a.md: gone.svg",
+		"a.md: gone.md", "a.md: #bottom", "a.md: in", "a.md: empty", "a.md: ../a.md", "a.md: /a.md", "a.md: gone.svg",
 		"in/b.html: ../a.md#here", "in/b.html: gone.js", "in/b.html: https://example.org/x.png",
 	}, dead)
 }
