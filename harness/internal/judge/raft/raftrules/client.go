@@ -195,3 +195,12 @@ func (c *conversation) retryWrite(write *request) *request {
 	}
 	return write
 }
+
+// awaitWhileWriting is like awaitOrFail, while a client retries one write. It returns the last try.
+func (c *conversation) awaitWhileWriting(otherwise string, done func(*call) bool) (write *request) {
+	c.awaitOrFail(otherwise, func(m *call) bool {
+		write = c.retryWrite(write)
+		return done(m)
+	})
+	return write
+}

@@ -20,9 +20,7 @@ func askEntriesCarryTerms(c *conversation) {
 	c.beginNewTerm()
 	old := c.sendEntries(c.base, c.entry(1))
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
-		write = c.retryWrite(write)
+	c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
 		if !c.isFromCurrentLeader(m) || !m.isKind(raftwatch.AppendEntries) {
 			return false
 		}
@@ -126,9 +124,7 @@ func askRefusalAcknowledgesNothing(c *conversation) {
 
 	const enoughProbes = 5 // some leaders send no entry until they have found where the logs match
 	probes := 0
-	var write *request
-	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
-		write = c.retryWrite(write)
+	write := c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
 		if !c.isFor(second, m) || first.lastEntry().Term != c.term {
 			return false
 		}
@@ -205,9 +201,7 @@ func (c *conversation) copyToFirstPeer() (sent *call) {
 	c.sendEntries(c.base, c.entry(3))
 	c.loses = hasEntries
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
-		write = c.retryWrite(write)
+	c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
 		if c.extendsFirstPeer(m) {
 			sent = m
 			c.deliverToPeer(m)
@@ -226,12 +220,9 @@ func (c *conversation) overwriteEntries() *request {
 	c.skipUnlessPrerequisite(c.hasEntry(theirs), "a follower that replaces entries")
 	c.loses = c.losesAllBut(second, c.firstPeer())
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail(sendsNothingComplaint, func(*call) bool {
-		write = c.retryWrite(write)
+	return c.awaitWhileWriting(sendsNothingComplaint, func(*call) bool {
 		return second.lastEntry().Term == c.term
 	})
-	return write
 }
 
 const oldAcknowledgement = "only two of five nodes have it: a third has acknowledged other entries, in an earlier term"

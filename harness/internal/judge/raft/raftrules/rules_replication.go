@@ -67,10 +67,8 @@ func askLeaderSendsEntries(c *conversation) {
 	} else {
 		c.appointLeader()
 	}
-	var write *request
 	sent := map[int]int{}
-	c.awaitOrFail("does not send a write to both followers, and again when no reply comes", func(m *call) bool {
-		write = c.retryWrite(write)
+	c.awaitWhileWriting("does not send a write to both followers, and again when no reply comes", func(m *call) bool {
 		if c.isFromCurrentLeader(m) && hasEntries(m) {
 			sent[m.to]++
 		}
@@ -83,9 +81,7 @@ func askGoesBackWhenRefused(c *conversation) {
 	first := c.entry(1)
 	c.sendEntries(c.base, c.entry(3))
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail(fmt.Sprintf("never sends entry %d to a follower whose log is empty", first.Index), func(*call) bool {
-		write = c.retryWrite(write)
+	c.awaitWhileWriting(fmt.Sprintf("never sends entry %d to a follower whose log is empty", first.Index), func(*call) bool {
 		return c.secondPeer().hasEntry(first)
 	})
 }
@@ -93,9 +89,7 @@ func askGoesBackWhenRefused(c *conversation) {
 func askOneDiskIsNotEnough(c *conversation) {
 	c.loses = hasEntries
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
-		write = c.retryWrite(write)
+	write := c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
 		return c.isFromCurrentLeader(m) && hasEntries(m)
 	})
 	c.requireNoCommitAfter(c.base.Index, write, "no follower has acknowledged any entry")

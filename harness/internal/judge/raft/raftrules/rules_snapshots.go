@@ -77,9 +77,7 @@ func askSendsSnapshot(c *conversation) {
 	c.awaitOrFail("does not send its snapshot again, although the first one was lost", func(m *call) bool {
 		return c.isFor(c.secondPeer(), m) && m.isKind(raftwatch.InstallSnapshot)
 	})
-	var write *request
-	c.awaitOrFail("does not continue with the entries after its snapshot, although the follower has accepted it", func(m *call) bool {
-		write = c.retryWrite(write)
+	c.awaitWhileWriting("does not continue with the entries after its snapshot, although the follower has accepted it", func(m *call) bool {
 		return c.isFor(c.secondPeer(), m) && hasEntries(m) && m.answer()
 	})
 }
@@ -207,9 +205,7 @@ func askInstallsSnapshot(c *conversation) {
 func askPassesOnSnapshot(c *conversation) {
 	c.startOnSnapshot()
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail("was sent a snapshot, and as the leader does not send it to a follower that needs it", func(m *call) bool {
-		write = c.retryWrite(write)
+	c.awaitWhileWriting("was sent a snapshot, and as the leader does not send it to a follower that needs it", func(m *call) bool {
 		if c.isFromCurrentLeader(m) && m.isKind(raftwatch.InstallSnapshot) {
 			c.require(m.Last == c.base || m.Last.Index > c.base.Index, "was sent a snapshot up to %v, and says that it ends at %v", c.base, m.Last)
 		}

@@ -63,11 +63,7 @@ func (c *conversation) isForMinority(m *call) bool {
 func askHalfTheDisksAreNotEnough(c *conversation) {
 	c.loses = func(m *call) bool { return hasEntries(m) && !c.isForMinority(m) }
 	c.makeLeader()
-	var write *request
-	c.awaitOrFail(sendsNothingComplaint, func(m *call) bool {
-		write = c.retryWrite(write)
-		return c.extendsFirstPeer(m)
-	})
+	write := c.awaitWhileWriting(sendsNothingComplaint, c.extendsFirstPeer)
 	c.requireNoCommitAfter(c.base.Index, write, "only half of the nodes have it")
 }
 
