@@ -40,11 +40,9 @@ func nextOf(t *testing.T, name string) string {
 // listedUnder returns the pages that mkdocs.yml lists under a key of its second level, such as a tab of the menu.
 func listedUnder(t *testing.T, key string) (names []string) {
 	t.Helper()
-	config, err := os.ReadFile("../../mkdocs.yml")
-	require.NoError(t, err)
-	list := regexp.MustCompile(`(?m)^` + key + `:\n((?:    .*\n)+)`).FindSubmatch(config)
+	list := regexp.MustCompile(`(?m)^` + key + `:\n((?:    .*\n)+)`).FindStringSubmatch(testdir.Text(t, "../../mkdocs.yml"))
 	require.NotNil(t, list, "mkdocs.yml has no %q", key)
-	for _, name := range regexp.MustCompile(`\S+\.md`).FindAllString(string(list[1]), -1) {
+	for _, name := range regexp.MustCompile(`\S+\.md`).FindAllString(list[1], -1) {
 		names = append(names, "docs/"+name)
 	}
 	return names

@@ -172,7 +172,5 @@ func TestThePictureInTheDocumentsIsThatOfThePlan(t *testing.T) {
 	if os.Getenv("UPDATE") != "" {
 		require.NoError(t, os.WriteFile(file, out.Bytes(), 0o644))
 	}
-	got, err := os.ReadFile(file)
-	require.NoError(t, err)
-	assert.True(t, bytes.Equal(out.Bytes(), got), "redraw it: go run ./harness list -svg docs/assets/matrix.svg")
+	assert.True(t, out.String() == testdir.Text(t, file), "redraw it: go run ./harness list -svg docs/assets/matrix.svg")
 }

@@ -1,13 +1,14 @@
 package site_test
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 func TestAnyPageCanEmbedATourAndKeepsItsParagraph(t *testing.T) {
@@ -23,18 +24,15 @@ func TestAnyPageCanEmbedATourAndKeepsItsParagraph(t *testing.T) {
 
 // The playground answers an unknown name with its first tour, so a typing error would go unnoticed.
 func TestEveryEmbeddedTourExists(t *testing.T) {
-	tours, err := os.ReadFile("../playground/world/tours.json")
-	require.NoError(t, err)
+	tours := testdir.Text(t, "../playground/world/tours.json")
 	pages, err := filepath.Glob("../../docs/*.md")
 	require.NoError(t, err)
 	embedded := regexp.MustCompile(`(?m)^<!-- playground: tour=([^& ]+)`)
 	found := 0
 	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		require.NoError(t, err)
-		for _, m := range embedded.FindAllSubmatch(text, -1) {
+		for _, m := range embedded.FindAllStringSubmatch(testdir.Text(t, page), -1) {
 			found++
-			assert.True(t, regexp.MustCompile(`"name":\s*"`+regexp.QuoteMeta(string(m[1]))+`"`).Match(tours), "%s embeds %s", page, m[1])
+			assert.True(t, regexp.MustCompile(`"name":\s*"`+regexp.QuoteMeta(m[1])+`"`).MatchString(tours), "%s embeds %s", page, m[1])
 		}
 	}
 	assert.NotZero(t, found)

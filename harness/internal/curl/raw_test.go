@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"syscall"
 	"testing"
 	"time"
@@ -14,14 +13,12 @@ import (
 )
 
 func TestInterimAnswersAreNotTakenForTheAnswer(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	addr := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusEarlyHints)
 		io.Copy(io.Discard, r.Body) // answers 100 Continue, if asked
 		w.WriteHeader(http.StatusContinue)
 		w.WriteHeader(http.StatusNoContent)
-	}))
-	defer server.Close()
-	addr := server.Listener.Addr().String()
+	})
 
 	status, err := Raw(t.Context(), addr, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")
 	require.NoError(t, err)

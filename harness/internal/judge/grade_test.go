@@ -51,10 +51,9 @@ func runGrade(t *testing.T, dir string, args ...string) (sheets []grade.Sheet) {
 const neverListens = `trap '' TERM; sleep 600 & echo $! >>pids; wait`
 
 func requireGone(t *testing.T, file string) {
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
+	text := testdir.Text(t, file)
 	require.NotEmpty(t, text)
-	for word := range strings.FieldsSeq(string(text)) {
+	for word := range strings.FieldsSeq(text) {
 		pid, err := strconv.Atoi(word)
 		require.NoError(t, err)
 		require.ErrorIs(t, syscall.Kill(pid, 0), syscall.ESRCH)

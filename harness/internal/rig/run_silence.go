@@ -3,7 +3,6 @@ package rig
 import (
 	"errors"
 	"slices"
-	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -18,9 +17,7 @@ type Examiner interface {
 }
 
 // WaitedInVain reports whether op has waited long, and has not been served.
-func WaitedInVain(op history.Op) bool {
-	return op.Outcome != history.OK && (time.Duration(op.Return-op.Call) >= time.Second || namesTimeout(op.Error))
-}
+func WaitedInVain(op history.Op) bool { return op.Outcome != history.OK && GaveUp(op) }
 
 func (r *Run) examineSilence() {
 	if e, ok := r.adapter.(Examiner); ok {
