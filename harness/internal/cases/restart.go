@@ -94,7 +94,7 @@ func (d Drain) Restart(s *rig.Server, want ...int) Span {
 	return timed(r, func() {
 		r.Must(s.Process.Terminate())
 		err := r.Until("the server refuses newcomers", func() bool { return !curl.Accepts(s.Addr) })
-		r.ExpectInTime("drain", err == nil, "the server was told to stop (SIGTERM) and accepts no new connections%s", describe.ErrorSuffix(err))
+		r.ExpectAwaited("drain", err, "the server was told to stop (SIGTERM) and accepts no new connections%s", describe.ErrorSuffix(err))
 		for _, put := range puts {
 			status, err := put.Finish()
 			if slices.Contains(d.WriteStatuses, status) {

@@ -187,7 +187,7 @@ func awaitIdle(c *rig.Cluster) bool {
 		return true
 	})
 	c.R.ExitIfAborted()
-	c.R.ExpectInTime(cause.RestChecker, err == nil, "after the last request, %s", state)
+	c.R.ExpectAwaited(cause.RestChecker, err, "after the last request, %s", state)
 	return err == nil
 }
 

@@ -60,7 +60,7 @@ func serverFlags(r *rig.Run) {
 		r.Expect("flags", f.Last > 0 && f.Synced == f.Last, "without -sync, entry %d has been acknowledged, and the journal is synced up to entry %d", f.Last, f.Synced)
 	}
 	err := r.Within(rig.OpTimeout, "the log names the request", func() bool { return strings.Contains(s.Process.Stderr(), "/kv/flagged") })
-	r.ExpectInTime("flags", err == nil, "with -verbose, a put must be logged%s", describe.ErrorSuffix(err))
+	r.ExpectAwaited("flags", err, "with -verbose, a put must be logged%s", describe.ErrorSuffix(err))
 }
 
 // journalFlags tries -sync, -queue-wait and dump.
@@ -77,14 +77,14 @@ func journalFlags(r *rig.Run) {
 		f := countersOf(r, lazy)
 		return f.Last > 1 && f.Synced == f.Last
 	})
-	r.ExpectInTime("flags", err == nil, "with -sync 100ms, a write must be synced although no other follows%s", describe.ErrorSuffix(err))
+	r.ExpectAwaited("flags", err, "with -sync 100ms, a write must be synced although no other follows%s", describe.ErrorSuffix(err))
 	f := countersOf(r, never)
 	r.Expect("flags", f.Synced < f.Last, "with -sync never, entry %d has been acknowledged, and the journal is synced up to entry %d", f.Last, f.Synced)
 
 	hasty := startWithFlags(r, "hasty", "-queue-wait", "1ns")
 	defer hasty.Process.Kill()
 	err = r.Within(time.Second, "a put is refused", func() bool { return putAt(r, hasty) == http.StatusServiceUnavailable })
-	r.ExpectInTime("flags", err == nil, "with -queue-wait 1ns, writes must be refused for having waited too long%s", describe.ErrorSuffix(err))
+	r.ExpectAwaited("flags", err, "with -queue-wait 1ns, writes must be refused for having waited too long%s", describe.ErrorSuffix(err))
 	checkDump(r, lazy.Dir)
 }
 

@@ -117,7 +117,7 @@ func (o *operator) eventually(checker, what string, look func() (found string, o
 	})
 	o.r.ExitIfAborted()
 	if err != nil {
-		o.r.ExpectInTime(checker, false, "%v; %s", err, found)
+		o.r.ExpectAwaited(checker, err, "%v; %s", err, found)
 		o.r.Must(err)
 	}
 	o.r.Expect(checker, true, "%s", what)

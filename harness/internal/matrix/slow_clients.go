@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/feature"
@@ -54,7 +55,7 @@ func runSlowClients(r *rig.Run) {
 		io.WriteString(c, strings.Repeat(askLarge(0), 50)) // after a refusal, the next request is already waiting
 	}
 	refused := awaitLargeValueStatus(r, http.StatusServiceUnavailable)
-	r.ExpectInTime("bounds", refused == nil, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", largeAnswerSlots, describe.ErrorSuffix(refused))
+	r.ExpectAwaited("bounds", refused, "%d clients ask for large values and read nothing, so there ought to be no room for another large answer%s", largeAnswerSlots, describe.ErrorSuffix(refused))
 	r.TryLoad("faults", 2, func(w *rig.Worker) {
 		for s.connected() > 0 && time.Since(s.start) < slowBound && r.Ctx.Err() == nil {
 			workload.MixedOps(2, workload.Keys(3))(w)
@@ -63,11 +64,12 @@ func runSlowClients(r *rig.Run) {
 		workload.MixedOps(r.Scaled(40), workload.Keys(3))(w)
 		checkOpenFiles(r, server, idle) // while the honest clients are there
 	})
-	r.ExpectInTime("patience", s.connected() == 0 && len(s.conns) > maxConnections*3/2, "after %v, %d of %d slow clients are still connected; the server's timeout is 1 s", time.Since(s.start).Round(time.Second), s.connected(), len(s.conns))
+	wait := history.Event{Node: "patience", Late: s.connected() > 0 || len(s.conns) <= maxConnections*3/2, Value: time.Since(s.start).Seconds()}
+	r.RecordObservation(wait, !wait.Late, "after %v, %d of %d slow clients are still connected; the server's timeout is 1 s", time.Since(s.start).Round(time.Second), s.connected(), len(s.conns))
 	checkMemory(r, server, 128<<20)
 	workload.CheckLiveness(r, 2)
 	served := awaitLargeValueStatus(r, http.StatusOK)
-	r.ExpectInTime("patience", served == nil, "clients that read nothing ought to be cut off, so that others get large answers again%s", describe.ErrorSuffix(served))
+	r.ExpectAwaited("patience", served, "clients that read nothing ought to be cut off, so that others get large answers again%s", describe.ErrorSuffix(served))
 	checkOpenFiles(r, server, idle)
 }
 

@@ -87,7 +87,7 @@ func abandonPrepared(c *rig.Cluster) {
 	began := time.Now()
 	err := c.R.Until("the transaction ends, because somebody needs its key", answers("/txn", `{"delete": ["acct-2", "acct-3", "z1", "z3", "z5", "z7", "zoe"]}`))
 	c.R.ExitIfAborted()
-	c.R.ExpectInTime("blocked", err == nil, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), describe.ErrorSuffix(err))
+	c.R.ExpectAwaited("blocked", err, "a dead client's lock was in the way for %v%s", time.Since(began).Round(time.Millisecond), describe.ErrorSuffix(err))
 }
 
 // prepared returns the number of transactions that are still prepared at the leader.

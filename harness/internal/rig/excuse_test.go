@@ -57,6 +57,12 @@ func TestAWaitInVainIsExcusedOnlyByLongHoldUpsDuringIt(t *testing.T) {
 	}
 }
 
+func TestAnAssertionRecordsHowLongItWaited(t *testing.T) {
+	r := &rig.Run{Rec: history.NewRecorder(history.Header{})}
+	r.ExpectAwaited("patience", rig.Overdue{Since: time.Now().Add(-6 * time.Second)}, "it is still connected")
+	require.GreaterOrEqual(t, r.Rec.History().Events[0].Value, 6.0)
+}
+
 // Each complaint is judged four times. The programs starve while the answer is due, or long before
 // that, or for a mere moment, or not at all. Only the first is an excuse, and only for a missing answer.
 func TestAMissingAnswerIsExcusedWhateverTheChecker(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
@@ -114,6 +115,15 @@ func (r *Run) Expect(checker string, ok bool, format string, args ...any) {
 // machine is no reason to blame the store.
 func (r *Run) ExpectInTime(checker string, ok bool, format string, args ...any) {
 	r.RecordObservation(history.Event{Node: checker, Late: !ok}, ok, format, args...)
+}
+
+// ExpectAwaited is ExpectInTime for the result of a wait. It records the wait's length, so that a hiccup does not excuse it.
+func (r *Run) ExpectAwaited(checker string, err error, format string, args ...any) {
+	e := history.Event{Node: checker, Late: err != nil}
+	if wait, ok := errors.AsType[Overdue](err); ok {
+		e.Value = time.Since(wait.Since).Seconds()
+	}
+	r.RecordObservation(e, err == nil, format, args...)
 }
 
 // RecordObservation is Expect for an event that has more to say, such as a cause. e.Node is the checker.

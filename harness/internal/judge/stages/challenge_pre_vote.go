@@ -144,7 +144,7 @@ func deafenLeader(c *rig.Cluster) {
 	})
 	err := c.WaitForLeader(deaf)
 	r.ExitIfAborted()
-	r.ExpectInTime(cause.ChallengeChecker, err == nil, "%s can be heard but hears no reply, so it commits nothing, and the other two have not replaced it", rig.NodeName(deaf))
+	r.ExpectAwaited(cause.ChallengeChecker, err, "%s can be heard but hears no reply, so it commits nothing, and the other two have not replaced it", rig.NodeName(deaf))
 }
 
 // timeToStepDown cuts the leader off until it refuses a write, or until twoTimeouts has passed.

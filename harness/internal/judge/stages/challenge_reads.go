@@ -142,7 +142,7 @@ func readFromNewLeader(c *rig.Cluster) {
 	recordGapIfUnreadable(c, "the new leader was asked before it had committed anything")
 	err := r.Until("a node answers a read", readEverywhere)
 	r.ExitIfAborted()
-	r.ExpectInTime(cause.ChallengeChecker, err == nil, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
+	r.ExpectAwaited(cause.ChallengeChecker, err, "all nodes are up and in touch, and nobody writes; yet no node answers a read")
 }
 
 func oldReplyTest() Test {

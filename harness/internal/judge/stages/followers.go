@@ -64,7 +64,7 @@ func hasQuorum(c *rig.Cluster, checker, format string, args ...any) bool {
 	if err != nil {
 		why += "; yet " + err.Error()
 	}
-	c.R.ExpectInTime(checker, err == nil, "%s", why)
+	c.R.ExpectAwaited(checker, err, "%s", why)
 	return err == nil
 }
 

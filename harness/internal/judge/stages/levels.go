@@ -55,5 +55,5 @@ func rollingRestartTest() Test {
 // expectExit ignores the exit status: some launchers, and Java, have their own ideas about it.
 func expectExit(s *rig.Server) {
 	_, err := s.R.AwaitExit(s.Process)
-	s.R.ExpectInTime("drain", err == nil, "your store was asked to stop, and every request has been answered, so it must exit%s", describe.ErrorSuffix(err))
+	s.R.ExpectAwaited("drain", err, "your store was asked to stop, and every request has been answered, so it must exit%s", describe.ErrorSuffix(err))
 }
