@@ -91,6 +91,7 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 
 // lecturersFolder returns a folder with a repository, notes, and some links. list describes all that is in it.
 func lecturersFolder(t *testing.T) (dir string, list func() string) {
+	repository(t)
 	dir = t.TempDir()
 	said, status := runIn(t, dir, "sh", "-ec", `git init -q notes; echo A >notes/.marks; mkdir notes/empty odd; touch "odd/
 "; ln -s notes link; ln -s notes/empty deep; ln -s nowhere dangling`)
@@ -102,7 +103,6 @@ func lecturersFolder(t *testing.T) (dir string, list func() string) {
 }
 
 func TestTheHandoutOverwritesNothing(t *testing.T) {
-	repository(t)
 	dir, list := lecturersFolder(t)
 	before := list()
 	for folder, reason := range map[string]string{
@@ -132,7 +132,6 @@ func TestTheHandoutOverwritesNothing(t *testing.T) {
 }
 
 func TestAHandoutThatFailsLeavesNothing(t *testing.T) {
-	repository(t)
 	dir, list := lecturersFolder(t)
 	before := list()
 	t.Setenv("GIT_AUTHOR_DATE", "no date") // fails the commit, which is the last thing that git does
@@ -144,7 +143,6 @@ func TestAHandoutThatFailsLeavesNothing(t *testing.T) {
 }
 
 func TestTheHandoutLeavesTheRepositoryOfAHookAlone(t *testing.T) {
-	repository(t)
 	dir, list := lecturersFolder(t)
 	before := list()
 	t.Setenv("GIT_DIR", dir+"/notes/.git")

@@ -27,6 +27,10 @@ func statusOf(t *testing.T, url string) (s nodeStatus) {
 
 func startNodes(t *testing.T, config lab.Config) *lab.Cluster {
 	config.Dir = t.TempDir()
+	return startInDir(t, config)
+}
+
+func startInDir(t *testing.T, config lab.Config) *lab.Cluster {
 	nodes, err := lab.Start(t.Context(), config)
 	require.NoError(t, err)
 	t.Cleanup(func() { nodes.Close() })
@@ -72,9 +76,7 @@ func TestANodeThatJoinsCannotLead(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, nodes.Close())
 	require.NoError(t, os.Mkdir(filepath.Join(config.Dir, "n4"), 0o700)) // added, but the leader was never told
-	nodes, err = lab.Start(t.Context(), config)
-	require.NoError(t, err)
-	defer nodes.Close()
+	nodes = startInDir(t, config)
 	require.Contains(t, send(t, "POST", nodes.URLs()[3]+"/promote"), "is a learner")
 }
 

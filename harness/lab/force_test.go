@@ -66,9 +66,7 @@ func TestAnOperatorIsLedOutOfALostMajority(t *testing.T) {
 			config.Program = withFlag(t, config.Program, "-force-new-cluster n2:"+id)
 			require.NoError(t, os.RemoveAll(filepath.Join(config.Dir, "n1")))
 			for _, logged := range []string{"are lost, even if they were acknowledged", "does nothing and can be removed"} {
-				nodes, err := lab.Start(t.Context(), config)
-				require.NoError(t, err)
-				t.Cleanup(func() { nodes.Close() })
+				nodes := startInDir(t, config)
 				soon(t, "200 OK", func() string { return send(t, "GET", nodes.URLs()[1]+"/kv/k") })
 				require.Contains(t, logOf(t, config, "n2"), logged)
 				require.NotContains(t, logOf(t, config, "n3"), "has left cluster")
@@ -130,9 +128,7 @@ func TestAnOldMemberIsToldHowToRejoin(t *testing.T) {
 // The end of the log of n1, which led, has rotted and n2 is dead, so a majority runs and elects nobody.
 func TestAnOperatorIsToldWhyATornLogElectsNobody(t *testing.T) {
 	config := lab.Config{Program: build(t, "07-failover"), Dir: t.TempDir(), Nodes: 3, Level: lab.Elects}
-	nodes, err := lab.Start(t.Context(), config)
-	require.NoError(t, err)
-	defer nodes.Close()
+	nodes := startInDir(t, config)
 	soon(t, "204", func() string { return send(t, "PUT", nodes.URLs()[0]+"/kv/k") })
 	require.NoError(t, nodes.Kill(2))
 	require.NoError(t, nodes.Kill(1))

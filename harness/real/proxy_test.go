@@ -77,6 +77,12 @@ func (w *web) works(t *testing.T) {
 	require.Equal(t, "hello", got)
 }
 
+func newWorkingWeb(t *testing.T) *web {
+	w := newWeb(t)
+	w.works(t)
+	return w
+}
+
 func TestALinkCarriesEveryByte(t *testing.T) {
 	w := newWeb(t)
 	big := strings.Repeat("0123456789abcdef", 1<<17) // 2 MiB
@@ -90,8 +96,7 @@ func TestALinkCarriesEveryByte(t *testing.T) {
 }
 
 func TestACutLinkRefuses(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	w.Cut()
 	_, err := w.ask(within(t, 10*time.Second), "PUT", "x")
 	require.Error(t, err, "the open connection")
@@ -123,8 +128,7 @@ func dial(t *testing.T, p *real.Proxy) net.Conn {
 }
 
 func TestAFrozenLinkAcceptsAndDeliversNothingUntilItThaws(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	before := w.asked.Load()
 	w.Freeze()
 	for range 2 { // the old connection, and a new one
@@ -157,8 +161,7 @@ func TestADetainedMessageIsOvertakenAndArrivesLast(t *testing.T) {
 }
 
 func TestAForgottenConnectionStaysDeadAndNewOnesWork(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	silent := dial(t, w.Proxy)
 	require.Equal(t, 2, w.Forget())
 	before := w.asked.Load()
@@ -174,8 +177,7 @@ func TestAForgottenConnectionStaysDeadAndNewOnesWork(t *testing.T) {
 }
 
 func TestAOneWayCutLosesOnlyThatWay(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	before := w.asked.Load()
 	w.Freeze(real.ToClient)
 	_, err := w.ask(within(t, 100*time.Millisecond), "PUT", "x")
@@ -186,8 +188,7 @@ func TestAOneWayCutLosesOnlyThatWay(t *testing.T) {
 }
 
 func TestDelayIsForEachWay(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	w.Delay(real.ToServer, 30*time.Millisecond)
 	w.Delay(real.ToClient, 20*time.Millisecond)
 	begin := time.Now()
@@ -205,8 +206,7 @@ func TestDelayIsForEachWay(t *testing.T) {
 }
 
 func TestALostReplyIsLostAfterTheServerDidTheWork(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	w.DropReply(2, "PUT", "DELETE")
 	got, err := w.ask(within(t, 10*time.Second), "POST", "not meant")
 	require.NoError(t, err)
@@ -242,8 +242,7 @@ func TestAnInterimAnswerIsNotTheReplyThatIsLost(t *testing.T) {
 }
 
 func TestATrickleTakesItsTime(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	w.Trickle(real.ToServer, 10_000)
 	begin := time.Now()
 	got, err := w.ask(within(t, 10*time.Second), "PUT", strings.Repeat("x", 2000))
@@ -290,8 +289,7 @@ func TestALinkKnowsHowMuchItHasCarried(t *testing.T) {
 }
 
 func TestAConnectionBreaksAfterSoManyBytesAndOnlyOnce(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	before := w.Carried(real.ToServer)
 	w.BreakAfter(real.ToServer, 5000)
 	w.works(t) // too little to break it
@@ -307,8 +305,7 @@ func TestAConnectionBreaksAfterSoManyBytesAndOnlyOnce(t *testing.T) {
 }
 
 func TestABackendCanMove(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	w.server.CloseClientConnections()
 	w.server.Close()
 	_, err := w.ask(within(t, 10*time.Second), "PUT", "x")
@@ -325,8 +322,7 @@ func TestABackendCanMove(t *testing.T) {
 }
 
 func TestNothingOfAProxyIsLeft(t *testing.T) {
-	w := newWeb(t)
-	w.works(t)
+	w := newWorkingWeb(t)
 	w.Freeze()
 	for range 5 {
 		conn := dial(t, w.Proxy)

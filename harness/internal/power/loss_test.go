@@ -51,8 +51,7 @@ func TestEveryKindOfLossHasItsCause(t *testing.T) {
 // requireLoss makes the power fail and requires that exactly one file loses something.
 func requireLoss(t *testing.T, s *Supply, wantCause, wantText string) {
 	t.Helper()
-	losses, err := s.CutPower()
-	require.NoError(t, err)
+	losses := cutPower(t, s)
 	require.Len(t, losses, 1)
 	assert.Equal(t, wantCause, losses[0].Cause)
 	assert.Contains(t, losses[0].Text, wantText)
@@ -63,11 +62,10 @@ func TestALossFromBeforeARestartHasACauseOfItsOwn(t *testing.T) {
 		s, dir := newSupply(t, nil)
 		runScript(t, s, dir, "append a x")
 		s.EndWith(PowerStaysOn)
-		losses, err := s.CutPower()
-		require.NoError(t, err)
+		losses := cutPower(t, s)
 		require.Empty(t, losses)
 
-		s, err = New(dir, nil)
+		s, err := New(dir, nil)
 		require.NoError(t, err)
 		runScript(t, s, dir, after)
 		requireLoss(t, s, want, "a has lost")
@@ -77,8 +75,7 @@ func TestALossFromBeforeARestartHasACauseOfItsOwn(t *testing.T) {
 func TestAFileThatTheProgramLeftEmptyHasLostNothing(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	require.NoError(t, os.Truncate(filepath.Join(dir, "a"), 0))
-	losses, err := s.CutPower()
-	require.NoError(t, err)
+	losses := cutPower(t, s)
 	assert.Empty(t, losses)
 }
 

@@ -93,8 +93,7 @@ func TestOnlyWhatWasSyncedIsLeft(t *testing.T) {
 		t.Run(c.script, func(t *testing.T) {
 			s, dir := newSupply(t, nil)
 			require.True(t, runScript(t, s, dir, c.script))
-			losses, err := s.CutPower()
-			require.NoError(t, err)
+			losses := cutPower(t, s)
 
 			assert.Equal(t, c.want, testdir.Files(t, dir))
 			assert.Equal(t, c.loss == "", len(losses) == 0, "%q", losses)
@@ -120,8 +119,7 @@ func TestAnAppendCanBeLeftInPart(t *testing.T) {
 		s, dir := newSupply(t, nil)
 		runScript(t, s, dir, c.script)
 		s.EndWith(c.how)
-		_, err := s.CutPower()
-		require.NoError(t, err)
+		cutPower(t, s)
 		assert.Equal(t, files{"a": c.want}, testdir.Files(t, dir), "%.20s", c.script)
 	}
 }
@@ -144,15 +142,13 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 			runScript(t, s, dir, c.before)
 			written := testdir.Files(t, dir)
 			s.EndWith(PowerStaysOn)
-			_, err := s.CutPower()
-			require.NoError(t, err)
+			cutPower(t, s)
 			require.Equal(t, written, testdir.Files(t, dir))
 
-			s, err = New(dir, nil)
+			s, err := New(dir, nil)
 			require.NoError(t, err)
 			runScript(t, s, dir, c.after)
-			_, err = s.CutPower()
-			require.NoError(t, err)
+			cutPower(t, s)
 			assert.Equal(t, c.want, testdir.Files(t, dir))
 		})
 	}
@@ -161,8 +157,7 @@ func TestWhatIsNotSyncedStaysSoAfterAPlainKill(t *testing.T) {
 func TestAFileMayBeSyncedUnderANameOutsideTheDirectory(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append ../b x; sync ../b; rename ../b a; sync .")
-	_, err := s.CutPower()
-	require.NoError(t, err)
+	cutPower(t, s)
 	assert.Equal(t, files{"a": "x"}, testdir.Files(t, dir))
 }
 
@@ -170,8 +165,7 @@ func TestASyncOfEverythingSavesNamesAndContents(t *testing.T) {
 	s, dir := newSupply(t, nil)
 	runScript(t, s, dir, "append b x; remove a")
 	require.True(t, s.beforeSyncAll())
-	_, err := s.CutPower()
-	require.NoError(t, err)
+	cutPower(t, s)
 	assert.Equal(t, files{"b": "x"}, testdir.Files(t, dir))
 }
 
@@ -184,8 +178,7 @@ func TestAStalledDiskEndsNoSync(t *testing.T) {
 	assert.False(t, s.beforeSyncAll())
 	assert.Equal(t, 1, stalls)
 
-	_, err := s.CutPower()
-	require.NoError(t, err)
+	cutPower(t, s)
 	assert.Equal(t, files{"a": "old"}, testdir.Files(t, dir))
 }
 
@@ -214,10 +207,16 @@ func TestAFileWithHolesComesBackAsItWas(t *testing.T) {
 	want := testdir.Files(t, dir)
 	runScript(t, s, dir, "sync a; append a y")
 
-	_, err := s.CutPower()
-	require.NoError(t, err)
+	cutPower(t, s)
 	assert.True(t, want["a"] == testdir.Files(t, dir)["a"], "the contents differ")
 	info, err := os.Stat(path)
 	require.NoError(t, err)
 	assert.Equal(t, os.FileMode(0o600), info.Mode())
+}
+
+func cutPower(t *testing.T, s *Supply) []Loss {
+	t.Helper()
+	losses, err := s.CutPower()
+	require.NoError(t, err)
+	return losses
 }

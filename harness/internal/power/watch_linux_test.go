@@ -177,8 +177,7 @@ func TestEveryWayToSyncIsSeen(t *testing.T) {
 			start(t, s, cmd)
 			require.NoError(t, cmd.Wait())
 
-			_, err := s.CutPower()
-			require.NoError(t, err)
+			cutPower(t, s)
 			assert.Equal(t, files{"a": want}, testdir.Files(t, dir))
 		})
 	}
@@ -199,8 +198,7 @@ func TestOnlyTheWritesThroughADescriptorWithODSYNCAreSafe(t *testing.T) {
 				cmd := command(t, dir, program)
 				start(t, s, cmd)
 				require.NoError(t, cmd.Wait())
-				_, err = s.CutPower()
-				require.NoError(t, err)
+				cutPower(t, s)
 			}
 			assert.Equal(t, want, strings.TrimRight(testdir.Files(t, dir)["a"], "\x00"))
 		})
@@ -225,8 +223,7 @@ func TestAStalledProgramCanBeKilled(t *testing.T) {
 	require.NoError(t, cmd.Process.Kill())
 	require.ErrorContains(t, cmd.Wait(), "killed")
 
-	_, err := s.CutPower()
-	require.NoError(t, err)
+	cutPower(t, s)
 	assert.Equal(t, files{"a": "old"}, testdir.Files(t, dir))
 }
 
@@ -250,8 +247,7 @@ func TestADeathDuringTheSyncOfADirectoryLosesNoFile(t *testing.T) {
 		require.NoError(t, cmd.Process.Kill())
 		require.ErrorContains(t, cmd.Wait(), "killed")
 
-		losses, err := s.CutPower()
-		require.NoError(t, err)
+		losses := cutPower(t, s)
 		require.Zero(t, len(losses))
 	}
 }
@@ -263,8 +259,7 @@ func TestACallOfSyncMakesEverythingDurable(t *testing.T) {
 	how, err := s.inspectCall(call{number: unix.SYS_SYNC, arch: arch})
 	require.NoError(t, err)
 	assert.Equal(t, carriedOut, how)
-	_, err = s.CutPower()
-	require.NoError(t, err)
+	cutPower(t, s)
 	assert.Equal(t, files{"a": "old", "b": "x"}, testdir.Files(t, dir))
 }
 
