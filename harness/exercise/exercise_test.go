@@ -102,9 +102,8 @@ func TestEveryHuntIsAStoreThatBuilds(t *testing.T) {
 	require.NoError(t, err)
 	root := t.TempDir()
 	for _, file := range []string{"go.mod", "go.sum"} {
-		text, err := os.ReadFile("../../" + file)
-		require.NoError(t, err)
-		require.NoError(t, os.WriteFile(filepath.Join(root, file), text, 0o644))
+		text := testdir.Text(t, "../../"+file)
+		require.NoError(t, os.WriteFile(filepath.Join(root, file), []byte(text), 0o644))
 	}
 	for _, e := range all {
 		if e.Bug == nil {

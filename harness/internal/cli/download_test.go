@@ -19,9 +19,8 @@ import (
 func protocol(t *testing.T, args ...string) string {
 	files := fstest.MapFS{}
 	for _, name := range []string{"protocol.md", "your-own-store.md"} {
-		page, err := os.ReadFile("../../../docs/" + name)
-		require.NoError(t, err)
-		files["bundle/"+name] = &fstest.MapFile{Data: page}
+		page := testdir.Text(t, "../../../docs/"+name)
+		files["bundle/"+name] = &fstest.MapFile{Data: []byte(page)}
 	}
 	return printed(t, cli.Download{Files: files}, append([]string{"protocol"}, args...)...)
 }
