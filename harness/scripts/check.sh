@@ -17,6 +17,10 @@ unset PARTS # our own tests type make too
 # This package's tests run the judge, whose verdicts need a machine that is not busy. So they run alone.
 judge=zeyrho/harness/internal/judge
 
+# The part race runs these slow tests, so the part judge skips them unless FULL is set.
+left_to_race='^TestThePartsAndChallengesFail|^TestEveryChallengeCanBeMet|^TestAClassOfTwenty'
+left_to_race="$left_to_race|^TestOurAnswerPassesEveryScript/(two-phase-commit|coordinator)"
+
 lint() {
 	formatted .
 	check vet '' both go vet ./...
@@ -45,7 +49,7 @@ run_part() {
 		run '' "$(packages_of house)"
 		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
 		;;
-	judge) run_with_one_alone "${short:+-skip=^TestThePartsAndChallengesFail}" "$(packages_of judge)" $judge ;; # race runs that test
+	judge) run_with_one_alone "${short:+-skip=$left_to_race}" "$(packages_of judge)" $judge ;;
 	readme)
 		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/docs/readme -type
 		;;
