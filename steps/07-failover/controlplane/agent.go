@@ -50,7 +50,7 @@ func (a *Agent) Tick() {
 }
 
 // mayBeReplaced reports whether this server has gone a whole timeout without a quorum following it.
-// Only at stage Leases does it care.
+// Only in mode Leases does it care.
 func (a *Agent) mayBeReplaced() bool {
 	if a.config.Stage != Leases || a.Alone() {
 		return false

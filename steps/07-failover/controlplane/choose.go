@@ -44,7 +44,7 @@ func (p *Plane) choose(c *cluster) *server {
 
 // elects reports whether s would win an election. Only servers for which mayVote returns true can
 // vote, and each votes for s unless its own log is more up to date. To win, s needs a quorum of the
-// voters that its own log names. At stage Any it needs no votes.
+// voters that its own log names. In mode Any it needs no votes.
 func (p *Plane) elects(s *server, mayVote func(*server) bool) bool {
 	isVoter := slices.Contains(s.Voters, members.Voter{ID: s.id, Disk: s.Disk})
 

@@ -7,10 +7,10 @@ import (
 	"zeyrho/steps/05-replication/node"
 )
 
-// Stage determines how the plane chooses a leader and how sure a leader must be that it still leads.
+// Stage is the plane's mode: how it chooses a leader and how sure a leader must be that it still leads.
 type Stage string
 
-// The stages. Each fixes a flaw of the previous stage.
+// The modes. Each fixes a flaw of the previous mode.
 const (
 	// Any picks any server that answers. Entries missing from its log are lost.
 	Any Stage = "any"
@@ -27,7 +27,7 @@ const (
 // Config is the same for the plane and all agents. A zero field means the default.
 type Config struct {
 	ID      node.ID       // the plane's ID, which no server may have
-	Stage   Stage         // default Leases
+	Stage   Stage         // the mode; default Leases
 	Timeout time.Duration // how long a leader may be silent; default 500 ms
 }
 

@@ -17,13 +17,13 @@ import (
 )
 
 // The scripts in testdata are conversations between servers, as in steps 05 and 06, with the verbs
-// of script.Line. The last node is the control plane. "cluster" takes stage=, a controlplane.Stage.
+// of script.Line. The last node is the control plane. "cluster" takes mode=, a controlplane.Stage.
 // "promote n1" makes n1 hand over. There is one more verb:
 //
 //	wait        time passes and messages arrive until the plane names another leader
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
-		c := controlplane.Config{Stage: controlplane.Stage(d.Value("stage"))}
+		c := controlplane.Config{Stage: controlplane.Stage(d.Value("mode"))}
 		return newCluster(cmp.Or(d.Number("nodes"), 3), c).World
 	})
 }

@@ -66,10 +66,12 @@ func TestTheFlagsOfFailoverReachTheStore(t *testing.T) {
 	require.EqualValues(t, 800, c.Catchup.Every)
 	require.EqualValues(t, 6, c.Catchup.Keep)
 
-	c = configFor(t, "-failover controlplane -stage longest -plane 7 -election-timeout 2s -peers 2=127.0.0.1:7102,7=127.0.0.1:7107")
+	c = configFor(t, "-failover controlplane -mode longest -plane 7 -election-timeout 2s -peers 2=127.0.0.1:7102,7=127.0.0.1:7107")
 	require.Equal(t, store.ByControlPlane, c.Failover)
 	require.Equal(t, controlplane.Config{Stage: controlplane.Longest, ID: 7, Timeout: 2 * time.Second}, c.Plane)
 	require.Equal(t, []node.ID{2}, c.Peers, "the control plane holds no data")
+
+	require.Equal(t, controlplane.Any, configFor(t, "-stage any").Plane.Stage, "the former name of -mode")
 }
 
 func TestOnlyTheNamedNodeIsForced(t *testing.T) {

@@ -44,7 +44,9 @@ func (o *Options) Step(name, usage string, port int) host05.Step {
 func (o *Options) register(fs *flag.FlagSet, _ *host05.Flags) {
 	c := &o.config
 	fs.Var(host05.Choice(&c.Failover, store.ByElection, store.ByControlPlane), "failover", "`WHO` chooses the next leader: election (the nodes themselves) or controlplane (a separate process)")
-	fs.Var(host05.Choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases), "stage", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
+	mode := host05.Choice(&c.Plane.Stage, controlplane.Any, controlplane.Longest, controlplane.Leases)
+	fs.Var(mode, "mode", "`HOW` the control plane chooses: any, longest or leases; the first two are wrong")
+	fs.Var(mode, "stage", "the former name of -mode `HOW`")
 	fs.Var(host05.IDFlag(&c.Plane.ID), "plane", "node `N` is the control plane, which holds no data")
 	program.Positive(fs, &c.Timeout, "election-timeout", 500*time.Millisecond, "look for another leader when ours has been silent for this much `TIME`, or up to twice that")
 	fs.DurationVar(&c.Lease, "read-lease", 0, "once an elected leader has confirmed that it leads, it answers reads for this much `TIME` without asking again. That is safe if, in that time, two machines' clocks drift apart by less than -election-timeout minus this lease (default 0: it always asks)")
