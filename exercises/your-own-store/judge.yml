@@ -8,7 +8,7 @@ permissions:
 env:
   COURSE: OWNER/REPOSITORY # where the course is on GitHub; it must be public
   COURSE_REF: main # the tag or commit that your teacher grades with
-  ASK: -step 1 # the stage that you have reached, or a challenge: -challenge reads
+  ASK: -stage 1 # the stage that you have reached, or a challenge: -challenge reads
 jobs:
   judge:
     runs-on: ubuntu-latest

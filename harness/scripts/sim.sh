@@ -10,7 +10,7 @@ here=$(dirname "$0")
 
 stage=${1-}
 case $stage in
-[4-8] | 0[4-8]) stage=${stage#0} kind=-step ;;
+[4-8] | 0[4-8]) stage=${stage#0} kind=-stage ;;
 members) kind=-part ;;
 shards | two-phase-commit | coordinator)
 	die "The simulator runs one group, and $stage needs several." \

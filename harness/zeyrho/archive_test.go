@@ -225,7 +225,7 @@ func classIsGraded(u user) {
 		require.NoError(u, os.Mkdir(filepath.Join(u.dir, student), 0o755))
 	}
 	u.types(`echo 'exec ../zeyrho run 3 -serve -listen 127.0.0.1:$PORT' >ada/start.sh`, 0)
-	said := u.types("./zeyrho grade -step 1 -csv marks.csv ada bob -- sh start.sh", 0)
+	said := u.types("./zeyrho grade -stage 1 -csv marks.csv ada bob -- sh start.sh", 0)
 	assert.Regexp(u, `(?s)stage 1 +ada\n +2 of 2 points\n.*not judged +bob\n`, said)
 	assert.Contains(u, read(u.T, u.dir, "marks.csv"), `"ada","stage 1",2,2,1,1,`)
 	assert.Contains(u, u.types(u.find(`Again: +(\./zeyrho try .*)`, said), 1), "✗ hello")

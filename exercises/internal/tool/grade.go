@@ -113,8 +113,10 @@ The first form judges the commits on the branch exercise/4.2 of each clone or bu
 The second starts a store in each folder and gives a point for each question of harness try.`
 
 const storeFlags = `The second form is go run ./harness grade, whose -h lists further flags, such as:
-  -step N
+  -stage N
     	ask what stages 1 to N promise
+  -step N
+    	the older name of -stage N
   -challenge name
     	ask what all stages promise, and this challenge
   -seeds N

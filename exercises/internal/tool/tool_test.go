@@ -350,7 +350,7 @@ func TestTheWorkOfAClassIsJudgedByOurTests(t *testing.T) {
 func TestTheStoresOfAClassAreLeftToTheHarness(t *testing.T) {
 	d := newDesk(t)
 	d.write("harness.sh", `printf '<%s>' "$@"`)
-	require.Equal(t, "<grade><-start><10m><class/a b><-step><5><--><sh><start.sh>", d.run(d.tool, "grade", "class/a b", "-step", "5", "--", "sh", "start.sh"))
+	require.Equal(t, "<grade><-start><10m><class/a b><-stage><5><--><sh><start.sh>", d.run(d.tool, "grade", "class/a b", "-stage", "5", "--", "sh", "start.sh"))
 	d.run("git", "init", "-q", "-b", "main")
 	d.refuses("grade", "-- sh start.sh")
 }

@@ -8,10 +8,12 @@ import (
 )
 
 func TestAStageMayBeNumberedAsOnThePages(t *testing.T) {
-	var stage int
-	fs := Flags("try", "")
-	StageVar(fs, &stage, "")
-	require.NoError(t, Parse(fs, []string{"-step", "08"}))
-	assert.Equal(t, 8, stage)
-	assert.ErrorContains(t, Parse(fs, []string{"-step", "last"}), "a stage is a number")
+	for _, name := range []string{"-stage", "-step"} {
+		var stage int
+		fs := Flags("try", "")
+		StageVar(fs, &stage, "")
+		require.NoError(t, Parse(fs, []string{name, "08"}))
+		assert.Equal(t, 8, stage, name)
+		assert.ErrorContains(t, Parse(fs, []string{name, "last"}), "a stage is a number")
+	}
 }

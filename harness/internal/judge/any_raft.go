@@ -13,7 +13,7 @@ import (
 // checkAnyRaft refuses flags that do not go with -raft.
 func (t *options) checkAnyRaft() error {
 	if t.anyRaft && (t.step != 0 || t.level != 0 || t.cluster || t.part != "" || t.challenge != "" || t.printJSON) {
-		return errors.New("-raft chooses the tests by itself, and gives no points: leave out -step, -level, -cluster, -part, -challenge and -json")
+		return errors.New("-raft chooses the tests by itself, and gives no points: leave out -stage, -level, -cluster, -part, -challenge and -json")
 	}
 	if t.anyRaft && t.failFast {
 		return errors.New("-raft needs all conversations to tell a habit from a mistake: leave out -failfast")

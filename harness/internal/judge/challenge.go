@@ -34,7 +34,7 @@ func (t *options) checkChallenge() error {
 		return err
 	}
 	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {
-		return fmt.Errorf("a challenge comes on top of stage %02d: leave out -step, -level and -cluster", stages.Last)
+		return fmt.Errorf("a challenge comes on top of stage %02d: leave out -stage, -level and -cluster", stages.Last)
 	}
 	if _, err := exec.LookPath(t.referencePath); t.referencePath != "" && err != nil {
 		return fmt.Errorf("-beside: %w", err)

@@ -254,7 +254,7 @@ func (t *options) testFlags() (words []string) {
 	} else if t.part != "" {
 		words = append(words, "-part", t.part)
 	} else if t.step > 0 {
-		words = append(words, "-step", fmt.Sprint(t.step))
+		words = append(words, "-stage", fmt.Sprint(t.step))
 	}
 	if t.referencePath != "" {
 		words = append(words, "-beside", t.referencePath)

@@ -39,7 +39,7 @@ type gradeOptions struct {
 func Grade(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("grade", `Judges the stores of a class, one after another, and gives a point for each test:
 
-  go run ./harness grade -step 5 -csv marks.csv -bom class/* -- sh start.sh
+  go run ./harness grade -stage 5 -csv marks.csv -bom class/* -- sh start.sh
 
 The command after the two dashes is run in each folder. A failure does not end the
 tests. If you interrupt grade, the same command goes on where it stopped.
@@ -81,7 +81,7 @@ func (g *gradeOptions) parse(fs *flag.FlagSet, args []string) error {
 		return err
 	}
 	g.folders = folders
-	return checkStep(fs, g.tryOptions.step)
+	return checkStage(fs, g.tryOptions.step)
 }
 
 // check refuses arguments that make no sense, before the first store is started.

@@ -180,7 +180,7 @@ func TestEverySeedIsAsked(t *testing.T) {
 	writeSubmission(t, dir, "ada", fmt.Sprintf("echo >>starts; [ $(wc -l <starts) -le 2 ] || %s; %s", wrong, right))
 	s := runGrade(t, dir, "-step", "1", "-seeds", "2", "ada")[0]
 	assert.Equal(t, "stage 0", s.Verdict)
-	assert.Equal(t, "./judge try -step 1 -in ada -scenario hello -seed 2 -- sh start.sh", s.Again)
+	assert.Equal(t, "./judge try -stage 1 -in ada -scenario hello -seed 2 -- sh start.sh", s.Again)
 }
 
 func TestAStoreDoesNotEscapeTheLaterSeedsByBeingSlow(t *testing.T) {
@@ -237,7 +237,7 @@ func TestGradeRefusesWhatMakesNoSense(t *testing.T) {
 		". -limit 0 -- true":              "-limit",
 		". -start 0 -- true":              "-start",
 		". -challenge paxos -- true":      "choose from",
-		". -challenge reads -step 4 -- x": "leave out -step",
+		". -challenge reads -step 4 -- x": "leave out -stage",
 	} {
 		_, err := Grade(t.Context(), strings.Fields(args))
 		assert.ErrorContains(t, err, want, args)

@@ -42,7 +42,7 @@ func (t *options) checkPart() error {
 		return err
 	}
 	if t.step != 0 && t.step != stages.Last || t.cluster || t.level != 0 {
-		return fmt.Errorf("a part comes on top of stage %02d: leave out -step, -level and -cluster", stages.Last)
+		return fmt.Errorf("a part comes on top of stage %02d: leave out -stage, -level and -cluster", stages.Last)
 	}
 	t.step = stages.Last
 	return t.checkPieces()

@@ -207,9 +207,9 @@ func TestAPartIsRefusedWithFlagsThatContradictIt(t *testing.T) {
 	const pieces = "the pieces of shards are 1 to 10"
 	for flags, want := range map[string]string{
 		"-part paxos":                      "there is no part \"paxos\": choose from " + course.ListParts(),
-		"-part shards -step 7":             "leave out -step",
-		"-part shards -level 1":            "leave out -step",
-		"-part shards -cluster":            "leave out -step",
+		"-part shards -step 7":             "leave out -stage",
+		"-part shards -level 1":            "leave out -stage",
+		"-part shards -cluster":            "leave out -stage",
 		"-part shards -raft":               "-raft",
 		"-part shards -challenge reads":    "leave out -part",
 		"-part shards -scenario 0":         pieces,

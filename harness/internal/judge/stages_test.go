@@ -45,7 +45,7 @@ func TestAStageDoesNotKeepTheNextStagesGuarantees(t *testing.T) {
 	program := stageProgram(t, 2)
 	said := requireStatus(t, cmdline.ExitViolation, "-step", "3", "--", program)
 	assert.Contains(t, said, "✗ lost-reply:")
-	assert.Contains(t, said, "try -step 3 -scenario lost-reply -seed 1 -- ")
+	assert.Contains(t, said, "try -stage 3 -scenario lost-reply -seed 1 -- ")
 	assert.NotContains(t, said, "2. concurrency", "nothing is said after the first broken guarantee")
 }
 

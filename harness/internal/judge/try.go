@@ -104,7 +104,7 @@ The program is started with PORT and DIR in its environment. It must listen on P
 and keep its files in DIR; docs/protocol.md lists the requests that it must answer.
 The judge climbs level by level and stops at the first broken guarantee.
 
-With -step N it tests stages 1 to N, and then shows the failure that
+With -stage N it tests stages 1 to N, and then shows the failure that
 leads to the next stage. That failure does not count: the exit status is 0.
 With -part it tests that part, and then all stages.
 With -challenge it tests the challenge, and then all stages.
@@ -141,7 +141,7 @@ With -raft it tests what stages 05 to 07 demand of Raft itself: see docs/your-ow
 	}
 	t.command = fs.Args()
 	t.seedChosen = isGiven(fs, "seed") || isGiven(fs, "seeds")
-	if err := cmp.Or(checkStep(fs, t.step), t.checkSeeds()); err != nil {
+	if err := cmp.Or(checkStage(fs, t.step), t.checkSeeds()); err != nil {
 		return cmdline.ExitUsage, err
 	}
 	if err := t.check(); err != nil {
@@ -177,10 +177,11 @@ func isGiven(fs *flag.FlagSet, name string) (given bool) {
 	return given
 }
 
-// checkStep refuses a -step that names no stage.
-func checkStep(fs *flag.FlagSet, step int) error {
-	if isGiven(fs, "step") && (step < 1 || step > stages.Last) {
-		return fmt.Errorf("-step %d: the stages are 1 to %d", step, stages.Last)
+// checkStage refuses a -stage that names no stage.
+func checkStage(fs *flag.FlagSet, stage int) error {
+	given := isGiven(fs, "stage") || isGiven(fs, "step")
+	if given && (stage < 1 || stage > stages.Last) {
+		return fmt.Errorf("-stage %d: the stages are 1 to %d", stage, stages.Last)
 	}
 	return nil
 }
@@ -214,7 +215,7 @@ func (t *options) checkTests() error {
 		return err
 	}
 	if t.step > 0 && (t.cluster || t.level != 0) {
-		return errors.New("-step chooses the tests and the number of nodes by itself: leave out -level and -cluster")
+		return errors.New("-stage chooses the tests and the number of nodes by itself: leave out -level and -cluster")
 	}
 	if t.level < 0 || t.level > len(stages.Levels(t.cluster)) {
 		return fmt.Errorf("-level %d: there are %d levels", t.level, len(stages.Levels(t.cluster)))

@@ -118,8 +118,8 @@ func TestTryRefusesWhatMakesNoSense(t *testing.T) {
 		`no program "pyhton3"`:       {"--", "pyhton3", "store.py"},
 		"-level 9: there are 5":      {"-level", "9", "--", "true"},
 		`-scenario "kil": choose`:    {"-scenario", "kil", "--", "true"},
-		"-step 9: the stages are":    {"-step", "9", "--", "true"},
-		"-step 0: the stages are":    {"-step", "0", "--", "true"},
+		"-stage 9: the stages are":   {"-stage", "9", "--", "true"},
+		"-stage 0: the stages are":   {"-step", "0", "--", "true"},
 		"leave out -level and":       {"-step", "5", "-cluster", "--", "true"},
 		`-lang "cobol": choose from`: {"-lang", "cobol", "--", "true"},
 	} {

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/internal/text/describe"
 )
 
-// Levels returns what the verb try tests without -step: the levels for one server or, with cluster, for
+// Levels returns what the verb try tests without -stage: the levels for one server or, with cluster, for
 // three nodes, easiest first.
 func Levels(cluster bool) []Level {
 	if cluster {

@@ -131,7 +131,7 @@ func (r Runner) goalOf(which string) (goal, error) {
 	switch {
 	case stageNumber.MatchString(which):
 		n := strings.TrimPrefix(which, "0")
-		return goal{name: n, flags: []string{"-step", n}, ours: solutions + "0" + n}, nil
+		return goal{name: n, flags: []string{"-stage", n}, ours: solutions + "0" + n}, nil
 	case which == anyRaft:
 		return goal{name: which, flags: []string{"-raft"}, from: anyRaft, ours: "exercises/your-own-raft"}, nil
 	case slices.Contains(course.Parts(), which):

@@ -11,7 +11,7 @@ import (
 
 func TestEachNameChoosesItsTests(t *testing.T) {
 	for which, want := range map[string]string{
-		"1": "-step 1", "08": "-step 8", "raft": "-raft", "shards": "-part shards", "two-phase-commit": "-challenge two-phase-commit",
+		"1": "-stage 1", "08": "-stage 8", "raft": "-raft", "shards": "-part shards", "two-phase-commit": "-challenge two-phase-commit",
 	} {
 		g, err := Runner{}.goalOf(which)
 		require.NoError(t, err)

@@ -55,7 +55,7 @@ func isTest(subject mutant.Subject, name string) bool {
 func testFlags(subject mutant.Subject, test string) []string {
 	own := partTests(subject)
 	if len(own) == 0 {
-		return []string{"-step", fmt.Sprint(mutant.Stage), "-scenario", test}
+		return []string{"-stage", fmt.Sprint(mutant.Stage), "-scenario", test}
 	}
 	if subject.IsChallenge() {
 		return []string{"-challenge", subject.Part, "-scenario", test}

@@ -29,7 +29,7 @@ func TestAFullRunOfAPartAsksAllItsPieces(t *testing.T) {
 	}
 	assert.Equal(t, []string{"-part", "shards", "-scenario", "1-10"}, testFlags(shards, allTests))
 	assert.Equal(t, []string{"-part", "shards", "-scenario", "moves"}, testFlags(shards, "moves"))
-	assert.Equal(t, []string{"-step", "8", "-scenario", ""}, testFlags(mutant.Subject{}, allTests))
+	assert.Equal(t, []string{"-stage", "8", "-scenario", ""}, testFlags(mutant.Subject{}, allTests))
 }
 
 func TestAMutantFirstGetsTheTestsThatFoundItsNeighbours(t *testing.T) {

@@ -33,7 +33,7 @@ func badSteps(m *model) {
 	)
 	m.refusesParcel(b, step{install, "t", 1}, m.shardOf("u").moves[0].parcel, "shard u")
 	m.check("tom", "uma")
-	m.Suspect("A step that was refused must leave no trace, or the right one is taken for a repetition.", func() {
+	m.Suspect("A phase that was refused must leave no trace, or the right one is taken for a repetition.", func() {
 		m.install("t", b)
 		m.check("tom")
 	})
@@ -55,7 +55,7 @@ func (m *model) moveLargeShard(from, to *script.Group) {
 		m.send(from, putOf(key, strings.Repeat(key, 70_000)))
 	}
 	if a := m.Ask(from, step{freeze, "l", 1}.request(nil)); !a.OK() {
-		m.Suspect("A freeze that is refused must leave no trace. Pack the parcel and look at its size before you record the step.", func() {
+		m.Suspect("A freeze that is refused must leave no trace. Pack the parcel and look at its size before you record the phase.", func() {
 			m.get(from, "lena")
 			m.send(from, deleteOf("lars"))
 			m.send(from, deleteOf("liam"))

@@ -31,7 +31,7 @@ func shardsFailover(m *model) {
 
 	m.Revive(b, late)
 	m.makeLeader(b, late, filler)
-	const hint = "This node has only a snapshot of those moves. It must hold each shard's last step, the frozen keys, the counter and the sessions, and replace all that the node had before."
+	const hint = "This node has only a snapshot of those moves. It must hold each shard's last phase, the frozen keys, the counter and the sessions, and replace all that the node had before."
 	m.Suspect(hint, func() {
 		m.check("tom", "uma")
 		m.send(b, answered)

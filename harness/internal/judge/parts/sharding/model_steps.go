@@ -130,6 +130,6 @@ func (m *model) move(name string, to *script.Group) {
 // sendUndue sends a step that no right mover would send. It must be refused, with whichever status.
 func (m *model) sendUndue(g *script.Group, st step, parcel json.RawMessage, why string) {
 	if a := m.Ask(g, st.request(parcel)); a.Status < http.StatusBadRequest {
-		m.Fail("%s answered “%s” with %s, but %s. Such a step must get 409, and change nothing.", g.Name, st, a, why)
+		m.Fail("%s answered “%s” with %s, but %s. Such a phase must get 409, and change nothing.", g.Name, st, a, why)
 	}
 }

@@ -37,7 +37,7 @@ func moves(base *model) {
 }
 
 func stepLost(base *model) {
-	const hint = "Only 200 and 409 settle a step: after anything else, it must be sent again."
+	const hint = "Only 200 and 409 settle a phase: after anything else, it must be sent again."
 	m := startMover(base, 1)
 	values := moveValues{
 		moments: m.watchMove(),
@@ -51,7 +51,7 @@ func stepLost(base *model) {
 }
 
 func moverDies(base *model) {
-	const hint = "The shard map does not know of the move that was interrupted. Write the plan down before its first step, and never take it back."
+	const hint = "The shard map does not know of the move that was interrupted. Write the plan down before its first phase, and never take it back."
 	m := startMover(base, 1)
 	values := moveValues{moments: m.watchMove(), fates: []fate{lose, strand}, targets: everyMoveTarget}
 	search := moveSearch{moveValues: values, atOnce: 16, hint: hint}

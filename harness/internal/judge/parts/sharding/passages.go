@@ -82,9 +82,9 @@ func diagnose(passages []passage, suspicion string) string {
 		taken := p.status == http.StatusOK
 		switch {
 		case p.Do == install && frozenAt[p.Move] == p.group:
-			return fmt.Sprintf("Move %d goes from %s to %[2]s. If the shard is there already, answer 200 and send no step.", p.Move, p.group)
+			return fmt.Sprintf("Move %d goes from %s to %[2]s. If the shard is there already, answer 200 and send no phase.", p.Move, p.group)
 		case p.Do == install && installedAt[p.Move] != "" && installedAt[p.Move] != p.group:
-			return fmt.Sprintf("Move %d was sent to two destinations, %s and %s. Its destination must be in the shard map before the first step, and no mover may replace that plan.", p.Move, installedAt[p.Move], p.group)
+			return fmt.Sprintf("Move %d was sent to two destinations, %s and %s. Its destination must be in the shard map before the first phase, and no mover may replace that plan.", p.Move, installedAt[p.Move], p.group)
 		case p.Do == install && taken:
 			installedAt[p.Move] = p.group
 		case p.Do == drop && taken && installedAt[p.Move] == "":

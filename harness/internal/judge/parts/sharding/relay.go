@@ -115,7 +115,7 @@ func (r *relay) receive(req *http.Request, sender string, i int) message {
 		req.Header.WriteSubset(&header, map[string]bool{"Accept-Encoding": true, "Connection": true, "Content-Length": true})
 		return r.readOther(sender, g, curl.Request{Method: req.Method, Path: req.URL.RequestURI(), Header: header.String(), Body: string(body)})
 	default:
-		r.Fail("Your mover sent %s %s to %s, with the body %s. It may only send steps, as POST /rpc/Step.", req.Method, describe.Excerpt(req.URL.Path), g.Name, script.Shown(string(body)))
+		r.Fail("Your mover sent %s %s to %s, with the body %s. It may only send phases, as POST /rpc/Step.", req.Method, describe.Excerpt(req.URL.Path), g.Name, script.Shown(string(body)))
 		panic(http.ErrAbortHandler)
 	}
 	st.Do, st.Shard = describe.Excerpt(st.Do), describe.Excerpt(st.Shard)
@@ -236,7 +236,7 @@ func (msg message) bareReply(status int) reply {
 func (r *relay) checkMoveEnds(shard string) {
 	const mostSteps = 500
 	if r.countsSteps.Load() && len(r.passagesOf(shard)) > mostSteps {
-		r.Fail("Your mover has sent more than %d steps for one move, and a group has answered each. It must notice that the move has ended, and write that into the plan.", mostSteps)
+		r.Fail("Your mover has sent more than %d phases for one move, and a group has answered each. It must notice that the move has ended, and write that into the plan.", mostSteps)
 	}
 }
 

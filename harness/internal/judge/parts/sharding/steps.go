@@ -105,7 +105,7 @@ func shardsRestart(m *model) {
 	m.check("tom", "uma", "vic")
 
 	m.Restart(a, b)
-	m.Suspect("What a group serves must survive a restart. Each step belongs in the log.", func() { m.check("vic") })
+	m.Suspect("What a group serves must survive a restart. Each phase belongs in the log.", func() { m.check("vic") })
 	m.Suspect("What a group serves is part of its state, so it belongs in the snapshot.", func() { m.check("tom", "uma") })
 	m.install("u", b)
 	m.check("uma")
@@ -157,7 +157,7 @@ func lateMover(m *model) {
 	a, b, c := m.groups[0], m.groups[1], m.groups[2]
 	late := func(do string, number int) {
 		m.check("tom")
-		m.Suspect(fmt.Sprintf("The %s of move %d came after a later step, and must change nothing. Compare it with the last step that this group took for this shard.", do, number), func() {
+		m.Suspect(fmt.Sprintf("The %s of move %d came after a later phase, and must change nothing. Compare it with the last phase that this group took for this shard.", do, number), func() {
 			m.repeat(do, "t", number)
 			m.check("tom")
 		})
@@ -177,7 +177,7 @@ func lateMover(m *model) {
 	late(install, 2)
 	late(freeze, 1)
 	late(drop, 1)
-	m.Suspect("A late step must not change the frozen shard. A drop is due only directly after the freeze of the same move.", func() {
+	m.Suspect("A late phase must not change the frozen shard. A drop is due only directly after the freeze of the same move.", func() {
 		m.repeat(install, "t", 2)
 		m.check("tom")
 		m.repeat(freeze, "t", 3)
