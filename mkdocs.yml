@@ -2,7 +2,7 @@
 # current releases. It has no hooks, which the theme's successor, Zensical, does not
 # run. Nothing is loaded from elsewhere: the site works offline.
 site_name: Zeyrho
-site_description: A course in distributed systems. Build a key-value store in any language, from a map to Raft, while a judge tries to break it.
+site_description: A course in distributed systems. Run, break and read a key-value store that grows from a map to Raft, or build your own in any language.
 site_url: !ENV [SITE_URL, ""] # where it is published: for the 404 page, the sitemap and shared links
 repo_url: !ENV [SITE_REPO, ""]
 edit_uri: ""
@@ -67,82 +67,74 @@ markdown_extensions:
   - pymdownx.inlinehilite
   - pymdownx.superfences
 
-# The first tab is the path. A test checks that each page's "Next" leads along it.
-# The second has our steps, to which the end of each chapter leads.
+# The first tab is the course, with three pages at each number. A test checks that "Next" leads along both of its routes.
 nav:
   - The course:
       - Home: index.md
       - The playground: playground.md
-      - Set up: from-scratch/index.md
+      - "Build your own: set up": from-scratch/index.md
       - 01 A map:
-          - "Build 01: A map": from-scratch/01-map.md
-          - "Understand 01: A map": 01-map.md
-      - 02 Concurrency:
-          - "Build 02: Concurrency": from-scratch/02-lock.md
-          - "Understand 02: Concurrency": 02-concurrency.md
-      - 03 A server:
-          - "Build 03: A server": from-scratch/03-sessions.md
-          - "Understand 03: A server": 03-server.md
-      - 04 A write-ahead log:
-          - "Build 04: A write-ahead log": from-scratch/04-log.md
-          - "Understand 04: A write-ahead log": 04-journal.md
-      - 05 Replication:
-          - "Build 05: Replication": from-scratch/05-replication.md
-          - "Understand 05: Replication": 05-replication.md
-      - 06 Snapshots:
-          - "Build 06: Snapshots": from-scratch/06-snapshots.md
-          - "Understand 06: Snapshots": 06-catchup.md
-      - "07 Failover: Raft":
-          - "Build 07: Failover": from-scratch/07-election.md
-          - "Understand 07: Failover": 07-failover.md
-      - 08 Transactions:
-          - "Build 08: Transactions": from-scratch/08-transactions.md
-          - "Understand 08: Transactions": 08-transactions.md
-      - Members:
-          - "Build: Membership changes": from-scratch/members.md
-          - "Understand: Membership changes": members.md
-      - Shards:
-          - "Build: Shards": from-scratch/shards.md
-          - "Understand: Sharding": 08-partitions.md
-      - Two-phase commit: 08-two-phase-commit.md
-      - Real systems: real-systems.md
-  - The eight steps:
-      - Overview: inside/index.md
-      - 01 A map:
+          - "Chapter 01: A map": 01-map.md
           - "Step 01: A map": source/steps/01-map/README.md.md
-          - "Inside 01: A map": inside/01-map.md
+          - "Build 01: A map": from-scratch/01-map.md
       - 02 Concurrency:
+          - "Chapter 02: Concurrency": 02-concurrency.md
           - "Step 02: Concurrency": source/steps/02-concurrency/README.md.md
-          - "Inside 02: Concurrency": inside/02-concurrency.md
-          - Several processes: 02-processes.md
+          - "Build 02: A lock": from-scratch/02-lock.md
       - 03 A server:
+          - "Chapter 03: A server": 03-server.md
           - "Step 03: A server": source/steps/03-server/README.md.md
-          - "Inside 03: A server": inside/03-server.md
+          - "Build 03: Sessions": from-scratch/03-sessions.md
       - 04 A write-ahead log:
+          - "Chapter 04: A write-ahead log": 04-journal.md
           - "Step 04: A write-ahead log": source/steps/04-journal/README.md.md
-          - "Inside 04: A write-ahead log": inside/04-journal.md
+          - "Build 04: A write-ahead log": from-scratch/04-log.md
       - 05 Replication:
+          - "Chapter 05: Replication": 05-replication.md
           - "Step 05: Replication": source/steps/05-replication/README.md.md
-          - "Inside 05: Replication": inside/05-replication.md
+          - "Build 05: Replication": from-scratch/05-replication.md
       - 06 Snapshots:
+          - "Chapter 06: Snapshots": 06-catchup.md
           - "Step 06: Snapshots": source/steps/06-catchup/README.md.md
-          - "Inside 06: Snapshots": inside/06-catchup.md
-      - 07 Failover:
+          - "Build 06: Snapshots": from-scratch/06-snapshots.md
+      - "07 Failover: Raft":
+          - "Chapter 07: Failover": 07-failover.md
           - "Step 07: Failover": source/steps/07-failover/README.md.md
-          - "Inside 07: Failover": inside/07-failover.md
+          - "Build 07: An election": from-scratch/07-election.md
       - 08 Transactions:
+          - "Chapter 08: Transactions": 08-transactions.md
           - "Step 08: Transactions": source/steps/08-transactions/README.md.md
+          - "Build 08: Transactions": from-scratch/08-transactions.md
+      - Members:
+          - Membership changes: members.md
+          - "Build: Members": from-scratch/members.md
+      - Shards:
+          - Sharding: 08-partitions.md
+          - "Build: Shards": from-scratch/shards.md
+      - Two-phase commit: 08-two-phase-commit.md
+      - What real systems do: real-systems.md
+  - Go deeper:
+      - Exercises: source/exercises/README.md.md
+      - The theory: theory.md
+      - Tours of the code:
+          - Inside the steps: inside/index.md
+          - "Inside 01: A map": inside/01-map.md
+          - "Inside 02: Concurrency": inside/02-concurrency.md
+          - "Several processes": 02-processes.md
+          - "Inside 03: A server": inside/03-server.md
+          - "Inside 04: A write-ahead log": inside/04-journal.md
+          - "Inside 05: Replication": inside/05-replication.md
+          - "Inside 06: Snapshots": inside/06-catchup.md
+          - "Inside 07: Failover": inside/07-failover.md
           - "Inside 08: Transactions": inside/08-transactions.md
           - "Inside 08: Sharding": inside/08-partitions.md
           - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md
-      - Exercises: source/exercises/README.md.md
-      - The matrix: matrix.md
-      - How the harness works: harness.md
-      - The bug zoo: zoo.md
-      - How fast it is: bench.md
-      - Backups and upgrades: backup.md
-  - Go deeper:
-      - The theory: theory.md
+      - The steps at work:
+          - The matrix: matrix.md
+          - How the harness works: harness.md
+          - The bug zoo: zoo.md
+          - How fast it is: bench.md
+          - Backups and upgrades: backup.md
       - Bring your own Raft: your-own-raft.md
       - A failure is a seed: from-scratch/simulator.md
       - Two slips of the operator: from-scratch/operator-slips.md

@@ -24,9 +24,9 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 mkdir -p "$out" "$work/bundle" "$work/archives"
 
-# The pages, which are the same in every archive.
+# The pages and the Python stages, which are the same in every archive.
 go run -buildvcs=false ./harness site -o "$work/site"
-go run -buildvcs=false ./harness/internal/docs/offline "$work/site" "$work/docs"
+go run -buildvcs=false ./harness/internal/docs/offline "$work/site" "$work"
 
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/zeyrho/bundle, so that nothing is written among the sources.
@@ -73,7 +73,7 @@ archive() ( # TARGET: builds and packs it
 	go build $portable -buildvcs=false -ldflags '-s -w' -o "$work/bundle/stage-08" ./solutions/from-scratch/08
 	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/zeyrho
 	cp LICENSE "$work/$name"
-	cp -R "$work/docs" "$work/$name"
+	cp -R "$work/docs" "$work/small-store" "$work/$name"
 	licences >"$work/$name/LICENSES-THIRD-PARTY"
 	COPYFILE_DISABLE=1 tar -czf "$work/archives/$name.tar.gz" -C "$work" "$name" # macOS would add ._ files
 )

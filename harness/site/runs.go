@@ -19,7 +19,7 @@ type recording struct{ file, page, scenario, column string }
 type chapter struct{ page, title, text string }
 
 // opens reports whether c is the first chapter of a step, such as 08.
-func (c chapter) opens(step string) bool { return strings.HasPrefix(c.title, "Understand "+step+":") }
+func (c chapter) opens(step string) bool { return strings.HasPrefix(c.title, "Chapter "+step+":") }
 
 // survey reads the chapters and the recorded runs, which link to each other.
 func (s *Site) survey() error {

@@ -16,9 +16,9 @@ func TestARunLeadsBackToItsChapterAndOnToTheNextRun(t *testing.T) {
 	root := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(root, "docs", "runs"), 0o755))
 	for name, text := range map[string]string{
-		"01-map.md":   "# Understand 01: a map\n[a run](runs/02-c.jsonl.gz)\n",
-		"02-extra.md": "# Understand 02, second evening\n",
-		"02-locks.md": "# Understand 02: locks\n<!-- judge: docs/runs/01-a.jsonl -->\n[a run](runs/02-c.jsonl.gz)\n",
+		"01-map.md":   "# Chapter 01: a map\n[a run](runs/02-c.jsonl.gz)\n",
+		"02-extra.md": "# Chapter 02, second evening\n",
+		"02-locks.md": "# Chapter 02: locks\n<!-- judge: docs/runs/01-a.jsonl -->\n[a run](runs/02-c.jsonl.gz)\n",
 
 		"runs/01-a.jsonl": "", "runs/02-b.jsonl": "", "runs/02-b.plan.json": "", "runs/02-c.jsonl.gz": "", "runs/03-d.jsonl": "",
 	} {
@@ -36,7 +36,7 @@ func TestARunLeadsBackToItsChapterAndOnToTheNextRun(t *testing.T) {
 		},
 	}
 	require.NoError(t, s.Write(false))
-	locks := site.Link{Text: "Understand 02: locks", URL: "../02-locks.html"}
+	locks := site.Link{Text: "Chapter 02: locks", URL: "../02-locks.html"}
 	assert.Equal(t, map[string][2]site.Link{
 		"01-a.jsonl":    {locks, {Text: "b × step 02", URL: "02-b.html"}}, // shown in a later chapter
 		"02-b.jsonl":    {locks, {Text: "c × step 02", URL: "02-c.html"}}, // shown nowhere

@@ -54,7 +54,7 @@ func (s *Site) text(name, text string) string {
 	page := next.ReplaceAllString(strings.Join(out, "\n"), `<p class="next" markdown="1">$0</p>`)
 	switch name { // the split screen and the matrix need the room
 	case "index.md":
-		page = "---\ntitle: Learn distributed systems by building a key-value store\nhide: [navigation, toc]\n---\n" + page
+		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [navigation, toc]\n---\n" + page
 	case "matrix.md":
 		page = "---\nhide: [toc]\n---\n" + page
 	}

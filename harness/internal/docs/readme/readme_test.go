@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var typeThem = flag.Bool("type", false, "type the README's commands in a fresh clone")
+var typeThem = flag.Bool("type", false, "type the commands of the README and the chapters in a fresh clone")
 
 var (
 	shBlock   = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
@@ -33,12 +33,18 @@ type block struct {
 	verdict string // a regular expression
 }
 
-func TestEveryBlockReachesItsVerdict(t *testing.T) {
+// repository returns the root of the repository, or skips a test that was not asked for.
+func repository(t *testing.T) string {
 	if !*typeThem {
 		t.Skip("clones and builds the repository: -type")
 	}
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
+	return root
+}
+
+func TestEveryBlockReachesItsVerdict(t *testing.T) {
+	root := repository(t)
 	home := emptyHome(t, root)
 	readme := succeed(t, root, "git show HEAD:README.md")
 	blocks := []block{
