@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,16 +26,43 @@ func readPage(t *testing.T, name string) *page {
 	return p
 }
 
-var nextLine = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[[^\]]+\]\(([^)#]+)[^)]*\)$`)
+// nextLine matches the last line of a page. It may offer a builder a second link.
+var nextLine = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[([^\]]+)\]\(([^)#]+)[^)]*\)(?: · Building your own store\? \[([^\]]+)\]\(([^)#]+)\))?$`)
 
-// nextOf returns the page to which a page's last line leads.
-func nextOf(t *testing.T, name string) string {
+// onward is a link on a page's last line.
+type onward struct{ text, page string }
+
+// onwardsFrom returns a page's Next, and its offer to a builder, which may be empty.
+func onwardsFrom(t *testing.T, name string) (next, build onward) {
 	t.Helper()
 	text := strings.TrimSpace(strings.Join(readPage(t, name).prose(), "\n"))
 	found := nextLine.FindAllStringSubmatch(text, -1)
 	require.Len(t, found, 1, "%s must have one line **Next:** [where to](page.md)", name)
-	require.True(t, strings.HasSuffix(text, found[0][0]), "%s must end with its Next", name)
-	return path.Join(path.Dir(name), found[0][1])
+	m := found[0]
+	require.True(t, strings.HasSuffix(text, m[0]), "%s must end with its Next", name)
+	if m[3] != "" {
+		build = onward{m[3], path.Join(path.Dir(name), m[4])}
+	}
+	return onward{m[1], path.Join(path.Dir(name), m[2])}, build
+}
+
+// nextOf returns the page to which a page's last line leads.
+func nextOf(t *testing.T, name string) string {
+	t.Helper()
+	next, _ := onwardsFrom(t, name)
+	return next.page
+}
+
+// linkTo returns a link that calls a page by its title.
+func linkTo(t *testing.T, name string) onward {
+	t.Helper()
+	for _, line := range readPage(t, name).lines {
+		if title, ok := strings.CutPrefix(line, "# "); ok {
+			return onward{title, name}
+		}
+	}
+	require.Fail(t, "the page has no title", name)
+	return onward{}
 }
 
 // listedUnder returns the pages that mkdocs.yml lists under a key of its second level, such as a tab of the menu.
@@ -43,7 +71,11 @@ func listedUnder(t *testing.T, key string) (names []string) {
 	list := regexp.MustCompile(`(?m)^` + key + `:\n((?:    .*\n)+)`).FindStringSubmatch(testdir.Text(t, "../../mkdocs.yml"))
 	require.NotNil(t, list, "mkdocs.yml has no %q", key)
 	for _, name := range regexp.MustCompile(`\S+\.md`).FindAllString(list[1], -1) {
-		names = append(names, "docs/"+name)
+		if source, ok := strings.CutPrefix(name, "source/"); ok { // a page from outside docs
+			names = append(names, strings.TrimSuffix(source, ".md"))
+		} else {
+			names = append(names, "docs/"+name)
+		}
 	}
 	return names
 }
@@ -51,42 +83,62 @@ func listedUnder(t *testing.T, key string) (names []string) {
 // thePath returns the pages in the first tab of the site's menu.
 func thePath(t *testing.T) []string {
 	names := listedUnder(t, `nav:\n  - .*`)
-	require.Greater(t, len(names), 16, "two pages for each stage, and more")
+	require.Greater(t, len(names), 24, "three pages at each number, and more")
 	return names
 }
 
-func TestTheStepsHaveTheirOwnTab(t *testing.T) {
-	ours := []string{"docs/02-processes.md", "docs/matrix.md", "docs/harness.md", "docs/zoo.md", "docs/bench.md", "docs/backup.md"}
+func isBuildPage(name string) bool { return strings.HasPrefix(name, "docs/from-scratch/") }
+
+// numbered returns the chapter, the step's page and the Build page of a number, which the menu must list in that order.
+func numbered(t *testing.T, n int) (chapter, step, build string) {
+	names := thePath(t)
+	i := slices.IndexFunc(names, func(name string) bool { return strings.HasPrefix(name, fmt.Sprintf("docs/%02d-", n)) })
+	require.Positive(t, i)
+	require.Regexp(t, fmt.Sprintf(`^steps/%02d-.*/README.md$`, n), names[i+1])
+	require.Regexp(t, fmt.Sprintf(`^docs/from-scratch/%02d-`, n), names[i+2])
+	return names[i], names[i+1], names[i+2]
+}
+
+func TestEveryTourIsInTheMenu(t *testing.T) {
 	inside, err := pages("../../docs/inside")
 	require.NoError(t, err)
 	require.NotEmpty(t, inside)
 	for _, name := range inside {
-		ours = append(ours, "docs/inside/"+name)
+		assert.Contains(t, listedUnder(t, "  - Go deeper"), "docs/inside/"+name)
 	}
-	assert.Subset(t, listedUnder(t, "  - The eight steps"), ours)
 }
 
-func TestAChapterEndsWithItsStepAndItsExercises(t *testing.T) {
-	root := os.DirFS("../..")
-	matching := func(pattern string) []string {
-		names, err := fs.Glob(root, pattern)
-		require.NoError(t, err)
-		require.NotEmpty(t, names, pattern)
-		return names
-	}
+func TestAChapterBeginsWithItsIdeaInTheSmallStore(t *testing.T) {
+	chapters := []string{"docs/members.md", "docs/08-partitions.md", "docs/08-two-phase-commit.md"}
 	for n := 1; n <= 8; n++ {
-		step := matching(fmt.Sprintf("steps/%02d-*/README.md", n))[0]
-		var endings string // several chapters may share a step's exercises
-		for _, chapter := range matching(fmt.Sprintf("docs/%02d-*.md", n)) {
-			sections := strings.Split(strings.Join(readPage(t, chapter).lines, "\n"), "\n## ")
-			ending := sections[len(sections)-1]
-			assert.Contains(t, ending, step, chapter)
-			assert.Contains(t, ending, fmt.Sprintf("make step-%d", n), chapter)
-			assert.Contains(t, ending, fmt.Sprintf("make exercise-%d.", n), chapter)
-			endings += ending
-		}
-		for _, exercise := range matching(fmt.Sprintf("exercises/%02d-*/*/README.md", n)) {
-			assert.Contains(t, endings, exercise)
+		chapter, _, _ := numbered(t, n)
+		chapters = append(chapters, chapter)
+	}
+	for _, chapter := range chapters {
+		text := strings.Join(readPage(t, chapter).lines, "\n")
+		first := strings.Split(text, "\n## ")[1]
+		assert.Regexp(t, `^The idea in its simplest form\n\n> \*\*Built `, first, chapter)
+		assert.Contains(t, first, "\n![", chapter)
+		assert.Contains(t, first, "<!-- code: solutions/from-scratch/", chapter)
+
+		beforeNext := nextLine.ReplaceAllString(text, "")
+		assert.NotRegexp(t, `(?i)your\s+(store|stage)|\]\(from-scratch/`, beforeNext, "%s must not assume a builder", chapter)
+	}
+}
+
+func TestAStepOffersItsExercisesBeforeTheirAnswers(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		_, step, _ := numbered(t, n)
+		text := strings.Join(readPage(t, step).lines, "\n")
+		assert.Contains(t, text, fmt.Sprintf("make step-%d", n), step)
+		beforeTheFiles, _, _ := strings.Cut(text, "\n1. [")
+		assert.Contains(t, beforeTheFiles, fmt.Sprintf("make exercise-%d.1", n), step)
+
+		exercises, err := fs.Glob(os.DirFS("../.."), fmt.Sprintf("exercises/%02d-*/*/README.md", n))
+		require.NoError(t, err)
+		require.NotEmpty(t, exercises)
+		for _, exercise := range exercises {
+			assert.Contains(t, text, exercise)
 		}
 	}
 }
@@ -100,12 +152,39 @@ func TestAMovedPageOnlyPointsOnwards(t *testing.T) {
 	}
 }
 
-func TestNextLeadsAlongTheMenu(t *testing.T) {
-	names := thePath(t)
+func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
+	names := slices.DeleteFunc(thePath(t), isBuildPage)
 	assert.Equal(t, names[1], nextOf(t, "README.md"), "the README and the front page lead to the same place")
 	for i, name := range names[:len(names)-1] {
-		assert.Equal(t, names[i+1], nextOf(t, name), "after %s", name)
+		next, _ := onwardsFrom(t, name)
+		assert.Equal(t, linkTo(t, names[i+1]), next, "after %s", name)
 	}
+}
+
+func TestNextOffersABuilderEachStageBeforeItsChapter(t *testing.T) {
+	leadsTo := func(from, to string) {
+		next, _ := onwardsFrom(t, from)
+		assert.Equal(t, linkTo(t, to), next, "after %s", from)
+	}
+	offers := func(from, to string) {
+		_, build := onwardsFrom(t, from)
+		assert.Equal(t, linkTo(t, to), build, "after %s", from)
+	}
+	offers("docs/playground.md", "docs/from-scratch/index.md")
+	leadsTo("docs/from-scratch/index.md", "docs/from-scratch/01-map.md")
+	for n := 1; n <= 8; n++ {
+		chapter, step, build := numbered(t, n)
+		nextBuild := "docs/from-scratch/members.md"
+		if n < 8 {
+			_, _, nextBuild = numbered(t, n+1)
+		}
+		leadsTo(build, chapter)
+		offers(chapter, nextBuild)
+		offers(step, nextBuild)
+	}
+	leadsTo("docs/from-scratch/members.md", "docs/members.md")
+	offers("docs/members.md", "docs/from-scratch/shards.md")
+	leadsTo("docs/from-scratch/shards.md", "docs/08-partitions.md")
 }
 
 func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
