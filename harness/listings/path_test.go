@@ -131,7 +131,7 @@ func TestAStepOffersItsExercisesBeforeTheirAnswers(t *testing.T) {
 		_, step, _ := numbered(t, n)
 		text := strings.Join(readPage(t, step).lines, "\n")
 		assert.Contains(t, text, fmt.Sprintf("make step-%d", n), step)
-		beforeTheFiles, _, _ := strings.Cut(text, "\n1. [")
+		beforeTheFiles, _, _ := strings.Cut(text, "\n1. [`")
 		assert.Contains(t, beforeTheFiles, fmt.Sprintf("make exercise-%d.1", n), step)
 
 		exercises, err := fs.Glob(os.DirFS("../.."), fmt.Sprintf("exercises/%02d-*/*/README.md", n))
