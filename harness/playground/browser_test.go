@@ -240,7 +240,7 @@ func TestTheKeyboardGoesWhereTheEyeGoes(t *testing.T) {
 	assert.Regexp(t, `n2 loses power.*\n.*n2 loses power`, r.Text(".story"))
 }
 
-func TestALinkHoldsAnAttemptAtTheChallenge(t *testing.T) {
+func TestALinkHoldsAnAttemptAtAPuzzle(t *testing.T) {
 	r := open(t, "challenge")
 	r.do("[data-ask='write x']", "[data-node='1']", "[data-do='crash n1']")
 	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
@@ -275,13 +275,13 @@ func TestAnAddressIsText(t *testing.T) {
 	assert.Contains(t, r.Text(".story"), `there is no node "<b>n9</b>"`)
 }
 
-func TestTheFirstTwoLevelsOfTheChallengeCanBeWon(t *testing.T) {
+func TestTheFirstTwoPuzzlesCanBeWon(t *testing.T) {
 	r := open(t, "tour=challenge-1")
 	r.Prefer("prefers-reduced-motion", "reduce")
 	assert.Contains(t, r.Text("#card p"), "Click on n3 and cut all its links. Then write x, and promote n3.")
 	r.do("[data-node='3']", "[data-do='cut n3']", "[data-ask='write x']", "[data-node='3']", "[data-do='promote n3']")
 	assert.Regexp(t, `^You won\.`, r.Text("#card p"), "the instruction is enough")
-	assert.Equal(t, "Next level", r.Text(".main"))
+	assert.Equal(t, "Next puzzle", r.Text(".main"))
 	r.Click("[data-share]")
 	r.Await(`document.querySelector("#notice input")`)
 	r.do("[data-node='3']", "[data-do='heal n3']")

@@ -1,5 +1,5 @@
 
-// The guide is the card at the top: a tour, the challenge, or nothing. The note below the
+// The guide is the card at the top: a tour, a puzzle, or nothing. The note below the
 // editions explains the picture, one idea at a time.
 let tours = [];
 let guide = null;
@@ -18,8 +18,8 @@ function leaveGuide() {
 }
 
 function drawGuide() {
-  const { title = "", say, go, more = "", build = "" } = inChallenge() ? challengeCard() : guide ? tourCard() : {};
-  document.documentElement.dataset.guide = !guide ? "" : guide.cards ? "tour" : "challenge";
+  const { title = "", say, go, more = "", build = "" } = inPuzzle() ? puzzleCard() : guide ? tourCard() : {};
+  document.documentElement.dataset.guide = !guide ? "" : guide.cards ? "tour" : "puzzle";
   $("#card").hidden = $("#leave").hidden = !guide;
   $("#tours").value = guide?.anchor ?? guide?.number ?? "";
   set($("#card h2"), safe(title));
@@ -41,7 +41,7 @@ function tourCard() {
   const card = { ...all[i], title: `${guide.title}, ${i + 1} of ${all.length}` };
   if (card.go) return { ...card, go: !playing && now > guide.cards[i] ? "Go on" : card.go };
   const more = [
-    editions.length > 1 ? `<button data-challenge="challenge-1">Take the challenge</button>` : editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
+    editions.length > 1 ? `<button data-puzzle="challenge-1">Try a puzzle</button>` : editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
     next && `<button data-tour="${guide.number + 1}">Next: ${safe(next.title)}</button>`,
   ];
   return { ...card, go: "Now break it yourself", more: more.filter(Boolean).join(""), build: buildThis(tours[guide.number]) };
@@ -69,8 +69,8 @@ function buildThis({ stage, page }) {
 
 // go is the card's main button.
 function go() {
-  if (nextLevel()) clicks.challenge(nextLevel().anchor);
-  else if (inChallenge()) share();
+  if (nextPuzzle()) clicks.puzzle(nextPuzzle().anchor);
+  else if (inPuzzle()) share();
   else if (playing) return;
   else if (now < guide.cards.at(-1)) proceed();
   else {

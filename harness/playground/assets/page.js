@@ -34,7 +34,7 @@ function change(changes) {
   const to = { ...run, ...changes }, groups = r => !!kinds[r.kinds[0]].groups;
   if (to.nodes === run.nodes && to.kinds.join() === run.kinds.join()) return;
   if (guide?.cards) forgetFuture(); // the rest of a tour is not something that you did
-  if (!inChallenge() || changes.kinds) guide = null;
+  if (!inPuzzle() || changes.kinds) guide = null;
   if (groups(to) !== groups(run)) {
     const before = run.script.length ? `${address()}&at=${now}` : "";
     open({ ...to, nodes: 3, script: [] });
@@ -114,7 +114,7 @@ const clicks = {
   split: () => change({ kinds: editions.length > 1 ? [run.kinds[0]] : [run.kinds[0], editions[0].kind.step < 7 ? "elections" : "two-disks"] }),
   compare: () => change({ kinds: [run.kinds[0], "elections"] }),
   tour: n => { startTour(+n); $("#go").focus({ preventScroll: true }); },
-  challenge: anchor => { startChallenge(anchor); $("#ask button").focus({ preventScroll: true }); },
+  puzzle: anchor => { startPuzzle(anchor); $("#ask button").focus({ preventScroll: true }); },
   play: () => play(!playing),
   again: () => jump(0),
   next: nextMessage,
@@ -160,7 +160,7 @@ function listen() {
   $("#tours").addEventListener("change", ({ target: { value } }) => {
     stopAutoplay();
     notice("");
-    if (value.startsWith("challenge")) startChallenge(value);
+    if (value.startsWith("challenge")) startPuzzle(value);
     else if (value) startTour(+value);
     else leaveGuide();
   });
@@ -188,7 +188,7 @@ if (onSite) $("#home").href = "index.html";
   const runtime = new Go();
   runtime.run((await WebAssembly.instantiate(program, runtime.importObject)).instance);
   tours = JSON.parse(zeyrho.tours());
-  $("#tours").append(...tours.map((t, i) => new Option(t.title, i)), ...challenges.map(c => new Option(c.title, c.anchor)));
+  $("#tours").append(...tours.map((t, i) => new Option(t.title, i)), ...puzzles.map(c => new Option(c.title, c.anchor)));
   $("#legend ul").innerHTML = ideas.map(([, text]) => `<li>${text}</li>`).join("");
   follow(location.hash.slice(1));
   listen();

@@ -67,7 +67,7 @@ function act(action) {
   proceed();
 }
 
-// ---- Addresses: #tour=NAME, #challenge, or a whole run; with &embed within a page, with &play by itself. ----
+// ---- Addresses: #tour=NAME, #challenge for a puzzle, or a whole run; with &embed within a page, with &play by itself. ----
 
 const longest = 60000, mostActions = 500; // limits of a run in an address; longest is in milliseconds
 
@@ -81,7 +81,7 @@ function address() {
   const at = now, { step, acks, groups = 1 } = kinds[run.kinds[0]];
   seek(Math.ceil(end));
   const text = [
-    inChallenge() && "challenge", `step=${step}&nodes=${run.nodes}&acks=${acks}&groups=${groups}&seed=${run.seed}`,
+    inPuzzle() && "challenge", `step=${step}&nodes=${run.nodes}&acks=${acks}&groups=${groups}&seed=${run.seed}`,
     run.kinds[1] && `against=${run.kinds[1]}`, `do=${run.script.map(a => `${a.at} ${a.do}`.replace(/[^\w =]+/g, encodeURIComponent)).join(",").replaceAll(" ", "+")}`, `end=${now}&sum=${sum()}`,
   ].filter(Boolean).join("&");
   seek(at);
@@ -95,8 +95,8 @@ function follow(text) {
   notice("");
   stopAutoplay();
   if (!q.has("step")) {
-    const level = challenges.find(c => q.has(c.anchor) || q.get("tour") === c.anchor);
-    if (level) return startChallenge(level.anchor);
+    const puzzle = puzzles.find(c => q.has(c.anchor) || q.get("tour") === c.anchor);
+    if (puzzle) return startPuzzle(puzzle.anchor);
     startTour(Math.max(0, tours.findIndex(t => t.name === q.get("tour"))));
     if (q.has("play")) startAutoplay();
     return;
@@ -104,7 +104,7 @@ function follow(text) {
   const script = (q.get("do") ?? "").split(",").slice(0, mostActions).map(a => ({ at: parseFloat(a), do: a.slice(a.indexOf(" ") + 1) }));
   const first = kindOf({ step: n("step", 5, 8, 5), acks: n("acks", 1, 5, 2), groups: n("groups", 2, 2, 1) }), second = q.get("against");
   const split = Object.hasOwn(kinds, second) && !kinds[second].groups && !kinds[first].groups;
-  guide = q.has("challenge") && !split && challenges.find(c => c.kind === first) || null;
+  guide = q.has("challenge") && !split && puzzles.find(c => c.kind === first) || null;
   open({
     kinds: split ? [first, second] : [first], nodes: kinds[first].groups ? 3 : n("nodes", 5, 5, 3), seed: n("seed", 0, 2 ** 32, 7),
     script: script.filter(a => a.at >= 0 && a.at <= longest).sort((a, b) => a.at - b.at),
