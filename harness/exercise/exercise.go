@@ -11,6 +11,10 @@
 //	- Caught by: power-loss × 04 (sim): durability, 1 seed
 //	-->
 //
+// The page ends with folded hints. If they are about different parts of the work, the summary of a
+// later part's first hint names its tests: “Hint 3, if TestConversations/29 fails”. While one of
+// those is the first to fail, make hint begins there.
+//
 // Next to the page is starter.go. It holds versions of the step's functions that do the first thing
 // that comes to mind, and get caught. Other correct answers are in solutions/, at the same path.
 // The first function in such a file replaces ours. Each further function replaces ours if the step

@@ -4,7 +4,7 @@ package catchup
 
 import "zeyrho/steps/05-replication/node"
 
-// take writes down a piece of the incoming snapshot and asks for the next.
+// take writes down a chunk of the incoming snapshot and asks for the next.
 //
 // EXERCISE 6.3: this version takes whatever comes.
 func (c *Catchup) take(from node.ID, p Piece) {

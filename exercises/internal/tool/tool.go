@@ -250,37 +250,6 @@ func untouched(e exercise.Exercise) bool {
 	return first
 }
 
-// hint prints the mistakes that are known to fail the most recent failing test. If there are none,
-// or they have been shown already, it prints a hint from the page: the next hint or, in a long
-// exercise, the hint for the current milestone.
-func hint(e exercise.Exercise) error {
-	test := recall(e, "failed")
-	if known := e.Mistakes(".", test); known != nil && recall(e, "explained") != test {
-		remember(e, "explained", test)
-		fmt.Printf("%s fails. It catches this, among other things:\n\n%s\n\nNot your mistake? Type make hint again.\n", test, plain(strings.Join(known, "\n")))
-		return nil
-	}
-	hints, err := e.Hints(".")
-	if len(hints) == 0 {
-		return cmp.Or(err, errors.New("there is no hint"))
-	}
-	if e.Climb != nil {
-		e = e.WithExtra()
-		passed, _ := strconv.Atoi(recall(e, "latest"))
-		n := min(e.Reached(passed), len(hints)-1)
-		fmt.Printf("Hint for milestone %d: %s\n\n%s\n", n+1, e.Climb[n].Title, plain(hints[n]))
-		return nil
-	}
-	n, _ := strconv.Atoi(recall(e, "hints"))
-	n = min(n+1, len(hints))
-	remember(e, "hints", n)
-	fmt.Printf("Hint %d of %d\n\n%s\n", n, len(hints), plain(hints[n-1]))
-	if n == len(hints) {
-		fmt.Println("\nThat was the last one; make solution shows ours.")
-	}
-	return nil
-}
-
 // solution shows the step's own answer as a diff against your code.
 func solution(e exercise.Exercise) error {
 	if untouched(e) {

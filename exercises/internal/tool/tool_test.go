@@ -153,6 +153,23 @@ func TestOurOwnCodeIsNotGradedAsSolved(t *testing.T) {
 	require.Contains(t, verdict(), `"verdict":"same as ours"`)
 }
 
+func TestHintsBeginAtThePartThatFails(t *testing.T) {
+	d := newDesk(t)
+	const page = "exercises/01-a/1-hi/README.md"
+	d.write(page, d.run("cat", page)+"\n<details><summary>Hint 2, if TestWo fails</summary>Speak.</details>\n<details><summary>Hint 3</summary>Say hello.</details>\n")
+	d.run("git", "init", "-q", "-b", "main")
+	d.commit()
+	d.do("1.1")
+	d.refuses("try", "TestWord fails")
+	require.Contains(t, d.do("hint"), "Hint 2 of 3\n\nSpeak.")
+	require.Contains(t, d.do("hint"), "Hint 3 of 3\n\nSay hello.")
+	require.Contains(t, d.do("hint"), "Hint 3 of 3")
+
+	d.write("steps/01-a/greet/first_test.go", "package greet\n\nimport \"testing\"\n\nfunc TestFirst(t *testing.T) { t.Fail() }\n")
+	d.refuses("try", "TestFirst fails")
+	require.Contains(t, d.do("hint"), "Hint 1 of 3\n\nBe polite.", "a hint that was skipped is not lost")
+}
+
 func TestAHintFitsTheTestThatFailed(t *testing.T) {
 	d := newDesk(t)
 	d.write("solutions/01-a/1-hi/README.md", "- *Shout.* It is rude: `TestWordy`.\n- *Say nothing* ([01a](01a.diff)). Nobody\n  hears it: `TestWord`.\n")

@@ -1,0 +1,34 @@
+package tool
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+)
+
+func TestEveryTestThatAHintNamesExists(t *testing.T) {
+	const repository = "../../.."
+	all, err := exercise.All(repository)
+	require.NoError(t, err)
+	found := 0
+	for _, e := range all {
+		dir := filepath.Join(repository, e.Package)
+		for _, name := range slices.Concat(namedInHints(repository, e)...) {
+			found++
+			if number, ok := strings.CutPrefix(name, "TestConversations/"); ok {
+				files, _ := filepath.Glob(filepath.Join(dir, "testdata", number+"*"))
+				assert.NotEmpty(t, files, "%s: there is no %s", e.ID, name)
+				continue
+			}
+			_, err := sh(`grep -q "^func $2" "$1"/*_test.go`, dir, name)
+			assert.NoError(t, err, "%s: there is no %s", e.ID, name)
+		}
+	}
+	assert.NotZero(t, found)
+}
