@@ -2,6 +2,7 @@ package raftrules
 
 import (
 	"net/http"
+	"time"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
@@ -123,13 +124,16 @@ func askRefusalAcknowledgesNothing(c *conversation) {
 	c.makeLeader()
 
 	const enoughProbes = 5 // some leaders send no entry until they have found where the logs match
-	probes := 0
+	probes, began := 0, time.Now()
 	write := c.awaitWhileWriting(sendsNothingComplaint, func(m *call) bool {
 		if !c.isFor(second, m) || first.lastEntry().Term != c.term {
 			return false
 		}
 		if second.hasEntry(m.Prev) {
 			c.skipUnlessApplicable(m.End().Term != c.term, "your leader begins so far back that no follower refuses it")
+			if !hasEntries(m) && time.Since(began) > 2*initialWatchTime { // some send a silent follower only heartbeats
+				m.answer()
+			}
 			return false
 		}
 		probes++
