@@ -16,9 +16,9 @@ const givenFile = "http.go"
 var replacedFuncs = map[string][]string{
 	"serve":        {"9f043b44", "0a672556"},
 	"parse":        {"4393d7f3", "64f9fdd8", "433fd7b2", "4978bace"},
-	"parseTxn":     {"986d566a", "a796d7ad"},
+	"parseTxn":     {"986d566a", "a796d7ad", "3e6f0da3"},
 	"parseQuery":   {"03ccfae3"},
-	"parseHeaders": {"555db4dc"},
+	"parseHeaders": {"555db4dc", "7c113cac"},
 	"parseFields":  {"9ff96c22"},
 	"respond":      {"45183254", "e5a1a798"},
 	"handle":       {"b43ec956"},

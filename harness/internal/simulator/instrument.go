@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // instrumenter adds calls of the guest package to the reader's files. It adds no line, so that a panic
@@ -35,6 +36,8 @@ func (in instrumenter) instrument(f *sourceFile) []byte {
 			e.addLastCase(n)
 		case *ast.CallExpr:
 			e.wrapCall(n)
+		case *ast.SelectorExpr:
+			e.replaceFlock(n)
 		}
 	}
 	if len(e.insertions) > 0 {
@@ -222,4 +225,20 @@ func (e edits) wrapCall(call *ast.CallExpr) {
 	}
 	e.insertions[f.Pos()] += guestPackage + "." + wrapper + "("
 	e.insertions[f.End()] += ")"
+}
+
+// replaceFlock comments out syscall.Flock and its flags, which WebAssembly lacks. The guest's Flock takes the place of
+// the function, and another constant of the package that of each flag, so that the import is still used.
+func (e edits) replaceFlock(name *ast.SelectorExpr) {
+	switch {
+	case e.file.packageOf(name) != "syscall":
+		return
+	case name.Sel.Name == "Flock":
+		e.insertions[name.Pos()] += guestPackage + ".Flock/*"
+	case strings.HasPrefix(name.Sel.Name, "LOCK_"):
+		e.insertions[name.Sel.Pos()] += "O_RDONLY/*"
+	default:
+		return
+	}
+	e.insertions[name.End()] += "*/"
 }

@@ -50,6 +50,12 @@ func TestCallsAreAddedWithoutMovingALine(t *testing.T) {
 	}
 }
 
+func TestALockOnAFileIsReplaced(t *testing.T) {
+	f := parsed(t, `package main; import "syscall"; var _ = syscall.Flock(3, syscall.LOCK_EX|syscall.O_RDWR)`)
+	got := string(instrumenter{guestImportPath: "store/zeyrhosim"}.instrument(f))
+	assert.Contains(t, got, "zeyrhosim.Flock/*syscall.Flock*/(3, syscall.O_RDONLY/*LOCK_EX*/|syscall.O_RDWR)")
+}
+
 func TestOnlyWhatReachesOutIsRefused(t *testing.T) {
 	for code, refused := range map[string]bool{
 		"http.StatusOK": false, "http.ServeMux{}": false, "net.SplitHostPort": false, "net.Listener(nil)": false,

@@ -4,6 +4,7 @@ import "os"
 
 func main() {
 	must(os.Chdir(env("DIR")))
+	lockDir()
 	n := NewNode()
 	serve(n.Execute)
 }

@@ -3,7 +3,10 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
+	"log"
 	"os"
+	"syscall"
 )
 
 // Entry is a command and its place in the log.
@@ -27,10 +30,6 @@ func OpenLog() *Log {
 	data = cutAtHole(data)
 	whole := bytes.LastIndexByte(data, '\n') + 1
 	data = data[:whole]
-	must(file.Truncate(int64(whole)))
-
-	fsync("wal") // the last run may have died between a write and its fsync
-	fsync(".")   // a file's name is in its directory, which must reach the disk as well
 
 	l := &Log{file: file}
 	for line := range bytes.Lines(data) {
@@ -38,6 +37,11 @@ func OpenLog() *Log {
 		must(json.Unmarshal(line, &e))
 		l.entries = append(l.entries, e)
 	}
+	must(file.Truncate(int64(whole))) // only now: a start that fails must change nothing
+
+	fsync("wal") // the last run may have died between a write and its fsync
+	fsync(".")   // a file's name is in its directory, which must reach the disk as well
+
 	if len(l.entries) == 0 {
 		l.Append(Entry{}) // a placeholder at index 0, so that every entry has one before it
 	}
@@ -45,18 +49,25 @@ func OpenLog() *Log {
 }
 
 // cutAtHole drops everything from the first hole on. A disk saves the sectors of a write in any
-// order, so a power failure can leave one out. That is a hole: zeros, up to the end of the sector.
+// order, so a power failure can leave one out. That is a hole: zeros, from the start of the write
+// or of the sector up to the sector's end. Any other zero is damage, and ends the program.
 func cutAtHole(data []byte) []byte {
 	const sectorSize = 512
+	// One zero at the start of a line may be a hole or damage. Either way, we know what it hides.
+	data = bytes.ReplaceAll(data, []byte("\n\x00\""), []byte("\n{\""))
+
 	firstZero := bytes.IndexByte(data, 0) // JSON never holds a zero byte
 	if firstZero < 0 {
 		return data
 	}
 	nextSector := (firstZero/sectorSize + 1) * sectorSize
 	end := min(nextSector, len(data))
-	if data[end-1] != 0 { // a stray zero is corruption, not a hole: let OpenLog fail on its line
-		return data
+	beginsLikeHole := firstZero%sectorSize == 0 || data[firstZero-1] == '\n'
+	endsLikeHole := bytes.Count(data[firstZero:end], []byte{0}) == end-firstZero
+	if !beginsLikeHole || !endsLikeHole {
+		must(fmt.Errorf("wal is damaged at byte %d: repair it, but do not cut it", firstZero))
 	}
+	log.Printf("wal has a hole at byte %d of %d, so it is cut there", firstZero, len(data))
 	return data[:firstZero]
 }
 
@@ -85,4 +96,14 @@ func fsync(name string) {
 	must(err)
 	defer file.Close()
 	must(file.Sync())
+}
+
+// lockDir keeps a second store out of DIR: it would take the first one's latest write for a torn
+// tail. The kernel releases the lock when the program ends, even by kill -9.
+func lockDir() {
+	dir, err := syscall.Open(".", syscall.O_RDONLY, 0) // the garbage collector would close an os.File
+	must(err)
+	if err := syscall.Flock(dir, syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		must(fmt.Errorf("cannot lock DIR; stop the store that is running in it: %w", err))
+	}
 }

@@ -45,10 +45,19 @@ func (n *Node) sendSnapshot(p *Peer) {
 func (n *Node) InstallSnapshot(args InstallSnapshotArgs) Reply {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if !isStore(args.LastIncluded.Snapshot) {
+		return Reply{Success: false}
+	}
 	// A snapshot that comes late must not wipe out entries that we have acknowledged since.
 	if args.LastIncluded.Index > n.log.Last().Index {
 		n.log.Replace([]Entry{args.LastIncluded})
 		n.restoreSnapshot()
 	}
 	return Reply{Success: true}
+}
+
+// isStore reports whether a snapshot can be restored. Ask before it replaces the log, not after.
+func isStore(snapshot json.RawMessage) bool {
+	s := NewStore()
+	return json.Unmarshal(snapshot, s) == nil && s.Items != nil && s.Sessions != nil
 }

@@ -49,10 +49,19 @@ func (n *Node) InstallSnapshot(args InstallSnapshotArgs) Reply {
 	if !n.follow(args.Term) {
 		return Reply{Term: n.currentTerm, Success: false}
 	}
+	if !isStore(args.LastIncluded.Snapshot) {
+		return Reply{Term: n.currentTerm, Success: false}
+	}
 	// A snapshot that comes late must not wipe out entries that we have acknowledged since.
 	if !n.log.Has(args.LastIncluded.Index, args.LastIncluded.Term) {
 		n.log.Replace([]Entry{args.LastIncluded})
 		n.restoreSnapshot()
 	}
 	return Reply{Term: n.currentTerm, Success: true}
+}
+
+// isStore reports whether a snapshot can be restored. Ask before it replaces the log, not after.
+func isStore(snapshot json.RawMessage) bool {
+	s := NewStore()
+	return json.Unmarshal(snapshot, s) == nil && s.Items != nil && s.Sessions != nil
 }

@@ -4,6 +4,7 @@ import "os"
 
 func main() {
 	must(os.Chdir(env("DIR")))
+	lockDir()
 	n := NewNode()
 	for _, p := range n.peers {
 		go n.replicate(p)

@@ -23,6 +23,8 @@ type Peer struct {
 	addr       string
 	nextIndex  int // the next entry to send it: a guess
 	matchIndex int // the last entry known to be on its disk
+
+	silent bool // whether the last call got no reply
 }
 
 type AppendEntriesArgs struct {
@@ -54,11 +56,12 @@ func (n *Node) propose(cmd Command) <-chan Result {
 	return done
 }
 
-// replicate sends a follower what it may lack, one message at a time.
+// replicate sends a follower what it may lack, one message at a time. A silent follower gets
+// only heartbeats until it answers one: encoding entries for it on every tick would be wasted work.
 func (n *Node) replicate(p *Peer) {
 	for range time.Tick(tick) {
 		n.mu.Lock()
-		if n.role == leader && p.matchIndex < n.log.Last().Index {
+		if n.role == leader && p.matchIndex < n.log.Last().Index && !p.silent {
 			n.sendEntries(p)
 		}
 		n.mu.Unlock()
@@ -82,7 +85,7 @@ func (n *Node) sendEntries(p *Peer) {
 	}
 	reply, ok := n.callWithoutLock(p, "AppendEntries", args)
 	if !ok {
-		return // the next tick tries again
+		return // replicate tries again
 	}
 	if !reply.Success { // a wrong guess: go back, twice as far each time. Too far does no harm
 		step := minStep + (n.log.Last().Index - prev.Index)
@@ -135,6 +138,7 @@ func (n *Node) callWithoutLock(p *Peer, name string, args any) (reply Reply, ok 
 	n.mu.Unlock()
 	ok = rpc(p.addr, name, args, &reply)
 	n.mu.Lock()
+	p.silent = !ok
 	n.observe(reply.Term)
 	return reply, ok && n.currentTerm == term // a reply to an earlier term means nothing now
 }
@@ -149,6 +153,9 @@ func (n *Node) AppendEntries(args AppendEntriesArgs) Reply {
 	if !n.log.Has(args.PrevLogIndex, args.PrevLogTerm) { // a gap, or another leader's entry
 		return Reply{Term: n.currentTerm, Success: false}
 	}
+	if !args.isWellFormed() {
+		return Reply{Term: n.currentTerm, Success: false}
+	}
 	for i, e := range args.Entries { // a message may come late or twice: skip what we have
 		if !n.log.Has(e.Index, e.Term) {
 			n.log.Truncate(e.Index) // left by a deposed leader, and never committed
@@ -159,6 +166,16 @@ func (n *Node) AppendEntries(args AppendEntriesArgs) Reply {
 	lastNew := args.PrevLogIndex + len(args.Entries) // the message vouches for nothing later
 	n.commit(min(args.LeaderCommit, lastNew))
 	return Reply{Term: n.currentTerm, Success: true}
+}
+
+// isWellFormed reports whether the entries are fit for a log. A bad one would outlast every restart.
+func (args AppendEntriesArgs) isWellFormed() bool {
+	for i, e := range args.Entries {
+		if e.Index != args.PrevLogIndex+1+i {
+			return false
+		}
+	}
+	return true
 }
 
 // advanceCommitIndex commits the entries that are on a quorum of disks.

@@ -33,6 +33,9 @@ func (n *Node) ExecuteInGroup(cmd Command) Result {
 	if startedAs() == shardMap && writesPlan(cmd) {
 		return Result{Status: BadRequest}
 	}
+	if cmd.Seq > 0 && cmd.Session == "" { // all clients that have no name yet would share one session
+		return Result{Status: NoSession}
+	}
 	result := n.Execute(cmd)
 	if result.Status != NoSession || group == "" {
 		return result

@@ -29,6 +29,9 @@ func (n *Node) Step(body json.RawMessage) Result {
 	if group == "" { // a store that is not sharded keeps all its keys
 		return Result{Status: BadRequest}
 	}
+	if len(body) > 4*maxParcel { // it might never reach a follower, and hold up all later entries
+		return Result{Status: BadRequest}
+	}
 	var args AddressedStep
 	json.Unmarshal(body, &args) // step refuses what is malformed
 	if args.Group != "" && args.Group != group {
