@@ -11,8 +11,8 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        part: [test, lint, house, judge, readme, matrix, newest, race, pages, exercises, simulator, download, languages] # .ci/run all
-    name: ${{ matrix.part }} (${{ matrix.os }})
+        job: [test, lint, house, judge, readme, matrix, newest, race, pages, exercises, simulator, download, languages] # .ci/run all
+    name: ${{ matrix.job }} (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
@@ -20,17 +20,17 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: '1.26' # the version of go.mod; .ci/run adds the newest
-      - uses: actions/setup-python@v6 # for the parts lint and languages: the oldest versions that the stores support
+      - uses: actions/setup-python@v6 # for the jobs lint and languages: the oldest versions that the stores support
         with:
           python-version: '3.11'
       - uses: actions/setup-node@v6
         with:
           node-version: '20'
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run ${{ matrix.job }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: runs-${{ matrix.part }}-${{ matrix.os }}
+          name: runs-${{ matrix.job }}-${{ matrix.os }}
           path: .build/runs
           if-no-files-found: ignore
           include-hidden-files: true
@@ -38,8 +38,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [test, judge, race, download, languages]
-    name: ${{ matrix.part }} (container, arm64)
+        job: [test, judge, race, download, languages]
+    name: ${{ matrix.job }} (container, arm64)
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 60
     steps:
@@ -58,11 +58,11 @@ jobs:
             sudo apt-get install --yes default-jdk-headless
             sudo apt-get install --yes rustup && rustup default stable
             node --version; javac -version; cargo --version'
-      - run: devcontainer exec --workspace-folder . .ci/run ${{ matrix.part }}
+      - run: devcontainer exec --workspace-folder . .ci/run ${{ matrix.job }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: runs-${{ matrix.part }}-container
+          name: runs-${{ matrix.job }}-container
           path: .build/runs
           if-no-files-found: ignore
           include-hidden-files: true

@@ -5,11 +5,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
 )
 
 // goWithoutRace runs the real go, but turns -race into a variable, which needs no C compiler.
@@ -39,22 +42,41 @@ func Test(t *testing.T) {
 `
 }
 
-// tinyCourse writes a module with one step, a harness that only prints, and some changed files.
+// harnessThatPrints stands in for the harness. If the file "surprise" exists, it reports what that holds.
+const harnessThatPrints = `package main
+
+import "os"
+
+func main() {
+	print("the scenarios")
+	for _, arg := range os.Args[4:] {
+		print(" ", arg)
+	}
+	println()
+	if text, err := os.ReadFile("surprise"); err == nil {
+		os.WriteFile(os.Args[3], text, 0o600)
+		os.Exit(1)
+	}
+}
+`
+
+// tinyCourse writes a module with two steps, a harness that only prints, and some changed files.
 func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
 	t.Helper()
 	files := map[string]string{
-		"bin/go":                       goWithoutRace,
-		"go.mod":                       "module zeyrho\n\ngo 1.26\n",
-		"harness/main.go":              "package main\n\nfunc main() { println(\"the column\") }\n",
-		"steps/01-map/main.go":         "package main\n\nfunc main() {}\n",
-		"steps/01-map/big/p.go":        "package p\n\nimport _ \"zeyrho/steps/01-map/small\"\n",
-		"steps/01-map/big/p_test.go":   testThatFailsWith("GOGC"), // which is meant for the compiler alone
-		"steps/01-map/small/p.go":      "package p\n",
-		"steps/01-map/small/p_test.go": testThatFailsWith("GOGC"),
+		"bin/go":                     goWithoutRace,
+		"go.mod":                     "module zeyrho\n\ngo 1.26\n",
+		"harness/main.go":            harnessThatPrints,
+		"steps/01-map/main.go":       "package main\n\nfunc main() {}\n",
+		"steps/01-map/p/p.go":        "package p\n",
+		"steps/01-map/p/p_test.go":   testThatFailsWith("GOGC"), // which is meant for the compiler alone
+		"steps/02-locks/p/p.go":      "package p\n",
+		"steps/02-locks/p/p_test.go": testThatFailsWith("GOMEMLIMIT"), // so is this
 	}
 	maps.Copy(files, changed)
 	dir = t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/scripts"), os.DirFS("../scripts")))
+	files["Makefile"] = testdir.Text(t, filepath.Join(root, "Makefile"))
 	for name, text := range files {
 		file := filepath.Join(dir, name)
 		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
@@ -63,50 +85,110 @@ func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
 	return dir
 }
 
-// checkStep does what make step-1 does.
-func checkStep(t *testing.T, dir string) (said string, status int) {
+// typeInCourse types a line in a tiny course.
+func typeInCourse(t *testing.T, dir, line string) (said string, status int) {
 	t.Helper()
 	realGo, err := exec.LookPath("go")
 	require.NoError(t, err)
 	path := filepath.Join(dir, "bin") + ":" + os.Getenv("PATH")
-	return runIn(t, dir, "env", "GOGC=", "GOWORK=off", "REAL_GO="+realGo, "PATH="+path, "sh", "harness/scripts/test.sh", "1")
+	const newcomer = "unset GOGC GOMEMLIMIT FULL MAKEFLAGS MAKELEVEL; "
+	return runIn(t, dir, "env", "REAL_GO="+realGo, "PATH="+path, "sh", "-c", newcomer+line)
 }
 
-func TestAStepSaysWhatItBuildsAndRunsItsSmallestTestFirst(t *testing.T) {
+func TestAStepSaysWhatItBuildsAndShowsItsScenariosFirst(t *testing.T) {
 	dir := tinyCourse(t, nil)
-	said, status := checkStep(t, dir)
+	said, status := typeInCourse(t, dir, "make step-1")
 	assert.Zero(t, status, said)
-	assert.Regexp(t, `^.*steps/01-map\nbuilding \d+ packages? for the first test.*\nok .*/small\s.*\nok .*/big\s`, said)
+	assert.Regexp(t, `(?s)^building \d+ packages? for the harness.*\nthe scenarios 1\n.*\nok .*01-map/p\s.*\nStep 01 came out as planned.\n$`, said)
 
-	said, status = checkStep(t, dir)
+	said, status = typeInCourse(t, dir, "make step-1")
 	assert.Zero(t, status, said)
-	assert.NotContains(t, said, "building", "everything is in the cache now")
+	assert.NotContains(t, said, "for the harness", "everything is in the cache now")
 }
 
-func TestEachCheckOfAStepCanFailItAndNoneStopsTheMatrix(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a quarter of a minute: FULL=1")
-	}
-	for name, c := range map[string]struct{ file, text, want string }{
-		"test":   {"steps/01-map/big/p_test.go", testThatFailsWith("PATH"), `--- FAIL.*\[2/4\]`},
-		"import": {"steps/01-map/big/p.go", "package p\n\nimport _ \"zeyrho/gone\"\n", `zeyrho/gone.*\[2/4\]`},
-		"gofmt":  {"steps/01-map/small/p.go", "package  p\n", `gofmt +FAILED`},
-		"vet":    {"steps/01-map/small/p.go", "package p\n\nfunc f(x int) { x = x }\n", `vet +FAILED`},
-		"race":   {"steps/01-map/big/p_test.go", testThatFailsWith("RACE"), `\[3/4\].*--- FAIL`},
-		"matrix": {"harness/main.go", "package main\n\nfunc main() { panic(\"the column\") }\n", `\[4/4\].*panic`},
+func TestAFailureIsNamedInTheLastLinesAndStopsNothing(t *testing.T) {
+	const surprise = "scenario split on 01-map: ‼ FAILED\n"
+	for name, c := range map[string]struct {
+		changed map[string]string
+		want    string
+	}{
+		"a scenario and a test": {
+			map[string]string{"surprise": surprise, "steps/01-map/p/p_test.go": testThatFailsWith("PATH")},
+			"  " + surprise + "  Test in steps/01-map/p\n",
+		},
+		"nothing compiles": {
+			map[string]string{"harness/main.go": "package main\n\nfunc main() { oops }\n", "steps/01-map/p/p.go": "package p\n\nvar _ = oops\n"},
+			"  the scenarios, which could not be run\n  steps/01-map/p, which does not compile\n",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			said, status := checkStep(t, tinyCourse(t, map[string]string{c.file: c.text}))
+			said, status := typeInCourse(t, tinyCourse(t, c.changed), "sh harness/scripts/test.sh 1")
 			assert.Equal(t, 1, status, said)
-			assert.Regexp(t, "(?s)"+c.want, said)
-			assert.Contains(t, said, "the column")
+			assert.True(t, strings.HasSuffix(said, "FAILED; the details are above:\n"+c.want), said)
+			assert.NotContains(t, said, "as planned")
 		})
 	}
 }
 
-func TestWithoutTheRaceDetectorAStepIsTestedOnceAndSaysSo(t *testing.T) {
-	said, status := checkStep(t, tinyCourse(t, map[string]string{"no-compiler": ""}))
+// flaws are what only a linter or the race detector finds.
+var flaws = map[string]string{
+	"steps/01-map/p/p.go":        "package  p\n\nfunc f(x int) { x = x }\n",
+	"steps/01-map/p/p_test.go":   testThatFailsWith("RACE"),
+	"steps/02-locks/p/p_test.go": testThatFailsWith("RACE"),
+}
+
+func TestOnlyStep02RunsTheRaceDetector(t *testing.T) {
+	dir := tinyCourse(t, flaws)
+	said, status := typeInCourse(t, dir, "make step-1")
+	assert.Zero(t, status, said)
+
+	said, status = typeInCourse(t, dir, "make step-2")
+	assert.NotZero(t, status, said)
+	assert.Contains(t, said, "above:\n  Test in steps/02-locks/p, under the race detector\n")
+}
+
+func TestTheJobsOfCIFindWhatAStepLeavesOut(t *testing.T) {
+	said, status := typeInCourse(t, tinyCourse(t, flaws), "make check PARTS='lint race'")
+	assert.NotZero(t, status, said)
+	_, named, _ := strings.Cut(said, "the details are above:")
+	assert.Subset(t, strings.Split(named, "\n"), []string{"  gofmt", "  vet", "  Test in steps/01-map/p, under the race detector"}, said)
+}
+
+func TestWithoutTheRaceDetectorStep02IsTestedOnceAndSaysSo(t *testing.T) {
+	said, status := typeInCourse(t, tinyCourse(t, map[string]string{"no-compiler": ""}), "make step-2")
 	assert.Zero(t, status, said)
 	assert.Contains(t, said, "The race detector does not work here")
-	assert.Equal(t, 1, strings.Count(said, "01-map/big"), said)
+	assert.Equal(t, 1, strings.Count(said, "02-locks/p"), said)
+}
+
+func TestAStepIgnoresNoSettingInSilence(t *testing.T) {
+	dir := tinyCourse(t, nil)
+	for line, want := range map[string]string{
+		"make step-1 SEEDS=20 SEED=3": "the scenarios 1 -seed 3 -seeds 20\n",
+		"SEED=alice make step-1":      "SEED=alice is ignored, because it is not a number.\nthe scenarios 1\n",
+		"make step-1 ONLY=kill":       "make step-1 does not use ONLY",
+	} {
+		said, status := typeInCourse(t, dir, line)
+		assert.Zero(t, status, said)
+		assert.Contains(t, said, want)
+	}
+}
+
+func TestACacheFolderThatCannotBeMadeNamesTheVariableThatMovesIt(t *testing.T) {
+	if runtime.GOOS == "darwin" {
+		t.Skip("on macOS, no variable moves the folder")
+	}
+	// Not even root can make a folder below a file.
+	said, status := typeInCourse(t, tinyCourse(t, nil), "XDG_CACHE_HOME=$PWD/go.mod/cache sh harness/scripts/test.sh 1")
+	assert.Equal(t, 1, status, said)
+	assert.Regexp(t, `^The harness .*go.mod/cache.*\nName another folder: XDG_CACHE_HOME=\S+ make step-1\n`, said)
+}
+
+func TestALongBuildShowsProgressInAPipe(t *testing.T) {
+	// The command stands for a build. It ends once the clock has said something.
+	const script = `. harness/scripts/clock.sh; narrate_every=1; mkfifo heard
+		clock building: cat heard 2>&1 | { head -n 1; : >heard; cat >/dev/null; }`
+	said, status := typeInCourse(t, tinyCourse(t, nil), script)
+	assert.Zero(t, status, said)
+	assert.Equal(t, "… building: 1 s\n", said)
 }

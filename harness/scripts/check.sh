@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: [PARTS='lint house'] check.sh
 # Runs what test.sh leaves to contributors: the linters, the race detector, and the tests of the judge, the
-# documents, the archives, the exercises and the command line. .ci/run sorts these parts into tiers.
+# documents, the archives, the exercises and the command line. .ci/run sorts these jobs into tiers.
 # A check that passes says so in one line. A check that fails shows what it found, and the
 # others still run.
 set -eu
@@ -11,13 +11,13 @@ here=$(dirname "$0")
 . "$here/gotest.sh"
 
 usual='lint house judge readme race pages exercises simulator download'
-parts=${PARTS:-$usual}
+jobs=${PARTS:-$usual}
 unset PARTS # our own tests type make too
 
 # This package's tests run the judge, whose verdicts need a machine that is not busy. So they run alone.
 judge=zeyrho/harness/internal/judge
 
-# The part race runs these slow tests, so the part judge skips them unless FULL is set.
+# The job race runs these slow tests, so the job judge skips them unless FULL is set.
 left_to_race='^TestThePartsAndChallengesFail|^TestEveryChallengeCanBeMet|^TestAClassOfTwenty'
 left_to_race="$left_to_race|^TestOurAnswerPassesEveryScript/(two-phase-commit|coordinator)"
 
@@ -38,11 +38,11 @@ run_with_one_alone() { # FLAG, PACKAGES, THE ONE
 # Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
 # that a test was skipped because its verdict is a ?.
 real_systems() {
-	listen go test -C exercises/real-systems -vet off -count 1 -v . || failed=1
+	listen go test -C exercises/real-systems -vet off -count 1 -v . || fail 'the experiments on real databases'
 	echo "$found" | grep -Ev '^(=== RUN|--- PASS|PASS$)'
 }
 
-run_part() {
+run_job() {
 	case $1 in
 	lint) lint ;;
 	house)
@@ -63,11 +63,11 @@ run_part() {
 		real_systems
 		;;
 	simulator | download) run '' "$(packages_of "$1")" ;;
-	mistakes) # -v shows progress. FULL=1 includes these in the part judge
-		go test -v -vet off -count 1 -timeout 4h -run '^TestTeeth' $judge || failed=1
+	mistakes) # -v shows progress. FULL=1 includes these in the job judge
+		go test -v -vet off -count 1 -timeout 4h -run '^TestTeeth' $judge || fail 'the tests named TestTeeth…'
 		;;
 	*)
-		echo "There is no part '$1'. The parts are: $usual mistakes" >&2
+		echo "There is no job '$1'. The jobs are: $usual mistakes" >&2
 		exit 2
 		;;
 	esac
@@ -78,7 +78,7 @@ if [ -n "$exercise" ]; then
 	echo "You are in exercise $exercise: the tests that compare documents and bugs with the sources fail until you run make leave."
 fi
 
-for part in $parts; do
-	run_part "$part"
+for job in $jobs; do
+	run_job "$job"
 done
 finish

@@ -5,8 +5,16 @@
 
 scripts=$(CDPATH='' cd "$here" && pwd) # holds in any directory
 failed=0
+failures=
 found=
 listen() { found=$("$@" 2>&1); }
+
+# fail LINES records a failure. finish repeats the lines, which name it.
+fail() {
+	failed=1
+	failures="$failures$1
+"
+}
 
 check() { # NAME, ADVICE, COMMAND...: quiet unless it fails
 	name=$1 advice=$2
@@ -16,7 +24,7 @@ check() { # NAME, ADVICE, COMMAND...: quiet unless it fails
 	else
 		printf '%-12s FAILED\n%s\n' "$name" "$found"
 		if [ -n "$advice" ]; then echo "$advice"; fi
-		failed=1
+		fail "$name"
 	fi
 }
 
@@ -29,11 +37,12 @@ linter() { cached go tool -modfile "$scripts/../linters/go.mod" "$@"; }
 # both runs a command in the main module, and then in the module of the experiments on real databases.
 both() { "$@" && (cd exercises/real-systems && "$@"); }
 
-# finish fails if any check has failed.
+# finish fails if any check has failed, and names the failures.
 finish() {
 	if [ $failed -ne 0 ]; then
 		echo
-		echo 'FAILED: see above.'
+		echo 'FAILED; the details are above:'
+		printf %s "$failures" | sed 's/^/  /'
 	fi
 	return $failed
 }

@@ -2,20 +2,25 @@
 # Other scripts source this file, to wait for Go.
 
 # clock LABEL COMMAND...: runs a command that may take Go a while and shows how long it
-# has been running. The clock appears only if standard error is a terminal.
+# has been running. If standard error is not a terminal, it is silent, unless the script has set
+# $narrate_every to the seconds between two lines.
 clock() {
 	label=$1
 	shift
-	if [ ! -t 2 ]; then
+	if [ ! -t 2 ] && [ -z "${narrate_every-}" ]; then
 		"$@"
 		return
 	fi
 	# It ends by itself should this shell die: ctrl-C does not reach it.
 	(
 		seconds=0
-		while sleep 1 && kill -0 $$ 2>/dev/null; do
+		while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
 			seconds=$((seconds + 1))
-			printf '\r%s %d s' "$label" $seconds >&2
+			if [ -t 2 ]; then
+				printf '\r%s %d s' "$label" $seconds >&2
+			elif [ $((seconds % narrate_every)) -eq 0 ]; then
+				echo "… $label $seconds s" >&2
+			fi
 		done
 	) &
 	ticking=$!
@@ -23,10 +28,10 @@ clock() {
 	"$@" || status=$?
 	kill $ticking
 	wait $ticking 2>/dev/null || true
-	printf '\r\033[K' >&2
+	[ ! -t 2 ] || printf '\r\033[K' >&2
 	return $status
 }
 
-# with_less_gc COMMAND...: runs go build or go vet, which are quicker if they collect their garbage less often.
+# with_less_gc COMMAND...: runs go build or go vet, which are quicker if they collect garbage only when they grow large.
 # It is not for go test or go run, whose programs would inherit the setting.
-with_less_gc() { env GOGC="${GOGC:-400}" "$@"; }
+with_less_gc() { env GOGC="${GOGC:-off}" GOMEMLIMIT="${GOMEMLIMIT:-768MiB}" "$@"; }

@@ -1,9 +1,9 @@
 # shellcheck shell=sh disable=SC2034 # the scripts that read this file use its variables
 # Read by test.sh and check.sh, after checklist.sh: how go test is run, and on which packages.
 
-# part_of PACKAGE prints the part of .ci/run that tests a package. That follows from its folder, so a new package
+# job_of PACKAGE prints the job of .ci/run that tests a package. That follows from its folder, so a new package
 # is never left out.
-part_of() {
+job_of() {
 	case ${1#zeyrho/}/ in
 	harness/judge/* | harness/internal/judge/* | harness/internal/mistakes/*) echo judge ;;
 	harness/simulate/* | harness/internal/simulator/*) echo simulator ;;
@@ -35,13 +35,7 @@ trap 'rm -rf "$TMPDIR"; exit 143' TERM
 trap 'rmdir "$TMPDIR" 2>/dev/null || true' EXIT # others may be at work in it
 
 # tested DIR lists the packages below a directory that have tests. The others would only make noise.
-tested() { go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "./$1/..."; }
-
-# tested_smallest_first DIR lists the same, sorted by how many packages their tests import.
-# go test builds and reports in the order given.
-tested_smallest_first() {
-	go list -e -test -f '{{len .Deps}} {{.ImportPath}}' "./$1/..." | sort -n | sed -n 's/^[0-9]* \(.*\)\.test$/\1/p'
-}
+tested() { go list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "./$1/..."; }
 
 # precompile PURPOSE [-race] [-test] PACKAGES... compiles those of their imports that are not in Go's build cache,
 # and says so; go test would do it in silence. Errors are left to the command that needs the packages.
@@ -61,12 +55,36 @@ precompile() {
 	clock building: listen with_less_gc go build $mode "$@" || true
 }
 
-# packages_of PART lists the packages that a part tests.
-packages_of() { for package in $(tested .); do [ "$(part_of "$package")" != "$1" ] || echo "$package"; done; }
+# packages_of JOB lists the packages that a job tests.
+packages_of() { for package in $(tested .); do [ "$(job_of "$package")" != "$1" ] || echo "$package"; done; }
 
 run() { # FLAG, PACKAGES: tests them, if there are any
+	[ -n "$2" ] || return 0
+	log=$(mktemp "$TMPDIR/log.XXXXXX")
 	# shellcheck disable=SC2086 # the lists are meant to be split
-	[ -z "$2" ] || go test -vet off -timeout $timeout $short $1 $2 || failed=1
+	{ go test -vet off -timeout $timeout $short $1 $2 || : >"$log.failed"; } | tee "$log"
+	[ ! -e "$log.failed" ] || fail "$(failed_tests "$1" <"$log")"
+	rm -f "$log" "$log.failed"
+}
+
+# failed_tests FLAG reads the output of go test. For each package that failed, it names the first test that did.
+failed_tests() {
+	case $1 in
+	-race) how=', under the race detector' ;;
+	*) how= ;;
+	esac
+	awk -v how="$how" '
+		/^--- FAIL: / && tests++ == 0 { first = $3 }
+		/^FAIL\t/ {
+			sub(/^zeyrho\//, "", $2)
+			if (tests > 1) first = first " and " (tests - 1) " more"
+			if (tests > 0) print first " in " $2 how
+			else if (/failed]$/) print $2 ", which does not compile"
+			else print "the tests of " $2 how
+			tests = 0
+			packages++
+		}
+		END { if (!packages) print "go test" }'
 }
 
 # gets_race PACKAGE succeeds if the package is tested with the race detector.

@@ -35,9 +35,9 @@ func TestTheWorkflowsRunTheOldestGoAndTheNewest(t *testing.T) {
 	assert.Contains(t, readFromRoot(t, ".ci/run"), " GOTOOLCHAIN=$newest make test check ")
 }
 
-func TestEachPartOfTheChecksHasAJob(t *testing.T) {
-	parts := append(listIn(t, ".ci/run", "change"), listIn(t, ".ci/run", "slower")...)
-	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "part: ["+strings.Join(parts, ", ")+"]")
+func TestTheWorkflowsRunEveryJob(t *testing.T) {
+	jobs := append(listIn(t, ".ci/run", "change"), listIn(t, ".ci/run", "slower")...)
+	assert.Contains(t, readFromRoot(t, ".github/workflows/test.yml"), "job: ["+strings.Join(jobs, ", ")+"]")
 	assert.Contains(t, readFromRoot(t, ".github/workflows/full.yml"), "- .ci/run teeth\n")
 }
 
@@ -46,9 +46,9 @@ func TestNoPackageOrCheckIsLeftOutOfTheTiers(t *testing.T) {
 	checks := listIn(t, "harness/scripts/check.sh", "usual")
 	assert.Subset(t, tiers, checks)
 
-	partsOfPackages := regexp.MustCompile(`\) echo (\w+) ;;`).FindAllStringSubmatch(readFromRoot(t, "harness/scripts/gotest.sh"), -1)
-	require.NotEmpty(t, partsOfPackages)
-	for _, m := range partsOfPackages {
+	jobsOfPackages := regexp.MustCompile(`\) echo (\w+) ;;`).FindAllStringSubmatch(readFromRoot(t, "harness/scripts/gotest.sh"), -1)
+	require.NotEmpty(t, jobsOfPackages)
+	for _, m := range jobsOfPackages {
 		assert.Contains(t, append(checks, "test"), m[1])
 	}
 }

@@ -72,7 +72,7 @@ func TestTheStagesFailTheirWrongStores(t *testing.T) {
 	runByTest(t, slices.DeleteFunc(cases, func(c redCase) bool { return c.followsStages(t) }))
 }
 
-// This takes minutes, so check.sh leaves it to the part race.
+// This takes minutes, so check.sh leaves it to the job race.
 func TestThePartsAndChallengesFailTheirWrongStores(t *testing.T) {
 	runByTest(t, slices.DeleteFunc(redCases(t, mistakes.Wrong), func(c redCase) bool { return !c.followsStages(t) }))
 }

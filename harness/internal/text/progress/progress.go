@@ -2,6 +2,7 @@
 package progress
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -39,6 +40,23 @@ func New(total int) *Bar {
 
 // Shown reports whether anybody can see the bar.
 func (p *Bar) Shown() bool { return p.shown }
+
+// Narrate is for a pipe, in which the bar is not shown. At each tick, it writes a line to w that says how far the
+// job has got. It returns when ctx ends.
+func (p *Bar) Narrate(ctx context.Context, w io.Writer, ticks <-chan time.Time) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case now := <-ticks:
+			p.mu.Lock()
+			if p.what != "" {
+				fmt.Fprintf(w, "… %d of %d after %.0f s: %s\n", p.done, p.total, now.Sub(p.start).Seconds(), p.what)
+			}
+			p.mu.Unlock()
+		}
+	}
+}
 
 // SetTotal sets the number of parts in the job, if that was not known at first.
 func (p *Bar) SetTotal(total int) {
