@@ -367,15 +367,15 @@ func TestATourEndsWithTheStageThatBuildsIt(t *testing.T) {
 	site, clone, download := t.TempDir(), t.TempDir(), t.TempDir()
 	require.NoError(t, os.Symlink(docs, filepath.Join(clone, "docs")))
 	for file, link := range map[string]string{
-		site + "/play.html":                  "file://" + site + "/from-scratch/07-election.html",
-		clone + "/.build/playground.html":    "file://" + clone + "/docs/from-scratch/07-election.md",
+		site + "/play.html":                  "file://" + site + "/07-failover.html",
+		clone + "/.build/playground.html":    "file://" + clone + "/docs/07-failover.md",
 		download + "/.build/playground.html": "",
 	} {
 		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
 		require.NoError(t, os.WriteFile(file, text, 0o644))
 		r.visit("file://" + file)
 		r.do("#go", "#go", "#go")
-		assert.Contains(t, r.Text("#build"), "Build this in Zeyrho: stage 07")
+		assert.Regexp(t, "Read Zeyrho's chapter on this.*, or build it: stage 07", r.Text("#build"))
 		assert.Equal(t, link, r.Value(`document.querySelector("#build a")?.href ?? ""`))
 	}
 }

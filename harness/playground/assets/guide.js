@@ -44,7 +44,7 @@ function tourCard() {
     editions.length > 1 ? `<button data-puzzle="challenge-1">Try a puzzle</button>` : editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
     next && `<button data-tour="${guide.number + 1}">Next: ${safe(next.title)}</button>`,
   ];
-  return { ...card, go: "Now break it yourself", more: more.filter(Boolean).join(""), build: buildThis(tours[guide.number]) };
+  return { ...card, go: "Now break it yourself", more: more.filter(Boolean).join(""), build: readOn(tours[guide.number]) };
 }
 
 // The course's pages are next door on the site, in a clone, and in the unpacked download.
@@ -59,12 +59,17 @@ function findClone() {
   picture.src = "../docs/assets/playground.png";
 }
 
-// buildThis leads to the stage in which readers build what a tour has shown, unless they are there.
-function buildThis({ stage, page }) {
-  if (parent !== window && document.referrer.endsWith(`/${page}.html`)) return "";
-  const text = `Build this in Zeyrho: ${safe(stage)}`;
+// readOn leads to the chapter that explains a tour, and to the stage that builds it, unless the reader is on either page.
+function readOn({ chapter, stage, page }) {
+  const isHere = name => parent !== window && document.referrer.endsWith(`/${name}.html`);
+  if (isHere(chapter) || isHere(page)) return "";
+  return `${linkTo(chapter, "Read Zeyrho's chapter on this")}, or ${linkTo(page, `build it: ${safe(stage)}`)}`;
+}
+
+// linkTo names a page of the course, with a link if the page is within reach.
+function linkTo(page, text) {
   if (onSite) return `<a href="${page}.html" target="_top">${text}</a>`;
-  return inClone ? `<a href="../docs/${page}.md">${text}</a>` : `${text}, in the course's <code>docs/${page}.md</code>`;
+  return inClone ? `<a href="../docs/${page}.md">${text}</a>` : `${text} (<code>docs/${page}.md</code>)`;
 }
 
 // go is the card's main button.

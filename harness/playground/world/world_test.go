@@ -225,6 +225,7 @@ func later(t *testing.T, w *world.World, until string, actions ...string) (state
 func TestEveryTourLeadsToAPage(t *testing.T) {
 	for _, tour := range world.Tours() {
 		assert.NotEmpty(t, tour.Stage, tour.Name)
+		assert.FileExists(t, "../../../docs/"+tour.Chapter+".md", tour.Name)
 		assert.FileExists(t, "../../../docs/"+tour.Page+".md", tour.Name)
 		if number, is := strings.CutPrefix(tour.Stage, "stage "); is {
 			assert.Contains(t, tour.Page, "from-scratch/"+number+"-", tour.Name)
