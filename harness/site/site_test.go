@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -43,6 +44,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 	assert.Contains(t, read("03-server.md"), `<a href="runs/03-kill-restart.html">▶ Watch this run</a>`)
 	assert.Contains(t, read("05-replication.md"), "(play.html#tour=lose-a-write)")
 
+	ready := []string{"play.html", "projector.html", "workshop-sheet.html"} // HTML already
 	pages, err := filepath.Glob(filepath.Join(out, "*.md"))
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
@@ -53,7 +55,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 				continue
 			}
 			file := filepath.Join(out, m[1])
-			if made, ok := strings.CutSuffix(file, ".html"); ok && filepath.Dir(file) == out && m[1] != "play.html" && m[1] != "projector.html" {
+			if made, ok := strings.CutSuffix(file, ".html"); ok && filepath.Dir(file) == out && !slices.Contains(ready, m[1]) {
 				file = made + ".md" // mkdocs makes it
 			}
 			assert.FileExists(t, file, "%s links to it", filepath.Base(page))

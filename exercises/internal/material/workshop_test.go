@@ -28,7 +28,22 @@ type plan struct {
 	Phases []struct {
 		Title, Exercise string
 		Minutes         int
+		Slides          []slide
 	}
+}
+
+// slide is what the projector shows at one time.
+type slide struct {
+	Type    []string // commands
+	Predict string   // a chapter and the number of its question
+	Picture string   // a file in docs/assets, without .svg
+}
+
+func (p plan) slides() (all []slide) {
+	for _, phase := range p.Phases {
+		all = append(all, phase.Slides...)
+	}
+	return all
 }
 
 func plans(t *testing.T) (all []plan) {
@@ -36,8 +51,52 @@ func plans(t *testing.T) (all []plan) {
 	return all
 }
 
+// table returns a plan's table in the workshop's page.
+func (p plan) table(t *testing.T) string {
+	return matches(t, `<!-- plan: `+p.Name+` -->\s+((?:\|.*\n)+)`, contents(t, workshop))[0]
+}
+
+// failoverCommands returns what the projector has a class with Go type in the plan on failover.
+func failoverCommands(t *testing.T) (lines []string) {
+	failover := plans(t)[0]
+	require.Equal(t, "Failover", failover.Name)
+	for _, phase := range failover.Phases {
+		if phase.Title == "Act out an election" { // its slide holds the rules
+			continue
+		}
+		for _, s := range phase.Slides {
+			lines = append(lines, s.Type...)
+		}
+	}
+	return slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, "or: ") })
+}
+
+// harness/listings types the page's commands into the real programs and compares the answers.
+func TestTheProjectorHasTheCommandsOfTheFailoverPlan(t *testing.T) {
+	section := matches(t, `(?s)<!-- plan: Failover -->(.*?)\n## `, contents(t, workshop))[0]
+	assert.Equal(t, matches(t, "(?m)^(?:```sh\n|> )(.*)", section), failoverCommands(t))
+}
+
+func TestEveryPhaseHasNotesThatNameItsQuestion(t *testing.T) {
+	for _, p := range plans(t) {
+		notes := matches(t, `(?m)^\| [\d:]+ \| .*? \|(.*)\|$`, p.table(t))
+		require.Len(t, notes, len(p.Phases)+1, p.Name)
+		for i, phase := range p.Phases {
+			if phase.Title != "Break" && phase.Title != "Lunch" {
+				assert.NotEmpty(t, strings.Trim(notes[i], " |"), "%s, %s", p.Name, phase.Title)
+			}
+			var links []string
+			for _, s := range phase.Slides {
+				if chapter, n, asks := strings.Cut(s.Predict, " "); asks {
+					links = append(links, fmt.Sprintf("[chapter %s, question %s](%s.md#predict)", chapter[:2], n, chapter))
+				}
+			}
+			assert.Equal(t, links, regexp.MustCompile(`\[[^\]]*\]\([^)]*#predict\)`).FindAllString(notes[i], -1), "%s, %s", p.Name, phase.Title)
+		}
+	}
+}
+
 func TestTheProjectorKeepsTheTimesOfTheWorkshop(t *testing.T) {
-	page := contents(t, workshop)
 	var names []string
 	for _, p := range plans(t) {
 		names = append(names, p.Name)
@@ -55,10 +114,9 @@ func TestTheProjectorKeepsTheTimesOfTheWorkshop(t *testing.T) {
 			at += phase.Minutes
 		}
 		row("The end")
-		table := matches(t, `<!-- plan: `+p.Name+` -->\s+((?:\|.*\n)+)`, page)[0]
-		assert.Equal(t, rows, matches(t, `(?m)^\| ([\d:]+ \| .*?) \|`, table), p.Name)
+		assert.Equal(t, rows, matches(t, `(?m)^\| ([\d:]+ \| .*?) \|`, p.table(t)), p.Name)
 	}
-	assert.ElementsMatch(t, names, matches(t, `<!-- plan: (.*) -->`, page))
+	assert.ElementsMatch(t, names, matches(t, `<!-- plan: (.*) -->`, contents(t, workshop)))
 }
 
 func TestThePlansGiveEveryExerciseItsMinutes(t *testing.T) {
@@ -77,8 +135,9 @@ func TestThePlansGiveEveryExerciseItsMinutes(t *testing.T) {
 }
 
 func TestEverythingThatTheWorkshopNamesExists(t *testing.T) {
-	// A number such as 4.2 is taken for an exercise, so times are given in whole seconds.
-	both := contents(t, workshop) + matches(t, `(?s)id="data">(.*?)</script>`, contents(t, projector))[0]
+	// A number such as 4.2 is taken for an exercise, so outside a transcript, times are given in whole seconds.
+	prose := regexp.MustCompile("(?s)```console.*?```").ReplaceAllString(contents(t, workshop), "")
+	both := prose + matches(t, `(?s)id="data">(.*?)</script>`, contents(t, projector))[0]
 	all, err := exercise.All(repository)
 	require.NoError(t, err)
 	exists := map[string]bool{}
@@ -136,8 +195,8 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
 	shown := func() string { return b.Text("h1, #clock, #status") }
 	pass := func(minutes int) { b.Value(fmt.Sprintf(`place().since -= %d * minute; act(() => {})`, minutes)) }
-	assert.Equal(t, "A store of your own", b.Text("#plans [aria-pressed=true]"))
-	b.Click("#plans :nth-child(2)")
+	assert.Equal(t, "Failover", b.Text("#plans [aria-pressed=true]"))
+	b.Click("#plans :nth-child(3)")
 	b.Press("ArrowLeft")
 	assert.Equal(t, "Kill a store\n10:00\n", shown())
 	b.Click("#next")
@@ -156,7 +215,7 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	assert.Contains(t, paused, "Paused")
 	b.Click("#plans :last-child")
 	b.Open(address)
-	b.Click("#plans :nth-child(2)")
+	b.Click("#plans :nth-child(3)")
 	assert.Equal(t, paused, shown(), "a look at another plan costs nothing")
 
 	b.Press("Space")
@@ -167,29 +226,55 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	b.Press("ArrowRight")
 	assert.Equal(t, "running", b.Value(`document.documentElement.dataset.clock`))
 	assert.Empty(t, b.Text("#drawing"))
-	b.Press("ArrowRight")
-	b.Press("ArrowRight")
+	for range 5 {
+		b.Press("ArrowRight")
+	}
 	assert.Contains(t, b.Text("#drawing"), "synced 2")
+	b.Click("#back")
 	b.Click("#back")
 	assert.Equal(t, "Write it down", b.Text("h1"))
 	b.Click("#plans :last-child")
 	assert.Equal(t, strings.Replace(address, "docs/projector.html", ".build/playground.html#tour=lose-a-write", 1), b.Value(`$("#link").href`))
 }
 
-func TestEveryPhaseFitsTheProjectorOnTheSite(t *testing.T) {
-	alone := filepath.Join(t.TempDir(), "projector.html")
-	require.NoError(t, os.WriteFile(alone, []byte(contents(t, projector)), 0o644))
+func TestTheSlidesOfAPhaseShareItsClock(t *testing.T) {
+	b, address := project(t, projector, 1280, 720)
+	shown := func() string { return b.Text("h1, #slide, #clock") }
+	b.Click("#more")
+	b.Press("ArrowRight")
+	assert.Equal(t, "Three disks\nslide 2 of 2\n10:00", shown())
+	b.Open(address)
+	assert.Equal(t, "Three disks\nslide 2 of 2\n10:00", shown(), "after a reload")
+	b.Press("ArrowRight")
+	assert.Equal(t, "Lose a write\nslide 1 of 3\n12:00", shown())
+	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("#source"))
+	b.Press("ArrowLeft")
+	assert.Equal(t, "Three disks\nslide 2 of 2\n9:00", shown())
+}
+
+func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
+	site := t.TempDir()
+	require.NoError(t, os.CopyFS(filepath.Join(site, "assets"), os.DirFS(repository+"/docs/assets")))
+	page := filepath.Join(site, "projector.html")
+	require.NoError(t, os.WriteFile(page, []byte(contents(t, projector)), 0o644))
 	for width, height := range map[int]int{1280: 720, 1024: 768} {
-		b, _ := project(t, alone, width, height)
+		b, _ := project(t, page, width, height)
 		for i, p := range plans(t) {
 			b.Click(fmt.Sprintf("#plans :nth-child(%d)", i+1))
 			for _, phase := range p.Phases {
-				require.Equal(t, phase.Title, b.Text("h1"))
-				assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), phase.Title)
-				b.Press("ArrowRight")
+				for _, s := range phase.Slides {
+					require.Equal(t, phase.Title, b.Text("h1"))
+					assert.Equal(t, s.Predict != "", b.Text("#question") != "", phase.Title)
+					if s.Picture != "" {
+						assert.Equal(t, "true", b.Value(`$("#picture img").decode().then(() => $("#picture img").checkVisibility())`), s.Picture)
+					}
+					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), phase.Title)
+					b.Press("ArrowRight")
+				}
 			}
 		}
-		assert.Equal(t, "play.html#tour=half-a-transfer", b.Value(`$("#link").getAttribute("href")`))
+		b.Click("#plans :first-child")
+		assert.Equal(t, "play.html#tour=challenge", b.Value(`$("#link").getAttribute("href")`))
 		b.Prefer("prefers-color-scheme", "dark")
 		assert.Equal(t, "rgb(46, 48, 62)", b.Value(`getComputedStyle(document.documentElement).backgroundColor`))
 	}
