@@ -1,11 +1,13 @@
 """An empty store to start from. To run it by hand: PORT=7070 python3 store.py"""
 import os
 import signal
+import string
 import sys
 import threading
 import traceback
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
+from urllib.parse import quote
 
 
 class Store(BaseHTTPRequestHandler):
@@ -28,6 +30,11 @@ class Store(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(value)
 
+    def parse_request(self):
+        # http.server splits the line as Latin-1, in which the second byte of "à" is a space.
+        self.raw_requestline = quote(self.raw_requestline, safe=string.printable).encode()
+        return super().parse_request()
+
     def log_message(self, *args):
         pass  # a line per request would bury the errors
 
@@ -45,5 +52,6 @@ def print_stacks(_signal, interrupted):
         print("Thread (most recent call first):\n" + "".join(calls), file=sys.stderr)
 
 
+signal.signal(signal.SIGINT, signal.SIG_DFL)  # Ctrl-C ends the store, without a traceback
 signal.signal(signal.SIGQUIT, print_stacks)
 Server(("127.0.0.1", int(os.environ["PORT"])), Store).serve_forever()

@@ -1,5 +1,6 @@
 """The write-ahead log, and files that survive a power failure."""
 
+import errno
 import fcntl
 import json
 import os
@@ -30,17 +31,17 @@ class Log:
     """The write-ahead log: a file with one line of JSON for each entry."""
 
     def __init__(self) -> None:
-        self.open()
+        self.load()
 
-    def open(self) -> None:
+    def load(self) -> None:
         self.file = open("wal", "ab")  # noqa: SIM115 (it stays open)
         data = without_torn_tail(Path("wal").read_bytes())
-        self.file.truncate(len(data))
+        self.entries: list[Entry] = [json.loads(line) for line in data.splitlines()]
+        self.file.truncate(len(data))  # only now: a damaged log must stay as it is
 
         fsync("wal")  # the last run may have died between a write and its fsync
         fsync(".")  # a file's name is in its directory, which must reach the disk as well
 
-        self.entries: list[Entry] = [json.loads(line) for line in data.splitlines()]
         if not self.entries:
             self.append([placeholder()])
 
@@ -79,7 +80,7 @@ class Log:
         with must():
             replace_file("wal", to_json(*entries))
             self.file.close()
-            self.open()
+            self.load()
 
     def has(self, index: int, term: int) -> bool:
         """Report whether the log holds this very entry."""
@@ -93,17 +94,43 @@ class Log:
             self.replace(self.entries[: self.position(index)])
 
 
+def lock_dir() -> None:
+    """Keep a second store out of DIR: it would take this one's latest write for a torn tail.
+
+    The kernel releases the lock when the program ends, even by kill -9.
+    """
+    try:
+        fcntl.flock(os.open(".", os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError as error:
+        sys.exit(f"cannot lock DIR; stop the store that is running in it: {error}")
+
+
 def without_torn_tail(data: bytes) -> bytes:
     """Cut off the half line that a crash may leave. Nobody was told that it was safe."""
-    # A disk saves the sectors of a write in any order, so a power failure can leave one out.
-    # That is a hole: zeros, up to the end of the sector.
-    first_zero = data.find(0)  # JSON never holds a zero byte
-    if first_zero >= 0:
-        next_sector = (first_zero // SECTOR + 1) * SECTOR
-        end = min(next_sector, len(data))
-        if data[end - 1] == 0:  # a stray 0 is corruption, not a hole: its line must fail to parse
-            data = data[:first_zero]
-    return data[: data.rfind(b"\n") + 1]
+    written = before_hole(data)
+    whole = written[: written.rfind(b"\n") + 1]
+    if not whole and len(data) > len(to_json(placeholder())):  # a snapshot cannot be torn
+        sys.exit("wal is damaged in its first line: repair it, but do not cut it")
+    return whole
+
+
+def before_hole(data: bytes) -> bytes:
+    """Drop everything from the first hole on. End the program if a zero is not in a hole.
+
+    A disk saves the sectors of a write in any order, so a power failure can leave one out. That
+    is a hole: zeros from where the write or the sector begins, up to the end of the sector.
+    """
+    # One zero at the start of a line may be a hole or damage. Either way, we know what it hides.
+    data = data.replace(b'\n\0"', b'\n{"')
+    zero = data.find(0)  # JSON never holds a zero byte
+    if zero < 0:
+        return data
+    begins_well = zero % SECTOR == 0 or data[:zero].endswith(b"\n")
+    next_sector = (zero // SECTOR + 1) * SECTOR
+    if not begins_well or any(data[zero:next_sector]):
+        sys.exit(f"wal is damaged at byte {zero}: repair it, but do not cut it")
+    print(f"wal has a hole at byte {zero} of {len(data)}, so it is cut there", file=sys.stderr)
+    return data[:zero]
 
 
 def read_file(name: str) -> bytes | None:
@@ -131,6 +158,10 @@ def fsync(name: str) -> None:
 
 def sync(fd: int) -> None:
     if sys.platform == "darwin":  # there, plain fsync stops at the drive's cache
-        fcntl.fcntl(fd, fcntl.F_FULLFSYNC)
-    else:
-        os.fsync(fd)
+        try:
+            fcntl.fcntl(fd, fcntl.F_FULLFSYNC)
+            return
+        except OSError as error:
+            if error.errno != errno.ENOTSUP:  # a network share offers only plain fsync
+                raise
+    os.fsync(fd)

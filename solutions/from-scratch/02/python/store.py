@@ -20,7 +20,7 @@ class Store:
             case {"Op": "put" | "delete", "Key": key}:
                 return self.write(key, cmd)
             case {"Op": "list", "Key": prefix, "After": after, "Limit": limit}:
-                return self.list(prefix, after, limit)
+                return self.list_items(prefix, after, limit)
             case {"Op": "open"}:
                 # With a session, a client can retry safely.
                 return Result(Status=OK)
@@ -46,7 +46,7 @@ class Store:
             self.items[key] = Item(key=key, value=cmd.get("Value", ""), version=self.version)
         return Result(Status=OK, Version=self.version)
 
-    def list(self, prefix: str, after: str, limit: int) -> Result:
+    def list_items(self, prefix: str, after: str, limit: int) -> Result:
         keys = sorted(key for key in self.items if key.startswith(prefix) and key > after)
         items = [self.items[key] for key in keys]
         if 0 < limit < len(items):

@@ -3,7 +3,6 @@
 import threading
 
 from server import Command, Result
-from session import apply_once
 from store import Store
 
 
@@ -21,4 +20,4 @@ class Node:
         between checking a version and writing.
         """
         with self.mu:
-            return apply_once(self.store, cmd)
+            return self.store.apply_once(cmd)

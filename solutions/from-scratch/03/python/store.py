@@ -2,7 +2,17 @@
 
 from dataclasses import dataclass, field
 
-from server import BAD_REQUEST, CONFLICT, NOT_FOUND, OK, Command, Item, Result
+from server import (
+    BAD_REQUEST,
+    CONFLICT,
+    NO_SESSION,
+    NOT_FOUND,
+    OK,
+    SUPERSEDED,
+    Command,
+    Item,
+    Result,
+)
 from session import Session
 
 
@@ -14,6 +24,26 @@ class Store:
     version: int = 0  # counts the writes, so that no two of them share a version
     sessions: dict[str, Session] = field(default_factory=dict[str, Session])
 
+    def apply_once(self, cmd: Command) -> Result:
+        """Make retries harmless.
+
+        A client that gets no answer cannot tell whether its request or the reply was lost,
+        so it sends the same command again, with the same Seq.
+        """
+        name, seq = cmd.get("Session", ""), cmd.get("Seq", 0)
+        if seq == 0:  # a read, or a client without a session
+            return self.apply(cmd)
+        last = self.sessions.get(name)
+        if last is None:
+            return Result(Status=NO_SESSION)
+        if seq < last["Seq"]:  # a straggler: its client has moved on
+            return Result(Status=SUPERSEDED)
+        if seq == last["Seq"]:  # a retry: repeat the answer, not the write
+            return last["Result"]
+        result = self.apply(cmd)
+        self.sessions[name] = Session(Seq=seq, Result=result)
+        return result
+
     def apply(self, cmd: Command) -> Result:
         """Carry out one command."""
         match cmd:
@@ -22,7 +52,7 @@ class Store:
             case {"Op": "put" | "delete", "Key": key}:
                 return self.write(key, cmd)
             case {"Op": "list", "Key": prefix, "After": after, "Limit": limit}:
-                return self.list(prefix, after, limit)
+                return self.list_items(prefix, after, limit)
             case {"Op": "open", "Session": name}:
                 # With a session, a client can retry safely.
                 self.sessions[name] = Session(Seq=0, Result=Result(Status=OK))
@@ -49,7 +79,7 @@ class Store:
             self.items[key] = Item(key=key, value=cmd.get("Value", ""), version=self.version)
         return Result(Status=OK, Version=self.version)
 
-    def list(self, prefix: str, after: str, limit: int) -> Result:
+    def list_items(self, prefix: str, after: str, limit: int) -> Result:
         keys = sorted(key for key in self.items if key.startswith(prefix) and key > after)
         items = [self.items[key] for key in keys]
         if 0 < limit < len(items):

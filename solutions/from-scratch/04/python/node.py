@@ -3,7 +3,6 @@
 import threading
 
 from server import Command, Result
-from session import apply_once
 from store import Store
 from wal import Entry, Log
 
@@ -16,7 +15,7 @@ class Node:
         self.store = Store()
         self.log = Log()
         for e in self.log.entries[1:]:  # replay: the same commands give the same store
-            apply_once(self.store, e["Command"])
+            self.store.apply_once(e["Command"])
 
     def execute(self, cmd: Command) -> Result:
         """Let one command in at a time.
@@ -27,4 +26,4 @@ class Node:
         with self.mu:
             if cmd["Op"] not in ("get", "list"):  # write ahead: first the disk, then the map
                 self.log.append([Entry(Index=self.log.last()["Index"] + 1, Command=cmd)])
-            return apply_once(self.store, cmd)
+            return self.store.apply_once(cmd)

@@ -4,9 +4,11 @@ import os
 
 from node import Node
 from server import env, serve
+from wal import lock_dir
 
 
 def start() -> None:
     os.chdir(env("DIR"))
+    lock_dir()
     n = Node()
     serve(n.execute)

@@ -1,20 +1,32 @@
-"""A node's state, and the rules that replication, snapshots and elections share."""
+"""A node: its state, how it replicates and cuts its log, and how it elects a leader."""
 
 import copy
 import json
 import random
 import threading
 import time
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from enum import Enum, auto
-from queue import Queue
+from queue import Empty, Queue
 
-from server import UNKNOWN, Result, rpc, to_json
+from messages import (
+    AppendEntriesArgs,
+    InstallSnapshotArgs,
+    Reply,
+    RequestVoteArgs,
+    batch,
+    read_entries,
+    read_snapshot,
+)
+from server import NOT_LEADER, UNKNOWN, Command, Result, go, rpc, to_json
 from store import Store
-from wal import Log, read_file, replace_file
+from wal import Entry, Log, read_file, replace_file
 
 TICK = 0.01  # how often a node looks for something to do, in seconds
+HEARTBEAT = 0.05  # how long a leader may stay silent
 ELECTION_TIMEOUT = 0.4
+MIN_STEP = 64  # the fewest entries that a leader goes back after a refusal
+SNAPSHOT_EVERY = 100  # entries; few, so that you see it happen
 
 
 class Role(Enum):
@@ -30,18 +42,14 @@ class Peer:
     addr: str
     next_index: int  # the next entry to send it: a guess
     match_index: int = 0  # the last entry known to be on its disk
-
-
-@dataclass
-class Reply:
-    """The reply to any message. The fields of a message are spelt as they are in its JSON."""
-
-    Term: int = 0
-    Success: bool = False
+    silent: bool = False  # whether the last call got no reply
 
 
 class Node:
-    """One running copy of the store. Whoever calls its methods must hold mu."""
+    """One running copy of the store.
+
+    A method that a request or a thread begins with takes mu. The others expect it to be held.
+    """
 
     def __init__(self, my_id: int, peer_addrs: list[str]) -> None:
         self.id = my_id
@@ -64,11 +72,195 @@ class Node:
         self.restore_vote()
         self.reset_election_timer()
 
+    # Commands: into the log, and from there into the store.
+
+    def execute(self, cmd: Command) -> Result:
+        """Wait until the command is committed.
+
+        Reads go through the log too: only a quorum can confirm that this store is up to date.
+        """
+        try:
+            return self.propose(cmd).get(timeout=5)
+        except Empty:
+            return Result(Status=UNKNOWN)  # not "failed": the entry may yet commit
+
+    def propose(self, cmd: Command) -> Queue[Result]:
+        """Put a command into the leader's log. Its result comes once it is committed."""
+        with self.mu:
+            done: Queue[Result] = Queue(1)
+            if self.role is not Role.LEADER:
+                done.put(Result(Status=NOT_LEADER))
+                return done
+            index = self.log.last()["Index"] + 1
+            self.log.append([Entry(Index=index, Term=self.current_term, Command=cmd)])
+            self.waiting[index] = done
+            self.advance_commit_index()  # a node on its own is a quorum
+            return done
+
+    def commit(self, index: int) -> None:
+        """Apply the entries up to index, and answer the clients that wait for them."""
+        while self.commit_index < index:
+            self.commit_index += 1
+            result = self.store.apply_once(self.log.at(self.commit_index)["Command"])
+            if self.commit_index in self.waiting:
+                self.waiting.pop(self.commit_index).put(result)
+        self.compact()
+
+    # Replication: the leader copies its log to the followers, and commits what a quorum has.
+
+    def append_entries(self, args: AppendEntriesArgs) -> Reply:
+        """Take entries, on a follower. Success means: my disk has your log up to these entries."""
+        with self.mu:
+            if not self.follow(args.Term):
+                return Reply(self.current_term, Success=False)
+            if not self.log.has(args.PrevLogIndex, args.PrevLogTerm):
+                return Reply(self.current_term, Success=False)  # a gap, or another leader's entry
+            entries = read_entries(args.Entries, args.PrevLogIndex + 1)
+            if entries is None:
+                return Reply(self.current_term, Success=False)
+            for i, e in enumerate(entries):  # a message may come late or twice: skip what we have
+                if not self.log.has(e["Index"], e["Term"]):
+                    self.log.truncate(e["Index"])  # left by a deposed leader, and never committed
+                    self.log.append(entries[i:])
+                    break
+            last_new = args.PrevLogIndex + len(entries)  # the message vouches for nothing later
+            self.commit(min(args.LeaderCommit, last_new))
+            return Reply(self.current_term, Success=True)
+
+    def replicate(self, p: Peer) -> None:
+        """Send a follower what it may lack, one message at a time."""
+        while True:
+            time.sleep(TICK)
+            with self.mu:
+                is_behind = p.match_index < self.log.last()["Index"]
+                # Entries are costly to encode, so a silent peer must first answer a heartbeat.
+                if self.role is Role.LEADER and is_behind and not p.silent:
+                    self.send_entries(p)
+
+    def keep_in_touch(self, p: Peer) -> None:
+        """Send heartbeats. Wait for no reply, so that a late reply holds up none of them."""
+        while True:
+            time.sleep(HEARTBEAT)
+            if self.role is Role.LEADER:  # a thread costs time; it checks again, under the lock
+                go(self.send_heartbeat, p)
+
+    def send_heartbeat(self, p: Peer) -> None:
+        """Tell a follower that its leader is alive, and what is committed."""
+        with self.mu:
+            if self.role is not Role.LEADER:
+                return
+            args = AppendEntriesArgs(Term=self.current_term, LeaderCommit=self.commit_index)
+            if p.match_index >= self.log.first()["Index"]:  # otherwise 0, which fits every log
+                args.PrevLogIndex = p.match_index  # it may commit only what it is known to have
+                args.PrevLogTerm = self.log.at(p.match_index)["Term"]
+            self.call_without_lock(p, "AppendEntries", args)
+
+    def send_entries(self, p: Peer) -> None:
+        """Send one AppendEntries, and learn from the reply."""
+        if p.next_index <= self.log.first()["Index"]:  # what it lacks is no longer in the log
+            self.send_snapshot(p)
+            return
+        prev = self.log.at(p.next_index - 1)
+        entries = batch(self.log.from_(p.next_index))
+        args = AppendEntriesArgs(
+            Term=self.current_term,
+            PrevLogIndex=prev["Index"],
+            PrevLogTerm=prev["Term"],
+            Entries=entries,
+            LeaderCommit=self.commit_index,
+        )
+        reply = self.call_without_lock(p, "AppendEntries", args)
+        if reply is None:
+            return  # replicate tries again
+        if not reply.Success:  # a wrong guess: go back, twice as far each time. Too far is harmless
+            step = MIN_STEP + (self.log.last()["Index"] - prev["Index"])
+            p.next_index = max(1, p.next_index - step)
+            return
+        p.match_index = prev["Index"] + len(entries)  # what was sent: the log may have grown since
+        p.next_index = p.match_index + 1
+        self.advance_commit_index()
+
+    def call_without_lock(self, p: Peer, name: str, args: object) -> Reply | None:
+        """Send a message, and let go of the lock meanwhile: a dead peer must not hold up the node.
+
+        Return None if no reply came.
+        """
+        term = self.current_term
+        self.mu.release()
+        try:
+            reply = rpc(p.addr, name, args, Reply)
+        finally:
+            self.mu.acquire()
+        p.silent = reply is None
+        if reply is not None:
+            self.observe(reply.Term)
+        if self.current_term != term:  # a reply to an earlier term means nothing now
+            return None
+        return reply
+
+    def advance_commit_index(self) -> None:
+        """Commit the entries that are on a quorum of disks."""
+        for index in range(self.commit_index + 1, self.log.last()["Index"] + 1):
+            copies = 1 + sum(p.match_index >= index for p in self.peers)  # 1 is the leader's own
+            # An entry of an earlier term can be overwritten even on a quorum (figure 8 of the
+            # Raft paper). It is committed only along with a later entry of this term.
+            if copies >= self.quorum() and self.log.at(index)["Term"] == self.current_term:
+                self.commit(index)
+
+    def quorum(self) -> int:
+        """Return more than half of the nodes, so any two quorums have a node in common."""
+        nodes = len(self.peers) + 1
+        return nodes // 2 + 1
+
+    # Snapshots: cut the log, and bring back a follower that needs what was cut.
+
+    def compact(self) -> None:
+        """Replace the committed entries with their outcome: a snapshot of the store.
+
+        The snapshot becomes the log's first entry, so no crash can come between saving and cutting.
+        """
+        if self.commit_index - self.log.first()["Index"] < SNAPSHOT_EVERY:
+            return
+        first = Entry(  # a new entry: another thread may be sending the old one
+            Index=self.commit_index,
+            Term=self.log.at(self.commit_index)["Term"],
+            Command=Command(Op=""),
+            Snapshot=asdict(self.store),  # a deep copy, with the version and the sessions
+        )
+        self.log.replace([first, *self.log.from_(self.commit_index + 1)])
+
     def restore_snapshot(self) -> None:
         """Set the store to what it was at the log's first entry."""
         first = self.log.first()
         self.store = Store(**copy.deepcopy(first.get("Snapshot", {})))
         self.commit_index = first["Index"]
+
+    def send_snapshot(self, p: Peer) -> None:
+        first = self.log.first()
+        args = InstallSnapshotArgs(Term=self.current_term, LastIncluded=first)
+        reply = self.call_without_lock(p, "InstallSnapshot", args)
+        if reply is not None and reply.Success:
+            p.match_index = first["Index"]
+            p.next_index = first["Index"] + 1
+
+    def install_snapshot(self, args: InstallSnapshotArgs) -> Reply:
+        """Take a snapshot from the leader, on a follower that is too far behind for AppendEntries.
+
+        Success means the same: my disk has your log up to this entry.
+        """
+        with self.mu:
+            if not self.follow(args.Term):
+                return Reply(self.current_term, Success=False)
+            first = read_snapshot(args.LastIncluded)
+            if first is None:
+                return Reply(self.current_term, Success=False)
+            # A snapshot that comes late must not wipe out entries that we have acknowledged since.
+            if not self.log.has(first["Index"], first["Term"]):
+                self.log.replace([first])
+                self.restore_snapshot()
+            return Reply(self.current_term, Success=True)
+
+    # Elections: at most one leader per term, and only one that has every committed entry.
 
     def persist(self, term: int, voted_for: int) -> None:
         """Save the vote before any message: a node that forgot it could vote twice in a term."""
@@ -105,24 +297,67 @@ class Node:
         self.reset_election_timer()
         return True
 
-    def call_without_lock(self, p: Peer, name: str, args: object) -> Reply | None:
-        """Send a message, and let go of the lock meanwhile: a dead peer must not hold up the node.
+    def request_vote(self, args: RequestVoteArgs) -> Reply:
+        """Give one vote per term. Success means that the vote is granted."""
+        with self.mu:
+            self.observe(args.Term)
+            free = self.voted_for in (0, args.CandidateID)
+            if args.Term < self.current_term or not free:
+                return Reply(self.current_term, Success=False)
+            if not self.up_to_date(args):
+                return Reply(self.current_term, Success=False)
+            self.persist(args.Term, args.CandidateID)
+            self.reset_election_timer()
+            return Reply(self.current_term, Success=True)
 
-        Return None if no reply came.
+    def up_to_date(self, args: RequestVoteArgs) -> bool:
+        """Report whether a candidate's log is at least as up to date as ours.
+
+        A committed entry is on a quorum, so a candidate that lacks it cannot win.
         """
-        term = self.current_term
-        self.mu.release()
-        try:
-            reply = rpc(p.addr, name, args, Reply)
-        finally:
-            self.mu.acquire()
-        if reply is not None:
-            self.observe(reply.Term)
-        if self.current_term != term:  # a reply to an earlier term means nothing now
-            return None
-        return reply
+        last = self.log.last()
+        if args.LastLogTerm != last["Term"]:
+            return args.LastLogTerm > last["Term"]
+        return args.LastLogIndex >= last["Index"]
 
-    def quorum(self) -> int:
-        """Return more than half of the nodes, so any two quorums have a node in common."""
-        nodes = len(self.peers) + 1
-        return nodes // 2 + 1
+    def run_election_timer(self) -> None:
+        while True:
+            time.sleep(TICK)
+            with self.mu:
+                if self.role is Role.LEADER:
+                    self.reset_election_timer()
+                elif time.monotonic() > self.deadline:
+                    self.become_candidate()
+
+    def become_candidate(self) -> None:
+        self.role = Role.CANDIDATE
+        self.persist(self.current_term + 1, self.id)
+        self.reset_election_timer()
+        args = RequestVoteArgs(
+            Term=self.current_term,
+            CandidateID=self.id,
+            LastLogIndex=self.log.last()["Index"],
+            LastLogTerm=self.log.last()["Term"],
+        )
+        for p in self.peers:
+            go(self.send_request_vote, p, args)
+        self.votes = 0
+        self.count_vote()  # its own
+
+    def send_request_vote(self, p: Peer, args: RequestVoteArgs) -> None:
+        with self.mu:
+            reply = self.call_without_lock(p, "RequestVote", args)
+            same_election = self.role is Role.CANDIDATE and self.current_term == args.Term
+            if reply is not None and reply.Success and same_election:
+                self.count_vote()
+
+    def count_vote(self) -> None:
+        self.votes += 1
+        if self.votes == self.quorum():
+            self.become_leader()
+
+    def become_leader(self) -> None:
+        self.role = Role.LEADER
+        for p in self.peers:
+            p.next_index = self.log.last()["Index"] + 1
+            p.match_index = 0  # other leaders may have changed its log

@@ -1,9 +1,10 @@
-"""What the environment says about the machines: their numbers, and the first list of members."""
+"""Lists of members: what the environment says about the machines, and what a command says."""
 
+import json
 import os
 import sys
 
-from server import number
+from server import Command, number
 
 
 def peer_ids() -> list[int]:
@@ -29,3 +30,8 @@ def is_valid(ids: list[int], machines: list[int]) -> bool:
     """Report whether a list names at least one machine, none twice, and nothing else."""
     known = all(type(i) is int and i in machines for i in ids)  # True would pass for 1
     return known and 0 < len(ids) == len(set(ids))
+
+
+def list_in(cmd: Command) -> list[int]:
+    """Return the list that a command "members" holds."""
+    return json.loads(cmd.get("Value", ""))

@@ -1,25 +1,23 @@
 """Puts the parts of a node together and starts it."""
 
 import os
-from functools import partial
 
-from change import handle_raw, set_members
-from election import RequestVoteArgs, request_vote, run_election_timer
+from messages import AppendEntriesArgs, InstallSnapshotArgs, RequestVoteArgs, handle_raw
 from node import Node
-from replication import AppendEntriesArgs, append_entries, execute, keep_in_touch, replicate
 from server import cluster, env, go, handle, serve
-from snapshot import InstallSnapshotArgs, install_snapshot
+from wal import lock_dir
 
 
 def start() -> None:
     os.chdir(env("DIR"))
+    lock_dir()
     n = Node(*cluster())
     for p in n.peers:
-        go(replicate, n, p)
-        go(keep_in_touch, n, p)
-    handle("AppendEntries", AppendEntriesArgs, partial(append_entries, n))
-    handle("InstallSnapshot", InstallSnapshotArgs, partial(install_snapshot, n))
-    handle("RequestVote", RequestVoteArgs, partial(request_vote, n))
-    handle_raw("SetMembers", partial(set_members, n))
-    go(run_election_timer, n)
-    serve(partial(execute, n))
+        go(n.replicate, p)
+        go(n.keep_in_touch, p)
+    handle("AppendEntries", AppendEntriesArgs, n.append_entries)
+    handle("InstallSnapshot", InstallSnapshotArgs, n.install_snapshot)
+    handle("RequestVote", RequestVoteArgs, n.request_vote)
+    handle_raw("SetMembers", n.set_members)
+    go(n.run_election_timer)
+    serve(n.execute)

@@ -1,11 +1,22 @@
 """The state machine: a map with versions."""
 
-import json
+import base64
 from dataclasses import dataclass, field
 
-from server import BAD_REQUEST, CONFLICT, NOT_FOUND, OK, Command, Item, Result
+from members import list_in
+from server import (
+    BAD_REQUEST,
+    CONFLICT,
+    NO_SESSION,
+    NOT_FOUND,
+    OK,
+    SUPERSEDED,
+    Command,
+    Item,
+    Result,
+    Txn,
+)
 from session import Session
-from txn import transact
 
 
 @dataclass
@@ -17,6 +28,26 @@ class Store:
     sessions: dict[str, Session] = field(default_factory=dict[str, Session])
     members: list[int] = field(default_factory=list[int])  # empty until the first change
 
+    def apply_once(self, cmd: Command) -> Result:
+        """Make retries harmless.
+
+        A client that gets no answer cannot tell whether its request or the reply was lost,
+        so it sends the same command again, with the same Seq.
+        """
+        name, seq = cmd.get("Session", ""), cmd.get("Seq", 0)
+        if seq == 0:  # a read, or a client without a session
+            return self.apply(cmd)
+        last = self.sessions.get(name)
+        if last is None:
+            return Result(Status=NO_SESSION)
+        if seq < last["Seq"]:  # a straggler: its client has moved on
+            return Result(Status=SUPERSEDED)
+        if seq == last["Seq"]:  # a retry: repeat the answer, not the write
+            return last["Result"]
+        result = self.apply(cmd)
+        self.sessions[name] = Session(Seq=seq, Result=result)
+        return result
+
     def apply(self, cmd: Command) -> Result:
         """Carry out one command."""
         match cmd:
@@ -25,15 +56,15 @@ class Store:
             case {"Op": "put" | "delete", "Key": key}:
                 return self.write(key, cmd)
             case {"Op": "list", "Key": prefix, "After": after, "Limit": limit}:
-                return self.list(prefix, after, limit)
+                return self.list_items(prefix, after, limit)
             case {"Op": "open", "Session": name}:
                 # With a session, a client can retry safely.
                 self.sessions[name] = Session(Seq=0, Result=Result(Status=OK))
                 return Result(Status=OK)
             case {"Op": "txn", "Txn": txn}:
-                return transact(self, txn)
-            case {"Op": "members", "Value": ids}:
-                self.members = json.loads(ids)
+                return self.transact(txn)
+            case {"Op": "members"}:
+                self.members = list_in(cmd)
                 return Result(Status=OK)
             case _:
                 return Result(Status=BAD_REQUEST)
@@ -57,7 +88,7 @@ class Store:
             self.items[key] = Item(key=key, value=cmd.get("Value", ""), version=self.version)
         return Result(Status=OK, Version=self.version)
 
-    def list(self, prefix: str, after: str, limit: int) -> Result:
+    def list_items(self, prefix: str, after: str, limit: int) -> Result:
         keys = sorted(key for key in self.items if key.startswith(prefix) and key > after)
         items = [self.items[key] for key in keys]
         if 0 < limit < len(items):
@@ -67,3 +98,22 @@ class Store:
     def version_of(self, key: str) -> int:
         """Return the key's version, or 0 if it is absent."""
         return self.items[key]["version"] if key in self.items else 0
+
+    def transact(self, txn: Txn) -> Result:
+        """Change several keys, or none.
+
+        The whole transaction is one entry in the log, so no crash, election or reader
+        can come between its parts.
+        """
+        # Optimistic concurrency: the client read without locks. Is what it read still true?
+        for key, version in txn["If"].items():
+            if self.version_of(key) != version:
+                return Result(Status=CONFLICT)
+        # One version for all, so the order of the keys does not matter.
+        self.version += 1
+        for key, text in txn["Put"].items():
+            value = base64.b64encode(text.encode()).decode()
+            self.items[key] = Item(key=key, value=value, version=self.version)
+        for key in txn["Delete"]:
+            self.items.pop(key, None)
+        return Result(Status=OK, Version=self.version)

@@ -3,10 +3,9 @@
 import base64
 import os
 import sys
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from node import Node
-from replication import execute
 from server import (
     BAD_REQUEST,
     CONFLICT,
@@ -70,54 +69,58 @@ class StepReply:
     Value: str = ""  # for freeze: the parcel
 
 
-def move(n: Node, body: bytes) -> Result:
-    """Bring a shard to a group. Hold no lock: the map's compare-and-set chooses between movers."""
-    try:
-        args = decode(MoveArgs, body)
-    except (ValueError, RecursionError):
-        return Result(Status=BAD_REQUEST)
-    if not is_shard(args.Shard) or args.To not in ROUTES:
-        return Result(Status=BAD_REQUEST)
+class Mover:
+    def __init__(self, execute: Callable[[Command], Result]) -> None:
+        self.execute = execute  # at the shard map
 
-    while found := read_plan(n, args.Shard):
-        plan, version = found
-        if not plan.Done:  # whoever wrote it
-            if not carry_out(args.Shard, plan):
+    def move(self, body: bytes) -> Result:
+        """Bring a shard to a group. Hold no lock: compare-and-set chooses between movers."""
+        try:
+            args = decode(MoveArgs, body)
+        except (ValueError, RecursionError):
+            return Result(Status=BAD_REQUEST)
+        if not is_shard(args.Shard) or args.To not in ROUTES:
+            return Result(Status=BAD_REQUEST)
+
+        while found := self.read_plan(args.Shard):
+            plan, version = found
+            if not plan.Done:  # whoever wrote it
+                if not carry_out(args.Shard, plan):
+                    break
+                plan = replace(plan, Done=True)
+            elif plan.To != args.To:
+                plan = Plan(Move=plan.Move + 1, From=plan.To, To=args.To)
+            else:
+                return confirm(args)
+            # After a conflict, the next round reads the winner's plan.
+            if self.write_plan(args.Shard, plan, version) not in (OK, CONFLICT):
                 break
-            plan = replace(plan, Done=True)
-        elif plan.To != args.To:
-            plan = Plan(Move=plan.Move + 1, From=plan.To, To=args.To)
-        else:
-            return confirm(args)
-        # After a conflict, the next round reads the winner's plan.
-        if write_plan(n, args.Shard, plan, version) not in (OK, CONFLICT):
-            break
-    return Result(Status=UNKNOWN)
+        return Result(Status=UNKNOWN)
+
+    def read_plan(self, shard: str) -> tuple[Plan, int] | None:
+        """Return a shard's plan and its version, or None if the map cannot tell."""
+        result = self.execute(Command(Op="get", Key=shard))
+        if result["Status"] == NOT_FOUND:
+            return Plan(To=FIRST_GROUP, Done=True), 0
+        if result["Status"] != OK:
+            return None
+        try:
+            plan = decode(Plan, base64.b64decode(result.get("Value", "")))
+        except (ValueError, RecursionError):  # a client has put something else there
+            return None
+        return plan, result.get("Version", 0)
+
+    def write_plan(self, shard: str, plan: Plan, version: int) -> int:
+        """Write only over the version that was read, so that a move's number is given out once."""
+        value = base64.b64encode(to_json(vars(plan))).decode()
+        put = Command(Op="put", Key=shard, Value=value, IfVersion=version)
+        return self.execute(put)["Status"]
 
 
 def confirm(args: MoveArgs) -> Result:
     """Answer 200 only if the group itself says that it serves the shard. The map may be wrong."""
     reply = ask(args.To, StepArgs("check", args.Shard))
     return Result(Status=OK if reply.Status == OK else UNKNOWN)
-
-
-def read_plan(n: Node, shard: str) -> tuple[Plan, int] | None:
-    """Return a shard's plan and its version, or None if the map cannot tell."""
-    result = execute(n, Command(Op="get", Key=shard))
-    if result["Status"] == NOT_FOUND:
-        return Plan(To=FIRST_GROUP, Done=True), 0
-    if result["Status"] != OK:
-        return None
-    try:
-        return decode(Plan, base64.b64decode(result.get("Value", ""))), result.get("Version", 0)
-    except (ValueError, RecursionError):  # a client has put something else there
-        return None
-
-
-def write_plan(n: Node, shard: str, plan: Plan, version: int) -> int:
-    """Write only over the version that was read, so that each move's number is given out once."""
-    value = base64.b64encode(to_json(vars(plan))).decode()
-    return execute(n, Command(Op="put", Key=shard, Value=value, IfVersion=version))["Status"]
 
 
 def carry_out(shard: str, plan: Plan) -> bool:

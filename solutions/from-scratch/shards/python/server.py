@@ -9,6 +9,7 @@ import os
 import re
 import select
 import signal
+import string
 import sys
 import threading
 import traceback
@@ -22,7 +23,7 @@ from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from typing import Any, NamedTuple, Required, TypedDict, TypeVar, TypeVarTuple, cast
-from urllib.parse import parse_qsl, unquote_to_bytes
+from urllib.parse import parse_qsl, quote, unquote_to_bytes
 
 M = TypeVar("M")  # a message between nodes: a dataclass with a default for every field
 Args = TypeVarTuple("Args")
@@ -127,6 +128,11 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"  # connections stay open
     disable_nagle_algorithm = True  # otherwise each value takes 40 ms
 
+    def parse_request(self) -> bool:
+        # http.server splits the line as Latin-1, in which the second byte of "à" is a space.
+        self.raw_requestline = quote(self.raw_requestline, safe=string.printable).encode()
+        return super().parse_request()
+
     def answer(self) -> None:
         try:
             response = self.route()
@@ -148,8 +154,7 @@ class Handler(BaseHTTPRequestHandler):
     do_GET = do_PUT = do_DELETE = do_POST = answer
 
     def route(self) -> Response:
-        target = utf8(self.path.encode("latin-1"))  # http.server reads it as Latin-1
-        path, _, query = target.partition("?")
+        path, _, query = self.path.partition("?")
         request = f"{self.command} {path}"
         if request in handlers:
             return Response(OK, handlers[request](self.read_body(sys.maxsize)))
@@ -226,6 +231,7 @@ def parse_headers(cmd: Command, headers: Message) -> None:
             if number(seq) < 1 or "Seq" in cmd or not (one_key or cmd["Op"] == "txn"):
                 example = "Idempotency-Key: SESSION/NUMBER"
                 raise ValueError(f"want {example}, and only on a write, not {value}")
+            utf8(session.encode("latin-1"))  # http.server reads a header as Latin-1
             cmd["Session"], cmd["Seq"] = session, number(seq)
         if name == "If" or name.startswith("If-"):
             if cmd["Op"] == "txn":
@@ -288,7 +294,7 @@ def utf8(data: bytes) -> str:
     try:
         return data.decode()
     except UnicodeDecodeError:
-        raise ValueError("keys and JSON must be UTF-8") from None
+        raise ValueError("keys, sessions and JSON must be UTF-8") from None
 
 
 def respond(cmd: Command, result: Result) -> Response:

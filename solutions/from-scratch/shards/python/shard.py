@@ -1,12 +1,9 @@
-"""Shards: which keys this group serves."""
+"""Shards: how the keys are divided among the groups."""
 
 import os
-from typing import TYPE_CHECKING, TypeGuard
+from typing import TypeGuard
 
 from server import Command
-
-if TYPE_CHECKING:  # store.py imports this file
-    from store import Store
 
 WRONG_GROUP = 421  # it did not happen: ask another group
 
@@ -15,26 +12,12 @@ FIRST_GROUP = "a"  # begins with every shard
 
 
 def shard_of(key: str) -> str:
-    return key[0]
+    return key[:1]
 
 
 def is_shard(value: object) -> TypeGuard[str]:
     """Report whether a value from JSON is one character. A surrogate is only half of one."""
     return isinstance(value, str) and len(value) == 1 and not "\ud800" <= value <= "\udfff"
-
-
-def serves(s: "Store", shard: str) -> bool:
-    if shard in s.steps:
-        return s.steps[shard]["Do"] == "install"
-    return begins_with_every_shard(s.owner)
-
-
-def is_group(owner: str) -> bool:
-    return owner.startswith("group ")
-
-
-def begins_with_every_shard(owner: str) -> bool:
-    return owner == f"group {FIRST_GROUP}" or not is_group(owner)
 
 
 def keys_of(cmd: Command) -> list[str]:

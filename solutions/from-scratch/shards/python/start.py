@@ -1,29 +1,27 @@
 """Puts the parts of a node together and starts it."""
 
 import os
-from functools import partial
 
-from election import RequestVoteArgs, request_vote, run_election_timer
-from group import execute_in_group, execute_step, handle_raw
-from mover import move
+from messages import AppendEntriesArgs, InstallSnapshotArgs, RequestVoteArgs, handle_raw
+from mover import Mover
 from node import Node
-from owner import claim, started_as
-from replication import AppendEntriesArgs, append_entries, keep_in_touch, replicate
+from owner import started_as
 from server import cluster, env, go, handle, serve
-from snapshot import InstallSnapshotArgs, install_snapshot
+from wal import lock_dir
 
 
 def start() -> None:
     os.chdir(env("DIR"))
+    lock_dir()
     n = Node(*cluster())
-    claim(n, started_as())
+    n.claim(started_as())
     for p in n.peers:
-        go(replicate, n, p)
-        go(keep_in_touch, n, p)
-    handle("AppendEntries", AppendEntriesArgs, partial(append_entries, n))
-    handle("InstallSnapshot", InstallSnapshotArgs, partial(install_snapshot, n))
-    handle("RequestVote", RequestVoteArgs, partial(request_vote, n))
-    handle_raw("Step", partial(execute_step, n))
-    handle_raw("Move", partial(move, n))
-    go(run_election_timer, n)
-    serve(partial(execute_in_group, n))
+        go(n.replicate, p)
+        go(n.keep_in_touch, p)
+    handle("AppendEntries", AppendEntriesArgs, n.append_entries)
+    handle("InstallSnapshot", InstallSnapshotArgs, n.install_snapshot)
+    handle("RequestVote", RequestVoteArgs, n.request_vote)
+    handle_raw("Step", n.execute_step)
+    handle_raw("Move", Mover(n.execute).move)
+    go(n.run_election_timer)
+    serve(n.execute_in_group)

@@ -3,11 +3,24 @@
 import base64
 from dataclasses import dataclass, field
 
-from server import BAD_REQUEST, CONFLICT, NOT_FOUND, OK, Command, Item, Result
+from owner import begins_with_every_shard
+from parcel import MAX_PARCEL, Parcel, read_parcel
+from server import (
+    BAD_REQUEST,
+    CONFLICT,
+    NO_SESSION,
+    NOT_FOUND,
+    OK,
+    SUPERSEDED,
+    Command,
+    Item,
+    Result,
+    Txn,
+    to_json,
+)
 from session import Session
-from shard import WRONG_GROUP, keys_of, serves, shard_of
-from step import Step, apply_step
-from txn import transact
+from shard import WRONG_GROUP, keys_of, shard_of
+from step import NOT_DUE, Step, parse_step
 
 
 @dataclass
@@ -21,9 +34,30 @@ class Store:
     steps: dict[str, Step] = field(default_factory=dict[str, Step])
     owner: str = ""  # whose log this is, such as "group b"; "" until claim has run
 
+    def apply_once(self, cmd: Command) -> Result:
+        """Make retries harmless.
+
+        A client that gets no answer cannot tell whether its request or the reply was lost,
+        so it sends the same command again, with the same Seq.
+        """
+        name, seq = cmd.get("Session", ""), cmd.get("Seq", 0)
+        if seq == 0:  # a read, or a client without a session
+            return self.apply(cmd)
+        last = self.sessions.get(name)
+        if last is None:
+            return Result(Status=NO_SESSION)
+        if seq < last["Seq"]:  # a straggler: its client has moved on
+            return Result(Status=SUPERSEDED)
+        if seq == last["Seq"]:  # a retry: repeat the answer, not the write
+            return last["Result"]
+        result = self.apply(cmd)
+        if result["Status"] != WRONG_GROUP:  # the shard may have arrived when the client retries
+            self.sessions[name] = Session(Seq=seq, Result=result)
+        return result
+
     def apply(self, cmd: Command) -> Result:
         """Carry out one command."""
-        if not all(serves(self, shard_of(key)) for key in keys_of(cmd)):
+        if not all(self.serves(shard_of(key)) for key in keys_of(cmd)):
             return Result(Status=WRONG_GROUP)
         match cmd:
             case {"Op": "get", "Key": key}:
@@ -31,16 +65,16 @@ class Store:
             case {"Op": "put" | "delete", "Key": key}:
                 return self.write(key, cmd)
             case {"Op": "list", "Key": prefix, "After": after, "Limit": limit}:
-                return self.list(prefix, after, limit)
+                return self.list_items(prefix, after, limit)
             case {"Op": "open", "Session": name}:
                 # With a session, a client can retry safely.
                 # A parcel may have brought this session already, with its last write.
                 self.sessions.setdefault(name, Session(Seq=0, Result=Result(Status=OK)))
                 return Result(Status=OK)
             case {"Op": "txn", "Txn": txn}:
-                return transact(self, txn)
+                return self.transact(txn)
             case {"Op": "step", "Value": body}:
-                return apply_step(self, base64.b64decode(body))
+                return self.step(base64.b64decode(body))
             case _:
                 return Result(Status=BAD_REQUEST)
 
@@ -63,9 +97,9 @@ class Store:
             self.items[key] = Item(key=key, value=cmd.get("Value", ""), version=self.version)
         return Result(Status=OK, Version=self.version)
 
-    def list(self, prefix: str, after: str, limit: int) -> Result:
+    def list_items(self, prefix: str, after: str, limit: int) -> Result:
         keys = sorted(key for key in self.items if key.startswith(prefix) and key > after)
-        items = [self.items[key] for key in keys if serves(self, shard_of(key))]
+        items = [self.items[key] for key in keys if self.serves(shard_of(key))]
         if 0 < limit < len(items):
             return Result(Status=OK, Items=items[:limit], More=True)
         return Result(Status=OK, Items=items)
@@ -73,3 +107,93 @@ class Store:
     def version_of(self, key: str) -> int:
         """Return the key's version, or 0 if it is absent."""
         return self.items[key]["version"] if key in self.items else 0
+
+    def transact(self, txn: Txn) -> Result:
+        """Change several keys, or none.
+
+        The whole transaction is one entry in the log, so no crash, election or reader
+        can come between its parts.
+        """
+        # Optimistic concurrency: the client read without locks. Is what it read still true?
+        for key, version in txn["If"].items():
+            if self.version_of(key) != version:
+                return Result(Status=CONFLICT)
+        # One version for all, so the order of the keys does not matter.
+        self.version += 1
+        for key, text in txn["Put"].items():
+            value = base64.b64encode(text.encode()).decode()
+            self.items[key] = Item(key=key, value=value, version=self.version)
+        for key in txn["Delete"]:
+            self.items.pop(key, None)
+        return Result(Status=OK, Version=self.version)
+
+    def serves(self, shard: str) -> bool:
+        if shard in self.steps:
+            return self.steps[shard]["Do"] == "install"
+        return begins_with_every_shard(self.owner)
+
+    def step(self, body: bytes) -> Result:
+        """Take a step and record it. A step that is refused leaves no trace."""
+        try:
+            step, parcel = parse_step(body)
+        except (ValueError, RecursionError):  # JSON may be nested too deeply
+            return Result(Status=BAD_REQUEST)
+
+        if step != self.steps.get(step["Shard"]):  # a repetition changes nothing
+            if not self.is_due(step):
+                return Result(Status=NOT_DUE)
+            if step["Do"] == "install" and not self.unpack(step, parcel):
+                return Result(Status=BAD_REQUEST)
+            if step["Do"] == "freeze" and len(self.pack(step)) > MAX_PARCEL:
+                return Result(Status=BAD_REQUEST)
+            if step["Do"] == "drop":
+                self.drop(step["Shard"])
+            self.steps[step["Shard"]] = step
+
+        if step["Do"] == "freeze":  # a repeated one too: the first parcel may be lost
+            return Result(Status=OK, Value=self.pack(step))
+        return Result(Status=OK)
+
+    def is_due(self, step: Step) -> bool:
+        """Report whether a step may follow the group's last step for that shard."""
+        shard = step["Shard"]
+        last = self.steps.get(shard, Step(Do="", Shard=shard, Move=0))
+        later = step["Move"] > last["Move"]  # not "next": a group misses the moves between others
+        match step["Do"]:
+            case "freeze":
+                return later and self.serves(shard)
+            case "install":
+                return later and not self.serves(shard)
+            case _:
+                return last["Do"] == "freeze" and last["Move"] == step["Move"]
+
+    def pack(self, freeze: Step) -> str:
+        """Return the parcel as text, which no later write can change.
+
+        Delete nothing: the answer may be lost, and then this group has the only copy.
+        """
+        parcel = Parcel(
+            Shard=freeze["Shard"],
+            Move=freeze["Move"],
+            Items=[item for key, item in self.items.items() if shard_of(key) == freeze["Shard"]],
+            Version=self.version,
+            Sessions=self.sessions,  # all of them: a session does not say which key it wrote
+        )
+        return to_json(parcel).decode()
+
+    def unpack(self, install: Step, value: object) -> bool:
+        """Take a parcel in. Report False, and change nothing, unless it is this install's."""
+        parcel = read_parcel(value, install)
+        if parcel is None:
+            return False
+        self.drop(parcel["Shard"])  # an old frozen copy may hold keys that have been deleted since
+        for item in parcel["Items"]:
+            self.items[item["key"]] = item
+        self.version = max(self.version, parcel["Version"])  # a Lamport clock: no version repeats
+        for name, session in parcel["Sessions"].items():
+            if name not in self.sessions or session["Seq"] > self.sessions[name]["Seq"]:
+                self.sessions[name] = session
+        return True
+
+    def drop(self, shard: str) -> None:
+        self.items = {key: item for key, item in self.items.items() if shard_of(key) != shard}

@@ -1,0 +1,55 @@
+"""What nodes send each other. The fields of a message are spelt as they are in its JSON."""
+
+import sys
+from dataclasses import dataclass, field
+
+from schema import check_base64, checked
+from server import to_json
+from wal import Entry
+
+BATCH_BYTES = 256 << 10  # a message is full at this size: it must arrive before its timeout
+
+
+@dataclass
+class Reply:
+    """The reply to any message."""
+
+    Success: bool = False
+
+
+@dataclass
+class AppendEntriesArgs:
+    PrevLogIndex: int = 0  # the entry just before Entries
+    Entries: list[Entry] = field(default_factory=list[Entry])
+    LeaderCommit: int = 0
+
+
+def read_entries(values: list[Entry], first_index: int) -> list[Entry] | None:
+    """Return the entries of a message, or None, saying why, unless all of them can be applied.
+
+    Once in the log, a bad entry would end the node, and again after every restart.
+    """
+    try:
+        return [checked_entry(value, index) for index, value in enumerate(values, first_index)]
+    except ValueError as error:
+        print(f"refused an entry: {error}", file=sys.stderr)
+        return None
+
+
+def checked_entry(value: Entry, index: int) -> Entry:
+    e: Entry = checked(Entry, value)
+    if e["Index"] != index:
+        raise ValueError(f"want index {index}, not {e['Index']}")
+    if e["Command"]["Op"] == "put":
+        check_base64(e["Command"].get("Value", ""))
+    return e
+
+
+def batch(entries: list[Entry]) -> list[Entry]:
+    """Return the entries that go into one message: many small ones, or a single large one."""
+    size = 0
+    for i, e in enumerate(entries):
+        if size >= BATCH_BYTES:
+            return entries[:i]
+        size += len(to_json(e))
+    return entries
