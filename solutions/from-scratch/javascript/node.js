@@ -18,6 +18,7 @@ const ELECTION_TIMEOUT = 400;
  * @property {string} addr
  * @property {number} nextIndex the next entry to send it: a guess
  * @property {number} matchIndex the last entry known to be on its disk
+ * @property {boolean} silent whether the last call got no reply
  */
 
 /** The reply to any message. The fields of a message are spelt as they are in its JSON. */
@@ -51,7 +52,7 @@ export class Node {
     this.id = myID;
     const nextIndex = this.log.last().Index + 1;
     /** @type {Peer[]} */
-    this.peers = peerAddrs.map((addr) => ({ addr, nextIndex, matchIndex: 0 }));
+    this.peers = peerAddrs.map((addr) => ({ addr, nextIndex, matchIndex: 0, silent: false }));
     this.restoreSnapshot();
     this.restoreVote();
     this.resetElectionTimer();
@@ -127,6 +128,7 @@ export class Node {
    */
   async call(p, name, args) {
     const reply = await rpc(p.addr, name, args, Reply);
+    p.silent = reply === undefined;
     if (reply !== undefined) {
       this.observe(reply.Term);
     }

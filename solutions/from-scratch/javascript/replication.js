@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { NOT_LEADER, toJSON, UNKNOWN } from "./http.js";
 import { TICK } from "./node.js";
+import { isEntry } from "./schema.js";
 import { applyOnce } from "./session.js";
 import { compact, sendSnapshot } from "./snapshot.js";
 
@@ -86,6 +87,10 @@ export function appendEntries(n, args) {
   if (!n.log.has(args.PrevLogIndex, args.PrevLogTerm)) {
     return { Term: n.currentTerm, Success: false }; // a gap, or another leader's entry
   }
+  if (!args.Entries.every((e, i) => isEntry(e) && e.Index === args.PrevLogIndex + 1 + i)) {
+    console.error("refused entries that are out of order, or fail isEntry in schema.js");
+    return { Term: n.currentTerm, Success: false };
+  }
   // A message may come late or twice: skip what we have.
   for (const [i, e] of args.Entries.entries()) {
     if (!n.log.has(e.Index, e.Term)) {
@@ -107,7 +112,8 @@ export function appendEntries(n, args) {
 export async function replicate(n, p) {
   while (true) {
     await sleep(TICK);
-    if (n.role === "leader" && p.matchIndex < n.log.last().Index) {
+    // Entries are costly to encode, so a silent peer must first answer a heartbeat.
+    if (n.role === "leader" && p.matchIndex < n.log.last().Index && !p.silent) {
       await sendEntries(n, p);
     }
   }
@@ -163,7 +169,7 @@ async function sendEntries(n, p) {
   };
   const reply = await n.call(p, "AppendEntries", args);
   if (reply === undefined || n.currentTerm !== args.Term) {
-    return; // the next tick tries again
+    return; // replicate tries again
   }
   if (!reply.Success) {
     // A wrong guess: go back, twice as far each time. Too far does no harm.

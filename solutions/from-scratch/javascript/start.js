@@ -13,6 +13,9 @@ import {
 import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
 
 process.chdir(env("DIR"));
+// The port comes first, or a second start would cut the log while the first store writes to it.
+// No await follows, so no request is handled before the node is ready.
+await serve((cmd) => execute(n, cmd));
 const n = new Node(...cluster());
 for (const p of n.peers) {
   void replicate(n, p); // void is Go's go: nobody waits for it, and an error ends the program
@@ -22,4 +25,3 @@ handle("AppendEntries", AppendEntriesArgs, (args) => appendEntries(n, args));
 handle("InstallSnapshot", InstallSnapshotArgs, (args) => installSnapshot(n, args));
 handle("RequestVote", RequestVoteArgs, (args) => requestVote(n, args));
 runElectionTimer(n);
-serve((cmd) => execute(n, cmd));

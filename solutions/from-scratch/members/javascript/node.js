@@ -20,6 +20,7 @@ export const ELECTION_TIMEOUT = 400;
  * @property {string} addr
  * @property {number} nextIndex the next entry to send it: a guess
  * @property {number} matchIndex the last entry known to be on its disk
+ * @property {boolean} silent whether the last call got no reply
  * @property {number} caughtUp when it last had all that a message said was committed
  */
 
@@ -61,6 +62,7 @@ export class Node {
       addr: peerAddrs[i],
       nextIndex,
       matchIndex: 0,
+      silent: false,
       caughtUp: -Infinity,
     }));
     this.restoreSnapshot();
@@ -138,6 +140,7 @@ export class Node {
    */
   async call(p, name, args) {
     const reply = await rpc(p.addr, name, args, Reply);
+    p.silent = reply === undefined;
     if (reply !== undefined) {
       this.observe(reply.Term);
     }

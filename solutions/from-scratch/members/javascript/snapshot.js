@@ -1,5 +1,6 @@
 // Snapshots: cut the log, and bring back a follower that needs what was cut.
 
+import { isEntry, isSnapshot } from "./schema.js";
 import { PLACEHOLDER } from "./wal.js";
 
 /** @import { Node, Peer, Reply } from "./node.js" */
@@ -38,6 +39,10 @@ export class InstallSnapshotArgs {
  */
 export function installSnapshot(n, args) {
   if (!n.follow(args.Term)) {
+    return { Term: n.currentTerm, Success: false };
+  }
+  if (!isEntry(args.LastIncluded) || !isSnapshot(args.LastIncluded.Snapshot)) {
+    console.error("refused a snapshot that fails isEntry or isSnapshot in schema.js");
     return { Term: n.currentTerm, Success: false };
   }
   // A snapshot that comes late must not wipe out entries that we have acknowledged since.

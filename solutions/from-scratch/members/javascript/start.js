@@ -14,6 +14,9 @@ import {
 import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
 
 process.chdir(env("DIR"));
+// The port comes first, or a second start would cut the log while the first store writes to it.
+// No await follows, so no request is handled before the node is ready.
+await serve((cmd) => execute(n, cmd));
 const n = new Node(...cluster());
 for (const p of n.peers) {
   void replicate(n, p); // void is Go's go: nobody waits for it, and an error ends the program
@@ -24,4 +27,3 @@ handle("InstallSnapshot", InstallSnapshotArgs, (args) => installSnapshot(n, args
 handle("RequestVote", RequestVoteArgs, (args) => requestVote(n, args));
 handleRaw("SetMembers", (body) => setMembers(n, body));
 runElectionTimer(n);
-serve((cmd) => execute(n, cmd));

@@ -20,6 +20,7 @@ import { must, toJSON } from "./http.js";
 export const PLACEHOLDER = { Index: 0, Term: 0, Command: { Op: "" } };
 
 const SECTOR = 512; // bytes
+const NEWLINE = 10;
 
 /** The write-ahead log: a file with one line of JSON for each entry. */
 export class Log {
@@ -34,13 +35,13 @@ export class Log {
   #open() {
     this.#fd = fs.openSync("wal", "a");
     const data = withoutTornTail(fs.readFileSync("wal"));
-    fs.ftruncateSync(this.#fd, data.length);
+    const lines = data.toString().split("\n").slice(0, -1); // nothing follows the last newline
+    this.#entries = lines.map((line) => JSON.parse(line));
+    fs.ftruncateSync(this.#fd, data.length); // only now: a damaged log must stay as it is
 
     fsync("wal"); // the last run may have died between a write and its fsync
     fsync("."); // a file's name is in its directory, which must reach the disk as well
 
-    const lines = data.toString().split("\n").slice(0, -1); // nothing follows the last newline
-    this.#entries = lines.map((line) => JSON.parse(line));
     if (this.#entries.length === 0) {
       this.append([PLACEHOLDER]);
     }
@@ -128,19 +129,35 @@ export class Log {
  * @param {Buffer} data
  */
 function withoutTornTail(data) {
-  let written = data;
-  // A disk saves the sectors of a write in any order, so a power failure can leave one out.
-  // That is a hole: zeros, up to the end of the sector.
-  const firstZero = data.indexOf(0); // JSON never holds a zero byte
-  if (firstZero >= 0) {
-    const nextSector = (Math.floor(firstZero / SECTOR) + 1) * SECTOR;
-    const end = Math.min(nextSector, data.length);
-    // A stray zero is corruption, not a hole: its line must fail to parse.
-    if (data[end - 1] === 0) {
-      written = data.subarray(0, firstZero);
-    }
+  const written = beforeHole(data);
+  const whole = written.subarray(0, written.lastIndexOf("\n") + 1);
+  // A snapshot is synced before it gets its name, so it cannot be torn.
+  if (whole.length === 0 && data.length > toJSON([PLACEHOLDER]).length) {
+    throw new Error("wal is damaged in its first line: repair it, but do not cut it");
   }
-  return written.subarray(0, written.lastIndexOf("\n") + 1);
+  return whole;
+}
+
+/**
+ * Drops everything from the first hole on, and throws if a zero is not in a hole.
+ * A disk saves the sectors of a write in any order, so a power failure can leave one out. That
+ * is a hole: zeros from where the write or the sector begins, up to the end of the sector.
+ * @param {Buffer} file
+ */
+function beforeHole(file) {
+  // One zero at the start of a line may be a hole or damage. Either way, we know what it hides.
+  const data = Buffer.from(file.toString("latin1").replaceAll('\n\0"', '\n{"'), "latin1");
+  const zero = data.indexOf(0); // JSON never holds a zero byte
+  if (zero < 0) {
+    return data;
+  }
+  const beginsWell = zero % SECTOR === 0 || data[zero - 1] === NEWLINE;
+  const nextSector = (Math.floor(zero / SECTOR) + 1) * SECTOR;
+  if (!beginsWell || data.subarray(zero, nextSector).some((byte) => byte !== 0)) {
+    throw new Error(`wal is damaged at byte ${zero}: repair it, but do not cut it`);
+  }
+  console.error(`wal has a hole at byte ${zero} of ${data.length}, so it is cut there`);
+  return data.subarray(0, zero);
 }
 
 /**

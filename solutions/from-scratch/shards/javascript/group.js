@@ -6,6 +6,7 @@ import { SHARD_MAP, startedAs } from "./owner.js";
 import { fieldsOf } from "./parcel.js";
 import { execute } from "./replication.js";
 import { GROUP, isShard, WRONG_GROUP, writesPlan } from "./shard.js";
+import { MAX_PARCEL } from "./step.js";
 
 /** @import { Command } from "./http.js" */
 /** @import { Node } from "./node.js" */
@@ -17,6 +18,9 @@ import { GROUP, isShard, WRONG_GROUP, writesPlan } from "./shard.js";
 export async function executeStep(n, body) {
   if (!GROUP) {
     return { Status: BAD_REQUEST }; // a store without a group keeps all its keys
+  }
+  if (body.length > 4 * MAX_PARCEL) {
+    return { Status: BAD_REQUEST }; // no follower would get it in time
   }
   const { Do, Shard, Group } = fieldsOf(body.toString());
   if (typeof Group === "string" && Group !== "" && Group !== GROUP) {
@@ -40,6 +44,9 @@ export async function executeStep(n, body) {
 export async function executeInGroup(n, cmd) {
   if (startedAs() === SHARD_MAP && writesPlan(cmd)) {
     return { Status: BAD_REQUEST };
+  }
+  if (cmd.Session === "") {
+    return { Status: NO_SESSION }; // all clients whose POST /sessions failed would share it
   }
   const result = await execute(n, cmd);
   if (!GROUP || result.Status !== NO_SESSION) {

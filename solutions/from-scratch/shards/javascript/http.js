@@ -2,6 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { createServer, request as httpRequest } from "node:http";
 import { text as readText } from "node:stream/consumers";
 
@@ -66,10 +67,10 @@ const ROUTES = {
 };
 
 /**
- * Calls execute for each request.
+ * Calls execute for each request. Resolves once the port is taken.
  * @param {(cmd: Command) => Promise<Result>} execute
  */
-export function serve(execute) {
+export async function serve(execute) {
   const server = createServer(async (req, res) => {
     /** @type {Response} */
     const response = await route(req, execute).catch((error) => ({
@@ -86,6 +87,7 @@ export function serve(execute) {
   });
   server.keepAliveTimeout = 0; // connections stay open
   server.listen(Number(env("PORT")), "127.0.0.1");
+  await once(server, "listening");
 }
 
 /**
@@ -202,6 +204,9 @@ function parseHeaders(cmd, headers) {
       const [, session = "", seq = ""] = /^([^/]*)\/(.*)$/.exec(String(value)) ?? [];
       if (number(seq) < 1 || !(oneKey || cmd.Op === "txn")) {
         throw new Error(`want Idempotency-Key: SESSION/NUMBER, and only on a write, not ${value}`);
+      }
+      if (!isUtf8(Buffer.from(session, "latin1"))) {
+        throw new Error("a session must be UTF-8"); // Node.js reads a header as Latin-1
       }
       cmd.Session = session;
       cmd.Seq = number(seq);

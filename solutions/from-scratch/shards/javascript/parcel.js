@@ -1,5 +1,6 @@
 // Parcels: all that a shard takes with it to another group.
 
+import { isParcel } from "./schema.js";
 import { shardOf } from "./shard.js";
 
 /** @import { Item } from "./http.js" */
@@ -37,8 +38,8 @@ export function pack(s, { Shard, Move }) {
  * @param {unknown} value
  */
 export function unpack(s, install, value) {
-  const parcel = typeof value === "string" ? fieldsOf(value) : {};
-  if (!isParcel(parcel) || parcel.Shard !== install.Shard || parcel.Move !== install.Move) {
+  const parcel = readParcel(value);
+  if (parcel === undefined || parcel.Shard !== install.Shard || parcel.Move !== install.Move) {
     return false;
   }
   drop(s, parcel.Shard); // an old frozen copy may hold keys that have been deleted since
@@ -68,21 +69,14 @@ export function drop(s, shard) {
 }
 
 /**
- * Reports whether all of a parcel can be read.
- * @param {Record<string, unknown>} parcel
- * @returns {parcel is Parcel}
+ * Returns undefined unless all of a parcel can be read.
+ * @param {unknown} value
  */
-function isParcel(parcel) {
-  const { Shard, Items, Version, Sessions } = parcel;
-  return (
-    Number.isSafeInteger(Version) &&
-    Array.isArray(Items) &&
-    Items.every((item) => typeof item?.key === "string" && shardOf(item.key) === Shard) &&
-    Items.every((item) => typeof item.value === "string" && Number.isSafeInteger(item.version)) &&
-    Array.isArray(Sessions) &&
-    Sessions.every((pair) => Array.isArray(pair) && typeof pair[0] === "string") &&
-    Sessions.every(([, last]) => [last?.Seq, last?.Result?.Status].every(Number.isSafeInteger))
-  );
+function readParcel(value) {
+  const parcel = /** @type {Parcel} */ (typeof value === "string" ? fieldsOf(value) : {});
+  const isWhole =
+    isParcel(parcel) && parcel.Items.every(({ key }) => shardOf(key) === parcel.Shard);
+  return isWhole ? parcel : undefined;
 }
 
 /**

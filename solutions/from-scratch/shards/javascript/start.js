@@ -10,6 +10,9 @@ import { AppendEntriesArgs, appendEntries, keepInTouch, replicate } from "./repl
 import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
 
 process.chdir(env("DIR"));
+// The port comes first, or a second start would cut the log while the first store writes to it.
+// No await follows, so no request is handled before the node is ready.
+await serve((cmd) => executeInGroup(n, cmd));
 const n = new Node(...cluster());
 claim(n, startedAs());
 for (const p of n.peers) {
@@ -22,4 +25,3 @@ handle("RequestVote", RequestVoteArgs, (args) => requestVote(n, args));
 handleRaw("Step", (body) => executeStep(n, body));
 handleRaw("Move", (body) => move(n, body));
 runElectionTimer(n);
-serve((cmd) => executeInGroup(n, cmd));

@@ -8,7 +8,7 @@ import { isShard, serves } from "./shard.js";
 /** @import { Store } from "./store.js" */
 
 export const NOT_DUE = 409; // the step is late, or out of order
-const MAX_PARCEL = 1 << 20; // bytes
+export const MAX_PARCEL = 1 << 20; // bytes
 
 /**
  * @typedef {object} Step
