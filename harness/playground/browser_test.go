@@ -355,7 +355,7 @@ func TestATimerCanBeFiredAndItsMessageDropped(t *testing.T) {
 	assert.Contains(t, r.Text(".story"), "You drop a message from n2 to n3.")
 }
 
-func TestATourEndsWithTheStageThatBuildsIt(t *testing.T) {
+func TestATourEndsWithItsChapterAndItsStage(t *testing.T) {
 	r := open(t, "")
 	assert.Equal(t, "Zeyrho Playground", r.Text("h1"))
 	assert.Empty(t, r.Text("#build"))

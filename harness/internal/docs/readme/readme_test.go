@@ -22,7 +22,9 @@ var (
 	shBlock   = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 	textBlock = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
 	// setting matches the variables that would change what make does. A newcomer has none of them.
-	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|FULL)=`)
+	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|SEEDS?|GROUP|FULL)=`)
+	// asTyped fills in the repository's address. It leaves out make test, which is the first job of .ci/run.
+	asTyped = strings.NewReplacer("ADDRESS", `"$REPOSITORY"`, "make test\n", "")
 )
 
 // block says where a block of the README is typed, and how it must end.
@@ -48,7 +50,7 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	home := emptyHome(t, root)
 	readme := succeed(t, root, "git show HEAD:README.md")
 	blocks := []block{
-		{"step 01 answers and is red as planned", home, 0, `ok, version 1` + quotedLines(t, readme)},
+		{"step 04 answers and turns a cell green", home, 0, `ok, version 3` + quotedLines(t, readme)},
 		{"a new store is red", filepath.Join(home, "zeyrho"), 2, `✗ hello`},
 		{"the download's starter is red", unpackDownload(t, root), 1, `✗ hello(?s:.*)answered: +400`},
 	}
@@ -57,9 +59,9 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 	require.Len(t, found, len(blocks), "each sh block of the committed README needs a row in this test")
 	t.Setenv("REPOSITORY", root)
 	for i, b := range blocks {
-		commands := strings.ReplaceAll(found[i][1], "ADDRESS", `"$REPOSITORY"`)
+		commands := asTyped.Replace(found[i][1])
 		t.Run(b.name, func(t *testing.T) {
-			said, status := typeIn(t, b.dir, commands)
+			said, status := typeIn(t, b.dir, commands, newcomer(t))
 			assert.Equal(t, b.status, status, said)
 			assert.Regexp(t, b.verdict, said)
 		})
@@ -70,7 +72,7 @@ func TestEveryBlockReachesItsVerdict(t *testing.T) {
 // whole and in their order.
 func quotedLines(t *testing.T, readme string) (pattern string) {
 	found := textBlock.FindAllStringSubmatch(readme, -1)
-	require.Len(t, found, 1, "the README quotes one output, that of make step-1")
+	require.Len(t, found, 1, "the README quotes one output, that of make step-4")
 	for line := range strings.SplitSeq(strings.TrimSuffix(found[0][1], "\n"), "\n") {
 		pattern += `(?s:.*)(?m:^` + regexp.QuoteMeta(line) + `$)`
 	}
@@ -97,11 +99,11 @@ func unpackDownload(t *testing.T, root string) string {
 }
 
 // typeIn runs commands in dir until one fails. It returns what they print, and the last exit status.
-func typeIn(t *testing.T, dir, commands string) (said string, status int) {
+func typeIn(t *testing.T, dir, commands string, env []string) (said string, status int) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "sh", "-ec", commands)
 	cmd.Dir = dir
-	cmd.Env = append(slices.DeleteFunc(cmd.Environ(), setting.MatchString), "NO_COLOR=1")
+	cmd.Env = env
 	out, err := cmd.CombinedOutput()
 	require.NotNil(t, cmd.ProcessState, "%v", err)
 	return string(out), cmd.ProcessState.ExitCode()
@@ -109,7 +111,7 @@ func typeIn(t *testing.T, dir, commands string) (said string, status int) {
 
 func succeed(t *testing.T, dir, commands string) string {
 	t.Helper()
-	said, status := typeIn(t, dir, commands)
+	said, status := typeIn(t, dir, commands, slices.DeleteFunc(os.Environ(), setting.MatchString))
 	require.Zero(t, status, "%s\n%s", commands, said)
 	return said
 }
