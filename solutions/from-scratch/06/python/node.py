@@ -15,6 +15,7 @@ from messages import (
     read_entries,
     read_snapshot,
 )
+from schema import checked
 from server import NOT_LEADER, UNKNOWN, Command, Result, go, rpc
 from store import Store
 from wal import Entry, Log
@@ -204,7 +205,8 @@ class Node:
     def restore_snapshot(self) -> None:
         """Set the store to what it was at the log's first entry."""
         first = self.log.first()
-        self.store = Store(**copy.deepcopy(first.get("Snapshot", {})))
+        snapshot = copy.deepcopy(first.get("Snapshot", {}))
+        self.store = Store(**checked(Store, snapshot))
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:

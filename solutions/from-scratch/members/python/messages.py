@@ -72,8 +72,8 @@ def read_snapshot(value: Entry) -> Entry | None:
     """Return the entry of an InstallSnapshot, or None, saying why, unless it holds a store."""
     try:
         e: Entry = checked(Entry, value)
-        e["Snapshot"] = checked(Store, e.get("Snapshot"))
-        for item in Store(**e["Snapshot"]).items.values():
+        store = Store(**checked(Store, e.get("Snapshot")))
+        for item in store.items.values():
             check_base64(item["value"])
         return e
     except ValueError as error:

@@ -22,6 +22,7 @@ from messages import (
 )
 from owner import SHARD_MAP, UNSHARDED, begins_with_every_shard, is_group, started_as
 from parcel import MAX_PARCEL
+from schema import checked
 from server import (
     BAD_REQUEST,
     NO_SESSION,
@@ -256,7 +257,8 @@ class Node:
     def restore_snapshot(self) -> None:
         """Set the store to what it was at the log's first entry."""
         first = self.log.first()
-        self.store = Store(**copy.deepcopy(first.get("Snapshot", {})))
+        snapshot = copy.deepcopy(first.get("Snapshot", {}))
+        self.store = Store(**checked(Store, snapshot))
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:

@@ -7,30 +7,35 @@ from typing import Any, get_args, get_origin, get_type_hints, is_typeddict
 
 
 def checked(kind: Any, value: Any) -> Any:
-    """Return a copy of a value from JSON, or raise ValueError if it is not of this kind."""
-    if is_typeddict(kind) or is_dataclass(kind):
+    """Return a value from JSON, its fields spelt as in kind. Raise ValueError if it is not one."""
+    if kind in (str, int, bool):
+        check_type(kind, value)
+        if kind is str:
+            value.encode()  # raises an error for "\ud800", which is JSON, but half a character
+    elif is_typeddict(kind) or is_dataclass(kind):
         return checked_fields(kind, value)
-    origin, args = get_origin(kind) or kind, get_args(kind)
-    if origin in (str, int, bool, list, dict):
-        check_type(origin, value)
-    if origin is str:
-        value.encode()  # raises an error for "\ud800", which is JSON, but half a character
-    if origin is list and args:
-        return [checked(args[0], element) for element in value]
-    if origin is dict and args:
-        return {checked(str, key): checked(args[1], element) for key, element in value.items()}
+    elif get_origin(kind) is list:
+        check_type(list, value)
+        (inner,) = get_args(kind)
+        return [checked(inner, element) for element in value]
+    elif get_origin(kind) is dict:
+        check_type(dict, value)
+        _, inner = get_args(kind)
+        return {checked(str, key): checked(inner, element) for key, element in value.items()}
     return value
 
 
 def checked_fields(kind: Any, value: Any) -> dict[str, Any]:
     """Check an object against a class. As in Go, names match in any letter case."""
+    check_type(dict, value)
+    known = fields_of(kind)
     fields: dict[str, Any] = {}
-    for spelt, element in checked(dict[str, Any], value).items():
-        if spelt.lower() not in fields_of(kind):  # to skip it might lose data
+    for spelt, element in value.items():
+        if spelt.lower() not in known:  # to skip it might lose data
             raise ValueError(f"{kind.__name__} has no field {spelt!r:.40}")
-        name, hint = fields_of(kind)[spelt.lower()]
+        name, hint = known[spelt.lower()]
         fields[name] = checked(hint, element)
-    if missing := getattr(kind, "__required_keys__", set[str]()) - fields.keys():
+    if missing := getattr(kind, "__required_keys__", frozenset[str]()) - fields.keys():
         raise ValueError(f"{kind.__name__} lacks {', '.join(sorted(missing))}")
     return fields
 
