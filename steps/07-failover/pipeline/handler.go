@@ -18,16 +18,21 @@
 // until it is answered. It costs each end one system call to read and one to write. For a small
 // read, that is half of the leader's work.
 //
+// A message is no way around the server's limits. Each request in it has the usual limits on its
+// headers and on the requests in flight. A message of more than 64 KiB takes one of the server's
+// places for a large body, and so do its answers once they add up to that much.
+//
 // [Handler] is the server's half, and [Pipeline] the client's.
 package pipeline
 
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"runtime/debug"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -41,9 +46,9 @@ const (
 	maxBytes    = 256 << 10
 	maxBody     = 64 << 10
 
-	// maxMessages is how many messages a server answers at once. Each may hold the answers to all its
-	// requests, of up to 64 KiB. Further messages wait briefly and are then refused, since their
-	// requests can travel alone. They do not wait for a client that reads nothing to be cut off.
+	// maxMessages is how many messages a server unpacks and answers at once. Further messages wait
+	// briefly and are then refused, since their requests can travel alone. They do not wait for a
+	// client that reads nothing to be cut off.
 	maxMessages = 32
 )
 
@@ -61,21 +66,68 @@ func Handler(inner http.Handler) http.Handler {
 			server.WrongMethod(r, "POST").ServeHTTP(w, r)
 			return
 		}
-		requests, err := read(r, bufio.NewReader(http.MaxBytesReader(w, r.Body, maxBytes)))
-		if err != nil {
-			server.NewProblem(http.StatusBadRequest, server.CodeInvalid, "nothing was done: request %d: %v", len(requests)+1, err).ServeHTTP(w, r)
+
+		message, refusal := admit(w, r, slots)
+		if refusal != nil {
+			refusal.ServeHTTP(w, r)
 			return
 		}
-		select {
-		case slots <- struct{}{}:
-			defer func() { <-slots }()
-		case <-time.After(time.Second):
-			server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "nothing was done: too many messages").ServeHTTP(w, r)
+		defer func() { <-slots }()
+
+		requests, err := unpack(r, message)
+		if err != nil {
+			invalid("request %d: %.300v", len(requests)+1, err).ServeHTTP(w, r)
 			return
 		}
 		w.Header().Set("Content-Type", "application/http")
 		answer(w, inner, requests)
 	})
+}
+
+func invalid(format string, args ...any) *server.Problem {
+	return server.NewProblem(http.StatusBadRequest, server.CodeInvalid, "nothing was done: "+format, args...)
+}
+
+// admit reads a message and takes one of the slots for it, or returns why it cannot.
+//
+// The slot comes last, so that a client that sends slowly holds none. Until then the message stays
+// as it came: parsed, its headers can take fifteen times as much memory.
+func admit(w http.ResponseWriter, r *http.Request, slots chan<- struct{}) ([]byte, *server.Problem) {
+	size := r.ContentLength
+	if size > maxBytes {
+		return nil, unreadable(&http.MaxBytesError{Limit: maxBytes})
+	}
+	if size < 0 { // sent in chunks, so the size is known only at the end
+		size = maxBytes
+	}
+	leave, refusal := server.RoomForBody(r.Context(), int(size))
+	if refusal != nil {
+		return nil, refusal
+	}
+	defer leave()
+
+	message := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead)) // it will never grow
+	if _, err := message.ReadFrom(http.MaxBytesReader(w, r.Body, maxBytes)); err != nil {
+		return nil, unreadable(err)
+	}
+
+	select {
+	case slots <- struct{}{}:
+		return message.Bytes(), nil
+	case <-time.After(time.Second):
+		return nil, server.NewProblem(http.StatusServiceUnavailable, server.CodeOverloaded, "nothing was done: too many messages")
+	}
+}
+
+// unreadable returns the answer to a message that could not be read to its end.
+func unreadable(err error) *server.Problem {
+	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return server.NewProblem(http.StatusRequestTimeout, server.CodeSlow, "nothing was done: the message did not arrive whole and in time")
+	}
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return invalid("%v: a message has at most %d bytes", err, maxBytes)
+	}
+	return invalid("%v", err)
 }
 
 // Takes reports whether a request can share a message.
@@ -86,12 +138,20 @@ func Takes(r *http.Request) bool {
 	return slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodDelete}, r.Method)
 }
 
-// read returns the requests in a message. On an error, it returns those before the bad request.
-func read(r *http.Request, in *bufio.Reader) (requests []*http.Request, err error) {
+// unpack returns the requests in the message that r brought. On an error, it returns those before
+// the bad request.
+func unpack(r *http.Request, message []byte) (requests []*http.Request, err error) {
+	source := bytes.NewReader(message)
+	in := bufio.NewReader(source)
 	for {
-		if _, err := in.Peek(1); err == io.EOF {
+		unread := source.Len() + in.Buffered()
+		if unread == 0 {
 			return requests, nil
 		}
+		if !headerFits(message[len(message)-unread:]) {
+			return requests, fmt.Errorf("its headers take more than %d bytes", server.MaxHeader)
+		}
+
 		q, err := http.ReadRequest(in)
 		switch {
 		case err != nil:
@@ -113,72 +173,12 @@ func read(r *http.Request, in *bufio.Reader) (requests []*http.Request, err erro
 	}
 }
 
-// answer runs all requests at the same time and sends the answers in order.
-func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
-	out := bufio.NewWriterSize(w, 16<<10)
-	turn := make(chan struct{})
-	close(turn)
-	var failed any
-	for _, r := range requests {
-		a := &answerWriter{out: out, header: make(http.Header), turn: turn}
-		done := make(chan struct{})
-		start(func() {
-			defer close(done)
-			defer func() {
-				v := recover()
-				<-a.turn
-				if v != nil { // a later answer would be mistaken for the missing answer
-					failed = fmt.Sprintf("%v\n%s", v, debug.Stack())
-					out.Reset(io.Discard)
-				}
-			}()
-			inner.ServeHTTP(a, r)
-		})
-		turn = done
+// headerFits reports whether the request at the start of text is within the server's limit on
+// headers. They end with an empty line.
+func headerFits(text []byte) bool {
+	if len(text) <= server.MaxHeader {
+		return true
 	}
-	<-turn
-	if failed != nil {
-		panic(failed) // on this goroutine net/http recovers it, as for any request
-	}
-	out.Flush() // if this fails, the client has gone or been cut off
+	allowed := text[:server.MaxHeader]
+	return bytes.Contains(allowed, []byte("\n\r\n")) || bytes.Contains(allowed, []byte("\n\n"))
 }
-
-// idleWorkers hands work to an idle goroutine that has run before.
-var idleWorkers = make(chan func())
-
-// start calls f in a goroutine. A new goroutine has to grow its stack several times to serve a
-// request, which costs as much as a tenth of a read. So goroutines are kept for a while and reused.
-func start(f func()) {
-	select {
-	case idleWorkers <- f:
-	default:
-		go func() {
-			for end := time.After(10 * time.Second); ; {
-				f()
-				select {
-				case f = <-idleWorkers:
-				case <-end:
-					return
-				}
-			}
-		}()
-	}
-}
-
-// answerWriter writes one answer of a message, once all earlier answers have been written.
-type answerWriter struct {
-	out    *bufio.Writer
-	header http.Header
-	turn   <-chan struct{}
-}
-
-func (a *answerWriter) Header() http.Header { return a.header }
-
-func (a *answerWriter) WriteHeader(status int) {
-	<-a.turn
-	fmt.Fprintf(a.out, "HTTP/1.1 %d %s\r\n", status, http.StatusText(status))
-	a.header.Write(a.out)
-	a.out.WriteString("\r\n")
-}
-
-func (a *answerWriter) Write(b []byte) (int, error) { return a.out.Write(b) }
