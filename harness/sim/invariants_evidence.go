@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,6 +21,9 @@ const evidence = "evidence"
 
 // electionTimeout is the default of step 07.
 const electionTimeout = 500 * time.Millisecond
+
+// timeout returns the election timeout of the host's process.
+func (h *host) timeout() time.Duration { return cmp.Or(h.plan().Timeout.time(), electionTimeout) }
 
 // receivedEvidence is what one process has been told. Times are by its own clock, and disks are bits: see
 // host.bit.
@@ -66,7 +70,7 @@ func (g *invariants) file(h *host, batch []any) {
 	if d.hearing {
 		d.followed = d.turn
 	}
-	if !p.Leads || now-d.turn > electionTimeout/2 {
+	if !p.Leads || now-d.turn > h.timeout()/2 {
 		d.excused = now
 	}
 	d.turn, d.endedAt, d.hearing = now, last(h), false
@@ -157,7 +161,7 @@ func (g *invariants) justifiedLeader(h *host) {
 		g.w.fail("commit on acks", "%v commits %v, but no quorum has told it so", h.id, p.Log.At(p.Committed))
 	}
 
-	since := d.turn - electionTimeout*3/2
+	since := d.turn - h.timeout()*3/2
 	if !g.w.system.plane && d.excused < since && !g.quorum(h, h.answered(func(a answers) bool { return a.sent >= since })) {
 		g.w.fail("lead only with a quorum", "%v still leads, although no quorum has answered it for %v", h.id, d.turn-since)
 	}
@@ -191,9 +195,9 @@ func (g *invariants) justifiedVote(h *host, v election.Vote) {
 	case !v.Yes:
 	case v.Last.Before(d.endedAt) && v.Last.Before(last(h)):
 		g.w.fail("vote for a log that is up to date", "%v votes for a log that ends at %v, but its own ends at %v", h.id, v.Last, last(h))
-	case v.Transfer == 0 && d.turn-d.followed < electionTimeout-ms:
+	case v.Transfer == 0 && d.turn-d.followed < h.timeout()-ms:
 		g.w.fail("no vote while a leader lives", "%v says “%v” only %v after it started or heard from its leader", h.id, script.Message(v), d.turn-d.followed)
-	case v.Transfer != 0 && v.Transfer < v.Known && d.turn-d.followed < electionTimeout-ms:
+	case v.Transfer != 0 && v.Transfer < v.Known && d.turn-d.followed < h.timeout()-ms:
 		g.w.fail("no vote while a leader lives", "%v follows term %v, but votes for the heir of term %v", h.id, v.Known, v.Transfer)
 	}
 }

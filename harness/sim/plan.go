@@ -34,6 +34,7 @@ type Plan struct {
 	Stage    controlplane.Stage `json:"stage,omitempty"`    // the control plane's mode, if there is one; by default the last
 	Blocking bool               `json:"blocking,omitempty"` // a client that waits for a locked key never asks the primary
 	Lease    Span               `json:"lease,omitempty"`    // how long an elected leader answers reads without asking the others
+	Timeout  Span               `json:"timeout,omitempty"`  // the election timeout; 0 means 500 ms
 	Gap      Span               `json:"gap,omitempty"`      // the longest allowed time without answers during the faults, if judged; 0 means 2 s
 	Work     Workload           `json:"work"`
 	Times    Times              `json:"times"`

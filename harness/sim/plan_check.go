@@ -64,6 +64,7 @@ func (p Plan) checkSettings() error {
 		notNegative("entry", p.Entry),
 		notNegative("jobs", p.Jobs),
 		notNegative("lease", p.Lease),
+		notNegative("timeout", p.Timeout),
 		notNegative("gap", p.Gap),
 		notNegative("times.warm_up", p.Times.WarmUp),
 		notNegative("times.faults", p.Times.Faults),

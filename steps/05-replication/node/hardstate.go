@@ -1,6 +1,9 @@
 package node
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // HardState is what a node must not forget, apart from its log. The latest term it has heard of is
 // a fencing token: the node accepts nothing from earlier terms. From step 07 on it is also the
@@ -14,6 +17,10 @@ type HardState struct {
 	Step  Step // the step this node belongs to; 0 if unknown
 	Torn  bool // whether the log has lost its end and the node has not caught up since
 	Owner ID   // the node whose state this is; 0 if unknown
+
+	// Promise is how long after a restart this node must help no new leader, because the last one
+	// may hold a lease from it. It is 0 before step 07, and without leases.
+	Promise time.Duration
 
 	lostIn Epoch // see LostIn; means nothing unless Torn
 }

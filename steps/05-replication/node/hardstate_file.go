@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 	"io/fs"
+	"time"
 
 	"zeyrho/steps/04-journal/disk"
 )
@@ -23,14 +24,17 @@ import (
 //	27      1      zero
 //	28      2      Owner
 //	30      8      LostIn, only while the log is torn and LostIn differs from Epoch
+//	38      8      Promise in nanoseconds, only if it is not 0; then LostIn is always there
 //	last    4      CRC-32C of everything before it
 //
-// That makes 34 bytes, or 42 with LostIn. An Owner of 0 is left out unless LostIn follows: see
-// compat.go.
+// That makes 34 bytes, 42 with LostIn, or 50 with Promise. An Owner of 0 is left out unless LostIn
+// follows: see compat.go. A version that does not know of promises, and so would break one, takes
+// the 50 bytes for a damaged file and does not start.
 const (
 	epochFile     = "epoch"
 	epochFileSize = 34
 	tornFileSize  = 42
+	leaseFileSize = 50
 	magic         = "zeyrho05"
 )
 
@@ -41,12 +45,15 @@ func (s HardState) bytes() []byte {
 	b = binary.LittleEndian.AppendUint64(b, uint64(s.Epoch))
 	b = append(b, flag(s.Leads), byte(s.Step), flag(s.Torn), 0)
 
-	needsLostIn := s.Torn && s.lostIn != s.Epoch
+	needsLostIn := s.Promise != 0 || (s.Torn && s.lostIn != s.Epoch)
 	if s.Owner != 0 || needsLostIn {
 		b = binary.LittleEndian.AppendUint16(b, uint16(s.Owner))
 	}
 	if needsLostIn {
 		b = binary.LittleEndian.AppendUint64(b, uint64(s.lostIn))
+	}
+	if s.Promise != 0 {
+		b = binary.LittleEndian.AppendUint64(b, uint64(s.Promise))
 	}
 
 	sum := crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli))
@@ -71,7 +78,7 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	}
 	defer f.Close()
 
-	b := make([]byte, tornFileSize+1) // one byte more, to notice a file that is too long
+	b := make([]byte, leaseFileSize+1) // one byte more, to notice a file that is too long
 	n, err := f.ReadAt(b, 0)
 	if err != nil && err != io.EOF {
 		return s, err
@@ -89,8 +96,11 @@ func loadHardState(d disk.Disk) (s HardState, err error) {
 	if n >= epochFileSize {
 		s.Owner = ID(binary.LittleEndian.Uint16(b[28:]))
 	}
-	if n == tornFileSize {
+	if n >= tornFileSize {
 		s.lostIn = Epoch(binary.LittleEndian.Uint64(b[30:]))
+	}
+	if n == leaseFileSize {
+		s.Promise = time.Duration(binary.LittleEndian.Uint64(b[38:]))
 	}
 	intact := string(b[:n]) == string(s.bytes()) // this compares the magic and the checksum, too
 	if !intact {

@@ -3,6 +3,7 @@ package node_test
 import (
 	"encoding/hex"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -104,4 +105,15 @@ func TestTheEpochFileOfATornLogOpensInEveryFormat(t *testing.T) {
 		require.Equal(t, "2.n3", s.Epoch.String())
 		require.Equal(t, lostIn, s.LostIn().String(), "%d bytes", len(contents))
 	}
+}
+
+func TestAnEpochFileKeepsItsPromise(t *testing.T) {
+	contents, err := hex.DecodeString("7a657972686f303507000000000000000300020000000000000000000100000000000000000000e40b54020000003f736d10")
+	require.NoError(t, err)
+	d, _, _ := twoFrames(t, 2)
+	d.Change("epoch", func([]byte) []byte { return contents })
+
+	s := restart(t, d, idle)
+	require.Equal(t, "2.n3", s.Epoch.String())
+	require.Equal(t, 10*time.Second, s.Promise)
 }

@@ -35,6 +35,7 @@ type Ack struct {
 	Full      bool          // whether the disk is full
 	Last      node.Position // the end of the follower's log
 	Differs   bool          // whether the leader has given one of its positions to a second record
+	Lease     time.Duration `json:",omitempty"` // step 07: how long after Sent the leader may rely on this answer
 }
 
 // Kinds lists this package's message types.

@@ -55,12 +55,13 @@ type Replication struct {
 	Gather    time.Duration // how long new entries wait for that answer: a few large messages cost less than many small ones (Nagle's algorithm)
 	Refuse    error         // if not nil, every write is refused with this error
 
-	// Later steps set these four. In step 05 every node is a voter, no follower is behind the
+	// Later steps set these five. In step 05 every node is a voter, no follower is behind the
 	// beginning of the log, no write is held back, and a lease never ends.
 	Counts func(*Follower) bool // step 06: reports whether a follower is a voter; a learner is not
 	Behind func(*Follower)      // step 06: is called with a follower that needs entries from before the log begins
 	Hold   func(Write) bool     // step 07: reports whether it has kept a write, to hand it in again later
 	Lease  time.Duration        // step 07: how long after FollowedAt a leader answers reads without asking again
+	Grant  time.Duration        // step 07: the Lease in this node's answers to a leader
 
 	pending []Write
 	backlog int // total size of pending, in bytes
@@ -177,7 +178,9 @@ func (r *Replication) Handle(input any) {
 	case node.Message:
 		switch m := in.Body.(type) {
 		case Append:
-			r.Send(in.From, r.checkAppend(m))
+			ack := r.checkAppend(m)
+			ack.Lease = r.Grant
+			r.Send(in.From, ack)
 		case Ack:
 			r.checkAck(in.From, m)
 		}

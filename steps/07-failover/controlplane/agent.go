@@ -21,6 +21,7 @@ type Agent struct {
 
 	leadsSince time.Duration // when this server began to lead
 	spentEpoch node.Epoch    // the term found at start-up or last led; only a later term may be begun
+	boundUntil time.Duration // when any lease that it granted to an elected leader has run out
 
 	handoverDeadline time.Duration // 0 if no handover is under way
 	whenDone         []func()      // the callbacks of Retire
@@ -28,7 +29,7 @@ type Agent struct {
 
 // NewAgent makes the module.
 func NewAgent(m *members.Members, c Config) *Agent {
-	a := &Agent{Members: m, config: c.WithDefaults(), spentEpoch: m.Epoch}
+	a := &Agent{Members: m, config: c.WithDefaults(), spentEpoch: m.Epoch, boundUntil: m.Now + m.Promise}
 
 	if a.config.Stage == Leases { // otherwise a leader believes forever that it leads, as in step 05
 		m.Lease = 0
@@ -95,7 +96,7 @@ func (a *Agent) report() {
 func (a *Agent) Handle(input any) {
 	m, _ := input.(node.Message)
 	order, ok := m.Body.(Order)
-	if !ok || order.Disk != a.Disk {
+	if !ok || order.Disk != a.Disk || a.Now < a.boundUntil {
 		return
 	}
 

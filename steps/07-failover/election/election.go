@@ -42,7 +42,7 @@ import (
 //	ObserveEpoch StepDown            05-replication/replication/replication.go
 //	BecomeLeader FollowedAt          05-replication/replication/leader.go
 //	Self Now Env Log Full            05-replication/node/replica.go
-//	Epoch Leads Disk LostIn          05-replication/node/hardstate.go
+//	Epoch Leads Disk LostIn Promise  05-replication/node/hardstate.go
 //
 // No field holds the node's role. It follows from these:
 //
@@ -64,6 +64,7 @@ type Election struct {
 	// sets it when it is elected, and after a long sync.
 	leaderSeen time.Duration
 	deadline   time.Duration // when this node will become a candidate
+	boundUntil time.Duration // when any lease that it granted before its start has run out
 
 	latest  node.Epoch      // the latest term reported by any voter
 	request VoteRequest     // the open request; its Epoch is 0 if there is none
@@ -76,12 +77,14 @@ type Election struct {
 }
 
 // New makes the module. For the first timeout the node behaves as if it had a leader: it may have
-// followed one just before it was restarted.
+// followed one just before it was restarted. If it granted leases then, it waits for as long as it
+// promised, even if its timeout is shorter now.
 func New(m *members.Members, timeout time.Duration) *Election {
 	e := &Election{
 		Members:    m,
 		timeout:    timeout,
 		leaderSeen: m.Now,
+		boundUntil: m.Now + m.Promise,
 	}
 	e.resetTimer()
 	return e
@@ -143,7 +146,7 @@ func (e *Election) resetTimer() {
 	e.request.Epoch = 0
 
 	jitter := time.Duration(e.Env.Rand() % uint64(e.timeout))
-	e.deadline = e.Now + e.timeout + jitter
+	e.deadline = max(e.Now+e.timeout, e.boundUntil) + jitter
 	if e.Full(0) {
 		e.deadline += 2 * e.timeout
 	}
@@ -168,10 +171,10 @@ func (e *Election) lostQuorum() bool {
 	return e.Now-followed > e.timeout
 }
 
-// refusesVotes reports whether this node wants no new leader, not even itself: it leads, or it has
-// heard from a leader lately.
+// refusesVotes reports whether this node wants no new leader, not even itself: it leads, it has heard
+// from a leader lately, or an earlier promise binds it.
 func (e *Election) refusesVotes() bool {
-	return e.Leads || e.Now-e.leaderSeen < e.timeout
+	return e.Leads || e.Now-e.leaderSeen < e.timeout || e.Now < e.boundUntil
 }
 
 // becomeCandidate completes request and sends it to the other voters. A node that has retired or is

@@ -31,7 +31,7 @@ type Config struct {
 	Catchup     catchup.Config
 	Failover    Failover            // default ByElection
 	Timeout     time.Duration       // how long a leader may be silent; default 500 ms
-	Lease       time.Duration       // how long an elected leader answers reads without checking that it still leads
+	Lease       time.Duration       // the longest read lease that this node grants to an elected leader, or holds as one
 	Plane       controlplane.Config // used only with ByControlPlane
 
 	// ForceNew is the ID of a cluster that has lost its quorum for good. If the disk belongs to

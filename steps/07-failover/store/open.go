@@ -11,6 +11,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/07-failover/controlplane"
 	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/internal/lease"
 	"zeyrho/steps/07-failover/members"
 	"zeyrho/steps/07-failover/reads"
 )
@@ -49,12 +50,13 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 		n.Agent = controlplane.NewAgent(n.Members, c.Plane)
 		n.Succession = n.Agent
 	} else {
-		r.Lease = c.Lease
+		r.Lease = 0 // until the followers grant one
 		n.Election = election.New(n.Members, c.Timeout)
 		n.Succession = n.Election
 	}
+	leases := lease.New(r, c.Lease, c.Timeout)
 
 	// The modules tick in this order, so r ships in the same turn what those before it have appended.
-	n.Modules = []node.Module{n.Members, n.Succession, reads.New(r), r, n.Catchup}
+	n.Modules = []node.Module{n.Members, n.Succession, reads.New(r), leases, r, n.Catchup}
 	return n, nil
 }

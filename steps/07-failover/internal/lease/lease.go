@@ -1,0 +1,99 @@
+// Package lease answers: for how long may a leader answer reads without asking its followers?
+//
+// For as long as a quorum has promised to elect nobody else. The leader's own flags cannot tell it
+// that. Say n1 has a lease of 9 s, and n2 and n3 are restarted with an election timeout of 500 ms.
+// They may now replace n1 within a second. So there are three rules:
+//
+//  1. A follower grants a lease in every Ack: its own lease, which is shorter than its own election
+//     timeout. A node without a lease grants none.
+//  2. A leader relies only on what a quorum has granted, and never on more than its own lease.
+//  3. A grant survives a restart. Before a node grants anything, it writes down its timeout: see
+//     node.HardState.Promise. After a restart it helps no new leader for that long, whatever its
+//     flags say now.
+package lease
+
+import (
+	"slices"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/members"
+)
+
+// Lease is the module. It must tick after the members have changed, and before replication answers
+// reads.
+type Lease struct {
+	replication *replication.Replication
+	length      time.Duration // this node's lease; 0 means none
+
+	promise    time.Duration // the HardState.Promise that this run of the node needs
+	earlierEnd time.Duration // when the promises of earlier runs have run out
+
+	granted map[members.Voter]time.Duration // when each follower's grant to this reign ends
+}
+
+// New makes the module. Unless length is 0, it must be shorter than the election timeout.
+func New(r *replication.Replication, length, timeout time.Duration) *Lease {
+	l := &Lease{
+		replication: r,
+		length:      length,
+		earlierEnd:  r.Now + r.Promise,
+		granted:     map[members.Voter]time.Duration{},
+	}
+	if length > 0 {
+		l.promise = timeout
+	}
+
+	r.Promise = max(r.Promise, l.promise) // the first turn syncs it before any Ack leaves
+	r.Grant = length
+	return l
+}
+
+// Handle implements node.Module. A grant runs from when the leader asked: the follower got the
+// question later, so it waits at least until then.
+func (l *Lease) Handle(input any) {
+	m, _ := input.(node.Message)
+	ack, isAck := m.Body.(replication.Ack)
+	if !isAck || ack.Lease == 0 || ack.Epoch != l.replication.Epoch {
+		return
+	}
+
+	follower := members.Voter{ID: m.From, Disk: ack.Disk}
+	end := ack.Sent + min(ack.Lease, l.length)
+	l.granted[follower] = max(l.granted[follower], end)
+}
+
+// Tick implements node.Module.
+func (l *Lease) Tick() {
+	r := l.replication
+	if r.Now >= l.earlierEnd {
+		r.Promise = l.promise
+	}
+
+	switch {
+	case !r.Leads:
+		clear(l.granted)
+	case l.length > 0:
+		r.Lease = max(0, l.end()-r.FollowedAt())
+	}
+}
+
+// end returns the latest moment that the grants of a quorum cover, counting the leader.
+func (l *Lease) end() time.Duration {
+	r := l.replication
+
+	ends := []time.Duration{r.Now + l.length} // one per voter
+	for _, f := range r.Followers {
+		if r.Counts(f) {
+			ends = append(ends, l.granted[members.Voter{ID: f.ID, Disk: f.Disk}])
+		}
+	}
+
+	quorum := r.Quorum(len(ends))
+	if quorum > len(ends) {
+		return 0
+	}
+	slices.Sort(ends)
+	return ends[len(ends)-quorum]
+}
