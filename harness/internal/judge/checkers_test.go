@@ -43,7 +43,8 @@ var checkersOf = map[string]string{
 	"disk-full":           "answered liveness coverage",
 	"lost-reply-and-kill": crashCheckers + " retried coverage",
 	"crash-point":         "recovery",
-	"stray-zero":          "answered damage",
+	"stray-zero":          "answered damage hole",
+	"second-start":        "answered copy",
 	"disk-gone":           "answered liveness coverage",
 	"client-paused":       "answered gap liveness paused",
 	"rolling-restart":     "answered drain gap liveness coverage",
@@ -86,7 +87,7 @@ func commonCheckersOf(o options, q placedTest) string {
 	switch {
 	case slices.Contains([]string{"rules", "crash-point", "crash-points"}, q.Name):
 		return ""
-	case slices.Contains([]string{"hello", "baseline", "contention", "lost-reply", "stray-zero"}, q.Name):
+	case slices.Contains([]string{"hello", "baseline", "contention", "lost-reply", "stray-zero", "second-start"}, q.Name):
 		return inMemoryCheckers
 	case ofShards && 0 < q.Traits.Piece && q.Traits.Piece < sharding.CounterPiece:
 		return shardsCheckers

@@ -136,7 +136,7 @@ func TestAFailureDoesNotEndTheTestsAndAMachineWithoutSightCostsNoPoint(t *testin
 	said := requireStatusWithSight(t, sight.Blind, cmdline.ExitViolation, "-json", "-step", "4", "-in", filepath.Join(dir, "ada"), "--", "sh", "start.sh")
 	var s grade.Sheet
 	require.NoError(t, json.Unmarshal([]byte(said), &s), said)
-	assert.Equal(t, "stage 2, 7 of 9", fmt.Sprintf("%s, %d of %d", s.Verdict, s.Points, s.Possible), s.Why)
+	assert.Equal(t, "stage 2, 8 of 10", fmt.Sprintf("%s, %d of %d", s.Verdict, s.Points, s.Possible), s.Why)
 	assert.Contains(t, s.Why, "After that: ? on-the-disk, ✗ lost-reply-and-kill")
 }
 

@@ -8,7 +8,7 @@ import (
 
 // stage04 returns the tests of stage 04, in the order of the verdict.
 func stage04() Level {
-	return Level{"a write-ahead log", append(durabilityTests(), lostReplyAndKillTest(), crashPointTest(), strayZeroTest())}
+	return Level{"a write-ahead log", append(durabilityTests(), lostReplyAndKillTest(), crashPointTest(), strayZeroTest(), secondStartTest())}
 }
 
 // durabilityTests returns the tests of whether one server keeps its acknowledged writes. They need no sessions.

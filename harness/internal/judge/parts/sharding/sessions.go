@@ -47,7 +47,24 @@ func retryFollows(m *model) {
 
 	retryAfterRefusals(m)
 	m.retryJustBeforeInstall(a, b)
+	m.writeWithoutName(a)
 	m.becomeGroupA(ungrouped, atB)
+}
+
+// writeWithoutName plays two clients that have both failed to open a session. A group may refuse their writes or
+// carry them out. They are not recorded, because the checkers would take them for one client's.
+func (m *model) writeWithoutName(g *script.Group) {
+	const hint = "The group has opened a session with an empty name, and took the second client's write for a retry of the first's. " +
+		"Piece 6 used to open any unknown session, but all clients without a name would share this one. Answer 410 for it."
+	m.NewStory()
+	m.Unrecorded(func() {
+		for _, key := range []string{"abe", "ada"} {
+			if m.Ask(g, script.Put(key, "100").Numbered("", "", 1)).OK() {
+				m.Suspect(hint, func() { m.Expect(g, script.Get(key), http.StatusOK) })
+				m.Expect(g, script.Delete(key).Harmless(), http.StatusOK, http.StatusNotFound)
+			}
+		}
+	})
 }
 
 // becomeGroupA restarts a store without GROUP as group a. Its log must mean what it meant before.

@@ -93,3 +93,6 @@ func succeed(code C.int) {
 		must(errors.New(C.GoString(C.mdb_strerror(code))))
 	}
 }
+
+// lockDir does nothing, because LMDB has locks of its own.
+func lockDir() {}
