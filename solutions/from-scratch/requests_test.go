@@ -90,6 +90,7 @@ var refused = map[string][]request{
 		{"PUT /kv/k", `If-Match : "2"`, "new"},
 		{"PUT /kv/caf\xe9", "", "new"},
 		{"PUT /kv/100%", "", "new"},
+		{"PUT /kv/k", "Idempotency-Key: caf\xe9/1", "new"},
 		txn(``), txn(`null`), txn(`[]`), txn(`{"delete":["k"]} {}`), txn("{\x00}\x00"),
 		txn(`{"if":null,"delete":["k"]}`),
 		txn(`{"if":[],"delete":["k"]}`),

@@ -68,5 +68,6 @@ func (n *Node) InstallSnapshot(args InstallSnapshotArgs) Reply {
 // isStore reports whether a snapshot can be restored. Ask before it replaces the log, not after.
 func isStore(snapshot json.RawMessage) bool {
 	s := NewStore()
+	s.Items = nil // or any JSON object would pass for an empty store
 	return json.Unmarshal(snapshot, s) == nil && s.Items != nil && s.Sessions != nil && s.Steps != nil
 }
