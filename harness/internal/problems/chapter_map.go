@@ -80,7 +80,7 @@ func replayLog(rng *rand.Rand) (task, bool) {
 	}
 	return task{
 		text: []string{
-			"An empty store applies these commands in order. As in your store, each write that succeeds takes the store's next version, " +
+			"An empty store applies these commands in order. As in the small store, each write that succeeds takes the store's next version, " +
 				"beginning with 1. A delete is a write, too. A conflict takes no version.",
 			steps(log),
 			"Which commands get a conflict? Write their letters.",
