@@ -104,7 +104,7 @@ func (c chapter) markAnswer(i int, t task, texts []string) markedAnswer {
 	case err != nil:
 		return markedAnswer{verdict: unreadable, advice: err.Error()}
 	case !isRight:
-		page, heading := c.reading(c.problems[i])
+		page, heading := c.page, c.problems[i].section
 		return markedAnswer{verdict: wrong, advice: fmt.Sprintf("read on from %q in docs/%s", heading, page)}
 	}
 	return markedAnswer{verdict: right}

@@ -25,7 +25,7 @@ type chapter struct {
 // problem is a kind of task.
 type problem struct {
 	title   string
-	section string // the heading that teaches it, after PAGE# if that isn't in the chapter
+	section string // the heading that teaches it
 
 	// draw returns a task, and reports whether it is worth setting. A task that a wrong rule solves too is not.
 	draw func(*rand.Rand) (task, bool)
@@ -50,7 +50,7 @@ func chapters() []chapter {
 			{"Fill in a read", "Three histories to judge", fillInRead},
 		}},
 		{"3", "03-server.md", [3]problem{
-			{"Name the outcome", "The idea", nameOutcomes},
+			{"Name the outcome", "Three outcomes", nameOutcomes},
 			{"Be the session table", "A name and a number", beSessionTable},
 			{"Deliver the duplicates", "See it with curl", deliverDuplicates},
 		}},
@@ -65,14 +65,14 @@ func chapters() []chapter {
 			{"Judge reads at followers", "Read-your-writes", judgeFollowerReads},
 		}},
 		{"6", "06-catchup.md", [3]problem{
-			{"Crash a compaction", "from-scratch/06-snapshots.md#1. A log that can begin anywhere", crashCompaction},
+			{"Crash a compaction", "The idea in its simplest form", crashCompaction},
 			{"Count the copies", "Copy-on-write", countCopies},
 			{"Cut the log", "Log compaction", cutLog},
 		}},
 		{"7", "07-failover.md", [3]problem{
-			{"Elect from seven logs", "from-scratch/07-election.md#7. Only an up-to-date log may win", electLeader},
+			{"Elect from seven logs", "The vote", electLeader},
 			{"Advance commitIndex", "Committing entries from earlier terms", advanceCommit},
-			{"Be the follower", "from-scratch/07-election.md#6. Log matching", beFollower},
+			{"Be the follower", "Log matching", beFollower},
 		}},
 		{"8", "08-transactions.md", [3]problem{
 			{"Commit at two levels", "Serializability", commitAtTwoLevels},
@@ -81,7 +81,7 @@ func chapters() []chapter {
 		}},
 		{"members", "members.md", [3]problem{
 			{"Find the unsafe changes", "Three rules, and one reason", findUnsafeChanges},
-			{"Elect with different lists", "from-scratch/members.md#2. The list is in the log", electWithLists},
+			{"Elect with different lists", "The idea in its simplest form", electWithLists},
 			{"Count a joint quorum", "Joint consensus", countJointQuorum},
 		}},
 		{"sharding", "08-partitions.md", [3]problem{
@@ -105,14 +105,6 @@ func findChapter(name string) (chapter, error) {
 		}
 	}
 	return chapter{}, fmt.Errorf("there is no chapter %q: choose from 1 to 8, members, sharding and two-phase-commit", name)
-}
-
-// reading returns the page and the heading that teach a problem.
-func (c chapter) reading(p problem) (page, heading string) {
-	if page, heading, elsewhere := strings.Cut(p.section, "#"); elsewhere {
-		return page, heading
-	}
-	return c.page, p.section
 }
 
 // draw returns the chapter's tasks for a seed. Their fingerprint changes with the seed, and if a version draws more

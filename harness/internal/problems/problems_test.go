@@ -89,9 +89,7 @@ func TestEachChapterNamesItsProblemsAndTeachesThem(t *testing.T) {
 		assert.True(t, strings.Contains(page, "make problems-"+c.name+" "), "%s lacks the command", c.page)
 		for _, p := range c.problems {
 			assert.True(t, strings.Contains(page, "**"+p.title+".**"), "%s lacks %q", c.page, p.title)
-			name, heading := c.reading(p)
-			reading := testdir.Text(t, "../../../docs/"+name)
-			assert.True(t, strings.Contains(reading, "# "+heading+"\n"), "%s has no heading %q", name, heading)
+			assert.True(t, strings.Contains(page, "# "+p.section+"\n"), "%s has no heading %q", c.page, p.section)
 		}
 	}
 }
