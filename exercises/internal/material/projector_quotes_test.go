@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/yuin/goldmark"
@@ -33,8 +34,10 @@ func TestTheProjectorQuotesTheChapters(t *testing.T) {
 		require.NoError(t, os.WriteFile(projector, []byte(strings.Replace(page, have, want, 1)), 0o644))
 		return
 	}
-	assert.Equal(t, want, have, "If the chapters are right, type this, and see that the slides still make sense:\n"+
-		"go test ./exercises/internal/material -run QuotesTheChapters -refresh")
+	if diff := cmp.Diff(strings.Split(have, "\n"), strings.Split(want, "\n")); diff != "" {
+		t.Errorf("The projector (-) differs from the chapters (+):\n%s\nType this, and see that the slides still fit:\n"+
+			"go test ./exercises/internal/material -run 'QuotesTheChapters|EverySlideFits' -refresh", diff)
+	}
 }
 
 func TestEveryPlanShowsAPictureAndAsksAQuestion(t *testing.T) {
