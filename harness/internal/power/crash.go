@@ -161,6 +161,22 @@ func (s *diskState) keepOrderOfNames(fates []fate) {
 	}
 }
 
+// tearOnlyAtTheEnd blanks a torn append if a later one makes its file longer. A file may end anywhere, but a disk
+// cannot leave zeros that begin in the middle of both a sector and a write.
+func (s *diskState) tearOnlyAtTheEnd(fates []fate) {
+	growsLater := map[fileNumber]bool{}
+	for i, at := range slices.Backward(s.unsynced) {
+		c := s.changes[at]
+		isTorn := fates[i] == tornEarly || fates[i] == tornInHalf || fates[i] == tornLate
+		if isTorn && growsLater[c.File] {
+			fates[i] = blank
+		}
+		if c.Kind == written && c.Size > c.OldSize && fates[i] != lost {
+			growsLater[c.File] = true
+		}
+	}
+}
+
 // allFates returns the same fate for each unsynced change.
 func (s *diskState) allFates(f fate) []fate { return slices.Repeat([]fate{f}, len(s.unsynced)) }
 
@@ -213,6 +229,7 @@ func (c change) isAppend() bool {
 // crash returns the power failure that gives the unsynced changes these fates.
 func (s *diskState) crash(fates []fate, rng *rand.Rand) Crash {
 	s.keepOrderOfNames(fates)
+	s.tearOnlyAtTheEnd(fates)
 	crash := Crash{Image: s.durable.clone(), Moment: s.moment, When: s.describe(), OldestUnsynced: s.moment}
 	texts := make([]string, len(fates))
 	for i, at := range s.unsynced {

@@ -50,6 +50,10 @@ func init() {
 			os.Remove("a")
 		},
 		"long append": func(a *os.File) { a.WriteAt([]byte(strings.Repeat("x", 1021)), 3) },
+		"two appends": func(a *os.File) {
+			a.WriteAt([]byte(strings.Repeat("x", 1021)), 3)
+			a.WriteAt([]byte("yy"), 1024)
+		},
 		"truncate and append": func(a *os.File) {
 			a.WriteString(strings.Repeat("o", 1536))
 			a.Sync()
@@ -165,6 +169,12 @@ func TestWhatAPowerFailureBetweenTwoCallsMayLeave(t *testing.T) {
 			assert.ElementsMatch(t, want, slices.Collect(maps.Values(got)))
 		})
 	}
+}
+
+func TestZerosBeginOnlyWhereAWriteOrASectorBegins(t *testing.T) {
+	images := slices.Collect(maps.Keys(crashesOf(t, "two appends")))
+	withSecond := slices.DeleteFunc(images, func(image string) bool { return !strings.HasSuffix(image, "yy") })
+	assert.ElementsMatch(t, []string{"a=old[x*1021]yy", "a=old[0*1021]yy", "a=old[0*509][x*512]yy", "a=old[x*509][0*512]yy"}, withSecond)
 }
 
 func TestACrashNamesItsCallsAndItsLosses(t *testing.T) {
