@@ -39,7 +39,7 @@ for file in "$work"/bundle/*; do
 	entries="$entries${entries:+,} \"harness/zeyrho/bundle/${file##*/}\": \"$file\""
 done
 for file in exercises/your-own-store/python/*.py solutions/from-scratch/*/python/*.py solutions/from-scratch/python/*.py \
-	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/internal/judge/pythonstage
+	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/internal/docs/pythonstage
 	entries="$entries, \"harness/zeyrho/bundle/$file\": \"$file\""
 done
 printf '{"Replace": {%s}}\n' "$entries" >"$work/overlay.json"

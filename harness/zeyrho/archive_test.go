@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"zeyrho/harness/internal/judge/pythonstage"
+	"zeyrho/harness/internal/docs/pythonstage"
 	"zeyrho/steps/04-journal/disk"
 
 	"github.com/stretchr/testify/assert"

@@ -5,7 +5,7 @@ import (
 	"path"
 	"regexp"
 
-	"zeyrho/harness/internal/judge/pythonstage"
+	"zeyrho/harness/internal/docs/pythonstage"
 )
 
 // smallStore is the download's folder with our Python stages.
