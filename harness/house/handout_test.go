@@ -13,7 +13,7 @@ import (
 	"zeyrho/harness/internal/sys/testdir"
 )
 
-const answersDir = "harness/internal/mistakes"
+const answersDir = "solutions/challenges"
 
 // runIn runs a command in dir, and returns what it prints and its exit status.
 func runIn(t *testing.T, dir string, command ...string) (said string, status int) {
@@ -32,13 +32,16 @@ func handout(t *testing.T, args ...string) (said string, status int) {
 
 // telltaleLines returns the long lines of a challenge's answer that the stages do not print anyway.
 func telltaleLines(t *testing.T, name string) (lines []string) {
-	answer := testdir.Text(t, filepath.Join(root, answersDir, "testdata", "answers", name+".diff"))
 	printed, status := runIn(t, root, "git", "grep", "-h", "", "--", "solutions/from-scratch")
 	require.Zero(t, status)
-	for line := range strings.Lines(answer) {
-		line, isAdded := strings.CutPrefix(line, "+")
-		if line = strings.TrimSpace(line); isAdded && len(line) >= 40 && !strings.Contains(printed, line) {
-			lines = append(lines, line)
+	for file, text := range testdir.Files(t, filepath.Join(root, answersDir, name)) {
+		for line := range strings.Lines(text) {
+			line, isAdded := strings.CutPrefix(line, "+")
+			line = strings.TrimSpace(line)
+			isCode := isAdded || strings.HasSuffix(file, ".go")
+			if isCode && len(line) >= 40 && !strings.Contains(printed, line) {
+				lines = append(lines, line)
+			}
 		}
 	}
 	require.NotEmpty(t, lines)
@@ -77,7 +80,7 @@ func TestTheHandoutLacksTheAnswersAndNeedsNothingThatItLacks(t *testing.T) {
 		assert.Contains(t, said, "lacks our answers to the challenges")
 		assert.NoDirExists(t, mine)
 	}
-	found, status := runIn(t, dir, "git", "grep", "-e", "](.*"+strings.TrimPrefix(answersDir, "harness/"), "-e", "]([^)]*workflows/", "--", "*.md")
+	found, status := runIn(t, dir, "git", "grep", "-e", "](.*"+answersDir, "-e", "](.*internal/mistakes", "-e", "]([^)]*workflows/", "--", "*.md")
 	assert.Equal(t, 1, status, "a page links to something that is left out:\n%s", found)
 	found, status = runIn(t, dir, "git", "grep", "-E", "schedule:|macos-", "--", ".github/*.yml")
 	assert.Equal(t, 1, status, "the class would pay for our workflows:\n%s", found)

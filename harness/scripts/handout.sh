@@ -50,9 +50,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' HUP INT TERM
 
-# The answers, and the tests that quote them or do not compile without them.
-answers=harness/internal/mistakes
-set -- ":!$answers" ':!harness/internal/judge/*_test.go' \
+# The answers, and the stores and tests that quote them or do not compile without them.
+set -- ':!solutions/challenges' ':!harness/internal/mistakes' ':!harness/internal/judge/*_test.go' \
 	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
 # What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
 set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'
@@ -69,7 +68,7 @@ mkdir "$work/copy"
 	git init --quiet --template=
 	git symbolic-ref HEAD refs/heads/main
 	# A link to something that is left out becomes plain text, because a broken link would stop make docs.
-	for gone in "${answers#harness/}" workflows/full.yml workflows/test.yml workflows/release.yml; do
+	for gone in solutions/challenges internal/mistakes workflows/full.yml workflows/test.yml workflows/release.yml; do
 		git grep --no-index -l "](.*$gone" -- '*.md' | while read -r page; do
 			sed "s|\[\([^]]*\)]([^):]*${gone}[^)]*)|\1|g" "$page" >../page
 			cat ../page >"$page"

@@ -9,7 +9,7 @@ set -eu
 . "$(dirname "$0")/destination.sh"
 
 from=${FROM:-0}
-answers=harness/internal/mistakes # make handout leaves it out
+answers=solutions/challenges # make handout leaves it out
 
 # Apart from sources in its own language or in Go, the file $clash shows that a folder is taken.
 case ${1:-go} in
@@ -74,7 +74,7 @@ GO
 		;;
 	members | shards) cp solutions/from-scratch/"$from"/*.go "$mine" ;;
 	[1-8]) cp solutions/from-scratch/0"$from"/*.go "$mine" ;;
-	*) sh "$(dirname "$0")/run.sh" "./$answers/sources" "$mine" "$from" ;;
+	*) sh "$(dirname "$0")/run.sh" ./harness/internal/mistakes/sources "$mine" "$from" ;;
 	esac
 	chmod u+w "$mine"/*.go # the clone may be read-only
 	printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"

@@ -49,10 +49,11 @@ func lacksTheAnswers(t *testing.T, unpacked string) {
 	var pages strings.Builder
 	for name, text := range testdir.Files(t, unpacked+"/docs") {
 		assert.NotContains(t, name, "internal/mistakes")
+		assert.NotContains(t, name, "solutions/challenges")
 		pages.WriteString(html.UnescapeString(text))
 	}
 
-	const answers = root + "/harness/internal/mistakes/testdata/answers"
+	const answers = root + "/solutions/challenges"
 	if _, err := os.Stat(answers); err != nil {
 		t.Skip("a handout has no answers to look for")
 	}
@@ -64,7 +65,8 @@ func lacksTheAnswers(t *testing.T, unpacked string) {
 		for line := range strings.Lines(answer) {
 			line, isAdded := strings.CutPrefix(line, "+")
 			line = strings.TrimSpace(line)
-			if isAdded && len(line) >= 40 && !strings.Contains(stages.String(), line) {
+			isCode := isAdded || strings.HasSuffix(name, ".go")
+			if isCode && len(line) >= 40 && !strings.Contains(stages.String(), line) {
 				assert.False(t, strings.Contains(pages.String(), line), "a page quotes %s: %s", name, line)
 			}
 		}

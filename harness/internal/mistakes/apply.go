@@ -71,8 +71,14 @@ func (s Source) Write(dir string) error {
 	return nil
 }
 
-// apply makes the changes of d's own hunks.
+// apply adds d's own files, and makes the changes of its own hunks.
 func (d Diff) apply(s Source) error {
+	for name, text := range d.adds {
+		if s[name] != "" {
+			return fmt.Errorf("%s: the store already has a file %s: change it with a hunk", d.File(), name)
+		}
+		s[name] = text
+	}
 	for _, h := range d.hunks {
 		lines := slices.Collect(strings.Lines(s[h.file]))
 		start, err := h.find(lines)

@@ -47,7 +47,7 @@ const (
 	Props          = "props"           // stores that a test of ours names, and changes that several stores share
 	SimulatorProps = "simulator-props" // stores that a test of the simulator names
 
-	Answers  = "answers"  // our answers to the challenges
+	Answers  = "answers"  // our answers to the challenges; these alone lie elsewhere, see answers.go
 	Variants = "variants" // right stores that differ from a stage or a part in one decision
 	Designs  = "designs"  // right Rafts that differ from ours as real ones do
 )
@@ -63,6 +63,7 @@ type Diff struct {
 	With  []string // other diffs, whose hunks are applied before its own
 	Red   []Red
 
+	adds  Source // whole files, which only an answer has
 	hunks []hunk
 }
 
@@ -76,7 +77,12 @@ type Red struct {
 }
 
 // File returns the path of d in the repository.
-func (d Diff) File() string { return path.Join(Home, d.Folder, d.Name+".diff") }
+func (d Diff) File() string {
+	if d.Folder == Answers {
+		return path.Join(answersHome, d.Name, answerDiff)
+	}
+	return path.Join(Home, d.Folder, d.Name+".diff")
+}
 
 // Stage returns the number of the stage that d changes, or 0 if it changes something else.
 func (d Diff) Stage() int {
@@ -88,6 +94,10 @@ func (d Diff) Stage() int {
 var files embed.FS
 
 var readAll = sync.OnceValues(func() (all []Diff, err error) {
+	all, err = readAnswers()
+	if err != nil {
+		return nil, err
+	}
 	names, err := fs.Glob(files, "testdata/*/*.diff")
 	if err != nil {
 		return nil, err
@@ -126,5 +136,5 @@ func Named(name string) (Diff, error) {
 	if i := slices.IndexFunc(all, func(d Diff) bool { return d.Name == name }); i >= 0 {
 		return all[i], nil
 	}
-	return Diff{}, fmt.Errorf("there is no %s.diff in any folder of %s", name, Home)
+	return Diff{}, fmt.Errorf("there is no %s.diff in any folder of %s, and no such answer in %s", name, Home, answersHome)
 }

@@ -4,15 +4,18 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// withheld is the folder with our answers to the challenges, as the site names it. A class gets the
-// download, so it lacks that folder, as a handout does.
-const withheld = "source/harness/internal/mistakes"
+// withheld lists the folders that hold or quote our answers to the challenges, as the site names them.
+// A class gets the download, so it lacks those folders, as a handout does.
+var withheld = []string{"source/solutions/challenges", "source/harness/internal/mistakes"}
 
 func isWithheld(name string) bool {
-	return name == withheld+".md" || strings.HasPrefix(name, withheld+"/")
+	return slices.ContainsFunc(withheld, func(folder string) bool {
+		return name == folder+".md" || strings.HasPrefix(name, folder+"/")
+	})
 }
 
 // Both match a link that names a file.

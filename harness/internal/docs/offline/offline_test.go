@@ -46,11 +46,11 @@ func TestLinksLeadToPagesAndCodeStaysAsItIs(t *testing.T) {
 func TestTheAnswersAreLeftOutAndLinksToThemBecomeText(t *testing.T) {
 	out, read := written(t, map[string]string{
 		"mkdocs.yml": "",
-		"docs/a.md":  "[one](../harness/internal/mistakes) and [*two*](../harness/internal/mistakes/x.diff)",
+		"docs/a.md":  "[one](../solutions/challenges) and [*two*](../harness/internal/mistakes/x.diff)",
 	}, map[string]string{
-		"a.md":                  "[one](" + withheld + ".md) and [*two*](" + withheld + "/x.diff.md)",
-		withheld + ".md":        "",
-		withheld + "/x.diff.md": "",
+		"a.md":                     "[one](" + withheld[0] + ".md) and [*two*](" + withheld[1] + "/x.diff.md)",
+		withheld[0] + ".md":        "",
+		withheld[1] + "/x.diff.md": "",
 	})
 	assert.Equal(t, "one and *two*", read("a.md"))
 	assert.Contains(t, read("a.html"), "<p>one and <em>two</em></p>")

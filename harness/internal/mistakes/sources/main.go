@@ -24,7 +24,7 @@ func main() {
 
 func write(args []string) error {
 	if len(args) != 2 {
-		return errors.New("usage: sources FOLDER STORE, with a name from " + mistakes.Home)
+		return errors.New("usage: sources FOLDER STORE, with the name of a challenge or a name from " + mistakes.Home)
 	}
 	folder, store := args[0], args[1]
 	source, err := mistakes.Load(".", store)

@@ -1,4 +1,4 @@
-// Unit tests of coordinator.diff, which TestOurCoordinatorPassesItsUnitTests runs.
+// Unit tests of our answer to the challenge coordinator, which TestOurAnswersPassTheirUnitTests runs.
 
 package main
 
@@ -149,6 +149,34 @@ func TestCoordinatorsLocksCostOtherKeysNothing(t *testing.T) {
 	prepare := PartArgs{Do: "prepare", ID: "T", Txn: json.RawMessage(`{"put":{"x":"1","y":"1","z":"1"}}`)}
 	wantEqual(t, "the prepare", s.part(toJSON(prepare)).Status, OK)
 	wantEqual(t, "allocations of a read, which must not collect the locked keys", testing.AllocsPerRun(10, read), free)
+}
+
+func TestCoordinatorRefusesTheEmptySession(t *testing.T) {
+	n, a, _ := startCoordinator(t)
+	n.Execute(Command{Op: "open"})
+	wantEqual(t, "a transaction as /1", putSeq(n, "", 1, "ann"), NoSession)
+	wantEqual(t, "ann", a.get("ann").Status, NotFound)
+}
+
+func TestCoordinatorsPartsStayOutOfALogThatTheyWouldHarm(t *testing.T) {
+	commit := func(key, value string) json.RawMessage {
+		return fmt.Appendf(nil, `{"Do":"commit","ID":"T","Txn":{"put":{%q:%q}}}`, key, value)
+	}
+	refuses := func(what string, n *Node, body json.RawMessage) {
+		before := n.log.Last().Index
+		wantEqual(t, what, n.Part(body).Status, BadRequest)
+		wantEqual(t, "the last entry after "+what, n.log.Last().Index, before)
+	}
+	n, _, _ := startCoordinator(t)
+	refuses("a part at the shard map", n, commit("z", "no plan"))
+	refuses("a huge part", leaderOf(t, "a"), commit("ann", strings.Repeat("x", 4*maxParcel)))
+}
+
+func TestCoordinatorsSnapshotHasAllItsMaps(t *testing.T) {
+	wantEqual(t, "a snapshot from before there were transactions", isStore([]byte(`{"Items":{}}`)), true)
+	for _, field := range []string{"Items", "Sessions", "Steps", "Prepared", "Outcomes", "Primaries"} {
+		wantEqual(t, "a snapshot with null for "+field, isStore(fmt.Appendf(nil, `{%q:null}`, field)), false)
+	}
 }
 
 // In 41248455, the map has a key for each of a session's transactions 9 and 10, which have committed.
