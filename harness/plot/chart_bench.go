@@ -118,7 +118,7 @@ func failover(s bench.Scoreboard) (picture, error) {
 		l.points = resumed(d.Pauses, x.ticks[len(x.ticks)-1])
 	}
 	return picture{
-		title:  "The share of leader deaths after which writes had resumed, against time, for an election and for the three stages of the control plane",
+		title:  "The share of leader deaths after which writes had resumed, against time, for an election and for the three modes of the control plane",
 		panels: []panel{{title: "Deaths after which writes have resumed, %", y: axis{ticks: fromZero(100)}, lines: styles}},
 		x:      x,
 	}, nil
