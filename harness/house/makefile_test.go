@@ -62,6 +62,11 @@ func TestTheJudgeCanTellATypedSeedFromAnExportedOne(t *testing.T) {
 	assert.Contains(t, typeAtMakefile(t, "SEED=alice make judge-4 SEEDS=20"), "<4><SEEDS=20>\n")
 }
 
+func TestTheMatrixTakesTypedSeeds(t *testing.T) {
+	assert.Contains(t, typeAtMakefile(t, "make matrix SEED=3 SEEDS=20"), "<matrix><-seed><3><-seeds><20>\n")
+	assert.Contains(t, typeAtMakefile(t, "SEED=alice make matrix"), "<matrix>\n")
+}
+
 func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
 	for verb, name := range map[string]string{"serve": "PORT", "run-members": "PORT", "judge-1": "DATA", "mutation": "FLAGS", "scratch": "IN"} {
 		said := typeAtMakefile(t, name+"=4711 make "+verb)
