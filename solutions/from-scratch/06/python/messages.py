@@ -56,8 +56,10 @@ def read_snapshot(value: Entry) -> Entry | None:
     """Return the entry of an InstallSnapshot, or None, saying why, unless it holds a store."""
     try:
         e: Entry = checked(Entry, value)
-        store = Store(**checked(Store, e.get("Snapshot")))
-        for item in store.items.values():
+        snapshot = checked(Store, e.get("Snapshot"))
+        if "items" not in snapshot:  # or {} would pass for an empty store
+            raise ValueError("Store lacks items")
+        for item in snapshot["items"].values():
             check_base64(item["value"])
         return e
     except ValueError as error:
