@@ -48,7 +48,7 @@ func TestACompileErrorNamesTheReadersFile(t *testing.T) {
 	output := requireStatus(t, cmdline.ExitUsage, 4, copyStage(t, 4, inMain("nonsense()")))
 	assert.Regexp(t, `does not compile.*main.go:\d+:\d+: undefined: nonsense`, oneLine(output))
 
-	output = requireStatus(t, cmdline.ExitInconclusive, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Flock\n"}))
+	output = requireStatus(t, cmdline.ExitInconclusive, 4, copyStage(t, 4, edit{"lock.go", "", "package main\n\nimport \"syscall\"\n\nvar _ = syscall.Mmap\n"}))
 	assert.Regexp(t, `not for WebAssembly.* lock.go:5:\d+: undefined`, oneLine(output))
 }
 
