@@ -57,9 +57,9 @@ func scenes() map[string]scene {
 				return carries(m) && (m.Until > 0 || m.Node == "n1") || m.To == "n1" && m.Until > 0
 			},
 		},
-		// A learner that is sent a snapshot, of which a piece is lost.
+		// A learner that is sent a snapshot, of which a chunk is lost.
 		"06-transfer": {
-			title: "A learner asks for a snapshot piece by piece; one is lost, and it asks again from there; then it is sent entries",
+			title: "A learner asks for a snapshot chunk by chunk; one is lost, and it asks again from there; then it is sent entries",
 			lanes: []string{"n1", "n4"},
 			from:  says(history.Note, "n4", "joins"),
 			until: reaches("n4", 153),

@@ -6,8 +6,8 @@
 // much a node keeps on its disk, and has to read when it starts, then depends on the size of the
 // store and not on its age.
 //
-// The node that needs a snapshot asks for it piece by piece and asks again if no answer comes.
-// Once it has all the pieces and the checksums are right, it continues from the snapshot. The
+// The node that needs a snapshot asks for it chunk by chunk and asks again if no answer comes.
+// Once it has all the chunks and the checksums are right, it continues from the snapshot. The
 // sender keeps no record of the snapshot transfer. But while a follower needs the current snapshot,
 // the sender puts off making the next.
 //
@@ -63,7 +63,7 @@ type Catchup struct {
 	since   int64 // the value of Bytes when the last snapshot was begun or installed
 
 	incoming disk.File     // the file for the incoming snapshot
-	asked    time.Duration // when a piece of it was last asked for
+	asked    time.Duration // when a chunk of it was last asked for
 	checking bool          // whether a snapshot, incoming or outgoing, is being read and checked
 }
 
@@ -76,7 +76,7 @@ type Status struct {
 
 const (
 	pieceBytes = 256 << 10
-	overdue    = time.Second      // how long to wait for a piece before asking again
+	overdue    = time.Second      // how long to wait for a chunk before asking again
 	idle       = 10 * time.Second // a node that is silent for this long is considered down
 )
 

@@ -35,7 +35,7 @@ type Want struct {
 	Offset int64
 }
 
-// Piece is the reply to a Want.
+// Piece is a chunk of a snapshot: the reply to a Want.
 type Piece struct {
 	Want
 	Data []byte
@@ -84,7 +84,7 @@ func (c *Catchup) receiveOffer(from node.ID, o Offer) {
 	}
 }
 
-// take writes down a piece of the incoming snapshot and asks for the next. Pieces may arrive twice,
+// take writes down a chunk of the incoming snapshot and asks for the next. Chunks may arrive twice,
 // late, or from a previous leader.
 func (c *Catchup) take(from node.ID, p Piece) {
 	wanted := c.incoming != nil && p.Want == c.Coming
@@ -97,7 +97,7 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	c.askOrInstall(from)
 }
 
-// sendPiece sends the piece that w asks for. With the first piece, it also checks the whole
+// sendPiece sends the chunk that w asks for. With the first chunk, it also checks the whole
 // snapshot.
 func (c *Catchup) sendPiece(to node.ID, w Want) {
 	name := snapshot.Name(w.At.Index)
@@ -150,7 +150,7 @@ func (c *Catchup) expect(o Offer) {
 }
 
 // abandonIfUseless ends a snapshot transfer that will never be completed, because another node leads
-// or the log has got that far by itself. Otherwise its pieces would stay on the disk.
+// or the log has got that far by itself. Otherwise its chunks would stay on the disk.
 func (c *Catchup) abandonIfUseless() {
 	if c.incoming == nil {
 		return
@@ -165,7 +165,7 @@ func (c *Catchup) abandonIfUseless() {
 	c.Coming = Want{}
 }
 
-// askOrInstall asks for the next piece or, if none is missing, installs the snapshot.
+// askOrInstall asks for the next chunk or, if none is missing, installs the snapshot.
 func (c *Catchup) askOrInstall(from node.ID) {
 	if c.Coming.Offset == c.Coming.Size {
 		c.install()
@@ -174,7 +174,7 @@ func (c *Catchup) askOrInstall(from node.ID) {
 	}
 }
 
-// ask asks for the next piece.
+// ask asks for the next chunk.
 func (c *Catchup) ask(from node.ID) {
 	c.asked = c.Now
 	c.Send(from, c.Coming)
