@@ -1,11 +1,12 @@
 package main
 
 import (
-	"regexp"
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/cmdline"
 )
 
 func TestTeethFindMistakesInsideAnOperation(t *testing.T) {
@@ -22,11 +23,14 @@ func TestTeethFindMistakesInsideAnOperation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := sharedStore(t, name)
-			seed := regexp.MustCompile(`^✗ Seed (\d+)`).FindStringSubmatch(firstVerdict(t, 8, s))
-			require.NotNil(t, seed)
-			_, output := simulate(t, 8, s, "-seed", seed[1])
-			assert.Regexp(t, story, oneLine(output))
-			t.Log(output)
+			for seed := 2; seed <= 40; seed += 4 { // the default seeds that aim at an operation; another may be lucky
+				if status, output := simulate(t, 8, s, "-seed", strconv.Itoa(seed)); status == cmdline.ExitViolation {
+					assert.Regexp(t, story, oneLine(output))
+					t.Log(output)
+					return
+				}
+			}
+			t.Error("no seed that aims at an operation finds the mistake")
 		})
 	}
 }
