@@ -88,7 +88,7 @@ func (n *Node) sendEntries(p *Peer) {
 	}
 	reply, ok := n.callWithoutLock(p, "AppendEntries", args)
 	if !ok {
-		return // replicate tries again
+		return // the next tick tries again
 	}
 	if !reply.Success { // a wrong guess: go back, twice as far each time. Too far does no harm
 		step := minStep + (n.log.Last().Index - prev.Index)
