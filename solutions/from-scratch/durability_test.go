@@ -1,6 +1,7 @@
 package scratch_test
 
 import (
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -140,11 +142,24 @@ func TestASecondStartChangesNothing(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "wal"), []byte(writing), 0o644))
 
 		assert.EqualError(t, p.command(t.Context(), s, dir, nil).Run(), "exit status 1")
-		if p.language != "javascript" { // JavaScript has no flock, so only the port protects it
+		if p.language != "javascript" || runtime.GOOS == "linux" { // elsewhere, JavaScript has no lock
 			p.refuses(t, dir, "cannot lock DIR")
 		}
 		assert.Equal(t, writing, textOf(t, dir, "wal"))
 	})
+}
+
+func TestJavaScriptAcknowledgesNothingInAReplacedLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts Node.js")
+	}
+	s, dir := freeAddress(t), t.TempDir()
+	newAnswer(t, "javascript", "08").run(t, s, dir)
+	s.await(t, 200, "GET /kv")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "other"), []byte(textOf(t, dir, "wal")), 0o644))
+	require.NoError(t, os.Rename(filepath.Join(dir, "other"), filepath.Join(dir, "wal")))
+	status, _, _ := s.send(request{"PUT /kv/k", "", "1"})
+	assert.Zero(t, status, "the store must end without an answer")
 }
 
 func TestOnlyWhatCanBeTornIsCut(t *testing.T) {
@@ -163,9 +178,9 @@ func TestOnlyWhatCanBeTornIsCut(t *testing.T) {
 			"a zero at the start of one":    zeros(old, 512, 513),
 			"a zero for the last newline":   zeros(old, len(old)-1, len(old)),
 			"a bad line, then a torn tail":  old + "}\n{",
+			"a hole in the first line":      zeros(old, 0, 512),
 		}
 		if p.stage >= "06" {
-			damaged["a hole in the snapshot"] = zeros(old, 0, 512)
 			damaged["half a snapshot"] = old[:200]
 		}
 		for name, wal := range damaged {
@@ -188,6 +203,34 @@ func TestOnlyWhatCanBeTornIsCut(t *testing.T) {
 				p.run(t, s, dir, "GROUP=a")
 				assert.JSONEq(t, textOf(t, dir, "list.json"), s.await(t, 200, "GET /kv"))
 			})
+		}
+	})
+}
+
+func TestWhatIsCutIsKept(t *testing.T) {
+	eachAnswer(t, "04", func(t *testing.T, p answer) {
+		dir := p.oldDirectory(t)
+		wal := textOf(t, dir, "wal")
+		lastLine := strings.LastIndex(wal[:len(wal)-1], "\n") + 1
+		kept := ""
+		for _, tail := range []string{
+			wal[lastLine:len(wal)-1] + "\v",               // a flipped bit in the last newline
+			strings.Repeat("\x00", 1024) + wal[lastLine:], // zeroed sectors before an entry
+		} {
+			require.NoError(t, os.WriteFile(filepath.Join(dir, "wal"), []byte(wal[:lastLine]+tail), 0o644))
+			s := freeAddress(t)
+			ctx, kill := context.WithCancel(t.Context())
+			defer kill()
+			cmd := p.command(ctx, s, dir, []string{"GROUP=a"})
+			var said strings.Builder
+			cmd.Stderr = &said
+			require.NoError(t, cmd.Start())
+			s.await(t, 200, "GET /kv")
+			kill()
+			_ = cmd.Wait()
+			kept += tail
+			assert.Equal(t, kept, textOf(t, dir, "wal.cut"))
+			assert.Contains(t, said.String(), fmt.Sprintf("moving %d bytes to wal.cut", len(tail)))
 		}
 	})
 }

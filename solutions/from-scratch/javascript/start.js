@@ -11,9 +11,11 @@ import {
   replicate,
 } from "./replication.js";
 import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
+import { lockDir } from "./wal.js";
 
 process.chdir(env("DIR"));
-// The port comes first, or a second start would cut the log while the first store writes to it.
+await lockDir();
+// The port comes before the log: a start that fails must change nothing.
 // No await follows, so no request is handled before the node is ready.
 await serve((cmd) => execute(n, cmd));
 const n = new Node(...cluster());

@@ -35,7 +35,7 @@ func OpenLog() *Log {
 	data = cutAtHole(data)
 	whole := bytes.LastIndexByte(data, '\n') + 1
 	data = data[:whole]
-	if whole == 0 && size > len(toJSON(Entry{})) { // a snapshot is synced before it gets its name
+	if whole == 0 && size > len(toJSON(Entry{})) { // the first line is synced before any other
 		must(fmt.Errorf("wal is damaged in its first line: repair it, but do not cut it"))
 	}
 
@@ -44,6 +44,9 @@ func OpenLog() *Log {
 		var e Entry
 		must(json.Unmarshal(line, &e))
 		l.entries = append(l.entries, e)
+	}
+	if whole < size {
+		saveTail(whole)
 	}
 	must(file.Truncate(int64(whole))) // only now: a start that fails must change nothing
 
@@ -75,8 +78,21 @@ func cutAtHole(data []byte) []byte {
 	if !beginsLikeHole || !endsLikeHole {
 		must(fmt.Errorf("wal is damaged at byte %d: repair it, but do not cut it", firstZero))
 	}
-	log.Printf("wal has a hole at byte %d of %d, so it is cut there", firstZero, len(data))
 	return data[:firstZero]
+}
+
+// saveTail appends to wal.cut what is about to be cut off. Without checksums, damage to
+// acknowledged entries can look exactly like a torn tail.
+func saveTail(from int) {
+	tail := readFile("wal")[from:]
+	cut, err := os.OpenFile("wal.cut", os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	must(err)
+	_, err = cut.Write(tail)
+	must(err)
+	must(cut.Sync())
+	must(cut.Close())
+	fsync(".") // wal.cut may be new
+	log.Printf("wal has a torn or damaged tail: moving %d bytes to wal.cut", len(tail))
 }
 
 func (l *Log) First() Entry { return l.entries[0] }

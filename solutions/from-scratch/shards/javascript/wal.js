@@ -1,7 +1,9 @@
 // The write-ahead log, and files that survive a power failure.
 // Nothing here awaits, so no other request can come between a check of the log and a write to it.
 
+import { once } from "node:events";
 import fs from "node:fs";
+import { createServer } from "node:net";
 import { must, toJSON } from "./http.js";
 
 /** @import { Command } from "./http.js" */
@@ -34,9 +36,13 @@ export class Log {
 
   #open() {
     this.#fd = fs.openSync("wal", "a");
-    const data = withoutTornTail(fs.readFileSync("wal"));
+    const found = fs.readFileSync("wal");
+    const data = withoutTornTail(found);
     const lines = data.toString().split("\n").slice(0, -1); // nothing follows the last newline
     this.#entries = lines.map((line) => JSON.parse(line));
+    if (data.length < found.length) {
+      saveTail(found.subarray(data.length));
+    }
     fs.ftruncateSync(this.#fd, data.length); // only now: a damaged log must stay as it is
 
     fsync("wal"); // the last run may have died between a write and its fsync
@@ -56,6 +62,9 @@ export class Log {
     must(() => {
       fs.appendFileSync(this.#fd, toJSON(entries)); // writeSync may write only a part
       fs.fsyncSync(this.#fd); // a write only reaches the kernel's memory
+      if (fs.fstatSync(this.#fd).nlink === 0) {
+        throw new Error("wal has been replaced; stop the other store that is running in DIR");
+      }
     });
     this.#entries.push(...entries);
   }
@@ -125,6 +134,21 @@ export class Log {
 }
 
 /**
+ * Keeps a second store out of DIR. Node.js has no flock, but Linux has socket names that begin with
+ * a zero byte: only one program can hold such a name, and it is released even by kill -9.
+ */
+export async function lockDir() {
+  if (process.platform !== "linux") {
+    return; // only the port, and the check in append, protect DIR
+  }
+  const { dev, ino } = fs.statSync(".", { bigint: true }); // the same by whichever path
+  const lock = createServer((socket) => socket.destroy()).listen(`\0store-${dev}-${ino}`);
+  await once(lock, "listening").catch((cause) => {
+    throw new Error("cannot lock DIR; stop the store that is running in it", { cause });
+  });
+}
+
+/**
  * Cuts off the half line that a crash may leave. Nobody was told that it was safe.
  * @param {Buffer} data
  */
@@ -156,8 +180,19 @@ function beforeHole(file) {
   if (!beginsWell || data.subarray(zero, nextSector).some((byte) => byte !== 0)) {
     throw new Error(`wal is damaged at byte ${zero}: repair it, but do not cut it`);
   }
-  console.error(`wal has a hole at byte ${zero} of ${data.length}, so it is cut there`);
   return data.subarray(0, zero);
+}
+
+/**
+ * Appends to wal.cut what is about to be cut off. Without checksums, damage to acknowledged
+ * entries can look exactly like a torn tail.
+ * @param {Buffer} tail
+ */
+function saveTail(tail) {
+  fs.appendFileSync("wal.cut", tail);
+  fsync("wal.cut");
+  fsync(".");
+  console.error(`wal has a torn or damaged tail: moving ${tail.length} bytes to wal.cut`);
 }
 
 /**

@@ -35,8 +35,11 @@ class Log:
 
     def load(self) -> None:
         self.file = open("wal", "ab")  # noqa: SIM115 (it stays open)
-        data = without_torn_tail(Path("wal").read_bytes())
+        found = Path("wal").read_bytes()
+        data = without_torn_tail(found)
         self.entries: list[Entry] = [json.loads(line) for line in data.splitlines()]
+        if len(data) < len(found):
+            save_tail(found[len(data) :])
         self.file.truncate(len(data))  # only now: a damaged log must stay as it is
 
         fsync("wal")  # the last run may have died between a write and its fsync
@@ -109,7 +112,7 @@ def without_torn_tail(data: bytes) -> bytes:
     """Cut off the half line that a crash may leave. Nobody was told that it was safe."""
     written = before_hole(data)
     whole = written[: written.rfind(b"\n") + 1]
-    if not whole and len(data) > len(to_json(placeholder())):  # a snapshot cannot be torn
+    if not whole and len(data) > len(to_json(placeholder())):  # line 1 is synced before any other
         sys.exit("wal is damaged in its first line: repair it, but do not cut it")
     return whole
 
@@ -129,8 +132,19 @@ def before_hole(data: bytes) -> bytes:
     next_sector = (zero // SECTOR + 1) * SECTOR
     if not begins_well or any(data[zero:next_sector]):
         sys.exit(f"wal is damaged at byte {zero}: repair it, but do not cut it")
-    print(f"wal has a hole at byte {zero} of {len(data)}, so it is cut there", file=sys.stderr)
     return data[:zero]
+
+
+def save_tail(tail: bytes) -> None:
+    """Append to wal.cut what is about to be cut off.
+
+    Without checksums, damage to acknowledged entries can look exactly like a torn tail.
+    """
+    with open("wal.cut", "ab") as cut:
+        cut.write(tail)
+    fsync("wal.cut")
+    fsync(".")
+    print(f"wal has a torn or damaged tail: moving {len(tail)} bytes to wal.cut", file=sys.stderr)
 
 
 def read_file(name: str) -> bytes | None:
