@@ -326,6 +326,27 @@ func TestSnapshotsThatHoldNoStoreAreRefused(t *testing.T) {
 	})
 }
 
+func TestAFailedStartAsAGroupCanBeUndone(t *testing.T) {
+	eachAnswer(t, "shards", func(t *testing.T, p answer) {
+		s, dir := freeAddress(t), t.TempDir()
+		stop := p.run(t, s, dir)
+		s.await(t, 200, "GET /kv")
+		s.expect(t, 204, request{"PUT /kv/tom", "", "40"})
+		stop()
+
+		busy := httptest.NewServer(nil)
+		defer busy.Close()
+		said, err := p.command(t.Context(), store(busy.Listener.Addr().String()), dir, []string{"GROUP=a"}).CombinedOutput()
+		require.EqualError(t, err, "exit status 1")
+		if p.language != "javascript" { // which takes its port first
+			assert.Contains(t, string(said), "rename wal.old to wal")
+			require.NoError(t, os.Rename(filepath.Join(dir, "wal.old"), filepath.Join(dir, "wal")))
+		}
+		p.run(t, s, dir)
+		assert.Equal(t, "40", s.await(t, 200, "GET /kv/tom"))
+	})
+}
+
 func TestABadParcelAndAnEmptySessionAreRefused(t *testing.T) {
 	eachAnswer(t, "shards", func(t *testing.T, p answer) {
 		a, b := freeAddress(t), freeAddress(t)
@@ -350,6 +371,8 @@ func TestABadParcelAndAnEmptySessionAreRefused(t *testing.T) {
 		parcel := step(a, "freeze", "").Value
 		changes := [][2]string{
 			{"NDA=", "forty"},
+			{`"tom"`, `"ann"`},
+			{`"Items"`, `"Things"`},
 			{`"Status":200`, `"Status":"200"`},
 			{`"Version":1,`, `"Version":` + strings.Repeat("9", 4300) + ","},
 			{"NDA=", strings.Repeat("A", 4<<20)},
@@ -358,8 +381,6 @@ func TestABadParcelAndAnEmptySessionAreRefused(t *testing.T) {
 			text, err := base64.StdEncoding.DecodeString(parcel)
 			require.NoError(t, err)
 			parcel = string(text)
-		} else {
-			changes = append(changes, [2]string{`"tom"`, `"ann"`})
 		}
 		for _, change := range changes {
 			require.Contains(t, parcel, change[0])
@@ -405,6 +426,43 @@ func TestASilentPeerGetsOnlyHeartbeats(t *testing.T) {
 		isBack.Store(true)
 		reaches(&others, sent+1)
 	})
+}
+
+// One follower accepts everything. The other refuses everything, as one of another group does.
+func TestARefusedSnapshotIsNotSentOnEveryTick(t *testing.T) {
+	eachAnswer(t, "06", func(t *testing.T, p answer) {
+		var heartbeats, snapshots atomic.Int32
+		live := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"Success":true}`) }))
+		t.Cleanup(live.Close)
+		stranger := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/rpc/InstallSnapshot" {
+				snapshots.Add(1)
+			} else if snapshots.Load() > 0 {
+				heartbeats.Add(1)
+			}
+			fmt.Fprint(w, `{"Success":false}`)
+		}))
+		t.Cleanup(stranger.Close)
+		p.run(t, freeAddress(t), p.oldDirectory(t), "GROUP=a", "ID=1", fmt.Sprintf("PEERS=2=%s,3=%s", live.Listener.Addr(), stranger.Listener.Addr()))
+		require.Eventually(t, func() bool { return snapshots.Load() >= 2 && heartbeats.Load() >= 10 }, time.Minute, 10*time.Millisecond)
+		assert.Less(t, snapshots.Load(), heartbeats.Load()/2)
+	})
+}
+
+func TestPythonKeepsTextAtItsSize(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts Python")
+	}
+	const script = `
+import json, server
+assert len(server.to_json("\x7f" * 1000)) == 1003
+for text in "käse", "\ud800", "\\\udfff":
+    assert json.loads(server.to_json(text).decode()) == text
+`
+	cmd := exec.CommandContext(t.Context(), program(t, "python")[0], "-B", "-c", script)
+	cmd.Dir = "python"
+	said, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", said)
 }
 
 func TestPythonListsAPrefixThatIsNotPercentEncoded(t *testing.T) {

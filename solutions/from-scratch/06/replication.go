@@ -23,6 +23,8 @@ type Peer struct {
 	nextIndex  int // the next entry to send it: a guess
 	matchIndex int // the last entry known to be on its disk
 
+	refusedAt time.Time // when it last refused a snapshot
+
 	silent bool // whether the last call got no reply
 }
 

@@ -19,6 +19,7 @@ const ELECTION_TIMEOUT = 400;
  * @property {number} nextIndex the next entry to send it: a guess
  * @property {number} matchIndex the last entry known to be on its disk
  * @property {boolean} silent whether the last call got no reply
+ * @property {number} [refusedAt] when it last refused a snapshot
  */
 
 /** The reply to any message. The fields of a message are spelt as they are in its JSON. */

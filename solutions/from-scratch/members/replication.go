@@ -29,6 +29,8 @@ type Peer struct {
 	nextIndex  int // the next entry to send it: a guess
 	matchIndex int // the last entry known to be on its disk
 
+	refusedAt time.Time // when it last refused a snapshot
+
 	silent bool // whether the last call got no reply
 
 	caughtUp time.Time // when it last confirmed that it had all that was committed

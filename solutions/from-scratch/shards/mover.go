@@ -53,7 +53,7 @@ func confirm(args MoveArgs) Result {
 	return Result{Status: OK}
 }
 
-// carryOut sends the three steps, and reports whether the move is over.
+// carryOut sends the three phases, and reports whether the move is over.
 func carryOut(shard string, plan Plan) bool {
 	result := ask(plan.From, Step{"freeze", shard, plan.Move}, nil)
 	if result.Status == Superseded { // the source is past its freeze, so the shard has arrived
@@ -68,7 +68,7 @@ func carryOut(shard string, plan Plan) bool {
 	return result.Status == OK
 }
 
-// ask sends a step to one node of a group after another, until the leader answers.
+// ask sends a phase to one node of a group after another, until the leader answers.
 func ask(name string, step Step, value []byte) Result {
 	args := AddressedStep{StepArgs{step, value}, name}
 	for _, addr := range nodesOf(name) {

@@ -1,4 +1,4 @@
-// The rules of piece 12: a step reaches only its own group, a 200 for a move is true, and only the mover writes plans.
+// The rules of piece 12: a phase reaches only its own group, a 200 for a move is true, and only the mover writes plans.
 
 package main
 
@@ -22,7 +22,7 @@ func leaderOf(t *testing.T, name string) *Node {
 	return n
 }
 
-// routeTo adds an address to ROUTES, at which every step gets the status that answer returns.
+// routeTo adds an address to ROUTES, at which every phase gets the status that answer returns.
 func routeTo(t *testing.T, name string, answer func(AddressedStep) int) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var args AddressedStep

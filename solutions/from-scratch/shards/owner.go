@@ -33,16 +33,16 @@ func beginsWithEveryShard(owner string) bool { return owner == "group a" || !isG
 // has another owner. It must run before any entry is applied.
 func (n *Node) claim(owner string) error {
 	had := n.store.Owner
+	servesTheSame := had == unsharded && beginsWithEveryShard(owner)
 	switch {
 	case had == owner:
 		return nil
 	case n.log.Last().Index == 0: // no entry yet, so none can change its meaning
-	case had == unsharded && beginsWithEveryShard(owner): // both serve every key
-	case had != "":
+	case had != "" && !servesTheSame:
 		return fmt.Errorf("DIR belongs to %s, but this node was started as %s. Correct GROUP and ROUTES, or DIR", had, owner)
 	case !isGroup(owner) && n.hasSteps():
 		return fmt.Errorf("DIR belongs to a group, but this node was started as %s. Set GROUP as it was, or correct DIR", owner)
-	default: // the log names no owner, so we must believe the operator
+	default: // we must believe the operator, but leave a way back: this start may yet fail
 		replaceFile("wal.old", readFile("wal"))
 		log.Printf("DIR now belongs to %s. If that is wrong, stop this node and rename wal.old to wal", owner)
 	}
@@ -53,7 +53,7 @@ func (n *Node) claim(owner string) error {
 	return nil
 }
 
-// hasSteps reports whether a step has ever got into this log. Only a group lets one in.
+// hasSteps reports whether a phase has ever got into this log. Only a group lets one in.
 func (n *Node) hasSteps() bool {
 	isStep := func(e Entry) bool { return e.Command.Op == "step" }
 	return len(n.store.Steps) > 0 || slices.ContainsFunc(n.log.entries, isStep)

@@ -55,3 +55,17 @@ func (s *Store) drop(shard string) {
 		}
 	}
 }
+
+// isMispacked reports whether a parcel has no Items, or has keys of another shard than its label's.
+func isMispacked(value []byte) bool {
+	var parcel Parcel
+	if json.Unmarshal(value, &parcel) != nil {
+		return false // unpack refuses it
+	}
+	for key := range parcel.Items {
+		if shardOf(key) != parcel.Label.Shard {
+			return true
+		}
+	}
+	return parcel.Items == nil
+}

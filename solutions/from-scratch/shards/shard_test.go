@@ -36,7 +36,7 @@ func (g *testGroup) put(key, value string) Result {
 	return g.apply(Command{Op: "put", Key: key, Value: []byte(value)})
 }
 
-// step sends a step of shard t.
+// step sends a phase of shard t.
 func (g *testGroup) step(do string, move int, value []byte) Result {
 	return g.apply(Command{Op: "step", Value: toJSON(map[string]any{"Do": do, "Shard": "t", "Move": move, "Value": value})})
 }

@@ -1,6 +1,10 @@
 package main
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"log"
+	"time"
+)
 
 const snapshotEvery = 100 // entries; few, so that you see it happen
 
@@ -34,9 +38,15 @@ type InstallSnapshotArgs struct {
 }
 
 func (n *Node) sendSnapshot(p *Peer) {
+	if time.Since(p.refusedAt) < time.Second { // it would only refuse again
+		return
+	}
 	first := n.log.First()
 	args := InstallSnapshotArgs{Term: n.currentTerm, LastIncluded: first, Group: group}
 	reply, ok := n.callWithoutLock(p, "InstallSnapshot", args)
+	if ok && !reply.Success {
+		p.refusedAt = time.Now()
+	}
 	if ok && reply.Success {
 		p.matchIndex = first.Index
 		p.nextIndex = first.Index + 1
@@ -55,6 +65,7 @@ func (n *Node) InstallSnapshot(args InstallSnapshotArgs) Reply {
 		return Reply{Term: n.currentTerm, Success: false}
 	}
 	if !isStore(args.LastIncluded.Snapshot) {
+		log.Print("refused a snapshot that holds no store")
 		return Reply{Term: n.currentTerm, Success: false}
 	}
 	// A snapshot that comes late must not wipe out entries that we have acknowledged since.

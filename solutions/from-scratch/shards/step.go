@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// Step is one of the three steps of a move: freeze and drop at the source, install in between.
+// Step is one of the three phases of a move: freeze and drop at the source, install in between.
 type Step struct {
 	Do    string
 	Shard string
@@ -18,7 +18,7 @@ type StepArgs struct {
 	Value []byte // for install: what freeze has answered
 }
 
-// AddressedStep is what our mover sends: a step, and the group that it is meant for.
+// AddressedStep is what our mover sends: a phase, and the group that it is meant for.
 type AddressedStep struct {
 	StepArgs
 	Group string // "" means whichever group gets it
@@ -38,13 +38,16 @@ func (n *Node) Step(body json.RawMessage) Result {
 		log.Printf("a step for group %q has come to group %q. Correct ROUTES at the shard map", args.Group, group)
 		return Result{Status: WrongGroup}
 	}
+	if args.Do == "install" && isMispacked(args.Value) { // not in unpack, which replays old logs too
+		return Result{Status: BadRequest}
+	}
 	if args.Do == "check" && isShard(args.Shard) { // a read, which gets 200 only where the shard is served
 		return Result{Status: n.Execute(Command{Op: "list", Key: args.Shard, Limit: 1}).Status}
 	}
 	return n.Execute(Command{Op: "step", Value: body})
 }
 
-// step carries out a step. A mover may send it twice, or long after its move has ended.
+// step carries out a phase. A mover may send it twice, or long after its move has ended.
 func (s *Store) step(body []byte) Result {
 	var args StepArgs
 	if json.Unmarshal(body, &args) != nil || !args.isValid() {
@@ -72,7 +75,7 @@ func (s *Store) step(body []byte) Result {
 	return result
 }
 
-// isDue reports whether a step may follow the last one that this group took for its shard.
+// isDue reports whether a phase may follow the last one that this group took for its shard.
 func (s *Store) isDue(step Step) bool {
 	last := s.Steps[step.Shard]
 	switch step.Do {

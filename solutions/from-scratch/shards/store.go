@@ -13,7 +13,7 @@ type Store struct {
 
 	Sessions map[string]Session
 
-	Steps map[string]Step // for each shard that has come or gone, its last step here
+	Steps map[string]Step // for each shard that has come or gone, its last phase here
 
 	Owner string // whose log this is, such as "group b"; "" until claim has run
 }

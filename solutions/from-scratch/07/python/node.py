@@ -2,6 +2,7 @@
 
 import copy
 import json
+import math
 import random
 import threading
 import time
@@ -44,6 +45,7 @@ class Peer:
     next_index: int  # the next entry to send it: a guess
     match_index: int = 0  # the last entry known to be on its disk
     silent: bool = False  # whether the last call got no reply
+    refused_at: float = -math.inf  # when it last refused a snapshot
 
 
 class Node:
@@ -238,9 +240,13 @@ class Node:
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:
+        if time.monotonic() - p.refused_at < 1:  # it would only refuse again
+            return
         first = self.log.first()
         args = InstallSnapshotArgs(Term=self.current_term, LastIncluded=first)
         reply = self.call_without_lock(p, "InstallSnapshot", args)
+        if reply is not None and not reply.Success:
+            p.refused_at = time.monotonic()
         if reply is not None and reply.Success:
             p.match_index = first["Index"]
             p.next_index = first["Index"] + 1

@@ -21,6 +21,7 @@ export const ELECTION_TIMEOUT = 400;
  * @property {number} nextIndex the next entry to send it: a guess
  * @property {number} matchIndex the last entry known to be on its disk
  * @property {boolean} silent whether the last call got no reply
+ * @property {number} [refusedAt] when it last refused a snapshot
  * @property {number} caughtUp when it last had all that a message said was committed
  */
 

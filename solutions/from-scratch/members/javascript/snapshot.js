@@ -58,10 +58,16 @@ export function installSnapshot(n, args) {
  * @param {Peer} p
  */
 export async function sendSnapshot(n, p) {
+  if (p.refusedAt !== undefined && performance.now() - p.refusedAt < 1000) {
+    return; // it would only refuse again
+  }
   const first = n.log.first();
   /** @type {InstallSnapshotArgs} */
   const args = { Term: n.currentTerm, LastIncluded: first };
   const reply = await n.call(p, "InstallSnapshot", args);
+  if (reply?.Success === false) {
+    p.refusedAt = performance.now();
+  }
   if (reply?.Success && n.currentTerm === args.Term) {
     p.matchIndex = first.Index;
     p.nextIndex = first.Index + 1;

@@ -61,6 +61,7 @@ class Peer:
     next_index: int  # the next entry to send it: a guess
     match_index: int = 0  # the last entry known to be on its disk
     silent: bool = False  # whether the last call got no reply
+    refused_at: float = -math.inf  # when it last refused a snapshot
     caught_up: float = -math.inf  # when it last had all that a message said was committed
 
     def note_success(self, args: AppendEntriesArgs) -> None:
@@ -278,9 +279,13 @@ class Node:
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:
+        if time.monotonic() - p.refused_at < 1:  # it would only refuse again
+            return
         first = self.log.first()
         args = InstallSnapshotArgs(Term=self.current_term, LastIncluded=first)
         reply = self.call_without_lock(p, "InstallSnapshot", args)
+        if reply is not None and not reply.Success:
+            p.refused_at = time.monotonic()
         if reply is not None and reply.Success:
             p.match_index = first["Index"]
             p.next_index = first["Index"] + 1

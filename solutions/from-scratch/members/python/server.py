@@ -411,7 +411,8 @@ def take(fields: dict[str, Any], name: str, default: object) -> Any:
 
 def to_json(*values: object) -> bytes:
     """Return one line of JSON for each value."""
-    return "".join(json.dumps(v, separators=(",", ":")) + "\n" for v in values).encode()
+    lines = (json.dumps(v, separators=(",", ":"), ensure_ascii=False) + "\n" for v in values)
+    return "".join(lines).encode(errors="backslashreplace")  # a lone surrogate, as JSON spells it
 
 
 def number(text: str) -> int:

@@ -1,4 +1,4 @@
-// How steps and clients' commands get into a group's log.
+// How phases and clients' commands get into a group's log.
 // These functions need the node, which imports the store, so they are not in step.js or session.js.
 
 import { BAD_REQUEST, NO_SESSION, OK } from "./http.js";

@@ -29,7 +29,7 @@ function readRoutes() {
 }
 
 /**
- * A shard's latest move. It is in the map before the first step, so anybody can finish it.
+ * A shard's latest move. It is in the map before the first phase, so anybody can finish it.
  * @typedef {{Move: number, From: string, To: string, Done: boolean}} Plan
  */
 
@@ -119,8 +119,8 @@ function writePlan(n, shard, plan, version) {
 }
 
 /**
- * Sends the three steps, and reports whether the move is over.
- * Each step waits for a 200 for the one before: a drop after silence could delete the only copy.
+ * Sends the three phases, and reports whether the move is over.
+ * Each phase waits for a 200 for the one before: a drop after silence could delete the only copy.
  * @param {string} Shard
  * @param {Plan} plan
  */
@@ -139,7 +139,7 @@ async function carryOut(Shard, { Move, From, To }) {
 }
 
 /**
- * Sends a step to one node of a group after another, until the leader answers.
+ * Sends a phase to one node of a group after another, until the leader answers.
  * @param {string} group
  * @param {(Step & {Value?: string}) | {Do: "check", Shard: string}} args
  * @returns {Promise<StepReply>}

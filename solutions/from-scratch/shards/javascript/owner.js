@@ -30,14 +30,14 @@ export function claim(n, owner) {
   }
   const isEmpty = n.log.last().Index === 0; // no entry can change its meaning
   const servesTheSame = had === UNSHARDED && beginsWithEveryShard(owner);
-  if (!isEmpty && !servesTheSame) {
-    if (had) {
+  if (!isEmpty) {
+    if (had && !servesTheSame) {
       refuse(had, owner, "Correct GROUP and ROUTES, or DIR");
     }
     if (!isGroup(owner) && hasSteps(n)) {
       refuse("a group", owner, "Set GROUP as it was, or correct DIR");
     }
-    // The log names no owner, so we must believe the operator.
+    // We must believe the operator, but leave a way back.
     replaceFile("wal.old", readFile("wal") ?? "");
     const undo = "If that is wrong, stop this node and rename wal.old to wal";
     console.error(`DIR now belongs to ${owner}. ${undo}`);
@@ -60,7 +60,7 @@ function refuse(had, owner, advice) {
 }
 
 /**
- * Reports whether a step has ever got into this log. Only a group lets one in.
+ * Reports whether a phase has ever got into this log. Only a group lets one in.
  * @param {Node} n
  */
 function hasSteps(n) {

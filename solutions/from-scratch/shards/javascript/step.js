@@ -1,4 +1,4 @@
-// The three steps of a move. Each is a command, so the log orders it among the writes.
+// The three phases of a move. Each is a command, so the log orders it among the writes.
 
 import { BAD_REQUEST, OK } from "./http.js";
 import { drop, fieldsOf, pack, unpack } from "./parcel.js";
@@ -7,7 +7,7 @@ import { isShard, serves } from "./shard.js";
 /** @import { Result } from "./http.js" */
 /** @import { Store } from "./store.js" */
 
-export const NOT_DUE = 409; // the step is late, or out of order
+export const NOT_DUE = 409; // the phase is late, or out of order
 export const MAX_PARCEL = 1 << 20; // bytes
 
 /**
@@ -18,7 +18,7 @@ export const MAX_PARCEL = 1 << 20; // bytes
  */
 
 /**
- * Takes a step and records it. A step that is refused leaves no trace.
+ * Takes a phase and records it. A phase that is refused leaves no trace.
  * @param {Store} s
  * @param {string} body
  * @returns {Result}
@@ -55,7 +55,7 @@ export function applyStep(s, body) {
 }
 
 /**
- * Checks every field. The step is in the log already, so a crash would end every node.
+ * Checks every field. The phase is in the log already, so a crash would end every node.
  * @param {Record<string, unknown>} step
  * @returns {step is Step}
  */
@@ -65,7 +65,7 @@ function isStep(step) {
 }
 
 /**
- * Reports whether a step may follow the group's last step for that shard.
+ * Reports whether a phase may follow the group's last phase for that shard.
  * @param {Store} s
  * @param {Step} step
  */

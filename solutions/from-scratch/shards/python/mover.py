@@ -46,7 +46,7 @@ class MoveArgs:
 
 @dataclass
 class Plan:
-    """A shard's latest move. It is in the map before the first step, so anybody can finish it."""
+    """A shard's latest move. It is in the map before the first phase, so anybody can finish it."""
 
     Move: int = 0
     From: str = ""
@@ -60,7 +60,7 @@ class StepArgs:
     Shard: str = ""
     Move: int = 0
     Value: str = ""  # for install: the parcel
-    Group: str = ""  # the group that the step is meant for
+    Group: str = ""  # the group that the phase is meant for
 
 
 @dataclass
@@ -124,7 +124,7 @@ def confirm(args: MoveArgs) -> Result:
 
 
 def carry_out(shard: str, plan: Plan) -> bool:
-    """Send the three steps, and report whether the move is over.
+    """Send the three phases, and report whether the move is over.
 
     Each step waits for a 200 for the one before: a drop after silence could delete the only copy.
     """
@@ -139,7 +139,7 @@ def carry_out(shard: str, plan: Plan) -> bool:
 
 
 def ask(group: str, args: StepArgs) -> StepReply:
-    """Send a step to one node of a group after another, until the leader answers."""
+    """Send a phase to one node of a group after another, until the leader answers."""
     for addr in ROUTES.get(group, []):
         reply = rpc(addr, "Step", replace(args, Group=group), StepReply)
         if reply is not None and reply.Status not in (NOT_LEADER, WRONG_GROUP):

@@ -3,6 +3,7 @@
 import base64
 import copy
 import json
+import math
 import random
 import sys
 import threading
@@ -62,6 +63,7 @@ class Peer:
     next_index: int  # the next entry to send it: a guess
     match_index: int = 0  # the last entry known to be on its disk
     silent: bool = False  # whether the last call got no reply
+    refused_at: float = -math.inf  # when it last refused a snapshot
 
 
 class Node:
@@ -262,9 +264,13 @@ class Node:
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:
+        if time.monotonic() - p.refused_at < 1:  # it would only refuse again
+            return
         first = self.log.first()
         args = InstallSnapshotArgs(Term=self.current_term, LastIncluded=first, Group=GROUP)
         reply = self.call_without_lock(p, "InstallSnapshot", args)
+        if reply is not None and not reply.Success:
+            p.refused_at = time.monotonic()
         if reply is not None and reply.Success:
             p.match_index = first["Index"]
             p.next_index = first["Index"] + 1
@@ -393,7 +399,7 @@ class Node:
             p.next_index = self.log.last()["Index"] + 1
             p.match_index = 0  # other leaders may have changed its log
 
-    # Shards: how steps and clients' commands get into a group's log, and whose log it is.
+    # Shards: how phases and clients' commands get into a group's log, and whose log it is.
 
     def execute_step(self, body: bytes) -> Result:
         if not GROUP:  # a store without a group keeps all its keys
@@ -448,13 +454,13 @@ class Node:
             return
         is_empty = self.log.last()["Index"] == 0  # no entry can change its meaning
         serves_the_same = had == UNSHARDED and begins_with_every_shard(owner)
-        if not is_empty and not serves_the_same:
+        if not is_empty:
             started = f"but this node was started as {owner}"
-            if had:
+            if had and not serves_the_same:
                 sys.exit(f"DIR belongs to {had}, {started}. Correct GROUP and ROUTES, or DIR")
             if not is_group(owner) and self.has_steps():
                 sys.exit(f"DIR belongs to a group, {started}. Set GROUP as it was, or correct DIR")
-            # The log names no owner, so we must believe the operator.
+            # We must believe the operator, but leave a way back: this start may yet fail.
             replace_file("wal.old", read_file("wal") or b"")
             undo = "If that is wrong, stop this node and rename wal.old to wal"
             print(f"DIR now belongs to {owner}. {undo}", file=sys.stderr)
@@ -466,6 +472,6 @@ class Node:
         self.log.replace(entries)
 
     def has_steps(self) -> bool:
-        """Report whether a step has ever got into this log. Only a group lets one in."""
+        """Report whether a phase has ever got into this log. Only a group lets one in."""
         entries = self.log.from_(self.log.first()["Index"])
         return bool(self.store.steps) or any(e["Command"]["Op"] == "step" for e in entries)

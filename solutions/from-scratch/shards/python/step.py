@@ -1,11 +1,11 @@
-"""The three steps of a move. Each is a command, so the log orders it among the writes."""
+"""The three phases of a move. Each is a command, so the log orders it among the writes."""
 
 from typing import TypedDict
 
 from server import parse_object, utf8
 from shard import is_shard
 
-NOT_DUE = 409  # the step is late, or out of order
+NOT_DUE = 409  # the phase is late, or out of order
 
 
 class Step(TypedDict):
@@ -15,7 +15,7 @@ class Step(TypedDict):
 
 
 def parse_step(body: bytes) -> tuple[Step, object]:
-    """Return a step and its Value. It is in the log already, so a crash would end every node."""
+    """Return a phase and its Value. It is in the log already, so a crash would end every node."""
     fields = parse_object(utf8(body))
     do, shard, move = fields.get("Do"), fields.get("Shard"), fields.get("Move")
     if do not in ("freeze", "install", "drop") or not is_shard(shard):

@@ -1,6 +1,7 @@
 """The state machine: a map with versions."""
 
 import base64
+import json
 from dataclasses import dataclass, field
 
 from owner import begins_with_every_shard
@@ -16,7 +17,6 @@ from server import (
     Item,
     Result,
     Txn,
-    to_json,
 )
 from session import Session
 from shard import WRONG_GROUP, keys_of, shard_of
@@ -30,7 +30,7 @@ class Store:
     items: dict[str, Item] = field(default_factory=dict[str, Item])
     version: int = 0  # counts the writes, so that no two of them share a version
     sessions: dict[str, Session] = field(default_factory=dict[str, Session])
-    # For each shard that has come or gone, the last step that this group took.
+    # For each shard that has come or gone, the last phase that this group took.
     steps: dict[str, Step] = field(default_factory=dict[str, Step])
     owner: str = ""  # whose log this is, such as "group b"; "" until claim has run
 
@@ -133,7 +133,7 @@ class Store:
         return begins_with_every_shard(self.owner)
 
     def step(self, body: bytes) -> Result:
-        """Take a step and record it. A step that is refused leaves no trace."""
+        """Take a phase and record it. A phase that is refused leaves no trace."""
         try:
             step, parcel = parse_step(body)
         except (ValueError, RecursionError):  # JSON may be nested too deeply
@@ -155,7 +155,7 @@ class Store:
         return Result(Status=OK)
 
     def is_due(self, step: Step) -> bool:
-        """Report whether a step may follow the group's last step for that shard."""
+        """Report whether a phase may follow the group's last phase for that shard."""
         shard = step["Shard"]
         last = self.steps.get(shard, Step(Do="", Shard=shard, Move=0))
         later = step["Move"] > last["Move"]  # not "next": a group misses the moves between others
@@ -179,7 +179,8 @@ class Store:
             Version=self.version,
             Sessions=self.sessions,  # all of them: a session does not say which key it wrote
         )
-        return to_json(parcel).decode()
+        # In ASCII, always: the length decides a freeze, and a replay must decide the same.
+        return json.dumps(parcel, separators=(",", ":")) + "\n"
 
     def unpack(self, install: Step, value: object) -> bool:
         """Take a parcel in. Report False, and change nothing, unless it is this install's."""
