@@ -1,6 +1,9 @@
 package main
 
-import "time"
+import (
+	"log"
+	"time"
+)
 
 const (
 	tick      = 10 * time.Millisecond // how often a node looks for something to do
@@ -156,6 +159,7 @@ func (n *Node) AppendEntries(args AppendEntriesArgs) Reply {
 		return Reply{Term: n.currentTerm, Success: false}
 	}
 	if !args.isWellFormed() {
+		log.Print("refused entries that are not well formed")
 		return Reply{Term: n.currentTerm, Success: false}
 	}
 	for i, e := range args.Entries { // a message may come late or twice: skip what we have

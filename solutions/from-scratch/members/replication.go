@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"log"
 	"slices"
 	"time"
 )
@@ -172,6 +173,7 @@ func (n *Node) AppendEntries(args AppendEntriesArgs) Reply {
 		return Reply{Term: n.currentTerm, Success: false}
 	}
 	if !args.isWellFormed() {
+		log.Print("refused entries that are not well formed")
 		return Reply{Term: n.currentTerm, Success: false}
 	}
 	for i, e := range args.Entries { // a message may come late or twice: skip what we have
