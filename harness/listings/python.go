@@ -10,7 +10,7 @@ import (
 
 	"github.com/pmezard/go-difflib/difflib"
 
-	"zeyrho/harness/internal/docs/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 )
 
 // pythonDiff returns what a stage changes in our Python store, as a unified diff that patch -p1 can apply.

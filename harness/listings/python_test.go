@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/docs/pythonstage"
 	"zeyrho/harness/internal/judge/course"
+	"zeyrho/harness/internal/judge/pythonstage"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

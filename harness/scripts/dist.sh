@@ -26,7 +26,10 @@ mkdir -p "$out" "$work/bundle" "$work/archives"
 
 # The pages and the Python stages, which are the same in every archive.
 go run -buildvcs=false ./harness site -o "$work/site"
-go run -buildvcs=false ./harness/internal/docs/offline "$work/site" "$work"
+go run -buildvcs=false ./harness/internal/docs/offline "$work/site" "$work/docs"
+for stage in 01 02 03 04 05 06 07 08 members shards; do
+	FROM=$stage MINE=$work/small-store/$stage sh harness/scripts/scratch.sh python >/dev/null
+done
 
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/zeyrho/bundle, so that nothing is written among the sources.
@@ -39,7 +42,7 @@ for file in "$work"/bundle/*; do
 	entries="$entries${entries:+,} \"harness/zeyrho/bundle/${file##*/}\": \"$file\""
 done
 for file in exercises/your-own-store/python/*.py solutions/from-scratch/*/python/*.py solutions/from-scratch/python/*.py \
-	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/internal/docs/pythonstage
+	solutions/from-scratch/python/start.sh; do # these keep their paths; see harness/internal/judge/pythonstage
 	entries="$entries, \"harness/zeyrho/bundle/$file\": \"$file\""
 done
 printf '{"Replace": {%s}}\n' "$entries" >"$work/overlay.json"

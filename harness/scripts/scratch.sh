@@ -80,7 +80,7 @@ GO
 	printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
 }
 
-# A test compares the result with harness/internal/docs/pythonstage, from which the download takes its files.
+# A test compares the result with harness/internal/judge/pythonstage, from which the download takes its files.
 write_python() {
 	finished=solutions/from-scratch/python
 	case $from in

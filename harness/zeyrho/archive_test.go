@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"zeyrho/harness/internal/docs/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 	"zeyrho/steps/04-journal/disk"
 
 	"github.com/stretchr/testify/assert"

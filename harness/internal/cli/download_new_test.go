@@ -12,7 +12,7 @@ import (
 
 	"zeyrho/harness/internal/cli"
 	"zeyrho/harness/internal/cmdline"
-	"zeyrho/harness/internal/docs/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 	"zeyrho/harness/internal/sys/testdir"
 )
 

@@ -1,6 +1,5 @@
 // Package store is the recipe of step 01: a map, and a counter that hands out versions.
-// Every step has such a package; comparing two of them (make diff-2, make diff-3, …) shows
-// what a step adds.
+// Every step has such a package; comparing two of them shows what a step adds.
 package store
 
 import (

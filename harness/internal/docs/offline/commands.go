@@ -1,14 +1,8 @@
 package main
 
-import (
-	"io/fs"
-	"path"
-	"regexp"
+import "regexp"
 
-	"zeyrho/harness/internal/docs/pythonstage"
-)
-
-// smallStore is the download's folder with our Python stages.
+// smallStore is the download's folder with our Python stages, which dist.sh fills.
 const smallStore = "small-store"
 
 // onTheRoute matches the names of the chapters and of the steps' pages.
@@ -36,20 +30,4 @@ func respell(name, text string) string {
 		text = s.clone.ReplaceAllString(text, s.download)
 	}
 	return text
-}
-
-// writeSmallStore writes each Python stage and part into a folder of its own, ready to start.
-func writeSmallStore(repository fs.FS, out string) error {
-	for _, stage := range []string{"01", "02", "03", "04", "05", "06", "07", "08", "members", "shards"} {
-		files, err := pythonstage.Files(repository, stage)
-		if err != nil {
-			return err
-		}
-		for name, text := range files {
-			if err := writeFile(out, path.Join(smallStore, stage, name), text); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }

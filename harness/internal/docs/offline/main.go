@@ -1,7 +1,6 @@
 // Offline answers: how does somebody who has only the download read the course?
 //
-// It writes two folders of the download. small-store has our Python stages, for the chapters' experiments.
-// In docs, every page is there twice: as HTML for a browser,
+// It writes the download's folder docs, in which every page is there twice: as HTML for a browser,
 // and as the Markdown that the judge's messages name. It takes the place of mkdocs, so that make dist
 // needs nothing but Go. Run it in the root of the repository:
 //
@@ -13,7 +12,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -27,8 +25,8 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: go run ./harness/internal/docs/offline SITE FOLDER\nSITE is what go run ./harness site has written. make dist does both.")
 		os.Exit(2)
 	}
-	c := course{repository: os.DirFS("."), site: os.DirFS(os.Args[1]), out: filepath.Join(os.Args[2], "docs")}
-	if err := errors.Join(c.write(), writeSmallStore(c.repository, os.Args[2])); err != nil {
+	c := course{repository: os.DirFS("."), site: os.DirFS(os.Args[1]), out: os.Args[2]}
+	if err := c.write(); err != nil {
 		fmt.Fprintln(os.Stderr, "writing the download's pages:", err)
 		os.Exit(1)
 	}
@@ -91,10 +89,8 @@ func (c course) writePage(name, markdown string) error {
 	return c.put(htmlName(name), page)
 }
 
-func (c course) put(name, text string) error { return writeFile(c.out, name, text) }
-
-func writeFile(folder, name, text string) error {
-	file := filepath.Join(folder, filepath.FromSlash(name))
+func (c course) put(name, text string) error {
+	file := filepath.Join(c.out, filepath.FromSlash(name))
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/docs/pythonstage"
+	"zeyrho/harness/internal/judge/pythonstage"
 )
 
 const root = "../../../.."
