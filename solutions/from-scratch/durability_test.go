@@ -309,7 +309,7 @@ func TestSnapshotsThatHoldNoStoreAreRefused(t *testing.T) {
 			last(`[]`), last(`{"items":null}`), last(`{"sessions":null}`),
 			last(strings.Replace(good, "NDA=", "forty", 1)),
 			last(strings.Replace(good, "100", `"100"`, 1)),
-			last(`null`), last(`{"data":{"k":"NDA="}}`),
+			last(`null`), last(`{}`), last(`{"data":{"k":"NDA="}}`),
 		}
 		if p.language != "go" { // Go takes a missing field for zero
 			bad = append(bad, last(strings.Replace(good, `"key":"k",`, "", 1)))
