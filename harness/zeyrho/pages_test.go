@@ -18,9 +18,15 @@ import (
 
 func holdsEveryPage(t *testing.T, unpacked string) {
 	linkMarks := regexp.MustCompile(`\]\([^)\s]*\)|\[`)
+	// A chapter shows the download's commands. TestTheChaptersNeedOnlyTheDownload types them.
+	chapter := regexp.MustCompile(`^(\d\d-[^/]+|members)\.md$`)
+	lineWithCommand := regexp.MustCompile(`(?m)^.*(make (run|fresh|problems)-|go (run|build) |MINE=|/tmp/zeyrho/0\d|\./zeyrho |small-store/).*\n`)
 	for name, text := range testdir.Files(t, root+"/docs") {
 		held := read(t, unpacked, "docs/"+name)
 		if page, isPage := strings.CutSuffix(name, ".md"); isPage {
+			if chapter.MatchString(name) {
+				text, held = lineWithCommand.ReplaceAllString(text, ""), lineWithCommand.ReplaceAllString(held, "")
+			}
 			assert.Equal(t, linkMarks.ReplaceAllString(text, ""), linkMarks.ReplaceAllString(held, ""), "only the links of %s may differ", name)
 			assert.Contains(t, read(t, unpacked, "docs/"+page+".html"), "<code>./zeyrho</code> for <code>make</code>")
 		}
