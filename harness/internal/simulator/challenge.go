@@ -15,7 +15,7 @@ import (
 // nothing goes wrong but what its script does. So whatever it measures is the store's own doing.
 
 // challengeScripts holds each challenge's script, by the challenge's name.
-var challengeScripts = map[string]func(*challengeRun){course.PreVote: checkPreVote, course.Reads: checkCheapReads, course.GroupCommit: checkGroupCommit}
+var challengeScripts = map[string]func(*challengeRun){course.PreVote: checkPreVote, course.Reads: checkReads, course.GroupCommit: checkGroupCommit}
 
 // Measurement is a number that a challenge has measured. Less is better.
 type Measurement struct {
