@@ -21,6 +21,8 @@ const (
 	shortThinkTime = 60 * time.Millisecond
 	// longThinkTime takes its place during the faults of some plans.
 	longThinkTime = 200 * time.Millisecond
+	// hotThinkTime takes its place when all clients use one key.
+	hotThinkTime = 10 * time.Millisecond
 
 	keyPrefix     = "k"
 	accountPrefix = "acct-"
@@ -122,6 +124,8 @@ func (c *client) beginNextOp() {
 		c.transferMoney()
 	case w.job.Stage >= firstTxnStage && percent < 14:
 		c.scan(accountPrefix, c.scheduleNext)
+	case w.plan.has(hotKey) && percent < 80: // a compare-and-set can race only while its version is fresh
+		c.get(key, func(history.Op) { c.putIfUnchanged(key) })
 	case percent < 42:
 		c.get(key, c.scheduleNext)
 	case percent < 46:
@@ -131,10 +135,15 @@ func (c *client) beginNextOp() {
 	case percent < 58:
 		c.write(history.Op{Kind: history.Delete, Key: key}, c.scheduleNext)
 	case percent < 72:
-		c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue(), If: new(c.versions[key])}, c.scheduleNext)
+		c.putIfUnchanged(key)
 	default:
 		c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue()}, c.scheduleNext)
 	}
+}
+
+// putIfUnchanged writes a key, on condition that it has the version that the client saw last.
+func (c *client) putIfUnchanged(key string) {
+	c.write(history.Op{Kind: history.Put, Key: key, Value: c.newValue(), If: new(c.versions[key])}, c.scheduleNext)
 }
 
 // scheduleNext ends an operation and begins the next a little later.

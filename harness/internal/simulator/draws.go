@@ -20,6 +20,7 @@ const (
 	largeValues Draw = "a few values of 5 to 70 KiB"
 	fullValue   Draw = "a value of 1 MiB"
 	muchData    Draw = "2 MiB of data"
+	hotKey      Draw = "one key that all clients use at once"
 )
 
 // drawData adds the draws of j, and the keys, to p. Leaving a draw out changes nothing else.
@@ -37,9 +38,13 @@ func (j Job) drawData(p *plan) {
 	add(largeValues, j.Seed%17 == 4)
 	add(fullValue, j.Seed%43 == 8)
 	add(muchData, j.Seed%199 == 50)
+	add(hotKey, j.Seed%13 == 11 && p.nodes == 1) // with no log to queue in, two writes rarely meet by chance
 
 	p.keys = []string{"k0", "k1", "k2", "k3"}
 	p.accounts = []string{"acct-0", "acct-1", "acct-2"}
+	if p.has(hotKey) {
+		p.keys, p.maxThinkTime = p.keys[:1], hotThinkTime
+	}
 	if p.has(oddKeys) {
 		suffixes := awkward.KeysUpTo(1000)
 		order := rng.Perm(len(suffixes))
