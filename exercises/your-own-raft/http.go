@@ -169,7 +169,7 @@ func parseHeaders(cmd *Command, header http.Header) error {
 		case name == "Idempotency-Key":
 			session, number, _ := strings.Cut(value, "/")
 			seq, err := strconv.Atoi(number)
-			if err != nil || seq < 1 || !oneKey && cmd.Op != "txn" {
+			if err != nil || seq < 1 || !utf8.ValidString(session) || !oneKey && cmd.Op != "txn" {
 				return fmt.Errorf("want Idempotency-Key: SESSION/NUMBER, and only on a write, not %s", value)
 			}
 			cmd.Session, cmd.Seq = session, seq
@@ -199,10 +199,11 @@ func parseTxn(body []byte) (txn Txn, err error) {
 		return txn, fmt.Errorf("a transaction must be UTF-8")
 	}
 	// JSON may spell a character as a pair of surrogates, \ud83d\ude00. Half a pair is not text.
-	escapes := regexp.MustCompile(`(?i)\\ud[89ab]..\\ud[c-f]..|(\\ud[89a-f]..)|\\.`)
-	for _, match := range escapes.FindAllSubmatch(body, -1) {
+	surrogates := regexp.MustCompile(`\\u(?i:d[89ab]..\\ud[c-f]..|(d[89a-f]..))`)
+	text := bytes.ReplaceAll(body, []byte(`\\`), []byte("_")) // an escaped backslash escapes nothing
+	for _, match := range surrogates.FindAllSubmatch(text, -1) {
 		if half := match[1]; half != nil {
-			return txn, fmt.Errorf("a transaction must be UTF-8, and %s is half a character", half)
+			return txn, fmt.Errorf(`a transaction must be UTF-8, and \u%s is half a character`, half)
 		}
 	}
 	if !json.Valid(body) {
@@ -323,8 +324,10 @@ func rpc(addr, name string, args, reply any) bool {
 // toJSON returns one line of JSON for each value.
 func toJSON[T any](values ...T) []byte {
 	var lines bytes.Buffer
+	encoder := json.NewEncoder(&lines)
+	encoder.SetEscapeHTML(false) // otherwise each <, > and & takes six bytes
 	for _, v := range values {
-		must(json.NewEncoder(&lines).Encode(v))
+		must(encoder.Encode(v))
 	}
 	return lines.Bytes()
 }

@@ -52,9 +52,7 @@ precompile() {
 	noun=packages
 	if [ $# -eq 1 ]; then noun=package; fi
 	echo "building $# $noun for $purpose; Go keeps the result for next time"
-	# Two more compilers than processors keep those busy while some compilers wait for the disk.
-	compilers=$(($(getconf _NPROCESSORS_ONLN) + 2))
-	clock building: listen with_less_gc go build -p $compilers $mode "$@" || true
+	clock building: listen with_less_gc go build $mode "$@" || true
 }
 
 # packages_of JOB lists the packages that a job tests.
