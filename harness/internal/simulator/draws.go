@@ -38,7 +38,7 @@ func (j Job) drawData(p *plan) {
 	add(largeValues, j.Seed%17 == 4)
 	add(fullValue, j.Seed%43 == 8)
 	add(muchData, j.Seed%199 == 50)
-	add(hotKey, j.Seed%13 == 11 && p.nodes == 1) // with no log to queue in, two writes rarely meet by chance
+	add(hotKey, j.hasContention(p.nodes))
 
 	p.keys = []string{"k0", "k1", "k2", "k3"}
 	p.accounts = []string{"acct-0", "acct-1", "acct-2"}
@@ -56,6 +56,10 @@ func (j Job) drawData(p *plan) {
 		}
 	}
 }
+
+// hasContention reports whether the clients of j race for one key. A single node answers so quickly that two
+// writes rarely meet by chance.
+func (j Job) hasContention(nodes int) bool { return nodes == 1 && j.Seed%13 == 11 }
 
 func (p plan) has(d Draw) bool { return slices.Contains(p.draws, d) }
 

@@ -144,7 +144,7 @@ func (j Job) drawPlan() plan {
 	p.minorityDown = keep(rng.IntN(2) == 0 && p.nodes > 1 && !j.hasOperator()) // its ending sees to that
 	p.replacesLeader = keep(rng.IntN(2) == 0 && p.nodes > 1 && j.Stage < firstElectionStage)
 
-	for _, f := range append(j.drawGoroutineHolds(rng, p), j.drawFaults(rng, p.nodes)...) {
+	for _, f := range append(j.drawGoroutineHolds(rng, p.nodes), j.drawFaults(rng, p.nodes)...) {
 		if keep(f.kind != holdGoroutines || !j.DiskOnly && !j.NoGoroutineHolds) {
 			f.number = number
 			p.faults = append(p.faults, f)
@@ -273,10 +273,10 @@ func drawRandomFaults(rng *rand.Rand, kinds []faultKind, maxGap time.Duration) [
 
 // drawGoroutineHolds draws the times at which goroutines are held up. What a goroutine has checked goes out
 // of date when the term changes, so most of them come just before that.
-func (j Job) drawGoroutineHolds(rng *rand.Rand, p plan) (all []fault) {
+func (j Job) drawGoroutineHolds(rng *rand.Rand, nodes int) (all []fault) {
 	const brief = 70 * time.Millisecond // longer than the time between two heartbeats
 	untriggered := pick(rng, 0, 3, 8)
-	if p.has(hotKey) { // its clients race only where goroutines are held
+	if j.hasContention(nodes) { // its clients race only where goroutines are held
 		untriggered = 8
 	}
 	if j.Stage < firstElectionStage { // there are no terms
