@@ -93,8 +93,6 @@ func (s selection) sections(step int) ([]section, error) {
 		t := topicOf(j.scenario.Name, step, all)
 		sections[t].jobs = append(sections[t].jobs, j)
 	}
-	// Later scenarios take longer. Begun last, they would leave the machine half idle at the end.
-	slices.Reverse(sections[topicRest].jobs)
 	return sections, nil
 }
 
