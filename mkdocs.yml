@@ -41,9 +41,6 @@ theme:
 
 extra:
   generator: false
-  # These pages only point onwards, for those who come by an old address. They are built, but not in the menu.
-  moved:
-    - your-disk.md
 
 extra_css:
   - assets/extra.css
@@ -117,7 +114,7 @@ nav:
       - Exercises: source/exercises/README.md.md
       - The theory: theory.md
       - Tours of the code:
-          - Inside the steps: inside/index.md
+          - The eight steps: source/steps/README.md.md
           - "Inside 01: A map": inside/01-map.md
           - "Inside 02: Concurrency": inside/02-concurrency.md
           - "Several processes": 02-processes.md
@@ -159,4 +156,3 @@ nav:
       - The download: download.md
       - Our store as a Go library: library.md
       - Further reading: further-reading.md
-      - Other courses: other-courses.md

@@ -55,7 +55,7 @@ func (p *page) anchors() map[string]bool {
 }
 
 // checkLinks checks that the links of a page lead somewhere in the repository,
-// and that the site's navigation leads to it, unless mkdocs.yml lists the page as moved.
+// and that the site's navigation leads to it.
 func (c *checker) checkLinks(p *page) {
 	for i, line := range p.prose() {
 		for _, target := range links(line) {

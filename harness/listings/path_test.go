@@ -143,15 +143,6 @@ func TestAStepOffersItsExercisesBeforeTheirAnswers(t *testing.T) {
 	}
 }
 
-// A page that is listed as moved needs no place in the menu, so it must have nothing to read.
-func TestAMovedPageOnlyPointsOnwards(t *testing.T) {
-	for _, name := range listedUnder(t, "  moved") {
-		p := readPage(t, name)
-		assert.Zero(t, len(p.blocks), "blocks in %s", name)
-		assert.Less(t, len(strings.Fields(strings.Join(p.lines, " "))), 150, "words in %s", name)
-	}
-}
-
 func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
 	names := slices.DeleteFunc(thePath(t), isBuildPage)
 	assert.Equal(t, names[1], nextOf(t, "README.md"), "the README and the front page lead to the same place")

@@ -16,7 +16,7 @@ var (
 )
 
 // PruneIndex rewrites the search index of a built site, so that the search gives nothing away. It
-// removes source files, solutions, the zoo, the exercises' hints and a teacher's answers. It also
+// removes source files, solutions, the zoo's bugs, the exercises' hints and a teacher's answers. It also
 // ranks the path above the other pages.
 //
 // Newer themes can leave out a page that asks for it, but the one in Debian 12 cannot.
@@ -63,7 +63,7 @@ func prune(entries []any) []any {
 		case exercisePage.MatchString(page), page == "election-game.html":
 			text, _ := entry["text"].(string)
 			entry["text"] = spoiler.ReplaceAllString(text, "")
-		case strings.HasPrefix(page, "source/"), page == "zoo.html":
+		case strings.HasPrefix(page, "source/"):
 			continue
 		case anchor == "your-answers":
 			if whole := pages[page]; whole != nil {

@@ -27,7 +27,7 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "source/harness/zoo/bugs/04d.diff.html", "text": "secret"},
 			{"location": "source/exercises/04-journal/9-journal/README.md.html#the-format", "text": "Frames. Hint for milestone 1 secret"},
 			{"location": "election-game.html#round-1", "text": "Who wins? The answers secret"},
-			{"location": "zoo.html#step-04", "text": "secret"},
+			{"location": "source/harness/zoo/README.md.html#step-04", "text": "secret"},
 			{"location": "workshop.html", "text": "the plan, and a secret"},
 			{"location": "workshop.html#the-plan", "text": "the plan"},
 			{"location": "workshop.html#your-answers", "text": "secret"}]}`), 0o644))

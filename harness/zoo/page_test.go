@@ -18,11 +18,11 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-var refresh = flag.Bool("refresh", false, "write the tables of bugs into docs/zoo.md")
+var refresh = flag.Bool("refresh", false, "write the tables of bugs into README.md")
 
 func TestThePageListsTheBugs(t *testing.T) {
 	all, root := bugs(t)
-	path := filepath.Join(root, "docs", "zoo.md")
+	path := filepath.Join(root, "harness", "zoo", "README.md")
 	page := testdir.Text(t, path)
 	const begin, end = "<!-- zoo -->\n", "<!-- /zoo -->\n"
 	head, rest, ok := strings.Cut(page, begin)
@@ -66,8 +66,8 @@ func TestEveryBugOfThePageCanBeHunted(t *testing.T) {
 func TestEveryCheckerThatThePageNamesIsDefined(t *testing.T) {
 	all, root := bugs(t)
 	defined := map[string]bool{}
-	for _, name := range []string{"zoo.md", "harness.md"} {
-		page := testdir.Text(t, filepath.Join(root, "docs", name))
+	for _, name := range []string{"harness/zoo/README.md", "docs/harness.md"} {
+		page := testdir.Text(t, filepath.Join(root, name))
 		for _, m := range regexp.MustCompile(`(?m)(?:^[-|]| and) \*\*([a-z-]+)\.?\*\*`).FindAllStringSubmatch(page, -1) {
 			defined[m[1]] = true
 		}
@@ -75,7 +75,7 @@ func TestEveryCheckerThatThePageNamesIsDefined(t *testing.T) {
 	for _, b := range all {
 		for _, c := range b.Cells {
 			if c.World != zoo.Search { // a search names its promises in whole sentences
-				assert.True(t, defined[c.Checker], "%s: define %q under “The other checkers” in docs/zoo.md", b.ID, c.Checker)
+				assert.True(t, defined[c.Checker], "%s: define %q under “The other checkers” in harness/zoo/README.md", b.ID, c.Checker)
 			}
 		}
 	}
@@ -93,7 +93,7 @@ func tables(all []zoo.Bug) string {
 		for _, c := range b.Cells {
 			cells = append(cells, fmt.Sprintf("%s × %s, *%s*", c.Scenario, c.Column, c.Checker))
 		}
-		fmt.Fprintf(&s, "| [%s %s](../%s) | %s | %s | %s |\n", b.ID, b.Name, b.File, b.Title, strings.Join(cells, "; "), b.Wild)
+		fmt.Fprintf(&s, "| [%s %s](bugs/%s) | %s | %s | %s |\n", b.ID, b.Name, filepath.Base(b.File), b.Title, strings.Join(cells, "; "), b.Wild)
 	}
 	return s.String() + "\n"
 }
