@@ -465,6 +465,44 @@ for text in "käse", "\ud800", "\\\udfff":
 	require.NoError(t, err, "%s", said)
 }
 
+func TestPythonSaysWhyAMessageIsNotUnderstood(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts Python")
+	}
+	const script = `
+from dataclasses import make_dataclass
+import server
+
+def message(name, default):
+    return make_dataclass("Args", [(name, object, default)])
+
+Reply = message("Got", None)
+server.handle("Optional", message("Entry", None), lambda args: Reply(args.Entry))
+server.handle("Number", message("Entry", 0), lambda args: Reply(args.Entry))
+server.handle("Misspelt", message("prev_log_index", 0), lambda args: Reply(args.prev_log_index))
+node = server.Server(0, None)
+server.go(node.serve_forever)
+addr = "%s:%d" % node.server_address
+
+for _ in range(3):
+    entry = message("Entry", None)({"Index": 1})
+    assert server.rpc(addr, "Optional", entry, Reply) == Reply({"Index": 1})
+    assert server.rpc(addr, "Number", entry, Reply) is None
+    assert server.rpc(addr, "Missing", entry, Reply) is None
+    assert server.rpc(addr, "Optional", entry, message("Got", False)) is None
+    assert server.rpc(addr, "Misspelt", message("PrevLogIndex", 7)(), Reply) == Reply(0)
+`
+	cmd := exec.CommandContext(t.Context(), program(t, "python")[0], "-B", "-c", script)
+	cmd.Dir = "python"
+	said, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", said)
+	assert.Regexp(t, `^Number to \S+ failed: it answered 400: Entry has the wrong type: want int
+Missing to \S+ failed: it answered 404: Not Found
+Optional to \S+ failed: Got has the wrong type: want bool
+PrevLogIndex is ignored, because Args spells it prev_log_index
+$`, string(said), "each reason is given once")
+}
+
 func TestPythonListsAPrefixThatIsNotPercentEncoded(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts Python")

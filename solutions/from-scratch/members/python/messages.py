@@ -1,12 +1,11 @@
 """What nodes send each other. The fields of a message are spelt as they are in its JSON."""
 
 import sys
-from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from members import list_in
 from schema import check_base64, checked
-from server import Result, handlers, must, to_json
+from server import to_json
 from store import Store
 from wal import Entry, placeholder
 
@@ -91,13 +90,3 @@ def batch(entries: list[Entry]) -> list[Entry]:
             return entries[:i]
         size += len(to_json(e))
     return entries
-
-
-def handle_raw(name: str, f: Callable[[bytes], Result]) -> None:
-    """Like handle, but give f the body unread, so that even a 400 is a Status in the answer."""
-
-    def handler(body: bytes) -> bytes:
-        with must():
-            return to_json(f(body))
-
-    handlers[f"POST /rpc/{name}"] = handler

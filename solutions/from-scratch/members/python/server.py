@@ -19,6 +19,7 @@ from collections.abc import Callable, Generator
 from contextlib import contextmanager, suppress
 from email.errors import MissingHeaderBodySeparatorDefect
 from email.message import Message
+from functools import lru_cache
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
@@ -350,17 +351,44 @@ def handle(name: str, kind: type[M], f: Callable[[M], object]) -> None:
     handlers[f"POST /rpc/{name}"] = handler
 
 
+def handle_raw(name: str, f: Callable[[bytes], Result]) -> None:
+    """Like handle, but give f the body unread, so that even a 400 is a Status in the answer."""
+
+    def handler(body: bytes) -> bytes:
+        with must():
+            return to_json(f(body))
+
+    handlers[f"POST /rpc/{name}"] = handler
+
+
 idle: defaultdict[str, list[HTTPConnection]] = defaultdict(list)  # by address
 
 
 def rpc(addr: str, name: str, args: object, kind: type[M]) -> M | None:
-    """Call a function on another node. Return None if that node is silent for a second."""
+    """Call a function on another node. Return None if that node is silent for a second.
+
+    If it can't take the message, or its reply can't be read, print why and return None too.
+    """
     try:
         with connection_to(addr) as connection:
             connection.request("POST", f"/rpc/{name}", to_json(vars(args)))
-            return decode(kind, connection.getresponse().read())
-    except (OSError, HTTPException, ValueError):
+            response = connection.getresponse()
+            body = response.read()
+        if response.status != OK:
+            reason = body.decode(errors="replace").strip() or response.reason
+            raise ValueError(f"it answered {response.status}: {reason:.200}")
+        return decode(kind, body)
+    except (OSError, HTTPException):  # a node that is down is nothing unusual
         return None
+    except ValueError as error:
+        warn_once(f"{name} to {addr} failed: {error}")
+        return None
+
+
+@lru_cache
+def warn_once(text: str) -> None:
+    """Print a complaint, unless it is a recent one: a leader repeats a message many times."""
+    print(text, file=sys.stderr)
 
 
 @contextmanager
@@ -386,7 +414,12 @@ def connection_to(addr: str) -> Generator[HTTPConnection, None, None]:
 def decode(kind: type[M], data: bytes) -> M:
     """Read a message. As in Go, a field that is missing or null keeps its default."""
     fields = parse_object(utf8(data))
-    return kind(**{name: take(fields, name, zero) for name, zero in vars(kind()).items()})
+    defaults = vars(kind())
+    for name in fields.keys() - defaults.keys():
+        for ours in defaults:
+            if ours.replace("_", "").lower() == name.lower():
+                warn_once(f"{name} is ignored, because {kind.__name__} spells it {ours}")
+    return kind(**{name: take(fields, name, default) for name, default in defaults.items()})
 
 
 def parse_object(text: str, make_dict: Callable[[Any], Any] | None = None) -> dict[str, Any]:
@@ -400,12 +433,12 @@ def parse_object(text: str, make_dict: Callable[[Any], Any] | None = None) -> di
 
 
 def take(fields: dict[str, Any], name: str, default: object) -> Any:
-    """Remove a field and return it. It must be of the same type as its default."""
+    """Remove a field and return it. It must have its default's type, unless that is None."""
     value = fields.pop(name, None)
     if value is None:
         return default
-    if type(value) is not type(default):
-        raise ValueError(f"{name} has the wrong type")
+    if default is not None and type(value) is not type(default):
+        raise ValueError(f"{name} has the wrong type: want {type(default).__name__}")
     return value
 
 
