@@ -307,7 +307,8 @@ func (r *Report) Summary() string {
 }
 
 // Refresh puts piece's text into the Markdown page at path, between the two marks with the given
-// name. If piece is nil, it only checks that the marks are there.
+// name, and updates the ratios that the page quotes from it. If piece is nil, it only checks that the
+// marks are there.
 func Refresh(path, name string, piece func() string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -322,5 +323,9 @@ func Refresh(path, name string, piece func() string) error {
 	if piece == nil {
 		return nil
 	}
-	return os.WriteFile(path, []byte(before+begin+"\n"+piece()+"\n"+end+after), 0o644)
+	page, err := quoteRatios(before + begin + "\n" + piece() + "\n" + end + after)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return os.WriteFile(path, []byte(page), 0o644)
 }

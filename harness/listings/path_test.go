@@ -195,7 +195,7 @@ func TestEveryPageEndsWithOneNext(t *testing.T) {
 }
 
 // Other sites link to our pages. Each line of the file is a page and the anchors that it must keep.
-// When you rename or move a section, leave <a id="old-name"></a> where a reader can find the way.
+// If a released program prints an anchor, keep it: leave <a id="old-name"></a> where a reader can find the way.
 func TestPublishedAddressesLeadSomewhere(t *testing.T) {
 	text := testdir.Text(t, "testdata/addresses.txt")
 	for line := range strings.Lines(text) {
