@@ -35,6 +35,11 @@ type Finding struct {
 	// Cause tells apart the violations of one checker, for a program. If the finding reports an event,
 	// it is that event's Code. Most findings have none.
 	Cause string `json:"cause,omitempty"`
+
+	// WaitBegan and WaitEnded bound the time that a checker of speed objects to, in nanoseconds since the run
+	// began. Both are 0 in any other finding.
+	WaitBegan int64 `json:"-"`
+	WaitEnded int64 `json:"-"`
 }
 
 // Checker judges a history. It must not change it.
@@ -125,6 +130,12 @@ func (name finder) pass() Finding { return Finding{Checker: string(name), Verdic
 
 func (name finder) violation(ops []int, format string, args ...any) Finding {
 	return Finding{Checker: string(name), Verdict: Violation, Reason: fmt.Sprintf(format, args...), Ops: ops}
+}
+
+// during returns f, which objects to the time from began to ended.
+func (f Finding) during(began, ended int64) Finding {
+	f.WaitBegan, f.WaitEnded = began, ended
+	return f
 }
 
 func (name finder) inconclusive(format string, args ...any) Finding {

@@ -18,7 +18,7 @@ import (
 // ask for as many clients as the run has workers.
 func Live(clients, n int, within time.Duration) Checker {
 	return func(h *history.History) Finding {
-		begin, _, ok := phaseBounds(h, Liveness)
+		begin, end, ok := phaseBounds(h, Liveness)
 		if !ok {
 			return livenessChecker.inconclusive("the run has no phase %q", Liveness)
 		}
@@ -47,8 +47,9 @@ func Live(clients, n int, within time.Duration) Checker {
 		if slow >= 0 {
 			who = fmt.Sprintf("; client %d completed %d", slow, done[slow])
 		}
-		return livenessChecker.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
+		f := livenessChecker.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
 			within, formatInstant(begin), enough, describe.Plural(clients, "client"), describe.Plural(n, "operation"), who, explainStandstill(h, begin))
+		return f.during(begin, min(end, begin+int64(within)))
 	}
 }
 
@@ -128,9 +129,9 @@ func Gap(name string, bound time.Duration) Checker {
 		text := fmt.Sprintf("in the phase %q nobody got an answer for %s from %s on, but the bound is %s",
 			name, time.Duration(longest), formatInstant(since), bound)
 		if first.ID < 0 {
-			return gap.violation(nil, "%s; it lasted until the phase ended", text)
+			return gap.violation(nil, "%s; it lasted until the phase ended", text).during(since, since+longest)
 		}
 		return gap.violation([]int{first.ID}, "%s; client %d was the first to get one again, after waiting for %s",
-			text, first.Client, time.Duration(first.Return-first.Call))
+			text, first.Client, time.Duration(first.Return-first.Call)).during(since, since+longest)
 	}
 }

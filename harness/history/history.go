@@ -142,8 +142,10 @@ type Event struct {
 	// ("faults", "rss").
 	Text  string  `json:"text,omitempty"`
 	Value float64 `json:"value,omitempty"` // a sample's measurement
-	// Late marks a promise that was broken only by taking too long.
-	Late bool `json:"late,omitempty"`
+	// Late marks a promise that was broken only by taking too long. The wait took Value seconds, and ended Ago
+	// seconds before At.
+	Late bool    `json:"late,omitempty"`
+	Ago  float64 `json:"ago,omitempty"`
 	// Code says to a program what Text says to a person, so that Text can be reworded. The package that
 	// records the event declares its codes. Most events have none.
 	Code string `json:"code,omitempty"`

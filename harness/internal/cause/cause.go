@@ -13,6 +13,7 @@ const (
 
 // Why this machine could not ask.
 const (
+	Busy           = "busy"             // an answer was missing while the harness, or what it had started, was held up
 	DiskFull       = "disk-full"        // the disk that holds DIR is full, and not by the harness's doing
 	OwnLoad        = "own-load"         // the harness was held up, while the store took most of the processors
 	NoPowerFailure = "no-power-failure" // the power cannot be cut, although a missing sync may be seen in another way
@@ -91,8 +92,14 @@ const (
 	Unserved         = "unserved"          // anything, so that a challenge had nothing to measure
 )
 
-// RestsOnClock marks a note in a run that has found nothing but a node that did not act in time.
-const RestsOnClock = "rests-on-clock"
+// SetAside is the kind of event whose text says why a conversation does not count, although its node seemed to fail.
+const SetAside = "set-aside"
+
+// NodeEnded marks a note in a conversation that has gone wrong because its node ended, or did not start.
+const NodeEnded = "node-ended"
+
+// Deposed marks a guarantee that was broken only by an election.
+const Deposed = "deposed"
 
 // RuleOverdue marks a rule of Raft that a node broke only by not acting in time.
 const RuleOverdue = "rule-overdue"

@@ -141,7 +141,7 @@ func (c *Client) send(ctx context.Context, q Request, addr string) Reply {
 	AddDefaultHeaders(req.Header, q.Method)
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return Reply{Err: reword(err, reused.Load())}
+		return Reply{Err: reword(err, reused.Load()), Waited: time.Since(began)}
 	}
 	defer resp.Body.Close()
 

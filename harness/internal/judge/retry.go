@@ -2,21 +2,25 @@ package judge
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/text/describe"
 )
 
-// This file decides when a test is run again: if its run could not be judged, or if the judge's
-// own instruments have made it fail. Those are starting several copies of the store at once, and
-// filtering its system calls. A rule that rests on the clock counts only if nothing else runs. Any
-// other ✗ stays, since a rare bug may never show a second time.
+// This file decides when a test is run again: if its run is undecided, or if one of the judge's own instruments has
+// kept the store from starting. Those are starting several copies of the store at once, and filtering its system
+// calls. Any other ✗ stays.
 
-// retryReasonFor says, for each instrument, why a run that it has spoilt does not count.
+// retryReasonFor says, for each obstacle, why a run does not count.
 var retryReasonFor = map[string]string{
+	rig.Undecided: "could not be judged; trying once more.",
 	cause.ConcurrentStarts: "runs again. Your store did not start beside other starts, but it does alone. Does its command compile it? " +
 		"From here on, starts and tests run one at a time, which takes longer.",
 	cause.SyscallFilter: "runs again. Your store starts only if the judge does not watch its system calls. Does its launcher gain privileges, as a snap does? " +
@@ -26,36 +30,26 @@ var retryReasonFor = map[string]string{
 // judgeTest returns the verdict on a test. Every run but the first has the machine to itself.
 // Once ctx has ended, its verdict means nothing.
 func (j *judgeRun) judgeTest(ctx context.Context, test placedTest) verdict {
-	v, concurrent := j.runConcurrently(ctx, test)
-	needsQuiet := concurrent && !test.exclusive && v.restsOnClock()
-	if ctx.Err() != nil || concurrent && v.result != grade.Inconclusive && !v.failedToStart() && !needsQuiet {
-		return v
+	first, concurrent := j.runConcurrently(ctx, test)
+	if ctx.Err() != nil || concurrent && first.result != grade.Inconclusive && !first.onlyFailedToStart() {
+		return first
 	}
 
 	j.runLock.Lock()
 	defer j.runLock.Unlock()
-	if needsQuiet {
-		j.showRetry(test)
-	}
-	if !concurrent || needsQuiet {
-		v = j.runTestOnce(ctx, test)
-	}
-	if needsQuiet {
-		v.retryReasons = []string{"saw a node that was late while other tests ran; trying once more, alone"}
-	}
-	othersRan, retried := concurrent && !test.exclusive && !needsQuiet, false
-	for ctx.Err() == nil {
-		var why string
-		if v.result == grade.Inconclusive && !retried && !v.proposesMap() {
-			why, retried = "could not be judged; trying once more", true
-		} else if why = j.disableInterference(ctx, v, othersRan); why == "" {
-			break
+	attempt := func(isFirst bool) verdict {
+		v := first
+		if !isFirst {
+			j.showRetry(test)
 		}
-		j.showRetry(test)
-		reasons := append(v.retryReasons, why)
-		v, othersRan = j.runTestOnce(ctx, test), false
-		v.retryReasons = reasons
+		if !isFirst || !concurrent {
+			v = j.runTestOnce(ctx, test)
+		}
+		v.obstacle = j.obstacleOf(ctx, v, isFirst && concurrent && !test.exclusive)
+		return v
 	}
+	v, setAside := rig.JoinAttempts(attempt, func(v verdict) string { return v.obstacle })
+	v.setAside = setAside
 	return v
 }
 
@@ -69,6 +63,13 @@ func (j *judgeRun) runConcurrently(ctx context.Context, test placedTest) (v verd
 	return j.runTestOnce(ctx, test), true
 }
 
+// awaitRetries waits until no test wants the machine to itself. Otherwise the schedule would take that machine for
+// idle, and all the tests that it had admitted would begin at once.
+func (j *judgeRun) awaitRetries() {
+	j.runLock.RLock()
+	defer j.runLock.RUnlock()
+}
+
 // runTestOnce runs a test. The caller holds j.runLock.
 func (j *judgeRun) runTestOnce(ctx context.Context, test placedTest) verdict {
 	v := decideVerdict(test, j.runner.Execute(ctx, test.Test, j.seed))
@@ -76,25 +77,58 @@ func (j *judgeRun) runTestOnce(ctx context.Context, test placedTest) verdict {
 	return v
 }
 
-// disableInterference looks for an instrument of the judge that has caused v, and turns it off for all
-// later runs. It returns why v does not count, or "" if it does. The caller holds j.runLock exclusively.
-func (j *judgeRun) disableInterference(ctx context.Context, v verdict, othersRan bool) (why string) {
-	if !v.failedToStart() {
-		return ""
+// obstacleOf returns what has kept v from deciding its test, or "". If that is an instrument, it turns the instrument
+// off for all later runs. The caller holds j.runLock exclusively.
+func (j *judgeRun) obstacleOf(ctx context.Context, v verdict, othersRan bool) string {
+	var instrument string
+	if ctx.Err() == nil && v.onlyFailedToStart() {
+		instrument = v.runner.Blame(ctx, v.Test, v.Outcome, othersRan)
 	}
-	instrument := v.runner.Blame(ctx, v.Test, v.Outcome, othersRan)
-	if instrument == "" || ctx.Err() != nil { // a trial that was called off shows nothing
+	switch {
+	case ctx.Err() != nil: // a trial that was called off shows nothing
 		return ""
+	case instrument != "":
+		j.runner = j.runner.Without(instrument)
+		j.oneAtATime = j.oneAtATime || instrument == cause.ConcurrentStarts
+		return instrument
+	case v.result == grade.Inconclusive && !v.proposesMap():
+		return rig.Undecided
 	}
-	j.runner = j.runner.Without(instrument)
-	j.oneAtATime = j.oneAtATime || instrument == cause.ConcurrentStarts
-	return retryReasonFor[instrument]
+	return ""
 }
 
-func (v verdict) restsOnClock() bool {
-	return slices.ContainsFunc(v.History.Events, func(e history.Event) bool { return e.Code == cause.RestsOnClock })
+// onlyFailedToStart reports whether the store has not come up, and has given no wrong answer before that.
+func (v verdict) onlyFailedToStart() bool {
+	return v.failedToStart() && len(wrongAnswers(v.Outcome)) == 0
 }
 
 func (v verdict) failedToStart() bool {
 	return v.result != grade.Pass && slices.ContainsFunc(v.History.Events, stages.IsFailedStart)
+}
+
+// whyAgain says why v was set aside, and what it had found. The text continues the test's name.
+func (v verdict) whyAgain() string {
+	why := retryReasonFor[v.obstacle]
+	if v.obstacle != rig.Undecided {
+		return why
+	}
+	found, _, _ := strings.Cut(v.finding.Reason, "\n")
+	return fmt.Sprintf("%s Set aside: %s.", why, strings.TrimSuffix(found, "."))
+}
+
+// printSetAside mentions the runs of v's test that do not count. It keeps their histories next to file.
+func (j *judgeRun) printSetAside(v verdict, file string) error {
+	for i, earlier := range v.setAside {
+		kept := fmt.Sprintf("%s-attempt-%d.jsonl", strings.TrimSuffix(file, ".jsonl"), i+1)
+		if err := cmdline.WriteHistory(kept, earlier.History); err != nil {
+			return err
+		}
+		lines := append(describe.Wrap(v.Name+" "+earlier.whyAgain(), wrapWidth), "History: "+kept)
+		j.progressBar.Above(j.out, "   … "+strings.Join(lines, "\n     "))
+	}
+	if open := eventsOf(v.History, cause.SetAside); open != nil {
+		text := fmt.Sprintf("%s: the judge set aside %s, because %s.", v.Name, describe.Plural(len(open), "conversation"), open[0].Text)
+		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(text, wrapWidth), "\n     "))
+	}
+	return nil
 }

@@ -166,7 +166,7 @@ func (j *judgeRun) startTests(ctx context.Context, running *sync.WaitGroup, test
 			verdicts[i] <- v
 		}
 	}
-	running.Go(func() { newSchedule(tests).run(judges) })
+	running.Go(func() { newSchedule(tests).run(wholeRun, judges, j.awaitRetries) })
 	return verdicts
 }
 
@@ -187,8 +187,8 @@ func (j *judgeRun) printVerdict(v verdict) error {
 	test := v.placedTest
 	file := j.historyPath(test)
 	os.Remove(historyPagePath(file)) // the page of an earlier run would mislead
-	for _, why := range v.retryReasons {
-		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(test.Name+" "+why, wrapWidth), "\n     "))
+	if err := j.printSetAside(v, file); err != nil {
+		return err
 	}
 	switch v.result {
 	case grade.Skipped:

@@ -3,6 +3,7 @@ package judge
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -54,7 +55,7 @@ func TestOnlyAnInconclusiveRunIsRepeatedAndOnlyOnce(t *testing.T) {
 			j.oneAtATime = oneAtATime
 			v := j.judgeTest(t.Context(), scripted("q", marks))
 			assert.Equal(t, want, v.result, marks)
-			assert.Equal(t, strings.HasPrefix(marks, "?"), len(v.retryReasons) == 1, marks)
+			assert.Equal(t, strings.HasPrefix(marks, "?"), len(v.setAside) == 1, marks)
 		}
 	}
 }
@@ -67,7 +68,7 @@ func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		lines                  string
 	}{
 		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store keeps the guarantees of stage 01\. Next: stage 02\.$`},
-		{"?✓", "✓", "??", cmdline.ExitOK, `^… a could not be judged; trying once more ✓ a: .* \? c: .* Your store keeps`},
+		{"?✓", "✓", "??", cmdline.ExitOK, `^… a could not be judged; trying once more\. Set aside: as scripted\. History: \S+ ✓ a: .* \? c: .* Your store keeps`},
 		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No guarantee of stage 01 was broken, but a test marked \? is still open\.`},
 		{"??", "✗", "✗", cmdline.ExitViolation, `\? a: .* ✗ b: .*\(open it in a browser\)$`},
 		{"✗", "✓", "✗", cmdline.ExitViolation, `^✗ a: Well\? dictated: as scripted [^✓✗]*\(open it in a browser\)$`},
@@ -133,7 +134,7 @@ func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		sheet, why      string
 	}{
 		{"✓", "✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "^$"},
-		{"✓", "?✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "✓ baseline: It could not be judged; trying once more."},
+		{"✓", "?✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "✓ baseline: It could not be judged; trying once more. Set aside: as scripted."},
 		{"✓", "??", cmdline.ExitInconclusive, "stage 0, 1 of 1: pass, inconclusive", `(?s)\? baseline.*as scripted`},
 		{"✓", "✗", cmdline.ExitViolation, "stage 0, 1 of 2: pass, fail", "(?s)✗ baseline.*as scripted"},
 		{"✗", "✓", cmdline.ExitViolation, "stage 0, 0 of 2: fail, not asked", "✗ hello"},
@@ -227,17 +228,31 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 	}
 }
 
-func TestARedLineThatRestsOnTheClockCountsOnlyIfItsTestRanAlone(t *testing.T) {
+func TestAnAttemptThatIsSetAsideIsMentionedAndKept(t *testing.T) {
 	t.Parallel()
-	for _, exclusive := range []bool{false, true} {
-		test := scripted("q", "✗✓")
-		dictate := test.Run
-		test.exclusive, test.Run = exclusive, func(r *rig.Run) {
-			dictate(r)
-			r.Rec.Event(history.Event{Kind: history.Note, Code: cause.RestsOnClock, Text: "late"})
-		}
-		j, _ := newJudgeRun(t)
-		v := j.judgeTest(t.Context(), test)
-		assert.Equal(t, exclusive, v.result == grade.Fail, "%v %v", v.retryReasons, v.Findings)
+	j, out := newJudgeRun(t)
+	_, err := j.runTests(t.Context(), []placedTest{scripted("q", "?✓")})
+	require.NoError(t, err)
+	kept, _ := filepath.Glob(filepath.Join(j.outputDir, "runs", "*-attempt-1.jsonl"))
+	require.Len(t, kept, 1)
+	assert.Contains(t, out.String(), "Set aside: as scripted.")
+	assert.Contains(t, out.String(), "History: "+kept[0])
+}
+
+func TestNothingLowersAWrongAnswer(t *testing.T) {
+	wrong := check.Finding{Checker: cause.LinearizabilityChecker, Verdict: check.Violation}
+	crash := check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation}
+	lateStart := check.Finding{Checker: cause.CrashChecker, Verdict: check.Inconclusive, Cause: cause.Busy}
+	after := func(e history.Event, findings ...check.Finding) verdict {
+		return decideVerdict(placedTest{}, rig.Outcome{Findings: findings, History: history.History{Events: []history.Event{e}}})
 	}
+	fullDisk, failedStart := history.Event{Code: cause.DiskFull}, history.Event{Code: cause.NotRestarted}
+
+	assert.Equal(t, grade.Fail, after(history.Event{Kind: stages.Absent}, wrong).result, "a later skip")
+	assert.Equal(t, grade.Fail, after(failedStart, wrong, lateStart).result, "a later hold-up")
+	assert.Equal(t, wrong, after(fullDisk, wrong, crash).finding, "a full disk")
+	assert.False(t, after(failedStart, wrong, crash).onlyFailedToStart(), "an instrument")
+
+	assert.Equal(t, grade.Inconclusive, after(fullDisk, crash).result)
+	assert.True(t, after(failedStart, crash).onlyFailedToStart())
 }

@@ -2,7 +2,11 @@ package judge
 
 import (
 	"cmp"
+	"context"
 	"slices"
+	"sync"
+
+	"zeyrho/harness/internal/sys/admission"
 )
 
 // This file decides when each test starts, and which tests run side by side.
@@ -16,7 +20,7 @@ const (
 	manyNodes      // three or more
 )
 
-// laneLimits says how many tests of each lane may run at once.
+// laneLimits says how many tests of each lane may run at once, on a machine that keeps up.
 var laneLimits = map[lane]int{oneServer: 8, manyNodes: 7}
 
 func (test placedTest) lane() lane {
@@ -72,19 +76,30 @@ func (test placedTest) turn() turn {
 	return ordinary
 }
 
-// run calls jobs[i] when it is the turn of test i, and returns when all have returned.
-func (s *schedule) run(jobs []func()) {
-	ended := make(chan int)
-	for len(s.waiting) > 0 || len(s.running) > 0 {
+// run calls jobs[i] when it is the turn of test i and the machine can take another test. It calls beforeStart
+// before each, and returns when all have returned.
+func (s *schedule) run(ctx context.Context, jobs []func(), beforeStart func()) {
+	gate := admission.NewTestGate(len(jobs))
+	ended := make(chan int, len(jobs))
+	var running sync.WaitGroup
+	defer running.Wait()
+	for len(s.waiting) > 0 {
+		gate.Enter(ctx)
+		beforeStart()
+		for len(ended) > 0 {
+			s.end(<-ended)
+		}
 		i, ok := s.startNext()
 		if !ok {
+			gate.Leave()
 			s.end(<-ended)
 			continue
 		}
-		go func() {
+		running.Go(func() {
+			defer gate.Leave()
 			jobs[i]()
 			ended <- i
-		}()
+		})
 	}
 }
 

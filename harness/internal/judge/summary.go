@@ -186,8 +186,8 @@ func (all verdictList) caveat() string {
 // remarks returns what a sheet must say about a green test, or "".
 func (v verdict) remarks() string {
 	var lines []string
-	for _, why := range v.retryReasons {
-		lines = append(lines, "It "+strings.TrimSuffix(why, ".")+".")
+	for _, earlier := range v.setAside {
+		lines = append(lines, "It "+earlier.whyAgain())
 	}
 	if rules := v.skippedRules(); rules != "" {
 		lines = append(lines, "Not tested: "+rules+".")

@@ -22,11 +22,12 @@ import (
 type verdict struct {
 	placedTest
 	rig.Outcome
-	runner       *stages.Runner // the runner that ran the test
-	result       grade.Result
-	finding      check.Finding // the finding that decides; zero if the test could not be run
-	skipReason   string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
-	retryReasons []string      // for each earlier run that does not count, a sentence that says why
+	runner     *stages.Runner // the runner that ran the test
+	result     grade.Result
+	finding    check.Finding // the finding that decides; zero if the test could not be run
+	skipReason string        // if Skipped, the feature that the store lacks; if Unchecked, why this machine cannot see a sync
+	obstacle   string        // what has left the run undecided, or ""; see obstacleOf
+	setAside   []verdict     // the earlier runs, which an obstacle had left undecided
 
 	needsPowerFailure bool // it is Unchecked because the power cannot be cut
 }
@@ -34,9 +35,8 @@ type verdict struct {
 // decideVerdict returns the verdict on one run of a test.
 func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	v := verdict{placedTest: test, Outcome: out}
-	f := decidingFinding(out.Findings)
-	wrongAnyway := f.Verdict == check.Violation && (brokeRule(f) || f.Checker == cause.CrashChecker)
-	if absent := eventsOf(out.History, stages.Absent); absent != nil && !wrongAnyway {
+	f := decidingFinding(excuseFullDisk(out))
+	if absent := eventsOf(out.History, stages.Absent); absent != nil && f.Verdict != check.Violation {
 		v.result, v.skipReason = grade.Skipped, absent[0].Text
 		if absent[0].Node == string(sight.Blind) {
 			v.result, v.needsPowerFailure = grade.Unchecked, absent[0].Code == cause.NoPowerFailure
@@ -48,10 +48,6 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 		f = check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: "no guarantee was broken, but " + lacking}
 	}
 	f = blameTraceback(f, out.History)
-	full := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.DiskFull })
-	if full >= 0 && f.Verdict != check.Pass {
-		f = check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: out.History.Events[full].Text}
-	}
 	v.finding = explainOwnLoad(f, out.History)
 	switch f.Verdict {
 	case check.Pass:
@@ -64,11 +60,28 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	return v
 }
 
+// excuseFullDisk returns the findings of a run. If this machine's disk was full, those that it explains give way to one that says so.
+func excuseFullDisk(out rig.Outcome) []check.Finding {
+	full := slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.DiskFull })
+	if full < 0 || check.All(out.Findings).Verdict == check.Pass {
+		return out.Findings
+	}
+	return append(wrongAnswers(out), check.Finding{Checker: cause.HarnessChecker, Verdict: check.Inconclusive, Reason: out.History.Events[full].Text, Cause: cause.DiskFull})
+}
+
+// wrongAnswers returns the violations of a run that a store would not show merely because it cannot run.
+func wrongAnswers(out rig.Outcome) []check.Finding {
+	endedNode := slices.ContainsFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.NodeEnded })
+	return slices.DeleteFunc(slices.Clone(out.Findings), func(f check.Finding) bool {
+		return f.Verdict != check.Violation || endedNode || rig.ComplainsOfOutage(&out.History, f)
+	})
+}
+
 // blameTraceback returns f, unless setbacks have left the run open and the store printed a traceback during, or just
 // before, a request that it never served. That is a violation, if the machine was not too busy.
 func blameTraceback(f check.Finding, h history.History) check.Finding {
 	gaveUp := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Code == cause.Setbacks })
-	if f.Verdict != check.Inconclusive || !gaveUp {
+	if f.Verdict != check.Inconclusive || !gaveUp || f.Cause == cause.DiskFull {
 		return f
 	}
 	tb, found := printed.FirstTraceback(h)
@@ -144,7 +157,8 @@ func decidingFinding(all []check.Finding) check.Finding {
 	}
 	decides := check.All(all)
 	for _, f := range all {
-		if f.Checker == cause.CrashChecker || f.Checker == cause.HarnessChecker && decides.Verdict != check.Violation {
+		explainsOthers := f.Checker == cause.CrashChecker || f.Checker == cause.HarnessChecker
+		if explainsOthers && f.Verdict == decides.Verdict {
 			return f
 		}
 	}

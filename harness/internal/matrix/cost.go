@@ -106,10 +106,11 @@ func manyKeys() Scenario {
 func measureListing(r *rig.Run, kind string) {
 	const keys = 10_000
 	var took answer.Pages
+	began := time.Now()
 	broken := driverJSON(r, &took, "pages", "-what", kind, "-ops", fmt.Sprint(keys))
 	r.Expect("crash", broken == "", "%s", cmp.Or(broken, "both stores were listed"))
 	if broken == "" {
-		r.ExpectInTime("pages", took[1] < 3*took[0], "a page of ten keys takes %v with %d keys in the store, and %v with %d",
+		r.ExpectInTime("pages", began, took[1] < 3*took[0], "a page of ten keys takes %v with %d keys in the store, and %v with %d",
 			took[0].Round(100*time.Nanosecond), keys, took[1].Round(100*time.Nanosecond), 10*keys)
 	}
 }

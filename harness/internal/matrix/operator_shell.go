@@ -46,11 +46,11 @@ func (o *operator) runShellScript(script string, want ...string) {
 	said, _, err := o.run(strings.ReplaceAll(script, "; ", "\n")+"\n", o.shellArgs()...)
 	difference := firstDifference(strings.Split(said, "\n"), want)
 
-	record := o.r.Expect
+	e := history.Event{Node: "shell"}
 	if time.Since(began) >= shellPatience {
-		record = o.r.ExpectInTime
+		e = rig.LateSince(began, e)
 	}
-	record("shell", difference == "", "the operator typed %q%s%s", script, difference, describe.ErrorSuffix(err))
+	o.r.RecordObservation(e, difference == "", "the operator typed %q%s%s", script, difference, describe.ErrorSuffix(err))
 }
 
 // firstDifference describes the first of lines that does not fit its pattern, or returns "".

@@ -83,6 +83,7 @@ func floodQueue(r *rig.Run) {
 func floodServer(r *rig.Run, d clientLoad) {
 	length := time.Duration(r.Scaled(700)) * time.Millisecond
 	var all outcomeCounts
+	began := time.Now()
 	window := func(clients int) int64 {
 		if c, ok := r.OnlyCluster(); ok {
 			r.Fail(c.WaitForLeader())
@@ -99,11 +100,11 @@ func floodServer(r *rig.Run, d clientLoad) {
 		r.Must(fmt.Errorf("only %d puts in %v before the overload: too few to compare with", before, length))
 	}
 	goodput := func(clients int) {
-		most := int64(0)
+		most, since := int64(0), time.Now()
 		for n := 0; n < 5 && 2*most < before; n++ {
 			most = max(most, window(clients))
 		}
-		r.ExpectInTime("goodput", 2*most >= before, "%d clients: %d puts in a window, against %d before the overload; at least half is required", clients, most, before)
+		r.ExpectInTime("goodput", since, 2*most >= before, "%d clients: %d puts in a window, against %d before the overload; at least half is required", clients, most, before)
 	}
 	r.Rec.Phase("faults")
 	goodput(5 * d.few)
@@ -114,11 +115,11 @@ func floodServer(r *rig.Run, d clientLoad) {
 		window(d.few)
 	}
 	if clustered && hasFailover(c.R) && adapterOf(r).leaderTerm > 1 {
-		r.Expect("shed", all.shed > 0 && adapterOf(r).leaderTerm <= 3, "%d requests were refused with 503 and Retry-After, %d failed in other ways, and the leader of term %d leads in the end: a client that is waiting when a leader steps down never learns the outcome of its request",
+		r.ExpectNoElection("shed", began, all.shed > 0 && adapterOf(r).leaderTerm <= 3, "%d requests were refused with 503 and Retry-After, %d failed in other ways, and the leader of term %d leads in the end: a client that is waiting when a leader steps down never learns the outcome of its request",
 			all.shed, all.failed, adapterOf(r).leaderTerm)
 		return
 	}
-	r.Expect("shed", all.shed > 0 && all.failed == 0, "%d requests were refused with 503 and Retry-After, %d failed in other ways", all.shed, all.failed)
+	r.ExpectInTime("shed", began, all.shed > 0 && all.failed == 0, "%d requests were refused with 503 and Retry-After, %d failed in other ways", all.shed, all.failed)
 }
 
 // outcomeCounts counts the outcomes of many clients' requests.

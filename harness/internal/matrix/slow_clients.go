@@ -16,7 +16,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/check"
-	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases/workload"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/feature"
@@ -64,8 +63,8 @@ func runSlowClients(r *rig.Run) {
 		workload.MixedOps(r.Scaled(40), workload.Keys(3))(w)
 		checkOpenFiles(r, server, idle) // while the honest clients are there
 	})
-	wait := history.Event{Node: "patience", Late: s.connected() > 0 || len(s.conns) <= maxConnections*3/2, Value: time.Since(s.start).Seconds()}
-	r.RecordObservation(wait, !wait.Late, "after %v, %d of %d slow clients are still connected; the server's timeout is 1 s", time.Since(s.start).Round(time.Second), s.connected(), len(s.conns))
+	areGone := s.connected() == 0 && len(s.conns) > maxConnections*3/2
+	r.ExpectInTime("patience", s.start, areGone, "after %v, %d of %d slow clients are still connected; the server's timeout is 1 s", time.Since(s.start).Round(time.Second), s.connected(), len(s.conns))
 	checkMemory(r, server, 128<<20)
 	workload.CheckLiveness(r, 2)
 	served := awaitLargeValueStatus(r, http.StatusOK)
@@ -152,8 +151,8 @@ func checkConnectionLimit(r *rig.Run, s *slowClientSet) {
 		r.Fail(errors.New("the machine is too slow: there is no telling which clients were crowded out and which timed out"))
 		return
 	}
-	r.ExpectInTime("bounds", stay <= maxConnections, "%d of %d slow clients are still connected; the server's limit is %d", stay, len(s.conns), maxConnections)
-	r.ExpectInTime("patience", err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, describe.ErrorSuffix(err))
+	r.ExpectInTime("bounds", s.start, stay <= maxConnections, "%d of %d slow clients are still connected; the server's limit is %d", stay, len(s.conns), maxConnections)
+	r.ExpectInTime("patience", s.start, err == nil && status == 200, "in the crowd, a newcomer is answered with %d%s", status, describe.ErrorSuffix(err))
 }
 
 // maxConnections is the number of connections that the server may keep.

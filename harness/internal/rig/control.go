@@ -122,7 +122,7 @@ func (c *Control) Launch(spec real.Spec) *real.Process { return c.launch(spec) }
 // LaunchClient is Launch for a shell.
 func (c *Control) LaunchClient(spec real.Spec) *real.Client { return c.launchClient(spec) }
 
-// LaunchUntracked starts a program whose exit and starvation nobody watches, until it is passed to Track.
+// LaunchUntracked starts a program whose exit nobody watches, until it is passed to Track.
 func (c *Control) LaunchUntracked(spec real.Spec) (*real.Process, error) {
 	return c.startProgram(spec)
 }
@@ -173,6 +173,12 @@ func (r *Run) track(p *real.Process) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.processes = append(r.processes, p)
+}
+
+func (r *Run) startedPrograms() []*real.Process {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.storeProcesses)
 }
 
 func (r *Run) tracked() []*real.Process {

@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -57,10 +58,56 @@ func TestAWaitInVainIsExcusedOnlyByLongHoldUpsDuringIt(t *testing.T) {
 	}
 }
 
-func TestAnAssertionRecordsHowLongItWaited(t *testing.T) {
-	r := &rig.Run{Rec: history.NewRecorder(history.Header{})}
-	r.ExpectAwaited("patience", rig.Overdue{Since: time.Now().Add(-6 * time.Second)}, "it is still connected")
-	require.GreaterOrEqual(t, r.Rec.History().Events[0].Value, 6.0)
+// The harness stands still for 0.3 s. That ends at the 10th second.
+func TestAHiccupExcusesOnlyTheWaitThatItFellInto(t *testing.T) {
+	at := func(seconds float64) int64 { return int64(seconds * float64(time.Second)) }
+	put := func(id int, call, ended float64) history.Op {
+		return history.Op{ID: id, Client: id, Kind: history.Put, Key: "k", Phase: check.Quiet, Call: at(call), Return: at(ended), Outcome: history.Unknown}
+	}
+	late := func(waited, ended, recorded float64, code string) history.Event {
+		return history.Event{Kind: history.Broken, Node: "seen", Text: "late", Code: code, Late: true, Value: waited, Ago: recorded - ended, At: at(recorded)}
+	}
+	for name, c := range map[string]struct {
+		ops    []history.Op
+		events []history.Event
+		want   check.Verdict
+	}{
+		"a 500 right after it":             {ops: []history.Op{put(0, 10, 10.1)}, want: check.Inconclusive},
+		"a timeout four seconds later":     {ops: []history.Op{put(0, 14, 16)}, want: check.Violation},
+		"a 500, and a timeout later":       {ops: []history.Op{put(0, 10, 10.1), put(1, 14, 16)}, want: check.Violation},
+		"an assertion":                     {events: []history.Event{late(1, 10.5, 10.5, "")}, want: check.Inconclusive},
+		"an assertion that is made later":  {events: []history.Event{late(1, 10.5, 16, "")}, want: check.Inconclusive},
+		"an assertion about a later wait":  {events: []history.Event{late(1, 16, 16, "")}, want: check.Violation},
+		"both assertions":                  {events: []history.Event{late(1, 10.5, 10.5, ""), late(1, 16, 16, "")}, want: check.Violation},
+		"a long wait around it":            {events: []history.Event{late(6, 14, 14, "")}, want: check.Violation},
+		"an election in as long a time":    {events: []history.Event{late(6, 14, 14, cause.Deposed)}, want: check.Inconclusive},
+		"an election that came afterwards": {events: []history.Event{late(3, 14, 14, cause.Deposed)}, want: check.Violation},
+	} {
+		hiccup := history.Event{Kind: history.HeldUp, Text: "the harness did not run", Value: 0.3, At: at(10)}
+		h := history.History{Ops: c.ops, Events: append([]history.Event{hiccup}, c.events...)}
+		checker := check.Answered(check.Quiet)
+		if c.ops == nil {
+			checker = check.Witness("seen")
+		}
+		found := rig.Judge(&h, []check.Checker{checker}, "")[0]
+		require.Equal(t, c.want, found.Verdict, "%s: %+v", name, found)
+		require.Equal(t, c.want == check.Inconclusive, found.Cause == cause.Busy, "%s: %+v", name, found)
+	}
+}
+
+func TestAGapIsExcusedByAHoldUpInsideIt(t *testing.T) {
+	at := func(seconds int) int64 { return int64(seconds) * int64(time.Second) }
+	read := func(id, second int) history.Op {
+		return history.Op{ID: id, Kind: history.Get, Key: "k", Phase: "faults", Call: at(second), Return: at(second) + 1, Outcome: history.OK, Status: history.Absent}
+	}
+	for heldUntil, want := range map[int]check.Verdict{3: check.Violation, 7: check.Inconclusive} {
+		h := history.History{
+			Ops:    []history.Op{read(0, 2), read(1, 4), read(2, 9)},
+			Events: []history.Event{{Kind: history.Phase, Text: "faults"}, {Kind: history.HeldUp, Text: "did not run", Value: 2, At: at(heldUntil)}},
+		}
+		found := rig.Judge(&h, []check.Checker{check.Gap("faults", 3*time.Second)}, "")[0]
+		require.Equal(t, want, found.Verdict, "%+v", found)
+	}
 }
 
 // Each complaint is judged four times. The programs starve while the answer is due, or long before

@@ -13,7 +13,6 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/topology"
@@ -108,12 +107,13 @@ func TestARequestThatTheRunsEndCutsShortBlamesNobody(t *testing.T) {
 	}
 }
 
-func TestOnlyAFirstListThatIsLateRestsOnTheClock(t *testing.T) {
-	for err, want := range map[error]bool{Overdue{ErrNoList, time.Now()}: true, ErrNoList: false, Overdue{errors.New("no leader"), time.Now()}: false} {
-		out := Execute(t.Context(), unstartedJob(t, nil, func(r *Run) { r.Must(err) }))
-		isNoted := slices.ContainsFunc(out.History.Events, func(e history.Event) bool { return e.Code == cause.RestsOnClock })
-		assert.Equal(t, want, isNoted, err)
-	}
+// Looking for the cause of a silence takes seconds, which are no part of the wait.
+func TestAWaitThatEndsTheRunKeepsItsInterval(t *testing.T) {
+	ended := time.Now().Add(-time.Minute)
+	out := Execute(t.Context(), unstartedJob(t, nil, func(r *Run) { r.Must(Overdue{ErrNoList, ended.Add(-2 * time.Second), ended}) }))
+	late := out.History.Events[slices.IndexFunc(out.History.Events, func(e history.Event) bool { return e.Late })]
+	assert.Equal(t, 2.0, late.Value)
+	assert.GreaterOrEqual(t, late.Ago, 60.0)
 }
 
 func TestARunThatHangsIsInconclusiveAndSaysWhere(t *testing.T) {

@@ -15,6 +15,23 @@ import (
 // every test, and so is whatever an adapter has seen go wrong. If the harness had trouble, that is a
 // finding too: such a run proves nothing. planned names the checker that must see a violation, or is "".
 func Judge(h *history.History, checkers []check.Checker, planned string) []check.Finding {
+	findings := judgeFirstComplaints(h, checkers, planned)
+	if !slices.ContainsFunc(findings, isExcused) {
+		return findings
+	}
+
+	// A checker names only its first complaint. If that is excused, it must not hide the next.
+	rest := withoutExplainedWaits(*h, planned)
+	for _, next := range judgeFirstComplaints(&rest, checkers, planned) {
+		i := slices.IndexFunc(findings, func(f check.Finding) bool { return f.Checker == next.Checker && isExcused(f) })
+		if i >= 0 && next.Verdict == check.Violation {
+			findings[i] = next
+		}
+	}
+	return findings
+}
+
+func judgeFirstComplaints(h *history.History, checkers []check.Checker, planned string) []check.Finding {
 	findings := check.Judge(h, checkers...)
 	var panics, ends []check.Finding // a panic comes before its symptoms; ends says why the run ended early
 	for _, e := range h.Events {
@@ -31,7 +48,7 @@ func Judge(h *history.History, checkers []check.Checker, planned string) []check
 			if panicked.MatchString(e.Text) {
 				panics = append(panics, crash)
 			} else {
-				ends = append(ends, excuseIfStarved(h, crash, &e, false))
+				ends = append(ends, excuse(h, crash, waitsOfEvent(e), false))
 			}
 		case history.Overdue:
 			ends = append(ends, JudgeOverdue(h, e))
@@ -40,7 +57,7 @@ func Judge(h *history.History, checkers []check.Checker, planned string) []check
 		}
 	}
 	for i, f := range findings {
-		findings[i] = excuseIfStarved(h, f, nil, f.Checker == planned)
+		findings[i] = excuse(h, f, waitsOf(h, f), f.Checker == planned)
 	}
 	return slices.Concat(panics, findings, ends)
 }
@@ -56,8 +73,7 @@ func describeCrash(h *history.History, e history.Event) string {
 // panicked matches the words with which a crash reports a panic.
 var panicked = regexp.MustCompile(`\b(panic|fatal error)\b`)
 
-// JudgeOverdue judges a wait in vain, which began e.Value seconds before e.
+// JudgeOverdue judges the wait in vain that e tells of.
 func JudgeOverdue(h *history.History, e history.Event) check.Finding {
-	e.Late = true
-	return excuseIfStarved(h, check.Finding{Checker: cause.OverdueChecker, Verdict: check.Violation, Reason: e.Text}, &e, false)
+	return excuse(h, check.Finding{Checker: cause.OverdueChecker, Verdict: check.Violation, Reason: e.Text}, []wait{waitBefore(e)}, false)
 }

@@ -23,27 +23,31 @@ import (
 	"zeyrho/harness/real"
 )
 
-func TestAnAssertionThatQuotesAMissingAnswerIsLate(t *testing.T) {
-	status := func(code int) curl.Reply { return curl.Reply{Response: &http.Response{StatusCode: code}} }
+func TestAnAssertionThatQuotesAMissingAnswerCarriesItsWait(t *testing.T) {
+	status := func(code int) curl.Reply {
+		return curl.Reply{Response: &http.Response{StatusCode: code}, Waited: time.Second}
+	}
+	now := time.Now()
 	r := &Run{Ctx: t.Context()}
 	for _, c := range []struct {
 		quoted any
-		late   bool
+		waited float64 // 0 if the answer is wrong, and not late
 	}{
-		{context.DeadlineExceeded, true},
-		{describe.ErrorSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), true},
-		{r.Within(-1, "a node leads", func() bool { return false }), true},
-		{curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded)}, true},
-		{status(http.StatusServiceUnavailable), false},
-		{curl.Reply{Response: status(http.StatusServiceUnavailable).Response, Waited: time.Second}, true},
-		{curl.Reply{Response: status(http.StatusServiceUnavailable).Response, Text: `{"code":"no-leader"}`}, true},
-		{status(http.StatusOK), false},
-		{status(http.StatusInternalServerError), false},
-		{nil, false},
+		{context.DeadlineExceeded, 5},
+		{describe.ErrorSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), 5},
+		{Overdue{context.DeadlineExceeded, now.Add(-7 * time.Second), now}, 7},
+		{curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded), Waited: 2 * time.Second}, 2},
+		{status(http.StatusServiceUnavailable), 1},
+		{status(http.StatusInternalServerError), 1},
+		{status(http.StatusOK), 0},
+		{status(http.StatusNotImplemented), 0},
+		{nil, 0},
 	} {
 		r.Rec = history.NewRecorder(history.Header{})
 		r.Expect("refusal", false, "it got %v", c.quoted)
-		assert.Equal(t, c.late, r.Rec.History().Events[0].Late, "%v", c.quoted)
+		e := r.Rec.History().Events[0]
+		assert.Equal(t, c.waited > 0, e.Late, "%v", c.quoted)
+		assert.Equal(t, c.waited, e.Value, "%v", c.quoted)
 	}
 }
 
@@ -72,7 +76,7 @@ func TestTimeThatIsLostWhileLookingAtTheProgramsIsRecorded(t *testing.T) {
 	r.mu.Unlock()
 	stop()
 	h := r.Rec.History()
-	harness, programs := heldUp(&h, wholeRun(&h))
+	harness, programs := heldUp(&h, always)
 	assert.Greater(t, harness+programs, time.Second/2)
 }
 
@@ -93,7 +97,7 @@ func TestALongRunQueueInTheHarnessIsRecorded(t *testing.T) {
 	busy.Wait()
 	stop()
 	h := r.Rec.History()
-	_, programs := heldUp(&h, wholeRun(&h))
+	_, programs := heldUp(&h, always)
 	assert.Greater(t, programs, time.Second/2)
 }
 

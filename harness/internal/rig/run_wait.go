@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/real"
 )
@@ -18,14 +19,18 @@ const (
 
 // Overdue is the error of something that has not happened in time.
 type Overdue struct {
-	Err   error
-	Since time.Time // when the wait began
+	Err          error
+	Since, Until time.Time // when the wait began and ended
 }
 
 func (o Overdue) Error() string { return o.Err.Error() }
 func (o Overdue) Unwrap() error { return o.Err }
 
-const inVain = "in vain for this"
+// mark returns e, marked with the wait.
+func (o Overdue) mark(e history.Event) history.Event {
+	e.Late, e.Value, e.Ago = true, o.Until.Sub(o.Since).Seconds(), time.Since(o.Until).Seconds()
+	return e
+}
 
 // Slack returns the extra time that the store gets because it is slow to start.
 func (r *Run) Slack() time.Duration { return r.adapter.Slack() }
@@ -39,7 +44,7 @@ func (r *Run) Within(limit time.Duration, what string, holds func() bool) error 
 	case r.Ctx.Err() != nil:
 		return context.Cause(r.Ctx)
 	}
-	return Overdue{fmt.Errorf("waited %v %s: %s", limit.Round(100*time.Millisecond), inVain, what), began}
+	return Overdue{fmt.Errorf("waited %v in vain for this: %s", limit.Round(100*time.Millisecond), what), began, time.Now()}
 }
 
 // WaitLimit is a limit for Within that allows for a busy machine.
@@ -53,11 +58,19 @@ func (r *Run) Until(what string, holds func() bool) error {
 // Await is like Until, but ends the run if the condition never holds.
 func (r *Run) Await(what string, holds func() bool) { r.Must(r.Until(what, holds)) }
 
-// AwaitExit waits for p to exit, but no longer than OpTimeout.
+// AwaitExit waits for p to exit. It returns an Overdue error if that takes longer than OpTimeout.
 func (r *Run) AwaitExit(p *real.Process) (real.Exit, error) {
 	ctx, cancel := context.WithTimeout(r.Ctx, OpTimeout)
 	defer cancel()
-	return p.Wait(ctx)
+	began := time.Now()
+	exit, err := p.Wait(ctx)
+	switch {
+	case err == nil:
+		return exit, nil
+	case r.Ctx.Err() != nil:
+		return exit, context.Cause(r.Ctx)
+	}
+	return exit, Overdue{err, began, time.Now()}
 }
 
 // Sleep sleeps for d, or until the run is cancelled.

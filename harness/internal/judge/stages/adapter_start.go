@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
@@ -152,6 +153,7 @@ func (a *adapter) AwaitReady(s *rig.Server) {
 func (a *adapter) reportFailedStart(s *rig.Server, why error) {
 	s.Process.MayEnd = true // the exit is reported here, not a second time
 	e := history.Event{Kind: history.Crash, Node: s.Name, Code: cause.NotStarted, Text: "did not start"}
+	waited, gaveUp := stateOf(s).Waited(), time.Now()
 	node := hang.Node{Name: s.Name, Process: s.Process}
 	if stateOf(s).cameUp {
 		e.Code, e.Text = cause.NotRestarted, "did not start again"
@@ -164,7 +166,7 @@ func (a *adapter) reportFailedStart(s *rig.Server, why error) {
 
 	e.Text += ": " + why.Error() + lastWords(s.Process)
 	if !s.Process.Ended() { // it may yet start
-		e.Late, e.Value = true, stateOf(s).Waited().Seconds()
+		e.Late, e.Value, e.Ago = true, waited.Seconds(), time.Since(gaveUp).Seconds()
 	}
 	a.run.Rec.Event(e)
 	a.run.GiveUp(errStoreGone)

@@ -68,6 +68,7 @@ const writerCount, writesEach, writesPerSync = 64, 10, 4
 func compareSyncs(c *rig.Cluster) {
 	r := c.R
 	theirs := measureOnStage08(r, func(c *rig.Cluster) writeCost { return measureConcurrentWrites(c, slowSync) })
+	began := time.Now()
 	ours := measureConcurrentWrites(c, slowSync)
 	if ours.syncs < ours.writes && writesPerSync*ours.syncs > ours.writes {
 		// It shares syncs, but its language or this machine may be too slow to take four requests during one.
@@ -80,7 +81,7 @@ func compareSyncs(c *rig.Cluster) {
 	recordMeasurement(r, "syncs a write", ours.String(), theirs.String())
 
 	if ours.writes < writerCount*writesEach/2 {
-		recordUnserved(r, "nothing is broken, but only %d of %d writes were acknowledged", ours.writes, writerCount*writesEach)
+		recordUnserved(r, began, "nothing is broken, but only %d of %d writes were acknowledged", ours.writes, writerCount*writesEach)
 		return
 	}
 	r.Expect(cause.ChallengeChecker, writesPerSync*ours.syncs <= ours.writes, "a node synced %d times for %d writes, and %d are allowed", ours.syncs, ours.writes, ours.writes/writesPerSync)
@@ -125,14 +126,14 @@ func loneClientTest() Test {
 func compareLatency(c *rig.Cluster) {
 	const rounds, noise = 3, 1.25
 	var ours, theirs time.Duration
-	slower := true
+	slower, began := true, time.Now()
 	for round := 0; round < rounds && slower; round++ {
 		theirs = measureOnStage08(c.R, timeOfWrite)
 		ours = timeOfWrite(c)
 		slower = float64(ours) > noise*float64(theirs)
 	}
 	recordMeasurement(c.R, "a lone write takes", milliseconds(ours), milliseconds(theirs))
-	c.R.ExpectInTime(cause.ChallengeChecker, !slower, "in each of %d rounds, your store took over a quarter longer for a write than stage 08", rounds)
+	c.R.ExpectInTime(cause.ChallengeChecker, began, !slower, "in each of %d rounds, your store took over a quarter longer for a write than stage 08", rounds)
 }
 
 // timeOfWrite returns the median time that one client waits for a write.

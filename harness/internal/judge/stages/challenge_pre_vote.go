@@ -30,20 +30,21 @@ func rejoinTwice(c *rig.Cluster) {
 	r, leader := c.R, c.Leader
 	away, _ := c.Followers()
 	theirs := measureOnStage08(r, cutOffAndReturn)
+	began := time.Now()
 	ours := cutOffAndReturn(c)
 	recordMeasurement(r, "longest pause in writes after its return", milliseconds(ours.pause), milliseconds(theirs.pause))
-	r.ExpectInTime(cause.ChallengeChecker, !ours.deposed, "%s led and could always reach a quorum, but it was deposed when %s came back%s", rig.NodeName(leader), rig.NodeName(away), ours.terms)
+	r.ExpectNoElection(cause.ChallengeChecker, began, !ours.deposed, "%s led and could always reach a quorum, but it was deposed when %s came back%s", rig.NodeName(leader), rig.NodeName(away), ours.terms)
 	if ours.deposed {
 		return
 	}
 
 	recordGapIfUnreadable(c, "the follower timed out")
-	term := currentTerm(c)
+	term, began := currentTerm(c), time.Now()
 	reconnect := c.FaultLinks("nothing arrives", []rig.NodeLink{{From: leader, To: away}, {From: away, To: leader}}, rig.Freeze)
 	awaitTimeouts(c, away)
 	reconnect()
 	kept := r.PutOnce(rig.OpTimeout, c.Node(leader).Addr, "seats", "last") && currentTerm(c) == term
-	r.ExpectInTime(cause.ChallengeChecker, kept, "%s was deposed when %s lost touch with it, although the third node still heard its heartbeats", rig.NodeName(leader), rig.NodeName(away))
+	r.ExpectNoElection(cause.ChallengeChecker, began, kept, "%s was deposed when %s lost touch with it, although the third node still heard its heartbeats", rig.NodeName(leader), rig.NodeName(away))
 }
 
 // rejoinEffect is what clients notice of a node that comes back.
@@ -127,9 +128,10 @@ func deafenLeader(c *rig.Cluster) {
 		return fmt.Sprintf("%.1f s", took.Seconds())
 	}
 	theirs := measureOnStage08(r, timeToStepDown)
+	began := time.Now()
 	ours := timeToStepDown(c)
 	recordMeasurement(r, "until it refuses clients", inWords(ours), inWords(theirs))
-	r.ExpectInTime(cause.ChallengeChecker, ours < twoTimeouts, "%s has heard from no other node for %v, and still does not answer a write with 503", rig.NodeName(old), twoTimeouts)
+	r.ExpectInTime(cause.ChallengeChecker, began, ours < twoTimeouts, "%s has heard from no other node for %v, and still does not answer a write with 503", rig.NodeName(old), twoTimeouts)
 	recordGapIfUnreadable(c, "a leader that can still be heard steps down, too")
 	if ours >= twoTimeouts || !messagesReadable(c) {
 		return

@@ -84,7 +84,7 @@ func costOfReads(c *rig.Cluster) (cost readCost) {
 		answer := r.Send(rig.OpTimeout, curl.Request{Method: http.MethodGet, Path: path}, leader.Addr)
 		took = append(took, time.Since(began))
 		if !answer.OK() && currentTerm(c) == term {
-			recordUnserved(r, "nothing is broken, but the leader answered GET %s with %s", path, answer)
+			recordUnserved(r, began, "nothing is broken, but the leader answered GET %s with %s", path, answer)
 			break
 		}
 	}

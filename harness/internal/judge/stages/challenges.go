@@ -63,8 +63,8 @@ func measureOnStage08[T any](r *rig.Run, measure func(*rig.Cluster) T) (result T
 }
 
 // recordUnserved records that a store did not serve the requests that a challenge was about to measure.
-func recordUnserved(r *rig.Run, format string, args ...any) {
-	r.RecordObservation(history.Event{Node: cause.ChallengeChecker, Late: true, Code: cause.Unserved}, false, format, args...)
+func recordUnserved(r *rig.Run, since time.Time, format string, args ...any) {
+	r.RecordObservation(rig.LateSince(since, history.Event{Node: cause.ChallengeChecker, Code: cause.Unserved}), false, format, args...)
 }
 
 // recordMeasurement records a measurement.

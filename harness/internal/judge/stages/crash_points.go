@@ -100,9 +100,6 @@ func recordCrashResult(r *rig.Run, result raftrules.CrashResult) {
 	}
 
 	node.showAs(recoveryChecker, result.Events)
-	if result.RestsOnClock {
-		recordRestsOnClock(r)
-	}
 	if result.Failures == nil {
 		r.RecordObservation(history.Event{Node: recoveryChecker, Code: node.failure}, false, "before any power failure: %s %s.", subject, result.Observed)
 		return

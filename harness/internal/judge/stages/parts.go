@@ -76,7 +76,7 @@ func runScript(r *rig.Run, q script.Test) {
 		r.Rec.Event(history.Event{Kind: history.Trouble, Text: "this test needs a situation that never arose: " + f.Saw})
 	default:
 		r.Sleep(exitDelay)
-		r.RecordObservation(history.Event{Node: guide.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds()}, false, "%s", f.Saw)
+		r.RecordObservation(history.Event{Node: guide.ScriptChecker, Late: f.Waited > 0, Value: f.Waited.Seconds(), Ago: time.Since(f.At).Seconds()}, false, "%s", f.Saw)
 		if f.Hint != "" {
 			r.Rec.Event(history.Event{Kind: cause.Hint, Text: f.Hint})
 		}

@@ -54,11 +54,12 @@ func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
 		return true
 	}
 	text := fmt.Sprintf("asked:      %s\nanswered:   %s\nexpected:   %s", q.Request, a, describe.Excerpt(wrong))
+	answered := time.Now()
 	if a.Err != nil {
 		r.Sleep(200 * time.Millisecond) // it may be about to say why, or to exit
 		text += printedRow(r.TheServer().Process)
 	}
-	r.RecordObservation(history.Event{Node: checker, Late: rig.ShowsNoAnswer(a), Code: frame.CauseOf(a)}, false, "%s", text)
+	r.RecordObservation(rig.LateIfIndefinite(a, answered, history.Event{Node: checker, Code: frame.CauseOf(a)}), false, "%s", text)
 	return false
 }
 

@@ -51,9 +51,6 @@ func runConversations(r *rig.Run, stage int) {
 		if results[red].RestsOnClock {
 			code = cause.RuleOverdue
 		}
-		if !slices.ContainsFunc(results, raftrules.Result.IsCertain) {
-			recordRestsOnClock(r)
-		}
 		r.RecordObservation(history.Event{Node: raftrules.Name, Code: code}, false, "Your node %s.\n%s", results[red].Observed, results[red].Rule)
 	}
 	open := false
@@ -84,9 +81,4 @@ func runConversations(r *rig.Run, stage int) {
 	if red < 0 && !open {
 		r.Expect(raftrules.Name, true, "no rule was broken")
 	}
-}
-
-// recordRestsOnClock notes that the run's ✗ counts only if no other test has been running.
-func recordRestsOnClock(r *rig.Run) {
-	r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.RestsOnClock, Text: "the node has said nothing wrong, but has not acted in time"})
 }

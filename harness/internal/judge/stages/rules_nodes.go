@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -50,6 +51,7 @@ func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules
 		Progress: func(done, begun int) {
 			l.program.Tell(program.Notice{Text: fmt.Sprintf("still running: %d of %d conversations are done", done, begun), Kind: program.Progress})
 		},
+		SetAside: func(why string) { l.r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },
 	}
 }
 
@@ -84,6 +86,9 @@ type printedLine struct {
 // showAs makes the node and its conversation the evidence for the events of name. It removes the other nodes' files.
 func (n *loneNode) showAs(name string, conversation []history.Event) {
 	n.r.Rec.Take(history.History{Events: conversation})
+	if n.hasExited() {
+		n.r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.NodeEnded, Text: "the node has ended by itself"})
+	}
 	for _, other := range n.all {
 		if other != n {
 			os.RemoveAll(other.dir)
@@ -111,15 +116,11 @@ func (n *loneNode) Kill() {
 	}
 }
 
-func (n *loneNode) Starved(last time.Duration) bool {
-	if adapterOf(n.r.Run).machineWasBusy(last) {
-		return true
-	}
-	if len(n.starts) == 0 {
-		return false
-	}
-	turns := n.starts[len(n.starts)-1].Turns() // summed over all its threads since its start
-	return turns.Waited > last*3/4 && turns.Ran < last/10
+func (n *loneNode) Starved(last time.Duration) bool { return n.r.WasHeldUp(last) }
+
+// hasExited reports whether the node has ever ended without being killed by the judge.
+func (n *loneNode) hasExited() bool {
+	return slices.ContainsFunc(n.starts, func(p *real.Process) bool { return p.Ended() && !p.Asked() })
 }
 
 func (n *loneNode) Ended() string {

@@ -3,6 +3,7 @@ package stages
 import (
 	"fmt"
 	"net/http"
+	"time"
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
@@ -48,13 +49,14 @@ func transferInTxn(w *rig.Worker, from, to string, amount int) {
 		from, a.Version, to, b.Version, from, x-amount, to, y+amount)}
 	hasNewLeader := watchLeader(w.R)
 	got := w.R.CurlLeader(q)
+	answered := time.Now()
 	isUnknown := got.Err == nil && got.StatusCode == http.StatusInternalServerError
 	if isUnknown && w.R.Within(rig.OpTimeout, "", hasNewLeader) == nil {
 		return // a leader that is deposed cannot know the outcome, and the total is right either way
 	}
 	committed := got.Err == nil && got.StatusCode == http.StatusOK && got.Version() > 0
 	if !committed && (got.Err != nil || got.StatusCode != http.StatusPreconditionFailed) {
-		e := history.Event{Node: cause.TxnChecker, Late: isUnknown} // a busy machine may have deposed it unseen
+		e := rig.LateIfIndefinite(got, answered, history.Event{Node: cause.TxnChecker}) // a busy machine may have deposed it unseen
 		w.R.RecordObservation(e, false, "asked:      %s\nanswered:   %s\nexpected:   200 OK, and the body {\"version\":%d}; or 412 if a key is at a different version", q, got, max(a.Version, b.Version)+1)
 	}
 }

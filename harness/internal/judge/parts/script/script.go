@@ -76,6 +76,7 @@ type Failure struct {
 	Story []Line
 
 	Waited   time.Duration // how long an answer was awaited in vain; 0 if an answer was wrong
+	At       time.Time     // when the script ended
 	Unstaged bool          // the store is not to blame: a moment that the script needs did not come about
 }
 
@@ -146,7 +147,9 @@ func (s *Script) end(f Failure, key string) {
 
 func (s *Script) setFailure(f *Failure) {
 	if !s.Over() {
+		f.At = time.Now()
 		s.failure = f
+
 		s.cancel()
 	}
 }

@@ -96,7 +96,7 @@ func (c *conversation) close() {
 	c.tasks.Wait()
 	c.done.Add(1)
 	if c.node != nil && !c.skipsQueue {
-		c.admission.leave()
+		c.admission.Leave()
 	}
 }
 
@@ -117,7 +117,7 @@ func (c *conversation) result(r rule) Result {
 	return Result{
 		Piece: fmt.Sprintf("%02d.%d", r.stage, r.piece), Name: r.name, Rule: sentence, sentence: r.sentence,
 		Verdict: c.verdict, Observed: c.observed, Events: c.rec.History().Events, Node: c.node, symptom: c.symptom,
-		RestsOnClock: c.restsOnClock || c.verdict == Unknown, failureUnrelated: c.failureUnrelated, lacksPrerequisite: c.lacksPrerequisite,
+		RestsOnClock: c.restsOnClock && c.verdict == Broken, failureUnrelated: c.failureUnrelated, lacksPrerequisite: c.lacksPrerequisite,
 	}
 }
 
@@ -147,8 +147,8 @@ func (c *conversation) failUnrelated(format string, args ...any) {
 	if c.node.Ended() != "" {
 		c.showLastCopy()
 	}
-	if strings.Contains(c.node.Ended(), "SIGKILL") { // a machine that is short of memory does that, so it must happen again alone
-		c.restsOnClock = true
+	if strings.Contains(c.node.Ended(), "SIGKILL") && c.admission.Running() > 1 {
+		c.setAside("your node was killed while the judge ran many others, as if this machine were short of memory")
 	}
 	c.end(Broken, format, args...)
 }
@@ -175,18 +175,31 @@ func (c *conversation) abandonForTimer() {
 	c.end(Unknown, "your node's timer kept running out first")
 }
 
+// mayTellMore reports whether another attempt is called for. A broken rule stays broken.
+func (c *conversation) mayTellMore() bool { return c.retryable && c.verdict != Broken }
+
 // endOnTimeout ends the conversation because the node has not done something for as long as maxWait.
 func (c *conversation) endOnTimeout(what string) {
+	c.blameClock(maxWait)
 	c.examineLateNode()
-	c.endIfMachineStarved(maxWait)
 	c.failAsLate(what)
 }
 
-// endIfMachineStarved ends the conversation without a verdict if the machine has been too busy for the last while.
-func (c *conversation) endIfMachineStarved(last time.Duration) {
-	if c.node.Starved(last) {
-		c.end(Unknown, "this machine was too busy to tell")
+// setAside ends the conversation without a verdict, although the node seems to have failed.
+func (c *conversation) setAside(why string) {
+	if c.SetAside != nil && c.ctx.Err() == nil {
+		c.SetAside(why)
 	}
+	c.end(Unknown, "%s", why)
+}
+
+// blameClock notes that the node has not acted in time, during the last while. If the machine was held up in that time,
+// it ends the conversation without a verdict.
+func (c *conversation) blameClock(last time.Duration) {
+	if c.node.Starved(last) {
+		c.setAside("this machine was too busy to tell")
+	}
+	c.restsOnClock = true
 }
 
 // failAsLate is like endOnTimeout, for a node that is known to have been running.
@@ -217,7 +230,7 @@ func (c *conversation) startNode(id int) {
 func (c *conversation) claimNode() {
 	if c.node == nil {
 		if !c.skipsQueue {
-			c.admission.enter(c.ctx)
+			c.admission.Enter(c.ctx)
 		}
 		c.node = c.NewNode()
 		c.endIfStopped() // it may have waited long for its place
@@ -229,9 +242,8 @@ func (c *conversation) startInClusterOf(id int, peers map[int]string) {
 	var err error
 	c.nodeID, c.nodeLeads, c.hasChanged, c.started = id, false, false, time.Now()
 	c.clients, c.nodes, err = c.node.Start(id, peers)
-	c.restsOnClock = err != nil && c.node.Ended() == ""
-	if c.restsOnClock && c.node.Starved(time.Since(c.started)) {
-		c.end(Unknown, "this machine was too busy to start your node")
+	if err != nil && c.node.Ended() == "" {
+		c.blameClock(time.Since(c.started))
 	}
 	if err != nil {
 		c.failUnrelated("%v", err)

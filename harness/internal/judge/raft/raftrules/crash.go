@@ -135,7 +135,7 @@ func (r *crashRun) converse(from crashCase, script func(*recordedConversation)) 
 		c = &recordedConversation{conversation: r.newConversation(r.ctx), from: from, now: from.claim, isRetry: attempt > 0}
 		c.run(func(*conversation) { script(c) })
 		c.close()
-		if !c.retryable {
+		if !c.mayTellMore() {
 			break
 		}
 	}
@@ -206,7 +206,7 @@ func (r *crashRun) tryCases(cases []crashCase, script func(*recordedConversation
 			r.Gaps = append(r.Gaps, fmt.Sprintf("there was time for only %d of the power failures", r.Tried))
 			return nil, true
 		}
-		if held[i].result(rule{}).RestsOnClock { // many nodes at once can be too much for a small machine
+		if held[i].verdict == Unknown { // many nodes at once can be too much for a small machine
 			held[i] = r.converse(cases[i], script)
 		}
 		r.Tried++

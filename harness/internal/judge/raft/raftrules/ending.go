@@ -39,7 +39,9 @@ func (c *conversation) endIfRuleBroken() {
 	case b.Node != c.nodeID: // the peers keep the rules, unless they have been lied to
 		c.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
 	default:
-		c.restsOnClock = b.RestsOnClock()
+		if b.RestsOnClock() {
+			c.blameClock(time.Second)
+		}
 		c.end(Broken, "is %s, one of %d. %s", raftwatch.NodeName(c.nodeID), c.clusterSize, b.Text)
 	}
 }
@@ -180,7 +182,7 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 	}
 	for r, result := range all.conversations(asked) {
 		e := result.ending
-		if e != nil && e.RestsOnClock { // see askRules
+		if e != nil && e.Verdict == Unknown { // see askRules
 			unclear := &ending{Result: Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"}}
 			e = cmp.Or(s.askRule(s.ctx, r).ending, unclear)
 		}

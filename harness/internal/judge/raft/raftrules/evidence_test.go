@@ -426,21 +426,6 @@ func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
 	assert.Contains(t, notKept(results)[0], "✗ 06.3 a late snapshot takes nothing away")
 }
 
-func TestNodesAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
-	a := newAdmission()
-	assert.True(t, a.admitsAfter(maxLateness/2))
-	admitted := 0
-	for range 20 {
-		if a.admitsAfter(4 * maxLateness) {
-			admitted++
-		}
-	}
-	assert.LessOrEqual(t, admitted, 2, "while sleeps end late")
-	assert.True(t, slices.ContainsFunc(make([]time.Duration, 20), a.admitsAfter), "once they end in time again")
-	a.running.Store(maxRunning)
-	assert.False(t, a.admitsAfter(0))
-}
-
 func TestALongTestReportsItsProgress(t *testing.T) {
 	t.Parallel()
 	inSuite(t, 5, unchanged, func(t *testing.T, s *suite) {

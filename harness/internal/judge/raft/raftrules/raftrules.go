@@ -61,6 +61,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/sys/admission"
 )
 
 // Name is the name of the test, and of its checker. It is also the kind of event that holds the
@@ -99,6 +100,7 @@ type Judge struct {
 	FailFast bool        // Ask ends as soon as any written rule is broken; not with AnyRaft
 
 	Progress func(done, begun int) // if set, it is called now and then with the number of conversations
+	SetAside func(why string)      // if set, it is told of each conversation whose complaint this machine explains
 }
 
 // Verdict is the outcome of checking a rule. Its value is the mark that begins the rule's line.
@@ -121,7 +123,7 @@ type Result struct {
 	Observed     string          // what happened, unless the rule was kept
 	Events       []history.Event // the conversation
 	Node         Node            // nil if none was started
-	RestsOnClock bool            // the verdict rests on the clock
+	RestsOnClock bool            // the node has broken the rule only by not acting in time, on a machine that was not held up
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
 	symptom           symptom // zero unless the rule was broken
@@ -161,8 +163,11 @@ func (j Judge) Ask(ctx context.Context) ([]Result, error) {
 	return results, err
 }
 
+// maxNodes is how many nodes may run at once on a machine that keeps up.
+const maxNodes = 60
+
 func (j Judge) newSuite(ctx context.Context, n network) *suite {
-	s := &suite{Judge: j, ctx: ctx, network: n, admission: newAdmission(), snapshotTaken: make(chan struct{})}
+	s := &suite{Judge: j, ctx: ctx, network: n, admission: admission.NewGate(maxNodes), snapshotTaken: make(chan struct{})}
 	s.requestsSeen, s.requestForms, s.replyForms = map[sampleKind][]observation{}, map[sampleKind]form{}, map[replyKind]form{}
 	s.endSampling = sync.OnceFunc(func() { close(s.snapshotTaken) })
 	return s
@@ -174,7 +179,7 @@ type suite struct {
 	dialect
 	ctx       context.Context
 	network   network
-	admission *admission
+	admission *admission.Gate
 
 	begun, done           atomic.Int64 // conversations
 	commitsBeyondMessages atomic.Bool  // its leader has sent a LeaderCommit beyond the end of the message

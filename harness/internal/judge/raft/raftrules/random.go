@@ -124,21 +124,37 @@ func (s *suite) summariseTrialsBriefly(tried []trial) Result {
 	return s.randomResult(Skipped, needsRulesAbove)
 }
 
+// repeatOpenTrials returns tried, with those that stayed open tried again alone, up to the first that is not kept.
+func (s *suite) repeatOpenTrials(tried []trial) []trial {
+	for i := range tried {
+		if slices.ContainsFunc(tried, isBrokenTrial) {
+			break
+		}
+		if tried[i].Verdict == Unknown {
+			tried[i] = s.tryScript(s.ctx, tried[i].script)
+		}
+		if tried[i].Verdict != Kept {
+			break
+		}
+	}
+	return tried
+}
+
+func isBrokenTrial(t trial) bool { return isBroken(t.Result) }
+
 // summariseTrials returns the result of the random conversations. It cuts a failure down first.
 func (s *suite) summariseTrials(tried []trial) Result {
 	if certain := certainFailures(tried); len(certain) > 0 {
 		return s.failureResult(s.shrinkInTime(shortestTrial(certain)))
 	}
 
+	if late := slices.IndexFunc(tried, isBrokenTrial); late >= 0 {
+		return s.failureResult(tried[late])
+	}
+
 	var all activity
 	for _, t := range tried {
-		if t.RestsOnClock { // see askRules
-			t = s.tryScript(s.ctx, t.script)
-		}
-		switch t.Verdict {
-		case Broken:
-			return s.failureResult(s.shrinkInTime(t))
-		case Skipped, Unknown:
+		if t.Verdict != Kept {
 			line := s.randomResult(t.Verdict, t.Observed)
 			line.lacksPrerequisite = t.lacksPrerequisite
 			return line

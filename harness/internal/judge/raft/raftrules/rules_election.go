@@ -218,7 +218,7 @@ func askWaitsForVotes(c *conversation) {
 	c.watchMessages(count)
 }
 
-// askFollowedLeaderStays takes a leader's election for a mistake only if it happens with no other node running, since
+// askFollowedLeaderStays takes a leader's election for a mistake only if the machine was not held up, since
 // a leader may give up if its followers seem to be silent.
 func askFollowedLeaderStays(c *conversation) {
 	c.startForElection()
@@ -227,8 +227,7 @@ func askFollowedLeaderStays(c *conversation) {
 	c.nodeLeads = false // its election is the point here, and no disturbance
 	c.awaitOrFail("has won, but does not keep sending heartbeats", func(m *call) bool {
 		if m.isKind(raftwatch.RequestVote) && m.Term > c.term {
-			c.endIfMachineStarved(time.Since(led))
-			c.restsOnClock = true
+			c.blameClock(min(time.Since(led), time.Second)) // a short hold-up is enough to cost a leader its place
 			c.end(Broken, "began an election while it led, although both followers had acknowledged every message")
 		}
 		return c.isFromCurrentLeader(m) && time.Since(led) > long

@@ -45,7 +45,7 @@ func (s *suite) mergeVariants(asked []rule, all round) {
 				break
 			}
 			result := &all.variants[i][j]
-			if result.RestsOnClock { // see askRules
+			if result.Verdict == Unknown { // see askRules
 				*result = s.askRule(s.ctx, r.as(v))
 			}
 			if result.Verdict == Broken || result.Verdict == Unknown {

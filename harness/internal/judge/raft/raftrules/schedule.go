@@ -11,9 +11,10 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/sys/admission"
 )
 
-// This file decides which conversations are held, and when: first all side by side, and then alone whatever rests on the clock.
+// This file decides which conversations are held, and when: first all side by side, and then alone those that stayed open.
 
 // round holds the outcomes of conversations that were held side by side.
 type round struct {
@@ -77,36 +78,30 @@ func (s *suite) askUntilBroken() (first Result, found bool) {
 	}
 	ctx, stop := context.WithCancel(s.ctx)
 	defer stop()
-	var broken rule
 	var once sync.Once
 	var running sync.WaitGroup
 	for _, r := range s.rulesOfStage() {
 		r.hasNoEnding = true
 		running.Go(func() {
 			if result := s.askRule(ctx, r); result.Verdict == Broken {
-				once.Do(func() { first, broken = result, r })
+				once.Do(func() { first = result })
 				stop()
 			}
 		})
 	}
 	running.Wait()
-	if first.RestsOnClock {
-		first = s.askRule(s.ctx, broken)
-	}
 	return first, first.Verdict == Broken
 }
 
 func (s *suite) askRules(asked []rule, scripts []script) []Result {
 	all := s.askSideBySide(asked, scripts)
 
-	// Many nodes at once can be too much for a small machine. So whatever rests on the clock is asked
-	// again alone, until it is certain that there is a red line and which is the first. Any Raft is told
-	// how many bugs it has, so the first line of each must be certain too.
+	// Many nodes at once can be too much for a small machine. So a rule that stayed open is asked
+	// again alone, until it is known which line is the first red one.
 	red := false
 	for i, r := range asked {
 		result := &all.written[i]
-		isNewBug := s.AnyRaft && isBroken(*result) && !s.isAdvice(r, *result) && !slices.ContainsFunc(all.written[:i], result.failsAlike)
-		if result.RestsOnClock && (!red || isNewBug) {
+		if result.Verdict == Unknown && !red {
 			lackedSnapshot := s.snapshot == nil
 			*result = s.askRule(s.ctx, r)
 			if lackedSnapshot && s.snapshot != nil { // many others needed it
@@ -130,7 +125,7 @@ func (s *suite) askRules(asked []rule, scripts []script) []Result {
 	if slices.ContainsFunc(lines, isBroken) {
 		lines = append(lines, s.summariseTrialsBriefly(all.tried))
 	} else {
-		lines = append(lines, s.summariseTrials(all.tried))
+		lines = append(lines, s.summariseTrials(s.repeatOpenTrials(all.tried)))
 	}
 	if slices.ContainsFunc(lines, isBroken) {
 		return append(lines, s.endingsResult(Skipped, needsRulesAbove))
@@ -146,7 +141,7 @@ func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 
 	var running sync.WaitGroup
 	running.Go(func() { all.tried = s.tryScripts(s.ctx, scripts) })
-	time.Sleep(pace) // the longer conversations queue first: the random ones, and then the later rules
+	time.Sleep(admission.Pace) // the longer conversations queue first: the random ones, and then the later rules
 	for i, r := range slices.Backward(asked) {
 		r.hasNoEnding = r.waitsLong || !s.circumstancesOf(r).endsWithRestart
 		running.Go(func() {
@@ -187,7 +182,7 @@ func (s *suite) askRule(ctx context.Context, r rule) Result {
 		}
 		c.run(r.script)
 		result, watchTime = c.result(r), c.watchTime
-		if c.retryable && c.obstacle != "" && !c.node.Starved(time.Since(c.started)) {
+		if c.mayTellMore() && c.obstacle != "" && !c.node.Starved(time.Since(c.started)) {
 			obstacles[c.obstacle]++
 		}
 		if obstacles[c.obstacle] == maxAttempts {
@@ -197,7 +192,7 @@ func (s *suite) askRule(ctx context.Context, r rule) Result {
 			result.ending = c.holdEnding(r)
 		}
 		c.close()
-		if !c.retryable || ctx.Err() != nil {
+		if !c.mayTellMore() || ctx.Err() != nil {
 			break
 		}
 	}
@@ -241,7 +236,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 		if all.written[i].Verdict != Kept { // its own line says why
 			continue
 		}
-		if result.RestsOnClock {
+		if result.Verdict == Unknown {
 			result = s.askRule(s.ctx, r.onSnapshot())
 			all.onSnapshot[i] = result
 		}

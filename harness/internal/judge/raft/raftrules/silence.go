@@ -33,8 +33,7 @@ func (c *conversation) awaitPort() {
 		c.happensWithin(maxWait, func(*call) bool { return len(done) > 0 })
 	}
 	if err := <-done; err != nil {
-		c.endIfMachineStarved(maxWait)
-		c.restsOnClock = true
+		c.blameClock(maxWait)
 		c.failUnrelated("did not start: %v", err)
 	}
 }
