@@ -152,21 +152,29 @@ func TestWhatCannotBeAskedIsNotGreen(t *testing.T) {
 	}
 }
 
-func TestANodeThatStallsOnceIsAskedAgain(t *testing.T) {
+func TestANodeThatStallsOnceIsAskedAgainOnlyOnABusyMachine(t *testing.T) {
 	t.Parallel()
-	var stalled atomic.Bool
-	results, err := askAll(t, 5, both(withoutElections, func(n *raft) {
-		n.do.onAppend = func(a appendArgs) reply {
-			const ofAWrittenRule = 9 // see askCommitsOnlyWhatItHas
-			if a.LeaderCommit == ofAWrittenRule && a.end() == 1 && !stalled.Swap(true) {
-				n.hang()
+	stallsOnce := func(stalled *atomic.Bool) func(*raft) {
+		return both(withoutElections, func(n *raft) {
+			n.do.onAppend = func(a appendArgs) reply {
+				const ofAWrittenRule = 9 // see askCommitsOnlyWhatItHas
+				if a.LeaderCommit == ofAWrittenRule && a.end() == 1 && !stalled.Swap(true) {
+					n.hang()
+				}
+				return n.onAppend(a)
 			}
-			return n.onAppend(a)
-		}
-	}))
+		})
+	}
+
+	var stalled atomic.Bool
+	results, err := askAll(t, 5, both(stallsOnce(&stalled), onABusyMachine))
 	require.NoError(t, err)
 	assert.True(t, stalled.Load())
 	assert.Empty(t, notKept(results))
+
+	results, err = askAll(t, 5, stallsOnce(new(atomic.Bool)))
+	require.NoError(t, err)
+	assert.Contains(t, notKept(results)[0], "✗ 05.3 a follower commits only what it has: does not reply")
 }
 
 func TestARunThatEndsEarlyBlamesNoNode(t *testing.T) {
@@ -415,6 +423,7 @@ func TestTheRulesThatNeedASnapshotAreAskedAfterAStall(t *testing.T) {
 	t.Parallel()
 	var stalled atomic.Bool
 	results := askSome(t, Judge{Stage: 6}, both(withoutElections, both(installIf(func(n *raft, e entry) bool { return e.Index > n.commitIndex }), func(n *raft) {
+		onABusyMachine(n)
 		n.do.propose = func(command entry, client chan int) {
 			if n.lastIndex() == 30 && !stalled.Swap(true) {
 				n.hang()
