@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,47 +23,81 @@ func pythonStage(t *testing.T, stage string) map[string]string {
 	return files
 }
 
-func TestThePythonDiffsOnThePagesLeadFromTheStarterToStage08(t *testing.T) {
-	if _, err := exec.LookPath("patch"); err != nil {
-		t.Skip("needs patch")
-	}
-	mine := t.TempDir()
-	makeSucceeds(t, "scratch", "IN=python", "MINE="+mine)
+func TestAPageShowsEveryChangeOfItsPythonStageOnce(t *testing.T) {
 	for n := 1; n <= 8; n++ {
-		names, err := filepath.Glob(fmt.Sprintf("../../docs/from-scratch/%02d-*.md", n))
-		require.NoError(t, err)
-		require.Len(t, names, 1)
-		p := readPage(t, strings.TrimPrefix(names[0], "../../"))
-		i := slices.IndexFunc(p.blocks, func(b block) bool { return b.is("python") })
-		require.GreaterOrEqual(t, i, 0, "%s must offer its stage in Python", p.path)
+		var want, shown []string
+		before, after := pythonStage(t, fmt.Sprint(n-1)), pythonStage(t, fmt.Sprint(n))
+		for file := range before {
+			require.Contains(t, after, file, "a page cannot show that a file goes")
+		}
+		for file := range after {
+			for _, c := range changesBetween(before[file], after[file]) {
+				want = append(want, fmt.Sprintf("%02d %s %s", n, file, c.name))
+			}
+		}
 
-		cmd := exec.CommandContext(t.Context(), "patch", "-p1", "-d", mine)
-		cmd.Stdin = strings.NewReader(strings.Join(p.blocks[i].body, "\n") + "\n")
-		out, err := cmd.CombinedOutput()
-		require.NoError(t, err, "%s: %s", p.path, out)
-		require.Equal(t, pythonStage(t, fmt.Sprint(n)), testdir.Files(t, mine), p.path)
+		_, _, name := numbered(t, n)
+		for _, b := range readPage(t, name).blocks {
+			if !b.is("python") {
+				continue
+			}
+			changes, err := pythonChanges("../..", b.directive.arg)
+			require.NoError(t, err)
+			stageAndFile := strings.Join(strings.Fields(b.directive.arg)[:2], " ")
+			for _, c := range changes {
+				shown = append(shown, stageAndFile+" "+c.name)
+			}
+		}
+		require.NotEmpty(t, want)
+		assert.ElementsMatch(t, want, shown, name)
 	}
 }
 
-func TestAPythonDiffIsCheckedAndRefreshed(t *testing.T) {
+func TestDefinitionsHoldEveryLineOfTheirFile(t *testing.T) {
+	isBlank := func(line string) bool { return line == "" }
+	for n := range 9 {
+		for file, text := range pythonStage(t, fmt.Sprint(n)) {
+			var lines []string
+			for _, d := range definitionsIn(text) {
+				lines = append(lines, d.lines...)
+			}
+			assert.Equal(t, slices.DeleteFunc(strings.Split(text, "\n"), isBlank), slices.DeleteFunc(lines, isBlank), file)
+		}
+	}
+}
+
+func TestAPythonBlockIsCheckedAndRefreshed(t *testing.T) {
 	sources := []string{
 		"solutions/from-scratch/python/main.py", "given\n",
 		"solutions/from-scratch/python/server.py", "given\n",
 		"solutions/from-scratch/python/start.sh", "given\n",
-		"solutions/from-scratch/01/python/start.py", "one\n\n\nend\n",
-		"solutions/from-scratch/02/python/start.py", "two\n\n\nend\n",
-		"solutions/from-scratch/02/python/node.py", "new\n",
+		"solutions/from-scratch/01/python/start.py", "import a\n\ndef gone():\n    pass\n\ndef start():\n    one\n    two\n",
+		"solutions/from-scratch/02/python/start.py", "import a\n\ndef start():\n    one\n    three\n\n@cache\ndef new():\n    pass\n",
 	}
-	const stale = "<!-- python: 02 -->\n´´´diff\n´´´\n"
-	c, _ := checkSmallTo(t, quotesDepth, false, stale, sources...)
-	assert.Len(t, c.findings, 1)
-
-	_, after := checkSmall(t, true, stale, sources...)
-	assert.Contains(t, after, "diff\n--- /dev/null\n+++ b/node.py\n@@ -0,0 +1 @@\n+new\n--- a/start.py\n+++ b/start.py\n@@ -1,4 +1,4 @@\n-one\n+two\n\n\n end\n")
-
-	c, _ = checkSmall(t, false, "<!-- python: 09 -->\n´´´diff\n´´´\n", sources...)
-	require.Len(t, c.findings, 1)
-	assert.Contains(t, c.findings[0], "want a stage from 01 to 08")
+	page := func(arg, language, body string) string {
+		return "<!-- python: " + arg + " -->\n´´´" + language + "\n" + body + "´´´\n"
+	}
+	for _, c := range []struct{ arg, language, want string }{
+		{"02 start.py", "diff", "@@ start @@\n     one\n-    two\n+    three\n@@ new @@\n+@cache\n+def new():\n+    pass\n@@ gone @@\n-def gone():\n-    pass\n"},
+		{"02 start.py new", "python", "@cache\ndef new():\n    pass\n"},
+	} {
+		stale := page(c.arg, c.language, "")
+		checked, _ := checkSmallTo(t, quotesDepth, false, stale, sources...)
+		assert.Len(t, checked.findings, 1)
+		_, after := checkSmall(t, true, stale, sources...)
+		assert.Equal(t, page(c.arg, c.language, c.want), after)
+	}
+	for arg, complaint := range map[string]string{
+		"09 start.py":       "want a stage from 01 to 08",
+		"02":                "and a file",
+		"02 server.py":      "does not change server.py",
+		"02 start.py top":   "does not change top in start.py",
+		"02 start.py start": "needs a block of diff",
+	} {
+		checked, _ := checkSmall(t, false, page(arg, "python", ""), sources...)
+		require.Len(t, checked.findings, 1)
+		assert.Contains(t, checked.findings[0], complaint)
+	}
 }
 
 // The download takes its files from package pythonstage, so this also shows that both give the same.
