@@ -34,7 +34,8 @@ done
 # The files that the program hands out. An overlay shows them to the compiler as if they were in
 # harness/zeyrho/bundle, so that nothing is written among the sources.
 echo "${VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo unknown)}" >"$work/bundle/version"
-cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml docs/protocol.md docs/your-own-store.md "$work/bundle"
+cp exercises/your-own-store/[Ss]tore.* exercises/your-own-store/start-*.sh exercises/your-own-store/Cargo.toml "$work/bundle"
+cp "$work/docs/protocol.md" "$work/docs/your-own-store.md" "$work/bundle"
 cp "$work/docs/play.html" "$work/bundle/playground.html"
 touch "$work/bundle/stage-08" # the challenges measure it; each archive builds its own
 entries=
@@ -75,7 +76,7 @@ archive() ( # TARGET: builds and packs it
 	rm "$work/bundle/stage-08"
 	go build $portable -buildvcs=false -ldflags '-s -w' -o "$work/bundle/stage-08" ./solutions/from-scratch/08
 	go build $portable -buildvcs=false -ldflags '-s -w' -overlay "$work/overlay.json" -o "$work/$name/zeyrho" ./harness/zeyrho
-	cp LICENSE "$work/$name"
+	cp LICENSE harness/zeyrho/archive/README.txt "$work/$name"
 	cp -R "$work/docs" "$work/small-store" "$work/$name"
 	licences >"$work/$name/LICENSES-THIRD-PARTY"
 	COPYFILE_DISABLE=1 tar -czf "$work/archives/$name.tar.gz" -C "$work" "$name" # macOS would add ._ files

@@ -107,7 +107,8 @@ fi
 case $from in
 0) echo "Your store begins in $mine, with $starter that refuses every request." ;;
 raft) echo "Your store begins in $mine, with everything but a Raft. Connect yours in $mine/connect.go." ;;
-members | shards) echo "Your store begins in $mine, as a copy of our store with $from." ;;
+members) echo "Your store begins in $mine, as a copy of our store with members." ;;
+shards) echo "Your store begins in $mine, as a copy of our store with shards, and with the two pieces of docs/from-scratch/operator-slips.md." ;;
 [1-8]) echo "Your store begins in $mine, as a copy of our stage 0$from." ;;
 *) echo "Your store begins in $mine, as a copy of our answer to the challenge $from." ;;
 esac

@@ -45,6 +45,7 @@ func unpack(t *testing.T) string {
 	if from == "" {
 		from = t.TempDir()
 		read(t, root, "harness/scripts/dist.sh") // go test repeats a test only if it sees what the test depends on
+		read(t, root, "harness/zeyrho/archive/README.txt")
 		for _, name := range []string{"Cargo.toml", "start-java.sh", "start-rust.sh"} {
 			read(t, root, "exercises/your-own-store/"+name)
 		}
@@ -113,6 +114,8 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 	})
 	for name, check := range map[string]func(*testing.T, string){
 		"it holds every page":               holdsEveryPage,
+		"its pages show its own commands":   pagesShowItsCommands,
+		"its README's commands work":        readmeWorks,
 		"no link is dead":                   noLinkIsDead,
 		"it holds the pages that are named": holdsThePagesThatAreNamed,
 		"it lacks the challenges' answers":  lacksTheAnswers,
@@ -124,6 +127,7 @@ func TestTheArchiveWorksWithoutGo(t *testing.T) {
 	for name, check := range map[string]func(user){
 		"a cluster outlives its leader":            clusterOutlivesItsLeader,
 		"every step is there":                      everyStepIsThere,
+		"doctor says what is missing":              doctorSaysWhatIsMissing,
 		"a starter is judged wrong":                starterIsJudgedWrong,
 		"Python begins at any stage":               pythonBeginsAtAnyStage,
 		"a released Python starter is judged":      releasedPythonStarterIsJudged,
@@ -171,6 +175,22 @@ func (u user) installPython() {
 		u.Skip("needs python3")
 	}
 	u.install(string(python), "python3")
+}
+
+func readmeWorks(t *testing.T, unpacked string) {
+	commands := regexp.MustCompile(`(?m)^    (\S.*)$`).FindAllStringSubmatch(read(t, unpacked, "README.txt"), -1)
+	require.Len(t, commands, 3)
+	u := newUser(t, unpacked)
+	u.installPython()
+	assert.Regexp(t, `ok +python3`, u.types(commands[0][1], 0))
+	u.types(commands[1][1], 0)
+	assert.Contains(t, u.types(commands[2][1], 1), "✗ hello")
+}
+
+func doctorSaysWhatIsMissing(u user) {
+	said := u.types("ZEYRHO_SIGHT=blind ./zeyrho doctor", 0)
+	assert.Regexp(u, `(?s)ok +sh .*optional +python3 +install.*optional +curl +install.*optional +fsync +blind.*container`, said)
+	assert.Regexp(u, `MISSING +sh `, u.types("PATH=/nowhere ./zeyrho doctor", 3))
 }
 
 func pythonBeginsAtAnyStage(u user) {
@@ -313,7 +333,8 @@ func commandsAreSpeltAsStarted(u user) {
 
 	protocol := u.types("zeyrho protocol", 0)
 	assert.Contains(u, protocol, "GET /kv/KEY")
-	assert.NotContains(u, protocol, "go run ./harness")
+	assert.Contains(u, protocol, "\nzeyrho try ")
+	assert.NotRegexp(u, `go run \./harness|make judge-|\./zeyrho`, protocol)
 	assert.Regexp(u, `^zeyrho \S+ `+runtime.GOOS+"/"+runtime.GOARCH, u.types("zeyrho version", 0))
 }
 
@@ -337,7 +358,6 @@ func refusalsGiveAdvice(u user) {
 		"fresh-4 -dir x":         "GROUP=",
 		"sim-7 SEED=1":           "./zeyrho judge-7",
 		"scratch FROM=4":         "./zeyrho new python",
-		"doctor":                 "./zeyrho try -sight",
 		"exercise-4.2":           "make exercise-4.2",
 		"protocol 9":             "from 1 to 8",
 		"dance":                  "usage: ./zeyrho VERB",

@@ -16,23 +16,66 @@ import (
 	"zeyrho/harness/internal/sys/testdir"
 )
 
+var (
+	// aboutAClone matches a passage that keeps a clone's commands.
+	aboutAClone = regexp.MustCompile(`(?s)<!-- Clone -->(.*?)<!-- /Clone -->`)
+	// hasOwnSpelling matches a clone's command for which the download has its own.
+	hasOwnSpelling = regexp.MustCompile(`make (judge-|run-|fresh-|problems-|doctor|help-all|play\b|mark [A-Z]|scratch IN=)|` +
+		`go run (\./harness (try|grade|launch|view|judge|problems|mark)\b|\./steps/[a-z0-9-]+([^a-z0-9/-]|$)|\./solutions/|-C )|` +
+		`MINE=solutions/|/tmp/zeyrho/0\d-|(python3|node) \.\./mine|\$ (cp -i solutions|go test -C \.\./mine)`)
+)
+
+// TestTheChaptersNeedOnlyTheDownload types the chapters' commands.
 func holdsEveryPage(t *testing.T, unpacked string) {
 	linkMarks := regexp.MustCompile(`\]\([^)\s]*\)|\[`)
-	// A chapter shows the download's commands. TestTheChaptersNeedOnlyTheDownload types them.
-	chapter := regexp.MustCompile(`^(\d\d-[^/]+|members)\.md$`)
-	lineWithCommand := regexp.MustCompile(`(?m)^.*(make (run|fresh|problems)-|go (run|build) |MINE=|/tmp/zeyrho/0\d|\./zeyrho |small-store/).*\n`)
+	builds := regexp.MustCompile(`(?m)^go build -o /tmp/zeyrho/0.*\n`)
+	unitTests := regexp.MustCompile("```console\n[^`]*go test -C \\.\\./mine[^`]*```")
+	lines := func(text string) []string { return strings.Split(linkMarks.ReplaceAllString(text, ""), "\n") }
 	for name, text := range testdir.Files(t, root+"/docs") {
 		held := read(t, unpacked, "docs/"+name)
-		if page, isPage := strings.CutSuffix(name, ".md"); isPage {
-			if chapter.MatchString(name) {
-				text, held = lineWithCommand.ReplaceAllString(text, ""), lineWithCommand.ReplaceAllString(held, "")
+		page, isPage := strings.CutSuffix(name, ".md")
+		if !isPage {
+			continue
+		}
+		assert.Contains(t, read(t, unpacked, "docs/"+page+".html"), "download.html#what-to-type")
+
+		text = unitTests.ReplaceAllString(builds.ReplaceAllString(text, ""), "*(This run of Go's unit tests needs a clone, so it is left out.)*")
+		want, got := lines(aboutAClone.ReplaceAllString(text, "$1")), lines(held)
+		require.Len(t, got, len(want), name)
+		for i, line := range want {
+			if !hasOwnSpelling.MatchString(line) {
+				assert.Equal(t, line, got[i], "only the links and the commands of %s may differ", name)
 			}
-			assert.Equal(t, linkMarks.ReplaceAllString(text, ""), linkMarks.ReplaceAllString(held, ""), "only the links of %s may differ", name)
-			assert.Contains(t, read(t, unpacked, "docs/"+page+".html"), "<code>./zeyrho</code> for <code>make</code>")
 		}
 	}
 	assert.Contains(t, read(t, unpacked, "docs/contents.html"), `href="from-scratch/01-map.html"`)
 	assert.NotContains(t, read(t, unpacked, "docs/projector.html"), ".build/", "its script links to the playground")
+}
+
+func pagesShowItsCommands(t *testing.T, unpacked string) {
+	ownVerb := regexp.MustCompile(`\./zeyrho ([a-z][a-z0-9-]*)(?:[^\w-]|$)`)
+	verbs := map[string]string{} // a page for each
+	for name, text := range testdir.Files(t, root+"/docs") {
+		if path.Ext(name) != ".md" && name != "projector.html" && name != "workshop-sheet.html" {
+			continue
+		}
+		held := read(t, unpacked, "docs/"+name)
+		var kept strings.Builder
+		for _, passage := range aboutAClone.FindAllString(text, -1) {
+			kept.WriteString(passage)
+		}
+		assert.Equal(t, hasOwnSpelling.FindAllString(kept.String(), -1), hasOwnSpelling.FindAllString(held, -1),
+			"%s may show a clone's commands only in a passage about a clone", name)
+		for _, m := range ownVerb.FindAllStringSubmatch(held, -1) {
+			verbs[m[1]] = name
+		}
+	}
+
+	require.Contains(t, verbs, "judge-4")
+	u := newUser(t, unpacked)
+	for verb, name := range verbs {
+		assert.Contains(t, u.types("./zeyrho "+verb+" -h", 0), "usage: ./zeyrho ", "%s, on %s", verb, name)
+	}
 }
 
 func noLinkIsDead(t *testing.T, unpacked string) {

@@ -10,7 +10,6 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge"
 	"zeyrho/harness/internal/judge/course"
-	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/targets"
 )
 
@@ -34,12 +33,6 @@ judge-raft judges a Raft that you already have: see docs/your-own-raft.md.
 You can export any of these but DATA.
 For JSON and more: %[1]s try -h
 `
-
-// doctorAdvice is the answer to the verb doctor.
-const doctorAdvice = `there is nothing to check: this program needs only sh and your language.
-To see whether it can cut the power here: %s try -sight
-Unless that prints power, power failures go untested, and a store without its fsync can pass.
-` + sight.Remedy
 
 // judgeStage returns the verb judge-N for a stage, a part or a challenge.
 func (d Download) judgeStage(which string) func(context.Context, []string) (int, error) {

@@ -10,7 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/course"
 )
 
-// referencePages are the pages that the verb protocol prints, in order.
+// referencePages are the pages that the verb protocol prints, in order. They come with the download's commands.
 var referencePages = []string{"protocol.md", "your-own-store.md"}
 
 // sectionsOf lists the headings of the sections that each stage needs.
@@ -60,12 +60,12 @@ With the name of a part, it prints what that part adds: `+course.ListParts()+"."
 // It leaves out the introduction, which only links to them.
 func printSections(page string, wanted []string) {
 	printing := false
-	for line := range strings.Lines(strings.ReplaceAll(unfold(page), "../mine/", "")) {
+	for line := range strings.Lines(unfold(page)) {
 		if strings.HasPrefix(line, "##") {
 			printing = wanted == nil || slices.Contains(wanted, strings.Trim(line, "# \n"))
 		}
 		if printing && !forBrowsers(line) {
-			fmt.Print(cmdline.Respell(line))
+			fmt.Print(strings.ReplaceAll(line, "./zeyrho ", cmdline.Harness()+" "))
 		}
 	}
 }
