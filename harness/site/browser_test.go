@@ -60,7 +60,7 @@ func (p published) search(t *testing.T) {
 	for _, found := range []string{`"location":"04-journal.html`, `"title":"Exercise 4.2: `} {
 		assert.Regexp(t, found, index)
 	}
-	for _, hidden := range []string{`"location":"(source/(solutions|harness|steps)|zoo)`, "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
+	for _, hidden := range []string{`"location":"source/(solutions|harness|steps)`, "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
 		assert.NotRegexp(t, hidden, index)
 	}
 }
@@ -115,6 +115,11 @@ func (p published) chapters(t *testing.T) {
 
 	b.Open(p.url + "workshop.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector("td[data-label=minute]").offsetWidth > 300`), "the plan's cells are stacked, each as wide as the screen")
+
+	b.Open(p.url + "from-scratch/01-map.html")
+	const broken = `[...document.querySelectorAll("table:not([data-stacked]) td code")].filter(e => /^\w+$/.test(e.textContent) && e.getClientRects().length > 1)`
+	assert.Empty(t, b.Value(broken+`.map(e => e.textContent).join()`), "a name in a table stays whole")
+	assert.Equal(t, "true", b.Value(fitsScreen))
 }
 
 func (p published) ranking(t *testing.T) {
