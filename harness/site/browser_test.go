@@ -106,7 +106,7 @@ func (p published) chapters(t *testing.T) {
 	b := browsertest.Start(t, 360, 640)
 	b.Open(p.url + "05-replication.html")
 	assert.Equal(t, "true", b.Value(`[...document.querySelectorAll("article img")].every(img => img.width <= innerWidth)`), "pictures fit")
-	assert.Contains(t, b.Text(".next"), "stage 06")
+	assert.Contains(t, b.Text(".next"), "Build 06")
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("iframe").length`), "a tour is not loaded before the reader comes near")
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
