@@ -29,6 +29,7 @@ jobs:
     timeout-minutes: 350
     env:
       FULL: 1
+      STRICT: 1
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7

@@ -37,8 +37,11 @@ func Start(t *testing.T, width, height int) *Tab {
 			path = found
 		}
 	}
-	if path == "" || testing.Short() {
-		t.Skip("needs Chromium or Chrome, and FULL=1")
+	if testing.Short() {
+		t.Skip("starts a browser: FULL=1")
+	}
+	if path == "" {
+		t.Skip("needs Chromium or Chrome")
 	}
 	toBrowser, in, err := os.Pipe()
 	require.NoError(t, err)

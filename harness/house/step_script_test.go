@@ -91,7 +91,7 @@ func typeInCourse(t *testing.T, dir, line string) (said string, status int) {
 	realGo, err := exec.LookPath("go")
 	require.NoError(t, err)
 	path := filepath.Join(dir, "bin") + ":" + os.Getenv("PATH")
-	const newcomer = "unset GOGC GOMEMLIMIT FULL MAKEFLAGS MAKELEVEL; "
+	const newcomer = "unset GOGC GOMEMLIMIT FULL STRICT MAKEFLAGS MAKELEVEL; "
 	return runIn(t, dir, "env", "REAL_GO="+realGo, "PATH="+path, "sh", "-c", newcomer+line)
 }
 
@@ -154,6 +154,49 @@ func TestTheJobsOfCIFindWhatAStepLeavesOut(t *testing.T) {
 	assert.Subset(t, strings.Split(named, "\n"), []string{"  gofmt", "  vet", "  Test in steps/01-map/p, under the race detector"}, said)
 }
 
+func TestOnlyAStrictRunFailsForASkip(t *testing.T) {
+	const skips = `package p
+
+import "testing"
+
+func TestListed(t *testing.T) { t.Skip("needs strace") }
+func TestBusy(t *testing.T)   { t.Skip("the machine is busy") }
+`
+	dir := tinyCourse(t, map[string]string{"steps/01-map/p/skip_test.go": skips})
+	said, status := typeInCourse(t, dir, "make test")
+	assert.Zero(t, status, said)
+	assert.NotContains(t, said, "skip")
+
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "harness/internal/skips"), os.DirFS("../internal/skips")))
+	said, status = typeInCourse(t, dir, "rm harness/internal/skips/*_test.go; make test STRICT=1")
+	assert.NotZero(t, status, said)
+	assert.Contains(t, said, "    skipped TestListed: needs strace\n")
+	assert.Contains(t, said, "above:\n  TestBusy in steps/01-map/p\n")
+}
+
+func TestNoResultIsCached(t *testing.T) {
+	const startsAProgram = `package p
+
+import (
+	"os/exec"
+	"testing"
+)
+
+func Test(t *testing.T) {
+	if exec.Command("sh", "../../../program.sh").Run() != nil {
+		t.Fail()
+	}
+}
+`
+	dir := tinyCourse(t, map[string]string{"steps/01-map/p/p_test.go": startsAProgram, "program.sh": "exit 0"})
+	said, status := typeInCourse(t, dir, "make test")
+	assert.Zero(t, status, said)
+
+	said, status = typeInCourse(t, dir, "echo exit 1 >program.sh; make test")
+	assert.NotZero(t, status, said)
+	assert.Contains(t, said, "above:\n  Test in steps/01-map/p\n")
+}
+
 func TestWithoutTheRaceDetectorStep02IsTestedOnceAndSaysSo(t *testing.T) {
 	said, status := typeInCourse(t, tinyCourse(t, map[string]string{"no-compiler": ""}), "make step-2")
 	assert.Zero(t, status, said)
@@ -176,7 +219,7 @@ func TestAStepIgnoresNoSettingInSilence(t *testing.T) {
 
 func TestACacheFolderThatCannotBeMadeNamesTheVariableThatMovesIt(t *testing.T) {
 	if runtime.GOOS == "darwin" {
-		t.Skip("on macOS, no variable moves the folder")
+		t.Skip("needs Linux: on macOS, no variable moves the folder")
 	}
 	// Not even root can make a folder below a file.
 	said, status := typeInCourse(t, tinyCourse(t, nil), "XDG_CACHE_HOME=$PWD/go.mod/cache sh harness/scripts/test.sh 1")

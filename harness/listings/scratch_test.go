@@ -241,7 +241,7 @@ func TestAStageSaysWhichSettingIsMissing(t *testing.T) {
 
 func TestOurStagePassesTheTestsThatReadersAreSpared(t *testing.T) {
 	if testing.Short() {
-		t.Skip("compiles the tests of a stage")
+		t.Skip("compiles the tests of a stage: FULL=1")
 	}
 	tests, err := filepath.Abs("testdata/ours_test.go")
 	require.NoError(t, err)

@@ -227,7 +227,7 @@ func TestWhatLastsBecomesABand(t *testing.T) {
 
 func TestALongRunFitsInAPage(t *testing.T) {
 	if testing.Short() {
-		t.Skip("it is long")
+		t.Skip("it is long: FULL=1")
 	}
 	h := run(busy, 1)
 	require.Greater(t, len(h.Ops), 20_000)

@@ -114,7 +114,7 @@ func paused(pid int) bool {
 
 func TestTheWorkBehindAWrapperCounts(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
-		t.Skip("this system does not say how long a thread has run")
+		t.Skip("needs Linux, which says how long a thread has run")
 	}
 	p := start(t, newWorld(t), kept("wrapper", "sh", "-c", "while :; do :; done & wait"))
 	assert.Eventually(t, func() bool { return p.Turns().Ran > 100*time.Millisecond }, 10*time.Second, 10*time.Millisecond)

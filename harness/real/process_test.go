@@ -131,7 +131,7 @@ func TestNothingOutlivesItsWorld(t *testing.T) {
 
 func TestNothingOutlivesAHarnessThatIsKilled(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("only Linux kills the children")
+		t.Skip("needs Linux, which kills the children")
 	}
 	p := start(t, newWorld(t), helper("harness"))
 	m, err := p.WaitLine(within(t, 10*time.Second), regexp.MustCompile(`child (\d+)`))

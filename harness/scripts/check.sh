@@ -7,7 +7,6 @@
 set -eu
 
 here=$(dirname "$0")
-. "$here/checklist.sh"
 . "$here/gotest.sh"
 
 usual='lint house judge readme race pages exercises simulator download'
@@ -35,11 +34,17 @@ run_with_one_alone() { # FLAG, PACKAGES, THE ONE
 	run "$1" "$3"
 }
 
-# Go's cache of results would miss a change to the harness, which this test builds. Only -v shows
-# that a test was skipped because its verdict is a ?.
-real_systems() {
-	listen go test -C exercises/real-systems -vet off -count 1 -v . || fail 'the experiments on real databases'
-	echo "$found" | grep -Ev '^(=== RUN|--- PASS|PASS$)'
+judge() {
+	[ -z "$short" ] || echo "left to the job race: $left_to_race"
+	run_with_one_alone "${short:+-skip=$left_to_race}" "$(packages_of judge)" $judge
+}
+
+# FULL=1 includes these in the job judge. They are all slow, and -v shows progress.
+mistakes() {
+	set -- "$short" "$timeout"
+	short='' timeout=4h
+	run '-v -run=^TestTeeth' $judge
+	short=$1 timeout=$2
 }
 
 run_job() {
@@ -49,10 +54,8 @@ run_job() {
 		run '' "$(packages_of house)"
 		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
 		;;
-	judge) run_with_one_alone "${short:+-skip=$left_to_race}" "$(packages_of judge)" $judge ;;
-	readme)
-		check README '' go test -vet off -count 1 -timeout $timeout ./harness/internal/docs/readme -type
-		;;
+	judge) judge ;;
+	readme) run '' './harness/internal/docs/readme -type' ;;
 	race)
 		find_race
 		run_with_one_alone "$race" "$(with_race "$(tested .)")" $judge
@@ -60,12 +63,10 @@ run_job() {
 	pages) run_with_one_alone '' "$(packages_of pages)" zeyrho/harness/listings ;; # its blocks run the judge too
 	exercises)
 		run '' "$(packages_of exercises)"
-		real_systems
+		run '-C exercises/real-systems' .
 		;;
 	simulator | download) run '' "$(packages_of "$1")" ;;
-	mistakes) # -v shows progress. FULL=1 includes these in the job judge
-		go test -v -vet off -count 1 -timeout 4h -run '^TestTeeth' $judge || fail 'the tests named TestTeeth…'
-		;;
+	mistakes) mistakes ;;
 	*)
 		echo "There is no job '$1'. The jobs are: $usual mistakes" >&2
 		exit 2

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Read by test.sh, check.sh and audit.sh, which have set $here.
+# Read by gotest.sh and audit.sh, which have set $here.
 
 . "${here:?}/clock.sh"
 

@@ -7,7 +7,7 @@
 set -eu
 
 here=$(dirname "$0")
-. "$here/checklist.sh"
+. "$here/gotest.sh"
 
 # Each part is NAME:PIECES. Its stores are in $stores/NAME/python and $stores/NAME/javascript.
 parts='members:1-6 shards:1-10'
@@ -67,9 +67,9 @@ check_types() { # FOLDER...
 		$bin/pyright --warnings --project $tools
 }
 
-# Go's cache of results would miss a change to the stores, which the tests start as programs.
 requests() {
-	check requests '' go test -count 1 ./solutions/from-scratch
+	short= # a test that starts these stores counts as slow
+	run '' ./solutions/from-scratch
 }
 
 # The judge starts a store hundreds of times. So leave out a launcher such as pyenv's, and the installed
@@ -95,9 +95,7 @@ judge_stores() { # NAME, FOLDER, PIECES
 
 # Each stage is judged in the folder that a reader would get.
 stages() { # N...
-	work=$(mktemp -d)
-	trap 'rm -rf "$work"' EXIT
-	trap 'exit 130' INT TERM
+	work=$(mktemp -d "$TMPDIR/stages.XXXXXX")
 	for stage; do
 		check "python 0$stage" '' judge_stage "$stage"
 	done

@@ -41,7 +41,7 @@ var growths = map[string]growth{
 // withTools returns u with this machine's programs, or skips the test if the command installed fails.
 func (u user) withTools(installed string) user {
 	if said, err := exec.Command("sh", "-c", installed).CombinedOutput(); err != nil {
-		u.Skipf("%s: %v %s", installed, err, said)
+		u.Skipf("needs %s to succeed: %v %s", installed, err, said)
 	}
 	u.env = append(os.Environ(), "PATH="+u.bin+":"+os.Getenv("PATH"), "TMPDIR="+u.TempDir(), "MINE=")
 	return u

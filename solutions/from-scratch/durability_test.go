@@ -36,7 +36,7 @@ var stagesWithALog = []string{"04", "05", "06", "07", "08", "members", "shards"}
 // eachAnswer runs a test for every such store from the stage first on.
 func eachAnswer(t *testing.T, first string, test func(*testing.T, answer)) {
 	if testing.Short() {
-		t.Skip("starts stores in each language")
+		t.Skip("starts stores in each language: FULL=1, or make languages")
 	}
 	for _, language := range []string{"go", "python", "javascript"} {
 		for _, stage := range stagesWithALog {
@@ -151,7 +151,7 @@ func TestASecondStartChangesNothing(t *testing.T) {
 
 func TestJavaScriptAcknowledgesNothingInAReplacedLog(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts Node.js")
+		t.Skip("starts Node.js: FULL=1, or make languages")
 	}
 	s, dir := freeAddress(t), t.TempDir()
 	newAnswer(t, "javascript", "08").run(t, s, dir)
@@ -238,7 +238,7 @@ func TestWhatIsCutIsKept(t *testing.T) {
 // Only the Go starts quickly enough to try every byte.
 func TestNoSingleZeroCostsAWrite(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts a store a thousand times")
+		t.Skip("starts a store a thousand times: FULL=1, or make languages")
 	}
 	p := newAnswer(t, "go", "06")
 	dir := p.oldDirectory(t)
@@ -451,7 +451,7 @@ func TestARefusedSnapshotIsNotSentOnEveryTick(t *testing.T) {
 
 func TestPythonKeepsTextAtItsSize(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts Python")
+		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	const script = `
 import json, server
@@ -505,7 +505,7 @@ $`, string(said), "each reason is given once")
 
 func TestPythonListsAPrefixThatIsNotPercentEncoded(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts Python")
+		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	s := start(t, program(t, "python"))
 	for _, key := range []string{"voilà", "Åsa", "хлеб"} { // each has a byte that is a space in Latin-1
@@ -518,7 +518,7 @@ func TestPythonListsAPrefixThatIsNotPercentEncoded(t *testing.T) {
 
 func TestPythonEndsQuietlyAtCtrlC(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts Python")
+		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	python := program(t, "python")[0]
 	for _, file := range []string{"python/main.py", "members/python/main.py", "shards/python/main.py", "../../exercises/your-own-store/store.py"} {
@@ -549,7 +549,7 @@ for error in None, OSError(errno.ENOTSUP, ""), OSError(errno.EIO, ""):
         print("error")
 `
 	if testing.Short() {
-		t.Skip("starts Python")
+		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	for _, stage := range stagesWithALog {
 		p := newAnswer(t, "python", stage)

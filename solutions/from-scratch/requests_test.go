@@ -108,7 +108,7 @@ func txn(body string) request { return request{"POST /txn", "", body} }
 
 func TestTheStoresObeyOrRefuse(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts a store in each language")
+		t.Skip("starts a store in each language: FULL=1, or make languages")
 	}
 	for _, language := range []string{"go", "python", "javascript"} {
 		t.Run(language, func(t *testing.T) {
@@ -155,7 +155,7 @@ func (s store) obeys(t *testing.T) {
 // The interpreters pretend to be old. Real old ones can be listed in OLD_PYTHON and OLD_NODE.
 func TestAnOldInterpreterIsNamed(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts Python and Node.js")
+		t.Skip("starts Python and Node.js: FULL=1, or make languages")
 	}
 	for _, c := range []struct{ language, flag, pretend, variable, want string }{
 		{"python", "-c", `import runpy, sys; sys.version_info = (3, 10, 9); runpy.run_path(sys.argv[1], run_name="__main__")`, "OLD_PYTHON", "Python 3.11"},

@@ -24,7 +24,7 @@ import (
 
 func TestShardsSurviveAnOperatorsSlips(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts stores in each language")
+		t.Skip("starts stores in each language: FULL=1, or make languages")
 	}
 	for _, language := range []string{"go", "python", "javascript"} {
 		t.Run(language, func(t *testing.T) {

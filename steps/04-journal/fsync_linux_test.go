@@ -24,7 +24,7 @@ func strace(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	path, err := exec.LookPath("strace")
 	if err != nil || exec.Command(path, "-o", os.DevNull, "true").Run() != nil {
-		t.Skip("strace is missing here, or may not trace")
+		t.Skip("needs strace, and permission to trace")
 	}
 	return exec.Command(path, args...)
 }

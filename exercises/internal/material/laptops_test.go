@@ -73,7 +73,7 @@ func runInOwnNamespaces(t *testing.T) {
 	}
 	out, err := unshare("sh", "-ec", "curl --version >/dev/null"+makeSwitch+makeLaptop, "sh", "1").CombinedOutput()
 	if err != nil {
-		t.Skipf("docs/three-laptops.md is NOT tested: that needs Linux's network namespaces, unshare, ip and curl: %v: %s", err, out)
+		t.Skipf("needs a user namespace with a network of its own, ip and curl, so docs/three-laptops.md is NOT tested: %v: %s", err, out)
 	}
 
 	dir := t.TempDir()

@@ -29,7 +29,7 @@ func TestTheStartersOfYourOwnStoreAnswerTheFirstRequest(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 			if out, err := exec.Command("sh", "-c", c.installed).CombinedOutput(); err != nil {
-				t.Skipf("%s: %v %s", c.installed, err, out)
+				t.Skipf("needs %s to succeed: %v %s", c.installed, err, out)
 			}
 			_, port, _ := net.SplitHostPort(labtest.FreeAddress(t))
 			cmd := exec.Command("sh", "-c", c.start, filepath.Join(repository, "exercises", "your-own-store", file), t.TempDir())

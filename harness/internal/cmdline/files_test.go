@@ -26,7 +26,7 @@ func TestOutputAvoidsWhatARunAsRootHasLeft(t *testing.T) {
 				const nobody = 65534
 				require.NoError(t, os.Chmod(".", 0o777))
 				if err := syscall.Setreuid(nobody, 0); err != nil {
-					t.Skip("there is no other user:", err)
+					t.Skip("needs a second user:", err)
 				}
 				defer syscall.Setreuid(0, 0)
 			}

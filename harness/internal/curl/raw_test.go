@@ -46,7 +46,7 @@ func TestAPortThatDoesNotRefuseIsGivenUp(t *testing.T) {
 	began := time.Now()
 	for n := 0; Knock(addr); n++ {
 		if n == 20 {
-			t.Skip("this system's queue does not fill up")
+			t.Skip("needs Linux, or another system whose queue fills up")
 		}
 	}
 	assert.Less(t, time.Since(began), 20*time.Second, "the system's own limit is more than a minute")

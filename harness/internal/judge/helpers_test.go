@@ -142,8 +142,23 @@ func try(t testing.TB, args ...string) (status int, said string) {
 	return tryInto(t, t.TempDir(), args...)
 }
 
-// tryInto is try, and leaves the judge's files in outputDir.
+// machine is shared by everything that builds or judges a store, unless a run needs it alone.
+var machine sync.RWMutex
+
+// tryInto is try, and leaves the judge's files in outputDir. If the machine was too busy for a verdict, it runs
+// the judge once more, alone. No other verdict gets a second run, because a reader's would not.
 func tryInto(t testing.TB, outputDir string, args ...string) (status int, said string) {
+	status, said = tryHolding(t, machine.RLocker(), outputDir, args)
+	if status != cmdline.ExitInconclusive || !strings.Contains(unwrapped(said), "too busy") {
+		return status, said
+	}
+	t.Log("the machine was too busy, so this runs again alone:\n" + said)
+	return tryHolding(t, &machine, outputDir, args)
+}
+
+func tryHolding(t testing.TB, lock sync.Locker, outputDir string, args []string) (status int, said string) {
+	lock.Lock()
+	defer lock.Unlock()
 	var out lockedBuffer
 	o := options{out: &out, outputDir: outputDir, harnessProgram: harnessProgram(t), buildStage08: buildStage08}
 	status, err := o.try(t.Context(), args)
@@ -184,15 +199,15 @@ func requireVerdict(t *testing.T, status int, words string, args ...string) {
 // needSight skips the test unless this machine can find a missing sync in that way.
 func needSight(t *testing.T, way sight.Sight) {
 	t.Helper()
-	var err error
 	switch way {
 	case sight.Power:
-		_, err = sight.In(t.TempDir())
+		if _, err := sight.In(t.TempDir()); err != nil {
+			t.Skip("this machine cannot cut the power:", err)
+		}
 	case sight.Cache:
-		err = real.ProbeDirty(t.TempDir())
-	}
-	if err != nil {
-		t.Skip(err)
+		if err := real.ProbeDirty(t.TempDir()); err != nil {
+			t.Skip("needs a file system that says what is still in memory:", err)
+		}
 	}
 }
 

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -120,33 +119,18 @@ func TestOurAnswerToAPartKeepsAllEarlierGuarantees(t *testing.T) {
 	}
 }
 
-// requireScriptObjects requires that c's test finds the bug, for the right reason. Like runUntilRed, it tries three times.
+// requireScriptObjects requires that c's test finds the bug, for the right reason.
 func (c redCase) requireScriptObjects(t *testing.T) {
 	require.NotEmpty(t, c.Saw, `%s needs a line "Saw: REGEXP" after "Red: %s"`, c.store.File(), c.Test)
 	l := levelOf(t, c.store)
 	s, _ := findTest(t, c.Test)
-	const attempts = 3
-	var status int
-	var said, saw, hint string
-	var failure history.Event
-	var h history.History
-	for range attempts {
-		dir := t.TempDir()
-		status, said = tryInto(t, dir, l.arguments(s.Name, storeProgram(t, c.store.Name))...)
-		h = readHistory(t, dir, s.Name)
-		failure = scriptFailure(h)
-		saw, hint = failure.Text, scriptHint(h)
-		if regexp.MustCompile(c.Saw).MatchString(saw) && strings.Contains(hint, c.Hint) && (c.Hint == "") == (hint == "") {
-			break
-		}
-		t.Logf("an attempt has missed it: %q, %q", saw, hint)
-	}
+	dir := t.TempDir()
+	status, said := tryInto(t, dir, l.arguments(s.Name, storeProgram(t, c.store.Name))...)
+	h := readHistory(t, dir, s.Name)
+	saw, hint := scriptFailure(h).Text, scriptHint(h)
 	require.Regexp(t, c.Saw, saw, "%s", said)
 	require.Contains(t, hint, c.Hint, "%s", said)
 	require.Equal(t, c.Hint == "", hint == "", "%s", said)
-	if status == cmdline.ExitInconclusive && failure.Late {
-		t.Skip("the script objects, but this machine is too busy for a ✗")
-	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
 	for _, words := range []string{"✗ " + s.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
 		assert.Contains(t, unwrapped(said), unwrapped(words))

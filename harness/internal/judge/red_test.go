@@ -159,12 +159,10 @@ func (c redCase) requireCheckersObject(t *testing.T) {
 	if q.isChallenge() {
 		flags = append(flags, "-beside", referenceFor(t, q))
 	}
-	status, said, h := c.runUntilRed(t, q, slices.Concat(flags, []string{"--"}, storeCommand(t, c.store.Name)))
+	dir := t.TempDir()
+	status, said := tryInto(t, dir, slices.Concat(flags, []string{"--"}, storeCommand(t, c.store.Name))...)
+	h := readHistory(t, dir, q.Name)
 	require.Empty(t, c.missing(q, h), "nobody raised these objections, which %s expects:\n%s", c.store.File(), said)
-	if check.All(q.Judge(&h)).Verdict == check.Inconclusive {
-		require.Equal(t, cmdline.ExitInconclusive, status, "%s", said)
-		t.Skip("the checkers object, but this machine is too busy for a ✗")
-	}
 	require.Equal(t, cmdline.ExitViolation, status, "%s", said)
 	t.Log("the judge says:\n" + said) // for whoever has added the test, and runs it with -v
 	assert.Contains(t, said, fmt.Sprintf("✗ %s: %s", q.Name, q.Asks))
@@ -183,22 +181,6 @@ func referenceFor(t *testing.T, q placedTest) string {
 		return stageProgram(t, 8)
 	}
 	return storeProgram(t, "acknowledges-at-once")
-}
-
-// runUntilRed runs try until the checkers object, at most three times. A stray election or a slow client can make
-// a fault miss its moment. A check that is broken misses the mistake every time.
-func (c redCase) runUntilRed(t *testing.T, q placedTest, args []string) (status int, said string, h history.History) {
-	const attempts = 3
-	for range attempts {
-		dir := t.TempDir()
-		status, said = tryInto(t, dir, args...)
-		h = readHistory(t, dir, q.Name)
-		if c.missing(q, h) == nil {
-			break
-		}
-		t.Log("an attempt has missed", c.missing(q, h))
-	}
-	return status, said, h
 }
 
 // missing returns the objections that c wants, and that q's checkers do not raise against h.

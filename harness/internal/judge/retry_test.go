@@ -24,7 +24,7 @@ func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {
 	const launcher = `[ "$(grep '^Seccomp_filters' /proc/self/status)" = "$1" ] && exec "$0"`
 	filters, err := exec.Command("grep", "^Seccomp_filters", "/proc/self/status").Output() // not our own: a probe may have left one on our first thread
 	if err != nil {
-		t.Skip("this kernel does not count a program's filters")
+		t.Skip("needs Linux 5.9, which counts a program's filters")
 	}
 	program := stageProgram(t, 4)
 	requireVerdict(t, cmdline.ExitOK, "only if the judge does not watch", "-scenario", "on-the-disk", "--", "sh", "-c", launcher, program, strings.TrimSpace(string(filters)))

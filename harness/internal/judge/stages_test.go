@@ -75,15 +75,8 @@ func TestTeethFindTheClassicMistakes(t *testing.T) {
 				t.Parallel()
 			}
 			c.skipIfBlind(t)
-			var all string
-			for seed := 1; seed <= 3; seed++ {
-				found, said := c.isFound(t, seed)
-				if found {
-					return
-				}
-				all += said
-			}
-			t.Errorf("not found with three seeds, or not with a hint that says %q:\n%s", c.Hint, all)
+			found, said := c.isFound(t, 1)
+			assert.True(t, found, "not found, or not with a hint that says %q:\n%s", c.Hint, said)
 		})
 	}
 }

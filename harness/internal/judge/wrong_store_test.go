@@ -25,7 +25,9 @@ func storeCommand(t testing.TB, name string) []string {
 	t.Helper()
 	root := repository(t)
 	setUpBuilder.Do(func() { builder.Root, builder.Dir = root, programDir })
+	machine.RLock()
 	command, err := builder.Command(name)
+	machine.RUnlock()
 	require.NoError(t, err)
 	if _, err := exec.LookPath(command[0]); err != nil && !filepath.IsAbs(command[0]) {
 		t.Skip("needs ", command[0])

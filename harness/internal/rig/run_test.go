@@ -103,7 +103,7 @@ func TestALongRunQueueInTheHarnessIsRecorded(t *testing.T) {
 
 func TestAStoreThatSpinsOrHangsIsNotStarved(t *testing.T) {
 	if overloaded() {
-		t.Skip("this machine is overloaded")
+		t.Skip("needs Linux, or a Mac that is not overloaded")
 	}
 	const d = time.Second
 	assert.True(t, starved(real.Turns{Ran: d / 10, Waited: d * 9 / 10}, d))

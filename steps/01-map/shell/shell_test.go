@@ -271,7 +271,7 @@ func TestAStepAddsVerbsOfItsOwn(t *testing.T) {
 // programs can talk to it.
 func FuzzWhatIsQuotedComesBack(f *testing.F) {
 	for _, seed := range []string{"", "plain", "a b", `"`, `\`, "\n", "\r\n", "\x00\xff", "日本", "\ufffd", "'", "`", "#", "\u00a0", "\xed\xa0\x80"} {
-		f.Add("k"+seed, seed)
+		f.Add("k"+strings.ToValidUTF8(seed, ""), seed)
 	}
 	f.Fuzz(func(t *testing.T, key, value string) {
 		if kv.Put(key, []byte(value)).Check() != nil {

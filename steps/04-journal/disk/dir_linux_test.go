@@ -20,7 +20,7 @@ func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 		require.NoError(t, err)
 		defer above.Close()
 		if above.Sync() == nil {
-			t.Skip("/proc can be synced here")
+			t.Skip("needs a file system that cannot be synced, and /proc can be")
 		}
 		_, err = disk.OpenDir(volume)
 		require.NoError(t, err)
@@ -31,6 +31,6 @@ func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 	out, err := c.CombinedOutput()
 	require.NotContains(t, string(out), "--- FAIL")
 	if !strings.Contains(string(out), "--- PASS") {
-		t.Skipf("no such volume can be made here: %v: %s", err, out)
+		t.Skipf("needs a user namespace in which to make such a volume: %v: %s", err, out)
 	}
 }

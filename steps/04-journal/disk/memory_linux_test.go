@@ -43,7 +43,7 @@ exec "$@"`
 	c.Env = append(os.Environ(), overlaysVariable+"="+dir)
 	out, err := c.CombinedOutput()
 	if err != nil && !strings.Contains(string(out), "--- FAIL") {
-		t.Skipf("nothing can be mounted here: %v: %s", err, out)
+		t.Skipf("needs a user namespace in which to mount: %v: %s", err, out)
 	}
 	require.NoError(t, err, "%s", out)
 }
@@ -53,7 +53,7 @@ func readFromDisk(t *testing.T) (n int) {
 	t.Helper()
 	b, err := os.ReadFile("/proc/self/io")
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs a file system that counts reads:", err)
 	}
 	_, line, _ := strings.Cut(string(b), "\nread_bytes: ")
 	_, err = fmt.Sscan(line, &n)
@@ -77,7 +77,7 @@ func TestRewriteMakesLinuxForgetWhatItHasInMemory(t *testing.T) {
 	require.NoError(t, err)
 	defer plain.Close()
 	if readAfter(func() error { return unix.Fadvise(int(plain.Fd()), 0, 0, unix.FADV_DONTNEED) }) < len(text)/2 {
-		t.Skip("nothing is read from a disk here, or nobody counts it")
+		t.Skip("needs a file system that reads from a disk, and counts it")
 	}
 	require.Greater(t, readAfter(func() error { return f.(disk.Rewriter).Rewrite(int64(len(text) - 1)) }), len(text)/2)
 }

@@ -38,7 +38,7 @@ type block struct {
 // repository returns the root of the repository, or skips a test that was not asked for.
 func repository(t *testing.T) string {
 	if !*typeThem {
-		t.Skip("clones and builds the repository: -type")
+		t.Skip("clones and builds the repository: -type, as in the job readme")
 	}
 	root, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
