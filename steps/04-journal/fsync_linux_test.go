@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/labtest"
 )
 
 // The tests in this file watch the system calls of the program itself. Between -sync and
@@ -102,14 +104,14 @@ func TestTheProgramSyncsTheNamesOfItsFiles(t *testing.T) {
 	}
 	// Lines about other calls, or about the end of a call, may come in between.
 	call := regexp.MustCompile(`(?m)^\d+ +(rename|fsync\(\d+<` + regexp.QuoteMeta(dir) + `>)`)
-	require.Eventually(t, func() bool { // the last rename may have only just happened
+	labtest.Await(t, "the directory is synced after each renaming", func() bool { // the last rename may have only just happened
 		var order strings.Builder
 		for _, m := range call.FindAllStringSubmatch(calls(), -1) {
 			order.WriteByte(m[1][0])
 		}
 		renamed := strings.Count(order.String(), "r")
 		return renamed > 2 && strings.Count(order.String(), "rf") == renamed
-	}, 10*time.Second, 10*time.Millisecond, "after each renaming the directory is synced")
+	})
 }
 
 func TestAFailedFsyncEndsTheProgram(t *testing.T) {

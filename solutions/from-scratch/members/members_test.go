@@ -3,7 +3,6 @@
 package main
 
 import (
-	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -137,10 +136,11 @@ func TestANewLeaderCommitsBeforeItChangesTheMembers(t *testing.T) {
 	if accepts(n, 1, 2, 3, 4) {
 		t.Error("began a change before it had committed an entry of its own term")
 	}
-	for deadline := time.Now().Add(time.Second); lastTerm(n) != 2; runtime.Gosched() {
-		if time.Now().After(deadline) {
+	for looks := 0; lastTerm(n) != 2; looks++ { // unlike seconds, looks do not pass while the machine is held up
+		if looks == 1000 {
 			t.Fatal("appended no entry of its own term, so without clients the change waits forever")
 		}
+		<-time.After(time.Millisecond)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -141,10 +140,11 @@ func otherLock(t *testing.T, path string) (free func()) {
 // otherLockSoon is otherLock for a lock that somebody is about to release.
 func otherLockSoon(t *testing.T, path string) (free func()) {
 	t.Helper()
-	for deadline := time.Now().Add(5 * time.Second); ; runtime.Gosched() {
+	for looks := 0; ; looks++ { // unlike seconds, looks do not pass while the machine is held up
 		if free := otherLock(t, path); free != nil {
 			return free
 		}
-		require.True(t, time.Now().Before(deadline), "the lock was never given back")
+		require.Less(t, looks, 5000, "the lock was never given back")
+		<-time.After(time.Millisecond)
 	}
 }

@@ -113,40 +113,44 @@ func TestAKeptAnswerThatMayBeLostIsNotGivenAfterTheEnd(t *testing.T) {
 }
 
 func TestCloseSaysWhenItCouldNotSync(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{SyncEvery: -1})
-	put(t, s, "k", "v")
-	d.fail("sync", syscall.EIO)
-	require.ErrorIs(t, s.Close(), syscall.EIO)
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{SyncEvery: -1})
+		put(t, s, "k", "v")
+		d.fail("sync", syscall.EIO)
+		require.ErrorIs(t, s.Close(), syscall.EIO)
+	})
 }
 
 func TestWhenTheDiskIsFullNothingHasHappenedUntilThereIsRoom(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{})
-	id := session.Identity{Session: openSession(t, s), Number: 1}
-	put(t, s, "before", "v")
-	d.fail("append", syscall.ENOSPC)
-	for range 3 {
-		_, do := s.Do(t.Context(), kv.Put("k", nil))
-		_, once := s.DoOnce(t.Context(), id, kv.Put("once", nil))
-		_, opened := s.OpenSession(t.Context())
-		for _, err := range []error{do, once, opened} {
-			require.ErrorIs(t, err, syscall.ENOSPC)
-			require.NotErrorIs(t, err, kv.ErrUnknown)
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{})
+		id := session.Identity{Session: openSession(t, s), Number: 1}
+		put(t, s, "before", "v")
+		d.fail("append", syscall.ENOSPC)
+		for range 3 {
+			_, do := s.Do(t.Context(), kv.Put("k", nil))
+			_, once := s.DoOnce(t.Context(), id, kv.Put("once", nil))
+			_, opened := s.OpenSession(t.Context())
+			for _, err := range []error{do, once, opened} {
+				require.ErrorIs(t, err, syscall.ENOSPC)
+				require.NotErrorIs(t, err, kv.ErrUnknown)
+			}
 		}
-	}
-	require.NoError(t, s.Err())
-	requireKeys(t, s, "before")
-	requireKeys(t, open(t, d.killed(), durable.StoreConfig{}), "before")
+		require.NoError(t, s.Err())
+		requireKeys(t, s, "before")
+		requireKeys(t, open(t, d.killed(), durable.StoreConfig{}), "before")
 
-	d.do(nil)
-	put(t, s, "after", "v")
-	r, err := s.DoOnce(t.Context(), id, kv.Put("once", nil))
-	require.NoError(t, err)
-	require.Equal(t, kv.Done, r.Status, "the request was still fresh")
-	requireKeys(t, s, "after", "before", "once")
-	require.NoError(t, s.Close())
-	requireKeys(t, open(t, d.powerless(), durable.StoreConfig{}), "after", "before", "once")
+		d.do(nil)
+		put(t, s, "after", "v")
+		r, err := s.DoOnce(t.Context(), id, kv.Put("once", nil))
+		require.NoError(t, err)
+		require.Equal(t, kv.Done, r.Status, "the request was still fresh")
+		requireKeys(t, s, "after", "before", "once")
+		require.NoError(t, s.Close())
+		requireKeys(t, open(t, d.powerless(), durable.StoreConfig{}), "after", "before", "once")
+	})
 }
 
 // Each disk call in an engine's life is made to fail once. Afterwards, acknowledged batches

@@ -48,10 +48,22 @@ func bubble(t *testing.T, test func(*testing.T)) {
 	synctest.Test(t, test)
 }
 
-func watchLock() (stop func() bool) {
-	return time.AfterFunc(30*time.Second, func() {
+// watchLock ends the program unless stop is called in time. It counts ticks, of which
+// a machine that is held up misses all but one.
+func watchLock() (stop func()) {
+	stopped := make(chan struct{})
+	go func() {
+		ticks := time.Tick(100 * time.Millisecond)
+		for range 300 {
+			select {
+			case <-ticks:
+			case <-stopped:
+				return
+			}
+		}
 		panic("somebody waits for a lock for ever. Does Commit hold mu during a sync? Engine.Sync takes it, too, and so do readers")
-	}).Stop
+	}()
+	return func() { close(stopped) }
 }
 
 // outcome is what a caller is told.

@@ -96,87 +96,97 @@ func TestAnotherRequestUnderTheSameNumberIsRefusedWheneverItComes(t *testing.T) 
 }
 
 func TestACopyAfterARestartGetsTheFirstAnswer(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{})
-	name := openSession(t, s)
-	id := session.Identity{Session: name, Number: 1}
-	command := kv.Put("k", []byte("mine"))
-	first, err := s.DoOnce(t.Context(), id, command)
-	require.NoError(t, err)
-	put(t, s, "k", "of another")
-	for _, d := range []*memory{d.killed(), d.powerless()} {
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
 		s := open(t, d, durable.StoreConfig{})
-		before := d.count("append")
-		again, err := s.DoOnce(t.Context(), id, command)
+		name := openSession(t, s)
+		id := session.Identity{Session: name, Number: 1}
+		command := kv.Put("k", []byte("mine"))
+		first, err := s.DoOnce(t.Context(), id, command)
 		require.NoError(t, err)
-		require.Equal(t, first, again)
-		require.Equal(t, "of another", get(t, s, "k"), "what came later is not undone")
-		require.Equal(t, before, d.count("append"), "nothing had to be written down")
+		put(t, s, "k", "of another")
+		for _, d := range []*memory{d.killed(), d.powerless()} {
+			s := open(t, d, durable.StoreConfig{})
+			before := d.count("append")
+			again, err := s.DoOnce(t.Context(), id, command)
+			require.NoError(t, err)
+			require.Equal(t, first, again)
+			require.Equal(t, "of another", get(t, s, "k"), "what came later is not undone")
+			require.Equal(t, before, d.count("append"), "nothing had to be written down")
 
-		next, err := s.DoOnce(t.Context(), session.Identity{Session: name, Number: 2}, kv.Put("l", nil))
-		require.NoError(t, err)
-		require.Greater(t, next.Version, first.Version)
-		_, err = s.DoOnce(t.Context(), id, command)
-		require.ErrorIs(t, err, session.ErrSuperseded)
-	}
+			next, err := s.DoOnce(t.Context(), session.Identity{Session: name, Number: 2}, kv.Put("l", nil))
+			require.NoError(t, err)
+			require.Greater(t, next.Version, first.Version)
+			_, err = s.DoOnce(t.Context(), id, command)
+			require.ErrorIs(t, err, session.ErrSuperseded)
+		}
+	})
 }
 
 func TestAConflictIsRememberedToo(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{})
-	id := session.Identity{Session: openSession(t, s), Number: 1}
-	command := kv.Put("k", nil).IfVersion(77)
-	first, err := s.DoOnce(t.Context(), id, command)
-	require.NoError(t, err)
-	require.Equal(t, kv.Result{Status: kv.Conflict}, first)
-	put(t, s, "k", "v")
-	again, err := open(t, d.killed(), durable.StoreConfig{}).DoOnce(t.Context(), id, command)
-	require.NoError(t, err)
-	require.Equal(t, first, again)
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{})
+		id := session.Identity{Session: openSession(t, s), Number: 1}
+		command := kv.Put("k", nil).IfVersion(77)
+		first, err := s.DoOnce(t.Context(), id, command)
+		require.NoError(t, err)
+		require.Equal(t, kv.Result{Status: kv.Conflict}, first)
+		put(t, s, "k", "v")
+		again, err := open(t, d.killed(), durable.StoreConfig{}).DoOnce(t.Context(), id, command)
+		require.NoError(t, err)
+		require.Equal(t, first, again)
+	})
 }
 
 func TestNamesOfSessionsAreNotIssuedAgain(t *testing.T) {
-	d := newMemory()
-	issued := map[session.ID]bool{}
-	for range 3 {
-		s := open(t, d, durable.StoreConfig{})
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		issued := map[session.ID]bool{}
 		for range 3 {
-			issued[openSession(t, s)] = true
+			s := open(t, d, durable.StoreConfig{})
+			for range 3 {
+				issued[openSession(t, s)] = true
+			}
+			require.NoError(t, s.Close())
 		}
-		require.NoError(t, s.Close())
-	}
-	require.Len(t, issued, 9)
+		require.Len(t, issued, 9)
+	})
 }
 
 // Both clients are told the truth: a's session is gone, and b's is b's alone.
 func TestASessionThatIsLostWithThePowerIsNotOpenedForAnother(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{SyncEvery: -1})
-	a := session.Identity{Session: openSession(t, s), Number: 1}
-	_, err := s.DoOnce(t.Context(), a, kv.Put("k", []byte("of a")))
-	require.NoError(t, err)
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{SyncEvery: -1})
+		a := session.Identity{Session: openSession(t, s), Number: 1}
+		_, err := s.DoOnce(t.Context(), a, kv.Put("k", []byte("of a")))
+		require.NoError(t, err)
 
-	s = open(t, d.powerless(), durable.StoreConfig{SyncEvery: -1})
-	b := session.Identity{Session: openSession(t, s), Number: 1}
-	require.NotEqual(t, a.Session, b.Session)
-	_, err = s.DoOnce(t.Context(), a, kv.Put("k", []byte("of a")))
-	require.ErrorIs(t, err, session.ErrForgotten)
-	first, err := s.DoOnce(t.Context(), b, kv.Put("k", []byte("of b")))
-	require.NoError(t, err)
-	require.Equal(t, "of b", get(t, s, "k"))
-	again, err := s.DoOnce(t.Context(), b, kv.Put("k", []byte("of b")))
-	require.NoError(t, err)
-	require.Equal(t, first, again)
+		s = open(t, d.powerless(), durable.StoreConfig{SyncEvery: -1})
+		b := session.Identity{Session: openSession(t, s), Number: 1}
+		require.NotEqual(t, a.Session, b.Session)
+		_, err = s.DoOnce(t.Context(), a, kv.Put("k", []byte("of a")))
+		require.ErrorIs(t, err, session.ErrForgotten)
+		first, err := s.DoOnce(t.Context(), b, kv.Put("k", []byte("of b")))
+		require.NoError(t, err)
+		require.Equal(t, "of b", get(t, s, "k"))
+		again, err := s.DoOnce(t.Context(), b, kv.Put("k", []byte("of b")))
+		require.NoError(t, err)
+		require.Equal(t, first, again)
+	})
 }
 
 func TestAForgottenSessionIsRefusedWithoutTroublingTheDisk(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{})
-	before := d.count("append")
-	_, err := s.DoOnce(t.Context(), session.Identity{Session: "nobody-1", Number: 1}, kv.Put("k", nil))
-	require.ErrorIs(t, err, session.ErrForgotten)
-	require.Equal(t, before, d.count("append"))
-	require.Empty(t, get(t, s, "k"))
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{})
+		before := d.count("append")
+		_, err := s.DoOnce(t.Context(), session.Identity{Session: "nobody-1", Number: 1}, kv.Put("k", nil))
+		require.ErrorIs(t, err, session.ErrForgotten)
+		require.Equal(t, before, d.count("append"))
+		require.Empty(t, get(t, s, "k"))
+	})
 }
 
 // someRequests draws random requests, from so few of each kind that they collide.

@@ -136,14 +136,16 @@ func TestWhoGivesUpWhileItIsWrittenKnowsNothing(t *testing.T) {
 }
 
 func TestWhoHasGivenUpBeforehandDoesNotEnter(t *testing.T) {
-	s := open(t, newMemory(), durable.StoreConfig{})
-	ctx, leave := context.WithCancel(t.Context())
-	leave()
-	_, err := s.Do(ctx, kv.Put("k", nil))
-	require.ErrorIs(t, err, context.Canceled)
-	require.NotErrorIs(t, err, kv.ErrUnknown)
-	put(t, s, "other", "")
-	requireKeys(t, s, "other")
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, newMemory(), durable.StoreConfig{})
+		ctx, leave := context.WithCancel(t.Context())
+		leave()
+		_, err := s.Do(ctx, kv.Put("k", nil))
+		require.ErrorIs(t, err, context.Canceled)
+		require.NotErrorIs(t, err, kv.ErrUnknown)
+		put(t, s, "other", "")
+		requireKeys(t, s, "other")
+	})
 }
 
 func TestWhatDoesNotFitIntoTheQueueIsRefusedAtOnce(t *testing.T) {
@@ -322,100 +324,110 @@ func TestAStoreThatNeverSyncsLosesNothingWhenItIsKilled(t *testing.T) {
 }
 
 func TestWhatIsInvalidIsNotWrittenDown(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{})
-	id := session.Identity{Session: openSession(t, s), Number: 1}
-	before := d.count("append")
-	for _, c := range []kv.Command{kv.Put("", nil), kv.Delete("\xff"), kv.Put("k", make([]byte, kv.MaxValue+1)), {}} {
-		_, err := s.Do(t.Context(), c)
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{})
+		id := session.Identity{Session: openSession(t, s), Number: 1}
+		before := d.count("append")
+		for _, c := range []kv.Command{kv.Put("", nil), kv.Delete("\xff"), kv.Put("k", make([]byte, kv.MaxValue+1)), {}} {
+			_, err := s.Do(t.Context(), c)
+			require.ErrorIs(t, err, kv.ErrInvalid)
+			_, err = s.DoOnce(t.Context(), id, c)
+			require.ErrorIs(t, err, kv.ErrInvalid)
+		}
+		_, err := s.Get(t.Context(), "")
 		require.ErrorIs(t, err, kv.ErrInvalid)
-		_, err = s.DoOnce(t.Context(), id, c)
+		_, err = s.Scan(t.Context(), kv.Range{Limit: -1})
 		require.ErrorIs(t, err, kv.ErrInvalid)
-	}
-	_, err := s.Get(t.Context(), "")
-	require.ErrorIs(t, err, kv.ErrInvalid)
-	_, err = s.Scan(t.Context(), kv.Range{Limit: -1})
-	require.ErrorIs(t, err, kv.ErrInvalid)
-	require.Equal(t, before, d.count("append"))
+		require.Equal(t, before, d.count("append"))
+	})
 }
 
 func TestWhatIsLargestIsServed(t *testing.T) {
-	d := newMemory()
-	s := open(t, d, durable.StoreConfig{Queue: queue.Config{Bytes: 1}})
-	key, value := strings.Repeat("k", kv.MaxKey), strings.Repeat("v", kv.MaxValue)
-	put(t, s, key, value)
-	require.NoError(t, s.Close())
-	require.Equal(t, value, get(t, open(t, d, durable.StoreConfig{}), key))
+	synctest.Test(t, func(t *testing.T) {
+		d := newMemory()
+		s := open(t, d, durable.StoreConfig{Queue: queue.Config{Bytes: 1}})
+		key, value := strings.Repeat("k", kv.MaxKey), strings.Repeat("v", kv.MaxValue)
+		put(t, s, key, value)
+		require.NoError(t, s.Close())
+		require.Equal(t, value, get(t, open(t, d, durable.StoreConfig{}), key))
+	})
 }
 
 // On a real disk, nobody's increment is lost, and all of them are there after a restart.
 func TestNoUpdateIsLost(t *testing.T) {
-	const goroutines, times = 16, 15
-	dir := t.TempDir()
-	for life := 1; life <= 2; life++ {
-		d, err := disk.OpenDir(dir)
-		require.NoError(t, err)
-		s := open(t, d, durable.StoreConfig{})
-		var group sync.WaitGroup
-		for range goroutines {
-			group.Go(func() {
-				for range times {
-					_, err := kv.Update(t.Context(), s, "counter", increment)
-					assert.NoError(t, err)
-				}
-			})
+	synctest.Test(t, func(t *testing.T) {
+		const goroutines, times = 16, 15
+		dir := t.TempDir()
+		for life := 1; life <= 2; life++ {
+			d, err := disk.OpenDir(dir)
+			require.NoError(t, err)
+			s := open(t, d, durable.StoreConfig{})
+			var group sync.WaitGroup
+			for range goroutines {
+				group.Go(func() {
+					for range times {
+						_, err := kv.Update(t.Context(), s, "counter", increment)
+						assert.NoError(t, err)
+					}
+				})
+			}
+			group.Wait()
+			require.Equal(t, fmt.Sprint(life*goroutines*times), get(t, s, "counter"))
+			require.Equal(t, s.Stats().Last, s.Stats().Synced)
+			require.NoError(t, s.Close())
 		}
-		group.Wait()
-		require.Equal(t, fmt.Sprint(life*goroutines*times), get(t, s, "counter"))
-		require.Equal(t, s.Stats().Last, s.Stats().Synced)
-		require.NoError(t, s.Close())
-	}
+	})
 }
 
 func TestASecondStoreOnTheSameDirectoryIsRefused(t *testing.T) {
-	d, err := disk.OpenDir(t.TempDir())
-	require.NoError(t, err)
-	s := open(t, d, durable.StoreConfig{})
-	put(t, s, "k", "v")
-	_, err = durable.OpenEngine(d, durable.Config{})
-	require.ErrorIs(t, err, disk.ErrLocked)
-	put(t, s, "l", "v")
-	require.NoError(t, s.Close())
-	requireKeys(t, open(t, d, durable.StoreConfig{}), "k", "l")
+	synctest.Test(t, func(t *testing.T) {
+		d, err := disk.OpenDir(t.TempDir())
+		require.NoError(t, err)
+		s := open(t, d, durable.StoreConfig{})
+		put(t, s, "k", "v")
+		_, err = durable.OpenEngine(d, durable.Config{})
+		require.ErrorIs(t, err, disk.ErrLocked)
+		put(t, s, "l", "v")
+		require.NoError(t, s.Close())
+		requireKeys(t, open(t, d, durable.StoreConfig{}), "k", "l")
+	})
 }
 
 func TestReadersSeeWholeCommitsWhileOthersWrite(t *testing.T) {
-	s := open(t, newMemory(), durable.StoreConfig{})
-	id := session.Identity{Session: openSession(t, s), Number: 1}
-	stop := make(chan struct{})
-	var readers sync.WaitGroup
-	for range 2 {
-		readers.Go(func() {
-			var seen kv.Version
-			for {
-				select {
-				case <-stop:
-					return
-				default:
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, newMemory(), durable.StoreConfig{})
+		id := session.Identity{Session: openSession(t, s), Number: 1}
+		stop := make(chan struct{})
+		var readers sync.WaitGroup
+		for range 2 {
+			readers.Go(func() {
+				var seen kv.Version
+				for {
+					select {
+					case <-stop:
+						return
+					default:
+					}
+					it, err := s.Get(context.Background(), "k")
+					assert.NoError(t, err)
+					assert.GreaterOrEqual(t, it.Version, seen, "nobody sees the past")
+					seen = it.Version
+					_, err = s.Scan(context.Background(), kv.Range{})
+					assert.NoError(t, err)
+					assert.GreaterOrEqual(t, s.Stats().Synced, seen)
 				}
-				it, err := s.Get(context.Background(), "k")
-				assert.NoError(t, err)
-				assert.GreaterOrEqual(t, it.Version, seen, "nobody sees the past")
-				seen = it.Version
-				_, err = s.Scan(context.Background(), kv.Range{})
-				assert.NoError(t, err)
-				assert.GreaterOrEqual(t, s.Stats().Synced, seen)
-			}
-		})
-	}
-	for i := range 300 {
-		put(t, s, "k", fmt.Sprint(i))
-		_, err := s.DoOnce(t.Context(), id, kv.Put("once", nil))
-		require.NoError(t, err)
-	}
-	close(stop)
-	readers.Wait()
-	require.NoError(t, errors.Join(s.Close(), s.Err()))
+			})
+		}
+		for i := range 300 {
+			put(t, s, "k", fmt.Sprint(i))
+			_, err := s.DoOnce(t.Context(), id, kv.Put("once", nil))
+			require.NoError(t, err)
+		}
+		close(stop)
+		readers.Wait()
+		require.NoError(t, errors.Join(s.Close(), s.Err()))
+	})
 }
 
 func TestABusyStoreCloses(t *testing.T) {

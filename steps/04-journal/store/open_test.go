@@ -41,40 +41,44 @@ func put(t *testing.T, s kv.Store, key, value string) {
 }
 
 func TestWhatWasAcknowledgedIsThereWhenTheStoreIsOpenedAgain(t *testing.T) {
-	for _, every := range []time.Duration{0, time.Hour, -1} {
-		d := directory(t)
-		s := open(t, d, store.Config{SyncEvery: every})
-		name, err := s.OpenSession(t.Context())
-		require.NoError(t, err)
-		id := session.Identity{Session: name, Number: 1}
-		first, err := s.DoOnce(t.Context(), id, kv.Put("k", []byte("v")))
-		require.NoError(t, err)
-		put(t, s, "k", "w")
-		require.NoError(t, s.Close())
+	synctest.Test(t, func(t *testing.T) {
+		for _, every := range []time.Duration{0, time.Hour, -1} {
+			d := directory(t)
+			s := open(t, d, store.Config{SyncEvery: every})
+			name, err := s.OpenSession(t.Context())
+			require.NoError(t, err)
+			id := session.Identity{Session: name, Number: 1}
+			first, err := s.DoOnce(t.Context(), id, kv.Put("k", []byte("v")))
+			require.NoError(t, err)
+			put(t, s, "k", "w")
+			require.NoError(t, s.Close())
 
-		s = open(t, d, store.Config{SyncEvery: every})
-		it, err := s.Get(t.Context(), "k")
-		require.NoError(t, err)
-		require.Equal(t, "w", string(it.Value))
-		again, err := s.DoOnce(t.Context(), id, kv.Put("k", []byte("v")))
-		require.NoError(t, err)
-		require.Equal(t, first, again)
-		require.Contains(t, s.Found().String(), "4 entries")
-	}
+			s = open(t, d, store.Config{SyncEvery: every})
+			it, err := s.Get(t.Context(), "k")
+			require.NoError(t, err)
+			require.Equal(t, "w", string(it.Value))
+			again, err := s.DoOnce(t.Context(), id, kv.Put("k", []byte("v")))
+			require.NoError(t, err)
+			require.Equal(t, first, again)
+			require.Contains(t, s.Found().String(), "4 entries")
+		}
+	})
 }
 
 func TestEveryAcknowledgementWaitsForASyncUnlessToldOtherwise(t *testing.T) {
-	for _, c := range []struct {
-		every time.Duration
-		syncs int
-	}{{0, 5}, {time.Hour, 0}, {-1, 0}} {
-		s := open(t, directory(t), store.Config{SyncEvery: c.every})
-		before := s.Stats().Syncs
-		for range 5 {
-			put(t, s, "k", "")
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range []struct {
+			every time.Duration
+			syncs int
+		}{{0, 5}, {time.Hour, 0}, {-1, 0}} {
+			s := open(t, directory(t), store.Config{SyncEvery: c.every})
+			before := s.Stats().Syncs
+			for range 5 {
+				put(t, s, "k", "")
+			}
+			require.Equal(t, c.syncs, s.Stats().Syncs-before, "%v", c.every)
 		}
-		require.Equal(t, c.syncs, s.Stats().Syncs-before, "%v", c.every)
-	}
+	})
 }
 
 func TestALazyStoreSyncsInTime(t *testing.T) {
@@ -89,30 +93,34 @@ func TestALazyStoreSyncsInTime(t *testing.T) {
 }
 
 func TestSessionsAreBoundedAndTheirBoundStays(t *testing.T) {
-	d := directory(t)
-	for _, sessions := range []int{3, 0} {
-		s := open(t, d, store.Config{Sessions: sessions})
-		for range 5 {
-			_, err := s.OpenSession(t.Context())
-			require.NoError(t, err)
+	synctest.Test(t, func(t *testing.T) {
+		d := directory(t)
+		for _, sessions := range []int{3, 0} {
+			s := open(t, d, store.Config{Sessions: sessions})
+			for range 5 {
+				_, err := s.OpenSession(t.Context())
+				require.NoError(t, err)
+			}
+			require.Equal(t, 3, s.Stats().Sessions)
+			require.NoError(t, s.Close())
 		}
-		require.Equal(t, 3, s.Stats().Sessions)
-		require.NoError(t, s.Close())
-	}
-	_, err := store.Open(d, store.Config{Sessions: 4})
-	require.ErrorContains(t, err, "made with room for 3 sessions")
-	open(t, d, store.Config{Sessions: 3})
+		_, err := store.Open(d, store.Config{Sessions: 4})
+		require.ErrorContains(t, err, "made with room for 3 sessions")
+		open(t, d, store.Config{Sessions: 3})
+	})
 }
 
 func TestSegmentsBeginWhenTheyShould(t *testing.T) {
-	d := directory(t)
-	s := open(t, d, store.Config{SegmentSize: 1000})
-	for range 10 {
-		put(t, s, "k", strings.Repeat("v", 300))
-	}
-	names, err := d.List()
-	require.NoError(t, err)
-	require.Greater(t, len(names), 3)
+	synctest.Test(t, func(t *testing.T) {
+		d := directory(t)
+		s := open(t, d, store.Config{SegmentSize: 1000})
+		for range 10 {
+			put(t, s, "k", strings.Repeat("v", 300))
+		}
+		names, err := d.List()
+		require.NoError(t, err)
+		require.Greater(t, len(names), 3)
+	})
 }
 
 func TestTheBoundsOfTheQueueArePassedOn(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
@@ -77,13 +77,12 @@ func start(t *testing.T) *pair {
 	return p
 }
 
-// serve starts serving clients on the loopback interface.
+// serve starts serving clients on the network of memnet.
 func (p *pair) serve(t *testing.T) {
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error)
 	for i, s := range p.stores {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
+		l := memnet.Listen(t, memnet.Address())
 		p.urls[i] = "http://" + l.Addr().String()
 		go func() {
 			ended <- server.New(s, server.Config{Log: slog.New(slog.DiscardHandler), Wrap: s.Wrap}).Run(ctx, l)
@@ -98,7 +97,8 @@ func (p *pair) serve(t *testing.T) {
 
 // get asks one node and follows no redirects.
 func (p *pair) get(t *testing.T, at int, path string) (*http.Response, string) {
-	c := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	c := memnet.Client()
+	c.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	r, err := c.Get(p.urls[at] + path)
 	require.NoError(t, err)
 	defer r.Body.Close()
@@ -108,65 +108,71 @@ func (p *pair) get(t *testing.T, at int, path string) (*http.Response, string) {
 }
 
 func TestReadsSayHowFreshTheyMustBe(t *testing.T) {
-	p := start(t)
-	p.serve(t)
-	r, body := p.get(t, 0, "/kv/k")
-	require.Equal(t, "200 v", fmt.Sprint(r.StatusCode, " ", body))
-	seen := r.Header.Get("Position")
-	require.Equal(t, "2@1.n1", seen)
+	memnet.Test(t, func(t *testing.T) {
+		p := start(t)
+		p.serve(t)
+		r, body := p.get(t, 0, "/kv/k")
+		require.Equal(t, "200 v", fmt.Sprint(r.StatusCode, " ", body))
+		seen := r.Header.Get("Position")
+		require.Equal(t, "2@1.n1", seen)
 
-	r, body = p.get(t, 1, "/kv/k?read=session&seen="+seen)
-	require.Equal(t, "200 v", fmt.Sprint(r.StatusCode, " ", body))
-	require.Equal(t, seen, r.Header.Get("Position"))
-	r, body = p.get(t, 1, "/kv?read=stale&prefix=k&limit=1")
-	require.Equal(t, 200, r.StatusCode)
-	require.Contains(t, body, `"key":"k"`)
-	require.Regexp(t, `^entries=0; seconds=\d+\.\d{3}$`, r.Header.Get("Lag"))
+		r, body = p.get(t, 1, "/kv/k?read=session&seen="+seen)
+		require.Equal(t, "200 v", fmt.Sprint(r.StatusCode, " ", body))
+		require.Equal(t, seen, r.Header.Get("Position"))
+		r, body = p.get(t, 1, "/kv?read=stale&prefix=k&limit=1")
+		require.Equal(t, 200, r.StatusCode)
+		require.Contains(t, body, `"key":"k"`)
+		require.Regexp(t, `^entries=0; seconds=\d+\.\d{3}$`, r.Header.Get("Lag"))
 
-	r, body = p.get(t, 1, "/kv/k?read=leader")
-	require.Equal(t, 307, r.StatusCode)
-	require.Equal(t, p.urls[0]+"/kv/k?read=leader", r.Header.Get("Location"))
-	require.Contains(t, body, "not-leader")
-	r, body = p.get(t, 0, "/kv/k?read=session&seen=2@0")
-	require.Equal(t, 409, r.StatusCode, "that entry 2 was never part of this log")
-	require.Contains(t, body, "history-changed")
+		r, body = p.get(t, 1, "/kv/k?read=leader")
+		require.Equal(t, 307, r.StatusCode)
+		require.Equal(t, p.urls[0]+"/kv/k?read=leader", r.Header.Get("Location"))
+		require.Contains(t, body, "not-leader")
+		r, body = p.get(t, 0, "/kv/k?read=session&seen=2@0")
+		require.Equal(t, 409, r.StatusCode, "that entry 2 was never part of this log")
+		require.Contains(t, body, "history-changed")
+	})
 }
 
 func TestABadQuerySaysWhatIsWrong(t *testing.T) {
-	p := start(t)
-	p.serve(t)
-	for query, says := range map[string]string{
-		"read=fresh":                       "it must be one of [leader session stale]",
-		"read=stale&read=leader":           "more than once",
-		"seen=2@1.n1":                      "seen goes with read=session",
-		"read=stale&seen=2@1.n1":           "seen goes with read=session",
-		"read=session&seen=2":              "is not a position",
-		"read=session&seen=1&seen=2":       "more than once",
-		"read=%zz":                         "escape",
-		"read=stale;limit=1":               "escape",
-		"read=session&limit=x":             "limit",
-		"read=" + strings.Repeat("x", 999): "read level",
-	} {
-		r, body := p.get(t, 1, "/kv?"+query)
-		require.Equal(t, 400, r.StatusCode, "%s: %s", query, body)
-		require.Contains(t, body, says, query)
-		require.Less(t, len(body), 500, query)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		p := start(t)
+		p.serve(t)
+		for query, says := range map[string]string{
+			"read=fresh":                       "it must be one of [leader session stale]",
+			"read=stale&read=leader":           "more than once",
+			"seen=2@1.n1":                      "seen goes with read=session",
+			"read=stale&seen=2@1.n1":           "seen goes with read=session",
+			"read=session&seen=2":              "is not a position",
+			"read=session&seen=1&seen=2":       "more than once",
+			"read=%zz":                         "escape",
+			"read=stale;limit=1":               "escape",
+			"read=session&limit=x":             "limit",
+			"read=" + strings.Repeat("x", 999): "read level",
+		} {
+			r, body := p.get(t, 1, "/kv?"+query)
+			require.Equal(t, 400, r.StatusCode, "%s: %s", query, body)
+			require.Contains(t, body, says, query)
+			require.Less(t, len(body), 500, query)
+		}
+	})
 }
 
 // A client that says "Expect: 100-continue" is redirected before it has sent its body.
 func TestAClientIsSentElsewhereBeforeItsBody(t *testing.T) {
-	p := start(t)
-	p.serve(t)
-	for i, status := range []int{100, 307} {
-		c, err := net.Dial("tcp", strings.TrimPrefix(p.urls[i], "http://"))
-		require.NoError(t, err)
-		defer c.Close()
-		fmt.Fprintf(c, "PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\nExpect: 100-continue\r\n\r\n")
-		r, err := http.ReadResponse(bufio.NewReader(c), nil)
-		require.NoError(t, err)
-		require.Equal(t, status, r.StatusCode)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		p := start(t)
+		p.serve(t)
+		for i, status := range []int{100, 307} {
+			c, err := memnet.Dial(t.Context(), "tcp", strings.TrimPrefix(p.urls[i], "http://"))
+			require.NoError(t, err)
+			defer c.Close()
+			fmt.Fprintf(c, "PUT /kv/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\nExpect: 100-continue\r\n\r\n")
+			r, err := http.ReadResponse(bufio.NewReader(c), nil)
+			require.NoError(t, err)
+			require.Equal(t, status, r.StatusCode)
+		}
+	})
 }
 
 // problem returns the problem that a client would get for err.
@@ -262,12 +268,14 @@ func TestAWriteThatLosesItsLeaderMayBeAskedAgain(t *testing.T) {
 
 // A client may leave while its answer is being written.
 func TestAClientThatLeavesIsNoRace(t *testing.T) {
-	p := start(t)
-	for range 2000 {
-		ctx, leave := context.WithCancel(t.Context())
-		go leave()
-		p.stores[0].Get(ctx, "k")
-	}
+	memnet.Test(t, func(t *testing.T) {
+		p := start(t)
+		for range 2000 {
+			ctx, leave := context.WithCancel(t.Context())
+			go leave()
+			p.stores[0].Get(ctx, "k")
+		}
+	})
 }
 
 // Only a request whose outcome a retry can reveal is in progress.
@@ -309,11 +317,13 @@ func TestABadRequestIsNotSentElsewhere(t *testing.T) {
 }
 
 func TestNobodyIsSentToALeaderThatHasLongBeenSilent(t *testing.T) {
-	for silent, want := range map[bool]server.Code{false: api.CodeNotLeader, true: api.CodeNoLeader} {
-		s := api.Store{Leaderless: func() bool { return silent }, ClientURL: func(id node.ID) string {
-			return map[node.ID]string{1: "http://n1"}[id]
-		}}
-		require.Equal(t, want, problem(t, s.Problem(replication.NotLeader(1))).Code)
-		require.Equal(t, api.CodeNoLeader, problem(t, s.Problem(replication.NotLeader(0))).Code)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		for silent, want := range map[bool]server.Code{false: api.CodeNotLeader, true: api.CodeNoLeader} {
+			s := api.Store{Leaderless: func() bool { return silent }, ClientURL: func(id node.ID) string {
+				return map[node.ID]string{1: "http://n1"}[id]
+			}}
+			require.Equal(t, want, problem(t, s.Problem(replication.NotLeader(1))).Code)
+			require.Equal(t, api.CodeNoLeader, problem(t, s.Problem(replication.NotLeader(0))).Code)
+		}
+	})
 }

@@ -5,9 +5,10 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/labtest"
 )
 
 // gcPercent collects garbage and returns how much may pile up before the next collection.
@@ -29,9 +30,9 @@ func TestGarbageIsCollectedSeldomWhileThereIsLittleData(t *testing.T) {
 	t.Setenv("GOGC", "")
 	serve(t, "-new")
 	for range 2 {
-		require.Eventually(t, func() bool { return gcPercent() == 400 }, 10*time.Second, time.Millisecond)
+		labtest.Await(t, "the percentage is 400", func() bool { return gcPercent() == 400 })
 		data := make([]byte, 8<<20)
-		require.Eventually(t, func() bool { return gcPercent() == 100 }, 10*time.Second, time.Millisecond)
+		labtest.Await(t, "the percentage is 100", func() bool { return gcPercent() == 100 })
 		runtime.KeepAlive(data)
 	}
 }

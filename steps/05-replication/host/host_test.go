@@ -44,11 +44,11 @@ func TestAFencedLeaderLeadsAgainOnlyWhenPromoted(t *testing.T) {
 
 	_, body = labtest.Ask(o, "POST", "/fence", "")
 	require.Contains(t, body, `"epoch":"2.n1"`)
-	require.NotEqual(t, "leader", o.Status()["role"])
+	require.NotEqual(t, "leader", labtest.Status(t, o)["role"])
 
 	_, body = labtest.Ask(o, "POST", "/promote", "")
 	require.JSONEq(t, `{"epoch":"3.n1"}`, body)
-	require.Equal(t, "leader", o.Status()["role"])
+	require.Equal(t, "leader", labtest.Status(t, o)["role"])
 }
 
 func TestARouteHasOnlyItsOwnPathAndMethod(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
@@ -28,8 +29,7 @@ type fake struct {
 
 func newFake(t *testing.T, answer http.HandlerFunc) *fake {
 	f := &fake{answer: answer}
-	f.Server = httptest.NewServer(f)
-	t.Cleanup(f.Close)
+	f.Server = memnet.Server(t, f)
 	return f
 }
 
@@ -102,7 +102,7 @@ func dial(t *testing.T, level replication.Level, servers ...*fake) *client.Clien
 	for _, f := range servers {
 		urls = append(urls, f.URL)
 	}
-	c, err := route.Dial(strings.Join(urls, ","), level, client.Config{Backoff: time.Millisecond, Attempts: 6})
+	c, err := route.Dial(strings.Join(urls, ","), level, client.Config{Dial: memnet.Dial, Backoff: time.Millisecond, Attempts: 6})
 	require.NoError(t, err)
 	t.Cleanup(c.Close)
 	return c

@@ -64,7 +64,7 @@ func TestAMistakeInANewMemberIsNamed(t *testing.T) {
 // The next leader may have all the missing entries and send no snapshot.
 func TestATransferEndsWithItsLeader(t *testing.T) {
 	h, n, o := serve(t, "")
-	require.NotContains(t, o.Status()["snapshot"], "receiving")
+	require.NotContains(t, labtest.Status(t, o)["snapshot"], "receiving")
 
 	first := node.Epoch(0).Next(2)
 	require.NoError(t, h.Do(t.Context(), func() error {
@@ -72,11 +72,11 @@ func TestATransferEndsWithItsLeader(t *testing.T) {
 		n.Catchup.Send(2, catchup.Want{Offer: catchup.Offer{Epoch: first, At: node.Position{Index: 9, Epoch: first}, Size: 600}})
 		return nil
 	}))
-	require.Contains(t, o.Status()["snapshot"], "receiving")
+	require.Contains(t, labtest.Status(t, o)["snapshot"], "receiving")
 
 	require.NoError(t, h.Do(t.Context(), func() error {
 		n.Catchup.ObserveEpoch(first.Next(3))
 		return nil
 	}))
-	require.NotContains(t, o.Status()["snapshot"], "receiving")
+	require.NotContains(t, labtest.Status(t, o)["snapshot"], "receiving")
 }

@@ -81,7 +81,7 @@ func TestOnlyTheNamedNodeIsForced(t *testing.T) {
 
 func TestTheControlPlaneIsAFurtherProcessWithoutData(t *testing.T) {
 	o := serve(t, "-failover controlplane -plane 5 -id 5")
-	require.Equal(t, "plane", o.Status()["role"])
+	require.Equal(t, "plane", labtest.Status(t, o)["role"])
 	status, _ := labtest.Ask(o, "POST", "/promote", "")
 	require.Equal(t, http.StatusConflict, status)
 
@@ -102,7 +102,7 @@ func TestTheMembersAreListedAsTheyComeAndGo(t *testing.T) {
 	}
 
 	const voter = `"counts":true,"id":"n1"`
-	require.Eventually(t, func() bool { return strings.Contains(ask("GET", "/members", ""), voter) }, 10*time.Second, time.Millisecond)
+	labtest.Await(t, "n1 is a voter", func() bool { return strings.Contains(ask("GET", "/members", ""), voter) })
 	ask("POST", "/members", `{"id": 4, "peer": "`+absent.Addr().String()+`", "voter": true}`)
 	require.Contains(t, ask("GET", "/members", ""), `"counts":false,"id":"n4"`, "it has not caught up")
 
@@ -138,10 +138,10 @@ func TestOneMessageOfEachKindArrivesOverASocket(t *testing.T) {
 	for _, kind := range kinds {
 		other.Send(node.Message{From: 2, To: 1, Body: reflect.Zero(kind).Interface()})
 	}
-	require.Eventually(t, func() bool {
+	labtest.Await(t, "every kind has arrived", func() bool {
 		links, _ := n.Status()["links"].([]transport.Status)
-		return len(links) == 1 && links[0].Received == len(kinds)
-	}, 5*time.Second, 10*time.Millisecond)
+		return len(links) == 1 && links[0].Received >= len(kinds) // a post whose answer is late is sent again
+	})
 }
 
 // The transport tags a message with the name of its type, so nodes of different versions must agree on it.

@@ -15,7 +15,7 @@ import (
 )
 
 // answer runs all requests at the same time and sends the answers in order.
-func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
+func answer(w io.Writer, idle workers, inner http.Handler, requests []*http.Request) {
 	out := bufio.NewWriterSize(w, 16<<10)
 	room := new(answerRoom)
 	defer room.leave()
@@ -26,7 +26,7 @@ func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
 	for _, r := range requests {
 		a := &answerWriter{request: r, out: out, room: room, header: make(http.Header), turn: turn}
 		done := make(chan struct{})
-		start(func() {
+		idle.start(func() {
 			defer close(done)
 			defer func() {
 				v := recover()
@@ -47,20 +47,20 @@ func answer(w io.Writer, inner http.Handler, requests []*http.Request) {
 	out.Flush() // if this fails, the client has gone or been cut off
 }
 
-// idleWorkers hands work to an idle goroutine that has run before.
-var idleWorkers = make(chan func())
+// workers hands work to an idle goroutine that has run before.
+type workers chan func()
 
 // start calls f in a goroutine. A new goroutine has to grow its stack several times to serve a
 // request, which costs as much as a tenth of a read. So goroutines are kept for a while and reused.
-func start(f func()) {
+func (idle workers) start(f func()) {
 	select {
-	case idleWorkers <- f:
+	case idle <- f:
 	default:
 		go func() {
 			for end := time.After(10 * time.Second); ; {
 				f()
 				select {
-				case f = <-idleWorkers:
+				case f = <-idle:
 				case <-end:
 					return
 				}

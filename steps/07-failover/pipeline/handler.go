@@ -57,6 +57,7 @@ const (
 // does: with one call of WriteHeader, and with Content-Length if there is a body.
 func Handler(inner http.Handler) http.Handler {
 	slots := make(chan struct{}, maxMessages)
+	idle := make(workers)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.EscapedPath() != "/pipeline" {
 			inner.ServeHTTP(w, r)
@@ -80,7 +81,7 @@ func Handler(inner http.Handler) http.Handler {
 			return
 		}
 		w.Header().Set("Content-Type", "application/http")
-		answer(w, inner, requests)
+		answer(w, idle, inner, requests)
 	})
 }
 

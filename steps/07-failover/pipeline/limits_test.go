@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/02-concurrency/locked"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
@@ -38,8 +38,7 @@ func limited(t *testing.T, c server.Config, hold func(context.Context, int) (fun
 		}))
 	}
 	s := server.New(session.NewStore(locked.NewMap(), session.NewTable("x", 10)), c)
-	l, err := server.Listen("127.0.0.1:0")
-	require.NoError(t, err)
+	l := memnet.Listen(t, memnet.Address())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(t.Context(), l) }()
 	t.Cleanup(func() { require.NoError(t, <-ended) })
@@ -49,7 +48,7 @@ func limited(t *testing.T, c server.Config, hold func(context.Context, int) (fun
 // send writes text on a connection of its own and returns the answer.
 func send(t *testing.T, at, text string) answered {
 	t.Helper()
-	conn, err := net.Dial("tcp", at)
+	conn, err := memnet.Dial(t.Context(), "tcp", at)
 	require.NoError(t, err)
 	defer conn.Close()
 	_, err = io.WriteString(conn, text)
@@ -66,72 +65,82 @@ func announce(size int) string {
 const holdAPlace = "GET /kv/hold HTTP/1.1\r\nHost: x\r\n\r\n"
 
 func TestHeadersHaveTheSameLimitInAMessage(t *testing.T) {
-	at := limited(t, server.Config{}, nil)
-	for _, end := range []string{"\r\n", "\n"} {
-		get := func(size int) string {
-			head := "GET /kv/a HTTP/1.1" + end + "Host: x" + end + "Padding: "
-			return head + strings.Repeat("x", size-len(head)-2*len(end)) + end + end
+	memnet.Test(t, func(t *testing.T) {
+		at := limited(t, server.Config{}, nil)
+		for _, end := range []string{"\r\n", "\n"} {
+			get := func(size int) string {
+				head := "GET /kv/a HTTP/1.1" + end + "Host: x" + end + "Padding: "
+				return head + strings.Repeat("x", size-len(head)-2*len(end)) + end + end
+			}
+			fits, tooLong := get(server.MaxHeader), get(server.MaxHeader+1)
+
+			require.Equal(t, http.StatusNotFound, send(t, at, fits).Status)
+			require.Equal(t, http.StatusOK, send(t, at, announce(2*len(fits))+fits+fits).Status)
+
+			require.Equal(t, http.StatusRequestHeaderFieldsTooLarge, send(t, at, tooLong).Status)
+			got := send(t, at, announce(len(fits+tooLong))+fits+tooLong)
+			require.Equal(t, http.StatusBadRequest, got.Status)
+			require.Contains(t, got.Body, "request 2: its headers take more than 12288 bytes")
 		}
-		fits, tooLong := get(server.MaxHeader), get(server.MaxHeader+1)
-
-		require.Equal(t, http.StatusNotFound, send(t, at, fits).Status)
-		require.Equal(t, http.StatusOK, send(t, at, announce(2*len(fits))+fits+fits).Status)
-
-		require.Equal(t, http.StatusRequestHeaderFieldsTooLarge, send(t, at, tooLong).Status)
-		got := send(t, at, announce(len(fits+tooLong))+fits+tooLong)
-		require.Equal(t, http.StatusBadRequest, got.Status)
-		require.Contains(t, got.Body, "request 2: its headers take more than 12288 bytes")
-	}
+	})
 }
 
 func TestALargeMessageNeedsAPlaceBeforeItIsRead(t *testing.T) {
-	at := limited(t, server.Config{Transfers: 1}, server.RoomForBody)
-	put := "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + strings.Repeat("v", 60000)
-	for range 2 { // the first must give the place back
-		require.Equal(t, http.StatusOK, send(t, at, announce(2*len(put))+put+put).Status)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		at := limited(t, server.Config{Transfers: 1}, server.RoomForBody)
+		put := "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n" + strings.Repeat("v", 60000)
+		for range 2 { // the first must give the place back
+			require.Equal(t, http.StatusOK, send(t, at, announce(2*len(put))+put+put).Status)
+		}
 
-	require.Equal(t, http.StatusNoContent, send(t, at, holdAPlace).Status)
-	require.Equal(t, http.StatusServiceUnavailable, send(t, at, announce(2*len(put))).Status)
-	chunked := "POST /pipeline HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
-	require.Equal(t, http.StatusServiceUnavailable, send(t, at, chunked).Status)
-	require.Equal(t, http.StatusOK, send(t, at, announce(len(put))+put).Status, "a small message needs none")
+		require.Equal(t, http.StatusNoContent, send(t, at, holdAPlace).Status)
+		require.Equal(t, http.StatusServiceUnavailable, send(t, at, announce(2*len(put))).Status)
+		chunked := "POST /pipeline HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+		require.Equal(t, http.StatusServiceUnavailable, send(t, at, chunked).Status)
+		require.Equal(t, http.StatusOK, send(t, at, announce(len(put))+put).Status, "a small message needs none")
+	})
 }
 
 func TestAMessageThatIsTooLargeIsRefusedUnread(t *testing.T) {
-	got := send(t, limited(t, server.Config{}, nil), announce(1<<30))
-	require.Equal(t, http.StatusBadRequest, got.Status)
-	require.Contains(t, got.Body, "a message has at most 262144 bytes")
+	memnet.Test(t, func(t *testing.T) {
+		got := send(t, limited(t, server.Config{}, nil), announce(1<<30))
+		require.Equal(t, http.StatusBadRequest, got.Status)
+		require.Contains(t, got.Body, "a message has at most 262144 bytes")
+	})
 }
 
 func TestSmallAnswersThatAddUpNeedAPlace(t *testing.T) {
-	at := limited(t, server.Config{Transfers: 1}, server.RoomForAnswer)
-	url := "http://" + at
-	value := strings.Repeat("v", 30000)
-	message(t, url, request(t, "PUT", url+"/kv/a", value))
-	statuses := func() map[int]int {
-		requests := []*http.Request{request(t, "PUT", url+"/kv/b", "")}
-		for range 5 {
-			requests = append(requests, request(t, "GET", url+"/kv/a", ""))
+	memnet.Test(t, func(t *testing.T) {
+		at := limited(t, server.Config{Transfers: 1}, server.RoomForAnswer)
+		url := "http://" + at
+		value := strings.Repeat("v", 30000)
+		message(t, url, request(t, "PUT", url+"/kv/a", value))
+		statuses := func() map[int]int {
+			requests := []*http.Request{request(t, "PUT", url+"/kv/b", "")}
+			for range 5 {
+				requests = append(requests, request(t, "GET", url+"/kv/a", ""))
+			}
+			counts := map[int]int{}
+			for _, a := range message(t, url, requests...) {
+				require.Equal(t, a.Status == http.StatusOK, a.Body == value)
+				counts[a.Status]++
+			}
+			return counts
 		}
-		counts := map[int]int{}
-		for _, a := range message(t, url, requests...) {
-			require.Equal(t, a.Status == http.StatusOK, a.Body == value)
-			counts[a.Status]++
+		for range 2 { // the first must give the place back
+			require.Equal(t, map[int]int{204: 1, 200: 5}, statuses())
 		}
-		return counts
-	}
-	for range 2 { // the first must give the place back
-		require.Equal(t, map[int]int{204: 1, 200: 5}, statuses())
-	}
 
-	require.Equal(t, http.StatusNoContent, send(t, at, holdAPlace).Status)
-	require.Equal(t, map[int]int{204: 1, 200: 2, 503: 3}, statuses())
+		require.Equal(t, http.StatusNoContent, send(t, at, holdAPlace).Status)
+		require.Equal(t, map[int]int{204: 1, 200: 2, 503: 3}, statuses())
+	})
 }
 
 func TestAMessageThatStallsIsASlowRequest(t *testing.T) {
-	at := limited(t, server.Config{Timeout: 100 * time.Millisecond}, nil)
-	got := send(t, at, announce(100)+"GET /kv/a HTTP/1.1\r\n")
-	require.Equal(t, http.StatusRequestTimeout, got.Status)
-	require.Contains(t, got.Body, "nothing was done")
+	memnet.Test(t, func(t *testing.T) {
+		at := limited(t, server.Config{Timeout: 100 * time.Millisecond}, nil)
+		got := send(t, at, announce(100)+"GET /kv/a HTTP/1.1\r\n")
+		require.Equal(t, http.StatusRequestTimeout, got.Status)
+		require.Contains(t, got.Body, "nothing was done")
+	})
 }

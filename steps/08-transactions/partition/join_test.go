@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/labtest"
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"
@@ -32,7 +32,7 @@ import (
 func unstarted(t *testing.T, borders ...string) *served {
 	s := &served{t: t}
 	for i, from := range borders {
-		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + labtest.FreeAddress(t)})
+		s.groups = append(s.groups, partition.Group{Name: fmt.Sprint("g", i), From: from, At: "http://" + memnet.Address()})
 	}
 	s.Client = s.dial(client.Config{}, "")
 	return s
@@ -40,9 +40,7 @@ func unstarted(t *testing.T, borders ...string) *served {
 
 // listen makes the address of a group accept connections. Until it is served, the group is silent.
 func (s *served) listen(group int) net.Listener {
-	l, err := server.Listen(strings.TrimPrefix(s.groups[group].At, "http://"))
-	require.NoError(s.t, err)
-	return l
+	return memnet.Listen(s.t, strings.TrimPrefix(s.groups[group].At, "http://"))
 }
 
 // start runs a group of one node as the program does. A disk that has no log begins a cluster.
@@ -59,7 +57,7 @@ func (s *served) start(group int, d disk.Disk) (stop func()) {
 	plain := &api.Store{Loop: loop, ClientURL: func(node.ID) string { return "" }}
 	s.latest = plain
 	o := partition.Serve(program.Opened{Store: plain, Wrap: plain.Wrap}, s.dial(client.Config{Timeout: time.Second}, ""), name)
-	book := partition.NewBook(s.groups)
+	book := newBook(s.groups)
 	book.Identify(s.cluster, s.groups[group].At)
 	o = book.Serve(o, n, name)
 	front := server.New(o.Store, server.Config{Log: slog.New(slog.DiscardHandler), Wrap: o.Wrap, Changes: o.Changes})
@@ -91,71 +89,74 @@ func (s *served) soon(group int, what string, want int) (body string) {
 
 // Group g1 has taken "gina" from g0. Then g0 loses its disk, and the file still gives it that key.
 func TestAFirstGroupThatHasLostItsDiskClaimsNoKeysThatHaveMoved(t *testing.T) {
-	t.Parallel()
-	s, kept := unstarted(t, "", "m"), script.NewMemory()
-	stopFirst, stopSecond := s.start(0, script.NewMemory()), s.start(1, kept)
-	give(t, s, "gina")
-	require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "c"}, func(rebalance.Move) {}))
-	stopFirst()
-	stopSecond()
+	memnet.Test(t, func(t *testing.T) {
+		s, kept := unstarted(t, "", "m"), script.NewMemory()
+		stopFirst, stopSecond := s.start(0, script.NewMemory()), s.start(1, kept)
+		give(t, s, "gina")
+		require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "c"}, func(rebalance.Move) {}))
+		stopFirst()
+		stopSecond()
 
-	silent := s.listen(1)
-	stopFirst = s.start(0, script.NewMemory())
-	status, body, _ := s.ask(0, "PUT /kv/gina", "0")
-	require.Equal(t, 503, status, body)
-	require.NoError(t, silent.Close())
+		silent := s.listen(1)
+		stopFirst = s.start(0, script.NewMemory())
+		status, body, _ := s.ask(0, "PUT /kv/gina", "0")
+		require.Equal(t, 503, status, body)
+		require.NoError(t, silent.Close())
 
-	s.soon(0, "GET /layout", 200) // with g1 stopped, this looks like a new store
-	s.start(1, kept)
-	require.Contains(t, s.soon(0, "GET /kv/gina", 500), "belongs to another store")
+		s.soon(0, "GET /layout", 200) // with g1 stopped, this looks like a new store
+		s.start(1, kept)
+		require.Contains(t, s.soon(0, "GET /kv/gina", 500), "belongs to another store")
 
-	stopFirst() // do as the message says
-	s.start(0, script.NewMemory())
-	s.soon(0, "PUT /kv/gina", 307)
-	s.soon(1, "GET /kv/gina", 200) // g1 withdraws its own warning at its next comparison
-	require.Equal(t, []int{100}, values(t, s, "gina"))
+		stopFirst() // do as the message says
+		s.start(0, script.NewMemory())
+		s.soon(0, "PUT /kv/gina", 307)
+		s.soon(1, "GET /kv/gina", 200) // g1 withdraws its own warning at its next comparison
+		require.Equal(t, []int{100}, values(t, s, "gina"))
+	})
 }
 
 func TestAGroupThatHasJoinedLaterTakesPartInTransactions(t *testing.T) {
-	t.Parallel()
-	s := unstarted(t, "", "m", "t")
-	all := s.groups
-	s.groups = all[:2]
-	s.start(0, script.NewMemory())
-	s.start(1, script.NewMemory())
-	s.Client = s.dial(client.Config{}, "")
-	give(t, s, "alice", "gina", "zoe")
+	memnet.Test(t, func(t *testing.T) {
+		s := unstarted(t, "", "m", "t")
+		all := s.groups
+		s.groups = all[:2]
+		s.start(0, script.NewMemory())
+		s.start(1, script.NewMemory())
+		s.Client = s.dial(client.Config{}, "")
+		give(t, s, "alice", "gina", "zoe")
 
-	s.groups = all
-	s.start(2, script.NewMemory())
-	const plan = `{"move": 1, "do": "plan", "group": "g2", "from": "f", "at": %q}`
-	mistyped := unstarted(t, "").groups[0].At
-	status, body, _ := s.ask(0, "POST /move", fmt.Sprintf(plan, mistyped))
-	require.Equal(t, 503, status, body)
-	impatient := (&served{t: t, groups: all[:2]}).dial(client.Config{Timeout: time.Second}, "")
-	require.ErrorContains(t, impatient.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: mistyped}, nil), "must be running at")
-	require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: all[2].At}, func(rebalance.Move) {}))
+		s.groups = all
+		s.start(2, script.NewMemory())
+		const plan = `{"move": 1, "do": "plan", "group": "g2", "from": "f", "at": %q}`
+		mistyped := unstarted(t, "").groups[0].At
+		status, body, _ := s.ask(0, "POST /move", fmt.Sprintf(plan, mistyped))
+		require.Equal(t, 503, status, body)
+		impatient := (&served{t: t, groups: all[:2]}).dial(client.Config{Timeout: time.Second}, "")
+		require.ErrorContains(t, impatient.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: mistyped}, nil), "must be running at")
+		require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g2", From: "f", At: all[2].At}, func(rebalance.Move) {}))
 
-	// g2 lies between the others. Neither it nor g1 has looked at the layout since it got its share.
-	require.Equal(t, 200, s.part(2, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"put": {"gina": "0"}}}`))
-	require.Equal(t, 200, s.part(2, `{"id": "T", "do": "abort"}`))
-	require.Equal(t, 200, s.part(1, `{"id": "U", "do": "prepare", "primary": "g2", "txn": {"put": {"zoe": "110"}}}`))
-	require.Equal(t, 200, s.part(2, `{"id": "U", "do": "commit", "txn": {"put": {"gina": "90"}}}`))
-	require.Equal(t, "110", s.soon(1, "GET /kv/zoe", 200))
+		// g2 lies between the others. Neither it nor g1 has looked at the layout since it got its share.
+		require.Equal(t, 200, s.part(2, `{"id": "T", "do": "prepare", "primary": "g0", "txn": {"put": {"gina": "0"}}}`))
+		require.Equal(t, 200, s.part(2, `{"id": "T", "do": "abort"}`))
+		require.Equal(t, 200, s.part(1, `{"id": "U", "do": "prepare", "primary": "g2", "txn": {"put": {"zoe": "110"}}}`))
+		require.Equal(t, 200, s.part(2, `{"id": "U", "do": "commit", "txn": {"put": {"gina": "90"}}}`))
+		require.Equal(t, "110", s.soon(1, "GET /kv/zoe", 200))
+	})
 }
 
 // The new group was started with a map that lists only itself, so it has founded a store of its own.
 func TestNoKeysAreFrozenForAGroupOfAnotherStore(t *testing.T) {
-	t.Parallel()
-	s := unstarted(t, "", "")
-	alone := &served{t: t, groups: s.groups[1:]}
-	s.groups = s.groups[:1]
-	s.Client = s.dial(client.Config{Timeout: 2 * time.Second}, "")
-	s.start(0, script.NewMemory())
-	alone.start(0, script.NewMemory())
-	give(t, s, "zoe")
+	memnet.Test(t, func(t *testing.T) {
+		s := unstarted(t, "", "")
+		alone := &served{t: t, groups: s.groups[1:]}
+		s.groups = s.groups[:1]
+		s.Client = s.dial(client.Config{Timeout: 2 * time.Second}, "")
+		s.start(0, script.NewMemory())
+		alone.start(0, script.NewMemory())
+		give(t, s, "zoe")
 
-	err := s.Move(t.Context(), partition.Group{Name: "g1", From: "m", At: alone.groups[0].At}, func(rebalance.Move) {})
-	require.ErrorContains(t, err, "belongs to another store")
-	require.Equal(t, []int{100}, values(t, s, "zoe"))
+		err := s.Move(t.Context(), partition.Group{Name: "g1", From: "m", At: alone.groups[0].At}, func(rebalance.Move) {})
+		require.ErrorContains(t, err, "belongs to another store")
+		require.Equal(t, []int{100}, values(t, s, "zoe"))
+	})
 }

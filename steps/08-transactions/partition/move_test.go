@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/08-transactions/partition"
@@ -27,46 +28,45 @@ var byHand = []struct {
 }
 
 func TestAMoverMayWalkAwayAfterAnyStep(t *testing.T) {
-	t.Parallel()
 	for last := range byHand {
 		t.Run(fmt.Sprint(last+1, " steps"), func(t *testing.T) {
-			t.Parallel()
-			s := serve(t, "", "m")
-			give(t, s, "alice", "nina", "zoe")
-			before, err := s.Scan(t.Context(), kv.Range{})
-			require.NoError(t, err)
+			memnet.Test(t, func(t *testing.T) {
+				s := serve(t, "", "m")
+				give(t, s, "alice", "nina", "zoe")
+				before, err := s.Scan(t.Context(), kv.Range{})
+				require.NoError(t, err)
 
-			for i, step := range byHand[:last+1] {
-				for _, later := range byHand[i+1:] {
-					status, body, _ := s.ask(later.group, "POST /move", later.body)
-					require.Equal(t, 409, status, body)
+				for i, step := range byHand[:last+1] {
+					for _, later := range byHand[i+1:] {
+						status, body, _ := s.ask(later.group, "POST /move", later.body)
+						require.Equal(t, 409, status, body)
+					}
+					for range 2 {
+						status, body, _ := s.ask(step.group, "POST /move", step.body)
+						require.Equal(t, 200, status, body)
+					}
 				}
-				for range 2 {
-					status, body, _ := s.ask(step.group, "POST /move", step.body)
-					require.Equal(t, 200, status, body)
-				}
-			}
 
-			after, err := s.Scan(t.Context(), kv.Range{})
-			require.NoError(t, err)
-			require.Equal(t, before, after)
-			nina, err := s.dial(client.Config{}, "").Get(t.Context(), "nina")
-			require.NoError(t, err)
-			require.Equal(t, before.Items[1], nina)
+				after, err := s.Scan(t.Context(), kv.Range{})
+				require.NoError(t, err)
+				require.Equal(t, before, after)
+				nina, err := s.dial(client.Config{}, "").Get(t.Context(), "nina")
+				require.NoError(t, err)
+				require.Equal(t, before.Items[1], nina)
 
-			require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "c"}, func(rebalance.Move) {}))
-			status, body, _ := s.ask(1, "POST /move", byHand[4].body)
-			require.Equal(t, 412, status, body)
-			after, err = s.Scan(t.Context(), kv.Range{})
-			require.NoError(t, err)
-			require.Equal(t, before, after)
+				require.NoError(t, s.Move(t.Context(), partition.Group{Name: "g1", From: "c"}, func(rebalance.Move) {}))
+				status, body, _ := s.ask(1, "POST /move", byHand[4].body)
+				require.Equal(t, 412, status, body)
+				after, err = s.Scan(t.Context(), kv.Range{})
+				require.NoError(t, err)
+				require.Equal(t, before, after)
+			})
 		})
 	}
 }
 
 // Each try of this client ends long before its server would finish a move or settle a transaction.
 func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
-	t.Parallel()
 	for name, hold := range map[string]func(*served){
 		"a move": func(s *served) {
 			for _, step := range byHand[:2] {
@@ -79,15 +79,16 @@ func TestAnImpatientClientGetsAKeyThatTheDeadHold(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := serve(t, "", "m")
-			give(t, s, "nina")
-			hold(s)
+			memnet.Test(t, func(t *testing.T) {
+				s := serve(t, "", "m")
+				give(t, s, "nina")
+				hold(s)
 
-			impatient := s.dial(client.Config{TryTimeout: 150 * time.Millisecond, Timeout: 10 * time.Second}, "")
-			nina, err := impatient.Get(t.Context(), "nina")
-			require.NoError(t, err)
-			require.True(t, nina.Exists())
+				impatient := s.dial(client.Config{TryTimeout: 150 * time.Millisecond, Timeout: 10 * time.Second}, "")
+				nina, err := impatient.Get(t.Context(), "nina")
+				require.NoError(t, err)
+				require.True(t, nina.Exists())
+			})
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/03-server/client"
 )
@@ -42,106 +43,111 @@ func restoreAfter(t *testing.T, line string, victim int) *served {
 }
 
 func TestAGiverThatHasGoneBackInTimeServesNoKeyThatItGaveAway(t *testing.T) {
-	t.Parallel()
-	s := restoreAfter(t, "move g1 p", 1)
-	status, body, _ := s.ask(1, "PUT /kv/nina", "twice") // its very first request
-	require.Equal(t, 500, status)
-	require.Contains(t, body, `type \"rejoin g1\"`)
-	require.Equal(t, []int{200, 200}, []int{s.status(0, "GET /kv/nina"), s.status(1, "GET /kv/zoe")})
-	require.Contains(t, s.enter("groups"), `warning: group "g1" has gone back in time`)
-	_, err := s.typed("move g1 q")
-	require.ErrorContains(t, err, "has gone back in time")
+	memnet.Test(t, func(t *testing.T) {
+		s := restoreAfter(t, "move g1 p", 1)
+		status, body, _ := s.ask(1, "PUT /kv/nina", "twice") // its very first request
+		require.Equal(t, 500, status)
+		require.Contains(t, body, `type \"rejoin g1\"`)
+		require.Equal(t, []int{200, 200}, []int{s.status(0, "GET /kv/nina"), s.status(1, "GET /kv/zoe")})
+		require.Contains(t, s.enter("groups"), `warning: group "g1" has gone back in time`)
+		_, err := s.typed("move g1 q")
+		require.ErrorContains(t, err, "has gone back in time")
 
-	require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
-	require.Equal(t, 307, s.status(1, "GET /kv/nina"))
-	require.Contains(t, s.soon(1, "GET /layout/aside", 200), `{"key":"nina","value":"100"`)
-	require.NotContains(t, s.soon(1, "GET /layout/aside?skip=1", 200), "nina")
-	require.NotContains(t, s.enter("groups"), "warning")
-	s.enter("move g1 m")
-	require.Equal(t, []int{100, 100, 100}, values(t, s, "alice", "nina", "zoe"))
+		require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
+		require.Equal(t, 307, s.status(1, "GET /kv/nina"))
+		require.Contains(t, s.soon(1, "GET /layout/aside", 200), `{"key":"nina","value":"100"`)
+		require.NotContains(t, s.soon(1, "GET /layout/aside?skip=1", 200), "nina")
+		require.NotContains(t, s.enter("groups"), "warning")
+		s.enter("move g1 m")
+		require.Equal(t, []int{100, 100, 100}, values(t, s, "alice", "nina", "zoe"))
+	})
 }
 
 // The keys are lost with the taker's log. Nobody may be told that they are absent before a person has
 // agreed to that.
 func TestATakerThatHasGoneBackInTimeSaysSo(t *testing.T) {
-	t.Parallel()
-	s := restoreAfter(t, "move g1 p", 0)
-	require.Contains(t, s.soon(0, "GET /kv/nina", 500), `the keys from \"m\" up to \"p\"`)
-	require.Equal(t, 200, s.status(0, "GET /kv/alice"))
+	memnet.Test(t, func(t *testing.T) {
+		s := restoreAfter(t, "move g1 p", 0)
+		require.Contains(t, s.soon(0, "GET /kv/nina", 500), `the keys from \"m\" up to \"p\"`)
+		require.Equal(t, 200, s.status(0, "GET /kv/alice"))
 
-	require.Equal(t, "ok, g0 has the keys before \"p\"\n", s.enter("rejoin g0"))
-	require.Equal(t, 404, s.status(0, "GET /kv/nina"))
+		require.Equal(t, "ok, g0 has the keys before \"p\"\n", s.enter("rejoin g0"))
+		require.Equal(t, 404, s.status(0, "GET /kv/nina"))
+	})
 }
 
 // The copy is from before g1 existed, and the map of g0 does not list it either.
 func TestAGroupHearsOfANewerGroupThatItHasForgotten(t *testing.T) {
-	t.Parallel()
-	both := unstarted(t, "", "m")
-	first := &served{t: t, groups: both.groups[:1]}
-	first.Client = first.dial(client.Config{}, "")
-	disk := script.NewMemory()
-	stop := first.start(0, disk)
-	give(t, first, "zoe")
-	stop()
-	older := disk.After(script.Kept)
+	memnet.Test(t, func(t *testing.T) {
+		both := unstarted(t, "", "m")
+		first := &served{t: t, groups: both.groups[:1]}
+		first.Client = first.dial(client.Config{}, "")
+		disk := script.NewMemory()
+		stop := first.start(0, disk)
+		give(t, first, "zoe")
+		stop()
+		older := disk.After(script.Kept)
 
-	stop = first.start(0, disk)
-	both.start(1, script.NewMemory())
-	both.enter("move g1 m")
-	stop()
-	first.start(0, older)
-	require.Contains(t, first.soon(0, "GET /kv/zoe", 500), "has gone back in time")
+		stop = first.start(0, disk)
+		both.start(1, script.NewMemory())
+		both.enter("move g1 m")
+		stop()
+		first.start(0, older)
+		require.Contains(t, first.soon(0, "GET /kv/zoe", 500), "has gone back in time")
+	})
 }
 
 func TestAGroupOfAnEarlierStoreGetsNoKeysUntilItHasRejoined(t *testing.T) {
-	t.Parallel()
-	both := unstarted(t, "", "m")
-	first := &served{t: t, groups: both.groups[:1]}
-	first.Client = first.dial(client.Config{}, "")
-	stop := first.start(0, script.NewMemory())
-	first.soon(0, "GET /layout", 200)
-	kept := script.NewMemory()
-	stopSecond := both.start(1, kept)
-	give(t, first, "zoe")
-	both.enter("move g1 m")
-	stop()
-	stopSecond()
+	memnet.Test(t, func(t *testing.T) {
+		both := unstarted(t, "", "m")
+		first := &served{t: t, groups: both.groups[:1]}
+		first.Client = first.dial(client.Config{}, "")
+		stop := first.start(0, script.NewMemory())
+		first.soon(0, "GET /layout", 200)
+		kept := script.NewMemory()
+		stopSecond := both.start(1, kept)
+		give(t, first, "zoe")
+		both.enter("move g1 m")
+		stop()
+		stopSecond()
 
-	first.start(0, script.NewMemory())
-	status, _, _ := first.ask(0, "PUT /kv/zoe", "new")
-	require.Equal(t, 204, status)
-	both.start(1, kept)
-	both.Client = both.dial(client.Config{}, "")
-	_, err := both.typed("move g1 m")
-	require.ErrorContains(t, err, "belongs to another store")
-	require.Equal(t, "new", first.soon(0, "GET /kv/zoe", 200))
-	require.Equal(t, 500, both.status(1, "GET /kv/zoe"))
+		first.start(0, script.NewMemory())
+		status, _, _ := first.ask(0, "PUT /kv/zoe", "new")
+		require.Equal(t, 204, status)
+		both.start(1, kept)
+		both.Client = both.dial(client.Config{}, "")
+		_, err := both.typed("move g1 m")
+		require.ErrorContains(t, err, "belongs to another store")
+		require.Equal(t, "new", first.soon(0, "GET /kv/zoe", 200))
+		require.Equal(t, 500, both.status(1, "GET /kv/zoe"))
 
-	require.Contains(t, both.enter("rejoin g1"), "ok, g1 has no keys")
-	both.enter("move g1 m")
-	require.Equal(t, "new", both.soon(1, "GET /kv/zoe", 200))
+		require.Contains(t, both.enter("rejoin g1"), "ok, g1 has no keys")
+		both.enter("move g1 m")
+		require.Equal(t, "new", both.soon(1, "GET /kv/zoe", 200))
+	})
 }
 
 // The first group loses its disk, and with it the plan. No key is disputed, but a person must agree.
 func TestAMoveEndsAlthoughItsPlanIsLost(t *testing.T) {
-	t.Parallel()
-	s := unstarted(t, "", "m")
-	stop := s.start(0, script.NewMemory())
-	s.start(1, script.NewMemory())
-	give(t, s, "nina")
-	for _, step := range byHand[:2] {
-		status, body, _ := s.ask(step.group, "POST /move", step.body)
-		require.Equal(t, 200, status, body)
-	}
-	stop()
-	s.start(0, script.NewMemory())
+	memnet.Test(t, func(t *testing.T) {
+		s := unstarted(t, "", "m")
+		stop := s.start(0, script.NewMemory())
+		s.start(1, script.NewMemory())
+		give(t, s, "nina")
+		for _, step := range byHand[:2] {
+			status, body, _ := s.ask(step.group, "POST /move", step.body)
+			require.Equal(t, 200, status, body)
+		}
+		stop()
+		s.start(0, script.NewMemory())
 
-	s.Client = s.dial(client.Config{}, "")
-	_, err := s.typed("move g1 q")
-	require.ErrorContains(t, err, `type "rejoin g0"`)
-	s.enter("rejoin g0")
-	require.Contains(t, s.enter("move g1 q"), fmt.Sprintf("ok, g1 begins at %q", "q"))
-	require.Equal(t, []int{100}, values(t, s, "nina"))
+		s.Client = s.dial(client.Config{}, "")
+		_, err := s.typed("move g1 q")
+		require.ErrorContains(t, err, `type "rejoin g0"`)
+		s.enter("rejoin g0")
+		require.Contains(t, s.enter("move g1 q"), fmt.Sprintf("ok, g1 begins at %q", "q"))
+		require.Equal(t, []int{100}, values(t, s, "nina"))
+	})
 }
 
 // twoStores starts two groups that belong to different stores. The store of g1 has moved "gina" there.
@@ -163,75 +169,79 @@ func twoStores(t *testing.T) *served {
 }
 
 func TestARejoinEndsTheWarningsOfBothStores(t *testing.T) {
-	t.Parallel()
-	s := twoStores(t)
-	require.Equal(t, "ok, g0 has the keys before \"c\"\n", s.enter("rejoin g0"))
-	require.NotContains(t, s.enter("groups"), "warning")
-	require.Equal(t, []int{100}, values(t, s, "gina"))
+	memnet.Test(t, func(t *testing.T) {
+		s := twoStores(t)
+		require.Equal(t, "ok, g0 has the keys before \"c\"\n", s.enter("rejoin g0"))
+		require.NotContains(t, s.enter("groups"), "warning")
+		require.Equal(t, []int{100}, values(t, s, "gina"))
+	})
 }
 
 // Both groups warn, so a person may tell both to rejoin. They must not swap stores.
 func TestASecondRejoinDoesNotFollowAStoreThatWasGivenUp(t *testing.T) {
-	t.Parallel()
-	s := twoStores(t)
-	for group, name := range []string{"g0", "g1"} {
-		status, body, _ := s.ask(group, "POST /rejoin", fmt.Sprintf(`{"group": %q}`, name))
-		require.Equal(t, 200, status, body)
-	}
-	require.NotContains(t, s.soon(1, "GET /layout/aside", 200), "gina")
-	require.Equal(t, "100", s.soon(1, "GET /kv/gina", 200))
+	memnet.Test(t, func(t *testing.T) {
+		s := twoStores(t)
+		for group, name := range []string{"g0", "g1"} {
+			status, body, _ := s.ask(group, "POST /rejoin", fmt.Sprintf(`{"group": %q}`, name))
+			require.Equal(t, 200, status, body)
+		}
+		require.NotContains(t, s.soon(1, "GET /layout/aside", 200), "gina")
+		require.Equal(t, "100", s.soon(1, "GET /kv/gina", 200))
+	})
 }
 
 func TestTheWarningsSayWhatEachRejoinWouldCostAndAWrongOneCanBeUndone(t *testing.T) {
-	t.Parallel()
-	s, right, kept := unstarted(t, "", "m"), script.NewMemory(), script.NewMemory()
-	stopFirst, stopSecond := s.start(0, right), s.start(1, kept)
-	give(t, s, "gina", "zoe")
-	s.enter("move g1 c")
-	stopFirst()
-	stopSecond()
-	stopFirst = s.start(0, script.NewMemory())
-	s.soon(0, "GET /layout", 200)
-	s.start(1, kept)
-	s.soon(0, "GET /kv/gina", 500)
-	s.soon(1, "GET /kv/gina", 500)
+	memnet.Test(t, func(t *testing.T) {
+		s, right, kept := unstarted(t, "", "m"), script.NewMemory(), script.NewMemory()
+		stopFirst, stopSecond := s.start(0, right), s.start(1, kept)
+		give(t, s, "gina", "zoe")
+		s.enter("move g1 c")
+		stopFirst()
+		stopSecond()
+		stopFirst = s.start(0, script.NewMemory())
+		s.soon(0, "GET /layout", 200)
+		s.start(1, kept)
+		s.soon(0, "GET /kv/gina", 500)
+		s.soon(1, "GET /kv/gina", 500)
 
-	s.Client = s.dial(client.Config{}, "")
-	said := s.enter("groups")
-	require.Contains(t, said, `keys in g0: 0; "rejoin g0" would set aside 0`)
-	require.Contains(t, said, `keys in g1: 2; "rejoin g1" would set aside 1`)
-	require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
+		s.Client = s.dial(client.Config{}, "")
+		said := s.enter("groups")
+		require.Contains(t, said, `keys in g0: 0; "rejoin g0" would set aside 0`)
+		require.Contains(t, said, `keys in g1: 2; "rejoin g1" would set aside 1`)
+		require.Contains(t, s.enter("rejoin g1"), "keys set aside: 1")
 
-	stopFirst()
-	s.start(0, right)
-	s.soon(1, "GET /kv/gina", 500)
-	s.Client = s.dial(client.Config{}, "")
-	require.NotContains(t, s.enter("rejoin g1"), "set aside")
-	require.Equal(t, []int{100, 100}, values(t, s, "gina", "zoe"))
+		stopFirst()
+		s.start(0, right)
+		s.soon(1, "GET /kv/gina", 500)
+		s.Client = s.dial(client.Config{}, "")
+		require.NotContains(t, s.enter("rejoin g1"), "set aside")
+		require.Equal(t, []int{100, 100}, values(t, s, "gina", "zoe"))
+	})
 }
 
 func TestAWarningEndsWhenTheOtherGroupIsRestoredToo(t *testing.T) {
-	t.Parallel()
-	s := unstarted(t, "", "m")
-	var disks, copies [2]*script.Memory
-	var stops [2]func()
-	for i := range disks {
-		disks[i] = script.NewMemory()
-		stops[i] = s.start(i, disks[i])
-	}
-	give(t, s, "nina")
-	for i := range disks {
-		stops[i]()
-		copies[i] = disks[i].After(script.Kept)
-		stops[i] = s.start(i, disks[i])
-	}
-	s.enter("move g1 p")
+	memnet.Test(t, func(t *testing.T) {
+		s := unstarted(t, "", "m")
+		var disks, copies [2]*script.Memory
+		var stops [2]func()
+		for i := range disks {
+			disks[i] = script.NewMemory()
+			stops[i] = s.start(i, disks[i])
+		}
+		give(t, s, "nina")
+		for i := range disks {
+			stops[i]()
+			copies[i] = disks[i].After(script.Kept)
+			stops[i] = s.start(i, disks[i])
+		}
+		s.enter("move g1 p")
 
-	stops[0]()
-	s.start(0, copies[0])
-	s.soon(0, "GET /kv/nina", 500)
-	stops[1]()
-	s.start(1, copies[1])
-	s.soon(0, "GET /kv/nina", 307)
-	require.Equal(t, "100", s.soon(1, "GET /kv/nina", 200))
+		stops[0]()
+		s.start(0, copies[0])
+		s.soon(0, "GET /kv/nina", 500)
+		stops[1]()
+		s.start(1, copies[1])
+		s.soon(0, "GET /kv/nina", 307)
+		require.Equal(t, "100", s.soon(1, "GET /kv/nina", 200))
+	})
 }

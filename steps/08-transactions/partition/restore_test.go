@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/03-server/client"
 )
@@ -41,63 +42,66 @@ func (b *backedUp) restore(group int) {
 }
 
 func TestARejoinDoesNotBringBackAMoveThatNoLogHas(t *testing.T) {
-	t.Parallel()
-	s := backUp(unstarted(t, "", "m", "t"), "nina")
-	s.enter("move g1 p")
-	s.stops[2]()
-	s.restore(0)
-	s.soon(0, "GET /kv/nina", 500)
-	s.restore(1)
+	memnet.Test(t, func(t *testing.T) {
+		s := backUp(unstarted(t, "", "m", "t"), "nina")
+		s.enter("move g1 p")
+		s.stops[2]()
+		s.restore(0)
+		s.soon(0, "GET /kv/nina", 500)
+		s.restore(1)
 
-	status, body, _ := s.ask(0, "POST /rejoin", `{"group": "g0"}`)
-	require.Equal(t, 400, status)
-	require.Contains(t, body, `group \"g2\" is not running`)
-	s.restore(2)
-	s.soon(0, "GET /kv/nina", 307)
-	require.Equal(t, "100", s.soon(1, "GET /kv/nina", 200))
+		status, body, _ := s.ask(0, "POST /rejoin", `{"group": "g0"}`)
+		require.Equal(t, 400, status)
+		require.Contains(t, body, `group \"g2\" is not running`)
+		s.restore(2)
+		s.soon(0, "GET /kv/nina", 307)
+		require.Equal(t, "100", s.soon(1, "GET /kv/nina", 200))
+	})
 }
 
 func TestAGroupThatIsNewerThanTheBackupIsWaitedForOnlyIfTheMapListsIt(t *testing.T) {
-	t.Parallel()
-	all := unstarted(t, "", "m", "t")
-	s := backUp(&served{t: t, groups: all.groups[:2]}, "zoe")
-	stopNewer := all.start(2, script.NewMemory())
-	all.enter("move g2 t")
+	memnet.Test(t, func(t *testing.T) {
+		all := unstarted(t, "", "m", "t")
+		s := backUp(&served{t: t, groups: all.groups[:2]}, "zoe")
+		stopNewer := all.start(2, script.NewMemory())
+		all.enter("move g2 t")
 
-	s.stops[1]()
-	s.restore(0)
-	stop := all.start(1, s.copies[1])
-	s.soon(1, "GET /kv/zoe", 500)
-	stopNewer()
-	status, body, _ := s.ask(1, "POST /rejoin", `{"group": "g1"}`)
-	require.Equal(t, 400, status, body)
-	require.Equal(t, 500, s.status(1, "GET /kv/zoe"))
+		s.stops[1]()
+		s.restore(0)
+		stop := all.start(1, s.copies[1])
+		s.soon(1, "GET /kv/zoe", 500)
+		stopNewer()
+		status, body, _ := s.ask(1, "POST /rejoin", `{"group": "g1"}`)
+		require.Equal(t, 400, status, body)
+		require.Equal(t, 500, s.status(1, "GET /kv/zoe"))
 
-	stop()
-	s.restore(1) // with the backup's map
-	require.Equal(t, "100", s.soon(1, "GET /kv/zoe", 200))
+		stop()
+		s.restore(1) // with the backup's map
+		require.Equal(t, "100", s.soon(1, "GET /kv/zoe", 200))
+	})
 }
 
 func TestTwoMovesWithOneNumberDoNotGiveAKeyTwoOwners(t *testing.T) {
-	t.Parallel()
-	all := unstarted(t, "", "m", "t")
-	s := backUp(&served{t: t, groups: all.groups[:2]}, "hal")
-	newer := script.NewMemory()
-	stopNewer := all.start(2, newer)
-	all.enter("move g2 g")
+	memnet.Test(t, func(t *testing.T) {
+		all := unstarted(t, "", "m", "t")
+		s := backUp(&served{t: t, groups: all.groups[:2]}, "hal")
+		newer := script.NewMemory()
+		stopNewer := all.start(2, newer)
+		all.enter("move g2 g")
 
-	stopNewer()
-	s.restore(0) // with the backup's map, so it does not wait for g2
-	s.soon(0, "GET /kv/hal", 200)
-	s.enter("move g1 p")
-	all.start(2, newer)
-	require.Contains(t, all.soon(2, "GET /kv/hal", 500), "two different moves with the number 1")
-	s.soon(0, "GET /kv/hal", 500)
-	s.soon(1, "GET /kv/nina", 500)
+		stopNewer()
+		s.restore(0) // with the backup's map, so it does not wait for g2
+		s.soon(0, "GET /kv/hal", 200)
+		s.enter("move g1 p")
+		all.start(2, newer)
+		require.Contains(t, all.soon(2, "GET /kv/hal", 500), "two different moves with the number 1")
+		s.soon(0, "GET /kv/hal", 500)
+		s.soon(1, "GET /kv/nina", 500)
 
-	status, body, _ := all.ask(2, "POST /rejoin", `{"group": "g2"}`)
-	require.Equal(t, 200, status, body)
-	require.Equal(t, "100", s.soon(0, "GET /kv/hal", 200))
-	all.soon(2, "GET /kv/hal", 307)
-	s.soon(1, "GET /kv/nina", 307)
+		status, body, _ := all.ask(2, "POST /rejoin", `{"group": "g2"}`)
+		require.Equal(t, 200, status, body)
+		require.Equal(t, "100", s.soon(0, "GET /kv/hal", 200))
+		all.soon(2, "GET /kv/hal", 307)
+		s.soon(1, "GET /kv/nina", 307)
+	})
 }

@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/05-replication/replication"
@@ -207,37 +209,41 @@ func TestAScanAcrossABorderIsLikeAnyOther(t *testing.T) {
 
 // The reader is dead, and so is the only other group.
 func TestAWriterAbortsAHoldWithoutAskingAnybody(t *testing.T) {
-	t.Parallel()
-	s := serveBut(t, "g0", "", "m")
-	require.Equal(t, 200, s.part(1, `{"id": "S", "do": "hold", "txn": {"ranges": [{"count": 0}]}}`))
-	began := time.Now()
-	status, body, _ := s.ask(1, "PUT /kv/zoe", "1")
-	require.Equal(t, 204, status, body)
-	require.GreaterOrEqual(t, time.Since(began), 500*time.Millisecond)
+	memnet.Test(t, func(t *testing.T) {
+		s := serveBut(t, "g0", "", "m")
+		require.Equal(t, 200, s.part(1, `{"id": "S", "do": "hold", "txn": {"ranges": [{"count": 0}]}}`))
+		began := time.Now()
+		status, body, _ := s.ask(1, "PUT /kv/zoe", "1")
+		require.Equal(t, 204, status, body)
+		require.GreaterOrEqual(t, time.Since(began), 500*time.Millisecond)
 
-	status, body, _ = s.ask(1, "POST /part", `{"id": "S", "do": "release"}`)
-	require.Equal(t, 412, status)
-	require.Contains(t, body, "its keys may have changed")
-	require.Equal(t, 400, s.part(1, `{"id": "W", "do": "hold", "txn": {"delete": ["zoe"]}}`))
+		status, body, _ = s.ask(1, "POST /part", `{"id": "S", "do": "release"}`)
+		require.Equal(t, 412, status)
+		require.Contains(t, body, "its keys may have changed")
+		require.Equal(t, 400, s.part(1, `{"id": "W", "do": "hold", "txn": {"delete": ["zoe"]}}`))
+	})
 }
 
 // Each transaction prepares before the previous one ends, so the range is never free of its own accord.
 func TestWritersDoNotStarveAScan(t *testing.T) {
-	t.Parallel()
-	s := serve(t, "", "m")
-	const prepare = `{"id": "W%d", "do": "prepare", "primary": "g0", "txn": {"put": {"z%[1]d": ""}}}`
-	require.Equal(t, 200, s.part(1, fmt.Sprintf(prepare, 0)))
-	scanned := make(chan int, 1)
-	go func() {
-		status, _, _ := s.ask(1, "GET /kv?prefix=z", "")
-		scanned <- status
-	}()
+	memnet.Test(t, func(t *testing.T) {
+		s := serve(t, "", "m")
+		const prepare = `{"id": "W%d", "do": "prepare", "primary": "g0", "txn": {"put": {"z%[1]d": ""}}}`
+		require.Equal(t, 200, s.part(1, fmt.Sprintf(prepare, 0)))
+		scanned := make(chan int, 1)
+		go func() {
+			status, _, _ := s.ask(1, "GET /kv?prefix=z", "")
+			scanned <- status
+		}()
+		synctest.Wait()
 
-	for n := 1; len(scanned) == 0; n++ {
-		require.Equal(t, 200, s.part(1, fmt.Sprintf(prepare, n)))
-		s.part(1, fmt.Sprintf(`{"id": "W%d", "do": "abort"}`, n-1))
-	}
-	require.Equal(t, 200, <-scanned)
+		for n := 1; len(scanned) == 0; n++ {
+			require.Less(t, n, 5000, "the scan is still waiting")
+			require.Equal(t, 200, s.part(1, fmt.Sprintf(prepare, n)))
+			s.part(1, fmt.Sprintf(`{"id": "W%d", "do": "abort"}`, n-1))
+		}
+		require.Equal(t, 200, <-scanned)
+	})
 }
 
 // lagging is the transport to a follower that has fallen behind. It answers a scan with an old page,
@@ -262,29 +268,30 @@ func (l lagging) CloseIdleConnections() {
 }
 
 func TestAScanAcrossABorderShowsOneStateAtEveryLevel(t *testing.T) {
-	t.Parallel()
-	for _, level := range []replication.Level{replication.Stale, replication.Session} {
-		s := serve(t, "", "m")
-		give(t, s, "alice", "zoe")
-		var oldPages []string
-		for group := range s.groups {
-			_, page, _ := s.ask(group, "GET /kv", "")
-			oldPages = append(oldPages, page)
-		}
-		_, err := txn.Run(t.Context(), s, txn.Serializable, move(t.Context(), "alice", "zoe", 10))
-		require.NoError(t, err)
-		_, oldPages[1], _ = s.ask(1, "GET /kv", "") // only the follower in the first group is behind
+	memnet.Test(t, func(t *testing.T) {
+		for _, level := range []replication.Level{replication.Stale, replication.Session} {
+			s := serve(t, "", "m")
+			give(t, s, "alice", "zoe")
+			var oldPages []string
+			for group := range s.groups {
+				_, page, _ := s.ask(group, "GET /kv", "")
+				oldPages = append(oldPages, page)
+			}
+			_, err := txn.Run(t.Context(), s, txn.Serializable, move(t.Context(), "alice", "zoe", 10))
+			require.NoError(t, err)
+			_, oldPages[1], _ = s.ask(1, "GET /kv", "") // only the follower in the first group is behind
 
-		c, err := partition.NewClient(s.groups, func(g partition.Group) (partition.Remote, error) {
-			page := oldPages[slices.Index(s.groups, g)]
-			wrap := func(t http.RoundTripper) http.RoundTripper { return wire.Wrap(lagging{t, page}) }
-			talk, err := route.Dial(g.At, level, client.Config{Wrap: wrap})
-			t.Cleanup(talk.Close)
-			return wire.Client{Client: talk}, err
-		})
-		require.NoError(t, err)
-		p, err := c.Scan(t.Context(), kv.Range{})
-		require.NoError(t, err)
-		require.Equal(t, []int{90, 110}, []int{number(p.Items[0]), number(p.Items[1])}, level)
-	}
+			c, err := partition.NewClient(s.groups, func(g partition.Group) (partition.Remote, error) {
+				page := oldPages[slices.Index(s.groups, g)]
+				wrap := func(t http.RoundTripper) http.RoundTripper { return wire.Wrap(lagging{t, page}) }
+				talk, err := route.Dial(g.At, level, client.Config{Dial: memnet.Dial, Wrap: wrap})
+				t.Cleanup(talk.Close)
+				return wire.Client{Client: talk}, err
+			})
+			require.NoError(t, err)
+			p, err := c.Scan(t.Context(), kv.Range{})
+			require.NoError(t, err)
+			require.Equal(t, []int{90, 110}, []int{number(p.Items[0]), number(p.Items[1])}, level)
+		}
+	})
 }

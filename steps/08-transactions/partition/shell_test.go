@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/08-transactions/mvcc"
 )
@@ -30,46 +31,48 @@ func (s *served) typed(line string) (string, error) {
 }
 
 func TestAMoveThatMakesNoSenseChangesNothing(t *testing.T) {
-	t.Parallel()
-	s := serve(t, "", "m")
-	for line, want := range map[string]string{
-		"move g1":                      "a group, and the key",
-		"move g1 p JUNK":               "JUNK",
-		"move g1 p http://127.0.0.1:1": "does not change its addresses",
-		"move g0 c":                    "is the first",
-		"move g7 t":                    "say where it is",
-	} {
-		_, err := s.typed(line)
-		require.ErrorContains(t, err, want, line)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		s := serve(t, "", "m")
+		for line, want := range map[string]string{
+			"move g1":                      "a group, and the key",
+			"move g1 p JUNK":               "JUNK",
+			"move g1 p http://127.0.0.1:1": "does not change its addresses",
+			"move g0 c":                    "is the first",
+			"move g7 t":                    "say where it is",
+		} {
+			_, err := s.typed(line)
+			require.ErrorContains(t, err, want, line)
+		}
 
-	out, err := s.typed("groups")
-	require.NoError(t, err)
-	require.Equal(t, "layout 0\ng0  the keys before \"m\"\ng1  the keys from \"m\" on\n", out)
+		out, err := s.typed("groups")
+		require.NoError(t, err)
+		require.Equal(t, "layout 0\ng0  the keys before \"m\"\ng1  the keys from \"m\" on\n", out)
+	})
 }
 
 func TestTheShellShowsAndFinishesALargeMoveThatWasAbandoned(t *testing.T) {
-	t.Parallel()
-	s := serve(t, "", "m")
-	for _, prefix := range []string{"n", "o"} {
-		puts := map[string]mvcc.Value{}
-		for i := range 600 {
-			puts[fmt.Sprintf("%s%03d", prefix, i)] = mvcc.Value("v")
+	memnet.Test(t, func(t *testing.T) {
+		s := serve(t, "", "m")
+		for _, prefix := range []string{"n", "o"} {
+			puts := map[string]mvcc.Value{}
+			for i := range 600 {
+				puts[fmt.Sprintf("%s%03d", prefix, i)] = mvcc.Value("v")
+			}
+			_, err := s.Moment().Commit(t.Context(), mvcc.Txn{Put: puts})
+			require.NoError(t, err)
 		}
-		_, err := s.Moment().Commit(t.Context(), mvcc.Txn{Put: puts})
+		for _, step := range byHand[:2] {
+			status, body, _ := s.ask(step.group, "POST /move", step.body)
+			require.Equal(t, 200, status, body)
+		}
+
+		out, err := s.typed("groups")
 		require.NoError(t, err)
-	}
-	for _, step := range byHand[:2] {
-		status, body, _ := s.ask(step.group, "POST /move", step.body)
-		require.Equal(t, 200, status, body)
-	}
+		require.Contains(t, out, `move 1 is unfinished: the keys from "m" up to "o400", from g1 to g0`)
 
-	out, err := s.typed("groups")
-	require.NoError(t, err)
-	require.Contains(t, out, `move 1 is unfinished: the keys from "m" up to "o400", from g1 to g0`)
-
-	out, err = s.typed("move g1 p")
-	require.NoError(t, err)
-	require.Contains(t, out, "first finishing move 1")
-	require.Contains(t, out, `ok, g1 begins at "p"; keys moved: 1200`)
+		out, err = s.typed("move g1 p")
+		require.NoError(t, err)
+		require.Contains(t, out, "first finishing move 1")
+		require.Contains(t, out, `ok, g1 begins at "p"; keys moved: 1200`)
+	})
 }

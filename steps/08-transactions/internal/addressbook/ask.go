@@ -112,9 +112,6 @@ func (b *Book) askAll(ctx context.Context) {
 	}
 }
 
-// direct carries the requests for reports. It uses no proxy and follows no redirect.
-var direct = &http.Transport{IdleConnTimeout: 30 * time.Second}
-
 // askNode returns the report of the node at address. It is empty if there is no proper answer,
 // or if the node belongs to another cluster.
 func (b *Book) askNode(ctx context.Context, address, asker string) report {
@@ -123,7 +120,7 @@ func (b *Book) askNode(ctx context.Context, address, asker string) report {
 		return report{}
 	}
 	req.Header.Set(askerHeader, asker)
-	resp, err := b.Wrap(direct).RoundTrip(req)
+	resp, err := b.Wrap(b.direct).RoundTrip(req)
 	if err != nil {
 		return report{}
 	}
@@ -137,6 +134,15 @@ func (b *Book) askNode(ctx context.Context, address, asker string) report {
 	return r
 }
 
+// Dialer makes connections, as net.Dialer's DialContext does.
+type Dialer = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// UseDialer makes b connect with dial. It must be called before b has made a connection.
+func (b *Book) UseDialer(dial Dialer) {
+	b.connect = dial
+	b.direct = &http.Transport{DialContext: dial, IdleConnTimeout: 30 * time.Second}
+}
+
 // Dial connects only to the nodes in the book.
 func (b *Book) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	var urls []string
@@ -145,15 +151,15 @@ func (b *Book) Dial(ctx context.Context, network, address string) (net.Conn, err
 			urls = append(urls, "http://"+at)
 		}
 	}
-	return DialOnly(ctx, urls, network, address)
+	return DialOnly(ctx, b.connect, urls, network, address)
 }
 
 // DialOnly connects to address, which is HOST:PORT, provided that one of urls names it.
-func DialOnly(ctx context.Context, urls []string, network, address string) (net.Conn, error) {
+func DialOnly(ctx context.Context, connect Dialer, urls []string, network, address string) (net.Conn, error) {
 	if !HasNode(urls, "http://"+address) {
 		return nil, fmt.Errorf("%s is in none of the groups, so it was not asked", address)
 	}
-	return new(net.Dialer).DialContext(ctx, network, address)
+	return connect(ctx, network, address)
 }
 
 // Stopped reports whether every node of the group refuses connections. A node that is slow, paused
