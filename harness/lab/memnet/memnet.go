@@ -65,7 +65,8 @@ func Dial(_ context.Context, network, address string) (net.Conn, error) {
 
 // Client returns a client that makes a new connection for each request.
 func Client() *http.Client {
-	return &http.Client{Transport: &http.Transport{DialContext: Dial, DisableKeepAlives: true, ExpectContinueTimeout: time.Second}}
+	// DisableKeepAlives would tell the server, which then hangs up on a refused body before the client has read why.
+	return &http.Client{Transport: &http.Transport{DialContext: Dial, MaxIdleConnsPerHost: -1, ExpectContinueTimeout: time.Second}}
 }
 
 // Server is like httptest.NewServer. The server is closed when the test ends.

@@ -66,17 +66,21 @@ func TestATransferEndsWithItsLeader(t *testing.T) {
 	h, n, o := serve(t, "")
 	require.NotContains(t, labtest.Status(t, o)["snapshot"], "receiving")
 
+	inTurn := func(change func()) {
+		labtest.Await(t, "the node has time", func() bool {
+			return h.Do(t.Context(), func() error { change(); return nil }) == nil
+		})
+	}
+
 	first := node.Epoch(0).Next(2)
-	require.NoError(t, h.Do(t.Context(), func() error {
+	inTurn(func() {
 		n.Catchup.ObserveEpoch(first)
 		n.Catchup.Send(2, catchup.Want{Offer: catchup.Offer{Epoch: first, At: node.Position{Index: 9, Epoch: first}, Size: 600}})
-		return nil
-	}))
+	})
 	require.Contains(t, labtest.Status(t, o)["snapshot"], "receiving")
 
-	require.NoError(t, h.Do(t.Context(), func() error {
+	inTurn(func() {
 		n.Catchup.ObserveEpoch(first.Next(3))
-		return nil
-	}))
+	})
 	require.NotContains(t, labtest.Status(t, o)["snapshot"], "receiving")
 }
