@@ -49,7 +49,7 @@ func TestAPageShowsEveryChangeOfItsPythonStageOnce(t *testing.T) {
 			}
 		}
 		require.NotEmpty(t, want)
-		assert.ElementsMatch(t, want, shown, name)
+		assert.ElementsMatch(t, want, shown, "%s must name each of these in one python directive", name)
 	}
 }
 
