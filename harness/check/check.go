@@ -36,10 +36,9 @@ type Finding struct {
 	// it is that event's Code. Most findings have none.
 	Cause string `json:"cause,omitempty"`
 
-	// WaitBegan and WaitEnded bound the time that a checker of speed objects to, in nanoseconds since the run
-	// began. Both are 0 in any other finding.
-	WaitBegan int64 `json:"-"`
-	WaitEnded int64 `json:"-"`
+	// Waits holds the times that a checker of speed objects to: when each began and ended, in nanoseconds since
+	// the run began. It is nil in any other finding.
+	Waits [][2]int64 `json:"-"`
 }
 
 // Checker judges a history. It must not change it.
@@ -132,9 +131,9 @@ func (name finder) violation(ops []int, format string, args ...any) Finding {
 	return Finding{Checker: string(name), Verdict: Violation, Reason: fmt.Sprintf(format, args...), Ops: ops}
 }
 
-// during returns f, which objects to the time from began to ended.
-func (f Finding) during(began, ended int64) Finding {
-	f.WaitBegan, f.WaitEnded = began, ended
+// during returns f, which objects to waits.
+func (f Finding) during(waits ...[2]int64) Finding {
+	f.Waits = waits
 	return f
 }
 

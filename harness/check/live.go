@@ -49,7 +49,7 @@ func Live(clients, n int, within time.Duration) Checker {
 		}
 		f := livenessChecker.violation(nil, "within %s of healing (at %s), %d of %s completed %s each%s%s",
 			within, formatInstant(begin), enough, describe.Plural(clients, "client"), describe.Plural(n, "operation"), who, explainStandstill(h, begin))
-		return f.during(begin, min(end, begin+int64(within)))
+		return f.during([2]int64{begin, min(end, begin+int64(within))})
 	}
 }
 
@@ -117,7 +117,11 @@ func Gap(name string, bound time.Duration) Checker {
 		answered = append(answered, &history.Op{ID: -1, Return: end}) // a sentinel for the end of the phase
 		from, since, longest := begin, int64(0), int64(-1)
 		var first *history.Op // the first answer after the longest gap
+		var tooLong [][2]int64
 		for _, op := range answered {
+			if op.Return-from > int64(bound) {
+				tooLong = append(tooLong, [2]int64{from, op.Return})
+			}
 			if op.Return-from > longest {
 				longest, since, first = op.Return-from, from, op
 			}
@@ -129,9 +133,9 @@ func Gap(name string, bound time.Duration) Checker {
 		text := fmt.Sprintf("in the phase %q nobody got an answer for %s from %s on, but the bound is %s",
 			name, time.Duration(longest), formatInstant(since), bound)
 		if first.ID < 0 {
-			return gap.violation(nil, "%s; it lasted until the phase ended", text).during(since, since+longest)
+			return gap.violation(nil, "%s; it lasted until the phase ended", text).during(tooLong...)
 		}
 		return gap.violation([]int{first.ID}, "%s; client %d was the first to get one again, after waiting for %s",
-			text, first.Client, time.Duration(first.Return-first.Call)).during(since, since+longest)
+			text, first.Client, time.Duration(first.Return-first.Call)).during(tooLong...)
 	}
 }

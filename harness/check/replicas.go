@@ -94,14 +94,14 @@ func Converge(nodes int, within time.Duration) Checker {
 				if took <= within {
 					return convergenceChecker.pass()
 				}
-				return convergenceChecker.violation(nil, "the nodes held the same entries only %s after the last write, but the bound is %s", took, within).during(begin, e.At)
+				return convergenceChecker.violation(nil, "the nodes held the same entries only %s after the last write, but the bound is %s", took, within).during([2]int64{begin, e.At})
 			}
 		}
 		if len(latest) < nodes {
 			return convergenceChecker.inconclusive("in the quiet phase, %d of %s said how far they were", len(latest), describe.Plural(nodes, "node"))
 		}
 		f := convergenceChecker.violation(nil, "after the last write (at %s) the nodes never held the same entries; in the end %s", formatInstant(begin), describePositions(latest))
-		return f.during(begin, begin+int64(within))
+		return f.during([2]int64{begin, begin + int64(within)})
 	}
 }
 

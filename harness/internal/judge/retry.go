@@ -126,9 +126,17 @@ func (j *judgeRun) printSetAside(v verdict, file string) error {
 		lines := append(describe.Wrap(v.Name+" "+earlier.whyAgain(), wrapWidth), "History: "+kept)
 		j.progressBar.Above(j.out, "   … "+strings.Join(lines, "\n     "))
 	}
-	if open := eventsOf(v.History, cause.SetAside); open != nil {
-		text := fmt.Sprintf("%s: the judge set aside %s, because %s.", v.Name, describe.Plural(len(open), "conversation"), open[0].Text)
-		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(text, wrapWidth), "\n     "))
+	if text := v.conversationsSetAside(); text != "" {
+		j.progressBar.Above(j.out, "   … "+strings.Join(describe.Wrap(v.Name+": "+text, wrapWidth), "\n     "))
 	}
 	return nil
+}
+
+// conversationsSetAside returns a sentence about the conversations of v that do not count, or "".
+func (v verdict) conversationsSetAside() string {
+	open := eventsOf(v.History, cause.SetAside)
+	if open == nil {
+		return ""
+	}
+	return fmt.Sprintf("The judge set aside %s. In the first, %s.", describe.Plural(len(open), "conversation"), open[0].Text)
 }

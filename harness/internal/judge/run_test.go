@@ -253,6 +253,7 @@ func TestNothingLowersAWrongAnswer(t *testing.T) {
 	assert.Equal(t, wrong, after(fullDisk, wrong, crash).finding, "a full disk")
 	assert.False(t, after(failedStart, wrong, crash).onlyFailedToStart(), "an instrument")
 
+	assert.Equal(t, grade.Inconclusive, after(history.Event{Kind: stages.Absent}, lateStart).result)
 	assert.Equal(t, grade.Inconclusive, after(fullDisk, crash).result)
 	assert.True(t, after(failedStart, crash).onlyFailedToStart())
 }

@@ -189,6 +189,9 @@ func (v verdict) remarks() string {
 	for _, earlier := range v.setAside {
 		lines = append(lines, "It "+earlier.whyAgain())
 	}
+	if text := v.conversationsSetAside(); text != "" {
+		lines = append(lines, text)
+	}
 	if rules := v.skippedRules(); rules != "" {
 		lines = append(lines, "Not tested: "+rules+".")
 	}

@@ -35,8 +35,9 @@ type verdict struct {
 // decideVerdict returns the verdict on one run of a test.
 func decideVerdict(test placedTest, out rig.Outcome) verdict {
 	v := verdict{placedTest: test, Outcome: out}
-	f := decidingFinding(excuseFullDisk(out))
-	if absent := eventsOf(out.History, stages.Absent); absent != nil && f.Verdict != check.Violation {
+	findings := excuseFullDisk(out)
+	f := decidingFinding(findings)
+	if absent := eventsOf(out.History, stages.Absent); absent != nil && !slices.ContainsFunc(findings, isComplaint) {
 		v.result, v.skipReason = grade.Skipped, absent[0].Text
 		if absent[0].Node == string(sight.Blind) {
 			v.result, v.needsPowerFailure = grade.Unchecked, absent[0].Code == cause.NoPowerFailure
@@ -58,6 +59,11 @@ func decideVerdict(test placedTest, out rig.Outcome) verdict {
 		v.result = grade.Inconclusive
 	}
 	return v
+}
+
+// isComplaint reports whether f is a violation, or would be one if this machine did not explain it.
+func isComplaint(f check.Finding) bool {
+	return f.Verdict == check.Violation || f.Cause == cause.Busy || f.Cause == cause.DiskFull
 }
 
 // excuseFullDisk returns the findings of a run. If this machine's disk was full, those that it explains give way to one that says so.

@@ -45,7 +45,7 @@ func restoreLeader(r *rig.Run) {
 		var status struct{ Role, Alarm string }
 		return getJSON(c, c.Leader, "/status", &status) == nil && status.Role != "leader" && status.Alarm != ""
 	})
-	r.Expect("refusal", noticed == nil, "%s lacks a write that its followers have, and it must stop leading and raise an alarm%s", leader.Name, describe.ErrorSuffix(noticed))
+	r.ExpectAwaited("refusal", noticed, "%s lacks a write that its followers have, and it must stop leading and raise an alarm%s", leader.Name, describe.ErrorSuffix(noticed))
 
 	c.Leader = 2
 	promoted := r.Send(time.Second, curl.Request{Method: http.MethodPost, Path: "/promote"}, c.Node(c.Leader).Addr)

@@ -6,7 +6,7 @@ import "slices"
 const Undecided = "undecided"
 
 // JoinAttempts calls attempt until a run has decided its test. It returns the run that counts, and the earlier ones,
-// which the caller must mention. The judge and the matrix repeat a test only here.
+// which the caller must mention. The judge and the matrix repeat a whole test only here.
 //
 // obstacle names what has left a run undecided. It must return "" for a pass and for any violation: a rare bug may
 // never show a second time. Each obstacle is worth one more attempt.

@@ -64,6 +64,9 @@ func TestAHiccupExcusesOnlyTheWaitThatItFellInto(t *testing.T) {
 	put := func(id int, call, ended float64) history.Op {
 		return history.Op{ID: id, Client: id, Kind: history.Put, Key: "k", Phase: check.Quiet, Call: at(call), Return: at(ended), Outcome: history.Unknown}
 	}
+	leads := func(second float64) history.Event {
+		return history.Event{Kind: history.Leads, Node: "n2", Text: "term 2", At: at(second)}
+	}
 	late := func(waited, ended, recorded float64, code string) history.Event {
 		return history.Event{Kind: history.Broken, Node: "seen", Text: "late", Code: code, Late: true, Value: waited, Ago: recorded - ended, At: at(recorded)}
 	}
@@ -74,6 +77,9 @@ func TestAHiccupExcusesOnlyTheWaitThatItFellInto(t *testing.T) {
 	}{
 		"a 500 right after it":             {ops: []history.Op{put(0, 10, 10.1)}, want: check.Inconclusive},
 		"a timeout four seconds later":     {ops: []history.Op{put(0, 14, 16)}, want: check.Violation},
+		"a timeout right after it":         {ops: []history.Op{put(0, 10.1, 12.1)}, want: check.Violation},
+		"the same, during an election":     {ops: []history.Op{put(0, 10.1, 12.1)}, events: []history.Event{leads(12.5)}, want: check.Inconclusive},
+		"an election four seconds later":   {ops: []history.Op{put(0, 14, 16)}, events: []history.Event{leads(15)}, want: check.Violation},
 		"a 500, and a timeout later":       {ops: []history.Op{put(0, 10, 10.1), put(1, 14, 16)}, want: check.Violation},
 		"an assertion":                     {events: []history.Event{late(1, 10.5, 10.5, "")}, want: check.Inconclusive},
 		"an assertion that is made later":  {events: []history.Event{late(1, 10.5, 16, "")}, want: check.Inconclusive},
@@ -107,6 +113,9 @@ func TestAGapIsExcusedByAHoldUpInsideIt(t *testing.T) {
 		}
 		found := rig.Judge(&h, []check.Checker{check.Gap("faults", 3*time.Second)}, "")[0]
 		require.Equal(t, want, found.Verdict, "%+v", found)
+
+		found = rig.Judge(&h, []check.Checker{check.Gap("faults", time.Second)}, "")[0]
+		require.Equal(t, check.Violation, found.Verdict, "nothing explains the shorter gaps: %+v", found)
 	}
 }
 

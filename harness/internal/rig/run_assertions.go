@@ -18,7 +18,13 @@ import (
 // check.Witness(checker) judges it. If one of args is a timeout, or a reply that settles nothing, it was wrong
 // only by being late.
 func (r *Run) Expect(checker string, ok bool, format string, args ...any) {
-	r.RecordObservation(history.Event{Node: checker}, ok, format, args...)
+	e := history.Event{Node: checker}
+	for _, quoted := range args {
+		if !e.Late {
+			e = markIfLate(e, quoted)
+		}
+	}
+	r.RecordObservation(e, ok, format, args...)
 }
 
 // ExpectInTime is like Expect, for something that may only have taken too long. The wait for it began at since.
@@ -65,6 +71,7 @@ func LateIfIndefinite(a curl.Reply, ended time.Time, e history.Event) history.Ev
 }
 
 // RecordObservation is Expect for an event that has more to say, such as a cause. e.Node is the checker.
+// If the store was only late, e must say so.
 func (r *Run) RecordObservation(e history.Event, ok bool, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if ok {
@@ -75,11 +82,6 @@ func (r *Run) RecordObservation(e history.Event, ok bool, format string, args ..
 		return // the run is undecided, and execute says why
 	}
 	e.Kind, e.Text = history.Broken, text
-	for _, quoted := range args {
-		if !e.Late {
-			e = markIfLate(e, quoted)
-		}
-	}
 	r.Rec.Event(e)
 }
 

@@ -33,8 +33,8 @@ func TestAnAssertionThatQuotesAMissingAnswerCarriesItsWait(t *testing.T) {
 		quoted any
 		waited float64 // 0 if the answer is wrong, and not late
 	}{
-		{context.DeadlineExceeded, 5},
-		{describe.ErrorSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), 5},
+		{context.DeadlineExceeded, 2},
+		{describe.ErrorSuffix(&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}), 2},
 		{Overdue{context.DeadlineExceeded, now.Add(-7 * time.Second), now}, 7},
 		{curl.Reply{Err: fmt.Errorf("no answer came in time: %w", context.DeadlineExceeded), Waited: 2 * time.Second}, 2},
 		{status(http.StatusServiceUnavailable), 1},

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
@@ -80,7 +81,7 @@ func (f *Frame) ask(q curl.Request) (a curl.Reply, ok bool) {
 	}
 	a = f.store.Ask(q)
 	if !a.IsDefinite() {
-		f.fail(history.Event{Code: CauseOf(a), Late: true, Value: a.Waited.Seconds()}, q, a, "an answer, since nothing is broken")
+		f.fail(rig.LateIfIndefinite(a, time.Now(), history.Event{Code: CauseOf(a)}), q, a, "an answer, since nothing is broken")
 	}
 	return a, a.IsDefinite()
 }

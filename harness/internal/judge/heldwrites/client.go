@@ -10,12 +10,14 @@ import (
 	"net/url"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/requests"
+	"zeyrho/harness/internal/rig"
 )
 
 // call is a request that is sent during a fault, and so need not be answered.
@@ -111,7 +113,7 @@ func (t *test) require(q curl.Request) (a curl.Reply, ok bool) {
 }
 
 func (t *test) failRequest(q curl.Request, a curl.Reply, expected string) {
-	e := history.Event{Code: frame.CauseOf(a), Late: !a.IsDefinite(), Value: a.Waited.Seconds()}
+	e := rig.LateIfIndefinite(a, time.Now(), history.Event{Code: frame.CauseOf(a)})
 	t.fail(e, fmt.Sprintf("a request failed while no message was held.\nasked:      %s\nanswered:   %s\nexpected:   %s", q, a, expected))
 }
 

@@ -119,7 +119,7 @@ func (a *adapter) nodesToExamine(h history.History, further []curl.Request) (nod
 		if !s.canRun() {
 			continue
 		}
-		n := hang.Node{Name: s.name, Process: s.process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.run.WasHeldUp}
+		n := hang.Node{Name: s.name, Process: s.process, HasQuorum: s.hasQuorum(all), MachineWasBusy: a.machineWasBusy}
 		n.Probes = a.probesFor(s, n.HasQuorum, h, further)
 		if len(all) == 1 { // a history does not say which node has served an operation
 			n.LastServed = lastServed(h)
@@ -194,7 +194,7 @@ func examineStart(n hang.Node, err error) *hang.Report {
 
 func (n *loneNode) toExamine(probes ...hang.Probe) hang.Node {
 	a, p := adapterOf(n.r.Run), n.starts[len(n.starts)-1]
-	node := hang.Node{Name: p.Name, Process: p, Probes: probes, MachineWasBusy: a.run.WasHeldUp}
+	node := hang.Node{Name: p.Name, Process: p, Probes: probes, MachineWasBusy: a.machineWasBusy}
 	if a.test.Topology == nil {
 		node.Name = rig.ServerName
 	}
@@ -237,3 +237,8 @@ func (a *adapter) reportHang(report *hang.Report, addEvidence func()) {
 
 // hasHung reports whether a hang has ended the run. Whatever was under way then proves nothing.
 func hasHung(r *rig.Run) bool { return errors.Is(context.Cause(r.Ctx), errStoreHangs) }
+
+func (a *adapter) machineWasBusy(last time.Duration) bool {
+	now := time.Now()
+	return a.run.WasHeldUp(now.Add(-last), now)
+}

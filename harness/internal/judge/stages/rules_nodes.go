@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/procfs"
 	"zeyrho/harness/internal/text/printed"
 	"zeyrho/harness/real"
 )
@@ -44,6 +45,7 @@ func newLoneNodes(r *rig.Run) *loneNodes {
 
 // newJudge returns a judge for the rules of a stage, which gets its nodes from newNode.
 func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules.Judge {
+	killsBefore := procfs.OutOfMemoryKills()
 	return raftrules.Judge{
 		Stage: stage, Seed: l.r.Seed, NewNode: newNode, Now: l.r.Rec.Now,
 		Forms: l.forms,
@@ -51,7 +53,8 @@ func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules
 		Progress: func(done, begun int) {
 			l.program.Tell(program.Notice{Text: fmt.Sprintf("still running: %d of %d conversations are done", done, begun), Kind: program.Progress})
 		},
-		SetAside: func(why string) { l.r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },
+		RanOutOfMemory: func() bool { return procfs.OutOfMemoryKills() > killsBefore },
+		SetAside:       func(why string) { l.r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },
 	}
 }
 
@@ -116,7 +119,7 @@ func (n *loneNode) Kill() {
 	}
 }
 
-func (n *loneNode) Starved(last time.Duration) bool { return n.r.WasHeldUp(last) }
+func (n *loneNode) Starved(since, until time.Time) bool { return n.r.WasHeldUp(since, until) }
 
 // hasExited reports whether the node has ever ended without being killed by the judge.
 func (n *loneNode) hasExited() bool {

@@ -47,7 +47,7 @@ func writeBeyondLogLimit(r *rig.Run) {
 			return used <= limit
 		})
 		r.ExitIfAborted()
-		r.Expect("bounds", err == nil, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
+		r.ExpectAwaited("bounds", err, "after %d writes to 4 keys, %s holds %d KiB for %d KiB of data. The limit is 10 times the data plus 4 MiB",
 			workers*each, n.Name, used>>10, live>>10)
 		if err != nil {
 			return

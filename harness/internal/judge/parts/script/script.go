@@ -149,7 +149,6 @@ func (s *Script) setFailure(f *Failure) {
 	if !s.Over() {
 		f.At = time.Now()
 		s.failure = f
-
 		s.cancel()
 	}
 }

@@ -100,11 +100,7 @@ func (t *trial) expectDefiniteAnswer(txn *clientTxn) {
 	if t.awaitAnswers() {
 		return
 	}
-	f := script.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412."}
-	if took := time.Since(began); took >= usualTimeout {
-		f.Waited = took
-	}
-	t.fail(f)
+	t.fail(script.Failure{Saw: "Nothing was broken, and nobody else wanted these keys, so the answer must be 200 or 412.", Waited: time.Since(began)})
 }
 
 const sessionOrder = " A transaction must not take effect after a later one of its session."

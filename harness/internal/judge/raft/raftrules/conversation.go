@@ -55,6 +55,7 @@ type conversation struct {
 
 	breach           *raftwatch.Breach // the first that review has found, or nil
 	eventsUpToBreach []history.Event
+	breachedAt       time.Time
 	endsAtBreach     bool // otherwise the script goes on, because its own rule gives better advice
 
 	verdict           Verdict
@@ -147,8 +148,9 @@ func (c *conversation) failUnrelated(format string, args ...any) {
 	if c.node.Ended() != "" {
 		c.showLastCopy()
 	}
-	if strings.Contains(c.node.Ended(), "SIGKILL") && c.admission.Running() > 1 {
-		c.setAside("your node was killed while the judge ran many others, as if this machine were short of memory")
+	wasKilled := strings.Contains(c.node.Ended(), "SIGKILL")
+	if wasKilled && c.admission.Running() > 1 && c.RanOutOfMemory != nil && c.RanOutOfMemory() {
+		c.setAside("this machine ran out of memory while the judge ran many nodes, and yours was killed")
 	}
 	c.end(Broken, format, args...)
 }
@@ -180,9 +182,18 @@ func (c *conversation) mayTellMore() bool { return c.retryable && c.verdict != B
 
 // endOnTimeout ends the conversation because the node has not done something for as long as maxWait.
 func (c *conversation) endOnTimeout(what string) {
-	c.blameClock(maxWait)
+	gaveUp := time.Now()
 	c.examineLateNode()
+	c.endIfHeldUp(gaveUp.Add(-maxWait), gaveUp, what)
 	c.failAsLate(what)
+}
+
+// endIfHeldUp ends the conversation without a verdict if a hold-up from since to until explains the complaint, which
+// continues "Your node".
+func (c *conversation) endIfHeldUp(since, until time.Time, complaint string) {
+	if c.node.Starved(since, until) {
+		c.setAside("this machine was too busy to tell why your node " + complaint)
+	}
 }
 
 // setAside ends the conversation without a verdict, although the node seems to have failed.
@@ -191,15 +202,6 @@ func (c *conversation) setAside(why string) {
 		c.SetAside(why)
 	}
 	c.end(Unknown, "%s", why)
-}
-
-// blameClock notes that the node has not acted in time, during the last while. If the machine was held up in that time,
-// it ends the conversation without a verdict.
-func (c *conversation) blameClock(last time.Duration) {
-	if c.node.Starved(last) {
-		c.setAside("this machine was too busy to tell")
-	}
-	c.restsOnClock = true
 }
 
 // failAsLate is like endOnTimeout, for a node that is known to have been running.
@@ -243,7 +245,8 @@ func (c *conversation) startInClusterOf(id int, peers map[int]string) {
 	c.nodeID, c.nodeLeads, c.hasChanged, c.started = id, false, false, time.Now()
 	c.clients, c.nodes, err = c.node.Start(id, peers)
 	if err != nil && c.node.Ended() == "" {
-		c.blameClock(time.Since(c.started))
+		c.endIfHeldUp(c.started, time.Now(), "did not start")
+		c.restsOnClock = true
 	}
 	if err != nil {
 		c.failUnrelated("%v", err)

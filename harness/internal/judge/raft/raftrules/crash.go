@@ -210,12 +210,17 @@ func (r *crashRun) tryCases(cases []crashCase, script func(*recordedConversation
 			held[i] = r.converse(cases[i], script)
 		}
 		r.Tried++
+		if broken := slices.IndexFunc(held, endedBroken); broken > i && held[i].verdict != Kept && held[i].verdict != Broken {
+			i = broken // a case that stays open must not hide it
+		}
 		if r.endsTest(held[i]) {
 			return nil, false
 		}
 	}
 	return held, true
 }
+
+func endedBroken(c *recordedConversation) bool { return c != nil && c.verdict == Broken }
 
 // converseSideBySide fills the gaps in held, in order, until a conversation has gone wrong or the time is up.
 func (r *crashRun) converseSideBySide(cases []crashCase, held []*recordedConversation, script func(*recordedConversation)) {

@@ -21,7 +21,7 @@ func (c *conversation) review() {
 			c.breach = c.checkAnswers()
 		}
 		if c.breach != nil {
-			c.eventsUpToBreach = c.rec.History().Events
+			c.eventsUpToBreach, c.breachedAt = c.rec.History().Events, time.Now()
 		}
 	}
 	if c.endsAtBreach {
@@ -40,7 +40,8 @@ func (c *conversation) endIfRuleBroken() {
 		c.end(Unknown, "the judge's own nodes could not go on: %s", b.Text)
 	default:
 		if b.RestsOnClock() {
-			c.blameClock(time.Second)
+			c.endIfHeldUp(c.breachedAt, c.breachedAt, "began an election")
+			c.restsOnClock = true
 		}
 		c.end(Broken, "is %s, one of %d. %s", raftwatch.NodeName(c.nodeID), c.clusterSize, b.Text)
 	}
@@ -184,7 +185,11 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 		e := result.ending
 		if e != nil && e.Verdict == Unknown { // see askRules
 			unclear := &ending{Result: Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"}}
-			e = cmp.Or(s.askRule(s.ctx, r).ending, unclear)
+			again := s.askRule(s.ctx, r)
+			if isBroken(again) && !s.isAdvice(r, again) {
+				return again
+			}
+			e = cmp.Or(again.ending, unclear)
 		}
 		switch {
 		case e == nil:

@@ -80,7 +80,7 @@ func (m *memoryNode) LastWords() (summary string, lines []string) {
 	return "", nil
 }
 
-func (m *memoryNode) Starved(time.Duration) bool { return m.running.starved }
+func (m *memoryNode) Starved(_, _ time.Time) bool { return m.running.starved }
 
 func (m *memoryNode) Dir() string { return "" }
 

@@ -80,8 +80,8 @@ type Node interface {
 	// LastWords returns the error that the program has printed in a traceback, or as it ended by itself, and the
 	// lines that show it. Both are empty if there is none.
 	LastWords() (summary string, lines []string)
-	// Starved reports whether the machine has been too busy, for the last while, to blame the program.
-	Starved(last time.Duration) bool
+	// Starved reports whether the machine was too busy, from since to until, to blame the program.
+	Starved(since, until time.Time) bool
 	// Dir returns the directory.
 	Dir() string
 }
@@ -101,6 +101,8 @@ type Judge struct {
 
 	Progress func(done, begun int) // if set, it is called now and then with the number of conversations
 	SetAside func(why string)      // if set, it is told of each conversation whose complaint this machine explains
+
+	RanOutOfMemory func() bool // if set, it reports whether this machine has killed a program for want of memory
 }
 
 // Verdict is the outcome of checking a rule. Its value is the mark that begins the rule's line.
@@ -123,7 +125,7 @@ type Result struct {
 	Observed     string          // what happened, unless the rule was kept
 	Events       []history.Event // the conversation
 	Node         Node            // nil if none was started
-	RestsOnClock bool            // the node has broken the rule only by not acting in time, on a machine that was not held up
+	RestsOnClock bool            // the node has broken the rule only by not acting in time
 	Brief        string          // for a broken rule that needs it even if it is not the first: Observed, in a sentence
 
 	symptom           symptom // zero unless the rule was broken

@@ -227,7 +227,8 @@ func askFollowedLeaderStays(c *conversation) {
 	c.nodeLeads = false // its election is the point here, and no disturbance
 	c.awaitOrFail("has won, but does not keep sending heartbeats", func(m *call) bool {
 		if m.isKind(raftwatch.RequestVote) && m.Term > c.term {
-			c.blameClock(min(time.Since(led), time.Second)) // a short hold-up is enough to cost a leader its place
+			c.endIfHeldUp(time.Now(), time.Now(), "stopped leading") // a short hold-up just before is enough for that
+			c.restsOnClock = true
 			c.end(Broken, "began an election while it led, although both followers had acknowledged every message")
 		}
 		return c.isFromCurrentLeader(m) && time.Since(led) > long

@@ -41,7 +41,7 @@ func (r rule) as(v variant) rule {
 func (s *suite) mergeVariants(asked []rule, all round) {
 	for i, r := range asked {
 		for j, v := range r.variants {
-			if slices.ContainsFunc(all.written, isBroken) || all.written[i].Verdict != Kept {
+			if slices.ContainsFunc(all.written, isBroken) || all.written[i].Verdict == Skipped {
 				break
 			}
 			result := &all.variants[i][j]

@@ -104,7 +104,7 @@ func (s *suite) askRules(asked []rule, scripts []script) []Result {
 		if result.Verdict == Unknown && !red {
 			lackedSnapshot := s.snapshot == nil
 			*result = s.askRule(s.ctx, r)
-			if lackedSnapshot && s.snapshot != nil { // many others needed it
+			if lackedSnapshot && s.snapshot != nil && !s.hasBrokenRule(asked, all) { // many others needed it
 				return s.askRules(asked, scripts)
 			}
 		}
@@ -182,7 +182,7 @@ func (s *suite) askRule(ctx context.Context, r rule) Result {
 		}
 		c.run(r.script)
 		result, watchTime = c.result(r), c.watchTime
-		if c.mayTellMore() && c.obstacle != "" && !c.node.Starved(time.Since(c.started)) {
+		if c.mayTellMore() && c.obstacle != "" && !c.node.Starved(c.started, time.Now()) {
 			obstacles[c.obstacle]++
 		}
 		if obstacles[c.obstacle] == maxAttempts {
@@ -233,6 +233,9 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 	var untested []string
 	for i, r := range asked {
 		result := all.onSnapshot[i]
+		if all.written[i].Verdict == Unknown && isBroken(result) && !s.isAdvice(r, result) {
+			return result
+		}
 		if all.written[i].Verdict != Kept { // its own line says why
 			continue
 		}
@@ -253,6 +256,16 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 		line.Verdict, line.Observed = Skipped, "all are kept, except that these could not be tested: "+strings.Join(untested, ", ")
 	}
 	return line
+}
+
+// hasBrokenRule reports whether any conversation of a round has shown a mistake.
+func (s *suite) hasBrokenRule(asked []rule, all round) bool {
+	for r, result := range all.conversations(asked) {
+		if isBroken(result) && !s.isAdvice(r, result) || result.ending != nil && isBroken(result.ending.Result) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(all.tried, isBrokenTrial)
 }
 
 func isBroken(r Result) bool { return r.Verdict == Broken }

@@ -27,13 +27,14 @@ func (c *conversation) awaitPort() {
 	if !ok || curl.Accepts(c.clients) {
 		return
 	}
-	done := make(chan error, 1)
+	began, done := time.Now(), make(chan error, 1)
 	c.tasks.Go(func() { done <- node.AwaitPort() })
 	for len(done) == 0 {
 		c.happensWithin(maxWait, func(*call) bool { return len(done) > 0 })
 	}
 	if err := <-done; err != nil {
-		c.blameClock(maxWait)
+		c.endIfHeldUp(began, time.Now(), "did not start")
+		c.restsOnClock = true
 		c.failUnrelated("did not start: %v", err)
 	}
 }
