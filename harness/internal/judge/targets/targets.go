@@ -70,7 +70,20 @@ func (r Runner) Judge(ctx context.Context, which string, args []string) (int, er
 	if err == nil && status == cmdline.ExitViolation {
 		r.printAdvice(g, vars, typed)
 	}
+	if offer := r.simulatorOffer(g, vars); err == nil && status == cmdline.ExitOK && offer != "" {
+		fmt.Println(offer)
+	}
 	return status, err
+}
+
+// simulatorOffer returns what follows a green verdict on a whole Raft in Go, or "". Some mistakes show only in one
+// of hundreds of seeds, and sim-N alone tries forty.
+func (r Runner) simulatorOffer(g goal, vars variables) string {
+	hasElections := g.name == "7" || g.name == "8"
+	if !hasElections || !r.buildsStore(vars) || vars["ONLY"] != "" {
+		return ""
+	}
+	return fmt.Sprintf("To look for rarer mistakes, give the simulator some minutes: %s sim-%s%s SEEDS=500", r.Command, g.name, vars.spell("MINE"))
 }
 
 // printAdvice says what to do about a red line.

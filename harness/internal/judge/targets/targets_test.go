@@ -97,3 +97,12 @@ func TestMakeStartsTheScriptOfAFolderWithoutGo(t *testing.T) {
 	require.NoError(t, os.WriteFile("../mine/main.go", nil, 0o644))
 	assert.True(t, inClone.buildsStore(variables{}), "a Go program gets its unit tests and the simulator, even with a script")
 }
+
+func TestOnlyAWholeRaftInGoIsOfferedTheSimulator(t *testing.T) {
+	inClone := Runner{Command: "make", InClone: true}
+	assert.Contains(t, inClone.simulatorOffer(goal{name: "7"}, variables{"MINE": "my store", "DATA": "d"}), ": make sim-7 MINE='my store' SEEDS=500")
+	assert.Empty(t, inClone.simulatorOffer(goal{name: "6"}, variables{}))
+	assert.Empty(t, inClone.simulatorOffer(goal{name: "8"}, variables{"ONLY": "split"}))
+	assert.Empty(t, inClone.simulatorOffer(goal{name: "8"}, variables{"RUN": "node store.js"}))
+	assert.Empty(t, Runner{Command: "./zeyrho"}.simulatorOffer(goal{name: "8"}, variables{}), "the download has no simulator")
+}
