@@ -1,13 +1,16 @@
 package sharding
 
 import (
+	"net/http"
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"zeyrho/harness/internal/judge/parts/script"
 )
 
 // shardsFailover keeps one of b's nodes down while shards come and go, and until the others have cut their
-// logs. Then it makes that node the leader.
+// logs. Then it makes that node the leader. In the end, a leader is deposed.
 func shardsFailover(m *model) {
 	m.start(1, 3)
 	a, b := m.groups[0], m.groups[1]
@@ -44,6 +47,75 @@ func shardsFailover(m *model) {
 		m.check("uma", "ulf")
 	})
 	m.readFirst(b, a)
+	m.deposeWithPhases(b, a)
+}
+
+// deposeWithPhases has the leader of g, a group of three, deposed with a freeze and an install in its log. It may
+// leave their outcomes unknown, but a mover believes a 200. Nothing would show whether a drop was carried out.
+func (m *model) deposeWithPhases(g, other *script.Group) {
+	m.NewStory()
+	leaving, coming := m.shardOf("x"), m.shardOf("y")
+	m.put("xia")
+	m.put("yan")
+	m.move(leaving.name, g)
+	m.freeze(coming.name)
+	out, in := step{freeze, leaving.name, 2}, step{install, coming.name, 1}
+	answers := m.askDeposedLeader(g, out.request(nil), in.request(coming.moves[0].parcel))
+	if m.Over() {
+		return
+	}
+
+	const hint = "That node was cut off, and then deposed with the phase in its log. Only a phase that is committed may get 200 or 409. Otherwise answer 500, so that the mover asks again."
+	m.Suspect(hint, func() {
+		for i, st := range []step{out, in} {
+			if a := answers[i]; a.IsDefinite() && a.Status != http.StatusOK {
+				m.Fail("%s answered “%s” with %s, but that phase is due.", a.Line.To, st, a)
+			}
+		}
+		if a := answers[0]; a.IsDefinite() && m.Ask(g, script.Get("xia")).Status != wrongGroup {
+			m.Fail("%s answered “%s” with 200, but %s still serves that shard. A mover would now install it at a second group.", a.Line.To, out, g.Name)
+		}
+		if a := answers[1]; a.IsDefinite() && m.Ask(g, script.Get("yan")).Status == wrongGroup {
+			m.Fail("%s answered “%s” with 200, but %s does not serve that shard. A mover would now drop its only copy.", a.Line.To, in, g.Name)
+		}
+	})
+	m.install(coming.name, g)
+	m.handOver(leaving.name, other)
+	m.check("xia", "yan")
+}
+
+// askDeposedLeader cuts off the leader of g and sends it some requests. The links are repaired once the others have a
+// new leader. A node that refuses at once may be a follower that passes requests on, so then the next node has its turn.
+func (m *model) askDeposedLeader(g *script.Group, requests ...script.Request) []script.Answer {
+	answers := make([]script.Answer, len(requests))
+	node := m.AwaitLeader(g)
+	for range 2 * g.Nodes {
+		m.Split(g, g.Except(node))
+		var all sync.WaitGroup
+		var refused atomic.Int64
+		for i, q := range requests {
+			all.Go(func() {
+				answers[i] = m.AskNode(g, node, q, m.Limit())
+				if answers[i].Status == http.StatusServiceUnavailable {
+					refused.Add(1)
+				}
+			})
+		}
+		m.Sleep(commitDelay)
+		isTaken := int(refused.Load()) < len(requests)
+		if isTaken && !m.AskAmong(g, g.Except(node), script.OpenSession(), m.Limit()).IsDefinite() {
+			m.FailLate(m.Limit(), "%s are a quorum, and have not taken over from %s, which is cut off.", g.NameOf(g.Except(node)...), g.NameOf(node))
+		}
+		m.Heal(g)
+		all.Wait()
+		if isTaken {
+			return answers
+		}
+		m.AwaitLeader(g)
+		node = node%g.Nodes + 1
+	}
+	m.Abandon("a leader that is cut off takes a phase into its log")
+	return answers
 }
 
 // readFirst takes shard t from a group of three and restarts it. A read is the first request that its new leader

@@ -86,7 +86,7 @@ func Tests() []script.Test {
 		{piece: 7, name: "bad-steps", story: badSteps,
 			asks: "Somebody mistypes a phase: is it refused, and nothing lost?"},
 		{piece: 7, name: "shards-failover", story: shardsFailover,
-			asks: "A node learns of some moves only from a snapshot, and then leads: does it know all about them?"},
+			asks: "Leaders change: does one that has only a snapshot know every move, and does a deposed one claim none?"},
 		{piece: 7, name: "random-moves", story: randomMoves,
 			asks: "Clients and a mover act at random, one at a time: is every answer right?"},
 		{piece: 7, name: "moving-storm", story: movingStorm, powerFails: true,
