@@ -75,3 +75,9 @@ func TestAStoreWithItsOwnMessagesSkipsTheRules(t *testing.T) {
 	t.Parallel()
 	requireVerdict(t, cmdline.ExitOK, "– rules: skipped", "-step", "5", "-scenario", "rules", "--", storeProgram(t, "has-its-own-messages"))
 }
+
+func TestASnapshotArrivesWhileEntriesWaitToBeApplied(t *testing.T) {
+	said := unwrapped(runRules(t, cmdline.ExitViolation, 8, "applies-waiting-entries-to-a-snapshot"))
+	assert.Contains(t, said, "✗ 06.3 a snapshot replaces the log and the store (while entries wait to be applied)")
+	assert.Contains(t, said, "and at once got a snapshot")
+}

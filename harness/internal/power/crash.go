@@ -27,6 +27,8 @@ type Crash struct {
 
 	// OldestUnsynced is the moment before the oldest change that had not been synced, or Moment if there is none.
 	OldestUnsynced int
+	// IsDurable reports whether the image holds only what had been synced.
+	IsDurable bool
 	// Kind is the same for crashes that differ only in when the program did the same thing. It is ""
 	// for the two that matter before every sync: all changes have reached the disk, or none has.
 	Kind string
@@ -231,6 +233,7 @@ func (s *diskState) crash(fates []fate, rng *rand.Rand) Crash {
 	s.keepOrderOfNames(fates)
 	s.tearOnlyAtTheEnd(fates)
 	crash := Crash{Image: s.durable.clone(), Moment: s.moment, When: s.describe(), OldestUnsynced: s.moment}
+	crash.IsDurable = slices.Equal(fates, s.allFates(lost))
 	texts := make([]string, len(fates))
 	for i, at := range s.unsynced {
 		crash.OldestUnsynced = min(crash.OldestUnsynced, at)

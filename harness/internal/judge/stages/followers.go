@@ -79,9 +79,17 @@ func catchUpCheckers() []check.Checker {
 	return []check.Checker{check.Witness(cause.CatchUpChecker), workload.AnsweredWithoutFaults}
 }
 
+// A followerReturn starts a follower that is behind. Its result continues "n2 is back", and may be empty.
+type followerReturn func(c *rig.Cluster, late int) (how string)
+
+func returnUndisturbed(c *rig.Cluster, late int) string {
+	c.Start(late)
+	return ""
+}
+
 // catchUp takes a follower down while write runs. Then it brings that follower back in place of the
-// other. In the end, it takes over.
-func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
+// other, with comeBack. In the end, it takes over.
+func catchUp(r *rig.Run, replace leaderReplacement, comeBack followerReturn, write func()) {
 	c := r.Cluster()
 	findLeader(c)
 	leader := c.Leader
@@ -93,8 +101,8 @@ func catchUp(r *rig.Run, replace leaderReplacement, write func()) {
 
 	r.RecordFault(rig.NodeName(late), "it is restarted; kill -9 of "+rig.NodeName(other))
 	c.Node(other).Kill()
-	c.Start(late)
-	if !hasQuorum(c, cause.CatchUpChecker, "%s is back and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), rig.NodeName(other)) {
+	how := comeBack(c, late)
+	if !hasQuorum(c, cause.CatchUpChecker, "%s is back%s and %s is down, so the leader needs %[1]s for a quorum", rig.NodeName(late), how, rig.NodeName(other)) {
 		return
 	}
 	r.Load("warm-up", 4, workload.MixedOps(30, []string{"more"})) // it may take a snapshot of what it has made of all this

@@ -161,7 +161,7 @@ func followerReturnsTest(replace leaderReplacement) Test {
 		Asks:     "A follower misses some writes and comes back: does it catch up?",
 		Patience: rig.OpTimeout, Checkers: catchUpCheckers(), NeedsLittleData: true,
 		Run: func(r *rig.Run) {
-			catchUp(r, replace, func() {
+			catchUp(r, replace, returnUndisturbed, func() {
 				r.Load("warm-up", 2, overwriteKeys(35, 0))
 				restartLeader(r)
 				draw(r)

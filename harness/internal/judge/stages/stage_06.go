@@ -84,7 +84,7 @@ func longGoneTest(replace leaderReplacement) Test {
 func catchUpAfterCut(r *rig.Run, replace leaderReplacement, fill func()) {
 	r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Put("doomed", w.Value(), nil)) })
 	r.Load("warm-up", 8, overwriteKeys(16, 0)) // so that every node has it in a snapshot of its own
-	catchUp(r, replace, func() {
+	catchUp(r, replace, returnWithRestarts, func() {
 		r.Load("warm-up", 1, func(w *rig.Worker) { w.Require(w.Delete("doomed", nil)) })
 		fill()
 		writeWithoutSession(r)

@@ -26,7 +26,10 @@ type request struct {
 	began      time.Time
 	hangUp     func()
 	httpStatus atomic.Int64 // the HTTP status; 0 until there is one, and hungUp if there never will be
-	op         history.Op   // may be read once there is a status
+
+	// These may be read once there is a status.
+	op      history.Op
+	version uint64 // 0 if the answer has none
 }
 
 const hungUp = -1
@@ -68,7 +71,7 @@ func (c *conversation) sendClientRequest(q requests.Request) *request {
 			r.httpStatus.Store(hungUp)
 			return
 		}
-		r.op = running.End(interpret(q, a))
+		r.op, r.version = running.End(interpret(q, a)), a.Version()
 		c.rec.Event(history.Event{Kind: history.Note, Node: name, Text: fmt.Sprintf("answers the %s with %d", what, a.StatusCode)})
 		r.httpStatus.Store(int64(a.StatusCode))
 	})
@@ -167,14 +170,17 @@ func (c *conversation) readAs(form requests.Form, key string) *request {
 }
 
 // findsKey makes the node lead, and reports whether its store has key.
-func (c *conversation) findsKey(key string) bool {
+func (c *conversation) findsKey(key string) bool { return c.readAsLeader(key).succeeded() }
+
+// readAsLeader makes the node lead, and returns its answer to a read of key.
+func (c *conversation) readAsLeader(key string) *request {
 	c.loses = nothing
 	c.makeLeader()
 	return c.awaitRead(key, c.get(key))
 }
 
-// awaitRead reports whether the leader finds key. It repeats read if that fails.
-func (c *conversation) awaitRead(key string, read *request) bool {
+// awaitRead repeats read until the leader finds key, or says that it is absent. It returns the last try.
+func (c *conversation) awaitRead(key string, read *request) *request {
 	c.awaitOrFail("does not answer a read, although its followers acknowledge everything", func(m *call) bool {
 		if read.status() == http.StatusNotFound {
 			return true
@@ -184,7 +190,7 @@ func (c *conversation) awaitRead(key string, read *request) bool {
 		}
 		return read.succeeded()
 	})
-	return read.succeeded()
+	return read
 }
 
 // retryWrite returns write, or a new one if write is nil or has failed. A node may refuse clients for a

@@ -66,8 +66,11 @@ type crashTest struct {
 	scripts []func(*recordedConversation)
 	recover func(*recordedConversation) // holds a node that is started on an image to its guarantees
 
+	// compactions holds further scripts, which differ only in the last write before a compaction.
+	compactions []func(*recordedConversation)
+
 	// images is for the images of the scripts, and recoveryImages for the images of the starts on those.
-	images, recoveryImages budget
+	images, compactionImages, recoveryImages budget
 	// timeLimit is how long images are begun. A store that is slow to start gets fewer.
 	timeLimit time.Duration
 }
@@ -103,23 +106,24 @@ func (j Judge) newCrashRun(ctx context.Context) *crashRun {
 
 // ask runs the scripts and tries their images, and the images of the conversations in earlier.
 func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResult {
-	scripts := make([]*recordedConversation, len(q.scripts))
+	held := make([]*recordedConversation, len(q.scripts)+len(q.compactions))
 	var all sync.WaitGroup
-	for i, script := range q.scripts {
-		all.Go(func() { scripts[i] = r.converse(crashCase{}, script) })
+	for i, script := range slices.Concat(q.scripts, q.compactions) {
+		all.Go(func() { held[i] = r.converse(crashCase{}, script) })
 	}
 	all.Wait()
-	if slices.ContainsFunc(scripts, r.endsTest) {
+	if slices.ContainsFunc(held, r.endsTest) {
 		return r.CrashResult
 	}
 
-	scripts = append(earlier, scripts...)
+	scripts, compactions := slices.Concat(earlier, held[:len(q.scripts)]), held[len(q.scripts):]
 	for _, c := range scripts {
 		r.Gaps = append(r.Gaps, slices.Compact(c.gaps)...)
 	}
 
 	r.deadline = time.Now().Add(q.timeLimit)
-	recoveries, kept := r.tryCases(r.chooseCases(scripts, q.images), q.recover)
+	cases := slices.Concat(r.chooseCases(scripts, q.images), r.chooseCases(compactions, q.compactionImages))
+	recoveries, kept := r.tryCases(cases, q.recover)
 	if kept { // if the time is up, this notes a gap
 		_, kept = r.tryCases(r.chooseCases(recoveries, q.recoveryImages), q.recover)
 	}
@@ -262,6 +266,8 @@ type recordedConversation struct {
 	// failure already, only the changes before recoveredAt may be unsynced: the scripts have tried the others.
 	lastMoment, recoveredAt int
 	recordingErr            error
+
+	leavesOut func(power.Crash) bool // picks the failures that other scripts try; may be nil
 }
 
 // claim says what a node has said that it will keep, and what it is doing, from one moment of its recording on.
@@ -356,6 +362,9 @@ func (c *recordedConversation) cases(rng *rand.Rand) []crashCase {
 			break
 		}
 		if len(earlier) > 0 && crash.Moment > c.recoveredAt && crash.OldestUnsynced >= c.recoveredAt {
+			continue
+		}
+		if c.leavesOut != nil && c.leavesOut(crash) {
 			continue
 		}
 		held := c.claimAt(crash.Moment)

@@ -25,8 +25,8 @@ const (
 )
 
 // writeEveryForm sends a write of each form. One more is refused, for a reason that a later write takes away: its
-// retry shows whether the refusal has been kept.
-func (c *recordedConversation) writeEveryForm(use sessionUse) {
+// retry shows whether the refusal has been kept. It returns what the store has turned out to offer.
+func (c *recordedConversation) writeEveryForm(use sessionUse) requests.Features {
 	c.now.store = &model{items: c.listItems()}
 	first := plainPut("key-00", strings.Repeat("several sectors ", 100))
 	c.write(first)
@@ -53,6 +53,7 @@ func (c *recordedConversation) writeEveryForm(use sessionUse) {
 		}
 		c.write(q)
 	}
+	return requests.Features{Sessions: hasSessions, Txns: hasTxns}
 }
 
 // requestThatSucceeds gives data to the n-th write. It takes the first key if the form needs one that exists, and otherwise a new one.

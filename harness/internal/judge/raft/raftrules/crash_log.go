@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/harness/internal/awkward"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/requests"
 )
 
 // This file lets a node lead, and keeps what it sends. A follower that is sent the same must end up with the same
@@ -23,8 +24,18 @@ type leaderLog struct {
 	sessions  []exchange   // the last write of each
 	retries   atomic.Int64 // how many of those have been sent again
 
+	offered    requests.Features // what the store has accepted
+	lastWrites []lastWrite
+
 	entryBodies    map[raftwatch.Position]json.RawMessage
 	snapshotBodies map[raftwatch.Position]json.RawMessage
+}
+
+// lastWrite is a write near the end of the log, which a script makes the last one before a compaction.
+type lastWrite struct {
+	kind      string // such as "a delete"
+	index     int
+	inSession *exchange // the write and its answer, if it can be retried
 }
 
 // commonEntries is how many entries the leader has in common with a deposed leader.
@@ -90,6 +101,9 @@ func (c *recordedConversation) collectLog() *leaderLog {
 		writes = entriesPastCut + 10
 	}
 	l.write(c, &written, writerCount, writes)
+	if c.Stage >= 6 {
+		l.addLastWrites(c)
+	}
 	l.items = c.listItems()
 	c.require(len(l.items) > 0, "lists no key, although it has acknowledged writes")
 	if c.Stage >= 6 {
@@ -103,10 +117,45 @@ func (c *recordedConversation) collectLog() *leaderLog {
 // followers store them. To fail during each at the node that answers it is left to the test of a single server.
 func (l *leaderLog) addEveryForm(c *recordedConversation) (writes int) {
 	lastMoment, answers := c.lastMoment, c.now.answers
-	c.writeEveryForm(sessionPerWrite)
+	l.offered = c.writeEveryForm(sessionPerWrite)
 	c.requireItems("holds something other than its answers have said", c.now.store.items)
 	c.lastMoment, l.sessions = lastMoment, c.now.store.sessions
 	return c.now.answers - answers
+}
+
+// addLastWrites adds a write of each kind but a plain put, which is the last before every other compaction. Only a snapshot
+// that holds more than the items shows what they have done. The key that is deleted has the highest version.
+func (l *leaderLog) addLastWrites(c *recordedConversation) {
+	lastMoment := c.lastMoment
+	c.now.store = &model{items: c.listItems(), version: c.now.store.version, sessions: c.now.store.sessions}
+	note := func(kind string, inSession *exchange) {
+		l.lastWrites = append(l.lastWrites, lastWrite{kind, len(l.entries), inSession})
+	}
+	writeInSession := func(kind string, q requests.Request) {
+		c.write(c.now.store.numbered(q))
+		note(kind, &c.now.store.sessions[len(c.now.store.sessions)-1])
+	}
+
+	if l.offered.Txns {
+		c.write(c.now.store.items.requestThatSucceeds(requests.Form{Verb: requests.Delete, InTxn: true}, 0))
+		note("a transaction", nil)
+	}
+	newest := plainPut("newest", "1")
+	if l.offered.Sessions && c.openSession() {
+		note("the opening of a session", nil)
+		writeInSession("a put in a session", newest)
+	} else {
+		c.write(newest)
+	}
+	if l.offered.Sessions && c.openSession() {
+		refused := newest
+		refused.Condition = requests.IfAbsent
+		writeInSession("a refused write in a session", refused)
+	}
+	c.write(requests.Request{Form: requests.Form{Verb: requests.Delete}, Key: newest.Key})
+	note("a delete", nil)
+	c.write(plainPut("next", "1")) // its version shows how far the store had counted
+	c.lastMoment = lastMoment
 }
 
 // winElection gives the node the common entries and lets it win the next election.

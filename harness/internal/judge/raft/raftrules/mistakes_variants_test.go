@@ -3,6 +3,7 @@ package raftrules
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 
@@ -32,6 +33,19 @@ func winsWithHalfOf(size int) func(*raft) {
 			}
 		}
 	}
+}
+
+// appliesWaitingEntriesAgain gives each key the snapshot's index as its version, plus the entries that were committed when it came.
+func appliesWaitingEntriesAgain(n *raft) {
+	waiting := 0
+	n.do.install = func(snapshot entry) {
+		waiting = n.commitIndex
+		n.install(snapshot)
+	}
+	n.do.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		n.run(func() { w.Header().Set("ETag", fmt.Sprintf(`"%d"`, n.firstIndex()+waiting)) })
+		n.ServeHTTP(w, r)
+	})
 }
 
 func TestAVariantTurnsItsRulesLineRed(t *testing.T) {
@@ -73,6 +87,9 @@ var variantMistakes = map[string][]mistake{
 			slices.SortFunc(ends, compareAsText)
 			return index <= ends[1]
 		})},
+	},
+	"a snapshot replaces the log and the store": {
+		{"entries that waited are applied on top", "at version 199, but at version 100 after a restart", appliesWaitingEntriesAgain},
 	},
 	"the term survives a restart": {
 		{"the last name wins", "had seen term 10, and accepted this AppendEntries of term 9, after a restart", func(n *raft) {

@@ -59,7 +59,7 @@ var rules = []rule{
 		sentence: "If a follower lacks entries that are no longer in the log, the leader must send its snapshot until it arrives, and continue from there."},
 	{stage: 6, piece: 3, name: "a follower that is just behind the cut gets the snapshot", script: askSendsSnapshotJustBehindCut, askedOnce: true,
 		sentence: "Each AppendEntries names the preceding entry. If that entry is no longer in the log, send the snapshot."},
-	{stage: 6, piece: 3, name: "a snapshot replaces the log and the store", script: askInstallsSnapshot, askedOnce: true,
+	{stage: 6, piece: 3, name: "a snapshot replaces the log and the store", script: askInstallsSnapshot, variants: whileEntriesWait(askSnapshotOvertakesEntries), askedOnce: true,
 		sentence: "A follower that accepts a snapshot must persist it, then reset both its log and its store from it."},
 	{stage: 6, piece: 3, name: "a node passes on the snapshot that it was sent", script: askPassesOnSnapshot, clusterSize: 5, askedOnce: true,
 		sentence: "A follower may lead next. Keep the snapshot that you install, with the index and the term of its last entry, for those that are further behind."},

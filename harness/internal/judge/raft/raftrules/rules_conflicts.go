@@ -295,5 +295,5 @@ func askFirstReadIsFresh(c *conversation) {
 	read := c.get(write.key)
 	c.happensWithin(c.watchTime, func(*call) bool { return read.status() != 0 })
 	c.loses = nothing
-	c.require(c.awaitRead(write.key, read), "has acknowledged a write, and as the next leader does not find its key")
+	c.require(c.awaitRead(write.key, read).succeeded(), "has acknowledged a write, and as the next leader does not find its key")
 }

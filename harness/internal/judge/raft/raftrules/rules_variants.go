@@ -8,7 +8,8 @@ import (
 )
 
 // Some mistakes show only with certain numbers. Half of the nodes is a quorum to a formula that is right for
-// three and five, and text sorts as numbers do until 9 becomes 10. So some rules are asked again with those.
+// three and five, and text sorts as numbers do until 9 becomes 10. Others show only while a node is behind with
+// its work. So some rules are asked again in those circumstances.
 
 // variant is a further conversation about a rule. It has no line of its own.
 type variant struct {
@@ -28,6 +29,11 @@ func fromNineToTen(script func(*conversation)) []variant {
 	return []variant{{" (where 9 becomes 10)", advice, 0, script}}
 }
 
+func whileEntriesWait(script func(*conversation)) []variant {
+	const advice = "Your node keeps this rule when it is idle. If it applies entries in the background, some may be waiting when a snapshot arrives. The snapshot includes them, so drop them."
+	return []variant{{" (while entries wait to be applied)", advice, 0, script}}
+}
+
 // as returns the rule that v asks.
 func (r rule) as(v variant) rule {
 	return rule{
@@ -37,7 +43,7 @@ func (r rule) as(v variant) rule {
 }
 
 // mergeVariants puts a variant that has failed in the place of its rule's line. It does nothing while a written
-// rule is broken, since that mistake may be the cause, rather than the numbers.
+// rule is broken, since that mistake may be the cause, rather than the circumstances.
 func (s *suite) mergeVariants(asked []rule, all round) {
 	for i, r := range asked {
 		for j, v := range r.variants {
@@ -125,4 +131,20 @@ func askVoterComparesNineAndTen(c *conversation) {
 		c.beginElection()
 		c.require(!c.grantsVote(rival), "has a log that ends at %v, and voted for one that ends at %v", own, rival.lastEntry())
 	}
+}
+
+// askSnapshotOvertakesEntries sends a snapshot as soon as the node has heard that its whole log is committed. The judge
+// cannot look into a snapshot, but a restart shows what it holds.
+func askSnapshotOvertakesEntries(c *conversation) {
+	c.skipUnlessPrerequisite(c.holdsElections, "elections") // otherwise it takes a restart to read the node's store
+	snapshot := c.startBehindSnapshot()
+	last := c.sendEntries(logStart, c.entry(-1))
+	c.sendAsLeader(heartbeat(last, last.Index))
+	c.installSnapshot(snapshot)
+
+	before := c.readAsLeader(sampleKey).version
+	c.restartNode(c.nodeID)
+	after := c.readAsLeader(sampleKey).version
+	c.require(before == after, "heard that entry %d is committed, and at once got a snapshot up to entry %d. Then it had %q at version %d, but at version %d after a restart",
+		last.Index, snapshot.Last.Index, sampleKey, before, after)
 }
