@@ -222,6 +222,9 @@ func (t *options) rerunCommand(s stages.Test) string { return t.commandFor(s.Nam
 // commandFor returns the command that repeats a test or some pieces with this run's seed. "" means all tests.
 func (t *options) commandFor(only string) string {
 	typed, flags := t.typedWithMap(), t.testFlags()
+	if t.lastRules != (stagePiece{}) {
+		only = t.lastRules.String()
+	}
 	if only != "" {
 		typed += " ONLY=" + only
 		flags = append(flags, "-scenario", only)

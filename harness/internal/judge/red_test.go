@@ -170,7 +170,7 @@ func (c redCase) requireCheckersObject(t *testing.T) {
 	assert.Contains(t, unwrapped(said), c.Hint)
 	assertPageAgrees(t, said, h)
 	if c.store.Name == "accepts-a-gap" {
-		assert.Regexp(t, `(?s)✓ 05\.\d.*✗ 05\.3 a log has no gaps.*The conversation of the first ✗.*Your node `, said)
+		assert.Regexp(t, `(?s)✗ 05\.3 a log has no gaps.*✓ \d+ other rules kept.*The conversation of the first ✗.*Your node `, said)
 	}
 }
 

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"strings"
 
 	"zeyrho/harness/check"
@@ -12,23 +13,18 @@ import (
 	"zeyrho/harness/internal/text/printed"
 )
 
-// ruleLines returns what follows the verdict on the conversations: a line for each rule, and then
-// the conversation of the first that was broken or, for any Raft, the story of each bug. Among other
-// tests, the rules that were kept are listed only if another was broken.
+// ruleLines returns what follows the verdict on the conversations: the rules that matter, and then
+// the conversation of the first that was broken or, for any Raft, the story of each bug.
 func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	var text string
-	broken := v.finding.Verdict == check.Violation
-	for _, e := range v.History.Events {
-		mark := raftrules.Verdict(e.Code)
-		if e.Kind == raftrules.Name && (mark != raftrules.Kept || broken || j.onlyScenario != "") {
-			text += "\n     " + paintRule(mark, e.Text)
-		}
+	for _, line := range j.listRules(v) {
+		text += "\n     " + line
 	}
 	switch {
 	case v.finding.Verdict != check.Pass && v.finding.Checker != raftrules.Name: // the run itself went wrong
 		return text + "\n" + j.explainVerdict(test, v.finding, v.Outcome, file)
-	case !broken:
-		return text + adviseOnGuesses(v.History) + j.newTraceback(v.History)
+	case v.finding.Verdict != check.Violation:
+		return text + adviseOnGuesses(v.History) + j.newTraceback(v.History) + j.pieceSummary(v)
 	}
 
 	steps := j.nextSteps(test, v.finding, v.Outcome, file)
@@ -44,6 +40,44 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	}
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
 	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
+}
+
+// listRules returns a line for each rule that the reader needs to see. The others are counted,
+// unless the test is green and only one among many.
+func (t *options) listRules(v verdict) (lines []string) {
+	isRed := v.finding.Verdict == check.Violation
+	unlisted := map[raftrules.Verdict]int{}
+	for _, e := range eventsOf(v.History, raftrules.Name) {
+		if mark := raftrules.Verdict(e.Code); t.listsRule(mark, e.Text, isRed) {
+			lines = append(lines, paintRule(mark, e.Text))
+		} else {
+			unlisted[mark]++
+		}
+	}
+
+	var counts []string
+	if n := unlisted[raftrules.Kept]; n > 0 && (isRed || t.onlyScenario != "") {
+		counts = append(counts, ink.Kept.On(fmt.Sprintf("%s %s kept", raftrules.Kept, describe.Plural(n, "other rule"))))
+	}
+	if n := unlisted[raftrules.Skipped]; n > 0 {
+		counts = append(counts, fmt.Sprintf("%s %s not tested", raftrules.Skipped, describe.Plural(n, "rule")))
+	}
+	return append(lines, counts...)
+}
+
+// listsRule reports whether a rule gets a line of its own.
+func (t *options) listsRule(mark raftrules.Verdict, line string, isRed bool) bool {
+	switch {
+	case mark == raftrules.Skipped: // beside a ✗, most say only that they need the broken rule; but any Raft also gets advice
+		return !isRed || t.anyRaft
+	case mark != raftrules.Kept:
+		return true
+	case isRed:
+		return false
+	case t.lastRules != (stagePiece{}):
+		return strings.HasPrefix(line, fmt.Sprintf("%s %v ", mark, t.lastRules))
+	}
+	return t.onlyScenario != ""
 }
 
 const guessAdvice = "A – that names a guess is not a pass. That conversation went wrong, and the judge cannot tell whether its guess or a bug of yours " +

@@ -65,6 +65,28 @@ func TestARuleIsGreenOnlyWithEvidence(t *testing.T) {
 func TestAStageThatLacksItsLastPieceShowsTheOthersInGreen(t *testing.T) {
 	said := runRules(t, cmdline.ExitViolation, 7, "an-earlier-term-is-committed-by-counting")
 	assert.NotRegexp(t, `[✗?–] 0([56]\.\d|7\.[1-7]) `, said)
+	assert.NotRegexp(t, `✓ 0\d`, said, "beside a ✗, the green rules are only counted")
+	assert.Regexp(t, `✓ \d\d other rules kept`, said)
+}
+
+func TestAFinishedPieceEndsInGreen(t *testing.T) {
+	skipIfShort(t, "seconds")
+	lacksPiece8 := storeProgram(t, "an-earlier-term-is-committed-by-counting")
+	said := requireStatus(t, cmdline.ExitOK, "-stage", "7", "-scenario", "07.7", "--", lacksPiece8)
+	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules kept Your node keeps the rules up to piece 07\.7\.$`, unwrapped(said))
+
+	said = requireStatus(t, cmdline.ExitViolation, "-stage", "7", "-scenario", "7.2", "--", stageProgram(t, 6))
+	assert.Contains(t, said, "✗ 07.2 an earlier term is refused")
+	assert.NotRegexp(t, `07\.[3-8*]`, said)
+	assert.Contains(t, said, "-stage 7 -scenario 07.2 ")
+}
+
+func TestAPieceWithoutRulesIsRefused(t *testing.T) {
+	for piece, advice := range map[string]string{
+		"04.1": "only the pieces of stages 05 to 07", "05.2": "from 05.3 to 05.5", "06.4": "from 06.1 to 06.3", "07.2": "use judge-7",
+	} {
+		requireVerdict(t, cmdline.ExitUsage, advice, "-stage", "6", "-scenario", piece, "--", "true")
+	}
 }
 
 func TestARaftKeepsTheRulesOfAnEarlierStage(t *testing.T) {

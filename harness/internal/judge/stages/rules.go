@@ -15,20 +15,25 @@ import (
 
 // conversationsTest checks the rules of a stage. While those are new to the reader, it is the test that is most often
 // red, and it has the machine to itself.
-func conversationsTest(stage int) Test {
+func conversationsTest(stage int) Test { return RulesUpTo(stage, 0) }
+
+// RulesUpTo returns the test rules for a store that has come as far as a piece of a stage's page. 0 means the whole stage.
+func RulesUpTo(stage, piece int) Test {
 	return Test{
 		Name:     raftrules.Name,
 		Asks:     "The judge plays the other nodes, and talks to yours: does it follow each rule?",
 		Kind:     Rules,
-		Run:      func(r *rig.Run) { runConversations(r, stage) },
+		Run:      func(r *rig.Run) { runConversations(r, stage, piece) },
 		Checkers: []check.Checker{check.Witness(raftrules.Name)},
 		Traits:   guide.Traits{RunsAlone: stage < Last, StartsMany: true},
 	}
 }
 
-func runConversations(r *rig.Run, stage int) {
+func runConversations(r *rig.Run, stage, piece int) {
 	nodes := newLoneNodes(r)
-	results, err := nodes.newJudge(stage, nodes.add).Ask(r.Ctx)
+	judge := nodes.newJudge(stage, nodes.add)
+	judge.Piece = piece
+	results, err := judge.Ask(r.Ctx)
 	if hasHung(r) {
 		return
 	}

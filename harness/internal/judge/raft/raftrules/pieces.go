@@ -9,3 +9,32 @@ func PieceOf(name string) (stage, piece int) {
 	}
 	return 0, 0
 }
+
+// PiecesOf returns the first piece of a stage's page by which there are rules to ask, and the last that adds one.
+// Both are 0 if the stage adds no rule.
+func PiecesOf(stage int) (first, last int) {
+	for _, r := range rules {
+		if r.stage == stage {
+			last = max(last, r.piece)
+		}
+	}
+	switch {
+	case last == 0:
+		return 0, 0
+	case stage == rules[0].stage:
+		return rules[0].piece, last
+	}
+	return 1, last
+}
+
+// isTaught reports whether the pages have taught r by the piece that the store has reached.
+func (j Judge) isTaught(r rule) bool {
+	return r.stage < j.Stage || r.stage == j.Stage && (j.Piece == 0 || r.piece <= j.Piece)
+}
+
+// isMidStage reports whether some rules of the stage are yet to be taught. Only the written conversations
+// can be held then, because any other may need any rule.
+func (j Judge) isMidStage() bool {
+	_, last := PiecesOf(j.Stage)
+	return 0 < j.Piece && j.Piece < last
+}

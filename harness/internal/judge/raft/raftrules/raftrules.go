@@ -89,6 +89,7 @@ type Node interface {
 // Judge holds what conversations need from outside.
 type Judge struct {
 	Stage   int          // the stage whose rules are asked, from 5 on
+	Piece   int          // the last piece of that stage's page whose rules are asked; 0 means all
 	Seed    uint64       // decides the moves of the random conversations
 	NewNode func() Node  // returns a node with an empty directory
 	Now     func() int64 // the clock of the run's history

@@ -48,6 +48,9 @@ func (s *suite) askAll() ([]Result, error) {
 	if storm, found := s.findElectionStorm(); found {
 		return []Result{storm}, nil
 	}
+	if s.isMidStage() {
+		return s.askRules(s.rulesOfStage(), nil), nil
+	}
 	return s.askRules(s.rulesOfStage(), s.drawScripts()), nil
 }
 
@@ -67,7 +70,7 @@ func (s *suite) findElectionStorm() (storm Result, found bool) {
 }
 
 func (s *suite) rulesOfStage() []rule {
-	return slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.stage > s.Stage })
+	return slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return !s.isTaught(r) })
 }
 
 // askUntilBroken is a short cut for a store that probably has a mistake. It holds only the written conversations, and
@@ -119,6 +122,9 @@ func (s *suite) askRules(asked []rule, scripts []script) []Result {
 
 	s.mergeVariants(asked, all)
 	lines := all.written
+	if s.isMidStage() {
+		return lines
+	}
 	if s.Stage >= 6 {
 		lines = append(lines, s.summariseOnSnapshot(asked, all))
 	}
@@ -143,7 +149,7 @@ func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 	running.Go(func() { all.tried = s.tryScripts(s.ctx, scripts) })
 	time.Sleep(admission.Pace) // the longer conversations queue first: the random ones, and then the later rules
 	for i, r := range slices.Backward(asked) {
-		r.hasNoEnding = r.waitsLong || !s.circumstancesOf(r).endsWithRestart
+		r.hasNoEnding = r.waitsLong || s.isMidStage() || !s.circumstancesOf(r).endsWithRestart
 		running.Go(func() {
 			all.written[i] = s.askRule(s.ctx, r)
 			if mayBeAdvice := s.AnyRaft && r.isHabit != nil; all.written[i].IsCertain() && !mayBeAdvice {
@@ -154,7 +160,7 @@ func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 		for j, v := range r.variants {
 			running.Go(func() { all.variants[i][j] = s.askRule(repeats, r.as(v)) })
 		}
-		if s.Stage >= 6 && !r.askedOnce {
+		if s.Stage >= 6 && !r.askedOnce && !s.isMidStage() {
 			running.Go(func() { all.onSnapshot[i] = s.askRule(repeats, r.onSnapshot()) })
 		}
 	}
