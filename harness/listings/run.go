@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"zeyrho/harness/internal/text/progress"
 )
 
 // bash runs a line and returns its output and its exit status.
@@ -26,7 +28,7 @@ func (s *stage) bash(ctx context.Context, line string) ([]string, int, error) {
 	if _, failed := errors.AsType[*exec.ExitError](err); err != nil && !failed {
 		return nil, 0, err
 	}
-	return outputLines(out), cmd.ProcessState.ExitCode(), nil
+	return outputLines([]byte(progress.WithoutNarration(string(out)))), cmd.ProcessState.ExitCode(), nil
 }
 
 // outputLines splits an output into lines, dropping trailing spaces and trailing blank lines.

@@ -32,6 +32,13 @@ const (
 	Overwritten  = "overwritten"    // its text names a file whose beginning was changed in place after a restart
 )
 
+// The kinds of event that say what any node has been through.
+const (
+	Restart         = "restart"           // it is started again, on its own files
+	SnapshotAtStart = "snapshot-at-start" // its text names the file in which it has a snapshot then
+	SnapshotAtEnd   = "snapshot-at-end"   // the same, after the run
+)
+
 // NoData stands for the name of a file if no file has any data. No path below DIR is written like that.
 const NoData = "/"
 

@@ -8,15 +8,11 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"time"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/report"
 	"zeyrho/harness/scenario"
 )
-
-// narrationInterval is the time between two lines of progress in a pipe.
-const narrationInterval = 10 * time.Second
 
 func runStep(ctx context.Context, args []string) (int, error) {
 	fs := cmdline.Flags("step", "Give it the number of a step, as in: go run ./harness step 4\nIt runs the scenarios that the step fixed, on it and on the step before, and\nthen the rest of the step's column. make step-4 adds the step's Go tests.")
@@ -137,11 +133,7 @@ func (s *selection) tell(ctx context.Context, w io.Writer, step int, sections []
 	}
 	b := s.newBatch(jobs)
 	defer b.progress.Clear()
-	if !b.progress.Shown() {
-		narrating, stop := context.WithCancel(ctx)
-		defer stop()
-		go b.progress.Narrate(narrating, os.Stderr, time.Tick(narrationInterval))
-	}
+	defer b.progress.Narrate(os.Stderr)()
 	leave, err := b.build(ctx)
 	if err != nil {
 		return nil, err

@@ -110,7 +110,7 @@ const inTheEnding = "This came after the test's own story. At its end, the test 
 // describeViolation returns the paragraphs about what a checker saw, and its usual cause.
 func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Outcome) [][]string {
 	said := findingSentence(f, out)
-	parts := [][]string{describe.WrapFirst(said, wrapWidth)}
+	parts := [][]string{describe.WrapFirst(said, wrapWidth), trace.Refusals(out.History)}
 	if brokeRule(f) {
 		parts = append(parts, describeConsequence(out))
 	}
@@ -123,19 +123,27 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
 	}
-	for _, e := range eventsOf(out.History, cause.OneConnection) {
-		parts = append(parts, describe.Wrap(e.Text, wrapWidth))
-	}
-	if f.Verdict == check.Violation {
-		parts = append(parts, quoteLosses(f, out.History))
-		if hint := t.hint(test.Test, f, out); hint != "" {
-			parts = append(parts, describe.Wrap(hint, wrapWidth))
+	for _, kind := range []string{cause.OneConnection, cause.Silent, cause.LateUnknown} {
+		for _, e := range eventsOf(out.History, kind) {
+			parts = append(parts, describe.Wrap(e.Text, wrapWidth))
 		}
 	}
-	for _, e := range eventsOf(out.History, cause.SilentWithoutStacks) {
-		parts = append(parts, describe.Wrap(e.Text+" "+hintGetStacks, wrapWidth))
+	if f.Verdict != check.Violation {
+		return parts
+	}
+	parts = append(parts, quoteLosses(f, out.History))
+	for _, advice := range t.advise(test, f, out) {
+		parts = append(parts, wrapIfAny(advice))
 	}
 	return parts
+}
+
+// wrapIfAny returns the lines of a paragraph, or nil if it is empty.
+func wrapIfAny(text string) []string {
+	if text == "" {
+		return nil
+	}
+	return describe.Wrap(text, wrapWidth)
 }
 
 // describeConsequence describes what else went wrong in a run in which a rule was broken, if anything did.

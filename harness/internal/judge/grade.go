@@ -118,6 +118,7 @@ func (g *gradeOptions) run(ctx context.Context) error {
 	fmt.Fprintln(os.Stderr, securityWarning)
 	p := progress.New(len(g.folders))
 	defer p.Clear()
+	defer p.Narrate(os.Stderr)()
 
 	var sheets []grade.Sheet // one for every store, so that the reports of an interrupted run do not look complete
 	for _, folder := range g.folders {
@@ -213,7 +214,7 @@ func (g *gradeOptions) trySeed(ctx context.Context, self, folder string, seed in
 	late = err != nil && ctx.Err() != nil
 	signalled := cmd.ProcessState != nil && cmd.ProcessState.ExitCode() == cmdline.ExitInterrupted
 	if json.Unmarshal(said, &sheet) != nil || signalled && !late {
-		why := strings.TrimSpace(fmt.Sprintf("%s%v", &complaint, err))
+		why := strings.TrimSpace(fmt.Sprintf("%s%v", progress.WithoutNarration(complaint.String()), err))
 		sheet = grade.Unjudged(folder, g.tryOptions.blankSheet(), why, "")
 	}
 	return sheet, late

@@ -15,8 +15,13 @@ import (
 
 // buildWithSlip builds the solution of stage 07 with a change to one file, and returns the program.
 func buildWithSlip(t *testing.T, name, pattern, replacement string) string {
-	source, err := mistakes.Load(repository(t), "07")
+	return buildStageWithSlip(t, "07", name, pattern, replacement)
+}
+
+func buildStageWithSlip(t *testing.T, stage, name, pattern, replacement string) string {
+	source, err := mistakes.Load(repository(t), stage)
 	require.NoError(t, err)
+	require.Regexp(t, pattern, source[name])
 	source[name] = regexp.MustCompile(pattern).ReplaceAllString(source[name], replacement)
 	dir := t.TempDir()
 	require.NoError(t, source.Write(dir))

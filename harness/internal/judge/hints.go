@@ -115,6 +115,8 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return ""
 	case f.Cause == cause.Unavailable:
 		return t.hintForUnavailable(h)
+	case eventsOf(h, cause.LateUnknown) != nil && !wrong && !traceback && s.Kind != stages.Script && t.mayReplicate():
+		return hintForLateUnknown(h)
 	case s.Kind == stages.Script && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:

@@ -8,9 +8,11 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/rig"
 )
 
 func TestTheHintForLostDataFollowsTheFiles(t *testing.T) {
@@ -49,12 +51,38 @@ func TestAStalledClusterGetsATally(t *testing.T) {
 	assert.Equal(t, []string{
 		"  n1 → n2  vote requests in terms 9 to 10: 2 sent ⇒ 0 yes, 1 no",
 		"  n1 → n3  vote requests in term 9: 1 sent ⇒ 0 yes, 0 no",
-		"  n3 answered 1 request with HTTP 404",
 	}, tallyMessages(check.Finding{Checker: "overdue"}, h)[1:])
 	assert.Empty(t, tallyMessages(check.Finding{Checker: "durability"}, h))
 
 	h.Events = h.Events[:2]
 	assert.Contains(t, tallyMessages(check.Finding{Checker: "overdue"}, h)[0], "no Raft request")
+}
+
+func TestARefusalBetweenNodesIsQuotedWhateverWentWrong(t *testing.T) {
+	for body, want := range map[string]string{
+		"LastIncluded has the wrong type\n":      "HTTP 400 “LastIncluded has the wrong type”",
+		"<html><p>Message: a &lt; b.</p></html>": "HTTP 400 “a < b.”",
+		"\x1b[2J":                                `HTTP 400 “\x1b[2J”`,
+		"":                                       "HTTP 400",
+	} {
+		refusal := history.Event{Kind: history.Message, Node: "n3", To: "n1", Code: raftwatch.Failed, Text: raftwatch.DescribeHTTPError(400, []byte(body))}
+		out := rig.Outcome{History: history.History{Events: []history.Event{refusal, refusal}}}
+		said := indent((&options{outputDir: t.TempDir()}).describeViolation(placedTest{}, check.Finding{Checker: "durability"}, out)...)
+		assert.Contains(t, said, "n3 answered 2 messages with "+want+"\n")
+	}
+}
+
+func TestASyncIsSaidToBeCutShortOnlyIfARequestWasOpen(t *testing.T) {
+	hintIfAnsweredAt := func(at int64) string {
+		return hintByLoss(check.Finding{}, history.History{
+			Header: history.Header{Column: feature.YourServer},
+			Ops:    []history.Op{{Kind: history.Put, Outcome: history.OK, Call: 1, Return: at}},
+			Events: []history.Event{{Kind: history.Fault, At: 3}, {Kind: history.Note, Code: cause.LostWrites, At: 5}},
+		})
+	}
+	assert.Regexp(t, `cut no sync short.*flush`, hintIfAnsweredAt(2))
+	assert.NotContains(t, hintIfAnsweredAt(2), "when it starts")
+	assert.Regexp(t, `flush.*may have failed during the call`, hintIfAnsweredAt(4))
 }
 
 func TestAnExcusedRuleIsNoPlainPass(t *testing.T) {

@@ -73,5 +73,8 @@ func (t *options) hintForUnavailable(h history.History) string {
 		files[0].Text, files[0].Value) + hintOwnVote
 }
 
+// mayReplicate reports whether the store may be expected to wait for commits.
+func (t *options) mayReplicate() bool { return t.step == 0 || t.step >= 5 }
+
 // mayElect reports whether the store may be expected to hold elections.
 func (t *options) mayElect() bool { return t.step == 0 || t.step >= 7 }

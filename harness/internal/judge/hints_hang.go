@@ -1,16 +1,33 @@
 package judge
 
-import "zeyrho/harness/internal/cause"
+import (
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/feature"
+)
 
 // hangHints holds the hints for a node that hangs, by what it was seen to do.
 var hangHints = map[string]string{
 	cause.HungOnLock: "Find out who holds that lock. It may be a thread that is not at a lock, and waits for something else or does something slow. " +
 		"It may be a caller in the same stack, so that the thread waits for itself: a deadlock. If it is neither, look for a return or an error that skips the unlock.",
 	cause.HungBusy: "Look for an endless loop in these stacks.",
-	cause.HungElsewhere: "The judge sees no thread that waits for a lock. If one of these is handling a request, find out what it waits for. " +
+	cause.HungElsewhere: "None of these threads seems to wait for a lock. If one of them is handling a request, find out what it waits for. " +
 		"If none is, check that your server takes several connections at once, and that every path sends an answer.",
-	cause.HungWithoutStacks: "A deadlock or an endless loop would look like this, and so would a server that takes one connection at a time. " + hintGetStacks,
+	cause.HungWithoutStacks: hintAnyHang + hintGetStacks,
+	cause.HungWithOneStack:  hintAnyHang + "Stacks would tell, but a Python without the GIL prints only one thread's. Run the test again with PYTHON_GIL=1 in the environment.",
 }
+
+const hintAnyHang = "A deadlock or an endless loop would look like this, and so would a server that takes one connection at a time. "
 
 const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java print them on SIGQUIT. In Python, add faulthandler.register(signal.SIGQUIT) and run the test again. " +
 	"Otherwise start the store by hand, make it hang, and attach a debugger: gdb -p PID -batch -ex 'thread apply all bt', or node inspect -p PID."
+
+// hintForLateUnknown returns the hint for a node that has answered 500 after some seconds, although it could reach a quorum.
+func hintForLateUnknown(h history.History) string {
+	const seen = "So your store does not hang. From stage 05 on, it gives that answer if an entry is not committed in time, or if its result never reaches the waiting client. "
+	const handOver = "that the commit index can reach the very last entry, and that the client waits under that entry's index before it is committed, and is sent the result."
+	if h.Header.Column == feature.YourNodes {
+		return seen + "Check that the followers' acknowledgements raise matchIndex and are then counted, with the leader's own copy; " + handOver
+	}
+	return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append, " + handOver
+}

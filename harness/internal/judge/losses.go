@@ -8,6 +8,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/power"
 	"zeyrho/harness/internal/text/describe"
@@ -53,7 +54,8 @@ var lossHints = []lossHint{
 	{cause.LostName, hintSyncDirectory},
 	{cause.LostTruncation, "A truncation is a change like any other, and a later write may reach the disk without it. Call SYNC after you truncate a file, before you write to it again."},
 	{cause.LostInherited, "A program may be killed between a write and its sync. The next run reads that entry from the page cache and assumes it is durable. Call SYNC on the log when you open it."},
-	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts." + unlessCutShort},
+	{cause.LostWrites, "Writing to a file is not enough. Call SYNC, and wait for it to return, before you answer a client or another node. That goes for deletes as well as puts. " +
+		"If you do call it, check the order: write, flush any buffer, and only then sync. What is flushed later is not synced." + unlessCutShort},
 	{cause.LostAtomicity, "One call to write is not atomic: a power failure may keep its first record and lose the next. Put all that a request changes into one record, including its number in the session. Or end its records with a marker, and drop them at the start if that is missing."},
 	{cause.LostPart, "An unsynced write may be torn: its end may be missing, or a sector may be all zeros. When you open the log, truncate the file itself at the start of that entry. Otherwise the next entry is glued to the stump. If you already do, check the length: it counts bytes, newlines included."},
 	{cause.LostRemoval, hintFileIsBack},
@@ -66,7 +68,7 @@ const (
 		"(As text, 10 sorts before 9.) Only if an answer depends on the removal must you sync the directory first."
 
 	// unlessCutShort ends the hint for a loss that a right store suffers too.
-	unlessCutShort = " If you already do, the power failed before that call returned, which a store must survive: check how it reads its files when it starts."
+	unlessCutShort = " If all that is right, the power may have failed during the call, which a store must survive: check how it reads its files when it starts."
 )
 
 // lossRank returns the index of an event's kind of loss in lossHints, or -1 if it is not a loss.
@@ -87,7 +89,23 @@ func hintByLoss(f check.Finding, h history.History) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return lossHints[lossRank(all[0])].hint
+	hint := lossHints[lossRank(all[0])].hint
+	if before, mayExcuse := strings.CutSuffix(hint, unlessCutShort); mayExcuse && wasIdleAt(all[0], h) {
+		return "The power failed after your store had answered every request, so it cut no sync short. " + before
+	}
+	return hint
+}
+
+// wasIdleAt reports whether a single server had answered all requests when the fault came that led to a loss.
+func wasIdleAt(loss history.Event, h history.History) bool {
+	faults := slices.DeleteFunc(eventsOf(h, history.Fault), func(e history.Event) bool { return e.At > loss.At })
+	if h.Header.Column != feature.YourServer || len(faults) == 0 {
+		return false
+	}
+	fault := faults[len(faults)-1]
+	earlier := slices.DeleteFunc(slices.Clone(h.Ops), func(op history.Op) bool { return op.Call > loss.At })
+	isOpen := func(op history.Op) bool { return op.Outcome != history.OK || op.Return > fault.At }
+	return len(earlier) > 0 && !slices.ContainsFunc(earlier, isOpen)
 }
 
 // quoteLosses returns the lines that say which file lost what. There are none if no file lost anything.

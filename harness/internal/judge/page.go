@@ -53,7 +53,8 @@ func (t *options) verdictParagraphs(v verdict) []string {
 	if frame.ReachedEnding(v.History) && v.Kind != stages.Script {
 		paragraphs = append(paragraphs, inTheEnding)
 	}
-	return append(paragraphs, t.hint(v.Test, f, v.Outcome), strings.Join(quoteLosses(f, v.History), "\n"))
+	paragraphs = append(paragraphs, t.advise(v.placedTest, f, v.Outcome)...)
+	return append(paragraphs, strings.Join(quoteLosses(f, v.History), "\n"))
 }
 
 // listBrokenRules returns a paragraph with a line for each rule that was broken.

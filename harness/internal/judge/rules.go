@@ -38,8 +38,9 @@ func (j *judgeRun) ruleLines(test placedTest, v verdict, file string) string {
 	} else if _, last, said := strings.Cut(v.Said, "\n"); said {
 		words = append([]string{"Its last words:"}, strings.Split(last, "\n")...)
 	}
+	suspicion := wrapIfAny(j.suspect(test, v.finding, v.History).String())
 	conversation := raftrules.Transcript("The conversation of the first ✗", v.History.Events)
-	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), steps)
+	return text + "\n" + indent(adviseOnLaterRules(v.History), conversation, describe.Wrap(saw, wrapWidth), words, describe.Wrap(rule, wrapWidth), suspicion, steps)
 }
 
 // listRules returns a line for each rule that the reader needs to see. The others are counted,

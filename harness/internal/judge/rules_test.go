@@ -75,6 +75,9 @@ func TestAFinishedPieceEndsInGreen(t *testing.T) {
 	said := requireStatus(t, cmdline.ExitOK, "-stage", "7", "-scenario", "07.7", "--", lacksPiece8)
 	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules kept Your node keeps the rules up to piece 07\.7\.$`, unwrapped(said))
 
+	said = requireStatus(t, cmdline.ExitOK, "-stage", "6", "-scenario", "06.2", "--", storeProgram(t, "no-snapshot-is-sent"))
+	assert.Contains(t, said, "✓ 06.2 the log is cut", "that shows only in the conversation of a later rule")
+
 	said = requireStatus(t, cmdline.ExitViolation, "-stage", "7", "-scenario", "7.2", "--", stageProgram(t, 6))
 	assert.Contains(t, said, "✗ 07.2 an earlier term is refused")
 	assert.NotRegexp(t, `07\.[3-8*]`, said)

@@ -80,6 +80,11 @@ func (j *judgeRun) runTests(ctx context.Context, tests []placedTest) (status int
 		if err := j.printVerdict(v); err != nil {
 			return cmdline.ExitUsage, err
 		}
+		if v.result == grade.Pass {
+			if err := j.rememberGreen(v.placedTest); err != nil {
+				return cmdline.ExitUsage, err
+			}
+		}
 		if !test.failsByDesign {
 			all = append(all, v)
 		}
@@ -102,7 +107,8 @@ func (j *judgeRun) printHeadings(test, previous placedTest) {
 const usualFoundationWait = 4 * time.Second
 
 // leadWithEarliest returns the verdict to explain in place of red: the ✗ of the earliest stage among the remaining
-// foundations that end in time. If there is one, it says so. Otherwise it returns red.
+// foundations that end in time, unless it seems only to have tripped over new code. If there is one, it says so.
+// Otherwise it returns red.
 func (j *judgeRun) leadWithEarliest(ctx context.Context, red verdict, remaining []placedTest, verdicts []chan verdict) verdict {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(j.foundationWait, usualFoundationWait))
 	defer cancel()
@@ -112,12 +118,13 @@ func (j *judgeRun) leadWithEarliest(ctx context.Context, red verdict, remaining 
 			continue
 		}
 		j.showWaiting(program.Notice{Text: "is red; checking the earlier test " + test.Name})
-		if v, ok := awaitVerdict(ctx, verdicts[i]); ok && v.result == grade.Fail {
+		v, ok := awaitVerdict(ctx, verdicts[i])
+		if ok && v.result == grade.Fail && !j.suspect(test, v.finding, v.History).pointsToNewCode(j.step) {
 			lead = v
 		}
 	}
 	if lead.level < red.level {
-		j.progressBar.Above(j.out, fmt.Sprintf("   … %s is red, but so is a test of an earlier stage. Fix that one first.\n%s", red.Name, lead.heading))
+		j.progressBar.Above(j.out, fmt.Sprintf("   … %s is red, and so is a test of an earlier stage, which may show the same bug more simply.\n%s", red.Name, lead.heading))
 	}
 	return lead
 }
@@ -227,9 +234,6 @@ func (j *judgeRun) printVerdict(v verdict) error {
 		}
 		text += j.newTraceback(v.History)
 	}
-	for _, e := range eventsOf(v.History, cause.SilentWithStacks) {
-		text += indent(describe.WrapFirst(e.Text, wrapWidth))
-	}
 	j.progressBar.Above(j.out, text)
 
 	if v.finding.Verdict == check.Violation && !test.failsByDesign {
@@ -304,9 +308,6 @@ func (j *judgeRun) showWaiting(n program.Notice) {
 		}
 		j.progressBar.Above(out, "     "+n.Text)
 		return
-	}
-	if n.Kind == program.Progress && !j.progressBar.Shown() {
-		fmt.Fprintln(os.Stderr, "     "+n.Text)
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // This file says what a run has shown, and what it could not test. The simulator makes up for a power
@@ -75,6 +76,7 @@ func (j *judgeRun) simulatePowerFailures(ctx context.Context) (int, error) {
 	cmd.Env = append(os.Environ(), "SEED=", "SEEDS=16", "DISK=1")
 	cmd.Stdout, cmd.Stderr = j.out, os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // so that it ends its workers
+	defer progress.During("simulating power failures")()
 	err := cmd.Run()
 	if ctx.Err() != nil {
 		return cmdline.ExitUsage, ctx.Err()

@@ -278,7 +278,9 @@ func (t *options) run(ctx context.Context) (int, error) {
 	if err := errors.Join(err, os.RemoveAll(filepath.Join(dir, "runs"))); err != nil { // left over from last time
 		return cmdline.ExitUsage, err
 	}
+	done := progress.During("building the store to compare with")
 	reference, err := t.referenceProgram(ctx, dir)
+	done()
 	if err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -286,6 +288,7 @@ func (t *options) run(ctx context.Context) (int, error) {
 	tests[0].exclusive = true // its start may compile the store
 	bar := progress.New(len(tests))
 	defer bar.Clear()
+	defer bar.Narrate(os.Stderr)()
 	j := &judgeRun{options: t, progressBar: bar}
 	j.runner = stages.Store{
 		Command: command, FirstStart: t.startTimeout, Beside: reference, FailFast: t.failFast, AnyRaft: t.anyRaft, Map: t.messageMap,

@@ -65,6 +65,9 @@ func Unproven(hint string) string {
 
 const unproven = "The run does not show the cause. Check this first: "
 
+// IsUnproven reports whether Unproven has marked a hint.
+func IsUnproven(hint string) bool { return strings.HasPrefix(hint, unproven) }
+
 // Before puts a hint that has evidence before the usual one, which may be "".
 func Before(hint, usual string) string {
 	if usual == "" {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/text/describe"
 )
 
@@ -40,12 +41,11 @@ func groupThreads(threads []thread) (groups []group) {
 
 // describeStacks returns the text that ends an event, or "" if the node has printed nothing.
 func (r *Report) describeStacks() string {
-	const pointer = DumpFile + ", in the folder after “Files:”."
 	switch {
-	case r.threads != nil:
-		return " This is where its threads were, innermost call first:\n\n" + strings.Join(describeThreads(r.threads), "\n") + "\nAll stacks are in " + pointer
+	case r.threads != nil && r.cause() != cause.HungWithOneStack:
+		return " This is where its threads were, innermost call first:\n\n" + strings.Join(describeThreads(r.threads), "\n") + "\nAll stacks are in " + dumpPlace
 	case r.Dump != "":
-		return " What it printed when it was asked for its stacks is in " + pointer
+		return " What it printed when it was asked for its stacks is in " + dumpPlace
 	}
 	return ""
 }
@@ -75,6 +75,8 @@ func describeThreads(threads []thread) (lines []string) {
 
 // DumpFile is the name under which the caller must keep Report.Dump, among the files of the run.
 const DumpFile = "stacks.txt"
+
+const dumpPlace = DumpFile + ", in the folder after “Files:”."
 
 // isIdleMain reports whether t looks like a main thread that has started the server, and has nothing more to do.
 func (t thread) isIdleMain() bool {

@@ -3,7 +3,7 @@
 // A node is examined only after a test has waited for it in vain, and before it is killed. Silence alone proves
 // little: a right node is silent while it is paused or starved, and may be while it lacks a quorum. So a node hangs
 // only if it could run, and either ignores a request that needs no other node, or can reach a quorum while its
-// stacks show a wait for a lock. Whether a start has stalled is decided in package program.
+// stacks show a wait for a lock. A node that answers late does not hang. Whether a start has stalled is decided in package program.
 package hang
 
 import (
@@ -11,7 +11,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,8 +25,11 @@ import (
 )
 
 const (
-	// patience is how long a probe waits for its answer.
-	patience = 3 * time.Second
+	// patience is how long a probe waits for its answer. A store that follows the pages gives up on a commit after
+	// five seconds, and says so.
+	patience = 6 * time.Second
+	// lateAfter is how long an answer must take to be worth a mention.
+	lateAfter = 2 * time.Second
 	// lookInterval is how often the node's process is looked at in that time.
 	lookInterval = 250 * time.Millisecond
 	// dumpLimit is how long a node may take to print its stacks.
@@ -66,16 +71,16 @@ type Node struct {
 	MachineWasBusy func(last time.Duration) bool
 }
 
-// Report describes a node that is silent although it can run.
+// Report describes a node that has kept a probe waiting although it can run.
 type Report struct {
 	Node  string
-	Hangs bool   // otherwise it may be waiting for other nodes
+	Hangs bool   // otherwise it has answered late, or may be waiting for other nodes
 	Dump  string // what it printed when it was asked for its stacks
 
 	stalledStart string // what was seen of a node that has not come up
 	background   string
 	lastServed   string
-	ignored      Probe
+	ignored      attempt
 	isBusy       bool // it has kept a processor busy
 	threads      []thread
 }
@@ -86,12 +91,35 @@ func Examine(ctx context.Context, nodes ...Node) *Report {
 	return FindSilent(ctx, nodes...).Examine(ctx)
 }
 
-// Silent holds nodes that have ignored a probe although they could run.
+// attempt is a probe that has been sent.
+type attempt struct {
+	Probe
+	reply curl.Reply // without a Response if none came
+	took  time.Duration
+}
+
+func (a attempt) wasAnswered() bool { return a.reply.Response != nil }
+
+// weight says how much an attempt shows: 0 is nothing, and the most is silence without an excuse.
+func (a attempt) weight() int {
+	isSilent := !a.wasAnswered() && errors.Is(a.reply.Err, context.Canceled)
+	switch {
+	case isSilent && !a.NeedsOthers:
+		return 3
+	case isSilent:
+		return 2
+	case a.wasAnswered() && a.took >= lateAfter:
+		return 1
+	}
+	return 0
+}
+
+// Silent holds nodes that have ignored a probe, at least for some seconds, although they could run.
 type Silent []*silentNode
 
 type silentNode struct {
 	Node
-	ignored Probe
+	ignored attempt
 	isBusy  bool
 }
 
@@ -130,10 +158,8 @@ func (r *Report) weight() int {
 		return 0
 	case !r.Hangs:
 		return 1
-	case r.ignored.NeedsOthers:
-		return 2
 	}
-	return 3
+	return r.ignored.weight()
 }
 
 func (n Node) checkSilence(ctx context.Context) *silentNode {
@@ -153,6 +179,9 @@ func (n Node) checkSilence(ctx context.Context) *silentNode {
 
 // report takes the stacks while the ignored probe is under way again. A handler may have left when its client hung up.
 func (n *silentNode) report(ctx context.Context) *Report {
+	if n.ignored.wasAnswered() {
+		return &Report{Node: n.Name, ignored: n.ignored}
+	}
 	var sending sync.WaitGroup
 	defer sending.Wait()
 	ctx, hangUp := context.WithCancel(ctx)
@@ -171,40 +200,51 @@ func (n Node) askForStacks() *Report {
 	return &Report{Node: n.Name, Dump: dump, threads: parseStacks(dump), lastServed: n.LastServed, background: n.Background}
 }
 
-// probe returns a probe that the node has ignored while it was not halted, if possible one that needs no other node.
-func (n Node) probe(ctx context.Context) (ignored Probe, found bool) {
+// probe returns the attempt that shows the most, if any shows something and the node was not halted.
+func (n Node) probe(ctx context.Context) (ignored attempt, found bool) {
 	probes := slices.DeleteFunc(slices.Clone(n.Probes), func(p Probe) bool { return p.NeedsOthers && !n.HasQuorum })
 	waiting, stopWaiting := context.WithCancel(ctx)
 	defer stopWaiting()
-	replies, done := make([]curl.Reply, len(probes)), make(chan struct{})
+	attempts, done := make([]attempt, len(probes)), make(chan struct{})
 	go func() {
 		defer close(done)
+		began := time.Now()
 		var all sync.WaitGroup
 		for i, p := range probes {
-			all.Go(func() { replies[i] = p.Send(waiting) })
+			all.Go(func() {
+				reply := p.Send(waiting)
+				attempts[i] = attempt{p, reply, time.Since(began)}
+			})
 		}
 		all.Wait()
 	}()
 
-	for range patience / lookInterval { // no deadline: time in which the judge did not run must not count
-		select {
-		case <-done:
-			return ignored, false
-		case <-time.After(lookInterval):
-		}
-		if n.Process.Halted() {
-			return ignored, false
-		}
+	if !n.runsUntil(done) {
+		return ignored, false
 	}
 	stopWaiting()
 	<-done
-	for i, a := range replies {
-		isSilent := a.Response == nil && errors.Is(a.Err, context.Canceled)
-		if isSilent && (!found || ignored.NeedsOthers && !probes[i].NeedsOthers) {
-			ignored, found = probes[i], true
+	for _, a := range attempts {
+		if a.weight() > ignored.weight() {
+			ignored = a
 		}
 	}
-	return ignored, found && ctx.Err() == nil
+	return ignored, ignored.weight() > 0 && ctx.Err() == nil
+}
+
+// runsUntil waits until done is closed, or the patience is used up. It reports whether the node was never seen halted.
+func (n Node) runsUntil(done <-chan struct{}) bool {
+	for range patience / lookInterval { // no deadline: time in which the judge did not run must not count
+		select {
+		case <-done:
+			return true
+		case <-time.After(lookInterval):
+		}
+		if n.Process.Halted() {
+			return false
+		}
+	}
+	return true
 }
 
 func (r *Report) has(s state) bool {
@@ -233,22 +273,32 @@ func (r *Report) describeSilence() string {
 	return text
 }
 
-// Doubt returns the event for a node that is not known to hang.
+// Doubt returns the event for a node that is not known to hang. It shows no stacks, since they would blame a right wait.
 func (r *Report) Doubt() (e history.Event, ok bool) {
 	if r.Hangs {
 		return e, false
 	}
-	text := fmt.Sprintf("The judge also tried %s at %s, and no answer came in %v. That node may hang, or may be waiting for the others.", r.ignored.Name, r.Node, patience)
-	if r.threads != nil {
-		return history.Event{Kind: cause.SilentWithStacks, Node: r.Node, Text: text + r.describeStacks()}, true
+	e = history.Event{Kind: cause.Silent, Node: r.Node, Text: fmt.Sprintf("The judge also tried %s at %s, and ", r.ignored.Name, r.Node)}
+	if r.ignored.wasAnswered() {
+		e.Text += fmt.Sprintf("waited longer. The answer came after %.1f s: %s.", r.ignored.took.Seconds(), r.ignored.reply)
+		if r.ignored.reply.StatusCode == http.StatusInternalServerError {
+			e.Kind = cause.LateUnknown
+		}
+		return e, true
 	}
-	return history.Event{Kind: cause.SilentWithoutStacks, Node: r.Node, Text: text}, true
+	e.Text += fmt.Sprintf("no answer came in %v. That node may hang, or may be waiting for the others.", patience)
+	if r.Dump != "" {
+		e.Text += " Its stacks are in " + dumpPlace
+	}
+	return e, true
 }
 
 func (r *Report) cause() string {
 	switch {
 	case r.stalledStart != "":
 		return cause.StalledStart
+	case strings.Contains(r.Dump, omitsThreads) && !r.has(awaitsLock):
+		return cause.HungWithOneStack
 	case r.threads == nil:
 		return cause.HungWithoutStacks
 	case r.isBusy:

@@ -3,6 +3,7 @@ package hang
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -45,6 +46,11 @@ created by main.serve in goroutine 1
 `
 }
 
+const withoutGIL = `<Cannot show all threads while the GIL is disabled>
+Stack (most recent call first):
+  File "/mine/store.py", line 12 in <module>
+`
+
 func TestOnlyANodeWithoutAnExcuseHangs(t *testing.T) {
 	ignore := func(ctx context.Context) curl.Reply {
 		<-ctx.Done()
@@ -61,16 +67,17 @@ func TestOnlyANodeWithoutAnExcuseHangs(t *testing.T) {
 		hasQuorum bool
 		want      string
 	}{
-		"refuses":              {fakeProcess{dump: locked}, Probe{Send: refuse}, true, ""},
-		"paused":               {fakeProcess{halted: true}, message, true, ""},
-		"starved":              {fakeProcess{step: real.Turns{Waited: patience}}, message, true, ""},
-		"cut off":              {fakeProcess{dump: locked}, write, false, ""},
-		"awaits its followers": {fakeProcess{dump: goroutine("select")}, write, true, ""},
-		"deadlocked":           {fakeProcess{dump: locked}, write, true, cause.HungOnLock},
-		"cut off, deadlocked":  {fakeProcess{dump: locked}, message, false, cause.HungOnLock},
-		"loops":                {fakeProcess{dump: goroutine("running"), step: real.Turns{Ran: patience}}, message, true, cause.HungBusy},
-		"stuck on a channel":   {fakeProcess{dump: goroutine("chan send")}, message, true, cause.HungElsewhere},
-		"prints no stacks":     {fakeProcess{}, message, true, cause.HungWithoutStacks},
+		"refuses":               {fakeProcess{dump: locked}, Probe{Send: refuse}, true, ""},
+		"paused":                {fakeProcess{halted: true}, message, true, ""},
+		"starved":               {fakeProcess{step: real.Turns{Waited: patience}}, message, true, ""},
+		"cut off":               {fakeProcess{dump: locked}, write, false, ""},
+		"awaits its followers":  {fakeProcess{dump: goroutine("select")}, write, true, ""},
+		"deadlocked":            {fakeProcess{dump: locked}, write, true, cause.HungOnLock},
+		"cut off, deadlocked":   {fakeProcess{dump: locked}, message, false, cause.HungOnLock},
+		"loops":                 {fakeProcess{dump: goroutine("running"), step: real.Turns{Ran: patience}}, message, true, cause.HungBusy},
+		"stuck on a channel":    {fakeProcess{dump: goroutine("chan send")}, message, true, cause.HungElsewhere},
+		"prints only one stack": {fakeProcess{dump: withoutGIL}, message, true, cause.HungWithOneStack},
+		"prints no stacks":      {fakeProcess{}, message, true, cause.HungWithoutStacks},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			got := ""
@@ -103,14 +110,28 @@ func TestStacksShowOnlyTheReadersFrames(t *testing.T) {
 	}
 }
 
-func TestANodeThatMayBeWaitingShowsItsFrames(t *testing.T) {
+func TestOnlyAHangShowsFrames(t *testing.T) {
 	_, isDoubted := (&Report{Hangs: true}).Doubt()
 	assert.False(t, isDoubted)
-	e, _ := new(Report).Doubt()
-	assert.Equal(t, cause.SilentWithoutStacks, e.Kind)
-	for _, status := range []string{"running", "chan send", "IO wait"} {
-		e, _ = (&Report{threads: parseStacks(goroutine(status))}).Doubt()
-		assert.Regexp(t, `(?s)may hang.*node\.go:20.*stacks\.txt`, e.Text)
+	dump := goroutine("select")
+	e, _ := (&Report{Dump: dump, threads: parseStacks(dump)}).Doubt()
+	assert.Regexp(t, `may hang.*stacks\.txt`, e.Text)
+	assert.NotContains(t, e.Text, "node.go")
+}
+
+func TestALateAnswerIsQuotedAndIsNoHang(t *testing.T) {
+	for status, kind := range map[int]string{http.StatusInternalServerError: cause.LateUnknown, http.StatusOK: cause.Silent} {
+		synctest.Test(t, func(t *testing.T) {
+			late := func(context.Context) curl.Reply {
+				<-time.After(5 * time.Second)
+				return curl.Reply{Response: &http.Response{StatusCode: status, Status: fmt.Sprint(status)}}
+			}
+			process := &fakeProcess{dump: goroutine("sync.Mutex.Lock")}
+			e, isDoubted := Examine(t.Context(), Node{Process: process, Probes: []Probe{{Send: late}}}).Doubt()
+			require.True(t, isDoubted)
+			assert.Equal(t, kind, e.Kind)
+			assert.Contains(t, e.Text, fmt.Sprint("after 5.0 s: ", status))
+		})
 	}
 }
 

@@ -117,6 +117,9 @@ var (
 	pythonLock    = regexp.MustCompile(`^with [\w.]+:|\.acquire\(|_lock\.__enter__\(`)
 )
 
+// omitsThreads is what faulthandler prints in a Python without the GIL, where it shows only one thread.
+const omitsThreads = "Cannot show all threads"
+
 // parsePython reads a thread in the format of faulthandler. A lock has no frame, so the innermost line of code must tell.
 func parsePython(stack string) (t thread) {
 	if !strings.Contains(stack, "(most recent call first)") {

@@ -41,8 +41,8 @@ type NoticeKind int
 
 // The kinds of notice.
 const (
-	Passing  NoticeKind = iota // only a progress bar shows it
-	Progress                   // it is shown in a pipe, too
+	Passing  NoticeKind = iota // the progress bar shows it
+	Progress                   // likewise; it says how far a test has come
 	Warning                    // it stays on the screen
 )
 

@@ -11,6 +11,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
@@ -117,6 +118,9 @@ func (a *adapter) AfterRun() {
 	}
 	a.noteRealFullDisk()
 	a.noteOneConnection()
+	for _, s := range a.hangs.servers() {
+		a.noteSnapshot(cause.SnapshotAtEnd, s.name, s.dir)
+	}
 	for _, p := range a.run.Processes() {
 		if p.Ended() && !p.Asked() && !isClient(p) {
 			a.lastWords = lastWords(p)

@@ -11,7 +11,7 @@ import (
 )
 
 const oneConnection = "Your store serves one connection at a time. After the test, the judge kept one connection open and sent a request on a second. " +
-	"The answer came only once the first was closed. Give each connection its own thread or task (in Python, use ThreadingHTTPServer)."
+	"The answer came only once the first was closed. Give each connection its own thread or task (in Python, use socketserver.ThreadingTCPServer)."
 
 // noteOneConnection finds out whether a single server that has kept a client waiting serves one connection at a time.
 func (a *adapter) noteOneConnection() {

@@ -37,6 +37,7 @@ type hangWatch struct {
 // startedServer is one start of a server. Unlike a rig.Server, it does not change while faults go on.
 type startedServer struct {
 	name, addr, peerAddr string
+	dir                  string
 	id                   int
 	cluster              *rig.Cluster
 	process              *real.Process
@@ -44,7 +45,7 @@ type startedServer struct {
 }
 
 func (w *hangWatch) add(s *rig.Server) {
-	w.started.Store(s.Name, startedServer{s.Name, s.Addr, s.PeerAddr, s.ID, s.Cluster, s.Process, s.Process.Power})
+	w.started.Store(s.Name, startedServer{s.Name, s.Addr, s.PeerAddr, s.Dir, s.ID, s.Cluster, s.Process, s.Process.Power})
 }
 
 // servers returns the servers that have come up, by name.
@@ -87,7 +88,7 @@ func (a *adapter) ExamineSilence() {
 	})
 }
 
-// probeAfter is how long a wait goes on before the nodes are probed beside it. The probes then end about when it does.
+// probeAfter is how long a wait goes on before the nodes are probed beside it.
 const probeAfter = 7 * time.Second
 
 // examineDuring calls wait, whose failure must fail the test. If that takes long, it probes the nodes meanwhile, with
@@ -207,6 +208,9 @@ func (n *loneNode) toExamine(probes ...hang.Probe) hang.Node {
 }
 
 func (n *loneNode) reportHang(report *hang.Report, conversation []history.Event) {
+	if report == nil || !report.Hangs { // its rule says what the node has failed to do
+		return
+	}
 	adapterOf(n.r.Run).reportHang(report, func() {
 		n.Kill()
 		n.r.Fail(recordPowerFailures(n.r.Run, n.powerFailures))

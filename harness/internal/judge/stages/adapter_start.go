@@ -65,6 +65,10 @@ func (a *adapter) startTogether(nodes []*rig.Server) {
 func (a *adapter) ServerSpec(s *rig.Server) real.Spec {
 	n := &stateOf(s).Node
 	n.Dir = s.Dir
+	if stateOf(s).cameUp {
+		a.run.Rec.Event(history.Event{Kind: cause.Restart, Node: s.Name})
+		a.noteSnapshot(cause.SnapshotAtStart, s.Name, s.Dir)
+	}
 	spec, err := a.program.Spec(a.run.Ctx, n)
 	a.run.Must(err)
 	s.Addr, s.PeerAddr = n.Addr, n.PeerAddr

@@ -51,7 +51,7 @@ func (l *loneNodes) newJudge(stage int, newNode func() raftrules.Node) raftrules
 		Forms: l.forms,
 		Map:   l.runner.dialect.Map, AnyRaft: l.runner.AnyRaft, FailFast: l.runner.FailFast,
 		Progress: func(done, begun int) {
-			l.program.Tell(program.Notice{Text: fmt.Sprintf("still running: %d of %d conversations are done", done, begun), Kind: program.Progress})
+			l.program.Tell(program.Notice{Text: fmt.Sprintf("%d of %d conversations are done", done, begun), Kind: program.Progress})
 		},
 		RanOutOfMemory: func() bool { return procfs.OutOfMemoryKills() > killsBefore },
 		SetAside:       func(why string) { l.r.Rec.Event(history.Event{Kind: cause.SetAside, Text: why}) },

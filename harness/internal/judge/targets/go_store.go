@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/text/progress"
 )
 
 // goStore is a reader's store in Go.
@@ -67,6 +68,7 @@ func (s goStore) build(ctx context.Context, verb string, g goal) (string, error)
 	const withoutDebugTables = "-ldflags=-w" // they are slow to link, and a traceback does not need them
 	cmd := exec.CommandContext(ctx, "go", "build", "-C", s.folder, withoutDebugTables, "-o", filepath.Join(absolute, "store"), ".")
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	defer progress.During("building your store")()
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		return "", fmt.Errorf("build your store: %w", err)
 	} else if err != nil {
@@ -136,6 +138,7 @@ func (s goStore) runUnitTests(ctx context.Context) error {
 	if s.files("_test.go") == nil {
 		return nil
 	}
+	defer progress.During("running the unit tests")()
 	output, err := exec.CommandContext(ctx, "go", "test", "-C", s.folder, "-vet", "off", "-timeout", "30s", ".").CombinedOutput()
 	said := string(output)
 	switch {

@@ -22,3 +22,8 @@ func (r *Regexp) MatchString(s string) bool { return r.compiled().MatchString(s)
 
 // FindString returns the leftmost match in s, or "".
 func (r *Regexp) FindString(s string) string { return r.compiled().FindString(s) }
+
+// ReplaceAllString returns s with each match replaced.
+func (r *Regexp) ReplaceAllString(s, replacement string) string {
+	return r.compiled().ReplaceAllString(s, replacement)
+}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // Bar shows how far a long job has got, with a ticking clock. It writes to standard error, and
@@ -20,14 +22,15 @@ type Bar struct {
 	total int
 	shown bool
 
-	mu   sync.Mutex
-	done int
-	what string // "" when there is nothing to show
+	mu      sync.Mutex
+	done    int
+	what    string    // "" when there is nothing to show
+	printed time.Time // when the last permanent line was, or the start
 }
 
 // New returns a bar for a job of so many parts. It shows nothing yet.
 func New(total int) *Bar {
-	p := &Bar{start: time.Now(), total: total, shown: term.IsTerminal(int(os.Stderr.Fd()))}
+	p := &Bar{start: time.Now(), printed: time.Now(), total: total, shown: term.IsTerminal(int(os.Stderr.Fd()))}
 	if p.shown {
 		go func() {
 			for range time.Tick(time.Second) {
@@ -41,21 +44,54 @@ func New(total int) *Bar {
 // Shown reports whether anybody can see the bar.
 func (p *Bar) Shown() bool { return p.shown }
 
-// Narrate is for a pipe, in which the bar is not shown. At each tick, it writes a line to w that says how far the
-// job has got. It returns when ctx ends.
-func (p *Bar) Narrate(ctx context.Context, w io.Writer, ticks <-chan time.Time) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case now := <-ticks:
-			p.mu.Lock()
-			if p.what != "" {
-				fmt.Fprintf(w, "… %d of %d after %.0f s: %s\n", p.done, p.total, now.Sub(p.start).Seconds(), p.what)
+// longestSilence is how long a person waits at a pipe before they wonder whether the job is still alive.
+const longestSilence = 10 * time.Second
+
+// Narrate is for a pipe, and does nothing if the bar is shown. Whenever Above has printed nothing for as long as
+// longestSilence, it writes a line to w that says how far the job has got, until stop is called.
+func (p *Bar) Narrate(w io.Writer) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var narrator sync.WaitGroup
+	narrator.Go(func() {
+		for ticks := time.Tick(time.Second); !p.shown; {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticks:
+				p.breakSilence(w)
 			}
-			p.mu.Unlock()
 		}
+	})
+	return func() {
+		cancel()
+		narrator.Wait()
 	}
+}
+
+func (p *Bar) breakSilence(w io.Writer) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.what == "" || time.Since(p.printed) < longestSilence {
+		return
+	}
+	count := ""
+	if p.total > 0 {
+		count = fmt.Sprintf("%d of %d ", p.done, p.total)
+	}
+	fmt.Fprintf(w, "… %safter %.0f s: %s\n", count, time.Since(p.start).Seconds(), p.what)
+	p.printed = time.Now()
+}
+
+var narration = lazyregexp.New(`(?m)^… (\d+ of \d+ )?after \d+ s: .*\n`)
+
+// WithoutNarration returns a program's output without the lines of Narrate, which depend on the machine's speed.
+func WithoutNarration(output string) string { return narration.ReplaceAllString(output, "") }
+
+// During narrates a job that has no parts and no bar, on standard error, until stop is called.
+func During(what string) (stop func()) {
+	now := time.Now()
+	p := &Bar{start: now, printed: now, shown: term.IsTerminal(int(os.Stderr.Fd())), what: what}
+	return p.Narrate(os.Stderr)
 }
 
 // SetTotal sets the number of parts in the job, if that was not known at first.
@@ -102,6 +138,7 @@ func (p *Bar) Above(w io.Writer, line string) {
 	p.mu.Lock()
 	p.erase()
 	fmt.Fprintln(w, line)
+	p.printed = time.Now()
 	p.mu.Unlock()
 	p.draw()
 }

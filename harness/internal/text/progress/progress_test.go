@@ -1,13 +1,12 @@
 package progress
 
 import (
-	"bufio"
-	"io"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 func TestTheProgressLineFitsTheTerminal(t *testing.T) {
@@ -16,15 +15,17 @@ func TestTheProgressLineFitsTheTerminal(t *testing.T) {
 	assert.Equal(t, "██░░ 1/2", fit("██░░ 1/2", 0))
 }
 
-func TestInAPipeEachTickPrintsAPlainLine(t *testing.T) {
-	p := &Bar{total: 88}
-	ticks := make(chan time.Time)
-	r, w := io.Pipe()
-	go p.Narrate(t.Context(), w, ticks)
-
-	p.Show(21, "split × 06")
-	ticks <- p.start.Add(30 * time.Second)
-	line, err := bufio.NewReader(r).ReadString('\n')
-	require.NoError(t, err)
-	assert.Equal(t, "… 21 of 88 after 30 s: split × 06\n", line)
+func TestAPipeIsNeverSilentForLong(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		p := &Bar{start: time.Now(), printed: time.Now(), total: 88}
+		p.Show(21, "split × 06")
+		stop := p.Narrate(&out)
+		<-time.After(7500 * time.Millisecond)
+		p.Above(&out, "a verdict")
+		<-time.After(25 * time.Second)
+		stop()
+		assert.Equal(t, "a verdict\n… 21 of 88 after 18 s: split × 06\n… 21 of 88 after 28 s: split × 06\n", out.String())
+		assert.Equal(t, "a verdict\n", WithoutNarration(out.String()))
+	})
 }

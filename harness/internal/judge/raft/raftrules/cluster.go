@@ -260,7 +260,7 @@ func (c *conversation) post(from int, m raftwatch.Message) raftwatch.Reply {
 	}
 	if status != http.StatusOK {
 		c.routeMissing = status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
-		c.failUnrelated("answered POST %s%s with status %d", raftwatch.Path, m.Kind, status)
+		c.failUnrelated("answered POST %s%s with %s", raftwatch.Path, m.Kind, raftwatch.DescribeHTTPError(status, body))
 	}
 	r, err := m.ReadReply(body)
 	if err != nil {

@@ -29,7 +29,7 @@ func (s *suite) learnDialect() ([]Result, error) {
 	if follower.verdict != Kept {
 		return []Result{follower.result(startRule)}, nil
 	}
-	status, _, _ := follower.postRaw(1, raftwatch.Message{Kind: raftwatch.AppendEntries})
+	status, body, _ := follower.postRaw(1, raftwatch.Message{Kind: raftwatch.AppendEntries})
 	if status == http.StatusNotFound || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented {
 		return nil, ForeignProtocolError{"POST " + raftwatch.Path + string(raftwatch.AppendEntries)}
 	}
@@ -56,7 +56,11 @@ func (s *suite) learnDialect() ([]Result, error) {
 	}
 	s.learnReply(follower, ackSample, raftwatch.Message{Kind: raftwatch.AppendEntries, Term: 2 * termJump})
 	if !s.hasSample(ackSample) && !s.replicates {
-		return nil, ForeignProtocolError{"replies like those on the pages"}
+		lacks := "replies like those on the pages"
+		if status >= http.StatusBadRequest {
+			lacks += fmt.Sprintf(" (it answers a heartbeat with %s)", raftwatch.DescribeHTTPError(status, body))
+		}
+		return nil, ForeignProtocolError{lacks}
 	}
 	if !s.replicates && leader.peerPorts.unknownRequest() == nil { // perhaps no write has reached it
 		if leader.run((*conversation).awaitPort); leader.verdict != Kept {

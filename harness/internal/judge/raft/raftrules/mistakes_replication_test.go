@@ -93,7 +93,7 @@ var replicationMistakes = map[string][]mistake{
 		}},
 		{"it never replies", "does not reply to this AppendEntries", answerAppends(func(n *raft, _ http.ResponseWriter) { <-n.ctx.Done() })},
 		{"it hangs up", "hung up on this AppendEntries", answerAppends(func(*raft, http.ResponseWriter) { panic(http.ErrAbortHandler) })},
-		{"it replies with an error", "with status 500", answerAppends(func(_ *raft, w http.ResponseWriter) { w.WriteHeader(500) })},
+		{"it replies with an error", "with HTTP 500 “no such field”", answerAppends(func(_ *raft, w http.ResponseWriter) { http.Error(w, "no such field", 500) })},
 		{"it replies without JSON", "which the judge cannot read", answerAppends(func(_ *raft, w http.ResponseWriter) { w.Write([]byte("ok")) })},
 	},
 	"a log has no gaps": {

@@ -1,5 +1,7 @@
 package raftrules
 
+import "slices"
+
 // PieceOf returns the stage and the piece that teach the rule with that name. Both are 0 if there is no such rule.
 func PieceOf(name string) (stage, piece int) {
 	for _, r := range rules {
@@ -37,4 +39,16 @@ func (j Judge) isTaught(r rule) bool {
 func (j Judge) isMidStage() bool {
 	_, last := PiecesOf(j.Stage)
 	return 0 < j.Piece && j.Piece < last
+}
+
+// sampleSnapshotUnjudged holds the conversation that shows whether the log is cut, if the asked rules need that but
+// do not include it. Its own rule is yet to be taught, so its verdict does not count.
+func (s *suite) sampleSnapshotUnjudged(asked []rule) {
+	takesSnapshot := func(r rule) bool { return r.takesSnapshot }
+	sampler := rules[slices.IndexFunc(rules, takesSnapshot)]
+	if slices.ContainsFunc(asked, takesSnapshot) || !slices.ContainsFunc(asked, func(r rule) bool { return r.stage == sampler.stage }) {
+		return
+	}
+	sampler.hasNoEnding = true
+	s.askRule(s.ctx, sampler)
 }

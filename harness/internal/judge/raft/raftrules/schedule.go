@@ -147,6 +147,7 @@ func (s *suite) askSideBySide(asked []rule, scripts []script) round {
 
 	var running sync.WaitGroup
 	running.Go(func() { all.tried = s.tryScripts(s.ctx, scripts) })
+	running.Go(func() { s.sampleSnapshotUnjudged(asked) })
 	time.Sleep(admission.Pace) // the longer conversations queue first: the random ones, and then the later rules
 	for i, r := range slices.Backward(asked) {
 		r.hasNoEnding = r.waitsLong || s.isMidStage() || !s.circumstancesOf(r).endsWithRestart
@@ -281,8 +282,8 @@ func (s *suite) isAdvice(r rule, broken Result) bool {
 	return s.AnyRaft && r.isHabit != nil && r.isHabit(s, broken)
 }
 
-// progressInterval is longer than all conversations take on a quiet machine.
-const progressInterval = 20 * time.Second
+// progressInterval is how often the conversations are counted for the reader.
+const progressInterval = 4 * time.Second
 
 // reportProgress calls s.Progress at each interval, until stop is called.
 func (s *suite) reportProgress() (stop func()) {

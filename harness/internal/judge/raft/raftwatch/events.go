@@ -2,9 +2,13 @@ package raftwatch
 
 import (
 	"fmt"
+	"html"
+	"regexp"
 	"slices"
+	"strings"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/text/describe"
 )
 
 // In the event for a request or a reply, Epoch is its term. The Code of a request is its Kind, or
@@ -53,6 +57,21 @@ func (c *Call) replyEvent() history.Event {
 	}
 	return e
 }
+
+// DescribeHTTPError returns the status with which a node has refused a message, and the reason in its body.
+func DescribeHTTPError(status int, body []byte) string {
+	reason := string(body)
+	if m := errorPage.FindStringSubmatch(reason); m != nil {
+		reason = html.UnescapeString(m[1])
+	}
+	if reason = strings.TrimSpace(reason); reason == "" {
+		return fmt.Sprint("HTTP ", status)
+	}
+	return fmt.Sprintf("HTTP %d “%s”", status, describe.Excerpt(reason))
+}
+
+// errorPage matches the reason in the page of Python's send_error.
+var errorPage = regexp.MustCompile(`<p>Message: (.*)</p>`)
 
 // epoch returns a term as history.Event has it. Before stage 07 there are none.
 func epoch(term int) string {

@@ -131,12 +131,12 @@ func (c *Call) RecordReply(r Reply) {
 }
 
 // RecordHTTPError records that the receiver has answered with an error. No rule rests on such an answer.
-func (c *Call) RecordHTTPError(status int) {
+func (c *Call) RecordHTTPError(status int, body []byte) {
 	w := c.watch
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c.arrived()
-	answerArrived := w.rec.Lasting(history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: fmt.Sprint("HTTP ", status), Code: Failed})
+	answerArrived := w.rec.Lasting(history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: DescribeHTTPError(status, body), Code: Failed})
 	answerArrived()
 }
 

@@ -34,7 +34,6 @@ func Tally(h history.History) []string {
 		lines = append(lines, fmt.Sprintf("  %s → %s  %s%s: %d sent ⇒ %d yes, %d no", f.from, f.to, f.sort, describeTerms(c.terms), c.sent, c.yes, c.no))
 	}
 	slices.Sort(lines)
-	lines = append(lines, describeHTTPErrors(events)...)
 
 	heading := fmt.Sprintf("Since the last fault or start (%.3f s), the judge saw ", time.Duration(since).Seconds())
 	if lines == nil {
@@ -43,20 +42,31 @@ func Tally(h history.History) []string {
 	return append([]string{heading + "these requests:"}, lines...)
 }
 
-// describeHTTPErrors returns a line for each node and each error that it has answered with.
-func describeHTTPErrors(messages []history.Event) (lines []string) {
-	type answer struct{ node, status string }
+// maxRefusals is how many different errors are quoted. Their bodies may hold a number that changes.
+const maxRefusals = 3
+
+// Refusals returns a heading and a line for each of the first errors with which a node has answered another, or nil.
+func Refusals(h history.History) (lines []string) {
+	type answer struct{ node, text string }
+	var inOrder []answer
 	counts := map[answer]int{}
-	for _, e := range messages {
-		if e.Code == raftwatch.Failed {
-			counts[answer{e.Node, e.Text}]++
+	for _, e := range h.Events {
+		if e.Kind != history.Message || e.Code != raftwatch.Failed {
+			continue
 		}
+		a := answer{e.Node, e.Text}
+		if counts[a] == 0 {
+			inOrder = append(inOrder, a)
+		}
+		counts[a]++
 	}
-	for a, count := range counts {
-		lines = append(lines, fmt.Sprintf("  %s answered %s with %s", a.node, describe.Plural(count, "request"), a.status))
+	for _, a := range inOrder[:min(len(inOrder), maxRefusals)] {
+		lines = append(lines, fmt.Sprintf("  %s answered %s with %s", a.node, describe.Plural(counts[a], "message"), a.text))
 	}
-	slices.Sort(lines)
-	return lines
+	if lines == nil {
+		return nil
+	}
+	return append([]string{"Your nodes answered each other with errors:"}, lines...)
 }
 
 // lastStretch returns the events that Tally covers, and when they begin.

@@ -173,7 +173,7 @@ func (r *relay) deliver(to *stream, q request, call *raftwatch.Call) (response, 
 		return answer, nil, err
 	}
 	if !answer.isSuccess() {
-		call.RecordHTTPError(answer.StatusCode)
+		call.RecordHTTPError(answer.StatusCode, answer.body)
 		return answer, nil, nil
 	}
 
