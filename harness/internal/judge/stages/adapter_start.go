@@ -66,7 +66,7 @@ func (a *adapter) ServerSpec(s *rig.Server) real.Spec {
 	n := &stateOf(s).Node
 	n.Dir = s.Dir
 	if stateOf(s).cameUp {
-		a.run.Rec.Event(history.Event{Kind: cause.Restart, Node: s.Name})
+		a.run.Rec.Event(history.Event{Kind: cause.Restart, Node: s.Name, Text: "is started on its own files"})
 		a.noteSnapshot(cause.SnapshotAtStart, s.Name, s.Dir)
 	}
 	spec, err := a.program.Spec(a.run.Ctx, n)
