@@ -64,6 +64,8 @@ func hintForEnding(f check.Finding, h history.History) string {
 	switch {
 	case isCluster && forgotSession(f, h):
 		return hintForgottenSession + " " + hintLoadEverything
+	case f.Cause == cause.RetryDiffers && eventsOf(h, cause.SnapshotAtStart) != nil && isCluster:
+		return hintKeepAnswers + " In this run, " + describeSnapshots(h, h)
 	case isCluster && wrong:
 		return guide.Unproven(withSizeHint(hintLoadEverything, f, h))
 	case isCluster:

@@ -85,6 +85,16 @@ func TestASyncIsSaidToBeCutShortOnlyIfARequestWasOpen(t *testing.T) {
 	assert.Regexp(t, `flush.*may have failed during the call`, hintIfAnsweredAt(4))
 }
 
+func TestTheHintForALate500FollowsTheMessages(t *testing.T) {
+	hintAfter := func(code string) string {
+		message := history.Event{Kind: history.Message, Code: code}
+		return hintForLateUnknown(history.History{Header: history.Header{Column: feature.YourNodes}, Events: []history.Event{message}})
+	}
+	assert.Contains(t, hintAfter(raftwatch.Heartbeat), "no message carried an entry")
+	assert.Contains(t, hintAfter(string(raftwatch.AppendEntries)), "raise matchIndex")
+	assert.Contains(t, hintForLateUnknown(history.History{}), "no peers")
+}
+
 func TestAnExcusedRuleIsNoPlainPass(t *testing.T) {
 	v := decided("rules", nil, history.Event{Kind: raftrules.Name, Code: string(raftrules.Skipped)}, history.Event{Kind: cause.Excused})
 	j := &judgeRun{options: &options{step: 7}}

@@ -4,6 +4,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
 
 // hangHints holds the hints for a node that hangs, by what it was seen to do.
@@ -26,8 +27,11 @@ const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java pr
 func hintForLateUnknown(h history.History) string {
 	const seen = "So your store does not hang. From stage 05 on, it gives that answer if an entry is not committed in time, or if its result never reaches the waiting client. "
 	const handOver = "that the commit index can reach the very last entry, and that the client waits under that entry's index before it is committed, and is sent the result."
-	if h.Header.Column == feature.YourNodes {
-		return seen + "Check that the followers' acknowledgements raise matchIndex and are then counted, with the leader's own copy; " + handOver
+	switch {
+	case h.Header.Column != feature.YourNodes:
+		return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append, " + handOver
+	case rulesChecked(h) && sentMessage(h, raftwatch.AppendEntries) == nil:
+		return seen + "In this whole run, no message carried an entry. Check that the loop that sends them is started for each peer, and when it decides to send."
 	}
-	return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append, " + handOver
+	return seen + "Check that the followers' acknowledgements raise matchIndex and are then counted, with the leader's own copy; " + handOver
 }

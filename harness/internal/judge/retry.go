@@ -9,6 +9,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
+	"zeyrho/harness/internal/judge/raft/raftrules"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/text/describe"
@@ -113,6 +114,9 @@ func (v verdict) whyAgain() string {
 		return why
 	}
 	found, _, _ := strings.Cut(v.finding.Reason, "\n")
+	if v.finding.Checker == raftrules.Name {
+		found = "some rules could not be tested"
+	}
 	return fmt.Sprintf("%s Set aside: %s.", why, strings.TrimSuffix(found, "."))
 }
 

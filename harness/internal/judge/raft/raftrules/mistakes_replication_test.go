@@ -128,6 +128,10 @@ var replicationMistakes = map[string][]mistake{
 			withoutElections(n)
 			n.followers = nil
 		}},
+		{"only heartbeats are sent", "sends heartbeats, but no entry", func(n *raft) {
+			withoutElections(n)
+			n.do.replicate = func(*follower) {}
+		}},
 		{"an entry is sent once", "does not send a write to both followers", func(n *raft) {
 			sent := map[*follower]bool{}
 			n.do.replicate = func(f *follower) {

@@ -2,6 +2,7 @@ package raftrules
 
 import (
 	"fmt"
+	"net/http"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
@@ -56,6 +57,11 @@ func askLeaderSendsEntries(c *conversation) {
 	if !c.replicates && !c.holdsElections {
 		c.startNode(1)
 		write := c.put()
+		if c.sendsHeartbeats { // it leads. A 500 says only that it has waited for the commit in vain
+			c.awaitOrFail("sends heartbeats, but no entry for a client's write", func(m *call) bool {
+				return m != nil && hasEntries(m) || write.status() != 0 && write.status() != http.StatusInternalServerError
+			})
+		}
 		c.happensWithin(maxWait, func(*call) bool { return write.status() != 0 })
 		c.skipUnlessPrerequisite(write.succeeded(), "a leader")
 		c.require(c.happensWithin(4*initialWatchTime, func(m *call) bool { return m != nil && hasEntries(m) }), "answered a write as the leader, but never replicated it")

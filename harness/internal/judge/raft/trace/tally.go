@@ -22,6 +22,7 @@ const (
 // flowCount is how many requests of a flow were sent, and how they were answered.
 type flowCount struct {
 	sent, yes, no int
+	heartbeats    int // among those sent
 	terms         []int
 }
 
@@ -31,7 +32,11 @@ func Tally(h history.History) []string {
 	events, since := lastStretch(h.Events)
 	var lines []string
 	for f, c := range countFlows(events) {
-		lines = append(lines, fmt.Sprintf("  %s → %s  %s%s: %d sent ⇒ %d yes, %d no", f.from, f.to, f.sort, describeTerms(c.terms), c.sent, c.yes, c.no))
+		sent := fmt.Sprint(c.sent, " sent")
+		if f.sort == leaderMessages {
+			sent += fmt.Sprintf(", %d of them heartbeats", c.heartbeats)
+		}
+		lines = append(lines, fmt.Sprintf("  %s → %s  %s%s: %s ⇒ %d yes, %d no", f.from, f.to, f.sort, describeTerms(c.terms), sent, c.yes, c.no))
 	}
 	slices.Sort(lines)
 
@@ -94,6 +99,9 @@ func countFlows(messages []history.Event) map[flow]flowCount {
 			continue
 		case !raftwatch.IsReply(e):
 			c.sent++
+			if e.Code == raftwatch.Heartbeat {
+				c.heartbeats++
+			}
 			if term, err := strconv.Atoi(e.Epoch); err == nil {
 				c.terms = append(c.terms, term)
 			}
