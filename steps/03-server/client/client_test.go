@@ -133,20 +133,22 @@ func TestEveryKeySurvivesTheWire(t *testing.T) {
 }
 
 func TestTheLargestPageSurvivesTheWire(t *testing.T) {
-	n := newNetwork()
-	store := newStore(10)
-	serve(t, n, store, server.Config{})
-	c := dial(t, n, client.Config{})
-	value := bytes.Repeat([]byte{0xff}, kv.MaxValue)
-	for i := range 6 {
-		_, err := store.Do(t.Context(), kv.Put(fmt.Sprint("large-", i), value))
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork()
+		store := newStore(10)
+		serve(t, n, store, server.Config{})
+		c := dial(t, n, client.Config{})
+		value := bytes.Repeat([]byte{0xff}, kv.MaxValue)
+		for i := range 6 {
+			_, err := store.Do(t.Context(), kv.Put(fmt.Sprint("large-", i), value))
+			require.NoError(t, err)
+		}
+		p, err := c.Scan(t.Context(), kv.Range{})
 		require.NoError(t, err)
-	}
-	p, err := c.Scan(t.Context(), kv.Range{})
-	require.NoError(t, err)
-	require.True(t, p.More)
-	require.Len(t, p.Items, 4)
-	require.Equal(t, value, p.Items[3].Value)
+		require.True(t, p.More)
+		require.Len(t, p.Items, 4)
+		require.Equal(t, value, p.Items[3].Value)
+	})
 }
 
 func TestGoroutinesMayShareAClient(t *testing.T) {

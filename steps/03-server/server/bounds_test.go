@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 )
@@ -137,8 +138,10 @@ func TestALargeBodyIsRefused(t *testing.T) {
 }
 
 func TestALargeHeaderIsRefused(t *testing.T) {
-	r := startOnLoopback(t, newStore(), server.Config{})
-	require.Equal(t, 431, r.do("GET", "/kv/k", "", "X: "+strings.Repeat("x", 16<<10)).StatusCode)
+	memnet.Test(t, func(t *testing.T) {
+		r := startBuffered(t, newStore(), server.Config{})
+		require.Equal(t, 431, r.do("GET", "/kv/k", "", "X: "+strings.Repeat("x", 16<<10)).StatusCode)
+	})
 }
 
 func TestClientsWhoSayNothingDoNotLockAnybodyOut(t *testing.T) {

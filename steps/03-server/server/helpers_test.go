@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/02-concurrency/locked"
 	"zeyrho/steps/03-server/server"
@@ -131,10 +132,10 @@ func startInMemory(t *testing.T, store server.Store, c server.Config) *running {
 	return start(t, store, c, l, l.dial)
 }
 
-func startOnLoopback(t *testing.T, store server.Store, c server.Config) *running {
-	l, err := server.Listen("127.0.0.1:0")
-	require.NoError(t, err)
-	return start(t, store, c, l, func() (net.Conn, error) { return net.Dial("tcp", l.Addr().String()) })
+// startBuffered is like startInMemory, but as with TCP a write does not wait for its reader.
+func startBuffered(t *testing.T, store server.Store, c server.Config) *running {
+	address := memnet.Address()
+	return start(t, store, c, memnet.Listen(t, address), func() (net.Conn, error) { return memnet.Dial(t.Context(), "tcp", address) })
 }
 
 // wire is one connection, on which a test writes what it likes.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/03-server/session"
@@ -31,40 +32,44 @@ func (m moved) Scan(context.Context, kv.Range) (kv.Page, error)   { return kv.Pa
 func (m moved) OpenSession(context.Context) (session.ID, error)   { return "", m.problem() }
 
 func TestAStoreMayAnswerWithAProblemOfItsOwn(t *testing.T) {
-	// Whatever a wrap does, Location is where the client would have gone.
-	bare := func(inner http.Handler) http.Handler {
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			r = r.Clone(r.Context())
-			r.URL.RawQuery = ""
-			inner.ServeHTTP(w, r)
-		})
-	}
-	for _, config := range []server.Config{{}, {Wrap: bare}} {
-		r := startOnLoopback(t, moved{newStore()}, config)
-		for path, method := range map[string]string{
-			"/kv/k":                   "GET",
-			"/kv/a//b/%2F/..":         "PUT",
-			"/kv/%C3%A9%3F":           "DELETE",
-			"/kv?prefix=a%26&limit=3": "GET",
-			"/sessions":               "POST",
-		} {
-			a := r.do(method, path, "")
-			require.Equal(t, 307, a.StatusCode, path)
-			require.Equal(t, "http://other:1"+path, a.Header.Get("Location"))
-			require.Equal(t, "holidays", a.Header.Get("Why"))
-			require.JSONEq(t, `{"title":"Temporary Redirect","type": "urn:zeyrho:problem:moved", "status":307,"code":"moved","detail":"ask the other one"}`, a.body)
+	memnet.Test(t, func(t *testing.T) {
+		// Whatever a wrap does, Location is where the client would have gone.
+		bare := func(inner http.Handler) http.Handler {
+			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				r = r.Clone(r.Context())
+				r.URL.RawQuery = ""
+				inner.ServeHTTP(w, r)
+			})
 		}
-	}
+		for _, config := range []server.Config{{}, {Wrap: bare}} {
+			r := startBuffered(t, moved{newStore()}, config)
+			for path, method := range map[string]string{
+				"/kv/k":                   "GET",
+				"/kv/a//b/%2F/..":         "PUT",
+				"/kv/%C3%A9%3F":           "DELETE",
+				"/kv?prefix=a%26&limit=3": "GET",
+				"/sessions":               "POST",
+			} {
+				a := r.do(method, path, "")
+				require.Equal(t, 307, a.StatusCode, path)
+				require.Equal(t, "http://other:1"+path, a.Header.Get("Location"))
+				require.Equal(t, "holidays", a.Header.Get("Why"))
+				require.JSONEq(t, `{"title":"Temporary Redirect","type": "urn:zeyrho:problem:moved", "status":307,"code":"moved","detail":"ask the other one"}`, a.body)
+			}
+		}
+	})
 }
 
 func TestAProblemMayAskForMorePatienceThanOurs(t *testing.T) {
-	p := server.NewProblem(http.StatusServiceUnavailable, "shy", "later")
-	p.Header = http.Header{"Retry-After": {"7"}}
-	r := startOnLoopback(t, newStore(), server.Config{Wrap: func(http.Handler) http.Handler { return p }})
-	a := r.do("PUT", "/kv/k", strings.Repeat("v", 1<<20))
-	require.EqualValues(t, "shy", a.code())
-	require.Equal(t, []string{"7"}, a.Header["Retry-After"])
-	require.True(t, a.Close, "the body of that is not waited for")
+	memnet.Test(t, func(t *testing.T) {
+		p := server.NewProblem(http.StatusServiceUnavailable, "shy", "later")
+		p.Header = http.Header{"Retry-After": {"7"}}
+		r := startBuffered(t, newStore(), server.Config{Wrap: func(http.Handler) http.Handler { return p }})
+		a := r.do("PUT", "/kv/k", strings.Repeat("v", 1<<20))
+		require.EqualValues(t, "shy", a.code())
+		require.Equal(t, []string{"7"}, a.Header["Retry-After"])
+		require.True(t, a.Close, "the body of that is not waited for")
+	})
 }
 
 type noteKey struct{}
@@ -97,32 +102,36 @@ func note(inner http.Handler) http.Handler {
 }
 
 func TestAWrapTellsTheStoreMoreAndAnswersMore(t *testing.T) {
-	r := startOnLoopback(t, noting{newStore()}, server.Config{Wrap: note})
-	require.Equal(t, 204, r.do("PUT", "/kv/k", "v").StatusCode)
-	a := r.do("GET", "/kv/k?note=yes", "")
-	require.Equal(t, "v", a.body)
-	require.Equal(t, "looked for k", a.Header.Get("Note"))
-	require.Equal(t, "looked for gone", r.do("GET", "/kv/gone", "").Header.Get("Note"), "of a problem, too")
-	require.Equal(t, server.CodeInvalid, r.do("GET", "/kv/k?other=yes", "").code())
-	require.Equal(t, 202, r.do("POST", "/hello", "").StatusCode)
-	require.Equal(t, server.CodeNoSuchPath, r.do("GET", "/hello", "").code())
+	memnet.Test(t, func(t *testing.T) {
+		r := startBuffered(t, noting{newStore()}, server.Config{Wrap: note})
+		require.Equal(t, 204, r.do("PUT", "/kv/k", "v").StatusCode)
+		a := r.do("GET", "/kv/k?note=yes", "")
+		require.Equal(t, "v", a.body)
+		require.Equal(t, "looked for k", a.Header.Get("Note"))
+		require.Equal(t, "looked for gone", r.do("GET", "/kv/gone", "").Header.Get("Note"), "of a problem, too")
+		require.Equal(t, server.CodeInvalid, r.do("GET", "/kv/k?other=yes", "").code())
+		require.Equal(t, 202, r.do("POST", "/hello", "").StatusCode)
+		require.Equal(t, server.CodeNoSuchPath, r.do("GET", "/hello", "").code())
+	})
 }
 
 // The limit on connections closes those that keep us waiting and spares those whose request
 // is in the store. It must tell them apart through a wrap, too.
 func TestBehindAWrapTheStoreIsAtWorkUndisturbed(t *testing.T) {
-	g := newGated()
-	r := startOnLoopback(t, g, server.Config{Connections: 2, Wrap: note})
-	busy := r.connect()
-	busy.get("/kv/k")
-	<-g.entered
-	for range 5 {
-		other := r.connect()
-		other.get("/nothing")
-		require.Equal(t, 404, other.mustRead().StatusCode)
-	}
-	close(g.release)
-	require.Equal(t, 200, busy.mustRead().StatusCode)
+	memnet.Test(t, func(t *testing.T) {
+		g := newGated()
+		r := startBuffered(t, g, server.Config{Connections: 2, Wrap: note})
+		busy := r.connect()
+		busy.get("/kv/k")
+		<-g.entered
+		for range 5 {
+			other := r.connect()
+			other.get("/nothing")
+			require.Equal(t, 404, other.mustRead().StatusCode)
+		}
+		close(g.release)
+		require.Equal(t, 200, busy.mustRead().StatusCode)
+	})
 }
 
 func TestWhileTheServerDrainsAWrapIsNotAsked(t *testing.T) {
