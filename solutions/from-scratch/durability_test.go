@@ -467,7 +467,7 @@ for text in "käse", "\ud800", "\\\udfff":
 
 func TestPythonSaysWhyAMessageIsNotUnderstood(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts Python")
+		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	const script = `
 from dataclasses import make_dataclass

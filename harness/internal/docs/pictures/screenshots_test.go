@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -86,7 +85,7 @@ const spy = `window.votes = new Set();
 
 var pageLine = regexp.MustCompile(`Page: +(\S+)`)
 
-// A stray election can make the fault miss its moment, or tell the story differently, so it gets three runs.
+// A stray election can tell the story differently, so the words may come from three runs. Each must be red.
 func TestThePageOfAFailedRun(t *testing.T) {
 	const name, attempts = "failed-run.png", 3
 	if testing.Short() {
@@ -97,9 +96,7 @@ func TestThePageOfAFailedRun(t *testing.T) {
 	var said string
 	for range attempts {
 		verdict, _ := s.make("judge-7", "ONLY=forgotten-vote")
-		if !strings.Contains(verdict, "votes for") {
-			continue
-		}
+		require.Contains(t, verdict, "votes for")
 		page, err := filepath.Abs(filepath.Join(root, pageLine.FindStringSubmatch(verdict)[1]))
 		require.NoError(t, err)
 		b := start(t, 1200, 840)
@@ -116,6 +113,5 @@ func TestThePageOfAFailedRun(t *testing.T) {
 			return
 		}
 	}
-	require.NotEmpty(t, said, "the judge did not find the second vote")
 	assertFresh(t, name, said)
 }
