@@ -102,7 +102,7 @@ func (r *recorder) lookLocked() {
 }
 
 // beginSync is called when the program begins to sync the file or directory at path, or everything if path
-// is "". The caller must call end just before that sync returns.
+// is "". The caller must call end just before that sync returns. end is nil if there is no such file.
 func (r *recorder) beginSync(path string) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -116,7 +116,7 @@ func (r *recorder) beginSync(path string) (end func()) {
 	} else {
 		f, _ := r.find(path) // a file outside need not be readable
 		if f == nil {
-			return func() {}
+			return nil
 		}
 		f.unsyncedWrites = 0
 		if !slices.Contains(slices.Collect(maps.Values(r.names)), f) { // it may be moved inside later

@@ -15,9 +15,9 @@ import (
 	"zeyrho/harness/internal/sys/procfs"
 )
 
-// recordCall is inspectCall for a supply that records. If it holds the call, it calls resume later. A
-// sync of a part of a file counts for the whole file.
-func (s *Supply) recordCall(c call, resume func()) (how response, err error) {
+// recordCall is inspectCall for a supply that records. If it holds the call, it calls release, at once or
+// later. A sync of a part of a file counts for the whole file.
+func (s *Supply) recordCall(c call, release func(response)) (how response, err error) {
 	r := s.recorder
 	if c.arch != arch {
 		s.noteError(errOtherArchitecture)
@@ -29,19 +29,26 @@ func (s *Supply) recordCall(c call, resume func()) (how response, err error) {
 	}
 
 	var ends []func()
+	beginSync := func(path string) {
+		if end := r.beginSync(path); end != nil {
+			ends = append(ends, end)
+		}
+	}
+	outcome := carriedOut
 	switch c.number {
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC:
-		var d descriptor
-		if d, err = c.descriptor(0); err == nil && d.flags&unix.O_PATH == 0 {
-			ends = append(ends, r.beginSync(d.path))
+		var isOpen bool
+		if isOpen, err = isOpenForIO(c.descriptorPath(0)); isOpen {
+			beginSync(c.descriptorPath(0))
 		}
+		outcome = emulated // the recording alone decides what is durable
 	case unix.SYS_SYNC, unix.SYS_SYNCFS:
-		ends = append(ends, r.beginSync(""))
+		beginSync("")
 	case unix.SYS_MSYNC:
 		var all []mapping
 		all, err = c.syncedMappings()
 		for _, m := range all {
-			ends = append(ends, r.beginSync(cmp.Or(r.pathByInodeNumber(m.inodeNumber), m.path)))
+			beginSync(cmp.Or(r.pathByInodeNumber(m.inodeNumber), m.path))
 		}
 	default:
 		r.look()
@@ -50,13 +57,18 @@ func (s *Supply) recordCall(c call, resume func()) (how response, err error) {
 		return carriedOut, err
 	}
 
-	// The other threads go on meanwhile, so an answer that does not wait for this sync gets out before it.
-	time.AfterFunc(time.Duration(s.syncDelay.Load()), func() {
+	endSync := func() {
 		for _, end := range ends {
 			end()
 		}
-		resume()
-	})
+		release(outcome)
+	}
+	if delay := time.Duration(s.syncDelay.Load()); delay > 0 {
+		// The other threads go on meanwhile, so an answer that does not wait for this sync gets out before it.
+		time.AfterFunc(delay, endSync)
+	} else {
+		endSync()
+	}
 	return held, nil
 }
 

@@ -22,8 +22,12 @@ type nameEvent struct {
 }
 
 // readNames returns the names after each change since the last look. The last table is the present one.
+// It returns none if the watcher has seen no change, as before most calls.
 func (r *recorder) readNames() ([]nameTable, error) {
-	var events []nameEvent
+	events := r.watcher.appendEvents(nil)
+	if isUnchanged := r.watcher != nil && r.names != nil && len(events) == 0; isUnchanged {
+		return nil, nil
+	}
 	for previous := r.names; ; { // another thread's rename may be under way, which one list could show half done
 		now := nameTable{}
 		if err := r.list(rootDir, "", now); err != nil {

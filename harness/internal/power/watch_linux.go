@@ -65,7 +65,7 @@ func (s *Supply) listen(listener int, starter uint32) {
 		}
 		var how response
 		if s.recorder != nil {
-			how, err = s.recordCall(c, func() { _ = resume(listener, c) })
+			how, err = s.recordCall(c, func(how response) { release(listener, c, how) })
 		} else {
 			how, err = s.inspectCall(c)
 		}
@@ -73,12 +73,17 @@ func (s *Supply) listen(listener int, starter uint32) {
 		if errors.Is(err, os.ErrPermission) && isWaiting(listener, c) {
 			s.noteError(fmt.Errorf("the harness may not look at which files the program uses: %w", err))
 		}
-		switch how {
-		case carriedOut:
-			_ = resume(listener, c)
-		case emulated:
-			_ = finish(listener, c, 0)
-		}
+		release(listener, c, how)
+	}
+}
+
+// release lets a call go on, unless it is held. That fails only if the caller has been killed.
+func release(listener int, c call, how response) {
+	switch how {
+	case carriedOut:
+		_ = resume(listener, c)
+	case emulated:
+		_ = finish(listener, c, 0)
 	}
 }
 
