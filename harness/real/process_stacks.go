@@ -14,7 +14,11 @@ func (p *Process) Halted() bool {
 	if p.Ended() {
 		return true
 	}
-	return slices.ContainsFunc(p.servers(), func(m member) bool { return m.halted })
+	isHalted := func(m member) bool { return m.halted }
+	if p.kept != nil && !slices.ContainsFunc(p.kept.tree(), isHalted) {
+		return false // finding the servers would cost far more: the kernel walks through all its sockets
+	}
+	return slices.ContainsFunc(p.servers(), isHalted)
 }
 
 // servers returns the processes that listen on Port. Without a keeper, that is taken to be the first.
