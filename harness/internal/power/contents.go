@@ -60,7 +60,10 @@ func (c *contents) update(f *os.File, s byteRange) error {
 	buffer := buffers.Get().(*[readSize]byte)
 	defer buffers.Put(buffer)
 	for from < to {
-		start, end := nextData(f, from, to)
+		start, end := from, to
+		if to-from > readSize { // in less, looking for holes costs more than reading them
+			start, end = nextData(f, from, to)
+		}
 		if start == end {
 			break
 		}
