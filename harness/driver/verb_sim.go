@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/sys/garbage"
 	"zeyrho/harness/sim"
 )
 
@@ -25,7 +26,7 @@ var simVerbs = map[string]verb{
 // runSim runs a cluster in a simulated world. The history goes to -out, and a report to standard
 // output.
 func runSim(c config, out io.Writer) error {
-	collectLess(400)
+	garbage.CollectLess(400)
 	runtime.GOMAXPROCS(1) // the world has one thread, and a collector that runs beside it costs more
 	r, err := simulate(c)
 	if err != nil {

@@ -24,6 +24,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/sys/garbage"
 	"zeyrho/harness/internal/sys/timerslack"
 	"zeyrho/harness/internal/text/progress"
 	"zeyrho/harness/real"
@@ -251,6 +252,7 @@ func RelaxTimers(args []string) {
 
 // run runs the tests and returns the exit status for the worst verdict.
 func (t *options) run(ctx context.Context) (int, error) {
+	garbage.CollectLess(300)
 	command, err := t.storeCommand().Prepare()
 	if err != nil {
 		return cmdline.ExitUsage, err

@@ -1,12 +1,13 @@
-package main
+// Package garbage answers: how does a program that allocates much, and keeps little, spend less time on collecting?
+package garbage
 
 import (
 	"os"
 	"runtime/debug"
 )
 
-// collectLess lets garbage grow to percent of the live data, unless the user has set GOGC.
-func collectLess(percent int) {
+// CollectLess lets garbage grow to percent of the live data, unless the user has set GOGC.
+func CollectLess(percent int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(percent)
 	}
