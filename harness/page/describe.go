@@ -2,7 +2,6 @@ package page
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,11 +9,12 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // timeIn matches a word that may be a duration as Go prints it. It also matches quoted strings, so
 // that keys and values are passed over whole.
-var timeIn = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[\w.]*\d([mµn]?s)\b`)
+var timeIn = lazyregexp.New(`"(?:[^"\\]|\\.)*"|[\w.]*\d([mµn]?s)\b`)
 
 // rounded shortens the times in a text: "2.120298582s" becomes "2.1 s". It keeps two significant
 // digits and at least one decimal, and more if different times would otherwise look equal.
@@ -46,7 +46,7 @@ func rounded(text string) string {
 
 // padded matches a long value that is a name and then only dots, as it is quoted when it is cut
 // short: "0-164.........."… (119 bytes), or the same without the quotes.
-var padded = regexp.MustCompile(`("?\w[\w-]*)\.{8,}("?)(?:…|\.\.\.) \(\d+ bytes\)`)
+var padded = lazyregexp.New(`("?\w[\w-]*)\.{8,}("?)(?:…|\.\.\.) \(\d+ bytes\)`)
 
 // unpadded drops the dots that make the clients' values long. They stay if different values would
 // otherwise look equal.
@@ -89,7 +89,7 @@ func withRoundedError(op history.Op) history.Op {
 // entriesIn finds which entries a message carries, in the words of the steps:
 // "entry 12@1.n1" or "entries 12 to 14@1.n1", or in short "12..14"; or in the words for a
 // reader's store: "append 12@1..14@2".
-var entriesIn = regexp.MustCompile(`\bentr(?:y|ies) (\d+)(?:@\S+)?(?: to (\d+))?|\b(\d+)\.\.(\d+)|^append (\d+)(?:@\d+)?(?:\.\.(\d+))?`)
+var entriesIn = lazyregexp.New(`\bentr(?:y|ies) (\d+)(?:@\S+)?(?: to (\d+))?|\b(\d+)\.\.(\d+)|^append (\d+)(?:@\d+)?(?:\.\.(\d+))?`)
 
 // carried returns the first entry that a message carries, and how many; 0, 0 if
 // it carries none.

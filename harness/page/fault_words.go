@@ -1,15 +1,15 @@
 package page
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // rated matches what the simulator records for a fault that hits at random: "twice, 97 in a thousand".
-var rated = regexp.MustCompile(`^([a-z-]+), (\d+) in a thousand$`)
+var rated = lazyregexp.New(`^([a-z-]+), (\d+) in a thousand$`)
 
 // faultInWords turns the simulator's name for a fault into words that need no manual. Any other
 // text stays as it is.

@@ -1,11 +1,11 @@
 package page
 
 import (
-	"regexp"
 	"slices"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // yours reports whether the run is of a reader's own store. Of its nodes, only the roles and terms are
@@ -15,7 +15,7 @@ func (m *model) yours() bool {
 }
 
 // yourNode matches the name of a node in a reader's cluster, which may begin with its group's.
-var yourNode = regexp.MustCompile(`^([^.]+\.)?n\d+$`)
+var yourNode = lazyregexp.New(`^([^.]+\.)?n\d+$`)
 
 // yourServer is the name of a reader's program that runs alone.
 const yourServer = "server"

@@ -1,9 +1,8 @@
 package power
 
 import (
-	"regexp"
-
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // Loss is what a power failure has done to one file.
@@ -22,4 +21,4 @@ func (l Loss) withFileName(name string) Loss {
 }
 
 // temporaryName matches the name of a file on which nothing depends. A right store loses those, too.
-var temporaryName = regexp.MustCompile(`new|tmp|temp`)
+var temporaryName = lazyregexp.New(`new|tmp|temp`)

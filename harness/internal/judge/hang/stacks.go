@@ -2,10 +2,11 @@ package hang
 
 import (
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // This file reads the stacks that Go, Java and Python print, and keeps the frames of the reader's own files.
@@ -64,10 +65,10 @@ func parseStacks(dump string) (threads []thread) {
 }
 
 var (
-	goRuntime = regexp.MustCompile(`\t(.*)runtime/proc\.go:`)
-	goHeading = regexp.MustCompile(`(?m)^goroutine \d+ .*?\[(.*)\]:$`)
-	goFrame   = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+\.go):(\d+)`)
-	goWrapper = regexp.MustCompile(`\.(gowrap|deferwrap)\d+$`)
+	goRuntime = lazyregexp.New(`\t(.*)runtime/proc\.go:`)
+	goHeading = lazyregexp.New(`(?m)^goroutine \d+ .*?\[(.*)\]:$`)
+	goFrame   = lazyregexp.New(`(?m)^(\S+)\(.*\)\n\t(.+\.go):(\d+)`)
+	goWrapper = lazyregexp.New(`\.(gowrap|deferwrap)\d+$`)
 )
 
 // parseGo reads a goroutine. root is the folder of the standard library, or "" if the paths were trimmed.
@@ -92,8 +93,8 @@ func parseGo(stack, root string) (t thread) {
 }
 
 var (
-	javaFrame = regexp.MustCompile(`\tat (\S+)\(([^/:()]+):(\d+)\)`) // a frame of the JDK names its module before a slash
-	javaLock  = regexp.MustCompile(`State: BLOCKED|Lock\.lock(Interruptibly)?\(|Semaphore\.acquire`)
+	javaFrame = lazyregexp.New(`\tat (\S+)\(([^/:()]+):(\d+)\)`) // a frame of the JDK names its module before a slash
+	javaLock  = lazyregexp.New(`State: BLOCKED|Lock\.lock(Interruptibly)?\(|Semaphore\.acquire`)
 )
 
 func parseJava(stack string) (t thread) {
@@ -112,9 +113,9 @@ func parseJava(stack string) (t thread) {
 }
 
 var (
-	pythonFrame   = regexp.MustCompile(`File "(.+)", line (\d+),? in (\S+)`)
-	pythonLibrary = regexp.MustCompile(`/lib(64)?/python3|^<`)
-	pythonLock    = regexp.MustCompile(`^with [\w.]+:|\.acquire\(|_lock\.__enter__\(`)
+	pythonFrame   = lazyregexp.New(`File "(.+)", line (\d+),? in (\S+)`)
+	pythonLibrary = lazyregexp.New(`/lib(64)?/python3|^<`)
+	pythonLock    = lazyregexp.New(`^with [\w.]+:|\.acquire\(|_lock\.__enter__\(`)
 )
 
 // omitsThreads is what faulthandler prints in a Python without the GIL, where it shows only one thread.

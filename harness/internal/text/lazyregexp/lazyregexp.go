@@ -27,3 +27,16 @@ func (r *Regexp) FindString(s string) string { return r.compiled().FindString(s)
 func (r *Regexp) ReplaceAllString(s, replacement string) string {
 	return r.compiled().ReplaceAllString(s, replacement)
 }
+
+// FindStringSubmatch returns the leftmost match in s and its submatches, or nil.
+func (r *Regexp) FindStringSubmatch(s string) []string { return r.compiled().FindStringSubmatch(s) }
+
+// FindAllStringSubmatch is like FindStringSubmatch, for up to n matches, or for all if n is negative.
+func (r *Regexp) FindAllStringSubmatch(s string, n int) [][]string {
+	return r.compiled().FindAllStringSubmatch(s, n)
+}
+
+// ReplaceAllStringFunc returns s with each match replaced by what replace returns for it.
+func (r *Regexp) ReplaceAllStringFunc(s string, replace func(string) string) string {
+	return r.compiled().ReplaceAllStringFunc(s, replace)
+}

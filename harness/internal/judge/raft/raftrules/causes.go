@@ -2,13 +2,13 @@ package raftrules
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/lazyregexp"
 )
 
 // This file decides which red lines one bug may explain. It goes by what the node was seen to do, and never by
@@ -40,7 +40,7 @@ const (
 )
 
 // numbers matches what may differ between two cases of one bug: nodes, terms, entries, times and addresses.
-var numbers = regexp.MustCompile(`0x[0-9a-f]+|\d[\d@.]*`)
+var numbers = lazyregexp.New(`0x[0-9a-f]+|\d[\d@.]*`)
 
 // observeSymptom returns the symptom of a conversation that has just ended with a broken rule.
 func (c *conversation) observeSymptom() symptom {
