@@ -123,10 +123,8 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if tb, found := printed.FirstTraceback(out.History); found && !strings.Contains(said, tb.Error) {
 		parts = append(parts, tb.Quote())
 	}
-	for _, kind := range []string{cause.OneConnection, cause.Silent, cause.LateUnknown} {
-		for _, e := range eventsOf(out.History, kind) {
-			parts = append(parts, describe.Wrap(e.Text, wrapWidth))
-		}
+	for _, text := range probeResults(out.History) {
+		parts = append(parts, describe.Wrap(text, wrapWidth))
 	}
 	if f.Verdict != check.Violation {
 		return parts
@@ -136,6 +134,16 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 		parts = append(parts, wrapIfAny(advice))
 	}
 	return parts
+}
+
+// probeResults returns a paragraph for each thing that the judge's own requests have shown, after a wait in vain.
+func probeResults(h history.History) (paragraphs []string) {
+	for _, kind := range []string{cause.OneConnection, cause.Silent, cause.LateUnknown} {
+		for _, e := range eventsOf(h, kind) {
+			paragraphs = append(paragraphs, e.Text)
+		}
+	}
+	return paragraphs
 }
 
 // wrapIfAny returns the lines of a paragraph, or nil if it is empty.

@@ -53,7 +53,7 @@ func (t *options) verdictParagraphs(v verdict) []string {
 	if frame.ReachedEnding(v.History) && v.Kind != stages.Script {
 		paragraphs = append(paragraphs, inTheEnding)
 	}
-	paragraphs = append(paragraphs, t.advise(v.placedTest, f, v.Outcome)...)
+	paragraphs = slices.Concat(paragraphs, probeResults(v.History), t.advise(v.placedTest, f, v.Outcome))
 	return append(paragraphs, strings.Join(quoteLosses(f, v.History), "\n"))
 }
 
