@@ -30,15 +30,16 @@ func TestAnEarlierTestNamesOnlyWhatTheRunHasUsed(t *testing.T) {
 		events      []history.Event
 		want        string
 	}{
-		"nothing new":                 {4, 6, nil, `^$`},
-		"the stage's own test":        {6, 6, []history.Event{snapshot}, `^$`},
-		"a start from a snapshot":     {4, 6, []history.Event{snapshot}, `stage 04.*stage 06 adds: n2 was restarted from the snapshot in "wal"`},
-		"the same, after the failure": {4, 6, []history.Event{lateSnapshot}, `^$`},
-		"a snapshot that was sent":    {5, 6, []history.Event{sent}, `n1 sent n3 a snapshot`},
-		"an entry that waits":         {1, 5, []history.Event{{Kind: cause.LateUnknown, At: 20}}, `stage 05 adds: .* to be committed`},
-		"a restart at stage 05":       {4, 5, []history.Event{fault, restart}, `applied exactly once`},
-		"a restart at stage 06":       {4, 6, []history.Event{fault, restart}, `^$`},
-		"the newest stage first":      {5, 7, []history.Event{snapshot, leads("n1", "1"), leads("n3", "4")}, `stage 07 adds: after n1 had led, n3 won .* term 4.*stage 06 adds`},
+		"nothing new":                    {4, 6, nil, `^$`},
+		"the stage's own test":           {6, 6, []history.Event{snapshot}, `^$`},
+		"a start from a snapshot":        {4, 6, []history.Event{snapshot}, `stage 04.*stage 06 adds: n2 was restarted from the snapshot in "wal"`},
+		"the same, after the failure":    {4, 6, []history.Event{lateSnapshot}, `^$`},
+		"a snapshot that was sent":       {5, 6, []history.Event{sent}, `n1 sent n3 a snapshot`},
+		"an entry that waits":            {1, 5, []history.Event{{Kind: cause.LateUnknown, At: 20}}, `stage 05 adds: .* to be committed`},
+		"the same, once there are terms": {1, 7, []history.Event{{Kind: cause.LateUnknown, At: 20}}, `stage 07 adds: .* carries currentTerm`},
+		"a restart at stage 05":          {4, 5, []history.Event{fault, restart}, `applied exactly once`},
+		"a restart at stage 06":          {4, 6, []history.Event{fault, restart}, `^$`},
+		"the newest stage first":         {5, 7, []history.Event{snapshot, leads("n1", "1"), leads("n3", "4")}, `stage 07 adds: after n1 had led, n3 won .* term 4.*stage 06 adds`},
 	} {
 		o := options{step: c.step, outputDir: t.TempDir()}
 		h := history.History{Events: append(c.events, failure)}

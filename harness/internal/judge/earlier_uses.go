@@ -27,6 +27,7 @@ const (
 		"that loading it restores all of them, and commitIndex; and that the log keeps exactly the entries after it."
 	checkCommitAfterRestart = "A start no longer replays the log: each entry must be applied exactly once, when it is committed again."
 	checkTermAfterRestart   = "A node must then load its term and its vote, win an election, and commit its old entries along with one of the new term."
+	checkOwnTerm            = "Check first that each new entry carries currentTerm, and how you compare the two."
 	checkNewLeader          = "Check what a node sets up when it wins, and what it gives up when it steps down."
 	checkTxnInLog           = "Check that a transaction takes one new version for all of its writes, and goes into the log whole."
 )
@@ -37,12 +38,14 @@ func describeUse(stage int, isCurrent bool, f check.Finding, whole history.Histo
 	h := upToFailure(f, whole)
 	restarted := isCurrent && hadFault(h) && eventsOf(h, cause.Restart) != nil
 	switch {
-	case stage == 5 && eventsOf(whole, cause.LateUnknown) != nil:
+	case stage == 5 && isCurrent && eventsOf(whole, cause.LateUnknown) != nil:
 		return "a request waited in vain for its entry to be committed."
 	case stage == 5 && restarted:
 		return "a node was restarted. " + checkCommitAfterRestart
 	case stage == 6:
 		return describeSnapshots(h, whole)
+	case stage == 7 && eventsOf(whole, cause.LateUnknown) != nil:
+		return "a leader waited in vain for a commit, and it now counts copies only for entries of its own term. " + checkOwnTerm
 	case stage == 7 && len(eventsOf(h, history.Leads)) > 1:
 		return describeLeaders(h) + " " + checkNewLeader
 	case stage == 7 && sentMessage(h, raftwatch.RequestVote) != nil:

@@ -71,7 +71,7 @@ const (
 	hintRace              = "A race condition: two requests ran concurrently. Everything that touches the map, even a read, must hold one lock. If yours seems to, check that the lock is not copied or made anew for each request; in Go, go vet finds copies."
 	hintBrokenConnection  = "Your store's last words are about a broken connection. Clients hang up and other nodes die, so catch that error wherever you send or receive."
 	hintMessagesUnread    = "The judge cannot read your nodes' messages, so the run does not show the cause. The test is about this rule:"
-	hintFullSyncOnMac     = "(On a Mac, that leaves the data in the drive's cache. There, call fcntl.fcntl(fd, fcntl.F_FULLFSYNC).)"
+	hintFullSyncOnMac     = "(On a Mac, os.fsync leaves the data in the drive's cache. There, call fcntl.fcntl(fd, fcntl.F_FULLFSYNC).)"
 	hintQuorum            = "A write is committed once a quorum (a majority of the nodes) has it on disk. Don't acknowledge it any sooner."
 	hintStaleCandidate    = "Also, a node whose log lacks a committed entry must not get a vote."
 	hintNoRuleBroken      = "The judge saw no message break a rule. Check what messages don't show: what a node keeps in its log, which entries it applies, and when it answers a client."

@@ -29,7 +29,7 @@ func hintForLateUnknown(h history.History) string {
 	const handOver = "that the commit index can reach the very last entry, and that the client waits under that entry's index before it is committed, and is sent the result."
 	switch {
 	case h.Header.Column != feature.YourNodes:
-		return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append, " + handOver
+		return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append and finds one enough, " + handOver
 	case rulesChecked(h) && sentMessage(h, raftwatch.AppendEntries) == nil:
 		return seen + "In this whole run, no message carried an entry. Check that the loop that sends them is started for each peer, and when it decides to send."
 	}

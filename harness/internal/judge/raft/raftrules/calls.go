@@ -163,6 +163,21 @@ func (p *peerPorts) unknownRequest() error {
 	return p.unknownRequestErr
 }
 
+// describeMisfit returns a sentence about a message that the node has sent but no played node could take, or "". It may
+// be the very message that a conversation is waiting for. The text follows a sentence, and lacks its full stop.
+func (p *peerPorts) describeMisfit() string {
+	if p == nil {
+		return ""
+	}
+	if err := p.unreadableMessage(); err != nil {
+		return fmt.Sprintf(". It did send a message that the judge cannot read. %v", err)
+	}
+	if err := p.unknownRequest(); err != nil && strings.Contains(err.Error(), raftwatch.Path) {
+		return fmt.Sprintf(". But %v, and no message on the pages has that name", err)
+	}
+	return ""
+}
+
 // recordMessage records that a message has left. Call arrived unless it is lost.
 func (c *conversation) recordMessage(from, to int, text string) (arrived func()) {
 	return c.rec.Lasting(history.Event{Kind: history.Message, Node: raftwatch.NodeName(from), To: raftwatch.NodeName(to), Text: text})

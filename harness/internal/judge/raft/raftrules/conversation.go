@@ -207,7 +207,7 @@ func (c *conversation) setAside(why string) {
 // failAsLate is like endOnTimeout, for a node that is known to have been running.
 func (c *conversation) failAsLate(what string) {
 	c.restsOnClock = true
-	c.end(Broken, "%s (the judge waited %v)", what, maxWait)
+	c.end(Broken, "%s (the judge waited %v)%s", what, maxWait, c.peerPorts.describeMisfit())
 }
 
 // endIfStopped ends the conversation if the run or the node has ended.

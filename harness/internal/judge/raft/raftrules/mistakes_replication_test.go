@@ -209,6 +209,14 @@ var replicationMistakes = map[string][]mistake{
 	"the leader sends its snapshot when the log is cut": {
 		{"it stops before the cut", "stops answering writes", commitIf(func(n *raft, index int) bool { return index < 50 && n.mayCommit(index) })},
 		{"no snapshot is sent", "sends no snapshot", func(n *raft) { n.do.sendSnapshot = func(*follower) {} }},
+		{"its last entry is a number", "a message that the judge cannot read. InstallSnapshot", func(n *raft) {
+			n.do.sendSnapshot = func(f *follower) {
+				n.call(f, raftwatch.InstallSnapshot, map[string]int{"Term": n.term, "LastIncluded": 7})
+			}
+		}},
+		{"its name is misspelt", `it sends POST "/rpc/SendSnapshot"`, func(n *raft) {
+			n.do.sendSnapshot = func(f *follower) { n.call(f, "SendSnapshot", snapshotArgs{Term: n.term, LastIncluded: n.log[0]}) }
+		}},
 		{"it does not say where it ends", "says that its snapshot ends at 0", func(n *raft) {
 			n.do.sendSnapshot = func(f *follower) { n.call(f, raftwatch.InstallSnapshot, snapshotArgs{Term: n.term}) }
 		}},
