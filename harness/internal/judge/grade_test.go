@@ -110,7 +110,7 @@ func TestAClassOfTwentyGetsTheRightTable(t *testing.T) {
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
 	require.Len(t, rows, 1+20)
-	assert.Equal(t, "student,verdict,points,possible,hello,baseline,contention,lost-reply,figures,why,again", strings.Join(rows[0], ","))
+	assert.Equal(t, "student,verdict,points,possible,hello,baseline,contention,lost-reply,figures,why,again,undecided", strings.Join(rows[0], ","))
 	for i, s := range class {
 		row := rows[i+1]
 		assert.Equal(t, s.name, sheets[i].Folder)

@@ -29,8 +29,8 @@ func TestATestWithoutAnAnswerLowersThePointsPossible(t *testing.T) {
 		Fail:         "level 1, 2 of 3 points",
 		Skipped:      "level 1, 2 of 3 points",
 		NotAsked:     "level 1, 2 of 3 points",
-		Unchecked:    "level 1, 2 of 2 points",
-		Inconclusive: "level 1, 2 of 2 points",
+		Unchecked:    "level 1, 2 of 2 points, and 1 test undecided",
+		Inconclusive: "level 1, 2 of 2 points, and 1 test undecided",
 	} {
 		s := Score("ada", asked(Pass, second, Pass), levels)
 		assert.Equal(t, want, s.Verdict+", "+s.score(), second)
@@ -41,7 +41,7 @@ func TestTheFirstFailureIsExplainedAndRepeated(t *testing.T) {
 	tests := asked(Pass, Inconclusive, Fail, Fail)
 	tests[2].Why = "a write\nwas lost"
 	assert.Equal(t, `level 1         ada
-    1 of 3 points
+    1 of 3 points, and 1 test undecided
     Up to level 2, every test got a ✓ except those marked ?, which are inconclusive.
     ? q2: Does it?
     ✗ q3: Does it?
@@ -69,15 +69,16 @@ func TestACellIsEmptyIfItDoesNotCount(t *testing.T) {
 	tests := asked(Pass, Fail, Skipped, Unchecked, Inconclusive)
 	tests[0].Figures = []string{"syncs a write: 0.06"}
 	rows := table(t, Score("ada", tests, levels), Unjudged("bob", tests, "no compiler", "try hello"))
-	assert.Equal(t, "student verdict points possible q1 q2 q3 q4 q5 figures why again", strings.Join(rows[0], " "))
+	assert.Equal(t, "student verdict points possible q1 q2 q3 q4 q5 figures why again undecided", strings.Join(rows[0], " "))
 	assert.Equal(t, "ada|level 1|1|3|1|0|0|||syncs a write: 0.06", strings.Join(rows[1][:10], "|"))
-	assert.Equal(t, "bob|not judged|||||||||no compiler|try hello", strings.Join(rows[2], "|"))
+	assert.Equal(t, "2", rows[1][12])
+	assert.Equal(t, "bob|not judged|||||||||no compiler|try hello|", strings.Join(rows[2], "|"))
 }
 
 func TestNamesAndMessagesStayTextInASpreadsheet(t *testing.T) {
 	for _, text := range []string{"=1+1", "+1", "-1", "@A1", "\tx", "\rx", " =1", `=a,"b";=c`} {
 		row := table(t, Unjudged(text, nil, text, text))[1]
-		assert.Equal(t, []string{"'" + text, NotJudged, "", "", "", "'" + text, "'" + text}, row)
+		assert.Equal(t, []string{"'" + text, NotJudged, "", "", "", "'" + text, "'" + text, ""}, row)
 	}
 	assert.Equal(t, "Doe, J=1", table(t, Unjudged("Doe, J=1", nil, "", ""))[1][0])
 }
@@ -161,6 +162,27 @@ func TestASheetIsUsedAgainOnlyIfNothingHasChanged(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, c.resumed, resumed)
 			assert.Equal(t, c.resumed, s.Verdict == "old")
+		})
+	}
+}
+
+func TestALinkToAFolderKeepsASheetOnlyIfItsFilesAreSeen(t *testing.T) {
+	for target, kept := range map[string]bool{"lib": true, ".": true, "../shared": false, ".build": false} {
+		t.Run(target, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			for _, folder := range []string{"ada/lib", "ada/.build", "shared"} {
+				require.NoError(t, os.MkdirAll(folder, 0o755))
+			}
+			require.NoError(t, os.Symlink(target, "ada/lib64"))
+			isResumed := func() bool {
+				_, resumed, err := Checkpoint{dir: "checkpoint"}.Judge("ada", func() (Sheet, error) { return Sheet{}, nil })
+				require.NoError(t, err)
+				return resumed
+			}
+			require.False(t, isResumed())
+			assert.Equal(t, kept, isResumed())
+			require.NoError(t, os.WriteFile("ada/lib64/new.py", nil, 0o644))
+			assert.False(t, isResumed())
 		})
 	}
 }

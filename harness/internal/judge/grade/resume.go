@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // Checkpoint keeps the sheets of a run until the run is complete, so that an interrupted run can go on.
@@ -86,7 +87,11 @@ func (c Checkpoint) sameStore(before, after map[string]string) bool {
 // files returns a checksum for each file in folder, and for each that the command names. It fails if it
 // cannot see them all, as when a link leads to a folder elsewhere.
 func (c Checkpoint) files(folder string) (map[string]string, error) {
-	root, err := filepath.EvalSymlinks(folder)
+	root, err := filepath.Abs(folder) // a link may name a folder inside by its full path
+	if err != nil {
+		return nil, err
+	}
+	root, err = filepath.EvalSymlinks(root)
 	if err != nil {
 		return nil, err
 	}
@@ -102,14 +107,36 @@ func (c Checkpoint) files(folder string) (map[string]string, error) {
 	err = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
-		case d.IsDir() && slices.Contains([]string{".git", ".build"}, d.Name()):
+		case d.IsDir() && isIgnored(d.Name()):
 			err = filepath.SkipDir
+		case d.Type() == fs.ModeSymlink && innerFolderAt(name, root) != "": // the walk sees its files anyway
+			sums[name] = innerFolderAt(name, root)
 		case d.Type().IsRegular(), d.Type() == fs.ModeSymlink:
 			sums[name], err = checksum(name)
 		}
 		return err
 	})
 	return sums, err
+}
+
+// isIgnored reports whether a folder of that name is no part of a store.
+func isIgnored(name string) bool { return name == ".git" || name == ".build" }
+
+// innerFolderAt returns the path below root of the folder to which link leads, as lib64 does in a virtual
+// environment. It returns "" if the link leads to anything else, or into a folder that is ignored.
+func innerFolderAt(link, root string) string {
+	target, err := filepath.EvalSymlinks(link)
+	if err != nil {
+		return ""
+	}
+	if info, err := os.Stat(target); err != nil || !info.IsDir() {
+		return ""
+	}
+	path, err := filepath.Rel(root, target)
+	if err != nil || !filepath.IsLocal(path) || slices.ContainsFunc(strings.Split(path, string(filepath.Separator)), isIgnored) {
+		return ""
+	}
+	return path
 }
 
 // checksum returns a text that changes with a file's content and permissions. For a huge file, its

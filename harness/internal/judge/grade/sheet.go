@@ -48,14 +48,15 @@ type Test struct {
 
 // Sheet is the verdict on one store. Its JSON form is stable.
 type Sheet struct {
-	Folder   string `json:"clone"`
-	Exercise string `json:"exercise"` // always OwnStore
-	Verdict  string `json:"verdict"`  // NotJudged, TooSlow, or what the Scale calls the level reached
-	Why      string `json:"why,omitempty"`
-	Points   int    `json:"points"`
-	Possible int    `json:"possible"`
-	Again    string `json:"again,omitempty"` // repeats the first failure, or else the first inconclusive run
-	Tests    []Test `json:"questions"`
+	Folder    string `json:"clone"`
+	Exercise  string `json:"exercise"` // always OwnStore
+	Verdict   string `json:"verdict"`  // NotJudged, TooSlow, or what the Scale calls the level reached
+	Why       string `json:"why,omitempty"`
+	Points    int    `json:"points"`
+	Possible  int    `json:"possible"`
+	Undecided int    `json:"undecided"`       // how many tests are left out of Possible
+	Again     string `json:"again,omitempty"` // repeats the first failure, or else the first inconclusive run
+	Tests     []Test `json:"questions"`
 }
 
 // OwnStore takes the place of an exercise's number in the verdict on a store.
@@ -79,6 +80,8 @@ func Score(folder string, tests []Test, scale Scale) Sheet {
 		}
 		if test.Result.counts() {
 			s.Possible++
+		} else {
+			s.Undecided++
 		}
 	}
 	for _, r := range []Result{Fail, Inconclusive} {

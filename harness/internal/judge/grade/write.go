@@ -30,7 +30,13 @@ func (s Sheet) Text() string {
 	return strings.ReplaceAll(strings.Join(lines, "\n"), "\n", "\n    ")
 }
 
-func (s Sheet) score() string { return fmt.Sprintf("%d of %d points", s.Points, s.Possible) }
+func (s Sheet) score() string {
+	score := fmt.Sprintf("%d of %d points", s.Points, s.Possible)
+	if s.Undecided > 0 {
+		score += fmt.Sprintf(", and %s undecided", describe.Plural(s.Undecided, "test"))
+	}
+	return score
+}
 
 // WriteJSON writes the sheet as one line.
 func (s Sheet) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
@@ -63,7 +69,7 @@ func (s Sheet) header() []string {
 	for _, test := range s.Tests {
 		cells = append(cells, test.Name)
 	}
-	return append(cells, "figures", "why", "again")
+	return append(cells, "figures", "why", "again", "undecided")
 }
 
 func (s Sheet) row() []string {
@@ -84,7 +90,7 @@ func (s Sheet) row() []string {
 		}
 		figures = append(figures, test.Figures...)
 	}
-	return append(cells, describe.TextCell(strings.Join(figures, "\n")), describe.TextCell(s.Why), describe.TextCell(s.Again))
+	return append(cells, describe.TextCell(strings.Join(figures, "\n")), describe.TextCell(s.Why), describe.TextCell(s.Again), number(s.Undecided))
 }
 
 // WriteJUnit writes a test case for each store.
