@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// Keys returns keys that a URL, a pattern, a file format or a language's own map may mangle. A test may also
+// Keys returns keys that a URL, JSON, a pattern, a file format or a language's own map may mangle. A test may also
 // append them to a name of its own. None has a slash, since many frameworks reject %2F.
 func Keys() []string {
 	return KeysUpTo(304) // more than a file's name, or a length in one byte, can hold
@@ -22,12 +22,12 @@ func KeysUpTo(longest int) []string {
 		"null",
 		"007",
 		"__proto__",
-		"Größé世🐍",
+		"Größé世🐍e\u0301", // it ends in a combining accent
 		"%41%25",
 		`"it's" \`,
 		"?a=b&c#d",
 		"*[,;:|<.>%s",
-		"white\t\r space ",
+		"white\t\r\x01 space ", // JSON has short escapes for only some control characters
 		strings.Repeat("overlong", longest)[:longest],
 		"1+1",
 		"two\nlines",

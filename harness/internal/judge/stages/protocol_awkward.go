@@ -57,7 +57,7 @@ func (g *prober) expectListed(key, value string) func(curl.Reply) string {
 		}
 		encoded := base64.StdEncoding.EncodeToString([]byte(value))
 		return fmt.Sprintf(`200 OK, and the body {"items":[{"key":%s,"value":%s,"version":%s}],"more":false}, where the value is in standard base64`,
-			describe.QuotedExcerpt(key), describe.QuotedExcerpt(encoded), version)
+			describe.Excerpt(jsonOf(key)), describe.QuotedExcerpt(encoded), version)
 	}
 }
 
