@@ -135,6 +135,7 @@ func (c redCase) requireScriptObjects(t *testing.T) {
 	for _, words := range []string{"✗ " + s.title() + ": " + s.Asks, "What happened", saw, hint, l.flag + " " + l.Name + " -scenario " + s.Name + " -seed 1 -- "} {
 		assert.Contains(t, unwrapped(said), unwrapped(words))
 	}
+	assert.Empty(t, c.missing(s, h), "nobody raised these objections")
 	lead := assertPageAgrees(t, said, h)
 	assert.Contains(t, lead, unwrapped(saw))
 	assert.Contains(t, lead, unwrapped(hint))

@@ -71,7 +71,7 @@ type Diff struct {
 type Red struct {
 	Test       string
 	Checkers   []string // each "Checker:" line is a checker that must object, a colon, and perhaps words of its reason
-	Saw        string   // in place of those, if the test is a script: a regular expression for its sentence
+	Saw        string   // if the test is a script: a regular expression for its sentence. Checkers may then be empty
 	Hint       string   // words of the hint; a script must give no hint if there are none
 	NeedsPower bool     // "Needs: power": only a machine that can watch a program's syncs shows the mistake
 }
