@@ -12,6 +12,26 @@ import (
 	"zeyrho/harness/internal/cmdline"
 )
 
+func TestTeethReachThePairsOfALeaderThatBatchesWrites(t *testing.T) {
+	skipIfShort(t, "half a minute for each store")
+	test, flags := findTest(t, "held-writes")
+	for _, store := range []string{"writes-share-an-entry", "one-batch-at-a-time"} {
+		t.Run(store, func(t *testing.T) {
+			dir := t.TempDir()
+			status, said := tryInto(t, dir, slices.Concat(flags, []string{"--"}, storeCommand(t, store))...)
+			require.Equal(t, cmdline.ExitOK, status, "%s", said)
+			assertEveryPairReached(t, dir, test.Test)
+		})
+	}
+}
+
+func TestTeethGiveNoTickForWritesThatWereNotSeen(t *testing.T) {
+	skipIfShort(t, "a minute")
+	_, flags := findTest(t, "held-writes")
+	args := slices.Concat(flags, []string{"--"}, storeCommand(t, "a-batch-cannot-be-read"))
+	requireVerdict(t, cmdline.ExitInconclusive, "pairs of circumstances, and a ✓ needs most", args...)
+}
+
 func TestTeethSpareFollowersThatForwardWrites(t *testing.T) {
 	skipIfShort(t, "twenty seconds for each store")
 	test, flags := findTest(t, "held-writes")

@@ -1,13 +1,27 @@
 package judge
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
+	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/stages"
 )
+
+func TestAGreenLineNeedsMostPairsOfEveryTable(t *testing.T) {
+	after := func(reached int) verdict {
+		events := slices.Concat(pairwise.Events(5000, nil), pairwise.Events(100, make([]string, 100-reached)))
+		return decided("held-txns", nil, append(events, history.Event{Kind: cause.Gap, Text: "nothing was held"})...)
+	}
+	assert.Equal(t, grade.Pass, after(51).result)
+	assert.Equal(t, grade.Inconclusive, after(50).result)
+	assert.Regexp(t, "only 1 of 100 pairs .*; nothing was held", after(1).finding.Reason)
+}
 
 // assertEveryPairReached checks the histories that tryInto has left of those tests that enumerate their cases.
 func assertEveryPairReached(t *testing.T, outputDir string, tests ...stages.Test) {

@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/grade"
 	"zeyrho/harness/internal/judge/guide"
+	"zeyrho/harness/internal/judge/pairwise"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
@@ -127,6 +128,13 @@ func lackingEvidence(h history.History) string {
 	isKept := func(op history.Op) bool { return isWrite(op) && op.Outcome == history.OK && op.Status == history.Done }
 	if slices.ContainsFunc(h.Ops, isWrite) && !slices.ContainsFunc(h.Ops, isKept) {
 		return "your store acknowledged no write, so it had nothing to lose"
+	}
+
+	if i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Code == pairwise.TooFew }); i >= 0 {
+		if gaps := eventsOf(h, cause.Gap); gaps != nil {
+			return h.Events[i].Text + "; " + gaps[0].Text
+		}
+		return h.Events[i].Text
 	}
 
 	faults := eventsOf(h, history.Fault)

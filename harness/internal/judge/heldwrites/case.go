@@ -87,11 +87,10 @@ func (t *test) retry(c *testCase, name string, copies ...*call) {
 		c.record(q, copies[0].reply)
 		return
 	}
-	a, ok := t.ask(q.HTTP())
+	a, ok := t.askAgain(c, name, q)
 	if !ok {
 		return
 	}
-	c.tell(name+" again", a)
 	c.record(q, a)
 	t.sessions.putBack(q)
 	if !outcomeOf(a).isSettled() {
@@ -108,8 +107,7 @@ func (t *test) retry(c *testCase, name string, copies ...*call) {
 // retrySuperseded sends the write of c again, after its session has moved on.
 func (t *test) retrySuperseded(c *testCase) {
 	c.record(c.first.Request, c.first.reply)
-	if a, ok := t.ask(c.first.HTTP()); ok && a.StatusCode != http.StatusConflict {
-		c.tell("write again", a)
+	if a, ok := t.askAgain(c, "write", c.first.Request); ok && a.StatusCode != http.StatusConflict {
 		t.failCase(c, frame.CauseOf(a), "a write with a lower number than its session's latest did not get 409.")
 	}
 }
@@ -141,7 +139,12 @@ func (c *testCase) tell(label string, what fmt.Stringer) {
 }
 
 func (t *test) failCase(c *testCase, code, saw string) {
-	t.fail(history.Event{Code: code}, fmt.Sprintf("%s %s\n%s", saw, c.choice, strings.Join(c.story, "\n")))
+	t.fail(history.Event{Code: code}, c.describe(saw))
+}
+
+// describe returns saw, followed by the story of c.
+func (c *testCase) describe(saw string) string {
+	return fmt.Sprintf("%s %s\n%s", saw, c.choice, strings.Join(c.story, "\n"))
 }
 
 func (s state) String() string {

@@ -91,6 +91,27 @@ func (all calls) areSent() bool {
 	return true
 }
 
+// askAgain is ask for the retry of a write of c. It adds the answer to the story of c.
+func (t *test) askAgain(c *testCase, name string, q requests.Request) (a curl.Reply, ok bool) {
+	if t.failed.Load() {
+		return a, false
+	}
+	a = t.R.Curl(q.HTTP(), t.Node(t.Leader).Addr)
+	if !a.IsDefinite() {
+		t.insisting.Lock()
+		defer t.insisting.Unlock()
+		if t.failed.Load() {
+			return a, false
+		}
+		a = t.Store.Ask(q.HTTP())
+	}
+	c.tell(name+" again", a)
+	if !a.IsDefinite() {
+		t.fail(complaintAbout(a), c.describe("a retry got no definite answer, although a quorum was running and connected again."))
+	}
+	return a, a.IsDefinite()
+}
+
 // ask sends q while a quorum is up and connected. The test fails unless the answer is definite.
 func (t *test) ask(q curl.Request) (a curl.Reply, ok bool) {
 	if t.failed.Load() {
@@ -113,8 +134,11 @@ func (t *test) require(q curl.Request) (a curl.Reply, ok bool) {
 }
 
 func (t *test) failRequest(q curl.Request, a curl.Reply, expected string) {
-	e := rig.LateIfIndefinite(a, time.Now(), history.Event{Code: frame.CauseOf(a)})
-	t.fail(e, fmt.Sprintf("a request failed while no message was held.\nasked:      %s\nanswered:   %s\nexpected:   %s", q, a, expected))
+	t.fail(complaintAbout(a), fmt.Sprintf("a request failed while no message was held.\nasked:      %s\nanswered:   %s\nexpected:   %s", q, a, expected))
+}
+
+func complaintAbout(a curl.Reply) history.Event {
+	return rig.LateIfIndefinite(a, time.Now(), history.Event{Code: frame.CauseOf(a)})
 }
 
 // list returns the items whose keys begin with prefix.

@@ -8,6 +8,7 @@ package heldwrites
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/judge/frame"
 	"zeyrho/harness/internal/judge/pairwise"
+	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/judge/requests"
 	"zeyrho/harness/internal/rig"
@@ -45,6 +47,8 @@ type test struct {
 	traffic  traffic
 	failed   atomic.Bool
 
+	insisting sync.Mutex // held while a retry goes round the nodes: many at once would load the machine
+
 	roundCount     int
 	cases          []*testCase
 	reached        []choice
@@ -57,7 +61,7 @@ func Run(target Target) {
 		Target:   target,
 		client:   curl.OneShot().Recording(target.R.Requests),
 		sessions: sessionPool{idle: map[requests.Form][]requests.Request{}},
-		traffic:  traffic{installed: map[int]bool{}},
+		traffic:  traffic{installed: map[int]bool{}, accepted: map[int]raftwatch.Position{}},
 	}
 	if t.Tap != nil {
 		stop := t.traffic.listen(t.Tap)
@@ -104,11 +108,10 @@ func put(key, value string) curl.Request {
 	return requests.Request{Form: requests.Form{Verb: requests.Put}, Key: key, Value: value}.HTTP()
 }
 
-// cover runs cases until every pair is reached. A stray election may spoil a round, so it tries again, unless most
-// cases were spoilt: then the store's design is the cause.
+// cover runs cases until every pair is reached. A stray election may spoil a round, and a message may not have room
+// for all its writes. So it goes on with the pairs that are left, unless hardly any case was reached.
 func (t *test) cover() {
 	const attempts = 3
-	planned := 0
 	for range attempts {
 		choices := t.design.table().Complete(t.R.Rand, t.reached)
 		rounds := t.newRounds(choices)
@@ -123,8 +126,7 @@ func (t *test) cover() {
 		for _, r := range rounds {
 			t.runRound(r)
 		}
-		planned += len(choices)
-		if len(t.reached)-before == len(choices) || len(t.reached) < planned/2 {
+		if gained := len(t.reached) - before; gained == len(choices) || gained < len(choices)/4 {
 			return
 		}
 	}
@@ -152,20 +154,29 @@ func (t *test) prepareBySnapshot(cases []*testCase) {
 	}
 }
 
-// cutLog makes so many writes that the pages would take a snapshot.
+// cutLog makes so many entries that the pages would take a snapshot.
 func (t *test) cutLog() {
 	const keys = 16
 	var writes []curl.Request
 	for i := range frame.WritesForCut {
 		writes = append(writes, put(fmt.Sprint("filler-", i%keys), fmt.Sprint(t.R.Rand.Uint32())))
 	}
+	before := t.traffic.lastIndex()
 	sideBySide(t, writes, func(q curl.Request) { t.require(q) })
+	for _, q := range writes { // writes that come at once may share an entry
+		if t.design.isReadable && t.traffic.lastIndex()-before < len(writes) {
+			t.require(q)
+		}
+	}
+	t.exitIfFailed()
 }
 
 // recordEvidence records how much of the table has come about.
 func (t *test) recordEvidence() {
 	possible, missed := t.design.table().Count(t.reached)
-	t.R.Rec.Event(pairwise.Event(possible, missed))
+	for _, e := range pairwise.Events(possible, missed) {
+		t.R.Rec.Event(e)
+	}
 	gap := func(what string) { t.R.Rec.Event(history.Event{Kind: cause.Gap, Text: what}) }
 	switch {
 	case len(t.reached) == 0 && !t.hasHeldMessage:
@@ -173,7 +184,7 @@ func (t *test) recordEvidence() {
 	case !t.design.isReadable:
 		gap("the judge cannot read your nodes' messages, so it held whole links, no message came late or twice, and it cannot tell whether a snapshot was sent")
 	case len(missed) > 0:
-		gap(fmt.Sprintf("the judge did not see every write at the message that it held, and so reached %d of %d pairs of circumstances", possible-len(missed), possible))
+		gap("some writes were not seen in the message that was held, or their leader was not elected again")
 	}
 	if !t.design.sendsSnapshots {
 		gap(fmt.Sprintf("a node that had missed %d writes got no snapshot, so no write was known to meet a key that came in one", frame.WritesForCut))

@@ -35,14 +35,17 @@ func (h *linkHold) freeze() {
 	}
 }
 
-func (h *linkHold) await(writes calls) bool {
+func (h *linkHold) await(writes calls) calls {
 	if h.message == commitNotice {
 		defer h.freeze()
-		return h.within(rig.ClientTimeout, writes.haveEnded)
+		if !h.within(rig.ClientTimeout, writes.haveEnded) {
+			return nil
+		}
+		return writes
 	}
 	h.within(time.Second, writes.areSent)
 	h.R.Sleep(timeToAct)
-	return true
+	return writes
 }
 
 func (h *linkHold) release() {

@@ -25,8 +25,8 @@ type round struct {
 
 // hold stops one kind of message, from the time when it is made.
 type hold interface {
-	// await reports whether all writes have come as far as that message.
-	await(writes calls) bool
+	// await returns those of the writes that have come as far as that message.
+	await(writes calls) calls
 	// release lets messages pass again.
 	release()
 	// deliverStragglers delivers the messages that are late or repeated.
@@ -80,9 +80,8 @@ func (t *test) injectFault(r round) (held []*testCase) {
 		t.start(c.first, t.route(c.writeAt)...)
 		writes = append(writes, c.first)
 	}
-	if h.await(writes) {
-		held = slices.DeleteFunc(slices.Clone(r.cases), func(c *testCase) bool { return !c.isHeld() })
-	}
+	came := h.await(writes)
+	held = slices.DeleteFunc(slices.Clone(r.cases), func(c *testCase) bool { return !slices.Contains(came, c.first) || !c.isHeld() })
 
 	var forSuccessor []*testCase
 	for _, c := range r.cases {
@@ -95,10 +94,10 @@ func (t *test) injectFault(r round) (held []*testCase) {
 	t.within(time.Second, rivals.areSent)
 	t.within(timeToAct, rivals.haveEnded)
 
-	if r.fault.fate.endsTerm() {
-		t.changeLeader(r.fault.fate, h, forSuccessor)
-	} else {
+	if !r.fault.fate.endsTerm() {
 		h.release()
+	} else if !t.changeLeader(r.fault.fate, h, forSuccessor) {
+		held = nil
 	}
 	t.awaitAnswers(slices.Concat(writes, rivals))
 	h.deliverStragglers()
@@ -142,38 +141,6 @@ func (t *test) startRival(c *testCase, nodes ...int) *call {
 	}
 	t.start(c.second, nodes...)
 	return c.second
-}
-
-// changeLeader ends the hold with an election. The winner gets the rivals of cases before the old leader is back.
-func (t *test) changeLeader(f fate, h hold, cases []*testCase) {
-	old := t.Leader
-	switch f {
-	case leaderDeposed:
-		reconnect := t.Isolate(old)
-		t.AwaitNewLeader()
-		t.askSuccessor(cases)
-		reconnect()
-		h.release()
-	case leaderKilled:
-		t.Kill()
-		h.release()
-		t.AwaitNewLeader()
-		t.askSuccessor(cases)
-		t.Start(old)
-	case allRestarted:
-		t.Store.Restart()
-		h.release()
-		t.AwaitLeader()
-		t.askSuccessor(cases)
-	}
-}
-
-func (t *test) askSuccessor(cases []*testCase) {
-	var rivals calls
-	for _, c := range cases {
-		rivals = append(rivals, t.startRival(c, t.Leader))
-	}
-	t.awaitAnswers(rivals)
 }
 
 // awaitAnswers waits as long as a client does, and then gives up.

@@ -22,6 +22,9 @@ const (
 func (m message) isForwarded() bool { return m == forwardedRequest || m == forwardedAnswer }
 func (m message) isReply() bool     { return m == acknowledgement || m == forwardedAnswer }
 
+// precedesCommit reports whether a write that is held at m is in the leader's log, and not committed.
+func (m message) precedesCommit() bool { return m == entry || m == acknowledgement }
+
 // fate is how the hold of a message ends.
 type fate string
 
@@ -31,11 +34,14 @@ const (
 	repeated      fate = "it arrives twice"
 	late          fate = "it arrives after later messages"
 	leaderKilled  fate = "the leader is killed"
+	leaderStopped fate = "the leader gets SIGTERM"
 	leaderDeposed fate = "the leader is cut off and replaced"
+	leaderReturns fate = "the leader is cut off and replaced, and then leads again"
 	allRestarted  fate = "all nodes are restarted"
 )
 
-func (f fate) endsTerm() bool { return f == leaderKilled || f == leaderDeposed || f == allRestarted }
+func (f fate) endsLeader() bool { return f == leaderKilled || f == leaderStopped || f == allRestarted }
+func (f fate) endsTerm() bool   { return f.endsLeader() || f == leaderDeposed || f == leaderReturns }
 
 // fault is what all cases of a round share.
 type fault struct {
@@ -55,6 +61,10 @@ func (f fault) isPossible(d design) bool {
 		return d.isReadable && !f.message.isReply()
 	case f.fate == allRestarted: // only then is the write sure to be in the logs, and in no snapshot
 		return f.message == acknowledgement
+	case f.fate == leaderStopped: // it matters what the leader does with writes that wait
+		return f.message.precedesCommit()
+	case f.fate == leaderReturns: // likewise, and the judge must steer the election
+		return d.isReadable && f.message.precedesCommit()
 	}
 	return true
 }
@@ -123,7 +133,7 @@ type design struct {
 }
 
 func (d design) faults() (all []fault) {
-	for _, f := range []fate{delivered, lost, repeated, late, leaderKilled, leaderDeposed, allRestarted} {
+	for _, f := range []fate{delivered, lost, repeated, late, leaderKilled, leaderStopped, leaderDeposed, leaderReturns, allRestarted} {
 		for _, m := range []message{forwardedRequest, entry, acknowledgement, commitNotice, forwardedAnswer} {
 			all = append(all, fault{m, f})
 		}

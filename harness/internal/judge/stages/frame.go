@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"net/http"
 	"slices"
 	"sync/atomic"
 
@@ -103,14 +104,27 @@ func (s *runningStore) running() []*rig.Server {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *rig.Server) bool { return n.Process.Ended() })
 }
 
+// Ask returns a definite answer. If none comes, it prefers any node's last reply to a 503, which every follower gives.
 func (s *runningStore) Ask(q curl.Request) curl.Reply {
+	latest := map[*rig.Server]curl.Reply{}
 	servers := func() []*rig.Server { return script.BeginningWith(s.answered.Load(), s.running()) }
-	return s.r.AskInTurn(q, servers, rig.OpTimeout, s.r.WaitLimit(), func(n *rig.Server, a curl.Reply) bool {
+	last := s.r.AskInTurn(q, servers, rig.OpTimeout, s.r.WaitLimit(), func(n *rig.Server, a curl.Reply) bool {
+		latest[n] = a
 		if a.IsDefinite() {
 			s.answered.Store(n)
 		}
 		return a.IsDefinite()
 	})
+	if last.IsDefinite() {
+		return last
+	}
+	for _, n := range servers() {
+		if a, ok := latest[n]; ok && (a.Err != nil || a.StatusCode != http.StatusServiceUnavailable) {
+			a.Waited = last.Waited
+			return a
+		}
+	}
+	return last
 }
 
 func (s *runningStore) Restart() {

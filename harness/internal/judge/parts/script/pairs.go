@@ -9,10 +9,10 @@ import (
 func (s *Script) RecordPairs(possible int, missed []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pairs = append(s.pairs, pairwise.Event(possible, missed))
+	s.pairs = append(s.pairs, pairwise.Events(possible, missed)...)
 }
 
-// Pairs returns an event for each call of RecordPairs.
+// Pairs returns the events of each call of RecordPairs.
 func (s *Script) Pairs() []history.Event {
 	s.mu.Lock()
 	defer s.mu.Unlock()

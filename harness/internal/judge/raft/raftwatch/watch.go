@@ -37,6 +37,7 @@ type Watch struct {
 	mu         sync.Mutex
 	rules      *rules
 	roles      map[int]roleInTerm // each node's latest Position event
+	sent       map[Kind]bool      // the kinds of message that have been sent
 	stopReason error              // why the rules are no longer checked; nil while they are
 	breach     *Breach            // the first; nil while there is none
 }
@@ -54,7 +55,7 @@ func NewWatch(rec *history.Recorder, nodes int) *Watch {
 
 // NewGroupWatch returns a watch for the nodes of g. Only its members count towards a quorum.
 func NewGroupWatch(rec *history.Recorder, g topology.Group) *Watch {
-	return &Watch{rec: rec, rules: newRules(g), roles: map[int]roleInTerm{}}
+	return &Watch{rec: rec, rules: newRules(g), roles: map[int]roleInTerm{}, sent: map[Kind]bool{}}
 }
 
 // NodeName returns the name of a node in a history.
@@ -64,6 +65,7 @@ func NodeName(node int) string { return fmt.Sprint("n", node) }
 type Call struct {
 	Message
 	From, To int
+	Body     []byte // the message as JSON; nil if the caller has not set it
 
 	watch        *Watch
 	sentAt       int64     // when it left
@@ -78,6 +80,9 @@ func (w *Watch) RecordSent(from, to int, m Message) *Call {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c := &Call{Message: m, From: from, To: to, watch: w, sentAt: w.rec.Now()}
+	if m.IsRaft() {
+		w.sent[m.Kind] = true
+	}
 
 	switch {
 	case m.FromLeader():
@@ -233,6 +238,13 @@ func (w *Watch) HasVoted(node, term int) bool {
 	defer w.mu.Unlock()
 	_, voted := w.rules.term(term).votedFor[node]
 	return voted
+}
+
+// HasSeen reports whether a node has sent one of Raft's messages of that kind.
+func (w *Watch) HasSeen(kind Kind) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.sent[kind]
 }
 
 // Leader returns the latest term that has a leader, and that leader. The node is 0 if none has led.

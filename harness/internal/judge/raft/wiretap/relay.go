@@ -160,6 +160,7 @@ func (r *relay) record(q request) (*raftwatch.Call, Fate) {
 		return nil, Fate{}
 	}
 	call := r.RecordSent(r.from, r.to, m)
+	call.Body = body
 	return call, r.fateOf(call)
 }
 
