@@ -93,6 +93,8 @@ func commonCheckersOf(o options, q placedTest) string {
 		return shardsCheckers
 	case slices.ContainsFunc(slices.Concat(sharding.TwoPhaseTests(), sharding.CoordinatorTests()), func(t script.Test) bool { return t.Name == q.Name }):
 		return shardsCheckers + " linearizability serializability"
+	case o.step >= 6 && slices.Contains([]string{"leader-dies", "split", "stale-log"}, q.Name): // for their sequels
+		return commonCheckers + " challenge"
 	case ofShards:
 		return shardsCheckers + " linearizability"
 	}

@@ -85,9 +85,9 @@ func TestAVoteThatCannotBeStagedIsCalledUntested(t *testing.T) {
 	requireVerdict(t, cmdline.ExitOK, "begins a new term as soon as it starts", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-restart-begins-an-election"))
 }
 
-func TestAReplyThatNobodyAwaitsIsNotGreen(t *testing.T) {
+func TestAReplyThatNobodyAwaitsIsTestedOnlyInPart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
-	requireVerdict(t, cmdline.ExitInconclusive, "still waits for a reply", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)
+	requireVerdict(t, cmdline.ExitOK, "Tested only in part: your leader had stopped waiting", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)
 }

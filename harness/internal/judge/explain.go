@@ -117,6 +117,9 @@ func (t *options) describeViolation(test placedTest, f check.Finding, out rig.Ou
 	if story := heldwrites.CaseOf(f, out.History); story != "" {
 		parts = append(parts, describe.Wrap(story, wrapWidth))
 	}
+	if _, why := test.SequelThatShows(f, out.History); why != "" {
+		parts = append(parts, describe.Wrap(why, wrapWidth))
+	}
 	if frame.ReachedEnding(out.History) && test.Kind != stages.Script && f.Verdict == check.Violation { // a script's story says so
 		parts = append(parts, describe.Wrap(inTheEnding, wrapWidth))
 	}

@@ -87,6 +87,9 @@ const (
 
 // hint returns the usual cause of a violation, or "" if the run points to none.
 func (t *options) hint(s stages.Test, f check.Finding, out rig.Outcome) string {
+	if sequel, why := s.SequelThatShows(f, out.History); why != "" {
+		s.Hints = sequel.Hints
+	}
 	hint := withFileHint(t.genericHint(s, f, out), f, out.History)
 	if t.lang == "python" && strings.Contains(hint, "SYNC") {
 		return strings.ReplaceAll(hint, "SYNC", syncCalls[t.lang]) + " " + hintFullSyncOnMac

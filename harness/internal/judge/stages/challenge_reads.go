@@ -156,18 +156,22 @@ func oldReplyTest() Test {
 // confirmWithOldReplies makes several attempts, because the leader may have stopped waiting for a
 // reply by the time it is replaced. Then that reply can mislead nobody, and the attempt proves nothing.
 func confirmWithOldReplies(c *rig.Cluster) {
-	const attempts = 3
+	const wanted, mostAttempts = 3, 6
 	if !messagesReadable(c) {
 		skipUnreadableMessages(c.R)
 		return
 	}
-	var awaited atomic.Bool
-	for attempt := range attempts {
+	staged := 0
+	for attempt := 0; attempt < mostAttempts && staged < wanted; attempt++ {
+		var awaited atomic.Bool
 		holdRepliesPastElection(c, attempt, func() { awaited.Store(true) })
 		awaitFollowers(c)
 		findLeader(c)
+		if awaited.Load() {
+			staged++
+		}
 	}
-	if !awaited.Load() {
+	if staged == 0 {
 		recordGap(c.R, "your leader had stopped waiting for each reply by the time it was replaced, so none could mislead it")
 	}
 	c.R.Expect(cause.ChallengeChecker, true, "the clients' reads decide")

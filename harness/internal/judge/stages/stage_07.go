@@ -19,8 +19,8 @@ import (
 // stage07 returns the tests of stage 07, in the order of the verdict.
 func stage07() Level {
 	return Level{"failover", onCluster(
-		leaderDiesTest(), splitTest(), leaderPausedTest(),
-		forgottenVoteTest(), staleLogTest(), lateMessageTest(), figure8Test(), fiveNodesTest(), heldWritesTest(),
+		readsWithoutLog.adds(firstReadTest(), leaderDiesTest()), readsWithoutLog.adds(oldReplyTest(), splitTest()), leaderPausedTest(),
+		forgottenVoteTest(), preVotes.adds(twoSurvivorsTest(), staleLogTest()), lateMessageTest(), figure8Test(), fiveNodesTest(), heldWritesTest(),
 	)}
 }
 

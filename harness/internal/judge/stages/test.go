@@ -33,6 +33,8 @@ type Test struct {
 	BeginsEmpty     bool // nothing is written before the story
 	NeedsLittleData bool // nothing is drawn before it that takes space
 
+	sequel *Test // a challenge's test that follows the story, if the store has that design; see challenge_designs.go
+
 	mayHaveTxns       bool // the store has come as far as stage 08
 	sharded           bool // its groups number their versions separately
 	acrossGroups      bool // its transactions may span groups
