@@ -332,8 +332,8 @@ func (c *recordedConversation) answered(operation string) {
 	c.lastMoment = c.now.since
 }
 
-// failPowerAgain cuts the power, which loses every unsynced change, and calls start.
-func (c *recordedConversation) failPowerAgain(start func()) {
+// failPowerAgain cuts the power, which loses every unsynced change. It returns the hash of what is left.
+func (c *recordedConversation) failPowerAgain() (image uint64) {
 	c.endIfStopped()
 	c.moment()
 	c.node.Kill()
@@ -342,7 +342,7 @@ func (c *recordedConversation) failPowerAgain(start func()) {
 	c.from.failures = append(slices.Clip(c.from.failures), PowerFailure{Crash: crash, Operation: "when it had accepted further writes"})
 	c.notePowerFailures()
 	c.rec.Event(history.Event{Kind: history.Fault, Node: raftwatch.NodeName(c.nodeID), Text: "the power fails again"})
-	start()
+	return crash.Hash()
 }
 
 // cases returns a case for each different image that a power failure in this conversation could have left.

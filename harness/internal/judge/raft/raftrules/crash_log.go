@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +24,8 @@ type leaderLog struct {
 	items     items
 	sessions  []exchange   // the last write of each
 	retries   atomic.Int64 // how many of those have been sent again
+
+	provenImages sync.Map // as keys, the hashes of the images on which a node has shown all that
 
 	offered    requests.Features // what the store has accepted
 	lastWrites []lastWrite
