@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/judge/course"
 )
 
 // notForPython matches the commands that need a store in Go, and the judge, which make languages
@@ -23,6 +25,7 @@ var notForPython = regexp.MustCompile(`(?m)^\$ (go test|make sim-|make judge-|ca
 var asInPython = strings.NewReplacer(
 	`"Snapshot":{"Items":`, `"Snapshot":{"items":`,
 	`"Version":100,"Sessions":`, `"version":100,"sessions":`,
+	`,"Version":0,"Value":null,"Items":null,"More":false`, "",
 )
 
 func TestWhatTheBuildPagesTypeWorksInPython(t *testing.T) {
@@ -49,6 +52,9 @@ func TestWhatTheBuildPagesTypeWorksInPython(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		_, _, name := numbered(t, n)
 		follow(name, fmt.Sprint(n-1), fmt.Sprint(n))
+	}
+	for _, part := range course.Parts() {
+		follow("docs/from-scratch/"+part+".md", "8", part)
 	}
 	assert.Positive(t, typed)
 	t.Logf("typed %d blocks", typed)
