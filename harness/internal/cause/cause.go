@@ -22,6 +22,9 @@ const (
 // Gap is the kind of event whose text names a part of a test that could not be run against this store.
 const Gap = "gap"
 
+// UnreadRefusal is the kind of event whose text says how its node has refused a message that the judge cannot read either.
+const UnreadRefusal = "unread-refusal"
+
 // OneConnection is the kind of event whose text gives the evidence that a store serves one connection at a time.
 const OneConnection = "one-connection"
 

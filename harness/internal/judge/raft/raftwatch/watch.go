@@ -6,6 +6,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/topology"
 )
 
@@ -32,7 +33,8 @@ func Heading(checker string) string {
 //     that broke the rule. Its To is the node at fault;
 //   - a Note event, whose Node is Checker, if the checks end early.
 type Watch struct {
-	rec *history.Recorder
+	rec                *history.Recorder
+	firstUnreadRefusal sync.Once
 
 	mu         sync.Mutex
 	rules      *rules
@@ -143,6 +145,14 @@ func (c *Call) RecordHTTPError(status int, body []byte) {
 	c.arrived()
 	answerArrived := w.rec.Lasting(history.Event{Kind: history.Message, Node: NodeName(c.To), To: NodeName(c.From), Text: DescribeHTTPError(status, body), Code: Failed})
 	answerArrived()
+}
+
+// RecordUnreadRefusal is RecordHTTPError for a request to path that the watch could not read either. Only the first is recorded.
+func (w *Watch) RecordUnreadRefusal(node int, path string, status int, body []byte) {
+	w.firstUnreadRefusal.Do(func() {
+		text := fmt.Sprintf("POST %s with %s", describe.Excerpt(path), DescribeHTTPError(status, body))
+		w.rec.Event(history.Event{Kind: cause.UnreadRefusal, Node: NodeName(node), Text: text})
+	})
 }
 
 // RecordReplyArrived records that the reply reaches the sender. Call it after RecordReply, and before the sender can

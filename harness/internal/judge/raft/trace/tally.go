@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/text/describe"
 )
@@ -56,6 +57,9 @@ func Refusals(h history.History) (lines []string) {
 	var inOrder []answer
 	counts := map[answer]int{}
 	for _, e := range h.Events {
+		if e.Kind == cause.UnreadRefusal {
+			lines = append(lines, fmt.Sprintf("  %s answered %s", e.Node, e.Text))
+		}
 		if e.Kind != history.Message || e.Code != raftwatch.Failed {
 			continue
 		}

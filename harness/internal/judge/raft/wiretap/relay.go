@@ -170,6 +170,9 @@ func (r *relay) deliver(to *stream, q request, call *raftwatch.Call) (response, 
 		call.RecordDelivery()
 	}
 	answer, err := to.roundTrip(q)
+	if call == nil && err == nil && !answer.isSuccess() && strings.HasPrefix(q.URL.Path, raftwatch.Path) {
+		r.RecordUnreadRefusal(r.to, q.URL.Path, answer.StatusCode, answer.body)
+	}
 	if call == nil || err != nil {
 		return answer, nil, err
 	}

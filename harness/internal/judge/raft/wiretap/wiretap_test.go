@@ -15,6 +15,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/trace"
 	"zeyrho/harness/internal/judge/raft/wiretap"
 	"zeyrho/harness/internal/sys/socket"
 	"zeyrho/harness/real"
@@ -70,6 +71,26 @@ func TestMessagesAreRecordedAndOtherRequestsPass(t *testing.T) {
 		}
 	}
 	require.Equal(t, []string{"n1 n2 heartbeat after 1, commit 0 true", "n2 n1 ack up to 1 true"}, told)
+}
+
+func TestARefusalKeepsItsReasonWhetherOrNotTheMessageCanBeRead(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "LastIncluded has the wrong type", http.StatusBadRequest)
+	}))
+	defer server.Close()
+	l := &link{rec: history.NewRecorder(history.Header{})}
+	l.Network = wiretap.New(t.Context(), raftwatch.NewWatch(l.rec, 3), new(wiretap.Dialect))
+	var err error
+	l.addr, err = l.Link(1, 2, throughProxy(t, server.Listener.Addr()))
+	require.NoError(t, err)
+
+	for _, path := range []string{"/rpc/AppendEntries", "/kv/passed-on", "/rpc/InstallSnapshot", "/rpc/InstallSnapshot"} {
+		require.False(t, l.post(path))
+	}
+	require.Equal(t, []string{
+		"  n2 answered POST /rpc/InstallSnapshot with HTTP 400 “LastIncluded has the wrong type”",
+		"  n2 answered 1 message with HTTP 400 “LastIncluded has the wrong type”",
+	}, trace.Refusals(l.rec.History())[1:])
 }
 
 func TestExpectContinueIsAnsweredAndTheReplyFollows(t *testing.T) {
