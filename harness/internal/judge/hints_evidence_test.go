@@ -92,6 +92,7 @@ func TestTheHintForALate500FollowsTheMessages(t *testing.T) {
 	}
 	assert.Contains(t, hintAfter(raftwatch.Heartbeat), "no message carried an entry")
 	assert.Contains(t, hintAfter(string(raftwatch.AppendEntries)), "raise matchIndex")
+	assert.Contains(t, hintAfter(raftwatch.Failed), "Start with the errors")
 	assert.Contains(t, hintForLateUnknown(history.History{}), "no peers")
 }
 

@@ -5,6 +5,7 @@ import (
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
+	"zeyrho/harness/internal/judge/raft/trace"
 )
 
 // hangHints holds the hints for a node that hangs, by what it was seen to do.
@@ -30,6 +31,8 @@ func hintForLateUnknown(h history.History) string {
 	switch {
 	case h.Header.Column != feature.YourNodes:
 		return seen + "This node has no peers, so its own disk is a quorum, and no reply will prompt it. Check that it counts its copy right after each append and finds one enough, " + handOver
+	case trace.Refusals(h) != nil:
+		return seen + "Start with the errors that your nodes gave each other: a message that gets one is never acknowledged."
 	case rulesChecked(h) && sentMessage(h, raftwatch.AppendEntries) == nil:
 		return seen + "In this whole run, no message carried an entry. Check that the loop that sends them is started for each peer, and when it decides to send."
 	}
