@@ -2,6 +2,7 @@ package admission
 
 import (
 	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -22,13 +23,20 @@ func TestJobsAreAdmittedOnlyWhileTheMachineKeepsUp(t *testing.T) {
 	assert.True(t, slices.ContainsFunc(make([]time.Duration, 20), g.admitsAfter), "once they end in time again")
 }
 
+// queueAt has some jobs wait at g, until the test ends.
+func queueAt(t *testing.T, g *Gate, jobs int) {
+	var waiting sync.WaitGroup
+	t.Cleanup(waiting.Wait)
+	for range jobs {
+		waiting.Go(func() { g.Enter(t.Context()) })
+	}
+}
+
 func TestAnIdleMachineGetsNoMoreJobsThanTheLimit(t *testing.T) {
 	for _, most := range []int{1, 5} {
 		synctest.Test(t, func(t *testing.T) {
 			g := NewGate(most)
-			for range most + 1 {
-				go g.Enter(t.Context())
-			}
+			queueAt(t, g, most+1)
 			<-time.After(time.Minute)
 			assert.Equal(t, most, g.Running())
 
@@ -44,9 +52,7 @@ func TestOnlyAFewTestsRunNextToBusyLoops(t *testing.T) {
 	for queue, want := range map[float64]int{0.5: 15, 2: minRunning} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newGate(15, func() float64 { return queue })
-			for range 15 {
-				go g.Enter(t.Context())
-			}
+			queueAt(t, g, 15)
 			<-time.After(time.Minute)
 			assert.Equal(t, want, g.Running())
 		})
