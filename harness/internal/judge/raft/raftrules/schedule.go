@@ -224,6 +224,10 @@ const needsRulesAbove = "needs the rules above"
 // allPieces is the number of such a line.
 func (s *suite) allPieces() string { return fmt.Sprintf("%02d.*", min(s.Stage, 7)) }
 
+// onlyOnSnapshot is the advice for a rule that is broken only on a log that is a snapshot.
+const onlyOnSnapshot = "Your node keeps this rule until it has a snapshot, so look at the code that cuts or replaces its log: " +
+	"at the indexes, and at the file that later entries go to."
+
 // summariseOnSnapshot returns one line for all rules on a log that is only a snapshot.
 func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 	line := Result{Piece: s.allPieces(), Name: "the same rules, on a log that is only a snapshot", Verdict: Skipped}
@@ -252,6 +256,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 		}
 		switch {
 		case result.Verdict == Broken && !s.isAdvice(r, result):
+			result.Rule = strings.TrimSpace(onlyOnSnapshot + " " + result.Rule)
 			return result
 		case result.BlocksGreenVerdict(), result.IsExcused() && !line.BlocksGreenVerdict():
 			line.Verdict, line.Observed, line.lacksPrerequisite = result.Verdict, r.name+": "+result.Observed, result.lacksPrerequisite
