@@ -39,13 +39,13 @@ func describeUse(stage int, isCurrent bool, f check.Finding, whole history.Histo
 	restarted := isCurrent && hadFault(h) && eventsOf(h, cause.Restart) != nil
 	switch {
 	case stage == 5 && isCurrent && eventsOf(whole, cause.LateUnknown) != nil:
-		return "a request waited in vain for its entry to be committed."
+		return "a request waits for its entry to be committed, and this one got 500 after some seconds."
 	case stage == 5 && restarted:
 		return "a node was restarted. " + checkCommitAfterRestart
 	case stage == 6:
 		return describeSnapshots(h, whole)
 	case stage == 7 && eventsOf(whole, cause.LateUnknown) != nil:
-		return "a leader waited in vain for a commit, and it now counts copies only for entries of its own term. " + checkOwnTerm
+		return "a leader now counts copies only for entries of its own term, and a request got 500 after some seconds. " + checkOwnTerm
 	case stage == 7 && len(eventsOf(h, history.Leads)) > 1:
 		return describeLeaders(h) + " " + checkNewLeader
 	case stage == 7 && sentMessage(h, raftwatch.RequestVote) != nil:

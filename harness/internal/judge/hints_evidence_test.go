@@ -80,7 +80,7 @@ func TestASyncIsSaidToBeCutShortOnlyIfARequestWasOpen(t *testing.T) {
 			Events: []history.Event{{Kind: history.Fault, At: 3}, {Kind: history.Note, Code: cause.LostWrites, At: 5}},
 		})
 	}
-	assert.Regexp(t, `cut no sync short.*flush`, hintIfAnsweredAt(2))
+	assert.Regexp(t, `had answered every request.*flush`, hintIfAnsweredAt(2))
 	assert.NotContains(t, hintIfAnsweredAt(2), "when it starts")
 	assert.Regexp(t, `flush.*may have failed during the call`, hintIfAnsweredAt(4))
 }

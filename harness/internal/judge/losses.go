@@ -91,7 +91,7 @@ func hintByLoss(f check.Finding, h history.History) string {
 	}
 	hint := lossHints[lossRank(all[0])].hint
 	if before, mayExcuse := strings.CutSuffix(hint, unlessCutShort); mayExcuse && wasIdleAt(all[0], h) {
-		return "The power failed after your store had answered every request, so it cut no sync short. " + before
+		return "The power failed after your store had answered every request. " + before
 	}
 	return hint
 }

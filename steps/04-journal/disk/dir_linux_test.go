@@ -26,11 +26,14 @@ func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 		require.NoError(t, err)
 		return
 	}
-	c := exec.Command("unshare", "-rm", "sh", "-c", `mount -t tmpfs none "$0" && exec "$@"`, volume, os.Args[0], "-test.v", "-test.run", t.Name())
+	c := exec.Command("unshare", "-rm", "sh", "-c", `mount -t tmpfs none "$0" && echo mounted && exec "$@"`, volume, os.Args[0], "-test.v", "-test.run", t.Name())
 	c.Env = append(os.Environ(), variable+"=1")
 	out, err := c.CombinedOutput()
-	require.NotContains(t, string(out), "--- FAIL")
-	if !strings.Contains(string(out), "--- PASS") {
+	if !strings.HasPrefix(string(out), "mounted\n") {
 		t.Skipf("needs a user namespace in which to make such a volume: %v: %s", err, out)
+	}
+	require.NoError(t, err, "%s", out)
+	if strings.Contains(string(out), "--- SKIP") {
+		t.Skipf("%s", out)
 	}
 }

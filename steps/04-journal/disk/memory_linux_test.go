@@ -37,12 +37,13 @@ for upper in disk memory; do
   mkdir $upper/files $upper/work
   mount -t overlay none -o lowerdir=lower,upperdir=$upper/files,workdir=$upper/work over-$upper
 done
+echo mounted
 exec "$@"`
 	dir := t.TempDir()
 	c := exec.Command("unshare", "-rm", "sh", "-c", mount, dir, os.Args[0], "-test.run", t.Name())
 	c.Env = append(os.Environ(), overlaysVariable+"="+dir)
 	out, err := c.CombinedOutput()
-	if err != nil && !strings.Contains(string(out), "--- FAIL") {
+	if !strings.HasPrefix(string(out), "mounted\n") {
 		t.Skipf("needs a user namespace in which to mount: %v: %s", err, out)
 	}
 	require.NoError(t, err, "%s", out)

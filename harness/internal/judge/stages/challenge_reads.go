@@ -201,7 +201,12 @@ func holdRepliesPastElection(c *rig.Cluster, attempt int, awaited func()) {
 		next, _ = tap(c).Leader()
 		return next != old
 	})
-	if !r.PutOnce(rig.OpTimeout, c.Node(next).Addr, "seats", fmt.Sprint("after ", attempt)) {
+	tries := 0
+	isAcknowledged := func() bool { // it may refuse until it has committed an entry of its own
+		tries++
+		return r.PutOnce(rig.OpTimeout, c.Node(next).Addr, "seats", fmt.Sprint("after ", attempt, ".", tries))
+	}
+	if r.Within(rig.OpTimeout, "", isAcknowledged) != nil {
 		recordMissedMoment(c, "the new leader acknowledges a write")
 	}
 

@@ -122,7 +122,12 @@ func (r *crashRun) ask(q crashTest, earlier ...*recordedConversation) CrashResul
 	}
 
 	r.deadline = time.Now().Add(q.timeLimit)
-	cases := slices.Concat(r.chooseCases(scripts, q.images), r.chooseCases(compactions, q.compactionImages))
+	cases := r.chooseCases(scripts, q.images)
+	inCompactions := r.chooseCases(compactions, q.compactionImages)
+	if len(compactions) > 0 && len(inCompactions) == 0 {
+		r.Gaps = append(r.Gaps, "your node did not cut its log right after a commit, so the power never failed at that moment")
+	}
+	cases = append(cases, inCompactions...)
 	recoveries, kept := r.tryCases(cases, q.recover)
 	if kept { // if the time is up, this notes a gap
 		_, kept = r.tryCases(r.chooseCases(recoveries, q.recoveryImages), q.recover)

@@ -22,8 +22,7 @@ type leaderLog struct {
 	entries   []raftwatch.Position // from index 1 on
 	snapshots []raftwatch.Message  // in order
 	items     items
-	sessions  []exchange   // the last write of each
-	retries   atomic.Int64 // how many of those have been sent again
+	sessions  []exchange // the last write of each
 
 	provenImages sync.Map // as keys, the hashes of the images on which a node has shown all that
 

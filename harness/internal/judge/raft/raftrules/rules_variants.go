@@ -54,6 +54,9 @@ func (s *suite) mergeVariants(asked []rule, all round) {
 			if result.Verdict == Unknown { // see askRules
 				*result = s.askRule(s.ctx, r.as(v))
 			}
+			if all.written[i].Verdict != Kept && result.Rule == v.advice { // that advice says that the plain rule is kept
+				result.Rule = r.sentence
+			}
 			if result.Verdict == Broken || result.Verdict == Unknown {
 				all.written[i] = *result
 			}
