@@ -73,11 +73,11 @@ func shareMessages(r *rig.Run) {
 	}
 	runWithDriver(c, func() {
 		r.Sleep(500 * time.Millisecond)
-		for range 4 {
+		for range 10 { // only some of these pauses part the requests of one message
 			still("the leader is paused for a moment", func() { r.Sleep(time.Duration(150+r.Rand.IntN(100)) * time.Millisecond) })
 		}
 		for range 2 {
 			still("the leader is paused and replaced", c.AwaitNewLeader)
 		}
-	}, "clients", "-clients", "24", "-for", "4s", "-ops", "250")
+	}, "clients", "-clients", "24", "-for", "6.5s", "-ops", "250")
 }
