@@ -119,10 +119,7 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 	case f.Cause == cause.Unavailable:
 		return t.hintForUnavailable(h)
 	case eventsOf(h, cause.LateUnknown) != nil && !wrong && !traceback && s.Kind != stages.Script && t.mayReplicate():
-		if own := s.Hints.ByChecker[f.Checker]; own != "" && hadFault(h) && !endedBeforeFaults(f, h) && !frame.ReachedEnding(h) {
-			return "So your store does not hang, and it served clients until the fault. " + guide.Unproven(own)
-		}
-		return hintForLateUnknown(h)
+		return cmp.Or(hintForStallAtFault(s, f, h), hintForLateUnknown(h))
 	case s.Kind == stages.Script && !named && (f.Checker == guide.ScriptChecker || !frame.ReachedEnding(h)):
 		return scriptHint(h)
 	case named:

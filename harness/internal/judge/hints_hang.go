@@ -1,11 +1,15 @@
 package judge
 
 import (
+	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/judge/frame"
+	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 	"zeyrho/harness/internal/judge/raft/trace"
+	"zeyrho/harness/internal/judge/stages"
 )
 
 // hangHints holds the hints for a node that hangs, by what it was seen to do.
@@ -23,6 +27,16 @@ const hintAnyHang = "A deadlock or an endless loop would look like this, and so 
 
 const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java print them on SIGQUIT. In Python, add faulthandler.register(signal.SIGQUIT) and run the test again. " +
 	"Otherwise start the store by hand, make it hang, and attach a debugger: gdb -p PID -batch -ex 'thread apply all bt', or node inspect -p PID."
+
+// hintForStallAtFault returns the test's own hint if the store stopped serving only under the test's faults, or "".
+func hintForStallAtFault(s stages.Test, f check.Finding, h history.History) string {
+	own := s.Hints.ByChecker[f.Checker]
+	underFaults := hadFault(h) && !endedBeforeFaults(f, h) && !frame.ReachedEnding(h)
+	if own == "" || !underFaults {
+		return ""
+	}
+	return "So your store does not hang, and it served clients until the fault. " + guide.Unproven(own)
+}
 
 // hintForLateUnknown returns the hint for a node that has answered 500 after some seconds, although it could reach a quorum.
 func hintForLateUnknown(h history.History) string {

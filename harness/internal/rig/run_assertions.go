@@ -19,12 +19,20 @@ import (
 // only by being late.
 func (r *Run) Expect(checker string, ok bool, format string, args ...any) {
 	e := history.Event{Node: checker}
-	for _, quoted := range args {
-		if !e.Late {
-			e = markIfLate(e, quoted)
-		}
+	if !ok {
+		e = markIfAnyLate(e, args)
 	}
 	r.RecordObservation(e, ok, format, args...)
+}
+
+// markIfAnyLate returns e, marked with the wait for the first of args that is a missing or indefinite answer.
+func markIfAnyLate(e history.Event, args []any) history.Event {
+	for _, quoted := range args {
+		if marked := markIfLate(e, quoted); marked.Late {
+			return marked
+		}
+	}
+	return e
 }
 
 // ExpectInTime is like Expect, for something that may only have taken too long. The wait for it began at since.

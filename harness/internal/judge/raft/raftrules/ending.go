@@ -186,7 +186,7 @@ func (s *suite) summariseEndings(asked []rule, all round) Result {
 		if e != nil && e.Verdict == Unknown { // see askRules
 			unclear := &ending{Result: Result{Verdict: Unknown, Observed: "it did not get as far as its ending again"}}
 			again := s.askRule(s.ctx, r)
-			if isBroken(again) && !s.isAdvice(r, again) {
+			if s.showsMistake(r, again) {
 				return again
 			}
 			e = cmp.Or(again.ending, unclear)

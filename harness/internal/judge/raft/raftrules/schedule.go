@@ -244,7 +244,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 	var untested []string
 	for i, r := range asked {
 		result := all.onSnapshot[i]
-		if all.written[i].Verdict == Unknown && isBroken(result) && !s.isAdvice(r, result) {
+		if all.written[i].Verdict == Unknown && s.showsMistake(r, result) {
 			return result
 		}
 		if all.written[i].Verdict != Kept { // its own line says why
@@ -255,7 +255,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 			all.onSnapshot[i] = result
 		}
 		switch {
-		case result.Verdict == Broken && !s.isAdvice(r, result):
+		case s.showsMistake(r, result):
 			result.Rule = strings.TrimSpace(onlyOnSnapshot + " " + result.Rule)
 			return result
 		case result.BlocksGreenVerdict(), result.IsExcused() && !line.BlocksGreenVerdict():
@@ -273,7 +273,7 @@ func (s *suite) summariseOnSnapshot(asked []rule, all round) Result {
 // hasBrokenRule reports whether any conversation of a round has shown a mistake.
 func (s *suite) hasBrokenRule(asked []rule, all round) bool {
 	for r, result := range all.conversations(asked) {
-		if isBroken(result) && !s.isAdvice(r, result) || result.ending != nil && isBroken(result.ending.Result) {
+		if s.showsMistake(r, result) || result.ending != nil && isBroken(result.ending.Result) {
 			return true
 		}
 	}
@@ -281,6 +281,11 @@ func (s *suite) hasBrokenRule(asked []rule, all round) bool {
 }
 
 func isBroken(r Result) bool { return r.Verdict == Broken }
+
+// showsMistake reports whether the node has broken r in a way that this store may not.
+func (s *suite) showsMistake(r rule, result Result) bool {
+	return isBroken(result) && !s.isAdvice(r, result)
+}
 
 // isAdvice reports whether this store may break r as it has.
 func (s *suite) isAdvice(r rule, broken Result) bool {
