@@ -11,6 +11,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/rig"
 )
 
@@ -99,6 +100,24 @@ func TestAHiccupExcusesOnlyTheWaitThatItFellInto(t *testing.T) {
 		require.Equal(t, c.want, found.Verdict, "%s: %+v", name, found)
 		require.Equal(t, c.want == check.Inconclusive, found.Cause == cause.Busy, "%s: %+v", name, found)
 	}
+}
+
+// A runtime that starts can keep every processor busy. A single server's first error must be red all the same.
+func TestAHiccupExcusesAPromptErrorOnlyWhereALeaderCanBeDeposed(t *testing.T) {
+	hiccup := history.Event{Kind: history.HeldUp, Node: "a program", Text: "did not run", Value: 0.3, At: int64(time.Second)}
+	prompt := history.Event{Kind: history.Broken, Node: "seen", Text: "answered 500", Late: true, Value: 0.05, At: int64(2 * time.Second)}
+	slow := prompt
+	slow.Value = 1.5
+	slow.At = int64(1500 * time.Millisecond)
+	judge := func(column string, events ...history.Event) check.Verdict {
+		h := history.History{Header: history.Header{Column: column}, Events: events}
+		return rig.Judge(&h, []check.Checker{check.Witness("seen")}, "")[0].Verdict
+	}
+
+	require.Equal(t, check.Violation, judge(feature.YourServer, hiccup, prompt))
+	require.Equal(t, check.Inconclusive, judge(feature.YourNodes, hiccup, prompt))
+	hiccup.Value = 1
+	require.Equal(t, check.Inconclusive, judge(feature.YourServer, hiccup, slow), "a hold-up during the wait")
 }
 
 func TestAGapIsExcusedByAHoldUpInsideIt(t *testing.T) {
