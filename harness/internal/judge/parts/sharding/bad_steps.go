@@ -41,8 +41,12 @@ func badSteps(m *model) {
 	m.put("tom")
 	m.freeze("t")
 	m.refusesParcel(a, step{install, "t", 2}, m.shardOf("t").moves[0].parcel, "move 1")
+	m.refusesParcel(b, step{install, "t", 3}, m.shardOf("t").moves[0].parcel, "move 1")
 	m.repeat(freeze, "t", 2)
 	m.install("t", a)
+	m.Suspect("Until the install, the source has the only copy, and it has just refused a wrong parcel. Check a parcel before you delete any key.", func() {
+		m.check("tom")
+	})
 	m.Restart(a, b) // a bad step that is in the log is applied again
 	m.check("tom", "uma")
 	m.moveLargeShard(a, b)
