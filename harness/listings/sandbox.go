@@ -120,8 +120,9 @@ func (s *stage) build(ctx context.Context, pkg string) (string, error) {
 
 func (s *stage) environment() []string {
 	env := append(os.Environ(), "NO_COLOR=1", "TERM=dumb", "TMP="+s.scratch)
-	if s.replay != nil { // the reader's make is not called by another make
-		env = append(env, "MINE="+s.replay.folder, "GOWORK=off", "MAKEFLAGS=", "MAKELEVEL=")
+	env = append(env, "MAKEFLAGS=", "MAKELEVEL=") // the reader's make is not called by another make
+	if s.replay != nil {
+		env = append(env, "MINE="+s.replay.folder, "GOWORK=off")
 	}
 	return env
 }
