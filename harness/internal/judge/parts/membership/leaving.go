@@ -56,18 +56,47 @@ func halfRemoved(s *script.Script) {
 func ownVote(s *script.Script) {
 	c := start(s, 4, 4)
 	leader, others := c.nextAct()
-	tap := c.g.Tap()
-	if tap == nil {
+	if c.g.Tap() == nil {
 		c.Gap("the judge cannot read your nodes' messages, so it cannot tell whether a node has been elected")
 		return
 	}
-	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate { return wiretap.Fate{LoseReply: len(m.Entries) > 0} })
-	c.Note("network", "loses the replies to all entries")
-	c.attempt(leader, others)
 	pair := side(leader, others[0])
+	if !c.spreadRemoval(leader, others) {
+		c.Gap(c.names(leader) + " did not send its own removal to " + c.names(others[0]) + ", so it never stood for election while that was under way")
+	}
 	c.Kill(c.g, pair...)
 	c.Split(c.g, pair, others[1:])
 
+	if elected := c.electAmong(pair); elected != 0 {
+		c.Suspect("Only the votes of members count. That goes for a candidate's own vote, and for a node whose removal is under way.", func() {
+			c.Fail("%s has been elected by %s, who are a majority neither of %s nor of %s.", c.names(elected), c.names(pair...), listText(c.members), listText(others))
+		})
+	}
+	c.Heal(c.g)
+	c.serves(c.g.All()...)
+}
+
+// spreadRemoval asks the leader to remove itself, and keeps it from committing that. It reports whether the first of
+// the others has accepted the entry.
+func (c *cluster) spreadRemoval(leader int, others []int) bool {
+	var accepted atomic.Bool
+	tap := c.g.Tap()
+	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
+		if m.From == leader && m.To == others[0] && len(m.Entries) > 0 && reply.Success {
+			accepted.Store(true)
+		}
+	})
+	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate { return wiretap.Fate{LoseReply: len(m.Entries) > 0} })
+	c.Note("network", "loses the replies to all entries")
+	c.attempt(leader, others)
+	return c.Within(electionTime, accepted.Load)
+}
+
+// electAmong starts a pair of nodes that can reach only each other. It returns the node that they elect, or 0.
+// Whichever stands first puts off the other's candidacy, perhaps many times. So the wait for a leader begins only once
+// each has had the other's vote.
+func (c *cluster) electAmong(pair []int) int {
+	tap := c.g.Tap()
 	_, term := tap.Leader()
 	var elected atomic.Int64
 	tap.SetPolicy(func(m *raftwatch.Call) wiretap.Fate {
@@ -76,14 +105,22 @@ func ownVote(s *script.Script) {
 		}
 		return wiretap.Fate{}
 	})
+	var hadVote [2]atomic.Bool
+	tap.SetObserver(func(m *raftwatch.Call, reply raftwatch.Reply) {
+		isCandidate := m.Kind == raftwatch.RequestVote || m.Kind == raftwatch.PreVote
+		if i := slices.Index(pair, m.From); i >= 0 && isCandidate && reply.Success {
+			hadVote[i].Store(true)
+		}
+	})
 	c.Revive(c.g, pair...)
-	if c.Within(electionTime, func() bool { return elected.Load() != 0 }) {
-		c.Suspect("Only the votes of members count. That goes for a candidate's own vote, and for a node whose removal is under way.", func() {
-			c.Fail("%s has been elected by %s, who are a majority neither of %s nor of %s.", c.names(int(elected.Load())), c.names(pair...), listText(c.members), listText(others))
-		})
+
+	hasLeader := func() bool { return elected.Load() != 0 }
+	if c.Within(c.Limit(), func() bool { return hasLeader() || hadVote[0].Load() && hadVote[1].Load() }) {
+		c.Within(electionTime, hasLeader)
+	} else {
+		c.Gap(c.names(pair...) + " did not each get the other's vote, so the judge could not see how both count votes")
 	}
-	c.Heal(c.g)
-	c.serves(c.g.All()...)
+	return int(elected.Load())
 }
 
 func removedReturns(s *script.Script) {
