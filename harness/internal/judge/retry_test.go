@@ -2,6 +2,7 @@ package judge
 
 import (
 	"os/exec"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -16,6 +17,17 @@ func TestNodesThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
 	const compiles = `if [ "$ID" = 2 ] && mkdir collided; then exit 1; fi; case $DIR in */crowd/*) exit 1; esac; exec "$0"`
 	program := stageProgram(t, 5)
 	requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone", "-step", "5", "-scenario", "one-map", "-in", t.TempDir(), "--", "sh", "-c", compiles, program)
+}
+
+func TestConversationsThatCannotStartAtOnceStartOneAtATime(t *testing.T) {
+	needSight(t, sight.Power)
+	const compiles = `case $DIR in */conversation-3) mkdir collided && exit 1;; */crowd/*) exit 1;; esac; exec "$0"`
+	for test, stage := range map[string]int{"crash-point": 4, "rules": 5} {
+		t.Run(test, func(t *testing.T) {
+			requireVerdict(t, cmdline.ExitOK, "did not start beside other starts, but it does alone",
+				"-step", strconv.Itoa(stage), "-scenario", test, "-in", t.TempDir(), "--", "sh", "-c", compiles, stageProgram(t, stage))
+		})
+	}
 }
 
 func TestAStoreThatCannotStartUnderTheFilterIsAskedWithoutIt(t *testing.T) {

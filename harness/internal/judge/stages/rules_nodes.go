@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -74,6 +73,8 @@ type loneNode struct {
 	failure string        // the cause, if it has exited at a start
 	lines   []printedLine // guarded by mu
 
+	hasExited bool // it has ended by itself at least once; set by Kill
+
 	latest        *program.Node            // as it was last started
 	powerFailures []raftrules.PowerFailure // those that have left its files
 }
@@ -89,7 +90,7 @@ type printedLine struct {
 // showAs makes the node and its conversation the evidence for the events of name. It removes the other nodes' files.
 func (n *loneNode) showAs(name string, conversation []history.Event) {
 	n.r.Rec.Take(history.History{Events: conversation})
-	if n.hasExited() {
+	if n.hasExited {
 		n.r.Rec.Event(history.Event{Kind: history.Note, Node: "judge", Code: cause.NodeEnded, Text: "the node has ended by itself"})
 	}
 	for _, other := range n.all {
@@ -115,16 +116,14 @@ func (n *loneNode) Dir() string { return n.dir }
 
 func (n *loneNode) Kill() {
 	for _, p := range n.starts {
+		if p.Ended() && !p.Asked() { // a kill counts as asking, even if it comes too late
+			n.hasExited = true
+		}
 		p.Kill()
 	}
 }
 
 func (n *loneNode) Starved(since, until time.Time) bool { return n.r.WasHeldUp(since, until) }
-
-// hasExited reports whether the node has ever ended without being killed by the judge.
-func (n *loneNode) hasExited() bool {
-	return slices.ContainsFunc(n.starts, func(p *real.Process) bool { return p.Ended() && !p.Asked() })
-}
 
 func (n *loneNode) Ended() string {
 	if len(n.starts) == 0 {

@@ -39,6 +39,8 @@ type Test struct {
 	sharded           bool // its groups number their versions separately
 	acrossGroups      bool // its transactions may span groups
 	versionsMayRepeat bool // even a key's own versions need not grow yet
+
+	startsSeveralServers bool // at once, although each is a store of its own
 }
 
 // Ending is how the nodes are restarted after a test's story.
