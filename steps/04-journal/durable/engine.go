@@ -8,20 +8,9 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/03-server/session"
-	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/journal"
 	"zeyrho/steps/04-journal/machine"
 )
-
-// Config configures an Engine. A zero field means the default.
-type Config struct {
-	Sessions    int    // how many sessions a new store remembers; default 10,000
-	Incarnation string // part of every session's name in a new store; random by default
-	// Lazy makes Commit write without syncing, so the caller must call Sync. A power
-	// failure may lose writes that were acknowledged since the last Sync, newest first.
-	Lazy    bool
-	Journal journal.Config
-}
 
 // Engine is a store without a goroutine of its own: the caller hands it the batches to
 // commit. Only one goroutine may call Commit and Sync. Any number may call Get, Scan,
@@ -47,80 +36,6 @@ type Engine struct {
 	stats   Stats
 }
 
-// OpenEngine opens the store on d, or creates one, and replays its journal. See
-// journal.Open for what happens after a crash, or if there is damage. If another process
-// has the store open, the error wraps disk.ErrLocked.
-func OpenEngine(d disk.Disk, c Config) (*Engine, error) {
-	lock, err := d.Lock()
-	if err != nil {
-		return nil, err
-	}
-	e := &Engine{config: c, lock: lock}
-	e.journal, e.found, err = journal.Open(d, c.Journal, e.replay)
-	if err == nil {
-		err = e.settle()
-	}
-	if err != nil {
-		return nil, errors.Join(err, e.Close())
-	}
-	e.count()
-	return e, nil
-}
-
-// replay applies an entry that was found in the journal.
-func (e *Engine) replay(entry journal.Entry) error {
-	if entry.Index == 1 {
-		s, err := machine.ReadSettings(entry.Data)
-		if err != nil {
-			return fmt.Errorf("this is not a journal of step 04: open it with the step that wrote it, or choose another directory: %w", err)
-		}
-		e.machine = machine.New(s, kv.NewMap())
-		return nil
-	}
-	if e.machine == nil {
-		return beginsLate(entry.Index)
-	}
-	r, err := machine.ReadRequest(entry.Data)
-	if err != nil {
-		return fmt.Errorf("entry %d: %w", entry.Index, err)
-	}
-	if a := e.machine.Apply(entry.Index, r); errors.Is(a.Err, machine.ErrRecord) {
-		return fmt.Errorf("entry %d: %w", entry.Index, a.Err)
-	}
-	return nil
-}
-
-func beginsLate(first uint64) error {
-	return fmt.Errorf("%w: it begins with entry %d, so the earlier files are missing", journal.ErrDamaged, first)
-}
-
-// settle writes down the settings of a new store. For an existing store, it checks that the
-// settings match the caller's.
-func (e *Engine) settle() error {
-	want := machine.Settings{Sessions: e.config.Sessions, Incarnation: e.config.Incarnation}
-	if e.machine != nil {
-		if has := e.machine.Room(); want.Sessions != 0 && want.Sessions != has {
-			return fmt.Errorf("the store was made with room for %d sessions, and that cannot be changed to %d", has, want.Sessions)
-		}
-		return nil
-	}
-	if first := e.journal.First(); first != 1 {
-		return beginsLate(first)
-	}
-	want, err := want.Complete()
-	if err != nil {
-		return err
-	}
-	if err := e.journal.Append(machine.AppendSettings(nil, want)); err != nil {
-		return err
-	}
-	e.machine = machine.New(want, kv.NewMap())
-	return e.journal.Sync()
-}
-
-// Found returns what OpenEngine found in the journal.
-func (e *Engine) Found() journal.Recovery { return e.found }
-
 // Commit carries out a batch of requests and returns their answers in the same order. The
 // whole batch takes one write and one sync.
 //
@@ -132,21 +47,21 @@ func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
 	if e.failed != nil {
 		return nil, e.over()
 	}
+
+	// Write it down.
 	first := e.journal.Last() + 1
-	e.records, e.buffer = e.records[:0], e.buffer[:0]
-	for _, r := range batch {
-		start := len(e.buffer)
-		e.buffer = machine.AppendRequest(e.buffer, r)
-		e.records = append(e.records, e.buffer[start:])
-	}
-	if err := e.journal.Append(e.records...); err != nil {
+	if err := e.journal.Append(e.encode(batch)...); err != nil {
 		return nil, e.fail(err)
 	}
+
+	// Make it safe.
 	if !e.config.Lazy {
 		if err := e.Sync(); err != nil {
 			return nil, err
 		}
 	}
+
+	// Apply it.
 	answers := make([]machine.Answer, len(batch))
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -155,6 +70,17 @@ func (e *Engine) Commit(batch []machine.Request) ([]machine.Answer, error) {
 	}
 	e.count()
 	return answers, nil
+}
+
+// encode turns each request into the bytes of one entry. They are valid until the next call.
+func (e *Engine) encode(batch []machine.Request) [][]byte {
+	e.records, e.buffer = e.records[:0], e.buffer[:0]
+	for _, r := range batch {
+		start := len(e.buffer)
+		e.buffer = machine.AppendRequest(e.buffer, r)
+		e.records = append(e.records, e.buffer[start:])
+	}
+	return e.records
 }
 
 // Sync returns once everything committed so far would survive a power failure. After an

@@ -45,15 +45,15 @@ func (s *Store) DoOnce(ctx context.Context, id session.Identity, c kv.Command) (
 // no longer vouches for a result, because the next Open may not find it. But it must not deny
 // the request either.
 func (s *Store) repeat(r kv.Result, err error) (kv.Result, error) {
-	over := s.over()
-	if over != nil && err == nil {
-		return kv.Result{}, fmt.Errorf("%w: %w", kv.ErrUnknown, over)
+	failed := s.readError()
+	if failed != nil && err == nil {
+		return kv.Result{}, fmt.Errorf("%w: %w", kv.ErrUnknown, failed)
 	}
-	return r, errors.Join(over, err)
+	return r, errors.Join(failed, err)
 }
 
-// count changes the number of open copies of j's request, if the request is numbered.
-func (s *Store) count(j *job, by int) {
+// countCopies changes the number of open copies of j's request, if the request is numbered.
+func (s *Store) countCopies(j *job, by int) {
 	id := j.request.Identity
 	if id == (session.Identity{}) {
 		return

@@ -118,7 +118,7 @@ func (s *Store) refuseLate() {
 
 func (s *Store) refuse(late []*job) {
 	for _, j := range late {
-		s.count(j, -1)
+		s.countCopies(j, -1)
 		j.finish(machine.Answer{}, fmt.Errorf("it has waited for %v in the queue: %w", s.config.Queue.Wait, kv.ErrOverloaded))
 	}
 }
@@ -161,12 +161,13 @@ func (s *Store) commitNext() bool {
 	jobs, late := s.queue.Take(s.config.Batch, batchBytes, time.Now())
 	s.refuse(late)
 	if len(jobs) > 0 {
-		s.commit(jobs)
+		s.commitAndAnswer(jobs)
 	}
 	return len(jobs) > 0
 }
 
-func (s *Store) commit(jobs []*job) {
+// commitAndAnswer commits jobs as one batch and gives each its answer.
+func (s *Store) commitAndAnswer(jobs []*job) {
 	batch := make([]machine.Request, len(jobs))
 	for i, j := range jobs {
 		batch[i] = j.request
@@ -175,7 +176,7 @@ func (s *Store) commit(jobs []*job) {
 	s.check(err)
 	for i, j := range jobs {
 		if !errors.Is(err, kv.ErrUnknown) {
-			s.count(j, -1)
+			s.countCopies(j, -1)
 		}
 		if err != nil {
 			j.finish(machine.Answer{}, err)
@@ -220,10 +221,10 @@ func (s *Store) ask(ctx context.Context, r machine.Request) (machine.Answer, err
 	}
 	j := &job{request: r, done: make(chan struct{})}
 	size := r.Size()
-	s.count(j, 1)
+	s.countCopies(j, 1)
 	place, err := s.queue.Enter(j, size, time.Now())
 	if err != nil {
-		s.count(j, -1)
+		s.countCopies(j, -1)
 		return machine.Answer{}, fmt.Errorf("%w: %w", kv.ErrOverloaded, err)
 	}
 	why := errClosed
@@ -235,7 +236,7 @@ func (s *Store) ask(ctx context.Context, r machine.Request) (machine.Answer, err
 		why = context.Cause(ctx)
 	}
 	if s.queue.Leave(place) {
-		s.count(j, -1)
+		s.countCopies(j, -1)
 		return machine.Answer{}, fmt.Errorf("while it waited in the queue: %w", why)
 	}
 	select {
@@ -253,7 +254,7 @@ func (s *Store) Get(_ context.Context, key string) (kv.Item, error) {
 	if err := kv.CheckKey(key); err != nil {
 		return kv.Item{}, err
 	}
-	return s.engine.Get(key), s.over()
+	return s.engine.Get(key), s.readError()
 }
 
 // Scan implements kv.Store.
@@ -261,12 +262,12 @@ func (s *Store) Scan(_ context.Context, r kv.Range) (kv.Page, error) {
 	if err := r.Check(); err != nil {
 		return kv.Page{}, err
 	}
-	return s.engine.Scan(r), s.over()
+	return s.engine.Scan(r), s.readError()
 }
 
-// over returns the error for a read after the engine has failed, and nil until then. The
+// readError returns the error for a read after the engine has failed, and nil until then. The
 // map may hold more than the next Open will find.
-func (s *Store) over() error {
+func (s *Store) readError() error {
 	if err := s.Err(); err != nil {
 		return fmt.Errorf("the store has failed: %w", err)
 	}

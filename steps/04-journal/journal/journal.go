@@ -64,11 +64,12 @@ func (j *Journal) Append(entries ...[]byte) error {
 	if err := j.untouched(); err != nil { // writing might spoil a backup that somebody has restored
 		return err
 	}
-	if j.size > segmentHeader && j.size+frameSize(entries) > j.config.SegmentSize {
+	if j.needsNewSegment(entries) {
 		if err := j.rotate(); err != nil {
 			return fmt.Errorf("begin a new segment: %w", err)
 		}
 	}
+
 	j.buffer = appendFrame(j.buffer[:0], j.last().seed(), j.next, j.synced, entries)
 	if n := len(j.buffer) - frameHeader; n > MaxFrame {
 		return fmt.Errorf("entries of %d bytes in all, and the limit is %d", n, MaxFrame)
@@ -76,10 +77,17 @@ func (j *Journal) Append(entries ...[]byte) error {
 	if err := j.tail.Append(j.buffer); err != nil {
 		return j.undo(fmt.Errorf("append to %s: %w", j.last().name(), err))
 	}
+
 	j.marks = j.marks.add(j.last(), mark{j.next, j.size})
 	j.size += int64(len(j.buffer))
 	j.next += uint64(len(entries))
 	return nil
+}
+
+// needsNewSegment reports whether entries would make the last segment too large. An empty segment
+// takes a frame of any size.
+func (j *Journal) needsNewSegment(entries [][]byte) bool {
+	return j.size > segmentHeader && j.size+frameSize(entries) > j.config.SegmentSize
 }
 
 // frameSize returns an upper bound on the size of a frame that holds entries.

@@ -1,0 +1,84 @@
+package session
+
+import (
+	"context"
+	"fmt"
+
+	"zeyrho/steps/01-map/kv"
+)
+
+// flight is a command that the inner store is working on.
+type flight struct {
+	id     Identity
+	landed chan struct{} // closed when its outcome is in the table
+}
+
+// lookUp is Table.Answer for many goroutines. A request that looks fresh may be a copy of one
+// under way, so it waits until its session is idle and then looks again. If it is still fresh,
+// the session is busy until the caller calls record.
+func (s *Store) lookUp(ctx context.Context, id Identity) (r kv.Result, fresh bool, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for {
+		r, fresh, err = s.table.Answer(id)
+		if !fresh {
+			return r, false, err
+		}
+		other := s.busy[id.Session]
+		if other == nil {
+			s.busy[id.Session] = &flight{id, make(chan struct{})}
+			return r, true, nil
+		}
+		if !s.await(ctx, other) {
+			return kv.Result{}, false, waitedInVain(ctx, id, other)
+		}
+	}
+}
+
+// await reports whether f lands before ctx ends. The caller must hold mu, which is released
+// during the wait.
+func (s *Store) await(ctx context.Context, f *flight) bool {
+	s.mu.Unlock()
+	defer s.mu.Lock()
+	select {
+	case <-f.landed:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// waitedInVain returns the error for a call that runs out of time while another command of
+// its session is under way. If that command is a copy of the same request, nobody knows the
+// outcome yet. Otherwise the call's turn never came, so it did not happen.
+func waitedInVain(ctx context.Context, id Identity, other *flight) error {
+	if id == other.id {
+		return fmt.Errorf("request %s: %w (%w)", id, ErrInProgress, ctx.Err())
+	}
+	return fmt.Errorf("request %s: waiting for request %d of its session: %w", id, other.id.Number, ctx.Err())
+}
+
+// record puts the outcome of a fresh request into the table, unless it certainly did not happen,
+// and wakes the requests that wait for its session.
+func (s *Store) record(id Identity, r kv.Result, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err != nil {
+		r = kv.Result{}
+	}
+	if recordable(err) {
+		s.table.Record(id, r)
+	}
+	close(s.busy[id.Session].landed)
+	delete(s.busy, id.Session)
+}
+
+// deadlineOnly returns a context that ends at ctx's deadline, but not when ctx is cancelled. A
+// caller that goes away must not stop its command, because it will retry and want to hear the outcome.
+func deadlineOnly(ctx context.Context) (context.Context, context.CancelFunc) {
+	whole := context.WithoutCancel(ctx)
+	if at, ok := ctx.Deadline(); ok {
+		return context.WithDeadline(whole, at)
+	}
+	return whole, func() {}
+}
