@@ -75,7 +75,7 @@ func Decode(b []byte) (kv.Command, error) {
 	if c.If, err = condition(b[2], binary.LittleEndian.Uint64(b[3:])); err != nil {
 		return kv.Command{}, err
 	}
-	if c.Op == kv.OpPut {
+	if c.Op != kv.OpDelete {
 		c.Value = append([]byte{}, value...)
 	} else if len(value) > 0 {
 		return kv.Command{}, malformed("op %d with a value", b[1])

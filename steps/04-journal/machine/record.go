@@ -118,12 +118,16 @@ func (r Request) String() string {
 	if r.OpenSession {
 		return "open a session"
 	}
-	text := fmt.Sprintf("put %.40q %.40q", r.Command.Key, r.Command.Value)
+	var text string
 	switch {
 	case r.Change != nil:
 		text = fmt.Sprintf("change %.200s", printable(r.Change))
+	case r.Command.Op == kv.OpPut:
+		text = fmt.Sprintf("put %.40q %.40q", r.Command.Key, r.Command.Value)
 	case r.Command.Op == kv.OpDelete:
 		text = fmt.Sprintf("delete %.40q", r.Command.Key)
+	default:
+		text = fmt.Sprintf("op %d %.40q %.40q", r.Command.Op, r.Command.Key, r.Command.Value)
 	}
 	if c := r.Command.If; c.Checked {
 		text += fmt.Sprintf(" if %d", c.Version)

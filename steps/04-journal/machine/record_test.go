@@ -136,3 +136,8 @@ func TestCompleteSettingsCanBeReadAgain(t *testing.T) {
 		require.ErrorContains(t, err, "there may be at most 2147483647")
 	}
 }
+
+func TestAnUnknownOpIsNotDescribedAsAPut(t *testing.T) {
+	r := machine.Request{Command: kv.Command{Op: 200, Key: "k", Value: []byte("1")}}
+	require.Equal(t, `op 200 "k" "1"`, r.String())
+}
