@@ -17,7 +17,7 @@ func TestTheTreeKnowsEveryOpThatPassesCheck(t *testing.T) {
 		if e.Command.Check() != nil {
 			continue
 		}
-		want, got := kv.NewMap(), tree.NewMap()
+		want, got := kv.NewMap(), tree.New()
 		want.Apply(put)
 		got.Apply(put)
 
