@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/real"
 	"zeyrho/harness/report"
 )
@@ -36,11 +37,11 @@ func TestEveryComparisonCanBeMade(t *testing.T) {
 		if strings.HasSuffix(c.name, "-1m") { // the same code as with fewer, only slower
 			continue
 		}
-		slow := tried[kind] || kind == "etcd"
+		long := tried[kind] || kind == "etcd"
 		tried[kind] = true
 		c.unit.pace = pace{rounds: 2, length: time.Millisecond, cold: true}
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && slow {
+			if long && !slow.Full() {
 				t.Skip("one comparison of each kind is made, and building etcd takes minutes: FULL=1")
 			}
 			r, err := b.compare(t.Context(), c)

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 // Tab is the one tab of a browser that ends with the test.
@@ -37,7 +39,7 @@ func Start(t *testing.T, width, height int) *Tab {
 			path = found
 		}
 	}
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts a browser: FULL=1")
 	}
 	if path == "" {

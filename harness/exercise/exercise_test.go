@@ -14,13 +14,14 @@ import (
 
 	"zeyrho/harness/exercise"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/zoo"
 )
 
 // Package zoo tests that all starters and answers fit and compile, and the verb mutants shows that
 // the harness catches the starters. Those that replace whole files are compiled here.
 func TestEveryStarterFailsATestAndEveryOtherAnswerPassesAll(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes a minute: FULL=1")
 	}
 	root, err := filepath.Abs("../..")
@@ -95,7 +96,7 @@ func run(root, name string, args ...string) (string, error) {
 }
 
 func TestEveryHuntIsAStoreThatBuilds(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes minutes: FULL=1")
 	}
 	all, err := exercise.All("../..")

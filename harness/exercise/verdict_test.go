@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/zoo"
 )
 
@@ -117,7 +118,7 @@ func (j judge) objection(e exercise.Exercise, answer zoo.Bug) string {
 	}
 	flag, pattern := e.Judges()
 	for _, r := range append(runs, [2]string{flag, pattern}) {
-		out, err := run(j.dir, "env", zoo.Variable+"="+answer.ID, j.program, "-test.short", "-test.failfast", "-test."+r[0][1:], r[1])
+		out, err := run(j.dir, "env", zoo.Variable+"="+answer.ID, j.program, "-test.failfast", "-test."+r[0][1:], r[1])
 		if err != nil || strings.Contains(out, "no tests to run") {
 			return r[1] + "\n" + out
 		}
@@ -141,7 +142,7 @@ func TestALongExerciseAcceptsRightAnswersAndTeachesWrongOnes(t *testing.T) {
 				}
 			}
 			require.Len(t, wrong, len(lessons[id])+len(extraLessons[id]), "every wrong answer has a lesson, and every lesson an answer")
-			if testing.Short() {
+			if !slow.Full() {
 				plant(t, root, slices.Concat(right, wrong)...)
 				t.Skip("the edits fit; judging them takes a minute: FULL=1")
 			}
@@ -167,7 +168,7 @@ func TestALongExerciseAcceptsRightAnswersAndTeachesWrongOnes(t *testing.T) {
 func lesson(lessons map[string]string, b zoo.Bug) string { return lessons[b.ID] + lessons[b.Name] }
 
 func TestTheHarnessAcceptsTheRightAnswersOfALongExercise(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes minutes: FULL=1")
 	}
 	root, err := filepath.Abs("../..")

@@ -11,6 +11,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"os/exec"
 	"path"
@@ -172,6 +173,19 @@ func NoMagic(t *Tree) (found []string) {
 			}
 			return true
 		})
+	}
+	return found
+}
+
+// SlowTests is the rule that a slow test runs only when it is asked for. One that relies on testing.Short
+// would run in plain go test ./..., and in every tier.
+func SlowTests(t *Tree) (found []string) {
+	for _, f := range t.Go {
+		for n := range ast.Preorder(f.AST) {
+			if name, ok := n.(*ast.SelectorExpr); ok && types.ExprString(name) == "testing.Short" {
+				found = append(found, fmt.Sprintf("%s: testing.Short is false in plain go test; use slow.Full of harness/lab/slow", f.fset.Position(n.Pos())))
+			}
+		}
 	}
 	return found
 }

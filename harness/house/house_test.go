@@ -36,6 +36,7 @@ var rules = map[string]house.Rule{
 	"the tests of steps look from outside":       house.OutsideTests,
 	"nothing runs unseen, and no test sleeps":    house.NoMagic,
 	"the judge and the matrix stay apart":        house.Wings,
+	"slow tests run only when asked for":         house.SlowTests,
 }
 
 func TestTheRepositoryKeepsTheRulesOfTheHouse(t *testing.T) {
@@ -102,6 +103,7 @@ func TestEveryRuleSeesWhatItForbids(t *testing.T) {
 		"a shared package takes a side":     {house.Wings, "harness/internal/text/describe/a.go", `package describe; import _ "zeyrho/harness/internal/judge/raft/trace"`, "so a package that both sides use depends on it"},
 		"the judge uses our Raft":           {house.Wings, "harness/internal/judge/a.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
 		"a test of the judge uses our Raft": {house.Wings, "harness/internal/judge/a_test.go", `package judge; import _ "zeyrho/steps/07-failover/election"`, "so the judge depends on it"},
+		"a test that is slow by default":    {house.SlowTests, "harness/a_test.go", "package a\nvar long = !testing.Short()", "a_test.go:2:13: testing.Short"},
 		"an init function":                  {house.NoMagic, "harness/a.go", "package a\nfunc init() {}", "a.go:2:1: init"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -91,7 +91,7 @@ func typeInCourse(t *testing.T, dir, line string) (said string, status int) {
 	realGo, err := exec.LookPath("go")
 	require.NoError(t, err)
 	path := filepath.Join(dir, "bin") + ":" + os.Getenv("PATH")
-	const newcomer = "unset GOGC GOMEMLIMIT FULL STRICT MAKEFLAGS MAKELEVEL; "
+	const newcomer = "unset GOGC GOMEMLIMIT SLOW FULL STRICT MAKEFLAGS MAKELEVEL; "
 	return runIn(t, dir, "env", "REAL_GO="+realGo, "PATH="+path, "sh", "-c", newcomer+line)
 }
 

@@ -15,11 +15,12 @@ import (
 
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/lab"
+	"zeyrho/harness/lab/slow"
 )
 
 // build builds a step's program and returns its path.
 func build(t *testing.T, step string) string {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("builds and runs a step: FULL=1")
 	}
 	program := filepath.Join(t.TempDir(), step)

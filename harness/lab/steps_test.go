@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 // What people type into the steps' programs, in one sitting per step, and the answers they get.
 // Anything that differs from run to run is masked.
 func TestConversationsWithTheSteps(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("builds and runs three steps: FULL=1")
 	}
 	bin := t.TempDir() + "/"

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 )
 
 // TestTheDocumentsTellTheTruth is the check of the repository itself.
@@ -19,7 +20,7 @@ func TestTheDocumentsTellTheTruth(t *testing.T) {
 	const root = "../.."
 	lookAtSources(t, root)
 	d := fullDepth
-	if testing.Short() {
+	if !slow.Full() {
 		d = usualDepth
 	}
 	c, err := check(t.Context(), root, false, d, nil)

@@ -15,6 +15,7 @@ import (
 
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 )
 
 // These tests are for what the pages from scratch rest on: the stages and the two verbs of make.
@@ -240,7 +241,7 @@ func TestAStageSaysWhichSettingIsMissing(t *testing.T) {
 }
 
 func TestOurStagePassesTheTestsThatReadersAreSpared(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("compiles the tests of a stage: FULL=1")
 	}
 	tests, err := filepath.Abs("testdata/ours_test.go")

@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/page"
 )
 
@@ -226,7 +227,7 @@ func TestWhatLastsBecomesABand(t *testing.T) {
 }
 
 func TestALongRunFitsInAPage(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it is long: FULL=1")
 	}
 	h := run(busy, 1)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/browsertest"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/playground"
 )
 
@@ -56,7 +57,7 @@ func (r reader) do(selectors ...string) {
 const left, right = ".edition:first-child ", ".edition:last-child "
 
 func TestThePageIsQuickToLoad(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("compiles the nodes for the browser, and needs FULL=1")
 	}
 	text, err := written()

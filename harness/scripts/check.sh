@@ -12,6 +12,7 @@ here=$(dirname "$0")
 usual='lint house judge readme race pages exercises simulator download'
 jobs=${PARTS:-$usual}
 unset PARTS # our own tests type make too
+export SLOW=1
 
 # This package's tests run the judge, whose verdicts need a machine that is not busy. So they run alone.
 judge=zeyrho/harness/internal/judge
@@ -35,17 +36,16 @@ run_with_one_alone() { # FLAG, PACKAGES, THE ONE
 }
 
 judge() {
-	[ -z "$short" ] || echo "left to the job race: $left_to_race"
-	run_with_one_alone "${short:+-skip=$left_to_race}" "$(packages_of judge)" $judge
+	skip=
+	if [ -z "${FULL-}" ]; then
+		echo "left to the job race: $left_to_race"
+		skip=-skip=$left_to_race
+	fi
+	run_with_one_alone "$skip" "$(packages_of judge)" $judge
 }
 
 # FULL=1 includes these in the job judge. They are all slow, and -v shows progress.
-mistakes() {
-	set -- "$short" "$timeout"
-	short='' timeout=4h
-	run '-v -run=^TestTeeth' $judge
-	short=$1 timeout=$2
-}
+mistakes() { run_in_full '-v -run=^TestTeeth' $judge; }
 
 run_job() {
 	case $1 in

@@ -67,10 +67,8 @@ check_types() { # FOLDER...
 		$bin/pyright --warnings --project $tools
 }
 
-requests() {
-	short= # a test that starts these stores counts as slow
-	run '' ./solutions/from-scratch
-}
+# A test that starts these stores counts as a long one.
+requests() { run_in_full '' ./solutions/from-scratch; }
 
 # The judge starts a store hundreds of times. So leave out a launcher such as pyenv's, and the installed
 # packages, and keep the compiled modules.

@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 // A field that is renamed would no longer be skipped, and the search would grow without a word.
@@ -51,7 +53,7 @@ func TestTheFingerprintSkipsOnlyFieldsThatExist(t *testing.T) {
 
 // Without Follower.contact, the search would lose a third of its states and still pass.
 func TestASearchFailsIfATimeIsRenamed(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("compiles three steps again: FULL=1")
 	}
 	root, err := filepath.Abs("../..")

@@ -10,6 +10,7 @@ import (
 	"zeyrho/harness/internal/judge/course"
 	"zeyrho/harness/internal/mistakes"
 	"zeyrho/harness/internal/simulator"
+	"zeyrho/harness/lab/slow"
 )
 
 const bugOf2015 = "sim-no-commit-in-its-own-term"
@@ -28,7 +29,7 @@ func requireMembersPass(t *testing.T, s store, seeds string) {
 func TestOurWayToChangeTheMembersPasses(t *testing.T) {
 	t.Parallel()
 	seeds := "200"
-	if testing.Short() {
+	if !slow.Full() {
 		seeds = "2"
 	}
 	// It shares the program of another test. A name that no store has chooses the one that they build on.
@@ -36,7 +37,7 @@ func TestOurWayToChangeTheMembersPasses(t *testing.T) {
 }
 
 func TestTeethSpareOtherWaysToChangeTheMembers(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it takes some minutes: FULL=1")
 	}
 	t.Parallel()
@@ -51,7 +52,7 @@ func TestTeethSpareOtherWaysToChangeTheMembers(t *testing.T) {
 func TestASeedShowsTheBugOf2015(t *testing.T) {
 	t.Parallel()
 	s := sharedStore(t, bugOf2015)
-	if testing.Short() { // taking the faults away is slow
+	if !slow.Full() { // taking the faults away is slow
 		assert.Regexp(t, "^✗", firstVerdictOf(t, s.compile(t), s.options(t, "-part", course.Members, "-seed", "1")))
 		return
 	}
@@ -60,7 +61,7 @@ func TestASeedShowsTheBugOf2015(t *testing.T) {
 }
 
 func TestTeethFindTheBugsOfMembers(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it takes some minutes: FULL=1")
 	}
 	t.Parallel()
@@ -80,7 +81,7 @@ func TestTeethFindTheBugsOfMembers(t *testing.T) {
 }
 
 func TestAStoreWithoutSetMembersIsToldSo(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it compiles one more store: FULL=1")
 	}
 	t.Parallel()

@@ -7,10 +7,11 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/lab/slow"
 )
 
 func TestTeethFindMistakesInsideAnOperation(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it takes a minute: FULL=1")
 	}
 	t.Parallel()

@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/browsertest"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 )
 
 const repo = "https://git.example.org/store"
@@ -43,7 +44,7 @@ func (p published) read(t *testing.T, name string) string {
 
 // The site is built once, because that takes most of a minute.
 func TestThePublishedSite(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("builds the site: FULL=1")
 	}
 	site := publish(t)

@@ -18,6 +18,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 // These tests check that our stores lose nothing, in any stage or language.
@@ -35,7 +37,7 @@ var stagesWithALog = []string{"04", "05", "06", "07", "08", "members", "shards"}
 
 // eachAnswer runs a test for every such store from the stage first on.
 func eachAnswer(t *testing.T, first string, test func(*testing.T, answer)) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts stores in each language: FULL=1, or make languages")
 	}
 	for _, language := range []string{"go", "python", "javascript"} {
@@ -150,7 +152,7 @@ func TestASecondStartChangesNothing(t *testing.T) {
 }
 
 func TestJavaScriptAcknowledgesNothingInAReplacedLog(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Node.js: FULL=1, or make languages")
 	}
 	s, dir := freeAddress(t), t.TempDir()
@@ -237,7 +239,7 @@ func TestWhatIsCutIsKept(t *testing.T) {
 
 // Only the Go starts quickly enough to try every byte.
 func TestNoSingleZeroCostsAWrite(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts a store a thousand times: FULL=1, or make languages")
 	}
 	p := newAnswer(t, "go", "06")
@@ -450,7 +452,7 @@ func TestARefusedSnapshotIsNotSentOnEveryTick(t *testing.T) {
 }
 
 func TestPythonKeepsTextAtItsSize(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	const script = `
@@ -466,7 +468,7 @@ for text in "käse", "\ud800", "\\\udfff":
 }
 
 func TestPythonSaysWhyAMessageIsNotUnderstood(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	const script = `
@@ -504,7 +506,7 @@ $`, string(said), "each reason is given once")
 }
 
 func TestPythonListsAPrefixThatIsNotPercentEncoded(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	s := start(t, program(t, "python"))
@@ -517,7 +519,7 @@ func TestPythonListsAPrefixThatIsNotPercentEncoded(t *testing.T) {
 }
 
 func TestPythonEndsQuietlyAtCtrlC(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	python := program(t, "python")[0]
@@ -548,7 +550,7 @@ for error in None, OSError(errno.ENOTSUP, ""), OSError(errno.EIO, ""):
     except OSError:
         print("error")
 `
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Python: FULL=1, or make languages")
 	}
 	for _, stage := range stagesWithALog {

@@ -18,6 +18,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 // request is sent byte for byte: an HTTP client would correct or reject many of them.
@@ -107,7 +109,7 @@ var refused = map[string][]request{
 func txn(body string) request { return request{"POST /txn", "", body} }
 
 func TestTheStoresObeyOrRefuse(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts a store in each language: FULL=1, or make languages")
 	}
 	for _, language := range []string{"go", "python", "javascript"} {
@@ -154,7 +156,7 @@ func (s store) obeys(t *testing.T) {
 
 // The interpreters pretend to be old. Real old ones can be listed in OLD_PYTHON and OLD_NODE.
 func TestAnOldInterpreterIsNamed(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts Python and Node.js: FULL=1, or make languages")
 	}
 	for _, c := range []struct{ language, flag, pretend, variable, want string }{

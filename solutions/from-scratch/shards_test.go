@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/labtest"
+	"zeyrho/harness/lab/slow"
 )
 
 // These tests make an operator's slips with our answer to shards, in each language.
@@ -23,7 +24,7 @@ import (
 // Group a has a snapshot, and b's log holds a put of ann that got 421.
 
 func TestShardsSurviveAnOperatorsSlips(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("starts stores in each language: FULL=1, or make languages")
 	}
 	for _, language := range []string{"go", "python", "javascript"} {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 const (
@@ -27,7 +29,7 @@ const (
 var direction = regexp.MustCompile("(?s)<!-- laptops: (?:(\\d) )?(.*?) -->(?:[^<]*?```\\w+\n(.*?)```)?")
 
 func TestAWriteSurvivesThePulledCableAndTheOldLeaderRejoins(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("builds zeyrho and waits for two timeouts: FULL=1")
 	}
 	dir := os.Getenv(roomVariable)

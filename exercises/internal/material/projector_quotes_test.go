@@ -36,7 +36,7 @@ func TestTheProjectorQuotesTheChapters(t *testing.T) {
 	}
 	if diff := cmp.Diff(strings.Split(have, "\n"), strings.Split(want, "\n")); diff != "" {
 		t.Errorf("The projector (-) differs from the chapters (+):\n%s\nType this, and see that the slides still fit:\n"+
-			"go test ./exercises/internal/material -run 'QuotesTheChapters|EverySlideFits' -refresh", diff)
+			"FULL=1 go test ./exercises/internal/material -run 'QuotesTheChapters|EverySlideFits' -refresh", diff)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/slow"
 )
 
 func TestGradeSaysWhomItIsJudgingAndWhoHasNoGit(t *testing.T) {
@@ -62,7 +63,7 @@ func TestARescueKeepsTheAttemptThatItReplaces(t *testing.T) {
 }
 
 func TestTheRescueOfTheTornEndLeavesExactlyTwoCases(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("builds the journal's tests four times: FULL=1")
 	}
 	e, err := exercise.Find(repository, "4.2")
@@ -82,7 +83,7 @@ func TestTheRescueOfTheTornEndLeavesExactlyTwoCases(t *testing.T) {
 
 	tested := func(answers ...string) string {
 		require.NoError(t, os.WriteFile(file, []byte(strings.NewReplacer(answers...).Replace(string(rescued))), 0o644))
-		cmd := exec.Command("go", "test", "-short", "-failfast", "-vet=off", "-overlay", file+".json", "-run", e.Tests, "./"+e.Package)
+		cmd := exec.Command("go", "test", "-failfast", "-vet=off", "-overlay", file+".json", "-run", e.Tests, "./"+e.Package)
 		cmd.Dir = repository
 		out, _ := cmd.CombinedOutput()
 		return string(out)

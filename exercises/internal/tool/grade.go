@@ -237,7 +237,7 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 	c := e.Cell
 	choose, pattern := e.Judges()
 	out, tooLong, err := output(ctx, limit, `cd .build/grade; trap : TERM; {
-		go test -v -short "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
+		go test -v "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
 	} 2>&1 | (trap "" TERM; head -c 100000000)`, tested, choose, pattern, "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds))
 	r.Why = strings.TrimSpace(strings.Join(reasons.FindAllString(out, -1), ""))
 	switch {

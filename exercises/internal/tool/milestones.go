@@ -54,7 +54,7 @@ var failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
 // their own process, where an endless loop or a panic hurts nobody else, and at most the given
 // seconds of CPU time.
 func test(root string, e exercise.Exercise, seconds int, standing, choose, pattern string) error {
-	_, err := sh(`cd "$1"; ulimit -t $2; GOGC=${GOGC:-400} exec "$5" -test.short -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
+	_, err := sh(`cd "$1"; ulimit -t $2; GOGC=${GOGC:-400} exec "$5" -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
 		root+"/"+e.Package, fmt.Sprint(seconds), choose, pattern, testProgram())
 	if err == nil {
 		return nil

@@ -127,8 +127,8 @@ func try(e exercise.Exercise) error {
 		}
 	} else if theirs := unlike(base); theirs != nil { // otherwise nothing is left of the bug
 		wrong = play(e.Cell)
-		if wrong == nil && show("go", append([]string{"test", "-vet=off", "-short"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
-			wrong = errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test -short " + strings.Join(theirs, " "))
+		if wrong == nil && show("go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
+			wrong = errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
 		}
 	}
 	if wrong != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/lab/slow"
 )
 
 // TestMain lets the test binary double as the tool, which saves building it.
@@ -18,7 +19,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("BE_THE_TOOL") != "" {
 		os.Exit(Main())
 	}
-	os.Exit(m.Run())
+	os.Exit(slow.Run(m))
 }
 
 // repository is the path from this package to the top of the repository.
@@ -339,7 +340,7 @@ func TestWhatSomebodyHasWrittenIsNeverLost(t *testing.T) {
 }
 
 func TestTheWorkOfAClassIsJudgedByOurTests(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes half a minute: FULL=1")
 	}
 	d := newDesk(t)

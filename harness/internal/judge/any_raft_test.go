@@ -82,7 +82,7 @@ func TestAClusterIsWatchedThroughItsMap(t *testing.T) {
 }
 
 func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
-	skipIfShort(t, "a minute")
+	skipUnlessFull(t, "a minute")
 	for name, program := range map[string]string{"weekend": weekendRaft(t), "course": courseRaft(t)} {
 		t.Run(name, func(t *testing.T) {
 			said := requireStatus(t, cmdline.ExitOK, "-raft", "--", program)
@@ -93,7 +93,7 @@ func TestARightRaftWithOtherHabitsGetsNoRedLine(t *testing.T) {
 }
 
 func TestABugInAnyRaftIsNamed(t *testing.T) {
-	skipIfShort(t, "a minute")
+	skipUnlessFull(t, "a minute")
 	for line, edit := range map[string][]string{
 		"the vote survives a restart":                  {"args.Who, true\n\t\tn.persist()", "args.Who, true"},
 		"an earlier term is not committed by counting": {" && n.termAt(onQuorum) == n.Term", ""},
@@ -108,7 +108,7 @@ func TestABugInAnyRaftIsNamed(t *testing.T) {
 }
 
 func TestTwoBugsInAnyRaftGetAStoryEach(t *testing.T) {
-	skipIfShort(t, "twenty seconds")
+	skipUnlessFull(t, "twenty seconds")
 	program := weekendRaft(t, "n.cfg.Persist(state, n.snapshot)", "_ = state", " && n.termAt(onQuorum) == n.Term", "")
 	said := requireStatus(t, cmdline.ExitViolation, "-raft", "-map", weekendMap, "-scenario", "rules", "--", program)
 	assert.Regexp(t, `Bug 1 .*after a restart.* Bug 2 .*figure 8.* It looks like 2 bugs: 1\. .* 2\. `, unwrapped(said))
@@ -116,7 +116,7 @@ func TestTwoBugsInAnyRaftGetAStoryEach(t *testing.T) {
 }
 
 func TestARaftThatNoMapFitsIsJudgedByItsAnswers(t *testing.T) {
-	skipIfShort(t, "five seconds")
+	skipUnlessFull(t, "five seconds")
 	program := weekendRaft(t, "PrevIndex", "A", "PrevTerm", "B")
 	settings := strings.Replace(weekendMap, "PrevLogTerm=PrevTerm,PrevLogIndex=PrevIndex,", "", 1)
 	said := requireStatus(t, cmdline.ExitOK, "-raft", "-map", settings, "-scenario", "rules", "--", program)

@@ -38,7 +38,7 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 				requireVerdict(t, cmdline.ExitOK, "(stage 08: ", append([]string{"-scenario", level.Tests[0].Name}, args...)...)
 			})
 			t.Run("all tests", func(t *testing.T) {
-				skipIfShort(t, "a minute")
+				skipUnlessFull(t, "a minute")
 				requireVerdict(t, cmdline.ExitOK, "Your store meets the challenge "+level.Name, args...)
 			})
 		})
@@ -46,7 +46,7 @@ func TestEveryChallengeCanBeMet(t *testing.T) {
 }
 
 func TestTeethFindEveryShortcutThroughAChallenge(t *testing.T) {
-	skipIfShort(t, "two minutes")
+	skipUnlessFull(t, "two minutes")
 	var covered []string
 	for _, c := range redCases(t, mistakes.Shortcuts) {
 		covered = append(covered, c.store.On)

@@ -11,7 +11,7 @@ import (
 )
 
 func TestTeethFindEachMistakeAboutTheDiskAtItsCrashPoint(t *testing.T) {
-	skipIfShort(t, "seconds for each mistake")
+	skipUnlessFull(t, "seconds for each mistake")
 	for _, c := range redCases(t, mistakes.CrashPoints) {
 		t.Run(c.store.Name, func(t *testing.T) {
 			c.skipIfBlind(t)
@@ -22,7 +22,7 @@ func TestTeethFindEachMistakeAboutTheDiskAtItsCrashPoint(t *testing.T) {
 }
 
 func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
-	skipIfShort(t, "seconds")
+	skipUnlessFull(t, "seconds")
 	needSight(t, sight.Power)
 	for _, store := range []string{"other-ways-to-the-disk", "entries-before-term"} {
 		requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "8", "-scenario", "crash-points", "--", storeProgram(t, store))
@@ -30,7 +30,7 @@ func TestTeethSpareOtherDesignsAtTheirCrashPoints(t *testing.T) {
 }
 
 func TestARaftSurvivesTheCrashPointsOfAnEarlierStage(t *testing.T) {
-	skipIfShort(t, "seconds")
+	skipUnlessFull(t, "seconds")
 	needSight(t, sight.Power)
 	requireVerdict(t, cmdline.ExitOK, "✓ crash-points", "-step", "5", "-scenario", "crash-points", "--", stageProgram(t, 8))
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestTeethSpareRaftsOfOtherDesigns(t *testing.T) {
-	skipIfShort(t, "a minute for each design")
+	skipUnlessFull(t, "a minute for each design")
 	for _, d := range diffsIn(t, mistakes.Designs) {
 		t.Run(d.Name, func(t *testing.T) {
 			requireStatus(t, cmdline.ExitOK, append([]string{"-step", "8", "--"}, storeCommand(t, d.Name)...)...)
@@ -37,7 +37,7 @@ func TestEveryShapeBuilds(t *testing.T) {
 }
 
 func TestTeethSpareStoresOfOtherShapes(t *testing.T) {
-	skipIfShort(t, "a minute for each shape")
+	skipUnlessFull(t, "a minute for each shape")
 	for _, shape := range mistakes.Shapes {
 		t.Run(shape, func(t *testing.T) {
 			requireStatus(t, cmdline.ExitOK, "-step", "8", "--", buildShape(t, shape))

@@ -90,14 +90,14 @@ func TestAnEarlierTestThatWasGreenDoesNotTakeTheLead(t *testing.T) {
 }
 
 func TestASnapshotWithoutSessionsIsNotBlamedOnStage04(t *testing.T) {
-	skipIfShort(t, "seconds")
+	skipUnlessFull(t, "seconds")
 	t.Parallel()
 	store := buildStageWithSlip(t, "06", "session.go", `Seq    int`, "Seq    int `json:\"-\"`")
 	requireVerdict(t, cmdline.ExitViolation, `stage 06 adds: your store was restarted from the snapshot in "wal"`, "-stage", "6", "-scenario", "lost-reply-and-kill", "--", store)
 }
 
 func TestAStoreThatAnswersUnknownAfterFiveSecondsDoesNotHang(t *testing.T) {
-	skipIfShort(t, "ten seconds")
+	skipUnlessFull(t, "ten seconds")
 	t.Parallel()
 	store := buildStageWithSlip(t, "05", "replication.go", `index <= n.log.Last\(\).Index; index\+\+`, "index < n.log.Last().Index; index++")
 	said := unwrapped(requireStatus(t, cmdline.ExitViolation, "-stage", "5", "-scenario", "hello", "--", store))

@@ -11,7 +11,7 @@ import (
 
 func TestOneStoreCanHaveAllPartsAndMeetAllChallenges(t *testing.T) {
 	store := storeProgram(t, "everything") // at every change: it must still compile
-	skipIfShort(t, "three minutes")
+	skipUnlessFull(t, "three minutes")
 	runGo(t, filepath.Dir(store), "test", "-vet=off", ".")
 
 	for _, level := range stages.Parts() {

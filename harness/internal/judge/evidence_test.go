@@ -14,6 +14,7 @@ import (
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/lab/slow"
 )
 
 // decided returns the verdict on a run of the test name in which no checker objected.
@@ -78,7 +79,7 @@ func TestTheSummaryAndTheSheetSayWhatWasNotAsked(t *testing.T) {
 }
 
 func TestAVoteThatCannotBeStagedIsCalledUntested(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
 	requireVerdict(t, cmdline.ExitOK, "skipped the term of the first", "-step", "7", "-scenario", "forgotten-vote", "--", storeProgram(t, "every-start-skips-terms"))
@@ -86,7 +87,7 @@ func TestAVoteThatCannotBeStagedIsCalledUntested(t *testing.T) {
 }
 
 func TestAReplyThatNobodyAwaitsIsTestedOnlyInPart(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes ten seconds: FULL=1")
 	}
 	requireVerdict(t, cmdline.ExitOK, "Tested only in part: your leader had stopped waiting", append([]string{"-scenario", "old-reply"}, onChallenge(t, "reads", "waits-briefly-for-a-reply")...)...)

@@ -105,6 +105,6 @@ while True:
 `
 
 func TestANodeMayWaitForAMajorityBeforeItListens(t *testing.T) {
-	skipIfShort(t, "a quarter of a minute")
+	skipUnlessFull(t, "a quarter of a minute")
 	tryPython(t, cmdline.ExitOK, "-cluster -scenario all-die", listensLate, builtStep(t, "07-failover"))
 }

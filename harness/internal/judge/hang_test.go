@@ -30,7 +30,7 @@ func buildStageWithSlip(t *testing.T, stage, name, pattern, replacement string) 
 }
 
 func TestTeethAStalledStartIsShownWithItsFrames(t *testing.T) {
-	skipIfShort(t, "a minute")
+	skipUnlessFull(t, "a minute")
 	needSight(t, sight.Power)
 	for test, c := range map[string]struct{ file, pattern, replacement, want string }{
 		"hello":       {"main.go", `go (n.runElectionTimer)`, "$1", `hangs before it listens.* in \(\*Node\)\.runElectionTimer`},
@@ -45,7 +45,7 @@ func TestTeethAStalledStartIsShownWithItsFrames(t *testing.T) {
 }
 
 func TestTeethADeadlockIsShownInEveryKindOfTest(t *testing.T) {
-	skipIfShort(t, "a minute")
+	skipUnlessFull(t, "a minute")
 	store := buildWithSlip(t, "replication.go", `func \(n \*Node\) commit\(.*`, "$0\nn.mu.Lock()")
 
 	for _, test := range []string{"hello", "rules", "crash-points", "leader-dies"} {

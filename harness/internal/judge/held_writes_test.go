@@ -13,7 +13,7 @@ import (
 )
 
 func TestTeethReachThePairsOfALeaderThatBatchesWrites(t *testing.T) {
-	skipIfShort(t, "half a minute for each store")
+	skipUnlessFull(t, "half a minute for each store")
 	test, flags := findTest(t, "held-writes")
 	for _, store := range []string{"writes-share-an-entry", "one-batch-at-a-time"} {
 		t.Run(store, func(t *testing.T) {
@@ -26,14 +26,14 @@ func TestTeethReachThePairsOfALeaderThatBatchesWrites(t *testing.T) {
 }
 
 func TestTeethGiveNoTickForWritesThatWereNotSeen(t *testing.T) {
-	skipIfShort(t, "a minute")
+	skipUnlessFull(t, "a minute")
 	_, flags := findTest(t, "held-writes")
 	args := slices.Concat(flags, []string{"--"}, storeCommand(t, "a-batch-cannot-be-read"))
 	requireVerdict(t, cmdline.ExitInconclusive, "pairs of circumstances, and a ✓ needs most", args...)
 }
 
 func TestTeethSpareFollowersThatForwardWrites(t *testing.T) {
-	skipIfShort(t, "twenty seconds for each store")
+	skipUnlessFull(t, "twenty seconds for each store")
 	test, flags := findTest(t, "held-writes")
 	for _, store := range []string{"forwarding", "proxying"} {
 		t.Run(store, func(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/judge/sight"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/real"
 )
 
@@ -40,12 +41,12 @@ func RunTests(m *testing.M) (status int, err error) {
 	if err := flag.Set("test.parallel", fmt.Sprint(parallelTests)); err != nil {
 		return 1, err
 	}
-	return m.Run(), nil // it parses the flags, so the command line wins
+	return slow.Run(m), nil // it parses the flags, so the command line wins
 }
 
-func skipIfShort(t *testing.T, takes string) {
+func skipUnlessFull(t *testing.T, takes string) {
 	t.Helper()
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes " + takes + ": FULL=1")
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"zeyrho/harness/internal/judge/guide"
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes"
+	"zeyrho/harness/lab/slow"
 )
 
 // This file tests every part, and every challenge that builds on one.
@@ -79,7 +80,7 @@ var concurrentScripts = []string{"churn", "moving-storm", "two-movers", "bank"}
 // show the detector their code, and make languages puts them to right answers.
 func TestOurAnswerPassesEveryScript(t *testing.T) {
 	forEachLevel(t, func(t *testing.T, l scriptedLevel) {
-		if hasRaceDetector() && testing.Short() && l.flag == "-part" {
+		if hasRaceDetector() && !slow.Full() && l.flag == "-part" {
 			l.Tests = slices.DeleteFunc(slices.Clone(l.Tests), func(s stages.Test) bool { return !slices.Contains(concurrentScripts, s.Name) })
 		}
 		program := storeProgram(t, l.Name)
@@ -93,7 +94,7 @@ func TestOurAnswerPassesEveryScript(t *testing.T) {
 }
 
 func TestTeethSpareTheVariantsOfTheParts(t *testing.T) {
-	skipIfShort(t, "a quarter of a minute for each variant")
+	skipUnlessFull(t, "a quarter of a minute for each variant")
 	for _, v := range diffsIn(t, mistakes.Variants) {
 		if v.Stage() == 0 {
 			t.Run(v.Name, func(t *testing.T) { levelOf(t, v).requireAllGreen(t, storeProgram(t, v.Name)) })
@@ -110,7 +111,7 @@ func levelOf(t *testing.T, d mistakes.Diff) scriptedLevel {
 }
 
 func TestOurAnswerToAPartKeepsAllEarlierGuarantees(t *testing.T) {
-	skipIfShort(t, "two minutes for each part")
+	skipUnlessFull(t, "two minutes for each part")
 	for _, l := range scriptedLevels() {
 		t.Run(l.Name, func(t *testing.T) {
 			runGo(t, filepath.Dir(storeProgram(t, l.Name)), "test", "-vet=off", ".") // make judge-NAME runs them first

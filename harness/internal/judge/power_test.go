@@ -29,7 +29,7 @@ type diskCase struct {
 
 func (c diskCase) run(t *testing.T, way sight.Sight) {
 	if c.long {
-		skipIfShort(t, "seconds")
+		skipUnlessFull(t, "seconds")
 	}
 	t.Parallel()
 	said := requireStatusWithSight(t, way, c.status, "-lang", "python", "-step", stageOf(t, c.store), "-scenario", c.test, "--", storeProgram(t, c.store))
@@ -69,7 +69,7 @@ func TestAPowerFailureFindsAMissingSync(t *testing.T) {
 // TestLMDBIsBlamedOnlyIfItDoesNotSync needs a C compiler and LMDB's headers. With either setting, LMDB
 // opens its file twice, once with O_DSYNC.
 func TestLMDBIsBlamedOnlyIfItDoesNotSync(t *testing.T) {
-	skipIfShort(t, "seconds")
+	skipUnlessFull(t, "seconds")
 	needSight(t, sight.Power)
 	if err := exec.Command("cc", "-E", "-include", "lmdb.h", "-x", "c", os.DevNull).Run(); err != nil {
 		t.Skip("no C compiler, or no LMDB: ", err)
@@ -112,7 +112,7 @@ func TestAMachineThatCannotSeeSyncsSaysSoOnceAndFinishes(t *testing.T) {
 	for _, step := range []int{4, 5} { // stage 05 has a second test about the disk
 		t.Run(fmt.Sprint(step), func(t *testing.T) {
 			if step == 5 {
-				skipIfShort(t, "half a minute")
+				skipUnlessFull(t, "half a minute")
 			}
 			said := requireStatusWithSight(t, sight.Blind, cmdline.ExitOK, "-step", fmt.Sprint(step), "--", stageProgram(t, step))
 			assert.Equal(t, 1, strings.Count(said, "– on-the-disk"), "%s", said)
@@ -158,7 +158,7 @@ func TestTheSimulatorCutsThePowerIfTheJudgeCannot(t *testing.T) {
 }
 
 func TestMakeJudgeFindsAMissingSyncWithoutAPowerFailure(t *testing.T) {
-	skipIfShort(t, "half a minute")
+	skipUnlessFull(t, "half a minute")
 	mine := filepath.Join(t.TempDir(), "mine")
 	runMake := func(args ...string) (string, error) {
 		cmd := exec.CommandContext(t.Context(), "make", append(args, "-s", "-C", repository(t), "MINE="+mine)...)

@@ -63,7 +63,7 @@ Checker: the checker that must object: words of its reason
 
 // To run the wrong stores of one test:
 //
-//	go test ./harness/internal/judge -run 'WrongStores/^kill$'
+//	FULL=1 go test ./harness/internal/judge -run 'WrongStores/^kill$'
 func TestTheStagesFailTheirWrongStores(t *testing.T) {
 	cases := redCases(t, mistakes.Wrong)
 	for _, name := range testNames() {
@@ -84,12 +84,12 @@ func (c redCase) followsStages(t *testing.T) bool {
 }
 
 func TestTeethOfTheScripts(t *testing.T) {
-	skipIfShort(t, "seconds for each bug")
+	skipUnlessFull(t, "seconds for each bug")
 	runByTest(t, redCases(t, mistakes.Parts))
 }
 
 func TestTeethOfTheDemands(t *testing.T) {
-	skipIfShort(t, "seconds for each bug")
+	skipUnlessFull(t, "seconds for each bug")
 	runByTest(t, redCases(t, mistakes.Demands))
 }
 

@@ -12,7 +12,7 @@ import (
 
 // runRules runs the test rules on a store, and requires an exit status.
 func runRules(t *testing.T, status, step int, store string) (said string) {
-	skipIfShort(t, "seconds")
+	skipUnlessFull(t, "seconds")
 	return requireStatus(t, status, "-step", fmt.Sprint(step), "-scenario", "rules", "--", storeProgram(t, store))
 }
 
@@ -25,7 +25,7 @@ var unscriptedMistakes = map[string]string{
 }
 
 func TestRandomConversationsFindWhatNoWrittenOneDoes(t *testing.T) {
-	skipIfShort(t, "seconds for each mistake")
+	skipUnlessFull(t, "seconds for each mistake")
 	for store, rule := range unscriptedMistakes {
 		t.Run(store, func(t *testing.T) {
 			said := runRules(t, cmdline.ExitViolation, 8, store)
@@ -53,7 +53,7 @@ var evidenceCases = []struct {
 }
 
 func TestARuleIsGreenOnlyWithEvidence(t *testing.T) {
-	skipIfShort(t, "seconds for each store")
+	skipUnlessFull(t, "seconds for each store")
 	for _, c := range evidenceCases {
 		t.Run(c.store, func(t *testing.T) {
 			said := runRules(t, c.status, 8, c.store)
@@ -70,7 +70,7 @@ func TestAStageThatLacksItsLastPieceShowsTheOthersInGreen(t *testing.T) {
 }
 
 func TestAFinishedPieceEndsInGreen(t *testing.T) {
-	skipIfShort(t, "seconds")
+	skipUnlessFull(t, "seconds")
 	lacksPiece8 := storeProgram(t, "an-earlier-term-is-committed-by-counting")
 	said := requireStatus(t, cmdline.ExitOK, "-stage", "7", "-scenario", "07.7", "--", lacksPiece8)
 	assert.Regexp(t, `^✓ rules: [^✓]* ✓ 07\.7 only a log [^✓]* ✓ \d\d other rules kept Your node keeps the rules up to piece 07\.7\.$`, unwrapped(said))

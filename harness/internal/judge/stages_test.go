@@ -18,7 +18,7 @@ func TestEveryStageKeepsItsGuaranteesAndShowsTheNextFailure(t *testing.T) {
 		step := i + 1
 		t.Run(fmt.Sprint(step), func(t *testing.T) {
 			if 5 <= step && step <= 7 {
-				skipIfShort(t, "half a minute")
+				skipUnlessFull(t, "half a minute")
 			}
 			program := stageProgram(t, step)
 			dir := t.TempDir()
@@ -50,7 +50,7 @@ func TestAStageDoesNotKeepTheNextStagesGuarantees(t *testing.T) {
 }
 
 func TestTeethSpareTheVariantsOfTheStages(t *testing.T) {
-	skipIfShort(t, "half a minute for each store")
+	skipUnlessFull(t, "half a minute for each store")
 	for _, v := range diffsIn(t, mistakes.Variants) {
 		if v.Stage() == 0 {
 			continue // parts_test.go has those of the parts
@@ -68,7 +68,7 @@ func (c redCase) isFound(t testing.TB, seed int) (found bool, said string) {
 }
 
 func TestTeethFindTheClassicMistakes(t *testing.T) {
-	skipIfShort(t, "seconds for each mistake")
+	skipUnlessFull(t, "seconds for each mistake")
 	for _, c := range redCases(t, mistakes.Classic) {
 		t.Run(c.store.Name, func(t *testing.T) {
 			if c.Test != "rules" {

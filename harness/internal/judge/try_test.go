@@ -90,7 +90,7 @@ func TestTheStepsPassAsSomebodyElsesStores(t *testing.T) {
 	} {
 		t.Run(x.step+" "+x.flags, func(t *testing.T) {
 			if x.long {
-				skipIfShort(t, "up to a minute")
+				skipUnlessFull(t, "up to a minute")
 			} else {
 				t.Parallel()
 			}

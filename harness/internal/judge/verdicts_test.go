@@ -144,7 +144,7 @@ func TestFollowersThatForwardDoNotHideTheLeader(t *testing.T) {
 	} {
 		t.Run(c.scenario+" "+c.forwards, func(t *testing.T) {
 			if c.long {
-				skipIfShort(t, "up to half a minute")
+				skipUnlessFull(t, "up to half a minute")
 			}
 			step := map[string]string{"leader-burns": "5", "leader-dies": "7"}[c.scenario]
 			requireVerdict(t, c.status, c.words, "-step", step, "-scenario", c.scenario, "--", self, "forwarding-node", c.forwards)

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 const root = "../../.."
@@ -39,7 +41,7 @@ func TestTheStoresOnEachBaseCompileAsOneProgram(t *testing.T) {
 }
 
 func TestEveryStoreCompilesAlone(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("takes minutes: FULL=1")
 	}
 	all, err := In()

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
 )
 
 // changeGuest replaces a text in the guest. To the simulator, that is as if Go's runtime had changed.
@@ -34,7 +36,7 @@ func TestGosVersionIsBlamedIfItsRuntimeLacksSomething(t *testing.T) {
 }
 
 func TestARunSaysWhetherItHasFoundTheRuntimesGenerators(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it compiles two stores: FULL=1")
 	}
 	unknown := func() bool {

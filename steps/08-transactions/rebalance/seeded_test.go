@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/slow"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"
@@ -254,7 +255,7 @@ func play(t *testing.T, seed uint64) int {
 
 func TestBordersMoveWhileActorsDie(t *testing.T) {
 	seeds := 300
-	if testing.Short() {
+	if !slow.Full() {
 		seeds = 40
 	}
 

@@ -13,6 +13,7 @@ import (
 
 	"zeyrho/harness/browsertest"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 )
 
 const (
@@ -78,7 +79,7 @@ func drawPowerCut(words string) string {
 }
 
 func TestThePowerCutIsWhatTheJudgeSays(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("runs the judge: FULL=1")
 	}
 	ask := exec.CommandContext(t.Context(), "go", "run", "./harness", "try", "-sight")

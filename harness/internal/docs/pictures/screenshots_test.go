@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/browsertest"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/playground"
 )
 
@@ -40,7 +41,7 @@ func screenshot(t *testing.T, b *browsertest.Tab, selector string) []byte {
 }
 
 func TestThePlaygroundsPictures(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("compiles the nodes for the browser: FULL=1")
 	}
 	var page bytes.Buffer
@@ -88,7 +89,7 @@ var pageLine = regexp.MustCompile(`Page: +(\S+)`)
 // A stray election can tell the story differently, so the words may come from three runs. Each must be red.
 func TestThePageOfAFailedRun(t *testing.T) {
 	const name, attempts = "failed-run.png", 3
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("runs the judge: FULL=1")
 	}
 	s := newStore(t, "7")

@@ -22,7 +22,7 @@ var (
 	shBlock   = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 	textBlock = regexp.MustCompile("(?ms)^```text\n(.*?)^```$")
 	// setting matches the variables that would change what make does. A newcomer has none of them.
-	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|SEEDS?|GROUP|FULL)=`)
+	setting = regexp.MustCompile(`^(MAKE\w+|MINE|FROM|RUN|ONLY|MAP|SEEDS?|GROUP|SLOW|FULL)=`)
 	// asTyped fills in the repository's address. It leaves out make test, which is the first job of .ci/run.
 	asTyped = strings.NewReplacer("ADDRESS", `"$REPOSITORY"`, "make test\n", "")
 )

@@ -19,6 +19,7 @@ import (
 	"zeyrho/harness/internal/judge/program"
 	"zeyrho/harness/internal/sys/poll"
 	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/real"
 )
 
@@ -35,7 +36,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "node" {
 		serveNode(os.Args[2])
 	}
-	m.Run()
+	slow.Run(m)
 }
 
 // serveNode answers on each of its two ports with that port's name, and never returns.

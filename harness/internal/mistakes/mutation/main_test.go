@@ -18,7 +18,10 @@ import (
 	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/mistakes/mutant"
 	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
 )
+
+func TestMain(m *testing.M) { slow.Run(m) }
 
 func chosen(t *testing.T, flags string) (names string) {
 	o, err := parseFlags(strings.Fields(flags))
@@ -66,7 +69,7 @@ func TestAMissingAnswerIsLateAndAWrongOneIsNot(t *testing.T) {
 }
 
 func TestTheJudgeFindsAMutant(t *testing.T) {
-	if testing.Short() {
+	if !slow.Full() {
 		t.Skip("it builds the judge: FULL=1")
 	}
 	root, err := filepath.Abs("../../../..")
