@@ -26,7 +26,10 @@
 //
 // Then starter-journal.go replaces journal.go, and other-journal.go is part of another answer,
 // called other. An answer must have the first file; any other file that it lacks stays empty. If
-// there is only one file to write, the names are starter.go and other.go.
+// there is only one file to write, the names are starter.go and other.go. If our answer has
+// helpers in further files, another line names those, and every other answer leaves them empty:
+//
+//   - Empties: `torn.go`, `lease.go`
 //
 // The page also has a table of milestones, easiest first, with their tests:
 //
@@ -74,6 +77,8 @@ type Exercise struct {
 	Bug     *zoo.Bug    // the bug to hunt; nil if there is a starter
 	Extra   []Milestone // the milestones after Climb, which the verdict does not need
 	Advice  string      // a regular expression for tests that count only where a milestone names them; "" if none
+
+	empties []string // the files that hold helpers of our answer to Writes
 }
 
 // WithExtra returns the exercise with its extra milestones as ordinary ones.
@@ -186,6 +191,7 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 		err = errors.New("it needs a line such as “- Caught by: power-loss × 04 (sim): durability, 1 seed”, “- Tests: `Conditions`” or “- Hunt: 4.11”")
 	}
 	e.Writes = goFile.FindAllString(fields["Writes"], -1)
+	e.empties = goFile.FindAllString(fields["Empties"], -1)
 	for _, row := range stage.FindAllStringSubmatch(string(text), -1) {
 		e.Climb = append(e.Climb, Milestone{row[1], strings.Fields(strings.ReplaceAll(row[2], "`", " "))})
 	}

@@ -128,16 +128,17 @@ func TestEveryHuntIsAStoreThatBuilds(t *testing.T) {
 	}
 }
 
-// A repository with a package of three files. The exercise writes two of them, and the other
-// answer needs only one.
+// A repository with a package of four files. The exercise writes two of them and empties a third,
+// and the other answer needs only one.
 func TestAnExerciseReplacesWholeFiles(t *testing.T) {
 	root := t.TempDir()
 	for path, text := range map[string]string{
 		"go.mod":                               "module zeyrho\n\ngo 1.26\n",
 		"steps/01-a/greet/greet.go":            "package greet\n\nfunc Word() string { return word }\n",
 		"steps/01-a/greet/word.go":             "package greet\n\nconst word = `hello`\n",
+		"steps/01-a/greet/ours.go":             "package greet\n\nvar _ = word\n",
 		"steps/01-a/greet/given.go":            "package greet\n\nvar _ = Word\n",
-		"exercises/01-a/9-hi/README.md":        "# 1.9 All of it\n\n- Writes: `greet.go`, `word.go`\n- Caught by: baseline × 01 (real): model, 1 seed\n",
+		"exercises/01-a/9-hi/README.md":        "# 1.9 All of it\n\n- Writes: `greet.go`, `word.go`\n- Empties: `ours.go`\n- Caught by: baseline × 01 (real): model, 1 seed\n",
 		"exercises/01-a/9-hi/starter-greet.go": "//go:build starter\n\n// Package greet is silent.\npackage greet\n\nfunc Word() string { return word }\n",
 		"exercises/01-a/9-hi/starter-word.go":  "//go:build starter\n\npackage greet\n\nconst word = ``\n",
 		"solutions/01-a/9-hi/in-one-greet.go":  "//go:build solution\n\npackage greet\n\nfunc Word() string { return `hi` }\n",

@@ -115,6 +115,10 @@ func (e Exercise) edits(root, answer string) (edits []zoo.Edit, err error) {
 		}
 		edits = append(edits, zoo.Edit{In: e.Package + "/" + e.Writes[i], New: constraint.ReplaceAllString(string(text), "")})
 	}
+	for _, file := range e.empties {
+		text := "package " + path.Base(e.Package) + "\n\n// Our answer has helpers here. Yours need not use this file.\n"
+		edits = append(edits, zoo.Edit{In: e.Package + "/" + file, New: text})
+	}
 	return edits, nil
 }
 

@@ -4,10 +4,10 @@ package replication
 
 import "cmp"
 
-// commit commits the entries that a quorum has.
+// advanceCommitIndex commits the entries that a quorum has.
 //
 // EXERCISE 5.1: this version believes that whatever a quorum has is safe.
-func (r *Replication) commit() {
+func (r *Replication) advanceCommitIndex() {
 	r.Commit(reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match }))
 }
 

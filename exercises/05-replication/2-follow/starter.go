@@ -4,17 +4,11 @@ package replication
 
 import "zeyrho/steps/05-replication/node"
 
-// follow takes the entries of a message. It returns the last position at which the two logs agree
-// or, with false, the last at which they might.
+// appendEntries takes the entries of a message. It returns the last position at which the two logs
+// agree or, with false, the last at which they might.
 //
 // EXERCISE 5.2: between the two marks, this version makes its log look like the message.
-func (r *Replication) follow(m Append) (ok bool, at node.Position) {
-	r.noteLeader(m)
-
-	if r.full {
-		m.Entries = nil // there is no space for them
-	}
-
+func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 	// ---- from here on
 	if r.Log.Last().Index < m.Prev.Index {
 		return false, r.Log.Last()
@@ -27,12 +21,6 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	}
 	at = r.Log.Last()
 	// ---- up to here
-
-	r.matched = max(r.matched, at.Index)
-	recovered := r.matched >= r.catchUpTarget // whatever a torn log had lost is back
-	if recovered {
-		r.Torn = false
-	}
 
 	r.Commit(min(m.Committed, at.Index))
 	return true, at

@@ -46,15 +46,15 @@ func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.Log.Append(r.Epoch, first)
 }
 
-// ship sends every follower the entries it lacks, or a heartbeat. It is called in every turn of a
+// sendEntries sends every follower the entries it lacks, or a heartbeat. It is called in every turn of a
 // leader.
-func (r *Replication) ship() {}
+func (r *Replication) sendEntries() {}
 
 // receiveAck learns from an answer what a follower has.
 func (r *Replication) receiveAck(from node.ID, a Ack) {}
 
-// commit commits the entries that a quorum has. It is called in every turn of a leader.
-func (r *Replication) commit() {
+// advanceCommitIndex commits the entries that a quorum has. It is called in every turn of a leader.
+func (r *Replication) advanceCommitIndex() {
 	r.Commit(r.Log.Last().Index)
 }
 

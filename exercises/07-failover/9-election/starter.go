@@ -31,10 +31,10 @@ func New(m *members.Members, timeout time.Duration) *Election {
 	return &Election{Members: m, timeout: timeout}
 }
 
-// resetTimer puts off this node's next candidacy by a random time, so that the nodes do not all
+// resetElectionTimer puts off this node's next candidacy by a random time, so that the nodes do not all
 // become candidates at once: between one timeout and two, for instance. handover.go calls it when
 // this node has stepped down.
-func (e *Election) resetTimer() {}
+func (e *Election) resetElectionTimer() {}
 
 // Tick is called once in every turn, after all messages.
 func (e *Election) Tick() {
@@ -57,7 +57,7 @@ func (e *Election) Handle(input any) {
 
 // Next returns the term for which this node will be a candidate, and when, unless a leader speaks
 // up first.
-func (e *Election) Next() (node.Epoch, time.Duration) { return e.Epoch.Next(e.Self), 0 }
+func (e *Election) Next() (node.Epoch, time.Duration) { return e.Replica.Epoch.Next(e.Replica.Self), 0 }
 
 // Standing returns the term for which this node is a candidate, or 0 if it is not one.
 func (e *Election) Standing() node.Epoch { return 0 }
@@ -66,10 +66,10 @@ func (e *Election) Standing() node.Epoch { return 0 }
 // hand over. Otherwise it becomes a candidate at once. It does not wait for the result.
 func (e *Election) Promote() error {
 	switch {
-	case e.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Self, e.Epoch)
-	case !e.Counts(e.Self, e.Disk):
-		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Self)
+	case e.Replica.Leads:
+		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Epoch)
+	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
+		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	}
 	return errors.New("nobody has written that yet")
 }

@@ -2,8 +2,8 @@
 
 package replication
 
-// commit tries each disk's last index and counts the disks that have got at least that far.
-func (r *Replication) commit() {
+// advanceCommitIndex tries each disk's last index and counts the disks that have got at least that far.
+func (r *Replication) advanceCommitIndex() {
 	var disks []uint64
 	for _, f := range r.Followers {
 		if r.Counts(f) {

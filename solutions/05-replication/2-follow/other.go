@@ -4,14 +4,9 @@ package replication
 
 import "zeyrho/steps/05-replication/node"
 
-func (r *Replication) follow(m Append) (ok bool, at node.Position) {
-	r.noteLeader(m)
-
+func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
 	if !r.Log.Has(m.Prev) {
 		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch})
-	}
-	if r.full {
-		m.Entries = nil
 	}
 
 	fresh := m.Entries
@@ -29,12 +24,6 @@ func (r *Replication) follow(m Append) (ok bool, at node.Position) {
 	}
 
 	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
-	r.matched = max(r.matched, at.Index)
-	recovered := r.matched >= r.catchUpTarget // whatever a torn log had lost is back
-	if recovered {
-		r.Torn = false
-	}
-
 	r.Commit(min(m.Committed, at.Index))
 	return true, at
 }

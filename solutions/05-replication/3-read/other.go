@@ -11,7 +11,7 @@ func (r *Replication) mayRead(q Read) error {
 		if !r.Leads {
 			return NotLeader(r.Leader())
 		}
-		ready = r.current() && q.Came <= r.FollowedAt()+r.Lease
+		ready = r.current() && r.ledAt(q.Came)
 	case Stale:
 		ready = r.caughtUp && r.Applied == r.Committed
 	case Session:

@@ -18,10 +18,6 @@ type following struct {
 }
 
 func (r *Replication) receiveAppend(m Append) Ack {
-	if mine := r.Log.ClusterID; mine != "" && mine != m.ClusterID {
-		r.foreign = m.Epoch.Leader()
-		return r.Ack(m.Sent, false, node.Position{})
-	}
 	r.ObserveEpoch(m.Epoch)
 	if r.Leads || m.Epoch < r.Epoch {
 		return r.Ack(m.Sent, false, node.Position{})

@@ -84,7 +84,7 @@ func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.Leads, r.Torn, r.noop = true, false, r.Log.Append(r.Epoch, first).Index
 }
 
-func (r *Replication) ship() {
+func (r *Replication) sendEntries() {
 	for _, f := range r.Followers {
 		after := f.upTo()
 		var entries []node.Entry
@@ -114,16 +114,9 @@ func (r *Replication) asks(f *Follower) bool {
 }
 
 func (r *Replication) receiveAck(from node.ID, a Ack) {
-	ours := a.ClusterID == "" || a.ClusterID == r.Log.ClusterID
-	if ours {
-		r.ObserveEpoch(a.Epoch)
-	}
+	r.ObserveEpoch(a.Epoch)
 	for _, f := range r.Followers {
-		if f.ID != from {
-			continue
-		}
-		f.Foreign = !ours
-		if ours && r.Leads && a.Epoch == r.Epoch && (a.Disk == f.Disk || a.Sent >= f.contact) {
+		if f.ID == from && r.Leads && a.Epoch == r.Epoch && (a.Disk == f.Disk || a.Sent >= f.contact) {
 			r.learn(f, a)
 		}
 	}
@@ -150,8 +143,8 @@ func (r *Replication) learn(f *Follower, a Ack) {
 	}
 }
 
-// commit tries the entries of this term, newest first.
-func (r *Replication) commit() {
+// advanceCommitIndex tries the entries of this term, newest first.
+func (r *Replication) advanceCommitIndex() {
 	for index := r.Log.Last().Index; index > r.Committed && r.Log.At(index).Epoch == r.Epoch; index-- {
 		if r.enough(func(f *Follower) bool { return f.Match >= index }) {
 			r.Commit(index)

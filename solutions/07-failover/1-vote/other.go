@@ -2,28 +2,25 @@
 
 package election
 
-func (e *Election) vote(request VoteRequest) Vote {
-	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Disk, Known: e.Epoch}
+func (e *Election) requestVote(request VoteRequest) Vote {
+	answer := Vote{VoteRequest: request, Yes: e.wouldVote(request), Disk: e.Replica.Disk, Known: e.Replica.Epoch}
 	if answer.Yes && !request.PreVote {
-		e.resetTimer()
-		e.ObserveEpoch(request.Epoch) // the new term is on the disk before the answer leaves
+		e.resetElectionTimer()
+		e.Replication.ObserveEpoch(request.Epoch) // the new term is on the disk before the answer leaves
 	}
 	return answer
 }
 
 // wouldVote reports whether the candidate deserves the vote. It changes nothing.
 func (e *Election) wouldVote(request VoteRequest) bool {
-	if e.Log.ClusterID != "" && request.ClusterID != e.Log.ClusterID {
+	if !e.sameCluster(request) {
 		return false // the candidate belongs to another cluster
 	}
-	if request.Epoch <= e.Epoch {
+	if request.Epoch <= e.Replica.Epoch {
 		return false // this node has already entered that term or a later one
 	}
-	if request.Last.Before(e.Log.Last()) {
+	if request.Last.Before(e.Replica.Log.Last()) {
 		return false // the candidate may lack an acknowledged entry
 	}
-	if request.Transfer == 0 || request.Transfer < e.Epoch { // the present leader is not handing over
-		return !e.refusesVotes()
-	}
-	return true
+	return e.isHandover(request) || !e.refusesVotes()
 }

@@ -41,36 +41,36 @@ type candidacy struct {
 // New makes the module.
 func New(m *members.Members, timeout time.Duration) *Election {
 	e := &Election{Members: m, timeout: timeout, leaderSeen: m.Now}
-	e.resetTimer()
+	e.resetElectionTimer()
 	return e
 }
 
-func (e *Election) resetTimer() {
+func (e *Election) resetElectionTimer() {
 	e.run = nil
-	e.since = e.Now
-	e.patience = e.timeout + time.Duration(e.Env.Rand()%uint64(e.timeout))
+	e.since = e.Replica.Now
+	e.patience = e.timeout + time.Duration(e.Replica.Env.Rand()%uint64(e.timeout))
 }
 
 // Next returns the term for which this node will be a candidate, and when.
 func (e *Election) Next() (node.Epoch, time.Duration) {
-	at := max(e.since, e.Heard()) + e.patience
-	if e.Full(0) {
+	at := max(e.since, e.Replication.Heard()) + e.patience
+	if e.Replica.Full(0) {
 		at += 2 * e.timeout
 	}
-	return max(e.Epoch, e.latest).Next(e.Self), at
+	return max(e.Replica.Epoch, e.latest).Next(e.Replica.Self), at
 }
 
 // content reports whether this node wants no election.
 func (e *Election) content() bool {
-	return e.Leads || e.Now-max(e.leaderSeen, e.Heard()) < e.timeout
+	return e.Replica.Leads || e.Replica.Now-max(e.leaderSeen, e.Replication.Heard()) < e.timeout
 }
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
 	e.watchDisk()
-	if e.Leads {
+	if e.Replica.Leads {
 		e.doubt()
-	} else if _, at := e.Next(); e.Now >= at && !e.content() {
+	} else if _, at := e.Next(); e.Replica.Now >= at && !e.content() {
 		e.begin(VoteRequest{PreVote: true})
 	}
 	e.advanceHandover()
@@ -78,34 +78,34 @@ func (e *Election) Tick() {
 
 // doubt makes a leader step down if a quorum no longer follows it.
 func (e *Election) doubt() {
-	if followed := max(e.leaderSeen, e.FollowedAt()); e.Alone() || e.Now-followed <= e.timeout {
+	if followed := max(e.leaderSeen, e.Replication.FollowedAt()); e.Members.Alone() || e.Replica.Now-followed <= e.timeout {
 		return
 	}
-	e.StepDown()
-	e.resetTimer()
+	e.Replication.StepDown()
+	e.resetElectionTimer()
 	e.patience += e.timeout // its own link may be the bad one
 }
 
 // begin begins a candidacy with a question to all voters.
 func (e *Election) begin(q VoteRequest) {
-	e.resetTimer()
-	if e.retired || !e.Counts(e.Self, e.Disk) {
+	e.resetElectionTimer()
+	if e.retired || !e.Members.Counts(e.Replica.Self, e.Replica.Disk) {
 		return
 	}
 	q.Epoch, _ = e.Next()
-	q.Disk = e.Disk
-	q.Last = e.Log.Last()
-	q.ClusterID = e.Log.ClusterID
+	q.Disk = e.Replica.Disk
+	q.Last = e.Replica.Log.Last()
+	q.ClusterID = e.Replica.Log.ClusterID
 	if !q.PreVote {
-		e.ObserveEpoch(q.Epoch)
+		e.Replication.ObserveEpoch(q.Epoch)
 	}
 	e.run = &candidacy{question: q, yes: map[node.ID]members.Voter{}}
-	for _, v := range e.Voters() {
-		if v.ID != e.Self {
-			e.Send(v.ID, q)
+	for _, v := range e.Members.Voters() {
+		if v.ID != e.Replica.Self {
+			e.Replication.Send(v.ID, q)
 		}
 	}
-	e.agree(members.Voter{ID: e.Self, Disk: e.Disk}, e.Torn)
+	e.agree(members.Voter{ID: e.Replica.Self, Disk: e.Replica.Disk}, e.Replica.Torn)
 }
 
 // agree counts a yes. With a quorum, a pre-vote becomes a vote, and a vote a reign.
@@ -119,13 +119,13 @@ func (e *Election) agree(v members.Voter, torn bool) {
 		all = append(all, v)
 	}
 	switch q := e.run.question; {
-	case !e.Majority(all) || !members.Conclusive(e.Voters(), all, e.run.torn):
+	case !e.Members.Majority(all) || !members.Conclusive(e.Members.Voters(), all, e.run.torn):
 	case q.PreVote:
 		e.begin(VoteRequest{})
 	default:
 		e.run = nil
-		e.leaderSeen = e.Now // nobody can have followed it yet
-		e.BecomeLeader(q.Epoch, nil)
+		e.leaderSeen = e.Replica.Now // nobody can have followed it yet
+		e.Replication.BecomeLeader(q.Epoch, nil)
 	}
 }
 
@@ -134,23 +134,23 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		answer := Vote{VoteRequest: in, Disk: e.Disk, Known: e.Epoch, Torn: e.Torn, Yes: e.objection(in) == nil}
+		answer := Vote{VoteRequest: in, Disk: e.Replica.Disk, Known: e.Replica.Epoch, Torn: e.Replica.Torn, Yes: e.objection(in) == nil}
 		if answer.Yes && !in.PreVote {
-			e.ObserveEpoch(in.Epoch)
-			e.resetTimer()
+			e.Replication.ObserveEpoch(in.Epoch)
+			e.resetElectionTimer()
 		}
-		e.Send(m.From, answer)
+		e.Replication.Send(m.From, answer)
 	case Vote:
 		e.latest = max(e.latest, in.Known)
 		if in.Yes && e.run != nil && e.run.question == in.VoteRequest && e.stillWants(in.VoteRequest) {
 			e.agree(members.Voter{ID: m.From, Disk: in.Disk}, in.Torn)
 		}
 	case Wish:
-		if e.Leads && in.Epoch == e.Epoch {
+		if e.Replica.Leads && in.Epoch == e.Replica.Epoch {
 			_ = e.Transfer(m.From) // if that is impossible, the other node will notice
 		}
 	case TimeoutNow:
-		if !e.Leads && in.Epoch == e.Epoch && in.Epoch.Leader() == m.From && !e.Full(0) {
+		if !e.Replica.Leads && in.Epoch == e.Replica.Epoch && in.Epoch.Leader() == m.From && !e.Replica.Full(0) {
 			e.begin(VoteRequest{Transfer: in.Epoch})
 		}
 	case Pace:
@@ -163,19 +163,19 @@ func (e *Election) stillWants(q VoteRequest) bool {
 	if q.PreVote {
 		return !e.content()
 	}
-	return q.Epoch == e.Epoch
+	return q.Epoch == e.Replica.Epoch
 }
 
 // objection returns the reason to refuse q, or nil if there is none.
 func (e *Election) objection(q VoteRequest) error {
 	switch {
-	case e.Log.ClusterID != "" && q.ClusterID != e.Log.ClusterID:
+	case e.Replica.Log.ClusterID != "" && q.ClusterID != e.Replica.Log.ClusterID:
 		return errors.New("it belongs to another cluster")
-	case q.Epoch <= e.Epoch:
+	case q.Epoch <= e.Replica.Epoch:
 		return errors.New("it has already entered that term, or a later one")
-	case q.Last.Before(e.Log.Last()):
+	case q.Last.Before(e.Replica.Log.Last()):
 		return errors.New("it may lack an acknowledged entry")
-	case q.Transfer != 0 && q.Transfer >= e.Epoch:
+	case q.Transfer != 0 && q.Transfer >= e.Replica.Epoch:
 		return nil // the leader is handing over
 	case e.content():
 		return errors.New("there is no need for an election")
@@ -194,16 +194,16 @@ func (e *Election) Standing() node.Epoch {
 // Promote is for an operator who wants this node to lead.
 func (e *Election) Promote() error {
 	switch {
-	case e.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Self, e.Epoch)
-	case !e.Counts(e.Self, e.Disk):
-		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Self)
+	case e.Replica.Leads:
+		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Epoch)
+	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
+		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
 	case !e.content():
 		e.begin(VoteRequest{PreVote: true})
 		return nil
-	case e.Leader() == 0:
+	case e.Replication.Leader() == 0:
 		return fmt.Errorf("%w: there may still be a leader", members.ErrTooEarly)
 	}
-	e.Send(e.Leader(), Wish{e.Epoch})
+	e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Epoch})
 	return nil
 }

@@ -33,44 +33,44 @@ type Election struct {
 // New makes the module.
 func New(m *members.Members, timeout time.Duration) *Election {
 	e := &Election{Members: m, timeout: timeout}
-	e.resetTimer()
+	e.resetElectionTimer()
 	return e
 }
 
-func (e *Election) resetTimer() {
-	e.deadline = e.Now + e.timeout + time.Duration(e.Env.Rand()%uint64(e.timeout))
+func (e *Election) resetElectionTimer() {
+	e.deadline = e.Replica.Now + e.timeout + time.Duration(e.Replica.Env.Rand()%uint64(e.timeout))
 }
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
 	e.watchDisk()
-	if e.Leads || e.Heard() > e.leaderSeen {
-		e.leaderSeen = max(e.leaderSeen, e.Heard())
-		e.resetTimer()
+	if e.Replica.Leads || e.Replication.Heard() > e.leaderSeen {
+		e.leaderSeen = max(e.leaderSeen, e.Replication.Heard())
+		e.resetElectionTimer()
 	}
-	if e.Now >= e.deadline && e.Counts(e.Self, e.Disk) {
+	if e.Replica.Now >= e.deadline && e.Members.Counts(e.Replica.Self, e.Replica.Disk) {
 		e.becomeCandidate()
 	}
 	e.advanceHandover()
 }
 
 func (e *Election) becomeCandidate() {
-	e.resetTimer()
-	e.asked = e.Epoch.Next(e.Self)
-	e.ObserveEpoch(e.asked)
-	for _, v := range e.Voters() {
-		if v.ID != e.Self {
-			e.Send(v.ID, VoteRequest{Epoch: e.asked, Disk: e.Disk, Last: e.Log.Last(), ClusterID: e.Log.ClusterID})
+	e.resetElectionTimer()
+	e.asked = e.Replica.Epoch.Next(e.Replica.Self)
+	e.Replication.ObserveEpoch(e.asked)
+	for _, v := range e.Members.Voters() {
+		if v.ID != e.Replica.Self {
+			e.Replication.Send(v.ID, VoteRequest{Epoch: e.asked, Disk: e.Replica.Disk, Last: e.Replica.Log.Last(), ClusterID: e.Replica.Log.ClusterID})
 		}
 	}
 	e.votes = map[members.Voter]bool{}
-	e.count(members.Voter{ID: e.Self, Disk: e.Disk})
+	e.count(members.Voter{ID: e.Replica.Self, Disk: e.Replica.Disk})
 }
 
 func (e *Election) count(v members.Voter) {
 	e.votes[v] = true
-	if e.Majority(slices.Collect(maps.Keys(e.votes))) {
-		e.BecomeLeader(e.asked, nil)
+	if e.Members.Majority(slices.Collect(maps.Keys(e.votes))) {
+		e.Replication.BecomeLeader(e.asked, nil)
 		e.asked = 0
 	}
 }
@@ -80,14 +80,14 @@ func (e *Election) Handle(input any) {
 	m, _ := input.(node.Message)
 	switch in := m.Body.(type) {
 	case VoteRequest:
-		e.ObserveEpoch(in.Epoch)
-		yes := in.Epoch == e.Epoch && !in.Last.Before(e.Log.Last())
+		e.Replication.ObserveEpoch(in.Epoch)
+		yes := in.Epoch == e.Replica.Epoch && !in.Last.Before(e.Replica.Log.Last())
 		if yes {
-			e.resetTimer()
+			e.resetElectionTimer()
 		}
-		e.Send(m.From, Vote{VoteRequest: in, Yes: yes, Disk: e.Disk, Known: e.Epoch})
+		e.Replication.Send(m.From, Vote{VoteRequest: in, Yes: yes, Disk: e.Replica.Disk, Known: e.Replica.Epoch})
 	case Vote:
-		e.ObserveEpoch(in.Known)
+		e.Replication.ObserveEpoch(in.Known)
 		if in.Yes && in.Epoch == e.Standing() {
 			e.count(members.Voter{ID: m.From, Disk: in.Disk})
 		}
@@ -97,11 +97,13 @@ func (e *Election) Handle(input any) {
 }
 
 // Next returns the term for which this node will be a candidate, and when.
-func (e *Election) Next() (node.Epoch, time.Duration) { return e.Epoch.Next(e.Self), e.deadline }
+func (e *Election) Next() (node.Epoch, time.Duration) {
+	return e.Replica.Epoch.Next(e.Replica.Self), e.deadline
+}
 
 // Standing returns the term for which this node is a candidate, or 0 if it is not one.
 func (e *Election) Standing() node.Epoch {
-	if e.asked != e.Epoch {
+	if e.asked != e.Replica.Epoch {
 		return 0
 	}
 	return e.asked

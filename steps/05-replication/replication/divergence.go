@@ -53,7 +53,7 @@ func (r *Replication) firstDifference(m Append) (at node.Position, differs bool)
 	var own []node.Entry // this log's entries, from the position of e on
 	for _, e := range m.Entries {
 		if !r.Log.Has(e.Position) {
-			break // follow deals with new positions and with conflicting ones
+			break // appendEntries deals with new positions and with conflicting ones
 		}
 		if e.Index < r.Log.First() {
 			continue

@@ -15,22 +15,48 @@ type following struct {
 	leaderCommit  uint64 // the highest index that the leader has reported as committed
 }
 
-// receiveAppend adds the entries that fit to the log and returns the answer for the leader.
+// receiveAppend answers a leader. It fences an earlier one, and follows any other.
 func (r *Replication) receiveAppend(m Append) Ack {
-	otherCluster := r.Log.ClusterID != "" && r.Log.ClusterID != m.ClusterID
-	if otherCluster {
-		r.foreign = m.Epoch.Leader()
-		return r.Ack(m.Sent, false, node.Position{})
-	}
-
 	r.ObserveEpoch(m.Epoch)
 	fromLeader := m.Epoch == r.Epoch && !r.Leads
 	if !fromLeader { // the sender has been replaced, and our reply tells it so
 		return r.Ack(m.Sent, false, node.Position{})
 	}
 
-	ok, at := r.follow(m)
+	r.noteLeader(m)
+	ok, at := r.appendEntries(r.heartbeatIfFull(m))
+	if ok {
+		r.noteMatch(at)
+	}
 	return r.Ack(m.Sent, ok, at)
+}
+
+// appendEntries makes the log match the leader's, as far as m shows it. It returns the last position
+// at which the two logs agree or, if m does not fit, the last at which they might.
+//
+// It cuts only at a conflict. Say this node has acknowledged entries 1 to 9, and a delayed message
+// brings 4 and 5. Cutting after 5 would erase entries that the leader has counted.
+func (r *Replication) appendEntries(m Append) (ok bool, at node.Position) {
+	if !r.Log.Has(m.Prev) {
+		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch})
+	}
+
+	for _, e := range m.Entries {
+		if r.Log.Has(e.Position) {
+			continue // we have it already
+		}
+		if e.Index <= r.Log.Last().Index {
+			r.DiscardAfter(e.Index - 1) // a real conflict: the rest cannot be the leader's
+		}
+		if last := r.Log.Last(); last.Index+1 != e.Index {
+			return false, last // a log has no gaps
+		}
+		r.Log.Append(e.Epoch, e.Record)
+	}
+
+	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
+	r.Commit(min(m.Committed, at.Index)) // entries beyond at may not be the leader's
+	return true, at
 }
 
 // Ack builds a reply to a leader. The parameters are the fields of the same names.
@@ -58,47 +84,14 @@ func (r *Replication) noteLeader(m Append) {
 	r.leaderCommit = max(r.leaderCommit, m.Committed)
 }
 
-// follow makes the log match the leader's, as far as m shows it. It returns the last position at
-// which the two logs agree or, if m does not fit, the last at which they might.
-//
-// It cuts only at a conflict. Say this node has acknowledged entries 1 to 9, and a delayed message
-// brings 4 and 5. Cutting after 5 would erase entries that the leader has counted.
-func (r *Replication) follow(m Append) (ok bool, at node.Position) {
-	r.noteLeader(m)
-
-	if !r.Log.Has(m.Prev) {
-		return false, r.Log.UpTo(node.Position{Index: m.Prev.Index - 1, Epoch: m.Prev.Epoch})
-	}
-
-	if r.full {
-		m.Entries = nil // there is no space for them
-	}
-	for _, e := range m.Entries {
-		if r.Log.Has(e.Position) {
-			continue // we have it already
-		}
-		if e.Index <= r.Log.Last().Index {
-			r.DiscardAfter(e.Index - 1) // a real conflict: the rest cannot be the leader's
-		}
-		if last := r.Log.Last(); last.Index+1 != e.Index {
-			return false, last // the log was emptied: see node.Replica.Rewind
-		}
-		r.Log.Append(e.Epoch, e.Record)
-	}
-
-	at = r.Log.At(m.Prev.Index + uint64(len(m.Entries)))
+// noteMatch records that this log is known to match the leader's up to at.
+func (r *Replication) noteMatch(at node.Position) {
 	r.matched = max(r.matched, at.Index)
-	recovered := r.matched >= r.catchUpTarget // whatever a torn log had lost is back
-	if recovered {
-		r.Torn = false
-	}
-
-	r.Commit(min(m.Committed, at.Index)) // entries beyond at may not be the leader's
-	return true, at
+	r.noteRecovery()
 }
 
 // DiscardAfter removes the entries after last. If any of them were committed, acknowledged writes
-// are lost, and Alarm says so.
+// are lost, and Alarm says so. If any are in a snapshot (step 06), the whole log goes.
 func (r *Replication) DiscardAfter(last uint64) {
 	if r.Committed > last {
 		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())

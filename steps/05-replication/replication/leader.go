@@ -25,12 +25,6 @@ type Follower struct {
 	contact   time.Duration // when the latest message that it answered was sent
 }
 
-const (
-	heartbeat       = 50 * time.Millisecond // the longest silence of a leader
-	messageOverhead = 16                    // roughly how many bytes a message needs for an entry, apart from its record
-	fewWriters      = 8                     // with no more pending writes than this, letting writes gather would waste time
-)
-
 // Contact returns the latest moment at which f is known to have still followed this leader, or 0 if
 // it has not answered yet.
 func (f *Follower) Contact() time.Duration { return f.contact }
@@ -75,7 +69,7 @@ type leading struct {
 func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.ObserveEpoch(e)
 	r.Leads = true
-	r.Torn = false
+	r.trustOwnLog()
 
 	for _, f := range r.Followers {
 		*f = Follower{ID: f.ID, next: r.Log.Last().Index + 1}
@@ -84,32 +78,40 @@ func (r *Replication) BecomeLeader(e node.Epoch, first []byte) {
 	r.epochStart = r.Log.Append(r.Epoch, first).Index
 }
 
+// sendEntries sends every follower the entries it lacks, or a heartbeat.
+func (r *Replication) sendEntries() {
+	for _, f := range r.Followers {
+		entries := r.takeBatch(f)
+		if len(entries) == 0 && !r.heartbeatDue(f) {
+			continue
+		}
+
+		m := Append{
+			Epoch:     r.Epoch,
+			ClusterID: r.Log.ClusterID,
+			Prev:      r.Log.At(f.next - 1),
+			Entries:   entries,
+			Committed: r.Committed,
+			Last:      r.Log.Last().Index,
+			Sent:      r.Now,
+		}
+		m.PrevSum = r.prevSum(m)
+		r.Send(f.ID, m)
+		f.sent = r.Now
+		f.next += uint64(len(entries))
+	}
+	r.gatherWritesIfBusy()
+}
+
 // receiveAck learns from an answer what a follower has.
 func (r *Replication) receiveAck(from node.ID, a Ack) {
-	f := r.follower(from)
-
-	otherCluster := a.ClusterID != "" && a.ClusterID != r.Log.ClusterID
-	if f != nil {
-		f.Foreign = otherCluster
-	}
-	if otherCluster {
-		return
-	}
-
 	r.ObserveEpoch(a.Epoch)
 	forThisReign := r.Leads && a.Epoch == r.Epoch
-	if !forThisReign || f == nil {
+	f := r.follower(from)
+	if !forThisReign || f == nil || f.isFromOldDisk(a) {
 		return
 	}
-
-	if a.Disk != f.Disk {
-		if a.Sent < f.contact {
-			return // a late answer, from the previous disk
-		}
-		f.Disk = a.Disk
-		f.Match = 0 // whatever was on the previous disk is gone
-	}
-	f.Full = a.Full
+	f.noteDisk(a)
 	f.contact = max(f.contact, a.Sent)
 
 	switch {
@@ -118,11 +120,7 @@ func (r *Replication) receiveAck(from node.ID, a Ack) {
 	case a.Sent >= f.rewoundAt: // the refusal of an earlier message has been dealt with
 		r.resume(f, a.At)
 	}
-
-	needsSnapshot := f.next < r.Log.First() // only in step 06, which cuts the front of the log
-	if needsSnapshot && !f.Full {
-		r.Behind(f)
-	}
+	r.reportIfBehind(f)
 }
 
 // advance records that f has the leader's log up to index.
@@ -148,71 +146,19 @@ func (r *Replication) resume(f *Follower, at node.Position) {
 	f.Match = min(f.Match, at.Index) // Match goes back if the end of its log has rotted
 }
 
-// ship sends every follower the entries it lacks, or a heartbeat.
-func (r *Replication) ship() {
-	for _, f := range r.Followers {
-		m := Append{
-			Epoch:     r.Epoch,
-			ClusterID: r.Log.ClusterID,
-			Prev:      r.Log.At(f.next - 1),
-			Committed: r.Committed,
-			Last:      r.Log.Last().Index,
-			Sent:      r.Now,
-		}
-
-		nextInLog := r.Log.First() <= f.next && f.next <= m.Last
-		takesEntries := !f.Full && !f.Foreign
-		if nextInLog && takesEntries && r.ready(f) {
-			m.Entries = r.From(f.next, r.Batch-f.inFlight)
-			for _, e := range m.Entries {
-				f.inFlight += len(e.Record) + messageOverhead
-			}
-		}
-
-		heartbeatDue := r.Now >= f.sent+heartbeat
-		answered := f.contact >= f.sent
-		readWaits := answered && r.readNeedsProof(f.sent) // step 07: a read need not wait for the next heartbeat
-		if len(m.Entries) > 0 || heartbeatDue || readWaits {
-			m.PrevSum = r.prevSum(m)
-			r.Send(f.ID, m)
-			f.sent = r.Now
-			f.next += uint64(len(m.Entries))
-		}
-	}
-
-	r.Out.Busy = len(r.pending) > fewWriters && !slices.ContainsFunc(r.Followers, r.ready)
-}
-
-// ready reports whether f may be sent more entries now. While earlier entries are unanswered, new
-// ones must fit into Batch and, if f is a voter, wait for Gather to pass.
-func (r *Replication) ready(f *Follower) bool {
-	if f.inFlight == 0 {
-		return true
-	}
-	hasRoom := f.inFlight < r.Batch
-	gathered := r.Now >= f.sent+r.Gather
-	return hasRoom && (gathered || !r.Counts(f))
-}
-
-// commit commits the entries that a quorum has. The leader's own disk counts: it will have synced
-// before anything leaves the outbox. Only an entry of the leader's own term is committed by
-// counting, and it takes all earlier entries with it (Raft, section 5.4.2).
+// advanceCommitIndex commits the entries that a quorum has. The leader's own disk counts: it will
+// have synced before anything leaves the outbox. Only an entry of the leader's own term is committed
+// by counting, and it takes all earlier entries with it (Raft, section 5.4.2).
 //
 // Say n1 alone has 5@1.n1, and n3, which led briefly, alone has 5@2.n3. Now n1 leads 3.n1 and
 // copies its entry 5 to n2. That makes two disks of three. But if n1 dies, n3's log ends in a later
 // term than n2's, so n3 is promoted and replaces the entry. Once n2 has 6@3.n1, its log wins.
-func (r *Replication) commit() {
+func (r *Replication) advanceCommitIndex() {
 	index := reached(r, r.Log.Last().Index, func(f *Follower) uint64 { return f.Match })
 	ownEpoch := r.Log.At(index).Epoch == r.Epoch
 	if ownEpoch {
 		r.Commit(index)
 	}
-}
-
-// FollowedAt returns the latest moment at which a quorum still followed this leader. If the quorum
-// is a majority, no later leader can have committed anything before then.
-func (r *Replication) FollowedAt() time.Duration {
-	return reached(r, r.Now, func(f *Follower) time.Duration { return f.contact })
 }
 
 // reached returns the furthest point that a quorum has reached, counting the leader.

@@ -23,20 +23,6 @@ func (r *Replication) current() bool {
 	return asLeader || asFollower
 }
 
-// readNeedsProof reports whether a read that arrived after since is waiting for proof that this
-// node still leads.
-func (r *Replication) readNeedsProof(since time.Duration) bool {
-	if len(r.reads) == 0 {
-		return false
-	}
-	newest := r.reads[len(r.reads)-1]
-	if newest.Came <= since {
-		return false
-	}
-	leaseEnd := r.FollowedAt() + r.Lease
-	return leaseEnd < r.Now
-}
-
 // noteProgress updates caughtUp and fresh.
 func (r *Replication) noteProgress() {
 	if r.fresh == 0 {
@@ -99,7 +85,7 @@ func (r *Replication) mayRead(q Read) error {
 		if !r.Leads {
 			return NotLeader(r.Leader())
 		}
-		stillLeads := r.FollowedAt()+r.Lease >= q.Came // otherwise another node may lead
+		stillLeads := r.ledAt(q.Came) // otherwise another node may lead
 		if r.current() && stillLeads {
 			return nil
 		}

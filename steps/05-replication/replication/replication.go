@@ -15,6 +15,10 @@
 // An operator says which node leads. The later term wins, and a node that hears of it obeys. So a
 // leader that has been replaced is harmless once it hears the news. Until then two nodes believe
 // that they lead, which is split brain: see step 07.
+//
+// To follow a write, read propose and Tick here, sendEntries in leader.go, receiveAppend and
+// appendEntries in follower.go, and then receiveAck and advanceCommitIndex in leader.go. Reads are
+// in read.go. Each of the other files deals with one complication, and can wait.
 package replication
 
 import (
@@ -161,14 +165,13 @@ func (r *Replication) StepDown() {
 	r.following = following{}
 }
 
-// Handle implements node.Module. Unless a leader's disk has lost entries (see divergence.go),
-// checkAppend and checkAck only pass their messages on, to receiveAppend in follower.go and
-// receiveAck in leader.go.
+// Handle implements node.Module. An Append goes to receiveAppend and an Ack to receiveAck, unless
+// it comes from another cluster (foreign.go) or shows that a leader has lost entries (divergence.go).
 func (r *Replication) Handle(input any) {
 	switch in := input.(type) {
 	case Write:
 		if !r.Hold(in) {
-			r.write(in)
+			r.propose(in)
 		}
 	case Read:
 		if slices.Contains(Levels, in.Level) { // other levels belong to other modules
@@ -178,11 +181,11 @@ func (r *Replication) Handle(input any) {
 	case node.Message:
 		switch m := in.Body.(type) {
 		case Append:
-			ack := r.checkAppend(m)
+			ack := r.admitAppend(m)
 			ack.Lease = r.Grant
 			r.Send(in.From, ack)
 		case Ack:
-			r.checkAck(in.From, m)
+			r.admitAck(in.From, m)
 		}
 	}
 }
@@ -195,8 +198,8 @@ func (r *Replication) Send(to node.ID, body any) {
 // maxBacklog is how many bytes of writes may be waiting for the followers' disks.
 const maxBacklog = 8 << 20
 
-// write appends w to the log and lets its client wait, or refuses it.
-func (r *Replication) write(w Write) {
+// propose appends w to the log and lets its client wait, or refuses it.
+func (r *Replication) propose(w Write) {
 	size := w.Request.Size()
 	if err := r.refusal(size); err != nil {
 		r.answer(w, Result{Answer: machine.Answer{Err: err}})
@@ -231,27 +234,29 @@ func (r *Replication) answer(w Write, a Result) {
 // Tick implements node.Module. It commits the entries that a quorum has, applies them and answers
 // their clients. Then it sends the followers the entries they lack.
 func (r *Replication) Tick() {
-	r.full = r.Full(0)
+	r.checkSpace()
 
 	if r.Leads {
-		r.commit()
+		r.advanceCommitIndex()
 	}
-
-	r.Apply(func(p node.Position, a machine.Answer) {
-		awaited := len(r.pending) > 0 && r.pending[0].index == p.Index
-		if awaited {
-			w := r.pending[0]
-			r.pending = r.pending[1:]
-			r.backlog -= w.Request.Size()
-			r.answer(w, Result{Answer: a, At: p})
-		}
-	})
-
+	r.Apply(r.answerPending)
 	if r.Leads {
-		r.ship()
+		r.sendEntries()
 	}
 
 	r.answerReads()
+}
+
+// answerPending answers the client that waits for the entry at p, if there is one. Only the first
+// in pending can be: entries are applied in order.
+func (r *Replication) answerPending(p node.Position, a machine.Answer) {
+	if len(r.pending) == 0 || r.pending[0].index != p.Index {
+		return
+	}
+	w := r.pending[0]
+	r.pending = r.pending[1:]
+	r.backlog -= w.Request.Size()
+	r.answer(w, Result{Answer: a, At: p})
 }
 
 // Leader returns the leader, as far as this node knows, or 0.

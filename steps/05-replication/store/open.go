@@ -31,8 +31,8 @@ func Open(c Config, env node.Env, d disk.Disk) (*Node, error) {
 	replica, err := node.Open(env, c.Self, d, node.Config{
 		Journal: journal.Config{SegmentSize: c.SegmentSize},
 		NewMap:  func() machine.Map { return kv.NewMap() },
-		Step:    5,
-		From:    5,
+		Step:    5, // the directory is marked as this step's,
+		From:    5, // and a directory of any other step is refused
 	})
 	if err != nil {
 		return nil, err

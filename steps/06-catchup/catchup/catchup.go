@@ -102,24 +102,19 @@ func New(r *replication.Replication, s *Stored) *Catchup {
 func (c *Catchup) Tick() {
 	c.abandonIfUseless()
 
-	if !c.due() || c.writing {
-		return
-	}
 	anythingNew := c.Applied > c.at.Index
-	expectedSize := c.size + c.grown()
-	if anythingNew && !c.Full(expectedSize) {
+	if c.due() && !c.writing && anythingNew && c.hasSpaceToSave() {
 		c.save()
 	}
 }
 
-// due reports whether the log has grown enough for a snapshot. One is due earlier if there would be
-// no space for it later: the log could then never be cut and would fill the disk.
+// due reports whether the log has grown enough for a snapshot.
 func (c *Catchup) due() bool {
 	grown := c.grown()
 	if grown >= c.interval() && !c.needed() {
 		return true
 	}
-	return grown >= c.Every && c.Full(c.size+grown+c.Every)
+	return c.isLastChanceToSave()
 }
 
 // grown returns how many bytes of log have been applied since the last snapshot.

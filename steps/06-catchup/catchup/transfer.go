@@ -2,7 +2,6 @@ package catchup
 
 import (
 	"errors"
-	"fmt"
 	"reflect"
 
 	"zeyrho/steps/05-replication/node"
@@ -12,9 +11,9 @@ import (
 // A snapshot transfer, for a follower n3 that needs entries which the leader n1 has cut off:
 //
 //	n1 → n3  Offer  my snapshot ends at entry 900 and has 300 KiB    receiveOffer
-//	n3 → n1  Want   from offset 0                                    sendPiece
+//	n3 → n1  Want   from offset 0                                    sendSnapshot
 //	n1 → n3  Piece  256 KiB                                          take
-//	n3 → n1  Want   from offset 256 KiB                              sendPiece
+//	n3 → n1  Want   from offset 256 KiB                              sendSnapshot
 //	n1 → n3  Piece  44 KiB                                           take, install
 //
 // n1 repeats the Offer whenever n3 refuses a heartbeat. So n3 needs no timer: if a Want or a Piece
@@ -55,7 +54,7 @@ func (c *Catchup) Handle(input any) {
 		c.receiveOffer(m.From, in)
 	case Want:
 		if in.Offer == c.offer() {
-			c.sendPiece(m.From, in)
+			c.sendSnapshot(m.From, in)
 		}
 	case Piece:
 		c.take(m.From, in)
@@ -74,8 +73,8 @@ func (c *Catchup) receiveOffer(from node.ID, o Offer) {
 		c.Send(from, c.Ack(0, true, o.At))
 	case o.At.Index < c.Log.First()-1: // this node's own snapshot is not from the leader's log
 		c.DiscardAfter(0)
-	case c.Full(o.Size - c.Coming.Offset):
-		c.Status.Failed = fmt.Errorf("there is no room on the disk for the %d bytes of the one that %v has", o.Size, from)
+	case !c.hasSpaceToFetch(o):
+		c.reportNoSpace(from, o)
 	case c.Coming.Offer != o:
 		c.expect(o)
 		c.ask(from)
@@ -97,11 +96,9 @@ func (c *Catchup) take(from node.ID, p Piece) {
 	c.askOrInstall(from)
 }
 
-// sendPiece sends the chunk that w asks for. With the first chunk, it also checks the whole
-// snapshot.
-func (c *Catchup) sendPiece(to node.ID, w Want) {
-	name := snapshot.Name(w.At.Index)
-	f, err := c.disk.Open(name)
+// sendSnapshot sends the chunk that w asks for.
+func (c *Catchup) sendSnapshot(to node.ID, w Want) {
+	f, err := c.disk.Open(snapshot.Name(w.At.Index))
 	if err != nil {
 		return
 	}
@@ -113,28 +110,7 @@ func (c *Catchup) sendPiece(to node.ID, w Want) {
 	if n == len(data) {
 		c.Send(to, Piece{Want: w, Data: data})
 	}
-
-	if w.Offset == 0 && !c.checking { // the Want may be repeated while the check runs
-		c.verify(name)
-	}
-}
-
-// verify reads this node's snapshot in the background. If that is damaged, the node must end,
-// because the entries it covers are nowhere else on the disk.
-func (c *Catchup) verify(name string) {
-	c.checking = true
-
-	var err error
-	read := func() {
-		_, _, err = snapshot.Read(c.disk, name)
-	}
-	done := func() {
-		c.checking = false
-		if errors.Is(err, snapshot.ErrDamaged) {
-			c.Fail(err)
-		}
-	}
-	c.Env.Start(read, done)
+	c.verifyOnFirstChunk(w)
 }
 
 // expect starts an empty file for the snapshot that o offers.

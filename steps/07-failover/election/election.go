@@ -21,12 +21,11 @@
 // unseats nobody. And a leader steps down when a quorum no longer follows it, so that its clients
 // are not kept waiting. (Ongaro's thesis, sections 6.2 and 9.6.)
 //
-// To follow an election, read Tick, becomeCandidate, vote, receiveVote and countVotes. Leave
-// everything about torn logs for later: it matters only if a disk has lost entries.
+// To follow an election, read this file from runElectionTimer to countVote. Each of the other files
+// deals with one complication, and can wait.
 package election
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -34,23 +33,9 @@ import (
 	"zeyrho/steps/07-failover/members"
 )
 
-// Election is the module. It embeds Members, which embeds the layers below it, so many names after
-// "e." are declared elsewhere:
-//
-//	Voters Counts Majority Alone     07-failover/members/quorum.go
-//	Leader Heard Send                05-replication/replication/replication.go
-//	ObserveEpoch StepDown            05-replication/replication/replication.go
-//	BecomeLeader FollowedAt          05-replication/replication/leader.go
-//	Self Now Env Log Full            05-replication/node/replica.go
-//	Epoch Leads Disk LostIn Promise  05-replication/node/hardstate.go
-//
-// No field holds the node's role. It follows from these:
-//
-//	role                          Leads   request.Epoch   request.PreVote
-//	follower                      false   0
-//	candidate, in the pre-vote    false   after Epoch     true
-//	candidate, in the vote        false   Epoch           false
-//	leader                        true    0
+// Election is the module. It stands on three layers, and the code names the layer whenever it uses
+// one: Replica is this node's term and log, Replication is step 05's protocol, and Members knows the
+// voters.
 //
 // Invariants:
 //   - A candidate that asks for real votes, not pre-votes, has voted for itself in that term. Once
@@ -64,16 +49,39 @@ type Election struct {
 	// sets it when it is elected, and after a long sync.
 	leaderSeen time.Duration
 	deadline   time.Duration // when this node will become a candidate
-	boundUntil time.Duration // when any lease that it granted before its start has run out
 
 	latest  node.Epoch      // the latest term reported by any voter
 	request VoteRequest     // the open request; its Epoch is 0 if there is none
 	votes   []members.Voter // the voters that have said yes to request
-	torn    []node.ID       // the voters that may have lost entries which this node lacks
 
-	retired  bool // whether this node is about to be stopped
-	handover handover
-	pace     pace
+	boundUntil time.Duration // lease.go: when any lease that this node granted before its start has run out
+	torn       []node.ID     // torn.go: the voters that may have lost entries which this node lacks
+	retired    bool          // handover.go: whether this node is about to be stopped
+	handover   handover
+	pace       pace
+}
+
+// role is a node's part in the election.
+type role int
+
+const (
+	follower     role = iota
+	preCandidate      // asks whether it would be elected
+	candidate         // has voted for itself, and asks for votes
+	leader
+)
+
+// role returns this node's role. It is not stored, because replication can end a reign too.
+func (e *Election) role() role {
+	switch {
+	case e.Replica.Leads:
+		return leader
+	case e.request.Epoch == 0:
+		return follower
+	case e.request.PreVote:
+		return preCandidate
+	}
+	return candidate
 }
 
 // New makes the module. For the first timeout the node behaves as if it had a leader: it may have
@@ -86,24 +94,14 @@ func New(m *members.Members, timeout time.Duration) *Election {
 		leaderSeen: m.Now,
 		boundUntil: m.Now + m.Promise,
 	}
-	e.resetTimer()
+	e.resetElectionTimer()
 	return e
 }
 
 // Tick implements node.Module.
 func (e *Election) Tick() {
 	e.watchDisk()
-	e.noticeLeader()
-
-	switch {
-	case e.Leads && e.lostQuorum():
-		e.StepDown()
-		e.resetTimer()
-		e.deadline += e.timeout // its own links may be at fault, so let the others go first
-	case !e.refusesVotes() && e.Now >= e.deadline:
-		e.becomeCandidate(VoteRequest{PreVote: true})
-	}
-
+	e.runElectionTimer()
 	e.advanceHandover()
 }
 
@@ -113,117 +111,105 @@ func (e *Election) Handle(input any) {
 	switch in := m.Body.(type) {
 	case VoteRequest:
 		e.noticeLeader()
-		answer := e.vote(in)
-		answer.End = e.Log.Last()
-		answer.LostIn = e.LostIn()
-		answer.Torn = answer.LostIn != 0
-		e.Send(m.From, answer)
-
+		answer := e.requestVote(in)
+		e.Replication.Send(m.From, e.withEndOfLog(answer))
 	case Vote:
 		e.noticeLeader()
 		e.noticeTorn(m.From, in)
 		e.receiveVote(m.From, in)
-
 	case Wish:
-		if e.Leads && in.Epoch == e.Epoch {
-			e.Transfer(m.From) // if this fails, the sender will notice
-		}
-
+		e.receiveWish(m.From, in)
 	case TimeoutNow:
-		fromOurLeader := in.Epoch == e.Epoch && m.From == e.Epoch.Leader()
-		if fromOurLeader && !e.Leads && !e.Full(0) {
-			e.becomeCandidate(VoteRequest{Transfer: e.Epoch})
-		}
-
+		e.receiveTimeoutNow(m.From, in)
 	case Pace:
 		e.pace.record(m.From, in)
 	}
 }
 
-// resetTimer ends this node's candidacy, if it has one, and puts off the next by a random time.
-// With a full disk it waits so long that the others go first.
-func (e *Election) resetTimer() {
-	e.request.Epoch = 0
+// runElectionTimer begins an election if no leader has been heard from for too long.
+func (e *Election) runElectionTimer() {
+	e.noticeLeader()
 
-	jitter := time.Duration(e.Env.Rand() % uint64(e.timeout))
-	e.deadline = max(e.Now+e.timeout, e.boundUntil) + jitter
-	if e.Full(0) {
-		e.deadline += 2 * e.timeout
+	switch {
+	case e.role() == leader:
+		e.checkQuorum()
+	case e.Replica.Now >= e.deadline && !e.refusesVotes():
+		e.becomeCandidate(VoteRequest{PreVote: true})
 	}
 }
 
 // noticeLeader resets the timer if this node has heard from a leader since it last checked.
 func (e *Election) noticeLeader() {
-	heard := e.Heard()
+	heard := e.Replication.Heard()
 	if heard > e.leaderSeen {
 		e.leaderSeen = heard
-		e.torn = nil
-		e.resetTimer()
+		e.forgetTorn()
+		e.resetElectionTimer()
 	}
 }
 
-// lostQuorum reports whether this leader has gone a whole timeout without a quorum following it.
-func (e *Election) lostQuorum() bool {
-	if e.Alone() {
-		return false
-	}
-	followed := max(e.FollowedAt(), e.leaderSeen) // nobody has followed a new leader yet
-	return e.Now-followed > e.timeout
+// resetElectionTimer ends this node's candidacy, if it has one, and puts off the next by a random time.
+func (e *Election) resetElectionTimer() {
+	e.closeRequest()
+
+	jitter := time.Duration(e.Replica.Env.Rand() % uint64(e.timeout))
+	earliest := e.afterOldLeases(e.Replica.Now + e.timeout)
+	e.deadline = earliest + jitter + e.delayIfFull()
 }
 
-// refusesVotes reports whether this node wants no new leader, not even itself: it leads, it has heard
-// from a leader lately, or an earlier promise binds it.
+// closeRequest makes any answer that is still on its way void.
+func (e *Election) closeRequest() { e.request.Epoch = 0 }
+
+// refusesVotes reports whether this node wants no new leader, not even itself.
 func (e *Election) refusesVotes() bool {
-	return e.Leads || e.Now-e.leaderSeen < e.timeout || e.Now < e.boundUntil
+	hearsLeader := e.Replica.Now-e.leaderSeen < e.timeout
+	return e.role() == leader || hearsLeader || e.boundByOldLease()
 }
 
-// becomeCandidate completes request and sends it to the other voters. A node that has retired or is
-// not a voter only resets its timer: it could not do a leader's job.
+// becomeCandidate completes request, for pre-votes or for votes, and sends it to the other voters.
 func (e *Election) becomeCandidate(request VoteRequest) {
-	e.resetTimer()
-	if e.retired || !e.Counts(e.Self, e.Disk) {
+	e.resetElectionTimer()
+	if !e.mayLead() {
 		return
 	}
-
-	if e.LostIn() != 0 && !e.covers(e.LostIn()) {
-		e.distrust(e.Self)
-	}
+	e.noticeOwnTornLog()
 
 	request.Epoch, _ = e.Next()
-	request.Disk = e.Disk
-	request.Last = e.Log.Last()
-	request.ClusterID = e.Log.ClusterID
+	request.Last = e.Replica.Log.Last()
+	request.Disk = e.Replica.Disk
+	request.ClusterID = e.Replica.Log.ClusterID
 	if !request.PreVote {
-		e.ObserveEpoch(request.Epoch) // its vote for itself
+		e.Replication.ObserveEpoch(request.Epoch) // its vote for itself
 	}
 
-	for _, voter := range e.Voters() {
-		if voter.ID != e.Self {
-			e.Send(voter.ID, request)
+	for _, voter := range e.Members.Voters() {
+		if voter.ID != e.Replica.Self {
+			e.Replication.Send(voter.ID, request)
 		}
 	}
 
 	e.request = request
-	e.votes = []members.Voter{{ID: e.Self, Disk: e.Disk}}
-	e.countVotes()
+	e.votes = nil
+	e.countVote(members.Voter{ID: e.Replica.Self, Disk: e.Replica.Disk})
 }
 
-// vote answers a candidate.
-func (e *Election) vote(request VoteRequest) Vote {
-	answer := Vote{VoteRequest: request, Disk: e.Disk, Known: e.Epoch}
+// mayLead reports whether this node is a voter, and is not about to be stopped.
+func (e *Election) mayLead() bool {
+	return !e.retired && e.Members.Counts(e.Replica.Self, e.Replica.Disk)
+}
 
-	laterEpoch := request.Epoch > e.Epoch
-	sameCluster := request.ClusterID == e.Log.ClusterID || e.Log.ClusterID == ""
-	upToDate := !request.Last.Before(e.Log.Last())
-	eligible := laterEpoch && sameCluster && upToDate
+// requestVote answers a candidate. A term names its leader, so to enter the term is to vote.
+func (e *Election) requestVote(request VoteRequest) Vote {
+	answer := Vote{VoteRequest: request, Disk: e.Replica.Disk, Known: e.Replica.Epoch}
 
-	// A handover from an earlier term is void: another node has led since.
-	handedOver := request.Transfer != 0 && request.Transfer >= e.Epoch
+	laterEpoch := request.Epoch > e.Replica.Epoch
+	upToDate := !request.Last.Before(e.Replica.Log.Last())
+	needsLeader := !e.refusesVotes() || e.isHandover(request)
+	answer.Yes = laterEpoch && upToDate && needsLeader && e.sameCluster(request)
 
-	answer.Yes = eligible && (handedOver || !e.refusesVotes())
 	if answer.Yes && !request.PreVote {
-		e.ObserveEpoch(request.Epoch)
-		e.resetTimer()
+		e.Replication.ObserveEpoch(request.Epoch)
+		e.resetElectionTimer()
 	}
 	return answer
 }
@@ -239,92 +225,59 @@ func (e *Election) receiveVote(from node.ID, answer Vote) {
 	}
 
 	answersOpenRequest := answer.VoteRequest == e.request
-	epochIsOver := !answer.PreVote && answer.Epoch != e.Epoch
+	epochIsOver := !answer.PreVote && answer.Epoch != e.Replica.Epoch
 	if !answersOpenRequest || epochIsOver {
 		return
 	}
+	e.countVote(members.Voter{ID: from, Disk: answer.Disk})
+}
 
-	voter := members.Voter{ID: from, Disk: answer.Disk}
+// countVote counts a yes. With a quorum, the node moves on to its next role.
+func (e *Election) countVote(voter members.Voter) {
 	if slices.Contains(e.votes, voter) {
 		return
 	}
 	e.votes = append(e.votes, voter)
-	e.countVotes()
-}
-
-// countVotes moves on if a quorum has said yes: from pre-votes to votes, and from votes to leading.
-func (e *Election) countVotes() {
-	if !e.Majority(e.votes) {
-		return
-	}
-	if !members.Conclusive(e.Voters(), e.votes, e.torn) {
-		return
-	}
-	if e.request.PreVote {
-		e.becomeCandidate(VoteRequest{})
+	if !e.Members.Majority(e.votes) || e.reliesOnTornLog() {
 		return
 	}
 
-	e.leaderSeen = e.Now
-	e.torn = nil
-	e.BecomeLeader(e.request.Epoch, nil)
-	e.request.Epoch = 0
-}
-
-// noticeTorn learns from an answer which nodes may have lost entries that this node lacks. Their
-// votes prove nothing: see members/torn.go.
-//
-// The voter may say so itself. Or its log gives another node away. Say this log ends at 8@1.n1 and
-// the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for this
-// node all the same, it has lost that entry.
-func (e *Election) noticeTorn(from node.ID, answer Vote) {
-	if e.Log.Last().Before(answer.End) {
-		e.distrust(answer.End.Epoch.Leader())
-	}
-	if answer.Torn && !e.covers(answer.LostIn) {
-		e.distrust(from)
+	switch e.role() {
+	case preCandidate:
+		e.becomeCandidate(VoteRequest{PreVote: false})
+	case candidate:
+		e.Replication.BecomeLeader(e.request.Epoch, nil)
+		e.leaderSeen = e.Replica.Now
+		e.forgetTorn()
+		e.closeRequest()
 	}
 }
 
-// covers reports whether this node has every committed entry that a log can have lost in lostIn.
-func (e *Election) covers(lostIn node.Epoch) bool {
-	whole := e.LostIn() == 0 && !slices.Contains(e.torn, e.Self)
-	return members.Covers(e.Self, e.Log.Last(), whole, lostIn)
+// checkQuorum makes this leader step down if a quorum no longer follows it.
+func (e *Election) checkQuorum() {
+	if e.lostQuorum() {
+		e.Replication.StepDown()
+		e.resetElectionTimer()
+		e.deadline += e.timeout // its own links may be at fault, so let the others go first
+	}
 }
 
-func (e *Election) distrust(id node.ID) {
-	if !slices.Contains(e.torn, id) {
-		e.torn = append(e.torn, id)
+// lostQuorum reports whether this leader has gone a whole timeout without a quorum following it.
+func (e *Election) lostQuorum() bool {
+	if e.Members.Alone() {
+		return false
 	}
+	followed := max(e.Replication.FollowedAt(), e.leaderSeen) // nobody has followed a new leader yet
+	return e.Replica.Now-followed > e.timeout
 }
 
 // Next returns the term for which this node will be a candidate, and when, unless a leader speaks
 // up first.
 func (e *Election) Next() (node.Epoch, time.Duration) {
-	known := max(e.Epoch, e.latest)
-	return known.Next(e.Self), e.deadline
+	known := max(e.Replica.Epoch, e.latest)
+	return known.Next(e.Replica.Self), e.deadline
 }
 
 // Standing returns the term for which this node is a candidate, or 0 if it is not one. That is the
 // term it would lead if it were elected now.
 func (e *Election) Standing() node.Epoch { return e.request.Epoch }
-
-// Promote tries to make this node the leader: with the present leader's consent or, if there is
-// none, by an election. It must be called in a turn and does not wait for the outcome.
-func (e *Election) Promote() error {
-	e.noticeLeader()
-
-	switch {
-	case e.Leads:
-		return fmt.Errorf("%v leads already, in term %v", e.Self, e.Epoch)
-	case !e.Counts(e.Self, e.Disk):
-		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Self)
-	case !e.refusesVotes():
-		e.becomeCandidate(VoteRequest{PreVote: true})
-	case e.Leader() == 0:
-		return fmt.Errorf("%w: there was a leader a moment ago, and there may soon be one again", members.ErrTooEarly)
-	default:
-		e.Send(e.Leader(), Wish{e.Epoch})
-	}
-	return nil
-}

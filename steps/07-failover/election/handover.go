@@ -29,8 +29,8 @@ type handover struct {
 // the outcome.
 func (e *Election) Transfer(to ...node.ID) error {
 	switch {
-	case !e.Leads:
-		return replication.NotLeader(e.Leader())
+	case !e.Replica.Leads:
+		return replication.NotLeader(e.Replication.Leader())
 	case e.handover.heir != 0:
 		return fmt.Errorf("%w: %v is about to lead", members.ErrTooEarly, e.handover.heir)
 	}
@@ -41,8 +41,8 @@ func (e *Election) Transfer(to ...node.ID) error {
 	}
 
 	e.handover.heir = heir.ID
-	e.handover.deadline = e.Now + e.timeout
-	e.Refuse = replication.NotLeader(0)
+	e.handover.deadline = e.Replica.Now + e.timeout
+	e.Replication.Refuse = replication.NotLeader(0)
 	return nil
 }
 
@@ -50,7 +50,7 @@ func (e *Election) Transfer(to ...node.ID) error {
 // names any nodes, it considers only those.
 func (e *Election) chooseHeir(among []node.ID) *replication.Follower {
 	var best *replication.Follower
-	for _, f := range e.Followers {
+	for _, f := range e.Replication.Followers {
 		wanted := len(among) == 0 || slices.Contains(among, f.ID)
 		if !e.couldLead(f) || !wanted {
 			continue
@@ -64,8 +64,8 @@ func (e *Election) chooseHeir(among []node.ID) *replication.Follower {
 
 // couldLead reports whether f could do a leader's job.
 func (e *Election) couldLead(f *replication.Follower) bool {
-	isVoter := e.Counts(f.ID, f.Disk)
-	alive := e.Now-f.Contact() < e.timeout
+	isVoter := e.Members.Counts(f.ID, f.Disk)
+	alive := e.Replica.Now-f.Contact() < e.timeout
 	return isVoter && alive && !f.Full
 }
 
@@ -81,21 +81,21 @@ func (e *Election) Retire(done func()) {
 // advanceHandover takes the next step of a handover.
 func (e *Election) advanceHandover() {
 	h := &e.handover
-	if e.Leads && e.heirIsReady() {
-		e.StepDown()
-		e.resetTimer()
-		e.Send(h.heir, TimeoutNow{e.Epoch})
-		h.deadline = e.Now + e.timeout
+	if e.Replica.Leads && e.heirIsReady() {
+		e.Replication.StepDown()
+		e.resetElectionTimer()
+		e.Replication.Send(h.heir, TimeoutNow{e.Replica.Epoch})
+		h.deadline = e.Replica.Now + e.timeout
 		return
 	}
 
 	if h.heir != 0 {
-		anotherLeads := !e.Leads && e.Leader() != 0
-		if !anotherLeads && e.Now < h.deadline {
+		anotherLeads := !e.Replica.Leads && e.Replication.Leader() != 0
+		if !anotherLeads && e.Replica.Now < h.deadline {
 			return // it is still under way
 		}
 		h.heir = 0
-		e.Refuse = nil
+		e.Replication.Refuse = nil
 	}
 
 	for _, done := range h.whenDone {
@@ -107,10 +107,10 @@ func (e *Election) advanceHandover() {
 // heirIsReady reports whether there is an heir that has the whole log, and this leader has answered
 // every write in that log.
 func (e *Election) heirIsReady() bool {
-	last := e.Log.Last().Index
-	for _, f := range e.Followers {
+	last := e.Replica.Log.Last().Index
+	for _, f := range e.Replication.Followers {
 		if f.ID == e.handover.heir {
-			return f.Match == last && e.Applied == last
+			return f.Match == last && e.Replica.Applied == last
 		}
 	}
 	return false

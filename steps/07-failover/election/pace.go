@@ -41,18 +41,18 @@ func (e *Election) watchDisk() {
 	e.excuseLongSync(took)
 
 	p := &e.pace
-	if e.Now-p.roundBegan < e.timeout/2 {
+	if e.Replica.Now-p.roundBegan < e.timeout/2 {
 		return
 	}
 	quickest := p.quickest
 	p.quickest = 0
-	p.roundBegan = e.Now
+	p.roundBegan = e.Replica.Now
 
 	switch {
-	case e.Leads:
+	case e.Replica.Leads:
 		e.yieldIfUnfit(quickest)
-	case e.Leader() != 0 && quickest > 0:
-		e.Send(e.Leader(), Pace{quickest})
+	case e.Replication.Leader() != 0 && quickest > 0:
+		e.Replication.Send(e.Replication.Leader(), Pace{quickest})
 	}
 }
 
@@ -63,16 +63,16 @@ func (e *Election) timeSync() time.Duration {
 
 	var took time.Duration
 	if p.turnBegan > 0 {
-		took = e.Now - p.turnBegan
+		took = e.Replica.Now - p.turnBegan
 		if p.quickest == 0 || took < p.quickest {
 			p.quickest = took
 		}
 	}
 
 	p.turnBegan = 0
-	willSync := e.Log.Synced() < e.Log.Last().Index
+	willSync := e.Replica.Log.Synced() < e.Replica.Log.Last().Index
 	if willSync {
-		p.turnBegan = e.Now
+		p.turnBegan = e.Replica.Now
 	}
 	return took
 }
@@ -81,8 +81,8 @@ func (e *Election) timeSync() time.Duration {
 // followers had nothing to answer. A sync that takes a whole timeout is not excused: by then the
 // followers may be electing another leader.
 func (e *Election) excuseLongSync(took time.Duration) {
-	if e.Leads && e.timeout/2 < took && took < e.timeout {
-		e.leaderSeen = e.Now
+	if e.Replica.Leads && e.timeout/2 < took && took < e.timeout {
+		e.leaderSeen = e.Replica.Now
 	}
 }
 
@@ -95,10 +95,10 @@ func (e *Election) yieldIfUnfit(ownSync time.Duration) {
 	heirs := e.possibleHeirs()
 	faster := e.fasterFollowers(ownSync)
 	switch {
-	case e.Full(0):
+	case e.Replica.Full(0):
 		// Without a quorum that has space, the next leader could not commit its no-op entry, or
 		// even answer reads.
-		if e.Majority(heirs) {
+		if e.Members.Majority(heirs) {
 			e.Transfer()
 		}
 	case len(faster) == 0:
@@ -111,7 +111,7 @@ func (e *Election) yieldIfUnfit(ownSync time.Duration) {
 // possibleHeirs returns the followers that could lead.
 func (e *Election) possibleHeirs() []members.Voter {
 	var heirs []members.Voter
-	for _, f := range e.Followers {
+	for _, f := range e.Replication.Followers {
 		if e.couldLead(f) {
 			heirs = append(heirs, members.Voter{ID: f.ID, Disk: f.Disk})
 		}
@@ -126,7 +126,7 @@ func (e *Election) fasterFollowers(ownSync time.Duration) []node.ID {
 	}
 
 	var faster []node.ID
-	for _, f := range e.Followers {
+	for _, f := range e.Replication.Followers {
 		theirSync := e.pace.reported[f.ID]
 		if theirSync > 0 && ownSync > timesSlower*theirSync {
 			faster = append(faster, f.ID)

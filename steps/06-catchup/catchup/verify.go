@@ -1,0 +1,33 @@
+package catchup
+
+import (
+	"errors"
+
+	"zeyrho/steps/06-catchup/snapshot"
+)
+
+// verifyOnFirstChunk checks this node's snapshot when a follower begins to fetch it. Otherwise a
+// damaged snapshot would be sent, refused and sent again for ever.
+func (c *Catchup) verifyOnFirstChunk(w Want) {
+	if w.Offset == 0 && !c.checking { // the Want may be repeated while the check runs
+		c.verify(snapshot.Name(w.At.Index))
+	}
+}
+
+// verify reads this node's snapshot in the background. If that is damaged, the node must end,
+// because the entries it covers are nowhere else on the disk.
+func (c *Catchup) verify(name string) {
+	c.checking = true
+
+	var err error
+	read := func() {
+		_, _, err = snapshot.Read(c.disk, name)
+	}
+	done := func() {
+		c.checking = false
+		if errors.Is(err, snapshot.ErrDamaged) {
+			c.Fail(err)
+		}
+	}
+	c.Env.Start(read, done)
+}

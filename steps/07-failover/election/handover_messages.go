@@ -1,0 +1,55 @@
+package election
+
+import (
+	"fmt"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/members"
+)
+
+// The messages of a handover, when an operator wants n2 to take over from n1:
+//
+//	n2 → n1  Wish         let me lead                   receiveWish, and then handover.go
+//	n1 → n2  TimeoutNow   I have stepped down           receiveTimeoutNow
+//	n2 → n3  VoteRequest  vote for me, as n1 wants it   isHandover
+
+// Promote tries to make this node the leader: with the present leader's consent or, if there is
+// none, by an election. It must be called in a turn and does not wait for the outcome.
+func (e *Election) Promote() error {
+	e.noticeLeader()
+
+	switch {
+	case e.Replica.Leads:
+		return fmt.Errorf("%v leads already, in term %v", e.Replica.Self, e.Replica.Epoch)
+	case !e.Members.Counts(e.Replica.Self, e.Replica.Disk):
+		return fmt.Errorf("%v is not a voter, so it cannot lead", e.Replica.Self)
+	case !e.refusesVotes():
+		e.becomeCandidate(VoteRequest{PreVote: true})
+	case e.Replication.Leader() == 0:
+		return fmt.Errorf("%w: there was a leader a moment ago, and there may soon be one again", members.ErrTooEarly)
+	default:
+		e.Replication.Send(e.Replication.Leader(), Wish{e.Replica.Epoch})
+	}
+	return nil
+}
+
+// receiveWish begins a handover to the sender, unless its wish is for another term.
+func (e *Election) receiveWish(from node.ID, wish Wish) {
+	if e.Replica.Leads && wish.Epoch == e.Replica.Epoch {
+		e.Transfer(from) // if this fails, the sender will notice
+	}
+}
+
+// receiveTimeoutNow makes the heir a candidate at once, without a pre-vote.
+func (e *Election) receiveTimeoutNow(from node.ID, m TimeoutNow) {
+	fromOurLeader := m.Epoch == e.Replica.Epoch && from == e.Replica.Epoch.Leader()
+	if fromOurLeader && !e.Replica.Leads && !e.Replica.Full(0) {
+		e.becomeCandidate(VoteRequest{Transfer: e.Replica.Epoch})
+	}
+}
+
+// isHandover reports whether the leader has stepped down in the candidate's favour. A handover from
+// an earlier term is void: another node has led since.
+func (e *Election) isHandover(request VoteRequest) bool {
+	return request.Transfer != 0 && request.Transfer >= e.Replica.Epoch
+}

@@ -1,0 +1,61 @@
+package election
+
+import (
+	"slices"
+
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/members"
+)
+
+// A vote says: "You lack nothing that I have acknowledged." A node whose log has lost its end cannot
+// be sure of that. A candidate keeps a list of such nodes, and members/torn.go has the rules for
+// their votes.
+
+// reliesOnTornLog reports whether the quorum needs a vote that proves nothing.
+func (e *Election) reliesOnTornLog() bool {
+	return !members.Conclusive(e.Members.Voters(), e.votes, e.torn)
+}
+
+// withEndOfLog adds to a voter's answer what the candidate's noticeTorn needs.
+func (e *Election) withEndOfLog(answer Vote) Vote {
+	answer.End = e.Replica.Log.Last()
+	answer.LostIn = e.Replica.LostIn()
+	answer.Torn = answer.LostIn != 0
+	return answer
+}
+
+// noticeOwnTornLog puts a candidate on its own list, if it may have lost entries.
+func (e *Election) noticeOwnTornLog() {
+	if e.Replica.LostIn() != 0 && !e.covers(e.Replica.LostIn()) {
+		e.distrust(e.Replica.Self)
+	}
+}
+
+// noticeTorn learns from an answer which nodes may have lost entries that this node lacks.
+//
+// The voter may say so itself. Or its log gives another node away. Say this log ends at 8@1.n1 and
+// the voter's at 9@1.n1. Only n1 writes in term 1.n1, so n1 had entry 9 too. If n1 votes for this
+// node all the same, it has lost that entry.
+func (e *Election) noticeTorn(from node.ID, answer Vote) {
+	if e.Replica.Log.Last().Before(answer.End) {
+		e.distrust(answer.End.Epoch.Leader())
+	}
+	if answer.Torn && !e.covers(answer.LostIn) {
+		e.distrust(from)
+	}
+}
+
+// covers reports whether this node has every committed entry that a log can have lost in lostIn.
+func (e *Election) covers(lostIn node.Epoch) bool {
+	whole := e.Replica.LostIn() == 0 && !slices.Contains(e.torn, e.Replica.Self)
+	return members.Covers(e.Replica.Self, e.Replica.Log.Last(), whole, lostIn)
+}
+
+func (e *Election) distrust(id node.ID) {
+	if !slices.Contains(e.torn, id) {
+		e.torn = append(e.torn, id)
+	}
+}
+
+// forgetTorn empties the list, because there is a leader again.
+func (e *Election) forgetTorn() { e.torn = nil }
