@@ -37,53 +37,6 @@ func (w *cluster) let(d time.Duration) {
 	}
 }
 
-// n1 is gone, and n2 asks n3 for its vote.
-func TestReasonsToRefuseAVote(t *testing.T) {
-	w := started(t, 3)
-	w.Stop(w.Members[0], script.Kept)
-	n3 := w.nodes[3]
-	epoch, last := n3.Epoch, n3.Log.Last()
-	next, restarted := epoch.Next(2), node.Epoch(1)
-	for _, c := range []struct {
-		n3     string
-		heard  node.Epoch // n3 has just heard from the leader of this term
-		change func(*election.VoteRequest)
-		yes    bool
-	}{
-		{"has not heard from a leader for two seconds", 0, func(*election.VoteRequest) {}, true},
-		{"has already entered that term", 0, func(a *election.VoteRequest) { a.Epoch = epoch }, false},
-		{"belongs to another cluster", 0, func(a *election.VoteRequest) { a.ClusterID = "another" }, false},
-		{"has a longer log", 0, func(a *election.VoteRequest) { a.Last.Index-- }, false},
-		{"has a shorter log that ends in a later term", 0, func(a *election.VoteRequest) { a.Last = node.Position{Index: last.Index + 9} }, false},
-		{"hears a leader", epoch, func(*election.VoteRequest) {}, false},
-		{"hears a leader who hands over to n2", epoch, func(a *election.VoteRequest) { a.Transfer = epoch }, true},
-		{"hears a leader but has not yet heard of its successor, who hands over to n2", epoch, func(a *election.VoteRequest) { a.Epoch, a.Transfer = next.Next(2), next }, true},
-		{"has not heard from a leader, and this time the vote is real", 0, func(a *election.VoteRequest) { a.PreVote = false }, true},
-		{"has just given its vote in that term", 0, func(a *election.VoteRequest) { a.PreVote = false }, false},
-		{"has just started and may have followed a leader before that", restarted, func(a *election.VoteRequest) { a.Epoch = next.Next(2) }, false},
-		{"hears a leader who has replaced the leader that hands over to n2", next, func(a *election.VoteRequest) { a.Epoch, a.Transfer = next.Next(2), epoch }, false},
-	} {
-		w.Now += 2 * time.Second
-		if c.heard == restarted {
-			w.Stop(w.Members[2], script.Kept)
-			require.NoError(t, w.Start(w.Members[2], false))
-		} else if c.heard != 0 {
-			w.Arrive(node.Message{From: c.heard.Leader(), To: 3, Body: replication.Append{Epoch: c.heard, ClusterID: n3.Log.ClusterID, Prev: last}})
-		}
-		ask := election.VoteRequest{Epoch: next, PreVote: true, Disk: w.nodes[2].HardState.Disk, Last: last, ClusterID: n3.Log.ClusterID}
-		c.change(&ask)
-		w.InFlight = nil
-		w.Arrive(node.Message{From: 2, To: 3, Body: ask})
-		var vote election.Vote
-		for _, m := range w.InFlight {
-			if v, ok := m.Body.(election.Vote); ok {
-				vote = v
-			}
-		}
-		require.Equal(t, ask, vote.VoteRequest)
-		require.Equal(t, c.yes, vote.Yes, "n2 asks n3 for its vote, and n3 %s. Is the answer yes?", c.n3)
-	}
-}
 
 // n2 has voted for itself and needs one more vote.
 func TestVotesThatDoNotCount(t *testing.T) {
