@@ -170,7 +170,7 @@ type moverClient struct {
 	mover *mover
 }
 
-// Post implements partition.Poster.
+// Post implements coordinator.Poster.
 func (c moverClient) Post(ctx context.Context, path string, what any) (kv.Version, error) {
 	m, w, r := c.mover, c.mover.world, what.(rebalance.Request)
 	suffer := func(fault string) {

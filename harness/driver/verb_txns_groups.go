@@ -65,7 +65,7 @@ type crashingClient struct {
 	countdown *countdown
 }
 
-// Post implements partition.Poster.
+// Post implements coordinator.Poster.
 func (c crashingClient) Post(ctx context.Context, path string, what any) (v kv.Version, err error) {
 	if c.countdown.left != 0 {
 		v, err = c.Client.Post(ctx, path, what)

@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/06-catchup/tree"
+	"zeyrho/steps/08-transactions/coordinator"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/partition"
 	"zeyrho/steps/08-transactions/twophase"
@@ -67,7 +68,7 @@ func (g *memory) await(ctx context.Context, try func() (*twophase.Part, error)) 
 		if p.Do == twophase.Hold {
 			primary = g
 		}
-		err = partition.Settle(context.Background(), primary, g, p.ID)
+		err = coordinator.Settle(context.Background(), primary, g, p.ID)
 		if err == nil && g.isPrepared(p.ID) {
 			err = errors.New("Settle has returned, and the transaction is still prepared")
 		}

@@ -5,8 +5,8 @@
 // its mind. If it hears that the whole transaction has committed, it carries out the prepared writes. If
 // it hears that the transaction has aborted, it releases the keys. The prepare and its end are both entries in
 // the group's log. So it does not matter which node leads by then, or whether the coordinator is
-// still alive. This is a participant's side of two-phase commit; package partition has the
-// coordinator's.
+// still alive. This is a participant's side of two-phase commit; package coordinator has the
+// other side.
 //
 // A transaction that only reads asks for less: see hold.go.
 //

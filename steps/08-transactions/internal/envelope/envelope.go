@@ -1,6 +1,7 @@
 // Package envelope carries what a request and its answer say about groups. A kv.Store has no
 // parameter for that, so it travels in the context: from package partition to the transport of
-// package wire, which turns it into headers, and back.
+// package wire, which turns it into headers, and back. It also has the routes that a group and its
+// clients must agree on.
 package envelope
 
 import "context"

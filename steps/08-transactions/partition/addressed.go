@@ -43,7 +43,7 @@ func send[T any](ctx context.Context, a *addressed, request func(context.Context
 // refresh fetches the layout from the group, which is always right about its own borders. It returns
 // errMoved if the client then has a newer layout, and otherwise why.
 func (a *addressed) refresh(ctx context.Context, why error) error {
-	report, err := a.client.fetch(ctx, a.group, pathLayout)
+	report, err := a.client.fetch(ctx, a.group, envelope.PathLayout)
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/server"
+	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/rebalance"
 )
 
@@ -100,7 +101,7 @@ func (c *Client) reports(ctx context.Context) []rebalance.Report {
 	reports := make([]rebalance.Report, len(all))
 	var asking sync.WaitGroup
 	for i, g := range all {
-		asking.Go(func() { reports[i], _ = c.fetch(ctx, rebalance.Group(g), pathStored) })
+		asking.Go(func() { reports[i], _ = c.fetch(ctx, rebalance.Group(g), envelope.PathStored) })
 	}
 	asking.Wait()
 	return reports
@@ -138,12 +139,12 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	if err != nil {
 		return err
 	}
-	if _, err := remote.Post(ctx, "/rejoin", rejoinRequest{g.Name}); err != nil {
+	if _, err := remote.Post(ctx, "/rejoin", envelope.RejoinRequest{Group: g.Name}); err != nil {
 		return err
 	}
 	c.awaitNoticed(ctx, g)
 	_, unfinished := c.finishMoves(ctx) // the last move may change the group's share
-	s, err := c.fetch(ctx, rebalance.Group(g), pathLayout)
+	s, err := c.fetch(ctx, rebalance.Group(g), envelope.PathLayout)
 	if err != nil {
 		return err
 	}
@@ -151,7 +152,7 @@ func (c *Client) rejoinGroup(ctx context.Context, args []shell.Word, out io.Writ
 	fmt.Fprintf(out, "ok, %s has %v\n", g.Name, s.Layout.Share(g.Name))
 	if s.Aside > 0 {
 		at := strings.TrimRight(saved.List(c.addressesOf(rebalance.Group(g)).At)[0], "/")
-		fmt.Fprintf(out, "keys set aside: %d; to see them, type curl -L %s%s in a terminal\n", s.Aside, at, pathAside)
+		fmt.Fprintf(out, "keys set aside: %d; to see them, type curl -L %s%s in a terminal\n", s.Aside, at, envelope.PathAside)
 	}
 	return unfinished
 }
@@ -162,7 +163,7 @@ func (c *Client) describe(ctx context.Context, m rebalance.Move) string {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	giver, err := c.fetch(ctx, m.Where(rebalance.Freeze), pathLayout)
+	giver, err := c.fetch(ctx, m.Where(rebalance.Freeze), envelope.PathLayout)
 	if err != nil {
 		return fmt.Sprintf("at most %v, from %s to %s; %s does not answer", m.Span, m.Giver, m.Taker, m.Giver)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/mvcc"
 	"zeyrho/steps/08-transactions/rebalance"
 )
@@ -12,7 +13,7 @@ import (
 // Layout returns the state of the first group, which knows the layout and any unfinished move.
 func (c *Client) Layout(ctx context.Context) (rebalance.State, error) {
 	first := c.view().groups[0]
-	report, err := c.fetch(ctx, rebalance.Group(first), pathLayout)
+	report, err := c.fetch(ctx, rebalance.Group(first), envelope.PathLayout)
 	if err != nil {
 		return rebalance.State{}, err
 	}
@@ -21,7 +22,7 @@ func (c *Client) Layout(ctx context.Context) (rebalance.State, error) {
 	}
 
 	if really := report.Layout.Groups[0]; really.Name != first.Name { // the map's file was wrong
-		if report, err = c.fetch(ctx, really, pathLayout); err != nil {
+		if report, err = c.fetch(ctx, really, envelope.PathLayout); err != nil {
 			return rebalance.State{}, err
 		}
 	}
@@ -81,7 +82,7 @@ func (c *Client) checkRunning(ctx context.Context, l rebalance.Layout, goal Grou
 	if _, known := l.Named(goal.Name); known || goal.At == "" {
 		return nil
 	}
-	if _, err := c.fetch(ctx, rebalance.Group(goal), pathStored); err != nil {
+	if _, err := c.fetch(ctx, rebalance.Group(goal), envelope.PathStored); err != nil {
 		return fmt.Errorf("group %q is new, so it must be running at %s, with -group %[1]s: %[3]w", goal.Name, goal.At, err)
 	}
 	return nil

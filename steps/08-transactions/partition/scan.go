@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/coordinator"
 	"zeyrho/steps/08-transactions/internal/envelope"
 	"zeyrho/steps/08-transactions/mvcc"
 )
@@ -51,7 +52,7 @@ func (v *view) rereadHeld(ctx context.Context, r kv.Range, end string) (kv.Page,
 	for range scanTries {
 		var page kv.Page
 		parts, groups := v.groups.rangeParts(r, end)
-		err := v.whileHeld(ctx, parts, groups[1:], func() (err error) {
+		err := coordinator.WhileHeld(ctx, v.participants(parts, groups[1:]), func() (err error) {
 			page, _, err = v.readPage(envelope.Latest(ctx), r) // a follower may show a state from before the holds
 			return err
 		})

@@ -82,14 +82,6 @@ func (c *Client) remote(g rebalance.Group) (Remote, error) {
 	return remote, nil
 }
 
-// The paths at which a group gives its rebalance.Report.
-const (
-	pathLayout  = "/layout"         // it first gets a layout, if it has none
-	pathStored  = "/layout/stored"  // it answers with what its log holds, which may be nothing
-	pathTransit = "/layout/transit" // it adds its keys in transit
-	pathAside   = "/layout/aside"   // it adds the keys it has set aside; ?skip=N leaves out the first N
-)
-
 // maxFetch bounds a report as JSON, in which a byte of a key may take six.
 const maxFetch = 8 * rebalance.MaxBytes
 
