@@ -92,3 +92,13 @@ func comparing(own State, ask Ask) Ask {
 		return report, err
 	}
 }
+
+// Status returns what GET /status says about this map. Like the method that it shadows, it can be
+// called on a Map as well as on a pointer.
+func (m Map) Status() map[string]any {
+	status := m.Map.Status()
+	if warning := m.State.Warning(); warning != "" {
+		status["warning"] = warning
+	}
+	return status
+}

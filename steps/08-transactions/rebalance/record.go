@@ -41,6 +41,20 @@ func JoinedAs(change []byte) string {
 	return j.Group
 }
 
+// decode returns the Join, Entry or Rejoin in a change, or nil if it is none of them.
+func decode(change []byte) (any, error) {
+	switch {
+	case bytes.HasPrefix(change, joinPrefix):
+		return read[Join](change, joinPrefix)
+	case bytes.HasPrefix(change, movePrefix):
+		return readEntry(change)
+	case bytes.HasPrefix(change, rejoinPrefix):
+		return read[Rejoin](change, rejoinPrefix)
+	default:
+		return nil, nil
+	}
+}
+
 // read decodes a record that begins with prefix.
 func read[T any](change, prefix []byte) (T, error) {
 	var what T

@@ -147,7 +147,7 @@ func (m *Map) catchUp(v kv.Version, r Rejoin) kv.Result {
 	}
 	var unlisted []kv.Command
 	next.Aside, unlisted = m.sortAside(r.returning(m.State, next), strays)
-	return m.write(now, next, append(deletes, unlisted...)...)
+	return m.writeState(now, next, append(deletes, unlisted...)...)
 }
 
 // returning returns a function that reports whether a key that was set aside comes back when r takes a

@@ -46,7 +46,7 @@ func In(t Tree) State {
 
 	var s State
 	if it := t.Get(stateKey); it.Exists() {
-		_ = json.Unmarshal(it.Value, &s) // Map.save wrote it
+		_ = json.Unmarshal(it.Value, &s) // Map.writeState wrote it
 	}
 	return s
 }

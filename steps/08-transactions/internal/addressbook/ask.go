@@ -18,18 +18,6 @@ import (
 	"zeyrho/steps/08-transactions/rebalance"
 )
 
-// report is a node's answer to GET /addresses: {"group": "a", "leads": true, "at": {"a": ["HOST:PORT", ...], "b": [...]}}
-type report struct {
-	Group  string    `json:"group"` // the node's own group
-	Leads  bool      `json:"leads"`
-	At     addresses `json:"at"`
-	Layout int       `json:"layout,omitempty"` // the number of the node's layout
-
-	State rebalance.State `json:"state,omitzero"` // the state of its group, as far as the node knows
-
-	from string // the node that was asked
-}
-
 const (
 	// reportLasts is how long a Book is content with what the nodes last said.
 	reportLasts = 100 * time.Millisecond

@@ -22,7 +22,7 @@ func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group st
 		return state
 	}
 	logged := ""
-	round := func(ctx context.Context, leads bool) {
+	compare := func(ctx context.Context, leads bool) {
 		if leads || !s.compared.Load() {
 			_ = s.compare(ctx) // the next round tries again
 		}
@@ -32,5 +32,5 @@ func ServeBook(o program.Opened, book *addressbook.Book, n *store.Node, group st
 			logged = warning
 		}
 	}
-	return book.Serve(o, addressbook.Host{Group: group, Node: n, Store: s.Store.Store, State: state, Round: round})
+	return book.Serve(o, addressbook.Host{Group: group, Node: n, Store: s.Store.Store, State: state, Compare: compare})
 }

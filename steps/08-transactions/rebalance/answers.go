@@ -1,0 +1,36 @@
+package rebalance
+
+import (
+	"encoding/json"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// An entry of this package ends in one of three ways: save, repeat or refuse.
+
+// save answers an entry that is carried out: it makes next the state, and carries out the commands
+// at the same version.
+func (m *Map) save(v kv.Version, next State, commands ...kv.Command) kv.Result {
+	takesKeys := next.Step == Take && !m.State.reached(next.Move.Number(), Take)
+	if takesKeys { // any that a rejoin once set aside return with their range: see aside.go
+		commands = append(commands, m.bringBack(&next)...)
+	}
+	return m.writeState(v, next, commands...)
+}
+
+// writeState sets m.State and its copy in the tree, and carries out the commands.
+func (m *Map) writeState(v kv.Version, next State, commands ...kv.Command) kv.Result {
+	m.State = next
+	text, _ := json.Marshal(next) // strings and numbers always have a JSON form
+	return m.Try(v, mvcc.Txn{}, append(commands, kv.Put(stateKey, text))...)
+}
+
+// repeat answers an entry that has been carried out before.
+func (m *Map) repeat(v kv.Version) kv.Result { return m.Try(v, mvcc.Txn{}) }
+
+// refuse answers an entry that must not be carried out.
+func (m *Map) refuse(v kv.Version) kv.Result {
+	m.Try(v, mvcc.Txn{}) // the version is used up
+	return kv.Result{Status: kv.Conflict}
+}
