@@ -210,7 +210,7 @@ func (d *commitDrill) run(ctx context.Context) error {
 	}
 
 	_, err = second.Commit(ctx)
-	_, conflict := errors.AsType[*txn.Conflict](err)
+	_, conflict := errors.AsType[*mvcc.Conflict](err)
 	if err != nil && !conflict {
 		return err
 	}

@@ -103,7 +103,7 @@ func (s *shapes) tryPhantom() error {
 	}
 
 	_, err := tx.Commit(s.ctx)
-	if _, conflict := errors.AsType[*txn.Conflict](err); !conflict {
+	if _, conflict := errors.AsType[*mvcc.Conflict](err); !conflict {
 		return fmt.Errorf("%q has appeared at the end of a range that a transaction scanned, but its commit %s", phantom, afterCommit(err))
 	}
 	return errors.Join(s.remove(s.store, s.truth, seen), s.remove(s.store, s.truth, phantom))
@@ -166,7 +166,7 @@ func (s *shapes) transact() error {
 	}
 	s.tell("commit")
 	_, err := tx.Commit(s.ctx)
-	_, conflict := errors.AsType[*txn.Conflict](err)
+	_, conflict := errors.AsType[*mvcc.Conflict](err)
 	switch {
 	case overtaken && !conflict:
 		return fmt.Errorf("expected a conflict, got the error %v", err)

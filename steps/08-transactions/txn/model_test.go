@@ -91,7 +91,7 @@ func (s *answering) Commit(context.Context, mvcc.Txn) (kv.Version, error) {
 
 func TestACommitIsRepeatedOnlyIfThatIsSafeAndMayHelp(t *testing.T) {
 	for cause, commits := range map[error]int{
-		kv.ErrUnknown: 1, &txn.Conflict{}: 1, mvcc.ErrTooLarge: 1, txn.ErrGone: 1,
+		kv.ErrUnknown: 1, &mvcc.Conflict{}: 1, mvcc.ErrTooLarge: 1, txn.ErrGone: 1,
 		kv.ErrOverloaded: 2, errors.New("connection refused"): 2,
 	} {
 		s := &answering{past: &past{newMemory(), 0}, err: fmt.Errorf("commit: %w", cause)}

@@ -10,6 +10,7 @@ import (
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/08-transactions/mvcc"
 )
 
 // Desk receives the commands of a shell and passes them to a store or, between begin and commit, to
@@ -125,7 +126,7 @@ func (d *Desk) commit(ctx context.Context, args []shell.Word, out io.Writer) err
 	}
 	d.end()
 
-	if conflict, ok := errors.AsType[*Conflict](err); ok {
+	if conflict, ok := errors.AsType[*mvcc.Conflict](err); ok {
 		fmt.Fprintf(out, "conflict: %v; nothing has happened\n", conflict)
 		return nil
 	}

@@ -135,7 +135,7 @@ func (u user) scan(r kv.Range) (keys string) {
 func (u user) commits() bool {
 	u.t.Helper()
 	_, err := u.Commit(u.t.Context())
-	_, conflict := errors.AsType[*txn.Conflict](err)
+	_, conflict := errors.AsType[*mvcc.Conflict](err)
 	require.True(u.t, err == nil || conflict, "%v", err)
 	return err == nil
 }
