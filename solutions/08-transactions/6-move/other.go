@@ -50,7 +50,9 @@ func (m *Map) carryOut(v kv.Version, e Entry) kv.Result {
 		return m.applyTake(v, next)
 	case Drop:
 		return m.applyDrop(v, next)
-	default:
+	case Done:
 		return m.applyDone(v, next)
+	default:
+		return m.refuse(v)
 	}
 }

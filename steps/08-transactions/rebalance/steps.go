@@ -48,8 +48,10 @@ func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
 		return m.applyTake(v, next)
 	case Drop:
 		return m.applyDrop(v, next)
-	default:
+	case Done:
 		return m.applyDone(v, next)
+	default:
+		return m.refuse(v)
 	}
 }
 

@@ -108,8 +108,10 @@ func (m *Map) applyPart(v kv.Version, p Part) kv.Result {
 			return m.release(v, n)
 		case Abort:
 			return m.abort(v, p, n)
-		default:
+		case Forget:
 			return m.forget(v, p, n)
+		default:
+			return m.refuse(v, n)
 		}
 	})
 }
