@@ -1,7 +1,7 @@
 #!/bin/sh
 # usage: diff.sh N
-# Shows the idea of step N: first the lines that the small store gains at that number, and then where
-# our step does the same. On a terminal, the lines are in colour.
+# Shows the idea of step N twice: first the lines that the small store gains at that number, and then
+# the heart of our step. On a terminal, the small store's lines are in colour.
 set -eu
 
 here=$(dirname "$0")
@@ -16,7 +16,8 @@ if [ -t 1 ] && [ -z "${NO_COLOR-}" ]; then colour=always; fi
 
 # warn gives a reader who has a store of their own the time to stop.
 warn() {
-	echo "Building your own store? What follows is the answer to stage $number: build it first."
+	echo "The first is the answer to stage $number, and the second answers the step's exercises."
+	echo 'If you mean to write either, do that first.'
 	if [ -t 0 ] && [ -t 1 ] && [ -d "${MINE:-../mine}" ]; then
 		printf 'Press Enter to see it, or ctrl-C to stop. '
 		read -r _
@@ -48,27 +49,60 @@ show() {
 	git --no-pager diff --no-index --no-ext-diff --patience --color=$colour "$old" "$new" | sed -n '/@@ /,$p'
 }
 
-# counterparts says where our step has each idea. A line is looked up by name, so it follows the sources.
-counterparts() {
-	grep "^$number" "$here/counterparts.txt" | while read -r _ theirs file ours what; do
-		line=$(grep -Esn "^func (\([^)]*\) )?$ours\(" "$dir/$file" | cut -d : -f 1)
-		printf '\n  %s (%s above)\n      %s: %s\n' "$what" "$theirs" "$dir/$file${line:+:$line}" "$ours"
-	done
+# print_function FILE NAME prints where a function is, and then the function with its comment.
+# A method's NAME is Type.Method.
+print_function() {
+	awk -v name="$2" '
+		BEGIN {
+			head = "^func " name "[[(]"
+			if (split(name, part, ".") == 2) head = "^func [(][a-z]+ [*]?" part[1] "([[][^)]*)?[)] " part[2] "[(]"
+		}
+		{ sub(/\r$/, "") }
+		!found && $0 ~ head {
+			found = 1
+			printf "   %s:%d: %s\n\n%s", FILENAME, FNR, name, comment
+		}
+		found {
+			print
+			if (/^}/ || /^func .*}$/) exit
+		}
+		{ comment = /^\/\// ? comment $0 "\n" : "" }
+		END { if (!found) print "   " FILENAME " has no " name " now. In an exercise, make leave brings ours back." }
+	' "$1"
 }
 
+# heart prints the step's functions. They are looked up by name, so the output follows the sources.
+heart() {
+	while read -r lesson theirs file ours what; do
+		case $lesson in "$number"*) ;; *) continue ;; esac
+		case $file in
+		../*) file=steps/${file#../} ;;
+		*) file=$dir/$file ;;
+		esac
+		[ "$theirs" = - ] || what="$what ($theirs in the small store)"
+		printf '\n%s\n' "── $what"
+		print_function "$file" "$ours"
+	done <"$here/counterparts.txt"
+}
+
+echo "This shows the idea of chapter $number in two stores:"
+echo "  1. the small store, which the chapter quotes: $small/$number"
+echo "  2. our step, which make step-${number#0} tests: $dir"
 warn
+
 if [ "$number" = 01 ]; then
-	echo 'Nothing comes before step 01, so here is the whole map of the small store.'
+	echo '══ 1. The small store: its whole map'
 else
-	echo "The small store has each idea in its simplest form. This is what it gains at $number."
+	echo "══ 1. The small store: what it gains at $number"
 fi
 for name in $(sources); do
 	show "$name"
 done
 
-printf '\n%s\n' "Where step $number does the same:"
-counterparts
-printf '\n%s\n' "$dir/README.md has a reading order for the rest."
+printf '\n%s\n' "══ 2. Step $number: its heart"
+heart
+printf '\n%s\n' "That was the heart of step $number. The small store's lines are above it."
+echo "$dir/README.md explains each function, and why the two differ."
 if [ "$number" != 01 ]; then
 	echo "To see how the step's recipe has changed:"
 	printf '  git diff --no-index %s \\\n    %s\n' "$(sh "$here/step.sh" "$before")/store/open.go" "$dir/store/open.go"

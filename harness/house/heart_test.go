@@ -1,0 +1,135 @@
+package house_test
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/zoo"
+)
+
+const (
+	counterparts = "harness/scripts/counterparts.txt"
+	maxHeart     = 250 // lines, with comments
+)
+
+// heartFunction is a row of counterparts, and the function that it names.
+type heartFunction struct {
+	page, small, file, name string
+
+	line       int
+	code, text string // without its comment, and with it
+}
+
+func stepFolder(t *testing.T, n int) string {
+	found, err := fs.Glob(os.DirFS(root), fmt.Sprintf("steps/%02d-*", n))
+	require.NoError(t, err)
+	require.Len(t, found, 1)
+	return found[0]
+}
+
+func heartOf(t *testing.T, n int) (heart []heartFunction) {
+	step := stepFolder(t, n)
+	for row := range strings.Lines(testdir.Text(t, filepath.Join(root, counterparts))) {
+		if !strings.HasPrefix(row, fmt.Sprintf("%02d", n)) {
+			continue
+		}
+		words := strings.Fields(row)
+		f := heartFunction{page: step + "/README.md", small: words[1], file: path.Join(step, words[2]), name: words[3]}
+		if _, lesson, ok := strings.Cut(words[0], "-"); ok {
+			f.page = step + "/" + lesson + ".md"
+		}
+		f.read(t)
+		heart = append(heart, f)
+	}
+	require.NotEmpty(t, heart, step)
+	return heart
+}
+
+func (f *heartFunction) read(t *testing.T) {
+	source := testdir.Text(t, filepath.Join(root, f.file))
+	files := token.NewFileSet()
+	parsed, err := parser.ParseFile(files, f.file, source, parser.ParseComments)
+	require.NoError(t, err)
+	for _, d := range parsed.Decls {
+		if d, ok := d.(*ast.FuncDecl); ok && zoo.NameOf(d) == f.name {
+			f.line = files.Position(d.Pos()).Line
+			f.code = source[d.Pos()-1 : d.End()-1]
+			f.text = f.code
+			if d.Doc != nil {
+				f.text = source[d.Doc.Pos()-1 : d.End()-1]
+			}
+			return
+		}
+	}
+	t.Fatalf("%s names %s, which is not in %s", counterparts, f.name, f.file)
+}
+
+func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		lines := 0
+		previous := map[string]int{} // where each page quotes the previous function
+		for _, f := range heartOf(t, n) {
+			lines += strings.Count(f.text, "\n") + 1
+			at := strings.Index(testdir.Text(t, filepath.Join(root, f.page)), f.code)
+			assert.Greater(t, at, previous[f.page], "%s must quote all of %s, in the order of %s", f.page, f.name, counterparts)
+			previous[f.page] = at
+		}
+		t.Logf("step %02d: %d lines", n, lines)
+		assert.LessOrEqual(t, lines, maxHeart, "the heart of step %02d is too long: put a complication one named call away", n)
+	}
+}
+
+var (
+	rowWithSize = regexp.MustCompile(`(?m)^\| ([^|]*) \| ([\d,]+) \|`)
+	linkTarget  = regexp.MustCompile(`\]\(([^)]+)\)`)
+)
+
+func TestAStepsPageGivesTheSizeOfEveryPackage(t *testing.T) {
+	for n := 1; n <= 8; n++ {
+		step := stepFolder(t, n)
+		_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, step, "README.md")), "## What else is in the folder")
+
+		listed := map[string]bool{step: true} // main.go needs no row
+		for _, row := range rowWithSize.FindAllStringSubmatch(section, -1) {
+			lines := 0
+			for _, link := range linkTarget.FindAllStringSubmatch(row[1], -1) {
+				for file, length := range linesOfGo(t, path.Join(step, link[1])) {
+					listed[path.Dir(file)] = true
+					lines += length
+				}
+			}
+			said, err := strconv.Atoi(strings.ReplaceAll(row[2], ",", ""))
+			require.NoError(t, err)
+			assert.InDelta(t, lines, said, float64(max(5, lines/10)), "%s/README.md: the lines of %s", step, row[1])
+		}
+		for file := range linesOfGo(t, step) {
+			assert.True(t, listed[path.Dir(file)], "%s/README.md has no row for the package of %s", step, file)
+		}
+	}
+}
+
+// linesOfGo returns the length of each Go file at or below a path, apart from tests.
+func linesOfGo(t *testing.T, below string) map[string]int {
+	lines := map[string]int{}
+	require.NoError(t, fs.WalkDir(os.DirFS(root), below, func(file string, _ fs.DirEntry, err error) error {
+		if err == nil && strings.HasSuffix(file, ".go") && !strings.HasSuffix(file, "_test.go") && !strings.Contains(file, "/testdata/") {
+			lines[file] = strings.Count(testdir.Text(t, filepath.Join(root, file)), "\n")
+		}
+		return err
+	}))
+	return lines
+}
