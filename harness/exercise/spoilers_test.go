@@ -43,18 +43,16 @@ func answers(t *testing.T) (all []answer) {
 	return all
 }
 
-// pages returns the texts of the matching pages in docs/ and docs/inside/, by their paths from docs/.
-func pages(t *testing.T, pattern string) map[string]string {
-	files, err := filepath.Glob("../../docs/" + pattern)
-	require.NoError(t, err)
-	inside, err := filepath.Glob("../../docs/inside/" + pattern)
-	require.NoError(t, err)
-	files = append(files, inside...)
-	require.NotEmpty(t, files)
+// pages returns the texts of the pages that match any pattern, by their paths from the root.
+func pages(t *testing.T, patterns ...string) map[string]string {
 	texts := map[string]string{}
-	for _, file := range files {
-		text := testdir.Text(t, file)
-		texts[strings.TrimPrefix(file, "../../docs/")] = text
+	for _, pattern := range patterns {
+		files, err := filepath.Glob("../../" + pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, files)
+		for _, file := range files {
+			texts[strings.TrimPrefix(file, "../../")] = testdir.Text(t, file)
+		}
 	}
 	return texts
 }
@@ -87,14 +85,14 @@ func (a answer) shownBy(words []string, code string) bool {
 func TestAChapterShowsAnAnswerOnlyInAFoldThatWarns(t *testing.T) {
 	const warning = `<details markdown="1"><summary>Solution: write yours first</summary>`
 	all, seen := answers(t), 0
-	for name, text := range pages(t, "*.md") {
+	for name, text := range pages(t, "docs/*.md", "docs/inside/*.md", "steps/*/*.md") {
 		for _, at := range listing.FindAllStringSubmatchIndex(text, -1) {
 			above, path, words, code := text[:at[0]], text[at[2]:at[3]], text[at[4]:at[5]], text[at[6]:at[7]]
 			folded := strings.LastIndex(above, warning) > strings.LastIndex(above, "</details>")
 			for _, a := range all {
 				if a.path == path && a.shownBy(strings.Fields(words), code) {
 					seen++
-					assert.True(t, folded, "docs/%s:%d shows the answer to exercise %s: put it after %s", name, strings.Count(above, "\n")+1, a.id, warning)
+					assert.True(t, folded, "%s:%d shows the answer to exercise %s: put it after %s", name, strings.Count(above, "\n")+1, a.id, warning)
 				}
 			}
 		}
@@ -105,7 +103,7 @@ func TestAChapterShowsAnAnswerOnlyInAFoldThatWarns(t *testing.T) {
 func TestEveryExerciseWithAPageIsOfferedByAChapter(t *testing.T) {
 	all, err := exercise.All("../..")
 	require.NoError(t, err)
-	chapters := pages(t, "0*.md")
+	chapters := pages(t, "docs/0*.md", "docs/inside/0*.md", "steps/*/*.md")
 	for _, e := range all {
 		if e.Dir == "" {
 			continue
