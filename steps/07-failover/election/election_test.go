@@ -37,7 +37,6 @@ func (w *cluster) let(d time.Duration) {
 	}
 }
 
-
 // n2 has voted for itself and needs one more vote.
 func TestVotesThatDoNotCount(t *testing.T) {
 	for _, c := range []struct {

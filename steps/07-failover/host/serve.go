@@ -30,7 +30,7 @@ func Serve(h *host05.Host, n *store.Node) {
 	r := n.Catchup.Replication
 	h.Node = &n.Node
 
-	w := &watch{node: n, log: h.Log}
+	w := &watch{node: n, log: h.Log, startedAt: n.Now}
 	n.Modules = append(n.Modules, w)
 	h.Store.Leaderless = w.silent.Load
 

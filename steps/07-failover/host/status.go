@@ -1,7 +1,9 @@
 package host
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	host05 "zeyrho/steps/05-replication/host"
 	"zeyrho/steps/05-replication/node"
@@ -34,6 +36,10 @@ func memberStatus(n *store.Node, w *watch) func(host05.Status) {
 		if n.Election != nil {
 			s["leaderless"] = withVotes
 			candidacy = n.Election.Standing()
+		}
+		if w.waitsForLease() {
+			left := (n.BoundUntil - n.Now).Round(100 * time.Millisecond)
+			s["leaderless"] = fmt.Sprintf("%s (%v to go)", w.leaseAdvice(), left)
 		}
 
 		votes := n.Members.Counts(n.Self, n.Disk)

@@ -25,7 +25,8 @@ type watch struct {
 	node *store.Node
 	log  *slog.Logger
 
-	silent    atomic.Bool   // whether the node has had no leader for longSilence; read outside turns
+	silent    atomic.Bool // whether the node has had no leader for longSilence; read outside turns
+	startedAt time.Duration
 	ledAt     time.Duration // when it last had a leader, or was started
 	checkedAt time.Duration
 	seen      string // the warning at the last check
@@ -122,6 +123,8 @@ func (w *watch) obstacle() string {
 	switch {
 	case !w.silent.Load() || w.metStranger() || len(m.Voters()) == 0:
 		return ""
+	case w.waitsForLease():
+		return w.leaseAdvice()
 	case m.LostIn() != 0:
 		const torn = "its log has lost its end, which may have been acknowledged, so its vote makes no quorum unless the candidate is sure to have everything from term %v. "
 		return fmt.Sprintf(torn, m.LostIn()) + w.advice()
@@ -129,6 +132,15 @@ func (w *watch) obstacle() string {
 		return "it had not become a voter when the leader went, and only a leader can make it one. " + w.advice()
 	}
 	return ""
+}
+
+// waitsForLease reports whether this node may not yet help to choose a leader.
+func (w *watch) waitsForLease() bool { return w.node.Now < w.node.BoundUntil }
+
+// leaseAdvice explains that wait. Its words stay the same as time passes, so it is logged once.
+func (w *watch) leaseAdvice() string {
+	return fmt.Sprintf("%v may have granted a read lease before it was restarted, so it helps to choose no leader until %v after its start. "+
+		"Leave it running: a restart begins the wait again", w.node.Self, w.node.BoundUntil-w.startedAt)
 }
 
 func (w *watch) metStranger() bool {
@@ -145,6 +157,10 @@ func (w *watch) advice() string {
 		return fmt.Sprintf("%v leads another cluster. ", w.stranger) + fmt.Sprintf(rejoin, w.stranger, m.Self)
 	case len(m.Voters()) == 0:
 		return fmt.Sprintf("%v has no data and hears from no leader. Start the other nodes or, if none of them has any data, start one with -new", m.Self)
+	case w.waitsForLease():
+		return w.leaseAdvice()
+	case w.node.Now < w.node.BoundUntil+longSilence:
+		return "" // the election has only now become possible
 	}
 
 	var voters []string

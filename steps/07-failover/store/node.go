@@ -1,6 +1,8 @@
 package store
 
 import (
+	"time"
+
 	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/catchup"
@@ -18,6 +20,7 @@ type Node struct {
 	Agent      *controlplane.Agent // nil if the nodes decide
 	Succession Succession          // whichever of the two is not nil
 	Forced     bool                // whether Config.ForceNew took effect at this start
+	BoundUntil time.Duration       // when any read lease that it granted before this start has run out
 }
 
 // Succession is the module that makes sure there is a leader. Its methods must be called in a turn,

@@ -7,9 +7,9 @@
 //  1. A follower grants a lease in every Ack: its own lease, which is shorter than its own election
 //     timeout. A node without a lease grants none.
 //  2. A leader relies only on what a quorum has granted, and never on more than its own lease.
-//  3. A grant survives a restart. Before a node grants anything, it writes down its timeout: see
-//     node.HardState.Promise. After a restart it helps no new leader for that long, whatever its
-//     flags say now.
+//  3. A grant survives a restart. Before a node grants anything, it writes down its lease plus an
+//     allowance for drift: see node.HardState.Promise. After a restart it helps no new leader for
+//     that long, whatever its flags say now.
 package lease
 
 import (
@@ -38,16 +38,21 @@ func New(r *replication.Replication, length, timeout time.Duration) *Lease {
 	l := &Lease{
 		replication: r,
 		length:      length,
+		promise:     length + allowedDrift(length, timeout),
 		earlierEnd:  r.Now + r.Promise,
 		granted:     map[members.Voter]time.Duration{},
-	}
-	if length > 0 {
-		l.promise = timeout
 	}
 
 	r.Promise = max(r.Promise, l.promise) // the first turn syncs it before any Ack leaves
 	r.Grant = length
 	return l
+}
+
+// allowedDrift returns by how much two clocks may drift apart during one lease. That is the rest of
+// the election timeout, but no more than the lease itself: one clock would be running at half the
+// other's speed. Otherwise a mistyped timeout would bind the node long after it was corrected.
+func allowedDrift(length, timeout time.Duration) time.Duration {
+	return min(timeout-length, length)
 }
 
 // Handle implements node.Module. A grant runs from when the leader asked: the follower got the

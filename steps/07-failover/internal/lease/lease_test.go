@@ -127,6 +127,17 @@ func TestAGrantSurvivesRestartsWithAShorterTimeout(t *testing.T) {
 	require.Greater(t, w.cutLeader(), 7*time.Second)
 }
 
+func TestAMistypedTimeoutBindsNoLongerThanTheLeaseNeeds(t *testing.T) {
+	slip := store.Config{Timeout: 500 * time.Minute, Lease: 3 * time.Second}
+	w := newCluster(t, slip, slip, slip)
+	w.restart(none, 2, 3)
+
+	began := w.Now
+	require.Greater(t, w.cutLeader(), 2*time.Second, "the lease still holds")
+	require.GreaterOrEqual(t, w.Now-began, 2*slip.Lease, "the clocks may have drifted")
+	require.Less(t, w.Now-began, 2*slip.Lease+time.Second)
+}
+
 func TestAPromiseEndsWhenItHasRunOut(t *testing.T) {
 	w := newCluster(t, long, long, long)
 	w.restart(none, 2, 3)
