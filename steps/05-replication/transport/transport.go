@@ -202,8 +202,13 @@ func (t *Transport) count(out post, err error) {
 		}
 
 		isLosing := err != nil
-		if isLosing != wasLosing && t.ctx.Err() == nil {
-			t.Log.Warn("messages to a peer", "peer", out.To, "are lost", cmp.Or(p.LastError, "no more"))
+		if isLosing == wasLosing || t.ctx.Err() != nil {
+			return
+		}
+		if isLosing {
+			t.Log.Warn(out.To.String()+" is unreachable, so messages to it are lost", "peer", out.To, "error", p.LastError)
+		} else {
+			t.Log.Info(out.To.String()+" is reachable", "peer", out.To)
 		}
 	})
 }
