@@ -144,8 +144,8 @@ func (s *Step) start(ctx context.Context, flags *flag.FlagSet, p *program.Progra
 	if !c.fresh {
 		said = append(said, "They carry on with the data they had. To start afresh: "+anew)
 	}
-	if n1 := c.nodes[0]; n1.port != s.Port && !s.Known {
-		said = append(said, fmt.Sprintf("%d or a port near it is taken; n1 is at %s.", s.Port, n1.url()))
+	if n1 := c.nodes[0]; s.Port != 0 && n1.port != s.Port && !s.Known {
+		said = append(said, fmt.Sprintf("%d or a port near it is taken; n1 is at %s.", s.Port, n1.url()), portHolder(ctx, s.Port, len(c.nodes)))
 	}
 	said = slices.DeleteFunc(append(said, c.dir.Warning(), note, o.news(ctx), curlAdvice(c.URLs())), func(line string) bool { return line == "" })
 	return program.Started{Address: strings.Join(c.URLs(), ","), Greeting: strings.Join(said, "\n"), Close: c.Close}, nil
