@@ -23,9 +23,9 @@ import (
 const (
 	// patience is how long anything that a page runs may take.
 	patience = 2 * time.Minute
-	// shownScratch is where a page says that its files are: a path that readers can type. The check
-	// substitutes the page's own directory, so it disturbs nobody.
-	shownScratch = "/tmp/zeyrho/"
+	// shownScratch is where a page says that its files are: a path that readers can type, even if they
+	// share a machine. The check substitutes the page's own directory, so it disturbs nobody.
+	shownScratch = "/tmp/zeyrho-$USER"
 	// shownAddress is where a page says that its server listens. The real one gets
 	// a free port.
 	shownAddress = "127.0.0.1:7003"
@@ -66,7 +66,7 @@ func (s *stage) real(text string) string {
 	if s.replay != nil {
 		text = strings.NewReplacer(shownFolder, "$MINE", shownStore, s.store).Replace(text)
 	}
-	return strings.NewReplacer(append(s.ports, shownScratch, s.scratch+"/", shownAddress, s.address, "127.0.0.1:7008", s.address)...).Replace(text)
+	return strings.NewReplacer(append(s.ports, shownScratch, s.scratch, "/tmp/zeyrho/", s.scratch+"/", shownAddress, s.address, "127.0.0.1:7008", s.address)...).Replace(text)
 }
 
 // shown returns text with the paths and addresses that the page shows.
@@ -76,7 +76,7 @@ func (s *stage) shown(text string) string {
 	}
 	back := slices.Clone(s.ports)
 	slices.Reverse(back)
-	return strings.NewReplacer(append(back, s.scratch+"/", shownScratch, s.address, shownAddress)...).Replace(text)
+	return strings.NewReplacer(append(back, s.scratch, shownScratch, s.address, shownAddress)...).Replace(text)
 }
 
 // place finds free ports for three groups of nodes, whose usual ports may be taken. The new ports

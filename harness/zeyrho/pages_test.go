@@ -22,13 +22,13 @@ var (
 	// hasOwnSpelling matches a clone's command for which the download has its own.
 	hasOwnSpelling = regexp.MustCompile(`make (judge-|run-|fresh-|problems-|doctor|help-all|play\b|mark [A-Z]|scratch IN=)|` +
 		`go run (\./harness (try|grade|launch|view|judge|problems|mark)\b|\./steps/[a-z0-9-]+([^a-z0-9/-]|$)|\./solutions/|-C )|` +
-		`MINE=solutions/|/tmp/zeyrho/0\d-|(python3|node) \.\./mine|\$ (cp -i solutions|go test -C \.\./mine)`)
+		`MINE=solutions/|/tmp/zeyrho-\$USER/0\d-|(python3|node) \.\./mine|\$ (cp -i solutions|go test -C \.\./mine)`)
 )
 
 // TestTheChaptersNeedOnlyTheDownload types the chapters' commands.
 func holdsEveryPage(t *testing.T, unpacked string) {
 	linkMarks := regexp.MustCompile(`\]\([^)\s]*\)|\[`)
-	builds := regexp.MustCompile(`(?m)^go build -o /tmp/zeyrho/0.*\n`)
+	builds := regexp.MustCompile(`(?m)^go build -o /tmp/zeyrho-\$USER/0.*\n`)
 	unitTests := regexp.MustCompile("```console\n[^`]*go test -C \\.\\./mine[^`]*```")
 	lines := func(text string) []string { return strings.Split(linkMarks.ReplaceAllString(text, ""), "\n") }
 	for name, text := range testdir.Files(t, root+"/docs") {

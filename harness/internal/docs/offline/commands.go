@@ -41,8 +41,8 @@ var spellings = []struct {
 	{regexp.MustCompile(`go run \./harness (try|grade|launch|view|judge|problems|mark)\b`), "./zeyrho $1"},
 
 	// Our steps.
-	{regexp.MustCompile(`(?m)^go build -o /tmp/zeyrho/0\d-[a-z]+ .*\n`), ""},
-	{regexp.MustCompile(`(?:go run \./steps|/tmp/zeyrho)/0(\d)-[a-z]+([^a-z/])`), "./zeyrho run $1$2"},
+	{regexp.MustCompile(`(?m)^go build -o /tmp/zeyrho-\$USER/0\d-[a-z]+ .*\n`), ""},
+	{regexp.MustCompile(`(?:go run \./steps|/tmp/zeyrho-\$USER)/0(\d)-[a-z]+([^a-z/])`), "./zeyrho run $1$2"},
 
 	// Our stages and parts.
 	{regexp.MustCompile(`go run \./solutions/from-scratch/(\d\d)`), "python3 " + smallStore + "/$1/main.py"},

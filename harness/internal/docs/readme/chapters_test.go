@@ -1,6 +1,7 @@
 package readme_test
 
 import (
+	"crypto/rand"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,49 +9,71 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"zeyrho/harness/internal/sys/testdir"
 )
 
-// chapters are in the order of the course. The last chapter is missing, because it needs real databases.
-var chapters = []string{
-	"01-map", "02-concurrency", "03-server", "04-journal", "05-replication", "06-catchup", "07-failover",
-	"08-transactions", "members", "08-partitions", "08-two-phase-commit",
-}
-
 func TestTheChaptersNeedOnlyAClone(t *testing.T) {
-	root := repository(t)
-	home := emptyHome(t, root)
-	t.Setenv("REPOSITORY", root)
-	succeed(t, home, `git clone --quiet "$REPOSITORY" zeyrho`)
-	followChapters(t, filepath.Join(home, "zeyrho"))
-	require.NoDirExists(t, filepath.Join(home, "mine"))
+	dir := clone(t, repository(t))
+	followPages(t, dir, newcomer(t), chapters(t, dir))
+	require.NoDirExists(t, filepath.Join(dir, "../mine"))
 }
 
 func TestTheChaptersNeedOnlyTheDownload(t *testing.T) {
-	dir := unpackDownload(t, repository(t))
+	root := repository(t)
+	dir := unpackDownload(t, root)
 	decoys := t.TempDir()
 	for _, name := range []string{"go", "make"} {
 		require.NoError(t, os.WriteFile(filepath.Join(decoys, name), []byte("#!/bin/sh\nexit 127\n"), 0o755))
 	}
-	followChapters(t, dir, "PATH="+decoys+string(os.PathListSeparator)+os.Getenv("PATH"))
+	env := append(newcomer(t), "PATH="+decoys+string(os.PathListSeparator)+os.Getenv("PATH"))
+	followPages(t, dir, env, chapters(t, root))
 }
 
-// followChapters types the chapters in dir/docs, as one reader whose stores keep their data from chapter to chapter.
-func followChapters(t *testing.T, dir string, settings ...string) {
-	// The chapters kill and wipe whatever they find on the course's ports.
-	for port := 7003; port <= 7220; port++ {
-		require.False(t, listens(strconv.Itoa(port)), "port %d is in use: stop your stores first", port)
+// The second time, every experiment meets the data that the whole route has left behind.
+func TestTheRouteCanBeTypedTwice(t *testing.T) {
+	dir := clone(t, repository(t))
+	env := newcomer(t)
+	for _, round := range []string{"first", "second"} {
+		t.Run(round, func(t *testing.T) { followPages(t, dir, env, route(t, dir)) })
 	}
-	env := slices.Concat(newcomer(t), settings)
-	scratch := t.TempDir()
-	for _, name := range chapters {
-		t.Run(name, func(t *testing.T) {
-			page := testdir.Text(t, filepath.Join(dir, "docs", name+".md"))
-			r := reader{t: t, page: page, dir: dir, env: slices.Clip(env), scratch: scratch}
+}
+
+func TestAClusterNamesTheStepThatHasItsPorts(t *testing.T) {
+	dir := clone(t, repository(t))
+	env := newcomer(t)
+	requireFreePorts(t)
+	forgotten, next := openTerminal(t, dir, env), openTerminal(t, dir, env)
+	forgotten.enter("make run-5")
+	assert.Contains(t, next.enter("make run-7").said, "Step 05 seems to be running there")
+	for _, term := range []*terminal{forgotten, next} {
+		term.await(term.press(controlKeys["ctrl-D"]), "ctrl-D", nil)
+	}
+}
+
+// clone returns the folder of a fresh clone of the last commit.
+func clone(t *testing.T, root string) string {
+	home := emptyHome(t, root)
+	t.Setenv("REPOSITORY", root)
+	succeed(t, home, `git clone --quiet "$REPOSITORY" zeyrho`)
+	return filepath.Join(home, "zeyrho")
+}
+
+// followPages types pages in dir, as one reader whose stores keep their data from page to page.
+func followPages(t *testing.T, dir string, env, pages []string) {
+	requireFreePorts(t)
+	for _, name := range pages {
+		t.Run(strings.ReplaceAll(name, "/", "-"), func(t *testing.T) {
+			r := reader{t: t, page: experimentsOf(t, dir, name), dir: dir, env: env}
 			r.follow()
 		})
+	}
+}
+
+// requireFreePorts protects your own stores: the pages kill and wipe whatever they find on the course's ports.
+func requireFreePorts(t *testing.T) {
+	for port := 7003; port <= 7220; port++ {
+		require.False(t, listens(strconv.Itoa(port)), "port %d is in use: stop your stores first", port)
 	}
 }
 
@@ -60,5 +83,7 @@ func newcomer(t *testing.T) []string {
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOPATH", "GOENV"} {
 		env = append(env, name+"="+strings.TrimSpace(succeed(t, ".", "go env "+name)))
 	}
-	return append(env, "HOME="+t.TempDir(), "NO_COLOR=1")
+	user := "reader-" + rand.Text()
+	t.Cleanup(func() { assert.NoError(t, os.RemoveAll("/tmp/zeyrho-"+user)) }) // where the pages keep their experiments
+	return append(env, "USER="+user, "HOME="+t.TempDir(), "NO_COLOR=1")
 }

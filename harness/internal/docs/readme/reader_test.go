@@ -15,11 +15,10 @@ import (
 
 // reader follows one page. The package comment lists the actions.
 type reader struct {
-	t       *testing.T
-	page    string
-	dir     string
-	env     []string
-	scratch string // takes the place of /tmp/zeyrho
+	t    *testing.T
+	page string
+	dir  string
+	env  []string
 
 	terminals map[int]*terminal
 	current   int
@@ -48,7 +47,7 @@ func (r *reader) follow() {
 		}
 	}
 	for number, term := range r.terminals {
-		assert.True(r.t, term.atBash, "the chapter leaves a program running in terminal %d", number)
+		assert.True(r.t, term.atBash, "the page leaves a program running in terminal %d", number)
 	}
 }
 
@@ -111,7 +110,7 @@ func (r *reader) typeBlock(block []command) {
 		if c.terminal != "" {
 			r.current = r.number(c.terminal)
 		}
-		got := r.terminal().enter(strings.ReplaceAll(c.text, "/tmp/zeyrho", r.scratch))
+		got := r.terminal().enter(c.text)
 		r.said += got.said
 		failed = failed || got.failed
 		require.False(r.t, got.failed && !how.mustFail, "this has failed:\n%s", got.said)

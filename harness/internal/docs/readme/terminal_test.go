@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -44,7 +45,7 @@ type terminal struct {
 func openTerminal(t *testing.T, dir string, env []string) *terminal {
 	bash := exec.Command("bash", "--norc", "--noediting", "-i")
 	bash.Dir = dir
-	bash.Env = append(env, "PS1=‹$?›", "PS2=‹more›", "TERM=dumb", "HISTFILE=")
+	bash.Env = append(slices.Clip(env), "PS1=‹$?›", "PS2=‹more›", "TERM=dumb", "HISTFILE=")
 	keyboard, err := pty.Start(bash)
 	require.NoError(t, err)
 	term := &terminal{t: t, keyboard: keyboard}
