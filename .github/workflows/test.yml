@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        job: [test, lint, house, judge, readme, matrix, newest, race, pages, exercises, simulator, download, languages] # .ci/run all
+        job: [test, lint, house, judge, readme, matrix, newest, race, pages, route, exercises, simulator, download, languages] # .ci/run all
     name: ${{ matrix.job }} (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40

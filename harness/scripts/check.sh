@@ -9,7 +9,7 @@ set -eu
 here=$(dirname "$0")
 . "$here/gotest.sh"
 
-usual='lint house judge readme race pages exercises simulator download'
+usual='lint house judge readme race pages route exercises simulator download'
 jobs=${PARTS:-$usual}
 unset PARTS # our own tests type make too
 export SLOW=1
@@ -55,7 +55,8 @@ run_job() {
 		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
 		;;
 	judge) judge ;;
-	readme) run '' './harness/internal/docs/readme -type' ;;
+	readme) run -skip=^TestTheRoute './harness/internal/docs/readme -type' ;;
+	route) run -run=^TestTheRoute './harness/internal/docs/readme -type' ;;
 	race)
 		find_race
 		run_with_one_alone "$race" "$(with_race "$(tested .)")" $judge

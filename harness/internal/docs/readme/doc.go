@@ -4,6 +4,10 @@
 //
 //	go test -count 1 -timeout 30m ./harness/internal/docs/readme -type
 //
+// One of them, the job route, follows the links called Next, and also types the section "Run it" of
+// each step's page. Then it does all that again, on the data that the first round has left. To type
+// a single page twice, add -run Twice/./docs-07 or -run Twice/./steps-05.
+//
 // In a chapter, every line of an sh block is typed, and every line of another block that begins with
 // a prompt: "$ ", "> ", or "1> " for terminal 1. Where the block shows an answer, the first line must
 // match, apart from its numbers. (harness/listings compares whole outputs.) A server takes up its
