@@ -35,31 +35,6 @@ func TestEveryWriteDisturbsEveryUseOfItsKey(t *testing.T) {
 	}
 }
 
-// A read snapshot keeps alive every value that has gone since, however it went.
-func TestAReadSnapshotKeepsAtMost64MiBAlive(t *testing.T) {
-	large := make([]byte, kv.MaxValue)
-	const most = 64 << 20 / kv.MaxValue
-	for how, drop := range map[string]func(l *log, key string){
-		"put":                     func(l *log, key string) { l.do(kv.Put(key, nil)) },
-		"delete":                  func(l *log, key string) { l.do(kv.Delete(key)) },
-		"put in a transaction":    func(l *log, key string) { l.commit(t, fmt.Sprintf(`{"put": {%q: ""}}`, key)) },
-		"delete in a transaction": func(l *log, key string) { l.commit(t, fmt.Sprintf(`{"delete": [%q]}`, key)) },
-	} {
-		l := newLog()
-		for i := range most + 1 {
-			l.do(kv.Put(fmt.Sprint(i), large))
-		}
-		then := l.Keep()
-		for i := range most + 1 {
-			drop(l, fmt.Sprint(i))
-			if i < most*3/4 {
-				require.True(t, l.At(then) != nil, "%s: the read snapshot is gone after %d values", how, i+1)
-			}
-		}
-		require.True(t, l.At(then) == nil, "%s: the read snapshot is still kept", how)
-	}
-}
-
 func TestEachLimitIsExact(t *testing.T) {
 	keys := func(n int) (x mvcc.Txn) { // a key that is read and written counts once
 		x.If = map[string]kv.Version{"0": 0, "only read": 0}

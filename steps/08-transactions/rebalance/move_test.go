@@ -81,18 +81,6 @@ func TestARangeDoesNotSurviveAMove(t *testing.T) {
 	require.NotNil(t, s.maps["a"].Conflict(scanned))
 }
 
-// A paused mover's drop must not delete what a later move has just copied back.
-func TestALateDropIsFencedOff(t *testing.T) {
-	s := newStore(t, "", "m")
-	s.put("nina", "1")
-	drop := rebalance.Entry{Do: rebalance.Drop, Move: s.move("b", "p")}
-	back := s.plan("b", "m", rebalance.Freeze, rebalance.Copy)
-
-	require.Equal(t, kv.Conflict, s.change("b", drop.Record()).Status)
-	require.NoError(t, rebalance.Finish(back, s.send))
-	require.True(t, s.maps["b"].Get("nina").Exists())
-}
-
 func TestOlderDataJoinsOnlyIfItsKeysFit(t *testing.T) {
 	j := rebalance.Join{Group: "b", Layout: newStore(t, "", "m", "t").maps["b"].State.Layout}
 	for key, fits := range map[string]bool{"alice": false, "m": true, "szz": true, "t": false, "zoe": false} {

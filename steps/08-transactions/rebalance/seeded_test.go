@@ -131,8 +131,8 @@ func (a actor) get(key string) (string, kv.Item) {
 func (a actor) writer() {
 	key := a.letter() + "w"
 	group, it := a.get(key)
-	require.Equal(a.t, a.acked[key].Version, it.Version, key)
-	require.Equal(a.t, a.acked[key].Value, it.Value, key)
+	require.Equal(a.t, a.acked[key].Version, it.Version, "%s was acknowledged at version %d, but a read finds version %d", key, a.acked[key].Version, it.Version)
+	require.Equal(a.t, a.acked[key].Value, it.Value, "%s was acknowledged as %q, but a read finds %q", key, a.acked[key].Value, it.Value)
 
 	a.pause()
 	c := kv.Put(key, fmt.Append(nil, a.rng.Uint32()))
@@ -144,7 +144,7 @@ func (a actor) writer() {
 		return
 	}
 
-	require.Greater(a.t, r.Version, a.highest[key], key)
+	require.Greater(a.t, r.Version, a.highest[key], "%s has had version %d, and a later write gets %d", key, a.highest[key], r.Version)
 	a.highest[key] = r.Version
 	a.acked[key] = kv.Item{Value: c.Value, Version: r.Version}
 	if c.Op == kv.OpDelete {
@@ -185,10 +185,10 @@ func (a actor) audit() {
 	}
 	for _, m := range a.maps {
 		stored += m.Len()
-		require.Empty(a.t, m.InTransit())
+		require.Empty(a.t, m.InTransit(), "every move is over, but keys are still in transit")
 	}
-	require.Equal(a.t, 100*len(letters), sum)
-	require.Equal(a.t, len(letters)+len(a.acked), stored)
+	require.Equal(a.t, 100*len(letters), sum, "money was made or lost")
+	require.Equal(a.t, len(letters)+len(a.acked), stored, "a key is lost, or stored in two groups")
 }
 
 // task is a job that actors do again and again.

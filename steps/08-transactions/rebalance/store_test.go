@@ -1,6 +1,8 @@
 package rebalance_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,6 +39,7 @@ func newStore(t testing.TB, borders ...string) *store {
 
 func (s *store) change(group string, record []byte) kv.Result {
 	s.last[group]++
+	defer s.explainPanic(group)
 	r, err := s.maps[group].Change(s.last[group], record)
 	require.NoError(s.t, err)
 	return r
@@ -44,7 +47,21 @@ func (s *store) change(group string, record []byte) kv.Result {
 
 func (s *store) apply(group string, c kv.Command) kv.Result {
 	s.last[group]++
+	defer s.explainPanic(group)
 	return s.maps[group].Apply(kv.Entry{Version: s.last[group], Command: c})
+}
+
+// explainPanic must be deferred. A tree panics if versions go back, and this says so in a move's terms.
+func (s *store) explainPanic(group string) {
+	why := recover()
+	if why == nil {
+		return
+	}
+	if !strings.Contains(fmt.Sprint(why), "applied after") {
+		panic(why)
+	}
+	s.t.Fatalf("The versions of group %s go back. It had reached version %d, but its entry at index %d gets no higher one; State.Ahead is %d.\n"+
+		"A take may only jump forwards, and Ahead must be the sum of all jumps.", group, s.maps[group].Applied(), s.last[group], s.maps[group].State.Ahead)
 }
 
 // restart rebuilds a group from its keys alone, as from a snapshot.
@@ -78,7 +95,7 @@ func (s *store) ask(g rebalance.Group, withItems bool) (rebalance.Report, error)
 func (s *store) send(g rebalance.Group, r rebalance.Request) error {
 	e, err := rebalance.Check(s.maps[g.Name].State, r, s.ask)
 	if err == nil {
-		require.Equal(s.t, kv.Done, s.change(g.Name, e.Record()).Status)
+		s.checkAnswer(g.Name, e, kv.Done, "The phase belongs to the latest move. It is due, or has been carried out before.")
 	}
 	return err
 }
@@ -99,4 +116,12 @@ func (s *store) plan(group, from string, steps ...rebalance.Step) rebalance.Move
 func (s *store) move(group, from string) rebalance.Move {
 	require.NoError(s.t, rebalance.Finish(s.plan(group, from), s.send))
 	return s.maps["a"].State.Move
+}
+
+// checkAnswer logs e in a group, and fails the test with the story unless the answer is want.
+func (s *store) checkAnswer(group string, e rebalance.Entry, want kv.Status, story string) {
+	s.t.Helper()
+	if got := s.change(group, e.Record()).Status; got != want {
+		s.t.Fatalf("%s\nGroup %s should answer the %s of move %d with %q, but its answer is %q.", story, group, e.Do, e.Move.Number(), want, got)
+	}
 }

@@ -57,9 +57,18 @@ func TestAPrepareHoldsWhatItHasSeenAndWillWrite(t *testing.T) {
 	require.Equal(t, kv.Done.String(), r.Status.String())
 	for key, held := range map[string]bool{"seen": true, "list/1": true, "list/2": true, "put": true, "gone": true, "free": false, "list": false} {
 		before := l.Get(key)
-		require.Equal(t, held, l.put(key, "x").Status == 0, key)
-		require.Equal(t, held, l.add(fmt.Sprintf(`{"put":{"other":"","%s":"y"}}`, key)).Status == 0, key)
-		require.Equal(t, held, l.add(fmt.Sprintf(`{"id":"%s","do":"commit","txn":{"put":{"%[1]s":"z"}}}`, key)).Status == 0, key)
+		check := func(request string, r kv.Result) {
+			switch putOff := twophase.WasPutOff(r); {
+			case held && !putOff:
+				t.Fatalf("A prepared transaction has locked the key %q. So %s that writes it must be put off, but the answer is %q.", key, request, answer(r))
+			case putOff && !held:
+				t.Fatalf("Nobody has locked the key %q, but %s that writes it is put off.", key, request)
+			}
+		}
+		check("a put", l.put(key, "x"))
+		check("a transaction", l.add(fmt.Sprintf(`{"put":{"other":"","%s":"y"}}`, key)))
+		check("a primary's commit", l.add(fmt.Sprintf(`{"id":"%s","do":"commit","txn":{"put":{"%[1]s":"z"}}}`, key)))
+		check("another prepare", l.add(fmt.Sprintf(`{"id":"second %s","do":"prepare","primary":"h","txn":{"put":{"%[1]s":"z"}}}`, key)))
 		if held {
 			require.Equal(t, before, l.Get(key))
 		}
