@@ -107,8 +107,11 @@ nav:
           - "Build: Members": from-scratch/members.md
       - Shards:
           - Sharding: 08-partitions.md
+          - "Step 08: Shards": source/steps/08-transactions/shards.md.md
           - "Build: Shards": from-scratch/shards.md
-      - Two-phase commit: 08-two-phase-commit.md
+      - Two-phase commit:
+          - Two-phase commit: 08-two-phase-commit.md
+          - "Step 08: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
       - What real systems do: real-systems.md
   - Go deeper:
       - Exercises: source/exercises/README.md.md

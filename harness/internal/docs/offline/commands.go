@@ -9,8 +9,8 @@ import (
 // smallStore is the download's folder with our Python stages, which dist.sh fills.
 const smallStore = "small-store"
 
-// stepPage matches the name of a step's README, which is a page of the course.
-var stepPage = regexp.MustCompile(`^source/steps/[^/]+/README\.md\.md$`)
+// stepPage matches the name of a step's README, or of a further lesson next to it. Both are pages of the course.
+var stepPage = regexp.MustCompile(`^source/steps/[^/]+/[^/]+\.md\.md$`)
 
 // isForReaders reports whether a file is a page of the course. Source files and recorded runs are not.
 func isForReaders(name string) bool {
