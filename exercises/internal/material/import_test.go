@@ -17,8 +17,8 @@ func TestOurStoreRunsInAProgramOfYourOwn(t *testing.T) {
 	root, err := filepath.Abs(repository)
 	require.NoError(t, err)
 	for page, c := range map[string]struct{ program, first, second string }{
-		"docs/inside/01-map.md":      {"map.go", "done 1 <nil>\n40 1 <nil>\n", "done 1 <nil>\n40 1 <nil>\n"},
-		"steps/04-journal/README.md": {"journal.go", "started before: \"\"\ndone 2 <nil>\n", "started before: \"|\"\ndone 3 <nil>\n"},
+		"docs/inside/01-map.md":     {"map.go", "done 1 <nil>\n40 1 <nil>\n", "done 1 <nil>\n40 1 <nil>\n"},
+		"docs/inside/04-journal.md": {"journal.go", "started before: \"\"\ndone 2 <nil>\n", "started before: \"|\"\ndone 3 <nil>\n"},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			text, err := os.ReadFile(filepath.Join(root, page))
