@@ -1,6 +1,6 @@
 // Package material answers: does the material that we hand to learners work?
 //
 // It has only tests. They check the list of exercises, the workshop with its projector and sheet,
-// the cluster on three laptops, the starters in each language, and the programs that use a step
-// as a library.
+// the cluster on three laptops, the starters in each language, the programs that use a step
+// as a library, and the instructions for adding a command.
 package material
