@@ -23,7 +23,7 @@ func testProgram() string {
 // failure is the error of a test that fails.
 type failure struct {
 	error
-	test string // the test's full name; empty if it never finished
+	test string // the test's full name; empty if unknown
 }
 
 // climb builds the package's tests and runs the milestones' tests, easiest first, up to the first
@@ -48,7 +48,26 @@ func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 	return passed, nil
 }
 
-var failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
+var (
+	failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
+	hung   = regexp.MustCompile(`running tests:\s+(\S+)`)
+)
+
+// culprit returns the first test that the output of a failed run blames, if any, and what it did.
+func culprit(output string) (name, why string) {
+	for _, m := range failed.FindAllStringSubmatch(output, -1) {
+		if name == "" || strings.HasPrefix(m[1], name+"/") {
+			name = m[1]
+		}
+	}
+	if name != "" {
+		return name, name + " fails"
+	}
+	if m := hung.FindStringSubmatch(output); m != nil {
+		return m[1], m[1] + " never ends. Is there an endless loop or wait?"
+	}
+	return "", "no test finishes. Is there an endless loop?"
+}
 
 // test runs the built tests that match pattern or, if choose is "skip", all the others. They get
 // their own process, where an endless loop or a panic hurts nobody else, and at most the given
@@ -59,12 +78,9 @@ func test(root string, e exercise.Exercise, seconds int, standing, choose, patte
 	if err == nil {
 		return nil
 	}
-	name, why := "", "no test finishes. Is there an endless loop?"
-	for _, m := range failed.FindAllStringSubmatch(err.Error(), -1) {
-		if name == "" || strings.HasPrefix(m[1], name+"/") {
-			name, why = m[1], m[1]+" fails"
-			choose, pattern = "run", strings.TrimSuffix(exercise.Pattern(name), "$")+"$"
-		}
+	name, why := culprit(err.Error())
+	if name != "" {
+		choose, pattern = "run", strings.TrimSuffix(exercise.Pattern(name), "$")+"$"
 	}
 	err = fmt.Errorf("%s\n%snot yet: %s\nAgain:  go test ./%s -%s '%s'", strings.TrimSuffix(err.Error(), "FAIL"), standing, why, e.Package, choose, pattern)
 	return failure{err, name}

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -119,15 +120,19 @@ func begin(e exercise.Exercise, from string) error {
 func try(e exercise.Exercise) error {
 	first := untouched(e)
 	_, base := origin(e.ID)
-	wrong, played := error(nil), false
+	var wrong error
 	if e.Bug == nil {
-		wrong = tests(e, func() error { played = true; return play(e.Cell) })
-		if first && !played && e.Climb == nil && !errors.Is(wrong, errBuild) {
-			_ = play(e.Cell)
+		wrong = tests(e, true)
+		switch {
+		case wrong == nil:
+			fmt.Println("The tests pass.")
+			wrong = play(os.Stdout, e.Cell)
+		case first && e.Climb == nil && !errors.Is(wrong, errBuild):
+			showHarm(e.Cell)
 		}
 	} else if theirs := unlike(base); theirs != nil { // otherwise nothing is left of the bug
-		wrong = play(e.Cell)
-		if wrong == nil && show("go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
+		wrong = play(os.Stdout, e.Cell)
+		if wrong == nil && show(os.Stdout, "go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
 			wrong = errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
 		}
 	}
@@ -154,7 +159,7 @@ func extra(e exercise.Exercise) {
 		return
 	}
 	fmt.Printf("\nThe milestones after %d are extra. If you like, go on:\n\n", len(e.Climb))
-	err := tests(e.WithExtra(), nil)
+	err := tests(e.WithExtra(), false)
 	if err != nil {
 		fmt.Println(strings.Replace(err.Error(), "\nnot yet: ", "\nsolved, and the next extra is open: ", 1))
 		return
@@ -162,10 +167,9 @@ func extra(e exercise.Exercise) {
 	fmt.Println("✓ You have reached those, too.")
 }
 
-// tests runs the exercise's tests up to the first failure, and then the rest of its package's
-// tests, except for advice. Those say little that is new, so next runs at the same time. If next is
-// nil, the rest is left out.
-func tests(e exercise.Exercise, next func() error) error {
+// tests runs the exercise's tests up to the first failure. If withRest is set, the rest of its
+// package's tests follow, except for advice.
+func tests(e exercise.Exercise, withRest bool) error {
 	had, _ := strconv.Atoi(recall(e, "passed"))
 	passed, err := climb(".", e, had)
 	standing := ""
@@ -179,30 +183,35 @@ func tests(e exercise.Exercise, next func() error) error {
 	if err == nil && e.Climb == nil {
 		err = test(".", e, 120, "", "run", e.Tests)
 	}
-	if err == nil && next != nil {
-		fmt.Println("✓ The tests of the exercise pass. Now for the rest.")
-		others := make(chan error)
+	if err == nil && withRest {
 		skip := cmp.Or(e.Tests, ".")
 		if e.Advice != "" {
 			skip += "|" + e.Advice
 		}
-		go func() { others <- test(".", e, 120, standing, "skip", skip) }()
-		said := next()
-		err = cmp.Or(<-others, said)
+		err = test(".", e, 120, standing, "skip", skip)
 	}
 	f, _ := errors.AsType[failure](err)
 	remember(e, "failed", f.test)
 	return err
 }
 
+// showHarm shows what an answer that has failed a test does to a store. A run that finds nothing
+// is not shown, because its ✓ would pass for the verdict.
+func showHarm(c zoo.Cell) {
+	var story strings.Builder
+	if _, harmed := errors.AsType[*exec.ExitError](play(&story, c)); harmed {
+		fmt.Print(story.String())
+	}
+}
+
 // play runs a cell with our harness and your steps.
-func play(c zoo.Cell) error {
+func play(out io.Writer, c zoo.Cell) error {
 	if c.Scenario == "" {
 		return nil
 	}
 	judge, err := harness()
 	if err == nil {
-		err = show(judge, "run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief")
+		err = show(out, judge, "run", "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds), "-brief")
 	}
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 2 {
 		return errors.New("inconclusive: this run says nothing about your answer. Is the machine busy, or the store very slow? Type make try again")
@@ -231,7 +240,7 @@ func watch(e exercise.Exercise) error {
 	for before := ""; ; time.Sleep(300 * time.Millisecond) {
 		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
 			before = now
-			wrong := tests(e, func() error { return nil })
+			wrong := tests(e, true)
 			fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
 			if wrong == nil {
 				extra(e)
@@ -259,7 +268,7 @@ func solution(e exercise.Exercise) error {
 	_, base := origin(e.ID)
 	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- steps ":!*_test.go"`, base); differs == nil {
 		fmt.Println("There is nothing to compare: what you have is what we have.")
-	} else if err := show("git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
+	} else if err := show(os.Stdout, "git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
 		return err
 	}
 	if e.Bug != nil {
@@ -279,14 +288,14 @@ func leave(e exercise.Exercise) error {
 	return goTo(home)
 }
 
-// show runs a command before your eyes. Ctrl-C first ends the command, which may have to clean up,
+// show runs a command and prints it to out. Ctrl-C first ends the command, which may have to clean up,
 // and then the tool.
-func show(name string, args ...string) error {
-	fmt.Printf("\n$ %s %s\n", name, strings.Join(args, " "))
+func show(out io.Writer, name string, args ...string) error {
+	fmt.Fprintf(out, "\n$ %s %s\n", name, strings.Join(args, " "))
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt)
 	cmd := exec.Command(name, args...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, out, os.Stderr
 	err := cmd.Run()
 	if signal.Stop(interrupts); len(interrupts) > 0 {
 		fmt.Fprintln(os.Stderr, "\ninterrupted: your work is as it was")

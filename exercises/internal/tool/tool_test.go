@@ -100,6 +100,7 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 	require.Contains(t, d.do("1.1"), "write  "+greet+":")
 	require.Equal(t, "exercise/1.1\n", d.run("git", "branch", "--show-current"))
 	require.Equal(t, "package greet\n\nimport (\n\t\"errors\"\n\t\"strings\"\n)\n\n// Word is silent.\n//\n// EXERCISE 1.1: it says nothing.\nfunc Word() string { return errors.New(silence).Error() }\n\nconst silence = \"\"\n\nfunc loud() string { return strings.ToUpper(Word()) }\n", d.run("cat", greet))
+	d.write("harness.sh", "echo \"$@\"\nexit 1\n")
 	require.Contains(t, d.refuses("try", "not yet: TestWord fails\nAgain:  go test ./steps/01-a/greet -run '^TestWord$'\n"), "-scenario baseline -steps 01 -world real -seeds 1", "the first time, it also shows what happens to a store")
 	require.NotContains(t, d.refuses("try", "not yet: TestWord fails"), "-scenario")
 	require.Contains(t, d.do("hint"), "Be polite.")
@@ -110,6 +111,7 @@ func TestAnExerciseIsBegunSolvedAndLeft(t *testing.T) {
 
 	d.write(greet, ours)
 	require.Contains(t, d.do("1.1"), "write  "+greet+":9:func Word() string\n", "the comment is gone")
+	d.write("harness.sh", "exit 0\n")
 	require.Contains(t, d.do("try"), "Solved")
 	require.Contains(t, d.do("solution"), "what you have is what we have")
 	d.do("leave")
@@ -186,6 +188,22 @@ func TestAHintFitsTheTestThatFailed(t *testing.T) {
 	require.Equal(t, []string{"- *One.* Conversation 12."}, e.Mistakes(".", "TestConversations/12_fences.txt"))
 	require.Len(t, e.Mistakes(".", "TestConversations/12b_cut.txt"), 1)
 	require.Empty(t, e.Mistakes(".", ""))
+}
+
+func TestAnAnswerThatFailsATestSeesNoTick(t *testing.T) {
+	d := newDesk(t)
+	const page = "exercises/01-a/1-hi/README.md"
+	d.write(page, d.run("cat", page)+"\n- Tests: `Word`\n")
+	d.run("git", "init", "-q", "-b", "main")
+	d.commit()
+	ours := d.run("cat", greet)
+	d.do("1.1")
+	d.write("harness.sh", "echo ✓ pass\n")
+	require.NotContains(t, d.refuses("try", "TestWord fails"), "✓", "the first try, in which the harness runs all the same")
+
+	d.write(greet, ours)
+	d.write("steps/01-a/greet/rest_test.go", "package greet\n\nimport \"testing\"\n\nfunc TestRest(t *testing.T) { t.Fail() }\n")
+	require.NotContains(t, d.refuses("try", "TestRest fails"), "✓", "one of the package's other tests")
 }
 
 func TestTheLastLineNamesThePromiseAndTheCommandThatShowsItAgain(t *testing.T) {
