@@ -44,7 +44,7 @@ func TestAVersionIsNeverUsedTwice(t *testing.T) {
 	assert.Greater(t, again, seen)
 
 	r := n.do(kv.Put("k", []byte("mine")).IfVersion(seen))
-	assert.Equal(t, kv.Result{Status: kv.Conflict, Version: again}, r)
+	requireResult(t, kv.Result{Status: kv.Conflict, Version: again}, r, "a key was deleted and put again, so its old version must not match")
 	assert.Equal(t, "same", string(n.Get("k").Value))
 }
 
@@ -62,6 +62,7 @@ func TestTheVersionOfAKeyIsThatOfItsLastPut(t *testing.T) {
 func TestMissingAndEmptyDiffer(t *testing.T) {
 	n := newNumbered()
 	n.do(kv.Put("empty", nil))
+	require.NotNil(t, n.Get("empty").Value, "an empty value must not be stored as nil, which stands for an absent key")
 	assert.Equal(t, kv.Item{Key: "empty", Value: []byte{}, Version: 1}, n.Get("empty"))
 	assert.True(t, n.Get("empty").Exists())
 	assert.Equal(t, kv.Item{Key: "missing"}, n.Get("missing"))
@@ -78,7 +79,7 @@ func TestNobodyChangesTheMapThroughASlice(t *testing.T) {
 
 	given[0], got[1], scanned[2] = '!', '!', '!'
 	_ = append(got[:0], "other"...)
-	assert.Equal(t, "value", string(n.Get("k").Value))
+	require.Equal(t, "value", string(n.Get("k").Value), "the map shares its bytes with a caller: !alue points to Apply, va!ue to Scan, and other to Get")
 
 	kept := n.Get("k").Value
 	n.put("k", "later")
@@ -108,35 +109,35 @@ func TestAConditionThatFailsUsesUpAVersionAndChangesNothing(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			n := newNumbered()
 			n.put("there", "old")
-			assert.Equal(t, test.want, n.do(test.command))
-			assert.Equal(t, kv.Version(2), n.Applied())
-			assert.Equal(t, []kv.Item{there}, n.Scan(kv.Range{}).Items)
+			requireResult(t, test.want, n.do(test.command), `the map holds only "there", at version 1, and a refusal names the key's current version`)
+			assert.Equal(t, 2, int(n.Applied()), "a refused entry must use up its version too")
+			assert.Equal(t, []kv.Item{there}, n.Scan(kv.Range{}).Items, "a refused command must leave the keys alone")
 		})
 	}
 }
 
 func TestAConditionThatHoldsIsNoHindrance(t *testing.T) {
 	n := newNumbered()
-	assert.Equal(t, kv.Result{Status: kv.Done, Version: 1}, n.do(kv.Put("k", nil).IfAbsent()))
-	assert.Equal(t, kv.Result{Status: kv.Done, Version: 2}, n.do(kv.Put("k", nil).IfVersion(1)))
-	assert.Equal(t, kv.Result{Status: kv.Done, Version: 3}, n.do(kv.Delete("k").IfVersion(2)))
-	assert.Equal(t, 0, n.Len())
+	requireResult(t, kv.Result{Status: kv.Done, Version: 1}, n.do(kv.Put("k", nil).IfAbsent()), "a put if absent, of a new key")
+	requireResult(t, kv.Result{Status: kv.Done, Version: 2}, n.do(kv.Put("k", nil).IfVersion(1)), "a put if 1, of a key that entry 1 has set")
+	requireResult(t, kv.Result{Status: kv.Done, Version: 3}, n.do(kv.Delete("k").IfVersion(2)), "a delete if 2, of a key that entry 2 has set")
+	assert.Equal(t, 0, n.Len(), "a delete must remove its key from the map")
 }
 
 func TestAnEntryIsNotAppliedTwiceNorOutOfOrder(t *testing.T) {
 	m := kv.NewMap()
 	m.Apply(kv.Entry{Version: 5, Command: kv.Put("k", []byte("5"))})
 	for _, v := range []kv.Version{5, 4, 0} {
-		assert.Panics(t, func() { m.Apply(kv.Entry{Version: v, Command: kv.Put("k", nil)}) })
+		assert.Panics(t, func() { m.Apply(kv.Entry{Version: v, Command: kv.Put("k", nil)}) }, "entry %d comes after entry 5, so Apply must panic", v)
 	}
-	assert.Equal(t, kv.Version(5), m.Applied())
-	assert.Equal(t, "5", string(m.Get("k").Value))
+	assert.Equal(t, kv.Version(5), m.Applied(), "Apply must panic before it changes anything")
+	assert.Equal(t, "5", string(m.Get("k").Value), "a late entry has changed the value")
 	assert.Equal(t, kv.Result{Status: kv.Done, Version: 9},
 		m.Apply(kv.Entry{Version: 9, Command: kv.Delete("k")}), "gaps are allowed")
 }
 
 func TestACommandWithoutAnOpIsNoticed(t *testing.T) {
-	assert.Panics(t, func() { newNumbered().do(kv.Command{Key: "k"}) })
+	assert.Panics(t, func() { newNumbered().do(kv.Command{Key: "k"}) }, "Apply must panic if the op is neither put nor delete")
 }
 
 func TestAScanIsSortedByBytes(t *testing.T) {
@@ -144,7 +145,7 @@ func TestAScanIsSortedByBytes(t *testing.T) {
 	for _, k := range strings.Fields("é b a10 a a2 Z ~ 日本") {
 		n.put(k, k)
 	}
-	assert.Equal(t, "Z a a10 a2 b ~ é 日本", keys(n.Scan(kv.Range{})))
+	assert.Equal(t, "Z a a10 a2 b ~ é 日本", keys(n.Scan(kv.Range{})), "the keys of a page must be sorted")
 }
 
 func TestAScanKeepsToItsRange(t *testing.T) {
@@ -172,8 +173,8 @@ func TestAScanKeepsToItsRange(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p := n.Scan(test.r)
-			assert.Equal(t, test.want, keys(p))
-			assert.Equal(t, test.more, p.More, "More")
+			assert.Equal(t, test.want, keys(p), "the keys of the range %+v", test.r)
+			assert.Equal(t, test.more, p.More, "More must say whether the range has keys after %q", keys(p))
 		})
 	}
 }
@@ -205,7 +206,7 @@ func TestAPageBeginsWithTheFirstKeysHoweverManyThereAre(t *testing.T) {
 	}
 	for _, limit := range []int{1, 7, kv.MaxScan} {
 		p := n.Scan(kv.Range{After: "0099", Limit: limit})
-		assert.Equal(t, strings.Join(all[100:100+limit], " "), keys(p))
+		assert.Equal(t, strings.Join(all[100:100+limit], " "), keys(p), "a page must hold the first keys of its range, however many follow")
 		assert.True(t, p.More)
 	}
 }
@@ -220,7 +221,7 @@ func TestAScanNeedsNoRoomForKeysThatItDoesNotShow(t *testing.T) {
 	p := m.Scan(kv.Range{Limit: 10})
 	runtime.ReadMemStats(&after)
 	require.Len(t, p.Items, 10)
-	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(100<<10), "bytes for a page of ten keys")
+	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(100<<10), "a page of ten keys has allocated this many bytes: it must not collect all 100,000")
 }
 
 func TestAPageHoldsAtMostMaxScanItems(t *testing.T) {
@@ -230,7 +231,7 @@ func TestAPageHoldsAtMostMaxScanItems(t *testing.T) {
 	}
 	for _, limit := range []int{0, kv.MaxScan, kv.MaxScan + 1} {
 		p := n.Scan(kv.Range{Limit: limit})
-		assert.Len(t, p.Items, kv.MaxScan)
+		assert.Equal(t, kv.MaxScan, len(p.Items), "with the limit %d, a page must end at Range.Max", limit)
 		assert.True(t, p.More)
 	}
 }
@@ -242,9 +243,15 @@ func TestAPageEndsOnceItHoldsMaxPageBytes(t *testing.T) {
 		n.do(kv.Put(k, big))
 	}
 	first := n.Scan(kv.Range{})
-	assert.Equal(t, "a b c d", keys(first))
-	assert.True(t, first.More)
+	assert.Equal(t, "a b c d", keys(first), "each value has 1 MiB, and a page must end once it holds MaxPage bytes")
+	assert.True(t, first.More, "a page that MaxPage cuts short must set More")
 	last := n.Scan(kv.Range{After: "d"})
 	assert.Equal(t, "e", keys(last))
 	assert.False(t, last.More)
+}
+
+// requireResult compares two results as text, so that a failure shows the status by its name.
+func requireResult(t *testing.T, want, got kv.Result, why string) {
+	t.Helper()
+	require.Equal(t, fmt.Sprintf("%+v", want), fmt.Sprintf("%+v", got), why)
 }

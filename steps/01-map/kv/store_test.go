@@ -38,7 +38,7 @@ func TestUpdateStartsAgainWhenSomebodyWasFaster(t *testing.T) {
 		return append(old, " + mine"...), nil
 	})
 	require.NoError(t, err)
-	assert.Equal(t, []string{"", "rival 2", "rival 1", "rival 0"}, saw)
+	require.Equal(t, []string{"", "rival 2", "rival 1", "rival 0"}, saw, "a rival wrote before each of the first three puts, and change must be called with each new value")
 	it, _ := s.Get(t.Context(), "k")
 	assert.Equal(t, kv.Item{Key: "k", Value: []byte("rival 0 + mine"), Version: r.Version}, it)
 }
@@ -51,9 +51,10 @@ func TestUpdateEndsWithItsContext(t *testing.T) {
 		if tries++; tries == 10 {
 			cancel()
 		}
+		require.LessOrEqual(t, tries, 10, "the context has ended, but Update tries again")
 		return nil, nil
 	})
-	assert.ErrorIs(t, err, context.Canceled)
+	assert.ErrorIs(t, err, context.Canceled, "Update must return the context's error")
 	assert.Equal(t, 10, tries)
 }
 
@@ -64,16 +65,16 @@ func TestUpdatePutsNothingWhenTheChangeFails(t *testing.T) {
 		assert.Nil(t, old, "an absent key")
 		return []byte("x"), refused
 	})
-	assert.ErrorIs(t, err, refused)
+	assert.ErrorIs(t, err, refused, "Update must return change's error")
 	it, _ := s.Get(t.Context(), "k")
-	assert.False(t, it.Exists())
+	assert.False(t, it.Exists(), "change has failed, so nothing may be written")
 }
 
 func TestUpdatePassesOnWhatTheStoreSays(t *testing.T) {
 	_, err := kv.Update(t.Context(), store.Open(), "", nil)
-	assert.ErrorIs(t, err, kv.ErrInvalid)
+	assert.ErrorIs(t, err, kv.ErrInvalid, "Update must return Get's error")
 	_, err = kv.Update(t.Context(), store.Open(), "k", func([]byte) ([]byte, error) {
 		return make([]byte, kv.MaxValue+1), nil
 	})
-	assert.ErrorIs(t, err, kv.ErrInvalid)
+	assert.ErrorIs(t, err, kv.ErrInvalid, "Update must return Do's error")
 }

@@ -133,14 +133,15 @@ func TestAPageOfAScanIsOneInstant(t *testing.T) {
 func checkInstant(t *testing.T, s kv.Store, keys int) {
 	p, err := s.Scan(t.Context(), kv.Range{})
 	require.NoError(t, err)
-	require.Len(t, p.Items, keys)
+	require.Len(t, p.Items, keys, "a page must hold the keys of all stripes")
+	require.IsIncreasing(t, keysOf(p), "the keys of all stripes must be sorted together")
 	round := func(i int) int {
 		n, err := strconv.Atoi(string(p.Items[i].Value))
 		require.NoError(t, err)
 		return n
 	}
 	for i := 1; i < keys; i++ {
-		require.LessOrEqual(t, round(i), round(i-1), "key %d is ahead of key %d", i, i-1)
+		require.LessOrEqual(t, round(i), round(i-1), "key %d is ahead of key %d, which is always written first: the page does not show one instant", i, i-1)
 	}
 	require.LessOrEqual(t, round(0)-round(keys-1), 1, "the first key and the last")
 }
@@ -186,7 +187,10 @@ func compare(t *testing.T, one, many kv.Store) {
 		if random.IntN(2) == 0 {
 			r.After = fmt.Sprint("k", random.IntN(300))
 		}
-		assert.Equal(t, scan(t, one, r), scan(t, many, r), "%+v", r)
+		want, got := scan(t, one, r), scan(t, many, r)
+		require.Equal(t, keysOf(want), keysOf(got), "for %+v, the stripes must list the same keys as one map", r)
+		require.Equal(t, want.More, got.More, "for %+v, More must say whether any keys follow", r)
+		require.Equal(t, want, got, "the values and versions for %+v", r)
 	}
 }
 
@@ -293,7 +297,7 @@ func TestBadRequestsAreRefusedAndChangeNothing(t *testing.T) {
 		_, err = s.Do(t.Context(), kv.Command{Key: "a"})
 		assert.ErrorIs(t, err, kv.ErrInvalid)
 		_, err = s.Scan(t.Context(), kv.Range{Limit: -1})
-		assert.ErrorIs(t, err, kv.ErrInvalid)
+		assert.ErrorIs(t, err, kv.ErrInvalid, "Scan must check its range, and refuse a negative limit")
 		assert.Equal(t, kv.Version(1), put(t, s, "a", "1"))
 	})
 }
@@ -337,4 +341,16 @@ func Example_noLostUpdate() {
 	// mine: done
 	// yours: conflict
 	// two more visits than 10: 12
+}
+
+func TestStripesHaveMoreIfAnyOfThemHas(t *testing.T) {
+	keys := []string{"a", "b", "c", "d"} // each of the two stripes gets two
+	for i, first := range keys {
+		for _, second := range keys[i+1:] {
+			s := locked.NewSharded(2)
+			put(t, s, first, "")
+			put(t, s, second, "")
+			require.True(t, scan(t, s, kv.Range{Limit: 1}).More, "the page ends with %q, and %q follows, so More must be set", first, second)
+		}
+	}
 }

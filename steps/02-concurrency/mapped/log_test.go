@@ -49,7 +49,7 @@ func (m *memory) Write(at uint64, b []byte) {
 func replay(t *testing.T, m mapped.Memory) []kv.Entry {
 	t.Helper()
 	entries, err := drain(mapped.NewReader(m))
-	require.NoError(t, err)
+	require.NoError(t, err, "the published length must cover whole frames and nothing else")
 	return entries
 }
 
@@ -136,7 +136,7 @@ func TestAReaderSeesWholeCommandsOnlyAfterAnyStore(t *testing.T) {
 	looks := 0
 	m.stored = func() {
 		entries, err := drain(reader)
-		require.NoError(t, err)
+		require.NoError(t, err, "a reader looked during Append, and found a published frame that was not whole")
 		seen = append(seen, entries...)
 		looks++
 	}
@@ -166,17 +166,17 @@ func TestAFullLogStaysAsItIs(t *testing.T) {
 	appendCommand(t, m, kv.Put("a", []byte("2")))
 	want, remains := replay(t, m), bytes.Clone(m.bytes)
 
-	assert.ErrorIs(t, mapped.Append(m, codec.Append(nil, kv.Put("a", []byte("a longer one")))), mapped.ErrFull)
+	assert.ErrorIs(t, mapped.Append(m, codec.Append(nil, kv.Put("a", []byte("a longer one")))), mapped.ErrFull, "the payload would fit, but its frame does not")
 
 	assert.Equal(t, want, replay(t, m))
-	assert.Equal(t, remains, m.bytes)
+	assert.Equal(t, remains, m.bytes, "a refused Append must write nothing")
 }
 
 func TestALogCanBeFilledToItsLastByte(t *testing.T) {
 	payload := codec.Append(nil, kv.Put("a", make([]byte, 4))) // 24 bytes, plus a header of 8
 	m := newMemory(3*32, 8)
 	for range 3 {
-		require.NoError(t, mapped.Append(m, payload))
+		require.NoError(t, mapped.Append(m, payload), "a frame that ends at the last byte still fits")
 	}
 	assert.ErrorIs(t, mapped.Append(m, payload), mapped.ErrFull)
 	assert.Len(t, replay(t, m), 3)
@@ -214,7 +214,8 @@ func TestAnImpossibleLengthIsRefused(t *testing.T) {
 		_, _, err := reader.Next()
 		assert.ErrorIs(t, err, mapped.ErrDamaged, "%d", length)
 		if length > m.Size() {
-			assert.ErrorIs(t, mapped.Append(m, nil), mapped.ErrDamaged, "%d", length)
+			require.NotPanics(t, func() { err = mapped.Append(m, nil) }, "Append must check the published length, here %d in a file of %d bytes", length, m.Size())
+			assert.ErrorIs(t, err, mapped.ErrDamaged, "the published length %d lies beyond the file", length)
 		}
 		m.published = good
 	}

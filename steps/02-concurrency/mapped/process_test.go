@@ -242,7 +242,7 @@ func TestAStoppedWriterHoldsUpWritersAndNotReaders(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	_, err := s.Do(ctx, kv.Put("a", nil))
-	assert.ErrorIs(t, err, mapped.ErrBusy)
+	assert.ErrorIs(t, err, mapped.ErrBusy, "a paused process holds the lock, so a writer must wait until its context ends, and then return ErrBusy")
 
 	c.resume()
 	assert.Equal(t, kv.Done, do(t, s, kv.Put("a", nil)).Status, "the lock was its own, and it gave it back")

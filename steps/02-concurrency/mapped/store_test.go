@@ -128,8 +128,8 @@ func TestAWriterWaitsForTheLockAndAReaderDoesNot(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
 	_, err := mine.Do(ctx, kv.Put("a", []byte("2")))
-	assert.ErrorIs(t, err, mapped.ErrBusy)
-	assert.ErrorIs(t, err, context.DeadlineExceeded)
+	assert.ErrorIs(t, err, mapped.ErrBusy, "somebody else holds the lock, so a writer must wait until its context ends, and then return ErrBusy")
+	assert.ErrorIs(t, err, context.DeadlineExceeded, "the error must wrap the context's cause too")
 	assert.NotErrorIs(t, err, kv.ErrUnknown)
 	assert.ErrorContains(t, err, "nothing has happened")
 

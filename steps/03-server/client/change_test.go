@@ -66,7 +66,7 @@ func TestARefusedChangeMayHaveHappenedBefore(t *testing.T) {
 		changes(t, n, server.NewProblem(http.StatusGone, "gone", "no"))
 		n.lose = first(1, isChange)
 		_, err := dial(t, n, client.Config{}).Change(t.Context(), "/change", nil)
-		require.ErrorIs(t, err, kv.ErrUnknown)
+		require.ErrorIs(t, err, kv.ErrUnknown, "the first try got no answer, and the refusal of the second says nothing about it")
 		_, ok := errors.AsType[*server.Problem](err)
 		require.False(t, ok)
 	})

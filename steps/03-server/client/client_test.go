@@ -278,13 +278,13 @@ func TestWhoCannotBeHelpedIsToldWhatToDo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := dial(t, newNetwork(), client.Config{Attempts: 3, Advice: func() string { return "start the server" }})
 		_, err := c.Get(t.Context(), "k")
-		require.ErrorContains(t, err, "(tries: 3); start the server")
+		require.ErrorContains(t, err, "(tries: 3); start the server", "with Attempts: 3, retry must return givenUp after the third try")
 		_, err = c.Do(t.Context(), put("k", "v"))
 		require.ErrorContains(t, err, "(tries: 3); start the server")
 		ctx, giveUp := context.WithCancel(t.Context())
 		giveUp()
 		_, err = c.Get(ctx, "k")
-		require.ErrorContains(t, err, "(tries: 1)")
+		require.ErrorContains(t, err, "(tries: 1)", "retry must give up once its context has ended")
 		require.NotContains(t, err.Error(), "start", "a caller that gave up did not ask for advice")
 	})
 }

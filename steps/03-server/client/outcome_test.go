@@ -43,7 +43,7 @@ func TestSilenceIsNeverTakenForANo(t *testing.T) {
 		c := dial(t, n, client.Config{})
 		n.lose = isPut
 		_, err := c.Do(t.Context(), put("k", "v"))
-		require.ErrorIs(t, err, kv.ErrUnknown)
+		require.ErrorIs(t, err, kv.ErrUnknown, "the request went out and no answer came, so it may have happened")
 		it, err := store.Get(t.Context(), "k")
 		require.NoError(t, err)
 		require.EqualValues(t, 1, it.Version, "it has happened, and once")
@@ -63,7 +63,7 @@ func TestALaterRefusalDoesNotSettleAnEarlierSilence(t *testing.T) {
 			return false
 		}
 		_, err := c.Do(t.Context(), put("k", "v"))
-		require.ErrorIs(t, err, kv.ErrUnknown)
+		require.ErrorIs(t, err, kv.ErrUnknown, "the first try got no answer, and the refused connection of the second says nothing about it")
 		require.ErrorContains(t, err, "refused")
 	})
 }
@@ -102,7 +102,7 @@ func TestAForgottenSessionIsReplacedIfNothingCanHaveHappened(t *testing.T) {
 		a, b := dial(t, n, client.Config{}), dial(t, n, client.Config{})
 		for i := range 6 {
 			r, err := []*client.Client{a, b}[i%2].Do(t.Context(), put("k", "v"))
-			require.NoError(t, err)
+			require.NoError(t, err, "the session is forgotten and no earlier copy went out, so the write must go on in a new session")
 			require.EqualValues(t, i+1, r.Version)
 		}
 	})
@@ -144,7 +144,7 @@ func TestAForgottenSessionLeavesARetryUnknown(t *testing.T) {
 			return false
 		}
 		_, err := c.Do(t.Context(), put("k", "v"))
-		require.ErrorIs(t, err, kv.ErrUnknown)
+		require.ErrorIs(t, err, kv.ErrUnknown, "one copy got no answer, and the next found its session forgotten: the first may have been applied")
 		r, err := c.Do(t.Context(), put("k", "w"))
 		require.NoError(t, err)
 		require.EqualValues(t, 2, r.Version, "it was applied once, and the client goes on")
@@ -264,11 +264,11 @@ func TestABusyServerIsGivenTheTimeThatItAsksFor(t *testing.T) {
 			c := dial(t, refusals(t, 3, overloaded(after)), client.Config{})
 			began := time.Now()
 			r, err := c.Do(t.Context(), put("k", "v"))
-			require.NoError(t, err)
+			require.NoError(t, err, "three tries were refused with Retry-After: %s, and the fourth would have succeeded", after)
 			require.EqualValues(t, 7, r.Version)
 			took := time.Since(began).Round(10 * time.Millisecond)
-			require.GreaterOrEqual(t, took, bounds[0], after)
-			require.LessOrEqual(t, took, bounds[1], after)
+			require.GreaterOrEqual(t, took, bounds[0], "three pauses after Retry-After: %s were too short", after)
+			require.LessOrEqual(t, took, bounds[1], "three pauses after Retry-After: %s were too long", after)
 		})
 	}
 }
@@ -303,7 +303,7 @@ func TestARefusalOfEveryTryIsANo(t *testing.T) {
 		c := dial(t, refusals(t, 100, overloaded("1")), client.Config{Attempts: 3})
 		_, err := c.Do(t.Context(), put("k", "v"))
 		require.ErrorContains(t, err, "busy")
-		require.NotErrorIs(t, err, kv.ErrUnknown)
+		require.NotErrorIs(t, err, kv.ErrUnknown, "every copy was refused, so the write certainly did not happen")
 	})
 }
 
@@ -357,9 +357,9 @@ func TestOnlyARefusalOfOurServerIsANo(t *testing.T) {
 			_, err := dial(t, n, client.Config{Attempts: 3}).Do(t.Context(), put("k", "v"))
 			require.Error(t, err)
 			if c.unknown {
-				require.ErrorIs(t, err, kv.ErrUnknown, "%d %s", c.status, c.body)
+				require.ErrorIs(t, err, kv.ErrUnknown, "the answer %d %s leaves the outcome open", c.status, c.body)
 			} else {
-				require.NotErrorIs(t, err, kv.ErrUnknown, "%d %s", c.status, c.body)
+				require.NotErrorIs(t, err, kv.ErrUnknown, "the answer %d %s is a plain no", c.status, c.body)
 			}
 		})
 	}
@@ -399,5 +399,21 @@ func TestAnAnswerThatBreaksOffIsNone(t *testing.T) {
 		it, err := dial(t, n, client.Config{}).Get(t.Context(), "k")
 		require.NoError(t, err)
 		require.Equal(t, "xxxxxyyyyy", string(it.Value))
+	})
+}
+
+func TestWithoutAConnectionNothingWasSent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork()
+		stop := serve(t, n, newStore(10), server.Config{})
+		c := dial(t, n, client.Config{})
+		_, err := c.Do(t.Context(), put("k", "v")) // opens the session
+		require.NoError(t, err)
+		stop()
+		synctest.Wait()
+
+		_, err = c.Do(t.Context(), put("k", "w"))
+		require.Error(t, err)
+		require.NotErrorIs(t, err, kv.ErrUnknown, "no try got a connection, so the write certainly did not happen")
 	})
 }

@@ -38,12 +38,12 @@ func TestARetriedCommandIsAppliedOnce(t *testing.T) {
 	s := session.NewStore(locked.NewMap(), session.NewTable("inc", 10))
 	id := session.Identity{Session: open(t, s), Number: 1}
 	first, err := s.DoOnce(t.Context(), id, kv.Put("k", []byte("1")))
-	require.NoError(t, err)
+	require.NoError(t, err, "a session's first request is fresh")
 	_, err = s.Do(t.Context(), kv.Put("k", []byte("2"))) // somebody else
 	require.NoError(t, err)
 	again, err := s.DoOnce(t.Context(), id, kv.Put("k", []byte("1")))
-	require.NoError(t, err)
-	require.Equal(t, first, again, "a retry gets the answer of the first try")
+	require.NoError(t, err, "a retry must get the answer that Record was given")
+	require.Equal(t, fmt.Sprintf("%+v", first), fmt.Sprintf("%+v", again), "a retry gets the answer of the first try")
 	it, err := s.Get(t.Context(), "k")
 	require.NoError(t, err)
 	require.Equal(t, "2", string(it.Value), "the retry must not undo what came after the first try")
@@ -87,9 +87,9 @@ func TestAnUnknownFateIsNotTriedAgain(t *testing.T) {
 	id := session.Identity{Session: open(t, s), Number: 1}
 	for range 3 {
 		_, err := s.DoOnce(t.Context(), id, kv.Put("k", nil))
-		require.ErrorIs(t, err, kv.ErrUnknown)
+		require.ErrorIs(t, err, kv.ErrUnknown, "the zero Result in a slot means that nobody knows the outcome, and a retry must be told so")
 	}
-	require.Equal(t, 1, calls)
+	require.Equal(t, 1, calls, "a request that may have happened must not be applied again")
 }
 
 func TestAPanicLeavesTheFateUnknownAndNothingStuck(t *testing.T) {

@@ -19,26 +19,26 @@ func TestARecordedRequestIsNeverFreshAgain(t *testing.T) {
 	first := session.Identity{Session: table.Open(1), Number: 1}
 	_, fresh, err := table.Answer(first)
 	require.NoError(t, err)
-	require.True(t, fresh)
+	require.True(t, fresh, "a session's first request is fresh")
 
 	table.Record(first, done(7))
 	r, fresh, err := table.Answer(first)
 	require.NoError(t, err)
-	require.False(t, fresh)
+	require.False(t, fresh, "a recorded request is not fresh")
 	require.Equal(t, done(7), r, "the answer that was given the first time")
 
 	third := session.Identity{Session: first.Session, Number: 3} // numbers may have gaps
 	table.Record(third, done(8))
 	for _, old := range []uint64{1, 2} {
 		_, fresh, err = table.Answer(session.Identity{Session: first.Session, Number: old})
-		require.ErrorIs(t, err, session.ErrSuperseded)
+		require.ErrorIs(t, err, session.ErrSuperseded, "request 3 was recorded after request 1, and now request %d arrives", old)
 		require.ErrorIs(t, err, kv.ErrUnknown)
-		require.False(t, fresh)
+		require.False(t, fresh, "a superseded request is not fresh")
 	}
 	table.Record(first, done(9)) // too late, so it has no effect
 	r, _, err = table.Answer(third)
 	require.NoError(t, err)
-	require.Equal(t, done(8), r)
+	require.True(t, r == done(8), "Record must ignore request 1, which is not fresh, but now request 3 is answered with %+v", r)
 }
 
 func TestAFateThatNobodyKnowsStaysUnknown(t *testing.T) {
@@ -47,7 +47,7 @@ func TestAFateThatNobodyKnowsStaysUnknown(t *testing.T) {
 	table.Record(id, kv.Result{})
 	_, fresh, err := table.Answer(id)
 	require.False(t, fresh)
-	require.ErrorIs(t, err, kv.ErrUnknown)
+	require.ErrorIs(t, err, kv.ErrUnknown, "the zero Result in a slot means that nobody knows the outcome")
 	require.NotErrorIs(t, err, session.ErrForgotten)
 }
 
@@ -59,7 +59,7 @@ func TestTheStillestSessionIsForgottenFirst(t *testing.T) {
 	d := table.Open(4)
 	require.Equal(t, 3, table.Len())
 	_, _, err := table.Answer(session.Identity{Session: b, Number: 1})
-	require.ErrorIs(t, err, session.ErrForgotten)
+	require.ErrorIs(t, err, session.ErrForgotten, "this session was idle longest, since only Record moves one to the back, so it has been forgotten")
 	require.ErrorIs(t, err, kv.ErrUnknown)
 	for _, id := range []session.ID{a, c, d} {
 		_, fresh, err := table.Answer(session.Identity{Session: id, Number: 2})
@@ -211,7 +211,7 @@ func TestANumberIsForOneRequest(t *testing.T) {
 			"border": kv.Put("k1", nil),
 		} {
 			got, fresh, err := table.Answer(id.Of(other))
-			require.ErrorIs(t, err, session.ErrReused, what)
+			require.ErrorIs(t, err, session.ErrReused, "the same number with another checksum is not a retry (changed: %s)", what)
 			require.NotErrorIs(t, err, kv.ErrUnknown, "it certainly did not happen")
 			require.Zero(t, got)
 			require.False(t, fresh)

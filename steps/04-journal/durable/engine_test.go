@@ -19,6 +19,26 @@ import (
 
 func command(c kv.Command) machine.Request { return machine.Request{Command: c} }
 
+func TestABatchIsAppliedAtTheIndexesOfItsEntries(t *testing.T) {
+	defer watchLock()()
+	e := openEngine(t, newMemory(), durable.Config{})
+	request := command(kv.Put("k", nil))
+	const rule = "the log ended at index 1, so a batch of three must be applied at the indexes 2, 3 and 4"
+	defer func() {
+		if p := recover(); p != nil {
+			t.Fatalf("%s, but Commit panics: %v", rule, p)
+		}
+	}()
+
+	answers, err := e.Commit([]machine.Request{request, request, request})
+	require.NoError(t, err)
+	var indexes []int
+	for _, a := range answers {
+		indexes = append(indexes, int(a.Result.Version))
+	}
+	require.Equal(t, []int{2, 3, 4}, indexes, rule)
+}
+
 func TestABatchIsOneWriteAndOneSync(t *testing.T) {
 	defer watchLock()()
 	d := newMemory()
@@ -42,7 +62,8 @@ func TestABatchIsOneWriteAndOneSync(t *testing.T) {
 	require.Equal(t, got[2], got[3])
 	require.ErrorIs(t, got[4].Err, session.ErrForgotten)
 	require.Equal(t, machine.Answer{Result: kv.Result{Status: kv.Conflict, Version: 4}}, got[5])
-	require.Equal(t, durable.Stats{Keys: 1, Sessions: 1, Last: 7, Synced: 7, Syncs: 2}, e.Stats())
+	want := durable.Stats{Keys: 1, Sessions: 1, Last: 7, Synced: 7, Syncs: 2}
+	require.Equal(t, fmt.Sprintf("%+v", want), fmt.Sprintf("%+v", e.Stats()), "the figures must be counted after the batch is applied")
 }
 
 func TestABatchOfNothingIsNothing(t *testing.T) {
@@ -62,8 +83,8 @@ func TestALazyEngineLeavesTheSyncToOthers(t *testing.T) {
 	syncs := d.count("sync")
 	_, err := e.Commit([]machine.Request{command(kv.Put("k", nil))})
 	require.NoError(t, err)
-	require.True(t, e.Get("k").Exists())
-	require.Equal(t, syncs, d.count("sync"))
+	require.True(t, e.Get("k").Exists(), "a lazy engine must apply its batch too")
+	require.Equal(t, syncs, d.count("sync"), "with Config.Lazy, Commit must not sync")
 	require.Less(t, e.Stats().Synced, e.Stats().Last)
 	require.NoError(t, e.Sync())
 	require.Equal(t, syncs+1, d.count("sync"))

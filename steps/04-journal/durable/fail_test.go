@@ -45,7 +45,7 @@ func TestAFailedSyncIsTheEnd(t *testing.T) {
 		require.ErrorIs(t, s.Err(), syscall.EIO)
 		err := (<-queued).err
 		require.Error(t, err)
-		require.NotErrorIs(t, err, kv.ErrUnknown, "this request was not written down")
+		require.NotErrorIs(t, err, kv.ErrUnknown, "the engine had failed already, so this request was not written down and gets a plain no")
 
 		syncs, appends := d.count("sync"), d.count("append")
 		requireOver(t, s, id)
@@ -105,7 +105,7 @@ func TestAKeptAnswerThatMayBeLostIsNotGivenAfterTheEnd(t *testing.T) {
 			return nil
 		})
 		_, err = s.Do(t.Context(), kv.Put("k2", nil))
-		require.ErrorIs(t, err, kv.ErrUnknown)
+		require.ErrorIs(t, err, kv.ErrUnknown, "the append failed and could not be undone, so the write may have happened")
 		_, err = s.DoOnce(t.Context(), id, kv.Put("k", nil))
 		require.ErrorIs(t, err, kv.ErrUnknown, "it was applied, and the next start may well find it")
 		require.ErrorIs(t, s.Close(), syscall.EIO)

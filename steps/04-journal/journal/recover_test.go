@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"reflect"
 	"regexp"
 	"runtime"
 	"strconv"
@@ -27,8 +28,8 @@ func requireDamaged(t *testing.T, m *memory, file, what string) {
 	before := m.bytes()
 	_, _, err := replay(m)
 	require.ErrorIs(t, err, journal.ErrDamaged, "%s: no loss of power does this to a journal, so Open must refuse it", what)
-	require.ErrorContains(t, err, file, what)
-	require.Equal(t, before, m.bytes(), what)
+	require.ErrorContains(t, err, file, "%s: the error must name the file that is damaged", what)
+	require.True(t, reflect.DeepEqual(before, m.bytes()), "%s: a journal that is refused must not be changed", what)
 }
 
 // requireTorn checks that a journal is cut off at offset at and holds want. The journal
@@ -37,10 +38,11 @@ func requireTorn(t *testing.T, m *memory, want []string, at, size int, what stri
 	t.Helper()
 	last := m.last()
 	got, r, err := replay(m)
-	require.NoError(t, err, what)
+	require.NoError(t, err, "%s: only the last frame is bad, so it must be cut off, and the journal must open", what)
 	require.Equal(t, want, got, what)
-	require.NotNil(t, r.Torn, what)
-	require.Equal(t, journal.Torn{File: last, At: int64(at), Bytes: int64(size - at), Why: r.Torn.Why}, *r.Torn, what)
+	require.NotNil(t, r.Torn, "%s: Recovery.Torn must report the cut", what)
+	report := journal.Torn{File: last, At: int64(at), Bytes: int64(size - at), Why: r.Torn.Why}
+	require.Equal(t, report, *r.Torn, "%s: Recovery.Torn must say where the cut is, and how many bytes are gone", what)
 	require.Contains(t, r.String(), fmt.Sprintf("cut off %s at offset %d", last, at))
 
 	j, r, got := open(t, m, small)
