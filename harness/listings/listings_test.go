@@ -189,6 +189,7 @@ func TestWhatIsFalseIsReported(t *testing.T) {
 		"a lost verb of make":   {"´´´sh\nmake coffee\n´´´\n", "docs/index.md:2: the Makefile has no verb coffee"},
 		"a remark":              {"´´´sh\nmake matrix  # all\n´´´\n", "docs/index.md:2: a remark (#) among commands"},
 		"a line of remark":      {"´´´sh\nls\n# all\n´´´\n", "docs/index.md:3: a remark (#) among commands"},
+		"a shared path":         {"´´´sh\nmkdir /tmp/x\n´´´\n", "docs/index.md:2: a path that all users"},
 		"a lost package":        {"´´´sh\ngo run ./steps/09-x -h\n´´´\n", "there is no steps/09-x"},
 		"a dead link":           {"[a](b.md)\n", "dead link: there is no docs/b.md"},
 		"a dead anchor":         {"# A\n\n[a](#b)\n", "docs/index.md has no heading #b"},

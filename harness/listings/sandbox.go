@@ -66,7 +66,7 @@ func (s *stage) real(text string) string {
 	if s.replay != nil {
 		text = strings.NewReplacer(shownFolder, "$MINE", shownStore, s.store).Replace(text)
 	}
-	return strings.NewReplacer(append(s.ports, shownScratch, s.scratch, "/tmp/zeyrho/", s.scratch+"/", shownAddress, s.address, "127.0.0.1:7008", s.address)...).Replace(text)
+	return strings.NewReplacer(append(s.ports, shownScratch, s.scratch, shownAddress, s.address, "127.0.0.1:7008", s.address)...).Replace(text)
 }
 
 // shown returns text with the paths and addresses that the page shows.

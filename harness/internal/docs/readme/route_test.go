@@ -51,6 +51,7 @@ func experimentsOf(t *testing.T, root, name string) string {
 	before, rest, found := strings.Cut(page, heading)
 	require.True(t, found, "%s has no section Run it", name)
 	section, _, _ := strings.Cut(rest, "\n## ")
+	require.NotEmpty(t, scriptOf(section), "%s: Run it has no block and no Reader comment, so nothing would be typed", name)
 	return strings.Repeat("\n", strings.Count(before, "\n")) + heading + section
 }
 
