@@ -3,6 +3,8 @@ package command
 import (
 	"flag"
 	"net/http"
+	"os"
+	"strconv"
 
 	"zeyrho/harness/lab"
 	"zeyrho/steps/03-server/client"
@@ -46,13 +48,24 @@ func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.
 		return nil, err
 	}
 	g.book = partition.NewBook(g.all)
-	g.flags.Visit(func(f *flag.Flag) {
-		if f.Name == "cluster" { // without the flag, a shell takes the name that its nodes have
-			g.book.Identify(g.host.Cluster, "")
-		}
-	})
+	g.identify(os.Getuid())
 	all, err := g.connect(level, c)
 	return all.Client, err
+}
+
+// identify tells the book whose store this is.
+func (g *groupFlags) identify(uid int) {
+	namesCluster := false
+	g.flags.Visit(func(f *flag.Flag) { namesCluster = namesCluster || f.Name == "cluster" })
+	if namesCluster { // without the flag, a shell takes the name that its nodes have
+		g.book.Identify(g.host.Cluster, "")
+	}
+
+	// Nodes that were started one by one may be on several machines, where user IDs differ.
+	startedByHand := g.serves && !g.host.WithParent
+	if !startedByHand {
+		g.book.IdentifyUser(strconv.Itoa(uid), !namesCluster)
+	}
 }
 
 // dialWriter returns a client for the shell's "load". The shell must have dialled first.

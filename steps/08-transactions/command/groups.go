@@ -26,6 +26,8 @@ type groupFlags struct {
 	all   partition.Groups // the map, once it has been read; nil if there is only one group
 	book  *partition.Book  // where the nodes are now, once dial has been called
 	node  *failover.Node   // the node that this process serves; nil in a shell and in the control plane
+
+	serves bool // whether this process is a server, not a shell
 }
 
 func (g *groupFlags) define(fs *flag.FlagSet, f *host.Flags) {

@@ -1,11 +1,15 @@
 package command
 
 import (
+	"errors"
+	"flag"
+	"net/http"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab"
+	"zeyrho/steps/05-replication/host"
 	"zeyrho/steps/08-transactions/partition"
 )
 
@@ -24,4 +28,36 @@ func TestByDefaultTwoGroupsShareThisMachineAndPartAtM(t *testing.T) {
 	require.NoError(t, new(groupFlags).place(&alone))
 	require.Equal(t, lab.Config{Dir: "data", Port: 7008}, alone)
 	require.ErrorContains(t, (&groupFlags{self: "c"}).place(&alone), `there is no "c"`)
+}
+
+// lastRequest is a transport that notes the header of a request and sends nothing.
+type lastRequest struct{ header http.Header }
+
+func (l *lastRequest) RoundTrip(r *http.Request) (*http.Response, error) {
+	l.header = r.Header
+	return nil, errors.ErrUnsupported
+}
+
+func TestAShellAndItsNodesKeepToTheirUserUnlessTheyNameACluster(t *testing.T) {
+	for name, c := range map[string]struct {
+		serves, withParent bool
+		flags              []string
+		user               string
+	}{
+		"a shell":               {user: "1000"},
+		"a shell's node":        {serves: true, withParent: true, user: "1000"},
+		"a shell with -cluster": {flags: []string{"-cluster", "ours"}},
+		"a node by hand":        {serves: true},
+	} {
+		g := &groupFlags{serves: c.serves, host: &host.Flags{WithParent: c.withParent}, book: partition.NewBook(nil)}
+		g.flags = flag.NewFlagSet(name, flag.ContinueOnError)
+		g.flags.StringVar(&g.host.Cluster, "cluster", "08-transactions", "")
+		require.NoError(t, g.flags.Parse(c.flags))
+		g.identify(1000)
+
+		var sent lastRequest
+		_, err := g.book.Wrap(&sent).RoundTrip(&http.Request{Header: http.Header{}})
+		require.ErrorIs(t, err, errors.ErrUnsupported)
+		require.Equal(t, c.user, sent.header.Get("User"), name)
+	}
 }

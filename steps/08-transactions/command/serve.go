@@ -33,6 +33,7 @@ func extendStep(step *host05.Step, g *groupFlags) {
 func extendServer(p *program.Program, g *groupFlags) {
 	open := p.Open
 	p.Open = func(log *slog.Logger) (program.Opened, error) {
+		g.serves = true
 		all, err := g.dial(replication.Leader, client.Config{Timeout: 2 * time.Second, TryTimeout: time.Second})
 		if err != nil {
 			return program.Opened{}, err

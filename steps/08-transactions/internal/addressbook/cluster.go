@@ -48,17 +48,19 @@ func (b *Book) hear(address string, answer http.Header) {
 	if len(names) > 0 && b.cluster == anyCluster {
 		b.cluster = names[0]
 	}
-	b.foreign[address] = len(names) > 0 && names[0] != b.cluster
+	b.otherUsers[address] = answer.Get(userHeader)
+	otherCluster := len(names) > 0 && names[0] != b.cluster
+	b.foreign[address] = otherCluster || b.otherUsers[address] != ""
 }
 
-// Foreign reports whether the node at address, HOST:PORT, belonged to another cluster when it last answered.
+// Foreign reports whether the node at address, HOST:PORT, belonged to another cluster or user when it last answered.
 func (b *Book) Foreign(address string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.foreign[address]
 }
 
-// Wrap returns a transport whose requests name the book's cluster.
+// Wrap returns a transport whose requests name the book's cluster, and perhaps its user.
 func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
 
 type clusterTransport struct {
@@ -75,6 +77,9 @@ func (t clusterTransport) CloseIdleConnections() {
 func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.Header.Set(clusterHeader, t.book.clusterName())
+	if t.book.onlyOwn {
+		r.Header.Set(userHeader, t.book.user)
+	}
 	resp, err := t.inner.RoundTrip(r)
 	if err == nil {
 		t.book.hear(r.URL.Host, resp.Header)
@@ -82,9 +87,13 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// guard refuses requests that are meant for another cluster and leaves the rest to inner. The status is
+// guard passes inner only the requests that are meant for this node. The user is checked first, so that a
+// client never takes the name of another user's cluster.
+func (b *Book) guard(inner http.Handler) http.Handler { return b.guardUser(b.guardCluster(inner)) }
+
+// guardCluster refuses requests that are meant for another cluster and leaves the rest to inner. The status is
 // 503, so that a client tries the next address.
-func (b *Book) guard(inner http.Handler) http.Handler {
+func (b *Book) guardCluster(inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		own, meant := b.clusterName(), r.Header.Values(clusterHeader)
 		if own == anyCluster || len(meant) == 0 {
