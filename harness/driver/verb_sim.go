@@ -73,7 +73,11 @@ func simulate(c config) (r *sim.Report, err error) {
 		}
 		return sim.Run(p, c.events)
 	}
-	r, err = sim.Seeds(c.scenario, c.column, c.seed, c.seeds, c.quick, c.events)
+	seeds := sim.Seeds
+	if c.keepGoing {
+		seeds = sim.SeedsPastInvariants
+	}
+	r, err = seeds(c.scenario, c.column, c.seed, c.seeds, c.quick, c.events)
 	if err != nil || !c.shrink {
 		return r, err
 	}

@@ -21,7 +21,6 @@ for arg; do
 	shift
 	if [ "$arg" = -race ]; then export RACE=1; else set -- "$@" "$arg"; fi
 done
-if [ -n "$RACE" ] && [ -e no-compiler ]; then exit 1; fi
 exec "$REAL_GO" "$@"
 `
 
@@ -42,23 +41,25 @@ func Test(t *testing.T) {
 `
 }
 
-// harnessThatPrints stands in for the harness. If the file "surprise" exists, it reports what that holds.
+// harnessThatPrints stands in for the harness. If the file "surprise" exists, it fails.
 const harnessThatPrints = `package main
 
 import "os"
 
 func main() {
 	print("the scenarios")
-	for _, arg := range os.Args[4:] {
+	for _, arg := range os.Args[2:] {
 		print(" ", arg)
 	}
 	println()
-	if text, err := os.ReadFile("surprise"); err == nil {
-		os.WriteFile(os.Args[3], text, 0o600)
+	if _, err := os.Stat("surprise"); err == nil {
+		println("the story")
 		os.Exit(1)
 	}
 }
 `
+
+const stepProgram = "harness/internal/matrix/steptest/step/main.go"
 
 // tinyCourse writes a module with two steps, a harness that only prints, and some changed files.
 func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
@@ -66,7 +67,7 @@ func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
 	files := map[string]string{
 		"bin/go":                     goWithoutRace,
 		"go.mod":                     "module zeyrho\n\ngo 1.26\n",
-		"harness/main.go":            harnessThatPrints,
+		stepProgram:                  harnessThatPrints,
 		"steps/01-map/main.go":       "package main\n\nfunc main() {}\n",
 		"steps/01-map/p/p.go":        "package p\n",
 		"steps/01-map/p/p_test.go":   testThatFailsWith("GOGC"), // which is meant for the compiler alone
@@ -95,38 +96,25 @@ func typeInCourse(t *testing.T, dir, line string) (said string, status int) {
 	return runIn(t, dir, "env", "REAL_GO="+realGo, "PATH="+path, "sh", "-c", newcomer+line)
 }
 
-func TestAStepSaysWhatItBuildsAndShowsItsScenariosFirst(t *testing.T) {
+func TestAStepSaysWhatItBuilds(t *testing.T) {
 	dir := tinyCourse(t, nil)
 	said, status := typeInCourse(t, dir, "make step-1")
 	assert.Zero(t, status, said)
-	assert.Regexp(t, `(?s)^building \d+ packages? for the harness.*\nthe scenarios 1\n.*\nok .*01-map/p\s.*\nStep 01 came out as planned.\n$`, said)
+	assert.Regexp(t, `(?s)^building \d+ packages? for the harness.*\nthe scenarios 1\n$`, said)
 
 	said, status = typeInCourse(t, dir, "make step-1")
 	assert.Zero(t, status, said)
 	assert.NotContains(t, said, "for the harness", "everything is in the cache now")
 }
 
-func TestAFailureIsNamedInTheLastLinesAndStopsNothing(t *testing.T) {
-	const surprise = "scenario split on 01-map: ‼ FAILED\n"
-	for name, c := range map[string]struct {
-		changed map[string]string
-		want    string
-	}{
-		"a scenario and a test": {
-			map[string]string{"surprise": surprise, "steps/01-map/p/p_test.go": testThatFailsWith("PATH")},
-			"  " + surprise + "  Test in steps/01-map/p\n",
-		},
-		"nothing compiles": {
-			map[string]string{"harness/main.go": "package main\n\nfunc main() { oops }\n", "steps/01-map/p/p.go": "package p\n\nvar _ = oops\n"},
-			"  the scenarios, which could not be run\n  steps/01-map/p, which does not compile\n",
-		},
+func TestARedStepEndsWithItsReason(t *testing.T) {
+	for want, changed := range map[string]map[string]string{
+		`\nthe story\n$`: {"surprise": ""},
+		`undefined: oops\n\nThat does not compile.*\n$`: {stepProgram: "package main\n\nfunc main() { oops }\n"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			said, status := typeInCourse(t, tinyCourse(t, c.changed), "sh harness/scripts/test.sh 1")
-			assert.Equal(t, 1, status, said)
-			assert.True(t, strings.HasSuffix(said, "FAILED; the details are above:\n"+c.want), said)
-			assert.NotContains(t, said, "as planned")
-		})
+		said, status := typeInCourse(t, tinyCourse(t, changed), "sh harness/scripts/test.sh 1")
+		assert.Equal(t, 1, status, said)
+		assert.Regexp(t, want, said)
 	}
 }
 
@@ -135,16 +123,6 @@ var flaws = map[string]string{
 	"steps/01-map/p/p.go":        "package  p\n\nfunc f(x int) { x = x }\n",
 	"steps/01-map/p/p_test.go":   testThatFailsWith("RACE"),
 	"steps/02-locks/p/p_test.go": testThatFailsWith("RACE"),
-}
-
-func TestOnlyStep02RunsTheRaceDetector(t *testing.T) {
-	dir := tinyCourse(t, flaws)
-	said, status := typeInCourse(t, dir, "make step-1")
-	assert.Zero(t, status, said)
-
-	said, status = typeInCourse(t, dir, "make step-2")
-	assert.NotZero(t, status, said)
-	assert.Contains(t, said, "above:\n  Test in steps/02-locks/p, under the race detector\n")
 }
 
 func TestTheJobsOfCIFindWhatAStepLeavesOut(t *testing.T) {
@@ -197,13 +175,6 @@ func Test(t *testing.T) {
 	assert.Contains(t, said, "above:\n  Test in steps/01-map/p\n")
 }
 
-func TestWithoutTheRaceDetectorStep02IsTestedOnceAndSaysSo(t *testing.T) {
-	said, status := typeInCourse(t, tinyCourse(t, map[string]string{"no-compiler": ""}), "make step-2")
-	assert.Zero(t, status, said)
-	assert.Contains(t, said, "The race detector does not work here")
-	assert.Equal(t, 1, strings.Count(said, "02-locks/p"), said)
-}
-
 func TestAStepIgnoresNoSettingInSilence(t *testing.T) {
 	dir := tinyCourse(t, nil)
 	for line, want := range map[string]string{
@@ -229,9 +200,10 @@ func TestACacheFolderThatCannotBeMadeNamesTheVariableThatMovesIt(t *testing.T) {
 
 func TestALongBuildShowsProgressInAPipe(t *testing.T) {
 	// The command stands for a build. It ends once the clock has said something.
-	const script = `. harness/scripts/clock.sh; narrate_every=1; mkfifo heard
+	const script = `. harness/scripts/clock.sh; narrate_after=1; mkfifo heard
+		clock_parts=7 clock_log=begun; echo fmt >begun
 		clock building: cat heard 2>&1 | { head -n 1; : >heard; cat >/dev/null; }`
 	said, status := typeInCourse(t, tinyCourse(t, nil), script)
 	assert.Zero(t, status, said)
-	assert.Equal(t, "… building: 1 s\n", said)
+	assert.Equal(t, "… building: 1 s, 1 of 7: fmt\n", said)
 }

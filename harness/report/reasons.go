@@ -100,9 +100,3 @@ func writeParagraph(w io.Writer, l Look, heading, text string) {
 		fmt.Fprintln(w, textIndent+line)
 	}
 }
-
-// Replay returns the command line that runs the cell again.
-func (c Cell) Replay() string {
-	return fmt.Sprintf("go run ./harness replay -scenario %s -steps %s -world %s -seed %d",
-		c.Scenario, strings.TrimLeft(c.Column, "0"), c.World, c.Seed)
-}

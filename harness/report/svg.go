@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/scenario"
 )
 
@@ -45,12 +46,12 @@ func (m *Matrix) WriteSVG(w io.Writer) {
 		for j, col := range t.columns {
 			c := t.cells[place{s, col}]
 			x := left + j*cellW
-			tile, text := looks[c.Look()].tile, ""
+			tile, text := result.Looks[c.Look()].Tile, ""
 			if c.Look() == Blank {
 				text = "faint"
 			}
 			fmt.Fprintf(w, `<g class="%s"><rect class="%s" x="%d" y="%d" width="%d" height="%d" rx="3"/><text class="%s" x="%d" y="%d" text-anchor="middle">%s</text></g>`+"\n",
-				tile, tile, x, y, cellW-gap, cellH-gap, text, x+(cellW-gap)/2, y+15, html.EscapeString(c.label()))
+				tile, tile, x, y, cellW-gap, cellH-gap, text, x+(cellW-gap)/2, y+15, html.EscapeString(label(c)))
 		}
 	}
 	if footnote {

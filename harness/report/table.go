@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/scenario"
 )
 
@@ -95,7 +96,7 @@ const (
 
 // label returns the text of a cell: its mark, the sign of a weaker variant and, unless only real
 // processes were used, its world.
-func (c Cell) label() string {
+func label(c Cell) string {
 	text := c.Mark()
 	if c.Weaker() {
 		text += weakerSign
@@ -108,7 +109,7 @@ func (c Cell) label() string {
 
 // Paint gives s the colour of look l. If the output is not a terminal, color.NoColor is set and s
 // stays plain.
-func Paint(l Look, s string) string { return looks[l].colour.On(s) }
+func Paint(l Look, s string) string { return result.Paint(l, s) }
 
 // pad fills s with spaces to a width in characters.
 func pad(s string, width int) string {
@@ -140,7 +141,7 @@ func (t table) write(w io.Writer, nameWidth int) {
 		line := pad(s, nameWidth)
 		for _, column := range t.columns {
 			c := t.cells[place{s, column}]
-			line += " " + Paint(c.Look(), c.label()) + pad("", cellWidth-utf8.RuneCountInString(c.label()))
+			line += " " + Paint(c.Look(), label(c)) + pad("", cellWidth-utf8.RuneCountInString(label(c)))
 		}
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
@@ -164,10 +165,10 @@ func (m *Matrix) WriteLegend(w io.Writer) {
 	}
 	for _, l := range []Look{Good, Planned, Unexpected, LostTeeth, Inconclusive, Blank} {
 		if n[l] > 0 {
-			fmt.Fprintf(w, "  %s  %s (%d)\n", Paint(l, pad(looks[l].mark, 12)), looks[l].meaning, n[l])
+			fmt.Fprintf(w, "  %s  %s (%d)\n", Paint(l, pad(result.Looks[l].Mark, 12)), result.Looks[l].Meaning, n[l])
 		}
 		if l == Planned && weaker > 0 {
-			fmt.Fprintf(w, "  %s  %s (%d)\n", Paint(l, pad(looks[l].mark+weakerSign, 12)), weakerMeaning, weaker)
+			fmt.Fprintf(w, "  %s  %s (%d)\n", Paint(l, pad(result.Looks[l].Mark+weakerSign, 12)), weakerMeaning, weaker)
 		}
 	}
 	if slices.ContainsFunc(m.Cells, func(c Cell) bool { return c.World == scenario.Sim && c.Look() != Blank }) {

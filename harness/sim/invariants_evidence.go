@@ -115,7 +115,7 @@ func (g *invariants) justified(h *host, out node.Outbox) {
 			g.justifiedVote(h, b)
 		case election.TimeoutNow:
 			if p.Leads && p.Epoch == b.Epoch {
-				g.w.fail("step down before you hand over", "%v says “%v” but still leads", h.id, script.Message(b))
+				g.fail("step down before you hand over", "%v says “%v” but still leads", h.id, script.Message(b))
 			}
 		}
 	}
@@ -158,12 +158,12 @@ func (g *invariants) justifiedLeader(h *host) {
 
 	advanced := p.Committed > g.of(h).committed && p.Log.At(p.Committed).Epoch == p.Epoch
 	if advanced && !g.quorum(h, h.answered(func(a answers) bool { return a.index >= p.Committed })) {
-		g.w.fail("commit on acks", "%v commits %v, but no quorum has told it so", h.id, p.Log.At(p.Committed))
+		g.fail("commit on acks", "%v commits %v, but no quorum has told it so", h.id, p.Log.At(p.Committed))
 	}
 
 	since := d.turn - h.timeout()*3/2
 	if !g.w.system.plane && d.excused < since && !g.quorum(h, h.answered(func(a answers) bool { return a.sent >= since })) {
-		g.w.fail("lead only with a quorum", "%v still leads, although no quorum has answered it for %v", h.id, d.turn-since)
+		g.fail("lead only with a quorum", "%v still leads, although no quorum has answered it for %v", h.id, d.turn-since)
 	}
 }
 
@@ -171,7 +171,7 @@ func (g *invariants) justifiedLeader(h *host) {
 func (g *invariants) checkElected(h *host, e node.Epoch) {
 	binding := func(r election.VoteRequest) bool { return r.Epoch == e && !r.PreVote }
 	if h.evidence != nil && !g.w.system.plane && g.who(h) != nil && !g.elected(h, binding) {
-		g.w.fail("lead on votes", "%v leads term %v, but has not received the votes of a quorum", h.id, e)
+		g.fail("lead on votes", "%v leads term %v, but has not received the votes of a quorum", h.id, e)
 	}
 }
 
@@ -181,9 +181,9 @@ func (g *invariants) justifiedCandidate(h *host, r election.VoteRequest) {
 	switch {
 	case r.PreVote:
 	case r.Transfer != 0 && r.Transfer > h.evidence.summoned:
-		g.w.fail("campaign on pre-votes", "%v says “%v”, but that leader has not handed over to it", h.id, script.Message(r))
+		g.fail("campaign on pre-votes", "%v says “%v”, but that leader has not handed over to it", h.id, script.Message(r))
 	case r.Transfer == 0 && !g.elected(h, sameLog):
-		g.w.fail("campaign on pre-votes", "%v says “%v”, but has not received the pre-votes of a quorum", h.id, script.Message(r))
+		g.fail("campaign on pre-votes", "%v says “%v”, but has not received the pre-votes of a quorum", h.id, script.Message(r))
 	}
 }
 
@@ -194,11 +194,11 @@ func (g *invariants) justifiedVote(h *host, v election.Vote) {
 	switch {
 	case !v.Yes:
 	case v.Last.Before(d.endedAt) && v.Last.Before(last(h)):
-		g.w.fail("vote for a log that is up to date", "%v votes for a log that ends at %v, but its own ends at %v", h.id, v.Last, last(h))
+		g.fail("vote for a log that is up to date", "%v votes for a log that ends at %v, but its own ends at %v", h.id, v.Last, last(h))
 	case v.Transfer == 0 && d.turn-d.followed < h.timeout()-ms:
-		g.w.fail("no vote while a leader lives", "%v says “%v” only %v after it started or heard from its leader", h.id, script.Message(v), d.turn-d.followed)
+		g.fail("no vote while a leader lives", "%v says “%v” only %v after it started or heard from its leader", h.id, script.Message(v), d.turn-d.followed)
 	case v.Transfer != 0 && v.Transfer < v.Known && d.turn-d.followed < h.timeout()-ms:
-		g.w.fail("no vote while a leader lives", "%v follows term %v, but votes for the heir of term %v", h.id, v.Known, v.Transfer)
+		g.fail("no vote while a leader lives", "%v follows term %v, but votes for the heir of term %v", h.id, v.Known, v.Transfer)
 	}
 }
 
@@ -217,12 +217,12 @@ func (g *invariants) justifiedRead(h *host, q query, came arrival, r reply) {
 		return
 	}
 	if r.At.Index < came.committed {
-		g.w.fail("reads are up to date", "%v answers a read from the log up to %v, but entry %d was committed before the read arrived", h.id, r.At, came.committed)
+		g.fail("reads are up to date", "%v answers a read from the log up to %v, but entry %d was committed before the read arrived", h.id, r.At, came.committed)
 	}
 
 	since := came.clock - g.w.plan.Lease.time()
 	if q.Level == replication.Leader && !g.quorum(h, h.answered(func(a answers) bool { return a.sent >= since })) {
-		g.w.fail("read on acks", "%v answers a read as the leader, but no quorum has confirmed that it still leads", h.id)
+		g.fail("read on acks", "%v answers a read as the leader, but no quorum has confirmed that it still leads", h.id)
 	}
 }
 
@@ -236,6 +236,6 @@ func (g *invariants) justifiedChange(h *host, e *node.Entry) {
 		return
 	}
 	if needed := max(previous, g.begins[e.Epoch]); h.process.Committed < needed {
-		g.w.fail("one change at a time", "%v changes the members at %v, before entry %d is committed", h.id, e.Position, needed)
+		g.fail("one change at a time", "%v changes the members at %v, before entry %d is committed", h.id, e.Position, needed)
 	}
 }

@@ -39,6 +39,8 @@ type Plan struct {
 	Work     Workload           `json:"work"`
 	Times    Times              `json:"times"`
 	Faults   []Fault            `json:"faults,omitempty"`
+
+	keepGoing bool // see SeedsPastInvariants
 }
 
 // Operator says when somebody looks after the cluster, apart from the actions listed as faults.

@@ -197,3 +197,12 @@ func TestFaultsHappen(t *testing.T) {
 		require.Positive(t, coverage[what], what)
 	}
 }
+
+func TestKeepingGoingChangesNothingWhileTheInvariantsHold(t *testing.T) {
+	usual, err := sim.Seeds("figure-8", "07-election", 1, 1, true, false)
+	require.NoError(t, err)
+	past, err := sim.SeedsPastInvariants("figure-8", "07-election", 1, 1, true, false)
+	require.NoError(t, err)
+	require.Equal(t, check.Pass, past.Verdict, past.Reason)
+	require.Equal(t, usual.Hash, past.Hash)
+}

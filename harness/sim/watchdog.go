@@ -49,6 +49,6 @@ func (r *Report) spun(where string) {
 	r.Verdict, r.Checker, r.Reason, r.Findings = f.Verdict, f.Checker, f.Reason, []check.Finding{f}
 	r.History = &history.History{
 		Header: history.Header{Scenario: r.Scenario, Column: r.Column, World: "sim", Seed: r.Seed},
-		Events: []history.Event{{Kind: history.Broken, Node: inside, Text: f.Checker + ": " + f.Reason}},
+		Events: []history.Event{{Kind: history.Broken, Node: inside, Code: f.Checker, Text: f.Checker + ": " + f.Reason}},
 	}
 }

@@ -7,6 +7,7 @@ package feature
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -127,4 +128,10 @@ func Dir(step string) string {
 		}
 	}
 	return ""
+}
+
+// LastStep returns the number of the last step.
+func LastStep() int {
+	last, _ := strconv.Atoi(Step(matrix[len(matrix)-1].column))
+	return last
 }

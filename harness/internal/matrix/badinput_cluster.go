@@ -4,14 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
-
-	"github.com/fxamacker/cbor/v2"
 
 	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/feature"
@@ -35,32 +32,6 @@ func badStarts(c *rig.Cluster) {
 	refusesToStart(r, 1, "HOST:PORT", "-serve", "-peer-listen", "nonsense", "-dir", filepath.Join(r.Dir, "nobody"))
 	refusesToStart(r, 2, "HOST:PORT", "-connect", leader.Addr+",nonsense")
 	refusesToStart(r, 2, "stale", "-connect", "http://"+leader.Addr, "-read", "tomorrow")
-}
-
-// post sends one node a message in the name of another, claiming to belong to the given cluster. It
-// returns the reason for the refusal, if any. The bits in flipped are changed after the checksum
-// has been computed.
-func post(c *rig.Cluster, cluster string, from, to int, flipped byte) (refusal string, err error) {
-	conn, err := curl.Dial(c.R.Ctx, c.Node(to).PeerAddr)
-	if err != nil {
-		return "", err
-	}
-	defer conn.Close()
-	text, err := cbor.Marshal(struct {
-		Cluster  string
-		Self, To int
-		URL      string
-		Messages []string
-	}{cluster, from, to, c.ClientProxies[from-1].URL(), []string{"no more"}})
-	sum := crc32.ChecksumIEEE(text)
-	text[len(text)-1] ^= flipped
-	if err == nil {
-		err = cbor.NewEncoder(conn).Encode(map[string]any{"Sum": sum, "Post": text})
-	}
-	if err == nil {
-		err = cbor.NewDecoder(conn).Decode(&refusal)
-	}
-	return refusal, err
 }
 
 // badNodes sends nonsense to the nodes of a cluster, on both their client ports and their peer

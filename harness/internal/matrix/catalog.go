@@ -32,11 +32,11 @@ func forColumns(columns []string, c Cell) []Cell {
 
 // rowOrder lists the rows of the matrix, from top to bottom.
 var rowOrder = strings.Fields(`baseline bad-input contention many-processes
-	holder-killed client-paused slow-clients lost-reply lost-reply-and-kill
+	holder-killed client-paused slow-clients blind-retry lost-reply lost-reply-and-kill
 	kill-restart power-loss disk-gone hasty-promotion wrong-promotion disk-errors bit-rot torn-log
 	rolling-restart overload gray-node months-of-writes many-keys
 	bad-network bad-gateway follower-reads late-joiner broken-transfer
-	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps membership-change young-cluster forced-by-mistake reigns short-reigns worst-moment everything
+	leader-dies leader-paused shared-messages split one-way-split bad-link clock-jumps membership-change young-cluster forced-by-mistake figure-8 reigns short-reigns worst-moment everything
 	any-successor fenced-leader plane-dies multi-key on-call write-skew list-append one-leader two-leaders two-banks coordinator-dies promise-and-kill gateway-lists gateway-bank mover-dies moving-keys moving-lists moving-bank operators-day odd-transactions blocking-commit long-reader`)
 
 // All returns the scenarios in the order of the matrix. Where a scenario has no cell for a column,
@@ -44,7 +44,7 @@ var rowOrder = strings.Fields(`baseline bad-input contention many-processes
 func All() []Scenario {
 	all := []Scenario{
 		baseline(), badInput(), contention(), manyProcesses(), holderKilled(),
-		clientPaused(), slowClients(), lostReply(), lostReplyAndKill(),
+		clientPaused(), slowClients(), blindRetry(), lostReply(), lostReplyAndKill(),
 		killRestart(), powerLoss(), diskGone(), diskErrors(), bitRot(), rollingRestart(), overload(),
 		monthsOfWrites(), manyKeys(), hastyPromotion(), badNetwork(), followerReads(), sharedMessages(), longReader(), listAppend(), multiKey(), prepareAndKill(),
 		badGateway(), gatewayLists(), gatewayBank(), moverDies(), movingKeys(), movingLists(), movingBank(), operatorsDay(),
@@ -58,6 +58,17 @@ func All() []Scenario {
 		slices.SortStableFunc(all[i].Cells, func(a, b Cell) int { return cmp.Compare(a.Column, b.Column) })
 	}
 	return all
+}
+
+// Find returns the named scenario, which need not be in the matrix. If there is none, the result has no cells.
+func Find(name string) Scenario {
+	for _, s := range All() {
+		if s.Name == name {
+			return s
+		}
+	}
+	s, _ := FindOutsideMatrix(name)
+	return s
 }
 
 // fill adds the cells that do not apply and gives the scenario's question to every cell that has

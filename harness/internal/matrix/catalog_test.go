@@ -23,6 +23,7 @@ many-processes      2++++++++
 holder-killed       .+.......
 client-paused       .3+++++++
 slow-clients        ..+++++++
+blind-retry         ..3......
 lost-reply          ..+++++++
 lost-reply-and-kill ..4++++++
 kill-restart        4+4++++++
@@ -53,6 +54,7 @@ clock-jumps         ....+++++
 membership-change   ......+++
 young-cluster       ......+++
 forced-by-mistake   ......+..
+figure-8            .......++
 reigns              ......+++
 short-reigns        ....+++++
 worst-moment        ....+++++

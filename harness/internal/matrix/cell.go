@@ -66,6 +66,16 @@ type Scenario struct {
 	IsCase bool // the judge has the same test, under the same name; see package cases
 }
 
+// Cell returns the cell of a column and world.
+func (s Scenario) Cell(column, world string) (Cell, bool) {
+	for _, c := range s.Cells {
+		if c.Column == column && c.World == world {
+			return c, true
+		}
+	}
+	return Cell{}, false
+}
+
 // Judge runs the cell's checkers on a history; see rig.Judge.
 func (c Cell) Judge(h *history.History) []check.Finding { return rig.Judge(h, c.Checkers, c.Checker) }
 

@@ -1,3 +1,5 @@
+//go:build !early
+
 package matrix
 
 import (
@@ -79,10 +81,6 @@ func seeds(r *rig.Run, scenario string) int {
 	return n
 }
 
-// mostSeeds is the number of simulated runs that one seed of the harness stands for. A larger size
-// begins with the runs of a smaller one, so it sees everything the smaller size saw.
-const mostSeeds = 800
-
 // simulate runs a scenario with one seed after another. It keeps the history of the most telling
 // run.
 func simulate(r *rig.Run, name string) {
@@ -91,7 +89,7 @@ func simulate(r *rig.Run, name string) {
 	file := filepath.Join(r.Dir, "simulated.jsonl")
 	got, err := adapterOf(r).runSim(r.Ctx, "-column", column(r), "-scenario", name, "-out", file,
 		"-seeds", fmt.Sprint(n), "-seed", fmt.Sprint(1+(r.Seed-1)*mostSeeds), fmt.Sprintf("-quick=%v", r.Size == rig.Quick),
-		fmt.Sprintf("-brief=%v", adapterOf(r).brief))
+		fmt.Sprintf("-brief=%v", adapterOf(r).brief), fmt.Sprintf("-keep-going=%v", adapterOf(r).keepGoing))
 	r.Must(err)
 	if adapterOf(r).brief && got.Verdict != check.Inconclusive && adapterOf(r).cell.AsExpected(got.Findings) {
 		adapterOf(r).driverFindings = got.Findings

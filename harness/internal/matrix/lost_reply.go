@@ -1,15 +1,56 @@
 package matrix
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cases"
 	"zeyrho/harness/internal/cases/workload"
+	"zeyrho/harness/internal/cause"
+	"zeyrho/harness/internal/curl"
 	"zeyrho/harness/internal/rig"
 )
 
 // The scenarios in this file lose replies on their way from a server to its clients.
+
+func blindRetry() Scenario {
+	return Scenario{
+		Name: "blind-retry",
+		Asks: "The reply to a write gets lost, and a client without a session tries again: is the write applied once?",
+		Cells: []Cell{{
+			Column: "03", World: Real, Expect: Fails, FixedBy: "03", Checker: cause.SessionsChecker, Run: retryWithoutSession,
+			Checkers: []check.Checker{check.Once},
+			Why:      "Without a session and a number, the server cannot tell a retry from a new request, and applies both.",
+		}},
+	}
+}
+
+// retryWithoutSession sends one put twice, because the first reply is lost. Another client reads in between.
+func retryWithoutSession(r *rig.Run) {
+	const key, value = "seat", "alice"
+	link := r.TheServer().Proxy(0)
+	send := func() curl.Reply {
+		put := curl.Request{Method: http.MethodPut, Path: curl.KeyPath(key), Body: value}
+		return curl.OneShot().SendWithin(r.Ctx, rig.OpTimeout, put, link.Addr())
+	}
+
+	r.Rec.Phase("faults")
+	call := r.Rec.Client().Begin(history.Op{Kind: history.Put, Key: key, Value: value})
+	r.RecordFault("link", "the reply to a write is lost")
+	link.DropReply(1, http.MethodPut)
+	send()
+	if !r.GetOnce(rig.OpTimeout, r.TheServer().Addr, key) {
+		r.Must(errors.New("the read between the two tries was not served"))
+	}
+	retry := send()
+	if !retry.OK() {
+		r.Must(fmt.Errorf("the retry got %s", retry))
+	}
+	call.End(history.Answer{Outcome: history.OK, Status: history.Done, Version: retry.Version()})
+}
 
 func lostReply() Scenario {
 	shared := cases.LostReply()

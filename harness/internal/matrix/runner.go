@@ -16,6 +16,10 @@ import (
 	"zeyrho/harness/real"
 )
 
+// mostSeeds is the number of simulated runs that one seed of the harness stands for. A larger size
+// begins with the runs of a smaller one, so it sees everything the smaller size saw.
+const mostSeeds = 800
+
 // Options say how a Runner is set up.
 type Options struct {
 	Size    rig.Size                               // how much each run does
@@ -33,6 +37,8 @@ type Runner struct {
 	dir      string            // holds the files of runs
 	env      []string          // added to the harness's own environment for each program
 	cpu      *atomic.Int64     // nanoseconds used by the programs that the rig does not start; each run has its own
+
+	keepGoing bool // see KeepGoing
 }
 
 // NewRunner builds the programs. Close it when done.
@@ -81,6 +87,14 @@ func startsProgram(column, world string) bool { return world != Sim || !feature.
 func (rn *Runner) With(env ...string) *Runner {
 	more := *rn
 	more.env = slices.Concat(rn.env, env)
+	return &more
+}
+
+// KeepGoing returns a runner in whose simulated clusters a broken invariant is no finding and does not
+// end the run, so that the harm can reach a client. Closing rn closes it, too.
+func (rn *Runner) KeepGoing() *Runner {
+	more := *rn
+	more.keepGoing = true
 	return &more
 }
 

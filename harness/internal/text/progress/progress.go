@@ -49,7 +49,14 @@ const longestSilence = 10 * time.Second
 
 // Narrate is for a pipe, and does nothing if the bar is shown. Whenever Above has printed nothing for as long as
 // longestSilence, it writes a line to w that says how far the job has got, until stop is called.
-func (p *Bar) Narrate(w io.Writer) (stop func()) {
+func (p *Bar) Narrate(w io.Writer) (stop func()) { return p.narrate(w, 1) }
+
+// NarrateSparsely is like Narrate, but each silence is twice as long as the last, so that even a slow job
+// takes few lines.
+func (p *Bar) NarrateSparsely(w io.Writer) (stop func()) { return p.narrate(w, 2) }
+
+func (p *Bar) narrate(w io.Writer, growth time.Duration) (stop func()) {
+	silence := longestSilence
 	ctx, cancel := context.WithCancel(context.Background())
 	var narrator sync.WaitGroup
 	narrator.Go(func() {
@@ -58,7 +65,9 @@ func (p *Bar) Narrate(w io.Writer) (stop func()) {
 			case <-ctx.Done():
 				return
 			case <-ticks:
-				p.breakSilence(w)
+				if p.breakSilence(w, silence) {
+					silence *= growth
+				}
 			}
 		}
 	})
@@ -68,11 +77,12 @@ func (p *Bar) Narrate(w io.Writer) (stop func()) {
 	}
 }
 
-func (p *Bar) breakSilence(w io.Writer) {
+// breakSilence writes a line if there has been none for as long as silence, and reports whether it did.
+func (p *Bar) breakSilence(w io.Writer, silence time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.what == "" || time.Since(p.printed) < longestSilence {
-		return
+	if p.what == "" || time.Since(p.printed) < silence {
+		return false
 	}
 	count := ""
 	if p.total > 0 {
@@ -80,6 +90,7 @@ func (p *Bar) breakSilence(w io.Writer) {
 	}
 	fmt.Fprintf(w, "… %safter %.0f s: %s\n", count, time.Since(p.start).Seconds(), p.what)
 	p.printed = time.Now()
+	return true
 }
 
 var narration = lazyregexp.New(`(?m)^… (\d+ of \d+ )?after \d+ s: .*\n`)

@@ -1,0 +1,67 @@
+package guarantee
+
+// The sections of the chapters, below docs/.
+const (
+	theMap          = "01-map.md#the-idea-in-full"
+	versions        = "01-map.md#why-a-version-never-comes-back"
+	sameLog         = "01-map.md#the-same-log-the-same-map"
+	cursors         = "01-map.md#pages-and-cursors"
+	linearizability = "02-concurrency.md#linearizability"
+	locks           = "02-concurrency.md#why-a-lock-gives-it"
+	lostUpdates     = "02-concurrency.md#one-operation-is-atomic-two-are-not"
+	sharedFile      = "02-processes.md#a-log-in-a-file"
+	fileLock        = "02-processes.md#a-lock-that-dies-with-its-holder"
+	outcomes        = "03-server.md#three-outcomes"
+	sessions        = "03-server.md#a-name-and-a-number"
+	theOrder        = "04-journal.md#the-order"
+	damage          = "04-journal.md#damage-a-log"
+	groupCommit     = "04-journal.md#group-commit"
+	backpressure    = "04-journal.md#backpressure"
+	oneLeader       = "05-replication.md#single-leader-replication"
+	quorums         = "05-replication.md#synchronous-and-asynchronous-replication"
+	fencing         = "05-replication.md#fencing"
+	staleReads      = "05-replication.md#the-limits-of-fencing-stale-reads"
+	lag             = "05-replication.md#replication-lag"
+	monotonicReads  = "05-replication.md#monotonic-reads"
+	snapshots       = "06-catchup.md#what-a-snapshot-holds"
+	compaction      = "06-catchup.md#log-compaction"
+	transfer        = "06-catchup.md#snapshot-transfer"
+	timer           = "07-failover.md#the-timer"
+	vote            = "07-failover.md#the-vote"
+	logMatching     = "07-failover.md#log-matching"
+	neverLost       = "07-failover.md#why-a-committed-entry-is-never-lost"
+	earlierTerms    = "07-failover.md#committing-entries-from-earlier-terms"
+	preVote         = "07-failover.md#pre-vote"
+	stepDown        = "07-failover.md#a-leader-that-steps-down"
+	readIndex       = "07-failover.md#readindex-reads-without-the-log"
+	membership      = "07-failover.md#membership-changes"
+	lostDisk        = "07-failover.md#a-node-that-has-lost-its-disk"
+	acid            = "08-transactions.md#acid"
+	mvcc            = "08-transactions.md#mvcc"
+	writeSkew       = "08-transactions.md#write-skew"
+	serializability = "08-transactions.md#serializability"
+	sharding        = "08-partitions.md#range-partitioning"
+	rebalancing     = "08-partitions.md#rebalancing"
+	twoPhaseCommit  = "08-two-phase-commit.md#two-phase-commit"
+	recovery        = "08-two-phase-commit.md#recovery-without-the-coordinator"
+)
+
+// sectionOfScenario holds the scenarios that are about one section, whichever guarantee breaks in them.
+var sectionOfScenario = map[string]string{
+	"holder-killed":     fileLock,
+	"lost-reply":        sessions,
+	"bit-rot":           damage,
+	"overload":          backpressure,
+	"months-of-writes":  compaction,
+	"late-joiner":       transfer,
+	"broken-transfer":   transfer,
+	"figure-8":          earlierTerms,
+	"membership-change": membership,
+	"two-banks":         twoPhaseCommit,
+	"coordinator-dies":  recovery,
+	"promise-and-kill":  recovery,
+	"mover-dies":        rebalancing,
+	"moving-keys":       rebalancing,
+	"moving-lists":      rebalancing,
+	"moving-bank":       rebalancing,
+}

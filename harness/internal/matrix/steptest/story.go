@@ -1,0 +1,106 @@
+package steptest
+
+import (
+	"fmt"
+
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/matrix/batch"
+	"zeyrho/harness/internal/matrix/gotest"
+	"zeyrho/harness/internal/matrix/guarantee"
+	"zeyrho/harness/internal/matrix/result"
+)
+
+// writeEnding prints the verdict. In a red run, that is the story of one failure.
+func (t *tester) writeEnding() {
+	t.writeFindings()
+	fmt.Fprintln(t.out)
+	findings := t.findings()
+	worst := result.Worst(batch.Cells(t.runs))
+	switch {
+	case len(findings) > 0:
+		t.tellFinding(findings[0])
+	case len(t.failures) > 0:
+		t.tellGoTest(t.failures[0])
+	case worst.Look() == result.LostTeeth:
+		t.marked(worst.Look(), "%s must break step %s, but the checkers found nothing wrong.", worst.Scenario, feature.Step(worst.Column))
+		t.part("expected", worst.Why, 5)
+		t.part("so", "Either you have fixed that early, or the scenario has gone blind.", 3)
+		t.verbatim("again", t.replay(worst))
+	case !worst.OK:
+		t.marked(worst.Look(), "Step %s could not be judged. If the machine was busy, try again.", t.step)
+		t.part("scenario", worst.Scenario, 3)
+		t.part("reason", worst.Reason, 8)
+		t.verbatim("again", t.replay(worst))
+	default:
+		fmt.Fprintf(t.out, "Step %s came out as planned.\n", t.step)
+	}
+}
+
+func (t *tester) tellFinding(f finding) {
+	t.marked(result.Unexpected, "Step %s is broken.", t.step)
+	t.part("guarantee", f.Rule, 3)
+	t.part("without it", f.Harm, 3)
+	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 4)
+	switch {
+	case isHarm(f):
+		t.part("client saw", f.Incident, 7)
+	case f.Kind == guarantee.Invariant:
+		t.part("invariant", f.Name+": "+f.Incident, 7)
+		t.part("client saw", "No wrong answer yet: an invariant breaks before the harm is done.", 3)
+	default:
+		t.part("happened", f.Incident, 7)
+	}
+
+	explains := f
+	if inner, ok := t.innerFinding(f); ok {
+		t.part("inside", inner.Incident, 3)
+		if inner.Kind == guarantee.Invariant {
+			explains = inner
+		}
+	}
+	t.verbatim("read", explains.Section(f.run.Scenario, f.run.Column))
+
+	again := t.replay(f.run.Cell)
+	if f.isSequel {
+		again += " -keep-going"
+	}
+	t.verbatim("again", again)
+}
+
+// innerFinding returns a crash or a broken invariant in the cell of f, other than f.
+func (t *tester) innerFinding(f finding) (finding, bool) {
+	for _, other := range t.findings() {
+		isInner := other.Kind == guarantee.Crash || other.Kind == guarantee.Invariant
+		if isInner && other.Kind != f.Kind && other.run.Replay() == f.run.Replay() {
+			return other, true
+		}
+	}
+	return finding{}, false
+}
+
+func (t *tester) tellGoTest(f gotest.Failure) {
+	t.marked(result.Unexpected, "Step %s is broken. No scenario shows it, but a Go test does.", t.step)
+	t.part("it checks", f.Sentence(), 3)
+	t.part("it says", f.Message, 14)
+	if t.flags.Full {
+		t.verbatim("again", "FULL=1 "+f.Command())
+	} else {
+		t.verbatim("again", f.Command())
+	}
+}
+
+// replay returns the command that repeats a cell.
+func (t *tester) replay(c result.Cell) string {
+	if t.flags.Full {
+		return c.Replay() + " -full"
+	}
+	return c.Replay()
+}
+
+// part prints a part of a story.
+func (t *tester) part(name, text string, maxLines int) { t.field(label(name), text, maxLines) }
+
+// verbatim prints a part that stays on one line, so that it can be pasted.
+func (t *tester) verbatim(name, text string) { fmt.Fprintln(t.out, label(name)+text) }
+
+func label(name string) string { return fmt.Sprintf("  %-12s", name+":") }
