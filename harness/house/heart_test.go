@@ -80,16 +80,18 @@ func (f *heartFunction) read(t *testing.T) {
 
 func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 	for n := 1; n <= 8; n++ {
-		lines := 0
+		lines := map[string]int{}    // by page: step 08 has three chapters, and a heart for each
 		previous := map[string]int{} // where each page quotes the previous function
 		for _, f := range heartOf(t, n) {
-			lines += strings.Count(f.text, "\n") + 1
+			lines[f.page] += strings.Count(f.text, "\n") + 1
 			at := strings.Index(testdir.Text(t, filepath.Join(root, f.page)), f.code)
 			assert.Greater(t, at, previous[f.page], "%s must quote all of %s, in the order of %s", f.page, f.name, counterparts)
 			previous[f.page] = at
 		}
-		t.Logf("step %02d: %d lines", n, lines)
-		assert.LessOrEqual(t, lines, maxHeart, "the heart of step %02d is too long: put a complication one named call away", n)
+		for page, length := range lines {
+			t.Logf("%s: %d lines", page, length)
+			assert.LessOrEqual(t, length, maxHeart, "the heart on %s is too long: put a complication one named call away", page)
+		}
 	}
 }
 
