@@ -1,12 +1,13 @@
 # Builds with what Debian 12 ships (mkdocs 1.4, mkdocs-material 8.2) and with
-# current releases. It has no hooks, which the theme's successor, Zensical, does not
-# run. Nothing is loaded from elsewhere: the site works offline.
+# current releases. Nothing is loaded from elsewhere: the site works offline.
 site_name: Zeyrho
 site_description: A course in distributed systems. Run, break and read a key-value store that grows from a map to Raft, or build your own in any language.
 site_url: !ENV [SITE_URL, ""] # where it is published: for the 404 page, the sitemap and shared links
 repo_url: !ENV [SITE_REPO, ""]
 edit_uri: ""
-docs_dir: !ENV [SITE_DOCS, docs] # make docs adds pages to a copy
+docs_dir: !ENV [SITE_DOCS, docs] # for a builder that runs no hooks: see .github/CONTRIBUTING.md
+hooks: [harness/site/mkdocs_hook.py] # adds the steps' pages and the playground; needs Go
+watch: [steps, exercises]
 site_dir: site
 # Pages are files, so that links work when the site is opened from a disk.
 use_directory_urls: false

@@ -28,6 +28,7 @@ func typeAtMakefile(t *testing.T, line string) string {
 		require.NoError(t, os.WriteFile(filepath.Join(scripts, name+".sh"), []byte(show), 0o644))
 	}
 	require.NoError(t, os.WriteFile(filepath.Join(scripts, "step.sh"), []byte("echo step"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(scripts, "need-go.sh"), nil, 0o644))
 
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 	cmd.Dir = dir

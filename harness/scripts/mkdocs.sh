@@ -34,32 +34,15 @@ fi
 # A visitor wants to get the code, if it is where everybody can.
 repo=$(git remote get-url origin 2>/dev/null |
 	sed -nE 's#^(https://([^@/]*@)?|ssh://git@|git@)(github.com|gitlab.com|codeberg.org)[:/]([^ "<>]*[^/])$#https://\3/\4#p' | sed 's/[.]git$//')
-export SITE_DOCS=.build/docs SITE_REPO="$repo"
-
-mkdir -p .build
-go build -o .build/harness ./harness
-.build/harness site -o "$SITE_DOCS" -repo "$repo"
+export SITE_REPO="$repo"
+unset SITE_DOCS # harness/site/mkdocs_hook.py makes the pages
 
 if [ "${1-}" = serve ]; then
-	# mkdocs serves from a temporary directory. Put that where its search index can be found.
-	rm -rf .build/serve && mkdir .build/serve
-	touch .build/served .build/pruned
-	while sleep 1; do # what changes in docs/ is shown, and each new index is pruned
-		[ -z "$(find docs -newer .build/served -name '*.md')" ] || { touch .build/served && .build/harness site -text -o "$SITE_DOCS" -repo "$repo"; }
-		for index in .build/serve/*/search/search_index.json; do
-			[ -z "$(find "$index" -newer .build/pruned 2>/dev/null)" ] || { .build/harness site -prune "$index" && touch .build/pruned; } || :
-		done
-	done &
-	looks=$!
-	trap 'kill $looks' EXIT
-	trap 'exit 130' INT TERM # some shells forget EXIT if a signal ends them
-	TMPDIR=$PWD/.build/serve mkdocs serve --dev-addr "127.0.0.1:$2"
-	exit
+	exec mkdocs serve --dev-addr "127.0.0.1:$2"
 fi
 # What mkdocs says while it builds matters only if it fails.
 if ! said=$(mkdocs build --strict 2>&1); then
 	echo "$said" >&2
 	exit 1
 fi
-.build/harness site -prune site/search/search_index.json
 echo 'The site is in site/. make serve shows it.'

@@ -25,14 +25,12 @@ func publish(t *testing.T) published {
 	if _, err := exec.LookPath("mkdocs"); err != nil {
 		t.Skip("needs mkdocs")
 	}
-	docs, dir := filepath.Join(t.TempDir(), "docs"), t.TempDir()
+	dir := t.TempDir()
 	server := httptest.NewServer(http.StripPrefix("/course", http.FileServer(http.Dir(dir))))
 	t.Cleanup(server.Close)
 	site := published{dir, server.URL + "/course/"}
-	cmd := exec.Command("sh", "-ec", `go run ./harness site -o "$SITE_DOCS"
-		mkdocs build --strict -d "$0"
-		go run ./harness site -prune "$0/search/search_index.json"`, dir)
-	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "SITE_DOCS="+docs, "SITE_URL="+site.url, "SITE_REPO="+repo)
+	cmd := exec.Command("mkdocs", "build", "--strict", "-d", dir)
+	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "SITE_URL="+site.url, "SITE_REPO="+repo)
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return site

@@ -10,7 +10,7 @@
 //   - a link to a tour of the playground starts it, and a page can embed a tour.
 //
 // mkdocs builds the site from that copy, with the templates in theme/. PruneIndex then takes the
-// answers out of its search.
+// answers out of its search. mkdocs_hook.py makes mkdocs call both.
 package site
 
 import (
@@ -38,7 +38,7 @@ type Site struct {
 	recordings []recording
 }
 
-// Write makes the copy. If only the text has changed, the rest can stay as it is.
+// Write makes the copy. If only the text has changed, the playground and the pages of runs stay as they are.
 func (s *Site) Write(onlyText bool) error {
 	err := s.survey()
 	if err != nil {
@@ -95,7 +95,7 @@ func (s *Site) file(name string, onlyText bool) error {
 			return err
 		}
 		return s.put(name, s.text(name, string(text)))
-	case onlyText:
+	case isRun && onlyText:
 		return nil
 	case isRun:
 		return s.make("runs/"+history+".html", func(w io.Writer) error { return s.run(w, from) })

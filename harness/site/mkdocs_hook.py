@@ -1,0 +1,69 @@
+"""Lets plain mkdocs build and mkdocs serve show the whole site.
+
+docs/ lacks the steps' pages, the recorded runs and the playground. So mkdocs reads a copy to which
+the harness has added them: see go doc ./harness/site. If SITE_DOCS names such a copy already,
+this hook does nothing.
+"""
+
+import functools
+import logging
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import MutableMapping
+from pathlib import Path
+from typing import Any
+
+Config = MutableMapping[str, Any]
+
+ROOT = Path(__file__).resolve().parents[2]
+log = logging.getLogger("mkdocs.hooks.zeyrho")
+
+
+def run(*command: str | Path) -> bool:
+    """Reports whether a command succeeded. If not, the command has said why."""
+    environment = os.environ | {"GOWORK": "off"}  # as in the Makefile
+    return subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
+
+
+def run_or_exit(*command: str | Path) -> None:
+    if not run(*command):
+        sys.exit(1)
+
+
+@functools.cache
+def workspace() -> tempfile.TemporaryDirectory[str]:
+    """Returns a folder that lasts as long as this mkdocs, so that another can run next to it."""
+    return tempfile.TemporaryDirectory(prefix="zeyrho-site-")
+
+
+@functools.cache
+def harness() -> Path:
+    """Builds the harness, only once: an exercise may break a step while the site is served."""
+    program = Path(workspace().name, "harness")
+    run_or_exit("sh", "harness/scripts/need-go.sh")
+    log.info("Building the harness and the playground, which takes a while the first time")
+    run_or_exit("go", "build", "-buildvcs=false", "-o", program, "./harness")
+    return program
+
+
+def on_config(config: Config) -> None:
+    if "SITE_DOCS" in os.environ:
+        return
+    copy = Path(workspace().name, "docs")
+    write = (harness(), "site", "-o", copy, "-repo", config["repo_url"] or "")
+    if not copy.exists():
+        run_or_exit(*write)
+    elif not run(*write, "-text"):
+        log.warning("Some pages are out of date, for the reason above")
+    config["docs_dir"] = str(copy)
+
+
+def on_post_build(config: Config) -> None:
+    if "SITE_DOCS" in os.environ:
+        return
+    run_or_exit(harness(), "site", "-prune", Path(config["site_dir"], "search/search_index.json"))
+
+    # mkdocs serve watches this folder. If that were the copy, each build would cause another.
+    config["docs_dir"] = str(ROOT / "docs")
