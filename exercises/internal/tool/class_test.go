@@ -41,12 +41,21 @@ func TestAStickWithoutGoHasItsReadmeAndNamesTheWayOut(t *testing.T) {
 	require.Contains(t, d.run("cat", ".build/stick/README.txt"), "make exercise-4.2\n  make try\n")
 	require.Equal(t, "README.txt\nmodules\nzeyrho.bundle\n", d.run("env", "LC_ALL=C", "ls", ".build/stick"))
 
-	version := strings.TrimSpace(d.run("go", "env", "GOVERSION"))
+	version := "go1.26.1"
 	for _, system := range []string{"linux-amd64", "linux-arm64", "darwin-amd64", "darwin-arm64"} {
 		d.write(filepath.Join(mirror, version+"."+system+".tar.gz"), system)
 	}
-	d.run("sh", script)
-	require.Equal(t, "darwin-arm64", d.run("cat", ".build/stick/"+version+".darwin-arm64.tar.gz"))
+	for _, suffix := range []string{"", "-X:nodwarf5", " X:nodwarf5"} { // as distributions add them
+		d.intercept("go", "env GOVERSION", "echo "+version+suffix)
+		d.run("sh", script)
+		require.Equal(t, "darwin-arm64", d.run("cat", ".build/stick/"+version+".darwin-arm64.tar.gz"))
+	}
+
+	d.commitFile("notes", "a second commit")
+	d.moveToClone("--depth=1")
+	out, err = exec.Command("sh", script).CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(out), "git fetch --unshallow")
 }
 
 func TestARescueKeepsTheAttemptThatItReplaces(t *testing.T) {

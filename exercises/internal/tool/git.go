@@ -4,17 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"go/scanner"
-	"go/token"
 	"os"
 	"os/exec"
-	"path"
-	"regexp"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/exercise"
-	"zeyrho/steps/01-map/saved"
 )
 
 // Branches hold all the state, so git push takes it along. An exercise's branch begins with a
@@ -66,7 +60,7 @@ func sh(script string, args ...string) (string, error) {
 	cmd.Stderr = &said
 	out, err := cmd.Output()
 	if err != nil {
-		err = errors.New(strings.TrimSpace(said.String() + string(out)))
+		err = errors.New(cmp.Or(strings.TrimSpace(said.String()+string(out)), err.Error()))
 	}
 	return strings.TrimSpace(string(out)), err
 }
@@ -96,9 +90,16 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 %w`, err)
 	}
 	busy, err := sh(`for f in MERGE_HEAD CHERRY_PICK_HEAD REVERT_HEAD rebase-merge rebase-apply; do
-		if test -e "$(git rev-parse --git-path $f)"; then echo $f; fi
+		file=$(git rev-parse --git-path $f)
+		if test -e "$file"; then echo $f; fi
 	done`)
-	branch, _ := sh("git branch --show-current")
+	if err != nil {
+		return "", err
+	}
+	branch, err := sh("git branch --show-current")
+	if err != nil {
+		return "", err
+	}
 	if busy != "" || branch == "" {
 		status, _ := sh("git status --untracked-files=no")
 		err = errors.New("finish what is under way here, or go to a branch (git switch main); then try again. Git says:\n" + status)
@@ -106,24 +107,34 @@ Or, without a network, make this folder one:  git init -b main && git add -A && 
 	return branch, err
 }
 
-// uncommitted lists the files that differ from the last commit. Git takes a file that was only saved
+// refuseUncommitted fails if files differ from the last commit. Git takes a file that was only saved
 // with other line endings for changed until it is added, which alters nothing else.
-func uncommitted() string {
-	_, _ = sh(`changed=$(git diff --name-only); test -n "$changed" || git add --update`)
-	changes, _ := sh("git status --porcelain --untracked-files=all")
-	return changes
+func refuseUncommitted() error {
+	changes, err := sh(`changed=$(git diff --name-only)
+		test -n "$changed" || git add --update
+		git status --porcelain --untracked-files=all`)
+	if err == nil && changes != "" {
+		return errors.New("you have uncommitted changes. Commit them, or put them aside with git stash -u (git stash pop brings them back); then begin again:\n" + changes)
+	}
+	return err
+}
+
+// putAside saves the work on the current exercise, and returns the branch that it came from.
+func putAside(id string) (home string, err error) {
+	o, err := originOf(id)
+	if err != nil {
+		return "", err
+	}
+	return o.home, save("left: "+id, false)
 }
 
 // enter switches to an exercise's branch, creating it if necessary.
 func enter(e exercise.Exercise, from string) (err error) {
 	branch, home := branches+e.ID, from
 	if other, ok := strings.CutPrefix(from, branches); ok && from != branch {
-		home, _ = origin(other)
-		err = save("left: "+other, false)
+		home, err = putAside(other)
 	} else if !ok {
-		if changes := uncommitted(); changes != "" {
-			err = errors.New("you have uncommitted changes. Commit them, or put them aside with git stash -u (git stash pop brings them back); then begin again:\n" + changes)
-		}
+		err = refuseUncommitted()
 	}
 	if err != nil {
 		return err
@@ -179,78 +190,15 @@ func goTo(branch string) error {
 	return nil
 }
 
-// origin returns the branch that an exercise came from and the commit to compare it with. That is
-// the commit where it began, or the latest commit merged from that branch since. (If the exercise
-// was merged into the branch, the two have everything in common, which tells us nothing.)
-func origin(id string) (home, base string) {
-	var begun string
-	first, _ := sh(`git log -1 --format="%H %b" --grep="^begun: $1$"`, id)
-	if n, _ := fmt.Sscanf(first, "%s from %s at %s", &begun, &home, &base); n < 3 {
-		return "main", "main"
-	}
-	merged, _ := sh(`common=$(git merge-base HEAD "$1"); git merge-base --is-ancestor "$2" $common || echo $common`, home, begun)
-	return home, cmp.Or(merged, base)
-}
-
-var function = regexp.MustCompile(`(?ms)^func .*?^}`)
-
-// changedTests returns the test files in which a test has changed or vanished since base. New tests
-// are welcome, and layout does not count.
-func changedTests(e exercise.Exercise, base string) string {
-	files, _ := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, "steps"))
-	return strings.Join(slices.DeleteFunc(lines(files), func(file string) bool {
-		was, _ := sh(`git show "$1:$2"`, base, file)
-		is, err := saved.ReadFile(file)
-		if !strings.HasSuffix(file, ".go") {
-			return err == nil && strings.TrimSpace(string(is)) == was
-		}
-		kept := withoutLayout(string(is))
-		gone := func(f string) bool { return !strings.Contains(kept, withoutLayout(f)) }
-		return !slices.ContainsFunc(function.FindAllString(was, -1), gone)
-	}), " ")
-}
-
-// words returns the tokens of Go code, without its comments.
-func words(code string) []string { return tokens(code, 0) }
-
-// withoutLayout returns Go code with one token on each line. It keeps comments, because an example's
-// comment is its test.
-func withoutLayout(code string) string { return strings.Join(tokens(code, scanner.ScanComments), "\n") }
-
-func tokens(code string, mode scanner.Mode) (all []string) {
-	var s scanner.Scanner
-	s.Init(token.NewFileSet().AddFile("", -1, len(code)), []byte(code), nil, mode)
-	for _, kind, text := s.Scan(); kind != token.EOF; _, kind, text = s.Scan() {
-		all = append(all, kind.String()+strings.TrimSpace(text))
-	}
-	return all
-}
-
-// unlike returns the steps' packages whose code has changed since base. Comments do not count.
-func unlike(base string) (packages []string) {
-	files, _ := sh(`git diff --name-only --no-renames "$1" -- "steps/*.go" ":!*_test.go"; git ls-files --others -- "steps/*.go" ":!*_test.go"`, base)
-	for _, file := range lines(files) {
-		if strings.HasPrefix(path.Base(file), ".") { // an editor's file, which Go ignores too
-			continue
-		}
-		was, _ := sh(`git show "$1:$2"`, base, file)
-		is, _ := os.ReadFile(file)
-		if dir := "./" + path.Dir(file); !slices.Contains(packages, dir) && !slices.Equal(words(was), words(string(is))) {
-			packages = append(packages, dir)
-		}
-	}
-	return packages
-}
-
-// progress returns a mark for every exercise that was begun or solved.
-func progress() map[string]string {
+// progress returns a mark for every exercise that was begun or solved. A folder without git has none.
+func progress() (map[string]string, error) {
 	marks := map[string]string{}
-	titles, _ := sh(`git log --reverse --format=%s "--branches=$1*" | grep -E "^(begun|solved): "`, branches)
-	for title := range strings.Lines(titles) {
-		what, id, _ := strings.Cut(strings.TrimSpace(title), ": ")
+	titles, err := sh(`test ! -e .git || git log --format=%s "--branches=$1*"`, branches)
+	for _, title := range lines(titles) {
+		what, id, _ := strings.Cut(title, ": ")
 		marks[id] = max(marks[id], map[string]string{"begun": "…", "solved": "✓"}[what])
 	}
-	return marks
+	return marks, err
 }
 
 // save commits all changes, including new files, and lists them. If there are none, it commits only

@@ -217,13 +217,21 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 	}
 	if clone != "" {
 		clone, _ = filepath.Abs(clone)
-		if _, err := sh(`cd .build/grade
-			git fetch --quiet --no-tags "$1" "$2" 2>/dev/null || git fetch --quiet --no-tags "$1" "refs/remotes/origin/$2"
-			git restore --source=FETCH_HEAD --staged --worktree -- "$3/*.go" ":!*_test.go"`, clone, branches+e.ID, theirs); err != nil {
-			r.Why = fmt.Sprintf("There is no branch %s to judge. Git says: %v", branches+e.ID, err)
+		found, err := fetchWork(clone, branches+e.ID, theirs)
+		if err != nil {
+			r.Verdict, r.Why = "not judged", fmt.Sprintf("Git cannot fetch this work: %v", err)
 			return r
 		}
-		if sameAsOurs(theirs) && !repaired(e) {
+		if !found {
+			r.Why = fmt.Sprintf("There is no branch %s to judge.", branches+e.ID)
+			return r
+		}
+		copied, err := isCopied(e, theirs)
+		if err != nil {
+			r.Verdict, r.Why = "not judged", fmt.Sprintf("Git cannot compare this work with ours: %v", err)
+			return r
+		}
+		if copied {
 			r.Verdict = "same as ours"
 			return r
 		}
@@ -253,23 +261,47 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 	return r
 }
 
-// sameAsOurs reports whether the code that is being judged, below dir, is our own. Comments do not
-// count.
-func sameAsOurs(dir string) bool {
-	files, err := sh(`git -C .build/grade diff --name-only --no-renames HEAD -- "$1/*.go"`, dir)
-	for _, file := range lines(files) {
-		ours, _ := sh(`git -C .build/grade show "HEAD:$1"`, file)
-		theirs, _ := os.ReadFile(filepath.Join(".build/grade", file))
-		if !slices.Equal(words(ours), words(string(theirs))) {
-			return false
-		}
+// fetchWork replaces our code below dir with that on a clone's branch, if the clone has that branch.
+func fetchWork(clone, branch, dir string) (found bool, err error) {
+	refs, err := sh(`git ls-remote "$1" "$2"`, clone, branch)
+	if err != nil || refs == "" {
+		return false, err
 	}
-	return err == nil
+	// If a shallow clone lacks commits that we lack too, git fetches nothing, and calls that a success.
+	_, err = sh(`cd .build/grade
+		git fetch --quiet --no-tags "$1" "$2" 2>/dev/null || git fetch --quiet --no-tags "$1" "refs/remotes/origin/$2"
+		git rev-parse --quiet --verify FETCH_HEAD >/dev/null || { echo "the clone is shallow. In it, type: git fetch --unshallow"; exit 1; }
+		git restore --source=FETCH_HEAD --staged --worktree -- "$3/*.go" ":!*_test.go"`, clone, branch, dir)
+	return true, err
 }
 
-// repaired reports whether e is a hunt that was begun on the branch that has just been fetched. Its
-// bug was there, so to arrive at our code is to solve it.
-func repaired(e exercise.Exercise) bool {
-	begun, _ := sh(`git -C .build/grade log -1 --format=%H --grep="^begun: $1$" FETCH_HEAD`, e.ID)
-	return e.Bug != nil && begun != ""
+// isCopied reports whether the work that has just been fetched is merely our own code below dir. A hunt that was
+// begun is not: its bug was there, so to arrive at our code is to solve it.
+func isCopied(e exercise.Exercise, dir string) (bool, error) {
+	same, err := sameAsOurs(dir)
+	if !same || e.Bug == nil {
+		return same, err
+	}
+	begun, err := sh(`git -C .build/grade log -1 --format=%H --grep="^begun: $1$" FETCH_HEAD`, e.ID)
+	return begun == "", err
+}
+
+// sameAsOurs reports whether the code that is being judged, below dir, is our own. Comments do not
+// count.
+func sameAsOurs(dir string) (bool, error) {
+	files, err := sh(`git -C .build/grade diff --name-only --no-renames HEAD -- "$1/*.go"`, dir)
+	if err != nil {
+		return false, err
+	}
+	for _, file := range lines(files) {
+		ours, err := textAt(".build/grade", "HEAD", file)
+		if err != nil {
+			return false, err
+		}
+		theirs, _ := os.ReadFile(filepath.Join(".build/grade", file))
+		if !slices.Equal(words(ours), words(string(theirs))) {
+			return false, nil
+		}
+	}
+	return true, nil
 }

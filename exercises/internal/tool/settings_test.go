@@ -104,9 +104,9 @@ func TestAConversationThatWasOnlySavedAgainIsUnchanged(t *testing.T) {
 	require.NoError(t, err)
 
 	d.asOnWindows(conversation)
-	require.Empty(t, changedTests(e, "trunk"))
+	require.Empty(t, d.changedTests(e, "trunk"))
 	d.write(conversation, "> greet\nbye\n")
-	require.Equal(t, conversation, changedTests(e, "trunk"))
+	require.Equal(t, conversation, d.changedTests(e, "trunk"))
 }
 
 func TestTheFilesOfEditorsAreLeftAlone(t *testing.T) {
@@ -118,7 +118,7 @@ func TestTheFilesOfEditorsAreLeftAlone(t *testing.T) {
 	for _, file := range files {
 		d.write(file, "not Go")
 	}
-	require.Empty(t, unlike("trunk"))
+	require.Empty(t, d.unlike("trunk"))
 	d.do("1.1")
 	require.NotContains(t, d.do("leave"), "Saved")
 	for _, file := range files {
@@ -148,11 +148,11 @@ func TestFilesMayBeSavedAsEditorsSaveThem(t *testing.T) {
 	tests := d.run("cat", greetTest)
 	d.write(greetTest, strings.ReplaceAll(tests, "\t", "    "))
 	d.asOnWindows(greetTest)
-	require.Empty(t, changedTests(e, "trunk"))
+	require.Empty(t, d.changedTests(e, "trunk"))
 	d.write(greetTest, strings.Replace(tests, "HELLO", "HEL LO", 1))
-	require.Equal(t, greetTest, changedTests(e, "trunk"))
+	require.Equal(t, greetTest, d.changedTests(e, "trunk"))
 	require.Contains(t, d.do("leave"), "Saved")
 
 	d.write("steps/01-a/greet/greet copy.go", "package greet")
-	require.Equal(t, []string{"./steps/01-a/greet"}, unlike("trunk"))
+	require.Equal(t, []string{"./steps/01-a/greet"}, d.unlike("trunk"))
 }

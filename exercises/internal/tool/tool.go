@@ -74,7 +74,10 @@ func run(args []string) error {
 // list prints the exercises, the hunts on offer, and any other hunt that has been begun.
 func list() error {
 	all, err := exercise.All(".")
-	marks := progress()
+	marks, unknown := progress()
+	if unknown != nil {
+		fmt.Fprintln(os.Stderr, "The list lacks the marks for what you have begun or solved. Git says:", unknown)
+	}
 	for _, e := range all {
 		if e.Dir != "" || marks[e.ID] != "" && !isOffered(e.ID) {
 			fmt.Printf("%1s %-9s %-42s %d minutes\n", marks[e.ID], e.ID, e.Title, e.Minutes)
@@ -119,7 +122,10 @@ func begin(e exercise.Exercise, from string) error {
 // point of the exercise.
 func try(e exercise.Exercise) error {
 	first := untouched(e)
-	_, base := origin(e.ID)
+	base, err := baseOf(e.ID)
+	if err != nil {
+		return err
+	}
 	var wrong error
 	if e.Bug == nil {
 		wrong = tests(e, true)
@@ -130,19 +136,24 @@ func try(e exercise.Exercise) error {
 		case first && e.Climb == nil && !errors.Is(wrong, errBuild):
 			showHarm(e.Cell)
 		}
-	} else if theirs := unlike(base); theirs != nil { // otherwise nothing is left of the bug
-		wrong = play(os.Stdout, e.Cell)
-		if wrong == nil && show(os.Stdout, "go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
-			wrong = errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
-		}
+	} else {
+		wrong = tryHunt(e, base)
 	}
 	if wrong != nil {
 		return wrong
 	}
-	if changed := changedTests(e, base); changed != "" {
-		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", changed, base)
+	changed, err := changedTests(e, base)
+	if err != nil {
+		return err
 	}
-	if now, _ := sh("git branch --show-current"); now != branches+e.ID {
+	if changed != nil {
+		return fmt.Errorf("\nnot yet: in these files, tests are missing or have changed: %s\nMove your additions to another file and get ours back:  git restore --source=%.12s -- %[1]s", strings.Join(changed, " "), base)
+	}
+	now, err := sh("git branch --show-current")
+	if err != nil {
+		return err
+	}
+	if now != branches+e.ID {
 		return fmt.Errorf("\nyou switched to the branch %s in the meantime, so nothing was saved. Go back with make exercise-%s and try again", now, e.ID)
 	}
 	fmt.Println("\n✓ Solved. make solution shows ours, and make leave goes back.")
@@ -150,6 +161,24 @@ func try(e exercise.Exercise) error {
 		return err
 	}
 	extra(e)
+	return nil
+}
+
+// tryHunt judges a repair by the hunt's run, and by the tests of the packages that differ from base.
+func tryHunt(e exercise.Exercise, base string) error {
+	theirs, err := unlike(base)
+	if err != nil {
+		return err
+	}
+	if theirs == nil {
+		return nil // nothing is left of the bug
+	}
+	if err := play(os.Stdout, e.Cell); err != nil {
+		return err
+	}
+	if show(os.Stdout, "go", append([]string{"test", "-vet=off"}, theirs...)...) != nil { // a repair that breaks something else is not a repair
+		return errors.New("not yet: that run is as it should be, but a test fails\nAgain:  go test " + strings.Join(theirs, " "))
+	}
 	return nil
 }
 
@@ -223,12 +252,16 @@ func play(out io.Writer, c zoo.Cell) error {
 // step. It builds the stores that it starts, and the steps compiled into it play no part in
 // judging.
 func harness() (string, error) {
-	program, _ := sh(`echo .build/judge-$(git rev-parse HEAD:harness | cut -c 1-12)`)
+	tree, err := sh("git rev-parse HEAD:harness")
+	if err != nil {
+		return "", err
+	}
+	program := fmt.Sprintf(".build/judge-%.12s", tree)
 	if _, missing := os.Stat(program); missing == nil {
 		return program, nil
 	}
 	fmt.Fprintln(os.Stderr, "Building the harness, which takes a while the first time.")
-	_, err := sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
+	_, err = sh(`rm -f .build/judge-*; go build -ldflags "-s -w" -o "$1" ./harness`, program)
 	return program, err
 }
 
@@ -265,7 +298,10 @@ func solution(e exercise.Exercise) error {
 		fmt.Println("This shows the answer, and you have not tried yet: make try and make hint come first. To see it all the same, type make solution again.")
 		return nil
 	}
-	_, base := origin(e.ID)
+	base, err := baseOf(e.ID)
+	if err != nil {
+		return err
+	}
 	if _, differs := sh(`git diff --no-ext-diff --quiet "$1" -- steps ":!*_test.go"`, base); differs == nil {
 		fmt.Println("There is nothing to compare: what you have is what we have.")
 	} else if err := show(os.Stdout, "git", "--no-pager", "diff", "--no-ext-diff", "-R", base, "--", "steps", ":!*_test.go"); err != nil {
@@ -281,8 +317,8 @@ func solution(e exercise.Exercise) error {
 }
 
 func leave(e exercise.Exercise) error {
-	home, _ := origin(e.ID)
-	if err := save("left: "+e.ID, false); err != nil {
+	home, err := putAside(e.ID)
+	if err != nil {
 		return err
 	}
 	return goTo(home)

@@ -268,17 +268,17 @@ func TestAnExerciseIsNotSolvedWithoutItsTests(t *testing.T) {
 	require.NoError(t, os.Remove(greetTest))
 	d.refuses("try", "git restore")
 	d.write(greetTest, strings.Replace(tests, "\tif", "\tt.Skip()\n\tif", 1))
-	changed := func() string { return changedTests(exercise.Exercise{Package: "steps/01-a/greet"}, "main") }
+	changed := func() string { return d.changedTests(exercise.Exercise{Package: "steps/01-a/greet"}, "main") }
 	require.Equal(t, greetTest, changed())
 	d.write(greetTest, strings.Replace(tests, "import \"testing\"", "import (\n\t\"testing\"\n)", 1)+"\nfunc TestMore(*testing.T) {}\n")
 	d.write("steps/01-a/greet/more_test.go", "package greet\n")
 	require.Empty(t, changed())
 
 	d.write(greet, "// Greet is polite.\n"+ours)
-	require.Empty(t, unlike("main"), "so a hunt would be over")
+	require.Empty(t, d.unlike("main"), "so a hunt would be over")
 	require.NotEqual(t, words(`a := "http://b"`), words(`a := "http://c"`))
 	d.write(greet, strings.Replace(ours, "hello", "hi", 1))
-	require.Equal(t, []string{"./steps/01-a/greet"}, unlike("main"))
+	require.Equal(t, []string{"./steps/01-a/greet"}, d.unlike("main"))
 }
 
 func TestTheSolutionIsShownWhenItIsWantedAndAlsoAfterAMerge(t *testing.T) {

@@ -1,0 +1,131 @@
+package tool
+
+import (
+	"cmp"
+	"fmt"
+	"go/scanner"
+	"go/token"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/steps/01-map/saved"
+)
+
+// origin is what the first commit of an exercise says.
+type origin struct {
+	begun string // that commit; "" if the branch has none
+	home  string // the branch that the exercise came from
+	start string // where home stood then
+}
+
+func originOf(id string) (o origin, err error) {
+	first, err := sh(`git log -1 --format="%H %b" --grep="^begun: $1$"`, id)
+	if err != nil {
+		return origin{}, err
+	}
+	if n, _ := fmt.Sscanf(first, "%s from %s at %s", &o.begun, &o.home, &o.start); n < 3 {
+		return origin{home: "main", start: "main"}, nil
+	}
+	return o, nil
+}
+
+// baseOf returns the commit to compare an exercise with. That is the commit where it began, or the latest
+// that it has since got from its home branch, here or on a remote. (A branch into which the exercise was
+// merged has everything in common with it, which tells us nothing.)
+func baseOf(id string) (string, error) {
+	o, err := originOf(id)
+	if err != nil {
+		return "", err
+	}
+	if _, err := sh(`git rev-parse --verify "$1^{commit}"`, o.start); err != nil {
+		return "", fmt.Errorf(`git cannot find %.12s, where this exercise began: %w
+If this clone is shallow, or has only one branch, fetch the rest:
+  git remote set-branches origin '*'; git fetch --unshallow || git fetch`, o.start, err)
+	}
+	if o.begun == "" {
+		return o.start, nil
+	}
+	// The status 1 means that there is no common commit, as in a hunt.
+	merged, err := sh(`homes=$(git for-each-ref --format="%(objectname)" --no-contains "$1" "refs/heads/$2" "refs/remotes/*/$2")
+		git merge-base HEAD "$3" $homes || test $? = 1`, o.begun, o.home, o.start)
+	return cmp.Or(merged, o.start), err
+}
+
+// textAt returns a file as it is in a commit, or "" if the commit has no such file.
+func textAt(clone, commit, file string) (string, error) {
+	return sh(`cd "$3"; found=$(git ls-tree "$1" -- "$2"); test -z "$found" || git show "$1:$2"`, commit, file, clone)
+}
+
+// changedTests returns the test files in which a test has changed or vanished since base.
+func changedTests(e exercise.Exercise, base string) (changed []string, err error) {
+	files, err := sh(`git diff --name-only --no-renames --diff-filter=a "$1" -- "$2/*_test.go" "$2/*testdata/*"`, base, cmp.Or(e.Package, "steps"))
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range lines(files) {
+		was, err := textAt(".", base, file)
+		if err != nil {
+			return nil, err
+		}
+		if !keepsTests(file, was) {
+			changed = append(changed, file)
+		}
+	}
+	return changed, nil
+}
+
+var function = regexp.MustCompile(`(?ms)^func .*?^}`)
+
+// keepsTests reports whether a file still has the tests of its earlier text. New tests are welcome, and
+// layout does not count.
+func keepsTests(file, was string) bool {
+	is, err := saved.ReadFile(file)
+	if !strings.HasSuffix(file, ".go") {
+		return err == nil && strings.TrimSpace(string(is)) == was
+	}
+	kept := withoutLayout(string(is))
+	gone := func(f string) bool { return !strings.Contains(kept, withoutLayout(f)) }
+	return !slices.ContainsFunc(function.FindAllString(was, -1), gone)
+}
+
+// words returns the tokens of Go code, without its comments.
+func words(code string) []string { return tokens(code, 0) }
+
+// withoutLayout returns Go code with one token on each line. It keeps comments, because an example's
+// comment is its test.
+func withoutLayout(code string) string { return strings.Join(tokens(code, scanner.ScanComments), "\n") }
+
+func tokens(code string, mode scanner.Mode) (all []string) {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(code)), []byte(code), nil, mode)
+	for _, kind, text := s.Scan(); kind != token.EOF; _, kind, text = s.Scan() {
+		all = append(all, kind.String()+strings.TrimSpace(text))
+	}
+	return all
+}
+
+// unlike returns the steps' packages whose code has changed since base. Comments do not count.
+func unlike(base string) (packages []string, err error) {
+	files, err := sh(`git diff --name-only --no-renames "$1" -- "steps/*.go" ":!*_test.go"; git ls-files --others -- "steps/*.go" ":!*_test.go"`, base)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range lines(files) {
+		if strings.HasPrefix(path.Base(file), ".") { // an editor's file, which Go ignores too
+			continue
+		}
+		was, err := textAt(".", base, file)
+		if err != nil {
+			return nil, err
+		}
+		is, _ := os.ReadFile(file)
+		if dir := "./" + path.Dir(file); !slices.Contains(packages, dir) && !slices.Equal(words(was), words(string(is))) {
+			packages = append(packages, dir)
+		}
+	}
+	return packages, nil
+}
