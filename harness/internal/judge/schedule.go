@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"zeyrho/harness/internal/judge/stages"
 	"zeyrho/harness/internal/sys/admission"
 )
 
@@ -28,6 +29,23 @@ func (test placedTest) lane() lane {
 		return manyNodes
 	}
 	return oneServer
+}
+
+// mostNodes returns the largest number of nodes that one of the tests must have at once.
+func mostNodes(tests []placedTest) int {
+	const inAScript = 9 // it starts its own: up to three groups of three
+	most := 1
+	for _, test := range tests {
+		nodes := 0
+		for _, group := range test.Topology {
+			nodes += group.Nodes
+		}
+		if test.Kind == stages.Script {
+			nodes = inAScript
+		}
+		most = max(most, nodes)
+	}
+	return most
 }
 
 // schedule knows which tests are waiting and which are running. It is not safe for concurrent use.

@@ -24,6 +24,7 @@ import (
 	"zeyrho/harness/internal/judge/raft/mapping"
 	"zeyrho/harness/internal/judge/sight"
 	"zeyrho/harness/internal/judge/stages"
+	"zeyrho/harness/internal/sys/admission"
 	"zeyrho/harness/internal/sys/garbage"
 	"zeyrho/harness/internal/sys/timerslack"
 	"zeyrho/harness/internal/text/progress"
@@ -287,6 +288,9 @@ func (t *options) run(ctx context.Context) (int, error) {
 		return cmdline.ExitUsage, err
 	}
 	tests := t.byUrgency(t.tests())
+	if err := admission.CheckThreads(mostNodes(tests)); err != nil {
+		return cmdline.ExitUsage, err
+	}
 	tests[0].exclusive = true // its start may compile the store
 	bar := progress.New(len(tests))
 	defer bar.Clear()

@@ -30,12 +30,19 @@ const (
 	maxQueue    = 2 // threads for each processor: one runs, and one waits
 )
 
-// NewGate returns a gate for short jobs. It never lets more than most of them run.
-func NewGate(most int) *Gate { return newGate(most, func() float64 { return 0 }) }
+// NewGate returns a gate for short jobs with one node each. It never lets more than most of them run, nor more
+// than the limit on processes allows.
+func NewGate(most int) *Gate {
+	most = min(most, jobsWithin(spareThreads(), threadsPerNode))
+	return newGate(most, func() float64 { return 0 })
+}
 
 // NewTestGate is like NewGate, for whole tests. Their load comes seconds after their start, when a late sleep
 // would be no use as a warning. So this gate also wants a short run queue.
-func NewTestGate(most int) *Gate { return newGate(most, RunQueue) }
+func NewTestGate(most int) *Gate {
+	most = min(most, jobsWithin(spareThreads(), threadsPerTest))
+	return newGate(most, RunQueue)
+}
 
 func newGate(most int, runQueue func() float64) *Gate {
 	return &Gate{most: int64(most), runQueue: runQueue, queue: runQueue(), turn: make(chan struct{}, 1)}

@@ -35,7 +35,7 @@ func queueAt(t *testing.T, g *Gate, jobs int) {
 func TestAnIdleMachineGetsNoMoreJobsThanTheLimit(t *testing.T) {
 	for _, most := range []int{1, 5} {
 		synctest.Test(t, func(t *testing.T) {
-			g := NewGate(most)
+			g := newGate(most, func() float64 { return 0 })
 			queueAt(t, g, most+1)
 			<-time.After(time.Minute)
 			assert.Equal(t, most, g.Running())

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"strings"
+	"sync"
 )
 
 // RunQueue returns how many other threads are ready to run, for each processor. It returns 0 if that is unknown.
@@ -12,5 +14,14 @@ func RunQueue() float64 {
 	var average float64
 	ready := 1 // the caller
 	fmt.Sscanf(string(text), "%f %f %f %d/", &average, &average, &average, &ready)
-	return float64(max(0, ready-1)) / float64(runtime.NumCPU())
+	return float64(max(0, ready-1)) / float64(hostProcessors())
 }
+
+// hostProcessors returns the number of processors that /proc/loadavg covers. A container may be confined to fewer.
+var hostProcessors = sync.OnceValue(func() int {
+	stat, _ := os.ReadFile("/proc/stat")
+	return processorsIn(string(stat))
+})
+
+// processorsIn reads /proc/stat, which has a line for all processors, and then one for each.
+func processorsIn(stat string) int { return max(strings.Count(stat, "\ncpu"), runtime.NumCPU()) }
