@@ -48,9 +48,15 @@ def harness() -> Path:
     return program
 
 
+def is_worth_saying(record: logging.LogRecord) -> bool:
+    """Drops the list of pages outside the menu: it would name a thousand source files."""
+    return 'not included in the "nav"' not in record.getMessage()
+
+
 def on_config(config: Config) -> None:
     if "SITE_DOCS" in os.environ:
         return
+    logging.getLogger("mkdocs.structure.nav").addFilter(is_worth_saying)
     copy = Path(workspace().name, "docs")
     write = (harness(), "site", "-o", copy, "-repo", config["repo_url"] or "")
     if not copy.exists():
