@@ -45,11 +45,13 @@ head -c $(($(wc -c <$log) - 20)) $log >torn
 mv torn $log
 
 start
-echo "After the first restart, set c 1: $(ask set c 1)"
+answer=$(ask set c 1)
+echo "After the first restart, set c 1: $answer"
 crash
 
 start
-if [ "$(ask get c)" = 1 ]; then
+c=$(ask get c)
+if [ "$c" = 1 ]; then
 	echo 'After the second restart, c is still 1. This server keeps the write.'
 else
 	echo 'After the second restart, c is gone. This server has the bug.'

@@ -4,8 +4,10 @@
 set -e
 CDPATH='' cd "$(dirname "$0")"
 
-sum=$(find -L . -name '.?*' -prune -o \
-	\( -name '*.java' -o -name '*.jar' -o -name '*.sh' \) -exec cksum {} + | sort | cksum)
+sources=$(find -L . -name '.?*' -prune -o \
+	\( -name '*.java' -o -name '*.jar' -o -name '*.sh' \) -exec cksum {} + | sort)
+[ -n "$sources" ] # if find has failed, an old build must not pass for the current one
+sum=$(echo "$sources" | cksum)
 built=.build/classes/${sum%% *}
 
 if [ ! -d "$built" ]; then

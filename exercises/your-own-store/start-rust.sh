@@ -4,8 +4,10 @@ set -e
 CDPATH='' cd "$(dirname "$0")"
 built=.build/cargo
 
-sum=$(find -L . \( -name '.?*' -o -name target \) -prune -o \
-	\( -name '*.rs' -o -name 'Cargo.*' -o -name '*.sh' \) -exec cksum {} + | sort | cksum)
+sources=$(find -L . \( -name '.?*' -o -name target \) -prune -o \
+	\( -name '*.rs' -o -name 'Cargo.*' -o -name '*.sh' \) -exec cksum {} + | sort)
+[ -n "$sources" ] # if find has failed, an old build must not pass for the current one
+sum=$(echo "$sources" | cksum)
 
 # Cargo lists every file that the last build has read: also included files, and your crates in other folders.
 inputs() { sed "s/^[^:]*://; s/['\"]/\\\\&/g" "$built/release/store.d" | xargs cksum | cksum; } 2>/dev/null

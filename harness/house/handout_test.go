@@ -163,3 +163,12 @@ func TestTheHandoutExplainsItself(t *testing.T) {
 		assert.Contains(t, said, "usage:")
 	}
 }
+
+func TestAFolderThatCannotBeListedIsNotEmpty(t *testing.T) {
+	dir, list := lecturersFolder(t)
+	before := list()
+	replaceProgram(t, "ls", "exit 1")
+	said, status := handout(t, dir+"/notes")
+	assert.Equal(t, 1, status, said)
+	assert.Equal(t, before, list())
+}

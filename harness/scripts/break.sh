@@ -10,7 +10,8 @@ if ! mkdir -p $build 2>/dev/null || [ ! -w $build ]; then # somebody else's clon
 	build=${XDG_CACHE_HOME:-$HOME/.cache}/zeyrho/output
 	mkdir -p "$build"
 fi
-clock 'building the experiments:' go build -C exercises/real-systems -o "$(CDPATH='' cd "$build" && pwd)/break" .
+absolute=$(CDPATH='' cd "$build" && pwd)
+clock 'building the experiments:' go build -C exercises/real-systems -o "$absolute/break" .
 if [ $# -gt 0 ]; then
 	clock 'building harness:' go build -o "$build/harness" ./harness
 fi

@@ -35,38 +35,40 @@ run_with_one_alone() { # FLAG, PACKAGES, THE ONE
 	run "$1" "$3"
 }
 
-judge() {
+judge() { # PACKAGES
 	skip=
 	if [ -z "${FULL-}" ]; then
 		echo "left to the job race: $left_to_race"
 		skip=-skip=$left_to_race
 	fi
-	run_with_one_alone "$skip" "$(packages_of judge)" $judge
+	run_with_one_alone "$skip" "$1" $judge
 }
 
 # FULL=1 includes these in the job judge. They are all slow, and -v shows progress.
 mistakes() { run_in_full '-v -run=^TestTeeth' $judge; }
 
 run_job() {
+	packages=$(packages_of "$1")
 	case $1 in
 	lint) lint ;;
 	house)
-		run '' "$(packages_of house)"
+		run '' "$packages"
 		check quotes 'If the sources are right and the text is old: make refresh' go run ./harness/listings -quotes
 		;;
-	judge) judge ;;
+	judge) judge "$packages" ;;
 	readme) run -skip=^TestTheRoute './harness/internal/docs/readme -type' ;;
 	route) run -run=^TestTheRoute './harness/internal/docs/readme -type' ;;
 	race)
 		find_race
-		run_with_one_alone "$race" "$(with_race "$(tested .)")" $judge
+		packages=$(tested .)
+		run_with_one_alone "$race" "$(with_race "$packages")" $judge
 		;;
-	pages) run_with_one_alone '' "$(packages_of pages)" zeyrho/harness/listings ;; # its blocks run the judge too
+	pages) run_with_one_alone '' "$packages" zeyrho/harness/listings ;; # its blocks run the judge too
 	exercises)
-		run '' "$(packages_of exercises)"
+		run '' "$packages"
 		run '-C exercises/real-systems' .
 		;;
-	simulator | download) run '' "$(packages_of "$1")" ;;
+	simulator | download) run '' "$packages" ;;
 	mistakes) mistakes ;;
 	*)
 		echo "There is no job '$1'. The jobs are: $usual mistakes" >&2

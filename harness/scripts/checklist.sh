@@ -51,6 +51,6 @@ finish() {
 formatted() { check gofmt 'These files are not formatted; fix them with gofmt -w FILE.' gofmt_agrees "$1"; }
 
 gofmt_agrees() {
-	list=$(find "$1" -name '.?*' -prune -o -name '*.go' -exec gofmt -l {} +)
+	list=$(find "$1" -name '.?*' -prune -o -name '*.go' -exec gofmt -l {} +) || return
 	[ -z "$list" ] || { echo "$list"; return 1; }
 }

@@ -59,9 +59,10 @@ licences() { # prints the licences of everything that is linked in
 	# Some installations of Go leave out its licence. That of x/sys is the same text.
 	licence Go "$(go list -m -f '{{.Dir}}' golang.org/x/sys)"
 	go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Dir}}{{end}}{{end}}' ./harness/zeyrho >"$work/modules"
-	sort -u "$work/modules" | while read -r module folder; do
+	sort -u -o "$work/modules" "$work/modules"
+	while read -r module folder; do
 		[ -z "$module" ] || licence "$module" "$folder"
-	done
+	done <"$work/modules"
 }
 
 archive() ( # TARGET: builds and packs it

@@ -60,7 +60,10 @@ golang() {
 		return
 	fi
 	got=$(cd / && GOTOOLCHAIN=local go version | awk '{ sub(/^go/, "", $3); print $3 }')
-	if at_least "$got" "$want"; then
+	if [ -z "$got" ]; then
+		bad go 'is in the PATH, but "go version" fails'
+		return
+	elif at_least "$got" "$want"; then
 		good go "$got (go.mod asks for $want)"
 	elif at_least "$got" 1.21; then
 		case $(cd / && go env GOTOOLCHAIN) in local | path | *+path)

@@ -3,7 +3,7 @@
 # Measures how long a new reader waits for the first verdict of make judge-1, from empty caches. It compares that
 # with go build std, so that the figure means the same on every machine. The ratio should stay below 0.9 on two
 # idle cores: on Linux, put taskset -c 0,1 in front. Modules that have been downloaded stay.
-set -eu
+set -euo pipefail
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -27,21 +27,29 @@ case $to in
 esac
 
 # A hook sets git's variables, and they would send our commit to its repository.
-# shellcheck disable=SC2046 # the list is meant to be split
-unset CDPATH $(git rev-parse --local-env-vars)
+variables=$(git rev-parse --local-env-vars)
+# shellcheck disable=SC2086 # the list is meant to be split
+unset CDPATH $variables
 root=$(cd -P "$(dirname "$0")/../.." && pwd -P)
 if [ ! -e "$root/.git" ] || ! git -C "$root" rev-parse --quiet --verify HEAD >/dev/null; then
 	die "The copy is made from the last commit, and git finds none in $root. Use a clone of your own."
 fi
-case $(git -C "$root" branch --show-current) in
+uncommitted=$(git -C "$root" --no-optional-locks status --porcelain)
+branch=$(git -C "$root" branch --show-current)
+case $branch in
 exercise/*) die 'An exercise has changed the sources on this branch. First type: make leave' ;;
 esac
 
 refuse_unless_empty() {
 	[ -d "$to" ] || return 0
 	[ -r "$to" ] || die "You may not read $to. Name another folder."
-	[ -z "$(ls -Aq "$to")" ] || die "$to is not empty, and it is left as it is. Name a new folder."
+	# The dot keeps a name that consists of newlines, which the shell would cut off.
+	names=$(ls -A "$to/" && echo .) || die "ls cannot tell whether $to is empty, so it is left as it is."
+	[ "$names" = . ] || die "$to is not empty, and it is left as it is. Name a new folder."
 }
+
+# may_find_nothing COMMAND... runs a kind of grep, and fails only if that could not search.
+may_find_nothing() { "$@" || [ $? -eq 1 ]; }
 
 check_destination "$to" "$root" 'Name a new folder, such as ../handout.'
 refuse_unless_empty
@@ -55,7 +63,8 @@ set -- ':!solutions/challenges' ':!harness/internal/mistakes' ':!harness/interna
 	':!harness/simulate/*_test.go' ':!harness/house/handout_test.go'
 # What runs on a schedule or on macOS, at the class's expense, and the tests that read it.
 set -- "$@" ':!.github/dependabot.yml' ':!.github/workflows/full.yml' ':!.github/workflows/test.yml' ':!.github/workflows/release.yml'
-for file in $(git -C "$root" grep -l -F .github/workflows/ HEAD -- '*_test.go'); do
+tests=$(may_find_nothing git -C "$root" grep -l -F .github/workflows/ HEAD -- '*_test.go')
+for file in $tests; do
 	set -- "$@" ":!${file#HEAD:}"
 done
 
@@ -69,10 +78,11 @@ mkdir "$work/copy"
 	git symbolic-ref HEAD refs/heads/main
 	# A link to something that is left out becomes plain text, because a broken link would stop make docs.
 	for gone in solutions/challenges internal/mistakes workflows/full.yml workflows/test.yml workflows/release.yml; do
-		git grep --no-index -l "](.*$gone" -- '*.md' | while read -r page; do
+		may_find_nothing git grep --no-index -l "](.*$gone" -- '*.md' >../pages
+		while read -r page; do
 			sed "s|\[\([^]]*\)]([^):]*${gone}[^)]*)|\1|g" "$page" >../page
 			cat ../page >"$page"
-		done
+		done <../pages
 	done
 	git add --all --force
 	git -c user.name=Zeyrho -c user.email=handout@localhost -c core.hooksPath=/dev/null -c gc.auto=0 -c maintenance.auto=false \
@@ -86,6 +96,6 @@ refuse_unless_empty # again, because seconds have passed
 cp -R "$work/copy/." "$to" || die "The copy in $to is incomplete. Delete it, and try again."
 
 echo "The students' copy is in $to. Push it to a new repository, and have the class clone that."
-if [ -n "$(git -C "$root" --no-optional-locks status --porcelain)" ]; then
+if [ -n "$uncommitted" ]; then
 	echo 'It lacks the changes that you have not committed.'
 fi

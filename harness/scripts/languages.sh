@@ -74,7 +74,7 @@ requests() { run_in_full '' ./solutions/from-scratch; }
 # The judge starts a store hundreds of times. So leave out a launcher such as pyenv's, and the installed
 # packages, and keep the compiled modules.
 judge_python() { # NAME, FOLDER, ONLY
-	interpreter=$(python3 -c 'import shlex, sys; print(shlex.quote(sys.executable))')
+	interpreter=$(python3 -c 'import shlex, sys; print(shlex.quote(sys.executable))') || return
 	env ONLY="$3" PYTHONDONTWRITEBYTECODE= PYTHONPYCACHEPREFIX="$PWD/.build/python" \
 		RUN="$interpreter -S '$2/main.py'" sh "$here/judge.sh" "$1"
 }

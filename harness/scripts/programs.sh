@@ -11,16 +11,21 @@
 # exercise_base prints the commit that the current exercise began from, or nothing if there is no
 # exercise. exercises/internal/tool/git.go writes it into the first commit of the exercise's branch.
 exercise_base() {
-	branch=$(git branch --show-current 2>/dev/null) || return 0
+	branch=$(git branch --show-current 2>/dev/null) || return 0 # exercises need a repository that git can read
 	case $branch in
 	exercise/*)
-		git log -1 --format=%b --encoding=UTF-8 --basic-regexp --grep="^begun: ${branch#exercise/}\$" |
-			sed -n 's/^from .* at \([0-9a-f]\{12\}\)[0-9a-f]*$/\1/p'
+		begun=$(git log -1 --format=%b --encoding=UTF-8 --basic-regexp --grep="^begun: ${branch#exercise/}\$") || return
+		[ -n "$begun" ] || [ "$(git rev-parse --is-shallow-repository)" = false ] || return
+		printf '%s\n' "$begun" | sed -n 's/^from .* at \([0-9a-f]\{12\}\)[0-9a-f]*$/\1/p'
 		;;
 	esac
 }
 
-base=$(exercise_base)
+if ! base=$(exercise_base); then
+	printf '%s\n' 'Git cannot tell where this exercise began. Type make leave, or in a shallow clone: git fetch --unshallow' \
+		'This says nothing about your store.' >&2
+	exit 3
+fi
 if [ -n "$base" ]; then
 	sources=$build/commit-$base
 	programs=$sources/bin
@@ -50,7 +55,8 @@ compile() { # PACKAGE, NAME, FLAGS...
 	fi
 	# The linker is quicker without a debugger's tables.
 	mkdir -p "$programs" &&
-		with_less_gc go build -C "$sources" -ldflags '-s -w' "$@" -o "$(CDPATH='' cd -P "$programs" && pwd -P)/$name" "./$package"
+		absolute=$(CDPATH='' cd -P "$programs" && pwd -P) &&
+		with_less_gc go build -C "$sources" -ldflags '-s -w' "$@" -o "$absolute/$name" "./$package"
 }
 
 build_program() { # TITLE, PACKAGE, NAME, FLAGS...: builds $programs/NAME, or ends the script

@@ -63,8 +63,9 @@ record() {
 	echo "recorded $runs/$1"
 }
 
-# shellcheck disable=SC2046 # one word for each name
-[ $# -gt 0 ] || set -- $(names sim)
+simulated=$(names sim)
+# shellcheck disable=SC2086 # one word for each name
+[ $# -gt 0 ] || set -- $simulated
 for name; do
 	if [ -z "$(row "$name")" ]; then
 		printf 'No recording is called "%s". These are:\n%s\n' "$name" "$(names)" >&2

@@ -77,7 +77,8 @@ GO
 	*) sh "$(dirname "$0")/run.sh" ./harness/internal/mistakes/sources "$mine" "$from" ;;
 	esac
 	chmod u+w "$mine"/*.go # the clone may be read-only
-	printf 'module store\n\n%s\n' "$(grep '^go ' go.mod)" >"$mine/go.mod"
+	version=$(grep '^go ' go.mod)
+	printf 'module store\n\n%s\n' "$version" >"$mine/go.mod"
 }
 
 # A test compares the result with harness/internal/judge/pythonstage, from which the download takes its files.

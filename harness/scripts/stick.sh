@@ -4,18 +4,28 @@
 # address of a folder with Go's archives; the default is https://go.dev/dl.
 set -eu
 
-case $(git branch --show-current) in
+branch=$(git branch --show-current)
+case $branch in
 '' | exercise/*) echo 'First switch to the branch that the class should get: git switch main' >&2; exit 1 ;;
 esac
 
+# Git would bundle a shallow clone without complaint, but nobody could clone that bundle.
+shallow=$(git rev-parse --is-shallow-repository)
+if [ "$shallow" = true ]; then
+	echo 'The stick needs the whole history, and this clone is shallow. First type: git fetch --unshallow' >&2
+	exit 1
+fi
+
 stick=$PWD/.build/stick
 go=$(go env GOVERSION)
+go=${go%%[!a-z0-9.]*} # a distribution may add to the version, as in go1.26.1-X:nodwarf5
+oldest=$(go list -m -f '{{.GoVersion}}')
 from=${GO_DL:-https://go.dev/dl}
 mkdir -p "$stick"
 
 # The README comes first, so that the stick is of use even if a download fails.
 cat >"$stick/README.txt" <<EOF
-You need git, make and Go $(go list -m -f '{{.GoVersion}}') or later. If you lack that Go, unpack the archive for your system.
+You need git, make and Go $oldest or later. If you lack that Go, unpack the archive for your system.
 (The second line lasts for this terminal only. Add it to ~/.profile, or to ~/.zprofile on a Mac.)
 
   mkdir -p ~/.local && tar -C ~/.local -xzf $go.SYSTEM.tar.gz
@@ -40,7 +50,7 @@ EOF
 
 rm -rf "$stick/modules" .build/modules
 mkdir -p .build/modules/cache/download
-git bundle create --quiet "$stick/zeyrho.bundle" HEAD "$(git symbolic-ref HEAD)"
+git bundle create --quiet "$stick/zeyrho.bundle" HEAD "refs/heads/$branch"
 GOPROXY="file://$(go env GOMODCACHE)/cache/download,$(go env GOPROXY)" GOMODCACHE=$PWD/.build/modules go mod download -modcacherw
 mv .build/modules/cache/download "$stick/modules"
 rm -r .build/modules

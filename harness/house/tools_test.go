@@ -1,0 +1,53 @@
+package house_test
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
+)
+
+// replaceProgram puts a script first in the PATH, until the test ends.
+func replaceProgram(t *testing.T, name, script string) {
+	bin := t.TempDir()
+	require.NoError(t, os.WriteFile(bin+"/"+name, []byte("#!/bin/sh\n"+script+"\n"), 0o755))
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+}
+
+func TestAnOldGoIsToldWhatIsNeeded(t *testing.T) {
+	dir := tinyCourse(t, nil)
+	for version, isOld := range map[string]bool{
+		"go1.9": true, "go1.19.8": true, "go1.25.5": true,
+		"go1.26.0": false, "go1.26.1-X:nodwarf5": false, "go1.100rc1": false, "devel go1.28-abcdef": false,
+	} {
+		replaceProgram(t, "go", "echo go version "+version+" linux/amd64")
+		said, status := typeInCourse(t, dir, "make go")
+		assert.Equal(t, isOld, status != 0, "%s: %s", version, said)
+		if isOld {
+			assert.Contains(t, said, "too old: the course needs Go 1.26 or later")
+		}
+	}
+}
+
+func TestTheReadmeNamesTheGoThatItNeeds(t *testing.T) {
+	version := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(testdir.Text(t, root+"/go.mod"))
+	require.NotNil(t, version)
+	assert.Contains(t, testdir.Text(t, root+"/README.md"), version[1]+" or later")
+}
+
+func TestACheckThatCouldNotLookDoesNotPass(t *testing.T) {
+	dir := tinyCourse(t, nil)
+	replaceProgram(t, "go", `[ "$1" != list ]`)
+	replaceProgram(t, "gofmt", "exit 1")
+	for _, line := range []string{
+		"make test", "make test FULL=1", "make check PARTS=simulator", "make check PARTS=race",
+		". harness/scripts/gotest.sh; formatted .; finish",
+	} {
+		said, status := typeInCourse(t, dir, line)
+		assert.NotZero(t, status, "%s: %s", line, said)
+	}
+}
