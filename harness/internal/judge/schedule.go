@@ -33,7 +33,7 @@ func (test placedTest) lane() lane {
 
 // mostNodes returns the largest number of nodes that one of the tests must have at once.
 func mostNodes(tests []placedTest) int {
-	const inAScript = 9 // it starts its own: up to three groups of three
+	const inAScript = 6 // it starts its own: six machines, or three groups of one and a shard map of three
 	most := 1
 	for _, test := range tests {
 		nodes := 0
