@@ -244,7 +244,11 @@ func Example() {
 	_, err := q.Enter("the third", 10, now)
 	fmt.Println(err)
 	fmt.Println("left in time:", q.Leave(first))
-	<-q.Ready()
+	select {
+	case <-q.Ready():
+	default: // a worker would wait here
+		return
+	}
 	work, late := q.Take(100, 1000, now)
 	fmt.Println(work, late)
 	// Output:
