@@ -1,4 +1,4 @@
-package txn
+package txn_test
 
 import (
 	"testing"
@@ -6,10 +6,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/txn"
 )
 
-// Whoever adds an operation teaches kv.Command.Check about it first, and then it gets this far.
+// unreadStore is a store for a transaction that must not get as far as reading.
+type unreadStore struct{}
+
+func (unreadStore) Moment() txn.Moment { return nil }
+
 func TestAnUnknownOperationIsNotTakenForADelete(t *testing.T) {
-	_, err := itemAfter(kv.Command{Op: 99, Key: "seats"}, 7)
+	x := txn.Begin(unreadStore{}, txn.Serializable)
+	_, err := x.Do(t.Context(), kv.Command{Op: 200, Key: "seats"})
 	require.ErrorIs(t, err, kv.ErrInvalid)
+	require.ErrorContains(t, err, "a transaction can only", "it must refuse by itself, whatever Command.Check allows")
+	require.Empty(t, x.Conditions().Delete)
 }

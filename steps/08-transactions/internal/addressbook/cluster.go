@@ -87,9 +87,9 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// guard passes inner only the requests that are meant for this node. The user is checked first, so that a
+// Guard passes inner only the requests that are meant for this node. The user is checked first, so that a
 // client never takes the name of another user's cluster.
-func (b *Book) guard(inner http.Handler) http.Handler { return b.guardUser(b.guardCluster(inner)) }
+func (b *Book) Guard(inner http.Handler) http.Handler { return b.guardUser(b.guardCluster(inner)) }
 
 // guardCluster refuses requests that are meant for another cluster and leaves the rest to inner. The status is
 // 503, so that a client tries the next address.

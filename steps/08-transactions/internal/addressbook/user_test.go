@@ -1,6 +1,6 @@
 //go:build !js
 
-package addressbook
+package addressbook_test
 
 import (
 	"net/http"
@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/memnet"
+	"zeyrho/steps/08-transactions/internal/addressbook"
 )
 
 func TestANodeRefusesOnlyRequestsForAnotherUser(t *testing.T) {
@@ -25,24 +26,24 @@ func TestANodeRefusesOnlyRequestsForAnotherUser(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				node := New()
+				node := addressbook.New()
 				node.Identify("theirs", "")
 				node.IdentifyUser(c.node, true)
 				served := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })
-				at := memnet.Server(t, node.guard(served)).URL
+				at := memnet.Server(t, node.Guard(served)).URL
 
-				client := New()
+				client := addressbook.New()
 				client.Enter("b", at)
-				client.UseDialer(memnet.Dial)
 				client.IdentifyUser(c.client, c.onlyOwn)
-				resp, err := (&http.Client{Transport: client.Wrap(client.direct)}).Get(at)
+				direct := &http.Transport{DialContext: memnet.Dial, DisableKeepAlives: true}
+				resp, err := (&http.Client{Transport: client.Wrap(direct)}).Get(at)
 				require.NoError(t, err)
 				resp.Body.Close()
 
 				require.Equal(t, c.refused, resp.StatusCode != http.StatusNoContent, "is the request refused?")
 				require.Equal(t, c.refused, client.Foreign(strings.TrimPrefix(at, "http://")), "is the node known to be foreign?")
 				require.Equal(t, c.refused, client.CheckUser("b") != nil, "is the group known to be another user's?")
-				require.Equal(t, c.refused, client.clusterName() == anyCluster, "a client must not take the name of another user's cluster")
+				require.Equal(t, c.refused, resp.Header.Get("Cluster") == "", "a client must not take the name of another user's cluster")
 			})
 		})
 	}
