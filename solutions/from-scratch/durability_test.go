@@ -562,3 +562,36 @@ for error in None, OSError(errno.ENOTSUP, ""), OSError(errno.EIO, ""):
 		assert.Equal(t, "full\nfsync\nerror\n", string(said), stage)
 	}
 }
+
+func TestPythonChecksASnapshotOnceAndWithoutTheLock(t *testing.T) {
+	const script = `
+import os, sys, messages, node, schema, server, wal
+os.chdir(sys.argv[1])
+n = node.Node(*server.cluster())
+check = schema.checked_fields
+
+def watched(kind, value):
+    if kind is server.Item:
+        print("locked" if n.mu.locked() else "unlocked")
+    return check(kind, value)
+
+schema.checked_fields = watched
+items = {"k": {"key": "k", "value": "NDA=", "version": 1}}
+first = wal.placeholder() | {"Index": 100, "Snapshot": {"items": items}}
+assert n.install_snapshot(messages.InstallSnapshotArgs(LastIncluded=first)).Success
+assert (n.commit_index, n.store.items) == (100, items)
+n.store.items.clear()
+assert n.log.first()["Snapshot"]["items"], "the store must be a copy"
+`
+	if !slow.Full() {
+		t.Skip("starts Python: FULL=1, or make languages")
+	}
+	for _, stage := range []string{"06", "07", "08", "members", "shards"} {
+		p := newAnswer(t, "python", stage)
+		cmd := exec.CommandContext(t.Context(), p.args[0], "-B", "-c", script, t.TempDir())
+		cmd.Dir = filepath.Dir(p.args[1])
+		said, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s", said)
+		assert.Equal(t, "unlocked\n", string(said), stage)
+	}
+}

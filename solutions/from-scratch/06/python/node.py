@@ -1,6 +1,5 @@
 """A node: its state, and how it replicates and cuts its log."""
 
-import copy
 import math
 import threading
 import time
@@ -207,8 +206,7 @@ class Node:
     def restore_snapshot(self) -> None:
         """Set the store to what it was at the log's first entry."""
         first = self.log.first()
-        snapshot = copy.deepcopy(first.get("Snapshot", {}))
-        self.store = Store(**checked(Store, snapshot))
+        self.store = Store(**checked(Store, first.get("Snapshot", {})))  # checked makes a copy
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:
@@ -228,12 +226,14 @@ class Node:
 
         Success means the same: my disk has your log up to this entry.
         """
+        snapshot = read_snapshot(args.LastIncluded)  # slow, so not under the lock
         with self.mu:
-            first = read_snapshot(args.LastIncluded)
-            if first is None:
+            if snapshot is None:
                 return Reply(Success=False)
+            first, store = snapshot
             # A snapshot that comes late must not wipe out entries that we have acknowledged since.
             if first["Index"] > self.log.last()["Index"]:
                 self.log.replace([first])
-                self.restore_snapshot()
+                self.store = store
+                self.commit_index = first["Index"]
             return Reply(Success=True)

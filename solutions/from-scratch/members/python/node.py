@@ -1,6 +1,5 @@
 """A node: its state, how it replicates and cuts its log, and how it elects a leader."""
 
-import copy
 import json
 import math
 import random
@@ -274,8 +273,7 @@ class Node:
     def restore_snapshot(self) -> None:
         """Set the store to what it was at the log's first entry."""
         first = self.log.first()
-        snapshot = copy.deepcopy(first.get("Snapshot", {}))
-        self.store = Store(**checked(Store, snapshot))
+        self.store = Store(**checked(Store, first.get("Snapshot", {})))  # checked makes a copy
         self.commit_index = first["Index"]
 
     def send_snapshot(self, p: Peer) -> None:
@@ -295,16 +293,18 @@ class Node:
 
         Success means the same: my disk has your log up to this entry.
         """
+        snapshot = read_snapshot(args.LastIncluded)  # slow, so not under the lock
         with self.mu:
             if not self.follow(args.Term):
                 return Reply(self.current_term, Success=False)
-            first = read_snapshot(args.LastIncluded)
-            if first is None:
+            if snapshot is None:
                 return Reply(self.current_term, Success=False)
+            first, store = snapshot
             # A snapshot that comes late must not wipe out entries that we have acknowledged since.
             if not self.log.has(first["Index"], first["Term"]):
                 self.log.replace([first])
-                self.restore_snapshot()
+                self.store = store
+                self.commit_index = first["Index"]
             return Reply(self.current_term, Success=True)
 
     # Elections: at most one leader per term, and only one that has every committed entry.

@@ -67,8 +67,8 @@ def checked_entry(value: Entry, index: int) -> Entry:
     return e
 
 
-def read_snapshot(value: Entry) -> Entry | None:
-    """Return the entry of an InstallSnapshot, or None, saying why, unless it holds a store."""
+def read_snapshot(value: Entry) -> tuple[Entry, Store] | None:
+    """Return the entry of an InstallSnapshot and a copy of its store, or None, saying why."""
     try:
         e: Entry = checked(Entry, value)
         snapshot = checked(Store, e.get("Snapshot"))
@@ -76,7 +76,7 @@ def read_snapshot(value: Entry) -> Entry | None:
             raise ValueError("Store lacks items")
         for item in snapshot["items"].values():
             check_base64(item["value"])
-        return e
+        return e, Store(**snapshot)
     except ValueError as error:
         print(f"refused a snapshot: {error}", file=sys.stderr)
         return None
