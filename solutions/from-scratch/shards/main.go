@@ -6,6 +6,7 @@ func main() {
 	must(os.Chdir(env("DIR")))
 	lockDir()
 	n := NewNode()
+	n.settleOldFreezes()
 	must(n.claim(startedAs()))
 	for _, p := range n.peers {
 		go n.replicate(p)

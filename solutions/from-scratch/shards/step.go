@@ -44,7 +44,7 @@ func (n *Node) Step(body json.RawMessage) Result {
 	if args.Do == "check" && isShard(args.Shard) { // a read, which gets 200 only where the shard is served
 		return Result{Status: n.Execute(Command{Op: "list", Key: args.Shard, Limit: 1}).Status}
 	}
-	return n.Execute(Command{Op: "step", Value: body})
+	return n.Execute(Command{Op: "step", Value: body, Limit: maxParcel}) // Limit is for upgrade.go
 }
 
 // step carries out a phase. A mover may send it twice, or long after its move has ended.
