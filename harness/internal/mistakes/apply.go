@@ -85,20 +85,30 @@ func (d Diff) apply(s Source) error {
 		if err != nil {
 			return fmt.Errorf("%s:%w", d.File(), err)
 		}
-		changed, rest := slices.Clone(lines[:start]), lines[start:]
-		for _, line := range h.trimmed() {
-			switch line[0] {
-			case '+':
-				changed = append(changed, line[1:]+"\n")
-			case ' ':
-				changed, rest = append(changed, rest[0]), rest[1:]
-			case '-':
-				rest = rest[1:]
-			}
-		}
-		s[h.file] = strings.Join(append(changed, rest...), "")
+		s[h.file] = strings.Join(slices.Concat(lines[:start], h.change(lines[start:])), "")
 	}
 	return nil
+}
+
+// change returns what h makes of rest, the lines from its place on.
+// A comment in h stands for the whole comment that the file has there, whatever its words and its length.
+func (h hunk) change(rest []string) (changed []string) {
+	for _, line := range h.trimmed() {
+		sign, text := line[0], line[1:]
+		if sign == '+' {
+			changed = append(changed, text+"\n")
+			continue
+		}
+		end := leadingComments(h.file, rest)
+		if !isComment(h.file, text) {
+			end++ // a line takes the comment above it along
+		}
+		if sign == ' ' {
+			changed = append(changed, rest[:end]...)
+		}
+		rest = rest[end:]
+	}
+	return append(changed, rest...)
 }
 
 // trimmed returns the lines of h without the empty ones that part it from the next hunk.
@@ -112,17 +122,28 @@ func (h hunk) trimmed() []string {
 
 // find returns the index of the line at which h applies. Its error begins with the number of a line in the diff.
 func (h hunk) find(lines []string) (int, error) {
-	var starts []int // where the lines that go or stay have matched so far
-	for i := range lines {
-		starts = append(starts, i)
+	var numbers []int // the indexes of the lines that are not comments
+	var code []string // those lines, as they are compared
+	var starts []int  // where in code the lines that go or stay have matched so far
+	for i, line := range lines {
+		if !isComment(h.file, line) {
+			starts = append(starts, len(code))
+			numbers = append(numbers, i)
+			code = append(code, codeOf(h.file, line))
+		}
 	}
-	matched := 0
+	matched, beginsWithComment := 0, false
 	for i, line := range h.trimmed() {
 		if line[0] == '+' {
 			continue
 		}
+		if isComment(h.file, line[1:]) {
+			beginsWithComment = beginsWithComment || matched == 0
+			continue
+		}
+		want := codeOf(h.file, line[1:])
 		starts = slices.DeleteFunc(starts, func(start int) bool {
-			return start+matched >= len(lines) || !slices.Equal(strings.Fields(lines[start+matched]), strings.Fields(line[1:]))
+			return start+matched >= len(code) || code[start+matched] != want
 		})
 		if len(starts) == 0 {
 			return 0, fmt.Errorf("%d: %s does not have this line at this place: %s", h.at+1+i, h.file, strings.TrimSpace(line[1:]))
@@ -130,12 +151,18 @@ func (h hunk) find(lines []string) (int, error) {
 		matched++
 	}
 	switch {
+	case matched == 0 && beginsWithComment:
+		return 0, fmt.Errorf("%d: a comment does not say where this hunk belongs: add a line of code that stays", h.at)
 	case matched == 0:
 		return len(lines), nil
 	case len(starts) > 1:
-		return 0, fmt.Errorf("%d: this hunk fits %s at line %d and at line %d: add a line that stays", h.at, h.file, starts[0]+1, starts[1]+1)
+		return 0, fmt.Errorf("%d: this hunk fits %s at line %d and at line %d: add a line that stays", h.at, h.file, numbers[starts[0]]+1, numbers[starts[1]]+1)
 	}
-	return starts[0], nil
+	start := numbers[starts[0]]
+	for beginsWithComment && start > 0 && isComment(h.file, lines[start-1]) {
+		start--
+	}
+	return start, nil
 }
 
 // Add makes the changes of some diffs, and of those that they are with, each once.
