@@ -43,14 +43,18 @@ const MaxSize = header + kv.MaxKey + kv.MaxValue
 var ErrMalformed = errors.New("not a command")
 
 // Append appends the binary form of c to b and returns the extended slice. The command must
-// pass c.Check; otherwise Decode will refuse the result.
+// pass c.Check; otherwise Decode will refuse the result. Fields that the command does not use, such
+// as a delete's value, are left out.
 func Append(b []byte, c kv.Command) []byte {
-	condition := byte(0)
+	condition, version := byte(0), kv.Version(0)
 	if c.If.Checked {
-		condition = 1
+		condition, version = 1, c.If.Version
+	}
+	if c.Op == kv.OpDelete {
+		c.Value = nil
 	}
 	b = append(b, format, byte(c.Op), condition)
-	b = binary.LittleEndian.AppendUint64(b, uint64(c.If.Version))
+	b = binary.LittleEndian.AppendUint64(b, uint64(version))
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(c.Key)))
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(c.Value)))
 	b = append(b, c.Key...)

@@ -36,6 +36,15 @@ func TestACommandSurvivesTheTrip(t *testing.T) {
 	}
 }
 
+// Such a command passes Check. If its bytes were refused, a log that holds it would never open again.
+func TestAFieldThatACommandDoesNotUseIsLeftOut(t *testing.T) {
+	c := kv.Command{Op: kv.OpDelete, Key: "k", Value: []byte("v"), If: kv.Condition{Version: 7}}
+	require.NoError(t, c.Check())
+	got, err := codec.Decode(codec.Append(nil, c))
+	require.NoError(t, err)
+	assert.Equal(t, kv.Delete("k"), got)
+}
+
 func TestAppendKeepsWhatIsThere(t *testing.T) {
 	b := codec.Append([]byte("before"), kv.Delete("a"))
 	assert.Equal(t, "before", string(b[:6]))
@@ -85,7 +94,9 @@ func TestNonsenseIsRefused(t *testing.T) {
 		_, err := codec.Decode(b)
 		assert.ErrorIs(t, err, codec.ErrMalformed, bad.what)
 	}
-	_, err := codec.Decode(codec.Append(nil, kv.Command{Op: kv.OpDelete, Key: "k", Value: []byte("v")}))
+	withValue := codec.Append(nil, kv.Put("k", []byte("v")))
+	withValue[1] = byte(kv.OpDelete)
+	_, err := codec.Decode(withValue)
 	assert.ErrorIs(t, err, codec.ErrMalformed, "a delete with a value")
 	_, err = codec.Decode(codec.Append(nil, kv.Put("k", make([]byte, kv.MaxValue+1))))
 	assert.ErrorIs(t, err, codec.ErrMalformed, "a value beyond the limit")
