@@ -1,25 +1,38 @@
-package program
+package program_test
 
 import (
 	"flag"
+	"os"
+	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"zeyrho/steps/03-server/program"
 )
 
 func TestHelpListsEveryFlagOnceAndTheCommonOnesFirst(t *testing.T) {
-	var flags flag.FlagSet
-	for _, name := range []string{"batch", "connect", "dir", "segment", "serve", "sync"} {
-		flags.String(name, "usual", "")
+	file, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	require.NoError(t, err)
+	defer file.Close()
+	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
+	os.Stderr = file
+
+	p := program.Program{Common: []string{"sync", "dir"}, Flags: func(flags *flag.FlagSet) {
+		for _, name := range []string{"batch", "dir", "sync"} {
+			flags.String(name, "usual", "")
+		}
+	}}
+	require.Zero(t, p.Run([]string{"-dir", "mine", "-h"}))
+
+	said, err := os.ReadFile(file.Name())
+	require.NoError(t, err)
+	var listed []string
+	for _, m := range regexp.MustCompile(`(?m)^ *(-\w+|less common)`).FindAllStringSubmatch(string(said), -1) {
+		listed = append(listed, m[1])
 	}
-	require.NoError(t, flags.Set("dir", "mine"))
-
-	var out strings.Builder
-	Program{Common: []string{"sync", "dir"}}.help(&out, &flags)
-
-	listed := regexp.MustCompile(`-\w+|less common`).FindAllString(out.String(), -1)
-	require.Equal(t, []string{"-serve", "-connect", "-sync", "-dir", "less common", "-batch", "-segment"}, listed)
-	require.NotContains(t, out.String(), "mine", "a value that was given is not the default")
+	want := []string{"-serve", "-connect", "-sync", "-dir", "less common", "-batch", "-connections", "-inflight", "-listen", "-timeout", "-verbose"}
+	require.Equal(t, want, listed)
+	require.NotContains(t, string(said), "mine", "a value that was given is not the default")
 }

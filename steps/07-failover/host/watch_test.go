@@ -1,51 +1,79 @@
-package host
+package host_test
 
 import (
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/labtest"
+	"zeyrho/steps/04-journal/disk"
 	"zeyrho/steps/04-journal/machine"
 	host05 "zeyrho/steps/05-replication/host"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/host"
 	"zeyrho/steps/07-failover/store"
 )
 
-func TestANodeThatWaitsForALeaseSaysWhyAndForHowLong(t *testing.T) {
-	config := store.Config{Self: 1, Timeout: 10 * time.Second, Lease: 9 * time.Second, New: &machine.Settings{}}
-	var log strings.Builder
-	var w *watch
-	world := script.New(1, script.Recipe{Open: func(m *script.Member, _ bool) (*script.Node, error) {
-		n, err := store.Open(config, m, m.Disk)
-		require.NoError(t, err)
-		w = &watch{node: n, log: slog.New(slog.NewTextHandler(&log, nil)), startedAt: n.Now}
-		n.Modules = append(n.Modules, w)
-		return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication}, nil
-	}})
-	statusAfter := func(d time.Duration) host05.Status {
-		for end := world.Now + d; world.Now < end; {
-			world.Pass(50 * time.Millisecond)
-		}
-		s := host05.Status{}
-		memberStatus(w.node, w)(s)
-		return s
-	}
-	require.NoError(t, world.StartAll())
-	statusAfter(time.Second)
+// handClock is an Env whose time passes only when a test says so.
+type handClock struct {
+	node.Env
+	passed atomic.Int64
+}
 
-	config = store.Config{Self: 1}
-	world.Stop(world.Members[0], script.Kept)
-	require.NoError(t, world.Start(world.Members[0], false))
+func (c *handClock) Now() time.Duration { return time.Hour + time.Duration(c.passed.Load()) }
+
+// runWithLease leaves on d the only voter of a cluster, which has run with a lease of 9 s.
+func runWithLease(t *testing.T, env node.Env, d disk.Disk) {
+	n, err := store.Open(store.Config{Self: 1, Timeout: 10 * time.Second, Lease: 9 * time.Second, New: &machine.Settings{}}, env, d)
+	require.NoError(t, err)
+	n.Handle(nil)
+	require.NoError(t, n.Sync())
+	require.NoError(t, n.Close())
+}
+
+func TestANodeThatWaitsForALeaseSaysWhyAndForHowLong(t *testing.T) {
+	logFile, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	require.NoError(t, err)
+	defer logFile.Close()
+
+	var clock handClock
+	step := (&host.Options{Recipe: store.Open}).Step("test", "", 0)
+	open := step.Open
+	step.Open = func(h *host05.Host) error {
+		clock.Env = h.World.Env
+		h.World.Env = &clock
+		h.Log = slog.New(slog.NewTextHandler(logFile, nil))
+		runWithLease(t, &clock, h.World.Disk)
+		return open(h)
+	}
+	o, err := labtest.Open(t, step.Program(), "")
+	require.NoError(t, err)
+
+	statusAfter := func(d time.Duration) (status map[string]any) {
+		const tick = 100 * time.Millisecond
+		for range d / tick {
+			clock.passed.Add(int64(tick))
+			status = labtest.Status(t, o) // takes a turn
+		}
+		return status
+	}
 
 	status := statusAfter(4 * time.Second)
 	require.Regexp(t, `read lease.*until 10s after its start`, status["alarm"])
 	require.Regexp(t, `read lease.*\(6s to go\)`, status["leaderless"])
 
-	require.Empty(t, statusAfter(7 * time.Second)["alarm"])
-	require.True(t, w.node.Leads)
-	require.Equal(t, 1, strings.Count(log.String(), "read lease"), log.String())
-	require.NotContains(t, log.String(), "force-new-cluster")
+	status = statusAfter(7 * time.Second)
+	require.Equal(t, "leader", status["role"])
+	require.Empty(t, status["alarm"])
+
+	log, err := os.ReadFile(logFile.Name())
+	require.NoError(t, err)
+	require.Equal(t, 1, strings.Count(string(log), "read lease"), "%s", log)
+	require.NotContains(t, string(log), "force-new-cluster")
 }
