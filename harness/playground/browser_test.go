@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 
@@ -191,8 +192,7 @@ func TestATourCanBeSkippedAheadAndNeedNotMove(t *testing.T) {
 
 func TestIdeasAreExplainedWhenTheyFirstMatter(t *testing.T) {
 	r := open(t, "")
-	assert.NotContains(t, r.Text(".role"), "1.n1")
-	assert.Equal(t, "0", r.Value(`document.querySelectorAll(".entry").length`), "no empty boxes yet")
+	assert.Equal(t, "0", r.Value(`document.querySelectorAll(".entry").length`), "no entries yet")
 	for _, idea := range []string{"double ring", "row of boxes", "election timeout", "A term is"} {
 		assert.Contains(t, r.Text("#note"), idea)
 		r.do("#go")
@@ -206,6 +206,48 @@ func TestATermIsExplainedWithOneOnTheScreen(t *testing.T) {
 	example := regexp.MustCompile(`(\d+\.n\d) is term`).FindStringSubmatch(r.Text("#note"))
 	require.NotNil(t, example, r.Text("#note"))
 	assert.Contains(t, r.Text(".role"), example[1])
+}
+
+func TestTheLegendIsMadeOfSentences(t *testing.T) {
+	r := open(t, "")
+	r.Click("#legend summary")
+	legend := r.Text("#legend li")
+	assert.Contains(t, legend, "1.n1 is term 1, led by n1, and t1 in a box")
+	assert.Contains(t, legend, "A solid box is committed")
+	for _, line := range strings.Split(legend, "\n") {
+		assert.Regexp(t, `^[A-Z][^{}=$]+\.$`, line)
+	}
+}
+
+func TestAnElectionGoesByOneCardAtATime(t *testing.T) {
+	r := open(t, "tour=nobody-promotes")
+	r.do("#go", "#go")
+	for _, card := range []struct{ says, n2, n3, dashed string }{
+		{"n2's timer fires", "pre-candidate 1.n1", "waits in 1.n1", ""},
+		{"So it says yes", "pre-candidate 1.n1", "waits in 1.n1", ""},
+		{"It enters term 2", "candidate 2.n2", "waits in 1.n1", ""},
+		{"gives its vote", "candidate 2.n2", "waits in 2.n2", ""},
+		{"so n2 leads", "leads 2.n2", "follows 2.n2", "no-op t2"},
+		{"its box is solid", "leads 2.n2", "follows 2.n2", ""},
+	} {
+		r.do("#go")
+		assert.Contains(t, r.Text("#card p"), card.says)
+		assert.Equal(t, "down\n"+card.n2+"\n"+card.n3, r.Text(".role"), card.says)
+		assert.Equal(t, card.dashed, r.Value(`[...document.querySelectorAll(".entry")]
+			.filter(e => getComputedStyle(e).borderStyle === "dashed").map(e => e.textContent).join()`), card.says)
+	}
+	assert.Equal(t, "true", r.Value(`[...document.querySelectorAll(".entry")]
+		.every(e => e.title.startsWith("entry " + $(".indexes").cells[e.cellIndex].textContent + ","))`), "each box is under its index")
+}
+
+func TestLogsAndNodesFitALaptopsScreen(t *testing.T) {
+	const covered = `[...document.querySelectorAll(".logs, .node")]
+		.filter(e => e.getBoundingClientRect().bottom > $("#time").getBoundingClientRect().top).length`
+	r := open(t, "")
+	for _, address := range []string{"tour=one-click-two-fates", "tour=the-coordinator-dies", "challenge&step=7&nodes=5", "step=5&nodes=5&against=elections"} {
+		r.visit(r.page + "#" + address)
+		assert.Equal(t, "0", r.Value(covered), address)
+	}
 }
 
 func TestEmptyLogsHaveNoScrollbars(t *testing.T) {
@@ -246,7 +288,7 @@ func TestALinkHoldsAnAttemptAtAPuzzle(t *testing.T) {
 	r.do("[data-ask='write x']", "[data-node='1']", "[data-do='crash n1']")
 	assert.Contains(t, r.Text("#card"), "1 act of sabotage")
 	story := r.Text(".story")
-	r.Click("#go")
+	r.Click("#share")
 	r.Await(`document.querySelector("#notice input")`)
 	r.visit(r.Value(`document.querySelector("#notice input").value`))
 	r.Await(`!playing`)
@@ -279,6 +321,10 @@ func TestAnAddressIsText(t *testing.T) {
 func TestTheFirstTwoPuzzlesCanBeWon(t *testing.T) {
 	r := open(t, "tour=challenge-1")
 	r.Prefer("prefers-reduced-motion", "reduce")
+	for range 2 {
+		assert.NotContains(t, r.Text("#card p"), "n3", "only the last hint gives the solution away")
+		r.do("#go")
+	}
 	assert.Contains(t, r.Text("#card p"), "Click on n3 and cut all its links. Then write x, and promote n3.")
 	r.do("[data-node='3']", "[data-do='cut n3']", "[data-ask='write x']", "[data-node='3']", "[data-do='promote n3']")
 	assert.Regexp(t, `^You won\.`, r.Text("#card p"), "the instruction is enough")
@@ -329,7 +375,7 @@ func TestAPresenterNeedsNoMouseAndFillsTheScreen(t *testing.T) {
 func TestWipingEveryCopyIsNoWin(t *testing.T) {
 	r := open(t, "challenge&step=5&acks=2&do=1+write+n1+x=1,200+wipe+n3,200+wipe+n2,200+wipe+n1&end=300&at=300")
 	assert.Contains(t, r.Text("#card p"), "Wiping every copy")
-	assert.Equal(t, "Link to my attempt", r.Text(".main"))
+	assert.Equal(t, "Show a hint", r.Text(".main"))
 }
 
 // This link was saved before the story explained promotions.
@@ -340,7 +386,7 @@ func TestASavedAttemptTakesTheSameCourseAndSaysWhyItIsStuck(t *testing.T) {
 	assert.Empty(t, r.Text("#notice"))
 	assert.Contains(t, r.Text(".verdict"), "n2 has a new disk")
 	assert.Contains(t, r.Text(".verdict"), "n2 is not a voter")
-	assert.Regexp(t, `^down\nnew\ncandidate, 1 pre-vote$`, r.Text(".role"))
+	assert.Regexp(t, `^down\nnew\npre-candidate \d\.n\d$`, r.Text(".role"))
 	assert.Equal(t, "1 3", r.Value(`[".votes .yes", ".votes circle"].map(s => document.querySelectorAll(s).length).join(" ")`))
 }
 

@@ -42,7 +42,7 @@ func Write(w io.Writer) error {
 		}
 		return string(text)
 	}
-	script := part("run.js") + part("edition.js") + part("guide.js") + part("challenge.js") + part("autoplay.js") + part("page.js")
+	script := part("run.js") + part("edition.js") + part("logs.js") + part("guide.js") + part("challenge.js") + part("autoplay.js") + part("page.js")
 	_, err = strings.NewReplacer(
 		"/* style.css */", part("style.css"), "/* page.js */", script,
 		"/* wasm_exec.js */", string(glue), "/* nodes */", base64.StdEncoding.EncodeToString(nodes),

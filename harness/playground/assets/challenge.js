@@ -5,23 +5,23 @@ const staleRead = b => b.text.includes("had already been acknowledged");
 const puzzles = [
   {
     anchor: "challenge-1", kind: "two-disks", goal: "lose a write in step 05", wins: b => !staleRead(b),
-    start: "A node must miss the write. Click on n3 and cut all its links. Then write x, and promote n3.",
-    hint: "Promote a node that has missed an acknowledged write. If none has, start again, and cut n3's links before you write.",
+    task: "Get the store to acknowledge a write, and then make it lose that write. Click on nodes and links to break them.",
+    hints: ["A node must miss the write, and then lead.", "Click on n3 and cut all its links. Then write x, and promote n3."],
     won: "You have lost an acknowledged write: nothing stops an operator from promoting a node that lacks it.",
   },
   {
     anchor: "challenge-2", kind: "snapshots", goal: "read the past in step 06", wins: staleRead,
-    start: "Replace the leader without its knowing: cut all links of n1, promote n2 and write x. At which node will you read?",
-    hint: "Get an answer that is older than an acknowledged write. Who might not know that it has been replaced?",
+    task: "Get an answer to a read that is older than an acknowledged write. You can choose the node that the client asks.",
+    hints: ["Who might not know that it has been replaced?", "Cut all links of n1, promote n2 and write x. At which node will you read?"],
     won: "That is a stale read, from a split brain: the old leader answered without asking a quorum.",
   },
   {
     anchor: "challenge", kind: "elections", goal: "lose a write in step 07", wins: () => true,
-    start: "Write something first. Then click on nodes and links: kill, pause, cut, wipe, promote. This puzzle should be impossible.",
-    hint: "Puzzles 1 and 2 can be won, and this one should be impossible. Can you turn it red?",
+    task: "Write something, and then try to lose it: kill, pause, cut, wipe, promote. This puzzle should be impossible.",
+    hints: ["Try what won puzzle 1, and read why the nodes refuse."],
     won: "You have found a bug in our store. Please open an issue in Zeyrho's repository, with the link to your attempt.",
   },
-].map((c, i) => ({ ...c, number: i + 1, title: `Puzzle ${i + 1} of 3: ${c.goal}` }));
+].map((c, i) => ({ ...c, hintsTaken: 0, number: i + 1, title: `Puzzle ${i + 1} of 3: ${c.goal}` }));
 
 const inPuzzle = () => puzzles.includes(guide);
 
@@ -37,15 +37,23 @@ const hasWon = () => inPuzzle() && !wipedAll() && editions[0].state.broken.some(
 // nextPuzzle returns the puzzle after one that has just been won, if there is any.
 const nextPuzzle = () => hasWon() && puzzles.find(c => c.number === guide.number + 1);
 
+// nextHint shows one more hint. After the last, the card shows the task again.
+function nextHint() {
+  guide.hintsTaken = (guide.hintsTaken + 1) % (guide.hints.length + 1);
+  drawGuide();
+}
+
 function puzzleCard() {
   const { broken, requests } = editions[0].state, deeds = run.script.slice(0, done).filter(a => !/^(write|read) /.test(a.do)).length;
-  const say = wipedAll() ? "Wiping every copy works against any store. Now try again, and leave the write on one disk."
+  const { task, hints, hintsTaken } = guide, hint = hintsTaken ? `**Hint:** ${hints[hintsTaken - 1]}` : "";
+  const say = wipedAll() ? `Wiping every copy works against any store. Now try again, and leave the write on one disk. ${hint}`
     : hasWon() ? `**You won.** ${guide.won}`
-    : broken.length ? `That breaks a promise, but the goal is to ${guide.goal}.`
-    : !requests.some(r => r.kind === "ok" && !r.read) ? guide.start
-    : `${deeds} ${deeds === 1 ? "act" : "acts"} of sabotage so far, and the store holds. ${guide.hint}`;
+    : broken.length ? `That breaks a promise, but the goal is to ${guide.goal}. ${hint}`
+    : !requests.some(r => r.kind === "ok" && !r.read) ? hint || task
+    : `${deeds} ${deeds === 1 ? "act" : "acts"} of sabotage so far, and the store holds. ${hint || `The goal is to ${guide.goal}.`}`;
   const button = c => `<button data-puzzle="${c.anchor}" title="${c.title}">${c === guide ? "Start again" : `Puzzle ${c.number}`}</button>`;
   const link = "Link to my attempt";
   if (nextPuzzle()) return { title: guide.title, say, go: "Next puzzle", more: `<button data-share>${link}</button>${button(guide)}` };
-  return { title: guide.title, say, go: link, more: puzzles.map(button).join("") };
+  const offer = !hintsTaken ? "Show a hint" : hintsTaken < hints.length ? "Another hint" : "Hide the hint";
+  return { title: guide.title, say, go: hasWon() ? link : offer, more: puzzles.map(button).join("") };
 }

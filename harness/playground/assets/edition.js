@@ -39,9 +39,6 @@ class Edition {
 
   isCut(link) { return this.state.cuts.some(([a, b]) => link === `n${a} n${b}`); }
 
-  // Epochs are named only once there is a second.
-  get epochsMatter() { return this.state.nodes.some(n => parseInt(n.epoch, 10) > 1); }
-
   draw() {
     // The picture shrinks with the page, and its letters do not: unit is the size of a pixel in it.
     // On a large screen, a pixel grows with the page's text.
@@ -57,23 +54,39 @@ class Edition {
       g.setAttribute("aria-label", `${cut ? "Repair" : "Cut"} the link between ${g.dataset.link.replace(" ", " and ")}`);
     }
     set($(".flying", this.svg), this.state.flying.map(p => this.parcel(p)).join(""));
-    set($(".groups", this.svg), (this.state.groups ?? []).map((g, i) => `<text x="6" y="${i ? 305 : 215}">Group ${"ab"[i]}: ${g.keys}</text><text class="prepared" x="554" y="${i ? 305 : 215}">${g.promises.length ? `prepared: ${safe(g.promises.join(", "))}` : ""}</text>`).join(""));
+    set($(".groups", this.svg), (this.state.groups ?? []).map(groupLabel).join(""));
     this.drawVerdict();
     this.drawLogs();
     set($(".story", this.root), this.state.story.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(e.text)}</span></li>`).join(""));
   }
 
   drawNode(n) {
-    const g = $(`[data-node="${n.id}"]`, this.svg), epoch = this.epochsMatter && this.unit < 2 /* else there is no room */ ? ` ${n.epoch}` : "";
+    const g = $(`[data-node="${n.id}"]`, this.svg);
     const votes = `${n.votes} ${n.preVote ? "pre-vote" : "vote"}${n.votes === 1 ? "" : "s"}`;
-    const candidate = this.unit < 1.2 ? `candidate, ${votes}` : "candidate"; // in a small picture, the dots must do
-    const role = !n.up ? "down" : n.paused ? "paused" : n.votes ? candidate : n.works ? "snapshot…" : n.epoch === "0" ? "new" : !this.state.leader && !this.kind.groups ? "waits" : (n.leads ? "leads" : "follows") + epoch;
     g.setAttribute("class", `node ${hue(n.epoch)} ${n.up ? "" : "down"} ${n.leads ? "leads" : ""} ${n.paused ? "paused" : ""} ${n.writes ? "writes" : ""}`);
-    $(".role", g).textContent = role;
+    this.label($(".role", g), this.role(n), this.places[n.id]);
     const dot = (_, i) => `<circle class="${i < n.votes ? "yes" : ""}" cx="${10 * i - 5 * (run.nodes - 1)}" cy="19" r="4"/>`;
     set($(".votes", g), n.votes ? `<title>${votes}</title>${Array.from({ length: run.nodes }, dot).join("")}` : "");
     const a = 2 * Math.PI * Math.min(n.silence, 0.999), r = 32; // a slice, because a ring would look like the leader's
     $(".silence", g).setAttribute("d", worried(n) ? `M0 0V${-r}A${r} ${r} 0 ${a > Math.PI ? 1 : 0} 1 ${r * Math.sin(a)} ${-r * Math.cos(a)}z` : "");
+  }
+
+  // role says what a node does, and in which term.
+  role(n) {
+    if (!n.up) return "down";
+    if (n.paused) return `paused ${n.epoch}`;
+    if (n.votes) return `${n.preVote ? "pre-candidate" : "candidate"} ${n.epoch}`;
+    if (n.works) return "snapshot…";
+    if (n.epoch === "0") return "new";
+    if (!this.state.leader && !this.kind.groups) return `waits in ${n.epoch}`;
+    return `${n.leads ? "leads" : "follows"} ${n.epoch}`;
+  }
+
+  // label writes next to a node. It moves a text inwards that would stick out of the picture.
+  label(element, text, [x]) {
+    element.textContent = text;
+    const half = 3.8 * text.length * this.unit;
+    element.setAttribute("dx", Math.max(half, Math.min(x, 560 - half)) - x);
   }
 
   parcel(p) {
@@ -107,7 +120,7 @@ class Edition {
 
   drawLogs() {
     const { nodes, requests } = this.state, table = $(".logs", this.root), before = table.html;
-    set(table, this.kind.groups ? logs(nodes.slice(0, 3), requests, "group a") + logs(nodes.slice(3), [], "group b") : logs(nodes, requests, "client"));
+    set(table, this.kind.groups ? logs(nodes.slice(0, 3), requests) + logs(nodes.slice(3)) : logs(nodes, requests));
     if (table.html !== before) table.parentNode.scrollLeft = 1e6; // to the latest entries
   }
 }
@@ -117,19 +130,8 @@ const hue = epoch => `e${epoch === "0" || !epoch ? 0 : 1 + (parseInt(epoch, 10) 
 // A node is worried when it has missed a heartbeat.
 const worried = n => n.silence > 0.25;
 
-// logs returns the rows of some nodes' logs, below a row of what the client was told.
-function logs(nodes, requests, head) {
-  const told = new Map(requests.filter(r => !r.read && r.entry && (r.kind === "ok" || r.kind === "lost")).map(r => [r.entry, r]));
-  const most = Math.max(...told.keys(), ...nodes.map(n => n.first + n.log.length - 1));
-  // The entries with which a store sets itself up would only be puzzling.
-  const setUp = i => nodes.some(n => n.log[i - n.first]) && nodes.every(n => { const e = n.log[i - n.first]; return !e || !e.text && parseInt(e.epoch, 10) === 1; });
-  const columns = Array.from({ length: Math.max(most, 0) }, (_, i) => i + 1).filter(i => told.has(i) || !setUp(i)).slice(-24);
-  const cell = (n, i) => {
-    const e = n.log[i - n.first];
-    if (i < n.first) return `<td class="snapshot" title="a snapshot covers entry ${i}"></td>`;
-    if (!e) return "<td></td>";
-    return `<td class="entry ${hue(e.epoch)} ${i <= n.committed ? "committed" : ""} ${i > n.synced ? "unsafe" : ""}" title="entry ${i}, term ${safe(e.epoch)}: ${safe(e.what)}${i <= n.committed ? ", committed" : ""}">${safe(e.text)}</td>`;
-  };
-  return `<thead><tr><th title="what the client was told is safe">${head}</th>${columns.map(i => told.has(i) ? `<td class="${told.get(i).kind}">${safe(told.get(i).text)}</td>` : "<td></td>").join("")}</tr></thead>`
-    + nodes.map(n => `<tr class="${n.up ? "" : "down"}"><th>n${n.id}</th>${columns.map(i => cell(n, i)).join("")}</tr>`).join("");
+// groupLabel names a group and, on a second line, what it has prepared.
+function groupLabel({ keys, promises }, i) {
+  const at = `x="6" y="${i ? 296 : 196}"`, prepared = promises.length ? `prepared: ${safe(promises.join(", "))}` : "";
+  return `<text ${at}>Group ${"ab"[i]}: ${keys}</text><text class="prepared" ${at} dy="1.2em">${prepared}</text>`;
 }

@@ -75,7 +75,8 @@ function linkTo(page, text) {
 // go is the card's main button.
 function go() {
   if (nextPuzzle()) clicks.puzzle(nextPuzzle().anchor);
-  else if (inPuzzle()) share();
+  else if (hasWon()) share();
+  else if (inPuzzle()) nextHint();
   else if (playing) return;
   else if (now < guide.cards.at(-1)) proceed();
   else {
@@ -96,8 +97,8 @@ const back = () => jump(guide.cards.findLast(at => at < now) ?? 0);
 function explainTerms(edition) {
   const terms = edition.state.nodes.map(n => n.epoch.split(".")).filter(([, leader]) => leader);
   const [number, leader] = terms.sort(([a], [b]) => b - a)[0] ?? [];
-  const example = leader ? `: ${number}.${leader} is term ${number}, led by ${leader}` : "";
-  return `A term is one leader's reign${example}. Each has a colour and begins with an empty box, a no-op entry.`;
+  const example = leader ? `: ${number}.${leader} is term ${number}, led by ${leader}, and t${number} in a box` : "";
+  return `A term is one leader's reign${example}. Each has a colour and begins with a no-op entry.`;
 }
 
 // Each idea has a test for whether an edition shows it, and a text, or a function that makes one for that edition.
@@ -105,15 +106,18 @@ const entries = n => n.log.map((e, i) => ({ ...e, index: n.first + i }));
 const ideas = [
   [e => e.state.nodes.some(n => n.leads), "The double ring marks the leader. The small dots are its heartbeats and the answers."],
   [e => e.state.nodes.some(n => n.writes), "A turning ring inside a node means that it is waiting for its disk."],
-  [e => e.state.nodes.some(n => n.log.some(x => x.text)), "Each row of boxes is a node's log. The top row is what the client was told is safe."],
+  [e => e.state.nodes.some(n => n.log.some(x => x.text)), "Each row of boxes is a node's log. A box is an entry, and t1 is its term. The row “client” is what the client was told is safe."],
   [e => e.state.nodes.some(worried), "The orange slice is the election timeout: it grows while a node hears no leader. Once it is full, the node may become a candidate."],
   [e => e.state.nodes.some(n => n.votes), "A candidate has a dot for each node. The filled ones are its votes, or at first its pre-votes. It needs more than half."],
   [e => e.state.nodes.some(n => n.first > 1), "A grey box is an entry that log compaction has removed, because a snapshot covers it."],
-  [e => e.epochsMatter, explainTerms],
-  [e => e.state.nodes.some(n => n.up && entries(n).some(x => x.text && x.index > n.committed)), "A dashed box is not committed yet: as far as that node knows, no quorum has it."],
+  [e => e.state.nodes.some(n => parseInt(n.epoch, 10) > 1), explainTerms],
+  [e => e.state.nodes.some(n => n.up && entries(n).some(x => x.text && x.index > n.committed)), "A solid box is committed. A dashed box is not yet, as far as that node knows."],
   [e => !e.kind.groups && e.state.nodes.filter(n => n.leads).length > 1, "Two double rings are a split brain: two nodes believe that they lead."],
   [e => e.state.cuts.length > 0, "A cross marks a link that loses every message. Nodes that live but cannot reach each other are in a network partition."],
+  [e => e.state.nodes.some(n => entries(n).some(x => x.index > n.synced)), "An entry in italics is in the node's memory, but not yet on its disk."],
+  [e => e.state.nodes.every(n => n.first === 1), "Indexes begin at 1. The first few entries only set the store up, so they are not drawn."],
 ];
+const explain = ([shows, text]) => typeof text === "function" ? text(editions.find(shows) ?? editions[0]) : text;
 const explained = new Set();
 let noted = null; // the moment at which the note was chosen
 let notedIdea;
@@ -125,9 +129,10 @@ function drawNote() {
   const shown = ideas.filter(([shows]) => editions.some(shows));
   notedIdea = shown.find(idea => !explained.has(idea)) ?? shown.find(idea => idea === notedIdea);
   explained.add(notedIdea);
-  const [shows, text = ""] = notedIdea ?? [];
-  $("#note").textContent = typeof text === "function" ? text(editions.find(shows)) : text;
+  $("#note").textContent = notedIdea ? explain(notedIdea) : "";
 }
+
+function drawLegend() { set($("#legend ul"), ideas.map(idea => `<li>${safe(explain(idea))}</li>`).join("")); }
 
 // notice says something above the editions until the next click.
 function notice(text, html = "") { set($("#notice"), safe(text) + html); }

@@ -20,6 +20,7 @@ function draw() {
   drawGuide();
   for (const e of editions) e.draw();
   drawNote();
+  drawLegend();
   const most = Math.ceil(Math.max(400, end) / 5) * 5, range = $("#track input");
   range.max = most;
   range.value = now;
@@ -189,7 +190,6 @@ if (onSite) $("#home").href = "index.html";
   runtime.run((await WebAssembly.instantiate(program, runtime.importObject)).instance);
   tours = JSON.parse(zeyrho.tours());
   $("#tours").append(...tours.map((t, i) => new Option(t.title, i)), ...puzzles.map(c => new Option(c.title, c.anchor)));
-  $("#legend ul").innerHTML = ideas.map(([, text]) => `<li>${text}</li>`).join("");
   follow(location.hash.slice(1));
   listen();
   findClone();

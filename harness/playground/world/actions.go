@@ -180,6 +180,7 @@ func (w *World) operate(s *server, verb string) error {
 //	told             the client waits for nothing
 //	leader           somebody leads a later epoch
 //	syncs n1         that node is in the middle of a sync
+//	sends yes        a message with that label is under way
 //	prepare, commit  one of two groups reports that it has done that
 //	50ms             that much time has passed
 func (w *World) Until(what string) error {
@@ -200,6 +201,10 @@ func (w *World) Until(what string) error {
 	case "prepare", "commit", "promise", "decide":
 		is = func() bool {
 			return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.kind == "ok" && strings.HasPrefix(p.text, string(partNamed(name))) })
+		}
+	case "sends":
+		is = func() bool {
+			return slices.ContainsFunc(w.flying, func(p *parcel) bool { return p.text == who })
 		}
 	case "syncs":
 		s := w.named(who)
