@@ -50,7 +50,8 @@ extra_javascript:
   - assets/extra.js
 
 plugins:
-  - search
+  - search:
+      separator: '[\s\-,:!?()\[\]"“”]+' # by default, a bracket or a quote is part of the next word
 
 markdown_extensions:
   - admonition
@@ -147,6 +148,8 @@ nav:
           - The coordinator: challenges/coordinator.md
   - Teach it:
       - The workshop: workshop.md
+      - The slides: projector.html
+      - The cheat sheet: workshop-sheet.html
       - Act out an election: election-game.md
       - A cluster on three laptops: three-laptops.md
       - A semester: semester.md

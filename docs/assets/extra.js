@@ -53,6 +53,31 @@ for (const table of document.querySelectorAll(".md-typeset table:not([class])"))
   }
 }
 
+// Markdown makes a heading even of a table's empty corner.
+for (const th of document.querySelectorAll(".md-typeset th:empty")) th.replaceWith(document.createElement("td"));
+
+// Transcripts wrap, which would tear a table apart, such as the one that status prints. Its head is words with gaps.
+for (const code of document.querySelectorAll(".language-console code, code.language-console")) {
+  code.classList.toggle("columns", /^(\w+ {2,}){3}/m.test(code.textContent));
+}
+
+// Each line of a source file gets its number, as a link to itself. The numbers stand next to the code, so
+// they are not copied with it, and neither the Tab key nor a screen reader has to get past them.
+for (const code of document.querySelectorAll(".source pre > code")) {
+  const numbers = document.createElement("span");
+  numbers.className = "numbers";
+  numbers.setAttribute("aria-hidden", "true");
+  numbers.innerHTML = code.textContent.trimEnd().split("\n").map((_, i) => `<a id="L${i + 1}" href="#L${i + 1}" tabindex="-1">${i + 1}</a>`).join("");
+  code.before(numbers);
+}
+
+// The theme puts each copy button in a nav without a name, once its block comes into view. That is no landmark.
+for (const block of document.querySelectorAll(".md-typeset pre")) {
+  const demote = () => block.querySelector("nav")?.setAttribute("role", "none");
+  new MutationObserver(demote).observe(block, { childList: true });
+  demote();
+}
+
 // The theme leaves its search without a name, and older releases keep the keyboard from its results.
 document.querySelector(".md-search")?.setAttribute("aria-label", "Search");
 document.querySelector(".md-search__scrollwrap")?.setAttribute("tabindex", "0");

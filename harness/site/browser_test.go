@@ -52,6 +52,8 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("shows its chapters on a phone", site.chapters)
 	t.Run("ranks the path first", site.ranking)
 	t.Run("shows its blocks and folds on a phone", site.blocks)
+	t.Run("is a place to read code", site.code)
+	t.Run("shows the playground's logs on a laptop", site.logs)
 }
 
 func (p published) search(t *testing.T) {
@@ -59,7 +61,7 @@ func (p published) search(t *testing.T) {
 	for _, found := range []string{`"location":"04-journal.html`, `"title":"Exercise 4.2: `} {
 		assert.Regexp(t, found, index)
 	}
-	for _, hidden := range []string{`"location":"source/(solutions|harness|steps)`, "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
+	for _, hidden := range []string{`"location":"source/(solutions|harness|steps/[^"]*\.go)`, "write yours first", "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
 		assert.NotRegexp(t, hidden, index)
 	}
 }
@@ -125,17 +127,50 @@ func (p published) ranking(t *testing.T) {
 	b := browsertest.Start(t, 1280, 800)
 	b.Open(p.url + "glossary.html")
 	b.Click(".md-search__input")
-	const first = `document.querySelector(".md-search-result__link")`
-	for word, page := range map[string]string{
-		"install": "from-scratch/index", "windows": "from-scratch/index", "WAL": "from-scratch/04-log",
-		"idempotent": "03-server", "ReadIndex": "07-failover",
-	} {
+	firstThree := func(words string) string {
 		b.Value(`document.querySelector(".md-search-result__list").replaceChildren(); document.querySelector(".md-search__input").select()`)
-		b.Call("Input.insertText", browsertest.Params{"text": word})
+		b.Call("Input.insertText", browsertest.Params{"text": words})
 		b.Press("ArrowRight") // the theme searches when a key comes up
-		b.Await(first)
-		assert.Contains(t, b.Value(first+".href"), p.url+page+".html", word)
+		b.Await(`document.querySelector(".md-search-result__link")`)
+		return b.Value(`[...document.querySelectorAll(".md-search-result__item")].slice(0, 3).map(e => e.querySelector("a").href).join(" ")`)
 	}
+	for word, page := range map[string]string{
+		"install": "from-scratch/index", "windows": "from-scratch/index", "WAL": "04-journal",
+		"idempotent": "03-server", "ReadIndex": "07-failover", "2PC": "08-two-phase-commit",
+	} {
+		assert.Regexp(t, "^"+p.url+page+".html", firstThree(word), word)
+	}
+	for words, page := range map[string]string{
+		"quorum": "05-replication", "fsync": "04-journal", "leader election": "07-failover", "raft": "07-failover",
+		"what is a term": "glossary", "write skew": "glossary", "cheat sheet": "workshop",
+		"make run-5": "source/steps/05-replication/README.md", "step 08 shards": "source/steps/08-transactions/shards.md",
+	} {
+		assert.Contains(t, firstThree(words), p.url+page+".html", words)
+	}
+}
+
+func (p published) code(t *testing.T) {
+	const cutOff = `[...document.querySelectorAll(".language-go code")].filter(e => e.scrollWidth > e.clientWidth).length`
+	b := browsertest.Start(t, 1280, 720)
+	for _, page := range []string{"08-transactions.html", "source/steps/07-failover/README.md.html"} {
+		b.Open(p.url + page)
+		assert.Equal(t, "0", b.Value(cutOff), page)
+	}
+	quoted := b.Value(`document.querySelector(".origin + div code").textContent.split("\n")[0]`)
+	b.Open(b.Value(`document.querySelector(".origin a").href`))
+	b.Await(`document.querySelector(".numbers :target")?.getBoundingClientRect().bottom < innerHeight`)
+	assert.Equal(t, quoted, b.Value(`document.querySelector(".source code").textContent.split("\n")[document.querySelector(":target").text - 1]`))
+	assert.Equal(t, "0", b.Value(`document.querySelector(".numbers").offsetHeight - document.querySelector(".source code").offsetHeight`), "the numbers keep step with the lines")
+	assert.Equal(t, "0", b.Value(cutOff))
+	assert.Contains(t, b.Text(".trail"), "Back to Step 07")
+}
+
+func (p published) logs(t *testing.T) {
+	b := browsertest.Start(t, 1280, 720)
+	b.Open(p.url + "playground.html")
+	b.Await(`document.querySelector(".tour.live")`)
+	const bottom = `document.querySelector("iframe").getBoundingClientRect().top + ` + inner + `.querySelector(".logs").getBoundingClientRect().bottom`
+	assert.Equal(t, "true", b.Value(bottom+` <= innerHeight`), "they end at %s", b.Value(bottom))
 }
 
 func (p published) blocks(t *testing.T) {

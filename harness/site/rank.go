@@ -2,32 +2,64 @@ package site
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// onThePath matches the pages of the path: the stages and the chapters.
-var onThePath = regexp.MustCompile(`^(from-scratch/(index|members|shards|\d\d-[^/]+)|(01|0[3-8])-[^/]+|02-concurrency|members|real-systems)\.html$`)
+// The pages of the course's two routes.
+var (
+	chapterPage = regexp.MustCompile(`^((01|0[3-8])-[^/]+|02-concurrency|members|real-systems)\.html$`)
+	stepPage    = regexp.MustCompile(`^source/steps/(\d\d-[^/]+/)?[^/]+\.md\.html$`)
+	buildPage   = regexp.MustCompile(`^from-scratch/(index|members|shards|\d\d-[^/]+)\.html$`)
 
-// pathBoost is how much more a hit on the path counts than a hit elsewhere.
-const pathBoost = 3
+	// stepNumber matches the README of a step, with its number as make spells it.
+	stepNumber = regexp.MustCompile(`^source/steps/0(\d)-[^/]+/README\.md\.html$`)
+)
 
-// keywords returns the words for which a page must come first, although others have them in a heading.
-func keywords(page string) []string {
-	return map[string][]string{
-		"from-scratch/index.html":  {"install", "setup", "Windows", "WSL2", "macOS"},
-		"03-server.html":           {"idempotent", "idempotency"},
-		"from-scratch/04-log.html": {"WAL"},
-		"07-failover.html":         {"ReadIndex"},
-	}[page]
+// How much more a hit counts on these pages than elsewhere.
+const (
+	chapterBoost = 6
+	routeBoost   = 2
+)
+
+// keywords lists the words for which a page must come first, although others have them in a heading.
+var keywords = map[string][]string{
+	"from-scratch/index.html":  {"install", "setup", "Windows", "WSL2", "macOS"},
+	"03-server.html":           {"idempotent", "idempotency"},
+	"04-journal.html":          {"WAL", "fsync"},
+	"05-replication.html":      {"quorum"},
+	"07-failover.html":         {"Raft", "election", "ReadIndex"},
+	"08-two-phase-commit.html": {"2PC"},
+	"workshop.html":            {"slides", "cheat", "sheet"},
 }
 
-// rank moves an entry of the search index up if it is on the path. The theme in Debian 12 ignores a boost,
-// but all releases put a hit in a tag first.
+// rank moves an entry of the search index up: chapters and the glossary first, then the steps and the
+// Build pages. The theme in Debian 12 ignores a boost, but all releases put a hit in a tag first.
 func rank(entry map[string]any, location string) {
-	if page, _, _ := strings.Cut(location, "#"); onThePath.MatchString(page) {
-		entry["boost"] = pathBoost
+	page, anchor, _ := strings.Cut(location, "#")
+	tags := keywords[location]
+	switch {
+	case chapterPage.MatchString(page):
+		entry["boost"] = chapterBoost
+	case stepPage.MatchString(page), buildPage.MatchString(page):
+		entry["boost"] = routeBoost
+	case page == "glossary.html" && anchor != "":
+		title, _ := entry["title"].(string)
+		tags = glossaryTags(title)
 	}
-	if tags := keywords(location); tags != nil {
+	if m := stepNumber.FindStringSubmatch(location); m != nil {
+		tags = []string{m[1]} // for "make run-5" and "step 5"
+	}
+	if len(tags) > 0 {
 		entry["tags"] = tags
 	}
+}
+
+// glossaryTags returns the words of an entry's heading, except those that begin the titles of pages:
+// whoever asks for "exercise 4.2" knows what an exercise is.
+func glossaryTags(heading string) []string {
+	words := strings.FieldsFunc(strings.ToLower(heading), func(r rune) bool { return strings.ContainsRune(" ,-", r) })
+	return slices.DeleteFunc(words, func(word string) bool {
+		return slices.Contains([]string{"chapter", "step", "steps", "stage", "exercise"}, word)
+	})
 }

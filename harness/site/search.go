@@ -11,8 +11,8 @@ import (
 var (
 	// exercisePage matches the list of the exercises and the page of each.
 	exercisePage = regexp.MustCompile(`^source/exercises/(\d\d-[^/]+/[^/]+/)?README\.md\.`)
-	// spoiler matches the folds that end an exercise, or a round of the election game.
-	spoiler = regexp.MustCompile(`(?s)(Hint 1|Hint for milestone|The answers).*`)
+	// spoiler matches the folds that end an exercise, a section of a step's page, or a round of the election game.
+	spoiler = regexp.MustCompile(`(?s)(Hint 1|Hint for milestone|The answers|Solution: write yours first).*`)
 )
 
 // PruneIndex rewrites the search index of a built site, so that the search gives nothing away. It
@@ -60,7 +60,7 @@ func prune(entries []any) []any {
 			pages[page] = entry
 		}
 		switch {
-		case exercisePage.MatchString(page), page == "election-game.html":
+		case exercisePage.MatchString(page), stepPage.MatchString(page), page == "election-game.html":
 			text, _ := entry["text"].(string)
 			entry["text"] = spoiler.ReplaceAllString(text, "")
 		case strings.HasPrefix(page, "source/"):

@@ -19,6 +19,10 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "04-journal.html#torn", "text": "a torn write"},
 			{"location": "from-scratch/04-log.html", "text": "a log"},
 			{"location": "members.html", "text": "joint consensus"},
+			{"location": "glossary.html#pre-vote", "title": "Pre-vote"},
+			{"location": "source/steps/04-journal/README.md.html", "text": "Rules. Solution: write yours first secret"},
+			{"location": "source/steps/04-journal/main.go.html", "text": "secret"},
+			{"location": "source/steps/08-transactions/shards.md.html", "text": "ranges"},
 			{"location": "inside/04-journal.html", "text": "our log"},
 			{"location": "source/exercises/README.md.html#hunts", "text": "the rules"},
 			{"location": "source/exercises/04-journal/2-torn-end/README.md.html", "text": "Write torn. Hint 1 secret\nHint 2 secret"},
@@ -34,9 +38,12 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 		require.NoError(t, site.PruneIndex(file))
 		got := testdir.Text(t, file)
 		assert.JSONEq(t, `{"config": {"lang": ["en"]}, "`+key+`": [
-			{"location": "04-journal.html#torn", "text": "a torn write", "boost": 3},
-			{"location": "from-scratch/04-log.html", "text": "a log", "boost": 3, "tags": ["WAL"]},
-			{"location": "members.html", "text": "joint consensus", "boost": 3},
+			{"location": "04-journal.html#torn", "text": "a torn write", "boost": 6},
+			{"location": "from-scratch/04-log.html", "text": "a log", "boost": 2},
+			{"location": "members.html", "text": "joint consensus", "boost": 6},
+			{"location": "glossary.html#pre-vote", "title": "Pre-vote", "tags": ["pre", "vote"]},
+			{"location": "source/steps/04-journal/README.md.html", "text": "Rules. ", "boost": 2, "tags": ["4"]},
+			{"location": "source/steps/08-transactions/shards.md.html", "text": "ranges", "boost": 2},
 			{"location": "inside/04-journal.html", "text": "our log"},
 			{"location": "source/exercises/README.md.html#hunts", "text": "the rules"},
 			{"location": "source/exercises/04-journal/2-torn-end/README.md.html", "text": "Write torn. "},

@@ -4,6 +4,7 @@
 // the site, Write makes a copy in which
 //
 //   - every file that is linked to has a page, and every directory has a list of its files;
+//   - every listing names its file and links to its line there;
 //   - every recorded run has its page, linked from the matrix and from the chapter that shows it;
 //   - the matrix is a table, with the question of each scenario;
 //   - the harness's output is coloured, and its long lines wrap;
@@ -20,7 +21,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
@@ -115,57 +115,4 @@ func (s *Site) file(name string, onlyText bool) error {
 func runName(file string) (name string, is bool) {
 	name, is = strings.CutSuffix(strings.TrimSuffix(path.Base(file), ".gz"), ".jsonl")
 	return name, is
-}
-
-// pageOf returns the name of a source file's page and makes sure that it will be written.
-func (s *Site) pageOf(file string) string {
-	if !slices.Contains(s.sources, file) {
-		s.sources = append(s.sources, file)
-	}
-	return sourcePage(file)
-}
-
-// sourcePage returns the name of a source file's page. mkdocs leaves out whatever begins with a dot,
-// so the page of a file in .github is in _github.
-func sourcePage(file string) string {
-	return strings.ReplaceAll("source/"+file+".md", "/.", "/_")
-}
-
-var languages = map[string]string{".go": "go", ".py": "python", ".sh": "sh", ".diff": "diff", ".yml": "yaml"}
-
-// source makes the page of a file, or of a directory.
-func (s *Site) source(file string) error {
-	from := filepath.Join(s.Root, filepath.FromSlash(file))
-	if in, err := os.ReadDir(from); err == nil {
-		list := "# " + file + "\n\n"
-		for _, d := range in {
-			if !d.IsDir() && !strings.HasPrefix(d.Name(), ".") {
-				s.pageOf(path.Join(file, d.Name()))
-				list += "- [" + d.Name() + "](" + path.Base(file) + "/" + d.Name() + ".md)\n"
-			}
-		}
-		return s.put(sourcePage(file), list)
-	}
-	text, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	page := listing(file, string(text))
-	if path.Ext(file) == ".md" {
-		page = s.text("source/"+file+".md", string(text))
-	}
-	return s.put(sourcePage(file), page)
-}
-
-// listing shows a file in a fence that is longer than any in it.
-func listing(file, text string) string {
-	fence := "```"
-	for strings.Contains(text, fence) {
-		fence += "`"
-	}
-	language := languages[path.Ext(file)]
-	if language == "" {
-		language = "text"
-	}
-	return "# " + file + "\n\n" + fence + language + "\n" + strings.TrimRight(text, "\n") + "\n" + fence + "\n"
 }

@@ -55,7 +55,7 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 				continue
 			}
 			file := filepath.Join(out, m[1])
-			if made, ok := strings.CutSuffix(file, ".html"); ok && filepath.Dir(file) == out && !slices.Contains(ready, m[1]) {
+			if made, ok := strings.CutSuffix(file, ".html"); ok && !strings.HasPrefix(m[1], "runs/") && !slices.Contains(ready, m[1]) {
 				file = made + ".md" // mkdocs makes it
 			}
 			assert.FileExists(t, file, "%s links to it", filepath.Base(page))

@@ -27,23 +27,37 @@ var numbered = regexp.MustCompile(`^# (\d+\.\d+) `)
 // next matches the line with which a page ends.
 var next = regexp.MustCompile(`(?m)^\*\*Next:\*\* .*$`)
 
+// forBuilders matches the note with which a chapter sends the readers of the other route ahead.
+var forBuilders = regexp.MustCompile(`(?m)^> \*\*Built .*(\n>.*)*`)
+
+// division gives some Markdown a class for docs/assets/extra.css.
+func division(class, markdown string) string {
+	return `<div class="` + class + `" markdown="1">` + "\n\n" + markdown + "\n\n</div>\n"
+}
+
 // text converts a page. Its name is the one it has on the site.
 func (s *Site) text(name, text string) string {
 	var out, block []string
-	run, fence := "", ""
+	run, quoted, fence := "", "", ""
 	for _, line := range strings.Split(embedTours(name, markFolds(name, text)), "\n") {
 		ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]
 		switch {
 		case fence == "" && len(ticks) >= 3:
 			fence, block = ticks, []string{line}
 		case fence != "" && line == fence:
+			if quoted != "" {
+				out = append(out, s.caption(name, quoted, block[1:])...)
+			}
 			out = append(out, s.block(name, append(block, line), run)...)
-			fence, run = "", ""
+			run, quoted, fence = "", "", ""
 		case fence != "":
 			block = append(block, line)
 		default:
 			if m := judged.FindStringSubmatch(line); m != nil {
 				run = m[1]
+			}
+			if m := quotes.FindStringSubmatch(line); m != nil {
+				quoted = m[1]
 			}
 			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
 				line = s.matrix()
@@ -52,10 +66,13 @@ func (s *Site) text(name, text string) string {
 		}
 	}
 	page := next.ReplaceAllString(strings.Join(out, "\n"), `<p class="next" markdown="1">$0</p>`)
-	switch name { // the split screen and the matrix need the room
+	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
+	switch name {
 	case "index.md":
 		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [navigation, toc]\n---\n" + page
-	case "matrix.md":
+	case "glossary.md":
+		page = headEntries(page)
+	case "matrix.md", "playground.md": // they need the room
 		page = "---\nhide: [toc]\n---\n" + page
 	}
 	if exercisePage.MatchString(name) {

@@ -1,0 +1,48 @@
+package site_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// withStep converts a page in a repository that has one small step.
+func withStep(t *testing.T, page string) (read func(name string) string) {
+	return convert(t, map[string]string{
+		"docs/a.md":                       page,
+		"steps/01-map/README.md":          "# Step 01: A map\n",
+		"steps/01-map/kv/a.go":            "// Package kv answers:\n// what?\n//\n// More.\npackage kv\n",
+		"steps/01-map/kv/b.go":            "package kv\n\n// Same.\ntype Map int\n\n// Same.\nfunc (m *Map) Get() {}\n",
+		"steps/01-map/kv/b_test.go":       "package kv\n",
+		"steps/01-map/kv/c.go":            "package kv\n",
+		"steps/01-map/kv/tree/t.go":       "package tree\n",
+		"steps/01-map/kv/testdata/in.txt": "",
+	})
+}
+
+func TestAListingLeadsToItsLineAndFromThereToItsStep(t *testing.T) {
+	read := withStep(t, "<!-- code: steps/01-map/kv/b.go Map.Get -->\n```go\n// Same.\nfunc (m *Map) Get() {}\n```\n\nText.\n```go\nother\n```\n")
+	assert.Contains(t, read("a.md"), `<a href="source/steps/01-map/kv/b.go.html#L6">steps/01-map/kv/b.go</a>`)
+	assert.Contains(t, read("a.md"), "Text.\n```go", "the next block is not from that file")
+
+	page := read("source/steps/01-map/kv/b.go.md")
+	assert.Contains(t, page, "Back to [Step 01: A map](../README.md.md) · Previous file: [a.go](a.go.md) · Next file: [c.go](c.go.md)")
+	assert.Contains(t, page, `<a href="#L4">Map</a> <a href="#L7">Map.Get</a>`)
+}
+
+func TestAFolderSaysWhatItIsForAndListsItsTestsLast(t *testing.T) {
+	page := withStep(t, "[kv](../steps/01-map/kv/)\n")("source/steps/01-map/kv.md")
+	assert.Regexp(t, `(?s)Back to .*Package kv answers:\nwhat\?\n\n## Files.*c\.go.*\(kv/tree\.md\).*b_test\.go`, page)
+	assert.NotContains(t, page, "testdata")
+}
+
+func TestEachEntryOfTheGlossaryIsASection(t *testing.T) {
+	page := convert(t, map[string]string{"docs/glossary.md": "# Glossary\n\n**[Anomaly](a.md#b).** Such as **write\nskew**.\n\n**Next:** on\n"})("glossary.md")
+	assert.Contains(t, page, "### Anomaly, write skew\n\n**[Anomaly](a.md#b).**")
+	assert.NotContains(t, page, "### Next")
+}
+
+func TestTheNoteForBuildersIsSmallPrint(t *testing.T) {
+	page := withStep(t, "> **Built this into a store of your own?** Skip\n> ahead.\n\n> Remember this.\n")("a.md")
+	assert.Regexp(t, `(?s)^<div class="small-print".*ahead\.\s+</div>\s+> Remember`, page)
+}
