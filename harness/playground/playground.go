@@ -9,7 +9,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"embed"
-	"encoding/base64"
+	"encoding/ascii85"
 	"fmt"
 	"io"
 	"os"
@@ -45,9 +45,17 @@ func Write(w io.Writer) error {
 	script := part("run.js") + part("edition.js") + part("logs.js") + part("guide.js") + part("challenge.js") + part("autoplay.js") + part("page.js")
 	_, err = strings.NewReplacer(
 		"/* style.css */", part("style.css"), "/* page.js */", script,
-		"/* wasm_exec.js */", string(glue), "/* nodes */", base64.StdEncoding.EncodeToString(nodes),
+		"/* wasm_exec.js */", string(glue), "/* nodes */", asText(nodes),
 	).WriteString(w, part("page.html"))
 	return err
+}
+
+// asText encodes data in Ascii85, which is a sixteenth shorter than Base64. It writes ~ for <, which
+// could end the element that holds the text.
+func asText(data []byte) string {
+	text := make([]byte, ascii85.MaxEncodedLen(len(data)))
+	n := ascii85.Encode(text, data)
+	return strings.ReplaceAll(string(text[:n]), "<", "~")
 }
 
 // program compiles the nodes and compresses them.

@@ -121,7 +121,9 @@ class Edition {
   drawLogs() {
     const { nodes, requests } = this.state, table = $(".logs", this.root), before = table.html;
     set(table, this.kind.groups ? logs(nodes.slice(0, 3), requests) + logs(nodes.slice(3)) : logs(nodes, requests));
-    if (table.html !== before) table.parentNode.scrollLeft = 1e6; // to the latest entries
+    if (table.html === before) return;
+    const ends = [...table.querySelectorAll(".entry, .lost")].map(td => td.getBoundingClientRect().right - table.getBoundingClientRect().left);
+    table.parentNode.scrollLeft = Math.max(0, ...ends) - table.parentNode.clientWidth; // to the latest entries
   }
 }
 

@@ -182,9 +182,21 @@ if (parent !== window) {
 }
 if (onSite) $("#home").href = "index.html";
 
+// fromText undoes asText in playground.go. Five digits from ! to u make four bytes, and z is short for four zeros.
+function fromText(text) {
+  const digits = text.replaceAll("~", "<").replaceAll("z", "!!!!!"), padded = digits + "uuuu";
+  const groups = Math.ceil(digits.length / 5), bytes = new DataView(new ArrayBuffer(4 * groups));
+  for (let group = 0; group < groups; group++) {
+    let value = 0;
+    for (let i = 0; i < 5; i++) value = 85 * value + padded.charCodeAt(5 * group + i) - 33;
+    bytes.setUint32(4 * group, value);
+  }
+  return bytes.buffer.slice(0, digits.length - groups);
+}
+
 (async () => {
   document.documentElement.classList.toggle("embedded", new URLSearchParams(location.hash.slice(1)).has("embed"));
-  const packed = Uint8Array.from(atob($("#nodes").textContent), c => c.charCodeAt(0));
+  const packed = fromText($("#nodes").textContent);
   const program = await new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
   const runtime = new Go();
   runtime.run((await WebAssembly.instantiate(program, runtime.importObject)).instance);

@@ -178,7 +178,7 @@ func (w *World) operate(s *server, verb string) error {
 //
 //	quiet            there is no news
 //	told             the client waits for nothing
-//	leader           somebody leads a later epoch
+//	leader           there is a new leader
 //	syncs n1         that node is in the middle of a sync
 //	sends yes        a message with that label is under way
 //	prepare, commit  one of two groups reports that it has done that
@@ -194,8 +194,8 @@ func (w *World) Until(what string) error {
 		is = func() bool { return !w.waits() }
 	case "leader":
 		var epoch node.Epoch
-		for _, s := range w.servers {
-			epoch = max(epoch, s.shown.epoch)
+		if old := w.leader(0); old != nil {
+			epoch = old.Epoch
 		}
 		is = func() bool { return w.leader(0) != nil && w.leader(0).Epoch > epoch }
 	case "prepare", "commit", "promise", "decide":
@@ -220,6 +220,9 @@ func (w *World) Until(what string) error {
 	w.until(is, most)
 	if !is() {
 		return fmt.Errorf("until %s: that has not happened in %v", what, most)
+	}
+	if name == "sends" {
+		w.Run(w.At() + 5*time.Millisecond) // or the page would draw the message on top of its sender
 	}
 	return nil
 }
