@@ -7,6 +7,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -25,6 +26,7 @@ var (
 	script    = regexp.MustCompile(`(?s)(<script[^>]*>).*?</script>`)
 	attribute = regexp.MustCompile(`\s(href|src|data-src|id)="([^"]*)"`)
 	startTag  = regexp.MustCompile(`<[a-z][^>]*>`)
+	source    = regexp.MustCompile(`(?s)<div class="source".*?<code[^>]*>(.*?)</code>`)
 )
 
 // page is what a browser or a viewer of Markdown finds in a file.
@@ -48,6 +50,11 @@ func parsePage(t *testing.T, name, text string) (p page) {
 			default:
 				p.loads = append(p.loads, value)
 			}
+		}
+	}
+	if m := source.FindStringSubmatch(text); m != nil { // extra.js gives each line of a source file an anchor
+		for i := range strings.Count(m[1], "\n") {
+			p.anchors = append(p.anchors, "L"+strconv.Itoa(i+1))
 		}
 	}
 	return p
@@ -95,11 +102,12 @@ func TestADeadLinkIsFound(t *testing.T) {
 			"[d](gone.md) [e](#bottom) [f](in) [f](empty) [g](../a.md) [h](/a.md) ![i](gone.svg)")},
 		"empty": {Mode: os.ModeDir},
 		"in/b.html": {Data: []byte(`<p id="here"><a href="../a.md#the-top"></a><a href="../a.md#here"></a>` +
+			`<div class="source"><code>one line` + "\n" + `</code></div><a href="#L1"></a><a href="#L2"></a>` +
 			`<script src="gone.js"></script><img src="https://example.org/x.png">`)},
 	}))
 	dead, _ := followLinks(t, folder)
 	assert.ElementsMatch(t, []string{
 		"a.md: gone.md", "a.md: #bottom", "a.md: in", "a.md: empty", "a.md: ../a.md", "a.md: /a.md", "a.md: gone.svg",
-		"in/b.html: ../a.md#here", "in/b.html: gone.js", "in/b.html: https://example.org/x.png",
+		"in/b.html: ../a.md#here", "in/b.html: #L2", "in/b.html: gone.js", "in/b.html: https://example.org/x.png",
 	}, dead)
 }
