@@ -49,7 +49,7 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "source/exercises/04-journal/2-torn-end/README.md.html", "text": "Write torn. "},
 			{"location": "source/exercises/04-journal/9-journal/README.md.html#the-format", "text": "Frames. "},
 			{"location": "election-game.html#round-1", "text": "Who wins? "},
-			{"location": "workshop.html", "text": ""},
+			{"location": "workshop.html", "text": "", "tags": ["slides", "cheat", "sheet"]},
 			{"location": "workshop.html#the-plan", "text": "the plan"}]}`, got)
 	}
 }
