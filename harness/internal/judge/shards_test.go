@@ -50,6 +50,8 @@ func (n *oneNode) SetLinks(func(int, int) bool) {}
 func (n *oneNode) SetEnv(env []string)          { n.env = env }
 func (n *oneNode) Tap() *wiretap.Network        { return nil }
 
+func (n *oneNode) Hub([]int, func(int)) (int, bool) { return 1, true }
+
 func (n *oneNode) Start(...int) {
 	n.addr = labtest.FreeAddress(n.t)
 	_, port, _ := net.SplitHostPort(n.addr)

@@ -50,7 +50,8 @@ func linkThrough(c *rig.Cluster, tap *wiretap.Network) {
 	}
 }
 
-// WaitForLeader asks every running node, and takes the first that answers as the leader.
+// WaitForLeader asks every running node, and takes one that answers as the leader. If followers forward, several do,
+// and their messages decide. Only findLeader can also tell without those.
 func (a *adapter) WaitForLeader(c *rig.Cluster, but []int) error {
 	return a.examineDuring(func() error { return pollForLeader(c, but) })
 }
@@ -66,10 +67,16 @@ func pollForLeader(c *rig.Cluster, but []int) error {
 		}
 		asking.Wait()
 		first := slices.Index(leads, true)
-		if first >= 0 {
-			c.Leader = c.Nodes[first].ID
+		if first < 0 {
+			return false
 		}
-		return first >= 0
+		c.Leader = c.Nodes[first].ID
+		if messagesReadable(c) {
+			if seen, _ := tap(c).Leader(); seen != 0 && leads[seen-1] {
+				c.Leader = seen
+			}
+		}
+		return true
 	})
 	return explainNoLeader(c, err, but)
 }

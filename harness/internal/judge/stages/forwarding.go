@@ -28,8 +28,13 @@ func findLeader(c *rig.Cluster) {
 	if !answersAsLeader(c.Node(a)) && !answersAsLeader(c.Node(b)) {
 		return
 	}
+	writes := 0
+	writeLarge := func(node int) {
+		writes++
+		c.R.Curl(noOpWrite(check.MakeValue(node, writes, 2000)), c.Node(node).Addr)
+	}
 	err := c.R.Within(rig.OpTimeout, "", func() bool {
-		hub, ok := leaderByTraffic(c)
+		hub, ok := leaderByTraffic(c, c.Group.Members, writeLarge)
 		if ok {
 			c.Leader = hub
 		}
@@ -41,11 +46,14 @@ func findLeader(c *rig.Cluster) {
 	}
 }
 
-// leaderByTraffic sends large writes that change nothing to every node, and returns the node through which the
+// leaderByTraffic calls write a few times for each of nodes, and returns the node through which the
 // traffic goes: followers talk to their leader, but hardly to each other. ok is false if no node
 // stands out.
-func leaderByTraffic(c *rig.Cluster) (node int, ok bool) {
+func leaderByTraffic(c *rig.Cluster, nodes []int, write func(node int)) (node int, ok bool) {
 	const rounds, standsOut = 3, 4
+	if len(nodes) == 1 {
+		return nodes[0], true
+	}
 	// bypassing returns how much the other nodes have said to each other.
 	bypassing := func(i int) (sum int64) {
 		for _, from := range c.Group.Except(i) {
@@ -55,13 +63,13 @@ func leaderByTraffic(c *rig.Cluster) (node int, ok bool) {
 		}
 		return sum
 	}
-	all, bytes := slices.Clone(c.Group.Members), map[int]int64{}
+	all, bytes := slices.Clone(nodes), map[int]int64{}
 	for _, i := range all {
 		bytes[i] = -bypassing(i)
 	}
-	for round := range rounds {
+	for range rounds {
 		for _, i := range all {
-			c.R.Curl(noOpWrite(check.MakeValue(i, round, 2000)), c.Node(i).Addr)
+			write(i)
 		}
 		c.R.Sleep(30 * time.Millisecond) // heartbeats count, too
 	}

@@ -92,6 +92,10 @@ func (s scriptCluster) SetEnv(env []string) {
 	}
 }
 
+func (s scriptCluster) Hub(nodes []int, write func(node int)) (hub int, found bool) {
+	return leaderByTraffic(s.c, nodes, write)
+}
+
 func (s scriptCluster) Tap() *wiretap.Network { return tap(s.c) }
 
 // SetLinks cuts before it repairs, so that there is no moment in which both the old links and the new are open.

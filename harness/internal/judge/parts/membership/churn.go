@@ -70,7 +70,7 @@ func (c *cluster) shuffled(nodes []int) []int {
 // play plays a round. After it, c.members is the list that holds.
 func (c *cluster) play(move, fault func(*round)) {
 	const changeTime = 30 * time.Millisecond // about what a change takes if nothing is in its way
-	r := &round{cluster: c, order: c.shuffled(c.g.All()), leader: c.g.Leader(), struck: make(chan struct{})}
+	r := &round{cluster: c, order: c.shuffled(c.g.All()), leader: c.LeaderAmong(c.g, c.g.Running()), struck: make(chan struct{})}
 	moveIsFirst, delay := c.Rand.IntN(2) == 0, time.Duration(c.Rand.Int64N(int64(changeTime)))
 
 	var operator sync.WaitGroup

@@ -132,10 +132,7 @@ func (c *cluster) settle(nodes ...int) (leader int, followers []int) {
 	}
 	c.serves(nodes...)
 	c.Sleep(newsTime)
-	leader = c.g.Leader()
-	if tap := c.g.Tap(); tap != nil { // the node that has answered may only have passed the write on
-		leader, _ = tap.Leader()
-	}
+	leader = c.LeaderAmong(c.g, nodes)
 	if !slices.Contains(c.members, leader) { // the tests need a member, and this one is about to step down
 		leader = c.members[0]
 	}

@@ -136,7 +136,7 @@ func removedReturns(s *script.Script) {
 
 	for range tries {
 		c.serves(rest...)
-		leader := c.g.Leader()
+		leader := c.LeaderAmong(c.g, rest)
 		fails := func() bool {
 			c.Sleep(20 * time.Millisecond)
 			return !c.Send(c.g, leader, probe, c.Limit()).OK()

@@ -74,11 +74,13 @@ func (s Store) restartWith(kill func(*Group)) {
 // is needed, it must then lead again, and so show what it has on its disk.
 func (s Store) killLeaderLast(g *Group) {
 	const timeToAppend = 100 * time.Millisecond
-	leader := g.Leader()
-	followers := slices.DeleteFunc(g.Running(), func(node int) bool { return node == leader })
-	if g.Members > 0 && g.Addr(leader) != "" && len(followers) > 0 {
-		s.Kill(g, followers...)
-		s.AskNode(g, leader, Put("last-words", "x"), timeToAppend)
+	if g.Members > 0 {
+		leader := s.LeaderAmong(g, g.Running())
+		followers := slices.DeleteFunc(g.Running(), func(node int) bool { return node == leader })
+		if g.Addr(leader) != "" && len(followers) > 0 {
+			s.Kill(g, followers...)
+			s.AskNode(g, leader, Put("last-words", "x"), timeToAppend)
+		}
 	}
 	s.Kill(g, g.Running()...)
 }

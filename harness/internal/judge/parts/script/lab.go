@@ -59,6 +59,8 @@ type Cluster interface {
 	SetLinks(isOpen func(from, to int) bool)
 	// SetEnv replaces the further variables of each node, from its next start on.
 	SetEnv(env []string)
+	// Hub calls write for each of nodes, and returns the one through which their traffic went, if one stands out.
+	Hub(nodes []int, write func(node int)) (hub int, found bool)
 	// Tap returns the relays that read the nodes' messages, or nil.
 	Tap() *wiretap.Network
 }
@@ -67,7 +69,7 @@ type Cluster interface {
 type Group struct {
 	Spec
 	cluster Cluster
-	leader  atomic.Int64 // the node that last gave a definite answer
+	leader  atomic.Int64 // see Leader
 
 	mu    sync.Mutex
 	addrs map[int]string // of the running nodes
@@ -95,7 +97,8 @@ func (s *Script) Start(specs ...Spec) (groups []*Group) {
 // BeforeStory makes the first Start call do, once its groups have leaders.
 func (s *Script) BeforeStory(do func()) { s.beforeStory = do }
 
-// AwaitLeader waits until a node of g can commit, and returns that node.
+// AwaitLeader waits until a node of g can commit, and returns that node. It may be a follower that forwards,
+// so aim a fault with FindLeader.
 func (s *Script) AwaitLeader(g *Group) int {
 	s.Omit(s.Ask(g, OpenSession()).Line)
 	return g.Leader()
@@ -107,7 +110,7 @@ func (g *Group) All() []int { return g.Except() }
 // Except returns all nodes but the given ones.
 func (g *Group) Except(some ...int) []int { return topology.Group{Nodes: g.Nodes}.Except(some...) }
 
-// Leader returns the node that last gave a definite answer.
+// Leader returns the node that last gave a definite answer, or was last found to lead.
 func (g *Group) Leader() int { return int(g.leader.Load()) }
 
 // Addr returns a node's address, or "" if it is down.

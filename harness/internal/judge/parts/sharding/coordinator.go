@@ -100,7 +100,7 @@ func coordinatorDies(d *deployment) {
 
 // killCoordinator kills the shard map's leader in the middle of transactions. It stays dead until their rivals are through.
 func (d *deployment) killCoordinator(trials []*trial) {
-	d.AwaitLeader(d.shardMap)
+	d.FindLeader(d.shardMap) // so the transactions go to it, and not through a follower
 	holdUntilDeath(trials)
 	dead := d.shardMap.Leader()
 	d.Kill(d.shardMap, dead)

@@ -18,7 +18,7 @@ func shardsFailover(m *model) {
 	m.put("ulf")
 	m.move("u", b)
 	filler := m.fillerKey(b)
-	late := m.AwaitLeader(b)%b.Nodes + 1
+	late := m.FindLeader(b)%b.Nodes + 1
 	m.Sleep(2 * commitDelay) // it hears that those steps are committed
 	m.Kill(b, late)
 
@@ -85,11 +85,11 @@ func (m *model) deposeWithPhases(g, other *script.Group) {
 }
 
 // askDeposedLeader cuts off the leader of g and sends it some requests. The links are repaired once the others have a
-// new leader. A node that refuses at once may be a follower that passes requests on, so then the next node has its turn.
+// new leader. A node that refuses at once has already stepped down, so then it tries again.
 func (m *model) askDeposedLeader(g *script.Group, requests ...script.Request) []script.Answer {
 	answers := make([]script.Answer, len(requests))
-	node := m.AwaitLeader(g)
 	for range 2 * g.Nodes {
+		node := m.FindLeader(g)
 		m.Split(g, g.Except(node))
 		var all sync.WaitGroup
 		var refused atomic.Int64
@@ -111,8 +111,6 @@ func (m *model) askDeposedLeader(g *script.Group, requests ...script.Request) []
 		if isTaken {
 			return answers
 		}
-		m.AwaitLeader(g)
-		node = node%g.Nodes + 1
 	}
 	m.Abandon("a leader that is cut off takes a phase into its log")
 	return answers
@@ -134,7 +132,7 @@ func (m *model) readFirst(from, to *script.Group) {
 // makeLeader leaves g with a quorum in which only node has the last entry, so that only node can win.
 func (m *model) makeLeader(g *script.Group, node int, filler string) {
 	others := slices.DeleteFunc(g.All(), func(other int) bool { return other == node })
-	leader := m.AwaitLeader(g)
+	leader := m.FindLeader(g)
 	if leader == node {
 		return
 	}

@@ -94,7 +94,7 @@ func (m *moverModel) overtakeAtAnotherLeader() bool {
 	const patience = 2 * time.Second
 	m.NewStory()
 	sh := m.newShards(1)[0]
-	first := m.AwaitLeader(m.shardMap)
+	first := m.FindLeader(m.shardMap)
 	second := pick(m.Rand, m.shardMap.Except(first))
 	silence := m.relay.fallSilent(step{freeze, sh.name, 1})
 	slow := m.begin(first, sh, m.groups[1])
@@ -122,8 +122,9 @@ func (m *moverModel) passLead(from, to int) bool {
 	third := g.Except(from, to)[0]
 	m.Sleep(commitDelay) // the follower gets the last entry
 	m.Split(g, []int{from, third}, []int{to, third})
-	defer m.Heal(g)
-	leads := m.Within(patience, func() bool { return m.Send(g, to, script.OpenSession(), patience).OK() })
+	serves := m.Within(patience, func() bool { return m.Send(g, to, script.OpenSession(), patience).OK() })
+	m.Heal(g)
+	leads := serves && m.LeaderAmong(g, g.All()) == to
 	if leads {
 		m.Note(g.NameOf(to), "leads")
 	}

@@ -24,14 +24,15 @@ func (m *moverModel) wander(rounds int) {
 	shards := m.newShards(shardsAtOnce)
 	deathRound := m.Rand.IntN(2 * rounds)
 	for round := 0; round < rounds && !m.Over(); round++ {
+		leader := m.FindLeader(m.shardMap)
 		var ops []*operation
 		for _, sh := range shards {
 			m.drawFates(sh)
-			ops = append(ops, m.drawOperations(sh)...)
+			ops = append(ops, m.drawOperations(sh, leader)...)
 		}
 		if m.piece >= piecePlan && round == deathRound {
 			m.Sleep(time.Duration(m.Rand.Int64N(int64(30 * time.Millisecond))))
-			m.restartLeader(m.shardMap)
+			m.restartLeader(m.shardMap, leader)
 		}
 		m.await(ops, "")
 		m.deliverSomeCopies()
@@ -56,8 +57,8 @@ func (m *moverModel) drawFates(sh *shard) {
 }
 
 // drawOperations has as many operators ask for a shard as the test's piece allows.
-func (m *moverModel) drawOperations(sh *shard) (ops []*operation) {
-	to, leader := m.unsettled[sh], m.shardMap.Leader()
+func (m *moverModel) drawOperations(sh *shard, leader int) (ops []*operation) {
+	to := m.unsettled[sh]
 	if to == nil || m.piece >= piecePlan {
 		to = pick(m.Rand, m.groups)
 	}

@@ -185,12 +185,12 @@ func (m *model) withElections(actions []action) []action {
 		switch {
 		case g.Nodes == 1:
 		case m.oneIn(2):
-			actions = slices.Insert(actions, late, func(c *conversation) { c.restartLeader(g) })
+			actions = slices.Insert(actions, late, func(c *conversation) { c.restartLeader(g, c.FindLeader(g)) })
 		default:
 			actions = slices.Insert(actions, late, func(c *conversation) { c.electTheAbsent(g) })
 			actions = slices.Insert(actions, early, func(c *conversation) {
 				if len(down(g)) == 0 {
-					c.Kill(g, g.Except(g.Leader())[0])
+					c.Kill(g, g.Except(c.FindLeader(g))[0])
 				}
 			})
 		}
@@ -213,8 +213,7 @@ func (m *model) electTheAbsent(g *script.Group) {
 	}
 }
 
-func (m *model) restartLeader(g *script.Group) {
-	leader := g.Leader()
+func (m *model) restartLeader(g *script.Group, leader int) {
 	m.Kill(g, leader)
 	m.Revive(g, leader)
 	m.AwaitLeader(g)

@@ -70,7 +70,7 @@ func (m *model) moveInStorm(name string, powerFails bool) {
 		to = m.groups[0]
 	}
 	victim := m.groups[m.Rand.IntN(2)]
-	leader, moment := victim.Leader(), time.Duration(m.Rand.Int64N(int64(40*time.Millisecond)))
+	leader, moment := m.FindLeader(victim), time.Duration(m.Rand.Int64N(int64(40*time.Millisecond)))
 
 	var mover sync.WaitGroup
 	mover.Go(func() { m.handOver(name, to) })

@@ -27,7 +27,7 @@ func bank(m *model) {
 	awaitPayments(s, &paid)
 	s.Suspect("Payments went through until a leader lost power. Its successor must know every prepare and every outcome, and keep each lock for as long as it takes.", func() {
 		for _, g := range m.groups {
-			leader := g.Leader()
+			leader := s.FindLeader(g)
 			s.Kill(g, leader)
 			awaitPayments(s, &paid)
 			s.Revive(g, leader) // any sooner, and it could be its own successor
