@@ -112,6 +112,13 @@ var replicationMistakes = map[string][]mistake{
 		{"everything is appended", "claims to have an entry 4", func(n *raft) {
 			n.do.store = func(a appendArgs) { n.replaceFrom(n.lastIndex()+1, a.Entries...) }
 		}},
+		{"the new entry's place goes to an old one", "has entry 1 twice", func(n *raft) {
+			n.do.store = func(a appendArgs) {
+				if missing := a.end() - n.lastIndex(); missing > 0 {
+					n.replaceFrom(n.lastIndex()+1, a.Entries[:missing]...)
+				}
+			}
+		}},
 	},
 	"a late message takes nothing away": {
 		{"a message from the start truncates", "after a late message with entry 1", truncateIf(func(a appendArgs) bool { return a.PrevLogIndex == 0 })},

@@ -3,6 +3,7 @@ package raftrules
 import (
 	"fmt"
 	"net/http"
+	"strconv"
 
 	"zeyrho/harness/internal/judge/raft/raftwatch"
 )
@@ -29,6 +30,39 @@ func askDuplicateCountsOnce(c *conversation) {
 	last := c.sendEntries(c.base, c.entry(3))
 	c.require(c.hasEntry(last), "was sent two entries, and then the same and a third, and lacks entry %d", last.Index)
 	c.require(!c.hasEntry(c.entry(4)), "was sent two entries, and then the same and a third, and claims to have an entry %d", last.Index+1)
+	if c.replicates { // the pages have a follower take entries before they have a leader send any
+		c.requireEachEntryOnce(c.sendEntries(last, c.entry(4)))
+	}
+}
+
+// requireEachEntryOnce makes the node lead, and show its log up to last to a follower that lacks it. A log that takes
+// its end from its last entry's Index can hold 1, 2, 1, 2, 3, and still answer every heartbeat rightly.
+func (c *conversation) requireEachEntryOnce(last raftwatch.Position) {
+	c.makeLeader()
+	follower := c.secondPeer()
+	places := map[int]int{} // where each entry was sent, by its own Index
+	compare := func(m *call) {
+		for i, body := range m.entryBodies() {
+			place := m.Entries[i].Index
+			index, err := strconv.Atoi(string(parseObject(body).get("index")))
+			if err != nil || index == 0 || place > last.Index {
+				continue
+			}
+			first, seen := places[index]
+			c.require(!seen || first == place, "was sent two entries, and then the same and a third, and has entry %d twice: as the leader, it sends that entry again in place of entry %d", index, place)
+			places[index] = place
+		}
+	}
+
+	var write *request
+	hasShown := c.happensWithin(maxWait, func(m *call) bool {
+		write = c.retryWrite(write)
+		if c.isFor(follower, m) && follower.hasEntry(m.Prev) {
+			compare(m)
+		}
+		return follower.hasEntry(last)
+	})
+	c.skipUnlessPrerequisite(hasShown, "a leader that sends its log to a follower that lacks it")
 }
 
 func askLateMessageRemovesNothing(c *conversation) {
