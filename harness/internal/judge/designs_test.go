@@ -19,6 +19,24 @@ func TestTeethSpareRaftsOfOtherDesigns(t *testing.T) {
 	}
 }
 
+func TestTeethAdmitThatChunksWereNotRead(t *testing.T) {
+	skipUnlessFull(t, "seconds for each store")
+	for store, gap := range map[string]string{
+		"chunks-have-their-own-call": "your snapshot seems to travel in chunks",
+		"has-its-own-messages":       "the judge cannot read your nodes' messages",
+	} {
+		t.Run(store, func(t *testing.T) {
+			requireVerdict(t, cmdline.ExitOK, "Tested only in part: "+gap, "-step", "8", "-scenario", "long-gone", "--", storeProgram(t, store))
+		})
+	}
+}
+
+func TestTeethFindTheLeaderOfAGroupThatForwards(t *testing.T) {
+	skipUnlessFull(t, "seconds")
+	said := requireStatus(t, cmdline.ExitOK, "-part", "shards", "-scenario", "shards-failover", "--", storeProgram(t, "groups-forward"))
+	assert.NotContains(t, unwrapped(said), "which of them leads")
+}
+
 // buildShape vets a shape and returns its program.
 func buildShape(t *testing.T, shape string) string {
 	return buildOnce(t, "shape "+shape, func(program string) {

@@ -1,7 +1,9 @@
 package stages
 
 import (
+	"bytes"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,12 +22,13 @@ const earlyRestarts = 3
 // chunk waits meanwhile, so the leader need not notice. A snapshot that fits into one message causes no restart.
 func returnWithRestarts(c *rig.Cluster, late int) (how string) {
 	if !messagesReadable(c) {
+		recordGapIfUnreadable(c, "a snapshot travels in chunks, and restarts no follower between them")
 		return returnUndisturbed(c, late)
 	}
-	t := &transfer{to: late}
+	t := &transfer{run: c.R, from: c.Leader, to: late}
 	tap(c).SetPolicy(t.fateOf)
-	defer tap(c).SetPolicy(nil)
-	defer t.release()
+	tap(c).SetForwardPolicy(t.fateOfUnknown)
+	defer t.close()
 	c.Start(late)
 
 	restarts := 0
@@ -37,48 +40,96 @@ func returnWithRestarts(c *rig.Cluster, late int) (how string) {
 		t.release()
 	}
 	if restarts == 0 {
-		recordGapIfChunksFollow(c, late)
 		return ""
 	}
 	return fmt.Sprintf(", after %s between the messages of a snapshot,", describe.Plural(restarts, "restart"))
 }
 
-func recordGapIfChunksFollow(c *rig.Cluster, late int) {
-	var once sync.Once
-	tap(c).SetObserver(func(m *raftwatch.Call, _ raftwatch.Reply) {
-		if m.To == late && m.Partial {
-			once.Do(func() { recordGap(c.R, "the snapshot came too late for a restart between its messages") })
-		}
-	})
-}
-
 // transfer follows a snapshot on its way to one node. It is safe for concurrent use.
 type transfer struct {
-	to int
+	run      *rig.Run
+	from, to int
+	gap      sync.Once
 
 	mu       sync.Mutex
-	restarts int           // how many have been asked for
-	chunks   int           // how many the node has answered since its start, apart from one that was held
-	held     chan struct{} // not nil while messages wait for a restart
-	isOver   bool          // the node has taken the whole snapshot, or entries
+	restarts int             // how many have been asked for
+	chunks   int             // how many the node has answered since its start, apart from one that was held
+	held     chan struct{}   // not nil while messages wait for a restart
+	taken    *raftwatch.Call // the whole snapshot or the entries that ended the transfer; nil until then
+	isGuess  bool            // a call that is not on the pages has been counted as a chunk
+	isClosed bool            // there will be no more restarts
 }
 
+// The reasons why a transfer is tested only in part.
+const (
+	gapLateChunks   = "the snapshot came too late for a restart between its messages"
+	gapUnreadChunks = "your snapshot seems to travel in chunks, but not as InstallSnapshot with the paper's field Done, so the judge cannot aim its restarts between them"
+)
+
+func (t *transfer) recordGap(what string) { t.gap.Do(func() { recordGap(t.run, what) }) }
+
 func (t *transfer) fateOf(m *raftwatch.Call) wiretap.Fate {
+	isAboutVotes := strings.Contains(raftwatch.FoldName(string(m.Kind)), "vote")
+	if !m.IsRaft() && !isAboutVotes {
+		return t.fateOfUnknown(m.To)
+	}
 	isSnapshot := m.Kind == raftwatch.InstallSnapshot
 	if m.To != t.to || !isSnapshot && len(m.Entries) == 0 {
 		return wiretap.Fate{}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	isEarly, isBeforeLast := t.restarts < earlyRestarts, t.restarts == earlyRestarts && !m.Partial
-	if isSnapshot && t.held == nil && t.chunks > t.restarts && (isEarly || isBeforeLast) {
-		t.held = make(chan struct{})
-		t.restarts++
+	if isSnapshot && t.continuesTaken(m) {
+		t.recordGap(gapUnreadChunks)
+	} else if isSnapshot {
+		t.holdIfDue(!m.Partial)
 	}
 	if t.held != nil {
 		return wiretap.Fate{Hold: t.held}
 	}
 	return wiretap.Fate{OnReply: func(reply raftwatch.Reply) { t.noteReply(m, reply) }}
+}
+
+// continuesTaken reports whether m brings more of a snapshot that had seemed whole.
+func (t *transfer) continuesTaken(m *raftwatch.Call) bool {
+	return t.taken != nil && !m.Partial && m.Term == t.taken.Term && m.Last == t.taken.Last && !bytes.Equal(m.Body, t.taken.Body)
+}
+
+// fateOfUnknown takes a call that is not on the pages for a chunk, which the leader sends or the follower fetches.
+func (t *transfer) fateOfUnknown(to int) wiretap.Fate {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.taken != nil || to != t.to && to != t.from {
+		return wiretap.Fate{}
+	}
+	t.holdIfDue(false)
+	if t.held != nil {
+		return wiretap.Fate{Hold: t.held}
+	}
+	return wiretap.Fate{OnResponse: func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.chunks++
+		t.isGuess = true
+	}}
+}
+
+// holdIfDue asks for a restart, if one is due before the next chunk. The caller holds t.mu.
+func (t *transfer) holdIfDue(isLast bool) {
+	isEarly, isBeforeLast := t.restarts < earlyRestarts, t.restarts == earlyRestarts && isLast
+	isDue := t.held == nil && t.chunks > t.restarts && (isEarly || isBeforeLast)
+	if !isDue {
+		return
+	}
+	if t.isGuess {
+		t.recordGap(gapUnreadChunks)
+	}
+	if !t.isClosed {
+		t.held = make(chan struct{})
+		t.restarts++
+	} else if t.restarts == 0 {
+		t.recordGap(gapLateChunks)
+	}
 }
 
 func (t *transfer) noteReply(m *raftwatch.Call, reply raftwatch.Reply) {
@@ -87,7 +138,7 @@ func (t *transfer) noteReply(m *raftwatch.Call, reply raftwatch.Reply) {
 	if m.Partial {
 		t.chunks++
 	} else if reply.Success {
-		t.isOver = true
+		t.taken = m
 	}
 }
 
@@ -97,7 +148,7 @@ func (t *transfer) awaitRestart(r *rig.Run, limit time.Duration) (isDue bool) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		isDue = t.held != nil
-		return isDue || t.isOver || t.restarts > earlyRestarts
+		return isDue || t.taken != nil || t.restarts > earlyRestarts
 	})
 	return isDue
 }
@@ -110,4 +161,15 @@ func (t *transfer) release() {
 		close(t.held)
 	}
 	t.held, t.chunks = nil, 0
+}
+
+// close ends the restarts. From now on, t only records a gap if chunks still come.
+func (t *transfer) close() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.held != nil {
+		close(t.held)
+		t.recordGap(gapLateChunks)
+	}
+	t.held, t.isClosed = nil, true
 }
