@@ -92,6 +92,10 @@ var protocolRows = map[string][]protocolRow{
 		{"GET", "/kv/dave", "", "etag-too-high"},
 		{"POST", "/txn", "", statusOnly},
 		{"GET", "/kv/carol", "", statusOnly},
+		{"POST", "/txn", `"put":{"alice"`, statusOnly},
+		{"POST", "/txn", `"delete":["bob"]`, statusOnly},
+		{"POST", "/txn", `"put":{"carol"`, statusOnly},
+		{"POST", "/txn", `"alice":0`, statusOnly},
 		{"POST", "/txn", "__proto__", statusOnly},
 		{"GET", "/kv/null", "", "body"}, // the first of the odd keys
 	},

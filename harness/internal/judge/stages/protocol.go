@@ -43,7 +43,11 @@ func runProbes(r *rig.Run, checker string, probes func(*prober) []probe) (ok boo
 
 // runProbe asks q and reports whether the answer is right.
 func runProbe(r *rig.Run, checker string, g *prober, q probe) bool {
-	known := strings.NewReplacer("OLD", g.previousETag, "LAST", g.lastETag, "NOW", strings.Trim(g.lastETag, `"`), "SESSION", g.session)
+	known := strings.NewReplacer(
+		"OLD", g.previousETag, "THEN", strings.Trim(g.previousETag, `"`),
+		"LAST", g.lastETag, "NOW", strings.Trim(g.lastETag, `"`),
+		"SESSION", g.session,
+	)
 	q.Header, q.Body = known.Replace(q.Header), known.Replace(q.Body)
 	a := r.CurlLeader(q.Request)
 	wrong := "an answer"
@@ -262,8 +266,13 @@ func (g *prober) expectSameAnswer(a curl.Reply) string {
 	return fmt.Sprintf("204 No Content, ETag: %s: the answer that this request got the first time", g.lastETag)
 }
 
-// txnProbes sends one transaction that must commit and one that must not, and then some with odd keys.
+// txnProbes sends transactions that must commit and some that must not, and then some with odd keys.
 func (g *prober) txnProbes() []probe {
+	const (
+		wasDeleted = "alice has been deleted, and an absent key counts as version 0"
+		isDeleted  = "bob is at another version. A condition also counts if its key is to be deleted"
+		isOnlyRead = "bob is at another version. A condition also counts if its key is not written"
+	)
 	basics := []probe{
 		{curl.Request{Method: "PUT", Path: "/kv/alice", Body: "100"}, g.expectWritten},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":NOW,"bob":0},"put":{"bob":"90","dave":"10"},"delete":["nobody","alice"]}`}, g.expectCommitted},
@@ -272,6 +281,10 @@ func (g *prober) txnProbes() []probe {
 		{curl.Request{Method: "GET", Path: "/kv/dave"}, g.expectValue("10")},
 		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":0},"put":{"bob":"1","carol":"2"}}`}, hasStatus(412)},
 		{curl.Request{Method: "GET", Path: "/kv/carol"}, hasStatus(404)},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":THEN},"put":{"alice":"1"}}`}, because(wasDeleted, hasStatus(412))},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":THEN},"delete":["bob"]}`}, because(isDeleted, hasStatus(412))},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"bob":THEN},"put":{"carol":"2"}}`}, because(isOnlyRead, hasStatus(412))},
+		{curl.Request{Method: "POST", Path: "/txn", Body: `{"if":{"alice":0,"bob":NOW},"put":{"alice":"1"}}`}, g.expectCommitted},
 	}
 	return append(basics, g.awkwardTxnProbes()...)
 }
