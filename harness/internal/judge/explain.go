@@ -99,10 +99,21 @@ func (t *options) explainVerdict(test placedTest, f check.Finding, out rig.Outco
 		parts = append(slices.Insert(parts, 0, storyLines(out.History)), lastMessages(f, out.History))
 	case test.Kind == stages.Script:
 		parts = slices.Insert(parts, 0, storyLines(out.History))
-	default:
+	case !failedInCommand(f, out.History):
 		parts = append(parts, tallyMessages(f, out.History), lastMessages(f, out.History))
 	}
 	return indent(append(parts, t.nextSteps(test, f, out, file))...)
+}
+
+// failedInCommand reports whether f comes from the code that carries out a client's command: a traceback says so, or
+// a lone client's transaction got a wrong answer. The nodes' messages would then only lead away from it.
+func failedInCommand(f check.Finding, h history.History) bool {
+	if f.Checker == cause.TxnsChecker && !rig.ComplainsOfOutage(&h, f) {
+		return true
+	}
+	tb, found := printed.FirstTraceback(h)
+	needsMessages := brokeRule(f) || f.Cause == cause.CrashPoint || slices.Contains(wrongDataCheckers, f.Checker)
+	return found && tb.ServesClient && !needsMessages
 }
 
 const inTheEnding = "This came after the test's own story. At its end, the test restarts the running nodes from their disks and checks everything again."

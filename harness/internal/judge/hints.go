@@ -128,6 +128,8 @@ func (t *options) genericHint(s stages.Test, f check.Finding, out rig.Outcome) s
 		return ""
 	case endedBeforeFaults(f, h) && !forgotSession(f, h): // so it has nothing to do with what the test is about
 		return checkerHints[f.Checker]
+	case wrong && s.Hints.AppliedTwice != "" && hasViolation(out, cause.SessionsChecker) && !forgotSession(f, h):
+		return s.Hints.AppliedTwice
 	case frame.ReachedEnding(h):
 		return hintForEnding(f, h)
 	case s.Hints.Challenge != "" && (wrong || f.Checker == cause.ChallengeChecker):

@@ -58,6 +58,20 @@ func TestAStalledClusterGetsATally(t *testing.T) {
 	assert.Contains(t, tallyMessages(check.Finding{Checker: "overdue"}, h)[0], "no Raft request")
 }
 
+func TestATracebackFromAClientsCommandComesWithoutMessages(t *testing.T) {
+	verdictAfter := func(function string) string {
+		events := []history.Event{{Kind: history.Message, Node: "n1", To: "n2", Code: string(raftwatch.RequestVote), Text: "vote?"}}
+		for _, line := range []string{"Traceback (most recent call last):", `  File "node.py", line 7, in ` + function, "KeyError: 3"} {
+			events = append(events, history.Event{Kind: history.Print, Node: "n1", Text: line})
+		}
+		crash := check.Finding{Checker: cause.CrashChecker, Verdict: check.Violation, Reason: "n1 ended"}
+		return (&options{outputDir: t.TempDir()}).explainVerdict(placedTest{}, crash, rig.Outcome{History: history.History{Events: events}}, "")
+	}
+	assert.Contains(t, verdictAfter("append_entries"), "last messages")
+	assert.NotContains(t, verdictAfter("execute"), "last messages")
+	assert.Contains(t, verdictAfter("execute"), "KeyError: 3")
+}
+
 func TestARefusalBetweenNodesIsQuotedWhateverWentWrong(t *testing.T) {
 	for body, want := range map[string]string{
 		"LastIncluded has the wrong type\n":      "HTTP 400 “LastIncluded has the wrong type”",

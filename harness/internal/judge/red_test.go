@@ -169,6 +169,9 @@ func (c redCase) requireCheckersObject(t *testing.T) {
 	assert.Contains(t, said, "-scenario "+q.Name+" -seed 1 -- ")
 	assert.Contains(t, unwrapped(said), c.Hint)
 	assertPageAgrees(t, said, h)
+	if c.store.Name == "a-deleted-key-meets-any-condition" {
+		assert.NotContains(t, said, "last messages")
+	}
 	if c.store.Name == "accepts-a-gap" {
 		assert.Regexp(t, `(?s)✗ 05\.3 a log has no gaps.*✓ \d+ other rules kept.*The conversation of the first ✗.*Your node `, said)
 	}

@@ -133,7 +133,11 @@ func (f *Frame) retryLastWrites() {
 		}
 		if a.StatusCode != first.Reply.StatusCode || a.OK() && a.Version() != first.Reply.Version() {
 			e := history.Event{Code: cmp.Or(CauseOf(a), cause.RetryDiffers)}
-			f.fail(e, first.Request, a, fmt.Sprintf("%s: the answer that this request got the first time", first.Reply))
+			expected := fmt.Sprintf("%s: the answer that this request got the first time", first.Reply)
+			if a.OK() && first.Reply.OK() && a.Version() > first.Reply.Version() {
+				expected += ". A later version suggests that it was applied twice"
+			}
+			f.fail(e, first.Request, a, expected)
 		}
 	}
 }

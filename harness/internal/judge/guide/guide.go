@@ -30,6 +30,9 @@ type Hints struct {
 	// EndsInElection is set if the nodes elect the next leader once they can, which is from stage 07
 	// on. A wrong vote may then be what has lost a write.
 	EndsInElection bool
+
+	// AppliedTwice is for a wrong answer in a run in which the checker of sessions objects too.
+	AppliedTwice string
 }
 
 // ForCheckers returns a value for Hints.ByChecker in which several checkers share one hint.

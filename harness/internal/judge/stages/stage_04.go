@@ -28,9 +28,12 @@ func killRestartTest() Test {
 
 func lostReplyAndKillTest() Test {
 	return fromCase(cases.LostReplyAndKill(), guide.Hints{
+		AppliedTwice: "A write was applied twice, or applied and then refused when it was retried. " +
+			"A restart must restore each session's last answer, and skip the retries in the log. " +
+			"Check that the replay goes through the sessions, as a live request does.",
 		ByChecker: guide.ForCheckers(
-			"The same Idempotency-Key arrived before and after the kill. Each session's last answer must be persisted, too.",
-			cause.RetriedChecker, cause.CounterChecker, cause.SessionsChecker,
+			"The same Idempotency-Key arrived before and after the kill. Each session's last answer must be persisted too, or a retry is applied twice.",
+			cause.RetriedChecker, cause.CounterChecker, cause.SessionsChecker, cause.LinearizabilityChecker,
 		),
 	})
 }

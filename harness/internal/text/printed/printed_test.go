@@ -43,6 +43,20 @@ func TestTracebacksAreShortened(t *testing.T) {
 	}
 }
 
+func TestATracebackShowsWhetherItServesAClient(t *testing.T) {
+	for output, want := range map[string]bool{
+		python + "  File \"node.py\", line 9, in execute\nKeyError: 3":            true,
+		python + "    db.execute(query)\nKeyError: 3":                             false,
+		"panic: nil map\nmain.(*Node).Execute(0x1)\n\t/mine/node.go:7 +0x2":       true,
+		"panic: nil map\nmain.(*Node).AppendEntries(0x1)\n\t/mine/node.go:7 +0x2": false,
+		"TypeError: p is undefined\n    at Node.execute (/s.js:7:3)":              true,
+	} {
+		got, found := FirstTraceback(historyOf(output))
+		require.True(t, found, output)
+		assert.Equal(t, want, got.ServesClient, output)
+	}
+}
+
 func TestWhatOurFaultsCauseIsNoTraceback(t *testing.T) {
 	for _, output := range []string{
 		python + "BrokenPipeError: [Errno 32] Broken pipe",

@@ -16,6 +16,8 @@ type Traceback struct {
 	At    int64
 	Error string   // the line that names the error
 	Lines []string // the error and the innermost frames, in the order in which they were printed
+
+	ServesClient bool // one of its frames, innermost or not, carries out a client's command
 }
 
 // FirstTraceback returns the earliest traceback in h that the harness's own faults do not explain.
@@ -55,6 +57,11 @@ var (
 	// goFileLine matches the second line of a frame of Go, and goLibrary a function that is not the reader's.
 	goFileLine = lazyregexp.New(`^\t.*\.(go|s):\d+`)
 	goLibrary  = lazyregexp.New(`^(created by |panic\(|(runtime|internal|net|sync)[./])`)
+
+	// clientFrame matches a frame of the pages' functions for a client's command: in Python, in Go, and in JavaScript or Java.
+	clientFrame = lazyregexp.New(`, in (execute|respond|apply_once)$|` +
+		`^main\.(\(\*\w+\)\.)?(Execute|respond|ApplyOnce)\(|` +
+		`^\s+at (async )?(Node\.|Store\.)?(execute|respond|applyOnce)\b`)
 
 	// causedByFault matches the errors that a right store meets when the harness breaks a connection, kills
 	// a peer or fills a disk.
@@ -120,6 +127,7 @@ func shortenTraceback(events []history.Event) Traceback {
 	}
 
 	t := Traceback{Node: events[0].Node, At: events[0].At, Error: lines[0]}
+	t.ServesClient = slices.ContainsFunc(lines, clientFrame.MatchString)
 	switch {
 	case strings.HasSuffix(lines[0], pythonHeading):
 		t.Error, t.Lines = lines[len(lines)-1], innermostOfPython(lines)
