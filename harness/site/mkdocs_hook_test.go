@@ -1,0 +1,101 @@
+package site_test
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/lab/slow"
+)
+
+// harnessThatCopies stands in for the verb site.
+const harnessThatCopies = `package main
+
+import "os"
+
+func main() {
+	if os.Args[2] == "-prune" {
+		os.WriteFile(os.Args[3], []byte("pruned"), 0o644)
+		return
+	}
+	text, _ := os.ReadFile("docs/index.md")
+	os.MkdirAll(os.Args[3], 0o755)
+	os.WriteFile(os.Args[3]+"/index.md", append(text, ", copied"...), 0o644)
+}
+`
+
+// enterTinySite moves the test into a repository with the hook and one page.
+func enterTinySite(t *testing.T) {
+	if !slow.Full() {
+		t.Skip("runs mkdocs: FULL=1")
+	}
+	if _, err := exec.LookPath("mkdocs"); err != nil {
+		t.Skip("needs mkdocs")
+	}
+	files := map[string]string{
+		"go.mod":                      "module zeyrho\n\ngo 1.26\n",
+		"mkdocs.yml":                  "site_name: x\ndocs_dir: !ENV [SITE_DOCS, docs]\nhooks: [harness/site/mkdocs_hook.py]\n",
+		"docs/index.md":               "as written",
+		"harness/main.go":             harnessThatCopies,
+		"harness/site/mkdocs_hook.py": testdir.Text(t, "mkdocs_hook.py"),
+		"harness/scripts/need-go.sh":  testdir.Text(t, "../scripts/need-go.sh"),
+		"broken/go":                   "#!/bin/sh\nexit 1\n",
+	}
+	t.Chdir(t.TempDir())
+	for name, text := range files {
+		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o755))
+	}
+}
+
+func TestOnlyPagesThatWereGeneratedFirstNeedNoGo(t *testing.T) {
+	enterTinySite(t)
+	said, err := exec.Command("sh", "-c", `PATH="$PWD/broken:$PATH" mkdocs build --strict`).CombinedOutput()
+	assert.Error(t, err)
+	assert.Regexp(t, `^.*needs Go 1.26.*\n$`, string(said))
+
+	said, err = exec.Command("sh", "-c", `PATH="$PWD/broken:$PATH" SITE_DOCS=docs mkdocs build --strict`).CombinedOutput()
+	assert.NoError(t, err, "%s", said)
+}
+
+func TestTheServedSiteFollowsAnEdit(t *testing.T) {
+	enterTinySite(t)
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, free.Close())
+	address := free.Addr().String()
+
+	server := exec.CommandContext(t.Context(), "mkdocs", "serve", "--dev-addr", address)
+	server.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
+	server.Stderr = t.Output()
+	require.NoError(t, server.Start())
+	t.Cleanup(func() { _ = server.Wait() })
+
+	await := func(page, words string) {
+		require.Eventually(t, func() bool {
+			reply, err := http.Get("http://" + address + page)
+			if err != nil {
+				return false
+			}
+			defer reply.Body.Close()
+			text, _ := io.ReadAll(reply.Body)
+			return strings.Contains(string(text), words)
+		}, 2*time.Minute, 100*time.Millisecond, "%s never says %q", page, words)
+	}
+	await("/", "as written, copied")
+
+	require.NoError(t, os.WriteFile("harness/main.go", []byte("an exercise has broken this"), 0o644))
+	require.NoError(t, os.WriteFile("docs/index.md", []byte("as edited"), 0o644))
+	await("/", "as edited, copied")
+	await("/search/search_index.json", "pruned")
+}
