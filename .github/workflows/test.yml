@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        job: [test, lint, house, judge, readme, matrix, newest, race, pages, route, exercises, simulator, download, languages] # .ci/run all
+        job: [test, lint, house, harness, judge, readme, matrix, newest, race, pages, route, exercises, simulator, download, languages] # .ci/run all
     name: ${{ matrix.job }} (${{ matrix.os }})
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
@@ -38,7 +38,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [test, judge, race, download, languages]
+        job: [test, harness, judge, race, download, languages]
     name: ${{ matrix.job }} (container, arm64)
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 60

@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab"
+	"zeyrho/harness/lab/slow"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/03-server/client"
 	"zeyrho/steps/03-server/program"
@@ -40,7 +41,7 @@ func TestMain(m *testing.M) {
 		p := newProgram(lab.Config{})
 		os.Exit(p.Run(os.Args[1:]))
 	default:
-		os.Exit(m.Run())
+		os.Exit(slow.Run(m))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/lab/slow"
 	"zeyrho/harness/real"
 )
 
@@ -103,7 +104,7 @@ func TestMain(m *testing.M) {
 		programs[name](os.Args[1:])
 		return
 	}
-	os.Exit(m.Run())
+	os.Exit(slow.Run(m))
 }
 
 func helper(name string, args ...string) real.Spec {

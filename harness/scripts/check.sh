@@ -9,7 +9,7 @@ set -eu
 here=$(dirname "$0")
 . "$here/gotest.sh"
 
-usual='lint house judge readme race pages route exercises simulator download'
+usual='lint house harness judge readme race pages route exercises simulator download'
 jobs=${PARTS:-$usual}
 unset PARTS # our own tests type make too
 export SLOW=1
@@ -68,7 +68,7 @@ run_job() {
 		run '' "$packages"
 		run '-C exercises/real-systems' .
 		;;
-	simulator | download) run '' "$packages" ;;
+	harness | simulator | download) run '' "$packages" ;;
 	mistakes) mistakes ;;
 	*)
 		echo "There is no job '$1'. The jobs are: $usual mistakes" >&2
