@@ -56,7 +56,16 @@ func TestAQuorumIsAMajorityOfTheVoters(t *testing.T) {
 		{"a voter and a stranger", []members.Voter{all[0], stranger}, false},
 		{"two voters and a stranger", []members.Voter{all[0], all[2], stranger}, true},
 	} {
-		require.Equal(t, test.want, m.Majority(test.yes), test.what)
+		switch got := m.Majority(test.yes); {
+		case got && !test.want:
+			t.Fatalf("There are three voters, and these say yes: %s. That was taken for a quorum, but fewer than two of them are voters.", test.what)
+		case !got && test.want:
+			t.Fatalf("There are three voters, and these say yes: %s. That was not taken for a quorum, although two voters are enough.", test.what)
+		}
+	}
+
+	if m = begin(t, 4, 0); m.Majority(m.Voters()[:2]) {
+		t.Fatal("Two of four voters were taken for a quorum. The other two could elect a second leader: a quorum is more than half.")
 	}
 }
 
