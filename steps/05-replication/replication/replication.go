@@ -18,7 +18,7 @@
 //
 // To follow a write, read propose and Tick here, sendEntries in leader.go, receiveAppend and
 // appendEntries in follower.go, and then receiveAck and advanceCommitIndex in leader.go. Reads are
-// in read.go. Each of the other files deals with one complication, and can wait.
+// in read.go, and the messages in message.go. Each other file deals with one complication, and can wait.
 package replication
 
 import (

@@ -21,8 +21,8 @@
 // unseats nobody. And a leader steps down when a quorum no longer follows it, so that its clients
 // are not kept waiting. (Ongaro's thesis, sections 6.2 and 9.6.)
 //
-// To follow an election, read this file from runElectionTimer to countVote. Each of the other files
-// deals with one complication, and can wait.
+// To follow an election, read this file from runElectionTimer to countVote. Its messages are in
+// message.go. Each other file deals with one complication, and can wait.
 package election
 
 import (

@@ -172,6 +172,7 @@ func (w *watch) advice() string {
 		needed = "the control plane and " + needed
 	}
 	return fmt.Sprintf(`%v hears from no leader, and a new one needs %s. Start or reconnect those that are missing. `+
+		`If all are running, see their status: one may be waiting for a lease. `+
 		`If too many voters are gone for good, restart the node whose log is most up to date with -force-new-cluster NODE:%s, which may lose writes (in the shell: "help force-new-cluster")`,
 		m.Self, needed, m.Log.ClusterID)
 }

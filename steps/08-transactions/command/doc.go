@@ -22,8 +22,9 @@
 // All groups of a store must have the same -cluster, and refuse requests that name another. A shell
 // without that flag takes the name from the first node that answers.
 //
-// The nodes that a shell starts also refuse the shells and groups of the machine's other users, unless
-// those were given -cluster. Nodes that you start with -serve make no such difference, nor is curl refused.
+// The nodes that a shell starts with -group also refuse the groups of the machine's other users, and their
+// shells with -group, unless those were given -cluster. Nodes that you start with -serve make no such
+// difference. Nor is curl refused, or a shell that has only -connect.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and
 // keep that in their logs. For lost disks, restored copies and upgrades, see docs/backup.md.

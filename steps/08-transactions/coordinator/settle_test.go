@@ -58,8 +58,8 @@ func (p payment) commit(t *testing.T, before func(request int) error) {
 		return before(sent - 1)
 	}
 	put := func(key string) mvcc.Txn { return mvcc.Txn{Put: map[string]mvcc.Value{key: mvcc.Value("new")}} }
-	a := coordinator.Participant{Poster: link{p.a, count}, Name: "a", Share: put("alice")}
-	b := coordinator.Participant{Poster: link{p.b, count}, Name: "b", Share: put("zoe")}
+	a := coordinator.Participant{Poster: link{p.a, count}, Name: "a", Txn: put("alice")}
+	b := coordinator.Participant{Poster: link{p.b, count}, Name: "b", Txn: put("zoe")}
 	_, _ = coordinator.Commit(t.Context(), a, []coordinator.Participant{b}) // the groups show the outcome
 }
 

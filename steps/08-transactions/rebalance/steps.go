@@ -50,8 +50,8 @@ func (m *Map) applyStep(v kv.Version, e Entry) kv.Result {
 		return m.applyDrop(v, next)
 	case Done:
 		return m.applyDone(v, next)
-	default:
-		return m.refuse(v)
+	default: // a refusal would be an outcome, and the corrected program would replay it differently
+		panic("applyStep has no case for " + string(e.Do))
 	}
 }
 

@@ -110,8 +110,8 @@ func (m *Map) applyPart(v kv.Version, p Part) kv.Result {
 			return m.abort(v, p, n)
 		case Forget:
 			return m.forget(v, p, n)
-		default:
-			return m.refuse(v, n)
+		default: // a refusal would be an outcome, and the corrected program would replay it differently
+			panic("applyPart has no case for " + string(p.Do))
 		}
 	})
 }
