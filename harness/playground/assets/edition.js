@@ -32,7 +32,7 @@ class Edition {
     html += `<g class="person" transform="translate(${client})"><rect x="-44" y="-18" width="88" height="36" rx="9"/><text>client</text><text class="fate" x="54"></text></g>`;
     html += nodes.map(([x, y], i) => {
       const label = two ? `y="${i < 3 ? -56 : 58}"` : i === 0 ? `x="50" y="-14" style="text-anchor:start"` : `y="${y < client[1] ? -56 : 58}"`;
-      return `<g tabindex="0" role="button" aria-haspopup="menu" data-node="${i + 1}" transform="translate(${x} ${y})"><circle class="back" r="42"/><circle class="crown" r="40"/><circle class="body" r="33"/><path class="silence"/><circle class="disk" r="26"/><g class="votes"></g><text class="name">n${i + 1}</text> <text class="role" ${label}></text></g>`;
+      return `<g tabindex="0" role="button" aria-haspopup="menu" data-node="${i + 1}" transform="translate(${x} ${y})"><circle class="reach" r="56"/><circle class="back" r="42"/><circle class="crown" r="40"/><circle class="body" r="33"/><path class="silence"/><circle class="disk" r="26"/><g class="votes"></g><text class="name">n${i + 1}</text> <text class="role" ${label}></text></g>`;
     }).join("");
     this.svg.innerHTML = html + `<g class="groups"></g><g class="flying"></g>`;
   }
