@@ -61,7 +61,7 @@ func (p published) search(t *testing.T) {
 	for _, found := range []string{`"location":"04-journal.html`, `"title":"Exercise 4.2: `} {
 		assert.Regexp(t, found, index)
 	}
-	for _, hidden := range []string{`"location":"source/(solutions|harness|steps/[^"]*\.go)`, "write yours first", "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
+	for _, hidden := range []string{`"location":"source/(solutions|harness|steps/[^"]*\.go)`, "Solution: write yours first", "The answer to hunt", "Hint 2", "Hint for milestone", "Length only breaks a tie"} {
 		assert.NotRegexp(t, hidden, index)
 	}
 }

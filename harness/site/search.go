@@ -60,7 +60,7 @@ func prune(entries []any) []any {
 			pages[page] = entry
 		}
 		switch {
-		case exercisePage.MatchString(page), stepPage.MatchString(page), page == "election-game.html":
+		case exercisePage.MatchString(page), stepPage.MatchString(page), strings.HasPrefix(page, "inside/"), page == "election-game.html":
 			text, _ := entry["text"].(string)
 			entry["text"] = spoiler.ReplaceAllString(text, "")
 		case strings.HasPrefix(page, "source/"):
