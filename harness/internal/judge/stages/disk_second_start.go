@@ -24,7 +24,7 @@ func secondStartTest() Test {
 		Hints: guide.Hints{
 			ByChecker: map[string]string{
 				copyChecker: "The copy can't tell a write that is under way from a torn tail, so it mustn't open the log at all. Lock DIR first, or listen on PORT first, and exit if that fails. " +
-					"Build 04 used to leave this out, and a slip of the hand could erase acknowledged writes. See its piece 5.",
+					"Otherwise, starting a node twice by mistake can erase acknowledged writes. See piece 5 of Build 04.",
 			},
 		},
 	}

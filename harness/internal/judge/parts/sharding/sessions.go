@@ -55,7 +55,7 @@ func retryFollows(m *model) {
 // carry them out. They are not recorded, because the checkers would take them for one client's.
 func (m *model) writeWithoutName(g *script.Group) {
 	const hint = "The group has opened a session with an empty name, and took the second client's write for a retry of the first's. " +
-		"Piece 6 used to open any unknown session, but all clients without a name would share this one. Answer 410 for it."
+		"All clients without a name would share this session, so don't open it. Answer 410 for it. See piece 6."
 	m.NewStory()
 	m.Unrecorded(func() {
 		for _, key := range []string{"abe", "ada"} {
