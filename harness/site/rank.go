@@ -55,11 +55,15 @@ func rank(entry map[string]any, location string) {
 	}
 }
 
-// glossaryTags returns the words of an entry's heading, except those that begin the titles of pages:
-// whoever asks for "exercise 4.2" knows what an exercise is.
+// glossaryTags returns the words of an entry's heading, except a page's keywords and those that begin
+// the titles of pages: whoever asks for "exercise 4.2" knows what an exercise is.
 func glossaryTags(heading string) []string {
 	words := strings.FieldsFunc(strings.ToLower(heading), func(r rune) bool { return strings.ContainsRune(" ,-", r) })
-	return slices.DeleteFunc(words, func(word string) bool {
-		return slices.Contains([]string{"chapter", "step", "steps", "stage", "exercise"}, word)
-	})
+	taken := []string{"chapter", "step", "steps", "stage", "exercise"}
+	for _, ofPage := range keywords {
+		for _, word := range ofPage {
+			taken = append(taken, strings.ToLower(word))
+		}
+	}
+	return slices.DeleteFunc(words, func(word string) bool { return slices.Contains(taken, word) })
 }
