@@ -80,9 +80,10 @@ func quotedLines(t *testing.T, readme string) (pattern string) {
 }
 
 // emptyHome returns an empty folder to clone into. Its path is the same in every run, because Go's
-// build cache knows a package by its path: only what has changed is compiled again.
+// build cache knows a package by its path: only what has changed is compiled again. That rules out
+// TMPDIR, which is new in every job.
 func emptyHome(t *testing.T, root string) string {
-	home := filepath.Join(os.TempDir(), fmt.Sprintf("zeyrho-readme-%08x", crc32.ChecksumIEEE([]byte(root))))
+	home := filepath.Join("/tmp", fmt.Sprintf("zeyrho-readme-%08x", crc32.ChecksumIEEE([]byte(root))))
 	require.NoError(t, os.RemoveAll(home))
 	require.NoError(t, os.Mkdir(home, 0o700))
 	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(home)) })
