@@ -26,6 +26,7 @@ Without an argument it lists the exercises and the numbers of all hunts; exercis
 
 // Main runs the verb that the command line names and returns the exit status.
 func Main() int {
+	os.Unsetenv("FULL") // it would lengthen a step's tests, and a verdict must not depend on that
 	err := run(os.Args[1:])
 	if _, said := errors.AsType[*exec.ExitError](err); err != nil && !said { // the harness has already explained, and said it best
 		fmt.Fprintln(os.Stderr, err)
