@@ -44,6 +44,9 @@ func (s *Script) serves(g *Group, node int) bool {
 
 // awaitHub sends writes to nodes until one of them stands out; see Cluster.Hub.
 func (s *Script) awaitHub(g *Group, nodes []int) (hub int, found bool) {
+	if len(g.Running()) < 3 {
+		return 0, false // between two nodes, no message bypasses either
+	}
 	const patience = 2 * time.Second
 	write := func(node int) { s.serves(g, node) }
 	s.Within(patience+s.lab.Slack(), func() bool {

@@ -100,9 +100,12 @@ func coordinatorDies(d *deployment) {
 
 // killCoordinator kills the shard map's leader in the middle of transactions. It stays dead until their rivals are through.
 func (d *deployment) killCoordinator(trials []*trial) {
-	d.FindLeader(d.shardMap) // so the transactions go to it, and not through a follower
+	leader := d.FindLeader(d.shardMap) // so the transactions go to it, and not through a follower
 	holdUntilDeath(trials)
 	dead := d.shardMap.Leader()
+	if dead != leader {
+		d.Gap("another node of the shard map answered while the transactions were held, so the kill may have missed the leader")
+	}
 	d.Kill(d.shardMap, dead)
 	releaseAfterDeath(trials)
 	inEach(trials, (*trial).insistWithRivals)
