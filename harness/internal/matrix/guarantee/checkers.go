@@ -16,8 +16,8 @@ var checkers = []Guarantee{
 	},
 	{
 		Kind: LostData, names: []string{"sessions"},
-		Rule:     "A request is applied at most once, and its retry gets the first answer.",
-		Harm:     "A retry takes effect twice, or its client is told the wrong outcome.",
+		Rule:     "A request is applied at most once, and never if its client is told that it failed.",
+		Harm:     "A retry takes effect twice, or a write that “failed” has happened.",
 		sections: []string{sessions},
 	},
 	{

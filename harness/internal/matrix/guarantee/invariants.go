@@ -39,13 +39,13 @@ var invariants = []Guarantee{
 		sections: []string{oneLeader, logMatching},
 	},
 	{
-		Kind: Invariant, names: []string{"a replaced leader is not followed", "term", "fence before you lead"},
+		Kind: Invariant, names: []string{"a replaced leader is not followed", "term"},
 		Rule:     "A node that has seen a later term never again obeys an earlier leader.",
 		Harm:     "Two leaders acknowledge writes at once, and those of one are lost.",
 		sections: []string{fencing},
 	},
 	{
-		Kind: Invariant, names: []string{"one leader per term", "lead on votes", "one vote a voter", "one role at a time", "enter a term before you vote in it"},
+		Kind: Invariant, names: []string{"one leader per term", "fence before you lead", "lead on votes", "one vote a voter", "one role at a time", "enter a term before you vote in it"},
 		Rule:     "A term has one leader, and in an election it needs the votes of a quorum.",
 		Harm:     "Two leaders overwrite each other's acknowledged writes.",
 		sections: []string{fencing, vote},

@@ -52,13 +52,13 @@ func isHarm(f finding) bool { return f.Kind <= guarantee.WrongAnswer }
 // searchTime bounds seekHarm: a cluster whose invariants are broken may never come to rest.
 const searchTime = time.Minute
 
-// seekHarm repeats the simulated runs that an invariant has ended, until a client gets a wrong answer.
-// execute must let a run keep going.
+// seekHarm repeats the simulated runs that an invariant has ended, to see what clients suffer. It stops
+// early if one has lost data. execute must let a run keep going.
 func (t *tester) seekHarm(ctx context.Context, execute func(context.Context, string, matrix.Cell, uint64) rig.Outcome) {
 	ctx, cancel := context.WithTimeout(ctx, searchTime)
 	defer cancel()
 	for _, f := range t.findings() {
-		if ctx.Err() != nil || isHarm(t.findings()[0]) {
+		if ctx.Err() != nil || t.findings()[0].Kind == guarantee.LostData {
 			return
 		}
 		if j := f.run.Job; f.Kind == guarantee.Invariant && j.Cell.World == matrix.Sim {
