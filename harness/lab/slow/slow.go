@@ -19,7 +19,7 @@ func Full() bool { return os.Getenv("FULL") != "" }
 // Run replaces m.Run in the TestMain of a slow package. It runs the tests only with SLOW=1 or FULL=1, or if the
 // command line picks some by name.
 func Run(m *testing.M) (status int) {
-	flag.Parse()
+	flag.Parse() //revive:disable-line:deep-exit only a TestMain calls this, and that is the main of a test
 	if os.Getenv("SLOW") != "" || Full() || picksByName() {
 		return m.Run()
 	}
