@@ -9,7 +9,7 @@ import (
 // fail ends the run because an invariant is broken. If the plan keeps going, it only notes the first breach.
 func (g *invariants) fail(invariant, format string, args ...any) {
 	switch {
-	case !g.w.plan.keepGoing:
+	case !g.w.plan.KeepGoing:
 		g.w.fail(invariant, format, args...)
 	case !g.w.breached:
 		g.w.breached = true
