@@ -24,7 +24,7 @@ var invariants = []Guarantee{
 		Kind: Invariant, names: []string{"committed entries stay", "applied never falls"},
 		Rule:     "A committed entry is never removed or replaced.",
 		Harm:     "Writes that clients have seen, or were told “ok” for, disappear.",
-		sections: []string{oneLeader, neverLost},
+		sections: []string{fencing, neverLost},
 	},
 	{
 		Kind: Invariant, names: []string{"leaders have everything", "vote for a log that is up to date", "a leader's log is whole"},
