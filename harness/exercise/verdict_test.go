@@ -69,7 +69,7 @@ var lessons = map[string]map[string]string{
 		"pre-vote-counts-as-vote":   "a pre-vote",
 		"election-needs-every-vote": "a quorum is enough",
 		"vote-does-not-fence":       "must fence",
-		"stale-vote-counted":        "the votes it asked for are void",
+		"stale-vote-counted":        "a vote for another term",
 	},
 }
 
