@@ -5,7 +5,7 @@ import (
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
-	"encoding/base64"
+	"encoding/ascii85"
 	"flag"
 	"fmt"
 	"io"
@@ -304,9 +304,8 @@ func newOverwritesNothing(u user) {
 
 func playWritesTheNodes(u user) {
 	page := read(u.T, u.dir, u.find(`is in (\S+)`, u.types("./zeyrho play", 0)))
-	packed, err := base64.StdEncoding.DecodeString(u.find(`(H4sI[A-Za-z0-9+/=]+)`, page)) // H4sI is how gzip begins
-	require.NoError(u, err)
-	z, err := gzip.NewReader(bytes.NewReader(packed))
+	text := strings.ReplaceAll(u.find(`id="nodes">([^<]+)<`, page), "~", "<")
+	z, err := gzip.NewReader(ascii85.NewDecoder(strings.NewReader(text)))
 	require.NoError(u, err)
 	nodes, err := io.ReadAll(z)
 	require.NoError(u, err)
