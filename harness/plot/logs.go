@@ -1,211 +1,216 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-
-	"zeyrho/harness/real"
-	"zeyrho/steps/01-map/saved"
+	"unicode/utf8"
 )
 
-// story is a picture of the nodes' logs at a few moments. The file docs/runs/NAME.story.txt says
-// who times out and which messages arrive. The nodes of stage 07 decide the rest: who gets a vote,
-// what is committed, and what is replaced.
-//
-//	title TEXT       the alternative text
-//	mark x           the entry that the story is about gets a frame
-//	nodes n1 n2 n3   these nodes start
-//	elect n1 n2      n1 becomes a candidate in a new term, and its request reaches n2
-//	write n1 x y     n1 appends these commands
-//	send n1 n2 n3    n1's whole log reaches n2 and n3
-//	crash n1         n1 stops leading and is drawn as down, until "restart n1"
-//	show TEXT        the logs are drawn, with this caption; a | breaks its line
-type story struct {
-	title    string
-	marked   string
-	moves    []string // the lines that the nodes play
-	captions []string
+// strip is a picture of the nodes' logs at a few moments, in the playground's notation. Each node has a
+// row of boxes under a row of indexes. A box holds an entry's content and its term, has the term's
+// colour, and is dashed until the entry is committed.
+type strip struct {
+	title   string
+	from    int // the first index that is drawn
+	watched int // the index that an arrow points at; 0 if none
+	frames  []frame
 }
 
-// nodeLog is a node in one frame of a story.
+// frame is one moment of a strip.
+type frame struct {
+	caption string
+	logs    []nodeLog
+	answers []string // what clients have heard since the previous frame
+}
+
+// nodeLog is a node in one frame.
 type nodeLog struct {
 	Name    string
 	Note    string
-	Entries []logEntry
+	Entries []logEntry // from index 1 on
 	Commit  int
+	CutOff  bool // if set, a line separates it from the nodes below
 }
 
 type logEntry struct {
 	Index   int
-	Term    int
-	Command struct{ Key string }
+	Term    int // 0 in a store that has no terms
+	Content string
 }
 
-// logs returns the figure of the story with that name.
-func logs(name string) func(io.Writer) error {
-	return func(w io.Writer) error {
-		root, err := real.Root(".")
-		if err != nil {
-			return err
-		}
-		text, err := saved.ReadFile(filepath.Join(root, "docs", "runs", name+".story.txt"))
-		if err != nil {
-			return err
-		}
-		s := readStory(string(text))
-		frames, err := s.play(root)
-		if err != nil {
-			return fmt.Errorf("playing %s: %w", name, err)
-		}
-		return s.draw(w, frames)
-	}
-}
-
-func readStory(text string) (s story) {
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		verb, rest, _ := strings.Cut(line, " ")
-		switch verb {
-		case "":
-		case "title":
-			s.title = rest
-		case "mark":
-			s.marked = rest
-		case "show":
-			s.captions = append(s.captions, rest)
-			s.moves = append(s.moves, verb)
-		default:
-			s.moves = append(s.moves, line)
-		}
-	}
-	return s
-}
-
-// play runs stage 07 with testdata/player.go as its main.go, and returns a frame for each caption.
-func (s story) play(root string) ([][]nodeLog, error) {
-	dir, err := os.MkdirTemp("", "story")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-
-	stage := filepath.Join(root, "solutions", "from-scratch", "07")
-	player := filepath.Join(root, "harness", "plot", "testdata", "player.go")
-	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{filepath.Join(stage, "main.go"): player}})
-	if err != nil {
-		return nil, err
-	}
-	overlayFile := filepath.Join(dir, "overlay.json")
-	if err := os.WriteFile(overlayFile, overlay, 0o644); err != nil {
-		return nil, err
-	}
-
-	var complaint bytes.Buffer
-	cmd := exec.Command("go", "run", "-overlay", overlayFile, stage)
-	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "DIR="+dir)
-	cmd.Stdin = strings.NewReader(strings.Join(s.moves, "\n"))
-	cmd.Stderr = &complaint
-	said, err := cmd.Output()
-	if err != nil {
-		return nil, fmt.Errorf("%w: %s", err, &complaint)
-	}
-
-	var frames [][]nodeLog
-	for line := range bytes.Lines(said) {
-		var frame []nodeLog
-		if err := json.Unmarshal(line, &frame); err != nil {
-			return nil, err
-		}
-		frames = append(frames, frame)
-	}
-	return frames, nil
-}
-
-// Lengths in the picture of a story.
+// Lengths in a strip.
 const (
-	storyWidth  = 360
-	firstEntry  = 38
-	entryPitch  = 50
-	logPitch    = 30
+	tallWidth   = 360
+	margin      = 8
+	frameGap    = 20
+	leastFrame  = 190 // the width that a caption needs on a slide
+	boxWidth    = 54
+	boxHeight   = 30
+	entryPitch  = boxWidth + 4
+	logPitch    = boxHeight + 5
 	captionLine = 17
 )
 
-const storyStyle = `
-  svg { color: var(--ink); }
-  text { fill: currentColor; }
-  .name, .entry, .committed { font-weight: bold; }
-  .note { color: var(--note); font-size: 12px; }
-  .t1 { color: var(--one); } .t2 { color: var(--two); } .t3 { color: var(--right); }
-  rect { fill: none; stroke: currentColor; stroke-width: 1.5; }
-  rect.committed { fill: currentColor; }
-  text.committed { fill: var(--ground); }
-  rect.marked { color: var(--wrong); stroke-dasharray: 4 2; }
+// logStyle is the notation. Pictures of logs that are drawn by hand have a copy of it.
+const logStyle = `
+  svg { --hue: var(--note); --t1: #2f6fd0; --t2: #8745c9; --t3: #1f8a5b; --t4: #b83f8f; --t5: #a8690f; }
+  @media (prefers-color-scheme: dark) { svg { --t1: #6ea6f2; --t2: #bd96ee; --t3: #3fb27f; --t4: #e07cc0; --t5: #d9a441; } }
+  .t1 { --hue: var(--t1); } .t2 { --hue: var(--t2); } .t3 { --hue: var(--t3); } .t4 { --hue: var(--t4); } .t5 { --hue: var(--t5); }
+  rect.entry { fill: var(--hue); fill-opacity: .18; stroke: var(--hue); stroke-width: 1.5; stroke-dasharray: 4 3; }
+  rect.committed { stroke-dasharray: none; }
 `
 
-func (s story) draw(w io.Writer, frames [][]nodeLog) error {
+const stripStyle = logStyle + `  text { fill: var(--ink); }
+  .name, .content, .answer { font-weight: bold; }
+  .content, .term, .note { font-size: 12px; }
+  .note { fill: var(--note); }
+  path { fill: none; stroke: var(--wrong); stroke-width: 2; }
+  path.rule { stroke: var(--note); stroke-width: .5; }
+`
+
+// drawTall puts the frames below each other, for a page.
+func (s strip) drawTall(w io.Writer) error {
+	const width = tallWidth - 2*margin
 	var body strings.Builder
-	y := 6.0
-	for i, frame := range frames {
-		for line := range strings.SplitSeq(s.captions[i], "|") {
-			y += captionLine
-			text(&body, "caption", 8, y, "start", strings.TrimSpace(line))
-		}
-		y = s.drawFrame(&body, frame, y+captionLine+3) + 12
+	y := 2.0
+	for _, f := range s.frames {
+		y = paragraph(&body, "caption", margin, y, width, f.caption)
+		y = s.drawFrame(&body, f, margin, y) + margin
+		fmt.Fprintf(&body, `<path class="rule" d="M%d %.0f h%d"/>`+"\n", margin, y, width)
+		y += 2
 	}
-	legend := "t1: from term 1. Filled: committed."
-	if s.marked != "" {
-		legend += " Dashed: watch " + s.marked + "."
+	return s.finish(w, &body, tallWidth, y)
+}
+
+// drawWide puts the frames side by side, for a slide.
+func (s strip) drawWide(w io.Writer) error {
+	var body strings.Builder
+	var lefts []float64
+	x, top := float64(margin), 0.0
+	for _, f := range s.frames {
+		width := max(leastFrame, s.left(f.longest()+1))
+		top = max(top, paragraph(&body, "caption", x, 0, width, f.caption))
+		lefts = append(lefts, x)
+		x += width + frameGap
 	}
-	text(&body, "note", 8, y+8, "start", legend)
+
+	bottom := 0.0
+	for i, f := range s.frames {
+		bottom = max(bottom, s.drawFrame(&body, f, lefts[i], top))
+	}
+	for _, left := range lefts[1:] {
+		fmt.Fprintf(&body, `<path class="rule" d="M%.0f %d V%.0f"/>`+"\n", left-frameGap/2, margin, bottom)
+	}
+	return s.finish(w, &body, x-frameGap+margin, bottom+4)
+}
+
+// finish adds the legend below y and writes the picture.
+func (s strip) finish(w io.Writer, body *strings.Builder, width, y float64) error {
+	legend := "Solid: committed. Dashed: not yet."
+	if s.frames[0].logs[0].Entries[0].Term > 0 {
+		legend = "t1: term 1. " + legend
+	}
+	y = paragraph(body, "note", margin, y, width, legend)
 
 	var b strings.Builder
-	begin(&b, storyWidth, int(y)+18, s.title, storyStyle)
-	_, err := fmt.Fprintf(w, "%s%s</svg>\n", &b, &body)
+	begin(&b, int(width), int(y)+margin, s.title, stripStyle)
+	_, err := fmt.Fprintf(w, "%s%s</svg>\n", &b, body)
 	return err
 }
 
-// drawFrame draws a row of indexes at y and the logs below it. It returns where they end.
-func (s story) drawFrame(b *strings.Builder, frame []nodeLog, y float64) float64 {
-	var committed []logEntry
-	longest := 0
-	for _, n := range frame {
-		committed = append(committed, n.Entries[:n.Commit]...)
-		longest = max(longest, len(n.Entries))
-	}
-	for i := range longest {
-		text(b, "note", float64(firstEntry+i*entryPitch+21), y, "middle", fmt.Sprint(i+1))
-	}
-	y += 6
-	for _, n := range frame {
-		text(b, "name", 8, y+16, "start", n.Name)
-		for _, e := range n.Entries {
-			s.drawEntry(b, e, y, slices.Contains(committed, e))
+// left returns how far from a frame's left edge the boxes of an index begin. The notes come first.
+func (s strip) left(index int) float64 {
+	letters := 4
+	for _, f := range s.frames {
+		for _, n := range f.logs {
+			letters = max(letters, len(n.Note))
 		}
+	}
+	return float64(letters*letterWidth + (index-s.from)*entryPitch)
+}
+
+// longest returns the length of the longest log.
+func (f frame) longest() (entries int) {
+	for _, n := range f.logs {
+		entries = max(entries, len(n.Entries))
+	}
+	return entries
+}
+
+// committed reports whether any node has committed e. The others may not have heard of that yet.
+func (f frame) committed(e logEntry) bool {
+	return slices.ContainsFunc(f.logs, func(n nodeLog) bool { return slices.Contains(n.Entries[:n.Commit], e) })
+}
+
+// drawFrame draws the indexes, the logs and the answers below y. It returns where they end.
+func (s strip) drawFrame(b *strings.Builder, f frame, x, y float64) float64 {
+	y += captionLine + 3
+	for index := s.from; index <= f.longest(); index++ {
+		middle := x + s.left(index) + boxWidth/2
+		text(b, "note", middle, y, "middle", fmt.Sprint(index))
+		if index == s.watched {
+			fmt.Fprintf(b, `<path d="M%.0f %.0f v12 m-4 -5 l4 5 l4 -5"/>`+"\n", middle+13, y-11)
+		}
+	}
+
+	y += 5
+	for _, n := range f.logs {
+		text(b, "name", x, y+13, "start", n.Name)
 		if n.Note != "" {
-			text(b, "note", float64(firstEntry+longest*entryPitch+4), y+16, "start", n.Note)
+			text(b, "note", x, y+26, "start", n.Note)
+		}
+		for _, e := range n.Entries {
+			if e.Index >= s.from {
+				drawEntry(b, e, x+s.left(e.Index), y, f.committed(e))
+			}
 		}
 		y += logPitch
+		if n.CutOff {
+			teeth := int(s.left(f.longest()+1)) / 10
+			fmt.Fprintf(b, `<path d="M%.0f %.0f%s"/>`+"\n", x, y, strings.Repeat(" l5 4 l5 -4", teeth))
+			y += 9
+		}
+	}
+
+	for _, answer := range f.answers {
+		text(b, "answer", x, y+13, "start", answer)
+		y += captionLine
 	}
 	return y
 }
 
-func (s story) drawEntry(b *strings.Builder, e logEntry, y float64, committed bool) {
-	x := float64(firstEntry + (e.Index-1)*entryPitch)
+func drawEntry(b *strings.Builder, e logEntry, x, y float64, committed bool) {
 	class := fmt.Sprintf("entry t%d", e.Term)
 	if committed {
-		class = fmt.Sprintf("committed t%d", e.Term)
+		class += " committed"
 	}
-	fmt.Fprintf(b, `<rect class="%s" x="%.0f" y="%.0f" width="42" height="22" rx="3"/>`+"\n", class, x, y)
-	text(b, class, x+21, y+16, "middle", fmt.Sprintf("%s t%d", e.Command.Key, e.Term))
-	if e.Command.Key == s.marked {
-		fmt.Fprintf(b, `<rect class="marked" x="%.0f" y="%.0f" width="48" height="28" rx="5"/>`+"\n", x-3, y-3)
+	fmt.Fprintf(b, `<rect class="%s" x="%.0f" y="%.0f" width="%d" height="%d" rx="4"/>`+"\n", class, x, y, boxWidth, boxHeight)
+
+	middle := x + boxWidth/2
+	if e.Term == 0 {
+		text(b, "content", middle, y+19, "middle", e.Content)
+		return
 	}
+	text(b, "content", middle, y+13, "middle", e.Content)
+	text(b, "term", middle, y+26, "middle", fmt.Sprintf("t%d", e.Term))
+}
+
+// paragraph writes words below y, in lines that fit the width. It returns the last line's y.
+func paragraph(b *strings.Builder, class string, x, y, width float64, words string) float64 {
+	var lines []string
+	for word := range strings.FieldsSeq(words) {
+		last := len(lines) - 1
+		if last >= 0 && utf8.RuneCountInString(lines[last]+" "+word)*letterWidth <= int(width) {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	for _, line := range lines {
+		y += captionLine
+		text(b, class, x, y, "start", line)
+	}
+	return y
 }

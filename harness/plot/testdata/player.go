@@ -1,5 +1,5 @@
 // This file takes the place of main.go in solutions/from-scratch/07. It plays the story on its
-// standard input with that stage's own nodes, and prints their logs. ../logs.go describes the verbs.
+// standard input with that stage's own nodes, and prints their logs. ../story_stage.go describes the verbs.
 package main
 
 import (
@@ -13,8 +13,13 @@ import (
 type shown struct {
 	Name    string
 	Note    string
-	Entries []Entry
+	Entries []box
 	Commit  int
+}
+
+type box struct {
+	Index, Term int
+	Content     string
 }
 
 type player struct {
@@ -120,11 +125,15 @@ func (p *player) show() {
 		case p.down[name]:
 			note = "down"
 		case n.role == leader:
-			note = fmt.Sprintf("leads term %d", n.currentTerm)
+			note = fmt.Sprintf("leads t%d", n.currentTerm)
 		case n.role == candidate:
-			note = fmt.Sprintf("asks for term %d", n.currentTerm)
+			note = fmt.Sprintf("asks for t%d", n.currentTerm)
 		}
-		frame = append(frame, shown{name, note, n.log.From(1), n.commitIndex})
+		var boxes []box
+		for _, e := range n.log.From(1) {
+			boxes = append(boxes, box{e.Index, e.Term, e.Command.Key})
+		}
+		frame = append(frame, shown{name, note, boxes, n.commitIndex})
 	}
 	clear(p.votes)
 	_, err := os.Stdout.Write(toJSON(frame))
