@@ -122,7 +122,7 @@ func (s strip) finish(w io.Writer, body *strings.Builder, width, y float64) erro
 
 // left returns how far from a frame's left edge the boxes of an index begin. The notes come first.
 func (s strip) left(index int) float64 {
-	letters := 4
+	letters := len("leads t1") // or the wide letters of a short note would not fit
 	for _, f := range s.frames {
 		for _, n := range f.logs {
 			letters = max(letters, len(n.Note))

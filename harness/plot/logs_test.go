@@ -1,0 +1,44 @@
+package main
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/sys/testdir"
+)
+
+func TestEveryPictureOfALogHasTheSameStyle(t *testing.T) {
+	paths, err := filepath.Glob("../../docs/assets/*.svg")
+	require.NoError(t, err)
+	require.NotEmpty(t, paths)
+	for _, path := range paths {
+		if picture := testdir.Text(t, path); strings.Contains(picture, `<rect class="entry `) {
+			assert.True(t, strings.Contains(picture, logStyle), "%s lacks a copy of logStyle", path)
+		}
+	}
+}
+
+func TestTermsHaveThePlaygroundsColours(t *testing.T) {
+	playground := testdir.Text(t, "../playground/assets/style.css")
+	for _, colour := range regexp.MustCompile(`#\w{6}`).FindAllString(logStyle, -1) {
+		assert.True(t, strings.Contains(playground, colour), "the playground has no colour %s", colour)
+	}
+}
+
+func TestAnEntryIsSolidOnceAnyNodeHasCommittedIt(t *testing.T) {
+	x, y := logEntry{1, 1, "x"}, logEntry{1, 2, "y"}
+	s := strip{from: 1, watched: 1, frames: []frame{{logs: []nodeLog{
+		{Name: "n1", Entries: []logEntry{x}},
+		{Name: "n2", Entries: []logEntry{y}, Commit: 1},
+		{Name: "n3", Entries: []logEntry{y}},
+	}}}}
+	var b strings.Builder
+	require.NoError(t, s.drawTall(&b))
+	assert.Equal(t, 1, strings.Count(b.String(), `"entry t1"`))
+	assert.Equal(t, 2, strings.Count(b.String(), `"entry t2 committed"`))
+}
