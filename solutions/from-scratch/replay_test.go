@@ -44,10 +44,10 @@ func unpackRecording(t *testing.T, name string) (r recording, dir string) {
 }
 
 // isRepeatedBy starts a store on dir, and expects the recorded answers.
-func (r recording) isRepeatedBy(t *testing.T, p answer, dir string) {
+func (r recording) isRepeatedBy(t *testing.T, p answer, dir string, env ...string) {
 	t.Helper()
 	s := freeAddress(t)
-	stop := p.run(t, s, dir, "GROUP="+r.Group)
+	stop := p.run(t, s, dir, append(env, "GROUP="+r.Group)...)
 	defer stop()
 	s.await(t, 200, "GET /kv")
 	for _, want := range r.Answers {
@@ -58,6 +58,27 @@ func (r recording) isRepeatedBy(t *testing.T, p answer, dir string) {
 	}
 }
 
+// unproven names the recordings whose log does not show how a freeze was decided, and what the operator knows.
+var unproven = map[string]string{
+	"3ec50aaa-large-freeze-after-a-restart":   "refused",
+	"3ec50aaa-large-freeze-after-a-snapshot":  "refused",
+	"3ec50aaa-large-freeze-and-late-drop":     "refused",
+	"3ec50aaa-large-freeze-of-a-parcel":       "refused",
+	"3ec50aaa-large-freeze-of-a-part":         "refused",
+	"c25f2316-large-freeze-after-a-restart":   "accepted",
+	"c25f2316-large-freeze-before-an-upgrade": "accepted",
+	"c25f2316-large-freeze-of-a-parcel":       "accepted",
+	"c25f2316-large-freeze-of-a-part":         "accepted",
+	"c25f2316-large-move-after-an-upgrade":    "accepted",
+}
+
+func TestOneDirectoryCanHaveTwoHistories(t *testing.T) {
+	refused, _ := unpackRecording(t, "testdata/replays/go/shards/3ec50aaa-large-freeze-after-a-restart.json.gz")
+	accepted, _ := unpackRecording(t, "testdata/replays/go/shards/c25f2316-large-freeze-after-a-restart.json.gz")
+	assert.Equal(t, refused.Files, accepted.Files)
+	assert.NotEqual(t, refused.Answers, accepted.Answers, "so no program can open both without asking")
+}
+
 func repeatsItsRecordings(t *testing.T, p answer) {
 	names, err := filepath.Glob(filepath.Join("testdata/replays", p.language, p.stage, "*"))
 	require.NoError(t, err)
@@ -65,7 +86,13 @@ func repeatsItsRecordings(t *testing.T, p answer) {
 	for _, name := range names {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			r, dir := unpackRecording(t, name)
-			r.isRepeatedBy(t, p, dir)
+			decision := unproven[strings.TrimSuffix(filepath.Base(name), ".json.gz")]
+			if decision != "" {
+				p.refuses(t, dir, "OLD_FREEZE=refused", "GROUP="+r.Group)
+				p.refuses(t, dir, "OLD_FREEZE=refused", "GROUP="+r.Group, "OLD_FREEZE=yes")
+				require.Equal(t, r.Files["wal"], textOf(t, dir, "wal"))
+			}
+			r.isRepeatedBy(t, p, dir, "OLD_FREEZE="+decision)
 			if !strings.HasPrefix(textOf(t, dir, "wal"), r.Files["wal"]) { // that start has rewritten the log
 				r.isRepeatedBy(t, p, dir)
 			}
@@ -89,7 +116,7 @@ func TestAnOldRefusalReachesAFollowerAndBindsNoNewFreeze(t *testing.T) {
 	}
 	p := newAnswer(t, "go", "shards")
 	r, dir := unpackRecording(t, "testdata/replays/go/shards/3ec50aaa-large-freeze-after-a-snapshot.json.gz")
-	r.isRepeatedBy(t, p, dir)
+	r.isRepeatedBy(t, p, dir, "OLD_FREEZE=refused")
 
 	lines := strings.Split(strings.TrimSpace(textOf(t, dir, "wal")), "\n")
 	followerDir := t.TempDir()
@@ -115,6 +142,7 @@ func TestADisputedLogIsKept(t *testing.T) {
 	for _, c := range []struct{ language, recording, backup string }{
 		{"go", "go/shards/3ec50aaa-large-freeze.json.gz", "wal.disputed-3"},
 		{"python", "3ec50aaa-edited-parcel.json.gz", "wal.disputed-2"}, // c25f2316 writes the same log, but refuses the parcel
+		{"javascript", "3ec50aaa-edited-parcel-in-javascript.json.gz", "wal.disputed-2"},
 	} {
 		t.Run(c.language, func(t *testing.T) {
 			r, dir := unpackRecording(t, "testdata/replays/"+c.recording)

@@ -2,7 +2,8 @@
 //
 // The size of a parcel decides a freeze. One earlier toJSON escaped each <, > and & in six bytes,
 // and the next did not, so the two decided some freezes differently. Neither signed its log, but
-// they disagree only where the data has those characters, and then their spelling tells them apart.
+// they disagree only where the data has those characters, so their spelling usually tells them apart.
+// Where it does not, the operator must: a wrong guess would lose writes.
 
 package main
 
@@ -12,8 +13,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"os"
 	"slices"
 )
+
+const askOperator = `wal does not show whether the freeze in entry %d was refused or accepted, and nothing has been changed. ` +
+	`Start every node of this group once with OLD_FREEZE=refused if the group went on serving shard %q, ` +
+	`or with OLD_FREEZE=accepted if it answered 421. See "Upgrading our answer to shards" in docs/backup.md`
 
 // settleOldFreezes writes into the log how each such freeze was decided, so that every later replay
 // and every follower decides the same. It must run before anything else rewrites the log.
@@ -22,29 +28,29 @@ func (n *Node) settleOldFreezes() {
 	if !slices.ContainsFunc(entries, isOldFreeze) {
 		return
 	}
-	disputed, droppedInTerm := n.replayWithEscapes(entries)
+	disputed := n.disputedPhases(entries)
 	if len(disputed) == 0 {
 		return
 	}
-	// An upgrade begins a new term, and a mover drops only what was frozen. So a drop in a
-	// later term shows that the second answer has run here, even if it had nothing to spell.
-	escapedInTerm, escaped := n.spelling(entries)
-	wereRefused := escaped && droppedInTerm <= escapedInTerm
-	for _, i := range disputed {
-		entries[i].Command.Limit = maxParcel
-		if wereRefused {
-			entries[i].Command.Op = "refused" // Apply answers 400 to what it does not know
+	first, last := disputed[0], disputed[len(disputed)-1]
+	decision := cmp.Or(os.Getenv("OLD_FREEZE"), n.decisionBySpelling(first.Term, last.Term))
+	if decision != "refused" && decision != "accepted" {
+		must(fmt.Errorf(askOperator, first.Index, phaseIn(*first).Shard))
+	}
+	for _, e := range disputed {
+		e.Command.Limit = maxParcel
+		if decision == "refused" {
+			e.Command.Op = "refused" // Apply answers 400 to what it does not know
 		}
 	}
-	backup := fmt.Sprint("wal.disputed-", entries[disputed[0]].Index)
+	backup := fmt.Sprint("wal.disputed-", first.Index)
 	replaceFile(backup, readFile("wal"))
 	n.log.Replace(entries)
-	log.Printf("earlier programs disagree on a freeze in wal. By its spelling, refused=%t. The old log is in %s", wereRefused, backup)
+	log.Printf("the freeze in entry %d counts as %s. The old log is in %s", first.Index, decision, backup)
 }
 
-// replayWithEscapes returns the places in entries of the freezes that only escaping makes too large.
-// It also returns the term of the last drop that relies on one of them, or 0.
-func (n *Node) replayWithEscapes(entries []Entry) (disputed []int, droppedInTerm int) {
+// disputedPhases returns the freezes that only escaping makes too large, and the drops that rely on them.
+func (n *Node) disputedPhases(entries []Entry) (disputed []*Entry) {
 	defer n.restoreSnapshot() // the entries may not be committed
 	n.store.Owner = cmp.Or(n.store.Owner, startedAs())
 	refused := map[Step]bool{}
@@ -53,36 +59,35 @@ func (n *Node) replayWithEscapes(entries []Entry) (disputed []int, droppedInTerm
 		freeze := Step{Do: "freeze", Shard: phase.Shard, Move: phase.Move}
 		switch {
 		case isOldFreeze(e) && n.store.isDue(freeze) && fitsOnlyUnescaped(n.store.pack(freeze)):
-			disputed = append(disputed, i)
+			disputed = append(disputed, &entries[i])
 			refused[freeze] = true
 		case phase.Do == "drop" && refused[freeze] && n.store.isDue(freeze):
-			droppedInTerm = e.Term
+			disputed = append(disputed, &entries[i])
 		default:
 			n.store.ApplyOnce(e.Command)
 		}
 	}
-	return disputed, droppedInTerm
+	return disputed
 }
 
-// spelling reports whether the log's writer escaped, and if so, the last term that shows it.
-func (n *Node) spelling(entries []Entry) (term int, escaped bool) {
-	if hasEscapable(readFile("wal")) {
-		return 0, false
+// decisionBySpelling returns how the disputed phases of those terms were decided, or "" if the log does not prove it.
+// The answer that escapes came first, and an upgrade begins a new term.
+func (n *Node) decisionBySpelling(firstTerm, lastTerm int) string {
+	lines := slices.Collect(bytes.Lines(readFile("wal")))
+	if unescaped := slices.IndexFunc(lines, hasEscapable); unescaped >= 0 {
+		if n.log.entries[unescaped].Term <= firstTerm {
+			return "accepted" // the second answer was already running
+		}
+		return ""
 	}
-	for _, e := range slices.Backward(entries) {
-		if hasEscapable(toJSON(e)) {
-			return e.Term, true
+	entries := n.log.From(n.log.First().Index)
+	entries[0].Snapshot = toJSON(n.store) // as read from the file, it still has its escapes
+	for _, e := range entries {
+		if e.Term >= lastTerm && hasEscapable(toJSON(e)) {
+			return "refused" // the first answer was still running
 		}
 	}
-	if hasEscapable(toJSON(n.store)) {
-		return entries[0].Term, true
-	}
-	// The characters are hidden in base64: in a parcel, or in a part of a two-phase commit.
-	// Another node has spelt those, and we take it that it ran the same program.
-	isUnescaped := func(e Entry) bool {
-		return hasEscapable(phaseIn(e).Value) || e.Command.Op == "part" && hasEscapable(e.Command.Value)
-	}
-	return entries[0].Term, !slices.ContainsFunc(entries, isUnescaped)
+	return ""
 }
 
 func hasEscapable(text []byte) bool { return bytes.ContainsAny(text, "<>&") }

@@ -8,6 +8,7 @@ import { Node } from "./node.js";
 import { claim, startedAs } from "./owner.js";
 import { AppendEntriesArgs, appendEntries, keepInTouch, replicate } from "./replication.js";
 import { InstallSnapshotArgs, installSnapshot } from "./snapshot.js";
+import { keepDisputedLog } from "./upgrade.js";
 import { lockDir } from "./wal.js";
 
 process.chdir(env("DIR"));
@@ -16,6 +17,7 @@ await lockDir();
 // No await follows, so no request is handled before the node is ready.
 await serve((cmd) => executeInGroup(n, cmd));
 const n = new Node(...cluster());
+keepDisputedLog(n.log);
 claim(n, startedAs());
 for (const p of n.peers) {
   void replicate(n, p); // void is Go's go: nobody waits for it, and an error ends the program
