@@ -9,14 +9,11 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
-	"github.com/fatih/color"
 	"golang.org/x/term"
 
 	"zeyrho/steps/01-map/shell"
@@ -214,69 +211,6 @@ func (o *operator) leader(ctx context.Context) (l *view, err error) {
 	return l, err
 }
 
-// line returns a node's row of the table.
-func (v *view) line(leader *view) string {
-	last, lag := v.Last, v.Lag // without a leader, use the lag that the node itself reports
-	if leader != nil && leader.Last != "" && last != "" {
-		lag = json.Number(fmt.Sprint(max(0, number(leader.Last)-number(last))))
-	}
-	if last != "" && v.LastEpoch != "" { // the epoch, more than the index, says how up to date a log is
-		last += json.Number("@" + v.LastEpoch)
-	}
-	text := ""
-	for _, cell := range []any{v.name, v.url, v.Role, v.Epoch, last, v.Synced, v.Committed, v.Applied, lag, v.Keys} {
-		text += cmp.Or(fmt.Sprint(cell), "-") + "\t"
-	}
-	return text + color.YellowString(v.note(leader))
-}
-
-// note returns the table's remark about a node, or "" if all is well.
-func (v *view) note(leader *view) string {
-	switch {
-	case strings.HasPrefix(v.trouble, "down:"):
-		return fmt.Sprintf("%s (see \"log %s\")", v.trouble, v.name[1:])
-	case v.trouble != "":
-		return v.trouble
-	case v.links != "":
-		return strings.TrimPrefix(v.links, "is ")
-	case v.Role == "leader" && v != leader:
-		return "has not heard that it was replaced"
-	case v.Snapshot.Receiving != nil:
-		return fmt.Sprintf("behind, receiving a snapshot: %.0f %%", 100*v.Snapshot.Receiving.Bytes/v.Snapshot.Receiving.Size)
-	case v.LagSeconds >= 1:
-		return fmt.Sprintf("has not heard from its leader for %.0f s", v.LagSeconds)
-	case v.Promises > 0:
-		return fmt.Sprintf("prepared: %d", v.Promises)
-	}
-	return v.Note
-}
-
-// render returns a table of all nodes, followed by any advice and alarms, as whole lines.
-func render(all []view) string {
-	leader, text := leaderOf(all), new(strings.Builder)
-	table := tabwriter.NewWriter(text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "node\turl\trole\tterm\tlast\tsynced\tcommitted\tapplied\tlag\tkeys\tnote")
-	for i := range all {
-		fmt.Fprintln(table, all[i].line(leader))
-	}
-	table.Flush()
-	switch lacks := lacking(all); {
-	case lacks != "":
-		fmt.Fprintln(text, color.YellowString(lacks))
-	case leader.Acks == "1":
-		fmt.Fprintln(text, "a write is acknowledged when the leader's disk has it")
-	case leader.Acks != "":
-		fmt.Fprintf(text, "a write is acknowledged when %s disks have it\n", leader.Acks)
-	}
-	for _, v := range all {
-		if v.Alarm != "" {
-			fmt.Fprintf(text, "%s: %s: %s\n", color.RedString("alarm"), v.name, strings.Join(strings.Fields(v.Alarm), " "))
-		}
-	}
-	plain := regexp.MustCompile(" +\n").ReplaceAllString(text.String(), "\n")
-	return strings.ReplaceAll(plain, "  leader  ", "  "+color.GreenString("leader")+"  ")
-}
-
 func (o *operator) status(ctx context.Context, args []shell.Word, out io.Writer) error {
 	if len(args) > 1 || len(args) == 1 && args[0].Text != "live" {
 		return shell.UsageError(fmt.Sprintf("there is no %q here", args[len(args)-1].Text))
@@ -284,8 +218,17 @@ func (o *operator) status(ctx context.Context, args []shell.Word, out io.Writer)
 	if len(args) == 1 && shell.Interactive() {
 		o.live(ctx, out)
 	}
-	fmt.Fprint(out, render(o.look(ctx))) // this table stays on the screen
+	fmt.Fprint(out, render(o.look(ctx), screenWidth())) // this table stays on the screen
 	return nil
+}
+
+// screenWidth returns the number of the terminal's columns, or 0 if no person is at a terminal.
+func screenWidth() int {
+	if !shell.Interactive() {
+		return 0
+	}
+	width, _, _ := term.GetSize(int(os.Stdout.Fd()))
+	return width
 }
 
 // live redraws the status until a key is pressed. It uses ECMA-48 and xterm sequences to switch to
@@ -305,7 +248,7 @@ func (o *operator) live(ctx context.Context, out io.Writer) {
 	show(out, "\x1b[?1049h\x1b[?7l")
 	defer show(out, "\x1b[?7h\x1b[?1049l")
 	for ctx.Err() == nil {
-		text := render(o.look(ctx)) + "\nctrl-C ends this\n"
+		text := render(o.look(ctx), screenWidth()) + "\nctrl-C ends this\n"
 		show(out, "\x1b[H"+strings.ReplaceAll(text, "\n", clearLine+"\r\n")+"\x1b[J") // draw from the top and clear the rest
 		time.Sleep(time.Second / 4)
 	}

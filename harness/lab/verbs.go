@@ -198,6 +198,10 @@ func (o *operator) watched(do does) does {
 		if err := do(ctx, id, more, out); err != nil || was == nil || was.name != name(id) {
 			return err
 		}
+		if running, voters := countVoters(was.Members, o.views()); voters > 0 && running <= voters/2 {
+			fmt.Fprintf(out, "no leader: %d of %d is not a quorum\n", running, voters)
+			return nil
+		}
 		show(out, "")
 		for {
 			next, err := o.leader(ctx)
@@ -214,4 +218,22 @@ func (o *operator) watched(do does) does {
 			}
 		}
 	}
+}
+
+// countVoters returns how many of the voters may be running, and how many there are.
+// While a node is becoming a voter it cannot tell, and returns zeros.
+func countVoters(members []member, all []view) (running, voters int) {
+	for _, m := range members {
+		if !m.Voter {
+			continue
+		}
+		if !m.Counts {
+			return 0, 0
+		}
+		voters++
+		if !slices.ContainsFunc(all, func(v view) bool { return v.name == m.ID && v.trouble != "" }) {
+			running++
+		}
+	}
+	return running, voters
 }

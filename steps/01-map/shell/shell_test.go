@@ -142,6 +142,14 @@ func TestACarriageReturnAloneEndsNoLine(t *testing.T) {
 	assert.Equal(t, "ok, version 1\n\"a\\rb\", version 1\n", answers, "in quotes it is a character like any other")
 }
 
+func TestACommandForTheTerminalIsSentThere(t *testing.T) {
+	for _, line := range []string{"make fresh-5", "./zeyrho run 5", "go run ./steps/01-map"} {
+		answer, status := ask(t, line+"\n")
+		assert.Contains(t, answer, "leave with ctrl-D first")
+		assert.Equal(t, 1, status)
+	}
+}
+
 func TestTheFirstLineIsAnsweredHoweverShortItIs(t *testing.T) {
 	assert.Contains(t, converse(t.Context()).ask(t, "x"), "there is no command")
 }

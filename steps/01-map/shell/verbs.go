@@ -70,6 +70,9 @@ func (s *session) verb(name string) (Verb, error) {
 		}
 		names = append(names, v.Name)
 	}
+	if name == "make" || name == "go" || name == "curl" || strings.HasSuffix(name, "zeyrho") {
+		return Verb{}, fmt.Errorf("there is no command %.60q in the store's shell; leave with ctrl-D first, or use another terminal", name)
+	}
 	return Verb{}, fmt.Errorf("there is no command %.60q; there are %s", name, strings.Join(names, ", "))
 }
 

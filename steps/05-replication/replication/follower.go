@@ -94,10 +94,17 @@ func (r *Replication) noteMatch(at node.Position) {
 // are lost, and Alarm says so. If any are in a snapshot (step 06), the whole log goes.
 func (r *Replication) DiscardAfter(last uint64) {
 	if r.Committed > last {
-		r.lost = fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", last+1, r.Committed, r.Epoch.Leader())
+		r.lost = describeLoss(last+1, r.Committed, r.Epoch.Leader())
 	}
 	if r.Applied > last {
 		r.caughtUp = false // the state machine will be rebuilt
 	}
 	r.Rewind(last)
+}
+
+func describeLoss(first, last uint64, leader node.ID) string {
+	if first == last {
+		return fmt.Sprintf("entry %d was committed, and %v, which leads, does not have it: it is lost", first, leader)
+	}
+	return fmt.Sprintf("entries %d to %d were committed, and %v, which leads, does not have them: they are lost", first, last, leader)
 }

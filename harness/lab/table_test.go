@@ -1,0 +1,31 @@
+package lab
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestTheStatusFitsANarrowTerminal(t *testing.T) {
+	old := report{Role: "leader", Epoch: "1.n1", Last: "90", LastEpoch: "1.n1", Committed: "90", Applied: "90", Keys: "17"}
+	old.Alarm = "entries 80 to 90 were committed, and n2, which leads, does not have them: they are lost"
+	all := []view{
+		{name: "n1", url: "http://127.0.0.1:7001", report: old},
+		{name: "n2", url: "http://127.0.0.1:7002", report: report{
+			Role: "leader", Epoch: "12.n2", Acks: "2", Last: "12345678", LastEpoch: "12.n2", Committed: "12345678", Applied: "12345678", Keys: "1000000",
+		}},
+		{url: "http://127.0.0.1:7003", trouble: "unreachable"},
+	}
+	require.Equal(t, `
+node  role    term   last            committed  applied   lag       keys
+n1    leader  1.n1   90@1.n1         90         90        12345588  17
+n2    leader  12.n2  12345678@12.n2  12345678   12345678  0         1000000
+-     -       -      -               -          -         -         -
+n1: has not heard that it was replaced
+http://127.0.0.1:7003: unreachable
+a write is acknowledged when 2 disks have it
+alarm: n1: entries 80 to 90 were committed, and n2, which leads, does not have
+them: they are lost
+`, "\n"+render(all, 80))
+	require.Equal(t, render(all, 0), render(all, 200), "a wide terminal gets what a pipe gets")
+}
