@@ -47,7 +47,7 @@ func TestPicturesFitAPhone(t *testing.T) {
 		}
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			if page, ok := strings.CutSuffix(path, "-wide.svg"); ok {
-				assert.FileExists(t, page+".svg", "a slide's picture needs a twin that fits a phone")
+				assert.FileExists(t, page+".svg", "a wide picture needs a twin that fits a phone")
 				return
 			}
 			assert.Empty(t, pictureFlaws(testdir.Text(t, path)))

@@ -70,7 +70,7 @@ const stripStyle = logStyle + `  text { fill: var(--ink); }
   path.rule { stroke: var(--note); stroke-width: .5; }
 `
 
-// drawTall puts the frames below each other, for a page.
+// drawTall puts the frames below each other, for a phone.
 func (s strip) drawTall(w io.Writer) error {
 	const width = tallWidth - 2*margin
 	var body strings.Builder
@@ -84,26 +84,40 @@ func (s strip) drawTall(w io.Writer) error {
 	return s.finish(w, &body, tallWidth, y)
 }
 
-// drawWide puts the frames side by side, for a slide.
+// drawWide puts the frames side by side, for a slide or a wide window. More than three take two rows.
 func (s strip) drawWide(w io.Writer) error {
+	perRow := len(s.frames)
+	if perRow > 3 {
+		perRow = (perRow + 1) / 2
+	}
 	var body strings.Builder
+	var width, y float64
+	for row := range slices.Chunk(s.frames, perRow) {
+		right, bottom := s.drawRow(&body, row, y)
+		width = max(width, right+margin)
+		y = bottom + 4
+	}
+	return s.finish(w, &body, width, y)
+}
+
+// drawRow draws frames side by side below y, with their logs level. It returns where they end.
+func (s strip) drawRow(b *strings.Builder, row []frame, y float64) (right, bottom float64) {
 	var lefts []float64
-	x, top := float64(margin), 0.0
-	for _, f := range s.frames {
+	x, top := float64(margin), y
+	for _, f := range row {
 		width := max(leastFrame, s.left(f.longest()+1))
-		top = max(top, paragraph(&body, "caption", x, 0, width, f.caption))
+		top = max(top, paragraph(b, "caption", x, y, width, f.caption))
 		lefts = append(lefts, x)
 		x += width + frameGap
 	}
 
-	bottom := 0.0
-	for i, f := range s.frames {
-		bottom = max(bottom, s.drawFrame(&body, f, lefts[i], top))
+	for i, f := range row {
+		bottom = max(bottom, s.drawFrame(b, f, lefts[i], top))
 	}
 	for _, left := range lefts[1:] {
-		fmt.Fprintf(&body, `<path class="rule" d="M%.0f %d V%.0f"/>`+"\n", left-frameGap/2, margin, bottom)
+		fmt.Fprintf(b, `<path class="rule" d="M%.0f %.0f V%.0f"/>`+"\n", left-frameGap/2, y+margin, bottom)
 	}
-	return s.finish(w, &body, x-frameGap+margin, bottom+4)
+	return x - frameGap, bottom
 }
 
 // finish adds the legend below y and writes the picture.

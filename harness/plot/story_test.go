@@ -44,8 +44,8 @@ func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
 	}
 }
 
-// No page shows these pictures, so harness/listings does not redraw them.
-func TestThePicturesOfTheSlidesAreUpToDate(t *testing.T) {
+// No Markdown names these pictures, so harness/listings does not redraw them.
+func TestTheWidePicturesAreUpToDate(t *testing.T) {
 	paths, err := filepath.Glob("../../docs/assets/*-wide.svg")
 	require.NoError(t, err)
 	require.NotEmpty(t, paths)

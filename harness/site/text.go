@@ -62,7 +62,8 @@ func (s *Site) text(name, text string) string {
 			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
 				line = s.matrix()
 			}
-			out = append(out, linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) }))
+			line = linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) })
+			out = append(out, s.offerWide(name, line))
 		}
 	}
 	page := next.ReplaceAllString(strings.Join(out, "\n"), `<p class="next" markdown="1">$0</p>`)
