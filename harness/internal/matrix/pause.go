@@ -22,6 +22,7 @@ func clientPaused() Scenario {
 
 // pauseHolder stops a process of step 02 while it holds the lock: once for a long time, and several
 // times for about as long as an impatient process might wait.
+// It takes many pauses, because only one in the middle of an append shows the harm of such impatience.
 func pauseHolder(r *rig.Run) {
 	each := r.Scaled(40)
 	body := func(w *rig.Worker) {
@@ -29,7 +30,7 @@ func pauseHolder(r *rig.Run) {
 		workload.MixedOps(each, workload.Keys(4))(w)
 	}
 	var faults []rig.Fault
-	for i, at := range workload.FaultPoints(r, 5, 4*each) {
+	for i, at := range workload.FaultPoints(r, 10, 4*each) {
 		d := 200 * time.Millisecond
 		if i == 0 {
 			d = cases.Pause(r)
