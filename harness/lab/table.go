@@ -13,9 +13,9 @@ import (
 	"zeyrho/harness/internal/text/describe"
 )
 
-// The columns of the status table, and those that remain on a terminal that is too narrow for them all.
+// The columns of the status table apart from the note, and those that remain on a terminal that is too narrow for them all.
 var (
-	allColumns    = strings.Fields("node url role term last synced committed applied lag keys note")
+	allColumns    = strings.Fields("node url role term last synced committed applied lag keys")
 	narrowColumns = strings.Fields("node role term last committed applied lag keys")
 )
 
@@ -23,9 +23,13 @@ var (
 // width is the number of the terminal's columns; 0 means no limit.
 func render(all []view, width int) string {
 	leader := leaderOf(all)
-	lines := table(all, allColumns)
-	narrow := width > 0 && slices.ContainsFunc(lines, func(line string) bool { return len(line) > width })
-	if narrow {
+	tooWide := func(line string) bool { return width > 0 && len(line) > width }
+	lines := table(all, slices.Concat(allColumns, []string{"note"}))
+	notesBelow := slices.ContainsFunc(lines, tooWide)
+	if notesBelow {
+		lines = table(all, allColumns)
+	}
+	if slices.ContainsFunc(lines, tooWide) {
 		lines = table(all, narrowColumns)
 	}
 	for i := range all {
@@ -33,7 +37,7 @@ func render(all []view, width int) string {
 		row, note := lines[i+1], oneLine(v.note(leader))
 		switch {
 		case note == "":
-		case narrow:
+		case notesBelow:
 			lines = append(lines, color.YellowString("%s", wrap(cmp.Or(v.name, v.url)+": "+note, width)))
 		default:
 			row = strings.TrimSuffix(row, note) + color.YellowString("%s", note)

@@ -27,5 +27,6 @@ a write is acknowledged when 2 disks have it
 alarm: n1: entries 80 to 90 were committed, and n2, which leads, does not have
 them: they are lost
 `, "\n"+render(all, 80))
+	require.Contains(t, render(all, 120), "synced", "a long note alone costs no column")
 	require.Equal(t, render(all, 0), render(all, 200), "a wide terminal gets what a pipe gets")
 }

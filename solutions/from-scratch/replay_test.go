@@ -135,6 +135,17 @@ func TestAnOldRefusalReachesAFollowerAndBindsNoNewFreeze(t *testing.T) {
 	s.expect(t, 421, request{line: "GET /kv/uma"})
 }
 
+func TestALeftoverSettingDoesNotOverruleTheLog(t *testing.T) {
+	if !slow.Full() {
+		t.Skip("starts stores: FULL=1, or make languages")
+	}
+	p := newAnswer(t, "go", "shards")
+	for commit, wrong := range map[string]string{"3ec50aaa": "accepted", "c25f2316": "refused"} {
+		r, dir := unpackRecording(t, "testdata/replays/go/shards/"+commit+"-large-freeze.json.gz")
+		r.isRepeatedBy(t, p, dir, "OLD_FREEZE="+wrong)
+	}
+}
+
 func TestADisputedLogIsKept(t *testing.T) {
 	if !slow.Full() {
 		t.Skip("starts stores: FULL=1, or make languages")

@@ -17,9 +17,9 @@ import (
 	"slices"
 )
 
-const askOperator = `wal does not show whether the freeze in entry %d was refused or accepted, and nothing has been changed. ` +
-	`Start every node of this group once with OLD_FREEZE=refused if the group went on serving shard %q, ` +
-	`or with OLD_FREEZE=accepted if it answered 421. See "Upgrading our answer to shards" in docs/backup.md`
+const askOperator = `wal does not show how entry %d, the freeze of shard %q for move %d, was decided. Nothing has been changed. ` +
+	`If this group has answered 421 for the shard because of that freeze, or another group has installed it, start once with OLD_FREEZE=accepted. ` +
+	`If neither, start with OLD_FREEZE=refused. All nodes must agree: see "Upgrading our answer to shards" in docs/backup.md`
 
 // settleOldFreezes writes into the log how each such freeze was decided, so that every later replay
 // and every follower decides the same. It must run before anything else rewrites the log.
@@ -33,9 +33,9 @@ func (n *Node) settleOldFreezes() {
 		return
 	}
 	first, last := disputed[0], disputed[len(disputed)-1]
-	decision := cmp.Or(os.Getenv("OLD_FREEZE"), n.decisionBySpelling(first.Term, last.Term))
+	decision := cmp.Or(n.decisionBySpelling(first.Term, last.Term), os.Getenv("OLD_FREEZE"))
 	if decision != "refused" && decision != "accepted" {
-		must(fmt.Errorf(askOperator, first.Index, phaseIn(*first).Shard))
+		must(fmt.Errorf(askOperator, first.Index, phaseIn(*first).Shard, phaseIn(*first).Move))
 	}
 	for _, e := range disputed {
 		e.Command.Limit = maxParcel
@@ -53,15 +53,15 @@ func (n *Node) settleOldFreezes() {
 func (n *Node) disputedPhases(entries []Entry) (disputed []*Entry) {
 	defer n.restoreSnapshot() // the entries may not be committed
 	n.store.Owner = cmp.Or(n.store.Owner, startedAs())
-	refused := map[Step]bool{}
+	skipped := map[Step]bool{}
 	for i, e := range entries {
 		phase := phaseIn(e)
 		freeze := Step{Do: "freeze", Shard: phase.Shard, Move: phase.Move}
 		switch {
 		case isOldFreeze(e) && n.store.isDue(freeze) && fitsOnlyUnescaped(n.store.pack(freeze)):
 			disputed = append(disputed, &entries[i])
-			refused[freeze] = true
-		case phase.Do == "drop" && refused[freeze] && n.store.isDue(freeze):
+			skipped[freeze] = true
+		case phase.Do == "drop" && skipped[freeze] && n.store.isDue(freeze):
 			disputed = append(disputed, &entries[i])
 		default:
 			n.store.ApplyOnce(e.Command)
@@ -70,13 +70,13 @@ func (n *Node) disputedPhases(entries []Entry) (disputed []*Entry) {
 	return disputed
 }
 
-// decisionBySpelling returns how the disputed phases of those terms were decided, or "" if the log does not prove it.
+// decisionBySpelling returns how the disputed phases of those terms were decided, or "" if the log does not show it.
 // The answer that escapes came first, and an upgrade begins a new term.
 func (n *Node) decisionBySpelling(firstTerm, lastTerm int) string {
 	lines := slices.Collect(bytes.Lines(readFile("wal")))
 	if unescaped := slices.IndexFunc(lines, hasEscapable); unescaped >= 0 {
 		if n.log.entries[unescaped].Term <= firstTerm {
-			return "accepted" // the second answer was already running
+			return "accepted" // the second answer was already running, or has replayed and rewritten them
 		}
 		return ""
 	}
