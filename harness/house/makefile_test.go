@@ -50,6 +50,8 @@ func TestAnExportedSettingCountsLikeOneOnTheCommandLine(t *testing.T) {
 		{"SHEET='my sheet'", "mark", "<mark><my sheet>"},
 		{"SHEET=class CSV='my table.csv'", "mark", "<mark><-csv><my table.csv><class>"},
 		{"GROUP=b", "run-8", "<-group><b>"},
+		{"ACKS=async", "run-5", "<-acks><async>"},
+		{"ACKS=async", "fresh-5", "<-acks><async>"},
 		{"TO=../class", "handout", "<../class>"},
 		{"TARGETS=here", "dist", "<here>"},
 	} {
@@ -79,6 +81,7 @@ func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
 		assert.NotContains(t, said, "ignored")
 	}
 	assert.NotContains(t, typeAtMakefile(t, "GROUP=staff make run-8"), "staff")
+	assert.NotContains(t, typeAtMakefile(t, "ACKS=all make run-5"), "<-acks>")
 }
 
 func TestOurTestsDoNotInheritAReadersSettings(t *testing.T) {

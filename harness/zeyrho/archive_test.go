@@ -284,6 +284,7 @@ func freshDeletesData(u user) {
 	assert.Contains(u, u.types("./zeyrho fresh-7 GROUP=a", 3), "only step 8")
 	assert.Contains(u, u.types("echo get k | ./zeyrho run-7", 0), `"kept"`)
 	assert.NotContains(u, u.types("echo get k | ./zeyrho fresh-7", 0), `"kept"`)
+	assert.Contains(u, u.types("echo status | ./zeyrho fresh-5 ACKS=async", 0), "when the leader's disk has it")
 }
 
 func newOverwritesNothing(u user) {
