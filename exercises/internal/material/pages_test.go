@@ -25,3 +25,8 @@ func matches(t *testing.T, pattern, text string) (found []string) {
 	require.NotEmpty(t, found, pattern)
 	return found
 }
+
+// section returns the text between a heading of a page and the next heading.
+func section(t *testing.T, file, heading string) string {
+	return matches(t, `(?s)\n##+ `+regexp.QuoteMeta(heading)+`\n(.*?)\n##`, contents(t, file))[0]
+}

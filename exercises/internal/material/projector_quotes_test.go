@@ -17,7 +17,7 @@ import (
 	"github.com/yuin/goldmark"
 )
 
-var refresh = flag.Bool("refresh", false, "copy the projector's questions and pictures from the chapters")
+var refresh = flag.Bool("refresh", false, "renew what the projector, the sheet and the rules quote")
 
 var (
 	answerFold     = regexp.MustCompile(`(?s)<details.*?</details>`)
@@ -26,17 +26,26 @@ var (
 	pictureLine    = regexp.MustCompile(`(?m)^!\[.*\]\(assets/(.*)\.svg\)$`)
 )
 
-func TestTheProjectorQuotesTheChapters(t *testing.T) {
-	page := contents(t, projector)
+const game = repository + "/docs/election-game.md"
+
+func TestTheMaterialQuotesTheChapters(t *testing.T) {
+	checkQuotes(t, projector, strings.Join(quotes(t), ""))
+	checkQuotes(t, rulesPage, toHTML(t, section(t, game, "The rules")))
+	checkQuotes(t, sheet, backOfTheSheet(t))
+}
+
+// checkQuotes compares the part of a page that is copied from elsewhere, or renews it.
+func checkQuotes(t *testing.T, file, quoted string) {
+	page := contents(t, file)
 	have := matches(t, `(?s)(<div id="quotes">.*?</div>)`, page)[0]
-	want := "<div id=\"quotes\">\n" + strings.Join(quotes(t), "") + "</div>"
+	want := "<div id=\"quotes\">\n" + quoted + "</div>"
 	if *refresh {
-		require.NoError(t, os.WriteFile(projector, []byte(strings.Replace(page, have, want, 1)), 0o644))
+		require.NoError(t, os.WriteFile(file, []byte(strings.Replace(page, have, want, 1)), 0o644))
 		return
 	}
 	if diff := cmp.Diff(strings.Split(have, "\n"), strings.Split(want, "\n")); diff != "" {
-		t.Errorf("The projector (-) differs from the chapters (+):\n%s\nType this, and see that the slides still fit:\n"+
-			"FULL=1 go test ./exercises/internal/material -run 'QuotesTheChapters|EverySlideFits' -refresh", diff)
+		t.Errorf("%s (-) differs from what it quotes (+):\n%s\nType this, and see that the slides still fit:\n"+
+			"FULL=1 go test ./exercises/internal/material -run 'QuotesTheChapters|EverySlideFits' -refresh", filepath.Base(file), diff)
 	}
 }
 
@@ -47,13 +56,17 @@ func TestEveryPlanShowsAPictureAndAsksAQuestion(t *testing.T) {
 	}
 }
 
-// quotes returns a template for every question and picture that a slide names, sorted by name.
+func toHTML(t *testing.T, markdown string) string {
+	var html strings.Builder
+	require.NoError(t, goldmark.Convert([]byte(markdown), &html))
+	require.NotContains(t, html.String(), "<a ", "a link to a page cannot work both in a clone and on the site")
+	return html.String()
+}
+
+// quotes returns a template for every text and picture that a slide names, sorted by name.
 func quotes(t *testing.T) (templates []string) {
-	add := func(kind, name, markdown string) {
-		var html strings.Builder
-		require.NoError(t, goldmark.Convert([]byte(markdown), &html))
-		require.NotContains(t, html.String(), "<a ", "%s: a link to a page cannot work both in a clone and on the site", name)
-		line := strings.Join(strings.Fields(html.String()), " ")
+	add := func(kind, name, html string) {
+		line := strings.Join(strings.Fields(html), " ")
 		templates = append(templates, fmt.Sprintf("<template data-%s=%q>%s</template>\n", kind, name, line))
 	}
 	pictures := chapterPictures(t)
@@ -61,15 +74,19 @@ func quotes(t *testing.T) (templates []string) {
 		for _, s := range p.slides() {
 			if s.Picture != "" {
 				require.NotEmpty(t, pictures[s.Picture], "no chapter shows the picture %s", s.Picture)
-				add("picture", s.Picture, pictures[s.Picture])
+				add("picture", s.Picture, pictureHTML(t, pictures[s.Picture]))
 			}
-			if s.Predict == "" {
-				continue
-			}
-			text := question(t, s.Predict)
-			add("question", s.Predict, pictureLine.ReplaceAllString(text, ""))
-			if picture := pictureLine.FindString(text); picture != "" {
-				add("picture", s.Predict, picture)
+			switch {
+			case s.Rules != "":
+				add("question", "rules "+s.Rules, toHTML(t, rules(t, s.Rules)))
+			case s.Round > 0:
+				add("question", fmt.Sprint("round ", s.Round), toHTML(t, rounds(t)[s.Round-1]))
+			case s.Predict != "":
+				text := question(t, s.Predict)
+				add("question", s.Predict, toHTML(t, pictureLine.ReplaceAllString(text, "")))
+				if picture := pictureLine.FindString(text); picture != "" {
+					add("picture", s.Predict, pictureHTML(t, picture))
+				}
 			}
 		}
 	}
@@ -77,12 +94,40 @@ func quotes(t *testing.T) (templates []string) {
 	return slices.Compact(templates)
 }
 
-// chapterPictures returns the line of Markdown that shows each of the chapters' pictures, by its name.
+// pictureHTML converts a picture's line of Markdown. A projector gets the wide variant, if there is one.
+func pictureHTML(t *testing.T, line string) string {
+	img := matches(t, `(<img .*?>)`, toHTML(t, line))[0]
+	wide := "assets/" + pictureLine.FindStringSubmatch(line)[1] + "-wide.svg"
+	if _, err := os.Stat(repository + "/docs/" + wide); err != nil {
+		return img
+	}
+	return fmt.Sprintf(`<picture><source media="(orientation: landscape)" srcset=%q>%s</picture>`, wide, img)
+}
+
+// allRules returns the Markdown of each of the game's rules, with its number.
+func allRules(t *testing.T) []string {
+	return matches(t, `(?m)^(\d\. .*\n(?: .*\n)*)`, section(t, game, "The rules"))
+}
+
+// rules returns the Markdown of a span of rules, such as "1 to 3".
+func rules(t *testing.T, span string) string {
+	var first, last int
+	_, err := fmt.Sscanf(span, "%d to %d", &first, &last)
+	require.NoError(t, err, span)
+	return strings.Join(allRules(t)[first-1:last], "")
+}
+
+// rounds returns the Markdown of each of the game's rounds, without its answers.
+func rounds(t *testing.T) []string {
+	return matches(t, `(?s)\n#(## Round .*?)<details`, contents(t, game))
+}
+
+// chapterPictures returns the line of Markdown that shows each picture of the chapters and the game, by its name.
 func chapterPictures(t *testing.T) map[string]string {
 	chapters, err := filepath.Glob(repository + "/docs/0*.md")
 	require.NoError(t, err)
 	pictures := map[string]string{}
-	for _, chapter := range chapters {
+	for _, chapter := range append(chapters, game) {
 		for _, m := range pictureLine.FindAllStringSubmatch(contents(t, chapter), -1) {
 			pictures[m[1]] = m[0]
 		}

@@ -2,6 +2,8 @@ package material
 
 import (
 	"encoding/base64"
+	"fmt"
+	"html"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,12 +14,38 @@ import (
 	"zeyrho/harness/browsertest"
 )
 
-const sheet = repository + "/docs/workshop-sheet.html"
+const sheet, rulesPage = repository + "/docs/workshop-sheet.html", repository + "/docs/election-rules.html"
+
+// backOfTheSheet returns the experiments on failover as HTML. Each ends where the projector shows its result.
+func backOfTheSheet(t *testing.T) string {
+	var back strings.Builder
+	asked := regexp.MustCompile(`[A-Z][^.?]*\?`)
+	for _, phase := range failover(t).Phases {
+		var lines, questions []string
+		for _, s := range phase.Slides {
+			if s.isExperiment() {
+				lines = append(lines, s.prompted()...)
+				questions = append(questions, asked.FindAllString(s.Say, -1)...)
+			}
+			if s.Result == "" || lines == nil {
+				continue
+			}
+			title := phase.Title
+			if !strings.HasPrefix(lines[0], "$") {
+				title += " (continues the previous one)"
+			}
+			fmt.Fprintf(&back, "<article><h3>%s</h3>\n<pre><code>%s</code></pre>\n<p>%s</p><p class=\"prediction\">We predict:</p></article>\n",
+				title, html.EscapeString(strings.Join(lines, "\n")), html.EscapeString(strings.Join(questions, " ")))
+			lines, questions = nil, nil
+		}
+	}
+	return back.String()
+}
 
 // onTheSheet returns the terms that a section of the sheet explains.
 func onTheSheet(t *testing.T, section string) (terms []string) {
 	text := matches(t, `(?s)<section id="`+section+`">(.*?)</section>`, contents(t, sheet))[0]
-	for _, term := range matches(t, `<dt>(.*?)<dd>`, text) {
+	for _, term := range matches(t, `<dt.*?>(.*?)<dd>`, text) {
 		terms = append(terms, strings.Split(strings.NewReplacer("<code>", "", "</code>", "").Replace(term), "<br>")...)
 	}
 	return terms
@@ -32,7 +60,6 @@ func TestTheSheetHasEveryCommandOfTheFailoverPlan(t *testing.T) {
 	}
 	for _, line := range failoverCommands(t) {
 		switch verbOf(line) {
-		case "go": // typed once, from the projector
 		case "make":
 			assert.Contains(t, onTheSheet(t, "make"), line)
 		default:
@@ -50,7 +77,7 @@ func TestEveryCommandOnTheSheetExists(t *testing.T) {
 	targets := strings.Fields(strings.Join(matches(t, `(?m)^([a-z][a-z %-]*):`, contents(t, repository+"/Makefile")), " "))
 	number := regexp.MustCompile(`[\d.]+$`)
 	for _, command := range append(onTheSheet(t, "make"), onTheSheet(t, "code")...) {
-		assert.Contains(t, targets, number.ReplaceAllString(strings.TrimPrefix(command, "make "), "%"))
+		assert.Contains(t, targets, number.ReplaceAllString(strings.Fields(command)[1], "%"))
 	}
 }
 
@@ -61,12 +88,16 @@ func TestTheSheetUsesTheWordsOfTheGlossary(t *testing.T) {
 	}
 }
 
-func TestTheSheetPrintsOnOnePage(t *testing.T) {
-	b, _ := project(t, sheet, 1280, 720)
+func TestTheSheetPrintsOnTwoSides(t *testing.T) { printsOn(t, sheet, 2) }
+
+func TestTheRulesPrintOnOnePage(t *testing.T) { printsOn(t, rulesPage, 1) }
+
+func printsOn(t *testing.T, file string, pages int) {
+	b, _ := project(t, file, 1280, 720)
 	for paper, inches := range map[string][2]float64{"A4": {8.27, 11.69}, "Letter": {8.5, 11}} {
 		printed := b.Call("Page.printToPDF", browsertest.Params{"paperWidth": inches[0], "paperHeight": inches[1]})
 		pdf, err := base64.StdEncoding.DecodeString(printed["data"].(string))
 		require.NoError(t, err)
-		assert.Len(t, regexp.MustCompile(`/Type /Page\b`).FindAll(pdf, -1), 1, paper)
+		assert.Len(t, regexp.MustCompile(`/Type /Page\b`).FindAll(pdf, -1), pages, paper)
 	}
 }

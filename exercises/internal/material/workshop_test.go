@@ -3,8 +3,6 @@ package material
 import (
 	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,7 +12,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/browsertest"
 	"zeyrho/harness/exercise"
 	"zeyrho/harness/scenario"
 )
@@ -32,11 +29,14 @@ type plan struct {
 	}
 }
 
-// slide is what the projector shows at one time.
+// slide is what the projector shows at one time. docs/assets/projector.js explains the fields.
 type slide struct {
-	Type    []string // commands
-	Predict string   // a chapter and the number of its question
-	Picture string   // a file in docs/assets, without .svg
+	Use, Say, Result, From        string
+	Predict, Rules, Picture, Tour string
+	Round                         int
+	Type, Output                  []string
+	Words                         map[string]string
+	Drawing, Matrix               bool
 }
 
 func (p plan) slides() (all []slide) {
@@ -46,9 +46,30 @@ func (p plan) slides() (all []slide) {
 	return all
 }
 
-func plans(t *testing.T) (all []plan) {
-	require.NoError(t, json.Unmarshal([]byte(matches(t, `(?s)id="data">(.*?)</script>`, contents(t, projector))[0]), &all))
-	return all
+// plans returns the plans, with the shared slides in their places.
+func plans(t *testing.T) []plan {
+	var data struct {
+		Plans  []plan
+		Shared map[string][]slide
+	}
+	decoder := json.NewDecoder(strings.NewReader(matches(t, `(?s)id="data">(.*?)</script>`, contents(t, projector))[0]))
+	decoder.DisallowUnknownFields()
+	require.NoError(t, decoder.Decode(&data))
+	for _, p := range data.Plans {
+		for i, phase := range p.Phases {
+			var slides []slide
+			for _, s := range phase.Slides {
+				if s.Use == "" {
+					slides = append(slides, s)
+					continue
+				}
+				require.NotEmpty(t, data.Shared[s.Use], s.Use)
+				slides = append(slides, data.Shared[s.Use]...)
+			}
+			p.Phases[i].Slides = slides
+		}
+	}
+	return data.Plans
 }
 
 // table returns a plan's table in the workshop's page.
@@ -56,19 +77,20 @@ func (p plan) table(t *testing.T) string {
 	return matches(t, `<!-- plan: `+p.Name+` -->\s+((?:\|.*\n)+)`, contents(t, workshop))[0]
 }
 
-// failoverCommands returns what the projector has a class with Go type in the plan on failover.
+func failover(t *testing.T) plan {
+	first := plans(t)[0]
+	require.Equal(t, "Failover", first.Name)
+	return first
+}
+
+// failoverCommands returns what the class types in the experiments on failover.
 func failoverCommands(t *testing.T) (lines []string) {
-	failover := plans(t)[0]
-	require.Equal(t, "Failover", failover.Name)
-	for _, phase := range failover.Phases {
-		if phase.Title == "Act out an election" { // its slide holds the rules
-			continue
-		}
-		for _, s := range phase.Slides {
-			lines = append(lines, s.Type...)
+	for _, s := range failover(t).slides() {
+		if s.isExperiment() {
+			lines = append(lines, s.commands()...)
 		}
 	}
-	return slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, "or: ") })
+	return lines
 }
 
 // harness/listings types the page's commands into the real programs and compares the answers.
@@ -180,102 +202,5 @@ func TestTheProjectorsCornerOfTheMatrixIsTrue(t *testing.T) {
 			}
 		}
 		assert.Equal(t, want, matches(t, `<td.*?>(.)`, row), name)
-	}
-}
-
-func project(t *testing.T, file string, width, height int) (b *browsertest.Tab, address string) {
-	b = browsertest.Start(t, width, height)
-	file, err := filepath.Abs(file)
-	require.NoError(t, err)
-	b.Open("file://" + file)
-	return b, "file://" + file
-}
-
-func TestTheProjectorCountsDownAndWaits(t *testing.T) {
-	b, address := project(t, projector, 1280, 720)
-	shown := func() string { return b.Text("h1, #clock, #status") }
-	pass := func(minutes int) { b.Value(fmt.Sprintf(`place().since -= %d * minute; act(() => {})`, minutes)) }
-	assert.Equal(t, "Failover", b.Text("#plans [aria-pressed=true]"))
-	b.Click("#plans :nth-child(3)")
-	b.Press("ArrowLeft")
-	assert.Equal(t, "Kill a store\n10:00\n", shown())
-	b.Click("#next")
-	b.Click("#more")
-	b.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": "+"})
-	assert.Equal(t, "5:00", b.Text("#clock"))
-	assert.Equal(t, "Next: Three words (2 min)", b.Text("#then"))
-
-	b.Press("Space") // it starts the clock and does not press the last button again
-	b.Await(`$("#clock").textContent < "5:00"`)
-	pass(2)
-	b.Open(address)
-	assert.Regexp(t, `^Find the red cell\n2:\d\d\n$`, shown(), "it runs on through a reload")
-	b.Click("#start")
-	paused := shown()
-	assert.Contains(t, paused, "Paused")
-	b.Click("#plans :last-child")
-	b.Open(address)
-	b.Click("#plans :nth-child(3)")
-	assert.Equal(t, paused, shown(), "a look at another plan costs nothing")
-
-	b.Press("Space")
-	pass(30)
-	assert.Equal(t, "Find the red cell\n0:00\nTime is up. Finish your thought.", shown())
-	b.Click("#more")
-	assert.Regexp(t, `^(1:00|0:\d\d)\n$`, b.Text("#clock, #status"))
-	b.Press("ArrowRight")
-	assert.Equal(t, "running", b.Value(`document.documentElement.dataset.clock`))
-	assert.Empty(t, b.Text("#drawing"))
-	for range 5 {
-		b.Press("ArrowRight")
-	}
-	assert.Contains(t, b.Text("#drawing"), "synced 2")
-	b.Click("#back")
-	b.Click("#back")
-	assert.Equal(t, "Write it down", b.Text("h1"))
-	b.Click("#plans :last-child")
-	assert.Equal(t, strings.Replace(address, "docs/projector.html", ".build/playground.html#tour=lose-a-write", 1), b.Value(`$("#link").href`))
-}
-
-func TestTheSlidesOfAPhaseShareItsClock(t *testing.T) {
-	b, address := project(t, projector, 1280, 720)
-	shown := func() string { return b.Text("h1, #slide, #clock") }
-	b.Click("#more")
-	b.Press("ArrowRight")
-	assert.Equal(t, "Three disks\nslide 2 of 2\n10:00", shown())
-	b.Open(address)
-	assert.Equal(t, "Three disks\nslide 2 of 2\n10:00", shown(), "after a reload")
-	b.Press("ArrowRight")
-	assert.Equal(t, "Lose a write\nslide 1 of 3\n12:00", shown())
-	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("#source"))
-	b.Press("ArrowLeft")
-	assert.Equal(t, "Three disks\nslide 2 of 2\n9:00", shown())
-}
-
-func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
-	site := t.TempDir()
-	require.NoError(t, os.CopyFS(filepath.Join(site, "assets"), os.DirFS(repository+"/docs/assets")))
-	page := filepath.Join(site, "projector.html")
-	require.NoError(t, os.WriteFile(page, []byte(contents(t, projector)), 0o644))
-	for width, height := range map[int]int{1280: 720, 1024: 768} {
-		b, _ := project(t, page, width, height)
-		for i, p := range plans(t) {
-			b.Click(fmt.Sprintf("#plans :nth-child(%d)", i+1))
-			for _, phase := range p.Phases {
-				for _, s := range phase.Slides {
-					require.Equal(t, phase.Title, b.Text("h1"))
-					assert.Equal(t, s.Predict != "", b.Text("#question") != "", phase.Title)
-					if s.Picture != "" {
-						assert.Equal(t, "true", b.Value(`$("#picture img").decode().then(() => $("#picture img").checkVisibility())`), s.Picture)
-					}
-					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), phase.Title)
-					b.Press("ArrowRight")
-				}
-			}
-		}
-		b.Click("#plans :first-child")
-		assert.Equal(t, "play.html#tour=challenge", b.Value(`$("#link").getAttribute("href")`))
-		b.Prefer("prefers-color-scheme", "dark")
-		assert.Equal(t, "rgb(46, 48, 62)", b.Value(`getComputedStyle(document.documentElement).backgroundColor`))
 	}
 }
