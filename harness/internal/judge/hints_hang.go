@@ -30,12 +30,21 @@ const hintGetStacks = "Stacks would tell, but the judge got none. Go and Java pr
 
 // hintForStallAtFault returns the test's own hint if the store stopped serving only under the test's faults, or "".
 func hintForStallAtFault(s stages.Test, f check.Finding, h history.History) string {
-	own := s.Hints.ByChecker[f.Checker]
+	own := s.Hints.ByChecker[firstToWait(f, h)]
 	underFaults := hadFault(h) && !endedBeforeFaults(f, h) && !frame.ReachedEnding(h)
 	if own == "" || !underFaults {
 		return ""
 	}
 	return "So your store does not hang, and it served clients until the fault. " + guide.Unproven(own)
+}
+
+// firstToWait returns the checker that first met the stall that f reports. A busy machine can excuse the
+// story's own wait, and then the frame's next request runs into the same stall.
+func firstToWait(f check.Finding, h history.History) string {
+	if broken := eventsOf(h, history.Broken); f.Checker == frame.Checker && broken != nil && broken[0].Late {
+		return broken[0].Node
+	}
+	return f.Checker
 }
 
 // hintForLateUnknown returns the hint for a node that has answered 500 after some seconds, although it could reach a quorum.
