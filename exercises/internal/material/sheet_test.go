@@ -22,15 +22,19 @@ func backOfTheSheet(t *testing.T) string {
 	asked := regexp.MustCompile(`[A-Z][^.?]*\?`)
 	for _, phase := range failover(t).Phases {
 		var lines, questions []string
-		for _, s := range phase.Slides {
+		firstSlide := 0
+		for i, s := range phase.Slides {
 			if s.isExperiment() {
+				if lines == nil {
+					firstSlide = i + 1
+				}
 				lines = append(lines, s.prompted()...)
 				questions = append(questions, asked.FindAllString(s.Say, -1)...)
 			}
 			if s.Result == "" || lines == nil {
 				continue
 			}
-			title := phase.Title
+			title := fmt.Sprintf("%s, slide %d", phase.Title, firstSlide)
 			if !strings.HasPrefix(lines[0], "$") {
 				title += " (continues the previous one)"
 			}
