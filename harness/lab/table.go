@@ -52,8 +52,9 @@ func table(all []view, columns []string) (lines []string) {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, strings.Join(columns, "\t"))
+	leader := leaderOf(all)
 	for i := range all {
-		cells := all[i].cells(leaderOf(all))
+		cells := all[i].cells(leader)
 		var row []string
 		for _, column := range columns {
 			row = append(row, cells[column])

@@ -5,7 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"zeyrho/harness/internal/text/describe"
 )
 
 // strip is a picture of the nodes' logs at a few moments, in the playground's notation. Each node has a
@@ -213,16 +214,7 @@ func drawEntry(b *strings.Builder, e logEntry, x, y float64, committed bool) {
 
 // paragraph writes words below y, in lines that fit the width. It returns the last line's y.
 func paragraph(b *strings.Builder, class string, x, y, width float64, words string) float64 {
-	var lines []string
-	for word := range strings.FieldsSeq(words) {
-		last := len(lines) - 1
-		if last >= 0 && utf8.RuneCountInString(lines[last]+" "+word)*letterWidth <= int(width) {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	for _, line := range lines {
+	for _, line := range describe.Wrap(words, int(width)/letterWidth) {
 		y += captionLine
 		text(b, class, x, y, "start", line)
 	}
