@@ -32,6 +32,8 @@ jobs:
       STRICT: 1
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # the job house compares the API with that of the last release
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}

@@ -17,6 +17,8 @@ jobs:
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # the job house compares the API with that of the last release
       - uses: actions/setup-go@v7
         with:
           go-version: '1.26' # the version of go.mod; .ci/run adds the newest

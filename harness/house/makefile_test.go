@@ -71,7 +71,7 @@ func TestTheMatrixTakesTypedSeeds(t *testing.T) {
 }
 
 func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
-	for verb, name := range map[string]string{"serve": "PORT", "run-members": "PORT", "judge-1": "DATA", "mutation": "FLAGS", "scratch": "IN"} {
+	for verb, name := range map[string]string{"serve": "PORT", "run-members": "PORT", "judge-1": "DATA", "mutation": "FLAGS", "scratch": "IN", "trace-5": "STORY"} {
 		said := typeAtMakefile(t, name+"=4711 make "+verb)
 		assert.NotContains(t, said, "4711")
 		assert.Contains(t, said, name+" in the environment is ignored")
@@ -82,6 +82,11 @@ func TestAVariableOfAnotherProgramCountsOnlyOnTheCommandLine(t *testing.T) {
 	}
 	assert.NotContains(t, typeAtMakefile(t, "GROUP=staff make run-8"), "staff")
 	assert.NotContains(t, typeAtMakefile(t, "ACKS=all make run-5"), "<-acks>")
+}
+
+func TestAStorysNameIsOneArgument(t *testing.T) {
+	assert.Contains(t, typeAtMakefile(t, "make trace-5"), "trace><step>\n")
+	assert.Contains(t, typeAtMakefile(t, `make trace-5 STORY="Bob's \$seat; *"`), "<step><Bob's $seat; *>\n")
 }
 
 func TestOurTestsDoNotInheritAReadersSettings(t *testing.T) {

@@ -4,10 +4,15 @@
 # and its exit status is always 0 or 1.
 set -eu
 
+. "$(dirname "$0")/build-failure.sh"
 . "$(dirname "$0")/clock.sh"
 . "$(dirname "$0")/output.sh"
 program=$build/$(basename "$1")
-clock "building ${1#./}:" with_less_gc go build -o "$program" "$1"
+if ! clock "building ${1#./}:" with_less_gc go build -o "$program" "$1"; then
+	printf '\n%s\n' "${1#./} cannot be built. The lines above say why." >&2
+	explain_build_failure >&2
+	exit 1
+fi
 shift
 terminal=$(stty -g 2>/dev/null) || exec "$program" "$@"
 
