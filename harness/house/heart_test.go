@@ -78,14 +78,29 @@ func (f *heartFunction) read(t *testing.T) {
 	t.Fatalf("%s names %s, which is not in %s", counterparts, f.name, f.file)
 }
 
+var cutListing = regexp.MustCompile("(?s)<!-- code: (\\S+) [^\n]* cut -->\n```go\n.*?```")
+
+// quotedAt returns where a page first quotes f, or -1. Package listings checks the cuts.
+func (f *heartFunction) quotedAt(page string) int {
+	whole := strings.Index(page, f.code)
+	signature, _, _ := strings.Cut(f.code, "\n")
+	for _, m := range cutListing.FindAllStringSubmatchIndex(page, -1) {
+		at := strings.Index(page[m[0]:m[1]], signature)
+		if page[m[2]:m[3]] == f.file && at >= 0 && (whole < 0 || m[0] < whole) {
+			return m[0] + at
+		}
+	}
+	return whole
+}
+
 func TestAHeartIsShortAndItsPageQuotesItInOrder(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		lines := map[string]int{}    // by page: step 08 has three chapters, and a heart for each
 		previous := map[string]int{} // where each page quotes the previous function
 		for _, f := range heartOf(t, n) {
 			lines[f.page] += strings.Count(f.text, "\n") + 1
-			at := strings.Index(testdir.Text(t, filepath.Join(root, f.page)), f.code)
-			assert.Greater(t, at, previous[f.page], "%s must quote all of %s, in the order of %s", f.page, f.name, counterparts)
+			at := f.quotedAt(testdir.Text(t, filepath.Join(root, f.page)))
+			assert.Greater(t, at, previous[f.page], "%s must quote %s, whole or with marked cuts, in the order of %s", f.page, f.name, counterparts)
 			previous[f.page] = at
 		}
 		for page, length := range lines {

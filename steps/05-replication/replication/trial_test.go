@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster05"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -34,7 +35,7 @@ type trial struct {
 
 // newTrial returns a cluster that n1 leads, in which a write needs acks disks.
 func newTrial(t *testing.T, acks int) *trial {
-	w := &trial{World: newCluster(3, acks), t: t}
+	w := &trial{World: cluster05.New(3, acks), t: t}
 	w.n1, w.n2, w.n3 = w.Members[0], w.Members[1], w.Members[2]
 	require.NoError(t, w.StartAll())
 	w.run(4 * silence)

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster06"
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
@@ -21,7 +22,7 @@ func TestALossOfPowerLeavesTheLogOrTheSnapshot(t *testing.T) {
 		for _, fate := range []script.Fate{script.Lost, script.Torn, script.Kept} {
 			c := store.Config{SegmentSize: 512}
 			c.Replication.Acks, c.Catchup.Every = 1, 1000
-			w := newCluster(2, c)
+			w := cluster06.New(2, c)
 			require.NoError(t, w.StartAll())
 			w.Settle()
 			n1, n2 := w.Members[0], w.Members[1]
@@ -67,7 +68,7 @@ func (r *room) Free() int64 {
 // Otherwise the half-written snapshot would take the space that the log needs, and a failed write
 // ends a node.
 func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
-	m := newCluster(1, store.Config{}).Members[0]
+	m := cluster06.New(1, store.Config{}).Members[0]
 	m.Hold = true
 	d := &room{m.Disk, 5 << 20}
 	n, err := store.Open(store.Config{Self: 1, Replication: replication.Config{New: &machine.Settings{}}, Catchup: catchup.Config{Every: 1 << 20}}, m, d)
@@ -82,7 +83,7 @@ func TestASnapshotIsBegunIfThereIsRoomForAllOfIt(t *testing.T) {
 
 // The store takes a quarter of the disk and is overwritten again and again.
 func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
-	m := newCluster(1, store.Config{}).Members[0]
+	m := cluster06.New(1, store.Config{}).Members[0]
 	n, err := store.Open(store.Config{
 		Self: 1, SegmentSize: 1 << 20, Replication: replication.Config{New: &machine.Settings{}}, Catchup: catchup.Config{Every: 1 << 20},
 	}, m, &room{m.Disk, 20 << 20})
@@ -104,11 +105,11 @@ func TestTheLogDoesNotFillTheDiskIfThereIsRoomForASnapshot(t *testing.T) {
 func TestASnapshotThatIsSentIsCheckedOnceAtATime(t *testing.T) {
 	c := store.Config{}
 	c.Catchup.Every = 1000
-	w := newCluster(1, c)
+	w := cluster06.New(1, c)
 	require.NoError(t, w.StartAll())
 	n1 := w.Members[0]
 	w.Turn(n1, script.Fill(12, 100)...)
-	at, size := w.parts[1].Saved()
+	at, size := w.Catchup(1).Saved()
 	want := node.Message{From: 2, To: 1, Body: catchup.Want{Offer: catchup.Offer{Epoch: n1.Epoch, At: at, Size: size}}}
 	n1.Hold = true
 	w.Turn(n1, want, want)
@@ -122,7 +123,7 @@ func TestASnapshotOfEntriesThatWereReplacedIsDropped(t *testing.T) {
 	for replaced := 9; replaced <= 14; replaced++ {
 		c := store.Config{}
 		c.Replication.Acks, c.Catchup.Every = 1, 1000
-		w := newCluster(2, c)
+		w := cluster06.New(2, c)
 		require.NoError(t, w.StartAll())
 		w.Settle()
 		n1, n2 := w.Members[0], w.Members[1]
@@ -135,8 +136,8 @@ func TestASnapshotOfEntriesThatWereReplacedIsDropped(t *testing.T) {
 		w.Settle()
 		require.Equal(t, n2.Log.Last(), n1.Log.Last())
 
-		require.NoError(t, w.work(script.Line{}, n1))
-		at, _ := w.parts[1].Saved()
+		require.NoError(t, w.Do(script.Line{Words: []string{"work", "n1"}}))
+		at, _ := w.Catchup(1).Saved()
 		require.Zero(t, at, "%d entries", replaced)
 
 		w.Stop(n1, script.Lost)

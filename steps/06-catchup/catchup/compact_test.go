@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster06"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/store"
 )
@@ -30,7 +31,7 @@ func TestWhereTheLogIsCut(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var config store.Config
 			config.Replication.Acks, config.Catchup.Every, config.Catchup.Keep = 1, 1000, c.keep
-			w := newCluster(2, config)
+			w := cluster06.New(2, config)
 			require.NoError(t, w.StartAll())
 			w.Settle()
 			w.Cuts = [][2]node.ID{{1, 2}}

@@ -1,7 +1,6 @@
 package controlplane_test
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -24,9 +23,15 @@ import (
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
 		c := controlplane.Config{Stage: controlplane.Stage(d.Value("mode"))}
-		return newCluster(cmp.Or(d.Number("nodes"), 3), c).World
+		return newCluster(d.Nodes(), c).World
 	})
 }
+
+const usage = `
+cluster [nodes=NODES] [mode=any|longest|leases] [cold]
+promote NODE
+wait
+`
 
 // cluster is a world of this step's servers and the plane, which comes last.
 type cluster struct {
@@ -39,7 +44,7 @@ type cluster struct {
 func newCluster(servers int, c controlplane.Config) *cluster {
 	c.ID = node.ID(servers + 1)
 	w := &cluster{config: c, nodes: map[node.ID]*store.Node{}}
-	w.World = script.New(servers+1, script.Recipe{Open: w.open, Status: w.status, Verbs: map[string]func(script.Line, *script.Member) error{"wait": w.wait}})
+	w.World = script.New(servers+1, script.Recipe{Usage: usage, Open: w.open, Status: w.status, Verbs: map[string]func(script.Line, *script.Member) error{"wait": w.wait}})
 	w.plane = w.Members[servers]
 	return w
 }

@@ -24,14 +24,14 @@ func newBallot(t *testing.T) *ballot {
 	w := started(t, 3)
 	w.Stop(w.Members[0], script.Kept)
 	w.Now += 2 * time.Second
-	n2 := w.nodes[2]
-	request := election.VoteRequest{Epoch: n2.Epoch.Next(2), PreVote: true, Disk: n2.HardState.Disk, Last: w.nodes[3].Log.Last(), ClusterID: n2.Log.ClusterID}
+	n2 := w.Nodes[2]
+	request := election.VoteRequest{Epoch: n2.Epoch.Next(2), PreVote: true, Disk: n2.HardState.Disk, Last: w.Nodes[3].Log.Last(), ClusterID: n2.Log.ClusterID}
 	return &ballot{cluster: w, t: t, old: n2.Epoch, request: request}
 }
 
 // hear lets n3 hear from the leader of a term.
 func (b *ballot) hear(e node.Epoch) {
-	log := b.nodes[3].Log
+	log := b.Nodes[3].Log
 	b.Arrive(node.Message{From: e.Leader(), To: 3, Body: replication.Append{Epoch: e, ClusterID: log.ClusterID, Prev: log.Last()}})
 }
 
@@ -65,7 +65,7 @@ func (b *ballot) refuses(although string) {
 
 func (b *ballot) isIn(want node.Epoch, rule string) {
 	b.t.Helper()
-	if got := b.nodes[3].Epoch; got != want {
+	if got := b.Nodes[3].Epoch; got != want {
 		b.t.Fatalf("After its answer to n2, n3 is in term %v, and should be in %v: %s.", got, want, rule)
 	}
 }

@@ -235,7 +235,7 @@ func TestWhateverHappensNoWriteIsLost(t *testing.T) {
 		}
 		for range 60 {
 			m := w.Members[rng.IntN(len(w.Members))]
-			leader := w.leader()
+			leader := w.Leader()
 			switch what := rng.IntN(6); {
 			case m.Node == nil:
 				w.start(m.ID)
@@ -360,7 +360,7 @@ func TestATornLogMakesNoQuorum(t *testing.T) {
 	w.serves(1, "n1 should still lead.")
 	w.stop(1)
 	w.do("rot n3", "restart n3")
-	if w.until(30*timeout, func() bool { return w.leader() != nil }) {
+	if w.until(30*timeout, func() bool { return w.Leader() != nil }) {
 		w.fail("n3 has lost the end of its log, and its vote made a quorum. It cannot tell who lacks a write that it acknowledged.\nPut Torn into your answers, and ask members.Conclusive before you lead.")
 	}
 	w.do("restart n1")

@@ -236,9 +236,6 @@ func (w *trial) start(ids ...node.ID) {
 	}
 }
 
-// leader returns the node that leads the latest term, or nil.
-func (w *trial) leader() *script.Member { return (&cluster{World: w.World}).leader() }
-
 func (w *trial) write(m *script.Member) {
 	w.Turn(m, replication.Write{Request: machine.Request{Command: kv.Put("k", nil)}, Reply: func(r replication.Result) {
 		if r.Err == nil {
@@ -251,16 +248,16 @@ func (w *trial) write(m *script.Member) {
 func (w *trial) serves(n int, advice string) *script.Member {
 	had := len(w.acked)
 	served := w.until(time.Duration(n)*timeout, func() bool {
-		if m := w.leader(); m != nil && m.Replication.Pending() == 0 {
+		if m := w.Leader(); m != nil && m.Replication.Pending() == 0 {
 			w.write(m)
 			w.deliver()
 		}
-		return len(w.acked) > had && w.leader() != nil
+		return len(w.acked) > had && w.Leader() != nil
 	})
 	if !served {
 		w.fail("A quorum is up and connected, and after %d timeouts no leader has acknowledged a write.\n%s", n, advice)
 	}
-	return w.leader()
+	return w.Leader()
 }
 
 // request returns a real request from a candidate whose log is as up to date as the voter's.

@@ -71,6 +71,9 @@ var place = regexp.MustCompile(`steps/[^_\s]+\.go:\d+`) // a line of a stack tra
 
 // do runs a line and returns its output. An error means that the script cannot continue.
 func do(w *script.World, line script.Line) (came string, err error) {
+	if w == nil {
+		return "(nothing)\n", script.ErrNoCluster
+	}
 	defer func() {
 		if p := recover(); p != nil {
 			came, err = w.Text.String(), fmt.Errorf("panic: %v %s", p, place.FindString(string(debug.Stack())))

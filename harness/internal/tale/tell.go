@@ -1,0 +1,75 @@
+package tale
+
+import (
+	"fmt"
+	"strings"
+
+	"zeyrho/harness/internal/text/describe"
+)
+
+const width = 80
+
+// Tell retells the story as its clients saw it. If it has failed, the rule and its section follow.
+func (t Tale) Tell() string {
+	events := Only(t.Events, Narration, Move, Answer, Wrong, Impossible, Misread, Failure)
+	text := fmt.Sprintf("“%s”\n\n%s", t.About.Title, Text(events))
+	if t.Failed() && t.About.Rule != "" {
+		text += "\n" + t.Lesson()
+	}
+	return text
+}
+
+// Lesson names the story's rule and the section that teaches it.
+func (t Tale) Lesson() string {
+	if t.About.Rule == "" { // a story that a reader has saved
+		return ""
+	}
+	return wrap("rule:  ", t.About.Rule) + "read:  " + t.About.Read + "\n"
+}
+
+// Text puts events into words.
+func Text(events []Event) string {
+	var b strings.Builder
+	for _, e := range events {
+		b.WriteString(e.String())
+	}
+	return b.String()
+}
+
+// String returns whole lines, or "" for an event that is not told.
+func (e Event) String() string {
+	switch e.Kind {
+	case Narration:
+		return wrap("", e.Text)
+	case Move:
+		return "> " + describe.Printable(e.Text) + "\n"
+	case Detail:
+		return indent("  ", e.Text)
+	case Print:
+		return indent("  | ", e.Text)
+	case Answer:
+		return wrap("  ", e.Client+" hears "+e.Text)
+	case Wrong:
+		return wrap("✗ ", e.Client+" should have heard "+e.Text)
+	case Impossible:
+		return wrap("  ", "("+e.Text+")")
+	case Misread, Failure:
+		first, rest, _ := strings.Cut(e.Text, "\n")
+		return wrap("✗ ", first) + indent("  ", rest)
+	}
+	return ""
+}
+
+// wrap breaks text into lines. The first begins with label, and the others are indented as far.
+func wrap(label, text string) string {
+	margin := strings.Repeat(" ", len([]rune(label)))
+	return label + strings.Join(describe.Wrap(text, width-len(margin)), "\n"+margin) + "\n"
+}
+
+func indent(margin, text string) string {
+	var b strings.Builder
+	for line := range strings.Lines(describe.Printable(text)) {
+		b.WriteString(strings.TrimRight(margin+line, " \n") + "\n")
+	}
+	return b.String()
+}

@@ -1,0 +1,35 @@
+// Package cluster05 answers: how do you get nodes of step 05 whose clock stands still?
+package cluster05
+
+import (
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/05-replication/store"
+)
+
+// Usage gives the verbs that this step adds to those of script.Line.
+const Usage = `
+cluster [nodes=NODES] [acks=ACKS] [cold]
+    start again with new nodes, of which n1 leads
+`
+
+// Begin returns the world that the verb "cluster" asks for.
+func Begin(d script.Line) *script.World {
+	return New(d.Nodes(), d.Acks())
+}
+
+// New returns nodes that have not been started.
+func New(nodes, acks int) *script.World {
+	return script.New(nodes, script.Recipe{Usage: Usage, Open: func(m *script.Member, first bool) (*script.Node, error) {
+		c := store.Config{Self: m.ID, Replication: replication.Config{Peers: m.Others(), Acks: acks}}
+		if first {
+			c.Replication.New = &machine.Settings{Sessions: 10}
+		}
+		n, err := store.Open(c, m, m.Disk)
+		if err != nil {
+			return nil, err
+		}
+		return &script.Node{Node: &n.Node, Replication: n.Replication, Promote: n.Replication.Promote}, nil
+	}})
+}

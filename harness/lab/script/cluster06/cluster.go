@@ -1,0 +1,196 @@
+// Package cluster06 answers: how do you get nodes of step 06 whose clock stands still?
+package cluster06
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/snapshot"
+	"zeyrho/steps/06-catchup/store"
+)
+
+// Usage gives the verbs that this step adds to those of script.Line.
+const Usage = `
+cluster [nodes=NODES] [acks=ACKS] [every=NUMBER] [keep=NUMBER] [cold]
+    start again with new nodes; every: the bytes of log between snapshots
+join ID
+add NODE ID ADDRESS [unsynced]
+    one more node starts, as a learner; an operator tells NODE about it
+table|files NODE
+    show the peer addresses that it knows, or the files on its disk
+damage NODE
+    a byte of its snapshot changes on the disk
+hold NODE
+work NODE [begun]
+    its work on a snapshot waits, or is done; begun: it hears so next time
+`
+
+// Begin returns the world that the verb "cluster" asks for.
+func Begin(d script.Line) *script.World {
+	c := store.Config{SegmentSize: 512}
+	c.Replication.Acks = d.Acks()
+	c.Catchup.Every, c.Catchup.Keep = int64(d.Number("every")), uint64(d.Number("keep"))
+	return New(d.Nodes(), c).World
+}
+
+// Cluster is a world of nodes of this step.
+type Cluster struct {
+	*script.World
+	config store.Config // shared by all nodes; see open for what differs
+	voters int          // how many nodes are voters; the others join
+	parts  map[node.ID]*part
+}
+
+// part is what a test wants to know about a node.
+type part struct {
+	*catchup.Catchup
+	table map[node.ID]string // the peer addresses that it knows
+	shown catchup.Status
+	first uint64 // the log's first index, when it was last shown
+}
+
+// New returns n nodes that have not been started. All of them use c.
+func New(n int, c store.Config) *Cluster {
+	w := &Cluster{config: c, voters: n, parts: map[node.ID]*part{}}
+	w.World = script.New(n, script.Recipe{Usage: Usage, Open: w.open, Changed: w.changed, Status: w.status, Verbs: map[string]func(script.Line, *script.Member) error{
+		"join": script.Join, "add": w.add, "table": w.showTable, "damage": w.damage, "files": w.files, "hold": w.hold, "work": w.work,
+	}})
+	return w
+}
+
+// Catchup returns that module of a node.
+func (w *Cluster) Catchup(id node.ID) *catchup.Catchup { return w.parts[id].Catchup }
+
+func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
+	c, p := w.config, &part{table: map[node.ID]string{}}
+	if c.Self = m.ID; first {
+		c.Replication.New = &machine.Settings{Sessions: 10}
+	}
+	c.Catchup.Join = int(m.ID) > w.voters
+	c.Catchup.Table = func(id node.ID, peer string) { p.table[id] = peer }
+	c.Replication.Peers = slices.DeleteFunc(m.Others(), func(id node.ID) bool { return int(id) > w.voters })
+	n, err := store.Open(c, m, m.Disk)
+	if err != nil {
+		return nil, err
+	}
+	p.Catchup, p.first = n.Catchup, n.Log.First()
+	w.parts[m.ID] = p
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Catchup.Promote}, nil
+}
+
+// changed reports what happened to a node's snapshots in a turn.
+func (w *Cluster) changed(m *script.Member) {
+	p := w.parts[m.ID]
+	had, has := p.shown, p.Status
+	at, size := p.Saved()
+	if has.Written != had.Written {
+		w.Say("%v: has made a snapshot of %v, %d bytes%s", m.ID, at, size, untrue(m, at.Index))
+	}
+	if has.Fetched != had.Fetched {
+		w.Say("%v: goes on from the snapshot of %v", m.ID, at)
+	}
+	if has.Failed != nil && fmt.Sprint(has.Failed) != fmt.Sprint(had.Failed) {
+		w.Say("%v: no snapshot: %v", m.ID, has.Failed)
+	}
+	if first := m.Log.First(); first != p.first {
+		w.Say("%v: its log begins with entry %d", m.ID, first)
+	}
+	p.shown, p.first = has, m.Log.First()
+}
+
+// untrue describes how a snapshot differs from what the entries up to index add up to.
+func untrue(m *script.Member, index uint64) string {
+	s, _, err := snapshot.Read(m.Disk, snapshot.Name(index))
+	if err != nil {
+		return ". NOBODY CAN READ IT: " + err.Error()
+	}
+	last := uint64(s.Map.Applied())
+	if last > index {
+		return fmt.Sprintf(". THAT IS UNTRUE: it holds entry %d, too", last)
+	}
+	some, err := m.Log.From(index, 1)
+	if err == nil && len(some) > 0 && last < index && strings.HasPrefix(machine.Describe(index, some[0].Record), "put") {
+		return fmt.Sprintf(". THAT IS UNTRUE: it lacks entry %d", index)
+	}
+	return ""
+}
+
+// status returns what this step adds to the output of the verb "status".
+func (w *Cluster) status(m *script.Member) string {
+	p := w.parts[m.ID]
+	text := []string{fmt.Sprintf("log from %d", m.Log.First())}
+	if at, _ := p.Saved(); at.Index > 0 {
+		text = append(text, fmt.Sprintf("snapshot of %v", at))
+	}
+	if in := p.Coming; in.Size > 0 {
+		text = append(text, fmt.Sprintf("has %d of %d bytes of the snapshot of %v", in.Offset, in.Size, in.At))
+	}
+	for _, member := range p.Members {
+		text = append(text, fmt.Sprintf("knows the learner %v", member.ID))
+	}
+	return strings.Join(text, ", ")
+}
+
+func (w *Cluster) add(s script.Line, leader *script.Member) error {
+	id, err := node.ParseID(s.Word(2))
+	if err != nil {
+		return err
+	}
+	return s.Begin(leader, w.Call(leader, fmt.Sprintf("add %v", id), func() error {
+		return w.parts[leader.ID].Add(snapshot.Member{ID: id, Peer: s.Word(3)})
+	}))
+}
+
+func (w *Cluster) showTable(_ script.Line, m *script.Member) error {
+	table := w.parts[m.ID].table
+	for _, id := range slices.Sorted(maps.Keys(table)) {
+		w.Say("%v is at %s", id, table[id])
+	}
+	return nil
+}
+
+func (w *Cluster) damage(_ script.Line, m *script.Member) error {
+	at, _ := w.parts[m.ID].Saved()
+	if at.Index == 0 {
+		return fmt.Errorf("%v has no snapshot", m.ID)
+	}
+	m.Disk.Change(snapshot.Name(at.Index), func(b []byte) []byte {
+		b[len(b)/2] ^= 1
+		return b
+	})
+	return nil
+}
+
+func (w *Cluster) files(_ script.Line, m *script.Member) error {
+	names, err := m.Disk.List()
+	for _, name := range names {
+		w.Say("%s", name)
+	}
+	return err
+}
+
+func (w *Cluster) hold(_ script.Line, m *script.Member) error {
+	m.Hold = true
+	return nil
+}
+
+func (w *Cluster) work(s script.Line, m *script.Member) error {
+	if m.Node == nil || len(m.Work) == 0 {
+		return fmt.Errorf("%v has started no work", m.ID)
+	}
+	work := m.Work[0]
+	if work.Do != nil {
+		work.Do()
+	}
+	if m.Work[0].Do = nil; !s.Has("begun") {
+		m.Work = m.Work[1:]
+		w.Turn(m, work.Done)
+	}
+	return nil
+}

@@ -1,0 +1,180 @@
+// Package cluster07 answers: how do you get nodes of step 07 whose clock stands still?
+package cluster07
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/06-catchup/catchup"
+	"zeyrho/steps/06-catchup/snapshot"
+	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/store"
+)
+
+// Usage gives the verbs that this step adds to those of script.Line.
+const Usage = `
+cluster [nodes=NODES] [lease=TIME] [cold]
+    start again with new nodes, of which n1 leads
+wait TIME
+    time passes and messages arrive, until another node leads
+promote NODE [unsynced]
+    in this step, only a wish: the node asks for votes
+elect NODE
+    it is a candidate until it wins; only its requests and the votes arrive
+retire NODE [unsynced]
+    it prepares to be stopped, and hands over
+join ID
+    one more node starts, which nobody knows yet
+add|learn|remove NODE ID [unsynced]
+    an operator asks NODE to make ID a voter or a learner, or to remove it
+`
+
+// Begin returns the world that the verb "cluster" asks for.
+func Begin(d script.Line) *script.World {
+	lease, _ := time.ParseDuration(d.Value("lease")) // without a lease it is 0
+	return New(d.Nodes(), store.Config{Lease: lease}).World
+}
+
+// Cluster is a world of this step's nodes.
+type Cluster struct {
+	*script.World
+	config store.Config // shared by all nodes; open fills in the rest
+	Nodes  map[node.ID]*store.Node
+	said   map[node.ID]string // the list of members last printed for each node
+}
+
+// New returns n nodes that have not been started. All of them use c.
+func New(n int, c store.Config) *Cluster {
+	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}}
+	w.World = script.New(n, script.Recipe{
+		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who,
+		Verbs: map[string]func(script.Line, *script.Member) error{
+			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire, "elect": w.elect, "wait": w.wait,
+		},
+	})
+	return w
+}
+
+func isPace(m node.Message) bool {
+	_, is := m.Body.(election.Pace)
+	return is
+}
+
+// fixedJitter is a node's source of random numbers. However often the node draws, it waits the same
+// time before every election, so n3 is the first candidate and then n2. But no number comes twice,
+// because disks are told apart by these numbers.
+type fixedJitter struct{ drawn, timeout, more uint64 }
+
+func (p *fixedJitter) Uint64() uint64 {
+	p.drawn++
+	return p.drawn*p.timeout + p.more
+}
+
+func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
+	if w.Nodes[m.ID] == nil {
+		more := []time.Duration{450, 400, 200, 100, 300}[m.ID%5] * time.Millisecond
+		m.Random = rand.New(&fixedJitter{uint64(m.ID) << 20, uint64(500 * time.Millisecond), uint64(more)})
+	}
+	c := w.config
+	if c.Self, c.Peers = m.ID, m.Others(); first {
+		c.New = &machine.Settings{Sessions: 10}
+	}
+	n, err := store.Open(c, m, m.Disk)
+	if err != nil {
+		return nil, err
+	}
+	w.Nodes[m.ID], w.said[m.ID] = n, ""
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
+}
+
+// changed prints the members, if they are news to m.
+func (w *Cluster) changed(m *script.Member) {
+	if now := w.who(m); now != w.said[m.ID] {
+		w.said[m.ID] = now
+		w.Say("%v: %s", m.ID, now)
+	}
+}
+
+// who describes the members as m knows them.
+func (w *Cluster) who(m *script.Member) string {
+	var voters, others []string
+	for _, member := range w.Nodes[m.ID].Members.All() {
+		switch {
+		case member.Disk != 0:
+			voters = append(voters, member.ID.String())
+		case member.Voter:
+			others = append(others, member.ID.String()+" will be one")
+		default:
+			others = append(others, member.ID.String()+" is a learner")
+		}
+	}
+	if len(voters) == 0 {
+		return ""
+	}
+	return strings.Join(append([]string{"voters " + strings.Join(voters, ", ")}, others...), "; ")
+}
+
+func (w *Cluster) change(s script.Line, leader *script.Member) error {
+	id, err := node.ParseID(s.Word(2))
+	if err != nil {
+		return err
+	}
+	c := catchup.Change{Member: snapshot.Member{ID: id, Peer: fmt.Sprintf("host%d:1", id), Voter: s.Word(0) == "add"}, Gone: s.Word(0) == "remove"}
+	return s.Begin(leader, w.Call(leader, s.Word(0)+" "+id.String(), func() error { return w.Nodes[leader.ID].Members.Change(c) }))
+}
+
+func (w *Cluster) retire(s script.Line, m *script.Member) error {
+	return s.Begin(m, func() { w.Nodes[m.ID].Election.Retire(func() { w.Say("%v: may be stopped", m.ID) }) })
+}
+
+func (w *Cluster) elect(_ script.Line, m *script.Member) error {
+	for range 10 {
+		if m.Node == nil {
+			return fmt.Errorf("%v is down", m.ID)
+		}
+		if m.Leads {
+			return nil
+		}
+		w.Now += 500 * time.Millisecond // long enough for every node to give up on the leader
+		w.Turn(m, func() { w.Nodes[m.ID].Election.Promote() })
+		for i := 0; i < len(w.InFlight); {
+			msg := w.InFlight[i]
+			_, asks := msg.Body.(election.VoteRequest)
+			_, votes := msg.Body.(election.Vote)
+			if !asks && !votes {
+				i++
+				continue
+			}
+			w.InFlight = slices.Delete(w.InFlight, i, i+1)
+			if msg.From == m.ID || msg.To == m.ID && votes {
+				w.Arrive(msg)
+				i = 0
+			}
+		}
+	}
+	return errors.New("it is not elected")
+}
+
+// wait shows what happens until there is a leader of a later term.
+func (w *Cluster) wait(s script.Line, _ *script.Member) error {
+	const longest = time.Minute
+	d, err := time.ParseDuration(s.Word(1))
+	if err != nil || d > longest {
+		return fmt.Errorf("wait takes at most %v", longest)
+	}
+	had := w.Leader()
+	w.WithoutHeartbeats(func() {
+		for end := w.Now + d; w.Now < end && (w.Leader() == had || w.Leader() == nil); {
+			w.Pass(10 * time.Millisecond)
+			w.Stabilize()
+		}
+	})
+	return nil
+}

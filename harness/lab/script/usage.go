@@ -1,0 +1,197 @@
+package script
+
+import (
+	_ "embed" // for usage.txt
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"zeyrho/steps/05-replication/node"
+)
+
+// usage is both the help and the grammar of the common verbs. A line that is not indented is a
+// form: [brackets] mark an option, a|b is a choice, and fits says what the capitals stand for.
+//
+//go:embed usage.txt
+var usage string
+
+// ErrNoCluster is the error for a script that lacks its first line.
+var ErrNoCluster = errors.New(`there are no nodes yet: begin with "cluster nodes=3"`)
+
+const (
+	maxNodes = 99
+	maxCount = 1 << 20
+)
+
+// Check returns an error if a line has a word, or a line below it, that its verb would not use.
+func (w *World) Check(s Line) error {
+	_, err := w.parse(s)
+	return err
+}
+
+// parse checks s, and returns it in the words of the usage.
+func (w *World) parse(s Line) (Line, error) {
+	s.World = w
+	if w.recipe.Verbs[s.Word(0)] != nil {
+		if len(formsOf(w.recipe.Usage, s.Word(0))) == 0 {
+			return s, nil // the verb checks its own words
+		}
+	} else {
+		s.Words = fromShell(s.Words)
+	}
+
+	switch verb := s.Word(0); {
+	case s.Hear != nil && w.recipe.Verbs[verb] == nil && !slices.Contains([]string{"write", "read", "open"}, verb):
+		return s, fmt.Errorf("a client can write, read or open, but not %s", verb)
+	case s.Input != "" && verb == "write":
+		_, err := s.writes()
+		return s, err
+	case s.Input != "":
+		first, _, _ := strings.Cut(s.Input, "\n")
+		return s, fmt.Errorf("%q would not run: follow each command with ---- and an empty line", first)
+	}
+	return s.matchForm()
+}
+
+// fromShell rewrites a request that is written as in the step's shell.
+func fromShell(words []string) []string {
+	if len(words) == 0 {
+		return nil
+	}
+	switch words[0] {
+	case "put", "delete":
+		words = slices.Concat([]string{"write", "leader"}, words)
+	case "get":
+		words = slices.Concat([]string{"read", "leader"}, words[1:])
+	}
+
+	const afterKey = 4 // write n1 delete k
+	for i := len(words) - 2; words[0] == "write" && i >= afterKey; i-- {
+		if words[i] == "if" && (i > afterKey || words[2] == "delete") {
+			return slices.Concat(words[:i], []string{"if=" + words[i+1]}, words[i+2:])
+		}
+	}
+	return words
+}
+
+// formsOf returns the forms that a usage has for verb.
+func formsOf(usage, verb string) (forms []string) {
+	for line := range strings.SplitSeq(usage, "\n") {
+		verbs, _, _ := strings.Cut(line, " ")
+		if verbs != "" && slices.Contains(strings.Split(verbs, "|"), verb) {
+			forms = append(forms, line)
+		}
+	}
+	return forms
+}
+
+// matchForm finds the form of s, and notes where its options begin.
+func (s Line) matchForm() (Line, error) {
+	forms := formsOf(s.recipe.Usage, s.Word(0))
+	if len(forms) == 0 {
+		if s.Word(0) == "cluster" {
+			return s, nil // only whoever made this world knows its settings
+		}
+		forms = formsOf(usage, s.Word(0))
+	}
+	if len(forms) == 0 {
+		return s, fmt.Errorf("%q is not a verb.\n%s", s.Word(0), s.listVerbs())
+	}
+	for _, form := range forms {
+		if options, ok := s.match(strings.Fields(form)); ok {
+			s.options = options
+			return s, nil
+		}
+	}
+	return s, fmt.Errorf("those words do not fit %s. Write:\n  %s\nA NODE is n1 to n%d, or leader. Keys and values have no quotes.\n%s",
+		s.Word(0), strings.Join(forms, "\n  "), len(s.Members), s.listVerbs())
+}
+
+// match reports whether form uses every word of s. It returns the index of the first option.
+func (s Line) match(form []string) (at int, ok bool) {
+	var options []string
+	for _, pattern := range form {
+		repeated, repeats := strings.CutSuffix(pattern, "...")
+		switch {
+		case strings.HasPrefix(pattern, "["):
+			options = append(options, strings.Trim(pattern, "[]"))
+		case repeats:
+			for s.fits(s.Word(at), repeated) {
+				at++
+			}
+		case s.fits(s.Word(at), pattern):
+			at++
+		default:
+			return 0, false
+		}
+	}
+
+	for _, word := range s.Words[at:] {
+		i := slices.IndexFunc(options, func(option string) bool { return s.fits(word, option) })
+		if i < 0 {
+			return 0, false
+		}
+		options = slices.Delete(options, i, i+1) // each at most once
+	}
+	return at, true
+}
+
+// fits reports whether word can stand where a form has pattern.
+func (w *World) fits(word, pattern string) bool {
+	if name, kind, ok := strings.Cut(pattern, "="); ok {
+		value, isNamed := strings.CutPrefix(word, name+"=")
+		return isNamed && w.fits(value, kind)
+	}
+
+	n, err := strconv.Atoi(word)
+	isNumber := err == nil && n >= 0
+	switch pattern {
+	case "NODE":
+		return word == "leader" || w.member(word) != nil
+	case "NODES":
+		return isNumber && 0 < n && n <= maxNodes
+	case "COUNT":
+		return isNumber && n <= maxCount
+	case "NUMBER":
+		return isNumber
+	case "ACKS":
+		return err == nil && n >= -1 || word == "async" || word == "all"
+	case "VERSION":
+		return isNumber || word == "absent"
+	case "REQUEST":
+		_, number, _ := strings.Cut(word, "/")
+		return w.fits(number, "NUMBER")
+	case "ID":
+		_, err := node.ParseID(word)
+		return err == nil
+	case "POSITION":
+		_, err := node.ParsePosition(word)
+		return err == nil
+	case "TIME":
+		d, err := time.ParseDuration(word)
+		return err == nil && d >= 0
+	case strings.ToUpper(pattern): // any other name, such as KEY
+		return word != "" && !strings.ContainsAny(word[:1], `"'`)
+	}
+	return slices.Contains(strings.Split(pattern, "|"), word)
+}
+
+// listVerbs names every verb once, on short lines.
+func (w *World) listVerbs() string {
+	verbs := []string{"put", "delete", "get"}
+	for line := range strings.SplitSeq(usage+w.recipe.Usage, "\n") {
+		if first, _, _ := strings.Cut(line, " "); first != "" {
+			verbs = append(verbs, strings.Split(first, "|")...)
+		}
+	}
+	slices.Sort(verbs)
+
+	text := "The verbs are:"
+	for row := range slices.Chunk(slices.Compact(verbs), 10) {
+		text += "\n  " + strings.Join(row, " ")
+	}
+	return text
+}

@@ -1,0 +1,157 @@
+// Package story answers: who gets hurt without this rule?
+//
+// A story is the shortest run that shows it. The step's own code plays it, without randomness. It
+// is judged only by what the clients hear, so another right design passes too, and it plays on
+// after a wrong answer. A story is a plain Go test (see Begin) or a script (see Scripts), in the
+// folder stories of its step.
+//
+// make step-N plays the stories first, make trace-N plays one slowly, and the pages quote them.
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"zeyrho/harness/internal/tale"
+)
+
+// About says what a story teaches. Paths begin at the root of the repository.
+type About struct {
+	Title    string
+	Rule     string // one sentence
+	Function string // the function that keeps the rule, such as session.Table.Answer
+	Read     string // the page and section that teach the rule
+	Without  string // a file with the edit that removes the rule, in the form of a bug of the zoo
+}
+
+// Story is a story that is being played. Several goroutines may use it.
+type Story struct {
+	t *testing.T
+
+	mu    sync.Mutex
+	tale  tale.Tale
+	heard map[string]string // the answer to each client's latest request; "" until it comes
+}
+
+// nothing is what a client has heard while it waits.
+const nothing = "nothing"
+
+var (
+	wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
+	request   = regexp.MustCompile(`^(\p{Lu}\pL*):\s+(\S.*)`)
+)
+
+// Begin begins a story, which ends with its test. TestLostReply is the story lost-reply.
+func Begin(t *testing.T, about About) *Story {
+	t.Helper()
+	name := wordBreak.ReplaceAllString(strings.TrimPrefix(path.Base(t.Name()), "Test"), "$1-$2")
+	return begin(t, tale.Tale{Name: strings.ToLower(name), About: tale.About(about)})
+}
+
+func begin(t *testing.T, head tale.Tale) *Story {
+	t.Helper()
+	head.Test = t.Name()
+	s := &Story{t: t, tale: head, heard: map[string]string{}}
+	s.add(tale.Event{Kind: tale.Began, Tale: &head})
+	t.Cleanup(s.end)
+	return s
+}
+
+func (s *Story) end() {
+	s.t.Helper()
+	if !s.t.Failed() { // otherwise Go is about to say why, which belongs to the tale
+		s.add(tale.Event{Kind: tale.Ended})
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.tale.Failed() {
+		s.t.Fail()
+	}
+	if os.Getenv(tale.EventsVariable) == "" {
+		s.t.Log("\n" + s.tale.Tell())
+	}
+}
+
+func (s *Story) add(e tale.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.tale.Events = append(s.tale.Events, e)
+	switch {
+	case e.Kind == tale.Move && e.Client != "":
+		s.heard[e.Client] = ""
+	case e.Kind == tale.Answer:
+		s.heard[e.Client] = e.Text
+	}
+
+	if os.Getenv(tale.EventsVariable) != "" {
+		if err := e.Write(os.Stdout); err != nil {
+			s.t.Error(err)
+		}
+	}
+}
+
+// Say narrates. The words must be true of broken code too.
+func (s *Story) Say(format string, args ...any) {
+	s.add(tale.Event{Kind: tale.Narration, Text: fmt.Sprintf(format, args...)})
+}
+
+// Move announces what happens next. A client's request begins with a name: "Alice: get seat".
+func (s *Story) Move(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	client, _ := splitRequest(text)
+	s.add(tale.Event{Kind: tale.Move, Client: client, Text: text})
+}
+
+// splitRequest returns the client that makes a move, if any, and the rest.
+func splitRequest(move string) (client, rest string) {
+	if m := request.FindStringSubmatch(move); m != nil {
+		return m[1], m[2]
+	}
+	return "", move
+}
+
+// Show notes something inside the store. It is never judged.
+func (s *Story) Show(format string, args ...any) {
+	s.add(tale.Event{Kind: tale.Detail, Text: fmt.Sprintf(format, args...)})
+}
+
+// Turn notes which node's code runs next, for make trace-N.
+func (s *Story) Turn(node string) { s.add(tale.Event{Kind: tale.Turn, Text: node}) }
+
+// Answer notes the answer to a client's latest request.
+func (s *Story) Answer(client, answer string) {
+	s.add(tale.Event{Kind: tale.Answer, Client: client, Text: answer})
+}
+
+// Expect judges the answer to a client's latest request, which must be one of those that are
+// right. "ok" also stands for "ok, …" and "ok: …", and "nothing" for no answer so far.
+func (s *Story) Expect(client string, right ...string) {
+	s.mu.Lock()
+	heard, hasAsked := s.heard[client]
+	s.mu.Unlock()
+	if !hasAsked {
+		s.add(tale.Event{Kind: tale.Misread, Text: client + " has made no request"})
+		return
+	}
+	if heard == "" {
+		s.Answer(client, nothing)
+	}
+	heard = cmp.Or(heard, nothing)
+
+	matches := func(want string) bool {
+		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")
+	}
+	verdict := tale.Wrong
+	if slices.ContainsFunc(right, matches) {
+		verdict = tale.Right
+	}
+	s.add(tale.Event{Kind: verdict, Client: client, Text: strings.Join(right, " or ")})
+}
