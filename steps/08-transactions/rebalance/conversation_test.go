@@ -38,6 +38,7 @@ func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata/conversations", func(t *testing.T, path string) {
 		c := &conversation{delayed: map[string]delayed{}}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			require.NoError(t, c.checkWords(d), d.Pos)
 			return c.do(command{t, d})
 		})
 	})
@@ -64,7 +65,6 @@ type command struct {
 
 // word returns an argument. The first is at 0.
 func (d command) word(at int) string {
-	require.Less(d.t, at, len(d.CmdArgs), "%s: %s needs more arguments", d.Pos, d.Cmd)
 	return d.CmdArgs[at].Key
 }
 

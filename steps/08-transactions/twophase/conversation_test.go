@@ -34,6 +34,7 @@ func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		steady, restarted := newConversation(t), newConversation(t)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			require.NoError(t, checkWords(d), d.Pos)
 			output := steady.do(d)
 			restarted.restart()
 			require.Equal(t, output, restarted.do(d), "%s: a node that starts from a snapshot must answer alike", d.Pos)
@@ -67,7 +68,6 @@ func (c conversation) do(d *datadriven.TestData) string {
 	}
 
 	group := c.word(d, 0)
-	require.Contains(c.t, c.groups, group, "%s: there is no such group", d.Pos)
 	switch d.Cmd {
 	case "get":
 		return c.get(group, c.word(d, 1))
@@ -82,7 +82,6 @@ func (c conversation) do(d *datadriven.TestData) string {
 
 // word returns an argument of a command. The first is at 0.
 func (c conversation) word(d *datadriven.TestData, at int) string {
-	require.Less(c.t, at, len(d.CmdArgs), "%s: %s needs more arguments", d.Pos, d.Cmd)
 	return d.CmdArgs[at].Key
 }
 
@@ -115,8 +114,6 @@ func (c conversation) share(d *datadriven.TestData) *mvcc.Txn {
 			share.If[key] = kv.Version(version)
 		case "put":
 			share.Put[key] = mvcc.Value(value)
-		default:
-			d.Fatalf(c.t, "unknown clause %q", clause)
 		}
 	}
 	return share

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -31,7 +33,10 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			text, err := saved.ReadFile(file)
 			require.NoError(t, err)
-			serializable, snapshot := play(t, string(text), "begin"), play(t, string(text), "begin snapshot")
+			serializable, err := play(t.Context(), string(text), "begin")
+			require.NoError(t, err)
+			snapshot, err := play(t.Context(), string(text), "begin snapshot")
+			require.NoError(t, err)
 			var heard strings.Builder
 			for i, one := range serializable {
 				if other := snapshot[i]; one != other {
@@ -47,33 +52,52 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 	}
 }
 
+func TestAScriptHasNoUnusedWords(t *testing.T) {
+	for _, line := range []string{"put k v", "1>put k v", "12> put k v", "1> putt k v", "1> exit", "1> put k v unless 9", "1> commit now"} {
+		_, err := play(t.Context(), line+"\n", "begin")
+		require.ErrorContains(t, err, "cannot read", line)
+	}
+}
+
+var (
+	requestForm = regexp.MustCompile(`^\d> (get|put|delete|scan|begin|commit|abort)(\s|$)`)
+	answerForm  = regexp.MustCompile(`^("|ok\b|absent\b|\d+ keys?\b|(conflict|error|serializable|snapshot):)`)
+)
+
 // play returns the lines of text that are not answers, each followed by the answer it gets now.
-func play(t *testing.T, text, begin string) (heard []string) {
+func play(ctx context.Context, text, begin string) (heard []string, err error) {
 	store := newMemory()
 	store.last = 7 // a real node's first entries are not commands
 	desks := map[string]*txn.Desk{}
 	for line := range strings.Lines(text) {
-		who, typed, isRequest := strings.Cut(line, "> ")
-		if isRequest = isRequest && len(who) == 1; !isRequest {
-			if strings.HasPrefix(line, "#") || line == "\n" {
-				heard = append(heard, line)
-			}
+		switch {
+		case strings.HasPrefix(line, "#") || line == "\n":
+			heard = append(heard, line)
 			continue
+		case answerForm.MatchString(line):
+			continue
+		case !requestForm.MatchString(line):
+			return nil, fmt.Errorf("cannot read %q: a request looks like “1> get alice”, and a comment begins with #", line)
 		}
+
+		who, typed, _ := strings.Cut(line, "> ")
 		if desks[who] == nil {
 			d := txn.NewDesk(plain{store}, store)
 			desks[who] = &d
 		}
-		if typed == "begin\n" {
+		if strings.TrimSpace(typed) == "begin" {
 			typed = begin
 		}
 		var answer bytes.Buffer
 		// Each line gets a shell of its own, which must not take the line for a whole script.
 		person := struct{ kv.Store }{desks[who]}
-		shell.Shell{Store: person, In: strings.NewReader(typed), Out: &answer, Verbs: desks[who].Verbs()}.Run(t.Context())
+		shell.Shell{Store: person, In: strings.NewReader(typed), Out: &answer, Verbs: desks[who].Verbs()}.Run(ctx)
+		if strings.Contains(answer.String(), "; usage: ") {
+			return nil, fmt.Errorf("cannot read %q: %s", line, &answer)
+		}
 		heard = append(heard, line, answer.String())
 	}
-	return heard
+	return heard, nil
 }
 
 // plain is the store as seen from outside a transaction.
