@@ -32,6 +32,7 @@ type result struct {
 	Exercise string `json:"exercise" xml:"classname,attr"`
 	Verdict  string `json:"verdict" xml:"status,attr"` // solved, same as ours, not yet, does not build, too slow, not judged
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
+	Commit   string `json:"commit,omitempty" xml:"-"` // the earlier version of the course that gave the verdict, if any
 }
 
 // junitSuite is a JUnit report, with a test case for each clone.
@@ -61,6 +62,7 @@ func grade(args []string) error {
 	asJSON := fs.Bool("json", false, "print a line of JSON for each clone")
 	junit := fs.String("junit", "", "also write a JUnit report to this `file`")
 	limit := fs.Duration("limit", 5*time.Minute, "how long judging one clone may take")
+	latest := fs.Bool("latest", false, "use only the tests of your last commit, even for work that was written for an earlier one")
 	fs.Usage = func() {
 		fmt.Fprintln(fs.Output(), gradeUsage)
 		fs.PrintDefaults()
@@ -99,11 +101,15 @@ func grade(args []string) error {
 		return err
 	}
 	defer func() { _, _ = sh("git worktree remove --force .build/grade") }()
-	judged := func(clone string) result { return judge(ctx, *limit, e, clone) }
 	fmt.Fprintln(os.Stderr, "Judging our own answer first, which builds what the others need …")
-	if r := judged(""); ctx.Err() == nil && r.Verdict != "solved" {
+	if r := runTests(ctx, noLimit, e, ""); ctx.Err() == nil && r.Verdict != "solved" {
 		return fmt.Errorf("on this machine our own answer is judged “%s”, so nobody else's can pass:\n%s", r.Verdict, r.Why)
 	}
+	judge := judgeByItsVersion
+	if *latest {
+		judge = judgeByLatest
+	}
+	judged := func(clone string) result { return judge(ctx, *limit, e, clone) }
 	return report(ctx, clones, judged, *asJSON, *junit)
 }
 
@@ -171,6 +177,9 @@ func report(ctx context.Context, clones []string, judged func(clone string) resu
 // late is the verdict on work that ran into the time limit.
 const late = "too slow"
 
+// noLimit is the time limit of a run that also waits until everything is built.
+const noLimit = 24 * time.Hour
+
 // output runs a script and returns what it prints. When limit has passed or ctx is done, it ends
 // the script and everything the script started, and tooLong says so.
 func output(ctx context.Context, limit time.Duration, script string, args ...string) (out, tooLong string, err error) {
@@ -200,41 +209,60 @@ func withoutGit(path string) bool {
 	return err == nil
 }
 
-// judge runs our tests and our harness on the exercise's package from a clone, or on our own
-// package if clone is empty. (A hunt may end in any package.)
-func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	r := result{Clone: clone, Exercise: e.ID, Verdict: "not yet"}
-	theirs, tested := e.Package, "./"+e.Package
-	if clone == "" {
-		limit = 24 * time.Hour // the first run also waits until everything is built
-	}
-	if e.Bug != nil {
-		theirs, tested = "steps", "./steps/"+e.Cell.Column[:2]+"-..."
-	}
-	if withoutGit(clone) {
-		r.Verdict, r.Why = "not judged", "This folder is not a git repository: ask for a clone or a bundle with the branch "+branches+e.ID+"."
+func notJudged(e exercise.Exercise, clone, format string, args ...any) result {
+	return result{Clone: clone, Exercise: e.ID, Verdict: "not judged", Why: fmt.Sprintf(format, args...)}
+}
+
+// judgeByLatest judges a clone's work by our last commit.
+func judgeByLatest(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
+	if r, fetched := fetch(e, clone); !fetched {
 		return r
 	}
-	if clone != "" {
-		clone, _ = filepath.Abs(clone)
-		found, err := fetchWork(clone, branches+e.ID, theirs)
-		if err != nil {
-			r.Verdict, r.Why = "not judged", fmt.Sprintf("Git cannot fetch this work: %v", err)
-			return r
-		}
-		if !found {
-			r.Why = fmt.Sprintf("There is no branch %s to judge.", branches+e.ID)
-			return r
-		}
-		copied, err := isCopied(e, theirs)
-		if err != nil {
-			r.Verdict, r.Why = "not judged", fmt.Sprintf("Git cannot compare this work with ours: %v", err)
-			return r
-		}
-		if copied {
-			r.Verdict = "same as ours"
-			return r
-		}
+	return judgeFetched(ctx, limit, e, clone)
+}
+
+// fetch makes a clone's work the FETCH_HEAD of .build/grade. If it cannot, it returns the verdict.
+func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
+	branch := branches + e.ID
+	if withoutGit(clone) {
+		return notJudged(e, clone, "This folder is not a git repository: ask for a clone or a bundle with the branch %s.", branch), false
+	}
+	path, _ := filepath.Abs(clone)
+	found, err := fetchBranch(path, branch)
+	if err != nil {
+		return notJudged(e, clone, "Git cannot fetch this work: %v", err), false
+	}
+	if !found {
+		return result{Clone: clone, Exercise: e.ID, Verdict: "not yet", Why: fmt.Sprintf("There is no branch %s to judge.", branch)}, false
+	}
+	return result{}, true
+}
+
+// judgeFetched puts the fetched work in place of the exercise's package, and judges it. (A hunt may end in any package.)
+func judgeFetched(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
+	theirs := e.Package
+	if e.Bug != nil {
+		theirs = "steps"
+	}
+	if _, err := sh(`git -C .build/grade restore --source=FETCH_HEAD --staged --worktree -- "$1/*.go" ":!*_test.go"`, theirs); err != nil {
+		return notJudged(e, clone, "Git cannot check out this work: %v", err)
+	}
+	copied, err := isCopied(e, theirs)
+	if err != nil {
+		return notJudged(e, clone, "Git cannot compare this work with ours: %v", err)
+	}
+	if copied {
+		return result{Clone: clone, Exercise: e.ID, Verdict: "same as ours"}
+	}
+	return runTests(ctx, limit, e, clone)
+}
+
+// runTests runs our tests and our harness on the code in .build/grade.
+func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
+	r := result{Clone: clone, Exercise: e.ID, Verdict: "not yet"}
+	tested := "./" + e.Package
+	if e.Bug != nil {
+		tested = "./steps/" + e.Cell.Column[:2] + "-..."
 	}
 	if e.Climb != nil {
 		if _, err := climb(".build/grade", e, 0); err != nil && !errors.Is(err, errBuild) {
@@ -261,8 +289,8 @@ func judge(ctx context.Context, limit time.Duration, e exercise.Exercise, clone 
 	return r
 }
 
-// fetchWork replaces our code below dir with that on a clone's branch, if the clone has that branch.
-func fetchWork(clone, branch, dir string) (found bool, err error) {
+// fetchBranch fetches a clone's branch, if the clone has that branch.
+func fetchBranch(clone, branch string) (found bool, err error) {
 	refs, err := sh(`git ls-remote "$1" "$2"`, clone, branch)
 	if err != nil || refs == "" {
 		return false, err
@@ -270,8 +298,7 @@ func fetchWork(clone, branch, dir string) (found bool, err error) {
 	// If a shallow clone lacks commits that we lack too, git fetches nothing, and calls that a success.
 	_, err = sh(`cd .build/grade
 		git fetch --quiet --no-tags "$1" "$2" 2>/dev/null || git fetch --quiet --no-tags "$1" "refs/remotes/origin/$2"
-		git rev-parse --quiet --verify FETCH_HEAD >/dev/null || { echo "the clone is shallow. In it, type: git fetch --unshallow"; exit 1; }
-		git restore --source=FETCH_HEAD --staged --worktree -- "$3/*.go" ":!*_test.go"`, clone, branch, dir)
+		git rev-parse --quiet --verify FETCH_HEAD >/dev/null || { echo "the clone is shallow. In it, type: git fetch --unshallow"; exit 1; }`, clone, branch)
 	return true, err
 }
 
