@@ -55,16 +55,17 @@ func (g *groupFlags) dial(level replication.Level, c client.Config) (*partition.
 
 // identify tells the book whose store this is.
 func (g *groupFlags) identify(uid int) {
-	namesCluster := false
-	g.flags.Visit(func(f *flag.Flag) { namesCluster = namesCluster || f.Name == "cluster" })
-	if namesCluster { // without the flag, a shell takes the name that its nodes have
+	given := map[string]bool{}
+	g.flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
+	if given["cluster"] { // without the flag, a shell takes the name that its nodes have
 		g.book.Identify(g.host.Cluster, "")
 	}
 
 	// Nodes that were started one by one may be on several machines, where user IDs differ.
 	startedByHand := g.serves && !g.host.WithParent
 	if !startedByHand {
-		g.book.IdentifyUser(strconv.Itoa(uid), !namesCluster)
+		namesStore := given["cluster"] || given["connect"]
+		g.book.IdentifyUser(strconv.Itoa(uid), !namesStore)
 	}
 }
 

@@ -23,11 +23,11 @@
 // without that flag takes the name from the first node that answers.
 //
 // The nodes that a shell starts with -group also refuse the groups of the machine's other users, and their
-// shells with -group, unless those were given -cluster. Nodes that you start with -serve make no such
-// difference. Nor is curl refused, or a shell that has only -connect.
+// shells, unless those already belong to the same store or were given -cluster. Nodes that you start
+// with -serve make no such difference. Nor is curl refused, or a shell with -connect.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and
-// keep that in their logs. For lost disks, restored copies and upgrades, see docs/backup.md.
+// keep that in their logs. For lost disks and restored copies, see docs/backup.md; for upgrades, docs/upgrading.md.
 //
 // "dump -dir DIR" prints the log of a node that is not running.
 package command

@@ -47,11 +47,13 @@ func TestAShellAndItsNodesKeepToTheirUserUnlessTheyNameACluster(t *testing.T) {
 		"a shell":               {user: "1000"},
 		"a shell's node":        {serves: true, withParent: true, user: "1000"},
 		"a shell with -cluster": {flags: []string{"-cluster", "ours"}},
+		"a shell with -connect": {flags: []string{"-connect", "URL"}},
 		"a node by hand":        {serves: true},
 	} {
 		g := &groupFlags{serves: c.serves, host: &host.Flags{WithParent: c.withParent}, book: partition.NewBook(nil)}
 		g.flags = flag.NewFlagSet(name, flag.ContinueOnError)
 		g.flags.StringVar(&g.host.Cluster, "cluster", "08-transactions", "")
+		g.flags.String("connect", "", "")
 		require.NoError(t, g.flags.Parse(c.flags))
 		g.identify(1000)
 

@@ -97,6 +97,7 @@ func (b *Book) askAll(ctx context.Context) {
 	if ctx.Err() == nil { // otherwise silence says nothing about the nodes
 		b.asked = time.Now()
 		b.learn(reports)
+		b.learnStore(reports)
 	}
 }
 

@@ -60,7 +60,7 @@ func (b *Book) Foreign(address string) bool {
 	return b.foreign[address]
 }
 
-// Wrap returns a transport whose requests name the book's cluster, and perhaps its user.
+// Wrap returns a transport whose requests name the book's cluster, and perhaps its user and its store.
 func (b *Book) Wrap(t http.RoundTripper) http.RoundTripper { return clusterTransport{t, b} }
 
 type clusterTransport struct {
@@ -79,6 +79,7 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	r.Header.Set(clusterHeader, t.book.clusterName())
 	if t.book.onlyOwn {
 		r.Header.Set(userHeader, t.book.user)
+		r.Header.Set(storeHeader, t.book.storeName())
 	}
 	resp, err := t.inner.RoundTrip(r)
 	if err == nil {

@@ -3,6 +3,7 @@
 package addressbook_test
 
 import (
+	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"zeyrho/harness/lab/memnet"
 	"zeyrho/steps/08-transactions/internal/addressbook"
+	"zeyrho/steps/08-transactions/rebalance"
 )
 
 func TestANodeRefusesOnlyRequestsForAnotherUser(t *testing.T) {
@@ -44,6 +46,45 @@ func TestANodeRefusesOnlyRequestsForAnotherUser(t *testing.T) {
 				require.Equal(t, c.refused, client.Foreign(strings.TrimPrefix(at, "http://")), "is the node known to be foreign?")
 				require.Equal(t, c.refused, client.CheckUser("b") != nil, "is the group known to be another user's?")
 				require.Equal(t, c.refused, resp.Header.Get("Cluster") == "", "a client must not take the name of another user's cluster")
+			})
+		})
+	}
+}
+
+func TestAShellReachesAnotherUsersGroupOnlyInItsOwnStore(t *testing.T) {
+	in := func(store string) rebalance.State {
+		return rebalance.State{Group: "a", Layout: rebalance.Layout{Store: store, Groups: []rebalance.Group{{Name: "a"}}}}
+	}
+	for name, c := range map[string]struct {
+		own, other rebalance.State
+		served     bool
+	}{
+		"one store":                     {own: in("S"), other: in("S"), served: true},
+		"one store without an identity": {own: in(""), other: in(""), served: true},
+		"two stores":                    {own: in("S"), other: in("T")},
+		"the shell's group is new":      {other: in("")},
+		"the other group is new":        {own: in("S")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				serve := func(user, group string, state rebalance.State) (url string) {
+					node := addressbook.New()
+					node.IdentifyUser(user, true)
+					node.IdentifyStore(state)
+					report := func(w http.ResponseWriter, _ *http.Request) {
+						w.Header().Set("Connection", "close")
+						_ = json.NewEncoder(w).Encode(map[string]any{"group": group, "state": state})
+					}
+					return memnet.Server(t, node.Guard(http.HandlerFunc(report))).URL
+				}
+
+				shell := addressbook.New()
+				shell.UseDialer(memnet.Dial)
+				shell.IdentifyUser("1000", true)
+				shell.Enter("a", serve("1000", "a", c.own))
+				require.NotEmpty(t, shell.Living(t.Context(), "a"))
+				shell.Enter("b", serve("1001", "b", c.other))
+				require.Equal(t, c.served, shell.Living(t.Context(), "b") != "")
 			})
 		})
 	}
