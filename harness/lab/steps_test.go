@@ -116,3 +116,16 @@ n2 led; _, in term _, after _
 		})
 	}
 }
+
+func TestKillSaysNoLeaderOnlyWhereALeaderNeedsAQuorum(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "step")
+	out, err := exec.Command("go", "build", "-o", program, "../../steps/07-failover").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	for mode, want := range map[string]string{"any": "leads now", "leases": "no leader: 1 of 3 is not a quorum"} {
+		step := exec.CommandContext(t.Context(), program, "-failover", "controlplane", "-mode", mode, "-dir", t.TempDir())
+		step.Stdin = strings.NewReader("put a 1\nkill 2\nkill leader\n")
+		out, err := step.CombinedOutput()
+		require.NoError(t, err, "%s", out)
+		require.Contains(t, string(out), want)
+	}
+}
