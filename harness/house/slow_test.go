@@ -26,10 +26,13 @@ func TestSlowTestsRunOnlyWhenAskedFor(t *testing.T) {
 	const failsIfItRuns = `package p
 
 import (
+	"flag"
 	"testing"
 
 	"zeyrho/harness/lab/slow"
 )
+
+var _ = flag.String("dist", "", "")
 
 func TestMain(m *testing.M) { slow.Run(m) }
 func TestIt(t *testing.T)   { t.Fatal("it ran; full:", slow.Full()) }
@@ -47,6 +50,7 @@ func TestIt(t *testing.T)   { t.Fatal("it ran; full:", slow.Full()) }
 		{"SLOW=1 go test ./harness/simulate", "it ran; full: false"},
 		{"FULL=1 go test ./harness/simulate", "it ran; full: true"},
 		{"go test ./harness/simulate -run It", "it ran; full: false"},
+		{"go test ./harness/simulate -dist DIR", "it ran; full: false"},
 		{"make check PARTS=simulator", "it ran; full: false"},
 		{"make check PARTS=simulator FULL=1", "it ran; full: true"},
 	} {

@@ -51,3 +51,30 @@ func TestACheckThatCouldNotLookDoesNotPass(t *testing.T) {
 		assert.NotZero(t, status, "%s: %s", line, said)
 	}
 }
+
+func TestAFailedBuildBlamesTheReaderOnlyForAChange(t *testing.T) {
+	dir := tinyCourse(t, map[string]string{"steps/01-map/main.go": "package main\n\nimport _ \"missing\"\n"})
+	said, status := typeInCourse(t, dir, "git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm x; make fresh-1")
+	assert.NotZero(t, status)
+	assert.Regexp(t, `steps/01-map cannot be built.*\nType make doctor`, said, "the step is built before its data is deleted")
+	assert.NotContains(t, said, "changed")
+
+	said, _ = typeInCourse(t, dir, "echo slip >>steps/01-map/main.go; make run-1")
+	assert.Contains(t, said, "what you have changed")
+	said, _ = typeInCourse(t, dir, "GOOS=windows sh harness/scripts/run.sh ./steps/01-map")
+	assert.Contains(t, said, "WSL2")
+}
+
+func TestALeftoverGOARCHIsNamed(t *testing.T) {
+	said, status := typeInCourse(t, tinyCourse(t, nil), "GOARCH=wasm make run-1")
+	assert.NotZero(t, status)
+	assert.Contains(t, said, "unset GOOS GOARCH")
+}
+
+func TestOnlyABrokenCCompilerTurnsCgoOff(t *testing.T) {
+	dir := tinyCourse(t, map[string]string{"show.mk": "show: ; @go env CGO_ENABLED\n"})
+	for cc, want := range map[string]string{"true": "1\n", "false": "0\n"} {
+		said, _ := typeInCourse(t, dir, "CGO_ENABLED=1 CC="+cc+" make -f Makefile -f show.mk show")
+		assert.Equal(t, want, said, cc)
+	}
+}

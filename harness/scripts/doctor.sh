@@ -78,6 +78,16 @@ golang() {
 		note 'Get a current one from https://go.dev/dl/.'
 		return
 	fi
+	trouble=$(sh harness/scripts/cross-compiling.sh)
+	if [ -n "$trouble" ]; then
+		bad build "$trouble"
+		return
+	fi
+	if [ "$(sh harness/scripts/c-compiler.sh)" = broken ]; then
+		export CGO_ENABLED=0
+		could C "$(go env CC) cannot compile. Debian, Ubuntu: sudo apt-get install libc6-dev"
+		note 'make does without it. Before you type go commands yourself: export CGO_ENABLED=0'
+	fi
 	if builds 'building step 01' ./steps/01-map; then
 		good build 'step 01 builds, with the libraries that it needs'
 	else
@@ -113,7 +123,7 @@ settings() {
 		note "GOFLAGS=$(go env GOFLAGS) is for another project. Type: unset GOFLAGS; go env -u GOFLAGS"
 		;;
 	esac
-	if grep -qE 'dial tcp|lookup|timeout|proxy' "$said"; then
+	if grep -qE 'dial tcp|lookup|timeout|proxy|GOPROXY' "$said"; then
 		note 'The libraries have to be downloaded once. Is there a network? Does "go env GOPROXY" name a proxy that you may use?'
 	fi
 }
@@ -138,6 +148,7 @@ tools() {
 repository() {
 	if [ ! -e .git ]; then
 		could .git 'not in this folder: exercises and hunts need it, to keep your work on branches'
+		note 'Nor can git restore undo your edits to a step: copy a file before you break it.'
 		note 'Use git clone instead of a download. Without a network, make exercise-1.1 says what to type.'
 	elif git rev-parse --verify HEAD >/dev/null 2>&1; then
 		good .git 'exercises and hunts keep your work on its branches'
@@ -187,6 +198,7 @@ syncs() {
 	*)
 		bad harness 'does not run. Go says:'
 		head -n 6 "$said" | sed 's/^/      /'
+		settings
 		;;
 	esac
 }
@@ -263,5 +275,5 @@ fi
 if [ $exercises = yes ]; then
 	echo 'Everything you need is here.'
 else
-	echo 'The steps have everything they need. Exercises and hunts do not: see .git above.'
+	echo 'The steps run and can be tested. Exercises, hunts and git restore need more: see .git above.'
 fi

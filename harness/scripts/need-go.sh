@@ -22,3 +22,9 @@ case $version in
 	[ "$got" -ge "$want" ] || refuse "Go 1.$got is too old"
 	;;
 esac
+
+trouble=$(sh "$(dirname "$0")/cross-compiling.sh")
+if [ -n "$trouble" ]; then
+	echo "$trouble" >&2
+	exit 1
+fi

@@ -5,6 +5,7 @@
 # sends requests through a broken client would blame a store that is right. So on an exercise's branch, they
 # are built from a copy of the commit that the exercise began from.
 
+. "$here/build-failure.sh"
 . "$here/clock.sh"
 . "$here/output.sh"
 
@@ -64,6 +65,7 @@ build_program() { # TITLE, PACKAGE, NAME, FLAGS...: builds $programs/NAME, or en
 	shift
 	clock "building $1:" compile "$@" && return
 	printf '%s\n' '' "$title cannot be built from $origin. The lines above say why." 'This says nothing about your store.' >&2
+	explain_build_failure >&2
 	exit 3 # as when the judge itself cannot work; 1 would mean a broken guarantee
 }
 

@@ -1,18 +1,24 @@
 #!/bin/sh
-# usage: run.sh PACKAGE [ARGUMENTS]
+# usage: run.sh [-n] PACKAGE [ARGUMENTS]
 # Builds a program and runs it. "go run" does the same, but it is silent while it builds,
-# and its exit status is always 0 or 1.
+# and its exit status is always 0 or 1. With -n, the program is only built.
 set -eu
 
 . "$(dirname "$0")/build-failure.sh"
 . "$(dirname "$0")/clock.sh"
 . "$(dirname "$0")/output.sh"
+only_build=false
+if [ "$1" = -n ]; then
+	only_build=true
+	shift
+fi
 program=$build/$(basename "$1")
 if ! clock "building ${1#./}:" with_less_gc go build -o "$program" "$1"; then
 	printf '\n%s\n' "${1#./} cannot be built. The lines above say why." >&2
 	explain_build_failure >&2
 	exit 1
 fi
+if $only_build; then exit; fi
 shift
 terminal=$(stty -g 2>/dev/null) || exec "$program" "$@"
 

@@ -43,13 +43,14 @@ func enterTinySite(t *testing.T) {
 		t.Skip("needs mkdocs")
 	}
 	files := map[string]string{
-		"go.mod":                      "module zeyrho\n\ngo 1.26\n",
-		"mkdocs.yml":                  "site_name: x\ndocs_dir: !ENV [SITE_DOCS, docs]\nhooks: [harness/site/mkdocs_hook.py]\n",
-		"docs/index.md":               "as written",
-		"harness/main.go":             harnessThatCopies,
-		"harness/site/mkdocs_hook.py": testdir.Text(t, "mkdocs_hook.py"),
-		"harness/scripts/need-go.sh":  testdir.Text(t, "../scripts/need-go.sh"),
-		"broken/go":                   "#!/bin/sh\nexit 1\n",
+		"go.mod":                             "module zeyrho\n\ngo 1.26\n",
+		"mkdocs.yml":                         "site_name: x\ndocs_dir: !ENV [SITE_DOCS, docs]\nhooks: [harness/site/mkdocs_hook.py]\n",
+		"docs/index.md":                      "as written",
+		"harness/main.go":                    harnessThatCopies,
+		"harness/site/mkdocs_hook.py":        testdir.Text(t, "mkdocs_hook.py"),
+		"harness/scripts/need-go.sh":         testdir.Text(t, "../scripts/need-go.sh"),
+		"harness/scripts/cross-compiling.sh": "",
+		"broken/go":                          "#!/bin/sh\nexit 1\n",
 	}
 	t.Chdir(t.TempDir())
 	for name, text := range files {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"syscall"
 
 	"zeyrho/steps/02-concurrency/place"
@@ -27,9 +28,24 @@ func CheckGroup(step, group string) error {
 	return errors.New("only step 8 has groups: GROUP=a and GROUP=b")
 }
 
+// checkAcks returns an error unless the three nodes of a new cluster can start with this value of ACKS, which may be empty.
+func checkAcks(step, acks string) error {
+	disks, _ := strconv.Atoi(acks) // 0 if it is not a number
+	switch {
+	case acks == "":
+		return nil
+	case step != "05" && step != "06":
+		return errors.New("only steps 5 and 6 take ACKS. Nothing was deleted")
+	case acks == "async", acks == "majority", acks == "all", 1 <= disks && disks <= 3:
+		return nil
+	}
+	return fmt.Errorf("ACKS=%s: it must be async, majority, all, or 1 to 3 disks. Nothing was deleted", acks)
+}
+
 // Remove deletes the data of a step, such as "08", or of one of its groups. It tells out what it deleted.
-func Remove(step, group string, out io.Writer) error {
-	if err := CheckGroup(step, group); err != nil {
+// It deletes nothing if run-N would then refuse the group or acks.
+func Remove(step, group, acks string, out io.Writer) error {
+	if err := errors.Join(CheckGroup(step, group), checkAcks(step, acks)); err != nil {
 		return err
 	}
 	paths := dataOf(step, group)

@@ -43,7 +43,7 @@ func TestOnlyTheStepsOwnDataIsRemoved(t *testing.T) {
 		for _, name := range names {
 			mkdir(t, dir, name, "n1")
 		}
-		require.NoError(t, fresh.Remove(c.step, c.group, io.Discard))
+		require.NoError(t, fresh.Remove(c.step, c.group, "", io.Discard))
 		for _, name := range names {
 			_, err := os.Stat(filepath.Join(dir, name, "n1"))
 			assert.Equal(t, name == c.removed, err != nil, "step %s, group %q: %s", c.step, c.group, name)
@@ -53,7 +53,7 @@ func TestOnlyTheStepsOwnDataIsRemoved(t *testing.T) {
 
 func TestAGroupThatCannotRunRemovesNothing(t *testing.T) {
 	backup := mkdir(t, home(t), "08-backup")
-	assert.ErrorContains(t, fresh.Remove("08", "backup", io.Discard), "GROUP=a and GROUP=b")
+	assert.ErrorContains(t, fresh.Remove("08", "backup", "", io.Discard), "GROUP=a and GROUP=b")
 	assert.DirExists(t, backup)
 }
 
@@ -61,7 +61,7 @@ func TestTheStepDoesNotFallBackOnOlderData(t *testing.T) {
 	usual := mkdir(t, home(t), "04")
 	older := mkdir(t, os.TempDir(), fmt.Sprintf("zeyrho-04-%d", os.Getuid()))
 	var said strings.Builder
-	require.NoError(t, fresh.Remove("04", "", &said))
+	require.NoError(t, fresh.Remove("04", "", "", &said))
 	assert.Equal(t, "removed: "+usual+"\nremoved: "+older+"\n", said.String())
 	assert.NoDirExists(t, usual)
 	assert.NoDirExists(t, older)
@@ -76,11 +76,11 @@ func TestALockedDirectoryKeepsAllItsData(t *testing.T) {
 		lock, err := d.Lock()
 		require.NoError(t, err)
 
-		assert.ErrorContains(t, fresh.Remove("07", "", io.Discard), "end it first", locked)
+		assert.ErrorContains(t, fresh.Remove("07", "", "", io.Discard), "end it first", locked)
 		assert.DirExists(t, other)
 
 		require.NoError(t, lock.Close())
-		require.NoError(t, fresh.Remove("07", "", io.Discard))
+		require.NoError(t, fresh.Remove("07", "", "", io.Discard))
 		assert.NoDirExists(t, other)
 	}
 }
@@ -103,14 +103,35 @@ func TestARunningStepKeepsItsData(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, answer, "ok")
 
-		assert.ErrorContains(t, fresh.Remove(program[:2], "", io.Discard), "end it first", program)
+		assert.ErrorContains(t, fresh.Remove(program[:2], "", "", io.Discard), "end it first", program)
 		_, err = os.Stat(path)
 		assert.NoError(t, err)
 
 		require.NoError(t, typed.Close())
 		require.NoError(t, shell.Wait())
-		require.NoError(t, fresh.Remove(program[:2], "", io.Discard))
+		require.NoError(t, fresh.Remove(program[:2], "", "", io.Discard))
 		_, err = os.Stat(path)
 		assert.ErrorIs(t, err, os.ErrNotExist)
+	}
+}
+
+func TestNothingIsDeletedForAStartThatWouldRefuseItsAcks(t *testing.T) {
+	for _, c := range []struct {
+		step, acks string
+		refused    bool
+	}{
+		{"05", "async", false}, {"05", "3", false}, {"06", "all", false}, {"06", "majority", false},
+		{"05", "asnyc", true}, {"05", "4", true}, {"06", "0", true}, {"04", "async", true}, {"07", "async", true},
+	} {
+		state := t.TempDir()
+		t.Setenv("XDG_STATE_HOME", state)
+		t.Setenv("TMPDIR", state)
+		data := filepath.Join(state, "zeyrho", c.step)
+		require.NoError(t, os.MkdirAll(data, 0o700))
+
+		err := fresh.Remove(c.step, "", c.acks, io.Discard)
+		assert.Equal(t, c.refused, err != nil, "%v: %v", c, err)
+		_, err = os.Stat(data)
+		assert.Equal(t, c.refused, err == nil, "%v: is the data still there?", c)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -17,10 +18,10 @@ import (
 func Full() bool { return os.Getenv("FULL") != "" }
 
 // Run replaces m.Run in the TestMain of a slow package. It runs the tests only with SLOW=1 or FULL=1, or if the
-// command line picks some by name.
+// command line picks some by name or has one of the package's own flags.
 func Run(m *testing.M) (status int) {
 	flag.Parse() //revive:disable-line:deep-exit only a TestMain calls this, and that is the main of a test
-	if os.Getenv("SLOW") != "" || Full() || picksByName() {
+	if os.Getenv("SLOW") != "" || Full() || picksByName() || hasOwnFlag() {
 		return m.Run()
 	}
 
@@ -37,4 +38,9 @@ func picksByName() bool {
 		}
 	}
 	return false
+}
+
+func hasOwnFlag() (has bool) {
+	flag.Visit(func(f *flag.Flag) { has = has || !strings.HasPrefix(f.Name, "test.") })
+	return has
 }
