@@ -2,6 +2,8 @@
 package cluster05
 
 import (
+	"cmp"
+
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/replication"
@@ -10,17 +12,20 @@ import (
 
 // Usage gives the verbs that this step adds to those of script.Line.
 const Usage = `
-cluster [nodes=NODES] [acks=ACKS] [cold]
-    start again with new nodes, of which n1 leads
+cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]
+    start again with new nodes, of which n1 leads; batch: bytes per message
 `
 
 // Begin returns the world that the verb "cluster" asks for.
 func Begin(d script.Line) *script.World {
-	return New(d.Nodes(), d.Acks())
+	return newWorld(d.Nodes(), d.Acks(), d.Number("batch"))
 }
 
 // New returns nodes that have not been started.
-func New(nodes, acks int) *script.World {
+func New(nodes, acks int) *script.World { return newWorld(nodes, acks, 0) }
+
+// newWorld is New with a Replication.Batch; 0 means the usual size.
+func newWorld(nodes, acks, batch int) *script.World {
 	return script.New(nodes, script.Recipe{Usage: Usage, Open: func(m *script.Member, first bool) (*script.Node, error) {
 		c := store.Config{Self: m.ID, Replication: replication.Config{Peers: m.Others(), Acks: acks}}
 		if first {
@@ -30,6 +35,7 @@ func New(nodes, acks int) *script.World {
 		if err != nil {
 			return nil, err
 		}
+		n.Replication.Batch = cmp.Or(batch, n.Replication.Batch)
 		return &script.Node{Node: &n.Node, Replication: n.Replication, Promote: n.Replication.Promote}, nil
 	}})
 }

@@ -17,8 +17,9 @@ import (
 
 // Usage gives the verbs that this step adds to those of script.Line.
 const Usage = `
-cluster [nodes=NODES] [acks=ACKS] [every=NUMBER] [keep=NUMBER] [cold]
-    start again with new nodes; every: the bytes of log between snapshots
+cluster [nodes=NODES] [acks=ACKS] [every=NUMBER] [keep=NUMBER] [space=COUNT] [cold]
+    start again with new nodes; every: the bytes of log between snapshots;
+    space: the bytes that fit on a disk
 join ID
 add NODE ID ADDRESS [unsynced]
     one more node starts, as a learner; an operator tells NODE about it
@@ -27,8 +28,9 @@ table|files NODE
 damage NODE
     a byte of its snapshot changes on the disk
 hold NODE
-work NODE [begun]
-    its work on a snapshot waits, or is done; begun: it hears so next time
+work NODE [begun] [last]
+    its work on a snapshot waits, or is done; begun: it hears so next time;
+    last: its newest job, not its oldest
 `
 
 // Begin returns the world that the verb "cluster" asks for.
@@ -36,7 +38,9 @@ func Begin(d script.Line) *script.World {
 	c := store.Config{SegmentSize: 512}
 	c.Replication.Acks = d.Acks()
 	c.Catchup.Every, c.Catchup.Keep = int64(d.Number("every")), uint64(d.Number("keep"))
-	return New(d.Nodes(), c).World
+	w := New(d.Nodes(), c)
+	w.space = d.Number("space")
+	return w.World
 }
 
 // Cluster is a world of nodes of this step.
@@ -44,6 +48,7 @@ type Cluster struct {
 	*script.World
 	config store.Config // shared by all nodes; see open for what differs
 	voters int          // how many nodes are voters; the others join
+	space  int          // how many bytes fit on a disk; 0 means no limit
 	parts  map[node.ID]*part
 }
 
@@ -75,13 +80,26 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	c.Catchup.Join = int(m.ID) > w.voters
 	c.Catchup.Table = func(id node.ID, peer string) { p.table[id] = peer }
 	c.Replication.Peers = slices.DeleteFunc(m.Others(), func(id node.ID) bool { return int(id) > w.voters })
-	n, err := store.Open(c, m, m.Disk)
+	n, err := store.Open(c, m, limitedDisk{m.Disk, w.space})
 	if err != nil {
 		return nil, err
 	}
 	p.Catchup, p.first = n.Catchup, n.Log.First()
 	w.parts[m.ID] = p
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Catchup.Promote}, nil
+}
+
+// limitedDisk is full once its files have more than space bytes, unless space is 0.
+type limitedDisk struct {
+	*script.Memory
+	space int
+}
+
+func (d limitedDisk) Free() int64 {
+	if d.space > 0 && d.Used() > d.space {
+		return 0
+	}
+	return d.Memory.Free()
 }
 
 // changed reports what happened to a node's snapshots in a turn.
@@ -184,12 +202,17 @@ func (w *Cluster) work(s script.Line, m *script.Member) error {
 	if m.Node == nil || len(m.Work) == 0 {
 		return fmt.Errorf("%v has started no work", m.ID)
 	}
-	work := m.Work[0]
+	i := 0
+	if s.Has("last") {
+		i = len(m.Work) - 1
+	}
+	work := m.Work[i]
 	if work.Do != nil {
 		work.Do()
 	}
-	if m.Work[0].Do = nil; !s.Has("begun") {
-		m.Work = m.Work[1:]
+	m.Work[i].Do = nil
+	if !s.Has("begun") {
+		m.Work = slices.Delete(m.Work, i, i+1)
 		w.Turn(m, work.Done)
 	}
 	return nil
