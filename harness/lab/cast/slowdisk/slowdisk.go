@@ -1,0 +1,77 @@
+// Package slowdisk answers: what does the disk do during a story, and what if it stops halfway?
+package slowdisk
+
+import (
+	"bytes"
+	"slices"
+
+	"zeyrho/harness/lab/cast"
+	"zeyrho/harness/simdisk"
+)
+
+// Disk is a simulated disk whose syncs can be held up.
+type Disk struct {
+	*simdisk.Disk
+	Syncing *cast.Pause // reached when a sync has begun and has made nothing safe yet
+
+	cast *cast.Cast
+}
+
+// New returns an empty disk.
+func New(c *cast.Cast) *Disk { return wrap(c, simdisk.New()) }
+
+func wrap(c *cast.Cast, d *simdisk.Disk) *Disk { return &Disk{d, c.NewPause(), c} }
+
+// Watch shows every later write and sync in the story.
+func (d *Disk) Watch() {
+	d.Before = func(op simdisk.Op) {
+		if d.cast.T.Context().Err() != nil {
+			return // the story is over, and its store is closing
+		}
+		switch op.Kind {
+		case simdisk.Append:
+			d.cast.Show("disk: write %d bytes at offset %d", op.Size, op.Off)
+		case simdisk.Truncate:
+			d.cast.Show("disk: cut the file to %d bytes", op.Off)
+		case simdisk.Sync:
+			d.cast.Show("disk: sync")
+			d.Syncing.Here()
+		}
+	}
+}
+
+// FailNextWrite makes the next write run out of space after 20 bytes.
+func (d *Disk) FailNextWrite() {
+	d.Faults = []simdisk.Fault{{At: d.Ops() + 1, Kind: simdisk.NoSpace, Keep: 20}}
+}
+
+// FailNextSync makes the sync of the next write fail as on Linux: a second sync succeeds, and writes nothing.
+func (d *Disk) FailNextSync() {
+	d.Faults = []simdisk.Fault{{At: d.Ops() + 2, Kind: simdisk.FailedSync}}
+}
+
+// Killed returns the disk as the next process finds it after kill -9.
+func (d *Disk) Killed() *Disk { return wrap(d.cast, d.Clone()) }
+
+// Powerless returns the disk after a power failure that has taken everything unsynced.
+func (d *Disk) Powerless() *Disk { return wrap(d.cast, d.After(nil)) }
+
+// Torn returns the disk after a power failure that has taken half of the last file's unsynced bytes.
+func (d *Disk) Torn() *Disk {
+	name := slices.Max(d.Names())
+	safe, written := len(d.After(nil).Bytes(name)), len(d.Bytes(name))
+	after := d.Killed()
+	after.CutTo(name, int64(safe+written)/2)
+	return after
+}
+
+// Garbled is like Killed, but one bit has flipped where a file holds text.
+func (d *Disk) Garbled(text string) *Disk {
+	after := d.Killed()
+	for _, name := range d.Names() {
+		if at := bytes.Index(d.Bytes(name), []byte(text)); at >= 0 {
+			after.Flip(name, int64(at), 0)
+		}
+	}
+	return after
+}

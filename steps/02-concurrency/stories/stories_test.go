@@ -1,0 +1,123 @@
+// The stories of step 02, in the order of its page. make trace-2 plays them in slow motion.
+package stories_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"zeyrho/harness/lab/cast"
+	"zeyrho/harness/lab/story"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/02-concurrency/locked"
+)
+
+func TestWriteWaits(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A write comes during a read",
+		Rule:     "A write waits until nobody else is using the map.",
+		Function: "locked.Map.Do",
+		Read:     "steps/02-concurrency/README.md#a-write-holds-the-lock-alone",
+		Without:  "harness/zoo/bugs/02w1-write-without-lock.diff",
+	}, func(c *cast.Cast) {
+		slow := newSlowLocks(c)
+		s := locked.NewMapWith(slow.newLock())
+		c.Say("Bob's goroutine will be paused in the middle of his scan.")
+		slow.holding.Arm()
+		c.Ask("Bob", cast.Scan(s, kv.Range{Prefix: "seat"}))
+		c.Say("A Go map that changes during a read can crash the process. Does Alice wait?")
+		c.Ask("Alice", cast.Write(s.Do, kv.Put("seat", []byte("Alice"))))
+		c.Expect("Alice", "nothing")
+		c.Then("Bob's goroutine goes on", slow.holding.Resume)
+		c.Expect("Alice", "ok")
+	})
+}
+
+func TestCheckThenAct(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two goroutines want the last seat",
+		Rule:     "A condition is checked and its write is made without releasing the lock.",
+		Function: "locked.Map.Do",
+		Read:     "steps/02-concurrency/README.md#a-write-holds-the-lock-alone",
+		Without:  "harness/zoo/bugs/02b-check-then-write.diff",
+	}, func(c *cast.Cast) {
+		slow := newSlowLocks(c)
+		s := locked.NewMapWith(slow.newLock())
+		c.Say("Alice's goroutine will be paused as soon as it releases the lock.")
+		slow.released.Arm()
+		c.Ask("Alice", cast.Write(s.Do, cast.Book("seat", "Alice")))
+		c.Ask("Bob", cast.Write(s.Do, cast.Book("seat", "Bob")))
+		c.Then("Alice's goroutine goes on", slow.released.Resume)
+		c.Expect("Bob", "ok", "conflict")
+		if strings.HasPrefix(c.Heard("Bob"), "ok") {
+			c.Expect("Alice", "conflict")
+		} else {
+			c.Expect("Alice", "ok")
+		}
+	})
+}
+
+func TestReadWaits(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A read comes during a write",
+		Rule:     "A read waits until no write is under way.",
+		Function: "locked.Map.Get",
+		Read:     "steps/02-concurrency/README.md#reads-share-it",
+		Without:  "steps/02-concurrency/stories/without/read-waits.diff",
+	}, func(c *cast.Cast) {
+		slow := newSlowLocks(c)
+		s := locked.NewMapWith(slow.newLock())
+		c.Say("Alice's goroutine will be paused in the middle of her put.")
+		slow.holding.Arm()
+		c.Ask("Alice", cast.Write(s.Do, kv.Put("seat", []byte("Alice"))))
+		c.Say("Reading a half-changed Go map can crash the process. Does Bob wait?")
+		c.Ask("Bob", cast.Get(s, "seat"))
+		c.Expect("Bob", "nothing")
+		c.Then("Alice's goroutine goes on", slow.holding.Resume)
+		c.Expect("Bob", `"Alice"`, "not found")
+		c.Ask("Alice", cast.Write(s.Do, kv.Delete("seat")))
+		c.Expect("Alice", "ok")
+	})
+}
+
+func TestAllStripes(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A booking moves during a scan",
+		Rule:     "A page shows all stripes at one instant.",
+		Function: "locked.Sharded.Scan",
+		Read:     "docs/inside/02-concurrency.md#many-locks-instead-of-one",
+		Without:  "steps/02-concurrency/stories/without/all-stripes.diff",
+	}, func(c *cast.Cast) {
+		slow := newSlowLocks(c)
+		s := locked.NewShardedWith(2, slow.newLock)
+		c.Ask("Alice", cast.Write(s.Do, cast.Book("A1", "Alice")))
+		c.Say("Bob's goroutine will be paused as soon as it releases a lock.")
+		slow.released.Arm()
+		c.Ask("Bob", cast.Scan(s, kv.Range{Prefix: "A"}))
+		c.Say("Alice moves to A2, in the other stripe. She books first, so she is never without a seat.")
+		c.Ask("Alice", cast.Write(s.Do, cast.Book("A2", "Alice")))
+		if c.Heard("Alice") != "nothing" {
+			c.Ask("Alice", cast.Write(s.Do, kv.Delete("A1")))
+		}
+		c.Then("Bob's goroutine goes on", slow.released.Resume)
+		c.Expect("Bob", "[A1] and no more", "[A1 A2] and no more", "[A2] and no more")
+	})
+}
+
+func TestSharedFile(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two maps share one log",
+		Rule:     "A process applies what is new in the log before it reads its own map.",
+		Function: "mapped.Store.read",
+		Read:     "docs/02-processes.md#a-log-in-a-file",
+		Without:  "harness/zoo/bugs/02w2-read-without-replay.diff",
+	}, func(c *cast.Cast) {
+		file := filepath.Join(c.T.TempDir(), "seats.kv")
+		c.Say("Alice and Bob open the same file, each with a map of their own.")
+		hers, his := openFile(c.T, file), openFile(c.T, file)
+		c.Ask("Alice", cast.Write(hers.Do, cast.Book("seat", "Alice")))
+		c.Expect("Alice", "ok")
+		c.Ask("Bob", cast.Get(his, "seat"))
+		c.Expect("Bob", `"Alice"`)
+	})
+}

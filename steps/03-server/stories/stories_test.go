@@ -1,0 +1,192 @@
+// The stories of step 03, in the order of its page. make trace-3 plays them in slow motion.
+package stories_test
+
+import (
+	"context"
+	"testing"
+
+	"zeyrho/harness/lab/cast"
+	"zeyrho/harness/lab/story"
+	"zeyrho/steps/01-map/kv"
+)
+
+func TestLostReply(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A reply is lost",
+		Rule:     "A retry gets the first answer, and is not applied again.",
+		Function: "session.Store.DoOnce",
+		Read:     "steps/03-server/README.md#apply-a-request-once",
+		Without:  "harness/zoo/bugs/03w1-answer-not-recorded.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		c.Ask("Alice", s.losingReply(booking))
+		c.Say("The network loses the reply, so Alice sends the same request again.")
+		c.Ask("Alice", booking)
+		c.Expect("Alice", "ok, version 1")
+	})
+}
+
+func TestEarlyRetry(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A retry catches up with the first copy",
+		Rule:     "A retry waits while its first copy is under way.",
+		Function: "session.Store.lookUp",
+		Read:     "steps/03-server/README.md#a-retry-comes-early",
+		Without:  "steps/03-server/stories/without/early-retry.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		c.Say("The map is slow to return its result, and Alice loses patience.")
+		s.slow.Arm()
+		c.Ask("Alice", booking)
+		c.Ask("Alice", booking)
+		c.Then("the map returns its first result", s.slow.Resume)
+		c.Expect("Alice", "ok, version 1")
+	})
+}
+
+func TestHangUp(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A client hangs up",
+		Rule:     "A command that has begun is finished, even if its caller has gone.",
+		Function: "session.Store.DoOnce",
+		Read:     "steps/03-server/README.md#a-retry-comes-early",
+		Without:  "steps/03-server/stories/without/hang-up.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		connection, hangUp := context.WithCancel(c.T.Context())
+		c.Say("The map is slow to return its result, and gives up if its context has ended.")
+		s.slow.Arm()
+		c.Ask("Alice", cast.Request{Words: booking.Words, Send: func(context.Context) (string, error) {
+			return booking.Send(connection)
+		}})
+		c.Then("her connection breaks", hangUp)
+		c.Ask("Alice", booking)
+		c.Then("the map goes on", s.slow.Resume)
+		c.Expect("Alice", "ok, version 1")
+	})
+}
+
+func TestLateCopy(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "An old copy arrives late",
+		Rule:     "A request with a lower number than its slot's is neither applied nor denied.",
+		Function: "session.Table.Answer",
+		Read:     "steps/03-server/README.md#the-slots",
+		Without:  "steps/03-server/stories/without/late-copy.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		hers := s.openSession()
+		booking := s.numbered(hers, 1, cast.Book("seat", "Alice"))
+		c.Ask("Alice", booking)
+		c.Ask("Alice", s.numbered(hers, 2, kv.Delete("seat")))
+		c.Expect("Alice", "ok")
+		c.Say("A copy of her first request was held up in the network, and arrives now.")
+		c.Ask("Alice", booking)
+		c.Ask("Bob", cast.Get(s, "seat"))
+		c.Expect("Bob", "not found")
+		c.Expect("Alice", "unknown", "ok, version 1")
+	})
+}
+
+func TestReusedNumber(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "One number is used for two commands",
+		Rule:     "Another command under the same number is refused, not taken for a retry.",
+		Function: "session.Table.Answer",
+		Read:     "steps/03-server/README.md#the-slots",
+		Without:  "harness/zoo/bugs/03x23-reused-number-is-retry.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		hers := s.openSession()
+		c.Ask("Alice", s.numbered(hers, 1, cast.Book("A1", "Alice")))
+		c.Say("She wants a second seat, but her script forgets to raise the number.")
+		c.Ask("Alice", s.numbered(hers, 1, cast.Book("A2", "Alice")))
+		c.Ask("Bob", cast.Write(s.Do, cast.Book("A2", "Bob")))
+		c.Expect("Bob", "ok")
+		c.Expect("Alice", "error")
+	})
+}
+
+func TestForgottenSession(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A session is forgotten",
+		Rule:     "A request from an unknown session is neither applied nor denied.",
+		Function: "session.Table.Answer",
+		Read:     "steps/03-server/README.md#the-table-is-full",
+		Without:  "steps/03-server/stories/without/forgotten-session.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		c.Ask("Alice", s.losingReply(booking))
+		c.Say("The network loses the reply. The table has room for two sessions.")
+		s.newcomer("Bob")
+		s.newcomer("Carol")
+		c.Ask("Alice", booking)
+		c.Expect("Alice", "unknown", "ok, version 1")
+	})
+}
+
+func TestBusySession(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The table must forget somebody",
+		Rule:     "A full table forgets the session that has been idle longest.",
+		Function: "session.Table.Record",
+		Read:     "steps/03-server/README.md#the-table-is-full",
+		Without:  "harness/zoo/bugs/03p4-busy-session-forgotten.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		c.Say("The table has room for two sessions, and Alice has the first.")
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		s.newcomer("Bob")
+		c.Ask("Alice", s.losingReply(booking))
+		c.Say("The network loses the reply. Who has to make room for Carol?")
+		s.newcomer("Carol")
+		c.Ask("Alice", booking)
+		c.Expect("Alice", "ok, version 1")
+	})
+}
+
+func TestSilence(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A write times out",
+		Rule:     "After a try without an answer, a client never says that the write failed.",
+		Function: "client.write.try",
+		Read:     "steps/03-server/README.md#the-client",
+		Without:  "harness/zoo/bugs/03w2-silence-is-failure.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		n := newNetwork(s, 2)
+		c.Say("Alice's client makes two tries.")
+		c.Ask("Alice", cast.Write(n.client.Do, cast.Book("seat", "Alice")))
+		n.next(timesOut)
+		n.next(overloaded)
+		c.Ask("Bob", cast.Get(s, "seat"))
+		c.Expect("Alice", "unknown")
+	})
+}
+
+func TestNewSession(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A client finds its session forgotten",
+		Rule:     "A write gets a new session only if no earlier copy can have been applied.",
+		Function: "client.write.try",
+		Read:     "steps/03-server/README.md#a-new-session",
+		Without:  "steps/03-server/stories/without/new-session.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		n := newNetwork(s, 3)
+		c.Ask("Alice", cast.Write(n.client.Do, cast.Book("seat", "Alice")))
+		n.next(timesOut)
+		c.Say("The table has room for two sessions.")
+		s.newcomer("Bob")
+		s.newcomer("Carol")
+		n.mend()
+		c.Expect("Alice", "unknown", "ok, version 1")
+		c.Say("Her next write has no earlier copy.")
+		c.Ask("Alice", cast.Write(n.client.Do, kv.Put("meal", []byte("soup"))))
+		c.Expect("Alice", "ok")
+	})
+}

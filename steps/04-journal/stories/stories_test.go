@@ -1,0 +1,292 @@
+// The stories of step 04, in the order of its page. make trace-4 plays them in slow motion.
+package stories_test
+
+import (
+	"testing"
+	"time"
+
+	"zeyrho/harness/lab/cast"
+	"zeyrho/harness/lab/story"
+	"zeyrho/steps/04-journal/queue"
+)
+
+func TestOneSeat(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Alice books a seat",
+		Rule:     "A command is written down, applied at its place in the log, and answered.",
+		Function: "durable.Engine.Commit",
+		Read:     "steps/04-journal/README.md#commit",
+		Without:  "steps/04-journal/stories/without/one-seat.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.book("Alice", "seat")
+		c.Expect("Alice", "ok")
+		s.book("Bob", "seat")
+		c.Expect("Bob", "conflict")
+	})
+}
+
+func TestRestart(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The process is killed",
+		Rule:     "A restart applies every entry of the log again, at the same index.",
+		Function: "durable.Engine.replay",
+		Read:     "steps/04-journal/README.md#replay",
+		Without:  "steps/04-journal/stories/without/restart.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.book("Alice", "seat")
+		s.dump()
+		s.restart("kill -9", s.disk.Killed)
+		s.get("Alice", "seat")
+		c.Expect("Alice", `"Alice", version 2`)
+	})
+}
+
+func TestPowerFailure(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The power fails",
+		Rule:     "A write is synced before it is acknowledged.",
+		Function: "durable.Engine.Commit",
+		Read:     "steps/04-journal/README.md#make-it-safe",
+		Without:  "harness/zoo/bugs/04a-no-fsync.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.book("Alice", "seat")
+		c.Expect("Alice", "ok")
+		s.restart("the power fails", s.disk.Powerless)
+		s.book("Bob", "seat")
+		c.Expect("Bob", "conflict")
+	})
+}
+
+func TestEarlyRead(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A read comes during the sync",
+		Rule:     "A write is synced before any reader can see it.",
+		Function: "durable.Engine.Commit",
+		Read:     "steps/04-journal/README.md#what-a-reader-sees",
+		Without:  "harness/zoo/bugs/04n-apply-before-write.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.slowSync()
+		s.book("Alice", "seat")
+		s.get("Bob", "seat")
+		s.restart("the power fails", s.disk.Powerless)
+		s.get("Carol", "seat")
+		c.Say("Has Bob seen a booking that no longer exists?")
+		c.Expect("Bob", "not found", "nothing")
+	})
+}
+
+func TestHalfApplied(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A read comes while the map changes",
+		Rule:     "Readers wait while a batch is being applied.",
+		Function: "durable.Engine.Commit",
+		Read:     "steps/04-journal/README.md#what-a-reader-sees",
+		Without:  "steps/04-journal/stories/without/half-applied.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		c.Say("The store's goroutine will be paused while it changes the map.")
+		applying := s.pauseInMap()
+		s.book("Alice", "seat")
+		c.Say("Reading a half-changed Go map can crash the process. Does Bob wait?")
+		s.get("Bob", "seat")
+		c.Expect("Bob", "nothing")
+		c.Then("the store's goroutine goes on", applying.Resume)
+		c.Expect("Bob", `"Alice"`, "not found")
+	})
+}
+
+func TestGroupCommit(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Three writes come during a sync",
+		Rule:     "Writes that arrive during a sync wait for the next sync, and share it.",
+		Function: "durable.Store.commitNext",
+		Read:     "steps/04-journal/README.md#take-a-batch",
+		Without:  "steps/04-journal/stories/without/group-commit.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.slowSync()
+		s.book("Alice", "A1")
+		s.book("Bob", "A2")
+		s.book("Carol", "A3")
+		s.book("Dave", "A4")
+		s.endSync()
+		c.Expect("Alice", "ok")
+		c.Expect("Bob", "nothing")
+		s.endSync()
+		for _, client := range []string{"Bob", "Carol", "Dave"} {
+			c.Expect(client, "ok")
+		}
+		s.dump()
+	})
+}
+
+func TestTwoCopies(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A retry reaches the log",
+		Rule:     "A second copy in the log gets the first copy's answer, and is not applied.",
+		Function: "machine.Machine.applyOnce",
+		Read:     "steps/04-journal/README.md#apply-it-once",
+		Without:  "harness/zoo/bugs/04w1-retry-applied-again.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		id := s.firstOfSession()
+		s.slowSync()
+		s.bookOnce("Alice", "seat", id)
+		c.Say("Alice loses patience, and sends the same request again.")
+		s.bookOnce("Alice", "seat", id)
+		c.Then("the disk catches up", s.disk.Syncing.Resume)
+		c.Expect("Alice", "ok, version 3")
+		s.dump()
+	})
+}
+
+func TestRetryAfterCrash(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A retry comes after a crash",
+		Rule:     "An entry records who asked, so a replay brings back the session table.",
+		Function: "machine.AppendRequest",
+		Read:     "steps/04-journal/README.md#apply-it-once",
+		Without:  "harness/zoo/bugs/04t-request-id-not-logged.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		id := s.firstOfSession()
+		s.slowSync()
+		s.bookOnce("Alice", "seat", id)
+		s.restart("kill -9", s.disk.Killed)
+		s.bookOnce("Alice", "seat", id)
+		c.Expect("Alice", "ok, version 3")
+	})
+}
+
+func TestTornWrite(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The power fails during a write",
+		Rule:     "A bad frame whose sync nothing proves is cut off, and the store carries on.",
+		Function: "journal.Journal.torn",
+		Read:     "steps/04-journal/README.md#the-torn-end",
+		Without:  "harness/zoo/bugs/04d-torn-end-refused.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.book("Alice", "A1")
+		s.slowSync()
+		s.book("Bob", "A2")
+		s.restart("the power fails halfway through Bob's frame", s.disk.Torn)
+		s.get("Alice", "A1")
+		c.Expect("Alice", `"Alice"`)
+		s.book("Bob", "A2")
+		c.Expect("Bob", "ok")
+		s.restart("kill -9", s.disk.Killed)
+		s.get("Bob", "A2")
+		c.Expect("Bob", `"Bob"`)
+	})
+}
+
+func TestCorruption(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The disk garbles a synced frame",
+		Rule:     "Each frame notes how far the log was synced. A bad frame that such a note covers is corrupt, and is never cut off as a torn end.",
+		Function: "journal.Journal.torn",
+		Read:     "steps/04-journal/README.md#corruption",
+		Without:  "harness/zoo/bugs/04f-damage-cut-as-torn-end.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.book("Alice", "A1")
+		s.book("Bob", "A2")
+		s.restart("a bit flips in Alice's frame", s.garbled("Alice"))
+		c.Say("The store may refuse to open. But it must not sell her seat again.")
+		s.book("Carol", "A1")
+		c.Expect("Carol", "error", "conflict")
+		s.get("Alice", "A1")
+		c.Expect("Alice", "error", `"Alice"`)
+	})
+}
+
+func TestFullQueue(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The queue is full",
+		Rule:     "A write that does not fit into the queue is refused at once.",
+		Function: "queue.Queue.Enter",
+		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Without:  "harness/zoo/bugs/04r-queue-unbounded.diff",
+	}, func(c *cast.Cast) {
+		c.Say("This queue holds 100 bytes, which is enough for one booking.")
+		s := startWith(c, queue.Config{Bytes: 100})
+		s.slowSync()
+		s.book("Alice", "A1")
+		s.book("Bob", "A2")
+		s.book("Carol", "A3")
+		c.Expect("Carol", "error: overloaded")
+		c.Then("the disk catches up", s.disk.Syncing.Resume)
+		c.Expect("Bob", "ok")
+		s.book("Carol", "A3")
+		c.Expect("Carol", "ok")
+	})
+}
+
+func TestLongWait(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A write waits too long",
+		Rule:     "Once a write has waited a second in the queue, it is refused, and so are newcomers.",
+		Function: "durable.Store.commitNext",
+		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Without:  "steps/04-journal/stories/without/long-wait.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.slowSync()
+		s.book("Alice", "A1")
+		s.book("Bob", "A2")
+		c.Then("1.1 seconds pass", func() { c.Sleep(1100 * time.Millisecond) })
+		if c.Heard("Bob") == "nothing" { // he is overdue, and still first in line
+			s.book("Carol", "A3")
+			c.Expect("Carol", "error: overloaded")
+		}
+		c.Then("the disk catches up", s.disk.Syncing.Resume)
+		c.Expect("Bob", "error: overloaded")
+		s.get("Bob", "A2")
+		c.Expect("Bob", "not found")
+	})
+}
+
+func TestFullDisk(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The disk is full",
+		Rule:     "A failed write is cut off the log, and the store carries on.",
+		Function: "journal.Journal.Append",
+		Read:     "steps/04-journal/README.md#the-disk-is-full",
+		Without:  "steps/04-journal/stories/without/full-disk.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		c.Then("the disk has only 20 bytes left", s.disk.FailNextWrite)
+		s.book("Alice", "seat")
+		c.Expect("Alice", "error")
+		c.Move("the operator frees some space")
+		s.book("Bob", "seat")
+		c.Expect("Bob", "ok")
+		s.restart("the power fails", s.disk.Powerless)
+		s.get("Bob", "seat")
+		c.Expect("Bob", `"Bob"`)
+	})
+}
+
+func TestFailedSync(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "A sync fails",
+		Rule:     "After a failed sync, the write may have happened, and the store acknowledges nothing more.",
+		Function: "journal.Journal.Sync",
+		Read:     "steps/04-journal/README.md#a-sync-fails",
+		Without:  "harness/zoo/bugs/04b-fsync-retried.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		c.Then("the next sync will fail", s.disk.FailNextSync)
+		s.book("Alice", "A1")
+		s.book("Bob", "A2")
+		s.restart("the power fails", s.disk.Powerless)
+		s.get("Carol", "A1")
+		c.Expect("Alice", "unknown")
+		c.Expect("Bob", "error")
+	})
+}
