@@ -1,0 +1,77 @@
+package stories_test
+
+import (
+	"errors"
+	"fmt"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/twophase"
+)
+
+func (w *world) layout() rebalance.Layout   { return w.groups["a"].m.State.Layout }
+func (w *world) latestMove() rebalance.Move { return w.groups["a"].m.State.Move }
+
+// plan sends the plan of a move after which a group begins at from.
+func (w *world) plan(group, from string) error {
+	l := w.layout()
+	if _, known := l.Named(group); !known {
+		return misread("the shard map has no such group")
+	}
+	_ = w.sendPhase(l.Groups[0], rebalance.Request{Move: l.Number + 1, Do: rebalance.Plan, Group: group, From: from}) // it shows any refusal
+	return nil
+}
+
+// sendPhase has a group check a phase and log it. A fault strikes between the two.
+func (w *world) sendPhase(to rebalance.Group, r rebalance.Request) error {
+	g := w.groups[to.Name]
+	entry, err := rebalance.Check(g.m.State, r, w.ask)
+	if err != nil {
+		w.story.Show("%s: %v", g.name, err)
+		return err
+	}
+
+	_, err = w.network.send(request{string(r.Do), g.name}, func() (kv.Version, error) { return g.logPhase(entry) })
+	return err
+}
+
+// ask is a rebalance.Ask.
+func (w *world) ask(g rebalance.Group, withItems bool) (rebalance.Report, error) {
+	m := w.groups[g.Name].m
+	report := rebalance.Report{State: m.State}
+	if withItems {
+		report.Items = m.InTransit()
+	}
+	return report, nil
+}
+
+// logPhase logs e, again if a prepared transaction puts it off.
+func (g *group) logPhase(e rebalance.Entry) (kv.Version, error) {
+	for range maxTries {
+		r := g.apply(e.Record())
+		g.show("%s of move %d: %s%s", e.Do, e.Move.Number(), outcome(r), g.contents())
+		if r.Status == kv.Conflict {
+			return 0, rebalance.ErrTooLate
+		}
+		if !twophase.WasPutOff(r) {
+			return r.Version, nil
+		}
+		everything := mvcc.Txn{Ranges: []mvcc.Range{{}}}
+		if err := g.settle(everything); err != nil {
+			return 0, err
+		}
+	}
+	return 0, errors.New("the phase is put off again and again")
+}
+
+// contents lists the group's keys, each after a semicolon.
+func (g *group) contents() (text string) {
+	for _, it := range twophase.Scan(g.m, kv.Range{}).Items {
+		text += fmt.Sprintf("; %s = %s", it.Key, it.Value)
+	}
+	for _, it := range g.m.InTransit() {
+		text += fmt.Sprintf("; %s = %s in transit", it.Key, it.Value)
+	}
+	return text
+}

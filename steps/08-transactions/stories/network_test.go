@@ -1,0 +1,75 @@
+package stories_test
+
+import (
+	"fmt"
+
+	"zeyrho/harness/lab/story"
+	"zeyrho/steps/01-map/kv"
+)
+
+// request names a kind of request to one group.
+type request struct{ do, group string }
+
+// fault is what happens to a request, in a script's words.
+type fault string
+
+const (
+	delay      fault = "delay"
+	loseAnswer fault = "lose answer to"
+	killSender fault = "kill sender after"
+)
+
+// network takes the requests of movers and coordinators to the groups' logs.
+type network struct {
+	story        *story.Story
+	faults       map[request]fault // each strikes once
+	delayed      map[request]arrival
+	senderIsDead bool // if so, nothing more is sent in this move
+}
+
+// arrival logs a request and returns the group's answer.
+type arrival func() (kv.Version, error)
+
+func newNetwork(s *story.Story) *network {
+	return &network{story: s, faults: map[request]fault{}, delayed: map[request]arrival{}}
+}
+
+// send returns what the sender of r hears.
+func (n *network) send(r request, arrive arrival) (kv.Version, error) {
+	silence := fmt.Errorf("%s does not answer: %w", r.group, kv.ErrUnknown)
+	if n.senderIsDead {
+		return 0, silence
+	}
+
+	f := n.faults[r]
+	delete(n.faults, r)
+	if f == delay {
+		n.delayed[r] = arrive
+		n.story.Show("%s: the %s is delayed", r.group, r.do)
+		return 0, silence
+	}
+
+	v, err := arrive()
+	switch f {
+	case loseAnswer:
+		n.story.Show("%s: its answer is lost", r.group)
+		return 0, silence
+	case killSender:
+		n.story.Show("the sender dies")
+		n.senderIsDead = true
+		return 0, silence
+	default:
+		return v, err
+	}
+}
+
+// deliver lets a delayed request arrive.
+func (n *network) deliver(r request) error {
+	arrive := n.delayed[r]
+	if arrive == nil {
+		return fmt.Errorf("no %s is delayed at %s", r.do, r.group)
+	}
+	delete(n.delayed, r)
+	_, _ = arrive() // nobody waits for the answer
+	return nil
+}
