@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"zeyrho/harness/internal/sys/overlay"
 )
 
 // playStage runs stage 07 with testdata/player.go as its main.go, and returns a frame for each "show".
@@ -26,13 +28,12 @@ func playStage(root string, moves []string) ([]frame, error) {
 	defer os.RemoveAll(dir)
 
 	stage := filepath.Join(root, "solutions", "from-scratch", "07")
-	player := filepath.Join(root, "harness", "plot", "testdata", "player.go")
-	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{filepath.Join(stage, "main.go"): player}})
+	player, err := os.ReadFile(filepath.Join(root, "harness", "plot", "testdata", "player.go"))
 	if err != nil {
 		return nil, err
 	}
-	overlayFile := filepath.Join(dir, "overlay.json")
-	if err := os.WriteFile(overlayFile, overlay, 0o644); err != nil {
+	overlayFile, err := overlay.Write(root, dir, "", map[string][]byte{filepath.Join(stage, "main.go"): player})
+	if err != nil {
 		return nil, err
 	}
 

@@ -1,16 +1,14 @@
 package zoo
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
 	"go/parser"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/sys/overlay"
 	"zeyrho/steps/01-map/saved"
 )
 
@@ -129,21 +127,5 @@ func (g garden) write(dir string) (string, error) {
 		}
 		g.files[file] = text
 	}
-	replace := map[string]string{}
-	for file, text := range g.files {
-		path, err := filepath.Rel(g.root, file)
-		if err != nil {
-			return "", err
-		}
-		replace[file] = filepath.Join(dir, path)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(replace[file]), 0o755), os.WriteFile(replace[file], []byte(text), 0o644)); err != nil {
-			return "", err
-		}
-	}
-	b, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
-	overlay := filepath.Join(dir, "overlay.json")
-	return overlay, os.WriteFile(overlay, b, 0o644)
+	return overlay.Write(g.root, dir, "", g.files)
 }

@@ -2,8 +2,6 @@ package limits
 
 import (
 	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -13,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/sys/overlay"
 )
 
 // suffix is appended to the name of a limit's constant, so that a variable can have that name.
@@ -29,62 +29,26 @@ var %[2]s %[3]s
 func init() { limitFlag.I%[5]sVar(&%[2]s, %[4]q, %[2]s` + suffix + `, "") }
 `
 
-// overlay is the JSON that go build -overlay reads.
-type overlay struct {
-	Replace map[string]string // which file to build in place of which
-}
-
-// ReadOverlay returns which file an overlay builds in place of which. If file is "", the map is empty.
-func ReadOverlay(file string) (map[string]string, error) {
-	o := overlay{Replace: map[string]string{}}
-	if file == "" {
-		return o.Replace, nil
-	}
-
-	text, err := os.ReadFile(file)
-	if err == nil {
-		err = json.Unmarshal(text, &o)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read an overlay: %w", err)
-	}
-	return o.Replace, nil
-}
-
 // Overlay writes an overlay into dir with which go build turns the limits into variables. It
 // returns the path to pass to -overlay. If base is not "", it is another overlay, whose changes
 // are kept.
 //
 // Every line keeps its number. A limit that the sources no longer declare is left out.
 func Overlay(root, dir, base string) (string, error) {
-	replace, err := ReadOverlay(base)
+	replace, err := overlay.Read(base)
 	if err != nil {
 		return "", err
 	}
-	o := overlay{replace}
 
-	files, err := rewrite(root, o)
+	files, err := rewrite(root, replace)
 	if err != nil {
 		return "", fmt.Errorf("turn the limits into variables: %w", err)
 	}
-	for file, text := range files {
-		o.Replace[file] = filepath.Join(dir, strings.TrimPrefix(file, root))
-		if err := write(o.Replace[file], text); err != nil {
-			return "", err
-		}
-	}
-
-	text, _ := json.Marshal(o) // strings always have a JSON form
-	name := filepath.Join(dir, "overlay.json")
-	return name, write(name, text)
-}
-
-func write(file string, text []byte) error {
-	return errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, text, 0o644))
+	return overlay.Write(root, dir, base, files)
 }
 
 // rewrite returns the files that must change or be added, by path.
-func rewrite(root string, o overlay) (map[string][]byte, error) {
+func rewrite(root string, replace map[string]string) (map[string][]byte, error) {
 	sources, err := filepath.Glob(filepath.Join(quoted(root), "steps", "*", "*", "*.go"))
 	if err != nil {
 		return nil, err
@@ -95,7 +59,7 @@ func rewrite(root string, o overlay) (map[string][]byte, error) {
 		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(filepath.Base(file), ".") {
 			continue
 		}
-		actual, replaced := o.Replace[file]
+		actual, replaced := replace[file]
 		if !replaced {
 			actual = file
 		}

@@ -5,16 +5,11 @@ import (
 	"cmp"
 	"context"
 	"embed"
-	"encoding/json"
 	"fmt"
 	"io/fs"
-	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
 )
 
 //go:embed guest
@@ -36,8 +31,8 @@ type UnsupportedError struct{ What string }
 
 func (l UnsupportedError) Error() string { return "the simulator cannot run your store: " + l.What }
 
-// overlay is the program that the simulator compiles, as far as it differs from the reader's.
-type overlay struct {
+// changes is how the program that the simulator compiles differs from the reader's.
+type changes struct {
 	files map[string][]byte // keyed by path
 	Differences
 }
@@ -49,18 +44,18 @@ type Differences struct {
 	GoVersion   string   // the version of Go that has compiled it
 }
 
-// overlayFor returns the overlay for the program in dir.
-func overlayFor(ctx context.Context, dir string) (overlay, error) {
+// changesFor returns the changes for the program in dir.
+func changesFor(ctx context.Context, dir string) (changes, error) {
 	store, err := readStore(ctx, dir)
 	if err != nil {
-		return overlay{}, err
+		return changes{}, err
 	}
 	if store.givenFile == nil {
-		return overlay{}, UnsupportedError{fmt.Sprintf("there is no %s in %s. It runs programs in Go that began with make scratch", givenFile, dir)}
+		return changes{}, UnsupportedError{fmt.Sprintf("there is no %s in %s. It runs programs in Go that began with make scratch", givenFile, dir)}
 	}
-	o := overlay{files: map[string][]byte{}, Differences: Differences{EditedFuncs: editedFuncsIn(store.givenFile)}}
+	o := changes{files: map[string][]byte{}, Differences: Differences{EditedFuncs: editedFuncsIn(store.givenFile)}}
 	if err := store.givenFile.dropReplaced(); err != nil {
-		return overlay{}, err
+		return changes{}, err
 	}
 	o.NetworkUse = cmp.Or(store.givenFile.networkUse(), store.networkLibrary) // it may serve only a replaced function
 
@@ -70,7 +65,7 @@ func overlayFor(ctx context.Context, dir string) (overlay, error) {
 	}
 	for _, f := range store.files {
 		if err := f.checkNetwork(); err != nil && f != store.givenFile {
-			return overlay{}, err
+			return changes{}, err
 		}
 		o.files[f.path] = in.instrument(f)
 	}
@@ -84,37 +79,22 @@ func overlayFor(ctx context.Context, dir string) (overlay, error) {
 	} {
 		text, err := fs.ReadFile(guest, "guest/"+name+".go.txt")
 		if err != nil {
-			return overlay{}, err
+			return changes{}, err
 		}
 		o.files[place] = bytes.ReplaceAll(text, []byte("MODULE/"+guestPackage), []byte(in.guestImportPath))
 	}
 	return o, nil
 }
 
-// write puts the files into a folder, and returns the name of the list that go build reads.
-func (o overlay) write(folder string) (list string, err error) {
-	replace := map[string]string{}
-	for i, name := range o.paths() {
-		replace[name] = filepath.Join(folder, fmt.Sprint(i, ".go"))
-		if err := os.WriteFile(replace[name], o.files[name], 0o644); err != nil {
-			return "", err
-		}
-	}
-	list = filepath.Join(folder, "overlay.json")
-	text, _ := json.Marshal(map[string]any{"Replace": replace}) // strings always have a JSON form
-	return list, os.WriteFile(list, text, 0o644)
-}
+// copies is the folder below which each changed file lies, under its whole path.
+const copies = "changed-for-the-simulator"
 
-func (o overlay) paths() []string { return slices.Sorted(maps.Keys(o.files)) }
-
-// restoreNames returns the compiler's output with the reader's names, as seen from dir, for the files that write
-// has put into folder.
-func (o overlay) restoreNames(output, folder, dir string) string {
-	written := regexp.MustCompile(`(?m)^(\s*).*` + regexp.QuoteMeta(filepath.Base(folder)) + `/(\d+)\.go`)
+// restoreNames returns the compiler's output with the reader's names, as seen from dir, for the files in copies.
+func restoreNames(output, dir string) string {
+	written := regexp.MustCompile(`(?m)^(\s*).*` + copies + `(/.*?\.go):`)
 	return written.ReplaceAllStringFunc(output, func(match string) string {
 		parts := written.FindStringSubmatch(match)
-		i, _ := strconv.Atoi(parts[2])             // they are digits
-		name, _ := filepath.Rel(dir, o.paths()[i]) // both are absolute
-		return parts[1] + name
+		name, _ := filepath.Rel(dir, parts[2]) // both are absolute
+		return parts[1] + name + ":"
 	})
 }

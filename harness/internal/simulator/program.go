@@ -19,6 +19,8 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
+
+	"zeyrho/harness/internal/sys/overlay"
 )
 
 const wasmFile = "store.wasm"
@@ -84,11 +86,11 @@ func build(ctx context.Context, dir, scratch string) ([]byte, Differences, error
 	if err != nil {
 		return nil, Differences{}, err
 	}
-	o, err := overlayFor(ctx, dir)
+	o, err := changesFor(ctx, dir)
 	if err != nil {
 		return nil, Differences{}, err
 	}
-	list, err := o.write(scratch)
+	list, err := overlay.Write("", filepath.Join(scratch, copies), "", o.files)
 	if err != nil {
 		return nil, Differences{}, err
 	}
@@ -101,7 +103,7 @@ func build(ctx context.Context, dir, scratch string) ([]byte, Differences, error
 
 	file := filepath.Join(scratch, wasmFile)
 	if output, err := goBuild(ctx, dir, wasmEnv, "-trimpath", "-ldflags=-s -w -checklinkname=0", "-overlay", list, "-o", file); err != nil {
-		output = o.restoreNames(output, scratch, dir)
+		output = restoreNames(output, dir)
 		if guestLinkError.MatchString(output) {
 			return nil, Differences{}, unknownRuntime(o.GoVersion, output)
 		}

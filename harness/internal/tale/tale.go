@@ -54,10 +54,9 @@ const (
 	Failure    Kind = "failure"    // a panic, a hang, or a test that failed in another way
 	Ended      Kind = "ended"
 
-	Print  Kind = "print"  // a line that the step's code printed
-	Turn   Kind = "turn"   // the node whose turn begins
-	Call   Kind = "call"   // a function of the heart and its place; only make trace-N builds these in
-	Return Kind = "return" // the same text, when that function ends
+	Print Kind = "print" // a line that the step's code printed
+	Turn  Kind = "turn"  // the node whose turn begins, or "" when it ends
+	Call  Kind = "call"  // a function of the heart and its place; only make trace-N builds these in
 )
 
 // Separator precedes each event, as in a JSON text sequence (RFC 7464).

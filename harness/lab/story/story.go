@@ -123,7 +123,7 @@ func (s *Story) Show(format string, args ...any) {
 	s.add(tale.Event{Kind: tale.Detail, Text: fmt.Sprintf(format, args...)})
 }
 
-// Turn notes which node's code runs next, for make trace-N.
+// Turn notes which node's code runs next, for make trace-N. "" ends the turn.
 func (s *Story) Turn(node string) { s.add(tale.Event{Kind: tale.Turn, Text: node}) }
 
 // Answer notes the answer to a client's latest request.

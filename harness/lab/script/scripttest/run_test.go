@@ -96,3 +96,8 @@ func TestNodesThatTalkForEverAreAPanicAndAPanicEndsAScript(t *testing.T) {
 	assert.ErrorContains(t, err, "go on talking")
 	assert.Regexp(t, "^hello\n", came)
 }
+
+func TestAScriptWithoutAClusterIsToldHowToBegin(t *testing.T) {
+	_, err := do(nil, script.Line{Words: []string{"status"}})
+	assert.ErrorIs(t, err, script.ErrNoCluster)
+}

@@ -1,0 +1,56 @@
+// Package overlay answers: how do you build changed sources without touching the reader's files?
+//
+// go build -overlay reads a list that says which file to build in place of which.
+package overlay
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+type list struct{ Replace map[string]string }
+
+// Write writes an overlay into dir, and returns the path to pass to -overlay. files holds the new
+// text for each absolute path; a copy lies below dir as its original does below root. If base is
+// not "", it is another overlay, whose other changes are kept.
+func Write[Text string | []byte](root, dir, base string, files map[string]Text) (string, error) {
+	replace, err := Read(base)
+	if err != nil {
+		return "", err
+	}
+	for file, text := range files {
+		replace[file] = filepath.Join(dir, strings.TrimPrefix(file, root))
+		if err := writeFile(replace[file], []byte(text)); err != nil {
+			return "", err
+		}
+	}
+
+	text, _ := json.Marshal(list{replace}) // strings always have a JSON form
+	name := filepath.Join(dir, "overlay.json")
+	return name, writeFile(name, text)
+}
+
+func writeFile(file string, text []byte) error {
+	return errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, text, 0o644))
+}
+
+// Read returns which file an overlay builds in place of which. If file is "", the map is empty.
+func Read(file string) (map[string]string, error) {
+	l := list{Replace: map[string]string{}}
+	if file == "" {
+		return l.Replace, nil
+	}
+
+	text, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(text, &l)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read an overlay: %w", err)
+	}
+	return l.Replace, nil
+}

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/tale"
+)
+
+// maxLine is the length of the longest move that a reader may type, in bytes.
+const maxLine = 4096
+
+var (
+	unnamedRequest = regexp.MustCompile(`^(put|delete|get|write|read|open) `)
+	onlyLooks      = regexp.MustCompile(`^(help|status|net|log)\b`)
+	storyName      = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+	answerDetail   = regexp.MustCompile(`(?s)[,:] .*`)
+)
+
+// takeOver makes a move of the reader's. One that is refused, or only looks, is not kept.
+func (s *session) takeOver(ctx context.Context, line string) error {
+	if len(line) > maxLine {
+		return fmt.Errorf("a move has at most %d bytes", maxLine)
+	}
+	if unnamedRequest.MatchString(line) {
+		line = "Carol: " + line
+	}
+	events, err := s.replayWith(ctx, line)
+	if err != nil {
+		return err
+	}
+	if bad := tale.Only(events, tale.Misread); len(bad) > 0 {
+		return errors.New(bad[0].Text + "\n  and here: undo save quit")
+	}
+
+	show(s.out, events)
+	if line == "help" {
+		fmt.Fprintln(s.out, s.help())
+	}
+	hasRun := len(tale.Only(events, tale.Turn)) > 0
+	wasImpossible := len(tale.Only(events, tale.Impossible)) > 0 && !hasRun
+	isEmpty := len(tale.Only(events, tale.Move, tale.Right, tale.Wrong)) == 0
+	if wasImpossible || isEmpty || onlyLooks.MatchString(line) {
+		return nil
+	}
+	if s.storyGoesOn() {
+		fmt.Fprintln(s.out, "You have taken over. Enter now delivers the oldest message; undo leads back.")
+	}
+	s.shown = append(s.shown, events)
+	s.own++
+	return nil
+}
+
+// replayWith plays the moves so far and then line, and returns the events of that line.
+func (s *session) replayWith(ctx context.Context, line string) ([]tale.Event, error) {
+	const mark = "The new line follows."
+	script := "Title: A trace\n\n"
+	for _, e := range tale.Only(slices.Concat(s.shown...), tale.Move) {
+		script += e.Text + "\n"
+	}
+	file := filepath.Join(s.scratch, "trace.txt")
+	if err := os.WriteFile(file, []byte(script+"# "+mark+"\n\n"+line+"\n"), 0o644); err != nil {
+		return nil, err
+	}
+
+	program := s.program
+	program.Env = []string{tale.ScriptVariable + "=" + file}
+	test, _, _ := strings.Cut(s.story.Test, "/")
+	tales, err := program.Play(ctx, test)
+	if err != nil {
+		return nil, err
+	}
+	events := tales[0].Events
+	at := slices.Index(events, tale.Event{Kind: tale.Narration, Text: mark})
+	if at < 0 {
+		return nil, errors.New("an earlier move has ended the story: undo it first")
+	}
+	return events[at+1:], nil
+}
+
+// save writes the moves so far as one more story of the step.
+func (s *session) save(name string) error {
+	if !storyName.MatchString(name) {
+		return errors.New("give it a short name of small letters, digits and hyphens, as in: save my-split")
+	}
+	if taken, _ := fs.Glob(os.DirFS(s.program.Dir), "[0-9][0-9]-"+name+".txt"); len(taken) > 0 {
+		return fmt.Errorf("the story %s exists: choose another name", taken[0])
+	}
+	if len(tale.Only(slices.Concat(s.shown...), tale.Answer)) == 0 {
+		return errors.New("no client has heard anything, so the test would check nothing: try get seat, then settle")
+	}
+
+	script := "Title: " + name + "\n\n"
+	events := slices.Concat(s.shown...)
+	for _, move := range (tale.Tale{Events: events}).Moves() {
+		script += scriptOf(move)
+	}
+	file := filepath.Join(s.program.Dir, "99-"+name+".txt")
+	if err := os.WriteFile(file, []byte(script), 0o644); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.out, "Saved as %s. To run it:\n  go test ./%s -v -run Scripts/%s\n", cmdline.Near(file), cmdline.Near(s.program.Dir), name)
+	return nil
+}
+
+// scriptOf returns a move's lines. Unless the move says what a client must hear, that is what the
+// client has heard.
+func scriptOf(move []tale.Event) (script string) {
+	judged := tale.Only(move, tale.Right, tale.Wrong)
+	for _, e := range tale.Only(move, tale.Narration, tale.Move, tale.Answer, tale.Right, tale.Wrong) {
+		isJudged := slices.ContainsFunc(judged, func(j tale.Event) bool { return j.Client == e.Client })
+		if e.Kind != tale.Answer || !isJudged {
+			script += scriptLine(e) + "\n"
+		}
+	}
+	return script
+}
+
+func scriptLine(e tale.Event) string {
+	switch e.Kind {
+	case tale.Narration:
+		return "# " + e.Text
+	case tale.Answer:
+		return e.Client + " hears " + answerDetail.ReplaceAllString(e.Text, "")
+	case tale.Right, tale.Wrong:
+		return e.Client + " hears " + e.Text
+	}
+	return e.Text
+}

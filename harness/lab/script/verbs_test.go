@@ -1,0 +1,61 @@
+package script_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/harness/lab/script/cluster05"
+)
+
+func line(text string) script.Line {
+	first, below, _ := strings.Cut(text, "\n")
+	return script.Line{Words: strings.Fields(first), Input: below}
+}
+
+// play returns a cluster after the moves, with the text of the last.
+func play(t *testing.T, moves string) *script.World {
+	w := cluster05.Begin(line("cluster"))
+	for move := range strings.SplitSeq("cluster; "+moves, "; ") {
+		w.Text.Reset()
+		require.NoError(t, w.Do(line(move)), move)
+	}
+	return w
+}
+
+func TestTheShellsWordsMeanWhatTheyDoThere(t *testing.T) {
+	for moves, want := range map[string]string{
+		"cut n1 n2 n3; put k v; net":                      `^\(0 under way`,
+		"cut leader; heal 2; put k v; net":                `^n1 → n2.*\n\(1 under way`,
+		"cut 1 2; cut 1 3; heal 1 3; put k v; net":        `^n1 → n3.*\n\(1 under way`,
+		"put k v; put k w if 99; settle":                  `"w".*: conflict`,
+		"put k v; put k w if absent; settle":              `"w".*: conflict`,
+		"put k v; delete k if 2; settle; get k":           `nothing`,
+		"put k v; write n1\nput k w if 99; settle":        `"w".*: conflict`,
+		"put if=9 unsynced; settle; get if=9":             `"unsynced"`,
+		"kill leader; status":                             `n1 +down`,
+		"pause 2; put k v; settle":                        `n2 +follower +1.n1 +1@`,
+		"pause 2; put k v; settle; resume 2":              `I have 2`,
+		"cut 2; put k v; settle; kill 1; promote longest": `(?s)n3: leads in term 2.n3.*n2: follows in term 2.n3`,
+	} {
+		assert.Regexp(t, want, play(t, moves).Text.String(), moves)
+	}
+}
+
+func TestAWordOrLineThatWouldNotBeUsedIsRefusedBeforeAnythingHappens(t *testing.T) {
+	for _, text := range []string{
+		"", "fly", "cut", "cut n1 n9", "kill n1 n2", "heal all", "settle 2s", "pass -1s", "disk n1 ful",
+		"put k", "put k two words", `put k "v"`, "put k v if", "put k v if soon", "put k v if=1 if=2", "put k v as=s",
+		"read n1 k level=fresh", "read n1 k seen=x", "deliver n1 n2 all", "fill n1 many",
+		"cluster nodes=0", "cluster nodes=1000", "cluster lease=1s",
+		"status\ncut n1", "write n1\nput k v\nsettle", "write n1 put a 1\nput b 2",
+	} {
+		w := play(t, "heal")
+		assert.Error(t, w.Do(line(text)), text)
+		assert.Empty(t, w.Text.String(), text)
+		assert.Empty(t, w.Cuts, text)
+	}
+}
