@@ -30,3 +30,23 @@ func TestAScanOfTheLongestKeysSurvivesTheWire(t *testing.T) {
 		require.Equal(t, kv.MaxScan, len(p.Items))
 	})
 }
+
+func TestAScanSendsItsPrefixCursorAndLimitTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork()
+		serve(t, n, newStore(10), server.Config{})
+		c := dial(t, n, client.Config{})
+		for _, key := range []string{"a1", "a2", "a3", "b1"} {
+			_, err := c.Do(t.Context(), put(key, "v"))
+			require.NoError(t, err)
+		}
+
+		for after, want := range map[string]string{"": "a1", "a1": "a2", "a2": "a3"} {
+			p, err := c.Scan(t.Context(), kv.Range{Prefix: "a", After: after, Limit: 1})
+			require.NoError(t, err)
+			require.Len(t, p.Items, 1)
+			require.Equal(t, want, p.Items[0].Key, "the key after %q", after)
+			require.Equal(t, want != "a3", p.More, "more keys after %q", want)
+		}
+	})
+}

@@ -362,3 +362,32 @@ func TestADrainSucceedsIfTheLastAnswerIsJustInTime(t *testing.T) {
 		require.NoError(t, <-r.ended)
 	})
 }
+
+func TestAFullServerClosesTheConnectionThatWasIdleLongest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startInMemory(t, newStore(), server.Config{Connections: 2})
+		ask := func(w *wire) error {
+			w.get("/status")
+			_, err := w.read("GET")
+			synctest.Wait()
+			return err
+		}
+		first, second := r.connect(), r.connect()
+		require.NoError(t, ask(second))
+		require.NoError(t, ask(first))
+
+		require.NoError(t, ask(r.connect()))
+		require.NoError(t, ask(first), "the first connection is the oldest, but it has just been used")
+		require.Error(t, ask(second), "the idle connection makes room")
+	})
+}
+
+func TestAConditionalReadThatSendsNoValueKeepsNoRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startInMemory(t, newStore(), server.Config{Transfers: 1})
+		require.Equal(t, 204, r.do("PUT", "/kv/k", strings.Repeat("x", kv.MaxValue)).StatusCode)
+		require.Equal(t, 304, r.do("GET", "/kv/k", "", `If-None-Match: "1"`).StatusCode)
+		require.Equal(t, 412, r.do("GET", "/kv/k", "", `If-Match: "2"`).StatusCode)
+		require.Equal(t, 200, r.do("GET", "/kv/k", "").StatusCode, "the only place for a large answer must be free")
+	})
+}

@@ -2,6 +2,7 @@ package durable_test
 
 import (
 	"context"
+	"errors"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -72,12 +73,18 @@ type outcome struct {
 	err error
 }
 
-// later makes a call in the background, because it may take a long time.
+var errNeverAnswered = errors.New("the store has not answered this request in an hour")
+
+// later makes a call in the background, because it may take a long time. It gives up after an hour
+// of virtual time: synctest would not notice a call that waits forever, since the store has a ticker.
 func later(call func() (kv.Result, error)) <-chan outcome {
 	out := make(chan outcome, 1)
+	giveUp := time.AfterFunc(time.Hour, func() { out <- outcome{err: errNeverAnswered} })
 	go func() {
 		r, err := call()
-		out <- outcome{r, err}
+		if giveUp.Stop() {
+			out <- outcome{r, err}
+		}
 	}()
 	return out
 }

@@ -175,7 +175,8 @@ func TestReadyTellsOfWhoeverIsInLine(t *testing.T) {
 	require.Empty(t, q.Ready(), "what was refused has not entered")
 
 	q.Take(3, 1000, at(0))
-	<-q.Ready() // there is one left
+	require.Len(t, q.Ready(), 1, "Take must signal that it has left work in the queue")
+	<-q.Ready()
 	q.Take(3, 1000, at(0))
 	require.Empty(t, q.Ready())
 }
