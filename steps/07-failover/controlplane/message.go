@@ -18,7 +18,7 @@ type Report struct {
 	Over      bool       // Epoch is the server's own, but it may no longer lead it
 	Last      node.Position
 	Torn      bool       // whether its log may have lost acknowledged entries
-	LostIn    node.Epoch `json:",omitempty"` // if so, see node.HardState.LostIn; 0 from earlier editions
+	LostIn    node.Epoch `json:",omitempty"` // if so, see node.HardState.LostIn; 0 if the server has not said when
 	Disk      uint64
 	ClusterID string
 	Voters    []members.Voter // the voters, according to its log
