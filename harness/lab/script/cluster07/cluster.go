@@ -22,6 +22,12 @@ import (
 const Usage = `
 cluster [nodes=NODES] [lease=TIME] [cold]
     start again with new nodes, of which n1 leads
+cluster [nodes=NODES] [mode=any|longest|leases] [cold]
+    the same, and one more node is their control plane
+timeout NODE
+    time passes until it asks for votes, and no other node takes a turn
+stop-clock NODE
+    its clock stands still until it is restarted
 wait TIME
     time passes and messages arrive, until another node leads
 promote NODE [unsynced]
@@ -38,6 +44,9 @@ add|learn|remove NODE ID [unsynced]
 
 // Begin returns the world that the verb "cluster" asks for.
 func Begin(d script.Line) *script.World {
+	if d.Value("mode") != "" {
+		return BeginWithPlane(d)
+	}
 	lease, _ := time.ParseDuration(d.Value("lease")) // without a lease it is 0
 	return New(d.Nodes(), store.Config{Lease: lease}).World
 }
@@ -48,15 +57,19 @@ type Cluster struct {
 	config store.Config // shared by all nodes; open fills in the rest
 	Nodes  map[node.ID]*store.Node
 	said   map[node.ID]string // the list of members last printed for each node
+
+	clocks   map[node.ID]*clock
+	requests int // how many requests for a vote the nodes have sent
 }
 
 // New returns n nodes that have not been started. All of them use c.
 func New(n int, c store.Config) *Cluster {
-	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}}
+	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
 	w.World = script.New(n, script.Recipe{
 		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who,
 		Verbs: map[string]func(script.Line, *script.Member) error{
-			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire, "elect": w.elect, "wait": w.wait,
+			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire,
+			"elect": w.elect, "wait": wait, "timeout": w.timeout, "stop-clock": w.stopClock,
 		},
 	})
 	return w
@@ -86,10 +99,12 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if c.Self, c.Peers = m.ID, m.Others(); first {
 		c.New = &machine.Settings{Sessions: 10}
 	}
-	n, err := store.Open(c, m, m.Disk)
+	w.clocks[m.ID] = &clock{Env: m}
+	n, err := store.Open(c, w.clocks[m.ID], m.Disk)
 	if err != nil {
 		return nil, err
 	}
+	n.Modules = append(n.Modules, outgoing{w, n.Out})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
 }
@@ -160,21 +175,4 @@ func (w *Cluster) elect(_ script.Line, m *script.Member) error {
 		}
 	}
 	return errors.New("it is not elected")
-}
-
-// wait shows what happens until there is a leader of a later term.
-func (w *Cluster) wait(s script.Line, _ *script.Member) error {
-	const longest = time.Minute
-	d, err := time.ParseDuration(s.Word(1))
-	if err != nil || d > longest {
-		return fmt.Errorf("wait takes at most %v", longest)
-	}
-	had := w.Leader()
-	w.WithoutHeartbeats(func() {
-		for end := w.Now + d; w.Now < end && (w.Leader() == had || w.Leader() == nil); {
-			w.Pass(10 * time.Millisecond)
-			w.Stabilize()
-		}
-	})
-	return nil
 }

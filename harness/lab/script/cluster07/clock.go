@@ -1,0 +1,92 @@
+package cluster07
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/election"
+)
+
+// tick is how much time passes between two turns of a node that waits.
+const tick = 10 * time.Millisecond
+
+// clock is a node's Env, with a clock that can stop.
+type clock struct {
+	node.Env
+	stoppedAt time.Duration // 0 while it runs
+}
+
+// Now implements node.Env.
+func (c *clock) Now() time.Duration { return cmp.Or(c.stoppedAt, c.Env.Now()) }
+
+func (w *Cluster) stopClock(_ script.Line, m *script.Member) error {
+	if m.Node == nil {
+		return fmt.Errorf("%v is down", m.ID)
+	}
+	c := w.clocks[m.ID]
+	c.stoppedAt = c.Now()
+	return nil
+}
+
+// timeout lets time pass until m asks for votes. The other nodes notice only in their next turn.
+func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
+	if m.Node == nil {
+		return fmt.Errorf("%v is down", m.ID)
+	}
+
+	const longest = 5 * time.Second
+	began, had := w.Now, w.requests
+	w.WithoutHeartbeats(func() {
+		for w.requests == had && w.Now-began < longest && m.Node != nil {
+			w.Now += tick
+			w.Turn(m)
+		}
+	})
+	if w.requests == had {
+		return fmt.Errorf("%v have passed, and %v has asked for no vote", longest, m.ID)
+	}
+	return nil
+}
+
+// wait shows what happens until there is a leader of a later term.
+func wait(s script.Line, _ *script.Member) error {
+	d, err := time.ParseDuration(s.Word(1))
+	if err != nil || d > time.Minute {
+		return errors.New("wait takes at most a minute")
+	}
+	had := s.Leader()
+	s.WithoutHeartbeats(func() {
+		for end := s.Now + d; s.Now < end && (s.Leader() == had || s.Leader() == nil); {
+			s.Pass(tick)
+			s.Stabilize()
+		}
+	})
+	return nil
+}
+
+// outgoing is a node's last module, which sees what the node is about to send.
+type outgoing struct {
+	cluster *Cluster
+	out     *node.Outbox
+}
+
+// Handle implements node.Module.
+func (outgoing) Handle(any) {}
+
+// Tick implements node.Module. A story loses every report on a disk's pace: those are never shown, so
+// "deliver" would seem to do nothing.
+func (o outgoing) Tick() {
+	for _, m := range o.out.Messages {
+		if _, asks := m.Body.(election.VoteRequest); asks {
+			o.cluster.requests++
+		}
+	}
+	if o.cluster.Audience != nil {
+		o.out.Messages = slices.DeleteFunc(o.out.Messages, isPace)
+	}
+}

@@ -1,0 +1,112 @@
+package cluster07
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/07-failover/controlplane"
+	"zeyrho/steps/07-failover/store"
+)
+
+const planeUsage = `
+cluster [nodes=NODES] [mode=any|longest|leases] [cold]
+    start again with new servers, and one more node as their control plane
+promote NODE
+    it hands over
+wait
+wait TIME
+    time passes until the plane names another leader; with TIME, until that leads
+`
+
+// planeCluster is a world of this step's servers and the plane, which comes last.
+type planeCluster struct {
+	*script.World
+	config controlplane.Config
+	nodes  map[node.ID]*store.Node
+	plane  *script.Member
+	quiet  bool // whether the plane's messages are left out, like heartbeats
+}
+
+// BeginWithPlane is Begin for servers whose leader is chosen by a control plane.
+func BeginWithPlane(d script.Line) *script.World {
+	servers := d.Nodes()
+	w := &planeCluster{
+		config: controlplane.Config{ID: node.ID(servers + 1), Stage: controlplane.Stage(d.Value("mode"))},
+		nodes:  map[node.ID]*store.Node{},
+	}
+	w.World = script.New(servers+1, script.Recipe{
+		Usage: planeUsage, Open: w.open, Status: w.status, Hide: w.hides,
+		Verbs: map[string]func(script.Line, *script.Member) error{"wait": w.wait},
+	})
+	w.plane = w.Members[servers]
+	return w.World
+}
+
+func (w *planeCluster) hides(m node.Message) bool {
+	return w.quiet && (m.From == w.plane.ID || m.To == w.plane.ID)
+}
+
+func (w *planeCluster) open(m *script.Member, first bool) (*script.Node, error) {
+	if m == w.plane {
+		p, err := store.OpenPlane(w.config, m, m.Disk)
+		return &script.Node{Node: p}, err
+	}
+	c := store.Config{Self: m.ID, Peers: m.Others(), Failover: store.ByControlPlane, Plane: w.config}
+	if c.Peers = c.Peers[:len(c.Peers)-1]; first {
+		c.New = &machine.Settings{Sessions: 10}
+	}
+	n, err := store.Open(c, m, m.Disk)
+	if err != nil {
+		return nil, err
+	}
+	w.nodes[m.ID] = n
+	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: func() error { return n.Agent.Transfer() }}, nil
+}
+
+func (w *planeCluster) status(m *script.Member) string {
+	if m == w.plane {
+		return fmt.Sprintf("%v is the control plane, in term %v", m.ID, m.Epoch)
+	}
+	var voters []string
+	for _, v := range w.nodes[m.ID].Members.Voters() {
+		voters = append(voters, v.ID.String())
+	}
+	return "voters " + strings.Join(voters, ", ")
+}
+
+func (w *planeCluster) wait(s script.Line, m *script.Member) error {
+	if s.Word(1) == "" {
+		return w.awaitOrder()
+	}
+	w.quiet = true
+	defer func() { w.quiet = false }()
+	return wait(s, m)
+}
+
+// awaitOrder waits until the plane names another leader. A conversation shows only the last message and
+// its effects.
+func (w *planeCluster) awaitOrder() error {
+	if w.plane.Node == nil {
+		return errors.New("the plane is down")
+	}
+	before, began := w.plane.Epoch, w.Now
+	for range 100 {
+		w.Pass(50 * time.Millisecond)
+		for len(w.InFlight) > 0 {
+			m := w.InFlight[0]
+			w.InFlight = w.InFlight[1:]
+			w.Text.Reset()
+			w.Say("(%v pass)", (w.Now - began).Round(time.Millisecond))
+			w.Arrive(m)
+			if w.plane.Epoch != before {
+				return nil
+			}
+		}
+	}
+	return errors.New("the plane names nobody")
+}
