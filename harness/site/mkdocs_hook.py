@@ -8,17 +8,24 @@ this hook does nothing.
 import functools
 import logging
 import os
+import signal
 import subprocess
 import sys
 import tempfile
 from collections.abc import MutableMapping
 from pathlib import Path
-from typing import Any
+from typing import Any, Protocol
 
 Config = MutableMapping[str, Any]
 
 ROOT = Path(__file__).resolve().parents[2]
 log = logging.getLogger("mkdocs.hooks.zeyrho")
+
+
+class Server(Protocol):
+    """What we use of the server behind mkdocs serve."""
+
+    def watch(self, path: str) -> None: ...
 
 
 def run(*command: str | Path) -> bool:
@@ -35,6 +42,9 @@ def run_or_exit(*command: str | Path) -> None:
 @functools.cache
 def workspace() -> tempfile.TemporaryDirectory[str]:
     """Returns a folder that lasts as long as this mkdocs, so that another can run next to it."""
+    for ending in (signal.SIGHUP, signal.SIGTERM):  # end as on ctrl-C, which removes the folder
+        if signal.getsignal(ending) == signal.SIG_DFL:  # under nohup it is not
+            signal.signal(ending, signal.default_int_handler)
     return tempfile.TemporaryDirectory(prefix="zeyrho-site-")
 
 
@@ -73,3 +83,10 @@ def on_post_build(config: Config) -> None:
 
     # mkdocs serve watches this folder. If that were the copy, each build would cause another.
     config["docs_dir"] = str(ROOT / "docs")
+
+
+def on_serve(server: Server, **_: object) -> None:
+    """Watches the pages outside docs/, but no code: mkdocs answers no request while it builds."""
+    for folder in ("steps", "exercises"):
+        for page in (ROOT / folder).rglob("[!.]*.md"):
+            server.watch(str(page))

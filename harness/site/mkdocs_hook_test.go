@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -29,6 +30,8 @@ func main() {
 		return
 	}
 	text, _ := os.ReadFile("docs/index.md")
+	step, _ := os.ReadFile("steps/README.md")
+	text = append(text, step...)
 	os.MkdirAll(os.Args[3], 0o755)
 	os.WriteFile(os.Args[3]+"/index.md", append(text, ", copied"...), 0o644)
 }
@@ -50,6 +53,7 @@ func enterTinySite(t *testing.T) {
 		"harness/site/mkdocs_hook.py":        testdir.Text(t, "mkdocs_hook.py"),
 		"harness/scripts/need-go.sh":         testdir.Text(t, "../scripts/need-go.sh"),
 		"harness/scripts/cross-compiling.sh": "",
+		"steps/README.md":                    "",
 		"broken/go":                          "#!/bin/sh\nexit 1\n",
 	}
 	t.Chdir(t.TempDir())
@@ -77,7 +81,8 @@ func TestTheServedSiteFollowsAnEdit(t *testing.T) {
 	address := free.Addr().String()
 
 	server := exec.CommandContext(t.Context(), "mkdocs", "serve", "--dev-addr", address)
-	server.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
+	temporary := t.TempDir()
+	server.Env = append(os.Environ(), "TMPDIR="+temporary)
 	server.Stderr = t.Output()
 	require.NoError(t, server.Start())
 	t.Cleanup(func() { _ = server.Wait() })
@@ -99,4 +104,15 @@ func TestTheServedSiteFollowsAnEdit(t *testing.T) {
 	require.NoError(t, os.WriteFile("docs/index.md", []byte("as edited"), 0o644))
 	await("/", "as edited, copied")
 	await("/search/search_index.json", "pruned")
+
+	require.NoError(t, os.WriteFile("steps/README.md", []byte(" with a step"), 0o644))
+	await("/", "as edited with a step, copied")
+
+	require.NoError(t, server.Process.Signal(syscall.SIGHUP))
+	require.NoError(t, server.Wait())
+	assert.Empty(t, testdir.Files(t, temporary), "closing the terminal leaves nothing behind")
+}
+
+func TestTheServerWatchesNoFolderOfCode(t *testing.T) {
+	assert.NotContains(t, testdir.Text(t, "../../mkdocs.yml"), "\nwatch:", "saving a Go file would stop the site for a whole build")
 }

@@ -26,7 +26,7 @@ func (s *Site) survey() error {
 	s.chapters, s.recordings = nil, nil
 	files, _ := filepath.Glob(filepath.Join(s.Root, "docs", "[0-9][0-9]-*.md"))
 	inside, _ := filepath.Glob(filepath.Join(s.Root, "docs", "inside", "*.md"))
-	for _, file := range append(files, inside...) {
+	for _, file := range slices.DeleteFunc(append(files, inside...), isLeftover) {
 		text, err := saved.ReadFile(file)
 		if err != nil {
 			return err
@@ -39,7 +39,7 @@ func (s *Site) survey() error {
 		s.chapters = append(s.chapters, chapter{filepath.ToSlash(name) + ".html", title, string(text)})
 	}
 	files, _ = filepath.Glob(filepath.Join(s.Root, "docs", "runs", "*.jsonl*"))
-	for _, file := range files {
+	for _, file := range slices.DeleteFunc(files, isLeftover) {
 		scenario, column, err := s.Cell(file)
 		if err != nil {
 			return err

@@ -15,7 +15,7 @@
 package site
 
 import (
-	"errors"
+	"bytes"
 	"io"
 	"io/fs"
 	"os"
@@ -51,7 +51,12 @@ func (s *Site) Write(onlyText bool) error {
 	}
 	err = filepath.WalkDir(filepath.Join(s.Root, "docs"), func(file string, d fs.DirEntry, err error) error {
 		name, _ := filepath.Rel(filepath.Join(s.Root, "docs"), file)
-		if err != nil || d.IsDir() {
+		switch {
+		case isLeftover(file) && d.IsDir():
+			return fs.SkipDir
+		case isLeftover(file):
+			return nil
+		case err != nil || d.IsDir():
 			return err
 		}
 		return s.file(filepath.ToSlash(name), onlyText)
@@ -68,16 +73,20 @@ func (s *Site) Write(onlyText bool) error {
 	return err
 }
 
+// make writes a file of the copy, unless it is up to date: mkdocs serve --dirty goes by the time of the last change.
 func (s *Site) make(name string, write func(io.Writer) error) error {
+	var text bytes.Buffer
+	if err := write(&text); err != nil {
+		return err
+	}
 	to := filepath.Join(s.Out, filepath.FromSlash(name))
+	if old, err := os.ReadFile(to); err == nil && bytes.Equal(old, text.Bytes()) {
+		return nil
+	}
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
-	f, err := os.Create(to)
-	if err != nil {
-		return err
-	}
-	return errors.Join(write(f), f.Close())
+	return os.WriteFile(to, text.Bytes(), 0o666)
 }
 
 func (s *Site) put(name, text string) error {

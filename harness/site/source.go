@@ -77,7 +77,7 @@ func (s *Site) list(folder string) (contents, error) {
 	for _, e := range entries {
 		file := path.Join(folder, e.Name())
 		switch {
-		case strings.HasPrefix(e.Name(), "."), e.Name() == "testdata":
+		case isLeftover(file), e.Name() == "testdata", !e.IsDir() && !s.isText(file):
 			continue
 		case strings.HasSuffix(file, "_test.go"):
 			in.tests = append(in.tests, file)

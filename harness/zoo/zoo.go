@@ -77,7 +77,7 @@ type Edit struct {
 	Old, New string // if Old is "", New replaces the whole function
 }
 
-//go:embed bugs/*.diff
+//go:embed bugs/[^.]*.diff
 var files embed.FS
 
 // Bugs returns all bugs, by their IDs.

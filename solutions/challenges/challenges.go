@@ -5,5 +5,5 @@ import "embed"
 
 // Files holds a folder for each answer, with the files that it adds and its changes.diff.
 //
-//go:embed */*.go */changes.diff
+//go:embed */[^.]*.go */changes.diff
 var Files embed.FS

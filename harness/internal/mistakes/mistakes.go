@@ -91,7 +91,7 @@ func (d Diff) Stage() int {
 	return stage
 }
 
-//go:embed testdata/*/*.diff
+//go:embed testdata/*/[^.]*.diff
 var files embed.FS
 
 var readAll = sync.OnceValues(func() (all []Diff, err error) {
