@@ -19,6 +19,15 @@ const (
 	NoPowerFailure = "no-power-failure" // the power cannot be cut, although a missing sync may be seen in another way
 )
 
+// The phases of a run that a hint depends on.
+const (
+	PhaseFaults = "faults" // clients work while faults are injected
+	PhaseAlone  = "alone"  // one node has restarted, and the others are down
+)
+
+// Disk is the node of a fault that hits a server's disk.
+const Disk = "disk"
+
 // Gap is the kind of event whose text names a part of a test that could not be run against this store.
 const Gap = "gap"
 

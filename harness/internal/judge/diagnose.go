@@ -85,28 +85,31 @@ func (t *options) hintForCluster(own guide.Hints, f check.Finding, out rig.Outco
 	}
 	checked := rulesChecked(h)
 	lost := hasViolation(out, cause.DurabilityChecker) || hasViolation(out, cause.VersionsChecker) // a version that is used twice is a lost write, too
+	readAlone := slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == cause.PhaseAlone && slices.Contains(f.Ops, op.ID) })
+	staleRead := f.Checker == cause.LinearizabilityChecker && blamesRead(f, h)
+	suspectElection := t.mayElect() && lost && !checked
+	ownAllowsElection := own.WrongData == hintQuorum || own.EndsInElection
 
-	hint := own.WrongData
-	switch {
-	case slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "alone" && slices.Contains(f.Ops, op.ID) }):
-		return hintReadBeforeReplay
-	case hint != "":
-	case !hadFault(h):
-		return checkerHints[f.Checker]
-	case own.Rule != "" && checked:
-		return hintNoRuleBroken
-	case own.Rule != "":
-		return hintMessagesUnread + " " + own.Rule
-	case lost:
-		hint = hintQuorum
-	case f.Checker == cause.LinearizabilityChecker && blamesRead(f, h):
-		return guide.Unproven(own.StaleRead)
+	// The first row that applies gives the hint.
+	for _, row := range []struct {
+		applies bool
+		hint    string
+	}{
+		{readAlone, hintReadBeforeReplay},
+		{own.WrongData != "" && ownAllowsElection && suspectElection, guide.Unproven(own.WrongData + " " + hintStaleCandidate)},
+		{own.WrongData != "", guide.Unproven(own.WrongData)},
+		{!hadFault(h), checkerHints[f.Checker]},
+		{own.Rule != "" && checked, hintNoRuleBroken},
+		{own.Rule != "", hintMessagesUnread + " " + own.Rule},
+		{suspectElection, guide.Unproven(hintQuorum + " " + hintStaleCandidate)},
+		{lost, guide.Unproven(hintQuorum)},
+		{staleRead, guide.Unproven(own.StaleRead)},
+	} {
+		if row.applies {
+			return row.hint
+		}
 	}
-
-	if t.mayElect() && lost && !checked && (hint == hintQuorum || own.EndsInElection) {
-		hint += " " + hintStaleCandidate
-	}
-	return guide.Unproven(hint)
+	return ""
 }
 
 // rulesChecked reports whether the nodes' messages were checked against figure 2 throughout the run.
@@ -180,8 +183,8 @@ func blamesRead(f check.Finding, h history.History) bool {
 
 // wroteToFullDisk reports whether the store was given writes while its disk filled up.
 func wroteToFullDisk(h history.History) bool {
-	full := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault && e.Node == "disk" })
-	return full && slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == "faults" })
+	full := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Fault && e.Node == cause.Disk })
+	return full && slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Phase == cause.PhaseFaults })
 }
 
 func hasViolation(out rig.Outcome, checker string) bool {
