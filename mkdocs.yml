@@ -7,7 +7,6 @@ repo_url: !ENV [SITE_REPO, ""]
 edit_uri: ""
 docs_dir: !ENV [SITE_DOCS, docs] # for a builder that runs no hooks: see .github/CONTRIBUTING.md
 hooks: [harness/site/mkdocs_hook.py] # adds the steps' pages and the playground; needs Go
-watch: [steps, exercises]
 site_dir: site
 # Pages are files, so that links work when the site is opened from a disk.
 use_directory_urls: false
@@ -136,7 +135,7 @@ nav:
           - How the harness works: harness.md
           - The bug zoo: zoo.md
           - How fast it is: bench.md
-          - Backups and upgrades: backup.md
+          - Backups: backup.md
       - Bring your own Raft: your-own-raft.md
       - A failure is a seed: from-scratch/simulator.md
       - Two slips of the operator: from-scratch/operator-slips.md
@@ -162,4 +161,5 @@ nav:
       - How the judge works: your-own-store.md
       - The download: download.md
       - Our store as a Go library: library.md
+      - Upgrading: upgrading.md
       - Further reading: further-reading.md

@@ -19,7 +19,7 @@ import (
 
 const askOperator = `wal does not show how entry %d, the freeze of shard %q for move %d, was decided. Nothing has been changed. ` +
 	`If this group has answered 421 for the shard because of that freeze, or another group has installed it, start once with OLD_FREEZE=accepted. ` +
-	`If neither, start with OLD_FREEZE=refused. All nodes must agree: see "Upgrading our answer to shards" in docs/backup.md`
+	`If neither, start with OLD_FREEZE=refused. All nodes must agree: see "Upgrading our answer to shards" in docs/upgrading.md`
 
 // settleOldFreezes writes into the log how each such freeze was decided, so that every later replay
 // and every follower decides the same. It must run before anything else rewrites the log.
