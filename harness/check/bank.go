@@ -65,6 +65,10 @@ func reportMissingMoney(h *history.History, op *history.Op, more, total int64, g
 		since, from = fmt.Sprintf("; client %d still saw the right total at %s", good.Client, formatInstant(good.Return)), good.Call
 		ids = append(ids, good.ID)
 	}
+	if txn, seen, missing := findHalfDone(h, op, more); txn != nil {
+		since = fmt.Sprintf("; client %d's transfer shows in %s, but not in %s", txn.Client, quote(seen), quote(missing)) + since
+		ids = append(ids, txn.ID)
+	}
 	for _, w := range inCallOrder(h.Ops) {
 		write := w.Kind == history.Put || w.Kind == history.Delete
 		bad := w.Outcome != history.OK || w.Status == history.Conflict
@@ -76,4 +80,34 @@ func reportMissingMoney(h *history.History, op *history.Op, more, total int64, g
 		}
 	}
 	return bankChecker.violation(ids, "%s: the accounts hold %d, not %d: %s%s", describeReply(op), total+more, total, what, since)
+}
+
+// findHalfDone looks for a transfer between two accounts that explains why a page has that much more than it should:
+// the page shows its write to the account seen, and the account missing as the transfer had read it.
+func findHalfDone(h *history.History, page *history.Op, more int64) (txn *history.Op, seen, missing string) {
+	for _, t := range slices.Backward(inCallOrder(h.Ops)) {
+		if t.Kind != history.Txn || t.Call > page.Return || len(t.Writes) != 2 {
+			continue
+		}
+		for i := range t.Writes {
+			seen, missing = t.Writes[i].Key, t.Writes[1-i].Key
+			showsOne := amountIn(page.Items, seen) == amountIn(t.Writes, seen)
+			lacksOther := amountIn(page.Items, missing) == amountIn(t.Items, missing)
+			if showsOne && lacksOther && amountIn(t.Writes, seen)-amountIn(t.Items, seen) == more {
+				return t, seen, missing
+			}
+		}
+	}
+	return nil, "", ""
+}
+
+// amountIn returns what items have for an account. One that is absent or deleted holds 0.
+func amountIn(items []history.Item, account string) int64 {
+	for _, it := range items {
+		if it.Key == account {
+			n, _ := strconv.ParseInt(it.Value, 10, 64)
+			return n
+		}
+	}
+	return 0
 }

@@ -100,7 +100,7 @@ func Converge(nodes int, within time.Duration) Checker {
 		if len(latest) < nodes {
 			return convergenceChecker.inconclusive("in the quiet phase, %d of %s said how far they were", len(latest), describe.Plural(nodes, "node"))
 		}
-		f := convergenceChecker.violation(nil, "after the last write (at %s) the nodes never held the same entries; in the end %s", formatInstant(begin), describePositions(latest))
+		f := convergenceChecker.violation(nil, "after the last write (at %s) %s; in the end %s", formatInstant(begin), describeLag(latest), describePositions(latest))
 		return f.during([2]int64{begin, begin + int64(within)})
 	}
 }
@@ -118,6 +118,21 @@ func atSamePosition(latest map[string]history.Event) bool {
 		}
 	}
 	return true
+}
+
+// describeLag says what kept the nodes from coming to rest. If they are all equally far, none lags behind another.
+func describeLag(latest map[string]history.Event) string {
+	all := slices.Collect(maps.Values(latest))
+	p := *all[0].Positions
+	switch {
+	case slices.ContainsFunc(all, func(e history.Event) bool { return *e.Positions != p || e.Epoch != all[0].Epoch }):
+		return "the nodes never held the same entries"
+	case p.Synced < p.Written:
+		return fmt.Sprintf("no node ever synced the entries after %d", p.Synced)
+	case p.Committed < p.Written:
+		return fmt.Sprintf("no node ever committed the entries after %d", p.Committed)
+	}
+	return "no node ever applied exactly what it had written"
 }
 
 // describePositions describes every node's position.

@@ -67,6 +67,11 @@ func TestConverge(t *testing.T) {
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5
 			101 position n2 epoch 2.n2 written 5 synced 5 committed 5 applied 5`,
 			`after the last write (at 0.100s) the nodes never held the same entries; in the end n1 had written up to 5, synced 5, committed 5 and applied 5, in term 1.n1; n2 had written up to 5, synced 5, committed 5 and applied 5, in term 2.n2`},
+		"never synced": {`
+			phase quiet
+			100 position n1 epoch 1.n1 written 5 synced 0 committed 5 applied 5
+			101 position n2 epoch 1.n1 written 5 synced 0 committed 5 applied 5`,
+			`after the last write (at 0.100s) no node ever synced the entries after 0; in the end n1 had written up to 5, synced 0, committed 5 and applied 5, in term 1.n1; n2 had written up to 5, synced 0, committed 5 and applied 5, in term 1.n1`},
 		"not applied": {`
 			phase quiet
 			100 position n1 epoch 1.n1 written 5 synced 5 committed 5 applied 5

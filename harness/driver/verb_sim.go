@@ -14,6 +14,7 @@ import (
 
 	"zeyrho/harness/check"
 	"zeyrho/harness/history"
+	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/sys/garbage"
 	"zeyrho/harness/sim"
 )
@@ -32,8 +33,12 @@ func runSim(c config, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("driver: %w", err)
 	}
-	if c.out != "" && !(c.brief && asExpected(r)) {
-		if err := history.Write(out, *r.History); err != nil {
+	if c.out != "" {
+		h := *r.History
+		if c.brief && asExpected(r) {
+			h = history.History{Header: h.Header, Ops: answer.Cited(h, r.Findings)}
+		}
+		if err := history.Write(out, h); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@
 //	- Minutes: 25
 //	- Tests: `Torn|CutOff` (in the function's package; without this line, all its tests)
 //	- Caught by: power-loss × 04 (sim): durability, 1 seed
+//	- Story: torn-end (which the first make try tells; “05 fencing” for another step's)
 //	-->
 //
 // The page ends with folded hints. If they are about different parts of the work, the summary of a
@@ -77,6 +78,7 @@ type Exercise struct {
 	Bug     *zoo.Bug    // the bug to hunt; nil if there is a starter
 	Extra   []Milestone // the milestones after Climb, which the verdict does not need
 	Advice  string      // a regular expression for tests that count only where a milestone names them; "" if none
+	Story   string      // the step and name of the story that shows the starter's harm, as in "05 fencing"; "" if none
 
 	empties []string // the files that hold helpers of our answer to Writes
 }
@@ -209,6 +211,11 @@ func read(page string, hunts []Exercise) (e Exercise, err error) {
 	dir, name := filepath.Split(filepath.Dir(page))
 	step := filepath.Base(dir)
 	e.ID, e.Title, e.Dir, e.Tests = head[1], head[2], step+"/"+name, cmp.Or(fields["Tests"], patternOf(e.Climb))
+	e.Story = fields["Story"]
+	if len(strings.Fields(e.Story)) == 1 {
+		number, _, _ := strings.Cut(step, "-")
+		e.Story = number + " " + e.Story
+	}
 	e.Minutes, _ = strconv.Atoi(fields["Minutes"])
 	if e.Bug == nil && err == nil {
 		var starter []byte

@@ -82,7 +82,7 @@ func (a answer) shownBy(words []string, code string) bool {
 	})
 }
 
-func TestAChapterShowsAnAnswerOnlyInAFoldThatWarns(t *testing.T) {
+func TestAPageShowsAnAnswerOnlyAfterOfferingItsExerciseOrInAFold(t *testing.T) {
 	const warning = `<details markdown="1"><summary>Solution: write yours first</summary>`
 	all, seen := answers(t), 0
 	for name, text := range pages(t, "docs/*.md", "docs/inside/*.md", "steps/*/*.md") {
@@ -92,7 +92,8 @@ func TestAChapterShowsAnAnswerOnlyInAFoldThatWarns(t *testing.T) {
 			for _, a := range all {
 				if a.path == path && a.shownBy(strings.Fields(words), code) {
 					seen++
-					assert.True(t, folded, "%s:%d shows the answer to exercise %s: put it after %s", name, strings.Count(above, "\n")+1, a.id, warning)
+					offered := regexp.MustCompile(`(?i)exercise[-\s]` + regexp.QuoteMeta(a.id) + `\b`).MatchString(above)
+					assert.True(t, offered || folded, "%s:%d shows the answer to exercise %s: offer that first, or put it after %s", name, strings.Count(above, "\n")+1, a.id, warning)
 				}
 			}
 		}

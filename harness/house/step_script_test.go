@@ -48,7 +48,7 @@ import "os"
 
 func main() {
 	print("the scenarios")
-	for _, arg := range os.Args[2:] {
+	for _, arg := range os.Args[3:] {
 		print(" ", arg)
 	}
 	println()
@@ -59,6 +59,21 @@ func main() {
 }
 `
 
+// storiesThatPrint stands in for the program that plays the stories. If the file "harm" exists, it fails.
+const storiesThatPrint = `package main
+
+import "os"
+
+func main() {
+	println("the stories")
+	if _, err := os.Stat("harm"); err == nil {
+		os.Exit(1)
+	}
+}
+`
+
+const storiesProgram = "harness/internal/stories/first/main.go"
+
 const stepProgram = "harness/internal/matrix/steptest/step/main.go"
 
 // tinyCourse writes a module with two steps, a harness that only prints, and some changed files.
@@ -67,6 +82,7 @@ func tinyCourse(t *testing.T, changed map[string]string) (dir string) {
 	files := map[string]string{
 		"bin/go":                     goWithoutRace,
 		"go.mod":                     "module zeyrho\n\ngo 1.26\n",
+		storiesProgram:               storiesThatPrint,
 		stepProgram:                  harnessThatPrints,
 		"steps/01-map/main.go":       "package main\n\nfunc main() {}\n",
 		"steps/01-map/p/p.go":        "package p\n",
@@ -100,7 +116,7 @@ func TestAStepSaysWhatItBuilds(t *testing.T) {
 	dir := tinyCourse(t, nil)
 	said, status := typeInCourse(t, dir, "make step-1")
 	assert.Zero(t, status, said)
-	assert.Regexp(t, `(?s)^building \d+ packages? for the harness.*\nthe scenarios 1\n$`, said)
+	assert.Regexp(t, `(?s)^the stories\n\nbuilding \d+ packages? for the harness.*\nthe scenarios 1\n$`, said)
 
 	said, status = typeInCourse(t, dir, "make step-1")
 	assert.Zero(t, status, said)
@@ -109,8 +125,9 @@ func TestAStepSaysWhatItBuilds(t *testing.T) {
 
 func TestARedStepEndsWithItsReason(t *testing.T) {
 	for want, changed := range map[string]map[string]string{
-		`\nthe story\n$`: {"surprise": ""},
-		`undefined: oops\n\nThat does not compile.*\n$`: {stepProgram: "package main\n\nfunc main() { oops }\n"},
+		`\nthe story\n$`:  {"surprise": ""},
+		`^the stories\n$`: {"harm": "", stepProgram: "is never compiled"},
+		`undefined: oops\n\nThat does not compile.*\n.*make doctor.*\n$`: {stepProgram: "package main\n\nfunc main() { oops }\n"},
 	} {
 		said, status := typeInCourse(t, tinyCourse(t, changed), "sh harness/scripts/test.sh 1")
 		assert.Equal(t, 1, status, said)

@@ -5,7 +5,7 @@ import (
 	"runtime"
 	"strings"
 
-	"zeyrho/harness/internal/matrix/culprit"
+	"zeyrho/harness/internal/culprit"
 )
 
 // panicked is deferred while events run. A panic in a step's code is a failure of the node that was

@@ -1,12 +1,15 @@
 package tool
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 
 	"zeyrho/harness/exercise"
 )
@@ -22,9 +25,12 @@ func testProgram() string {
 
 // failure is the error of a test that fails.
 type failure struct {
-	error
-	test string // the test's full name; empty if unknown
+	test    string // the test's full name; empty if unknown
+	output  string
+	verdict string
 }
+
+func (f failure) Error() string { return f.output + "\n" + f.verdict }
 
 // climb builds the package's tests and runs the milestones' tests, easiest first, up to the first
 // failure. It returns how many passed; had is the best count so far.
@@ -51,6 +57,7 @@ func climb(root string, e exercise.Exercise, had int) (passed int, err error) {
 var (
 	failed = regexp.MustCompile(`(?m)^ *--- FAIL: (\S+)`)
 	hung   = regexp.MustCompile(`running tests:\s+(\S+)`)
+	inTest = regexp.MustCompile(`(?m)^\S+?\.((?:Test|Example)\w*)[.(]`) // a line of a stack
 )
 
 // culprit returns the first test that the output of a failed run blames, if any, and what it did.
@@ -69,19 +76,36 @@ func culprit(output string) (name, why string) {
 	return "", "no test finishes. Is there an endless loop?"
 }
 
+// unfinished returns a test that was under way when these stacks were taken, or "".
+func unfinished(stacks string) string {
+	for stack := range strings.SplitSeq(stacks, "\n\n") {
+		m := inTest.FindStringSubmatch(stack)
+		if m != nil && m[1] != "TestMain" && !strings.Contains(stack, "testing.(*T).Parallel") {
+			return m[1]
+		}
+	}
+	return ""
+}
+
 // test runs the built tests that match pattern or, if choose is "skip", all the others. They get
 // their own process, where an endless loop or a panic hurts nobody else, and at most the given
 // seconds of CPU time.
 func test(root string, e exercise.Exercise, seconds int, standing, choose, pattern string) error {
-	_, err := sh(`cd "$1"; ulimit -t $2; GOGC=${GOGC:-400} exec "$5" -test.failfast -test.timeout 2m "-test.$3" "$4" 2>&1`,
-		root+"/"+e.Package, fmt.Sprint(seconds), choose, pattern, testProgram())
+	cmd := exec.Command("sh", "-c", `GOGC=${GOGC:-400} exec "$@"`, "sh", testProgram(), "-test.failfast", "-test.timeout=2m", "-test."+choose, pattern)
+	cmd.Dir = filepath.Join(root, e.Package)
+	output, hang, err := exercise.RunTests(cmd, time.Duration(seconds)*time.Second)
 	if err == nil {
 		return nil
 	}
-	name, why := culprit(err.Error())
+	output, stacks, _ := strings.Cut(strings.TrimSpace(cmp.Or(output, err.Error())), "SIGQUIT: ")
+	name, why := culprit(output)
+	if name == "" && hang != "" {
+		name = unfinished(stacks)
+		why = cmp.Or(name, "a test") + " never ends: it " + hang
+	}
 	if name != "" {
 		choose, pattern = "run", strings.TrimSuffix(exercise.Pattern(name), "$")+"$"
 	}
-	err = fmt.Errorf("%s\n%snot yet: %s\nAgain:  go test ./%s -%s '%s'", strings.TrimSuffix(err.Error(), "FAIL"), standing, why, e.Package, choose, pattern)
-	return failure{err, name}
+	verdict := fmt.Sprintf("%snot yet: %s\nAgain:  go test ./%s -%s '%s'", standing, why, e.Package, choose, pattern)
+	return failure{name, strings.TrimSuffix(output, "FAIL"), verdict}
 }

@@ -6,6 +6,7 @@ package tool
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -119,7 +120,7 @@ func begin(e exercise.Exercise, from string) error {
 }
 
 // try judges the work by the tests and, once they pass, by the harness, which shows what the code
-// does to a store. The first time, the harness runs even if the tests fail, since its story is the
+// does to a store. The first time, it shows the harm even if the tests fail, since that is the
 // point of the exercise.
 func try(e exercise.Exercise) error {
 	first := untouched(e)
@@ -127,20 +128,7 @@ func try(e exercise.Exercise) error {
 	if err != nil {
 		return err
 	}
-	var wrong error
-	if e.Bug == nil {
-		wrong = tests(e, true)
-		switch {
-		case wrong == nil:
-			fmt.Println("The tests pass.")
-			wrong = play(os.Stdout, e.Cell)
-		case first && e.Climb == nil && !errors.Is(wrong, errBuild):
-			showHarm(e.Cell)
-		}
-	} else {
-		wrong = tryHunt(e, base)
-	}
-	if wrong != nil {
+	if wrong := withoutPrints(func() error { return judgeWork(e, base, first) }); wrong != nil {
 		return wrong
 	}
 	changed, err := changedTests(e, base)
@@ -163,6 +151,33 @@ func try(e exercise.Exercise) error {
 	}
 	extra(e)
 	return nil
+}
+
+// judgeWork returns what is wrong with the work.
+func judgeWork(e exercise.Exercise, base string, isFirst bool) error {
+	if e.Bug != nil {
+		return tryHunt(e, base)
+	}
+	wrong := tests(e, true)
+	switch {
+	case wrong == nil:
+		fmt.Println("The tests pass.")
+		return play(os.Stdout, e.Cell)
+	case isFirst && e.Climb == nil && !errors.Is(wrong, errBuild):
+		return withHarm(e, wrong)
+	}
+	return wrong
+}
+
+// withoutPrints runs judge while the learner's prints go to files, and says where those are.
+func withoutPrints(judge func() error) error {
+	end, err := exercise.DivertPrints(".", os.Args[1])
+	if err != nil {
+		return err
+	}
+	wrong := judge()
+	fmt.Print(end())
+	return wrong
 }
 
 // tryHunt judges a repair by the hunt's run, and by the tests of the packages that differ from base.
@@ -189,7 +204,7 @@ func extra(e exercise.Exercise) {
 		return
 	}
 	fmt.Printf("\nThe milestones after %d are extra. If you like, go on:\n\n", len(e.Climb))
-	err := tests(e.WithExtra(), false)
+	err := withoutPrints(func() error { return tests(e.WithExtra(), false) })
 	if err != nil {
 		fmt.Println(strings.Replace(err.Error(), "\nnot yet: ", "\nsolved, and the next extra is open: ", 1))
 		return
@@ -211,7 +226,7 @@ func tests(e exercise.Exercise, withRest bool) error {
 		remember(e, "latest", passed)
 	}
 	if err == nil && e.Climb == nil {
-		err = test(".", e, 120, "", "run", e.Tests)
+		err = test(".", e, 30, "", "run", e.Tests)
 	}
 	if err == nil && withRest {
 		skip := cmp.Or(e.Tests, ".")
@@ -223,6 +238,20 @@ func tests(e exercise.Exercise, withRest bool) error {
 	f, _ := errors.AsType[failure](err)
 	remember(e, "failed", f.test)
 	return err
+}
+
+// withHarm puts the exercise's story in place of a failed test's output. If that story ends well, or there is
+// none, it shows the harness's run instead.
+func withHarm(e exercise.Exercise, wrong error) error {
+	story, err := e.Harm(context.Background(), ".")
+	f, isTest := errors.AsType[failure](wrong)
+	if story == "" || !isTest {
+		showHarm(e.Cell)
+		return errors.Join(err, wrong)
+	}
+	fmt.Printf("This is what the code does to its clients:\n\n%s", story)
+	f.output = ""
+	return f
 }
 
 // showHarm shows what an answer that has failed a test does to a store. A run that finds nothing
@@ -274,7 +303,7 @@ func watch(e exercise.Exercise) error {
 	for before := ""; ; time.Sleep(300 * time.Millisecond) {
 		if now, _ := sh(`cksum "$1"/*.go`, e.Package); now != before {
 			before = now
-			wrong := tests(e, true)
+			wrong := withoutPrints(func() error { return tests(e, true) })
 			fmt.Println(cmp.Or(wrong, errors.New("✓ all tests that count pass. Now type make try: the harness has the last word")))
 			if wrong == nil {
 				extra(e)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/matrix/culprit"
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/real"

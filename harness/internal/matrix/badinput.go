@@ -34,7 +34,7 @@ func badInput() Scenario {
 			withParts(Cell{Column: "03", World: Real, Expect: Pass, Run: sendBadInput(badRequests, serverFlags), Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"))}, "wire", "http"),
 			{
 				Column: "04", World: Real, Expect: Pass, Run: sendBadInput(badRequests, badJournals, serverFlags, journalFlags),
-				Flags: []string{"-segment", "65536"}, Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags")),
+				Flags: []string{"-segment", "65536"}, Checkers: workload.With(checkers, check.Witness("bounds"), check.Witness("flags"), check.Witness("acknowledged")),
 			},
 		}, withSlowElections(forColumns(clustered, Cell{
 			World: Real, Expect: Pass, Run: sendBadInput(badRequests, badNodes), Flags: []string{"-segment", "65536"}, Lazy: true,

@@ -56,6 +56,14 @@ type Cell struct {
 	Checkers []check.Checker
 
 	StartsNothing bool // Run starts the store's programs itself
+	Irreplaceable bool // make step-N runs it although the other world has a cheaper cell
+
+	hasGoroutines bool // it is simulated, but Go schedules its goroutines
+}
+
+// Repeats reports whether the cell's seed repeats a run exactly.
+func (c Cell) Repeats() bool {
+	return c.World == Sim && feature.Journal.In(c.Column) && !c.hasGoroutines
 }
 
 // Scenario is a row of the matrix.

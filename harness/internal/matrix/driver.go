@@ -1,6 +1,7 @@
 package matrix
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/stall"
 )
 
 // drive runs a verb of the driver, which uses a step as a library. It returns the history that the
@@ -55,10 +57,20 @@ func (rn *Runner) askDriver(ctx context.Context, into any, args ...string) (brok
 func (rn *Runner) runDriver(ctx context.Context, args ...string) (out []byte, broken string, err error) {
 	cmd := exec.CommandContext(ctx, rn.programs["driver"], args...)
 	cmd.Env = append(os.Environ(), rn.env...)
-	out, err = cmd.Output()
+	var stdout, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	stalled, err := rn.driverLimits(args).Run(cmd)
 	rn.addCPUTime(cmd.ProcessState)
+	if stalled != stall.None {
+		where := stalled.Describe(stderr.String())
+		if rn.onHang != nil {
+			rn.onHang("the store", where)
+		}
+		return nil, "", errors.New("the store " + where)
+	}
+	out = stdout.Bytes()
 	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
-		broken = strings.TrimSpace(string(ended.Stderr))
+		broken = strings.TrimSpace(stderr.String())
 		if ended.ExitCode() == 1 && ctx.Err() == nil {
 			return out, broken, nil
 		}

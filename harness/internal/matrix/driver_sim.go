@@ -91,12 +91,13 @@ func simulate(r *rig.Run, name string) {
 		"-seeds", fmt.Sprint(n), "-seed", fmt.Sprint(1+(r.Seed-1)*mostSeeds), fmt.Sprintf("-quick=%v", r.Size == rig.Quick),
 		fmt.Sprintf("-brief=%v", adapterOf(r).brief), fmt.Sprintf("-keep-going=%v", adapterOf(r).keepGoing))
 	r.Must(err)
-	if adapterOf(r).brief && got.Verdict != check.Inconclusive && adapterOf(r).cell.AsExpected(got.Findings) {
-		adapterOf(r).driverFindings = got.Findings
-		return
-	}
 	h, err := cmdline.ReadHistory(file)
 	r.Must(err)
+	if adapterOf(r).brief && got.Verdict != check.Inconclusive && adapterOf(r).cell.AsExpected(got.Findings) {
+		adapterOf(r).driverFindings = got.Findings
+		adapterOf(r).driverOps = h.Ops
+		return
+	}
 	if got.Verdict != check.Pass { // after a pass, the seed is merely the last of many
 		text := fmt.Sprintf("this cell tries several simulated seeds, and this is number %d. To cut it down: go run ./harness shrink -scenario %s -steps %s -seed %[1]d",
 			got.Seed, got.Scenario, strings.TrimLeft(got.Column, "0"))

@@ -62,7 +62,7 @@ type gatewayLoad struct {
 // cell returns a cell that runs l with one seed after another.
 func (l gatewayLoad) cell(checkers ...check.Checker) Cell {
 	inside := []check.Checker{check.Witness("inside")} // it comes before its symptoms
-	c := Cell{World: Sim, Expect: Pass, Checkers: slices.Concat(inside, checkers, []check.Checker{check.Witness(cause.SecondActChecker)})}
+	c := Cell{World: Sim, Expect: Pass, hasGoroutines: true, Checkers: slices.Concat(inside, checkers, []check.Checker{check.Witness(cause.SecondActChecker)})}
 	passes := func(h *history.History) bool { return check.All(c.Judge(h)).Verdict == check.Pass }
 	c.Run = func(r *rig.Run) {
 		tryGateway(r, l, l.seeds*map[rig.Size]int{rig.Quick: 1, rig.Thorough: 3, rig.Full: 40}[r.Size], passes)

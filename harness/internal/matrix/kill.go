@@ -35,6 +35,10 @@ func killRestart() Scenario {
 			Column: "04", World: Real, Expect: Pass, Run: shared.Run, Flags: []string{"-segment", "8192"}, Syncs: []string{"never", "20ms", "batch"},
 			Checkers: shared.Checkers,
 		},
+		{ // a node's real loop, which no simulation runs
+			Column: "05", World: Real, Expect: Pass, Run: once.Run, Checkers: once.Checkers, Irreplaceable: true,
+			Asks: "All nodes are killed at once under load, and restart: is every acknowledged write still there?",
+		},
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"zeyrho/harness/history"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/prints"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/real"
 )
@@ -23,7 +24,7 @@ const mostSeeds = 800
 // Options say how a Runner is set up.
 type Options struct {
 	Size    rig.Size                               // how much each run does
-	Brief   bool                                   // skip the history of a simulated run that comes out as expected
+	Brief   bool                                   // of a simulated run that comes out as expected, keep only the operations that its findings cite
 	Columns []string                               // the steps to build; nil means all
 	World   string                                 // Sim if no other cells will run, so that less is built
 	Overlay func(root, dir string) (string, error) // what to build in place of the sources; see real.Builder
@@ -39,10 +40,12 @@ type Runner struct {
 	cpu      *atomic.Int64     // nanoseconds used by the programs that the rig does not start; each run has its own
 
 	keepGoing bool // see KeepGoing
+	prints    prints.Diversion
+	onHang    func(who, where string) // records a hang of the driver in the run; nil outside a run
 }
 
 // NewRunner builds the programs. Close it when done.
-func NewRunner(ctx context.Context, o Options) (*Runner, error) {
+func NewRunner(ctx context.Context, o Options) (_ *Runner, err error) {
 	root, err := real.Root(".")
 	if err != nil {
 		return nil, err
@@ -63,6 +66,15 @@ func NewRunner(ctx context.Context, o Options) (*Runner, error) {
 	} else if o.World == Sim {
 		tags = "simulated"
 	}
+	diverted, err := prints.Divert(root, "scenarios")
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			diverted.End()
+		}
+	}()
 	built, err := real.Builder{Root: root, Overlay: o.Overlay, Tags: tags, Limits: true}.Build(ctx, packages...)
 	if err != nil {
 		return nil, err
@@ -71,7 +83,7 @@ func NewRunner(ctx context.Context, o Options) (*Runner, error) {
 	if err != nil {
 		return nil, err
 	}
-	rn := &Runner{size: o.Size, brief: o.Brief, dir: dir, programs: map[string]string{}, cpu: new(atomic.Int64)}
+	rn := &Runner{size: o.Size, brief: o.Brief, dir: dir, prints: diverted, programs: map[string]string{}, cpu: new(atomic.Int64)}
 	for pkg, program := range built {
 		rn.programs[filepath.Base(pkg)] = program
 	}
@@ -98,8 +110,12 @@ func (rn *Runner) KeepGoing() *Runner {
 	return &more
 }
 
-// Close removes what the runs left behind.
-func (rn *Runner) Close() error { return os.RemoveAll(rn.dir) }
+// Close removes what the runs left behind, and says where a reader's prints are.
+func (rn *Runner) Close() error {
+	fmt.Fprint(os.Stderr, rn.prints.Note())
+	rn.prints.End()
+	return os.RemoveAll(rn.dir)
+}
 
 // addCPUTime adds the processor time of a program that has exited.
 func (rn *Runner) addCPUTime(s *os.ProcessState) {
@@ -120,6 +136,7 @@ func (rn *Runner) Execute(ctx context.Context, scenario string, c Cell, seed uin
 	metered := *rn
 	metered.cpu = new(atomic.Int64)
 	a := &adapter{Runner: &metered, cell: c}
+	metered.onHang = a.recordHang
 
 	out := rig.Execute(ctx, rig.Job{
 		Header: history.Header{Scenario: scenario, Column: c.Column, World: c.World, Seed: seed},

@@ -4,13 +4,19 @@
 package stories
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
+	"time"
 
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/sys/stall"
 	"zeyrho/harness/internal/tale"
 )
 
@@ -19,6 +25,17 @@ type Program struct {
 	Path string
 	Dir  string   // the stories' folder
 	Env  []string // additions to its environment
+}
+
+// BuildError says that a step's stories cannot be compiled.
+type BuildError struct {
+	step   string
+	Output string // the go command's
+	exit   error
+}
+
+func (e BuildError) Error() string {
+	return fmt.Sprintf("building the stories of step %s: %v\n%s", e.step, e.exit, e.Output)
 }
 
 // Build compiles the stories of a step, such as "05", to the file path. The flags are for go test.
@@ -31,48 +48,88 @@ func Build(ctx context.Context, root, step, path string, flags ...string) (Progr
 	cmd := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", path)
 	cmd.Args = append(append(cmd.Args, flags...), "./"+dir)
 	cmd.Dir = root
+	cmd.Env = append([]string{"GOGC=400"}, cmd.Environ()...) // quicker; the user's own GOGC comes later, and wins
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return Program{}, fmt.Errorf("building the stories of step %s: %w\n%s", step, err, out)
+		return Program{}, cmp.Or[error](ctx.Err(), BuildError{step, string(out), err})
 	}
 	return Program{Path: path, Dir: filepath.Join(root, dir)}, nil
 }
 
-// Play plays the story whose Test is given, or all if that is "". A story that crashes the program
-// is the last one.
+// Play plays the story whose Test is given, or all if that is "". A story that crashes or hangs
+// is the last one. A failure outside any story is a tale without a Name.
 func (p Program) Play(ctx context.Context, test string) ([]tale.Tale, error) {
-	cmd := exec.CommandContext(ctx, p.Path, "-test.timeout=30s")
-	if test != "" {
-		cmd.Args = append(cmd.Args, "-test.run=^"+strings.ReplaceAll(test, "/", "$/^")+"$")
+	if test == "" {
+		return p.play(ctx)
 	}
-	cmd.Dir = p.Dir
+	return p.play(ctx, "-test.run="+pattern(test))
+}
+
+// pattern selects one test or subtest.
+func pattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
+func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) {
+	var out strings.Builder
+	cmd := exec.CommandContext(ctx, p.Path, append(args, "-test.paniconexit0")...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, &out, &out
 	cmd.Env = append(append(cmd.Environ(), tale.EventsVariable+"=1"), p.Env...)
-	out, err := cmd.CombinedOutput()
-	if ctx.Err() != nil {
-		return nil, ctx.Err()
+	// No story sleeps, and all of a step's together need a fraction of a second.
+	stalled, exit := stall.Limits{Sleep: time.Second, CPU: 3 * time.Second}.Run(cmd)
+	if ctx.Err() != nil || cmd.Process == nil {
+		return nil, cmp.Or(ctx.Err(), exit)
 	}
 
-	tales := tale.Read(string(out))
-	if len(tales) == 0 {
-		return nil, fmt.Errorf("no story was played (%v):\n%s", err, out)
-	}
+	tales := tale.Read(out.String())
 	for i, t := range tales {
 		if !t.HasEnded() {
-			tales[i].Events = withFailure(t.Events)
+			tales[i].Events = withFailure(t.Events, stalled)
 		}
+	}
+	if exit != nil && !slices.ContainsFunc(tales, tale.Tale.Failed) {
+		failure := failureIn(eventLine.ReplaceAllString(out.String(), ""), stalled)
+		tales = append(tales, tale.Tale{About: tale.About{Title: "Between the stories"}, Events: []tale.Event{failure}})
+	}
+	if len(tales) == 0 {
+		return nil, fmt.Errorf("no story was played in %s:\n%s", p.Dir, &out)
 	}
 	return tales, nil
 }
 
 // withFailure turns the last words of a story that broke off into its failure.
-func withFailure(events []tale.Event) []tale.Event {
-	const maxLines = 8
+func withFailure(events []tale.Event, stalled stall.Kind) []tale.Event {
 	end := len(events)
 	for end > 0 && events[end-1].Kind == tale.Print {
 		end--
 	}
-	text := "The story breaks off."
-	for _, e := range events[end:min(len(events), end+maxLines)] {
-		text += "\n" + e.Text
+	var lastWords strings.Builder
+	for _, e := range events[end:] {
+		lastWords.WriteString(e.Text + "\n")
 	}
-	return append(events[:end], tale.Event{Kind: tale.Failure, Text: text})
+	return append(events[:end], failureIn(lastWords.String(), stalled))
+}
+
+var (
+	eventLine = regexp.MustCompile(tale.Separator + `.*\n`)
+	crash     = regexp.MustCompile(`(?m)((?:panic|fatal error): .*?)( \[recovered.*)?$`)
+	deadlock  = regexp.MustCompile(`all goroutines are asleep|panic: deadlock: `) // as Go itself and package synctest say it
+	verdict   = regexp.MustCompile(`(?m)^ *(--- )?FAIL.*\n`)
+)
+
+// failureIn explains the last words of a story.
+func failureIn(lastWords string, stalled stall.Kind) tale.Event {
+	const maxLines = 8
+	e := tale.Event{Kind: tale.Failure}
+	switch {
+	case stalled != stall.None && strings.Contains(lastWords, "SIGQUIT: "):
+		e.Text = "The store " + stalled.Describe(lastWords) + "."
+	case deadlock.MatchString(lastWords):
+		e.Text = "The store " + culprit.Blocked(lastWords) + "."
+	case crash.MatchString(lastWords):
+		e.Text = "The store crashes" + culprit.In(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
+	default:
+		lines := slices.Collect(strings.Lines(verdict.ReplaceAllString(lastWords, "")))
+		e.Text = "The story breaks off.\n" + strings.Join(lines[:min(len(lines), maxLines)], "")
+	}
+	return e
 }

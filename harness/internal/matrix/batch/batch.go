@@ -6,18 +6,22 @@ package batch
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/matrix"
+	"zeyrho/harness/internal/matrix/answer"
 	"zeyrho/harness/internal/matrix/result"
 	"zeyrho/harness/internal/rig"
 	"zeyrho/harness/internal/sys/admission"
@@ -88,7 +92,11 @@ type Run struct {
 	result.Cell
 	Job      Job
 	Findings []check.Finding
+	Cited    []history.Op // the operations that show the findings
 }
+
+// Hangs reports whether the run has found a function that is blocked or spins.
+func (r Run) Hangs() bool { return slices.ContainsFunc(r.Findings, matrix.IsHang) }
 
 // Cells returns the results of runs.
 func Cells(runs []Run) (cells []result.Cell) {
@@ -105,6 +113,10 @@ type Batch struct {
 	Keep     string // the directory for every history; "" means that only surprises are kept, in .build/runs
 	Suffix   string // is added to the name of a history, so that an earlier one is not overwritten
 
+	// Impatient is for somebody who needs only one failure. The first hang ends the batch, whose other
+	// jobs may then have no run. And after a violation, no undecided run is repeated.
+	Impatient bool
+
 	done atomic.Int64
 }
 
@@ -113,6 +125,9 @@ func (b *Batch) Run(ctx context.Context, jobs []Job) ([]Run, error) {
 	defer b.Progress.Clear()
 	runs, err := b.sideBySide(ctx, jobs)
 	for i := 0; i < len(runs) && err == nil; i++ {
+		if b.Impatient && result.Status(Cells(runs)) == cmdline.ExitViolation {
+			break
+		}
 		runs[i], err = b.repeatIfUndecided(ctx, runs[i])
 	}
 	return runs, err
@@ -154,20 +169,32 @@ func (b *Batch) sideBySide(ctx context.Context, jobs []Job) ([]Run, error) {
 				defer b.done.Add(1)
 			}
 			runs[i], err = b.runJob(ctx, j, b.Suffix)
+			if err == nil && b.Impatient && runs[i].Hangs() {
+				return errHang
+			}
 			return err
 		})
 	}
-	return runs, group.Wait()
+	if err := group.Wait(); !errors.Is(err, errHang) {
+		return runs, err
+	}
+	return slices.DeleteFunc(runs, func(r Run) bool { return r.Scenario == "" }), nil
 }
+
+// errHang ends the other jobs of an impatient batch.
+var errHang = errors.New("a program hangs")
 
 // runJob runs one cell with one seed and keeps its history if it is wanted.
 func (b *Batch) runJob(ctx context.Context, j Job, suffix string) (Run, error) {
+	if ctx.Err() != nil {
+		return Run{}, ctx.Err()
+	}
 	start := time.Now()
 	out := b.Runner.Execute(ctx, j.Scenario, j.Cell, j.Seed)
 	if ctx.Err() != nil {
 		return Run{}, ctx.Err()
 	}
-	r := Judged(j, out.Findings)
+	r := Judged(j, out)
 	r.Seconds = time.Since(start).Round(time.Millisecond).Seconds()
 	r.CPU = out.CPU.Round(time.Millisecond).Seconds()
 	dir := b.Keep
@@ -181,7 +208,7 @@ func (b *Batch) runJob(ctx context.Context, j Job, suffix string) (Run, error) {
 	return r, cmdline.WriteHistory(r.History, out.History)
 }
 
-// Judged returns the run of j that had these findings.
-func Judged(j Job, findings []check.Finding) Run {
-	return Run{result.New(j.Scenario, j.Cell, j.Seed, findings), j, findings}
+// Judged returns the run of j that had this outcome.
+func Judged(j Job, out rig.Outcome) Run {
+	return Run{result.New(j.Scenario, j.Cell, j.Seed, out.Findings), j, out.Findings, answer.Cited(out.History, out.Findings)}
 }

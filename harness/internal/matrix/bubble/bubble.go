@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"zeyrho/harness/history"
-	"zeyrho/harness/internal/matrix/culprit"
+	"zeyrho/harness/internal/culprit"
 )
 
 // Run makes a world, lets f use it, and returns what was recorded. All goroutines that f starts

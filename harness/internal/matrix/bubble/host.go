@@ -13,9 +13,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/audit"
-	"zeyrho/harness/internal/matrix/culprit"
 	"zeyrho/harness/internal/matrix/recipe"
 	"zeyrho/harness/simdisk"
 	"zeyrho/steps/03-server/client"

@@ -3,15 +3,24 @@ package gotest
 import (
 	"regexp"
 	"strings"
+
+	"zeyrho/harness/internal/text/describe"
 )
 
 // Failure is a test that failed, or a package that failed outside its tests.
 type Failure struct {
 	Dir     string // the package's folder in the module
 	Test    string // "" for a package
+	Subtest string // the first that failed, if any
 	Message string // what it printed, without stack traces
 	Race    bool   // whether it ran under the race detector
 }
+
+// Name returns the name of the test with its subtest.
+func (f Failure) Name() string { return strings.TrimSuffix(f.Test+"/"+f.Subtest, "/") }
+
+// IsRace reports whether the test has found a data race.
+func (f Failure) IsRace() bool { return strings.Contains(f.Message, "data race") }
 
 // Command returns the command that repeats the test.
 func (f Failure) Command() string {
@@ -21,7 +30,8 @@ func (f Failure) Command() string {
 	}
 	command += " ./" + f.Dir
 	if f.Test != "" {
-		command += " -run '^" + f.Test + "$'"
+		pattern := strings.ReplaceAll(regexp.QuoteMeta(f.Name()), "/", "$/^")
+		command += " -run " + describe.Word("^"+pattern+"$")
 	}
 	return command
 }
@@ -34,6 +44,9 @@ var (
 
 // Sentence returns the test's name as a sentence: our tests are named after what they guarantee.
 func (f Failure) Sentence() string {
+	if strings.HasPrefix(f.Test, "Example") {
+		return f.Test + " prints what its comment says."
+	}
 	name := beforeWord.ReplaceAllString(strings.TrimPrefix(f.Test, "Test"), " $0")
 	words := strings.Fields(afterLowerCase.ReplaceAllString(name, "$1 $2"))
 	if len(words) == 0 {
@@ -45,25 +58,8 @@ func (f Failure) Sentence() string {
 			words[i] = strings.ToLower(word)
 		}
 	}
-	return strings.Join(words, " ") + "."
-}
-
-var (
-	noise      = regexp.MustCompile(`^(===|--- |\+\+\+ |@@ |FAIL|#|Error Trace:|Test:|Diff:|/\S+:\d+|$)`)
-	stackTrace = regexp.MustCompile(`^(goroutine \d+|(Read|Write) at 0x)`)
-)
-
-// gist returns a test's output up to its first stack trace, without the frames of go test and testify.
-func gist(output string) string {
-	var kept []string
-	for line := range strings.Lines(output) {
-		line = strings.Join(strings.Fields(line), " ")
-		if stackTrace.MatchString(line) {
-			break
-		}
-		if !noise.MatchString(line) {
-			kept = append(kept, line)
-		}
+	if f.Subtest != "" {
+		return strings.Join(words, " ") + ": " + strings.ReplaceAll(strings.TrimSuffix(f.Subtest, ".txt"), "_", " ") + "."
 	}
-	return strings.Join(kept, "\n")
+	return strings.Join(words, " ") + "."
 }

@@ -1,14 +1,18 @@
 package gotest_test
 
 import (
+	"io"
 	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/matrix/gotest"
+	"zeyrho/harness/internal/sys/stall"
 )
 
 func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
@@ -30,7 +34,7 @@ func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 	got, err := gotest.Run(t.Context(), &log, "./...")
 	require.NoError(t, err)
 	assert.Equal(t, gotest.Outcome{Passed: 1, Failures: []gotest.Failure{
-		{Dir: "a", Test: "TestIt", Message: "p_test.go:1: wrong"},
+		{Dir: "a", Test: "TestIt", Subtest: "#00", Message: "p_test.go:1: wrong"},
 		{Dir: "b", Test: "TestIt", Message: "panic: boom"},
 		{Dir: "c", Message: "c/p_test.go:1:58: undefined: oops"},
 	}}, got)
@@ -43,4 +47,64 @@ func TestEachWayToFailIsNamedOnceWithoutItsStack(t *testing.T) {
 func TestANameReadsAsASentence(t *testing.T) {
 	f := gotest.Failure{Test: "TestAPageOverHTTPHas1000KeysAtATime"}
 	assert.Equal(t, "A page over HTTP has 1000 keys at a time.", f.Sentence())
+}
+
+const brokenStep = `package p
+
+import "sync"
+
+var mu sync.Mutex
+
+func Enter() { mu.Lock() }
+func Spin() { for {} }
+func Crash() { panic("boom") }
+`
+
+const itsTests = `package p
+
+import ("fmt"; "testing"; "time")
+
+func TestLock(t *testing.T) { Enter(); Enter() }
+func TestSpin(t *testing.T) { t.Run("sub", func(*testing.T) { Spin() }) }
+func TestSub(t *testing.T) { t.Run("sub", func(*testing.T) { Crash() }) }
+
+var begun = make(chan int)
+
+func TestGuilty(t *testing.T) { t.Parallel(); <-begun; go Crash(); select {} }
+func TestTimer(t *testing.T) { t.Parallel(); <-begun; time.AfterFunc(0, Crash); select {} }
+func TestInnocent(t *testing.T) { t.Parallel(); close(begun); select {} }
+
+func TestTalk(t *testing.T) { t.Error("\n“title”\nWhy.\n✓ set-up\nMore.\n✗ log n1\nsame\nexpected: 1\ncame: 2\nAll of it: /x") }
+
+func Example() {
+	fmt.Println("a\nb")
+	// Output:
+	// a
+	// c
+}
+`
+
+func TestAFailureNamesItsTestAndItsCause(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GOWORK", "off")
+	require.NoError(t, os.CopyFS(".", fstest.MapFS{
+		"go.mod":            {Data: []byte("module zeyrho\n\ngo 1.26\n")},
+		"steps/p/p.go":      {Data: []byte(brokenStep)},
+		"steps/p/p_test.go": {Data: []byte(itsTests)},
+	}))
+	limits := stall.Limits{Sleep: time.Second, CPU: time.Second}
+	for run, want := range map[string]string{
+		"Lock":            `^TestLock: It never ends: it waits for a lock that nobody releases, in p.Enter, p.go:7`,
+		"Spin":            `^TestSpin/sub: It never ends: it spins in p.Spin, p.go:8`,
+		"Sub":             `^TestSub/sub: panic: boom.*\nin p.Crash, p.go:9$`,
+		"Guilty|Innocent": `^TestGuilty: panic: boom`,
+		"Timer|Innocent":  `^: panic: boom`,
+		"Talk":            `^TestTalk: Why.\n✗ log n1\nexpected: 1\ncame: 2$`,
+		"Example":         `^Example: expected: c\ncame: b$`,
+	} {
+		got, err := gotest.RunWithin(t.Context(), io.Discard, limits, "-o", "kept/", "-parallel", "2", "-run", run, "./steps/p")
+		require.NoError(t, err, run)
+		require.Len(t, got.Failures, 1, run)
+		assert.Regexp(t, want, got.Failures[0].Name()+": "+got.Failures[0].Message)
+	}
 }

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/limits"
-	"zeyrho/harness/internal/matrix/culprit"
 )
 
 // Trial compares one part with its model.

@@ -22,29 +22,48 @@ type finding struct {
 	guarantee.Breach
 	run      batch.Run
 	isSequel bool // the run went on past a broken invariant
+	isHang   bool
 }
 
 func findingsOf(runs []batch.Run, areSequels bool) (all []finding) {
 	for _, r := range runs {
 		for _, f := range r.Findings {
 			if f.Verdict == check.Violation && f.Checker != r.Job.Cell.Checker {
-				all = append(all, finding{guarantee.Of(f), r, areSequels})
+				breach := guarantee.Of(f)
+				breach.Incident = evidence(r, f, breach.Incident)
+				all = append(all, finding{breach, r, areSequels, matrix.IsHang(f)})
 			}
 		}
 	}
 	return all
 }
 
-// findings returns all findings, the most telling first. Among those of one kind, a scenario that must
-// pass comes before one that has a planned failure too, whose question is about something else.
+// findings returns all findings, the most telling first. A hang explains all others. Among those of one kind, a run
+// that can be repeated exactly is best. And a scenario that must pass comes before one that has a planned failure too,
+// whose question is about something else.
 func (t *tester) findings() []finding {
 	// The harness's operator may falter after a breach, so a sequel proves only wrong answers.
 	harms := where(findingsOf(t.sequels, true), isHarm)
 	all := append(findingsOf(t.runs, false), harms...)
 	slices.SortStableFunc(all, func(a, b finding) int {
-		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.run.FixedBy, b.run.FixedBy))
+		return cmp.Or(
+			trueFirst(a.isHang, b.isHang),
+			cmp.Compare(a.Kind, b.Kind),
+			trueFirst(a.run.Job.Cell.Repeats(), b.run.Job.Cell.Repeats()),
+			cmp.Compare(a.run.FixedBy, b.run.FixedBy),
+		)
 	})
 	return all
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
 }
 
 func isHarm(f finding) bool { return f.Kind <= guarantee.WrongAnswer }
@@ -62,7 +81,7 @@ func (t *tester) seekHarm(ctx context.Context, execute func(context.Context, str
 			return
 		}
 		if j := f.run.Job; f.Kind == guarantee.Invariant && j.Cell.World == matrix.Sim {
-			t.sequels = append(t.sequels, batch.Judged(j, execute(ctx, j.Scenario, j.Cell, j.Seed).Findings))
+			t.sequels = append(t.sequels, batch.Judged(j, execute(ctx, j.Scenario, j.Cell, j.Seed)))
 		}
 	}
 }

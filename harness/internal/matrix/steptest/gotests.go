@@ -4,16 +4,21 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"go/build"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/matrix/result"
+	"zeyrho/harness/internal/sys/stall"
 	"zeyrho/harness/internal/text/describe"
 	"zeyrho/harness/internal/text/progress"
 )
@@ -21,52 +26,85 @@ import (
 // raceStep is the step whose tests also run under the race detector: races are its lesson.
 const raceStep = "02"
 
-// runGoTests runs the step's Go tests, and sums them up. Their output goes to a file.
-func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar, cellsDone int) error {
-	file := cmdline.Output("step-" + t.step + ".log")
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+// raceSlowdown is how many times longer a test may compute under the race detector.
+const raceSlowdown = 10
+
+// goTests is one run of go test.
+type goTests struct {
+	gotest.Outcome
+	how string // "", or words that begin with a space
+}
+
+func (t *tester) logFile() string { return cmdline.Output("step-" + t.step + ".log") }
+
+// runGoTests runs the step's Go tests. Their output goes to a file.
+func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
+	packages, err := t.testedPackages()
+	if err != nil {
 		return err
 	}
-	log, err := os.Create(file)
+	if err := os.MkdirAll(filepath.Dir(t.logFile()), 0o755); err != nil {
+		return err
+	}
+	log, err := os.Create(t.logFile())
 	if err != nil {
 		return err
 	}
 	defer log.Close()
 
+	limits, timeout := stall.ForTests(), "-timeout=10m"
+	if t.flags.Full {
+		limits, timeout = stall.Limits{Sleep: 5 * time.Minute}, "-timeout=4h"
+	}
 	test := func(how string, flags ...string) error {
-		bar.Show(cellsDone, "the Go tests"+how)
-		packages := filepath.Join(t.root, "steps", feature.Dir(t.step), "...")
-		o, err := gotest.Run(ctx, log, packages, append(flags, "-timeout", t.testTimeout().String())...)
-		bar.Clear()
-		if err == nil {
-			t.addGoTests(o, how, file)
-		}
+		bar.Show(0, "the Go tests"+how)
+		keep := keepingPrograms(t.step+strings.Join(flags, ""), packages)
+		o, err := gotest.RunWithin(ctx, log, limits, slices.Concat(flags, keep, []string{timeout}, packages)...)
+		t.addGoTests(o, how)
 		return err
 	}
-	if err := test(""); err != nil || t.step != raceStep {
+	if err := test(""); err != nil || t.unfinished || t.step != raceStep {
 		return err
 	}
 
-	bar.Show(cellsDone, "building the race detector")
-	if err := t.buildWithRace(ctx); err != nil {
-		bar.Clear()
-		fmt.Fprintln(t.out, "  The race detector does not work here, so the tests ran only WITHOUT it:")
-		t.field("    ", err.Error(), 3)
-		fmt.Fprintln(t.out, "  It needs a C compiler; make doctor says how to get one.")
-		return nil
+	bar.Show(0, "building the race detector")
+	if t.noRace = t.buildWithRace(ctx); t.noRace != nil {
+		return ctx.Err()
 	}
+	limits.CPU *= raceSlowdown
 	return test(" under the race detector", "-race")
 }
 
-// testTimeout returns how long the tests of a package may take.
-func (t *tester) testTimeout() time.Duration {
-	switch {
-	case t.flags.Full:
-		return 4 * time.Hour
-	case len(t.findings()) > 0: // a broken step's tests may hang, and its story is known already
-		return time.Minute
+// testedPackages returns the step's folders that have tests.
+func (t *tester) testedPackages() (dirs []string, err error) {
+	step := filepath.Join(t.root, "steps", feature.Dir(t.step))
+	err = filepath.WalkDir(step, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		name, dir := entry.Name(), filepath.Dir(file)
+		goIgnores := name == "testdata" || strings.ContainsAny(name[:1], "._")
+		played := !t.withStories && file == filepath.Join(step, "stories")
+		if entry.IsDir() && (goIgnores || played) {
+			return fs.SkipDir
+		}
+		if strings.HasSuffix(name, "_test.go") && !slices.Contains(dirs, dir) {
+			if applies, err := build.Default.MatchFile(dir, name); applies || err != nil { // go test explains an error
+				dirs = append(dirs, dir)
+			}
+		}
+		return nil
+	})
+	return dirs, err
+}
+
+// keepingPrograms returns the flags with which go test keeps its programs in a folder of that name, and links only
+// those again that have changed. It cannot if two packages have the same name.
+func keepingPrograms(name string, packages []string) []string {
+	if len(groupBy(packages, filepath.Base)) < len(packages) {
+		return nil
 	}
-	return 10 * time.Minute
+	return []string{"-ldflags=-s -w", "-o", filepath.Join(cmdline.Output("tests"), name) + "/"}
 }
 
 // buildWithRace finds out whether the race detector works, by trying. Go's cache keeps the result.
@@ -80,17 +118,29 @@ func (t *tester) buildWithRace(ctx context.Context) error {
 	return nil
 }
 
-// addGoTests records and prints the outcome of one go test.
-func (t *tester) addGoTests(o gotest.Outcome, how, file string) {
-	if len(o.Failures) == 0 {
-		t.marked(result.Good, "%s passed%s. Go's output: %s", describe.Plural(o.Passed, "Go test"), how, file)
-		return
+func (t *tester) addGoTests(o gotest.Outcome, how string) {
+	t.goTests = append(t.goTests, goTests{o, how})
+	t.failures = slices.Concat(o.Failures, t.failures) // a race explains what has failed without the detector
+	t.unfinished = o.Hung
+}
+
+// writeGoTests sums up each run of go test.
+func (t *tester) writeGoTests() {
+	for _, o := range t.goTests {
+		if len(o.Failures) == 0 {
+			t.marked(result.Good, "%s passed%s. Go's output: %s", describe.Plural(o.Passed, "Go test"), o.how, t.logFile())
+			continue
+		}
+		t.marked(result.Unexpected, "%s failed%s. Go's output: %s", describe.Plural(len(o.Failures), "Go test"), o.how, t.logFile())
+		var lines []string
+		for _, f := range o.Failures {
+			lines = append(lines, path.Base(f.Dir)+": "+cmp.Or(f.Name(), "the whole package"))
+		}
+		t.list(lines, 4)
 	}
-	t.failures = append(t.failures, o.Failures...)
-	t.marked(result.Unexpected, "%s failed%s. Go's output: %s", describe.Plural(len(o.Failures), "Go test"), how, file)
-	var lines []string
-	for _, f := range o.Failures {
-		lines = append(lines, path.Base(f.Dir)+": "+cmp.Or(f.Test, "the whole package"))
+	if t.noRace != nil {
+		fmt.Fprintln(t.out, "  The race detector does not work here, so the tests ran only WITHOUT it:")
+		t.field("    ", t.noRace.Error(), 3)
+		fmt.Fprintln(t.out, "  It needs a C compiler; make doctor says how to get one.")
 	}
-	t.list(lines, 4)
 }

@@ -27,7 +27,11 @@ func (t *tester) writeLessons() {
 		fmt.Fprintln(t.out)
 	}
 	if first != (place{}) && !slices.ContainsFunc(t.runs, isSurprise) {
-		fmt.Fprintf(t.out, "To watch a “before”: go run ./harness run -scenario %s -steps %s\n\n", first.scenario, strings.TrimPrefix(first.column, "0"))
+		verb := "run"
+		if feature.Cluster.In(first.column) {
+			verb = "shrink" // a simulated cluster draws many faults, of which one matters
+		}
+		fmt.Fprintf(t.out, "Watch a “before”: go run ./harness %s -scenario %s -steps %s\n\n", verb, first.scenario, strings.TrimPrefix(first.column, "0"))
 	}
 }
 
@@ -46,6 +50,9 @@ func (t *tester) writeLesson(l lesson) {
 	own := where(runs, func(r batch.Run) bool { return placeOf(r) != l.without })
 	t.field("    ", own[0].Job.Cell.Asks, 3)
 	t.field("    before: ", l.before, 3)
+	if before := where(runs, func(r batch.Run) bool { return placeOf(r) == l.without }); len(before) > 0 {
+		t.field("    seen:   ", plannedEvidence(before[0]), 4)
+	}
 	t.field("    now:    ", l.now, 3)
 	fmt.Fprintln(t.out, "    code:  ", t.locate(l.function))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/check"
+	"zeyrho/harness/history"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
@@ -60,11 +61,11 @@ func pretend(step string, o outcome) *tester {
 		switch {
 		case findings != nil:
 		case j.Cell.Expect == matrix.Fails:
-			findings = []check.Finding{violation(j.Cell.Checker, "")}
+			findings = []check.Finding{violation(j.Cell.Checker, "harm in "+j.Cell.Column)}
 		default:
 			findings = []check.Finding{{Checker: "model", Verdict: check.Pass}}
 		}
-		t.runs = append(t.runs, batch.Judged(j, findings))
+		t.runs = append(t.runs, batch.Judged(j, rig.Outcome{Findings: findings}))
 	}
 	t.writeLessons()
 	t.writeOthers(t.runs[len(shown):])
@@ -73,6 +74,7 @@ func pretend(step string, o outcome) *tester {
 
 // finish returns everything that t prints.
 func finish(t *tester) string {
+	t.writeGoTests()
 	t.writeEnding()
 	return fmt.Sprint(t.out)
 }
@@ -87,7 +89,7 @@ func TestAGreenRunLooksGreen(t *testing.T) {
 		assert.True(t, strings.HasSuffix(said, "Step "+step+" came out as planned.\n"), said)
 		assert.NotRegexp(t, `.{81}`, regexp.MustCompile(`code: .*`).ReplaceAllString(said, ""))
 	}
-	assert.Regexp(t, `✓ disk-gone\n(    .*\n)+    before: .*\n    now: .*\n    code: +\w+, steps/05\S+\.go:\d+\n`, finish(pretend("05", asPlanned)))
+	assert.Regexp(t, `✓ disk-gone\n(    .*\n)+    before: .*\n    seen: +harm in 04\n    now: .*\n    code: +\w+, steps/05\S+\.go:\d+\n`, finish(pretend("05", asPlanned)))
 }
 
 func TestEveryLessonNamesAFunctionAndAFailureThatExist(t *testing.T) {
@@ -119,7 +121,9 @@ func TestAStepRunsItsWholeColumnOnce(t *testing.T) {
 		for _, s := range matrix.All() {
 			for _, c := range s.Cells {
 				if feature.Step(c.Column) == step && c.Expect != matrix.NA {
-					here := where(runs, func(r batch.Run) bool { return placeOf(r) == place{s.Name, c.Column} })
+					here := where(runs, func(r batch.Run) bool {
+						return placeOf(r) == place{s.Name, c.Column} && r.Job.Cell.Irreplaceable == c.Irreplaceable
+					})
 					assert.Equal(t, 2, len(here), "%s × %s, with two seeds", s.Name, c.Column)
 				}
 			}
@@ -139,7 +143,7 @@ func TestHoweverMuchIsBrokenTheOutputIsShort(t *testing.T) {
 			}
 			return []check.Finding{violation("isolation", long), violation("crash", long), violation(j.Scenario, long)}
 		})
-		run.addGoTests(gotest.Outcome{Failures: make([]gotest.Failure, 100)}, "", "log")
+		run.addGoTests(gotest.Outcome{Failures: make([]gotest.Failure, 100)}, "")
 		lines := slices.Collect(strings.Lines(finish(run)))
 		assert.LessOrEqual(t, len(lines)+fromMake+progressLines, 120, step)
 		assert.Contains(t, lines[len(lines)+fromMake-25:], "‼ Step "+step+" is broken.\n")
@@ -187,7 +191,7 @@ func TestOneBadSeedSpoilsALesson(t *testing.T) {
 		}
 		return []check.Finding{violation("model", "")}
 	})
-	assert.Regexp(t, `(?s)‼ baseline: see below.*-seed 2\n$`, finish(run))
+	assert.Regexp(t, `(?s)‼ baseline: see below.*-seed 2\n +Its timing can vary.*\n$`, finish(run))
 }
 
 func TestARunWithoutAViolationCanStillBeRed(t *testing.T) {
@@ -200,8 +204,8 @@ func TestARunWithoutAViolationCanStillBeRed(t *testing.T) {
 	assert.Equal(t, cmdline.ExitInconclusive, busy.status())
 
 	unit := pretend("01", asPlanned)
-	unit.failures = []gotest.Failure{{Dir: "steps/p", Test: "TestAScanIsSorted", Message: "b came before a"}}
-	assert.Regexp(t, `A scan is sorted.\n.*b came before a\n.*go test ./steps/p -run '\^TestAScanIsSorted\$'\n$`, finish(unit))
+	unit.failures = []gotest.Failure{{Dir: "steps/kv", Test: "TestAScanIsSorted", Message: "b came before a"}}
+	assert.Regexp(t, `A scan is sorted.\n.*b came before a\n  at stake: .*\n  read: +docs/01-map.md#.*\n.*go test ./steps/kv -run '\^TestAScanIsSorted\$'\n$`, finish(unit))
 	assert.Equal(t, cmdline.ExitViolation, unit.status())
 }
 
@@ -223,7 +227,8 @@ esac`
 		t.Setenv("BUILD", c.build)
 		run := pretend(c.step, asPlanned)
 		run.root = dir
-		require.NoError(t, run.runGoTests(t.Context(), progress.New(0), 0))
+		require.NoError(t, os.MkdirAll("steps/"+feature.Dir(c.step), 0o755))
+		require.NoError(t, run.runGoTests(t.Context(), progress.New(0)))
 		assert.Contains(t, finish(run), c.want)
 	}
 }
@@ -235,4 +240,29 @@ func TestTheProgramImportsOnlyWhatItsStepsNeed(t *testing.T) {
 		require.NoError(t, err)
 		assert.Empty(t, regexp.MustCompile(unwanted).FindString(string(imports)), "with the tags %q", tags)
 	}
+}
+
+func TestTheProgramThatPlaysTheStoriesImportsNoHeart(t *testing.T) {
+	imports, err := exec.Command("go", "list", "-deps", "zeyrho/harness/internal/stories/first").Output()
+	require.NoError(t, err)
+	ofSteps := regexp.MustCompile(`steps/.*`).FindAllString(string(imports), -1)
+	assert.Subset(t, []string{"steps/01-map/saved", "steps/03-server/strictjson"}, ofSteps)
+}
+
+func TestEvidenceIsToldInOrderWithShortValues(t *testing.T) {
+	h := history.History{Ops: []history.Op{
+		{ID: 0, Client: 1, Kind: history.Put, Key: "k", Value: strings.Repeat("long", 50), Call: 1, Return: 2, Outcome: history.OK, Status: history.Done, Version: 7},
+		{ID: 1, Client: 2, Kind: history.Get, Key: "k", Phase: check.Quiet, Call: 3, Return: 4, Outcome: history.OK, Status: history.Absent},
+	}}
+	run := batch.Judged(batch.Job{}, rig.Outcome{History: h, Findings: []check.Finding{check.Durable(&h)}})
+	assert.Equal(t, "client 1: put k = longlongl… → ok, version 7\nthen client 2: get k → absent\n(that write was lost)", plannedEvidence(run))
+}
+
+func TestAHangIsToldFirstAndThenARunThatRepeats(t *testing.T) {
+	lost := violation("bank", "the accounts hold 17, not 0: 17 came from nowhere")
+	cells := map[string]check.Finding{"bad-gateway 08": lost, "two-banks 08": lost}
+	assert.Regexp(t, `(?s)must sum to 0.*-scenario two-banks .* -seed 1\n$`, finish(pretend("08", in(cells))))
+
+	cells["gateway-bank 08"] = check.Finding{Checker: "crash", Verdict: check.Violation, Cause: "hangs", Reason: "n1 spins in f"}
+	assert.Regexp(t, `(?s)n1 spins in f.*can vary`, finish(pretend("08", in(cells))))
 }

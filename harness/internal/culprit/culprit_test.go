@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"zeyrho/harness/internal/matrix/culprit"
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/steps/05-replication/node"
 )
 
@@ -34,4 +34,24 @@ func TestARecoveredPanicStillHasItsPlace(t *testing.T) {
 		require.Regexp(t, `^ in node\.\(\*Replica\)\.Full, replica\.go:\d+$`, culprit.Here())
 	}()
 	(*node.Replica)(nil).Full(0)
+}
+
+func TestARaceNamesBothFunctions(t *testing.T) {
+	const report = `WARNING: DATA RACE
+Read at 0x00c0000a0000 by goroutine 9:
+  runtime.mapaccess1_faststr()
+      /go/src/runtime/map.go:103 +0x0
+  zeyrho/steps/01-map/kv.(*Map).Get()
+      /z/steps/01-map/kv/map.go:30 +0x5c
+  zeyrho/steps/02-concurrency/locked.(*Map).Get()
+      /z/steps/02-concurrency/locked/map.go:52 +0x9d
+
+Previous write at 0x00c0000a0000 by goroutine 8:
+  zeyrho/steps/01-map/kv.(*Map).Apply()
+      /z/steps/01-map/kv/map.go:50 +0x1c
+  zeyrho/steps/02-concurrency/locked_test.TestIt.func1()
+      /z/steps/02-concurrency/locked/locked_test.go:7 +0x9d
+`
+	require.Equal(t, "A data race. One goroutine writes in kv.(*Map).Apply, map.go:50.\n"+
+		"Another reads in kv.(*Map).Get, map.go:30, called by locked.(*Map).Get, map.go:52.", culprit.Race(report))
 }

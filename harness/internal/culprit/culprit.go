@@ -1,4 +1,4 @@
-// Package culprit answers: where in a step did a panic begin?
+// Package culprit answers: where in a step did a panic, a hang or a race happen?
 //
 // A panic is a cause, and whatever the clients see afterwards is a symptom. So every world reports
 // it first, with the function and the line to look at.
@@ -13,7 +13,7 @@ import (
 )
 
 // frame matches a step's function in a stack, and the file and line below it.
-var frame = regexp.MustCompile(`(?m)^zeyrho/steps/(?:[^\s(]*/)?(\S+)\(.*\)\n\t(.+):(\d+)`)
+var frame = regexp.MustCompile(`(?m)^ *zeyrho/steps/(?:[^\s(\[]*/)?(\S+)\(.*\)\n\s+(.+):(\d+)`)
 
 // closure matches what the compiler appends to the name of the function around a literal.
 var closure = regexp.MustCompile(`(\.func\d+|\.\d+|-range\d+)+$`)
@@ -28,7 +28,12 @@ func Of(stack string) string {
 	if m == nil {
 		return ""
 	}
-	function, file, line := closure.ReplaceAllString(m[1], ""), path.Base(m[2]), m[3]
+	return placeOf(m)
+}
+
+// placeOf puts a match of frame into words.
+func placeOf(m []string) string {
+	function, file, line := closure.ReplaceAllString(strings.ReplaceAll(m[1], "[...]", ""), ""), path.Base(m[2]), m[3]
 	if path.Ext(file) != ".go" { // a planted bug is in no file
 		return function
 	}

@@ -2,6 +2,7 @@ package steptest
 
 import (
 	"fmt"
+	"strings"
 
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/batch"
@@ -15,12 +16,22 @@ func (t *tester) writeEnding() {
 	t.writeFindings()
 	fmt.Fprintln(t.out)
 	findings := t.findings()
-	worst := result.Worst(batch.Cells(t.runs))
 	switch {
 	case len(findings) > 0:
 		t.tellFinding(findings[0])
 	case len(t.failures) > 0:
 		t.tellGoTest(t.failures[0])
+	default:
+		t.tellWorst(result.Worst(batch.Cells(t.runs)))
+	}
+	if t.unfinished {
+		fmt.Fprintln(t.out, "\nThat has ended the run. The remaining scenarios and tests wait until it is mended.")
+	}
+}
+
+// tellWorst ends a run in which no guarantee broke.
+func (t *tester) tellWorst(worst result.Cell) {
+	switch {
 	case worst.Look() == result.LostTeeth:
 		t.marked(worst.Look(), "%s must break step %s, but the checkers found nothing wrong.", worst.Scenario, feature.Step(worst.Column))
 		t.part("expected", worst.Why, 5)
@@ -65,6 +76,9 @@ func (t *tester) tellFinding(f finding) {
 		again += " -keep-going"
 	}
 	t.verbatim("again", again)
+	if !f.run.Job.Cell.Repeats() {
+		t.field(strings.Repeat(" ", len(label(""))), "Its timing can vary, so it may take several tries to fail.", 3)
+	}
 }
 
 // innerFinding returns a crash or a broken invariant in the cell of f, other than f.
@@ -79,14 +93,35 @@ func (t *tester) innerFinding(f finding) (finding, bool) {
 }
 
 func (t *tester) tellGoTest(f gotest.Failure) {
-	t.marked(result.Unexpected, "Step %s is broken. No scenario shows it, but a Go test does.", t.step)
+	if t.unfinished {
+		t.marked(result.Unexpected, "Step %s is broken: a Go test hangs.", t.step)
+	} else {
+		t.marked(result.Unexpected, "Step %s is broken. No scenario shows it, but a Go test does.", t.step)
+	}
 	t.part("it checks", f.Sentence(), 3)
-	t.part("it says", f.Message, 14)
+	t.part("it says", f.Message, 12)
+	if g, ok := t.atStake(f); ok {
+		t.part("at stake", g.Harm, 3)
+		t.verbatim("read", g.Section("", t.step))
+	} else {
+		t.verbatim("read", "steps/"+feature.Dir(t.step)+"/README.md")
+	}
 	if t.flags.Full {
 		t.verbatim("again", "FULL=1 "+f.Command())
 	} else {
 		t.verbatim("again", f.Command())
 	}
+}
+
+// atStake returns the guarantee that a Go test helps to keep, if that is known.
+func (t *tester) atStake(f gotest.Failure) (guarantee.Guarantee, bool) {
+	switch {
+	case t.unfinished:
+		return guarantee.Guarantee{}, false
+	case f.IsRace():
+		return guarantee.OfRace(), true
+	}
+	return guarantee.OfPackage(f.Dir)
 }
 
 // replay returns the command that repeats a cell.

@@ -1,0 +1,40 @@
+package stories_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/zoo"
+)
+
+func TestAnOpeningTellsWhatGoesWrongInTheCodeThatItsStepUses(t *testing.T) {
+	const lock = "s.lock.Lock()"
+	cases := []struct {
+		step       int
+		code, want string
+	}{
+		{2, lock + "; " + lock, `waits for a lock that nobody releases, in\s+locked.\(\*Map\).Do`},
+		{2, "for {}", `spins in locked.\(\*Map\).Do`},
+		{2, "s.lock.Unlock()", `crashes in locked.\(\*Map\).Do.*\n +fatal error: sync: Unlock`},
+		{2, `print("no newline"); ` + lock, `^✓ \d+ stories ended well, \d+ of them from earlier steps`},
+		{3, `panic("boom")`, `(?s)story of step 02, whose code step 03 uses.*panic: boom.*make trace-2 .*have not run.*step -tests 3\n$`},
+		{4, `panic("step 04 has a lock of its own")`, `^✓`},
+	}
+	var bugs []zoo.Bug
+	for i, c := range cases {
+		bugs = append(bugs, zoo.Bug{ID: fmt.Sprint("case", i), File: "case", Edits: []zoo.Edit{{In: "locked.Map.Do", Old: lock, New: c.code}}})
+	}
+	plant(t, bugs)
+
+	programs := t.TempDir()
+	for i, c := range cases {
+		t.Setenv(zoo.Variable, bugs[i].ID)
+		opening, err := stories.Open(t.Context(), root, c.step, programs)
+		require.NoError(t, err)
+		assert.Regexp(t, c.want, opening.String(), c.code)
+	}
+}

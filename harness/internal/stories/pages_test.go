@@ -1,0 +1,100 @@
+package stories_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/exercise"
+	"zeyrho/harness/internal/feature"
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/sys/testdir"
+	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/zoo"
+)
+
+var toldWithout = regexp.MustCompile(`<!-- story: (\d\d) (\S+) without\b`)
+
+// plant makes the go command build the bugs in. zoo.Variable then picks one.
+func plant(t *testing.T, bugs []zoo.Bug) {
+	t.Helper()
+	repository, err := filepath.Abs(root)
+	require.NoError(t, err)
+	overlay, stale, err := zoo.Plant(repository, t.TempDir(), bugs)
+	require.NoError(t, err)
+	require.Empty(t, stale)
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -overlay="+overlay)
+}
+
+// removal returns the edit that takes the rule of a story away.
+func removal(t *testing.T, programs, step, name string) zoo.Bug {
+	t.Helper()
+	program, err := stories.Build(t.Context(), root, step, filepath.Join(programs, step))
+	require.NoError(t, err)
+	tales, err := program.PlayWanted(t.Context(), func(t tale.Tale) bool { return t.Name == name })
+	require.NoError(t, err)
+	require.Len(t, tales, 1, name)
+	bug, err := zoo.Read(filepath.Join(root, tales[0].About.Without))
+	require.NoError(t, err)
+	return bug
+}
+
+func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
+	programs := t.TempDir()
+	for step := 1; step <= feature.LastStep(); step++ {
+		dir := feature.Dir(fmt.Sprintf("%02d", step))
+		t.Run(dir, func(t *testing.T) {
+			_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, "steps", dir, "README.md")), "\n## Break it\n")
+			section, _, _ = strings.Cut(section, "\n## ")
+			quotes := toldWithout.FindAllStringSubmatch(section, -1)
+			require.NotEmpty(t, quotes)
+			var bugs []zoo.Bug
+			for _, quote := range quotes {
+				bugs = append(bugs, removal(t, programs, quote[1], quote[2]))
+			}
+			plant(t, bugs)
+
+			for i, bug := range bugs {
+				t.Setenv(zoo.Variable, bug.ID)
+				opening, err := stories.Open(t.Context(), root, step, programs)
+				require.NoError(t, err)
+				assert.Equal(t, quotes[i][2], opening.Harm.Name, "%s", opening)
+
+				changed, err := zoo.Find(root, bug.Edits[0].In)
+				require.NoError(t, err)
+				assert.Contains(t, section, changed.Decl.Name.Name)
+				assert.Contains(t, section, "git restore "+strings.TrimPrefix(changed.File, root+"/"))
+			}
+		})
+	}
+}
+
+func TestEachStarterEndsItsExercisesStoryInHarm(t *testing.T) {
+	repository, err := filepath.Abs(root)
+	require.NoError(t, err)
+	all, err := exercise.All(repository)
+	require.NoError(t, err)
+	all = slices.DeleteFunc(all, func(e exercise.Exercise) bool { return e.Story == "" })
+	require.NotEmpty(t, all)
+	bugs, err := exercise.Bugs(repository)
+	require.NoError(t, err)
+	plant(t, slices.DeleteFunc(bugs, func(b zoo.Bug) bool { return !strings.HasPrefix(b.File, "exercises/") }))
+	t.Chdir(t.TempDir()) // for the programs
+
+	for _, e := range all {
+		t.Run(e.ID, func(t *testing.T) {
+			t.Setenv(zoo.Variable, e.ID)
+			told, err := e.Harm(t.Context(), repository)
+			require.NoError(t, err)
+			assert.Contains(t, told, "should have heard", e.Story)
+			assert.NotContains(t, told, "rule:")
+		})
+	}
+}
