@@ -148,3 +148,19 @@ func BenchmarkMove(b *testing.B) {
 		})
 	}
 }
+
+func TestAMoverThatWasOvertakenHasNothingLeftToDo(t *testing.T) {
+	s := newStore(t, "", "m")
+	first := s.move("b", "p")
+	s.move("b", "t")
+	require.NoError(t, rebalance.Finish(first, s.send), "move 2 has begun, so move 1 is finished")
+}
+
+func TestASilentGroupIsNotTakenForAMissingPhase(t *testing.T) {
+	s := newStore(t, "", "m")
+	s.plan("b", "p", rebalance.Freeze)
+
+	silence := func(rebalance.Group, bool) (rebalance.Report, error) { return rebalance.Report{}, kv.ErrOverloaded }
+	_, err := rebalance.Check(s.maps["a"].State, rebalance.Request{Move: 1, Do: rebalance.Copy}, silence)
+	require.ErrorIs(t, err, kv.ErrOverloaded, "the freeze has happened, so the mover must not hear that the copy is too early")
+}

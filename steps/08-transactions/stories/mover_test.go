@@ -10,8 +10,7 @@ import (
 	"zeyrho/steps/08-transactions/twophase"
 )
 
-func (w *world) layout() rebalance.Layout   { return w.groups["a"].m.State.Layout }
-func (w *world) latestMove() rebalance.Move { return w.groups["a"].m.State.Move }
+func (w *world) layout() rebalance.Layout { return w.groups["a"].m.State.Layout }
 
 // plan sends the plan of a move after which a group begins at from.
 func (w *world) plan(group, from string) error {
@@ -20,6 +19,20 @@ func (w *world) plan(group, from string) error {
 		return misread("the shard map has no such group")
 	}
 	_ = w.sendPhase(l.Groups[0], rebalance.Request{Move: l.Number + 1, Do: rebalance.Plan, Group: group, From: from}) // it shows any refusal
+	return nil
+}
+
+// carryOn sends one phase of the latest move, or all of them if verb is "finish".
+func (w *world) carryOn(verb string) error {
+	m := w.groups["a"].m.State.Move
+	if m.Number() == 0 {
+		return errors.New("no move is planned")
+	}
+	if verb == "finish" {
+		return rebalance.Finish(m, w.sendPhase)
+	}
+	phase := rebalance.Step(verb)
+	_ = w.sendPhase(m.Where(phase), rebalance.Request{Move: m.Number(), Do: phase}) // it shows any refusal
 	return nil
 }
 
