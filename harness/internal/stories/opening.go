@@ -3,7 +3,6 @@ package stories
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -31,9 +30,6 @@ func Open(ctx context.Context, root string, step int, dir string) (Opening, erro
 		return o, err
 	}
 	for n := 1; n <= step; n++ {
-		if _, err := os.Stat(filepath.Join(root, folder(n), "stories")); err != nil { // TEMPORARY
-			continue
-		}
 		program, err := Build(ctx, root, number(n), filepath.Join(dir, number(n)))
 		if err != nil {
 			return o, err
@@ -100,7 +96,7 @@ func (o Opening) String() string {
 	if !o.Harm.Failed() {
 		text := fmt.Sprintf("✓ %d stories ended well", o.own+o.earlier)
 		if o.earlier > 0 {
-			text += fmt.Sprintf(", %d of them from earlier steps", o.earlier)
+			text += fmt.Sprintf(", %d from earlier steps", o.earlier)
 		}
 		return text + fmt.Sprintf(". To watch one: make trace-%d\n", o.step)
 	}

@@ -20,7 +20,7 @@ func TestAnOpeningTellsWhatGoesWrongInTheCodeThatItsStepUses(t *testing.T) {
 		{2, lock + "; " + lock, `waits for a lock that nobody releases, in\s+locked.\(\*Map\).Do`},
 		{2, "for {}", `spins in locked.\(\*Map\).Do`},
 		{2, "s.lock.Unlock()", `crashes in locked.\(\*Map\).Do.*\n +fatal error: sync: Unlock`},
-		{2, `print("no newline"); ` + lock, `^✓ \d+ stories ended well, \d+ of them from earlier steps`},
+		{2, `print("no newline"); ` + lock, `^✓ \d+ stories ended well, \d+ from earlier steps`},
 		{3, `panic("boom")`, `(?s)story of step 02, whose code step 03 uses.*panic: boom.*make trace-2 .*have not run.*step -tests 3\n$`},
 		{4, `panic("step 04 has a lock of its own")`, `^✓`},
 	}
