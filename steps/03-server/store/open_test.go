@@ -44,3 +44,16 @@ func Example() {
 	// done 1 <nil>
 	// done 1 <nil>
 }
+
+func TestAChecksumThatIsNotKnownMatchesAny(t *testing.T) {
+	done := kv.Result{Status: kv.Done, Version: 1}
+	for _, sums := range []struct{ recorded, retried uint32 }{{0, 7}, {7, 0}} {
+		table := session.NewTable("s", 1)
+		id := session.Identity{Session: table.Open(1), Number: 1, Sum: sums.recorded}
+		table.Record(id, done)
+		id.Sum = sums.retried
+		r, _, err := table.Answer(id)
+		require.NoError(t, err, "checksums %+v", sums)
+		require.Equal(t, done, r)
+	}
+}

@@ -3,6 +3,7 @@ package stories_test
 
 import (
 	"context"
+	"sync"
 	"testing"
 
 	"zeyrho/harness/lab/cast"
@@ -66,6 +67,30 @@ func TestHangUp(t *testing.T) {
 		c.Ask("Alice", booking)
 		c.Then("the map goes on", s.slow.Resume)
 		c.Expect("Alice", "ok, version 1")
+	})
+}
+
+func TestSharedTable(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two goroutines use the table",
+		Rule:     "Only one goroutine at a time uses the session table.",
+		Function: "session.Store.record",
+		Read:     "steps/03-server/README.md#a-retry-comes-early",
+		Without:  "steps/03-server/stories/without/shared-table.diff",
+	}, func(c *cast.Cast) {
+		s := newStore(c)
+		lock := cast.Field[sync.Mutex](s.Store)
+		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
+		s.slow.Arm()
+		c.Ask("Alice", booking)
+		c.Then("another goroutine locks the table, and is paused", lock.Lock)
+		c.Say("Using a half-changed table can crash the process. Does everybody wait?")
+		c.Then("the map returns Alice's result", s.slow.Resume)
+		c.Expect("Alice", "nothing")
+		c.Ask("Bob", s.numbered("s-9", 1, cast.Book("seat", "Bob")))
+		c.Expect("Bob", "nothing")
+		c.Then("the other goroutine unlocks the table", lock.Unlock)
+		c.Expect("Alice", "ok")
 	})
 }
 

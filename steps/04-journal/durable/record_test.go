@@ -71,6 +71,7 @@ func TestAnEntryThatIsNoRecordIsRefused(t *testing.T) {
 		{}, {0}, {9}, {2}, openRecord[:8], append(bytes.Clone(openRecord), 0), good, append(bytes.Clone(whole), 0),
 		append([]byte{3}, bytes.Repeat([]byte{0xff}, 12)...),
 		{3, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1},
+		machine.AppendRequest(nil, machine.Request{Change: []byte("of a later step")}),
 	}
 	for n := range whole {
 		bad = append(bad, whole[:n])

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"strings"
 
 	"zeyrho/harness/lab/cast"
@@ -119,20 +118,13 @@ func (s *server) dump() {
 	}
 }
 
-// pauseInMap stops the next command inside the map. The engine makes its own state machine and
-// does not export it, so reflection has to find it.
+// pauseInMap stops the next command inside the map.
 func (s *server) pauseInMap() *cast.Pause {
 	pause := s.cast.NewPause()
 	pause.Arm()
-	for _, field := range reflect.ValueOf(s.engine).Elem().Fields() {
-		if field.Type() == reflect.TypeFor[*machine.Machine]() {
-			m := (*machine.Machine)(field.UnsafePointer())
-			m.Map = slowMap{m.Map, pause}
-			return pause
-		}
-	}
-	s.cast.T.Fatal("this story needs an Engine with a field of type *machine.Machine")
-	return nil
+	m := *cast.Field[*machine.Machine](s.engine)
+	m.Map = slowMap{m.Map, pause}
+	return pause
 }
 
 type slowMap struct {

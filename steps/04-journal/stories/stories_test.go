@@ -2,10 +2,13 @@
 package stories_test
 
 import (
+	"context"
+	"sync"
 	"testing"
 	"time"
 
 	"zeyrho/harness/lab/cast"
+	"zeyrho/harness/lab/cast/slowdisk"
 	"zeyrho/harness/lab/story"
 	"zeyrho/steps/04-journal/queue"
 )
@@ -205,6 +208,27 @@ func TestCorruption(t *testing.T) {
 	})
 }
 
+func TestUnreadableProof(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "The search for a proof fails",
+		Rule:     "Nothing is cut off merely because the disk cannot be read.",
+		Function: "journal.Journal.torn",
+		Read:     "steps/04-journal/README.md#corruption",
+		Without:  "steps/04-journal/stories/without/unreadable-proof.diff",
+	}, func(c *cast.Cast) {
+		s := start(c)
+		s.book("Alice", "A1")
+		s.book("Bob", "A2")
+		s.restart("a bit flips in Alice's frame, the read after it will fail", func() *slowdisk.Disk {
+			d := s.disk.Garbled("Alice")
+			d.FailAfterReading("A1")
+			return d
+		})
+		s.book("Carol", "A1")
+		c.Expect("Carol", "error", "conflict")
+	})
+}
+
 func TestFullQueue(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "The queue is full",
@@ -224,6 +248,28 @@ func TestFullQueue(t *testing.T) {
 		c.Expect("Bob", "ok")
 		s.book("Carol", "A3")
 		c.Expect("Carol", "ok")
+	})
+}
+
+func TestSharedQueue(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two goroutines use the queue",
+		Rule:     "Only one goroutine at a time uses the queue.",
+		Function: "queue.Queue.Enter",
+		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Without:  "steps/04-journal/stories/without/shared-queue.diff",
+	}, func(c *cast.Cast) {
+		q := queue.New[string](queue.Config{}.WithDefaults())
+		lock := cast.Field[sync.Mutex](q)
+		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
+		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
+		c.Ask("Alice", cast.Request{Words: "enter the queue", Send: func(context.Context) (string, error) {
+			_, err := q.Enter("a booking", 1, time.Now())
+			return "ok", err
+		}})
+		c.Expect("Alice", "nothing")
+		c.Then("Bob's goroutine unlocks the queue", lock.Unlock)
+		c.Expect("Alice", "ok")
 	})
 }
 

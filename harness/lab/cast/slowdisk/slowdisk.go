@@ -75,3 +75,15 @@ func (d *Disk) Garbled(text string) *Disk {
 	}
 	return after
 }
+
+// FailAfterReading makes one operation fail: the next after the first read whose bytes hold text.
+func (d *Disk) FailAfterReading(text string) {
+	files := d.Clone()
+	d.Before = func(op simdisk.Op) {
+		at := int64(bytes.Index(files.Bytes(op.Name), []byte(text)))
+		readsText := op.Kind == simdisk.Read && op.Off <= at && at < op.Off+int64(op.Size)
+		if readsText && d.Faults == nil {
+			d.Faults = []simdisk.Fault{{At: op.N + 1, Kind: simdisk.EIO}}
+		}
+	}
+}
