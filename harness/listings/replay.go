@@ -30,17 +30,20 @@ var (
 	signature = regexp.MustCompile("`(func [^`]+)`")
 )
 
-// sequels holds, for the page of a part, the optional page that has its last pieces.
-var sequels = map[string]string{"docs/from-scratch/shards.md": "docs/from-scratch/operator-slips.md"}
+// shardsPages share one program: the page of the part, and the optional sequels that have its last pieces.
+var shardsPages = []string{"docs/from-scratch/shards.md", "docs/from-scratch/operator-slips.md", "docs/upgrading.md"}
 
 // replayedWith returns the pages that share a reader's program with the page at path, in their order.
 func replayedWith(path string) []string {
-	for first, sequel := range sequels {
-		if path == first || path == sequel {
-			return []string{first, sequel}
-		}
+	if slices.Contains(shardsPages, path) {
+		return shardsPages
 	}
 	return []string{path}
+}
+
+func hasSequel(path string) bool {
+	together := replayedWith(path)
+	return path != together[len(together)-1]
 }
 
 // A replay does what the reader of a page does: it begins with the previous stage, types in each
@@ -272,7 +275,7 @@ func (c *checker) endReplay(s *stage, p *page) error {
 	both := maps.Clone(got)
 	maps.Copy(both, want)
 	for _, name := range slices.Sorted(maps.Keys(both)) {
-		if got[name] != want[name] && sequels[p.path] == "" {
+		if got[name] != want[name] && !hasSequel(p.path) {
 			c.report(p, len(p.lines), "the pieces do not add up to %s/%s:\n%s", s.replay.ours, name, diff([]string{got[name]}, []string{want[name]}))
 		}
 	}

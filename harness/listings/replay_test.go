@@ -53,9 +53,9 @@ func TestAPageThatMisleadsIsReported(t *testing.T) {
 }
 
 func TestAPageAndItsSequelAreReplayedTogether(t *testing.T) {
-	both := []string{"docs/from-scratch/shards.md", "docs/from-scratch/operator-slips.md"}
-	for _, path := range both {
-		assert.Equal(t, both, replayedWith(path))
+	all := []string{"docs/from-scratch/shards.md", "docs/from-scratch/operator-slips.md", "docs/upgrading.md"}
+	for _, path := range all {
+		assert.Equal(t, all, replayedWith(path))
 	}
 	assert.Equal(t, []string{"docs/index.md"}, replayedWith("docs/index.md"))
 }
