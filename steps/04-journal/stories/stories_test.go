@@ -13,6 +13,32 @@ import (
 	"zeyrho/steps/04-journal/queue"
 )
 
+// This story is out of the page's order, because a jammed queue would spoil all the others.
+func TestSharedQueue(t *testing.T) {
+	cast.Play(t, story.About{
+		Title:    "Two goroutines use the queue",
+		Rule:     "A goroutine takes the queue's lock before it enters, and releases it afterwards.",
+		Function: "queue.Queue.Enter",
+		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Without:  "steps/04-journal/stories/without/shared-queue.diff",
+	}, func(c *cast.Cast) {
+		q := queue.New[string](queue.Config{}.WithDefaults())
+		enter := cast.Request{Words: "enter the queue", Send: func(context.Context) (string, error) {
+			_, err := q.Enter("a booking", 1, time.Now())
+			return "ok", err
+		}}
+		lock := cast.Field[sync.Mutex](q)
+		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
+		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
+		c.Ask("Alice", enter)
+		c.Expect("Alice", "nothing")
+		c.Then("Bob's goroutine unlocks the queue", lock.Unlock)
+		c.Expect("Alice", "ok")
+		c.Ask("Carol", enter)
+		c.Expect("Carol", "ok")
+	})
+}
+
 func TestOneSeat(t *testing.T) {
 	cast.Play(t, story.About{
 		Title:    "Alice books a seat",
@@ -21,6 +47,7 @@ func TestOneSeat(t *testing.T) {
 		Read:     "steps/04-journal/README.md#commit",
 		Without:  "steps/04-journal/stories/without/one-seat.diff",
 	}, func(c *cast.Cast) {
+		c.Say("A new store begins its log with its settings.")
 		s := start(c)
 		s.book("Alice", "seat")
 		c.Expect("Alice", "ok")
@@ -248,28 +275,6 @@ func TestFullQueue(t *testing.T) {
 		c.Expect("Bob", "ok")
 		s.book("Carol", "A3")
 		c.Expect("Carol", "ok")
-	})
-}
-
-func TestSharedQueue(t *testing.T) {
-	cast.Play(t, story.About{
-		Title:    "Two goroutines use the queue",
-		Rule:     "Only one goroutine at a time uses the queue.",
-		Function: "queue.Queue.Enter",
-		Read:     "steps/04-journal/README.md#wait-in-the-queue",
-		Without:  "steps/04-journal/stories/without/shared-queue.diff",
-	}, func(c *cast.Cast) {
-		q := queue.New[string](queue.Config{}.WithDefaults())
-		lock := cast.Field[sync.Mutex](q)
-		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
-		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
-		c.Ask("Alice", cast.Request{Words: "enter the queue", Send: func(context.Context) (string, error) {
-			_, err := q.Enter("a booking", 1, time.Now())
-			return "ok", err
-		}})
-		c.Expect("Alice", "nothing")
-		c.Then("Bob's goroutine unlocks the queue", lock.Unlock)
-		c.Expect("Alice", "ok")
 	})
 }
 
