@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -54,6 +55,8 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("shows its blocks and folds on a phone", site.blocks)
 	t.Run("is a place to read code", site.code)
 	t.Run("shows the playground's logs on a laptop", site.logs)
+	t.Run("opens its hardest chapters with a picture", site.openings)
+	t.Run("has a menu for the keyboard", site.menu)
 }
 
 func (p published) search(t *testing.T) {
@@ -97,6 +100,7 @@ func (p published) frontPage(t *testing.T) {
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(inner + `.querySelector("#clock").textContent !== "0 ms"`) // nobody has clicked
 	assert.Equal(t, "true", b.Value(fitsScreen), "the page does not scroll sideways")
+	assert.Equal(t, "true", b.Value(inner+`.querySelector("#editions").getBoundingClientRect().bottom < innerHeight`), "the caption and both stores fit one screen")
 	assert.Contains(t, b.Value(`document.title`), "distributed systems")
 
 	b.Open(p.url + "matrix.html")
@@ -111,7 +115,7 @@ func (p published) chapters(t *testing.T) {
 	assert.Equal(t, "0", b.Value(`document.querySelectorAll("iframe").length`), "a tour is not loaded before the reader comes near")
 	b.Value(`document.querySelector(".tour").scrollIntoView()`)
 	b.Await(`document.querySelector(".tour.live")`)
-	assert.NotEmpty(t, b.Text(".tour.live > p a"), "its link stays, as a caption")
+	assert.NotEmpty(t, b.Text(".tour.live > p a:last-of-type"), "its link stays, as a caption")
 	assert.Equal(t, "true", b.Value(fitsScreen))
 
 	b.Open(p.url + "workshop.html")
@@ -137,6 +141,7 @@ func (p published) ranking(t *testing.T) {
 	for word, page := range map[string]string{
 		"install": "from-scratch/index", "windows": "from-scratch/index", "WAL": "04-journal",
 		"idempotent": "03-server", "ReadIndex": "07-failover", "2PC": "08-two-phase-commit",
+		"figure 8": "07-failover", "linearisability": "02-concurrency",
 	} {
 		assert.Regexp(t, "^"+p.url+page+".html", firstThree(word), word)
 	}
@@ -187,4 +192,43 @@ func (p published) blocks(t *testing.T) {
 	const scrolling = `[...document.querySelectorAll("pre > code")].filter(e => e.scrollWidth > e.clientWidth)`
 	require.NotEqual(t, "0", b.Value(scrolling+".length"))
 	b.Await(scrolling + `.every(e => e.getAttribute("tabindex") === "0")`)
+}
+
+func (p published) openings(t *testing.T) {
+	b := browsertest.Start(t, 1280, 720)
+	for _, chapter := range []string{"04-journal", "05-replication", "07-failover", "08-transactions"} {
+		b.Open(p.url + chapter + ".html")
+		b.Await(`document.querySelector("article img").complete`)
+		assert.Equal(t, "true", b.Value(`document.querySelector("article img").getBoundingClientRect().bottom < innerHeight`), chapter)
+	}
+}
+
+func (p published) menu(t *testing.T) {
+	const focused = `(document.activeElement.ariaLabel ?? document.activeElement.textContent).trim()`
+	tabTo := func(b *browsertest.Tab, name string) (passed []string) {
+		for !strings.HasPrefix(b.Value(focused), name) {
+			require.Less(t, len(passed), 25, "Tab does not reach %q, only %q", name, passed)
+			b.Press("Tab")
+			passed = append(passed, b.Value(focused))
+		}
+		return passed
+	}
+
+	laptop := browsertest.Start(t, 1280, 720)
+	laptop.Open(p.url + "01-map.html")
+	laptop.Value(`document.querySelector("a.md-nav__link--active").focus()`)
+	tabTo(laptop, "02 ")
+	laptop.Press("Enter")
+	laptop.Await(`document.querySelector('.md-nav a[href="02-concurrency.html"]').checkVisibility({visibilityProperty: true})`)
+	assert.Len(t, tabTo(laptop, "Chapter 02"), 1)
+
+	phone := browsertest.Start(t, 390, 640)
+	phone.Open(p.url + "01-map.html")
+	assert.Equal(t, "true", phone.Value(`document.querySelector(".md-sidebar--primary").inert`), "Tab skips a closed drawer")
+	tabTo(phone, "Menu")
+	phone.Press("Enter")
+	phone.Press("Enter") // back from this chapter's panel
+	assert.Len(t, tabTo(phone, "02 "), 1, "Tab skips the panels that are out of sight")
+	phone.Press("Space")
+	assert.Len(t, tabTo(phone, "Chapter 02"), 1)
 }

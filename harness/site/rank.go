@@ -25,12 +25,16 @@ const (
 // keywords lists the words for which a page must come first, although others have them in a heading.
 var keywords = map[string][]string{
 	"from-scratch/index.html":  {"install", "setup", "Windows", "WSL2", "macOS"},
+	"02-concurrency.html":      {"linearisability", "linearisable"},
+	"08-transactions.html":     {"serialisability", "serialisable"},
 	"03-server.html":           {"idempotent", "idempotency"},
 	"04-journal.html":          {"WAL", "fsync"},
 	"05-replication.html":      {"quorum"},
 	"07-failover.html":         {"Raft", "election", "ReadIndex"},
 	"08-two-phase-commit.html": {"2PC"},
 	"workshop.html":            {"slides", "cheat", "sheet"},
+
+	"07-failover.html#committing-entries-from-earlier-terms": {"figure", "8"},
 }
 
 // rank moves an entry of the search index up: chapters and the glossary first, then the steps and the

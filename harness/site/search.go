@@ -67,7 +67,9 @@ func prune(entries []any) []any {
 			continue
 		case anchor == "your-answers":
 			if whole := pages[page]; whole != nil {
-				whole["text"] = "" // older themes repeat all of a page's sections there
+				text, _ := whole["text"].(string) // older themes repeat all of a page's sections there
+				heading, _ := entry["title"].(string)
+				whole["text"], _, _ = strings.Cut(text, heading)
 			}
 			continue
 		}

@@ -32,9 +32,9 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "source/exercises/04-journal/9-journal/README.md.html#the-format", "text": "Frames. Hint for milestone 1 secret"},
 			{"location": "election-game.html#round-1", "text": "Who wins? The answers secret"},
 			{"location": "source/harness/zoo/README.md.html#step-04", "text": "secret"},
-			{"location": "workshop.html", "text": "the plan, and a secret"},
+			{"location": "workshop.html", "text": "The plan. Your answers secret"},
 			{"location": "workshop.html#the-plan", "text": "the plan"},
-			{"location": "workshop.html#your-answers", "text": "secret"}]}`), 0o644))
+			{"location": "workshop.html#your-answers", "title": "Your answers", "text": "secret"}]}`), 0o644))
 		require.NoError(t, site.PruneIndex(file))
 		got := testdir.Text(t, file)
 		assert.JSONEq(t, `{"config": {"lang": ["en"]}, "`+key+`": [
@@ -49,7 +49,7 @@ func TestTheSearchFindsExercisesAndGivesNothingAway(t *testing.T) {
 			{"location": "source/exercises/04-journal/2-torn-end/README.md.html", "text": "Write torn. "},
 			{"location": "source/exercises/04-journal/9-journal/README.md.html#the-format", "text": "Frames. "},
 			{"location": "election-game.html#round-1", "text": "Who wins? "},
-			{"location": "workshop.html", "text": "", "tags": ["slides", "cheat", "sheet"]},
+			{"location": "workshop.html", "text": "The plan. ", "tags": ["slides", "cheat", "sheet"]},
 			{"location": "workshop.html#the-plan", "text": "the plan"}]}`, got)
 	}
 }
