@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/text/describe"
@@ -11,29 +10,46 @@ import (
 
 // strip is a picture of the nodes' logs at a few moments, in the playground's notation. Each node has a
 // row of boxes under a row of indexes. A box holds an entry's content and its term, has the term's
-// colour, and is dashed until the entry is committed.
+// colour, and is dashed until the entry is committed. Every colour comes with a shape or a word.
+//
+// Each frame is a group of the class "frame". The address NAME.svg#frames-2 shows only the first two.
 type strip struct {
-	title   string
-	from    int // the first index that is drawn
-	watched int // the index that an arrow points at; 0 if none
-	frames  []frame
+	title  string
+	from   int // the first index that is drawn
+	frames []frame
+	// verdict is the reason for the ✓ or ✗ in the last frame. A strip without one is a question, and
+	// does not show what is committed either.
+	verdict string
 }
 
 // frame is one moment of a strip.
 type frame struct {
 	caption string
 	logs    []nodeLog
-	answers []string // what clients have heard since the previous frame
+	answers []answer // everything that customers have heard so far
 }
+
+// answer is what a customer heard about a booking. The booking's entry holds the customer's name.
+type answer struct{ customer, word string }
 
 // nodeLog is a node in one frame.
 type nodeLog struct {
 	Name    string
-	Note    string
+	Role    string     // leader, down, another short word, or empty
+	Term    int        // 0 in a store that has no terms
 	Entries []logEntry // from index 1 on
 	Commit  int
-	CutOff  bool // if set, a line separates it from the nodes below
+	CutOff  bool   // if set, a line separates it from the others
+	CutFrom string // the one node that it cannot reach, if any
+	Says    string // a message that matters, if any
+	To      string // the receiver of that message
 }
+
+// The roles that have a sign.
+const (
+	leader = "leads"
+	down   = "down"
+)
 
 type logEntry struct {
 	Index   int
@@ -45,12 +61,8 @@ type logEntry struct {
 const (
 	tallWidth   = 360
 	margin      = 8
-	frameGap    = 20
-	leastFrame  = 190 // the width that a caption needs on a slide
-	boxWidth    = 54
-	boxHeight   = 30
-	entryPitch  = boxWidth + 4
-	logPitch    = boxHeight + 5
+	frameGap    = 16
+	leastFrame  = 224 // the width that a caption or an answer needs
 	captionLine = 17
 )
 
@@ -64,26 +76,33 @@ const logStyle = `
 `
 
 const stripStyle = logStyle + `  text { fill: var(--ink); }
-  .name, .content, .answer { font-weight: bold; }
-  .content, .term, .note { font-size: 12px; }
+  .name, .content, .news, .verdict, .badge { font-weight: bold; }
+  .name, .content, .term, .note, .says, .badge { font-size: 12px; }
   .note { fill: var(--note); }
-  path { fill: none; stroke: var(--wrong); stroke-width: 2; }
+  .news { fill: var(--ink); }
+  .down { opacity: .45; }
+  circle { fill: var(--hue); fill-opacity: .18; stroke: var(--hue); }
+  circle.ring { fill: none; stroke-width: 2.5; }
+  .down circle { fill: none; stroke: var(--ink); stroke-dasharray: 2 3; }
+  circle.badge { fill: var(--ink); fill-opacity: 1; stroke: var(--ground); }
+  rect.untold { stroke: none; fill-opacity: .3; }
+  rect.refused, rect.plain, rect.says { fill: var(--ground); fill-opacity: 1; stroke: var(--note); stroke-width: 1; }
+  rect.says { stroke: var(--ink); }
+  rect.again { fill: var(--wrong); stroke: var(--wrong); stroke-width: 3; }
+  rect.verdict { fill-opacity: .1; }
+  .good { fill: var(--right); }
+  .bad { fill: var(--wrong); }
+  text.badge, text.inverse { fill: var(--ground); }
+  .struck { text-decoration: line-through; }
+  path { fill: none; stroke: var(--ink); stroke-width: 1.5; }
+  path.cut { stroke: var(--t5); stroke-width: 2; }
+  path.link { stroke-dasharray: 2 3; }
   path.rule { stroke: var(--note); stroke-width: .5; }
+  .frame:target ~ .frame { visibility: hidden; }
 `
 
 // drawTall puts the frames below each other, for a phone.
-func (s strip) drawTall(w io.Writer) error {
-	const width = tallWidth - 2*margin
-	var body strings.Builder
-	y := 2.0
-	for _, f := range s.frames {
-		y = paragraph(&body, "caption", margin, y, width, f.caption)
-		y = s.drawFrame(&body, f, margin, y) + margin
-		fmt.Fprintf(&body, `<path class="rule" d="M%d %.0f h%d"/>`+"\n", margin, y, width)
-		y += 2
-	}
-	return s.finish(w, &body, tallWidth, y)
-}
+func (s strip) drawTall(w io.Writer) error { return s.draw(w, 1, tallWidth-2*margin) }
 
 // drawWide puts the frames side by side, for a slide or a wide window. More than three take two rows.
 func (s strip) drawWide(w io.Writer) error {
@@ -91,125 +110,90 @@ func (s strip) drawWide(w io.Writer) error {
 	if perRow > 3 {
 		perRow = (perRow + 1) / 2
 	}
+	if perRow == 2 {
+		return s.draw(w, perRow, tallWidth-2*margin)
+	}
+	return s.draw(w, perRow, leastFrame)
+}
+
+// draw writes the picture, with frames that are at least as wide as least.
+func (s strip) draw(w io.Writer, perRow int, least float64) error {
 	var body strings.Builder
 	var width, y float64
-	for row := range slices.Chunk(s.frames, perRow) {
-		right, bottom := s.drawRow(&body, row, y)
-		width = max(width, right+margin)
-		y = bottom + 4
-	}
-	return s.finish(w, &body, width, y)
-}
-
-// drawRow draws frames side by side below y, with their logs level. It returns where they end.
-func (s strip) drawRow(b *strings.Builder, row []frame, y float64) (right, bottom float64) {
-	var lefts []float64
-	x, top := float64(margin), y
-	for _, f := range row {
-		width := max(leastFrame, s.left(f.longest()+1))
-		top = max(top, paragraph(b, "caption", x, y, width, f.caption))
-		lefts = append(lefts, x)
-		x += width + frameGap
+	for first := 0; first < len(s.frames); first += perRow {
+		x := float64(margin)
+		var row []cell
+		for i := first; i < min(first+perRow, len(s.frames)); i++ {
+			c := cell{strip: s, frame: s.frames[i], number: i, x: x}
+			c.width = max(least, c.left(c.longest()+1)-x)
+			row = append(row, c)
+			x += c.width + frameGap
+		}
+		width = max(width, x-frameGap+margin)
+		y = drawRow(&body, row, y)
 	}
 
-	for i, f := range row {
-		bottom = max(bottom, s.drawFrame(b, f, lefts[i], top))
-	}
-	for _, left := range lefts[1:] {
-		fmt.Fprintf(b, `<path class="rule" d="M%.0f %.0f V%.0f"/>`+"\n", left-frameGap/2, y+margin, bottom)
-	}
-	return x - frameGap, bottom
-}
-
-// finish adds the legend below y and writes the picture.
-func (s strip) finish(w io.Writer, body *strings.Builder, width, y float64) error {
-	legend := "Solid: committed. Dashed: not yet."
-	if s.frames[0].logs[0].Entries[0].Term > 0 {
-		legend = "t1: term 1. " + legend
-	}
-	y = paragraph(body, "note", margin, y, width, legend)
+	words := legend(body.String())
+	body.WriteString(`<g class="legend">` + "\n")
+	y = paragraph(&body, "note", margin, y, width-2*margin, words)
 
 	var b strings.Builder
 	begin(&b, int(width), int(y)+margin, s.title, stripStyle)
-	_, err := fmt.Fprintf(w, "%s%s</svg>\n", &b, body)
+	_, err := fmt.Fprintf(w, "%s%s</g>\n</svg>\n", &b, &body)
 	return err
 }
 
-// left returns how far from a frame's left edge the boxes of an index begin. The notes come first.
-func (s strip) left(index int) float64 {
-	letters := len("leads t1") // or the wide letters of a short note would not fit
-	for _, f := range s.frames {
-		for _, n := range f.logs {
-			letters = max(letters, len(n.Note))
+// drawRow draws frames side by side below top, with each node level across them. It returns where they end.
+func drawRow(b *strings.Builder, row []cell, top float64) float64 {
+	drawn := make([]strings.Builder, len(row))
+	y := top
+	level := func(draw func(c cell, b *strings.Builder, y float64) float64) {
+		start := y
+		for i, c := range row {
+			y = max(y, draw(c, &drawn[i], start))
 		}
 	}
-	return float64(letters*letterWidth + (index-s.from)*entryPitch)
+
+	level(cell.drawCaption)
+	level(cell.drawIndexes)
+	tops := map[string]float64{}
+	for node, n := range row[0].logs {
+		tops[n.Name] = y
+		level(func(c cell, b *strings.Builder, y float64) float64 { return c.drawNode(b, node, y) })
+	}
+	level(cell.drawAnswers)
+	level(cell.drawVerdict)
+	y += 6
+
+	for i, c := range row {
+		c.drawLinks(&drawn[i], tops)
+		fmt.Fprintf(b, `<g class="frame" id="frames-%d">`+"\n%s", c.number+1, &drawn[i])
+		if i > 0 {
+			stroke(b, "rule", "M%.0f %.0f V%.0f", c.x-frameGap/2, top+margin, y)
+		}
+		stroke(b, "rule", "M%.0f %.0f h%.0f", c.x-frameGap/2, y, c.width+frameGap)
+		b.WriteString("</g>\n")
+	}
+	return y + 2
 }
 
-// longest returns the length of the longest log.
-func (f frame) longest() (entries int) {
-	for _, n := range f.logs {
-		entries = max(entries, len(n.Entries))
-	}
-	return entries
-}
-
-// committed reports whether any node has committed e. The others may not have heard of that yet.
-func (f frame) committed(e logEntry) bool {
-	return slices.ContainsFunc(f.logs, func(n nodeLog) bool { return slices.Contains(n.Entries[:n.Commit], e) })
-}
-
-// drawFrame draws the indexes, the logs and the answers below y. It returns where they end.
-func (s strip) drawFrame(b *strings.Builder, f frame, x, y float64) float64 {
-	y += captionLine + 3
-	for index := s.from; index <= f.longest(); index++ {
-		middle := x + s.left(index) + boxWidth/2
-		text(b, "note", middle, y, "middle", fmt.Sprint(index))
-		if index == s.watched {
-			fmt.Fprintf(b, `<path d="M%.0f %.0f v12 m-4 -5 l4 5 l4 -5"/>`+"\n", middle+13, y-11)
+// legend explains those signs in the drawn frames that have no word next to them.
+func legend(frames string) string {
+	var words []string
+	for _, sign := range []struct{ class, meaning string }{
+		{"ring", "Ring: leader."},
+		{"term", "t1: term 1."},
+		{"pending", "Dashed box: not committed."},
+		{"new", "+: new."},
+		{"struck", "Struck out: gone."},
+		{"zigzag", "Zigzag: cut off."},
+		{"link", "×: cut link."},
+	} {
+		if strings.Contains(frames, sign.class+`"`) {
+			words = append(words, sign.meaning)
 		}
 	}
-
-	y += 5
-	for _, n := range f.logs {
-		text(b, "name", x, y+13, "start", n.Name)
-		if n.Note != "" {
-			text(b, "note", x, y+26, "start", n.Note)
-		}
-		for _, e := range n.Entries {
-			if e.Index >= s.from {
-				drawEntry(b, e, x+s.left(e.Index), y, f.committed(e))
-			}
-		}
-		y += logPitch
-		if n.CutOff {
-			teeth := int(s.left(f.longest()+1)) / 10
-			fmt.Fprintf(b, `<path d="M%.0f %.0f%s"/>`+"\n", x, y, strings.Repeat(" l5 4 l5 -4", teeth))
-			y += 9
-		}
-	}
-
-	for _, answer := range f.answers {
-		text(b, "answer", x, y+13, "start", answer)
-		y += captionLine
-	}
-	return y
-}
-
-func drawEntry(b *strings.Builder, e logEntry, x, y float64, committed bool) {
-	class := fmt.Sprintf("entry t%d", e.Term)
-	if committed {
-		class += " committed"
-	}
-	fmt.Fprintf(b, `<rect class="%s" x="%.0f" y="%.0f" width="%d" height="%d" rx="4"/>`+"\n", class, x, y, boxWidth, boxHeight)
-
-	middle := x + boxWidth/2
-	if e.Term == 0 {
-		text(b, "content", middle, y+19, "middle", e.Content)
-		return
-	}
-	text(b, "content", middle, y+13, "middle", e.Content)
-	text(b, "term", middle, y+26, "middle", fmt.Sprintf("t%d", e.Term))
+	return strings.Join(words, " ")
 }
 
 // paragraph writes words below y, in lines that fit the width. It returns the last line's y.

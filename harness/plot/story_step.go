@@ -1,85 +1,112 @@
 package main
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"zeyrho/harness/internal/matrix/recipe"
 	"zeyrho/harness/lab/script"
-	"zeyrho/steps/01-map/kv"
+	"zeyrho/harness/lab/script/cluster05"
+	"zeyrho/harness/lab/script/cluster07"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
-	"zeyrho/steps/05-replication/replication"
 )
 
-// pause is the time between two moves. It is long enough for an election.
-const pause = 3 * time.Second
+// clusters holds the steps whose stories can be drawn.
+var clusters = map[string]func(script.Line) *script.World{"05": cluster05.Begin, "07": cluster07.Begin}
 
-// stepPlayer plays a story with three nodes of a step.
+// stepPlayer plays a story with the nodes of a step.
 type stepPlayer struct {
 	world   *script.World
-	column  string
-	acks    int
-	logs    [3]nodeLog // a node that is down keeps the log that it had
-	answers []string   // since the last frame
+	logs    []nodeLog // a node that is down keeps the log that it had
+	answers []answer
+	frames  []frame
+	told    []string // the conversation since the last frame
 }
 
-// playStep returns a frame for each "show". The moves are those of [script.Line], and two more:
-//
-//	book n1 Alice   the shell's "put seat Alice if absent"; the next frame shows the answer
-//	fence n2        n2 enters a term that has no leader, as "promote longest" makes it do
-//
-// Time passes after each move, as if a person were typing them.
-func playStep(column string, moves []string) ([]frame, error) {
-	p := &stepPlayer{column: column}
-	verbs := map[string]func(script.Line, *script.Member) error{"book": p.book, "fence": fence}
-	p.world = script.New(len(p.logs), script.Recipe{Open: p.open, Verbs: verbs})
+// playStep returns a frame for each "show". The moves are those of [script.Line], beginning with
+// "cluster". One more, "fence n2", does to n2 what the shell's "promote longest" does first.
+func playStep(step string, moves []string) ([]frame, error) {
+	begin := clusters[step]
+	if begin == nil {
+		return nil, fmt.Errorf("the nodes of step %s cannot be drawn", step)
+	}
+	p := &stepPlayer{world: begin(script.Line{Words: strings.Fields(moves[0])})}
+	p.world.Audience = p
+	p.logs = make([]nodeLog, len(p.world.Members))
 
-	var frames []frame
 	for _, move := range moves {
-		if move == "show" {
-			frames = append(frames, frame{logs: slices.Clone(p.logs[:]), answers: p.answers})
-			p.answers = nil
-		} else if err := p.play(move); err != nil {
+		if err := p.play(move); err != nil {
 			return nil, fmt.Errorf("%q: %w", move, err)
 		}
 	}
-	return frames, nil
+	return p.frames, nil
 }
 
-func (p *stepPlayer) open(m *script.Member, first bool) (*script.Node, error) {
-	c := recipe.Config{Self: m.ID, Peers: m.Others(), Acks: p.acks, Timeout: 500 * time.Millisecond}
-	if first {
-		c.New = &machine.Settings{Sessions: 10}
+// Turn implements script.Audience.
+func (p *stepPlayer) Turn(string) {}
+
+// Show implements script.Audience.
+func (p *stepPlayer) Show(format string, args ...any) {
+	p.told = append(p.told, fmt.Sprintf(format, args...))
+}
+
+func (p *stepPlayer) play(move string) (err error) {
+	line := script.Line{World: p.world, Words: strings.Fields(move)}
+	if customer, ok := strings.CutSuffix(line.Word(0), ":"); ok {
+		line.Words = line.Words[1:]
+		if line.Has("put") {
+			line.Hear = func(said string) { p.hear(customer, said) }
+		}
 	}
-	n, err := recipe.Open(p.column, c, m, m.Disk)
+
+	switch m := line.Member(1); {
+	case move == "show":
+		p.frames = append(p.frames, frame{logs: slices.Clone(p.logs), answers: p.answers})
+		p.told = nil
+	case line.Word(0) == "arrow" && m != nil:
+		return p.arrow(m.ID, line.Word(2), move)
+	case line.Word(0) == "fence" && m != nil:
+		err = line.Begin(m, func() { m.Replication.ObserveEpoch(m.Epoch.Next(m.ID)) })
+	default:
+		err = p.world.Do(line)
+	}
 	if err != nil {
-		return nil, err
-	}
-	return &script.Node{Node: n.Node, Replication: n.Replication, Promote: n.Promote}, nil
-}
-
-func (p *stepPlayer) play(move string) error {
-	line := script.Line{Words: strings.Fields(move)}
-	p.acks = cmp.Or(line.Number("acks"), p.acks)
-	if err := p.world.Do(line); err != nil {
 		return err
 	}
-	for end := p.world.Now + pause; p.world.Now < end; {
-		p.world.Settle()
-	}
+	return p.readLogs()
+}
 
-	for i, m := range p.world.Members {
+// hear notes the first word of an answer.
+func (p *stepPlayer) hear(customer, said string) {
+	word, _, _ := strings.Cut(said, " ")
+	p.answers = append(p.answers, answer{customer, strings.TrimRight(word, ",:")})
+}
+
+// arrow adds a message to the next frame, if it was really sent. The move ends in "/quote/ label".
+func (p *stepPlayer) arrow(from node.ID, to, move string) error {
+	_, rest, _ := strings.Cut(move, " /")
+	quote, label, _ := strings.Cut(rest, "/ ")
+	matches := func(line string) bool {
+		said, between := strings.CutPrefix(line, fmt.Sprintf("%v → %s: ", from, to))
+		return between && strings.Contains(said, quote) && !strings.HasSuffix(said, "(lost)")
+	}
+	if !slices.ContainsFunc(p.told, matches) {
+		return fmt.Errorf("there is no such message since the last frame:\n%s", strings.Join(p.told, "\n"))
+	}
+	p.logs[from-1] = p.logs[from-1].saying(to, label)
+	return nil
+}
+
+func (p *stepPlayer) readLogs() (err error) {
+	for i := range p.logs {
+		m := p.world.Members[i]
 		if m.Node == nil {
-			p.logs[i].Note = "down"
+			p.logs[i].Role = down
+			p.logs[i].Says = ""
 			continue
 		}
-		var err error
 		if p.logs[i], err = logOf(m); err != nil {
 			return err
 		}
@@ -87,42 +114,20 @@ func (p *stepPlayer) play(move string) error {
 	return nil
 }
 
-func (p *stepPlayer) book(line script.Line, m *script.Member) error {
-	customer := line.Word(2)
-	return line.Begin(m, replication.Write{
-		Request: machine.Request{Command: kv.Put("seat", []byte(customer)).IfAbsent()},
-		Reply: func(r replication.Result) {
-			p.answers = append(p.answers, fmt.Sprintf("%s hears “%s”.", customer, shellWord(r)))
-		},
-	})
-}
-
-// shellWord returns the word with which the shell would begin its answer.
-func shellWord(r replication.Result) string {
-	switch {
-	case errors.Is(r.Err, kv.ErrUnknown):
-		return "unknown"
-	case r.Err != nil:
-		return "error"
-	case r.Result.Status == kv.Conflict:
-		return "conflict"
-	}
-	return "ok"
-}
-
-func fence(line script.Line, m *script.Member) error {
-	return line.Begin(m, func() { m.Replication.ObserveEpoch(m.Epoch.Next(m.ID)) })
-}
-
 func logOf(m *script.Member) (nodeLog, error) {
 	log := nodeLog{
 		Name:   m.ID.String(),
-		Note:   fmt.Sprintf("in t%d", termOf(m.Epoch)),
+		Term:   termOf(m.Epoch),
 		Commit: int(m.Committed),
 		CutOff: slices.Contains(m.World.Cuts, [2]node.ID{m.ID}),
 	}
 	if m.Leads {
-		log.Note = fmt.Sprintf("leads t%d", termOf(m.Epoch))
+		log.Role = leader
+	}
+	for _, cut := range m.World.Cuts {
+		if cut[0] == m.ID && cut[1] != 0 {
+			log.CutFrom = cut[1].String()
+		}
 	}
 	entries, err := m.Log.From(1, 1<<20)
 	for _, e := range entries {

@@ -11,34 +11,33 @@ import (
 	"zeyrho/harness/internal/sys/testdir"
 )
 
-// The indexes and terms are those that the shell prints in docs/workshop.md and in the chapters.
+// The indexes and terms are those that docs/workshop.md and the chapters name.
 func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
-	const aliceOK, bobOK, bobRefused = "Alice hears “ok”.", "Bob hears “ok”.", "Bob hears “conflict”."
+	aliceOK, bobOK, bobRefused := answer{"Alice", "ok"}, answer{"Bob", "ok"}, answer{"Bob", "conflict"}
 	for _, c := range []struct {
 		story   string
 		node    int
-		note    string
+		role    string
+		term    int
 		seat    logEntry
-		answers []string
+		answers []answer
 	}{
-		{"05-sold-twice", 2, "leads t2", logEntry{5, 2, "Bob"}, []string{aliceOK, bobOK}},
-		{"05-right-node", 3, "leads t3", logEntry{4, 1, "Alice"}, []string{aliceOK, bobRefused}},
-		{"05-split-brain", 1, "leads t1", logEntry{5, 1, "Bob"}, []string{aliceOK, bobOK}},
-		{"05-fencing", 1, "in t2", logEntry{5, 2, "Alice"}, []string{aliceOK, bobOK}},
-		{"05-refused", 1, "in t2", logEntry{5, 2, "Bob"}, []string{bobOK, "Alice hears “unknown”."}},
-		{"07-election-keeps-seat", 3, "leads t2", logEntry{8, 1, "Alice"}, []string{aliceOK, bobRefused}},
+		{"05-sold-twice", 2, leader, 2, logEntry{5, 2, "Bob"}, []answer{aliceOK, bobOK}},
+		{"05-right-node", 3, leader, 3, logEntry{4, 1, "Alice"}, []answer{aliceOK, bobRefused}},
+		{"05-split-brain", 1, leader, 1, logEntry{5, 1, "Bob"}, []answer{aliceOK, bobOK}},
+		{"05-fencing", 1, "", 2, logEntry{5, 2, "Alice"}, []answer{aliceOK, bobOK}},
+		{"05-refused", 3, leader, 2, logEntry{3, 2, "Bob"}, []answer{bobOK, {"Alice", "unknown"}}},
+		{"07-election-keeps-seat", 2, leader, 2, logEntry{7, 1, "Alice"}, []answer{aliceOK, bobRefused}},
 	} {
 		t.Run(c.story, func(t *testing.T) {
 			s, err := playStory(c.story)
 			require.NoError(t, err)
-			var answers []string
-			for _, f := range s.frames {
-				answers = append(answers, f.answers...)
-			}
-			assert.Equal(t, c.answers, answers)
+			last := s.frames[len(s.frames)-1]
+			assert.Equal(t, c.answers, last.answers)
 
-			log := s.frames[len(s.frames)-1].logs[c.node-1]
-			assert.Equal(t, c.note, log.Note)
+			log := last.logs[c.node-1]
+			assert.Equal(t, c.role, log.Role)
+			assert.Equal(t, c.term, log.Term)
 			assert.Contains(t, log.Entries[:log.Commit], c.seat)
 		})
 	}
@@ -59,8 +58,19 @@ func TestTheWidePicturesAreUpToDate(t *testing.T) {
 }
 
 func TestAMistakeInAStoryIsQuoted(t *testing.T) {
-	_, err := readStory("watch x")
-	assert.ErrorContains(t, err, `"watch x"`)
-	_, err = playStep("05", []string{"cluster acks=2", "crash n1", "book n1 Alice"})
-	assert.EqualError(t, err, `"book n1 Alice": n1 is down`)
+	const booked = "picture name 05-x\ncluster\nAlice: write n1 put seat Alice\nstabilize\npicture show\n"
+	for _, c := range []struct{ lines, want string }{
+		{"picture from x", `"picture from x"`},
+		{"picture shwo x", `"picture shwo x"`},
+		{"crash n1\nBob: write n1 put seat Bob", `"Bob: write n1 put seat Bob": n1 is down`},
+		{"picture arrow n2 n1 /refused/ no", "no such message"},
+		{"picture ✗ Alice is hurt.", "contradicts the verdict"},
+		{"Bob: write n1 put seat Bob\nstabilize\npicture show\npicture ✓ All is well.", "contradicts the verdict"},
+	} {
+		s, err := readStory(booked + c.lines)
+		if err == nil {
+			_, err = s.play("../..")
+		}
+		assert.ErrorContains(t, err, c.want)
+	}
 }

@@ -20,3 +20,16 @@ func begin(b *strings.Builder, width, height int, title, style string) {
 func text(b *strings.Builder, class string, x, y float64, anchor, s string) {
 	fmt.Fprintf(b, `<text class="%s" x="%.1f" y="%.1f" text-anchor="%s">%s</text>`+"\n", class, x, y, anchor, html.EscapeString(s))
 }
+
+func rect(b *strings.Builder, class string, x, y, width, height float64) {
+	fmt.Fprintf(b, `<rect class="%s" x="%.0f" y="%.0f" width="%.0f" height="%.0f" rx="4"/>`+"\n", class, x, y, width, height)
+}
+
+func circle(b *strings.Builder, class string, x, y, radius float64) {
+	fmt.Fprintf(b, `<circle class="%s" cx="%.0f" cy="%.0f" r="%g"/>`+"\n", class, x, y, radius)
+}
+
+// stroke writes a path, whose commands it formats as Printf does.
+func stroke(b *strings.Builder, class, format string, args ...any) {
+	fmt.Fprintf(b, `<path class="%s" d="%s"/>`+"\n", class, fmt.Sprintf(format, args...))
+}

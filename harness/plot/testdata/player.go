@@ -6,16 +6,22 @@ import (
 	"bufio"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 )
 
 // shown is what a picture needs to know of a node.
 type shown struct {
 	Name    string
-	Note    string
+	Role    string
+	Term    int
 	Entries []box
 	Commit  int
+	CutOff  bool
+	message
 }
+
+type message struct{ To, Says string }
 
 type box struct {
 	Index, Term int
@@ -23,15 +29,16 @@ type box struct {
 }
 
 type player struct {
-	names []string
-	nodes map[string]*Node
-	down  map[string]bool
-	votes map[string]string // the answers in an election, while it is news
+	names  []string
+	nodes  map[string]*Node
+	down   map[string]bool
+	cutOff string
+	said   map[string]message // by sender, while it is news
 }
 
 func main() {
 	must(os.Chdir(env("DIR")))
-	p := player{nodes: map[string]*Node{}, down: map[string]bool{}, votes: map[string]string{}}
+	p := player{nodes: map[string]*Node{}, down: map[string]bool{}, said: map[string]message{}}
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words := strings.Fields(lines.Text())
 		p.play(words[0], words[1:])
@@ -40,7 +47,7 @@ func main() {
 
 func (p *player) play(verb string, args []string) {
 	if verb == "write" || verb == "crash" {
-		clear(p.votes)
+		clear(p.said)
 	}
 	switch verb {
 	case "nodes":
@@ -53,8 +60,18 @@ func (p *player) play(verb string, args []string) {
 		}
 	case "send":
 		for _, to := range args[1:] {
-			p.send(args[0], to)
+			if !p.send(args[0], to, 0) {
+				must(fmt.Errorf("%s does not follow %s", to, args[0]))
+			}
 		}
+	case "offer":
+		after, err := strconv.Atoi(args[2])
+		must(err)
+		p.offer(args[0], args[1], after)
+	case "cut":
+		p.cutOff = args[0]
+	case "heal":
+		p.cutOff = ""
 	case "crash":
 		p.down[args[0]] = true
 		p.nodes[args[0]].role = follower
@@ -93,20 +110,46 @@ func (p *player) elect(name string, voters []string) {
 	c.votes = 1
 	last := c.log.Last()
 	for _, voter := range voters {
-		reply := p.nodes[voter].RequestVote(RequestVoteArgs{Term: term, CandidateID: myID, LastLogIndex: last.Index, LastLogTerm: last.Term})
-		p.votes[voter] = "refuses " + name
+		reply := p.reach(name, voter).RequestVote(RequestVoteArgs{Term: term, CandidateID: myID, LastLogIndex: last.Index, LastLogTerm: last.Term})
+		p.said[voter] = message{name, "no vote"}
 		if reply.Success {
-			p.votes[voter] = "votes for " + name
+			p.said[voter] = message{name, "my vote"}
 			c.countVote()
 		}
 	}
 }
 
-func (p *player) send(from, to string) {
+// reach returns the receiver of a message, which must be able to arrive.
+func (p *player) reach(from, to string) *Node {
+	if p.down[from] || p.down[to] || p.cutOff == from || p.cutOff == to {
+		must(fmt.Errorf("%s cannot reach %s", from, to))
+	}
+	return p.nodes[to]
+}
+
+func (p *player) offer(from, to string, after int) {
+	p.said[from] = message{to, fmt.Sprintf("append after entry %d of t%d", after, p.nodes[from].log.At(after).Term)}
+	if after == 0 {
+		p.said[from] = message{to, "append from the start"}
+	}
+	p.said[to] = message{from, "no"}
+	if p.send(from, to, after) {
+		p.said[to] = message{from, "success"}
+	}
+}
+
+// send reports whether a node accepts the leader's entries after an index.
+func (p *player) send(from, to string, after int) bool {
 	l := p.nodes[from]
-	reply := p.nodes[to].AppendEntries(AppendEntriesArgs{Term: l.currentTerm, Entries: l.log.From(1), LeaderCommit: l.commitIndex})
+	reply := p.reach(from, to).AppendEntries(AppendEntriesArgs{
+		Term:         l.currentTerm,
+		PrevLogIndex: after,
+		PrevLogTerm:  l.log.At(after).Term,
+		Entries:      l.log.From(after + 1),
+		LeaderCommit: l.commitIndex,
+	})
 	if l.role != leader || !reply.Success {
-		must(fmt.Errorf("%s does not follow %s", to, from))
+		return false
 	}
 	for _, peer := range l.peers {
 		if peer.addr == to {
@@ -114,28 +157,29 @@ func (p *player) send(from, to string) {
 		}
 	}
 	l.advanceCommitIndex()
+	return true
 }
 
 func (p *player) show() {
 	var frame []shown
 	for _, name := range p.names {
 		n := p.nodes[name]
-		note := p.votes[name]
+		role := ""
 		switch {
 		case p.down[name]:
-			note = "down"
+			role = "down"
 		case n.role == leader:
-			note = fmt.Sprintf("leads t%d", n.currentTerm)
+			role = "leads"
 		case n.role == candidate:
-			note = fmt.Sprintf("asks for t%d", n.currentTerm)
+			role = "asks"
 		}
 		var boxes []box
 		for _, e := range n.log.From(1) {
 			boxes = append(boxes, box{e.Index, e.Term, e.Command.Key})
 		}
-		frame = append(frame, shown{name, note, boxes, n.commitIndex})
+		frame = append(frame, shown{name, role, n.currentTerm, boxes, n.commitIndex, p.cutOff == name, p.said[name]})
 	}
-	clear(p.votes)
+	clear(p.said)
 	_, err := os.Stdout.Write(toJSON(frame))
 	must(err)
 }
