@@ -106,3 +106,10 @@ func TestTheRescueOfTheTornEndLeavesExactlyTwoCases(t *testing.T) {
 	require.Contains(t, tested(case2, cut), "--- FAIL")
 	require.Regexp(t, `^ok`, tested(case1, refuse, case2, cut))
 }
+
+func TestAPrintChangesNoGrade(t *testing.T) {
+	d := newTeachersDesk(t)
+	d.commitFile("steps/01-a/greet/example_test.go", "package greet\n\nimport \"fmt\"\n\nfunc Example() {\n\tfmt.Println(Word())\n\t// Output: hello\n}\n")
+	clone := d.handIn("true", `func() string { fmt.Println("here"); return "hello" }()`)
+	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved"`)
+}

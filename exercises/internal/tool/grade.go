@@ -259,6 +259,12 @@ func judgeFetched(ctx context.Context, limit time.Duration, e exercise.Exercise,
 
 // runTests runs our tests and our harness on the code in .build/grade.
 func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
+	end, err := exercise.DivertPrints(".build/grade", "grade")
+	if err != nil {
+		return notJudged(e, clone, "The work's prints cannot be kept apart from the tests' output: %v", err)
+	}
+	defer end()
+
 	r := result{Clone: clone, Exercise: e.ID, Verdict: "not yet"}
 	tested := "./" + e.Package
 	if e.Bug != nil {
@@ -273,7 +279,7 @@ func runTests(ctx context.Context, limit time.Duration, e exercise.Exercise, clo
 	c := e.Cell
 	choose, pattern := e.Judges()
 	out, tooLong, err := output(ctx, limit, `cd .build/grade; trap : TERM; {
-		go test -v "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
+		go test -v -vet=off "$1" "$2" "$3" && shift 3 && { [ -z "$2" ] || ../harness run "$@"; } && echo solved
 	} 2>&1 | (trap "" TERM; head -c 100000000)`, tested, choose, pattern, "-scenario", c.Scenario, "-steps", c.Column, "-world", c.World, "-seeds", strconv.Itoa(c.Seeds))
 	r.Why = strings.TrimSpace(strings.Join(reasons.FindAllString(out, -1), ""))
 	switch {
