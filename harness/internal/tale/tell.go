@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 )
 
 const width = 80
@@ -42,7 +42,7 @@ func (e Event) String() string {
 	case Narration:
 		return wrap("", e.Text)
 	case Move:
-		return "> " + describe.Printable(e.Text) + "\n"
+		return "> " + plain.Printable(e.Text) + "\n"
 	case Detail:
 		return indent("  ", e.Text)
 	case Print:
@@ -63,12 +63,12 @@ func (e Event) String() string {
 // wrap breaks text into lines. The first begins with label, and the others are indented as far.
 func wrap(label, text string) string {
 	margin := strings.Repeat(" ", len([]rune(label)))
-	return label + strings.Join(describe.Wrap(text, width-len(margin)), "\n"+margin) + "\n"
+	return label + strings.Join(plain.Wrap(text, width-len(margin)), "\n"+margin) + "\n"
 }
 
 func indent(margin, text string) string {
 	var b strings.Builder
-	for line := range strings.Lines(describe.Printable(text)) {
+	for line := range strings.Lines(plain.Printable(text)) {
 		b.WriteString(strings.TrimRight(margin+line, " \n") + "\n")
 	}
 	return b.String()

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"zeyrho/harness/internal/text/describe"
+	"zeyrho/harness/internal/text/plain"
 	"zeyrho/harness/lab/story"
 	"zeyrho/steps/01-map/kv"
 )
@@ -101,7 +101,7 @@ func (c *Cast) tell(client string, r reply) {
 
 // ShowWrapped is Show for a text that may be too long for one line.
 func (c *Cast) ShowWrapped(text string) {
-	for _, line := range describe.Wrap(text, 78) {
+	for _, line := range plain.Wrap(text, 78) {
 		c.Show("%s", line)
 	}
 }

@@ -33,23 +33,6 @@ func Quote(s string) string {
 	return strconv.Quote(s) + long
 }
 
-// Printable returns text that a terminal shows and does not obey. Control characters other than
-// newline and tab, and bytes that are not UTF-8, are written as in a Go string: \x1b.
-func Printable(text string) string {
-	var b strings.Builder
-	for len(text) > 0 {
-		r, size := utf8.DecodeRuneInString(text)
-		char := text[:size]
-		text = text[size:]
-		invalid := r == utf8.RuneError && size == 1
-		if invalid || r != '\n' && r != '\t' && !unicode.IsGraphic(r) {
-			char = strings.Trim(strconv.Quote(char), `"`)
-		}
-		b.WriteString(char)
-	}
-	return b.String()
-}
-
 // Request describes what an operation asked for.
 func Request(op history.Op) string {
 	s := string(op.Kind) + " " + Quote(op.Key)

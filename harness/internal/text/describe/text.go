@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"zeyrho/harness/internal/text/plain"
 )
 
 // Word quotes word for a shell, if it needs quoting.
@@ -24,32 +25,11 @@ func Word(word string) string {
 // plainly holds the characters that have no special meaning in a shell.
 const plainly = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,+@%"
 
-// Wrap breaks text at spaces into lines of at most width characters. The rows of a table stay as
-// they are. The text may quote a store, so control characters are made visible.
-func Wrap(text string, width int) (lines []string) {
-	for prose := range strings.SplitSeq(Printable(text), "\n") {
-		if strings.Contains(prose, " |") || strings.Contains(prose, "-+-") {
-			lines = append(lines, prose)
-			continue
-		}
-		lines = append(lines, wrapLine(prose, width)...)
-	}
-	return lines
-}
+// Printable is plain.Printable.
+func Printable(text string) string { return plain.Printable(text) }
 
-func wrapLine(text string, width int) (lines []string) {
-	var line string
-	for _, word := range strings.Fields(text) {
-		if line != "" && utf8.RuneCountInString(line)+1+utf8.RuneCountInString(word) > width {
-			lines, line = append(lines, line), ""
-		}
-		line = strings.TrimPrefix(line+" "+word, " ")
-	}
-	if line != "" {
-		lines = append(lines, line)
-	}
-	return lines
-}
+// Wrap is plain.Wrap.
+func Wrap(text string, width int) []string { return plain.Wrap(text, width) }
 
 // WrapFirst wraps the first line of text and leaves the others as they are.
 func WrapFirst(text string, width int) []string {
