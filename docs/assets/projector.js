@@ -5,15 +5,19 @@
  * @typedef {object} Slide
  * @property {string} [use] stands for the shared slides of this name
  * @property {string} [say] what the class should know or do
- * @property {string[]} [type] commands; "or: " marks the download's spelling of the one before
+ * @property {string[]} [type] commands, each after its prompt: "$ ", "> ", or "2$ " in terminal 2;
+ *   "or: " marks the download's spelling of the one before
+ * @property {string} [note] small print, such as a warning that a command takes a while
  * @property {string} [predict] a chapter and the number of its question
  * @property {string} [rules] some of the election game's rules, such as "1 to 3"
  * @property {number} [round] a round of that game
  * @property {string} [result] what happened in the experiment before, or the question's answer
  * @property {string[]} [output] an excerpt from a page's transcript, with "…" for what may differ
- * @property {string} [from] that page and its heading; by default, the phase's in workshop.md
+ * @property {string} [from] that page and its heading; by default, the experiment in the plan's notes
  * @property {Record<string, string>} [words] words and their meanings
  * @property {string} [picture] a file in assets, without .svg
+ * @property {string[]} [cluster] the states of n1 to n3, such as "leader", "down" or, for n1,
+ *   "cut off"; "?" is for the class to predict
  * @property {string} [tour] a tour or a puzzle in the playground
  * @property {boolean} [drawing] shows the three torn files
  * @property {boolean} [matrix] shows a corner of the matrix
@@ -32,6 +36,7 @@
  * @typedef {object} Place how far the class is in a plan
  * @property {number} phase
  * @property {number} slide
+ * @property {number} [frame] of a story, counting from 0; the last one shown
  * @property {number[]} left the milliseconds that each phase has left
  * @property {number} since when the clock was started, so it runs on through a reload; 0 if paused
  *
@@ -41,12 +46,17 @@
 const minute = 60000;
 const storageKey = "zeyrho-projector";
 const inClone = location.protocol === "file:" && location.pathname.endsWith("/docs/projector.html");
+const columnWidth = 34; // the characters that fit into half a slide
+const menu = /** @type {HTMLDialogElement} */ ($("#menu"));
 const plans = readPlans();
 const state = savedState() ?? { plan: 0, places: [] };
 
-/** @param {string} selector */
-function $(selector) {
-  return /** @type {HTMLElement} */ (document.querySelector(selector));
+/**
+ * @param {string} selector
+ * @param {ParentNode} within
+ */
+function $(selector, within = document) {
+  return /** @type {HTMLElement} */ (within.querySelector(selector));
 }
 
 /** @returns {Plan[]} */
@@ -109,21 +119,64 @@ function setClock(ms, running = place().since > 0) {
 }
 
 /**
- * move goes to the neighbouring slide. A phase keeps its time while another is shown.
+ * goTo shows another slide of the plan. A phase keeps its time while another is shown.
+ * @param {number} phase
+ */
+function goTo(phase, slide = 0, frame = 0) {
+  setClock(timeLeft());
+  Object.assign(place(), { phase, slide, frame });
+}
+
+/**
+ * neighbour returns the position that is one press of a key away, if the plan has one.
  * @param {1 | -1} by
  */
+function neighbour(by) {
+  const all = plan().phases.flatMap(({ slides }, phase) =>
+    slides.flatMap((s, slide) =>
+      Array.from({ length: frameCount(s) }, (_, frame) => ({ phase, slide, frame })),
+    ),
+  );
+  const { phase, slide, frame = 0 } = place();
+  const upToHere = all.filter((p) => (p.phase - phase || p.slide - slide || p.frame - frame) <= 0);
+  return all[upToHere.length - 1 + by];
+}
+
+/** @param {1 | -1} by */
 function move(by) {
-  const here = place();
-  const { phases } = plan();
-  if (phases[here.phase].slides[here.slide + by]) {
-    here.slide += by;
-    return;
-  }
-  const phase = phases[here.phase + by];
-  if (!phase) return;
-  setClock(timeLeft());
-  here.phase += by;
-  here.slide = by > 0 ? 0 : phase.slides.length - 1;
+  const to = neighbour(by);
+  if (to) goTo(to.phase, to.slide, to.frame);
+}
+
+/** @param {string} title */
+function slug(title) {
+  return title.toLowerCase().match(/\w+/g)?.join("-");
+}
+
+/** phaseSlugs numbers a title that comes again: break, break-2. */
+function phaseSlugs() {
+  return plan().phases.map(({ title }, i, phases) => {
+    const earlier = phases.slice(0, i).filter((p) => p.title === title).length;
+    return slug(earlier ? `${title} ${earlier + 1}` : title);
+  });
+}
+
+/** address returns the fragment for the slide that is shown, such as #failover/no-operator/3. */
+function address() {
+  return `#${slug(plan().name)}/${phaseSlugs()[place().phase]}/${place().slide + 1}`;
+}
+
+/** followAddress goes as far as the fragment makes sense: to a plan, a phase or a slide. */
+function followAddress() {
+  if (location.hash === address()) return; // a reload keeps its frame
+  const [planSlug, phaseSlug, number] = location.hash.slice(1).split("/");
+  const named = plans.findIndex(({ name }) => slug(name) === planSlug);
+  if (named < 0) return;
+  state.plan = named;
+  const phase = phaseSlugs().indexOf(phaseSlug);
+  const slide = Number(number) - 1;
+  if (phase < 0) goTo(0);
+  else goTo(phase, slide in plan().phases[phase].slides ? slide : 0);
 }
 
 /** @param {() => void} change */
@@ -135,6 +188,7 @@ function act(change) {
     // Only a reload will notice.
   }
   draw();
+  history.replaceState(null, "", address());
 }
 
 /**
@@ -147,13 +201,13 @@ function put(selector, text) {
 }
 
 /**
- * fill gives a part of the slide its content, and hides a part that has none.
- * @param {string} selector
+ * fill gives a part of a slide its content, and removes a part that has none.
+ * @param {HTMLElement} part
  * @param {...(Node | string | undefined)} content
  */
-function fill(selector, ...content) {
-  $(selector).replaceChildren(...content.filter((node) => node !== undefined));
-  $(selector).hidden = !$(selector).hasChildNodes();
+function fill(part, ...content) {
+  part.replaceChildren(...content.filter((node) => node !== undefined));
+  if (!part.hasChildNodes()) part.remove();
 }
 
 /**
@@ -175,20 +229,52 @@ function quote(kind, name) {
 }
 
 /**
- * commandLine puts the terminal's prompt or the store's before a command.
- * @param {string} command
+ * pictureName allows for a question that has a picture of its own.
+ * @param {Slide} slide
  */
-function commandLine(command) {
-  if (command.startsWith("or: ")) return element("span", command, "alternative");
-  return element(
-    "span",
-    `${/^(make|go|kill -9|\.\/zeyrho) /.test(command) ? "$" : ">"} ${command}`,
-  );
+function pictureName(slide) {
+  return slide.picture ?? slide.predict;
 }
 
-/** @param {string} line */
-function outputLine(line) {
-  return element("span", line, /^[$>] /.test(line) ? "" : "reply");
+/** @param {Slide} slide */
+function frameCount(slide) {
+  return Number($(`template[data-picture="${pictureName(slide)}"]`)?.dataset.frames ?? 1);
+}
+
+/**
+ * terminalLines marks each command and each reply with its terminal's number. The style sheet
+ * draws the prompts, so that they are not copied with a command.
+ * @param {string[]} lines
+ */
+function terminalLines(lines) {
+  let terminal = "";
+  return lines.map((text) => {
+    const line = element("span", text, text.startsWith("or: ") ? "alternative" : "reply");
+    const [, number, prompt, command] = text.match(/^(\d?)([$>]) (.*)/) ?? [];
+    if (command) {
+      terminal = number;
+      line.className = "command";
+      line.dataset.prompt = `${number}${prompt} `;
+      line.textContent = command;
+      if (command.startsWith("ctrl-")) line.replaceChildren(element("i", `press ${command}`));
+    }
+    if (terminal) line.dataset.terminal = terminal;
+    return line;
+  });
+}
+
+/**
+ * @param {HTMLElement} figure
+ * @param {Slide} slide
+ */
+function drawCluster(figure, { cluster = [], type }) {
+  for (const [i, nodeState] of cluster.entries()) {
+    const node = figure.querySelectorAll("g")[i];
+    node.dataset.state = nodeState;
+    $(".state", node).textContent = nodeState;
+  }
+  $("svg", figure).setAttribute("aria-label", cluster.map((s, i) => `n${i + 1}: ${s}`).join(", "));
+  $("figcaption", figure).hidden = !type;
 }
 
 /** @param {Slide} slide */
@@ -205,33 +291,54 @@ function questionName(slide) {
   return slide.predict;
 }
 
-/** @type {Slide | undefined} */
-let shown;
-
 /** @param {Slide} slide */
-function drawSlide(slide) {
-  if (slide === shown) return; // or a screen reader would repeat it
-  shown = slide;
-  const { words = {}, type = [], output = [] } = slide;
-  fill("#source", label(slide));
-  fill("#say", slide.say ?? slide.result);
-  fill("#question", quote("question", questionName(slide)));
-  fill("#words", ...Object.keys(words).flatMap((w) => [element("dt", w), element("dd", words[w])]));
-  fill("#terminal", ...type.map(commandLine), ...output.map(outputLine));
-  fill("#picture", quote("picture", slide.picture ?? slide.predict)); // a question may have its own
-  $("#drawing").hidden = !slide.drawing;
-  $("#matrix").hidden = !slide.matrix;
+function render(slide) {
+  const parts = /** @type {HTMLTemplateElement} */ ($("#parts"));
+  const view = $(".slide", document.importNode(parts.content, true));
+  /** @param {string} name */
+  const part = (name) => $(`.${name}`, view);
+  const { words = {}, type = [], output = [], drawing, matrix, cluster, tour } = slide;
 
-  const link = $("#link");
-  const playground = inClone ? link.dataset.inClone : "play.html";
-  link.setAttribute("href", `${playground}#tour=${slide.tour ?? ""}`);
-  link.hidden = !slide.tour;
+  drawCluster(part("cluster"), slide);
+  const playground = inClone ? part("link").dataset.inClone : "play.html";
+  part("link").setAttribute("href", `${playground}#tour=${tour}`);
+  for (const [name, used] of Object.entries({ drawing, matrix, cluster, link: tour })) {
+    if (!used) part(name).remove();
+  }
+
+  const lines = [...type, ...output];
+  const fitsColumns = lines.every((line) => line.length <= columnWidth);
+  part("terminal").classList.toggle("columns", fitsColumns && !slide.picture && !cluster);
+  fill(part("terminal"), ...terminalLines(lines));
+  fill(part("source"), label(slide));
+  fill(part("say"), slide.say ?? slide.result);
+  fill(part("question"), quote("question", questionName(slide)));
+  fill(
+    part("words"),
+    ...Object.keys(words).flatMap((w) => [element("dt", w), element("dd", words[w])]),
+  );
+  fill(part("note"), slide.note);
+  fill(part("picture"), quote("picture", pictureName(slide)));
+  return view;
 }
 
-/** @param {boolean} show */
-function showPlans(show) {
-  $("#plans").hidden = !show;
-  $("#choose").setAttribute("aria-expanded", String(show));
+/** @type {Slide | undefined} */
+let shownSlide;
+
+/**
+ * @param {Slide} slide
+ * @param {number} frame
+ */
+function drawSlide(slide, frame) {
+  if (slide !== shownSlide) $("main").replaceChildren(render(slide)); // a screen reader reads it once
+  shownSlide = slide;
+
+  // Asked for #frames-2, a story's SVG hides the frames after its second.
+  const fragment = frame + 1 < frameCount(slide) ? `#frames-${frame + 1}` : "";
+  for (const [tag, attribute] of Object.entries({ source: "srcset", img: "src" })) {
+    const image = $(`main ${tag}`);
+    image?.setAttribute(attribute, image.getAttribute(attribute)?.split("#")[0] + fragment);
+  }
 }
 
 /** @param {number} n */
@@ -239,25 +346,85 @@ function two(n) {
   return String(n).padStart(2, "0");
 }
 
-function draw() {
+/** @param {number} phase */
+function plannedFor(phase) {
   const { phases, start } = plan();
-  const { phase, slide, since } = place();
+  const at = phases.slice(0, phase).reduce((sum, p) => sum + p.minutes, start ?? 0);
+  return start ? `${two(Math.floor(at / 60))}:${two(at % 60)}` : `minute ${at}`;
+}
+
+/**
+ * @param {Phase} phase
+ * @param {number} index
+ */
+function menuEntry({ title }, index) {
+  const button = element("button", title);
+  button.append(element("small", plannedFor(index)));
+  button.onclick = () => {
+    menu.close();
+    act(() => goTo(index));
+  };
+  return button;
+}
+
+/** @param {Phase} phase */
+function printedPages({ title, minutes, slides }) {
+  return slides.map((slide, i) => {
+    const heading = element("h2", title);
+    heading.append(
+      element("small", `${plan().name} · ${minutes} min · slide ${i + 1} of ${slides.length}`),
+    );
+    const page = element("section", "");
+    page.append(heading, render(slide));
+    $("source", page)?.removeAttribute("media"); // the paper is wide, whatever the screen is
+    return page;
+  });
+}
+
+/** @type {Plan | undefined} */
+let shownPlan;
+
+/** drawPlan fills the menu and the handout, whose pictures must load before anybody prints. */
+function drawPlan() {
+  if (plan() === shownPlan) return;
+  shownPlan = plan();
+  document.title = `Zeyrho: ${plan().name}`;
+  $("#phases").replaceChildren(...plan().phases.map(menuEntry));
+  $("#handout").replaceChildren(...plan().phases.flatMap(printedPages));
+}
+
+/**
+ * @param {string} selector
+ * @param {number} current
+ */
+function markCurrent(selector, current) {
+  for (const [i, button] of [...$(selector).children].entries()) {
+    button.setAttribute("aria-current", String(i === current));
+  }
+}
+
+function openMenu() {
+  menu.showModal();
+  $("#phases [aria-current=true]").focus();
+}
+
+function draw() {
+  const { name, phases } = plan();
+  const { phase, slide, frame = 0 } = place();
   const { title, slides } = phases[phase];
   const next = phases[phase + 1];
-  const at = phases.slice(0, phase).reduce((sum, p) => sum + p.minutes, start ?? 0);
-  const planned = start ? `${two(Math.floor(at / 60))}:${two(at % 60)}` : `minute ${at}`;
-  const first = phase === 0 && slide === 0;
-  for (const [i, button] of [...$("#plans").children].entries()) {
-    button.setAttribute("aria-pressed", String(i === state.plan));
-  }
-  showPlans(first && !since);
+  const count = frameCount(slides[slide]);
+  const ofStory = count > 1 ? `, frame ${frame + 1} of ${count}` : "";
+  drawPlan();
+  markCurrent("#plans", state.plan);
+  markCurrent("#phases", phase);
   put("h1", title);
-  put("#slide", slides.length > 1 ? `slide ${slide + 1} of ${slides.length}` : "");
-  put("#where", `${phase + 1} of ${phases.length} · planned for ${planned}`);
+  put("#slide", slides.length > 1 ? `slide ${slide + 1} of ${slides.length}${ofStory}` : "");
+  put("#where", `${name}, ${phase + 1} of ${phases.length} · ${plannedFor(phase)}`);
   put("#then", next ? `Next: ${next.title} (${next.minutes} min)` : "This is the last phase.");
-  drawSlide(slides[slide]);
-  $("#back").toggleAttribute("disabled", first);
-  $("#next").toggleAttribute("disabled", !next && slide === slides.length - 1);
+  drawSlide(slides[slide], frame);
+  $("#back").toggleAttribute("disabled", !neighbour(-1));
+  $("#next").toggleAttribute("disabled", !neighbour(1));
   tick();
 }
 
@@ -279,6 +446,7 @@ const controls = [
   { button: "#start", keys: [" "], change: () => setClock(timeLeft(), !place().since) },
   { button: "#more", keys: ["+", "="], change: () => setClock(timeLeft() + minute) },
   { button: "#restart", keys: ["Home"], change: restart },
+  { button: "#choose", keys: ["m", "M"], change: openMenu },
   { button: "#back", keys: ["ArrowLeft", "PageUp"], change: () => move(-1) },
   { button: "#next", keys: ["ArrowRight", "PageDown"], change: () => move(1) },
 ];
@@ -289,18 +457,23 @@ for (const [i, { name }] of plans.entries()) {
   button.onclick = () => act(() => Object.assign(state, { plan: i }));
   $("#plans").append(button);
 }
-$("#choose").onclick = () => showPlans($("#plans").hasAttribute("hidden"));
+$("#print").onclick = () => print();
 
 // After a click with the mouse, Space should work the clock rather than press that button again.
+function dropFocus() {
+  if (!menu.open && document.activeElement instanceof HTMLElement) document.activeElement.blur();
+}
+menu.addEventListener("close", dropFocus);
 addEventListener("click", (event) => {
-  if (event.detail && document.activeElement instanceof HTMLElement) document.activeElement.blur();
+  if (event.detail) dropFocus();
 });
 addEventListener("keydown", (event) => {
   const control = controls.find(({ keys }) => keys.includes(event.key));
-  if (!control || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (!control || menu.open || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === " " && event.target instanceof HTMLButtonElement) return;
   event.preventDefault();
   if (!event.repeat) act(control.change);
 });
-draw();
+addEventListener("hashchange", () => act(followAddress));
+act(followAddress);
 setInterval(tick, 200);

@@ -56,7 +56,7 @@ func pagesShowItsCommands(t *testing.T, unpacked string) {
 	ownVerb := regexp.MustCompile(`\./zeyrho ([a-z][a-z0-9-]*)(?:[^\w-]|$)`)
 	verbs := map[string]string{} // a page for each
 	for name, text := range testdir.Files(t, root+"/docs") {
-		if path.Ext(name) != ".md" && name != "projector.html" && name != "workshop-sheet.html" {
+		if path.Ext(name) != ".md" && name != "projector.html" && !strings.HasPrefix(name, "workshop-sheet") {
 			continue
 		}
 		held := read(t, unpacked, "docs/"+name)

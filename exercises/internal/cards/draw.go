@@ -3,27 +3,34 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
 // slots is the length of the game's longest log.
 const slots = 6
 
-// The terms' colours are the playground's, and repeat after five as they do there.
+// Only terms 1, 2, 6 and 7 write entries. Each has one of the playground's colours.
 const (
-	style = `  svg { --ground: #ffffff; --ink: #1f2328; --note: #57606a; --t1: #2f6fd0; --t2: #8745c9; --t3: #1f8a5b; --t4: #b83f8f; --t5: #a8690f; }
+	style = `  svg { --ground: #ffffff; --ink: #1f2328; --note: #57606a; --t1: #2f6fd0; --t2: #8745c9; --t6: #1f8a5b; --t7: #a8690f; --wrong: #c01c28; --right: #1a7f37; }
   svg { background: var(--ground); color: var(--ink); font: 13px system-ui, sans-serif; }
   text { fill: currentColor; }
-  rect, path { fill: none; stroke: currentColor; }
-  .name, .leader { font-weight: bold; }
+  rect, path, circle { fill: none; stroke: currentColor; }
+  .name, .leader .role { font-weight: bold; }
   .large { font-size: 44px; }
   .note { color: var(--note); font-size: 12px; }
   .index, .entry { text-anchor: middle; font-size: 12px; }
   .entry rect { fill: currentColor; fill-opacity: .18; stroke-width: 1.5; stroke-dasharray: 4 3; }
   .committed rect { stroke-dasharray: none; }
+  .new rect { stroke-width: 3; }
+  .yes, .no { font-weight: bold; }
+  .dead { opacity: .45; }
+  .yes { color: var(--right); }
+  .no, .erased { color: var(--wrong); }
+  .erased { text-decoration: line-through; }
   .entry text { fill: var(--ink); }
 `
-	darkStyle = `  @media (prefers-color-scheme: dark) { svg { --ground: #1e2129; --ink: #e6edf3; --note: #a5afba; --t1: #6ea6f2; --t2: #bd96ee; --t3: #3fb27f; --t4: #e07cc0; --t5: #d9a441; } }
+	darkStyle = `  @media (prefers-color-scheme: dark) { svg { --ground: #1e2129; --ink: #e6edf3; --note: #a5afba; --t1: #6ea6f2; --t2: #bd96ee; --t6: #3fb27f; --t7: #d9a441; --wrong: #ff7b72; --right: #3fb950; } }
 `
 )
 
@@ -44,14 +51,18 @@ func (p *picture) indexes(x, y, slotWidth int) {
 	}
 }
 
-func (p *picture) log(g *game, c *card, x, y, slotWidth int) {
+// log draws the entries of c, and marks those that were not in its earlier log.
+func (p *picture) log(g *game, c *card, earlier []entry, x, y, slotWidth int) {
 	for i, e := range c.log {
 		class := "entry"
 		if g.isCommitted(i, e) {
 			class += " committed"
 		}
+		if !slices.Contains(earlier, e) {
+			class += " new"
+		}
 		left := x + i*slotWidth
-		fmt.Fprintf(p, `<g class="%s" style="color: var(--t%d)">`+"\n", class, 1+(e.term-1)%5)
+		fmt.Fprintf(p, `<g class="%s" style="color: var(--t%d)">`+"\n", class, e.term)
 		p.box(left+2, y, slotWidth-4, 34)
 		p.text("command", left+slotWidth/2, y+14, e.command)
 		p.text("term", left+slotWidth/2, y+29, fmt.Sprint("t", e.term))
@@ -68,28 +79,84 @@ func (p *picture) svg(title, css string, width, height int, scale float64) strin
 `, width, height, scale*float64(width), scale*float64(height), title, css, p.String())
 }
 
-// draw shows the cards on a screen, one row for each.
-func draw(title string, g *game) string {
-	const logX, slotWidth, rowHeight = 100, 43, 54
-	var p picture
-	p.text("name", 6, 18, title)
-	p.indexes(logX, 40, slotWidth)
-	y := 44
-	for _, c := range g.cards {
-		p.text("name", 6, y+12, c.name)
-		p.text(string(c.role), 29, y+12, c.role)
-		p.text("note", 6, y+27, fmt.Sprint("term ", c.term))
-		p.text("note", 6, y+41, "vote: "+cmp.Or(c.vote, "nobody"))
-		p.log(g, c, logX, y+4, slotWidth)
-		y += rowHeight
-		if c == g.chairsAfter {
-			fmt.Fprintf(&p, `<path d="M6 %dh134m80 0h134" stroke-width="2"/>`+"\n", y)
-			p.text("index", 180, y+4, "the chairs")
-			y += 12
+// field writes a card's term or vote, in a frame if it has changed.
+func (p *picture) field(x, y, width int, text string, changed bool) {
+	class := "note index"
+	if changed {
+		class = "index"
+		p.box(x, y-13, width, 17)
+	}
+	p.text(class, x+width/2, y, text)
+}
+
+// The logs on a screen begin at screenLogX.
+const screenLogX, screenSlotWidth = 112, 41
+
+// row draws a card, with the entries that it has lost struck out below its log.
+func (p *picture) row(g *game, was, c *card, y int) {
+	fmt.Fprintf(p, `<g class="%s">`+"\n", c.role)
+	if c.role == leader {
+		fmt.Fprintf(p, `<circle cx="16" cy="%d" r="12" stroke-width="2"/>`+"\n", y+8)
+	}
+	p.text("name index", 16, y+12, c.name)
+	p.text("role", 33, y+12, c.role)
+	p.field(3, y+35, 48, fmt.Sprint("term ", c.term), c.term != was.term)
+	vote := "no vote"
+	if c.vote != "" {
+		vote = "vote " + c.vote
+	}
+	p.field(54, y+35, 54, vote, c.vote != was.vote)
+	p.log(g, c, was.log, screenLogX, y, screenSlotWidth)
+	for i, e := range was.log {
+		if !slices.Contains(c.log, e) {
+			p.text("erased index", screenLogX+i*screenSlotWidth+screenSlotWidth/2, y+46, e.command)
 		}
 	}
-	p.text("note", 6, y+10, "t1: term 1. Solid: committed. Dashed: not yet.")
-	return p.svg(title, style+darkStyle, 360, y+18, 1.25)
+	p.WriteString("</g>\n")
+}
+
+// tally draws a candidacy on two lines: its outcome, and each node's answer.
+func (p *picture) tally(g *game, t *tally, y int) {
+	outcome := "not elected"
+	if t.won() {
+		outcome = "elected"
+	}
+	p.text("name", 6, y, fmt.Sprintf("%s in term %d: %d of 5 votes, %s", t.candidate, t.term, len(t.yes), outcome))
+	for i, c := range g.cards {
+		class, sign := "note", "–"
+		switch {
+		case slices.Contains(t.yes, c.name):
+			class, sign = "yes", "✓"
+		case slices.Contains(t.no, c.name):
+			class, sign = "no", "✗"
+		}
+		p.text(class, 6+i*60, y+17, sign+" "+c.name)
+	}
+}
+
+// draw shows the cards on a screen, one row for each, and what has happened since the picture before.
+func draw(title string, before, g *game) string {
+	const rowHeight, tallyHeight = 51, 40
+	var p picture
+	p.text("name", 6, 18, title)
+	p.indexes(screenLogX, 36, screenSlotWidth)
+	y := 42
+	for i, c := range g.cards {
+		p.row(g, before.cards[i], c, y)
+		y += rowHeight
+		if c == g.chairsAfter {
+			fmt.Fprintf(&p, `<path class="no" d="M6 %dh134m80 0h134" stroke-width="2"/>`+"\n", y)
+			p.text("index", 180, y+4, "the chairs")
+			y += 14
+		}
+	}
+	for _, t := range g.tallies[len(before.tallies):] {
+		p.tally(g, t, y+14)
+		y += tallyHeight
+	}
+	p.text("note", 6, y+12, "t1: term 1. Solid: committed. Dashed: not yet.")
+	p.text("note", 6, y+27, "Framed or thick: changed. Struck out: erased.")
+	return p.svg(title, style+darkStyle, 360, y+35, 1.25)
 }
 
 // drawForPrinting leaves room for a pencil after each value and below each entry.
@@ -113,7 +180,7 @@ func drawForPrinting(g *game) string {
 		for slot := range slots {
 			p.box(logX+slot*slotWidth, y+84, slotWidth, 86)
 		}
-		p.log(g, c, logX, y+87, slotWidth)
+		p.log(g, c, c.log, logX, y+87, slotWidth)
 	}
 	return p.svg("Five cards to print and cut out. Each has a node's term, its vote and its log", style, 660, 910, 1)
 }

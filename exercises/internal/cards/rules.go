@@ -31,13 +31,33 @@ type card struct {
 	vote  string  // empty if it has not voted in this term
 	log   []entry // never changed in place, so cards can share it
 	role  role
-	votes int // how many it has won as a candidate
+	tally *tally // of its latest candidacy
 }
+
+// tally is who has answered a candidate.
+type tally struct {
+	candidate string
+	term      int
+	yes, no   []string
+}
+
+func (t *tally) won() bool { return len(t.yes) >= quorum }
 
 type game struct {
 	cards       []*card
 	committed   []entry
-	chairsAfter *card // the last card on one side of the partition; nil if there is none
+	tallies     []*tally // of every candidacy so far
+	chairsAfter *card    // the last card on one side of the partition; nil if there is none
+}
+
+// clone returns a copy whose cards stay as they are now.
+func (g *game) clone() *game {
+	copied := *g
+	copied.cards = nil
+	for _, c := range g.cards {
+		copied.cards = append(copied.cards, new(*c))
+	}
+	return &copied
 }
 
 // hears applies rule 1 to a request and its reply. It reports whether c handles the request.
@@ -55,9 +75,11 @@ func (c *card) takeTerm(term int) {
 }
 
 // timeOut applies rule 2.
-func (c *card) timeOut() {
+func (g *game) timeOut(c *card) {
 	c.term++
-	c.role, c.vote, c.votes = candidate, c.name, 1
+	c.role, c.vote = candidate, c.name
+	c.tally = &tally{candidate: c.name, term: c.term, yes: []string{c.name}}
+	g.tallies = append(g.tallies, c.tally)
 }
 
 // ask applies rules 3 and 4.
@@ -65,10 +87,12 @@ func (c *card) ask(voters ...*card) {
 	for _, v := range voters {
 		if v.hears(c) && v.vote == "" && !c.isBehind(v) {
 			v.vote = c.name
-			c.votes++
+			c.tally.yes = append(c.tally.yes, v.name)
+		} else {
+			c.tally.no = append(c.tally.no, v.name)
 		}
 	}
-	if c.role == candidate && c.votes >= quorum {
+	if c.role == candidate && c.tally.won() {
 		c.role = leader
 		c.write(noOp)
 	}

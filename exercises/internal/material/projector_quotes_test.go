@@ -31,7 +31,9 @@ const game = repository + "/docs/election-game.md"
 func TestTheMaterialQuotesTheChapters(t *testing.T) {
 	checkQuotes(t, projector, strings.Join(quotes(t), ""))
 	checkQuotes(t, rulesPage, toHTML(t, section(t, game, "The rules")))
-	checkQuotes(t, sheet, backOfTheSheet(t))
+	for _, p := range plansWithoutCode(t) {
+		checkQuotes(t, sheets[p.Name], p.backOfTheSheet())
+	}
 }
 
 // checkQuotes compares the part of a page that is copied from elsewhere, or renews it.
@@ -65,33 +67,45 @@ func toHTML(t *testing.T, markdown string) string {
 
 // quotes returns a template for every text and picture that a slide names, sorted by name.
 func quotes(t *testing.T) (templates []string) {
-	add := func(kind, name, html string) {
+	add := func(attributes, html string) {
 		line := strings.Join(strings.Fields(html), " ")
-		templates = append(templates, fmt.Sprintf("<template data-%s=%q>%s</template>\n", kind, name, line))
+		templates = append(templates, fmt.Sprintf("<template %s>%s</template>\n", attributes, line))
+	}
+	addQuestion := func(name, markdown string) {
+		add(fmt.Sprintf("data-question=%q", name), toHTML(t, markdown))
+	}
+	addPicture := func(name, line string) {
+		frames := frameCount(t, pictureLine.FindStringSubmatch(line)[1])
+		add(fmt.Sprintf(`data-picture=%q data-frames="%d"`, name, frames), pictureHTML(t, line))
 	}
 	pictures := chapterPictures(t)
 	for _, p := range plans(t) {
 		for _, s := range p.slides() {
 			if s.Picture != "" {
 				require.NotEmpty(t, pictures[s.Picture], "no chapter shows the picture %s", s.Picture)
-				add("picture", s.Picture, pictureHTML(t, pictures[s.Picture]))
+				addPicture(s.Picture, pictures[s.Picture])
 			}
 			switch {
 			case s.Rules != "":
-				add("question", "rules "+s.Rules, toHTML(t, rules(t, s.Rules)))
+				addQuestion("rules "+s.Rules, rules(t, s.Rules))
 			case s.Round > 0:
-				add("question", fmt.Sprint("round ", s.Round), toHTML(t, rounds(t)[s.Round-1]))
+				addQuestion(fmt.Sprint("round ", s.Round), rounds(t)[s.Round-1])
 			case s.Predict != "":
 				text := question(t, s.Predict)
-				add("question", s.Predict, toHTML(t, pictureLine.ReplaceAllString(text, "")))
+				addQuestion(s.Predict, pictureLine.ReplaceAllString(text, ""))
 				if picture := pictureLine.FindString(text); picture != "" {
-					add("picture", s.Predict, pictureHTML(t, picture))
+					addPicture(s.Predict, picture)
 				}
 			}
 		}
 	}
 	slices.Sort(templates)
 	return slices.Compact(templates)
+}
+
+// frameCount returns the number of frames in a story of logs. Any other picture is one frame.
+func frameCount(t *testing.T, picture string) int {
+	return max(1, strings.Count(contents(t, repository+"/docs/assets/"+picture+".svg"), `class="frame"`))
 }
 
 // pictureHTML converts a picture's line of Markdown. A projector gets the wide variant, if there is one.

@@ -15,10 +15,9 @@ import (
 
 // choose clicks on the nth plan, counting from 1.
 func choose(b *browsertest.Tab, n int) {
-	if b.Text("#plans") == "" {
-		b.Click("#choose")
-	}
+	b.Click("#choose")
 	b.Click(fmt.Sprintf("#plans :nth-child(%d)", n))
+	b.Click("#close")
 }
 
 func project(t *testing.T, file string, width, height int) (b *browsertest.Tab, address string) {
@@ -33,8 +32,8 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
 	shown := func() string { return b.Text("h1, #clock") + "\n" + b.Text("#status") }
 	pass := func(minutes int) { b.Value(fmt.Sprintf(`place().since -= %d * minute; act(() => {})`, minutes)) }
-	assert.Equal(t, "Failover", b.Text("#plans [aria-pressed=true]"))
-	choose(b, 3)
+	assert.Contains(t, b.Text("#where"), "Failover")
+	choose(b, 5)
 	b.Press("ArrowLeft")
 	assert.Equal(t, "Kill a store\n10:00\n", shown())
 	for range 4 {
@@ -53,9 +52,9 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	b.Click("#start")
 	paused := shown()
 	assert.Contains(t, paused, "Paused")
-	choose(b, 6)
+	choose(b, 8)
 	b.Open(address)
-	choose(b, 3)
+	choose(b, 5)
 	assert.Equal(t, paused, shown(), "a look at another plan costs nothing")
 
 	b.Press("Space")
@@ -65,17 +64,17 @@ func TestTheProjectorCountsDownAndWaits(t *testing.T) {
 	assert.Regexp(t, `^\n(1:00|0:\d\d)$`, b.Text("#clock, #status"))
 	b.Press("ArrowRight")
 	assert.Equal(t, "running", b.Value(`document.documentElement.dataset.clock`))
-	assert.Empty(t, b.Text("#drawing"))
+	assert.Empty(t, b.Text("main .drawing"))
 	for range 7 {
 		b.Press("ArrowRight")
 	}
-	assert.Contains(t, b.Text("#drawing"), "synced 2")
+	assert.Contains(t, b.Text("main .drawing"), "synced 2")
 	for range 3 {
 		b.Click("#back")
 	}
 	assert.Equal(t, "Write it down", b.Text("h1"))
-	choose(b, 6)
-	assert.Equal(t, strings.Replace(address, "docs/projector.html", ".build/playground.html#tour=lose-a-write", 1), b.Value(`$("#link").href`))
+	choose(b, 8)
+	assert.Equal(t, strings.Replace(address, "docs/projector.html", ".build/playground.html#tour=lose-a-write", 1), b.Value(`$("main .link").href`))
 }
 
 func TestTheSlidesOfAPhaseShareItsClock(t *testing.T) {
@@ -83,28 +82,102 @@ func TestTheSlidesOfAPhaseShareItsClock(t *testing.T) {
 	shown := func() string { return b.Text("h1, #slide, #clock") }
 	b.Click("#more")
 	b.Press("ArrowRight")
-	assert.Equal(t, "Three disks\nslide 2 of 3\n10:00", shown())
+	assert.Equal(t, "Three disks\nslide 2 of 3\n9:00", shown())
 	b.Open(address)
-	assert.Equal(t, "Three disks\nslide 2 of 3\n10:00", shown(), "after a reload")
+	assert.Equal(t, "Three disks\nslide 2 of 3\n9:00", shown(), "after a reload")
 	b.Press("ArrowRight")
 	b.Press("ArrowRight")
-	assert.Equal(t, "Lose a write\nslide 1 of 4\n13:00", shown())
-	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("#source"))
+	assert.Equal(t, "The leader dies\nslide 1 of 4\n12:00", shown())
+	assert.Equal(t, "Predict: chapter 05, question 1", b.Text("main .source"))
 	b.Press("ArrowLeft")
-	assert.Equal(t, "Three disks\nslide 3 of 3\n10:00", shown(), "one slide too many costs nothing")
-	assert.Empty(t, b.Text("#plans"))
+	assert.Equal(t, "Three disks\nslide 3 of 3\n9:00", shown(), "one slide too many costs nothing")
 	b.Press("Home")
-	assert.Equal(t, "Three disks\nslide 1 of 3\n9:00", shown())
-	assert.Contains(t, b.Text("#plans"), "Day 2")
+	assert.Equal(t, "Three disks\nslide 1 of 3\n8:00", shown())
 }
 
 func TestASlideSaysWhereToTypeEachCommand(t *testing.T) {
 	b, _ := project(t, projector, 1280, 720)
 	b.Press("ArrowRight")
-	assert.Equal(t, "$ make fresh-5\nor: ./zeyrho fresh-5\n> put show Hamlet\n> status", b.Text("#terminal span"))
+	assert.Equal(t, "make fresh-5\nor: ./zeyrho fresh-5\nput show Hamlet\nstatus", b.Text("main .terminal span"), "a copy has no prompts")
+	assert.Equal(t, `"$ ","> ","> "`, b.Value(`[...document.querySelectorAll("main .command")].map(e => getComputedStyle(e, "::before").content).join()`))
 	b.Press("ArrowRight")
-	assert.Contains(t, b.Text("#terminal .reply"), "ok, version")
+	assert.Contains(t, b.Text("main .terminal .reply"), "ok, version")
 	assert.Empty(t, b.Text("body > :not(header, main, footer)"), "everything is in a landmark")
+}
+
+func TestAStoryComesOneFrameAtATime(t *testing.T) {
+	b, address := project(t, projector, 1280, 720)
+	b.Open(address + "#failover/the-leader-dies/4")
+	drawn := func() string {
+		b.Await(`$("main img").complete && $("main img").currentSrc.endsWith($("main source").srcset)`)
+		belowTheHeader := browsertest.Params{"x": 0, "y": 100, "width": 1280, "height": 550, "scale": 1}
+		return b.Call("Page.captureScreenshot", browsertest.Params{"clip": belowTheHeader})["data"].(string)
+	}
+	frames := frameCount(t, "05-sold-twice")
+	require.Greater(t, frames, 1)
+	seen := map[string]bool{}
+	for range frames {
+		seen[drawn()] = true
+		b.Press("ArrowRight")
+	}
+	assert.Equal(t, frames, len(seen), "each key changes the picture")
+	assert.Equal(t, "A second try", b.Text("h1"))
+	b.Press("ArrowLeft")
+	assert.Equal(t, fmt.Sprintf("slide 4 of 4, frame %d of %d", frames, frames), b.Text("#slide"))
+}
+
+func TestEverySlideHasAnAddress(t *testing.T) {
+	b, address := project(t, projector, 1280, 720)
+	for typed, reached := range map[string]string{
+		"#transactions/two-doctors/3":  "#transactions/two-doctors/3",
+		"#transactions/two-doctors/99": "#transactions/two-doctors/1",
+		"#transactions/nonsense/2":     "#transactions/a-transfer/1",
+		"#one-machine":                 "#one-machine/forty-seats/1",
+		"#day-1/break-2":               "#day-1/break-2/1",
+	} {
+		b.Open(address + typed)
+		assert.Equal(t, reached, b.Value("location.hash"))
+	}
+	for _, link := range matches(t, `projector\.html(#.*?)\)`, allNotes(t)+contents(t, game)) {
+		b.Open(address + link)
+		assert.Contains(t, b.Value("location.hash"), link)
+	}
+	b.Value(`location.hash = "#failover/no-operator"`)
+	b.Await(`$("h1").textContent === "No operator"`)
+	b.Press("ArrowRight")
+	b.Open(address + "#nonsense")
+	assert.Equal(t, "#failover/no-operator/2", b.Value("location.hash"), "a wrong address loses nothing")
+}
+
+func TestTheMenuJumpsToAPhaseByKeyboard(t *testing.T) {
+	b, _ := project(t, projector, 1280, 720)
+	b.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": "m"})
+	b.Press("ArrowRight")
+	assert.Equal(t, "slide 1 of 3", b.Text("#slide"), "nothing moves behind the menu")
+	for range 5 {
+		b.Press("Tab")
+	}
+	b.Press("Enter")
+	assert.Equal(t, "Act out an election", b.Text("h1"))
+	assert.Empty(t, b.Text("#menu"))
+	b.Await(`document.activeElement === document.body`)
+	b.Press("Space")
+	assert.Equal(t, "running", b.Value(`document.documentElement.dataset.clock`))
+}
+
+func TestPrintingGivesTheWholePlan(t *testing.T) {
+	b, _ := project(t, projector, 1280, 720)
+	for i, p := range plansWithoutCode(t) {
+		choose(b, i+1)
+		printsOn(t, b, len(p.slides()))
+	}
+}
+
+// finishStory presses on until the slide shows all its frames.
+func finishStory(b *browsertest.Tab) {
+	for b.Value(`$('main img[src*="#frames-"]') !== null`) == "true" {
+		b.Press("ArrowRight")
+	}
 }
 
 func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
@@ -119,17 +192,18 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 			for _, phase := range p.Phases {
 				for _, s := range phase.Slides {
 					require.Equal(t, phase.Title, b.Text("h1"))
-					assert.Equal(t, s.Predict != "" || s.Rules != "" || s.Round > 0, b.Text("#question") != "", phase.Title)
+					assert.Equal(t, s.Predict != "" || s.Rules != "" || s.Round > 0, b.Text("main .question") != "", phase.Title)
 					if s.Picture != "" {
-						assert.Equal(t, "true", b.Value(`$("#picture img").decode().then(() => $("#picture img").height > 350)`), s.Picture)
+						assert.Equal(t, "true", b.Value(`$("main .picture img").decode().then(() => $("main .picture img").height > 350)`), s.Picture)
 					}
-					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), phase.Title)
+					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), b.Value("location.hash"))
+					finishStory(b)
 					b.Press("ArrowRight")
 				}
 			}
 		}
 		choose(b, 1)
-		assert.Equal(t, "play.html#tour=challenge", b.Value(`$("#link").getAttribute("href")`))
+		assert.Equal(t, "play.html#tour=challenge", b.Value(`$("main .link").getAttribute("href")`))
 		b.Prefer("prefers-color-scheme", "dark")
 		assert.Equal(t, "rgb(46, 48, 62)", b.Value(`getComputedStyle(document.documentElement).backgroundColor`))
 	}

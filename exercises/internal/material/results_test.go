@@ -8,34 +8,52 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 var (
-	forTheTerminal = regexp.MustCompile(`^(make|go|kill -9|\./zeyrho) `)
 	// The judge and the exercises run the students' code, so nobody knows what they will print.
-	runsOurStore = regexp.MustCompile(`^(> |\$ go run \./(harness|steps))`)
-	prompt       = regexp.MustCompile(`^[$>] `)
+	runsOurStore = regexp.MustCompile(`^(\d|> |\$ go run \./(harness|steps))`)
+	prompt       = regexp.MustCompile(`^(\d?)[$>] `)
+	// startsAfresh matches a command that needs nothing from before it. Steps 01 and 03 keep no data.
+	startsAfresh = regexp.MustCompile(`^1?\$ (make (fresh-|run-[13])|go run \./(harness|steps/03))`)
 )
 
-// commands returns what the slide has a class with Go type.
+// commands returns what the slide has a class with Go type, with the prompts.
 func (s slide) commands() []string {
 	return slices.DeleteFunc(slices.Clone(s.Type), func(line string) bool { return strings.HasPrefix(line, "or: ") })
 }
 
-// prompted returns the slide's commands, each after the terminal's prompt or the store's.
-func (s slide) prompted() (lines []string) {
-	for _, command := range s.commands() {
-		if forTheTerminal.MatchString(command) {
-			lines = append(lines, "$ "+command)
-		} else {
-			lines = append(lines, "> "+command)
-		}
-	}
-	return lines
+func (s slide) isExperiment() bool {
+	return slices.ContainsFunc(s.Type, runsOurStore.MatchString)
 }
 
-func (s slide) isExperiment() bool {
-	return slices.ContainsFunc(s.prompted(), runsOurStore.MatchString)
+// experiment is some slides with commands, and the result that ends them.
+type experiment struct {
+	phase    string
+	number   int // of its first slide, within the phase
+	slides   []slide
+	commands []string
+	result   slide
+}
+
+func (p plan) experiments() (all []experiment) {
+	for _, phase := range p.Phases {
+		e := experiment{phase: phase.Title}
+		for i, s := range phase.Slides {
+			switch {
+			case s.isExperiment():
+				e.number = cmp.Or(e.number, i+1)
+				e.slides = append(e.slides, s)
+				e.commands = append(e.commands, s.commands()...)
+			case e.slides != nil:
+				e.result = s
+				all = append(all, e)
+				e = experiment{phase: phase.Title}
+			}
+		}
+	}
+	return all
 }
 
 // asks reports whether the slide has the class predict something. The playground's puzzles are homework.
@@ -55,7 +73,7 @@ func TestAResultFollowsEveryExperimentAndEveryQuestion(t *testing.T) {
 				}
 				switch {
 				case s.isExperiment():
-					goesOn := next.isExperiment() && !forTheTerminal.MatchString(next.Type[0])
+					goesOn := next.isExperiment() && !startsAfresh.MatchString(next.Type[0])
 					assert.True(t, goesOn || next.Result != "" && next.Output != nil, "%s, %s: no result with output follows slide %d", p.Name, phase.Title, i+1)
 				case s.asks():
 					assert.True(t, next.isExperiment() || next.Result != "", "%s, %s: no result follows slide %d", p.Name, phase.Title, i+1)
@@ -65,15 +83,41 @@ func TestAResultFollowsEveryExperimentAndEveryQuestion(t *testing.T) {
 	}
 }
 
-func TestEveryExperimentOnFailoverStartsClean(t *testing.T) {
-	for _, phase := range failover(t).Phases {
-		begun := phase.Title == "Fencing" // the second half of Split brain
-		for _, s := range phase.Slides {
-			if s.isExperiment() && !begun {
-				assert.Regexp(t, `^make fresh-`, s.Type[0], phase.Title)
+func TestAPairCanJoinAtEveryPhase(t *testing.T) {
+	for _, p := range plansWithoutCode(t) {
+		begun := map[string]bool{"The network heals": true} // it needs the two leaders of the phase before
+		for _, e := range p.experiments() {
+			if !begun[e.phase] {
+				assert.Regexp(t, startsAfresh, e.commands[0], e.phase)
 			}
-			begun = s.isExperiment()
+			begun[e.phase] = true
 		}
+	}
+}
+
+// harness/internal/docs/readme types the notes' experiments into terminals, and compares the answers.
+func TestTheSlidesHaveTheExperimentsOfTheNotes(t *testing.T) {
+	for _, p := range plansWithoutCode(t) {
+		notes := matches(t, `(?s)<!-- plan: `+p.Name+` -->(.*?)\*\*Next:`, allNotes(t))[0]
+		transcripts := matches(t, "(?s)<!-- Experiment -->\n```text\n(.*?)```", notes)
+		require.Len(t, transcripts, len(p.experiments()), p.Name)
+		for i, e := range p.experiments() {
+			assert.Equal(t, matches(t, `(?m)^(\d?[$>] .*)`, transcripts[i]), e.commands, "%s, %s", p.Name, e.phase)
+			assert.True(t, isExcerpt(e.result.Output, strings.Split(transcripts[i], "\n")), "%q is not in:\n%s", e.result.Output, transcripts[i])
+		}
+	}
+}
+
+// The projector shows a phase's title above its questions, and announces it during the phase before.
+func TestNoTitleNamesAnOutcome(t *testing.T) {
+	outcome := regexp.MustCompile(`(?i)\b(lose|lost update|split|stale|torn|fencing|skew|phantom)\b`)
+	for _, p := range plans(t) {
+		for _, phase := range p.Phases {
+			assert.NotRegexp(t, outcome, phase.Title, p.Name)
+		}
+	}
+	for _, round := range rounds(t) {
+		assert.NotRegexp(t, outcome, round)
 	}
 }
 
@@ -98,10 +142,10 @@ func TestEveryOutputIsFromATranscript(t *testing.T) {
 	for _, p := range plans(t) {
 		for _, phase := range p.Phases {
 			for _, s := range phase.Slides {
-				if s.Output == nil {
+				if s.Output == nil || sheets[p.Name] != "" { // those have their transcripts in the notes
 					continue
 				}
-				page, heading, _ := strings.Cut(cmp.Or(s.From, "workshop.md: "+phase.Title), ": ")
+				page, heading, _ := strings.Cut(s.From, ": ")
 				blocks := matches(t, "(?s)```(?:console|text)\n(.*?)```", section(t, repository+"/docs/"+page, heading))
 				transcript := strings.Split(strings.Join(blocks, ""), "\n")
 				assert.True(t, isExcerpt(s.Output, transcript), "%s, %s does not have:\n%s", page, heading, strings.Join(s.Output, "\n"))

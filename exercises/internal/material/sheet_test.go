@@ -1,10 +1,12 @@
 package material
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"html"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,41 +16,52 @@ import (
 	"zeyrho/harness/browsertest"
 )
 
-const sheet, rulesPage = repository + "/docs/workshop-sheet.html", repository + "/docs/election-rules.html"
+const rulesPage = repository + "/docs/election-rules.html"
 
-// backOfTheSheet returns the experiments on failover as HTML. Each ends where the projector shows its result.
-func backOfTheSheet(t *testing.T) string {
+// sheets has the sheet of each plan in which nobody writes code.
+var sheets = map[string]string{
+	"Failover":     repository + "/docs/workshop-sheet.html",
+	"One machine":  repository + "/docs/workshop-sheet-one-machine.html",
+	"Transactions": repository + "/docs/workshop-sheet-transactions.html",
+}
+
+func plansWithoutCode(t *testing.T) []plan {
+	found := slices.DeleteFunc(plans(t), func(p plan) bool { return sheets[p.Name] == "" })
+	require.Len(t, found, len(sheets))
+	return found
+}
+
+// backOfTheSheet returns the plan's experiments as HTML, with their questions and without their results.
+func (p plan) backOfTheSheet() string {
 	var back strings.Builder
 	asked := regexp.MustCompile(`[A-Z][^.?]*\?`)
-	for _, phase := range failover(t).Phases {
-		var lines, questions []string
-		firstSlide := 0
-		for i, s := range phase.Slides {
-			if s.isExperiment() {
-				if lines == nil {
-					firstSlide = i + 1
-				}
-				lines = append(lines, s.prompted()...)
-				questions = append(questions, asked.FindAllString(s.Say, -1)...)
-			}
-			if s.Result == "" || lines == nil {
-				continue
-			}
-			title := fmt.Sprintf("%s, slide %d", phase.Title, firstSlide)
-			if !strings.HasPrefix(lines[0], "$") {
-				title += " (continues the previous one)"
-			}
-			fmt.Fprintf(&back, "<article><h3>%s</h3>\n<pre><code>%s</code></pre>\n<p>%s</p><p class=\"prediction\">We predict:</p></article>\n",
-				title, html.EscapeString(strings.Join(lines, "\n")), html.EscapeString(strings.Join(questions, " ")))
-			lines, questions = nil, nil
+	for _, e := range p.experiments() {
+		title := fmt.Sprintf("%s, slide %d", e.phase, e.number)
+		if !startsAfresh.MatchString(e.commands[0]) {
+			title += " (continued)"
 		}
+		fmt.Fprintf(&back, "<article><h3>%s</h3>\n<pre>", title)
+		for _, line := range e.commands {
+			terminal := cmp.Or(prompt.FindStringSubmatch(line)[1], "1")
+			line = strings.Replace(line, "ctrl-", "press ctrl-", 1)
+			fmt.Fprintf(&back, "<code data-terminal=%q>%s\n</code>", terminal, html.EscapeString(line))
+		}
+		var notes, questions []string
+		for _, s := range e.slides {
+			if s.Note != "" {
+				notes = append(notes, s.Note)
+			}
+			questions = append(questions, asked.FindAllString(s.Say, -1)...)
+		}
+		text := html.EscapeString(strings.Join(append(notes, questions...), " "))
+		fmt.Fprintf(&back, "</pre>\n<p>%s</p><p class=\"prediction\">We predict:</p></article>\n", text)
 	}
 	return back.String()
 }
 
-// onTheSheet returns the terms that a section of the sheet explains.
-func onTheSheet(t *testing.T, section string) (terms []string) {
-	text := matches(t, `(?s)<section id="`+section+`">(.*?)</section>`, contents(t, sheet))[0]
+// onTheSheet returns the terms that a sheet explains in the sections whose id matches section.
+func onTheSheet(t *testing.T, sheet, section string) (terms []string) {
+	text := strings.Join(matches(t, `(?s)<section id="(?:`+section+`)">(.*?)</section>`, contents(t, sheet)), "")
 	for _, term := range matches(t, `<dt.*?>(.*?)<dd>`, text) {
 		terms = append(terms, strings.Split(strings.NewReplacer("<code>", "", "</code>", "").Replace(term), "<br>")...)
 	}
@@ -57,49 +70,67 @@ func onTheSheet(t *testing.T, section string) (terms []string) {
 
 func verbOf(command string) string { return strings.Fields(command)[0] }
 
-func TestTheSheetHasEveryCommandOfTheFailoverPlan(t *testing.T) {
-	var verbs []string
-	for _, command := range onTheSheet(t, "shell") {
-		verbs = append(verbs, verbOf(command))
-	}
-	for _, line := range failoverCommands(t) {
-		switch verbOf(line) {
-		case "make":
-			assert.Contains(t, onTheSheet(t, "make"), line)
-		default:
-			assert.Contains(t, verbs, verbOf(line))
+func TestASheetExplainsTheCommandsOfItsPlan(t *testing.T) {
+	for _, p := range plansWithoutCode(t) {
+		var verbs []string
+		for _, command := range onTheSheet(t, sheets[p.Name], "shell") {
+			verbs = append(verbs, verbOf(command))
+		}
+		for _, e := range p.experiments() {
+			for _, line := range e.commands {
+				where, command, _ := strings.Cut(line, " ")
+				switch {
+				case verbOf(command) == "make":
+					assert.Contains(t, onTheSheet(t, sheets[p.Name], "make"), command)
+				case strings.HasSuffix(where, ">") && !strings.HasPrefix(command, "ctrl-"):
+					assert.Contains(t, verbs, verbOf(command))
+				}
+			}
 		}
 	}
 }
 
-func TestEveryCommandOnTheSheetExists(t *testing.T) {
-	verbs := append(matches(t, `(?m)(?:\A|\n\n)(\S+)`, contents(t, repository+"/harness/lab/help.txt")), "put", "get", "help")
-	for _, command := range onTheSheet(t, "shell") {
-		assert.Contains(t, verbs, verbOf(command))
-	}
-
+func TestEveryCommandOnASheetExists(t *testing.T) {
+	verbs := matches(t, `(?m)(?:\A|\n\n)(\S+)`, contents(t, repository+"/harness/lab/help.txt"))
+	verbs = append(verbs, "put", "get", "delete", "scan", "begin", "commit", "abort", "help")
 	targets := strings.Fields(strings.Join(matches(t, `(?m)^([a-z][a-z %-]*):`, contents(t, repository+"/Makefile")), " "))
 	number := regexp.MustCompile(`[\d.]+$`)
-	for _, command := range append(onTheSheet(t, "make"), onTheSheet(t, "code")...) {
-		assert.Contains(t, targets, number.ReplaceAllString(strings.Fields(command)[1], "%"))
+	for _, sheet := range sheets {
+		for _, command := range onTheSheet(t, sheet, "shell") {
+			assert.Contains(t, verbs, verbOf(command))
+		}
+		for _, command := range onTheSheet(t, sheet, "make|code") {
+			assert.Contains(t, targets, number.ReplaceAllString(strings.Fields(command)[1], "%"))
+		}
 	}
 }
 
-func TestTheSheetUsesTheWordsOfTheGlossary(t *testing.T) {
+func TestTheSheetsUseTheWordsOfTheGlossary(t *testing.T) {
 	defined := strings.ToLower(strings.Join(matches(t, `\*\*(.+?)\*\*`, contents(t, repository+"/docs/glossary.md")), "\n"))
-	for _, word := range onTheSheet(t, "words") {
-		assert.True(t, strings.Contains(defined, word), "the glossary does not define %q", word)
+	for _, sheet := range sheets {
+		for _, word := range onTheSheet(t, sheet, "words") {
+			assert.True(t, strings.Contains(defined, strings.ToLower(word)), "the glossary does not define %q", word)
+		}
 	}
 }
 
-func TestTheSheetPrintsOnTwoSides(t *testing.T) { printsOn(t, sheet, 2) }
+func TestEachSheetPrintsOnTwoSides(t *testing.T) {
+	for name, sheet := range sheets {
+		t.Run(name, func(t *testing.T) {
+			b, _ := project(t, sheet, 1280, 720)
+			printsOn(t, b, 2)
+		})
+	}
+}
 
-func TestTheRulesPrintOnOnePage(t *testing.T) { printsOn(t, rulesPage, 1) }
+func TestTheRulesPrintOnOnePage(t *testing.T) {
+	b, _ := project(t, rulesPage, 1280, 720)
+	printsOn(t, b, 1)
+}
 
-func printsOn(t *testing.T, file string, pages int) {
-	b, _ := project(t, file, 1280, 720)
+func printsOn(t *testing.T, b *browsertest.Tab, pages int) {
 	for paper, inches := range map[string][2]float64{"A4": {8.27, 11.69}, "Letter": {8.5, 11}} {
-		printed := b.Call("Page.printToPDF", browsertest.Params{"paperWidth": inches[0], "paperHeight": inches[1]})
+		printed := b.Call("Page.printToPDF", browsertest.Params{"paperWidth": inches[0], "paperHeight": inches[1], "preferCSSPageSize": true})
 		pdf, err := base64.StdEncoding.DecodeString(printed["data"].(string))
 		require.NoError(t, err)
 		assert.Len(t, regexp.MustCompile(`/Type /Page\b`).FindAll(pdf, -1), pages, paper)

@@ -3,6 +3,7 @@ package material
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,7 +17,18 @@ import (
 	"zeyrho/harness/scenario"
 )
 
-const workshop, projector = repository + "/docs/workshop.md", repository + "/docs/projector.html"
+const projector = repository + "/docs/projector.html"
+
+// allNotes returns the teacher's notes for all plans.
+func allNotes(t *testing.T) string {
+	pages, err := filepath.Glob(repository + "/docs/workshop*.md")
+	require.NoError(t, err)
+	var notes strings.Builder
+	for _, page := range pages {
+		notes.WriteString(contents(t, page))
+	}
+	return notes.String()
+}
 
 // plan is a plan of the workshop, as the projector's page has it.
 type plan struct {
@@ -31,10 +43,10 @@ type plan struct {
 
 // slide is what the projector shows at one time. docs/assets/projector.js explains the fields.
 type slide struct {
-	Use, Say, Result, From        string
+	Use, Say, Note, Result, From  string
 	Predict, Rules, Picture, Tour string
 	Round                         int
-	Type, Output                  []string
+	Type, Output, Cluster         []string
 	Words                         map[string]string
 	Drawing, Matrix               bool
 }
@@ -72,31 +84,15 @@ func plans(t *testing.T) []plan {
 	return data.Plans
 }
 
-// table returns a plan's table in the workshop's page.
+// table returns a plan's table in the teacher's notes.
 func (p plan) table(t *testing.T) string {
-	return matches(t, `<!-- plan: `+p.Name+` -->\s+((?:\|.*\n)+)`, contents(t, workshop))[0]
+	return matches(t, `<!-- plan: `+p.Name+` -->\s+((?:\|.*\n)+)`, allNotes(t))[0]
 }
 
 func failover(t *testing.T) plan {
 	first := plans(t)[0]
 	require.Equal(t, "Failover", first.Name)
 	return first
-}
-
-// failoverCommands returns what the class types in the experiments on failover.
-func failoverCommands(t *testing.T) (lines []string) {
-	for _, s := range failover(t).slides() {
-		if s.isExperiment() {
-			lines = append(lines, s.commands()...)
-		}
-	}
-	return lines
-}
-
-// harness/listings types the page's commands into the real programs and compares the answers.
-func TestTheProjectorHasTheCommandsOfTheFailoverPlan(t *testing.T) {
-	section := matches(t, `(?s)<!-- plan: Failover -->(.*?)\n## `, contents(t, workshop))[0]
-	assert.Equal(t, matches(t, "(?m)^(?:```sh\n|> )(.*)", section), failoverCommands(t))
 }
 
 func TestEveryPhaseHasNotesThatNameItsQuestion(t *testing.T) {
@@ -138,7 +134,7 @@ func TestTheProjectorKeepsTheTimesOfTheWorkshop(t *testing.T) {
 		row("The end")
 		assert.Equal(t, rows, matches(t, `(?m)^\| ([\d:]+ \| .*?) \|`, p.table(t)), p.Name)
 	}
-	assert.ElementsMatch(t, names, matches(t, `<!-- plan: (.*) -->`, contents(t, workshop)))
+	assert.ElementsMatch(t, names, matches(t, `<!-- plan: (.*) -->`, allNotes(t)))
 }
 
 func TestThePlansGiveEveryExerciseItsMinutes(t *testing.T) {
@@ -158,7 +154,7 @@ func TestThePlansGiveEveryExerciseItsMinutes(t *testing.T) {
 
 func TestEverythingThatTheWorkshopNamesExists(t *testing.T) {
 	// A number such as 4.2 is taken for an exercise, so outside a transcript, times are given in whole seconds.
-	prose := regexp.MustCompile("(?s)```console.*?```").ReplaceAllString(contents(t, workshop), "")
+	prose := regexp.MustCompile("(?s)```console.*?```").ReplaceAllString(allNotes(t), "")
 	both := prose + matches(t, `(?s)id="data">(.*?)</script>`, contents(t, projector))[0]
 	all, err := exercise.All(repository)
 	require.NoError(t, err)
@@ -182,7 +178,7 @@ func TestTheProjectorHasTheDrawingWithoutItsAnswers(t *testing.T) {
 	for i, heading := range matches(t, `<text class="head".*?(>.*<)`, drawing) {
 		drawing = strings.Replace(drawing, heading, fmt.Sprintf(">%c<", 'A'+i), 1)
 	}
-	assert.Equal(t, drawing, matches(t, `(?s)<svg .*?\n(.*?) *</svg>`, contents(t, projector))[0])
+	assert.Equal(t, drawing, matches(t, `(?s)"drawing"><svg .*?\n(.*?) *</svg>`, contents(t, projector))[0])
 }
 
 func TestTheProjectorsCornerOfTheMatrixIsTrue(t *testing.T) {

@@ -17,7 +17,7 @@ func isForReaders(name string) bool {
 	if strings.HasPrefix(name, "source/") {
 		return stepPage.MatchString(name)
 	}
-	return path.Ext(name) == ".md" || name == "projector.html" || name == "workshop-sheet.html"
+	return path.Ext(name) == ".md" || name == "projector.html" || strings.HasPrefix(name, "workshop-sheet")
 }
 
 // A passage between these two comments is about a clone, so it keeps its commands.
@@ -32,7 +32,7 @@ var spellings = []struct {
 	download string
 }{
 	// A slide may offer both.
-	{regexp.MustCompile(`"[^"]*", "or: (\./zeyrho [^"]*)"`), `"$1"`},
+	{regexp.MustCompile(`"[^"]*", "or: (\./zeyrho [^"]*)"`), `"$$ $1"`},
 
 	// The verbs.
 	{regexp.MustCompile(`\bmake ((?:judge|run|fresh|problems)-|(?:doctor|help-all)\b|mark [A-Z])`), "./zeyrho $1"},

@@ -18,12 +18,12 @@ func TestAPageGetsTheDownloadsCommands(t *testing.T) {
 		"go run ./steps/04-journal -batch 1":                      "./zeyrho run 4 -batch 1",
 		"PORT=7070 go run -C ../mine .":                           "PORT=7070 sh start.sh",
 		"go run ./solutions/from-scratch/04":                      "python3 small-store/04/main.py",
-		`["make scratch", "or: ./zeyrho new python"]`:             `["./zeyrho new python"]`,
+		`["$ make scratch", "or: ./zeyrho new python"]`:           `["$ ./zeyrho new python"]`,
 		"```console\n$ cp a b\n$ go test -C ../mine\nPASS\n```\n": "*(This run of Go's unit tests needs a clone, so it is left out.)*\n",
 
 		"<!-- Clone -->make doctor<!-- /Clone --> make doctor": "make doctor ./zeyrho doctor",
 	} {
-		for _, name := range []string{"stuck.md", "from-scratch/04-log.md", "projector.html", "source/steps/01-map/README.md.md"} {
+		for _, name := range []string{"stuck.md", "from-scratch/04-log.md", "projector.html", "workshop-sheet-transactions.html", "source/steps/01-map/README.md.md"} {
 			assert.Equal(t, download, respell(name, clone), name)
 		}
 		assert.Equal(t, clone, respell("source/Makefile.md", clone))
