@@ -127,6 +127,24 @@ func TestAGrantSurvivesRestartsWithAShorterTimeout(t *testing.T) {
 	require.Greater(t, w.cutLeader(), 7*time.Second)
 }
 
+// n2 has granted nothing, so it asks soon. Only n3's refusal protects the lease.
+func TestARestartedNodeRefusesItsVoteWhileItsGrantLasts(t *testing.T) {
+	w := newCluster(t, long, none, long)
+	w.restart(none, 3)
+	require.Greater(t, w.cutLeader(), 7*time.Second)
+}
+
+func TestRestartedNodesDoNotAllAskWhenTheirGrantsEnd(t *testing.T) {
+	w := newCluster(t, long, long, long)
+	w.do("kill", "n1")
+	w.restart(none, 2, 3)
+
+	w.Pass(long.Timeout)
+	require.NotContains(t, w.Text.String(), "vote for me", "their random waits begin only now")
+	w.run(time.Second)
+	require.NotNil(t, w.Leader())
+}
+
 func TestAMistypedTimeoutBindsNoLongerThanTheLeaseNeeds(t *testing.T) {
 	slip := store.Config{Timeout: 500 * time.Minute, Lease: 3 * time.Second}
 	w := newCluster(t, slip, slip, slip)
