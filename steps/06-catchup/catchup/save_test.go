@@ -8,7 +8,6 @@ import (
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/harness/lab/script/cluster06"
-	"zeyrho/harness/simdisk"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/06-catchup/store"
@@ -28,7 +27,8 @@ func started(t *testing.T, nodes int) *cluster06.Cluster {
 
 // failNext makes the next operation on m's disk fail, after skipping some.
 func failNext(m *script.Member, skip int) {
-	m.Disk.Faults = []simdisk.Fault{{At: m.Disk.Ops() + 1 + skip, Kind: simdisk.EIO}}
+	m.Disk.DieAt(1 + skip)
+	m.Disk.Faults[0].Times = 1 // then the disk works again
 }
 
 func TestOneSnapshotIsWrittenAtATime(t *testing.T) {
