@@ -50,7 +50,7 @@ func evidence(r batch.Run, f check.Finding, reason string) string {
 // tellOp returns a request and its answer.
 func tellOp(op history.Op) string {
 	const maxValue = 10
-	op.Value = clip(describe.Unpadded(op.Value), maxValue)
+	op.Value = clip(strings.TrimRight(op.Value, "."), maxValue) // dots pad a value
 	who := fmt.Sprint("client ", op.Client)
 	if op.Node != "" {
 		who += " at " + op.Node
@@ -65,13 +65,18 @@ var (
 	conclusion = regexp.MustCompile(`: ([\w ]+)(;[^:]*)?$`)
 	instant    = regexp.MustCompile(`, in a request sent at [\d.]+s|, which it called at [\d.]+s| \(at [\d.]+s\)|,? at \d+\.\d+s`)
 	emptyBank  = regexp.MustCompile(`the accounts hold (\S+), not 0`)
+	decimals   = regexp.MustCompile(`(\d\.\d\d)\d+([mµ]?s\b)`)
+	padding    = regexp.MustCompile(`\.{2,}"`)
 	longValue  = regexp.MustCompile(`"([^"…]{0,9})[^"]*"… \(\d+ bytes\)`)
 )
 
 // shortened returns a checker's reason without its times, and with only the beginning of a long value.
 func shortened(reason string) string {
 	reason = emptyBank.ReplaceAllString(reason, "the balances began at 0 and must sum to 0, but sum to $1")
-	return longValue.ReplaceAllString(instant.ReplaceAllString(describe.Unpadded(reason), ""), `"$1…"`)
+	reason = instant.ReplaceAllString(reason, "")
+	reason = decimals.ReplaceAllString(reason, "$1$2")
+	reason = padding.ReplaceAllString(reason, `"`)
+	return longValue.ReplaceAllString(reason, `"$1…"`)
 }
 
 // plannedEvidence returns what was seen in a run that broke as planned, without the checker's afterthoughts.
