@@ -52,6 +52,16 @@ func Spinning(dump string) string {
 	return "spins, and " + Blocked(dump) // in virtual time, the timers of a blocked program keep it busy
 }
 
+// Crashed is like In, but looks past a test's own functions in the goroutine that has crashed.
+func Crashed(dump string) string {
+	if all := stacks(dump, anyGoroutine); len(all) > 0 {
+		if places := outsideTests(all[0]); places != nil {
+			return " in " + places[0]
+		}
+	}
+	return In(dump)
+}
+
 // Race describes both sides of the first data race in a program's output, a line for each. It returns "" if there is none.
 func Race(output string) string {
 	sides := stacks(output, access)

@@ -22,7 +22,7 @@ func TestAnOpeningTellsWhatGoesWrongInTheCodeThatItsStepUses(t *testing.T) {
 		{2, "s.lock.Unlock()", `crashes in locked.\(\*Map\).Do.*\n +fatal error: sync: Unlock`},
 		{2, `print("no newline"); ` + lock, `^✓ \d+ stories ended well, \d+ from earlier steps`},
 		{3, `panic("boom")`, `(?s)story of step 02, whose code step 03 uses.*panic: boom.*make trace-2 .*have not run.*step -tests 3\n$`},
-		{4, `panic("step 04 has a lock of its own")`, `^✓`},
+		{4, `panic("boom")`, `story of step 03, whose code step 04 uses`}, // step 02's are about packages that it does without
 	}
 	var bugs []zoo.Bug
 	for i, c := range cases {

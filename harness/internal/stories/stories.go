@@ -126,7 +126,7 @@ func failureIn(lastWords string, stalled stall.Kind) tale.Event {
 	case deadlock.MatchString(lastWords):
 		e.Text = "The store " + culprit.Blocked(lastWords) + "."
 	case crash.MatchString(lastWords):
-		e.Text = "The store crashes" + culprit.In(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
+		e.Text = "The store crashes" + culprit.Crashed(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
 	default:
 		lines := slices.Collect(strings.Lines(verdict.ReplaceAllString(lastWords, "")))
 		e.Text = "The story breaks off.\n" + strings.Join(lines[:min(len(lines), maxLines)], "")
