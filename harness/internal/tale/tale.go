@@ -34,6 +34,7 @@ type Event struct {
 	Kind   Kind
 	Text   string
 	Client string `json:",omitempty"`
+	Heard  string `json:",omitempty"` // the answer that Right or Wrong judges
 	Tale   *Tale  `json:",omitempty"` // only with Began
 }
 

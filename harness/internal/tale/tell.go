@@ -50,7 +50,7 @@ func (e Event) String() string {
 	case Answer:
 		return wrap("  ", e.Client+" hears "+e.Text)
 	case Wrong:
-		return wrap("✗ ", e.Client+" should have heard "+e.Text)
+		return wrap("✗ ", fmt.Sprintf("%s should have heard %s, but heard %s", e.Client, e.Text, e.gist()))
 	case Impossible:
 		return wrap("  ", "("+e.Text+")")
 	case Misread, Failure:
@@ -58,6 +58,21 @@ func (e Event) String() string {
 		return wrap("✗ ", first) + indent("  ", rest)
 	}
 	return ""
+}
+
+// gist returns what was heard, without details if the right answers have none.
+func (e Event) gist() string {
+	if Gist(e.Text) != e.Text {
+		return e.Heard
+	}
+	return Gist(e.Heard)
+}
+
+// Gist returns an answer without its details: the "ok" of "ok, version 3".
+func Gist(answer string) string {
+	answer, _, _ = strings.Cut(answer, ", ")
+	answer, _, _ = strings.Cut(answer, ": ")
+	return answer
 }
 
 // wrap breaks text into lines. The first begins with label, and the others are indented as far.

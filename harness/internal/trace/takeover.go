@@ -22,7 +22,6 @@ var (
 	unnamedRequest = regexp.MustCompile(`^(put|delete|get|write|read|open) `)
 	onlyLooks      = regexp.MustCompile(`^(help|status|net|log)\b`)
 	storyName      = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
-	answerDetail   = regexp.MustCompile(`(?s)[,:] .*`)
 )
 
 // takeOver makes a move of the reader's. One that is refused, or only looks, is not kept.
@@ -129,7 +128,7 @@ func scriptLine(e tale.Event) string {
 	case tale.Narration:
 		return "# " + e.Text
 	case tale.Answer:
-		return e.Client + " hears " + answerDetail.ReplaceAllString(e.Text, "")
+		return e.Client + " hears " + tale.Gist(e.Text)
 	case tale.Right, tale.Wrong:
 		return e.Client + " hears " + e.Text
 	}

@@ -36,8 +36,8 @@ func TestAStoryIsJudgedByTheLatestAnswerAndPlaysToItsEnd(t *testing.T) {
 	for script, want := range map[string][]tale.Kind{
 		"Bob: echo ok, at 3; Bob hears error or ok":                {tale.Right},
 		"Bob: echo okay; Bob hears ok":                             {tale.Wrong},
-		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears nothing": {tale.Wrong, tale.Right},
-		"Bob: echo ok; Bbo hears nothing":                          {tale.Misread},
+		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears no answer": {tale.Wrong, tale.Right},
+		"Bob: echo ok; Bbo hears no answer":                          {tale.Misread},
 		"cannot; panic; Bob: echo ok; Bob hears ok":                {tale.Impossible, tale.Failure, tale.Right},
 	} {
 		got, err := verdicts(t, script)

@@ -40,8 +40,8 @@ type Story struct {
 	heard map[string]string // the answer to each client's latest request; "" until it comes
 }
 
-// nothing is what a client has heard while it waits.
-const nothing = "nothing"
+// noAnswer is what a client has heard while it waits.
+const noAnswer = "no answer"
 
 var (
 	wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
@@ -132,7 +132,7 @@ func (s *Story) Answer(client, answer string) {
 }
 
 // Expect judges the answer to a client's latest request, which must be one of those that are
-// right. "ok" also stands for "ok, …" and "ok: …", and "nothing" for no answer so far.
+// right. "ok" also stands for "ok, …" and "ok: …", and "no answer" for a client that still waits.
 func (s *Story) Expect(client string, right ...string) {
 	s.mu.Lock()
 	heard, hasAsked := s.heard[client]
@@ -142,9 +142,9 @@ func (s *Story) Expect(client string, right ...string) {
 		return
 	}
 	if heard == "" {
-		s.Answer(client, nothing)
+		s.Answer(client, noAnswer)
 	}
-	heard = cmp.Or(heard, nothing)
+	heard = cmp.Or(heard, noAnswer)
 
 	matches := func(want string) bool {
 		return heard == want || strings.HasPrefix(heard, want+", ") || strings.HasPrefix(heard, want+": ")
@@ -153,5 +153,5 @@ func (s *Story) Expect(client string, right ...string) {
 	if slices.ContainsFunc(right, matches) {
 		verdict = tale.Right
 	}
-	s.add(tale.Event{Kind: verdict, Client: client, Text: strings.Join(right, " or ")})
+	s.add(tale.Event{Kind: verdict, Client: client, Heard: heard, Text: strings.Join(right, " or ")})
 }

@@ -31,7 +31,7 @@ func TestSharedQueue(t *testing.T) {
 		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
 		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
 		c.Ask("Alice", enter)
-		c.Expect("Alice", "nothing")
+		c.Expect("Alice", "no answer")
 		c.Then("Bob's goroutine unlocks the queue", lock.Unlock)
 		c.Expect("Alice", "ok")
 		c.Ask("Carol", enter)
@@ -105,7 +105,7 @@ func TestEarlyRead(t *testing.T) {
 		s.restart("the power fails", s.disk.Powerless)
 		s.get("Carol", "seat")
 		c.Say("Has Bob seen a booking that no longer exists?")
-		c.Expect("Bob", "not found", "nothing")
+		c.Expect("Bob", "not found", "no answer")
 	})
 }
 
@@ -123,7 +123,7 @@ func TestHalfApplied(t *testing.T) {
 		s.book("Alice", "seat")
 		c.Say("Reading a half-changed Go map can crash the process. Does Bob wait?")
 		s.get("Bob", "seat")
-		c.Expect("Bob", "nothing")
+		c.Expect("Bob", "no answer")
 		c.Then("the store's goroutine goes on", applying.Resume)
 		c.Expect("Bob", `"Alice"`, "not found")
 	})
@@ -145,7 +145,7 @@ func TestGroupCommit(t *testing.T) {
 		s.book("Dave", "A4")
 		s.endSync()
 		c.Expect("Alice", "ok")
-		c.Expect("Bob", "nothing")
+		c.Expect("Bob", "no answer")
 		s.endSync()
 		for _, client := range []string{"Bob", "Carol", "Dave"} {
 			c.Expect(client, "ok")
