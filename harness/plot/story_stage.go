@@ -19,6 +19,8 @@ import (
 //	elect n1 n2      n1 becomes a candidate in a new term, and its request reaches n2
 //	write n1 x y     n1 appends these commands
 //	send n1 n2 n3    n1's whole log reaches n2 and n3
+//	offer n1 n2 4    its entries after index 4 reach n2, which may refuse them; both messages are drawn
+//	cut n1           n1 reaches nobody, until "heal"
 //	crash n1         n1 stops leading and is drawn as down, until "restart n1"
 func playStage(root string, moves []string) ([]frame, error) {
 	dir, err := os.MkdirTemp("", "story")
