@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// shellPrompt matches a line that is typed into one of two shells, and captures the shell's number.
-var shellPrompt = regexp.MustCompile(`^([12])> `)
+// shellPrompt matches a line that is typed into one of several shells, and captures the shell's number.
+var shellPrompt = regexp.MustCompile(`^([123])[$>] `)
 
-func hasTwoShells(transcript []string) bool {
-	return slices.ContainsFunc(transcript, func(line string) bool { return strings.HasPrefix(line, "2> ") })
+func hasSeveralShells(transcript []string) bool {
+	return slices.ContainsFunc(transcript, func(line string) bool { return shellPrompt.MatchString(line) && line[0] != '1' })
 }
 
-// twoShells returns a transcript as HTML in which each line names its shell, and what is typed is bold.
-// A reply belongs to the prompt before it, and a remark to neither shell.
-func twoShells(transcript []string) string {
+// markShells returns a transcript as HTML in which each line names its shell, and what is typed is bold.
+// A reply belongs to the prompt before it, and a remark to no shell.
+func markShells(transcript []string) string {
 	var b strings.Builder
 	class := "remark"
 	for _, line := range transcript {

@@ -7,8 +7,8 @@ import (
 )
 
 func TestAReplyStandsWithItsShell(t *testing.T) {
-	page := convert(t, map[string]string{"docs/a.md": "```text\n1> get a\n<none>\n# Later.\n2> commit\nconflict\n```\n"})("a.md")
-	for _, want := range []string{`"shell1"><b>1&gt; get a</b>`, `"shell1">&lt;none&gt;`, `"remark"># Later.`, `"shell2">conflict`} {
+	page := convert(t, map[string]string{"docs/a.md": "```text\n1> get a\n<none>\n# Later.\n2> commit\nconflict\n3$ ls\nwal\n```\n"})("a.md")
+	for _, want := range []string{`"shell1"><b>1&gt; get a</b>`, `"shell1">&lt;none&gt;`, `"remark"># Later.`, `"shell2">conflict`, `"shell3">wal`} {
 		assert.Contains(t, page, want)
 	}
 }

@@ -131,11 +131,11 @@ func relative(page, to string) string {
 	return filepath.ToSlash(rel)
 }
 
-// block converts a block of code or output: the harness's output gets colours, and so do two shells.
+// block converts a block of code or output: the harness's output gets colours, and so do several shells.
 func (s *Site) block(page string, lines []string, run string) []string {
 	body := lines[1 : len(lines)-1]
-	if hasTwoShells(body) {
-		return []string{twoShells(body)}
+	if hasSeveralShells(body) {
+		return []string{markShells(body)}
 	}
 	if run == "" && (lines[0] != "```console" || !slices.ContainsFunc(body, harnessCommand.MatchString)) {
 		return lines
