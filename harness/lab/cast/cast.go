@@ -53,7 +53,7 @@ func (c *Cast) Ask(client string, r Request) {
 	c.waiting = slices.DeleteFunc(c.waiting, func(w call) bool { return w.client == client })
 	w := call{client, make(chan reply, 1)}
 	c.waiting = append(c.waiting, w)
-	c.heard[client] = "nothing"
+	c.heard[client] = "no answer"
 	c.Then(client+": "+r.Words, func() {
 		go func() {
 			answer, err := r.Send(c.T.Context())
@@ -79,7 +79,7 @@ func (c *Cast) Then(move string, do func()) {
 	c.waiting = still
 }
 
-// Heard returns the answer to the client's latest request, or "nothing".
+// Heard returns the answer to the client's latest request, or "no answer".
 func (c *Cast) Heard(client string) string { return c.heard[client] }
 
 // tell reduces an error to what a client may conclude from it.

@@ -36,7 +36,7 @@ func TestAStoryGoesOnWhileARequestWaitsForAMutex(t *testing.T) {
 		var mu sync.Mutex
 		mu.Lock()
 		c.Ask("Alice", after(mu.Lock, "ok"))
-		assert.Equal(c.T, "nothing", c.Heard("Alice"))
+		assert.Equal(c.T, "no answer", c.Heard("Alice"))
 		c.Then("unlock", mu.Unlock)
 		assert.Equal(c.T, "ok", c.Heard("Alice"))
 	})

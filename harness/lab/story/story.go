@@ -11,14 +11,17 @@ package story
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
+	"zeyrho/harness/internal/culprit"
 	"zeyrho/harness/internal/tale"
 )
 
@@ -66,6 +69,7 @@ func begin(t *testing.T, head tale.Tale) *Story {
 
 func (s *Story) end() {
 	s.t.Helper()
+	s.nameDeadlock()
 	if !s.t.Failed() { // otherwise Go is about to say why, which belongs to the tale
 		s.add(tale.Event{Kind: tale.Ended})
 	}
@@ -77,6 +81,20 @@ func (s *Story) end() {
 	}
 	if os.Getenv(tale.EventsVariable) == "" {
 		s.t.Log("\n" + s.tale.Tell())
+	}
+}
+
+// nameDeadlock says where a client is stuck, if one has waited in vain up to the end of a failed story.
+func (s *Story) nameDeadlock() {
+	s.mu.Lock()
+	waitedInVain := s.tale.Failed() && slices.Contains(slices.Collect(maps.Values(s.heard)), noAnswer)
+	s.mu.Unlock()
+	if !waitedInVain {
+		return
+	}
+	stacks := make([]byte, 1<<20)
+	if where := culprit.Locked(string(stacks[:runtime.Stack(stacks, true)])); where != "" {
+		s.add(tale.Event{Kind: tale.Failure, Text: "The store " + where + "."})
 	}
 }
 

@@ -96,7 +96,7 @@ func TestAllStripes(t *testing.T) {
 		c.Ask("Bob", cast.Scan(s, kv.Range{Prefix: "A"}))
 		c.Say("Alice moves to A2, in the other stripe. She books first, so she is never without a seat.")
 		c.Ask("Alice", cast.Write(s.Do, cast.Book("A2", "Alice")))
-		if c.Heard("Alice") != "nothing" {
+		if c.Heard("Alice") != "no answer" {
 			c.Ask("Alice", cast.Write(s.Do, kv.Delete("A1")))
 		}
 		c.Then("Bob's goroutine goes on", slow.released.Resume)
