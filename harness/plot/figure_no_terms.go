@@ -5,7 +5,7 @@ func unnoticed() strip {
 	return strip{
 		title:   "The small store sells one seat twice, and its logs disagree without anybody noticing",
 		from:    1,
-		verdict: "Alice and Bob both hold the one seat, and the logs disagree.",
+		verdict: "The leader has lost Alice's booking, and sold her seat to Bob.",
 		frames: []frame{{
 			caption: "n3 is being repaired. Alice's booking is on two disks of three.",
 			logs: []nodeLog{

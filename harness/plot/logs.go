@@ -88,6 +88,7 @@ const stripStyle = logStyle + `  text { fill: var(--ink); }
   rect.untold { stroke: none; fill-opacity: .3; }
   rect.refused, rect.plain, rect.says { fill: var(--ground); fill-opacity: 1; stroke: var(--note); stroke-width: 1; }
   rect.says { stroke: var(--ink); }
+  rect.uncommitted { stroke-dasharray: 4 3; }
   rect.again { fill: var(--wrong); stroke: var(--wrong); stroke-width: 3; }
   rect.verdict { fill-opacity: .1; }
   .good { fill: var(--right); }

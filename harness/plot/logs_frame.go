@@ -67,6 +67,9 @@ func (c cell) drawNode(b *strings.Builder, node int, y float64) float64 {
 
 	for _, e := range c.strip.erased(c.number, node) {
 		kind := "plain"
+		if !c.strip.before(c.number).committed(e) {
+			kind += " uncommitted"
+		}
 		if c.lost(e.Content) {
 			kind = "bad"
 		}
@@ -164,7 +167,7 @@ func (c cell) drawEntry(b *strings.Builder, e logEntry, y float64) {
 // drawTag draws a word in a small box, whose kind is plain, good or bad. The word's style may be "struck".
 func drawTag(b *strings.Builder, kind, style string, x, y float64, word string) {
 	class := "content inverse "
-	if kind == "plain" {
+	if strings.HasPrefix(kind, "plain") {
 		class = "content "
 	}
 	if style == "struck" {
