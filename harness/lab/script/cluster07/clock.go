@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -82,11 +83,21 @@ func (outgoing) Handle(any) {}
 // "deliver" would seem to do nothing.
 func (o outgoing) Tick() {
 	for _, m := range o.out.Messages {
-		if _, asks := m.Body.(election.VoteRequest); asks {
-			o.cluster.requests++
+		if request, asks := m.Body.(election.VoteRequest); asks {
+			o.cluster.noteRequest(m.From, request)
 		}
 	}
 	if o.cluster.Audience != nil {
 		o.out.Messages = slices.DeleteFunc(o.out.Messages, isPace)
+	}
+}
+
+// noteRequest counts a request for a vote. In a story, a real candidacy also ends the node's
+// fixedJitter. Otherwise, in an election without pre-votes, the quickest node would stay a term
+// ahead of the others for ever, even with a log that cannot win.
+func (w *Cluster) noteRequest(from node.ID, request election.VoteRequest) {
+	w.requests++
+	if w.Audience != nil && !request.PreVote {
+		w.Members[from-1].Random = rand.New(rand.NewPCG(uint64(from), uint64(w.requests)))
 	}
 }
