@@ -103,6 +103,9 @@ func (s Line) matchForm() (Line, error) {
 	for _, form := range forms {
 		if options, ok := s.match(strings.Fields(form)); ok {
 			s.options = options
+			if s.Value("seen") != "" && s.Value("level") != "session" {
+				return s, errors.New("seen= counts only with level=session")
+			}
 			return s, nil
 		}
 	}

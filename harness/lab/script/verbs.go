@@ -59,6 +59,9 @@ func (s Line) about(m *Member) error {
 	if up := []string{"log", "sync", "pause", "resume"}; m.Node == nil && slices.Contains(up, s.Word(0)) {
 		return fmt.Errorf("%v is down", m.ID)
 	}
+	if slices.Contains([]string{"rot", "tear", "shorten"}, s.Word(0)) && len(m.Disk.Names()) == 0 {
+		return fmt.Errorf("the disk of %v is empty", m.ID)
+	}
 	switch s.Word(0) {
 	case "write":
 		return s.write(m)
@@ -205,7 +208,11 @@ func (s Line) Begin(m *Member, in ...any) error {
 		if m.paused {
 			return fmt.Errorf("%v is paused", m.ID)
 		}
+		if m.midTurn {
+			return fmt.Errorf(`%v is in the middle of a turn: end it with "sync %[1]v"`, m.ID)
+		}
 		s.Handle(m, in...)
+		m.midTurn = true
 		s.Say("%v: has written up to %v, and has not synced", m.ID, m.Log.Last())
 		return nil
 	}

@@ -36,6 +36,7 @@ func TestTheShellsWordsMeanWhatTheyDoThere(t *testing.T) {
 		"put k v; delete k if 2; settle; get k":           `nothing`,
 		"put k v; write n1\nput k w if 99; settle":        `"w".*: conflict`,
 		"put if=9 unsynced; settle; get if=9":             `"unsynced"`,
+		"put k v unsynced; pass 1ms; net":                 `^n1 → n2.*entry 2`,
 		"kill leader; status":                             `n1 +down`,
 		"pause 2; put k v; settle":                        `n2 +follower +1.n1 +1@`,
 		"pause 2; put k v; settle; resume 2":              `I have 2`,
@@ -49,7 +50,7 @@ func TestAWordOrLineThatWouldNotBeUsedIsRefusedBeforeAnythingHappens(t *testing.
 	for _, text := range []string{
 		"", "fly", "cut", "cut n1 n9", "kill n1 n2", "heal all", "settle 2s", "pass -1s", "disk n1 ful",
 		"put k", "put k two words", `put k "v"`, "put k v if", "put k v if soon", "put k v if=1 if=2", "put k v as=s",
-		"read n1 k level=fresh", "read n1 k seen=x", "deliver n1 n2 all", "fill n1 many",
+		"read n1 k level=fresh", "read n1 k seen=x", "read n1 k seen=9@1.n1", "deliver n1 n2 all", "fill n1 many",
 		"cluster nodes=0", "cluster nodes=1000", "cluster lease=1s",
 		"status\ncut n1", "write n1\nput k v\nsettle", "write n1 put a 1\nput b 2",
 	} {
@@ -58,4 +59,9 @@ func TestAWordOrLineThatWouldNotBeUsedIsRefusedBeforeAnythingHappens(t *testing.
 		assert.Empty(t, w.Text.String(), text)
 		assert.Empty(t, w.Cuts, text)
 	}
+}
+
+func TestAnImpossibleMoveSaysWhy(t *testing.T) {
+	assert.ErrorContains(t, play(t, "wipe n2").Do(line("rot n2")), "is empty")
+	assert.ErrorContains(t, play(t, "put a 1 unsynced").Do(line("put b 2 unsynced")), "sync n1")
 }
