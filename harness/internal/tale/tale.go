@@ -15,6 +15,7 @@ import (
 const (
 	EventsVariable = "ZEYRHO_STORY_EVENTS" // if set, the test writes its events
 	ScriptVariable = "ZEYRHO_STORY_SCRIPT" // a file to play instead of the step's own scripts
+	ListVariable   = "ZEYRHO_STORY_LIST"   // if set, each story ends before its first move
 )
 
 // Tale is one run of a story.

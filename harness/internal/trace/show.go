@@ -28,6 +28,8 @@ func show(out io.Writer, events []tale.Event) {
 				c.flush()
 			}
 			c.node, c.waiting = e.Text, nil
+		case tale.Ended:
+			c.waiting = nil // the test has closed its store, which is no part of the story
 		default:
 			c.flush()
 			fmt.Fprint(out, painted(e))

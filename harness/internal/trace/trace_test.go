@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/sys/overlay"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/tale"
 )
@@ -84,4 +85,39 @@ func TestAPrintFollowsItsFunctionAndAnIdleTurnIsLeftOut(t *testing.T) {
 		{Kind: tale.Turn, Text: "n2"}, {Kind: tale.Call, Text: "Tick a.go:1"}, {Kind: tale.Print, Text: "here"}, {Kind: tale.Turn},
 	})
 	assert.Equal(t, "    n2 Tick                a.go:1\n  | here\n", out.String())
+}
+
+func TestCallsAfterTheStoryAreLeftOut(t *testing.T) {
+	var out strings.Builder
+	show(&out, []tale.Event{{Kind: tale.Call, Text: "Sync a.go:1"}, {Kind: tale.Ended}})
+	assert.Empty(t, out.String())
+}
+
+const crashingStory = `package stories_test
+
+import (
+	"testing"
+
+	"zeyrho/harness/lab/story"
+)
+
+func TestCrash(t *testing.T) {
+	story.Begin(t, story.About{})
+	panic("a reader's slip")
+}
+`
+
+func TestAStoryAfterACrashIsListedAndPlayed(t *testing.T) {
+	root, err := filepath.Abs("../../..")
+	require.NoError(t, err)
+	first := filepath.Join(root, "steps/01-map/stories/a_test.go")
+	list, err := overlay.Write(root, t.TempDir(), "", map[string]string{first: crashingStory})
+	require.NoError(t, err)
+	p, err := stories.Build(t.Context(), root, "01", filepath.Join(t.TempDir(), "stories"), "-overlay="+list)
+	require.NoError(t, err)
+
+	var out strings.Builder
+	s := session{step: "01", program: p, in: readLines(strings.NewReader("lost-update")), out: &out}
+	require.NoError(t, s.run(t.Context(), ""))
+	assert.Regexp(t, `(?s)✗  1  crash.*\? +\d+  lost-update.*✓ .*The story ends here`, out.String())
 }

@@ -16,6 +16,7 @@ import (
 	"path"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -64,13 +65,16 @@ func begin(t *testing.T, head tale.Tale) *Story {
 	s := &Story{t: t, tale: head, heard: map[string]string{}}
 	s.add(tale.Event{Kind: tale.Began, Tale: &head})
 	t.Cleanup(s.end)
+	if os.Getenv(tale.ListVariable) != "" {
+		t.SkipNow()
+	}
 	return s
 }
 
 func (s *Story) end() {
 	s.t.Helper()
 	s.nameDeadlock()
-	if !s.t.Failed() { // otherwise Go is about to say why, which belongs to the tale
+	if !s.t.Failed() && !isPanicking() { // otherwise Go is about to say why, which belongs to the tale
 		s.add(tale.Event{Kind: tale.Ended})
 	}
 
@@ -97,6 +101,10 @@ func (s *Story) nameDeadlock() {
 		s.add(tale.Event{Kind: tale.Failure, Text: "The store " + where + "."})
 	}
 }
+
+// isPanicking reports whether a panic has led to this cleanup. Package testing marks such a test as
+// failed only afterwards.
+func isPanicking() bool { return strings.Contains(string(debug.Stack()), "\npanic(") }
 
 func (s *Story) add(e tale.Event) {
 	s.mu.Lock()
