@@ -15,7 +15,7 @@ import (
 // The conditions for having a leader.
 const (
 	withVotes = "a quorum (more than half of the voters) must be running and able to reach each other"
-	withPlane = "the control plane and a quorum (more than half of the voters) must be running and able to reach each other"
+	withPlane = "the control plane and a quorum (more than half of the voters) must be running and able to reach each other; with -mode any, one voter is enough"
 )
 
 func planeStatus(s host05.Status) {
