@@ -147,8 +147,12 @@ nav:
           - The coordinator: challenges/coordinator.md
   - Teach it:
       - The workshop: workshop.md
+      - One machine: workshop-one-machine.md
+      - Transactions: workshop-transactions.md
       - The slides: projector.html
-      - The cheat sheet: workshop-sheet.html
+      - Cheat sheet on failover: workshop-sheet.html
+      - Cheat sheet on one machine: workshop-sheet-one-machine.html
+      - Cheat sheet on transactions: workshop-sheet-transactions.html
       - Act out an election: election-game.md
       - A cluster on three laptops: three-laptops.md
       - A semester: semester.md

@@ -44,7 +44,10 @@ func TestEveryLinkOfTheSiteLeadsSomewhere(t *testing.T) {
 	assert.Contains(t, read("03-server.md"), `<a href="runs/03-kill-restart.html">▶ Watch this run</a>`)
 	assert.Contains(t, read("05-replication.md"), "(play.html#tour=lose-a-write)")
 
-	ready := []string{"play.html", "projector.html", "workshop-sheet.html", "election-rules.html"} // HTML already
+	ready := []string{ // HTML already
+		"play.html", "projector.html", "election-rules.html",
+		"workshop-sheet.html", "workshop-sheet-one-machine.html", "workshop-sheet-transactions.html",
+	}
 	pages, err := filepath.Glob(filepath.Join(out, "*.md"))
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
