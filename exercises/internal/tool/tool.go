@@ -226,7 +226,7 @@ func tests(e exercise.Exercise, withRest bool) error {
 		remember(e, "latest", passed)
 	}
 	if err == nil && e.Climb == nil {
-		err = test(".", e, 30, "", "run", e.Tests)
+		err = test(".", e, 120, "", "run", e.Tests)
 	}
 	if err == nil && withRest {
 		skip := cmp.Or(e.Tests, ".")

@@ -246,7 +246,7 @@ func TestALongExerciseIsClimbed(t *testing.T) {
 	require.Contains(t, d.refuses("try", "the rest"), "other tests.\nnot yet: TestMore/04_rest fails", "the milestones are not everything")
 	require.Contains(t, d.do("hint"), "Smile.")
 	word("for { }")
-	d.refuses("try", "You had 3: your latest change broke this test.\nnot yet: no test finishes.")
+	d.refuses("try", "You had 3: your latest change broke this test.\nnot yet: TestAloud never ends: it spins in greet.Word, greet.go:3")
 	d.write(greet, ours)
 	d.write("steps/01-a/greet/more_test.go", strings.Replace(moreTest, "03_", "05_", 1))
 	d.refuses("try", "tests are missing or have changed: steps/01-a/greet/more_test.go")

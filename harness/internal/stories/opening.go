@@ -34,7 +34,10 @@ func Open(ctx context.Context, root string, step int, dir string) (Opening, erro
 		if err != nil {
 			return o, err
 		}
-		tales, err := program.PlayWanted(ctx, func(t tale.Tale) bool { return n == step || liesIn(imports, t.About.Function) })
+		tales, err := program.PlayWanted(ctx, func(t tale.Tale) bool {
+			isBetweenStories := t.Name == ""
+			return n == step || isBetweenStories || liesIn(imports, t.About.Function)
+		})
 		if err != nil {
 			return o, err
 		}

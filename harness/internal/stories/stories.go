@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/culprit"
@@ -70,12 +71,12 @@ func pattern(test string) string {
 }
 
 func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) {
-	var out strings.Builder
+	var out output
 	cmd := exec.CommandContext(ctx, p.Path, append(args, "-test.paniconexit0")...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, &out, &out
 	cmd.Env = append(append(cmd.Environ(), tale.EventsVariable+"=1"), p.Env...)
 	// No story sleeps, and all of a step's together need a fraction of a second.
-	stalled, exit := stall.Limits{Sleep: time.Second, CPU: 3 * time.Second}.Run(cmd)
+	stalled, exit := stall.Limits{Sleep: time.Second, CPU: 3 * time.Second, Progressed: out.isStarting}.Run(cmd)
 	if ctx.Err() != nil || cmd.Process == nil {
 		return nil, cmp.Or(ctx.Err(), exit)
 	}
@@ -94,6 +95,26 @@ func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) 
 		return nil, fmt.Errorf("no story was played in %s:\n%s", p.Dir, &out)
 	}
 	return tales, nil
+}
+
+// output collects what the stories write.
+type output struct {
+	strings.Builder
+	hasBegun atomic.Bool
+	looks    int
+}
+
+func (o *output) Write(b []byte) (int, error) {
+	o.hasBegun.Store(true)
+	return o.Builder.Write(b)
+}
+
+// isStarting excuses a program that has written nothing yet, for some twenty seconds. A new program may be
+// kept asleep while the system scans it for malware, or loads it from a shared folder.
+func (o *output) isStarting() bool {
+	const maxLooks = 200
+	o.looks++
+	return !o.hasBegun.Load() && o.looks < maxLooks
 }
 
 // withFailure turns the last words of a story that broke off into its failure.

@@ -48,11 +48,15 @@ func ForTests() Limits { return Limits{Sleep: 8 * time.Second, CPU: 20 * time.Se
 // looks is how often a program is looked at within Limits.Sleep.
 const looks = 10
 
+// graceSeconds is how long a program may take to print its stacks and end.
+const graceSeconds = 30
+
 // Run is cmd.Run, but ends a program that has stalled. The program then prints its stacks to its standard error.
 func (l Limits) Run(cmd *exec.Cmd) (kind Kind, exit error) {
 	if l.Sleep == 0 {
 		return None, cmd.Run()
 	}
+	cmd.WaitDelay = graceSeconds * time.Second // an orphan may hold its output open
 	if err := cmd.Start(); err != nil {
 		return None, err
 	}
@@ -62,9 +66,13 @@ func (l Limits) Run(cmd *exec.Cmd) (kind Kind, exit error) {
 		ended()
 	}()
 	kind = l.Await(runs, cmd.Process.Pid)
-	for runs.Err() == nil { // go test may start another test before it hears the signal
+	signal := syscall.SIGQUIT
+	for round := 0; runs.Err() == nil; round++ { // go test may start another test before it hears the signal
+		if round == graceSeconds {
+			signal = syscall.SIGKILL
+		}
 		for _, p := range slices.Backward(family(cmd.Process.Pid)) {
-			_ = syscall.Kill(p.thread, syscall.SIGQUIT) // it may have ended
+			_ = syscall.Kill(p.thread, signal) // it may have ended
 		}
 		pause(runs, time.Second)
 	}
