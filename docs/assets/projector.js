@@ -242,6 +242,14 @@ function frameCount(slide) {
 }
 
 /**
+ * keepFlagsWhole stops a line from breaking after a flag's hyphen, where a class would type a space.
+ * @param {string} command
+ */
+function keepFlagsWhole(command) {
+  return command.split(/( )/).map((word) => (word.startsWith("-") ? element("code", word) : word));
+}
+
+/**
  * terminalLines marks each command and each reply with its terminal's number. The style sheet
  * draws the prompts, so that they are not copied with a command.
  * @param {string[]} lines
@@ -255,7 +263,7 @@ function terminalLines(lines) {
       terminal = number;
       line.className = "command";
       line.dataset.prompt = `${number}${prompt} `;
-      line.textContent = command;
+      line.replaceChildren(...keepFlagsWhole(command));
       if (command.startsWith("ctrl-")) line.replaceChildren(element("i", `press ${command}`));
     }
     if (terminal) line.dataset.terminal = terminal;

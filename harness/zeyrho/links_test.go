@@ -76,7 +76,10 @@ func followLinks(t *testing.T, folder string) (dead []string, followed int) {
 		}
 		found := files[file] != ""
 		isSetting := path.Base(file) == "play.html" && strings.Contains(to.Fragment, "=") // such as a tour
-		return found && !path.IsAbs(to.Path) && (to.Fragment == "" || isSetting || slices.Contains(pages[file].anchors, to.Fragment))
+
+		// A script finds the slide, so exercises/internal/material follows these links in a browser.
+		isSlide := path.Base(file) == "projector.html"
+		return found && !path.IsAbs(to.Path) && (to.Fragment == "" || isSetting || isSlide || slices.Contains(pages[file].anchors, to.Fragment))
 	}
 	for name, p := range pages {
 		for _, target := range slices.Concat(p.links, p.loads) {
