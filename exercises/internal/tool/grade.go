@@ -32,7 +32,7 @@ type result struct {
 	Exercise string `json:"exercise" xml:"classname,attr"`
 	Verdict  string `json:"verdict" xml:"status,attr"` // solved, same as ours, not yet, does not build, too slow, not judged
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
-	Commit   string `json:"commit,omitempty" xml:"-"` // the earlier version of the course that gave the verdict, if any
+	Commit   string `json:"commit,omitempty" xml:"commit,attr,omitempty"` // the earlier version of the course that gave the verdict, if any
 }
 
 // junitSuite is a JUnit report, with a test case for each clone.
@@ -238,16 +238,9 @@ func fetch(e exercise.Exercise, clone string) (r result, fetched bool) {
 	return result{}, true
 }
 
-// judgeFetched puts the fetched work in place of the exercise's package, and judges it. (A hunt may end in any package.)
+// judgeFetched judges the fetched work by our last commit.
 func judgeFetched(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
-	theirs := e.Package
-	if e.Bug != nil {
-		theirs = "steps"
-	}
-	if _, err := sh(`git -C .build/grade restore --source=FETCH_HEAD --staged --worktree -- "$1/*.go" ":!*_test.go"`, theirs); err != nil {
-		return notJudged(e, clone, "Git cannot check out this work: %v", err)
-	}
-	copied, err := isCopied(e, theirs)
+	copied, err := checkOutFetched(e)
 	if err != nil {
 		return notJudged(e, clone, "Git cannot compare this work with ours: %v", err)
 	}
@@ -255,6 +248,19 @@ func judgeFetched(ctx context.Context, limit time.Duration, e exercise.Exercise,
 		return result{Clone: clone, Exercise: e.ID, Verdict: "same as ours"}
 	}
 	return runTests(ctx, limit, e, clone)
+}
+
+// checkOutFetched puts the fetched work in place of the exercise's package. (A hunt may end in any package.)
+func checkOutFetched(e exercise.Exercise) (copied bool, err error) {
+	theirs := e.Package
+	if e.Bug != nil {
+		theirs = "steps"
+	}
+	if _, err := sh(`cd .build/grade; git reset --quiet --hard
+		git restore --source=FETCH_HEAD --staged --worktree -- "$1/*.go" ":!*_test.go"`, theirs); err != nil {
+		return false, err
+	}
+	return isCopied(e, theirs)
 }
 
 // runTests runs our tests and our harness on the code in .build/grade.

@@ -28,11 +28,12 @@ func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exer
 	if err != nil {
 		return notJudged(e, clone, "Git cannot tell which version of the course this work is for: %v", err)
 	}
-	if commit == "" {
+	copied, err := checkOutFetched(e) // the earlier version would not recognise today's answer
+	if commit == "" || copied || err != nil {
 		return judgeFetched(ctx, limit, e, clone)
 	}
 
-	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it …\n", commit)
+	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it (-latest uses today's) …\n", commit)
 	then := judgeAt(ctx, commit, limit, e, clone)
 	if then.Verdict == "solved" || then.Verdict == "same as ours" || ctx.Err() != nil {
 		return then
@@ -59,8 +60,8 @@ func earlierVersion(id string) (string, error) {
 	return commit, err
 }
 
-// judgingFolders are the folders that a verdict depends on.
-const judgingFolders = "steps harness exercises"
+// judgingFolders are the folders that a verdict depends on. Of their pages, only an exercise's counts.
+const judgingFolders = "steps harness exercises ':!steps/*.md' ':!harness/*.md'"
 
 // mostAlike serves a branch that shares no commit with ours: a hunt, or work in a handout. It returns our latest
 // commit that differs in the fewest files from where the branch began, or from where it last merged an update.

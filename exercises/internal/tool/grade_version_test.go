@@ -54,3 +54,10 @@ func TestACorrectedTestCountsForEarlierWork(t *testing.T) {
 	d.commitFile(greetTest, strings.Replace(contents(t, greetTest), `!= "HELLO"`, `== ""`, 1))
 	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved"}`)
 }
+
+func TestTodaysAnswerOnAnEarlierBranchIsOurs(t *testing.T) {
+	d := newTeachersDesk(t)
+	clone := d.handIn("true", `"hel" + "lo"`)
+	d.commitFile(greet, contents(t, clone+"/"+greet))
+	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"same as ours"`)
+}
