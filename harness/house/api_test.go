@@ -18,8 +18,13 @@ import (
 // lastRelease is the commit whose API must keep working. Raise it after each release.
 const lastRelease = "f0fe20bf2bbfa09fe00595737d88ff7b306f4ec6"
 
+// firstCommit is in every clone that has the whole history.
+const firstCommit = "be555dc2155f82a0f6d6c9f7897dda58bd0bf336"
+
 func TestTheAPIOfTheLastReleaseStillWorks(t *testing.T) {
 	if _, status := runIn(t, root, "git", "cat-file", "-e", lastRelease); status != 0 {
+		_, status = runIn(t, root, "git", "cat-file", "-e", firstCommit)
+		require.NotZero(t, status, "the history is whole, and has no commit %s: correct lastRelease", lastRelease)
 		t.Skipf("needs the commit of the last release, %.8s, so the API was not compared. In a shallow clone: git fetch --unshallow", lastRelease)
 	}
 	const released = ".build/release" // the path never changes, so that Go can reuse what it has built
