@@ -34,11 +34,11 @@ func verdicts(t *testing.T, script string) (kinds []tale.Kind, err error) {
 
 func TestAStoryIsJudgedByTheLatestAnswerAndPlaysToItsEnd(t *testing.T) {
 	for script, want := range map[string][]tale.Kind{
-		"Bob: echo ok, at 3; Bob hears error or ok":                {tale.Right},
-		"Bob: echo okay; Bob hears ok":                             {tale.Wrong},
+		"Bob: echo ok, at 3; Bob hears error or ok":                  {tale.Right},
+		"Bob: echo okay; Bob hears ok":                               {tale.Wrong},
 		"Bob: echo ok; Bob: wait; Bob hears ok; Bob hears no answer": {tale.Wrong, tale.Right},
 		"Bob: echo ok; Bbo hears no answer":                          {tale.Misread},
-		"cannot; panic; Bob: echo ok; Bob hears ok":                {tale.Impossible, tale.Failure, tale.Right},
+		"cannot; panic; Bob: echo ok; Bob hears ok":                  {tale.Impossible, tale.Failure, tale.Right},
 	} {
 		got, err := verdicts(t, script)
 		assert.NoError(t, err)
