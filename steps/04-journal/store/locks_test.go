@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/lab/cast"
@@ -26,7 +27,7 @@ func requireWaits(c *cast.Cast, lock sync.Locker, name string, call func()) {
 		call()
 		return "ok", nil
 	}})
-	require.Equal(c.T, "nothing", c.Heard("Alice"), "%s must wait for the lock", name)
+	assert.Equal(c.T, "no answer", c.Heard("Alice"), "%s must wait for the lock", name)
 	c.Then("the lock is released", lock.Unlock)
 }
 

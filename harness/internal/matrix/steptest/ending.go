@@ -25,7 +25,7 @@ func (t *tester) writeEnding() {
 		t.tellWorst(result.Worst(batch.Cells(t.runs)))
 	}
 	if t.unfinished {
-		fmt.Fprintln(t.out, "\nThat has ended the run. The other scenarios and tests wait until it is mended.")
+		fmt.Fprintln(t.out, "\nThat has ended the run. The other scenarios and tests wait until it is fixed.")
 	}
 }
 
