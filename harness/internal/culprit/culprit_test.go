@@ -55,3 +55,14 @@ Previous write at 0x00c0000a0000 by goroutine 8:
 	require.Equal(t, "A data race. One goroutine writes in kv.(*Map).Apply, map.go:50.\n"+
 		"Another reads in kv.(*Map).Get, map.go:30, called by locked.(*Map).Get, map.go:52.", culprit.Race(report))
 }
+
+func TestASpinWithoutAStackIsNotBlamedOnAGoroutineThatWaits(t *testing.T) {
+	const dump = `goroutine 7 [chan receive]:
+zeyrho/steps/p.Innocent()
+	/z/steps/p/p.go:3 +0x1
+
+goroutine 8 [running]:
+	goroutine running on other thread; stack unavailable
+`
+	require.Equal(t, "spins, but Go could not see where this time", culprit.Spinning(dump))
+}

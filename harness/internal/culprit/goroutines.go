@@ -49,6 +49,9 @@ func Spinning(dump string) string {
 			return "spins in " + calls
 		}
 	}
+	if strings.Contains(dump, "stack unavailable") { // the signal has reached another thread
+		return "spins, but Go could not see where this time"
+	}
 	return "spins, and " + Blocked(dump) // in virtual time, the timers of a blocked program keep it busy
 }
 

@@ -56,16 +56,18 @@ import "sync"
 var mu sync.Mutex
 
 func Enter() { mu.Lock() }
-func Spin() { for {} }
+func Spin() { for turns >= 0 { turns++ } } // the compiler gives an empty loop a false line
 func Crash() { panic("boom") }
+
+var turns int64
 `
 
 const itsTests = `package p
 
-import ("fmt"; "testing"; "time")
+import ("fmt"; "runtime"; "testing"; "time")
 
 func TestLock(t *testing.T) { Enter(); Enter() }
-func TestSpin(t *testing.T) { t.Run("sub", func(*testing.T) { Spin() }) }
+func TestSpin(t *testing.T) { t.Run("sub", func(*testing.T) { runtime.LockOSThread(); Spin() }) } // Go shows only the signalled thread
 func TestSub(t *testing.T) { t.Run("sub", func(*testing.T) { Crash() }) }
 
 var begun = make(chan int)

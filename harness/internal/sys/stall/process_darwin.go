@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -22,6 +23,8 @@ func allProcesses() (all []process) {
 	}
 	return all
 }
+
+func (p *process) signal(s syscall.Signal) error { return syscall.Kill(p.thread, s) }
 
 // readThreads has nothing to add: ps gives the state of the most active thread.
 func (p *process) readThreads() {}

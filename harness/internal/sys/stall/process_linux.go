@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"zeyrho/harness/internal/sys/procfs"
@@ -28,6 +29,9 @@ func (p *process) readThreads() {
 		}
 	}
 }
+
+// signal signals p.thread. With kill, the kernel may pick another thread if this one waits for a processor.
+func (p *process) signal(s syscall.Signal) error { return syscall.Tgkill(p.pid, p.thread, s) }
 
 // parseStat reads the file stat of a process or thread: "12 (its name) S 1 …".
 func parseStat(stat string) process {

@@ -72,7 +72,7 @@ func (l Limits) Run(cmd *exec.Cmd) (kind Kind, exit error) {
 			signal = syscall.SIGKILL
 		}
 		for _, p := range slices.Backward(family(cmd.Process.Pid)) {
-			_ = syscall.Kill(p.thread, signal) // it may have ended
+			_ = p.signal(signal) // it may have ended
 		}
 		pause(runs, time.Second)
 	}
