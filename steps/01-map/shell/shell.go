@@ -199,7 +199,7 @@ func (s *session) request(ctx context.Context, line string) error {
 	}
 	found, err := words(line)
 	if err != nil {
-		return err
+		return s.explainQuoting(line, err)
 	}
 	v, err := s.verb(found[0].Text)
 	if err != nil {

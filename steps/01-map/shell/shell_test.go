@@ -143,7 +143,7 @@ func TestACarriageReturnAloneEndsNoLine(t *testing.T) {
 }
 
 func TestACommandForTheTerminalIsSentThere(t *testing.T) {
-	for _, line := range []string{"make fresh-5", "./zeyrho run 5", "go run ./steps/01-map"} {
+	for _, line := range []string{"make fresh-5", "./zeyrho run 5", "go run ./steps/01-map", `curl -d '{"id":"T1"}'`, "at=127.0.0.1", `id="a b"`} {
 		answer, status := ask(t, line+"\n")
 		assert.Contains(t, answer, "leave with ctrl-D first")
 		assert.Equal(t, 1, status)

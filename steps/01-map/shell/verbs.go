@@ -70,10 +70,28 @@ func (s *session) verb(name string) (Verb, error) {
 		}
 		names = append(names, v.Name)
 	}
-	if name == "make" || name == "go" || name == "curl" || strings.HasSuffix(name, "zeyrho") {
+	if isForTerminal(name) {
 		return Verb{}, fmt.Errorf("there is no command %.60q in the store's shell; leave with ctrl-D first, or use another terminal", name)
 	}
 	return Verb{}, fmt.Errorf("there is no command %.60q; there are %s", name, strings.Join(names, ", "))
+}
+
+// isForTerminal reports whether a line that begins with name was probably typed into the wrong shell.
+func isForTerminal(name string) bool {
+	setsVariable := strings.Contains(name, "=")
+	return name == "make" || name == "go" || name == "curl" || strings.HasSuffix(name, "zeyrho") || setsVariable
+}
+
+// explainQuoting returns err, unless the line is for the terminal, where its quotes may well be right.
+func (s *session) explainQuoting(line string, err error) error {
+	name := strings.TrimLeft(line, blanks)
+	if end := strings.IndexAny(name, blanks); end >= 0 {
+		name = name[:end]
+	}
+	if _, unknown := s.verb(name); unknown != nil && isForTerminal(name) {
+		return unknown
+	}
+	return err
 }
 
 func (s *session) get(ctx context.Context, args []Word, out io.Writer) error {
