@@ -74,7 +74,9 @@ func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) 
 	var out output
 	cmd := exec.CommandContext(ctx, p.Path, append(args, "-test.paniconexit0")...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.Dir, &out, &out
-	cmd.Env = append(append(cmd.Environ(), tale.EventsVariable+"=1"), p.Env...)
+	// On one processor, a goroutine that spins stays on the thread that gets the signal, so Go can print its stack.
+	cmd.Env = append(cmd.Environ(), tale.EventsVariable+"=1", "GOMAXPROCS=1")
+	cmd.Env = append(cmd.Env, p.Env...)
 	// No story sleeps, and all of a step's together need a fraction of a second.
 	stalled, exit := stall.Limits{Sleep: time.Second, CPU: 3 * time.Second, Progressed: out.isStarting}.Run(cmd)
 	if ctx.Err() != nil || cmd.Process == nil {
