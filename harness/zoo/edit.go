@@ -80,6 +80,12 @@ func NameOf(d *ast.FuncDecl) string {
 	return fmt.Sprint(t) + "." + d.Name.Name
 }
 
+// Location returns the function's file, relative to root, and its first line: "steps/01-map/kv/map.go:12".
+func (f Function) Location(root string) string {
+	line := 1 + strings.Count(f.Text[:f.Decl.Pos()], "\n")
+	return fmt.Sprintf("%s:%d", strings.TrimPrefix(f.File, root+"/"), line)
+}
+
 // Source returns the text of a part of the file.
 func (f Function) Source(n ast.Node) string {
 	return f.Text[n.Pos()-1 : n.End()-1] // positions count from 1, as there is one file

@@ -29,7 +29,7 @@ func Locked(dump string) string {
 }
 
 // Blocked says where a program waits in which nothing runs. Some goroutines wait in any program, so
-// it prefers those that wait for a lock, and then those of a test.
+// it prefers those that wait for a lock, and then a test's goroutines.
 func Blocked(dump string) string {
 	if locked := Locked(dump); locked != "" {
 		return locked
@@ -83,7 +83,7 @@ func describeAccess(stack string) string {
 	return verb + In(stack)
 }
 
-// Calls names the innermost functions of a step in one stack, without those of tests. It returns "" if there is none.
+// Calls names the innermost functions of a step in one stack, leaving out test code. It returns "" if there is none.
 func Calls(stack string) string {
 	places := outsideTests(stack)
 	return strings.Join(places[:min(len(places), maxPlaces)], ", called by ")

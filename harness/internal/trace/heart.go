@@ -38,9 +38,7 @@ func build(ctx context.Context, root, step, scratch string) (stories.Program, er
 
 	files := map[string]string{}
 	for _, f := range heart {
-		line := 1 + strings.Count(f.Text[:f.Decl.Pos()], "\n")
-		place := fmt.Sprintf("%s:%d", strings.TrimPrefix(f.File, root+"/"), line)
-		call := tale.Event{Kind: tale.Call, Text: f.Decl.Name.Name + " " + place}
+		call := tale.Event{Kind: tale.Call, Text: f.Decl.Name.Name + " " + f.Location(root)}
 		var event strings.Builder
 		if err := call.Write(&event); err != nil {
 			return stories.Program{}, err

@@ -24,7 +24,6 @@ type Cast struct {
 
 	outsiders map[string]string // the goroutines that are not the story's to wait for
 	waiting   []call            // in the order of their requests
-	heard     map[string]string
 }
 
 // call is a request whose answer has not been told yet.
@@ -43,7 +42,7 @@ func Play(t *testing.T, about story.About, plot func(*Cast)) {
 	startCollector()
 	synctest.Test(t, func(t *testing.T) {
 		s := story.Begin(t, about)
-		plot(&Cast{Story: s, T: t, outsiders: goroutines(), heard: map[string]string{}})
+		plot(&Cast{Story: s, T: t, outsiders: goroutines()})
 	})
 }
 
@@ -53,7 +52,6 @@ func (c *Cast) Ask(client string, r Request) {
 	c.waiting = slices.DeleteFunc(c.waiting, func(w call) bool { return w.client == client })
 	w := call{client, make(chan reply, 1)}
 	c.waiting = append(c.waiting, w)
-	c.heard[client] = "no answer"
 	c.Then(client+": "+r.Words, func() {
 		go func() {
 			answer, err := r.Send(c.T.Context())
@@ -79,9 +77,6 @@ func (c *Cast) Then(move string, do func()) {
 	c.waiting = still
 }
 
-// Heard returns the answer to the client's latest request, or "no answer".
-func (c *Cast) Heard(client string) string { return c.heard[client] }
-
 // tell reduces an error to what a client may conclude from it.
 func (c *Cast) tell(client string, r reply) {
 	switch {
@@ -95,7 +90,6 @@ func (c *Cast) tell(client string, r reply) {
 	if r.err != nil {
 		c.ShowWrapped(r.err.Error())
 	}
-	c.heard[client] = r.answer
 	c.Answer(client, r.answer)
 }
 

@@ -157,6 +157,13 @@ func (s *Story) Answer(client, answer string) {
 	s.add(tale.Event{Kind: tale.Answer, Client: client, Text: answer})
 }
 
+// Heard returns the answer to a client's latest request, or "no answer".
+func (s *Story) Heard(client string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return cmp.Or(s.heard[client], noAnswer)
+}
+
 // Expect judges the answer to a client's latest request, which must be one of those that are
 // right. "ok" also stands for "ok, …" and "ok: …", and "no answer" for a client that still waits.
 func (s *Story) Expect(client string, right ...string) {

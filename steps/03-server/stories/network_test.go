@@ -68,7 +68,7 @@ func (n *network) next(f fate) {
 	})
 }
 
-func (n *network) mend() {
+func (n *network) heal() {
 	n.cast.Then("from now on, every try gets through", func() {
 		close(n.fates)
 		n.cast.Sleep(tryTimeout)

@@ -208,7 +208,7 @@ func TestNewSession(t *testing.T) {
 		c.Say("The table has room for two sessions.")
 		s.newcomer("Bob")
 		s.newcomer("Carol")
-		n.mend()
+		n.heal()
 		c.Expect("Alice", "unknown", "ok, version 1")
 		c.Say("Her next write has no earlier copy.")
 		c.Ask("Alice", cast.Write(n.client.Do, kv.Put("meal", []byte("soup"))))

@@ -38,7 +38,7 @@ func findingsOf(runs []batch.Run, areSequels bool) (all []finding) {
 	return all
 }
 
-// findings returns all findings, the most telling first. A hang explains all others. Among those of one kind, a run
+// findings returns all findings, the most telling first. A hang explains all others. Within one kind, a run
 // that can be repeated exactly is best. And a scenario that must pass comes before one that has a planned failure too,
 // whose question is about something else.
 func (t *tester) findings() []finding {

@@ -63,8 +63,7 @@ func (t *tester) locate(function string) string {
 	if err != nil {
 		return function
 	}
-	line := 1 + strings.Count(f.Text[:f.Decl.Pos()], "\n")
-	return fmt.Sprintf("%s, %s:%d", f.Decl.Name, strings.TrimPrefix(f.File, t.root+"/"), line)
+	return f.Decl.Name.Name + ", " + f.Location(t.root)
 }
 
 // writeOthers prints a line for each scenario that broke as planned, and one for all that passed.

@@ -20,7 +20,7 @@ func allProcesses() (all []process) {
 	return all
 }
 
-// readThreads completes p, whose state is only that of its first thread.
+// readThreads completes p, which so far has only its first thread's state.
 func (p *process) readThreads() {
 	var most time.Duration
 	for _, stat := range procfs.ReadEachThread(p.pid, "stat") {

@@ -10,7 +10,7 @@ import (
 	"zeyrho/steps/05-replication/store"
 )
 
-// Usage gives the verbs that this step adds to those of script.Line.
+// Usage gives the verbs that this step adds to script.Line's.
 const Usage = `
 cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]
     start again with new nodes, of which n1 leads; batch: bytes per message

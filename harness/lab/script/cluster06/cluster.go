@@ -15,7 +15,7 @@ import (
 	"zeyrho/steps/06-catchup/store"
 )
 
-// Usage gives the verbs that this step adds to those of script.Line.
+// Usage gives the verbs that this step adds to script.Line's.
 const Usage = `
 cluster [nodes=NODES] [acks=ACKS] [every=NUMBER] [keep=NUMBER] [space=COUNT] [cold]
     start again with new nodes; every: the bytes of log between snapshots;

@@ -18,7 +18,7 @@ import (
 	"zeyrho/steps/07-failover/store"
 )
 
-// Usage gives the verbs that this step adds to those of script.Line.
+// Usage gives the verbs that this step adds to script.Line's.
 const Usage = `
 cluster [nodes=NODES] [lease=TIME] [cold]
     start again with new nodes, of which n1 leads

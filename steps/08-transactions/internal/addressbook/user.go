@@ -26,7 +26,7 @@ const userHeader = "User"
 const storeHeader = "Store"
 
 // IdentifyUser sets the user who runs this program. If onlyOwn is true, requests are meant only for that
-// user's nodes, and for those of the same store. It must be called before b is used.
+// user's nodes, and for nodes of the same store. It must be called before b is used.
 func (b *Book) IdentifyUser(user string, onlyOwn bool) { b.user, b.onlyOwn = user, onlyOwn }
 
 // IdentifyStore sets the store that this program belongs to, if the group with that state has joined one.
