@@ -123,7 +123,20 @@ func readStory(text string) (s story, err error) {
 	if len(s.captions) == 0 {
 		return story{}, errors.New(`it needs a line "picture show TEXT"`)
 	}
-	return s, nil
+	return s, checkArrows(s.moves)
+}
+
+// checkArrows refuses an arrow that no frame would show.
+func checkArrows(moves []string) error {
+	isArrow := func(move string) bool { return strings.HasPrefix(move, "arrow ") }
+	next := ""
+	for _, move := range slices.Backward(moves) {
+		if isArrow(move) && !isArrow(next) && next != "show" {
+			return fmt.Errorf(`%q must come just before "picture show"`, move)
+		}
+		next = move
+	}
+	return nil
 }
 
 // direct takes in what follows the word "picture" on a line.

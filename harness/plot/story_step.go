@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -87,7 +88,10 @@ func (p *stepPlayer) hear(customer, said string) {
 // arrow adds a message to the next frame, if it was really sent. The move ends in "/quote/ label".
 func (p *stepPlayer) arrow(from node.ID, to, move string) error {
 	_, rest, _ := strings.Cut(move, " /")
-	quote, label, _ := strings.Cut(rest, "/ ")
+	quote, label, found := strings.Cut(rest, "/ ")
+	if !found {
+		return errors.New(`an arrow ends in "/quote/ label"`)
+	}
 	matches := func(line string) bool {
 		said, between := strings.CutPrefix(line, fmt.Sprintf("%v → %s: ", from, to))
 		return between && strings.Contains(said, quote) && !strings.HasSuffix(said, "(lost)")

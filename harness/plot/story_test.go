@@ -57,13 +57,23 @@ func TestTheWidePicturesAreUpToDate(t *testing.T) {
 	}
 }
 
+func TestFigure8BeginsWhereItsQuestionEnds(t *testing.T) {
+	question, err := playStory("07-five-logs")
+	require.NoError(t, err)
+	answer, err := playStory("07-figure-8")
+	require.NoError(t, err)
+	assert.Equal(t, question.frames[len(question.frames)-1].logs, answer.frames[0].logs)
+}
+
 func TestAMistakeInAStoryIsQuoted(t *testing.T) {
 	const booked = "picture name 05-x\ncluster\nAlice: write n1 put seat Alice\nstabilize\npicture show\n"
 	for _, c := range []struct{ lines, want string }{
 		{"picture from x", `"picture from x"`},
 		{"picture shwo x", `"picture shwo x"`},
 		{"crash n1\nBob: write n1 put seat Bob", `"Bob: write n1 put seat Bob": n1 is down`},
-		{"picture arrow n2 n1 /refused/ no", "no such message"},
+		{"picture arrow n2 n1 /refused/ no\npicture show", "no such message"},
+		{"picture arrow n2 n1 refused no\npicture show", "/quote/ label"},
+		{"picture arrow n2 n1 /refused/ no\nsettle\npicture show", "must come just before"},
 		{"picture ✗ Alice is hurt.", "contradicts the verdict"},
 		{"Bob: write n1 put seat Bob\nstabilize\npicture show\npicture ✓ All is well.", "contradicts the verdict"},
 	} {
