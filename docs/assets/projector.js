@@ -343,6 +343,7 @@ function drawSlide(slide, frame) {
 
   // Asked for #frames-2, a story's SVG hides the frames after its second.
   const fragment = frame + 1 < frameCount(slide) ? `#frames-${frame + 1}` : "";
+  $("main").classList.toggle("unfinished", fragment !== "" && slide.result !== undefined);
   for (const [tag, attribute] of Object.entries({ source: "srcset", img: "src" })) {
     const image = $(`main ${tag}`);
     image?.setAttribute(attribute, image.getAttribute(attribute)?.split("#")[0] + fragment);

@@ -116,8 +116,9 @@ func TestAStoryComesOneFrameAtATime(t *testing.T) {
 	frames := frameCount(t, "05-sold-twice")
 	require.Greater(t, frames, 1)
 	seen := map[string]bool{}
-	for range frames {
+	for i := range frames {
 		seen[drawn()] = true
+		assert.Equal(t, i == frames-1, b.Value(`getComputedStyle($("main .say")).visibility`) == "visible", "the result comes last")
 		b.Press("ArrowRight")
 	}
 	assert.Equal(t, frames, len(seen), "each key changes the picture")

@@ -50,7 +50,7 @@ func crash(w io.Writer) (*simdisk.Disk, error) {
 			fmt.Fprintln(w, "    the store syncs")
 		}
 	}
-	fmt.Fprintln(w, "Ada: put seats 40")
+	fmt.Fprintln(w, "Alice: put seats 40")
 	if err := put(store, "40"); err != nil {
 		return nil, err
 	}
@@ -91,6 +91,6 @@ func restart(w io.Writer, d *simdisk.Disk) {
 		return
 	}
 	defer store.Close()
-	fmt.Fprintln(w, "Ada: get seats")
+	fmt.Fprintln(w, "Alice: get seats")
 	fmt.Fprintf(w, "    the store says %q\n", store.Get("seats").Value)
 }

@@ -12,7 +12,7 @@ func TestTheAcknowledgedWriteSurvivesAndTheTornOneDoesNot(t *testing.T) {
 	left, err := crash(&story)
 	require.NoError(t, err)
 	restart(&story, left)
-	require.Regexp(t, `^Ada: put seats 40
+	require.Regexp(t, `^Alice: put seats 40
     the store appends a frame of \d+ bytes
     the store syncs
     the store says ok
@@ -20,7 +20,7 @@ Bob: put seats 39
     the store appends a frame of \d+ bytes
 The power fails. \d+ of those bytes are on the disk.
 The store starts again.
-Ada: get seats
+Alice: get seats
     the store says "40"
 $`, story.String())
 }
@@ -29,7 +29,7 @@ func TestAJournalThatIsRefusedEndsTheStoryInOneLine(t *testing.T) {
 	var story strings.Builder
 	left, err := crash(&story)
 	require.NoError(t, err)
-	left.Flip(left.Names()[0], 40, 0) // damage the first frame, whose sync Ada's frame proves
+	left.Flip(left.Names()[0], 40, 0) // damage the first frame, whose sync Alice's frame proves
 	restart(&story, left)
 	require.Regexp(t, "again.\n    it does not open: the journal is damaged\n$", story.String())
 }
