@@ -73,8 +73,9 @@ func sendBadInput(more ...func(*rig.Run)) func(*rig.Run) {
 			if feature.Map.NewIn(column(r)) {
 				checkPaging(r, w)
 			}
-			if feature.Cluster.In(column(r)) {
-				stopsWhenAsked(r, "refusal", w.Current().Process)
+			client := w.Current() // nil if the scan got no answer, which the history shows
+			if feature.Cluster.In(column(r)) && client != nil {
+				stopsWhenAsked(r, "refusal", client.Process)
 				w.Close()
 			}
 		})
