@@ -96,8 +96,10 @@ func (f *sharedFile) append(c kv.Command) {
 // do returns the error of a write that should not have to wait.
 func (f *sharedFile) do(c kv.Command) error { return writeSoon(f.handles[0], c) }
 
+// writeSoon must give up within the sleep that stall.ForTests allows. Otherwise the driver is ended
+// as hung, before it can tell the moves that led there.
 func writeSoon(s *mapped.Store, c kv.Command) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	_, err := s.Do(ctx, c)
 	return err
