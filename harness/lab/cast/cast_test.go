@@ -52,3 +52,15 @@ func TestAClientHearsOnlyTheAnswerToItsLatestRequest(t *testing.T) {
 		assert.Equal(c.T, "second", c.Heard("Alice"))
 	})
 }
+
+func TestAStoryFindsALockOfAnyType(t *testing.T) {
+	var plain struct {
+		_  int
+		mu sync.Mutex
+	}
+	var shared struct{ mu sync.RWMutex }
+	pointer := struct{ mu *sync.Mutex }{new(sync.Mutex)}
+	assert.Same(t, &plain.mu, cast.Locker(&plain))
+	assert.Same(t, &shared.mu, cast.Locker(&shared))
+	assert.Same(t, pointer.mu, cast.Locker(&pointer))
+}

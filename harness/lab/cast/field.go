@@ -3,10 +3,11 @@ package cast
 import (
 	"fmt"
 	"reflect"
+	"sync"
 )
 
 // Field returns the field of type T in the struct that owner points to, even if it is not exported.
-// So a story can hold a step's lock, as a paused goroutine would, and the step needs no hook.
+// So a story can reach into a step, and the step needs no hook.
 func Field[T any](owner any) *T {
 	for _, field := range reflect.ValueOf(owner).Elem().Fields() {
 		if field.Type() == reflect.TypeFor[T]() {
@@ -14,4 +15,20 @@ func Field[T any](owner any) *T {
 		}
 	}
 	panic(fmt.Sprintf("this story needs a field of type %v in %T", reflect.TypeFor[T](), owner))
+}
+
+// Locker returns the lock of the struct that owner points to, whatever its type: a right store may
+// have a sync.RWMutex where ours has a sync.Mutex, or a pointer to either.
+// A story holds it as a paused goroutine would.
+func Locker(owner any) sync.Locker {
+	for _, field := range reflect.ValueOf(owner).Elem().Fields() {
+		address := reflect.NewAt(field.Type(), field.Addr().UnsafePointer())
+		if lock, ok := address.Interface().(sync.Locker); ok {
+			return lock
+		}
+		if lock, ok := address.Elem().Interface().(sync.Locker); ok {
+			return lock
+		}
+	}
+	panic(fmt.Sprintf("this story needs a field that is a sync.Locker in %T", owner))
 }

@@ -3,7 +3,6 @@ package stories_test
 
 import (
 	"context"
-	"sync"
 	"testing"
 
 	"zeyrho/harness/lab/cast"
@@ -79,7 +78,7 @@ func TestSharedTable(t *testing.T) {
 		Without:  "steps/03-server/stories/without/shared-table.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
-		lock := cast.Field[sync.Mutex](s.Store)
+		lock := cast.Locker(s.Store)
 		booking := s.numbered(s.openSession(), 1, cast.Book("seat", "Alice"))
 		s.slow.Arm()
 		c.Ask("Alice", booking)

@@ -36,7 +36,7 @@ func TestWhoeverUsesTheQueueWaitsForItsLock(t *testing.T) {
 		q := queue.New[int](queue.Config{}.WithDefaults())
 		place, err := q.Enter(1, 1, time.Now())
 		require.NoError(c.T, err)
-		lock := cast.Field[sync.Mutex](q)
+		lock := cast.Locker(q)
 		requireWaits(c, lock, "Queue.Take", func() { q.Take(1, 1, time.Now()) })
 		requireWaits(c, lock, "Queue.Late", func() { q.Late(time.Now()) })
 		requireWaits(c, lock, "Queue.Leave", func() { q.Leave(place) })
@@ -48,7 +48,7 @@ func TestWhoeverUsesTheEngineWaitsForItsLock(t *testing.T) {
 	cast.Play(t, story.About{Title: "The engine is locked"}, func(c *cast.Cast) {
 		e, err := durable.OpenEngine(slowdisk.New(c), durable.Config{})
 		require.NoError(c.T, err)
-		lock := cast.Field[sync.RWMutex](e)
+		lock := cast.Locker(e)
 		requireWaits(c, lock, "Engine.Scan", func() { e.Scan(kv.Range{}) })
 		requireWaits(c, lock, "Engine.Answer", func() { e.Answer(session.Identity{}) })
 		requireWaits(c, lock, "Engine.Stats", func() { e.Stats() })

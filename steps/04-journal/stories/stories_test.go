@@ -3,7 +3,6 @@ package stories_test
 
 import (
 	"context"
-	"sync"
 	"testing"
 	"time"
 
@@ -27,7 +26,7 @@ func TestSharedQueue(t *testing.T) {
 			_, err := q.Enter("a booking", 1, time.Now())
 			return "ok", err
 		}}
-		lock := cast.Field[sync.Mutex](q)
+		lock := cast.Locker(q)
 		c.Then("Bob's goroutine locks the queue, and is paused", lock.Lock)
 		c.Say("If two goroutines change the line at once, a request can drop out. Does Alice wait?")
 		c.Ask("Alice", enter)
