@@ -103,6 +103,7 @@ nav:
           - "Chapter 08: Transactions": 08-transactions.md
           - "Step 08: Transactions": source/steps/08-transactions/README.md.md
           - "Build 08: Transactions": from-scratch/08-transactions.md
+      - The last page: last-page.md
       - Members:
           - Membership changes: members.md
           - "Build: Members": from-scratch/members.md

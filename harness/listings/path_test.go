@@ -145,6 +145,7 @@ func TestAStepOffersItsExercisesBeforeTheirAnswers(t *testing.T) {
 
 func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
 	names := slices.DeleteFunc(thePath(t), isBuildPage)
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "docs/last-page.md" }) // only the menu leads there
 	assert.Equal(t, names[1], nextOf(t, "README.md"), "the README and the front page lead to the same place")
 	for i, name := range names[:len(names)-1] {
 		next, _ := onwardsFrom(t, name)

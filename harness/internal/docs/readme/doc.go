@@ -25,7 +25,8 @@
 //	types COMMAND        type a command that the page has in backticks
 //	ctrl-C               press that key; also ctrl-D and ctrl-Z
 //	resumes              type fg
-//	sees REGEXP          the last block or command has printed this; a group (?P<N>…) fills in N from here on
+//	sees REGEXP          the last block or command has printed this; a group (?P<N>…) fills in N from here on.
+//	                     N may be a number that the page shows, if the reader's own can differ
 //	again                type this terminal's last block or command again
 //	again until REGEXP   the same, unless and until it prints this
 //	counts to 5          let that many seconds pass

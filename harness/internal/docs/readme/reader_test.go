@@ -1,6 +1,7 @@
 package readme_test
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -65,7 +66,7 @@ func (r *reader) act(action string) {
 		r.current = r.number(argument)
 	case verb == "types":
 		require.Contains(r.t, r.page, "`"+argument+"`", "the page does not tell the reader to type that")
-		r.typeBlock([]command{{text: r.fillIn(argument)}})
+		r.typeBlock([]command{{text: argument}})
 	case controlKeys[action] != "":
 		term := r.terminal()
 		require.False(r.t, term.atBash, "%s has no program to reach", action)
@@ -110,7 +111,7 @@ func (r *reader) typeBlock(block []command) {
 		if c.terminal != "" {
 			r.current = r.number(c.terminal)
 		}
-		got := r.terminal().enter(c.text)
+		got := r.terminal().enter(r.fillIn(c.text))
 		r.said += got.said
 		failed = failed || got.failed
 		require.False(r.t, got.failed && !how.mustFail, "this has failed:\n%s", got.said)
@@ -158,13 +159,18 @@ func (r *reader) sees(pattern string) bool {
 
 // fillIn replaces each noted name with its value.
 func (r *reader) fillIn(text string) string {
-	for name, value := range r.noted {
-		text = regexp.MustCompile(`\b`+name+`\b`).ReplaceAllLiteralString(text, value)
-	}
-	return text
+	return word.ReplaceAllStringFunc(text, func(name string) string { return cmp.Or(r.noted[name], name) })
 }
 
-var digits = regexp.MustCompile(`\d+`)
+func TestAValueThatWasFilledInIsNotTakenForAName(t *testing.T) {
+	r := reader{noted: map[string]string{"14": "15", "15": "16"}}
+	assert.Equal(t, "15:Antony 16:Romeo 114", r.fillIn("14:Antony 15:Romeo 114"))
+}
+
+var (
+	word   = regexp.MustCompile(`\w+`)
+	digits = regexp.MustCompile(`\d+`)
+)
 
 func withoutNumbers(text string) string {
 	return digits.ReplaceAllString(strings.Join(strings.Fields(text), " "), "0")

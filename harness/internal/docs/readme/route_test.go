@@ -17,11 +17,13 @@ import (
 const (
 	firstChapter = "docs/01-map.md"
 	lastChapter  = "docs/real-systems.md" // not typed, because it needs real databases
+	lastPage     = "docs/last-page.md"
 )
 
 var nextLink = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[[^\]]+\]\(([^)#]+)`)
 
-// route returns the pages that a reader meets by following Next, from the first chapter until the last.
+// route returns the pages that a reader meets by following Next, from the first chapter until the last,
+// and then the last page.
 func route(t *testing.T, root string) (pages []string) {
 	for name := firstChapter; name != lastChapter; {
 		require.NotContains(t, pages, name, "Next leads in a circle")
@@ -30,7 +32,7 @@ func route(t *testing.T, root string) (pages []string) {
 		require.NotNil(t, m, "%s has no Next", name)
 		name = path.Join(path.Dir(name), m[1])
 	}
-	return pages
+	return append(pages, lastPage)
 }
 
 func isStepPage(name string) bool { return strings.HasPrefix(name, "steps/") }
@@ -58,7 +60,7 @@ func experimentsOf(t *testing.T, root, name string) string {
 func TestEveryChapterSaysWhatItAssumes(t *testing.T) {
 	const root = "../../../.."
 	names := chapters(t, root)
-	require.Len(t, names, 11)
+	require.Len(t, names, 12)
 	assumes := regexp.MustCompile(`(?m)^- \*\*It assumes\*\* .*\(glossary\.md\)`)
 	for _, name := range names {
 		page := testdir.Text(t, filepath.Join(root, name))
