@@ -128,6 +128,7 @@ nav:
           - "Inside 05: Replication": inside/05-replication.md
           - "Inside 06: Snapshots": inside/06-catchup.md
           - "Inside 07: Failover": inside/07-failover.md
+          - The control plane: control-plane.md
           - "Inside 08: Transactions": inside/08-transactions.md
           - "Inside 08: Sharding": inside/08-partitions.md
           - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md
@@ -165,6 +166,7 @@ nav:
       - The protocol: protocol.md
       - How the judge works: your-own-store.md
       - The download: download.md
+      - Flags and routes: flags-and-routes.md
       - Our store as a Go library: library.md
       - Upgrading: upgrading.md
       - Further reading: further-reading.md

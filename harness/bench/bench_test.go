@@ -313,5 +313,5 @@ func TestThePagesOfTheDocumentsHaveTheirMarks(t *testing.T) {
 	root, err := real.Root(".")
 	require.NoError(t, err)
 	require.NoError(t, Refresh(filepath.Join(root, "docs", "bench.md"), "bench", nil))
-	require.NoError(t, Refresh(filepath.Join(root, "docs", "inside", "07-failover.md"), "failover", nil))
+	require.NoError(t, Refresh(filepath.Join(root, "docs", "control-plane.md"), "failover", nil))
 }

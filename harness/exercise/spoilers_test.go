@@ -1,6 +1,7 @@
 package exercise_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -82,29 +83,60 @@ func (a answer) shownBy(words []string, code string) bool {
 	})
 }
 
-func TestAPageShowsAnAnswerOnlyAfterOfferingItsExerciseOrInAFold(t *testing.T) {
-	const warning = `<details markdown="1"><summary>Solution: write yours first</summary>`
-	all, seen := answers(t), 0
-	for name, text := range pages(t, "docs/*.md", "docs/inside/*.md", "steps/*/*.md") {
+// spoiler is a listing that shows an answer.
+type spoiler struct {
+	id, place   string // the exercise's number, and the listing's page and line
+	page, above string // the page's text: all of it, and up to the listing
+}
+
+// spoilers returns the answers that the pages show.
+func spoilers(t *testing.T, patterns ...string) (found []spoiler) {
+	all := answers(t)
+	for name, text := range pages(t, patterns...) {
 		for _, at := range listing.FindAllStringSubmatchIndex(text, -1) {
 			above, path, words, code := text[:at[0]], text[at[2]:at[3]], text[at[4]:at[5]], text[at[6]:at[7]]
-			folded := strings.LastIndex(above, warning) > strings.LastIndex(above, "</details>")
 			for _, a := range all {
 				if a.path == path && a.shownBy(strings.Fields(words), code) {
-					seen++
-					offered := regexp.MustCompile(`(?i)exercise[-\s]` + regexp.QuoteMeta(a.id) + `\b`).MatchString(above)
-					assert.True(t, offered || folded, "%s:%d shows the answer to exercise %s: offer that first, or put it after %s", name, strings.Count(above, "\n")+1, a.id, warning)
+					found = append(found, spoiler{a.id, fmt.Sprintf("%s:%d", name, strings.Count(above, "\n")+1), text, above})
 				}
 			}
 		}
 	}
-	require.NotZero(t, seen, "no listing was recognised")
+	return found
+}
+
+func TestAPageShowsAnAnswerOnlyAfterOfferingItsExerciseOrInAFold(t *testing.T) {
+	const warning = `<details markdown="1"><summary>Solution: write yours first</summary>`
+	found := spoilers(t, "docs/*.md", "docs/inside/*.md")
+	require.NotEmpty(t, found, "no listing was recognised")
+	for _, s := range found {
+		folded := strings.LastIndex(s.above, warning) > strings.LastIndex(s.above, "</details>")
+		offered := regexp.MustCompile(`(?i)exercise[-\s]` + regexp.QuoteMeta(s.id) + `\b`).MatchString(s.above)
+		assert.True(t, offered || folded, "%s shows the answer to exercise %s: offer that first, or put it after %s", s.place, s.id, warning)
+	}
+}
+
+func TestAnInsidePageSaysAtItsTopWhichExercisesItAnswers(t *testing.T) {
+	notice := regexp.MustCompile(`\*\*It gives away the answers? to .*\*\*`)
+	found := spoilers(t, "docs/inside/*.md", "docs/control-plane.md")
+	require.NotEmpty(t, found, "no listing was recognised")
+	for _, s := range found {
+		top, _, _ := strings.Cut(s.page, "\n## ")
+		assert.Contains(t, notice.FindString(top), "["+s.id+"](", "%s shows the answer to exercise %s: say so at the top", s.place, s.id)
+	}
+}
+
+func TestALabShowsNoAnswerToTheExerciseThatItOffers(t *testing.T) {
+	for _, s := range spoilers(t, "steps/*/*.md") {
+		offered := regexp.MustCompile(`make\s+exercise-` + regexp.QuoteMeta(s.id) + `\b`).MatchString(s.page)
+		assert.False(t, offered, "%s shows the answer to exercise %s, which the lab offers: show another function, or offer another exercise", s.place, s.id)
+	}
 }
 
 func TestEveryExerciseWithAPageIsOfferedByAChapter(t *testing.T) {
 	all, err := exercise.All("../..")
 	require.NoError(t, err)
-	chapters := pages(t, "docs/0*.md", "docs/inside/0*.md", "steps/*/*.md")
+	chapters := pages(t, "docs/0*.md", "docs/members.md", "docs/control-plane.md", "docs/inside/0*.md", "steps/*/*.md")
 	for _, e := range all {
 		if e.Dir == "" {
 			continue

@@ -1,6 +1,7 @@
 package house_test
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -26,6 +27,9 @@ const (
 	maxHeart     = 250 // lines, with comments
 )
 
+// furtherLessons names the pages in docs/inside that are not called after a step's folder.
+var furtherLessons = map[string]string{"08-shards": "08-partitions", "08-two-phase-commit": "08-two-phase-commit"}
+
 // heartFunction is a row of counterparts, and the function that it names.
 type heartFunction struct {
 	page, small, file, name string
@@ -48,10 +52,8 @@ func heartOf(t *testing.T, n int) (heart []heartFunction) {
 			continue
 		}
 		words := strings.Fields(row)
-		f := heartFunction{page: step + "/README.md", small: words[1], file: path.Join(step, words[2]), name: words[3]}
-		if _, lesson, ok := strings.Cut(words[0], "-"); ok {
-			f.page = step + "/" + lesson + ".md"
-		}
+		page := cmp.Or(furtherLessons[words[0]], path.Base(step))
+		f := heartFunction{page: "docs/inside/" + page + ".md", small: words[1], file: path.Join(step, words[2]), name: words[3]}
 		f.read(t)
 		heart = append(heart, f)
 	}

@@ -126,19 +126,21 @@ func TestAChapterBeginsWithItsIdeaInTheSmallStore(t *testing.T) {
 	}
 }
 
-func TestAStepOffersItsExercisesBeforeTheirAnswers(t *testing.T) {
+func TestALabLeadsToItsInsidePageAndThatToEveryExercise(t *testing.T) {
 	for n := 1; n <= 8; n++ {
 		_, step, _ := numbered(t, n)
-		text := strings.Join(readPage(t, step).lines, "\n")
-		assert.Contains(t, text, fmt.Sprintf("make step-%d", n), step)
-		beforeTheFiles, _, _ := strings.Cut(text, "\n1. [`")
-		assert.Contains(t, beforeTheFiles, fmt.Sprintf("make exercise-%d.1", n), step)
+		inside := "docs/inside/" + path.Base(path.Dir(step)) + ".md"
+		lab := strings.Join(readPage(t, step).lines, "\n")
+		assert.Contains(t, lab, fmt.Sprintf("make step-%d", n), step)
+		assert.Contains(t, lab, inside, step)
 
+		text := strings.Join(readPage(t, inside).lines, "\n")
+		assert.Contains(t, text, fmt.Sprintf("make exercise-%d.1", n), inside)
 		exercises, err := fs.Glob(os.DirFS("../.."), fmt.Sprintf("exercises/%02d-*/*/README.md", n))
 		require.NoError(t, err)
 		require.NotEmpty(t, exercises)
 		for _, exercise := range exercises {
-			assert.Contains(t, text, exercise)
+			assert.Contains(t, text, exercise, inside)
 		}
 	}
 }

@@ -104,7 +104,7 @@ done
 printf '\n%s\n' "══ 2. Step $number: its heart"
 heart
 printf '\n%s\n' "That was the heart of step $number. The small store's lines are above it."
-echo "$dir/README.md explains each function, and why the two differ."
+echo "docs/inside/${dir#steps/}.md explains each function, and why the two differ."
 if [ "$number" != 01 ]; then
 	echo "To see how the step's recipe has changed:"
 	printf '  git diff --no-index %s \\\n    %s\n' "$(sh "$here/step.sh" "$before")/store/open.go" "$dir/store/open.go"

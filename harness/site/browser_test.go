@@ -157,7 +157,7 @@ func (p published) ranking(t *testing.T) {
 func (p published) code(t *testing.T) {
 	const cutOff = `[...document.querySelectorAll(".language-go code")].filter(e => e.scrollWidth > e.clientWidth).length`
 	b := browsertest.Start(t, 1280, 720)
-	for _, page := range []string{"08-transactions.html", "source/steps/07-failover/README.md.html"} {
+	for _, page := range []string{"08-transactions.html", "inside/07-failover.html"} {
 		b.Open(p.url + page)
 		assert.Equal(t, "0", b.Value(cutOff), page)
 	}

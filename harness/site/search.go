@@ -5,14 +5,17 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 var (
 	// exercisePage matches the list of the exercises and the page of each.
 	exercisePage = regexp.MustCompile(`^source/exercises/(\d\d-[^/]+/[^/]+/)?README\.md\.`)
-	// spoiler matches the folds that end an exercise, a section of a step's page, or a round of the election game.
+	// spoiler matches the folds that end an exercise, a section of a lab or an Inside page, or a round of the election game.
 	spoiler = regexp.MustCompile(`(?s)(Hint 1|Hint for milestone|The answers|Solution: write yours first).*`)
+	// othersWithAnswers lists the other pages that have such a fold.
+	othersWithAnswers = []string{"control-plane.html", "election-game.html"}
 )
 
 // PruneIndex rewrites the search index of a built site, so that the search gives nothing away. It
@@ -60,7 +63,7 @@ func prune(entries []any) []any {
 			pages[page] = entry
 		}
 		switch {
-		case exercisePage.MatchString(page), stepPage.MatchString(page), strings.HasPrefix(page, "inside/"), page == "election-game.html":
+		case exercisePage.MatchString(page), stepPage.MatchString(page), strings.HasPrefix(page, "inside/"), slices.Contains(othersWithAnswers, page):
 			text, _ := entry["text"].(string)
 			entry["text"] = spoiler.ReplaceAllString(text, "")
 		case strings.HasPrefix(page, "source/"):

@@ -5,7 +5,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,34 +15,25 @@ var threeCommands = regexp.MustCompile(`(?m)^ *go mod init .*\n *go mod edit .*\
 func TestOurStoreRunsInAProgramOfYourOwn(t *testing.T) {
 	root, err := filepath.Abs(repository)
 	require.NoError(t, err)
-	for page, c := range map[string]struct{ program, first, second string }{
-		"docs/inside/01-map.md":     {"map.go", "done 1 <nil>\n40 1 <nil>\n", "done 1 <nil>\n40 1 <nil>\n"},
-		"docs/inside/04-journal.md": {"journal.go", "started before: \"\"\ndone 2 <nil>\n", "started before: \"|\"\ndone 3 <nil>\n"},
-	} {
-		t.Run(c.program, func(t *testing.T) {
-			text, err := os.ReadFile(filepath.Join(root, page))
-			require.NoError(t, err)
-			commands := threeCommands.FindString(string(text))
-			require.NotEmpty(t, commands)
-			program, err := os.ReadFile(filepath.Join("testdata", c.program))
-			require.NoError(t, err)
+	text, err := os.ReadFile(filepath.Join(root, "docs", "library.md"))
+	require.NoError(t, err)
+	commands := threeCommands.FindString(string(text))
+	require.NotEmpty(t, commands)
+	program, err := os.ReadFile(filepath.Join("testdata", "journal.go"))
+	require.NoError(t, err)
 
-			t.Setenv("GOFLAGS", "")
-			t.Setenv("GOSUMDB", "off") // the cached modules were checked on download, and a test needs no network
-			place := t.TempDir()
-			require.NoError(t, os.Symlink(root, filepath.Join(place, "zeyrho")))
-			t.Chdir(place)
-			require.NoError(t, os.Mkdir("mine", 0o755))
-			require.NoError(t, os.WriteFile("mine/main.go", program, 0o644))
-			sh(t, "cd mine\n"+commands+"\ngo build -o ../elsewhere/mine")
-			t.Chdir("elsewhere")
-			for _, want := range []string{c.first, c.second} {
-				require.Equal(t, want, sh(t, "./mine"))
-			}
-			for line := range strings.Lines(c.second) {
-				require.Contains(t, string(text), strings.TrimSpace(line), "the page shows what comes out")
-			}
-		})
+	t.Setenv("GOFLAGS", "")
+	t.Setenv("GOSUMDB", "off") // the cached modules were checked on download, and a test needs no network
+	place := t.TempDir()
+	require.NoError(t, os.Symlink(root, filepath.Join(place, "zeyrho")))
+	t.Chdir(place)
+	require.NoError(t, os.Mkdir("mine", 0o755))
+	require.NoError(t, os.WriteFile("mine/main.go", program, 0o644))
+	sh(t, "cd mine\n"+commands+"\ngo build -o ../elsewhere/mine")
+	t.Chdir("elsewhere")
+	for _, want := range []string{"started before: \"\"\ndone 2 <nil>\n", "started before: \"|\"\ndone 3 <nil>\n"} {
+		require.Equal(t, want, sh(t, "./mine"))
+		require.Contains(t, string(text), want, "the page shows what comes out")
 	}
 }
 

@@ -51,7 +51,7 @@ func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 	for step := 1; step <= feature.LastStep(); step++ {
 		dir := feature.Dir(fmt.Sprintf("%02d", step))
 		t.Run(dir, func(t *testing.T) {
-			_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, "steps", dir, "README.md")), "\n## Break it\n")
+			_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, "docs", "inside", dir+".md")), "\n## Break it\n")
 			section, _, _ = strings.Cut(section, "\n## ")
 			quotes := toldWithout.FindAllStringSubmatch(section, -1)
 			require.NotEmpty(t, quotes)

@@ -17,7 +17,7 @@ func TestWriteWaits(t *testing.T) {
 		Title:    "A write comes during a read",
 		Rule:     "A write waits until nobody else is using the map.",
 		Function: "locked.Map.Do",
-		Read:     "steps/02-concurrency/README.md#a-write-holds-the-lock-alone",
+		Read:     "docs/inside/02-concurrency.md#a-write-holds-the-lock-alone",
 		Without:  "harness/zoo/bugs/02w1-write-without-lock.diff",
 	}, func(c *cast.Cast) {
 		slow := newSlowLocks(c)
@@ -38,7 +38,7 @@ func TestCheckThenAct(t *testing.T) {
 		Title:    "Two goroutines want the last seat",
 		Rule:     "A condition is checked and its write is made without releasing the lock.",
 		Function: "locked.Map.Do",
-		Read:     "steps/02-concurrency/README.md#a-write-holds-the-lock-alone",
+		Read:     "docs/inside/02-concurrency.md#a-write-holds-the-lock-alone",
 		Without:  "harness/zoo/bugs/02b-check-then-write.diff",
 	}, func(c *cast.Cast) {
 		slow := newSlowLocks(c)
@@ -62,7 +62,7 @@ func TestReadWaits(t *testing.T) {
 		Title:    "A read comes during a write",
 		Rule:     "A read waits until no write is under way.",
 		Function: "locked.Map.Get",
-		Read:     "steps/02-concurrency/README.md#reads-share-it",
+		Read:     "docs/inside/02-concurrency.md#reads-share-it",
 		Without:  "steps/02-concurrency/stories/without/read-waits.diff",
 	}, func(c *cast.Cast) {
 		slow := newSlowLocks(c)

@@ -15,7 +15,7 @@ func TestLostReply(t *testing.T) {
 		Title:    "A reply is lost",
 		Rule:     "A retry gets the first answer, and is not applied again.",
 		Function: "session.Store.DoOnce",
-		Read:     "steps/03-server/README.md#apply-a-request-once",
+		Read:     "docs/inside/03-server.md#apply-a-request-once",
 		Without:  "harness/zoo/bugs/03w1-answer-not-recorded.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -32,7 +32,7 @@ func TestEarlyRetry(t *testing.T) {
 		Title:    "A retry catches up with the first copy",
 		Rule:     "A retry waits while its first copy is under way.",
 		Function: "session.Store.lookUp",
-		Read:     "steps/03-server/README.md#a-retry-comes-early",
+		Read:     "docs/inside/03-server.md#a-retry-comes-early",
 		Without:  "steps/03-server/stories/without/early-retry.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -51,7 +51,7 @@ func TestHangUp(t *testing.T) {
 		Title:    "A client hangs up",
 		Rule:     "A command that has begun is finished, even if its caller has gone.",
 		Function: "session.Store.DoOnce",
-		Read:     "steps/03-server/README.md#a-retry-comes-early",
+		Read:     "docs/inside/03-server.md#a-retry-comes-early",
 		Without:  "steps/03-server/stories/without/hang-up.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -74,7 +74,7 @@ func TestSharedTable(t *testing.T) {
 		Title:    "Two goroutines use the table",
 		Rule:     "Only one goroutine at a time uses the session table.",
 		Function: "session.Store.record",
-		Read:     "steps/03-server/README.md#a-retry-comes-early",
+		Read:     "docs/inside/03-server.md#a-retry-comes-early",
 		Without:  "steps/03-server/stories/without/shared-table.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -98,7 +98,7 @@ func TestLateCopy(t *testing.T) {
 		Title:    "An old copy arrives late",
 		Rule:     "A request with a lower number than its slot's is neither applied nor denied.",
 		Function: "session.Table.Answer",
-		Read:     "steps/03-server/README.md#the-slots",
+		Read:     "docs/inside/03-server.md#the-slots",
 		Without:  "steps/03-server/stories/without/late-copy.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -120,7 +120,7 @@ func TestReusedNumber(t *testing.T) {
 		Title:    "One number is used for two commands",
 		Rule:     "Another command under the same number is refused, not taken for a retry.",
 		Function: "session.Table.Answer",
-		Read:     "steps/03-server/README.md#the-slots",
+		Read:     "docs/inside/03-server.md#the-slots",
 		Without:  "harness/zoo/bugs/03x23-reused-number-is-retry.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -139,7 +139,7 @@ func TestForgottenSession(t *testing.T) {
 		Title:    "A session is forgotten",
 		Rule:     "A request from an unknown session is neither applied nor denied.",
 		Function: "session.Table.Answer",
-		Read:     "steps/03-server/README.md#the-table-is-full",
+		Read:     "docs/inside/03-server.md#the-table-is-full",
 		Without:  "steps/03-server/stories/without/forgotten-session.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -158,7 +158,7 @@ func TestBusySession(t *testing.T) {
 		Title:    "The table must forget somebody",
 		Rule:     "A full table forgets the session that has been idle longest.",
 		Function: "session.Table.Record",
-		Read:     "steps/03-server/README.md#the-table-is-full",
+		Read:     "docs/inside/03-server.md#the-table-is-full",
 		Without:  "harness/zoo/bugs/03p4-busy-session-forgotten.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -178,7 +178,7 @@ func TestSilence(t *testing.T) {
 		Title:    "A write times out",
 		Rule:     "After a try without an answer, a client never says that the write failed.",
 		Function: "client.write.try",
-		Read:     "steps/03-server/README.md#the-client",
+		Read:     "docs/inside/03-server.md#the-client",
 		Without:  "harness/zoo/bugs/03w2-silence-is-failure.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)
@@ -197,7 +197,7 @@ func TestNewSession(t *testing.T) {
 		Title:    "A client finds its session forgotten",
 		Rule:     "A write gets a new session only if no earlier copy can have been applied.",
 		Function: "client.write.try",
-		Read:     "steps/03-server/README.md#a-new-session",
+		Read:     "docs/inside/03-server.md#a-new-session",
 		Without:  "steps/03-server/stories/without/new-session.diff",
 	}, func(c *cast.Cast) {
 		s := newStore(c)

@@ -18,7 +18,7 @@ func TestSharedQueue(t *testing.T) {
 		Title:    "Two goroutines use the queue",
 		Rule:     "A goroutine takes the queue's lock before it enters, and releases it afterwards.",
 		Function: "queue.Queue.Enter",
-		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
 		Without:  "steps/04-journal/stories/without/shared-queue.diff",
 	}, func(c *cast.Cast) {
 		q := queue.New[string](queue.Config{}.WithDefaults())
@@ -43,7 +43,7 @@ func TestOneSeat(t *testing.T) {
 		Title:    "Alice books a seat",
 		Rule:     "A command is written down, applied at its place in the log, and answered.",
 		Function: "durable.Engine.Commit",
-		Read:     "steps/04-journal/README.md#commit",
+		Read:     "docs/inside/04-journal.md#commit",
 		Without:  "steps/04-journal/stories/without/one-seat.diff",
 	}, func(c *cast.Cast) {
 		c.Say("A new store begins its log with its settings.")
@@ -60,7 +60,7 @@ func TestRestart(t *testing.T) {
 		Title:    "The process is killed",
 		Rule:     "A restart applies every entry of the log again, at the same index.",
 		Function: "durable.Engine.replay",
-		Read:     "steps/04-journal/README.md#replay",
+		Read:     "docs/inside/04-journal.md#replay",
 		Without:  "steps/04-journal/stories/without/restart.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -77,7 +77,7 @@ func TestPowerFailure(t *testing.T) {
 		Title:    "The power fails",
 		Rule:     "A write is synced before it is acknowledged.",
 		Function: "durable.Engine.Commit",
-		Read:     "steps/04-journal/README.md#make-it-safe",
+		Read:     "docs/inside/04-journal.md#make-it-safe",
 		Without:  "harness/zoo/bugs/04a-no-fsync.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -94,7 +94,7 @@ func TestEarlyRead(t *testing.T) {
 		Title:    "A read comes during the sync",
 		Rule:     "A write is synced before any reader can see it.",
 		Function: "durable.Engine.Commit",
-		Read:     "steps/04-journal/README.md#what-a-reader-sees",
+		Read:     "docs/inside/04-journal.md#what-a-reader-sees",
 		Without:  "harness/zoo/bugs/04n-apply-before-write.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -113,7 +113,7 @@ func TestHalfApplied(t *testing.T) {
 		Title:    "A read comes while the map changes",
 		Rule:     "Readers wait while a batch is being applied.",
 		Function: "durable.Engine.Commit",
-		Read:     "steps/04-journal/README.md#what-a-reader-sees",
+		Read:     "docs/inside/04-journal.md#what-a-reader-sees",
 		Without:  "steps/04-journal/stories/without/half-applied.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -133,7 +133,7 @@ func TestGroupCommit(t *testing.T) {
 		Title:    "Three writes come during a sync",
 		Rule:     "Writes that arrive during a sync wait for the next sync, and share it.",
 		Function: "durable.Store.commitNext",
-		Read:     "steps/04-journal/README.md#take-a-batch",
+		Read:     "docs/inside/04-journal.md#take-a-batch",
 		Without:  "steps/04-journal/stories/without/group-commit.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -158,7 +158,7 @@ func TestTwoCopies(t *testing.T) {
 		Title:    "A retry reaches the log",
 		Rule:     "A second copy in the log gets the first copy's answer, and is not applied.",
 		Function: "machine.Machine.applyOnce",
-		Read:     "steps/04-journal/README.md#apply-it-once",
+		Read:     "docs/inside/04-journal.md#apply-it-once",
 		Without:  "harness/zoo/bugs/04w1-retry-applied-again.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -178,7 +178,7 @@ func TestRetryAfterCrash(t *testing.T) {
 		Title:    "A retry comes after a crash",
 		Rule:     "An entry records who asked, so a replay brings back the session table.",
 		Function: "machine.AppendRequest",
-		Read:     "steps/04-journal/README.md#apply-it-once",
+		Read:     "docs/inside/04-journal.md#apply-it-once",
 		Without:  "harness/zoo/bugs/04t-request-id-not-logged.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -196,7 +196,7 @@ func TestTornWrite(t *testing.T) {
 		Title:    "The power fails during a write",
 		Rule:     "A bad frame whose sync nothing proves is cut off, and the store carries on.",
 		Function: "journal.Journal.torn",
-		Read:     "steps/04-journal/README.md#the-torn-end",
+		Read:     "docs/inside/04-journal.md#the-torn-end",
 		Without:  "harness/zoo/bugs/04d-torn-end-refused.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -219,7 +219,7 @@ func TestCorruption(t *testing.T) {
 		Title:    "The disk garbles a synced frame",
 		Rule:     "Each frame notes how far the log was synced. A bad frame that such a note covers is corrupt, and is never cut off as a torn end.",
 		Function: "journal.Journal.torn",
-		Read:     "steps/04-journal/README.md#corruption",
+		Read:     "docs/inside/04-journal.md#corruption",
 		Without:  "harness/zoo/bugs/04f-damage-cut-as-torn-end.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -239,7 +239,7 @@ func TestUnreadableProof(t *testing.T) {
 		Title:    "The search for a proof fails",
 		Rule:     "Nothing is cut off merely because the disk cannot be read.",
 		Function: "journal.Journal.torn",
-		Read:     "steps/04-journal/README.md#corruption",
+		Read:     "docs/inside/04-journal.md#corruption",
 		Without:  "steps/04-journal/stories/without/unreadable-proof.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -260,7 +260,7 @@ func TestFullQueue(t *testing.T) {
 		Title:    "The queue is full",
 		Rule:     "A write that does not fit into the queue is refused at once.",
 		Function: "queue.Queue.Enter",
-		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
 		Without:  "harness/zoo/bugs/04r-queue-unbounded.diff",
 	}, func(c *cast.Cast) {
 		c.Say("This queue holds 100 bytes, which is enough for one booking.")
@@ -282,7 +282,7 @@ func TestLongWait(t *testing.T) {
 		Title:    "A write waits too long",
 		Rule:     "Once a write has waited a second in the queue, it is refused, and so are newcomers.",
 		Function: "durable.Store.commitNext",
-		Read:     "steps/04-journal/README.md#wait-in-the-queue",
+		Read:     "docs/inside/04-journal.md#wait-in-the-queue",
 		Without:  "steps/04-journal/stories/without/long-wait.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -306,7 +306,7 @@ func TestFullDisk(t *testing.T) {
 		Title:    "The disk is full",
 		Rule:     "A failed write is cut off the log, and the store carries on.",
 		Function: "journal.Journal.Append",
-		Read:     "steps/04-journal/README.md#the-disk-is-full",
+		Read:     "docs/inside/04-journal.md#the-disk-is-full",
 		Without:  "steps/04-journal/stories/without/full-disk.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)
@@ -327,7 +327,7 @@ func TestFailedSync(t *testing.T) {
 		Title:    "A sync fails",
 		Rule:     "After a failed sync, the write may have happened, and the store acknowledges nothing more.",
 		Function: "journal.Journal.Sync",
-		Read:     "steps/04-journal/README.md#a-sync-fails",
+		Read:     "docs/inside/04-journal.md#a-sync-fails",
 		Without:  "harness/zoo/bugs/04b-fsync-retried.diff",
 	}, func(c *cast.Cast) {
 		s := start(c)

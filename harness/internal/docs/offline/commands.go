@@ -9,7 +9,7 @@ import (
 // smallStore is the download's folder with our Python stages, which dist.sh fills.
 const smallStore = "small-store"
 
-// stepPage matches the name of a step's README, or of a further lesson next to it. Both are pages of the course.
+// stepPage matches the name of a step's lab: its README, or a further lesson next to it. Labs are pages of the course.
 var stepPage = regexp.MustCompile(`^source/steps/[^/]+/[^/]+\.md\.md$`)
 
 // isForReaders reports whether a file is a page of the course. Source files and recorded runs are not.

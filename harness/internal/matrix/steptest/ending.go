@@ -104,7 +104,7 @@ func (t *tester) tellGoTest(f gotest.Failure) {
 		t.part("at stake", g.Harm, 3)
 		t.verbatim("read", g.Section("", t.step))
 	} else {
-		t.verbatim("read", "steps/"+feature.Dir(t.step)+"/README.md")
+		t.verbatim("read", "docs/inside/"+feature.Dir(t.step)+".md")
 	}
 	if t.flags.Full {
 		t.verbatim("again", "FULL=1 "+f.Command())
