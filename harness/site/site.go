@@ -4,10 +4,11 @@
 // the site, Write makes a copy in which
 //
 //   - every file that is linked to has a page, and every directory has a list of its files;
-//   - every listing names its file and links to its line there;
+//   - every listing names its file, once, and links to its line there;
 //   - every recorded run has its page, linked from the matrix and from the chapter that shows it;
 //   - the matrix is a table, with the question of each scenario;
 //   - the harness's output is coloured, and its long lines wrap;
+//   - in a story's transcript each kind of line has a look of its own, and a run without its rule says so;
 //   - a link to a tour of the playground starts it, and a page can embed a tour.
 //
 // mkdocs builds the site from that copy, with the templates in theme/. PruneIndex then takes the

@@ -37,36 +37,7 @@ func division(class, markdown string) string {
 
 // text converts a page. Its name is the one it has on the site.
 func (s *Site) text(name, text string) string {
-	var out, block []string
-	run, quoted, fence := "", "", ""
-	for _, line := range strings.Split(embedTours(name, markFolds(name, text)), "\n") {
-		ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]
-		switch {
-		case fence == "" && len(ticks) >= 3:
-			fence, block = ticks, []string{line}
-		case fence != "" && line == fence:
-			if quoted != "" {
-				out = append(out, s.caption(name, quoted, block[1:])...)
-			}
-			out = append(out, s.block(name, append(block, line), run)...)
-			run, quoted, fence = "", "", ""
-		case fence != "":
-			block = append(block, line)
-		default:
-			if m := judged.FindStringSubmatch(line); m != nil {
-				run = m[1]
-			}
-			if m := quotes.FindStringSubmatch(line); m != nil {
-				quoted = m[1]
-			}
-			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
-				line = s.matrix()
-			}
-			line = linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) })
-			out = append(out, s.offerWide(name, line))
-		}
-	}
-	page := next.ReplaceAllString(strings.Join(out, "\n"), `<p class="next" markdown="1">$0</p>`)
+	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, text))), `<p class="next" markdown="1">$0</p>`)
 	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
 	switch name {
 	case "index.md":
@@ -86,6 +57,58 @@ func (s *Site) text(name, text string) string {
 	return page
 }
 
+// directives is what the comments above a block say about it.
+type directives struct {
+	run, quoted        string // the files of a recorded run and of a listing
+	isStory, lacksRule bool
+}
+
+func (d *directives) read(line string) {
+	if m := judged.FindStringSubmatch(line); m != nil {
+		d.run = m[1]
+	}
+	if m := quotes.FindStringSubmatch(line); m != nil {
+		d.quoted = m[1]
+	}
+	if m := told.FindStringSubmatch(line); m != nil {
+		d.isStory, d.lacksRule = true, m[1] != ""
+	}
+}
+
+// lines converts a page's blocks, links and pictures.
+func (s *Site) lines(name, text string) string {
+	var out, block []string
+	var above directives
+	fence, captioned := "", "" // captioned is the file of the last listing, until other text follows it
+	for _, line := range strings.Split(text, "\n") {
+		ticks := line[:len(line)-len(strings.TrimLeft(line, "`"))]
+		switch {
+		case fence == "" && len(ticks) >= 3:
+			fence, block = ticks, []string{line}
+		case fence != "" && line == fence:
+			if above.quoted != "" {
+				out = append(out, s.caption(name, above.quoted, block[1:])...)
+			}
+			out = append(out, s.block(name, append(block, line), above)...)
+			captioned, above, fence = above.quoted, directives{}, ""
+		case fence != "":
+			block = append(block, line)
+		case repeatsCaption(name, line, captioned):
+		default:
+			if line != "" {
+				captioned = ""
+			}
+			above.read(line)
+			if strings.HasPrefix(line, "![") && strings.HasSuffix(line, "("+matrixFile+")") {
+				line = s.matrix()
+			}
+			line = linked.ReplaceAllStringFunc(line, func(link string) string { return s.link(name, link) })
+			out = append(out, s.offerWide(name, line))
+		}
+	}
+	return strings.Join(out, "\n")
+}
+
 // releases returns the address of the repository's releases.
 func (s *Site) releases() string {
 	if strings.HasPrefix(s.Repo, "https://gitlab.com/") {
@@ -101,11 +124,7 @@ func (s *Site) link(page, link string) string {
 	if to == "" || strings.Contains(to, ":") {
 		return link
 	}
-	in := path.Join("docs", path.Dir(page)) // on the pages of the repository
-	if source, ok := strings.CutPrefix(page, "source/"); ok {
-		in = path.Dir(source)
-	}
-	file := path.Join(in, to)
+	file := linkedFile(page, to)
 	name, inside := strings.CutPrefix(file, "docs/")
 	run, isRun := runName(name)
 	switch {
@@ -122,6 +141,14 @@ func (s *Site) link(page, link string) string {
 	return "](" + relative(page, name) + anchor + ")"
 }
 
+// linkedFile returns the path, from the root of the repository, to which a link on a page leads.
+func linkedFile(page, to string) string {
+	if source, ok := strings.CutPrefix(page, "source/"); ok {
+		return path.Join(path.Dir(source), to)
+	}
+	return path.Join("docs", path.Dir(page), to)
+}
+
 // relative returns the path from one page of the site to another.
 func relative(page, to string) string {
 	rel, err := filepath.Rel(filepath.FromSlash(path.Dir(page)), filepath.FromSlash(to))
@@ -131,13 +158,16 @@ func relative(page, to string) string {
 	return filepath.ToSlash(rel)
 }
 
-// block converts a block of code or output: the harness's output gets colours, and so do several shells.
-func (s *Site) block(page string, lines []string, run string) []string {
+// block converts a block of code or output: the harness's output gets colours, and so do stories and several shells.
+func (s *Site) block(page string, lines []string, above directives) []string {
 	body := lines[1 : len(lines)-1]
+	if above.isStory {
+		return markStory(body, above.lacksRule)
+	}
 	if hasSeveralShells(body) {
 		return []string{markShells(body)}
 	}
-	if run == "" && (lines[0] != "```console" || !slices.ContainsFunc(body, harnessCommand.MatchString)) {
+	if above.run == "" && (lines[0] != "```console" || !slices.ContainsFunc(body, harnessCommand.MatchString)) {
 		return lines
 	}
 	said := `<pre class="harness"><code>`
@@ -152,7 +182,7 @@ func (s *Site) block(page string, lines []string, run string) []string {
 		said += text + "&#10;" // a blank line would end the block
 	}
 	out := []string{said + `</code></pre>`}
-	if name, ok := runName(run); ok {
+	if name, ok := runName(above.run); ok {
 		out = append(out, "", `<p class="watch"><a href="`+relative(page, "runs/"+name+".html")+`">▶ Watch this run</a></p>`)
 	}
 	return out
