@@ -5,6 +5,8 @@ import (
 	"io"
 	"math"
 	"strings"
+
+	"zeyrho/harness/internal/docs/svg"
 )
 
 // picture is some panels, one below the other, over the same x axis.
@@ -73,7 +75,7 @@ func (p picture) draw(w io.Writer) error {
 	for _, one := range p.panels {
 		total += one.above() + height + below
 	}
-	begin(&b, width, total, p.title, style)
+	svg.Begin(&b, width, total, p.title, style)
 	top := 0
 	for _, one := range p.panels {
 		one.heading(&b, float64(top))
@@ -94,12 +96,12 @@ func (p panel) above() int {
 
 // heading draws the panel's title and, in two columns, its legend.
 func (p panel) heading(b *strings.Builder, top float64) {
-	text(b, "head", 8, top+20, "start", p.title)
+	svg.Text(b, "head", 8, top+20, "start", p.title)
 	for i, l := range p.lines {
 		x := float64(8 + i%2*width/2)
 		y := top + float64(22+(1+i/2)*lineHeight)
 		fmt.Fprintf(b, `<path class="line %s" d="M%.1f %.1f h24"/>`+"\n", l.class, x, y-4)
-		text(b, "legend "+l.class, x+30, y, "start", l.name)
+		svg.Text(b, "legend "+l.class, x+30, y, "start", l.name)
 	}
 }
 
@@ -121,15 +123,15 @@ func (p picture) panel(b *strings.Builder, one panel, top float64) {
 	}
 	for _, v := range one.y.ticks {
 		fmt.Fprintf(b, `<path class="grid" d="M%d %.1f h%d"/>`+"\n", left, y(v), plotWidth)
-		text(b, "", left-8, y(v)+4, "end", number(v))
+		svg.Text(b, "", left-8, y(v)+4, "end", number(v))
 	}
 	for _, v := range p.x.ticks {
-		text(b, "", x(v), top+height+18, "middle", number(v))
+		svg.Text(b, "", x(v), top+height+18, "middle", number(v))
 	}
 	for _, l := range one.lines {
 		l.draw(b, x, y)
 	}
-	text(b, "", width/2, top+height+36, "middle", p.x.label)
+	svg.Text(b, "", width/2, top+height+36, "middle", p.x.label)
 }
 
 func (l line) draw(b *strings.Builder, x, y func(float64) float64) {

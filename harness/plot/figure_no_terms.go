@@ -1,60 +1,61 @@
 package main
 
+import (
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/strip"
+)
+
+var success = []diagram.Message{{From: "n2", To: "n3", Text: "success"}}
+
 // unnoticed is chapter 05's experiment on the small store, whose entries have no terms.
-func unnoticed() strip {
-	return strip{
-		title:   "The small store sells one seat twice, and its logs disagree without anybody noticing",
-		from:    1,
-		verdict: "The leader has lost Alice's booking, and sold her seat to Bob.",
-		frames: []frame{{
-			caption: "n3 is being repaired. Alice's booking is on two disks of three.",
-			logs: []nodeLog{
-				plainLog("n1", leader, "Hamlet", "Alice"),
+func unnoticed() strip.Strip {
+	return strip.Strip{
+		Title:   "The small store sells one seat twice, and its logs disagree without anybody noticing",
+		From:    1,
+		Verdict: "The leader has lost Alice's booking, and sold her seat to Bob.",
+		Frames: []strip.Frame{{
+			Caption: "n3 is being repaired. Alice's booking is on two disks of three.",
+			State: diagram.State{Logs: []diagram.Log{
+				plainLog("n1", diagram.Leader, "Hamlet", "Alice"),
 				plainLog("n2", "", "Hamlet", "Alice"),
-				plainLog("n3", down, "Hamlet"),
-			},
-			answers: []answer{{"Alice", "done"}},
+				plainLog("n3", diagram.Down, "Hamlet"),
+			}},
+			Answers: []strip.Answer{{Customer: "Alice", Word: "done"}},
 		}, {
-			caption: "n1 burns, and n3 is promoted. n2 already has an entry 2, so it skips Bob's and reports success.",
-			logs: []nodeLog{
-				plainLog("n1", down, "Hamlet", "Alice"),
-				plainLog("n2", "", "Hamlet", "Alice").saying("n3", "success"),
-				plainLog("n3", leader, "Hamlet", "Bob"),
-			},
-			answers: []answer{{"Alice", "done"}, {"Bob", "done"}},
+			Caption: "n1 burns, and n3 is promoted. n2 already has an entry 2, so it skips Bob's and reports success.",
+			State: diagram.State{Logs: []diagram.Log{
+				plainLog("n1", diagram.Down, "Hamlet", "Alice"),
+				plainLog("n2", "", "Hamlet", "Alice"),
+				plainLog("n3", diagram.Leader, "Hamlet", "Bob"),
+			}, Messages: success},
+			Answers: []strip.Answer{{Customer: "Alice", Word: "done"}, {Customer: "Bob", Word: "done"}},
 		}},
 	}
 }
 
 // noTerms is a split brain in the small store.
-func noTerms() strip {
-	return strip{
-		title:   "Without terms, two leaders each count the same follower towards their majority",
-		from:    1,
-		verdict: "Alice and Bob both hold the one seat, and the logs disagree.",
-		frames: []frame{{
-			caption: "n1 and n3 both lead. n2 stores n1's entry 2, skips n3's, and reports success to both.",
-			logs: []nodeLog{
-				plainLog("n1", leader, "Hamlet", "Alice"),
-				plainLog("n2", "", "Hamlet", "Alice").saying("n3", "success"),
-				plainLog("n3", leader, "Hamlet", "Bob"),
-			},
-			answers: []answer{{"Alice", "done"}, {"Bob", "done"}},
+func noTerms() strip.Strip {
+	return strip.Strip{
+		Title:   "Without terms, two leaders each count the same follower towards their majority",
+		From:    1,
+		Verdict: "Alice and Bob both hold the one seat, and the logs disagree.",
+		Frames: []strip.Frame{{
+			Caption: "n1 and n3 both lead. n2 stores n1's entry 2, skips n3's, and reports success to both.",
+			State: diagram.State{Logs: []diagram.Log{
+				plainLog("n1", diagram.Leader, "Hamlet", "Alice"),
+				plainLog("n2", "", "Hamlet", "Alice"),
+				plainLog("n3", diagram.Leader, "Hamlet", "Bob"),
+			}, Messages: success},
+			Answers: []strip.Answer{{Customer: "Alice", Word: "done"}, {Customer: "Bob", Word: "done"}},
 		}},
 	}
 }
 
 // plainLog returns a log of committed entries without terms.
-func plainLog(name, role string, contents ...string) nodeLog {
-	log := nodeLog{Name: name, Role: role, Commit: len(contents)}
+func plainLog(name, role string, contents ...string) diagram.Log {
+	log := diagram.Log{Name: name, Role: role, Commit: len(contents)}
 	for i, content := range contents {
-		log.Entries = append(log.Entries, logEntry{Index: i + 1, Content: content})
+		log.Entries = append(log.Entries, diagram.Entry{Index: i + 1, Content: content})
 	}
 	return log
-}
-
-// saying returns n with a message for another node.
-func (n nodeLog) saying(to, words string) nodeLog {
-	n.To, n.Says = to, words
-	return n
 }

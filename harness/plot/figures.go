@@ -4,9 +4,9 @@ import "io"
 
 // figures holds the pictures that compute what they show, by name.
 var figures = map[string]func(w io.Writer) error{
-	"05-unnoticed":        unnoticed().drawTall,
-	"05-unnoticed-wide":   unnoticed().drawWide,
-	"05-no-terms":         noTerms().drawTall,
+	"05-unnoticed":        unnoticed().DrawTall,
+	"05-unnoticed-wide":   unnoticed().DrawWide,
+	"05-no-terms":         noTerms().DrawTall,
 	"08-ring":             drawRing,
 	"02-points":           barsWithPoints().draw,
 	"02-history-1":        overlappingReads().draw,

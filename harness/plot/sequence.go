@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/docs/svg"
 )
 
 // sequence is a sequence diagram: a lane for each client and node, and time
@@ -40,14 +42,14 @@ type span struct {
 
 // Lengths in a sequence diagram.
 const (
-	timesEnd    = 48 // the right edge of the column of times
-	firstLane   = 68
-	lastLane    = 326 // leaves room for the lane's heading
-	laneTop     = 58
-	rowHeight   = 26
-	barWidth    = 6
-	labelGap    = 11 // between a lane and a label
-	letterWidth = 7  // on average, in a wide font
+	timesEnd  = 48 // the right edge of the column of times
+	firstLane = 68
+	lastLane  = 326 // leaves room for the lane's heading
+	laneTop   = 58
+	rowHeight = 26
+	barWidth  = 6
+	labelGap  = 11 // between a lane and a label
+
 )
 
 // A label has an outline in the colour of what is behind it, which hides the lanes that it crosses.
@@ -73,21 +75,21 @@ const sequenceStyle = `
 
 func (s sequence) draw(w io.Writer) error {
 	var b strings.Builder
-	begin(&b, width, int(s.bottom())+4, s.title, sequenceStyle)
+	svg.Begin(&b, width, int(s.bottom())+4, s.title, sequenceStyle)
 	for _, sp := range s.spans {
 		s.drawSpan(&b, sp)
 	}
-	text(&b, "time", timesEnd, laneTop+6, "end", "ms")
+	svg.Text(&b, "time", timesEnd, laneTop+6, "end", "ms")
 	for _, l := range s.lanes {
 		x := s.x(l.name)
-		text(&b, "name", x, 20, "middle", l.name)
-		text(&b, "note", x, 36, "middle", l.role)
-		text(&b, "note", x, 51, "middle", l.term)
+		svg.Text(&b, "name", x, 20, "middle", l.name)
+		svg.Text(&b, "note", x, 36, "middle", l.role)
+		svg.Text(&b, "note", x, 51, "middle", l.term)
 		fmt.Fprintf(&b, `<path class="lane" d="M%.1f %d V%.1f"/>`+"\n", x, laneTop, s.bottom())
 	}
 	for i, r := range s.rows {
 		y := rowY(i)
-		text(&b, "time", timesEnd, y+4, "end", fmt.Sprintf("%.1f", float64(r.at-s.rows[0].at)/1e6))
+		svg.Text(&b, "time", timesEnd, y+4, "end", fmt.Sprintf("%.1f", float64(r.at-s.rows[0].at)/1e6))
 		if r.to == "" {
 			s.drawNote(&b, r, y)
 		} else {
@@ -150,10 +152,10 @@ func (s sequence) labelClass(r row) string {
 func (s sequence) drawNote(b *strings.Builder, r row, y float64) {
 	x := s.x(r.from)
 	start, anchor := x+labelGap, "start"
-	if start+float64(len(r.text)*letterWidth) > width {
+	if start+float64(len(r.text)*svg.LetterWidth) > width {
 		start, anchor = x-labelGap, "end"
 	}
-	text(b, s.labelClass(r), start, y+4, anchor, r.text)
+	svg.Text(b, s.labelClass(r), start, y+4, anchor, r.text)
 	fmt.Fprintf(b, `<circle class="%s" cx="%.1f" cy="%.1f" r="4.5"/>`+"\n", r.class, x, y)
 }
 
@@ -165,7 +167,7 @@ func (s sequence) drawArrow(b *strings.Builder, r row, y float64) {
 	if to < from {
 		way, anchor = -1, "end"
 	}
-	text(b, s.labelClass(r), from+way*labelGap, y-7, anchor, r.text)
+	svg.Text(b, s.labelClass(r), from+way*labelGap, y-7, anchor, r.text)
 	end, tip := to-way*(barWidth/2+1), fmt.Sprintf("m%g -4 l%g 4 l%[1]g 4", -8*way, 8*way)
 	if r.class == "lost" {
 		end, tip = to-way*labelGap, "m-4 -4 l8 8 m0 -8 l-8 8"

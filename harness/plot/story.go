@@ -7,21 +7,21 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/tale"
 	"zeyrho/harness/real"
-	"zeyrho/steps/01-map/saved"
 )
 
 // story says what happens to some nodes. The nodes decide the rest: who gets a vote, what is committed,
-// and what is replaced. It is one of a step's own stories, or a file in docs/runs if no step tells it.
+// and what is replaced. It is one of a step's own stories, or a script in docs/runs if no step tells it.
 // These lines say how it is drawn:
 //
 //	picture name 05-refused            its name, which begins with its step
-//	picture title TEXT                 the alternative text
+//	picture title TEXT                 the alternative text; without it, the story's title
 //	picture from 3                     earlier entries are not drawn
 //	picture arrow n2 n1 /refused/ no   just before "show": the message with that word is drawn as “no”
 //	picture show TEXT                  the logs are drawn, with this caption
@@ -29,15 +29,13 @@ import (
 //
 // If the moves begin with "nodes", the small store plays them: see playStage. Otherwise see playStep.
 type story struct {
-	strip    // has no frames until the story is played
-	step     string
-	moves    []string
-	captions []string
-	hurts    bool // whether the verdict is ✗
-}
+	strip.Strip // has no frames until the story is played
 
-// forTheTest matches the lines of a step's story that a picture has no use for.
-var forTheTest = regexp.MustCompile(`^(#|(Title|Rule|Function|Read|Without):|\w+ hears )`)
+	file, name string
+	lines      []tale.Event // the moves, and the directions "arrow" and "show"
+	captions   []string
+	hurts      bool // whether the verdict is ✗
+}
 
 var errNoStory = errors.New("there is no such story")
 
@@ -49,112 +47,116 @@ func drawStory(name string, w io.Writer) error {
 		return fmt.Errorf("playing %s: %w", name, err)
 	}
 	if wide {
-		return s.drawWide(w)
+		return s.DrawWide(w)
 	}
-	return s.drawTall(w)
+	return s.DrawTall(w)
 }
 
-func playStory(name string) (strip, error) {
+func playStory(name string) (strip.Strip, error) {
 	root, err := real.Root(".")
 	if err != nil {
-		return strip{}, err
+		return strip.Strip{}, err
 	}
-	text, err := findStory(root, name)
+	file, err := findStory(root, name)
 	if err != nil {
-		return strip{}, err
+		return strip.Strip{}, err
 	}
-	s, err := readStory(text)
-	if err != nil {
-		return strip{}, err
-	}
-	return s.play(root)
+	return playFile(root, file)
 }
 
-// findStory returns the text of the story that has a picture with that name.
+// findStory returns the file of the story that has a picture with that name.
 func findStory(root, name string) (string, error) {
 	ofSteps, _ := fs.Glob(os.DirFS(root), "steps/*/stories/[^.]*.txt") // both patterns are valid
 	others, _ := fs.Glob(os.DirFS(root), "docs/runs/[^.]*.story.txt")
 	for _, file := range slices.Concat(ofSteps, others) {
-		text, err := saved.ReadFile(filepath.Join(root, file))
-		if err != nil {
-			return "", err
-		}
-		for line := range strings.Lines(string(text)) {
-			if strings.TrimSpace(line) == "picture name "+name {
-				return string(text), nil
-			}
+		file = filepath.Join(root, file)
+		_, lines, _ := tale.ReadScript(file) // one that cannot be read has no picture
+		if slices.Contains(lines, tale.Event{Kind: tale.Direction, Text: "name " + name}) {
+			return file, nil
 		}
 	}
 	return "", errNoStory
 }
 
-func (s story) play(root string) (strip, error) {
-	var err error
-	if strings.HasPrefix(s.moves[0], "nodes ") {
-		s.frames, err = playStage(root, s.moves)
+func playFile(root, file string) (strip.Strip, error) {
+	s, err := readDirections(file)
+	if err != nil {
+		return strip.Strip{}, err
+	}
+	if strings.HasPrefix(s.lines[0].Text, "nodes ") {
+		s.Frames, err = playStage(root, s.lines)
 	} else {
-		s.frames, err = playStep(s.step, s.moves)
+		s.Frames, err = playStep(root, s)
 	}
 	if err != nil {
-		return strip{}, err
+		return strip.Strip{}, err
 	}
-	if s.harmful() != s.hurts {
-		return strip{}, fmt.Errorf("the run contradicts the verdict %q", s.verdict)
+	if s.Harmful() != s.hurts {
+		return strip.Strip{}, fmt.Errorf("the run contradicts the verdict %q", s.Verdict)
 	}
-	for i := range s.frames {
-		s.frames[i].caption = s.captions[i]
+	for i := range s.Frames {
+		s.Frames[i].Caption = s.captions[i]
 	}
-	return s.strip, nil
+	return s.Strip, nil
 }
 
-func readStory(text string) (s story, err error) {
-	s.from = 1
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if direction, ok := strings.CutPrefix(line, "picture "); ok {
-			err = s.direct(direction)
-		} else if line != "" && !forTheTest.MatchString(line) {
-			s.moves = append(s.moves, line)
-		}
-		if err != nil {
-			return story{}, fmt.Errorf("%q: %w", line, err)
+// readDirections returns a story with everything that its lines about the picture say.
+func readDirections(file string) (story, error) {
+	about, lines, err := tale.ReadScript(file)
+	if err != nil {
+		return story{}, err
+	}
+	s := story{file: file, Strip: strip.Strip{Title: about.Title, From: 1, IsQuestion: true}}
+	for _, line := range tale.Only(lines, tale.Move, tale.Direction) {
+		if line.Kind == tale.Move {
+			s.lines = append(s.lines, line)
+		} else if err := s.direct(line); err != nil {
+			return story{}, fmt.Errorf("%q: %w", "picture "+line.Text, err)
 		}
 	}
 	if len(s.captions) == 0 {
 		return story{}, errors.New(`it needs a line "picture show TEXT"`)
 	}
-	return s, checkArrows(s.moves)
+	return s, checkArrows(s.lines)
+}
+
+// verbOf returns the first word of a direction, or "" for any other event.
+func verbOf(e tale.Event) string {
+	if e.Kind != tale.Direction {
+		return ""
+	}
+	verb, _, _ := strings.Cut(e.Text, " ")
+	return verb
 }
 
 // checkArrows refuses an arrow that no frame would show.
-func checkArrows(moves []string) error {
-	isArrow := func(move string) bool { return strings.HasPrefix(move, "arrow ") }
+func checkArrows(lines []tale.Event) error {
 	next := ""
-	for _, move := range slices.Backward(moves) {
-		if isArrow(move) && !isArrow(next) && next != "show" {
-			return fmt.Errorf(`%q must come just before "picture show"`, move)
+	for _, line := range slices.Backward(lines) {
+		if verbOf(line) == "arrow" && next != "arrow" && next != "show" {
+			return fmt.Errorf(`%q must come just before "picture show"`, line.Text)
 		}
-		next = move
+		next = verbOf(line)
 	}
 	return nil
 }
 
 // direct takes in what follows the word "picture" on a line.
-func (s *story) direct(direction string) (err error) {
-	switch verb, rest, _ := strings.Cut(direction, " "); verb {
+func (s *story) direct(direction tale.Event) (err error) {
+	switch verb, rest, _ := strings.Cut(direction.Text, " "); verb {
 	case "name":
-		s.step, _, _ = strings.Cut(rest, "-")
+		s.name = rest
 	case "title":
-		s.title = rest
+		s.Title = rest
 	case "from":
-		s.from, err = strconv.Atoi(rest)
+		s.From, err = strconv.Atoi(rest)
 	case "arrow":
-		s.moves = append(s.moves, direction)
+		s.lines = append(s.lines, direction)
 	case "show":
 		s.captions = append(s.captions, rest)
-		s.moves = append(s.moves, verb)
+		s.lines = append(s.lines, direction)
 	case "✓", "✗":
-		s.verdict = rest
+		s.Verdict, s.IsQuestion = rest, false
 		s.hurts = verb == "✗"
 	default:
 		return errors.New("a picture has name, title, from, arrow, show, ✓ and ✗")

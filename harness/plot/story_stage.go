@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -9,7 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/strip"
 	"zeyrho/harness/internal/sys/overlay"
+	"zeyrho/harness/internal/tale"
 )
 
 // playStage runs stage 07 with testdata/player.go as its main.go, and returns a frame for each "show".
@@ -22,7 +26,12 @@ import (
 //	offer n1 n2 4    its entries after index 4 reach n2, which may refuse them; both messages are drawn
 //	cut n1           n1 reaches nobody, until "heal"
 //	crash n1         n1 stops leading and is drawn as down, until "restart n1"
-func playStage(root string, moves []string) ([]frame, error) {
+func playStage(root string, lines []tale.Event) ([]strip.Frame, error) {
+	var moves []string
+	for _, line := range lines {
+		moves = append(moves, cmp.Or(verbOf(line), line.Text))
+	}
+
 	dir, err := os.MkdirTemp("", "story")
 	if err != nil {
 		return nil, err
@@ -50,11 +59,25 @@ func playStage(root string, moves []string) ([]frame, error) {
 		return nil, fmt.Errorf("%w: %s", err, &complaint)
 	}
 
-	var frames []frame
+	return readFrames(said)
+}
+
+// readFrames reads what testdata/player.go prints: a line for each frame.
+func readFrames(said []byte) (frames []strip.Frame, err error) {
 	for line := range bytes.Lines(said) {
-		var f frame
-		if err := json.Unmarshal(line, &f.logs); err != nil {
+		var nodes []struct {
+			diagram.Log
+			To, Says string
+		}
+		if err := json.Unmarshal(line, &nodes); err != nil {
 			return nil, err
+		}
+		var f strip.Frame
+		for _, n := range nodes {
+			f.Logs = append(f.Logs, n.Log)
+			if n.Says != "" {
+				f.Messages = append(f.Messages, diagram.Message{From: n.Name, To: n.To, Text: n.Says})
+			}
 		}
 		frames = append(frames, f)
 	}

@@ -1,163 +1,101 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
-	"zeyrho/harness/lab/script"
-	"zeyrho/harness/lab/script/cluster05"
-	"zeyrho/harness/lab/script/cluster07"
-	"zeyrho/steps/04-journal/machine"
-	"zeyrho/steps/05-replication/node"
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/tale"
 )
 
-// clusters holds the steps whose stories can be drawn.
-var clusters = map[string]func(script.Line) *script.World{"05": cluster05.Begin, "07": cluster07.Begin}
-
-// stepPlayer plays a story with the nodes of a step.
-type stepPlayer struct {
-	world   *script.World
-	logs    []nodeLog // a node that is down keeps the log that it had
-	answers []answer
-	frames  []frame
-	told    []string // the conversation since the last frame
-}
-
-// playStep returns a frame for each "show". The moves are those of [script.Line], beginning with
-// "cluster". One more, "fence n2", does to n2 what the shell's "promote longest" does first.
-func playStep(step string, moves []string) ([]frame, error) {
-	begin := clusters[step]
-	if begin == nil {
-		return nil, fmt.Errorf("the nodes of step %s cannot be drawn", step)
-	}
-	p := &stepPlayer{world: begin(script.Line{Words: strings.Fields(moves[0])})}
-	p.world.Audience = p
-	p.logs = make([]nodeLog, len(p.world.Members))
-
-	for _, move := range moves {
-		if err := p.play(move); err != nil {
-			return nil, fmt.Errorf("%q: %w", move, err)
-		}
-	}
-	return p.frames, nil
-}
-
-// Turn implements script.Audience.
-func (p *stepPlayer) Turn(string) {}
-
-// Show implements script.Audience.
-func (p *stepPlayer) Show(format string, args ...any) {
-	p.told = append(p.told, fmt.Sprintf(format, args...))
-}
-
-func (p *stepPlayer) play(move string) (err error) {
-	line := script.Line{World: p.world, Words: strings.Fields(move)}
-	if customer, ok := strings.CutSuffix(line.Word(0), ":"); ok {
-		line.Words = line.Words[1:]
-		if line.Has("put") {
-			line.Hear = func(said string) { p.hear(customer, said) }
-		}
-	}
-
-	switch m := line.Member(1); {
-	case move == "show":
-		p.frames = append(p.frames, frame{logs: slices.Clone(p.logs), answers: p.answers})
-		p.told = nil
-	case line.Word(0) == "arrow" && m != nil:
-		return p.arrow(m.ID, line.Word(2), move)
-	case line.Word(0) == "fence" && m != nil:
-		err = line.Begin(m, func() { m.Replication.ObserveEpoch(m.Epoch.Next(m.ID)) })
-	default:
-		err = p.world.Do(line)
-	}
+// playStep has a step's own stories play s, and returns a frame for each "show".
+func playStep(root string, s story) ([]strip.Frame, error) {
+	dir, err := os.MkdirTemp("", "story")
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return p.readLogs()
+	defer os.RemoveAll(dir)
+
+	step, _, _ := strings.Cut(s.name, "-")
+	program, err := stories.Build(context.Background(), root, step, filepath.Join(dir, "stories"))
+	if err != nil {
+		return nil, err
+	}
+	program.Env = []string{tale.ScriptVariable + "=" + s.file, tale.PicturesVariable + "=1"}
+	tales, err := program.Play(context.Background(), "TestScripts")
+	if err != nil {
+		return nil, err
+	}
+
+	c := camera{isBooking: map[string]bool{}}
+	for _, e := range tales[0].Events {
+		if err := c.see(e); err != nil {
+			return nil, fmt.Errorf("%q: %w", c.move, err)
+		}
+	}
+	return c.frames, nil
 }
 
-// hear notes the first word of an answer.
-func (p *stepPlayer) hear(customer, said string) {
-	word, _, _ := strings.Cut(said, " ")
-	p.answers = append(p.answers, answer{customer, strings.TrimRight(word, ",:")})
+// camera follows the events of a run.
+type camera struct {
+	next      strip.Frame
+	frames    []strip.Frame
+	move      string
+	told      []string        // the conversation since the last frame
+	isBooking map[string]bool // whether each customer's latest request is a put
 }
 
-// arrow adds a message to the next frame, if it was really sent. The move ends in "/quote/ label".
-func (p *stepPlayer) arrow(from node.ID, to, move string) error {
-	_, rest, _ := strings.Cut(move, " /")
+func (c *camera) see(e tale.Event) error {
+	switch e.Kind {
+	case tale.Move:
+		c.move, c.isBooking[e.Client] = e.Text, slices.Contains(strings.Fields(e.Text), "put")
+	case tale.Detail:
+		c.told = append(c.told, e.Text)
+	case tale.Picture:
+		c.next.Logs = e.State.Logs
+	case tale.Answer:
+		if strings.HasSuffix(e.Text, " is down") {
+			return errors.New(strings.TrimPrefix(e.Text, "error: "))
+		}
+		if c.isBooking[e.Client] {
+			c.next.Answers = append(c.next.Answers, strip.Answer{Customer: e.Client, Word: tale.Gist(e.Text)})
+		}
+	case tale.Impossible, tale.Misread, tale.Failure:
+		return errors.New(e.Text)
+	}
+
+	switch verbOf(e) {
+	case "arrow":
+		return c.arrow(e.Text)
+	case "show":
+		c.frames = append(c.frames, c.next)
+		c.next.Messages, c.told = nil, nil
+	}
+	return nil
+}
+
+// arrow adds a message to the next frame, if it was really sent.
+func (c *camera) arrow(direction string) error {
+	nodes, rest, _ := strings.Cut(direction, " /")
 	quote, label, found := strings.Cut(rest, "/ ")
-	if !found {
-		return errors.New(`an arrow ends in "/quote/ label"`)
+	m := diagram.Message{Text: label}
+	if _, err := fmt.Sscanf(nodes, "arrow %s %s", &m.From, &m.To); err != nil || !found {
+		return errors.New(`an arrow names two nodes, and ends in "/quote/ label"`)
 	}
 	matches := func(line string) bool {
-		said, between := strings.CutPrefix(line, fmt.Sprintf("%v → %s: ", from, to))
+		said, between := strings.CutPrefix(line, fmt.Sprintf("%s → %s: ", m.From, m.To))
 		return between && strings.Contains(said, quote) && !strings.HasSuffix(said, "(lost)")
 	}
-	if !slices.ContainsFunc(p.told, matches) {
-		return fmt.Errorf("there is no such message since the last frame:\n%s", strings.Join(p.told, "\n"))
+	if !slices.ContainsFunc(c.told, matches) {
+		return fmt.Errorf("there is no such message since the last frame:\n%s", strings.Join(c.told, "\n"))
 	}
-	p.logs[from-1] = p.logs[from-1].saying(to, label)
+	c.next.Messages = append(c.next.Messages, m)
 	return nil
-}
-
-func (p *stepPlayer) readLogs() (err error) {
-	for i := range p.logs {
-		m := p.world.Members[i]
-		if m.Node == nil {
-			p.logs[i].Role = down
-			p.logs[i].Says = ""
-			continue
-		}
-		if p.logs[i], err = logOf(m); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func logOf(m *script.Member) (nodeLog, error) {
-	log := nodeLog{
-		Name:   m.ID.String(),
-		Term:   termOf(m.Epoch),
-		Commit: int(m.Committed),
-		CutOff: slices.Contains(m.World.Cuts, [2]node.ID{m.ID}),
-	}
-	if m.Leads {
-		log.Role = leader
-	}
-	for _, cut := range m.World.Cuts {
-		if cut[0] == m.ID && cut[1] != 0 {
-			log.CutFrom = cut[1].String()
-		}
-	}
-	entries, err := m.Log.From(1, 1<<20)
-	for _, e := range entries {
-		log.Entries = append(log.Entries, logEntry{int(e.Index), termOf(e.Epoch), contentOf(e)})
-	}
-	return log, err
-}
-
-// termOf returns the 2 of 2.n3.
-func termOf(e node.Epoch) int {
-	number, _, _ := strings.Cut(e.String(), ".")
-	term, _ := strconv.Atoi(number) // an epoch always begins with a number
-	return term
-}
-
-// contentOf returns the value that e puts, or a word for an entry of the store's own.
-func contentOf(e node.Entry) string {
-	if len(e.Record) == 0 {
-		return "no-op"
-	}
-	r, err := machine.ReadRequest(e.Record)
-	switch {
-	case err != nil:
-		return "config"
-	case r.OpenSession:
-		return "session"
-	}
-	return string(r.Command.Value)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -8,34 +9,36 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/strip"
 	"zeyrho/harness/internal/sys/testdir"
 )
 
 // The indexes and terms are those that docs/workshop.md and the chapters name.
 func TestTheStoriesEndAsTheExperimentsDo(t *testing.T) {
-	aliceOK, bobOK, bobRefused := answer{"Alice", "ok"}, answer{"Bob", "ok"}, answer{"Bob", "conflict"}
+	aliceOK, bobOK, bobRefused := strip.Answer{Customer: "Alice", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "ok"}, strip.Answer{Customer: "Bob", Word: "conflict"}
 	for _, c := range []struct {
 		story   string
 		node    int
 		role    string
 		term    int
-		seat    logEntry
-		answers []answer
+		seat    diagram.Entry
+		answers []strip.Answer
 	}{
-		{"05-sold-twice", 2, leader, 2, logEntry{5, 2, "Bob"}, []answer{aliceOK, bobOK}},
-		{"05-right-node", 3, leader, 3, logEntry{4, 1, "Alice"}, []answer{aliceOK, bobRefused}},
-		{"05-split-brain", 1, leader, 1, logEntry{5, 1, "Bob"}, []answer{aliceOK, bobOK}},
-		{"05-fencing", 1, "", 2, logEntry{5, 2, "Alice"}, []answer{aliceOK, bobOK}},
-		{"05-refused", 3, leader, 2, logEntry{3, 2, "Bob"}, []answer{bobOK, {"Alice", "unknown"}}},
-		{"07-election-keeps-seat", 2, leader, 2, logEntry{7, 1, "Alice"}, []answer{aliceOK, bobRefused}},
+		{"05-sold-twice", 2, diagram.Leader, 2, diagram.Entry{Index: 5, Term: 2, Content: "Bob"}, []strip.Answer{aliceOK, bobOK}},
+		{"05-right-node", 3, diagram.Leader, 3, diagram.Entry{Index: 4, Term: 1, Content: "Alice"}, []strip.Answer{aliceOK, bobRefused}},
+		{"05-split-brain", 1, diagram.Leader, 1, diagram.Entry{Index: 5, Term: 1, Content: "Bob"}, []strip.Answer{aliceOK, bobOK}},
+		{"05-fencing", 1, "", 2, diagram.Entry{Index: 5, Term: 2, Content: "Alice"}, []strip.Answer{aliceOK, bobOK}},
+		{"05-refused", 3, diagram.Leader, 2, diagram.Entry{Index: 3, Term: 2, Content: "Bob"}, []strip.Answer{bobOK, {Customer: "Alice", Word: "unknown"}}},
+		{"07-election-keeps-seat", 2, diagram.Leader, 2, diagram.Entry{Index: 7, Term: 1, Content: "Alice"}, []strip.Answer{aliceOK, bobRefused}},
 	} {
 		t.Run(c.story, func(t *testing.T) {
 			s, err := playStory(c.story)
 			require.NoError(t, err)
-			last := s.frames[len(s.frames)-1]
-			assert.Equal(t, c.answers, last.answers)
+			last := s.Frames[len(s.Frames)-1]
+			assert.Equal(t, c.answers, last.Answers)
 
-			log := last.logs[c.node-1]
+			log := last.Logs[c.node-1]
 			assert.Equal(t, c.role, log.Role)
 			assert.Equal(t, c.term, log.Term)
 			assert.Contains(t, log.Entries[:log.Commit], c.seat)
@@ -62,11 +65,13 @@ func TestFigure8BeginsWhereItsQuestionEnds(t *testing.T) {
 	require.NoError(t, err)
 	answer, err := playStory("07-figure-8")
 	require.NoError(t, err)
-	assert.Equal(t, question.frames[len(question.frames)-1].logs, answer.frames[0].logs)
+	assert.Equal(t, question.Frames[len(question.Frames)-1].Logs, answer.Frames[0].Logs)
 }
 
 func TestAMistakeInAStoryIsQuoted(t *testing.T) {
-	const booked = "picture name 05-x\ncluster\nAlice: write n1 put seat Alice\nstabilize\npicture show\n"
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	const booked = "Title: x\n\npicture name 05-x\ncluster\nAlice: write n1 put seat Alice\nstabilize\npicture show\n"
 	for _, c := range []struct{ lines, want string }{
 		{"picture from x", `"picture from x"`},
 		{"picture shwo x", `"picture shwo x"`},
@@ -77,10 +82,29 @@ func TestAMistakeInAStoryIsQuoted(t *testing.T) {
 		{"picture ✗ Alice is hurt.", "contradicts the verdict"},
 		{"Bob: write n1 put seat Bob\nstabilize\npicture show\npicture ✓ All is well.", "contradicts the verdict"},
 	} {
-		s, err := readStory(booked + c.lines)
-		if err == nil {
-			_, err = s.play("../..")
-		}
+		file := filepath.Join(t.TempDir(), "x.txt")
+		require.NoError(t, os.WriteFile(file, []byte(booked+c.lines), 0o644))
+		_, err := playFile(root, file)
 		assert.ErrorContains(t, err, c.want)
+	}
+}
+
+func TestAnAccidentAndItsCureHaveDifferentSigns(t *testing.T) {
+	accident := []string{">✗<", `struck"`, ": lost<", "“ok” too<"}
+	cure := []string{">✓<", ">refused<"}
+	for name, c := range map[string]struct{ has, lacks []string }{
+		"05-sold-twice": {accident, cure},
+		"05-right-node": {cure, accident},
+	} {
+		var b strings.Builder
+		require.NoError(t, drawStory(name, &b))
+		earlier, last, _ := strings.Cut(b.String(), `id="frames-3"`)
+		for _, sign := range c.has {
+			assert.Contains(t, last, sign, name)
+			assert.NotContains(t, earlier, sign, name)
+		}
+		for _, sign := range c.lacks {
+			assert.NotContains(t, last, sign, name)
+		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"zeyrho/harness/internal/diagram"
 )
 
 // The environment of a story's test.
@@ -16,6 +18,8 @@ const (
 	EventsVariable = "ZEYRHO_STORY_EVENTS" // if set, the test writes its events
 	ScriptVariable = "ZEYRHO_STORY_SCRIPT" // a file to play instead of the step's own scripts
 	ListVariable   = "ZEYRHO_STORY_LIST"   // if set, each story ends before its first move
+
+	PicturesVariable = "ZEYRHO_STORY_PICTURES" // if set, the events include pictures and directions
 )
 
 // Tale is one run of a story.
@@ -37,6 +41,10 @@ type Event struct {
 	Client string `json:",omitempty"`
 	Heard  string `json:",omitempty"` // the answer that Right or Wrong judges
 	Tale   *Tale  `json:",omitempty"` // only with Began
+
+	State *diagram.State `json:",omitempty"` // only with Picture
+	Site  int            `json:",omitempty"` // the place in the code, with Line and Value; see package probe
+	Slot  int            `json:",omitempty"` // which of the site's values this is
 }
 
 // Kind says what an event's Text is.
@@ -58,7 +66,14 @@ const (
 
 	Print Kind = "print" // a line that the step's code printed
 	Turn  Kind = "turn"  // the node whose turn begins, or "" when it ends
-	Call  Kind = "call"  // a function of the heart and its place; only make trace-N builds these in
+
+	Picture   Kind = "picture"   // the store as it is now
+	Direction Kind = "direction" // what follows the word "picture" in a script
+
+	// Only a program that package probe has built writes these.
+	Call  Kind = "call"  // a function and its place
+	Line  Kind = "line"  // a line begins to run
+	Value Kind = "value" // a value that the line has computed
 )
 
 // Separator precedes each event, as in a JSON text sequence (RFC 7464).

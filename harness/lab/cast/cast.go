@@ -75,6 +75,7 @@ func (c *Cast) Then(move string, do func()) {
 		}
 	}
 	c.waiting = still
+	c.Look()
 }
 
 // tell reduces an error to what a client may conclude from it.

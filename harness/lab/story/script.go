@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"zeyrho/harness/internal/tale"
-	"zeyrho/steps/01-map/saved"
 )
 
 // A Player makes one move of a script. If client is not "", it must pass the answer to Story.Answer.
@@ -24,7 +23,6 @@ var ErrMisread = errors.New("cannot read that")
 
 var (
 	number      = regexp.MustCompile(`^\d+-`)
-	expectation = regexp.MustCompile(`^(\p{Lu}\pL*) hears (.+)`)
 	placeInStep = regexp.MustCompile(`steps/\S+\.go:\d+`)
 )
 
@@ -51,7 +49,7 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 	for _, file := range files {
 		name := number.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), ".txt"), "")
 		t.Run(name, func(t *testing.T) {
-			about, body, err := readScript(file)
+			about, body, err := tale.ReadScript(file)
 			s := begin(t, tale.Tale{Name: name, Script: file, About: about})
 			if err == nil {
 				err = s.play(body, newPlayer(s))
@@ -63,50 +61,17 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 	}
 }
 
-func readScript(file string) (about tale.About, body []string, err error) {
-	about.Title = file
-	text, err := saved.ReadFile(file)
-	if err != nil {
-		return about, nil, err
-	}
-	fields := map[string]*string{
-		"Title": &about.Title, "Rule": &about.Rule, "Function": &about.Function,
-		"Read": &about.Read, "Without": &about.Without,
-	}
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	for i, line := range lines {
-		if strings.TrimSpace(line) == "" {
-			return about, lines[i:], nil
-		}
-		name, value, _ := strings.Cut(line, ":")
-		if fields[name] == nil {
-			return about, nil, fmt.Errorf("%s: a script begins with “Title: …” and an empty line, and not with %q", file, line)
-		}
-		*fields[name] = strings.TrimSpace(value)
-	}
-	return about, nil, fmt.Errorf("%s has no moves", file)
-}
-
-func (s *Story) play(lines []string, p Player) error {
-	var narration []string
-	for _, line := range append(lines, "") {
-		line = strings.TrimSpace(line)
-		if text, ok := strings.CutPrefix(line, "#"); ok {
-			narration = append(narration, strings.TrimSpace(text))
-			continue
-		}
-		if len(narration) > 0 {
-			s.Say("%s", strings.Join(narration, " "))
-			narration = nil
-		}
-
-		expects := expectation.FindStringSubmatch(line)
-		switch {
-		case line == "" || strings.HasPrefix(line, "picture "):
-		case expects != nil:
-			s.Expect(expects[1], strings.Split(expects[2], " or ")...)
+func (s *Story) play(lines []tale.Event, p Player) error {
+	for _, line := range lines {
+		switch line.Kind {
+		case tale.Narration:
+			s.Say("%s", line.Text)
+		case tale.Direction:
+			s.direct(line)
+		case tale.Right:
+			s.Expect(line.Client, strings.Split(line.Text, " or ")...)
 		default:
-			if err := s.makeMove(line, p); err != nil {
+			if err := s.makeMove(line.Text, p); err != nil {
 				return err
 			}
 		}
@@ -124,8 +89,9 @@ func (s *Story) makeMove(line string, p Player) error {
 	}()
 
 	s.Move("%s", line)
-	client, move := splitRequest(line)
+	client, move := tale.SplitRequest(line)
 	err := p(client, strings.Fields(move))
+	s.Look()
 	if err == nil || errors.Is(err, ErrMisread) {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 // verdicts plays a script in which "echo" answers with its words, and returns all that was judged.
 func verdicts(t *testing.T, script string) (kinds []tale.Kind, err error) {
 	s := &Story{t: t, heard: map[string]string{}}
-	err = s.play(strings.Split(script, "; "), func(client string, words []string) error {
+	err = s.play(tale.ParseScript(strings.Split(script, "; ")), func(client string, words []string) error {
 		switch words[0] {
 		case "echo":
 			s.Answer(client, strings.Join(words[1:], " "))

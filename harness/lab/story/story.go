@@ -42,15 +42,14 @@ type Story struct {
 	mu    sync.Mutex
 	tale  tale.Tale
 	heard map[string]string // the answer to each client's latest request; "" until it comes
+
+	painters []func(*Picture)
 }
 
 // noAnswer is what a client has heard while it waits.
 const noAnswer = "no answer"
 
-var (
-	wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
-	request   = regexp.MustCompile(`^(\p{Lu}\pL*):\s+(\S.*)`)
-)
+var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
 // Begin begins a story, which ends with its test. TestLostReply is the story lost-reply.
 func Begin(t *testing.T, about About) *Story {
@@ -132,25 +131,21 @@ func (s *Story) Say(format string, args ...any) {
 // Move announces what happens next. A client's request begins with a name: "Alice: get seat".
 func (s *Story) Move(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	client, _ := splitRequest(text)
+	client, _ := tale.SplitRequest(text)
 	s.add(tale.Event{Kind: tale.Move, Client: client, Text: text})
-}
-
-// splitRequest returns the client that makes a move, if any, and the rest.
-func splitRequest(move string) (client, rest string) {
-	if m := request.FindStringSubmatch(move); m != nil {
-		return m[1], m[2]
-	}
-	return "", move
 }
 
 // Show notes something inside the store. It is never judged.
 func (s *Story) Show(format string, args ...any) {
 	s.add(tale.Event{Kind: tale.Detail, Text: fmt.Sprintf(format, args...)})
+	s.Look()
 }
 
 // Turn notes which node's code runs next, for make trace-N. "" ends the turn.
-func (s *Story) Turn(node string) { s.add(tale.Event{Kind: tale.Turn, Text: node}) }
+func (s *Story) Turn(node string) {
+	s.Look()
+	s.add(tale.Event{Kind: tale.Turn, Text: node})
+}
 
 // Answer notes the answer to a client's latest request.
 func (s *Story) Answer(client, answer string) {

@@ -3,6 +3,7 @@ package cluster05
 
 import (
 	"cmp"
+	"errors"
 
 	"zeyrho/harness/lab/script"
 	"zeyrho/steps/04-journal/machine"
@@ -16,6 +17,16 @@ cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]
     start again with new nodes, of which n1 leads; batch: bytes per message
 `
 
+var verbs = map[string]func(script.Line, *script.Member) error{"fence": fence}
+
+// fence does to one node what "promote longest" does to all, so that a picture can show it before the promotion.
+func fence(s script.Line, m *script.Member) error {
+	if m == nil || len(s.Words) != 2 {
+		return errors.New("fence takes one node, as in: fence n2")
+	}
+	return s.Begin(m, func() { m.Replication.ObserveEpoch(m.Epoch.Next(m.ID)) })
+}
+
 // Begin returns the world that the verb "cluster" asks for.
 func Begin(d script.Line) *script.World {
 	return newWorld(d.Nodes(), d.Acks(), d.Number("batch"))
@@ -26,7 +37,7 @@ func New(nodes, acks int) *script.World { return newWorld(nodes, acks, 0) }
 
 // newWorld is New with a Replication.Batch; 0 means the usual size.
 func newWorld(nodes, acks, batch int) *script.World {
-	return script.New(nodes, script.Recipe{Usage: Usage, Open: func(m *script.Member, first bool) (*script.Node, error) {
+	return script.New(nodes, script.Recipe{Usage: Usage, Verbs: verbs, Open: func(m *script.Member, first bool) (*script.Node, error) {
 		c := store.Config{Self: m.ID, Replication: replication.Config{Peers: m.Others(), Acks: acks}}
 		if first {
 			c.Replication.New = &machine.Settings{Sessions: 10}

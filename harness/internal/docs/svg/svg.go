@@ -1,4 +1,5 @@
-package main
+// Package svg writes the elements that the documents' generated pictures are made of.
+package svg
 
 import (
 	"fmt"
@@ -6,9 +7,12 @@ import (
 	"strings"
 )
 
-// begin writes the opening of an SVG file, with the colours that all pictures share. A page shows the
+// LetterWidth is the average width of a letter, in a wide font.
+const LetterWidth = 7
+
+// Begin writes the opening of an SVG file, with the colours that all pictures share. A page shows the
 // picture a quarter larger than it is drawn, if there is room.
-func begin(b *strings.Builder, width, height int, title, style string) {
+func Begin(b *strings.Builder, width, height int, title, style string) {
 	const shared = `
   svg { --ground: #ffffff; --ink: #1f2328; --note: #57606a; --one: #0b7285; --two: #8f4fd1; --wrong: #c01c28; --right: #1a7f37; }
   @media (prefers-color-scheme: dark) { svg { --ground: #1e2129; --ink: #e6edf3; --note: #a5afba; --one: #3bc9db; --two: #c297ff; --wrong: #ff7b72; --right: #3fb950; } }
@@ -17,19 +21,22 @@ func begin(b *strings.Builder, width, height int, title, style string) {
 	fmt.Fprintf(b, "<title>%s</title>\n<style>%s%s</style>\n", html.EscapeString(title), shared, style)
 }
 
-func text(b *strings.Builder, class string, x, y float64, anchor, s string) {
+// Text writes one line, whose anchor is start, middle or end.
+func Text(b *strings.Builder, class string, x, y float64, anchor, s string) {
 	fmt.Fprintf(b, `<text class="%s" x="%.1f" y="%.1f" text-anchor="%s">%s</text>`+"\n", class, x, y, anchor, html.EscapeString(s))
 }
 
-func rect(b *strings.Builder, class string, x, y, width, height float64) {
+// Rect writes a box with rounded corners.
+func Rect(b *strings.Builder, class string, x, y, width, height float64) {
 	fmt.Fprintf(b, `<rect class="%s" x="%.0f" y="%.0f" width="%.0f" height="%.0f" rx="4"/>`+"\n", class, x, y, width, height)
 }
 
-func circle(b *strings.Builder, class string, x, y, radius float64) {
+// Circle writes a circle around x and y.
+func Circle(b *strings.Builder, class string, x, y, radius float64) {
 	fmt.Fprintf(b, `<circle class="%s" cx="%.0f" cy="%.0f" r="%g"/>`+"\n", class, x, y, radius)
 }
 
-// stroke writes a path, whose commands it formats as Printf does.
-func stroke(b *strings.Builder, class, format string, args ...any) {
+// Stroke writes a path, whose commands it formats as Printf does.
+func Stroke(b *strings.Builder, class, format string, args ...any) {
 	fmt.Fprintf(b, `<path class="%s" d="%s"/>`+"\n", class, fmt.Sprintf(format, args...))
 }

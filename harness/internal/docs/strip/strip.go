@@ -1,60 +1,53 @@
-package main
+// Package strip draws a few moments of a run as one picture, in the playground's notation.
+//
+// Each node has a row of boxes under a row of indexes. A box holds an entry's content and its term, has
+// the term's colour, and is dashed until the entry is committed. Other state is drawn as lanes of boxes.
+// Every colour comes with a shape or a word.
+package strip
 
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/svg"
 	"zeyrho/harness/internal/text/describe"
 )
 
-// strip is a picture of the nodes' logs at a few moments, in the playground's notation. Each node has a
-// row of boxes under a row of indexes. A box holds an entry's content and its term, has the term's
-// colour, and is dashed until the entry is committed. Every colour comes with a shape or a word.
+// Strip is a picture of a store at a few moments.
 //
 // Each frame is a group of the class "frame". The address NAME.svg#frames-2 shows only the first two.
-type strip struct {
-	title  string
-	from   int // the first index that is drawn
-	frames []frame
-	// verdict is the reason for the ✓ or ✗ in the last frame. A strip without one is a question, and
-	// does not show what is committed either.
-	verdict string
+// Its attributes data-from and data-to say where it begins and ends without its caption; see Parts.
+type Strip struct {
+	Title  string
+	From   int      // the first index that is drawn
+	Labels []string // what stands above each index, from 1 on; nil means the index itself. See Condense
+	Before *Frame   // what the first frame is compared with; if nil, nothing in it counts as new
+	Frames []Frame
+
+	Verdict    string // the reason for the ✓ or ✗ in the last frame; may be empty
+	IsQuestion bool   // if set, the strip does not show what is committed
 }
 
-// frame is one moment of a strip.
-type frame struct {
-	caption string
-	logs    []nodeLog
-	answers []answer // everything that customers have heard so far
+// Frame is one moment of a strip.
+type Frame struct {
+	diagram.State
+	Number   int // 0 means its place in the strip
+	Caption  string
+	Answers  []Answer  // everything that customers have heard about one seat so far
+	Requests []Request // each client's latest, in a story that is about anything else
 }
 
-// answer is what a customer heard about a booking. The booking's entry holds the customer's name.
-type answer struct{ customer, word string }
+// Answer is what a customer heard about a booking. The booking's entry holds the customer's name.
+type Answer struct{ Customer, Word string }
 
-// nodeLog is a node in one frame.
-type nodeLog struct {
-	Name    string
-	Role    string     // leader, down, another short word, or empty
-	Term    int        // 0 in a store that has no terms
-	Entries []logEntry // from index 1 on
-	Commit  int
-	CutOff  bool   // if set, a line separates it from the others
-	CutFrom string // the one node that it cannot reach, if any
-	Says    string // a message that matters, if any
-	To      string // the receiver of that message
-}
-
-// The roles that have a sign.
-const (
-	leader = "leads"
-	down   = "down"
-)
-
-type logEntry struct {
-	Index   int
-	Term    int // 0 in a store that has no terms
-	Content string
+// Request is what a client has asked, and what it has heard.
+type Request struct {
+	Client, Text string
+	Heard        string // "" while it waits
+	IsWrong      bool
 }
 
 // Lengths in a strip.
@@ -66,8 +59,8 @@ const (
 	captionLine = 17
 )
 
-// logStyle is the notation. Pictures of logs that are drawn by hand have a copy of it.
-const logStyle = `
+// LogStyle is the notation. Pictures of logs that are drawn by hand have a copy of it.
+const LogStyle = `
   svg { --hue: var(--note); --t1: #2f6fd0; --t2: #8745c9; --t3: #1f8a5b; --t4: #b83f8f; --t5: #a8690f; }
   @media (prefers-color-scheme: dark) { svg { --t1: #6ea6f2; --t2: #bd96ee; --t3: #3fb27f; --t4: #e07cc0; --t5: #d9a441; } }
   .t1 { --hue: var(--t1); } .t2 { --hue: var(--t2); } .t3 { --hue: var(--t3); } .t4 { --hue: var(--t4); } .t5 { --hue: var(--t5); }
@@ -75,7 +68,7 @@ const logStyle = `
   rect.committed { stroke-dasharray: none; }
 `
 
-const stripStyle = logStyle + `  text { fill: var(--ink); }
+const stripStyle = LogStyle + `  text { fill: var(--ink); }
   .name, .content, .news, .verdict, .badge { font-weight: bold; }
   .name, .content, .term, .note, .says, .badge { font-size: 12px; }
   .note { fill: var(--note); }
@@ -85,6 +78,13 @@ const stripStyle = logStyle + `  text { fill: var(--ink); }
   circle.ring { fill: none; stroke-width: 2.5; }
   .down circle { fill: none; stroke: var(--ink); stroke-dasharray: 2 3; }
   circle.badge { fill: var(--ink); fill-opacity: 1; stroke: var(--ground); }
+  rect.unsynced { fill-opacity: 0; }
+  rect.box { fill: var(--hue); fill-opacity: .18; stroke: var(--hue); stroke-width: 1.5; }
+  rect.box-pending, rect.waiting { stroke-dasharray: 4 3; }
+  rect.box-held { stroke: var(--ink); stroke-width: 3; }
+  rect.box-gone { fill-opacity: 0; stroke-width: .5; }
+  rect.panel { fill: none; stroke: var(--note); stroke-width: .7; }
+  .box-gone { text-decoration: line-through; }
   rect.untold { stroke: none; fill-opacity: .3; }
   rect.refused, rect.plain, rect.says { fill: var(--ground); fill-opacity: 1; stroke: var(--note); stroke-width: 1; }
   rect.says { stroke: var(--ink); }
@@ -102,12 +102,12 @@ const stripStyle = logStyle + `  text { fill: var(--ink); }
   .frame:target ~ .frame { visibility: hidden; }
 `
 
-// drawTall puts the frames below each other, for a phone.
-func (s strip) drawTall(w io.Writer) error { return s.draw(w, 1, tallWidth-2*margin) }
+// DrawTall puts the frames below each other, for a phone.
+func (s Strip) DrawTall(w io.Writer) error { return s.draw(w, 1, tallWidth-2*margin) }
 
-// drawWide puts the frames side by side, for a slide or a wide window. More than three take two rows.
-func (s strip) drawWide(w io.Writer) error {
-	perRow := len(s.frames)
+// DrawWide puts the frames side by side, for a slide or a wide window. More than three take two rows.
+func (s Strip) DrawWide(w io.Writer) error {
+	perRow := len(s.Frames)
 	if perRow > 3 {
 		perRow = (perRow + 1) / 2
 	}
@@ -118,14 +118,14 @@ func (s strip) drawWide(w io.Writer) error {
 }
 
 // draw writes the picture, with frames that are at least as wide as least.
-func (s strip) draw(w io.Writer, perRow int, least float64) error {
+func (s Strip) draw(w io.Writer, perRow int, least float64) error {
 	var body strings.Builder
 	var width, y float64
-	for first := 0; first < len(s.frames); first += perRow {
+	for first := 0; first < len(s.Frames); first += perRow {
 		x := float64(margin)
 		var row []cell
-		for i := first; i < min(first+perRow, len(s.frames)); i++ {
-			c := cell{strip: s, frame: s.frames[i], number: i, x: x}
+		for i := first; i < min(first+perRow, len(s.Frames)); i++ {
+			c := cell{strip: s, Frame: s.Frames[i], number: i, x: x, sent: map[diagram.Message]float64{}}
 			c.width = max(least, c.left(c.longest()+1)-x)
 			row = append(row, c)
 			x += c.width + frameGap
@@ -139,7 +139,7 @@ func (s strip) draw(w io.Writer, perRow int, least float64) error {
 	y = paragraph(&body, "note", margin, y, width-2*margin, words)
 
 	var b strings.Builder
-	begin(&b, int(width), int(y)+margin, s.title, stripStyle)
+	svg.Begin(&b, int(width), int(y)+margin, s.Title, stripStyle)
 	_, err := fmt.Fprintf(w, "%s%s</g>\n</svg>\n", &b, &body)
 	return err
 }
@@ -156,23 +156,26 @@ func drawRow(b *strings.Builder, row []cell, top float64) float64 {
 	}
 
 	level(cell.drawCaption)
+	captionEnd := y
 	level(cell.drawIndexes)
 	tops := map[string]float64{}
-	for node, n := range row[0].logs {
+	for node, n := range row[0].Logs {
 		tops[n.Name] = y
 		level(func(c cell, b *strings.Builder, y float64) float64 { return c.drawNode(b, node, y) })
 	}
+	level(func(c cell, b *strings.Builder, y float64) float64 { return c.drawPanels(b, tops, y) })
 	level(cell.drawAnswers)
+	level(cell.drawRequests)
 	level(cell.drawVerdict)
 	y += 6
 
 	for i, c := range row {
 		c.drawLinks(&drawn[i], tops)
-		fmt.Fprintf(b, `<g class="frame" id="frames-%d">`+"\n%s", c.number+1, &drawn[i])
+		fmt.Fprintf(b, `<g class="frame" id="frames-%d" data-from="%.0f" data-to="%.0f">`+"\n%s", c.number+1, captionEnd+4, y-1, &drawn[i])
 		if i > 0 {
-			stroke(b, "rule", "M%.0f %.0f V%.0f", c.x-frameGap/2, top+margin, y)
+			svg.Stroke(b, "rule", "M%.0f %.0f V%.0f", c.x-frameGap/2, top+margin, y)
 		}
-		stroke(b, "rule", "M%.0f %.0f h%.0f", c.x-frameGap/2, y, c.width+frameGap)
+		svg.Stroke(b, "rule", "M%.0f %.0f h%.0f", c.x-frameGap/2, y, c.width+frameGap)
 		b.WriteString("</g>\n")
 	}
 	return y + 2
@@ -185,12 +188,13 @@ func legend(frames string) string {
 		{"ring", "Ring: leader."},
 		{"term", "t1: term 1."},
 		{"pending", "Dashed box: not committed."},
+		{"unsynced", "Empty box: not synced."},
 		{"new", "+: new."},
 		{"struck", "Struck out: gone."},
 		{"zigzag", "Zigzag: cut off."},
 		{"link", "×: cut link."},
 	} {
-		if strings.Contains(frames, sign.class+`"`) {
+		if regexp.MustCompile(`class="([^"]* )?` + sign.class + `[ "]`).MatchString(frames) {
 			words = append(words, sign.meaning)
 		}
 	}
@@ -199,9 +203,9 @@ func legend(frames string) string {
 
 // paragraph writes words below y, in lines that fit the width. It returns the last line's y.
 func paragraph(b *strings.Builder, class string, x, y, width float64, words string) float64 {
-	for _, line := range describe.Wrap(words, int(width)/letterWidth) {
+	for _, line := range describe.Wrap(words, int(width)/svg.LetterWidth) {
 		y += captionLine
-		text(b, class, x, y, "start", line)
+		svg.Text(b, class, x, y, "start", line)
 	}
 	return y
 }

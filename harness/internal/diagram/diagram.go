@@ -1,0 +1,89 @@
+// Package diagram describes what a picture shows of a store at one moment: the nodes' logs, other
+// state as rows of boxes, and the messages under way. Package strip draws it.
+package diagram
+
+import (
+	"regexp"
+	"strings"
+)
+
+// State is a store at one moment.
+type State struct {
+	Logs     []Log     `json:",omitempty"`
+	Lanes    []Lane    `json:",omitempty"`
+	Messages []Message `json:",omitempty"`
+}
+
+// Log is a node and its log.
+type Log struct {
+	Name      string
+	Role      string  // Leader, Down, another short word, or empty
+	Term      int     // 0 in a store that has no terms
+	Compacted int     // the entries up to this index have been replaced by a snapshot
+	Entries   []Entry // all that follow those
+	Unsynced  int     // how many of the last entries are not yet synced
+	Commit    int     // the highest index that this node knows to be committed
+	CutOff    bool    // if set, a line separates it from the others
+	CutFrom   string  // the one node that it cannot reach, if any
+}
+
+// The roles that have a sign.
+const (
+	Leader = "leads"
+	Down   = "down"
+)
+
+// Last returns the index at which the log ends.
+func (l Log) Last() int { return l.Compacted + len(l.Entries) }
+
+// Entry is an entry of a log.
+type Entry struct {
+	Index   int
+	Term    int // 0 in a store that has no terms
+	Content string
+}
+
+// Lane is a named row of boxes, such as a queue or a map.
+type Lane struct {
+	Owner string // the node or process that has it, which heads its lanes; may be empty
+	Name  string
+	Boxes []Box
+}
+
+// Box is one thing in a lane.
+type Box struct {
+	Text  string
+	Note  string // a second line, which says in words what the style means
+	Style Style
+	Hue   int // 1 to 5, for things that belong together; 0 is grey
+}
+
+// Style is how a box is drawn.
+type Style string
+
+// The styles of a box. Without one, it is solid.
+const (
+	Pending Style = "pending" // dashed: it waits, or is not yet safe
+	Held    Style = "held"    // a thick border: locked or frozen
+	Gone    Style = "gone"    // struck out
+	Divider Style = "divider" // no box, but a labelled line between its neighbours
+)
+
+// Message is a message that has not yet been handled.
+type Message struct {
+	From, To string // the name of a log, or the owner of a lane
+	Text     string
+	Fate     string // such as "lost"; empty if it is under way
+}
+
+var (
+	position = regexp.MustCompile(`\b(\d+)@(\d+)\.n\d+\b`)
+	term     = regexp.MustCompile(`\b(?:term )?(\d+)\.n\d+\b`)
+)
+
+// Spell rewrites a terminal's 2@1.n1 as "entry 2 of term 1", and its 1.n1 as "term 1".
+func Spell(text string) string {
+	text = position.ReplaceAllString(text, "entry $1 of term $2")
+	text = term.ReplaceAllString(text, "term $1")
+	return strings.ReplaceAll(text, "entry entry ", "entry ")
+}

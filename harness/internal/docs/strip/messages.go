@@ -1,0 +1,71 @@
+package strip
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/svg"
+	"zeyrho/harness/internal/text/plain"
+)
+
+// drawMessages draws what a sender says. The same words to several receivers share a tag.
+func (c cell) drawMessages(b *strings.Builder, sender string, y float64) float64 {
+	var said []diagram.Message // without their receivers
+	receivers := map[diagram.Message][]string{}
+	for _, m := range c.Messages {
+		if m.From != sender {
+			continue
+		}
+		words := diagram.Message{Text: m.Text, Fate: m.Fate}
+		if receivers[words] == nil {
+			said = append(said, words)
+		}
+		if !slices.Contains(receivers[words], m.To) {
+			receivers[words] = append(receivers[words], m.To)
+		}
+	}
+
+	for _, m := range said {
+		class, head := "says", fmt.Sprintf("%s to %s", sender, strings.Join(receivers[m], ", "))
+		if m.Fate == "" {
+			for _, to := range receivers[m] {
+				c.sent[diagram.Message{From: sender, To: to, Text: m.Text}] = y + tagHeight/2 - 2
+			}
+		} else {
+			class, head = "says waiting", fmt.Sprintf("%s (%s)", head, m.Fate)
+		}
+		y = c.drawSpeech(b, class, fmt.Sprintf("%s: “%s”", head, m.Text), y)
+	}
+	return y
+}
+
+func (c cell) drawSpeech(b *strings.Builder, class, words string, y float64) float64 {
+	lines := plain.Wrap(words, int(max(c.width, tallWidth-2*margin)-gutter)/svg.LetterWidth)
+	var width float64
+	for _, line := range lines {
+		width = max(width, textWidth(line))
+	}
+	height := float64(tagHeight + (len(lines)-1)*smallLine)
+	svg.Rect(b, class, c.x+gutter, y-2, width, height)
+	writeLines(b, "says", c.x+gutter+5, y-3, "start", lines)
+	return y + height + 6
+}
+
+// drawArrows leads each message that is under way through the gutter. A receiver's row begins at tops[name].
+func (c cell) drawArrows(b *strings.Builder, tops map[string]float64) {
+	edge := c.x + gutter
+	for _, m := range c.Messages {
+		top, isDrawn := tops[m.To]
+		if m.Fate != "" || !isDrawn {
+			continue
+		}
+		from, to := c.sent[m], top+boxHeight/2
+		lane := c.x + 6
+		if to > from {
+			lane = c.x + 1
+		}
+		svg.Stroke(b, "message", "M%.0f %.0f H%.0f V%.0f H%.0f m-5 -4 l5 4 l-5 4", edge, from, lane, to, edge-1)
+	}
+}

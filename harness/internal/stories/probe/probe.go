@@ -1,0 +1,133 @@
+// Package probe builds a step's stories so that chosen functions report each call, or each line that
+// runs and the values that it computes. It edits copies, so the steps carry no hooks, and every line
+// keeps its number.
+package probe
+
+import (
+	"cmp"
+	"context"
+	_ "embed" // for the reporter
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/sys/overlay"
+	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/zoo"
+)
+
+//go:embed reporter/reporter.go
+var reporterSource string
+
+// reporterDir is where the overlay puts the reporter, for the steps to import.
+const reporterDir = "steps/internal/reporter"
+
+// Plan says what to build.
+type Plan struct {
+	Step  string         // such as "05"
+	Calls []zoo.Function // these write a tale.Call when they begin
+	Lines []zoo.Function // these write a tale.Line before each statement, and then its values
+	Edits []zoo.Edit     // changes to make first, such as the removal of a rule
+}
+
+// Program is a step's stories with their probes.
+type Program struct {
+	stories.Program
+	Sites []Site // by the number in their events
+
+	files sources
+}
+
+// Build compiles the stories that a plan asks for. The program and the changed sources go into dir.
+func Build(ctx context.Context, root, dir string, plan Plan) (*Program, error) {
+	p := &Program{files: sources{}}
+	if err := p.files.edit(root, plan.Edits); err != nil {
+		return nil, err
+	}
+	for _, f := range slices.Concat(plan.Calls, plan.Lines) {
+		p.files[f.File] = cmp.Or(p.files[f.File], f.Text)
+	}
+	probed, err := p.insertProbes(ctx, root, plan)
+	if err != nil {
+		return nil, err
+	}
+
+	probed[filepath.Join(root, reporterDir, "reporter.go")] = reporterSource
+	list, err := overlay.Write(root, dir, "", probed)
+	if err != nil {
+		return nil, err
+	}
+	p.Program, err = stories.Build(ctx, root, plan.Step, filepath.Join(dir, "stories"), "-overlay="+list)
+	return p, err
+}
+
+// insertProbes returns the text of every file that differs from the working copy.
+func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sources, error) {
+	set, parsed := token.NewFileSet(), map[string]*ast.File{}
+	for file, text := range p.files {
+		var err error
+		if parsed[file], err = parser.ParseFile(set, file, text, parser.SkipObjectResolution); err != nil {
+			return nil, err
+		}
+	}
+	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
+	if err := checkTypes(ctx, root, set, parsed, plan.Lines, info); err != nil {
+		return nil, err
+	}
+
+	in := inserter{set: set, info: info, files: p.files, insertions: map[string][]insertion{}}
+	for _, f := range plan.Calls {
+		body := declarationOf(parsed[f.File], f).Body
+		in.insert(body.Lbrace+1, fmt.Sprintf(" reporter.Call(%q);", f.Decl.Name.Name+" "+f.Location(root)))
+	}
+	for _, f := range plan.Lines {
+		in.probe(declarationOf(parsed[f.File], f).Body)
+	}
+	p.Sites = in.sites
+
+	probed := maps.Clone(p.files)
+	for file := range in.insertions {
+		in.insert(parsed[file].Name.End(), fmt.Sprintf("; import %q", "zeyrho/"+reporterDir))
+		probed[file] = in.result(file)
+	}
+	return probed, nil
+}
+
+// declarationOf finds f in its file, which may have been edited.
+func declarationOf(file *ast.File, f zoo.Function) *ast.FuncDecl {
+	for _, d := range file.Decls {
+		if d, ok := d.(*ast.FuncDecl); ok && zoo.NameOf(d) == zoo.NameOf(f.Decl) {
+			return d
+		}
+	}
+	panic("an edit has removed " + zoo.NameOf(f.Decl)) // it can change only a body
+}
+
+// Source returns f as it was built, without its probes, and the number of its first line. It must be one of the plan's functions.
+func (p *Program) Source(f zoo.Function) (text string, firstLine int) {
+	set := token.NewFileSet()
+	file, _ := parser.ParseFile(set, f.File, p.files[f.File], parser.SkipObjectResolution) // Build has parsed it
+	d := declarationOf(file, f)
+	return p.files[f.File][d.Pos()-1 : d.End()-1], set.Position(d.Pos()).Line
+}
+
+// RunAt returns the run of a line that begins with the first of the events, which must be a tale.Line.
+func (p *Program) RunAt(events []tale.Event) Run {
+	r := Run{Site: p.Sites[events[0].Site], values: map[int]string{}}
+	for _, e := range events[1:] {
+		isHere := e.Site == events[0].Site
+		if isHere && e.Kind == tale.Line {
+			break
+		}
+		if isHere && e.Kind == tale.Value {
+			r.values[e.Slot] = e.Text
+		}
+	}
+	return r
+}

@@ -1,0 +1,66 @@
+package probe
+
+import "strings"
+
+// Site is a statement, a case, or a field of a literal that reports when it runs.
+type Site struct {
+	File string
+	Line int
+
+	expression []piece // what the site computes
+	results    []piece // what comes of that; the source of each is a name, or empty
+	slots      int     // how many values it reports
+}
+
+// piece is a part of a site's source.
+type piece struct {
+	source string
+	slot   int // the value that takes its place; 0 if there is none
+}
+
+// Run is one run of a site, with the values that it has computed.
+type Run struct {
+	Site
+	values map[int]string
+}
+
+// Inputs returns the site's expression with this run's values in it, such as "1 == 2". An operand
+// that was not evaluated, or has no short form, stays as it is written. If all do, the result is "".
+func (r Run) Inputs() string {
+	var b strings.Builder
+	hasValue := false
+	for _, p := range r.expression {
+		if value := r.values[p.slot]; value != "" {
+			p.source, hasValue = value, true
+		}
+		b.WriteString(p.source)
+	}
+	if !hasValue {
+		return ""
+	}
+	return b.String()
+}
+
+// Results returns what the site has assigned, returned or decided, such as "ok = false".
+func (r Run) Results() string {
+	var all []string
+	for _, p := range r.results {
+		switch value := r.values[p.slot]; {
+		case value == "":
+		case p.source == "":
+			all = append(all, value)
+		default:
+			all = append(all, p.source+" = "+value)
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
+// String returns the inputs and the results, as in "1 == 2 → false". It is "" if the run has neither.
+func (r Run) String() string {
+	inputs, results := r.Inputs(), r.Results()
+	if inputs == "" || results == "" {
+		return inputs + results
+	}
+	return inputs + " → " + results
+}

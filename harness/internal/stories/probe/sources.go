@@ -1,0 +1,130 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"go/ast"
+	"go/build"
+	"go/format"
+	"go/importer"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/zoo"
+)
+
+// sources holds the text of some files, by absolute path.
+type sources map[string]string
+
+// edit changes the functions that the edits name.
+func (s sources) edit(root string, edits []zoo.Edit) error {
+	changed := map[string]*zoo.Function{}
+	var order []*zoo.Function
+	for _, e := range edits {
+		if changed[e.In] == nil {
+			f, err := zoo.Find(root, e.In)
+			if err != nil {
+				return fmt.Errorf("only an edit within a function can be shown: %w", err)
+			}
+			changed[e.In], order = &f, append(order, &f)
+		}
+		if err := changed[e.In].Replace(e.Old, strings.TrimSpace(e.New)); err != nil {
+			return fmt.Errorf("%s: %w", e.In, err)
+		}
+	}
+
+	// Last first, so that a change moves no function that is still to come.
+	slices.SortFunc(order, func(a, b *zoo.Function) int { return int(b.Decl.Pos() - a.Decl.Pos()) })
+	for _, f := range order {
+		if s[f.File] == "" {
+			s[f.File] = f.Text
+		}
+		text, body, name := s[f.File], f.Decl.Body, f.Decl.Name
+		// The original stays, without a name, since it may be the last to use an import.
+		original := f.Text[f.Decl.Pos()-1:name.Pos()-1] + "_" + f.Text[name.End()-1:f.Decl.End()-1]
+		s[f.File] = text[:body.Pos()-1] + f.Body + text[body.End()-1:] + "\n" + original + "\n"
+	}
+	return s.format()
+}
+
+func (s sources) format() error {
+	for file, text := range s {
+		formatted, err := format.Source([]byte(text))
+		if err != nil {
+			return fmt.Errorf("%s, once edited: %w", file, err)
+		}
+		s[file] = string(formatted)
+	}
+	return nil
+}
+
+// checkTypes fills in info for the packages of the functions. It adds their other files to parsed.
+func checkTypes(ctx context.Context, root string, set *token.FileSet, parsed map[string]*ast.File, functions []zoo.Function, info *types.Info) error {
+	var dirs []string
+	for _, f := range functions {
+		if dir := filepath.Dir(f.File); !slices.Contains(dirs, dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+	if len(dirs) == 0 {
+		return nil
+	}
+	open, err := compiledImports(ctx, root, dirs)
+	if err != nil {
+		return err
+	}
+
+	config := types.Config{Importer: importer.ForCompiler(set, "gc", open)}
+	for _, dir := range dirs {
+		files, err := parsePackage(set, parsed, dir)
+		if err == nil {
+			_, err = config.Check(dir, set, files, info)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func parsePackage(set *token.FileSet, parsed map[string]*ast.File, dir string) (files []*ast.File, err error) {
+	pkg, err := build.ImportDir(dir, 0)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range pkg.GoFiles {
+		file := filepath.Join(dir, name)
+		if parsed[file] == nil {
+			if parsed[file], err = parser.ParseFile(set, file, nil, parser.SkipObjectResolution); err != nil {
+				return nil, err
+			}
+		}
+		files = append(files, parsed[file])
+	}
+	return files, nil
+}
+
+// compiledImports returns a function that opens the compiler's description of any package that those in dirs import.
+func compiledImports(ctx context.Context, root string, dirs []string) (importer.Lookup, error) {
+	var complaint strings.Builder
+	cmd := exec.CommandContext(ctx, "go", append([]string{"list", "-export", "-deps", "-f={{.ImportPath}} {{.Export}}"}, dirs...)...)
+	cmd.Dir, cmd.Stderr = root, &complaint
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w\n%s", err, &complaint)
+	}
+
+	files := map[string]string{}
+	for line := range strings.Lines(string(out)) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		files[path] = file
+	}
+	return func(path string) (io.ReadCloser, error) { return os.Open(files[path]) }, nil
+}

@@ -1,0 +1,152 @@
+package script
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/steps/04-journal/machine"
+	"zeyrho/steps/05-replication/node"
+	"zeyrho/steps/05-replication/replication"
+)
+
+// Paint adds the nodes and their messages to a story's picture; see story.Story.Paint.
+func (w *World) Paint(s *diagram.State) {
+	for _, m := range w.Members {
+		s.Logs = append(s.Logs, m.paintLog())
+		if w.recipe.Lanes != nil {
+			s.Lanes = append(s.Lanes, w.recipe.Lanes(m)...)
+		}
+	}
+
+	add := func(fate string, messages []node.Message) {
+		for _, m := range messages {
+			if w.recipe.Hide == nil || !w.recipe.Hide(m) {
+				s.Messages = append(s.Messages, diagram.Message{From: m.From.String(), To: m.To.String(), Text: gist(m.Body), Fate: fate})
+			}
+		}
+	}
+	add("", w.InFlight)
+	for _, m := range w.Members {
+		if m.Node != nil {
+			add("held until the sync", m.out.Messages)
+			add("lost", m.lost)
+			add("not yet read", messagesIn(m.waiting))
+		}
+	}
+}
+
+// look lets an audience that takes pictures take one.
+func (w *World) look() {
+	if a, ok := w.Audience.(interface{ Look() }); ok {
+		a.Look()
+	}
+}
+
+func messagesIn(inputs []any) (messages []node.Message) {
+	for _, in := range inputs {
+		if m, ok := in.(node.Message); ok {
+			messages = append(messages, m)
+		}
+	}
+	return messages
+}
+
+// paintLog returns the node as it is drawn. While it is down, it keeps the log that it had.
+func (m *Member) paintLog() diagram.Log {
+	if m.Node == nil {
+		m.painted.Name, m.painted.Role = m.ID.String(), diagram.Down
+		return m.painted
+	}
+
+	m.painted = diagram.Log{
+		Name:      m.ID.String(),
+		Role:      m.paintedRole(),
+		Term:      termOf(m.Epoch),
+		Compacted: int(m.Log.First()) - 1,
+		Unsynced:  max(0, int(m.Log.Last().Index)-int(m.Log.Synced())),
+		Commit:    int(m.Committed),
+		CutOff:    slices.Contains(m.World.Cuts, [2]node.ID{m.ID}),
+	}
+	for _, cut := range m.World.Cuts {
+		if cut[0] == m.ID && cut[1] != 0 {
+			m.painted.CutFrom = cut[1].String()
+		}
+	}
+	entries, err := m.Log.From(m.Log.First(), 1<<20)
+	if err != nil {
+		panic(fmt.Sprintf("drawing the log of %v: %v", m.ID, err))
+	}
+	for _, e := range entries {
+		m.painted.Entries = append(m.painted.Entries, diagram.Entry{Index: int(e.Index), Term: termOf(e.Epoch), Content: contentOf(e)})
+	}
+	return m.painted
+}
+
+func (m *Member) paintedRole() string {
+	switch {
+	case m.paused:
+		return "asleep"
+	case m.Leads:
+		return diagram.Leader
+	case m.candidacy() != 0:
+		return "asks"
+	}
+	return ""
+}
+
+// termOf returns the 2 of 2.n3.
+func termOf(e node.Epoch) (term int) {
+	fmt.Sscanf(e.String(), "%d", &term) // an epoch always begins with a number
+	return term
+}
+
+// contentOf returns the value that e puts, or a word for any other entry.
+func contentOf(e node.Entry) string {
+	if len(e.Record) == 0 {
+		return "no-op"
+	}
+	r, err := machine.ReadRequest(e.Record)
+	switch {
+	case err != nil:
+		return "config"
+	case r.OpenSession:
+		return "session"
+	case strings.Trim(string(r.Command.Value), "x") == "": // the verb "fill"
+		return "other"
+	}
+	return string(r.Command.Value)
+}
+
+// gist is Message for a picture, which has less room and shows the rest.
+func gist(body any) string {
+	switch m := body.(type) {
+	case replication.Append:
+		return diagram.Spell(gistOfAppend(m))
+	case replication.Ack:
+		return diagram.Spell(gistOfAck(m))
+	}
+	return diagram.Spell(Message(body))
+}
+
+func gistOfAppend(m replication.Append) string {
+	switch n := uint64(len(m.Entries)); n {
+	case 0:
+		return fmt.Sprintf("%v: heartbeat", m.Epoch)
+	case 1:
+		return fmt.Sprintf("%v: take entry %d, if you have %v", m.Epoch, m.Prev.Index+1, m.Prev)
+	default:
+		return fmt.Sprintf("%v: take entries %d to %d, if you have %v", m.Epoch, m.Prev.Index+1, m.Prev.Index+n, m.Prev)
+	}
+}
+
+func gistOfAck(m replication.Ack) string {
+	switch {
+	case m.OK:
+		return fmt.Sprintf("I have %d", m.At.Index)
+	case m.At.Index > 0:
+		return fmt.Sprintf("no; try after %v", m.At)
+	}
+	return fmt.Sprintf("no; it is %v", m.Epoch)
+}

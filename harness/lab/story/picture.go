@@ -1,0 +1,61 @@
+package story
+
+import (
+	"os"
+	"slices"
+
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/tale"
+)
+
+// Picture is what a page shows of a store at one moment: lanes of boxes, and messages between their owners.
+type Picture = diagram.State
+
+// The parts of a picture.
+type (
+	Lane    = diagram.Lane
+	Box     = diagram.Box
+	Message = diagram.Message
+)
+
+// The styles of a box.
+const (
+	Pending = diagram.Pending
+	Held    = diagram.Held
+	Gone    = diagram.Gone
+	Divider = diagram.Divider
+)
+
+// Paint says how the store is drawn. While a page is being made, and at no other time, paint is called
+// after each move and each Show, in the goroutine that gets there. It must not wait for a lock or change the store.
+func (s *Story) Paint(paint func(*Picture)) {
+	if os.Getenv(tale.PicturesVariable) == "" {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.painters = append(s.painters, paint)
+}
+
+// Look takes a picture now; see Paint.
+func (s *Story) Look() {
+	s.mu.Lock()
+	painters := slices.Clone(s.painters)
+	s.mu.Unlock()
+	if len(painters) == 0 {
+		return
+	}
+
+	var picture Picture
+	for _, paint := range painters {
+		paint(&picture)
+	}
+	s.add(tale.Event{Kind: tale.Picture, State: &picture})
+}
+
+// direct passes a script's line about its picture on to the program that draws it.
+func (s *Story) direct(direction tale.Event) {
+	if os.Getenv(tale.PicturesVariable) != "" {
+		s.add(direction)
+	}
+}
