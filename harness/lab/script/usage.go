@@ -40,6 +40,9 @@ func (w *World) parse(s Line) (Line, error) {
 			return s, nil // the verb checks its own words
 		}
 	} else {
+		if hasShellQuotes(s.Words) {
+			return s, errors.New("keys and values have no quotes here: write each as one word")
+		}
 		s.Words = fromShell(s.Words)
 	}
 
@@ -54,6 +57,15 @@ func (w *World) parse(s Line) (Line, error) {
 		return s, fmt.Errorf("%q would not run: follow each command with ---- and an empty line", first)
 	}
 	return s.matchForm()
+}
+
+// hasShellQuotes reports whether a request is written as in the step's shell, and has quotes, which
+// that shell would remove. After "write NODE" or "read NODE", a quote is a character like any other.
+func hasShellQuotes(words []string) bool {
+	if len(words) == 0 || !slices.Contains([]string{"put", "delete", "get"}, words[0]) {
+		return false
+	}
+	return slices.ContainsFunc(words, func(word string) bool { return strings.IndexAny(word, `"'`) == 0 })
 }
 
 // fromShell rewrites a request that is written as in the step's shell.
@@ -109,7 +121,7 @@ func (s Line) matchForm() (Line, error) {
 			return s, nil
 		}
 	}
-	return s, fmt.Errorf("those words do not fit %s. Write:\n  %s\nA NODE is n1 to n%d, or leader. Keys and values have no quotes.\n%s",
+	return s, fmt.Errorf("those words do not fit %s. Write:\n  %s\nA NODE is n1 to n%d, or leader. A key or value is one word.\n%s",
 		s.Word(0), strings.Join(forms, "\n  "), len(s.Members), s.listVerbs())
 }
 
@@ -177,7 +189,7 @@ func (w *World) fits(word, pattern string) bool {
 		d, err := time.ParseDuration(word)
 		return err == nil && d >= 0
 	case strings.ToUpper(pattern): // any other name, such as KEY
-		return word != "" && !strings.ContainsAny(word[:1], `"'`)
+		return word != ""
 	}
 	return slices.Contains(strings.Split(pattern, "|"), word)
 }

@@ -14,6 +14,7 @@ var errNoLeader = errors.New("no node leads")
 
 // Do carries out a line, if it passes Check.
 func (w *World) Do(s Line) error {
+	w.reworded = nil
 	s, err := w.parse(s)
 	if err != nil {
 		return err
@@ -176,14 +177,17 @@ func (s Line) showLog(m *Member) error {
 	entries, err := m.Log.From(m.Log.First(), 1<<20)
 	for _, e := range entries {
 		s.Say("%-8v %s", e.Position, Describe(e))
+		if len(e.Record) > 0 && e.Record[0] == memberRecord {
+			s.noteRewording(fmt.Sprintf("%-8v %s\n", e.Position, e.Record[1:]))
+		}
 	}
 	return err
 }
 
-// Join carries out "join n4": one more node starts.
+// Join carries out "join n4", or plain "join": one more node starts.
 func Join(s Line, _ *Member) error {
 	next := node.ID(len(s.Members) + 1)
-	if id, err := node.ParseID(s.Word(1)); err != nil || id != next {
+	if name := s.Word(1); name != "" && name != next.String() {
 		return fmt.Errorf("the next node to join is %v", next)
 	}
 	return s.Start(s.Add(), false)
@@ -207,9 +211,6 @@ func (s Line) Begin(m *Member, in ...any) error {
 	if s.Has("unsynced") {
 		if m.paused {
 			return fmt.Errorf("%v is paused", m.ID)
-		}
-		if m.midTurn {
-			return fmt.Errorf(`%v is in the middle of a turn: end it with "sync %[1]v"`, m.ID)
 		}
 		s.Handle(m, in...)
 		m.midTurn = true

@@ -63,5 +63,10 @@ func TestAWordOrLineThatWouldNotBeUsedIsRefusedBeforeAnythingHappens(t *testing.
 
 func TestAnImpossibleMoveSaysWhy(t *testing.T) {
 	assert.ErrorContains(t, play(t, "wipe n2").Do(line("rot n2")), "is empty")
-	assert.ErrorContains(t, play(t, "put a 1 unsynced").Do(line("put b 2 unsynced")), "sync n1")
+	assert.ErrorContains(t, play(t, "pause n1").Do(line("put b 2 unsynced")), "is paused")
+}
+
+func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {
+	assert.Regexp(t, `"a" "1": done.*\n.*"b" "2": done`, play(t, "put a 1 unsynced; put b 2 unsynced; sync n1; settle").Text.String())
+	assert.Regexp(t, `^\(0 under way`, play(t, "put a 1 unsynced; put b 2 unsynced; net").Text.String())
 }

@@ -14,7 +14,7 @@ import (
 // The scripts in testdata are conversations between nodes, as in package election.
 func TestConversations(t *testing.T) {
 	scripttest.Run(t, "testdata", func(d script.Line) *script.World {
-		return script.New(d.Nodes(), script.Recipe{Usage: "cluster [nodes=NODES] [cold]\npromote NODE", Open: open, Hide: isPace})
+		return script.New(d.Nodes(), script.Recipe{Usage: "cluster [nodes=NODES] [cold]\npromote NODE [unsynced]", Open: open, Hide: isPace})
 	})
 }
 

@@ -3,6 +3,7 @@ package rebalance_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,11 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// forms are the commands that may follow groups, as regular expressions.
+// forms are the commands, as regular expressions. The options stand in alphabetical order here, and
+// in any order in a script.
 var forms = []string{
+	`groups( WORD){0,3}`,
 	`get WORD`,
 	`put GROUP WORD WORD( if=\d+)?( times=[1-9]\d*)?`,
-	`plan GROUP \d+ group=WORD from=WORD( delay=WORD)?`,
+	`plan GROUP \d+( delay=WORD)?( from=(WORD)?)?( group=WORD)?`,
 	`(freeze|copy|take|drop|done) GROUP \d+( delay=WORD)?`,
 	`arrive WORD`,
 	`finish`,
@@ -25,21 +28,27 @@ var forms = []string{
 
 // checkWords returns an error unless c would use every word and line of a command.
 func (c *conversation) checkWords(d *datadriven.TestData) error {
-	line := d.Cmd
+	words := []string{d.Cmd}
 	for _, arg := range d.CmdArgs {
-		line += " " + arg.String()
+		words = append(words, arg.String())
 	}
+	line := strings.Join(words, " ")
 	if d.Input != "" {
 		return fmt.Errorf("%q takes no further lines; put ---- and an empty line before %q", line, d.Input)
 	}
 
 	allowed := forms
 	if c.groups == nil {
-		allowed = []string{`groups( WORD){0,3}`}
+		allowed = forms[:1]
 	}
+	options := len(words)
+	for options > 1 && strings.Contains(words[options-1], "=") {
+		options--
+	}
+	slices.Sort(words[options:])
 	parts := strings.NewReplacer("WORD", `[^ =]+`, "GROUP", "("+strings.Join(c.groups, "|")+")")
 	for _, form := range allowed {
-		if regexp.MustCompile("^" + parts.Replace(form) + "$").MatchString(line) {
+		if regexp.MustCompile("^" + parts.Replace(form) + "$").MatchString(strings.Join(words, " ")) {
 			return nil
 		}
 	}
@@ -51,7 +60,8 @@ func TestAScriptHasNoUnusedWords(t *testing.T) {
 
 	c := conversation{groups: names[:2]}
 	for _, text := range []string{
-		"groups m",
+		"groups g m t x",
+		"put b if=1 nina 5",
 		"get b nina",
 		"put b nina 5 if 99",
 		"put b nina 5 times=0",
@@ -67,4 +77,55 @@ func TestAScriptHasNoUnusedWords(t *testing.T) {
 		require.NoError(t, err)
 		require.Error(t, c.checkWords(&datadriven.TestData{Cmd: cmd, CmdArgs: args, Input: input}), text)
 	}
+}
+
+// released was recorded with f0fe20bf. Readers have such files, so it must pass as it is.
+const released = `groups m t
+----
+a: the keys before "m"
+b: the keys from "m" up to "t"
+c: the keys from "t" on
+
+groups m
+----
+a: the keys before "m"
+b: the keys from "m" on
+
+put b nina 100 times=1 if=0
+----
+b: ok, entry 2, version 2
+   share       the keys from "m" on
+   keys        nina = 100, version 2
+
+plan a 1 from=p group=b
+----
+a: ok, entry 2, version 2
+   move        1, from b to a, has reached plan
+   share       the keys before "m"
+   keys        none
+
+finish
+----
+freeze of move 1 → b
+copy of move 1 → a
+take of move 1 → a
+drop of move 1 → b
+done of move 1 → a
+a: afterwards
+   move        1, from b to a, has reached done
+   share       the keys before "p"
+   keys        nina = 100, version 2
+b: afterwards
+   move        1, from b to a, has reached drop
+   share       the keys from "p" on
+   keys        none
+
+get nina
+----
+a: nina = 100, version 2
+b: ask a
+`
+
+func TestAConversationOfAnEarlierReleaseStillPasses(t *testing.T) {
+	datadriven.RunTestFromString(t, released, player())
 }

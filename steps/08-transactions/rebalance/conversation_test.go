@@ -36,12 +36,17 @@ import (
 //	go test ./steps/08-transactions/rebalance -run Conversations -rewrite
 func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata/conversations", func(t *testing.T, path string) {
-		c := &conversation{delayed: map[string]delayed{}}
-		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			require.NoError(t, c.checkWords(d), d.Pos)
-			return c.do(command{t, d})
-		})
+		datadriven.RunTest(t, path, player())
 	})
+}
+
+// player returns a function that carries out the next command of a script.
+func player() func(*testing.T, *datadriven.TestData) string {
+	c := &conversation{delayed: map[string]delayed{}}
+	return func(t *testing.T, d *datadriven.TestData) string {
+		require.NoError(t, c.checkWords(d), d.Pos)
+		return c.do(command{t, d})
+	}
 }
 
 // conversation is a store, as a script has left it.

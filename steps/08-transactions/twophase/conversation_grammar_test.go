@@ -12,7 +12,7 @@ import (
 
 var (
 	clientForm  = regexp.MustCompile(`^(bank|(get|delete) [ab] [^ =]+|put [ab] [^ =]+ [^ =]+)$`)
-	requestForm = regexp.MustCompile(`^(prepare|commit|abort|forget|hold|release) [ab] [^ =]+( primary=\w+)?( numbered)?$`)
+	requestForm = regexp.MustCompile(`^(prepare|commit|abort|forget|hold|release) [ab] [^ =]+(( primary=\S*)?( numbered)?| numbered primary=\S*)$`)
 	clauseForm  = regexp.MustCompile(`^(if \S+ \d+|put \S+ \S+)$`)
 )
 
@@ -68,4 +68,44 @@ func TestAScriptHasNoUnusedWords(t *testing.T) {
 		require.NoError(t, err)
 		require.Error(t, checkWords(&datadriven.TestData{Cmd: cmd, CmdArgs: args, Input: input}), text)
 	}
+}
+
+// released was recorded with f0fe20bf. Readers have such files, so it must pass as it is.
+const released = `bank
+----
+a: yes
+   keys   alice = 100, version 1
+   notes  none
+   locks  none
+b: yes
+   keys   zoe = 100, version 1
+   notes  none
+   locks  none
+
+prepare b T1 numbered primary=a
+put zoe 110
+----
+b: yes
+   keys   zoe = 100, version 1
+   notes  T1 prepared, primary a
+   locks  zoe exclusive, by T1
+
+get b zoe
+----
+b: wait for T1
+
+commit b T1
+----
+b: yes
+   keys   zoe = 110, version 3
+   notes  none
+   locks  none
+
+get b zoe
+----
+b: zoe = 110, version 3
+`
+
+func TestAConversationOfAnEarlierReleaseStillPasses(t *testing.T) {
+	datadriven.RunTestFromString(t, released, player(t))
 }

@@ -32,15 +32,20 @@ import (
 //	go test ./steps/08-transactions/twophase -run Conversations -rewrite
 func TestConversations(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		steady, restarted := newConversation(t), newConversation(t)
-		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			require.NoError(t, checkWords(d), d.Pos)
-			output := steady.do(d)
-			restarted.restart()
-			require.Equal(t, output, restarted.do(d), "%s: a node that starts from a snapshot must answer alike", d.Pos)
-			return output
-		})
+		datadriven.RunTest(t, path, player(t))
 	})
+}
+
+// player returns a function that carries out the next command of a script.
+func player(t *testing.T) func(*testing.T, *datadriven.TestData) string {
+	steady, restarted := newConversation(t), newConversation(t)
+	return func(t *testing.T, d *datadriven.TestData) string {
+		require.NoError(t, checkWords(d), d.Pos)
+		output := steady.do(d)
+		restarted.restart()
+		require.Equal(t, output, restarted.do(d), "%s: a node that starts from a snapshot must answer alike", d.Pos)
+		return output
+	}
 }
 
 // conversation is the groups a and b, as a script has left them.

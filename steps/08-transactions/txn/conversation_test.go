@@ -33,34 +33,73 @@ func TestTwoShellsAreAnsweredAsWritten(t *testing.T) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			text, err := saved.ReadFile(file)
 			require.NoError(t, err)
-			serializable, err := play(t.Context(), string(text), "begin")
+			heard, err := playAtBothLevels(t.Context(), string(text))
 			require.NoError(t, err)
-			snapshot, err := play(t.Context(), string(text), "begin snapshot")
-			require.NoError(t, err)
-			var heard strings.Builder
-			for i, one := range serializable {
-				if other := snapshot[i]; one != other {
-					one = "serializable: " + one + "snapshot:     " + other
-				}
-				heard.WriteString(one)
-			}
 			if *update {
-				require.NoError(t, os.WriteFile(file, []byte(heard.String()), 0o644))
+				require.NoError(t, os.WriteFile(file, []byte(heard), 0o644))
 			}
-			assert.Equal(t, string(text), heard.String())
+			assert.Equal(t, string(text), heard)
 		})
 	}
 }
 
+// released was recorded with f0fe20bf. Readers have such files, so it must pass as it is.
+const released = `A> put k 1
+ok, version 8
+B> begin
+ok, you see the store as of version 8
+B> get k
+"1", version 8
+1> help get
+get KEY
+show the value and version of a key
+The version is the number of the put that set the value: its place in the log.
+A> put k 2
+ok, version 9
+B> put j 1
+ok, when it is committed
+B> commit now
+error: it takes no arguments; usage: commit
+B> commit
+conflict: "k" is at version 9; nothing has happened
+`
+
+func TestAConversationOfAnEarlierReleaseStillPasses(t *testing.T) {
+	heard, err := playAtBothLevels(t.Context(), released)
+	require.NoError(t, err)
+	assert.Equal(t, released, heard)
+}
+
 func TestAScriptHasNoUnusedWords(t *testing.T) {
-	for _, line := range []string{"put k v", "1>put k v", "12> put k v", "1> putt k v", "1> exit", "1> put k v unless 9", "1> commit now"} {
+	for _, line := range []string{"put k v", "1>put k v", "12> put k v", "1> exit", "1> help get\n1>put k v", "1> help\n\nput k v"} {
 		_, err := play(t.Context(), line+"\n", "begin")
 		require.ErrorContains(t, err, "cannot read", line)
 	}
 }
 
+// playAtBothLevels returns text with the answers that it gets now.
+func playAtBothLevels(ctx context.Context, text string) (string, error) {
+	serializable, err := play(ctx, text, "begin")
+	if err != nil {
+		return "", err
+	}
+	snapshot, err := play(ctx, text, "begin snapshot")
+	if err != nil {
+		return "", err
+	}
+	var heard strings.Builder
+	for i, one := range serializable {
+		if other := snapshot[i]; one != other {
+			one = "serializable: " + one + "snapshot:     " + other
+		}
+		heard.WriteString(one)
+	}
+	return heard.String(), nil
+}
+
 var (
-	requestForm = regexp.MustCompile(`^\d> (get|put|delete|scan|begin|commit|abort)(\s|$)`)
+	requestForm = regexp.MustCompile(`^[!-~]> `)
+	leavesForm  = regexp.MustCompile(`^.> +(exit|quit)\s`) // nobody leaves, so it would do nothing
 	answerForm  = regexp.MustCompile(`^("|ok\b|absent\b|\d+ keys?\b|(conflict|error|serializable|snapshot):)`)
 )
 
@@ -69,14 +108,15 @@ func play(ctx context.Context, text, begin string) (heard []string, err error) {
 	store := newMemory()
 	store.last = 7 // a real node's first entries are not commands
 	desks := map[string]*txn.Desk{}
+	inHelp := false // whether the line is in the answer to "help", which may have any words
 	for line := range strings.Lines(text) {
 		switch {
 		case strings.HasPrefix(line, "#") || line == "\n":
-			heard = append(heard, line)
+			heard, inHelp = append(heard, line), false
 			continue
-		case answerForm.MatchString(line):
+		case answerForm.MatchString(line), inHelp && !strings.Contains(line[:min(len(line), 3)], ">"):
 			continue
-		case !requestForm.MatchString(line):
+		case !requestForm.MatchString(line) || leavesForm.MatchString(line):
 			return nil, fmt.Errorf("cannot read %q: a request looks like “1> get alice”, and a comment begins with #", line)
 		}
 
@@ -88,13 +128,11 @@ func play(ctx context.Context, text, begin string) (heard []string, err error) {
 		if strings.TrimSpace(typed) == "begin" {
 			typed = begin
 		}
+		inHelp = strings.HasPrefix(strings.TrimSpace(typed), "help")
 		var answer bytes.Buffer
 		// Each line gets a shell of its own, which must not take the line for a whole script.
 		person := struct{ kv.Store }{desks[who]}
 		shell.Shell{Store: person, In: strings.NewReader(typed), Out: &answer, Verbs: desks[who].Verbs()}.Run(ctx)
-		if strings.Contains(answer.String(), "; usage: ") {
-			return nil, fmt.Errorf("cannot read %q: %s", line, &answer)
-		}
 		heard = append(heard, line, answer.String())
 	}
 	return heard, nil

@@ -20,8 +20,9 @@ const Usage = `
 cluster [nodes=NODES] [acks=ACKS] [every=NUMBER] [keep=NUMBER] [space=COUNT] [cold]
     start again with new nodes; every: the bytes of log between snapshots;
     space: the bytes that fit on a disk
-join ID
+join [ID]
 add NODE ID ADDRESS [unsynced]
+add NODE ID
     one more node starts, as a learner; an operator tells NODE about it
 table|files NODE
     show the peer addresses that it knows, or the files on its disk

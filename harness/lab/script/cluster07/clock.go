@@ -56,9 +56,9 @@ func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
 
 // wait shows what happens until there is a leader of a later term.
 func wait(s script.Line, _ *script.Member) error {
-	d, err := time.ParseDuration(s.Word(1))
-	if err != nil || d > time.Minute {
-		return errors.New("wait takes at most a minute")
+	d, _ := time.ParseDuration(s.Word(1)) // the usage has checked it
+	if d > time.Minute && s.Audience != nil {
+		return errors.New("in a story, wait takes at most a minute")
 	}
 	had := s.Leader()
 	s.WithoutHeartbeats(func() {

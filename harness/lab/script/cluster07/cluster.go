@@ -36,7 +36,7 @@ elect NODE
     it is a candidate until it wins; only its requests and the votes arrive
 retire NODE [unsynced]
     it prepares to be stopped, and hands over
-join ID
+join [ID]
     one more node starts, which nobody knows yet
 add|learn|remove NODE ID [unsynced]
     an operator asks NODE to make ID a voter or a learner, or to remove it

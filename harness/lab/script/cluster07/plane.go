@@ -16,7 +16,7 @@ import (
 const planeUsage = `
 cluster [nodes=NODES] [mode=any|longest|leases] [cold]
     start again with new servers, and one more node as their control plane
-promote NODE
+promote NODE [unsynced]
     it hands over
 wait
 wait TIME

@@ -28,17 +28,10 @@ import (
 //	go test ./steps/NN-name/package -run Conversations -rewrite
 func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 	datadriven.Walk(t, dir, func(t *testing.T, path string) {
-		var w *script.World
 		text, plain := plainCopy(t, path)
+		answer := player(string(text), begin)
 		datadriven.RunTest(t, plain, func(t *testing.T, d *datadriven.TestData) string {
-			line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
-			for _, arg := range d.CmdArgs {
-				line.Words = append(line.Words, arg.String())
-			}
-			if d.Cmd == "cluster" {
-				w = begin(line)
-			}
-			came, err := do(w, line)
+			came, err := answer(d)
 			if err != nil || came != d.Expected && !d.Rewrite {
 				at, _ := filepath.Abs(path + strings.TrimPrefix(d.Pos, plain))
 				t.Error(Play(string(text), at, d.Expected, came, err))
@@ -46,6 +39,27 @@ func Run(t *testing.T, dir string, begin func(script.Line) *script.World) {
 			return came
 		})
 	})
+}
+
+// player returns a function that runs the next command of a script. The output is in the format
+// that the script was recorded in or, if it is being rewritten, in today's.
+func player(text string, begin func(script.Line) *script.World) func(*datadriven.TestData) (string, error) {
+	var w *script.World
+	inFirstFormat := script.InFirstFormat(text)
+	return func(d *datadriven.TestData) (string, error) {
+		line := script.Line{Words: []string{d.Cmd}, Input: d.Input}
+		for _, arg := range d.CmdArgs {
+			line.Words = append(line.Words, arg.String())
+		}
+		if d.Cmd == "cluster" {
+			w = begin(line)
+		}
+		came, err := do(w, line)
+		if err == nil && inFirstFormat && !d.Rewrite {
+			came = cmp.Or(w.FirstFormat(), "(nothing)\n")
+		}
+		return came, err
+	}
 }
 
 // plainCopy returns the text of a script without what its editor has added, and a file that holds
