@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/diagram"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -113,6 +114,8 @@ func contentOf(e node.Entry) string {
 		return "config"
 	case r.OpenSession:
 		return "session"
+	case r.Command.Op == kv.OpDelete:
+		return "delete"
 	case strings.Trim(string(r.Command.Value), "x") == "": // the verb "fill"
 		return "other"
 	}
