@@ -31,6 +31,7 @@ func (w *World) Paint(s *diagram.State) {
 	add("", w.InFlight)
 	for _, m := range w.Members {
 		if m.Node != nil {
+			add("", messagesIn(m.arriving))
 			add("held until the sync", m.out.Messages)
 			add("lost", m.lost)
 			add("not yet read", messagesIn(m.waiting))
