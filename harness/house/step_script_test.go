@@ -59,7 +59,7 @@ func main() {
 }
 `
 
-// storiesThatPrint stands in for the program that plays the stories. If the file "harm" exists, it fails.
+// storiesThatPrint stands in for the program that plays the stories. If the file "harm" or "doubt" exists, it fails.
 const storiesThatPrint = `package main
 
 import "os"
@@ -68,6 +68,9 @@ func main() {
 	println("the stories")
 	if _, err := os.Stat("harm"); err == nil {
 		os.Exit(1)
+	}
+	if _, err := os.Stat("doubt"); err == nil {
+		os.Exit(5)
 	}
 }
 `
@@ -133,6 +136,11 @@ func TestARedStepEndsWithItsReason(t *testing.T) {
 		assert.Equal(t, 1, status, said)
 		assert.Regexp(t, want, said)
 	}
+}
+
+func TestAStoryThatShowsNoHarmIsHandedToTheScenarios(t *testing.T) {
+	said, _ := typeInCourse(t, tinyCourse(t, map[string]string{"doubt": ""}), "sh harness/scripts/test.sh 1")
+	assert.Regexp(t, `(?s)^A story has failed.*\nthe scenarios 1 -failed-story \S+\n$`, said)
 }
 
 // flaws are what only a linter or the race detector finds.

@@ -9,27 +9,31 @@ import (
 	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/change"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/tale"
 )
 
 // Opening is how the stories with which make step-N begins have ended.
 type Opening struct {
-	Harm tale.Tale // the first that has failed, if any
+	root   string
+	step   int
+	change change.Change
 
-	step, harmed int // the step under test, and the step that Harm belongs to
-	own, earlier int // how many stories have ended well
+	failures     []failure // the most telling first
+	own, earlier int       // how many stories were played
 }
 
-// Open plays the stories of a step, up to the first harm. Before them come the earlier steps' stories about
-// packages that it imports, because a rule is best explained where it is taught. The programs are kept in dir.
-func Open(ctx context.Context, root string, step int, dir string) (Opening, error) {
-	o := Opening{step: step}
+// Open plays the stories of a step, and the earlier steps' stories about packages that it imports. It begins with
+// the steps that have changed, and stops after the first whose stories settle the matter. Otherwise the earlier step
+// comes first, because a rule is best explained where it is taught. The programs are kept in dir.
+func Open(ctx context.Context, root string, step int, dir string, c change.Change) (Opening, error) {
+	o := Opening{root: root, step: step, change: c}
 	imports, err := importsOf(ctx, root, step)
 	if err != nil {
 		return o, err
 	}
-	for n := 1; n <= step; n++ {
+	for _, n := range o.order() {
 		program, err := Build(ctx, root, number(n), filepath.Join(dir, number(n)))
 		if err != nil {
 			return o, err
@@ -41,14 +45,53 @@ func Open(ctx context.Context, root string, step int, dir string) (Opening, erro
 		if err != nil {
 			return o, err
 		}
-		if i := slices.IndexFunc(tales, tale.Tale.Failed); i >= 0 {
-			o.Harm, o.harmed = tales[i], n
+		o.add(n, tales)
+		if o.IsFinal() {
 			break
 		}
-		o.earlier, o.own = o.earlier+o.own, len(tales)
 	}
 	return o, nil
 }
+
+// order returns the steps up to the one under test, those that have changed first.
+func (o Opening) order() (steps []int) {
+	var unchanged []int
+	for n := 1; n <= o.step; n++ {
+		isInStep := func(dir string) bool { return strings.HasPrefix("./"+dir, folder(n)) }
+		if slices.ContainsFunc(o.change.Packages(), isInStep) {
+			steps = append(steps, n)
+		} else {
+			unchanged = append(unchanged, n)
+		}
+	}
+	return append(steps, unchanged...)
+}
+
+func (o *Opening) add(step int, tales []tale.Tale) {
+	if step == o.step {
+		o.own += len(tales)
+	} else {
+		o.earlier += len(tales)
+	}
+	for _, t := range tales {
+		if t.Failed() {
+			o.failures = append(o.failures, o.examine(step, t))
+		}
+	}
+	slices.SortStableFunc(o.failures, compareFailures)
+}
+
+// Told returns the story that the ending tells. It has not failed if all have ended well.
+func (o Opening) Told() tale.Tale {
+	if len(o.failures) == 0 {
+		return tale.Tale{}
+	}
+	return o.failures[0].Tale
+}
+
+// IsFinal reports whether a failed story ends the run. One that has shown no harm, and whose rule
+// is intact, leaves it to the scenarios to find some.
+func (o Opening) IsFinal() bool { return len(o.failures) > 0 && o.failures[0].weight() < undecided }
 
 func number(step int) string { return fmt.Sprintf("%02d", step) }
 
@@ -92,27 +135,4 @@ func (p Program) PlayWanted(ctx context.Context, wanted func(tale.Tale) bool) ([
 		}
 		skip = append(skip, pattern(last.Test))
 	}
-}
-
-// String returns what make step-N says, in whole lines.
-func (o Opening) String() string {
-	if !o.Harm.Failed() {
-		text := fmt.Sprintf("✓ %d stories ended well", o.own+o.earlier)
-		if o.earlier > 0 {
-			text += fmt.Sprintf(", %d from earlier steps", o.earlier)
-		}
-		return text + fmt.Sprintf(". To watch one: make trace-%d\n", o.step)
-	}
-
-	text := fmt.Sprintf("‼ Step %02d is broken: a story ends in harm.\n", o.step)
-	if o.harmed != o.step {
-		text += fmt.Sprintf("  It is a story of step %02d, whose code step %02d uses.\n", o.harmed, o.step)
-	}
-	text += "\n" + o.Harm.Tell()
-	if o.Harm.Name == "" {
-		text += fmt.Sprintf("again: go test %s/stories\n", folder(o.harmed))
-	} else {
-		text += fmt.Sprintf("again: make trace-%d STORY=%s\n", o.harmed, o.Harm.Name)
-	}
-	return text + fmt.Sprintf("\nThe scenarios and the Go tests have not run. To run them all the same:\n  go run ./harness step -tests %d\n", o.step)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/change"
 	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/zoo"
 )
@@ -33,7 +34,7 @@ func TestAnOpeningTellsWhatGoesWrongInTheCodeThatItsStepUses(t *testing.T) {
 	programs := t.TempDir()
 	for i, c := range cases {
 		t.Setenv(zoo.Variable, bugs[i].ID)
-		opening, err := stories.Open(t.Context(), root, c.step, programs)
+		opening, err := stories.Open(t.Context(), root, c.step, programs, change.Change{})
 		require.NoError(t, err)
 		assert.Regexp(t, c.want, opening.String(), c.code)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"zeyrho/harness/exercise"
+	"zeyrho/harness/internal/change"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/internal/sys/testdir"
@@ -63,9 +64,9 @@ func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 
 			for i, bug := range bugs {
 				t.Setenv(zoo.Variable, bug.ID)
-				opening, err := stories.Open(t.Context(), root, step, programs)
+				opening, err := stories.Open(t.Context(), root, step, programs, change.Change{})
 				require.NoError(t, err)
-				assert.Equal(t, quotes[i][2], opening.Harm.Name, "%s", opening)
+				assert.Equal(t, quotes[i][2], opening.Told().Name, "%s", opening)
 
 				changed, err := zoo.Find(root, bug.Edits[0].In)
 				require.NoError(t, err)

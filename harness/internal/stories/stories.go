@@ -148,11 +148,14 @@ func failureIn(lastWords string, stalled stall.Kind) tale.Event {
 		e.Text = "The store " + stalled.Describe(lastWords) + "."
 	case deadlock.MatchString(lastWords):
 		e.Text = "The store " + culprit.Blocked(lastWords) + "."
+	case strings.Contains(lastWords, "panic: "+tale.Needs):
+		e.Text, e.OfStory = "The story breaks off.\n"+strings.TrimPrefix(crash.FindStringSubmatch(lastWords)[1], "panic: "), true
 	case crash.MatchString(lastWords):
 		e.Text = "The store crashes" + culprit.Crashed(lastWords) + ":\n" + crash.FindStringSubmatch(lastWords)[1]
 	default:
 		lines := slices.Collect(strings.Lines(verdict.ReplaceAllString(lastWords, "")))
 		e.Text = "The story breaks off.\n" + strings.Join(lines[:min(len(lines), maxLines)], "")
+		e.OfStory = true
 	}
 	return e
 }

@@ -45,6 +45,8 @@ type Event struct {
 	State *diagram.State `json:",omitempty"` // only with Picture
 	Site  int            `json:",omitempty"` // the place in the code, with Line and Value; see package probe
 	Slot  int            `json:",omitempty"` // which of the site's values this is
+
+	OfStory bool `json:",omitempty"` // with Failure: the story gave up, and the store neither crashed nor hung
 }
 
 // Kind says what an event's Text is.
@@ -60,6 +62,7 @@ const (
 	Right      Kind = "right"      // what Client should have heard, and did
 	Wrong      Kind = "wrong"      // what Client should have heard, and did not
 	Impossible Kind = "impossible" // why a move could not be made; the story goes on
+	Stopped    Kind = "stopped"    // why a node ended or did not start, although no move made it
 	Misread    Kind = "misread"    // why a line of a script was refused; the story ends
 	Failure    Kind = "failure"    // a panic, a hang, or a test that failed in another way
 	Ended      Kind = "ended"
@@ -75,6 +78,9 @@ const (
 	Line  Kind = "line"  // a line begins to run
 	Value Kind = "value" // a value that the line has computed
 )
+
+// Needs begins the panic of a story that does not find what it needs in the store.
+const Needs = "this story needs"
 
 // Separator precedes each event, as in a JSON text sequence (RFC 7464).
 const Separator = "\x1e"

@@ -24,7 +24,15 @@ func (t Tale) Lesson() string {
 	if t.About.Rule == "" { // a story that a reader has saved
 		return ""
 	}
-	return wrap("rule:  ", t.About.Rule) + "read:  " + t.About.Read + "\n"
+	if t.About.Read == "" {
+		return Part("rule", t.About.Rule)
+	}
+	return Part("rule", t.About.Rule) + "read:  " + t.About.Read + "\n"
+}
+
+// Part returns a labelled part of what follows a story, in whole lines.
+func Part(name, text string) string {
+	return wrap(fmt.Sprintf("%-7s", name+":"), plain.Printable(text))
 }
 
 // Text puts events into words.
@@ -42,7 +50,7 @@ func (e Event) String() string {
 	case Narration:
 		return wrap("", e.Text)
 	case Move:
-		return "> " + plain.Printable(shortened(e.Text)) + "\n"
+		return "> " + plain.Printable(e.Text) + "\n"
 	case Detail:
 		return indent("  ", e.Text)
 	case Print:
@@ -58,15 +66,6 @@ func (e Event) String() string {
 		return wrap("✗ ", first) + indent("  ", rest)
 	}
 	return ""
-}
-
-// shortened returns a move, or its beginning if nobody would read it all.
-func shortened(move string) string {
-	const maxBytes = 400
-	if len(move) <= maxBytes {
-		return move
-	}
-	return fmt.Sprintf("%.60s… (%d bytes)", move, len(move))
 }
 
 // gist returns what was heard, without details if the right answers have none.

@@ -47,7 +47,7 @@ type Story struct {
 }
 
 // noAnswer is what a client has heard while it waits.
-const noAnswer = "no answer"
+const noAnswer = tale.NoAnswer
 
 var wordBreak = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
@@ -133,7 +133,6 @@ func (s *Story) Move(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	client, _ := tale.SplitRequest(text)
 	s.add(tale.Event{Kind: tale.Move, Client: client, Text: text})
-	s.Look()
 }
 
 // Show notes something inside the store. It is never judged.
@@ -146,6 +145,11 @@ func (s *Story) Show(format string, args ...any) {
 func (s *Story) Turn(node string) {
 	s.Look()
 	s.add(tale.Event{Kind: tale.Turn, Text: node})
+}
+
+// Stopped notes why a node has ended or does not start, although no move made it.
+func (s *Story) Stopped(node string, reason error) {
+	s.add(tale.Event{Kind: tale.Stopped, Text: fmt.Sprintf("%s is down: %v", node, reason)})
 }
 
 // Answer notes the answer to a client's latest request.

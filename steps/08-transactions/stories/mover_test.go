@@ -29,7 +29,10 @@ func (w *world) carryOn(verb string) error {
 		return errors.New("no move is planned")
 	}
 	if verb == "finish" {
-		return rebalance.Finish(m, w.sendPhase)
+		if err := rebalance.Finish(m, w.sendPhase); err != nil {
+			w.story.Show("the mover gives up: %v", err)
+		}
+		return nil
 	}
 	phase := rebalance.Step(verb)
 	_ = w.sendPhase(m.Where(phase), rebalance.Request{Move: m.Number(), Do: phase}) // it shows any refusal

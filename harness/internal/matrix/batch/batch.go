@@ -113,9 +113,9 @@ type Batch struct {
 	Keep     string // the directory for every history; "" means that only surprises are kept, in .build/runs
 	Suffix   string // is added to the name of a history, so that an earlier one is not overwritten
 
-	// Impatient is for somebody who needs only one failure. The first hang ends the batch, whose other
-	// jobs may then have no run. And after a violation, no undecided run is repeated.
-	Impatient bool
+	// Enough is for somebody who needs only one failure. The first run that it accepts ends the batch, whose
+	// other jobs may then have no run. If it is not nil, no undecided run is repeated after a violation.
+	Enough func(Run) bool
 
 	done atomic.Int64
 }
@@ -125,7 +125,7 @@ func (b *Batch) Run(ctx context.Context, jobs []Job) ([]Run, error) {
 	defer b.Progress.Clear()
 	runs, err := b.sideBySide(ctx, jobs)
 	for i := 0; i < len(runs) && err == nil; i++ {
-		if b.Impatient && result.Status(Cells(runs)) == cmdline.ExitViolation {
+		if b.Enough != nil && result.Status(Cells(runs)) == cmdline.ExitViolation {
 			break
 		}
 		runs[i], err = b.repeatIfUndecided(ctx, runs[i])
@@ -139,8 +139,7 @@ func (b *Batch) repeatIfUndecided(ctx context.Context, first Run) (counts Run, e
 		if isFirst {
 			return first
 		}
-		b.Progress.Show(int(b.done.Load()), fmt.Sprintf("%s × %s once more, alone", first.Scenario, first.Column))
-		r, err = b.runJob(ctx, first.Job, b.Suffix+"-again")
+		r, err = b.Repeat(ctx, first.Job)
 		return r
 	}
 	counts, setAside := rig.JoinAttempts(attempt, func(r Run) string {
@@ -153,6 +152,12 @@ func (b *Batch) repeatIfUndecided(ctx context.Context, first Run) (counts Run, e
 		counts.Undecided = fmt.Sprintf("%s: %s (%s)", r.Checker, r.Reason, r.History)
 	}
 	return counts, err
+}
+
+// Repeat runs a job once more, alone.
+func (b *Batch) Repeat(ctx context.Context, j Job) (Run, error) {
+	b.Progress.Show(int(b.done.Load()), fmt.Sprintf("%s × %s once more, alone", j.Scenario, j.Cell.Column))
+	return b.runJob(ctx, j, b.Suffix+"-again")
 }
 
 // sideBySide runs the jobs, as many at a time as the machine can take: many of them mostly wait.
@@ -169,20 +174,20 @@ func (b *Batch) sideBySide(ctx context.Context, jobs []Job) ([]Run, error) {
 				defer b.done.Add(1)
 			}
 			runs[i], err = b.runJob(ctx, j, b.Suffix)
-			if err == nil && b.Impatient && runs[i].Hangs() {
-				return errHang
+			if err == nil && b.Enough != nil && b.Enough(runs[i]) {
+				return errEnough
 			}
 			return err
 		})
 	}
-	if err := group.Wait(); !errors.Is(err, errHang) {
+	if err := group.Wait(); !errors.Is(err, errEnough) {
 		return runs, err
 	}
 	return slices.DeleteFunc(runs, func(r Run) bool { return r.Scenario == "" }), nil
 }
 
-// errHang ends the other jobs of an impatient batch.
-var errHang = errors.New("a program hangs")
+// errEnough ends the other jobs of a batch.
+var errEnough = errors.New("one failure is enough")
 
 // runJob runs one cell with one seed and keeps its history if it is wanted.
 func (b *Batch) runJob(ctx context.Context, j Job, suffix string) (Run, error) {

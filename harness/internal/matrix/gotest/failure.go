@@ -36,6 +36,22 @@ func (f Failure) Command() string {
 	return command
 }
 
+// Accept returns the command that records a package's transcripts again, or "" if the test
+// compares no transcript, or did not get to its end.
+func (f Failure) Accept() string {
+	switch {
+	case f.Subtest == "" || brokeOff.MatchString(f.Message):
+		return ""
+	case f.Test == "TestConversations":
+		return "go test ./" + f.Dir + " -run Conversations -rewrite"
+	case strings.HasSuffix(f.Test, "AsWritten"):
+		return "go test ./" + f.Dir + " -run AsWritten -update"
+	}
+	return ""
+}
+
+var brokeOff = regexp.MustCompile(`panic: |fatal error: |(?m)^and then: `)
+
 // The places in a name at which a word ends.
 var (
 	beforeWord     = regexp.MustCompile(`[A-Z][a-z]+|\d+`)

@@ -66,6 +66,9 @@ func find(name string) Guarantee {
 	return Guarantee{Kind: Misbehaviour, Rule: fmt.Sprintf("The checker “%s” finds nothing wrong.", name)}
 }
 
+// OfRace returns the guarantee that a data race breaks.
+func OfRace() Guarantee { return find("goroutines") }
+
 // Section returns the place to read about g, if it broke in that scenario and column: the scenario's own section,
 // or g's section in the latest chapter that the reader has reached.
 func (g Guarantee) Section(scenario, column string) string {

@@ -2,30 +2,65 @@ package steptest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix/batch"
-	"zeyrho/harness/internal/matrix/gotest"
 	"zeyrho/harness/internal/matrix/guarantee"
 	"zeyrho/harness/internal/matrix/result"
 )
 
-// writeEnding prints the verdict. In a red run, that is the story of one failure.
+// writeEnding prints the verdict. In a red run, that is the reader's change and the story of one failure.
 func (t *tester) writeEnding() {
 	t.writeFindings()
 	fmt.Fprintln(t.out)
 	findings := t.findings()
+	isBroken := len(findings) > 0 && t.isProven(findings[0])
+	if t.failedStory != nil && !isBroken && !t.stopped {
+		fmt.Fprintf(t.out, "%s\n%s\n", t.failedStory, noHarm)
+		return
+	}
+
+	if t.status() != cmdline.ExitOK || len(t.change.Packages()) > 0 {
+		fmt.Fprint(t.out, t.change)
+	}
 	switch {
-	case len(findings) > 0:
+	case isBroken:
 		t.tellFinding(findings[0])
 	case len(t.failures) > 0:
-		t.tellGoTest(t.failures[0])
+		t.tellGoTest(t.nearestFailure())
+	case len(findings) > 0:
+		t.tellDoubt(findings[0])
 	default:
 		t.tellWorst(result.Worst(batch.Cells(t.runs)))
 	}
-	if t.unfinished {
-		fmt.Fprintln(t.out, "\nThat has ended the run. The other scenarios and tests wait until it is fixed.")
+	if t.stopped {
+		t.writeLeftOut()
+	}
+}
+
+const noHarm = "No scenario has shown that a client is hurt."
+
+// isProven reports whether f is the store's doing.
+func (t *tester) isProven(f finding) bool {
+	return !f.mayBeTheMachine() || t.hasRecurred(f) && !t.change.IsUntouched()
+}
+
+// writeLeftOut says what has not run, and how to run it.
+func (t *tester) writeLeftOut() {
+	var what, commands []string
+	if all := len(slices.Concat(t.jobs())); len(t.runs) < all {
+		what = append(what, fmt.Sprintf("%d of %d cells", all-len(t.runs), all))
+		commands = append(commands, "go run ./harness matrix -steps "+strings.TrimPrefix(t.step, "0"))
+	}
+	if t.withTests && len(t.goTests) == 0 {
+		what = append(what, "the Go tests")
+		commands = append(commands, "go test ./steps/"+feature.Dir(t.step)+"/...")
+	}
+	if len(what) > 0 {
+		fmt.Fprintf(t.out, "\nNot run: %s. To run them:\n  %s\n", strings.Join(what, ", and "), strings.Join(commands, "; "))
 	}
 }
 
@@ -49,30 +84,59 @@ func (t *tester) tellWorst(worst result.Cell) {
 
 func (t *tester) tellFinding(f finding) {
 	t.marked(result.Unexpected, "Step %s is broken.", t.step)
-	t.part("guarantee", f.Rule, 3)
-	t.part("without it", f.Harm, 3)
-	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 4)
+	t.part("guarantee", f.Rule, 2)
+	t.part("without it", f.Harm, 2)
+	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 3)
+	isSequel := false
 	switch {
 	case isHarm(f):
-		t.part("client saw", f.Incident, 7)
+		t.part("client saw", f.Incident, 6)
 	case f.Kind == guarantee.Invariant:
-		t.part("invariant", f.Name+": "+f.Incident, 7)
-		t.part("client saw", "No wrong answer yet: an invariant breaks before the harm is done.", 3)
-	default:
-		t.part("happened", f.Incident, 7)
-	}
-
-	explains := f
-	if inner, ok := t.innerFinding(f); ok {
-		t.part("inside", inner.Incident, 3)
-		if inner.Kind == guarantee.Invariant {
-			explains = inner
+		t.part("invariant", f.Name+": "+f.Incident, 4)
+		harm, isHurt := t.harmAfter(f)
+		if !isHurt {
+			harm.Incident = "No wrong answer yet: an invariant breaks before the harm is done."
 		}
+		t.part("client saw", harm.Incident, 4)
+		isSequel = harm.isSequel
+	default:
+		t.part("happened", f.Incident, 6)
 	}
-	t.verbatim("read", explains.Section(f.run.Scenario, f.run.Column))
+	if crash, ok := t.crashBeside(f); ok {
+		t.part("inside", crash.Incident, 3)
+	}
+	t.writeLink(t.leads()[f.run.Scenario].function, f.Section(f.run.Scenario, f.run.Column))
+	t.writeReplay(f, isSequel)
+}
 
+// crashBeside returns a crash in the cell of f, unless f explains itself.
+func (t *tester) crashBeside(f finding) (finding, bool) {
+	crashes := where(findingsOf([]batch.Run{f.run}, false), func(other finding) bool { return other.Kind == guarantee.Crash })
+	if len(crashes) == 0 || f.Kind == guarantee.Crash || f.Kind == guarantee.Invariant {
+		return finding{}, false
+	}
+	return crashes[0], true
+}
+
+// tellDoubt tells a finding that a busy machine may have caused.
+func (t *tester) tellDoubt(f finding) {
+	t.marked(result.Inconclusive, "A scenario failed, but the machine may have been too busy: %s", f.run.Scenario)
+	t.part("happened", f.Incident, 6)
+	switch {
+	case t.hasRecurred(f):
+		t.part("alone", "It failed again. Try when the machine is quiet. If it still fails, the fault is ours.", 2)
+	case slices.ContainsFunc(t.repeats, isSurprise):
+		t.part("alone", "It did not pass either, for another reason.", 2)
+	default:
+		t.part("alone", "It passed. So either the machine was busy, or the fault is rare.", 2)
+	}
+	t.verbatim("history", f.run.History)
+	t.writeReplay(f, false)
+}
+
+func (t *tester) writeReplay(f finding, keepGoing bool) {
 	again := t.replay(f.run.Cell)
-	if f.isSequel {
+	if keepGoing {
 		again += " -keep-going"
 	}
 	t.verbatim("again", again)
@@ -81,47 +145,14 @@ func (t *tester) tellFinding(f finding) {
 	}
 }
 
-// innerFinding returns a crash or a broken invariant in the cell of f, other than f.
-func (t *tester) innerFinding(f finding) (finding, bool) {
-	for _, other := range t.findings() {
-		isInner := other.Kind == guarantee.Crash || other.Kind == guarantee.Invariant
-		if isInner && other.Kind != f.Kind && other.run.Replay() == f.run.Replay() {
-			return other, true
-		}
+// writeLink links the section that teaches the changed function nearest to function. If no
+// page does, it links otherwise, unless that is "".
+func (t *tester) writeLink(function, otherwise string) {
+	if sections := t.change.Sections(function); len(sections) > 0 {
+		t.verbatim("read", sections[0])
+	} else if otherwise != "" {
+		t.verbatim("read", otherwise)
 	}
-	return finding{}, false
-}
-
-func (t *tester) tellGoTest(f gotest.Failure) {
-	if t.unfinished {
-		t.marked(result.Unexpected, "Step %s is broken: a Go test hangs.", t.step)
-	} else {
-		t.marked(result.Unexpected, "Step %s is broken. No scenario shows it, but a Go test does.", t.step)
-	}
-	t.part("it checks", f.Sentence(), 3)
-	t.part("it says", f.Message, 12)
-	if g, ok := t.atStake(f); ok {
-		t.part("at stake", g.Harm, 3)
-		t.verbatim("read", g.Section("", t.step))
-	} else {
-		t.verbatim("read", "docs/inside/"+feature.Dir(t.step)+".md")
-	}
-	if t.flags.Full {
-		t.verbatim("again", "FULL=1 "+f.Command())
-	} else {
-		t.verbatim("again", f.Command())
-	}
-}
-
-// atStake returns the guarantee that a Go test helps to keep, if that is known.
-func (t *tester) atStake(f gotest.Failure) (guarantee.Guarantee, bool) {
-	switch {
-	case t.unfinished:
-		return guarantee.Guarantee{}, false
-	case f.IsRace():
-		return guarantee.OfRace(), true
-	}
-	return guarantee.OfPackage(f.Dir)
 }
 
 // replay returns the command that repeats a cell.

@@ -22,7 +22,7 @@ var byExample = []string{"durability", "linearizability", "seen writes", "sessio
 // evidence returns what the clients of a run saw, for a finding with that reason.
 func evidence(r batch.Run, f check.Finding, reason string) string {
 	const maxOps = 3
-	ops := where(r.Cited, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
+	ops := citedBy(r, f)
 	hasManyKeys := func(op history.Op) bool { return op.Kind == history.Scan || op.Kind == history.Txn }
 	if len(ops) < 2 || len(ops) > maxOps || !slices.Contains(byExample, f.Checker) || slices.ContainsFunc(ops, hasManyKeys) {
 		return shortened(reason)
@@ -45,6 +45,15 @@ func evidence(r batch.Run, f check.Finding, reason string) string {
 		lines = append(lines, "("+m[1]+")")
 	}
 	return strings.Join(lines, "\n")
+}
+
+func citedBy(r batch.Run, f check.Finding) []history.Op {
+	return where(r.Cited, func(op history.Op) bool { return slices.Contains(f.Ops, op.ID) })
+}
+
+// keysOf counts the keys of the operations that show a finding.
+func keysOf(r batch.Run, f check.Finding) int {
+	return len(groupBy(citedBy(r, f), func(op history.Op) string { return op.Key }))
 }
 
 // tellOp returns a request and its answer.

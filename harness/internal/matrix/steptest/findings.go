@@ -23,6 +23,7 @@ type finding struct {
 	run      batch.Run
 	isSequel bool // the run went on past a broken invariant
 	isHang   bool
+	keys     int // how many keys its evidence is about
 }
 
 func findingsOf(runs []batch.Run, areSequels bool) (all []finding) {
@@ -31,29 +32,53 @@ func findingsOf(runs []batch.Run, areSequels bool) (all []finding) {
 			if f.Verdict == check.Violation && f.Checker != r.Job.Cell.Checker {
 				breach := guarantee.Of(f)
 				breach.Incident = evidence(r, f, breach.Incident)
-				all = append(all, finding{breach, r, areSequels, matrix.IsHang(f)})
+				all = append(all, finding{breach, r, areSequels, matrix.IsHang(f), keysOf(r, f)})
 			}
 		}
 	}
 	return all
 }
 
-// findings returns all findings, the most telling first. A hang explains all others. Within one kind, a run
-// that can be repeated exactly is best. And a scenario that must pass comes before one that has a planned failure too,
-// whose question is about something else.
+// findings returns the findings of the runs, the most telling first. A hang explains all others, and a broken
+// invariant names a cause, where a wrong answer names only an effect. Then comes what is nearest to the change.
+// Within one kind, a run that can be repeated exactly is best. A scenario that must pass comes before one that has
+// a planned failure too, whose question is about something else. And evidence about one key is easiest to follow.
 func (t *tester) findings() []finding {
-	// The harness's operator may falter after a breach, so a sequel proves only wrong answers.
-	harms := where(findingsOf(t.sequels, true), isHarm)
-	all := append(findingsOf(t.runs, false), harms...)
+	all, leads := findingsOf(t.runs, false), t.leads()
 	slices.SortStableFunc(all, func(a, b finding) int {
 		return cmp.Or(
 			trueFirst(a.isHang, b.isHang),
+			trueFirst(!a.mayBeTheMachine(), !b.mayBeTheMachine()),
+			trueFirst(a.Kind == guarantee.Invariant, b.Kind == guarantee.Invariant),
+			cmp.Compare(leads[b.run.Scenario].nearness, leads[a.run.Scenario].nearness),
 			cmp.Compare(a.Kind, b.Kind),
 			trueFirst(a.run.Job.Cell.Repeats(), b.run.Job.Cell.Repeats()),
 			cmp.Compare(a.run.FixedBy, b.run.FixedBy),
+			cmp.Compare(a.keys, b.keys),
 		)
 	})
 	return all
+}
+
+// mayBeTheMachine reports whether a busy machine can cause f: time was real, and nobody saw a wrong answer or a crash.
+func (f finding) mayBeTheMachine() bool {
+	return !f.run.Job.Cell.Repeats() && (f.Kind == guarantee.Delay || f.Kind == guarantee.Misbehaviour)
+}
+
+// confirm repeats the run of the most telling finding, alone, if the machine may have caused it.
+func (t *tester) confirm(ctx context.Context, repeat func(context.Context, batch.Job) (batch.Run, error)) error {
+	findings := t.findings()
+	if len(findings) == 0 || !findings[0].mayBeTheMachine() {
+		return nil
+	}
+	r, err := repeat(ctx, findings[0].run.Job)
+	t.repeats = append(t.repeats, r)
+	return err
+}
+
+// hasRecurred reports whether f has shown again when its scenario ran alone.
+func (t *tester) hasRecurred(f finding) bool {
+	return slices.ContainsFunc(findingsOf(t.repeats, false), func(again finding) bool { return again.Name == f.Name })
 }
 
 func trueFirst(a, b bool) int {
@@ -71,19 +96,27 @@ func isHarm(f finding) bool { return f.Kind <= guarantee.WrongAnswer }
 // searchTime bounds seekHarm: a cluster whose invariants are broken may never come to rest.
 const searchTime = time.Minute
 
-// seekHarm repeats the simulated runs that an invariant has ended, to see what clients suffer. It stops
-// early if one has lost data. execute must let a run keep going.
+// seekHarm repeats the simulated run of the most telling finding, if an invariant has ended it, to see
+// what clients suffer. execute must let a run keep going.
 func (t *tester) seekHarm(ctx context.Context, execute func(context.Context, string, matrix.Cell, uint64) rig.Outcome) {
+	findings := t.findings()
+	if len(findings) == 0 || findings[0].Kind != guarantee.Invariant || findings[0].run.Job.Cell.World != matrix.Sim {
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, searchTime)
 	defer cancel()
-	for _, f := range t.findings() {
-		if ctx.Err() != nil || t.findings()[0].Kind == guarantee.LostData {
-			return
-		}
-		if j := f.run.Job; f.Kind == guarantee.Invariant && j.Cell.World == matrix.Sim {
-			t.sequels = append(t.sequels, batch.Judged(j, execute(ctx, j.Scenario, j.Cell, j.Seed)))
-		}
+	j := findings[0].run.Job
+	t.sequels = append(t.sequels, batch.Judged(j, execute(ctx, j.Scenario, j.Cell, j.Seed)))
+}
+
+// harmAfter returns the worst that a client saw in the run of f, or in its sequel. The harness's operator
+// may falter after a breach, so only wrong answers count.
+func (t *tester) harmAfter(f finding) (finding, bool) {
+	harms := where(slices.Concat(findingsOf([]batch.Run{f.run}, false), findingsOf(t.sequels, true)), isHarm)
+	if len(harms) == 0 {
+		return finding{}, false
 	}
+	return slices.MinFunc(harms, func(a, b finding) int { return cmp.Compare(a.Kind, b.Kind) }), true
 }
 
 // writeFindings names each finding once, with the number of scenarios that showed it.

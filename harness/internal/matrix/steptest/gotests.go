@@ -63,7 +63,7 @@ func (t *tester) runGoTests(ctx context.Context, bar *progress.Bar) error {
 		t.addGoTests(o, how)
 		return err
 	}
-	if err := test(""); err != nil || t.unfinished || t.step != raceStep {
+	if err := test(""); err != nil || t.stopped || t.step != raceStep {
 		return err
 	}
 
@@ -121,7 +121,7 @@ func (t *tester) buildWithRace(ctx context.Context) error {
 func (t *tester) addGoTests(o gotest.Outcome, how string) {
 	t.goTests = append(t.goTests, goTests{o, how})
 	t.failures = slices.Concat(o.Failures, t.failures) // a race explains what has failed without the detector
-	t.unfinished = o.Hung
+	t.stopped = o.Hung
 }
 
 // writeGoTests sums up each run of go test.

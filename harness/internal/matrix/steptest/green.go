@@ -67,7 +67,8 @@ func (t *tester) locate(function string) string {
 }
 
 // writeOthers prints a line for each scenario that broke as planned, and one for all that passed.
-func (t *tester) writeOthers(others []batch.Run) {
+func (t *tester) writeOthers() {
+	others := inCatalogOrder(where(t.runs, func(r batch.Run) bool { return !t.isLesson(placeOf(r)) }))
 	var later, weaker []string
 	passed := 0
 	for _, runs := range groupBy(others, scenarioOf) {

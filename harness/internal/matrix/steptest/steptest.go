@@ -1,7 +1,8 @@
 // Package steptest answers: what did a step fix, and if somebody has broken it, who got hurt?
 //
 // It is the verb step, and all of make step-N that follows the stories. A green run shows the step's lessons (lessons.go,
-// green.go). A red run lists each finding once (findings.go) and ends with one of them in full (ending.go).
+// green.go). After a change, the nearest scenarios run first (order.go), and the first harm ends the run. A red run lists
+// each finding once (findings.go) and ends with one failure in full (ending.go).
 // However much is broken, the output has at most 120 lines, and the ending is within the last 25.
 package steptest
 
@@ -14,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 
+	"zeyrho/harness/internal/change"
 	"zeyrho/harness/internal/cmdline"
 	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/matrix"
@@ -29,7 +31,7 @@ import (
 const help = `Give it the number of a step, as in: go run ./harness step 4
 It runs the scenarios that the step fixed, on it and on the step before, and
 then the rest of the step's column. make step-4 plays the stories first,
-and adds -tests.`
+and adds -tests. If you have changed the step, the first harm ends the run.`
 
 // Run runs the verb and returns its exit status.
 func Run(ctx context.Context, args []string) (int, error) {
@@ -38,7 +40,8 @@ func Run(ctx context.Context, args []string) (int, error) {
 	t.flags.Register(fs)
 	fs.BoolVar(&t.withTests, "tests", false, "also run the step's Go tests")
 	fs.BoolVar(&t.withStories, "stories", true, "count the step's stories among its Go tests")
-	surprises := fs.String("surprises", "", "also name each cell that is not as expected in this `file`")
+	surprises := fs.String("surprises", "", "go on after harm, and name each cell that is not as expected in this `file`")
+	story := fs.String("failed-story", "", "end with the text of this `file`, unless a scenario finds harm")
 	operands, err := cmdline.ParseOperands(fs, args)
 	if err != nil {
 		return cmdline.ExitUsage, err
@@ -49,6 +52,12 @@ func Run(ctx context.Context, args []string) (int, error) {
 	if err := t.flags.Check(); err != nil {
 		return cmdline.ExitUsage, err
 	}
+	if *story != "" {
+		if t.failedStory, err = os.ReadFile(*story); err != nil {
+			return cmdline.ExitUsage, err
+		}
+	}
+	t.wantsAll = *surprises != ""
 	if err := t.run(ctx); err != nil {
 		return cmdline.ExitUsage, err
 	}
@@ -76,39 +85,48 @@ type tester struct {
 	flags       batch.Flags
 	withTests   bool
 	withStories bool
+	wantsAll    bool   // harm does not end the run
+	failedStory []byte // the ending of a story that has failed without showing harm
 	root        string // the repository
+	change      change.Change
 	out         io.Writer
 
-	runs       []batch.Run
-	sequels    []batch.Run // runs that were repeated past a broken invariant
-	goTests    []goTests
-	failures   []gotest.Failure
-	noRace     error // why the race detector does not work, if it was wanted
-	unfinished bool  // a hang has ended the run
+	runs     []batch.Run
+	sequels  []batch.Run // runs that were repeated past a broken invariant
+	repeats  []batch.Run // runs that were repeated alone, because the machine may have caused their failure
+	goTests  []goTests
+	failures []gotest.Failure
+	noRace   error // why the race detector does not work, if it was wanted
+	stopped  bool  // a hang or harm has ended the run
 }
 
 func (t *tester) run(ctx context.Context) (err error) {
 	if t.root, err = real.Root("."); err != nil {
 		return err
 	}
+	t.change = change.Find(ctx, t.root, t.step)
 	diverted, err := prints.Divert(t.root, "step-"+t.step)
 	if err != nil {
 		return err
 	}
 	defer diverted.End()
-	shown, rest := t.jobs()
-	bar := progress.New(len(shown) + len(rest))
+	bar := progress.New(len(slices.Concat(t.jobs())))
 	defer bar.Clear()
 	defer bar.NarrateSparsely(os.Stderr)()
 
-	// The Go tests come first, because they show a hang soonest and with the fewest goroutines.
-	if t.withTests {
-		if err := t.runGoTests(ctx, bar); err != nil {
-			return err
-		}
+	// The Go tests show a hang soonest and with the fewest goroutines, but only a scenario can show harm.
+	parts := []func(context.Context, *progress.Bar) error{t.runGoTests, t.runScenarios}
+	switch {
+	case !t.withTests:
+		parts = parts[1:]
+	case t.seeksHarm():
+		slices.Reverse(parts)
 	}
-	if !t.unfinished {
-		if err := t.runScenarios(ctx, bar, shown, rest); err != nil {
+	for _, part := range parts {
+		if t.stopped {
+			break
+		}
+		if err := part(ctx, bar); err != nil {
 			return err
 		}
 	}
@@ -119,9 +137,19 @@ func (t *tester) run(ctx context.Context) (err error) {
 	return nil
 }
 
-// runScenarios runs the jobs and prints what came out as planned. It stops at the first hang.
-func (t *tester) runScenarios(ctx context.Context, bar *progress.Bar, shown, rest []batch.Job) error {
+// seeksHarm reports whether the reader has changed the step's code, and waits to hear if that hurts anybody.
+func (t *tester) seeksHarm() bool { return !t.wantsAll && len(t.change.Packages()) > 0 }
+
+// isEnough reports whether r ends the run.
+func (t *tester) isEnough(r batch.Run) bool {
+	isCertain := func(f finding) bool { return !f.mayBeTheMachine() }
+	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), isCertain)
+}
+
+// runScenarios runs the jobs and prints what came out as planned.
+func (t *tester) runScenarios(ctx context.Context, bar *progress.Bar) error {
 	bar.Show(0, "building the programs, once")
+	shown, rest := t.jobs()
 	columns := batch.Columns(slices.Concat(shown, rest))
 	runner, err := matrix.NewRunner(ctx, matrix.Options{Size: t.flags.Size(rig.Quick), Brief: true, Columns: columns})
 	if err != nil {
@@ -129,17 +157,28 @@ func (t *tester) runScenarios(ctx context.Context, bar *progress.Bar, shown, res
 	}
 	defer runner.Close()
 
-	b := &batch.Batch{Runner: runner, Progress: bar, Impatient: true}
-	if err := t.runBatch(ctx, b, shown); err != nil || t.unfinished {
+	b := &batch.Batch{Runner: runner, Progress: bar, Enough: t.isEnough}
+	first, second := shown, rest // so the lessons can be read while the rest runs
+	if t.seeksHarm() {
+		first, second = t.nearestFirst(slices.Concat(shown, rest)), nil
+	}
+	if err := t.runBatch(ctx, b, first); err != nil {
 		return err
 	}
-	t.writeLessons()
-	if err := t.runBatch(ctx, b, rest); err != nil || t.unfinished {
-		return err
+	if !t.stopped {
+		t.writeLessons()
+		if err := t.runBatch(ctx, b, second); err != nil {
+			return err
+		}
 	}
-	t.writeOthers(t.runs[len(shown):])
+	if !t.stopped {
+		t.writeOthers()
+	}
 
-	bar.Show(len(columns), "looking for the harm to a client")
+	if err := t.confirm(ctx, b.Repeat); err != nil {
+		return err
+	}
+	bar.Show(len(t.runs), "looking for the harm to a client")
 	t.seekHarm(ctx, runner.KeepGoing().Execute)
 	return ctx.Err()
 }
@@ -147,7 +186,7 @@ func (t *tester) runScenarios(ctx context.Context, bar *progress.Bar, shown, res
 func (t *tester) runBatch(ctx context.Context, b *batch.Batch, jobs []batch.Job) error {
 	runs, err := b.Run(ctx, jobs)
 	t.runs = append(t.runs, runs...)
-	t.unfinished = slices.ContainsFunc(runs, batch.Run.Hangs)
+	t.stopped = slices.ContainsFunc(runs, t.isEnough)
 	return err
 }
 
@@ -155,10 +194,9 @@ func (t *tester) runBatch(ctx context.Context, b *batch.Batch, jobs []batch.Job)
 func (t *tester) jobs() (shown, rest []batch.Job) {
 	for _, s := range matrix.All() {
 		for _, c := range s.Cells {
-			here := place{s.Name, c.Column}
 			switch {
 			case c.Expect == matrix.NA, !t.flags.Full && hasCheaper(s, c):
-			case slices.ContainsFunc(lessons[t.step], func(l lesson) bool { return l.shows(t.step, here) }):
+			case t.isLesson(place{s.Name, c.Column}):
 				shown = append(shown, t.flags.Jobs(s.Name, c)...)
 			case feature.Step(c.Column) == t.step:
 				rest = append(rest, t.flags.Jobs(s.Name, c)...)
@@ -168,6 +206,11 @@ func (t *tester) jobs() (shown, rest []batch.Job) {
 	return shown, rest
 }
 
+// isLesson reports whether one of the step's lessons rests on the cell at p.
+func (t *tester) isLesson(p place) bool {
+	return slices.ContainsFunc(lessons[t.step], func(l lesson) bool { return l.shows(t.step, p) })
+}
+
 // hasCheaper reports whether s asks the question of c in another world too, where it costs less.
 func hasCheaper(s matrix.Scenario, c matrix.Cell) bool {
 	isCheaper := func(other matrix.Cell) bool { return other.Column == c.Column && other.IsCheaper(s.Name) }
@@ -175,7 +218,7 @@ func hasCheaper(s matrix.Scenario, c matrix.Cell) bool {
 }
 
 func (t *tester) status() int {
-	if len(t.failures) > 0 {
+	if len(t.failures) > 0 || t.failedStory != nil {
 		return cmdline.ExitViolation
 	}
 	return result.Status(batch.Cells(t.runs))

@@ -68,7 +68,7 @@ func pretend(step string, o outcome) *tester {
 		t.runs = append(t.runs, batch.Judged(j, rig.Outcome{Findings: findings}))
 	}
 	t.writeLessons()
-	t.writeOthers(t.runs[len(shown):])
+	t.writeOthers()
 	return t
 }
 
@@ -150,20 +150,22 @@ func TestHoweverMuchIsBrokenTheOutputIsShort(t *testing.T) {
 	}
 }
 
-func TestTheStoryPrefersAClientsHarm(t *testing.T) {
+func TestTheStoryPrefersAnInvariantAndThenAClientsHarm(t *testing.T) {
 	lost := violation("durability", "x was lost")
-	said := finish(pretend("07", in(map[string]check.Finding{
-		"leader-dies 07-election": badLeader, "split 07-election": violation("gap", "slow"), "reigns 07-election": lost, "everything 07-election": lost,
-	})))
+	cells := map[string]check.Finding{"split 07-election": violation("gap", "slow"), "reigns 07-election": lost, "everything 07-election": lost}
+	said := finish(pretend("07", in(cells)))
 	assert.Contains(t, said, "“durability” broke in reigns and 1 more\n")
 	assert.Equal(t, 1, strings.Count(said, lost.Reason))
 	assert.Regexp(t, `(?s)guarantee: +An acknowledged write.*client saw: x was lost\n  read: +docs/07-failover.md#\S+\n`+
 		`  again: +go run ./harness replay -scenario reigns -steps 7-election -world sim -seed 1\n$`, said)
+
+	cells["leader-dies 07-election"] = badLeader
+	assert.Regexp(t, `(?s)guarantee: +Only a node that has every.*-scenario leader-dies `, finish(pretend("07", in(cells))))
 }
 
 func TestABrokenInvariantIsFollowedToAClientOrSaysWhatItProtects(t *testing.T) {
 	for sequel, want := range map[string]string{
-		"seen writes": `client saw: the sequel\n  inside: +n2 lacks 5\n.*earlier-terms\n.* -keep-going\n$`,
+		"seen writes": `invariant: .*n2 lacks 5\n  client saw: the sequel\n.*earlier-terms\n.* -keep-going\n$`,
 		"liveness":    `(?s)without it: A new leader erases.*invariant: +leaders have everything: n2 lacks 5\n.*-seed 1\n$`,
 	} {
 		run := pretend("07", in(map[string]check.Finding{"figure-8 07-election": badLeader}))
@@ -205,7 +207,7 @@ func TestARunWithoutAViolationCanStillBeRed(t *testing.T) {
 
 	unit := pretend("01", asPlanned)
 	unit.failures = []gotest.Failure{{Dir: "steps/kv", Test: "TestAScanIsSorted", Message: "b came before a"}}
-	assert.Regexp(t, `A scan is sorted.\n.*b came before a\n  at stake: .*\n  read: +docs/01-map.md#.*\n.*go test ./steps/kv -run '\^TestAScanIsSorted\$'\n$`, finish(unit))
+	assert.Regexp(t, `‼ A Go test fails: steps/kv\n.*A scan is sorted.\n.*b came before a\n.*go test ./steps/kv -run '\^TestAScanIsSorted\$'\n\nNo scenario has`, finish(unit))
 	assert.Equal(t, cmdline.ExitViolation, unit.status())
 }
 

@@ -1,0 +1,117 @@
+package change
+
+import (
+	"cmp"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// listing is a declaration that a page quotes.
+type listing struct {
+	file, name string
+	section    string // the page and its anchor
+	text       string // the block that follows the directive
+}
+
+var (
+	directive = regexp.MustCompile(`^<!-- code: (\S+) ([\w. ]+)`)
+	heading   = regexp.MustCompile(`^#+ +(.*)`)
+	unnamed   = regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN _-]`)
+	pageStep  = regexp.MustCompile(`\d\d`)
+)
+
+// Sections returns where the pages teach what has changed, or nil if they do not. The first is about the changed
+// function that is nearest to function, or about one that uses it. A second is about a function that the changed lines call.
+func (c Change) Sections(function string) []string {
+	if len(c.parts) == 0 {
+		return nil
+	}
+	parts := slices.Clone(c.parts)
+	slices.SortStableFunc(parts, func(a, b part) int { return cmp.Compare(c.nearness(b, function), c.nearness(a, function)) })
+	all := c.listings()
+	for _, p := range parts {
+		own := sectionOf(all, p)
+		user := c.firstSection(all, p, func(d declaration) bool { return mentions(d.lines, p.declaration) })
+		called := c.firstSection(all, p, func(d declaration) bool { return d.name != p.name && mentions(p.differing, d) })
+		if found := slices.DeleteFunc([]string{cmp.Or(own, user), called}, isEmpty); len(found) > 0 {
+			return slices.Compact(found)
+		}
+	}
+	return nil
+}
+
+func isEmpty(s string) bool { return s == "" }
+
+// sectionOf returns the section that quotes p. Of several, it prefers one that shows a line which differs.
+func sectionOf(all []listing, p part) (section string) {
+	for _, l := range all {
+		if l.file != p.file || l.name != p.name {
+			continue
+		}
+		isShown := func(shown line) bool { return len(shown.tokens) > 1 && slices.ContainsFunc(p.differing, shown.equals) }
+		if slices.ContainsFunc(linesOf(l.text, 1), isShown) {
+			return l.section
+		}
+		section = cmp.Or(section, l.section)
+	}
+	return section
+}
+
+// firstSection returns the first section that quotes a wanted neighbour of p, or "".
+func (c Change) firstSection(all []listing, p part, wanted func(declaration) bool) string {
+	for _, l := range all {
+		isQuoted := func(d declaration) bool {
+			return d.dir() == p.dir() && d.file == l.file && d.name == l.name && wanted(d)
+		}
+		if slices.ContainsFunc(c.neighbours, isQuoted) {
+			return l.section
+		}
+	}
+	return ""
+}
+
+// listings returns what the steps' pages quote. The walks in docs/inside come first, unless they belong to a later step.
+func (c Change) listings() (all []listing) {
+	files := os.DirFS(c.root)
+	walks, _ := fs.Glob(files, "docs/inside/*.md") // the patterns are valid
+	labs, _ := fs.Glob(files, "steps/*/*.md")
+	var later []listing
+	for _, page := range slices.Concat(walks, labs) {
+		text, _ := fs.ReadFile(files, page) // a link is no reason to fail
+		if pageStep.FindString(page) > c.step {
+			later = append(later, listingsIn(page, string(text))...)
+		} else {
+			all = append(all, listingsIn(page, string(text))...)
+		}
+	}
+	return append(all, later...)
+}
+
+func listingsIn(page, text string) (all []listing) {
+	section, isCode := page, false
+	var open []listing // those whose block has not ended
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		title, quoted := heading.FindStringSubmatch(line), directive.FindStringSubmatch(line)
+		switch {
+		case strings.HasPrefix(line, "```") && isCode:
+			all, open, isCode = append(all, open...), nil, false
+		case strings.HasPrefix(line, "```"):
+			isCode = true
+		case isCode:
+			for i := range open {
+				open[i].text += line + "\n"
+			}
+		case title != nil:
+			section = page + "#" + strings.ReplaceAll(strings.ToLower(unnamed.ReplaceAllString(title[1], "")), " ", "-")
+		case quoted != nil:
+			for name := range strings.FieldsSeq(quoted[2]) { // an option such as nodoc matches no declaration
+				open = append(open, listing{file: quoted[1], name: name, section: section})
+			}
+		}
+	}
+	return all
+}

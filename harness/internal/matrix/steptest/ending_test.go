@@ -1,0 +1,114 @@
+package steptest
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/check"
+	"zeyrho/harness/internal/change"
+	"zeyrho/harness/internal/change/changetest"
+	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/matrix/batch"
+	"zeyrho/harness/internal/matrix/gotest"
+	"zeyrho/harness/internal/rig"
+	"zeyrho/harness/internal/sys/testdir"
+)
+
+// changedSnapshots returns a clone's change, in which Catchup.save has the given body. Ours is empty.
+func changedSnapshots(t *testing.T, body string) change.Change {
+	const file = "steps/06-catchup/catchup/catchup.go"
+	code := func(body string) string {
+		return "package catchup\n\nfunc (c *Catchup) save() {" + body + "}\n"
+	}
+	clone := changetest.Clone(t, map[string]string{
+		file:                        code(""),
+		"docs/inside/06-catchup.md": "## Save it\n<!-- code: " + file + " Catchup.save -->\n```go\n```\n",
+	})
+	clone.Write(file, code(body))
+	return change.Find(t.Context(), clone.Dir, "06")
+}
+
+func TestAfterAChangeTheNearestScenariosRunFirstAndNoneIsLeftOut(t *testing.T) {
+	run := &tester{step: "06", flags: batch.Flags{Seeds: 1}, change: changedSnapshots(t, "return")}
+	all := slices.Concat(run.jobs())
+	sorted := run.nearestFirst(slices.Clone(all))
+	assert.Len(t, sorted, len(all))
+	assert.Equal(t, change.SameFunction, run.leads()[sorted[0].Scenario].nearness)
+	assert.Less(t, run.leads()[all[0].Scenario].nearness, change.SameFunction, "the order has changed")
+}
+
+func TestTheFirstHarmEndsTheRunOnlyAfterAChange(t *testing.T) {
+	run := pretend("06", in(map[string]check.Finding{"power-loss 06": badLeader}))
+	run.runs = where(run.runs, isSurprise)[:1]
+	assert.False(t, run.isEnough(run.runs[0]))
+
+	run.change, run.withTests = changedSnapshots(t, "return"), true
+	run.stopped = run.isEnough(run.runs[0])
+	assert.Regexp(t, `(?s)\nYou changed Catchup.save, in \S+:3.\n‼ Step 06 is broken.*read: +docs/inside/06-catchup.md#save-it\n`+
+		`.*Not run: \d+ of \d+ cells, and the Go tests.*matrix -steps 6; go test ./steps/06-catchup/...\n$`, finish(run))
+}
+
+func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T) {
+	silence := violation("answered", "one request got no answer")
+	passed := check.Finding{Checker: "answered", Verdict: check.Pass}
+	for _, c := range []struct {
+		body  string
+		alone check.Finding
+		want  string
+	}{
+		{"return", passed, `You changed .*\n\? A scenario failed, but the machine may have been too busy: bad-input\n.*no answer\n.*It passed`},
+		{"", silence, `This clone is untouched.*\n\? A scenario failed, but .*\n.*no answer\n.*It failed again`},
+		{"return", silence, `You changed .*\n‼ Step 06 is broken`},
+	} {
+		run := pretend("06", in(map[string]check.Finding{"bad-input 06": silence}))
+		run.change = changedSnapshots(t, c.body)
+		assert.False(t, slices.ContainsFunc(run.runs, run.isEnough))
+		require.NoError(t, run.confirm(t.Context(), func(_ context.Context, j batch.Job) (batch.Run, error) {
+			return batch.Judged(j, rig.Outcome{Findings: []check.Finding{c.alone}}), nil
+		}))
+		assert.Regexp(t, c.want, finish(run))
+		assert.Equal(t, cmdline.ExitViolation, run.status())
+	}
+}
+
+func TestATranscriptThatDiffersIsNotCalledBroken(t *testing.T) {
+	const dir = "steps/01-map/shell"
+	files := slices.Sorted(maps.Keys(testdir.Files(t, root+"/"+dir+"/testdata")))
+	name := path.Base(files[0])
+	transcript := gotest.Failure{Dir: dir, Test: "TestTheShellAnswersAsWritten", Subtest: name, Message: "expected: a"}
+
+	run := pretend("01", asPlanned)
+	run.failures = []gotest.Failure{transcript}
+	said := finish(run)
+	assert.Contains(t, said, "‼ A transcript differs: "+dir+"/testdata/"+name+"\n")
+	assert.True(t, strings.HasSuffix(said, "  go test ./"+dir+" -run AsWritten -update\n"), said)
+	assert.NotContains(t, said, "broken")
+	assert.Equal(t, cmdline.ExitViolation, run.status())
+
+	run = pretend("01", asPlanned)
+	run.failures = []gotest.Failure{transcript, {Dir: dir, Test: "TestAnErrorIsOneLine"}}
+	said = finish(run)
+	assert.Contains(t, said, "‼ A Go test fails: "+dir+"/shell_test.go\n")
+	assert.NotContains(t, said, "-update", "accepting the transcript would hide the other failure")
+}
+
+func TestAStoryThatShowedNoHarmEndsTheRunUnlessAScenarioShowsSome(t *testing.T) {
+	const ending = "‼ A story could not be played\n"
+	run := pretend("05", asPlanned)
+	run.failedStory = []byte(ending)
+	assert.True(t, strings.HasSuffix(finish(run), ending+"\n"+noHarm+"\n"))
+	assert.Equal(t, cmdline.ExitViolation, run.status())
+
+	run = pretend("05", in(map[string]check.Finding{"disk-gone 05": badLeader}))
+	run.failedStory = []byte(ending)
+	said := finish(run)
+	assert.Contains(t, said, "Step 05 is broken")
+	assert.NotContains(t, said, ending)
+}
