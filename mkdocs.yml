@@ -44,9 +44,11 @@ extra:
 
 extra_css:
   - assets/extra.css
+  - assets/play.css
 
 extra_javascript:
   - assets/extra.js
+  - assets/play.js
 
 plugins:
   - search:

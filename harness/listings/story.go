@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"zeyrho/harness/internal/docs/play"
 	"zeyrho/harness/internal/stories/without"
 	"zeyrho/harness/internal/tale"
 )
@@ -18,6 +19,13 @@ var storyForm = regexp.MustCompile(`^(\d\d) (\S+)(?: (\d+)(?:\.\.(\d+))?)?( with
 
 // story returns what a story directive names.
 func (c *checker) story(ctx context.Context, arg string) ([]string, error) {
+	if words := strings.Fields(arg); len(words) == 3 && words[2] == "edit" {
+		t, err := c.play(ctx, words[0], words[1], false)
+		if err != nil {
+			return nil, err
+		}
+		return play.Removal(c.root, t.About)
+	}
 	m := storyForm.FindStringSubmatch(arg)
 	if m == nil {
 		return nil, fmt.Errorf("%q: want STEP NAME [FIRST..LAST] [without], as in 05 fencing 4..6", arg)

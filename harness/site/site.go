@@ -5,6 +5,7 @@
 //
 //   - every file that is linked to has a page, and every directory has a list of its files;
 //   - every listing names its file, once, and links to its line there;
+//   - every play has its frames next to their words;
 //   - every recorded run has its page, linked from the matrix and from the chapter that shows it;
 //   - the matrix is a table, with the question of each scenario;
 //   - the harness's output is coloured, and its long lines wrap;

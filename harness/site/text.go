@@ -37,7 +37,7 @@ func division(class, markdown string) string {
 
 // text converts a page. Its name is the one it has on the site.
 func (s *Site) text(name, text string) string {
-	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, text))), `<p class="next" markdown="1">$0</p>`)
+	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, s.layOutPlays(name, text)))), `<p class="next" markdown="1">$0</p>`)
 	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
 	switch name {
 	case "index.md":

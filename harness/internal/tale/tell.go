@@ -50,7 +50,7 @@ func (e Event) String() string {
 	case Narration:
 		return wrap("", e.Text)
 	case Move:
-		return "> " + plain.Printable(e.Text) + "\n"
+		return "> " + plain.Printable(shortened(e.Text)) + "\n"
 	case Detail:
 		return indent("  ", e.Text)
 	case Print:
@@ -66,6 +66,15 @@ func (e Event) String() string {
 		return wrap("✗ ", first) + indent("  ", rest)
 	}
 	return ""
+}
+
+// shortened returns a move, or its beginning if nobody would read it all.
+func shortened(move string) string {
+	const maxBytes = 400
+	if len(move) <= maxBytes {
+		return move
+	}
+	return fmt.Sprintf("%.60s… (%d bytes)", move, len(move))
 }
 
 // gist returns what was heard, without details if the right answers have none.

@@ -54,7 +54,7 @@ func TestATrace(t *testing.T) {
 	t.Run("loses nothing to bad input, and undo leads back", func(t *testing.T) {
 		out := typeInto(t, &p, "booking", "undo", "", "undo 2", "cut n9", "fly", "deliver n2 n3", "status", "kill leader", "undo", "save ../x", "save early")
 		assert.Equal(t, 6, strings.Count(out, "error: "), out)
-		assert.Equal(t, 2, strings.Count(out, "The verbs are"), out)
+		assert.Equal(t, 1, strings.Count(out, "is not a verb"), out)
 		assert.Contains(t, out, "✓ Alice must hear ok")
 	})
 

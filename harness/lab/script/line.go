@@ -19,8 +19,8 @@ import (
 //	cut leader, kill 2              faults, in the words of the step's shell
 //	settle                          messages arrive and time passes until nobody has any news
 //
-// The file usage.txt lists the common verbs, and the verb "help" adds the step's own. A word that
-// a verb would not use is an error.
+// The file usage.txt lists the common verbs, and a step adds its own. A word that a verb would not
+// use is an error.
 type Line struct {
 	*World
 	Words []string            // the verb, then its arguments

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/diagram"
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/04-journal/machine"
 	"zeyrho/steps/05-replication/node"
 	"zeyrho/steps/05-replication/replication"
@@ -30,6 +31,7 @@ func (w *World) Paint(s *diagram.State) {
 	add("", w.InFlight)
 	for _, m := range w.Members {
 		if m.Node != nil {
+			add("", messagesIn(m.arriving))
 			add("held until the sync", m.out.Messages)
 			add("lost", m.lost)
 			add("not yet read", messagesIn(m.waiting))
@@ -113,6 +115,8 @@ func contentOf(e node.Entry) string {
 		return "config"
 	case r.OpenSession:
 		return "session"
+	case r.Command.Op == kv.OpDelete:
+		return "delete"
 	case strings.Trim(string(r.Command.Value), "x") == "": // the verb "fill"
 		return "other"
 	}

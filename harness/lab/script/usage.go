@@ -14,6 +14,7 @@ import (
 
 // usage is both the help and the grammar of the common verbs. A line that is not indented is a
 // form: [brackets] mark an option, a|b is a choice, and fits says what the capitals stand for.
+// The forms that are written as in the step's shell are only help; see fromShell.
 //
 //go:embed usage.txt
 var usage string
@@ -35,6 +36,7 @@ func (w *World) Check(s Line) error {
 // parse checks s, and returns it in the words of the usage.
 func (w *World) parse(s Line) (Line, error) {
 	s.World = w
+	typed := s.Word(0)
 	if w.recipe.Verbs[s.Word(0)] != nil {
 		if len(formsOf(w.recipe.Usage, s.Word(0))) == 0 {
 			return s, nil // the verb checks its own words
@@ -47,6 +49,8 @@ func (w *World) parse(s Line) (Line, error) {
 	}
 
 	switch verb := s.Word(0); {
+	case verb != "cluster" && len(formsOf(usage+w.recipe.Usage, verb)) == 0:
+		return s, unknownVerb(verb)
 	case s.Hear != nil && w.recipe.Verbs[verb] == nil && !slices.Contains([]string{"write", "read", "open"}, verb):
 		return s, fmt.Errorf("a client can write, read or open, but not %s", verb)
 	case s.Input != "" && verb == "write":
@@ -56,13 +60,13 @@ func (w *World) parse(s Line) (Line, error) {
 		first, _, _ := strings.Cut(s.Input, "\n")
 		return s, fmt.Errorf("%q would not run: follow each command with ---- and an empty line", first)
 	}
-	return s.matchForm()
+	return s.matchForm(typed)
 }
 
 // hasShellQuotes reports whether a request is written as in the step's shell, and has quotes, which
 // that shell would remove. After "write NODE" or "read NODE", a quote is a character like any other.
 func hasShellQuotes(words []string) bool {
-	if len(words) == 0 || !slices.Contains([]string{"put", "delete", "get"}, words[0]) {
+	if len(words) == 0 || !slices.Contains(append(commands(), "get"), words[0]) {
 		return false
 	}
 	return slices.ContainsFunc(words, func(word string) bool { return strings.IndexAny(word, `"'`) == 0 })
@@ -73,16 +77,16 @@ func fromShell(words []string) []string {
 	if len(words) == 0 {
 		return nil
 	}
-	switch words[0] {
-	case "put", "delete":
+	switch {
+	case slices.Contains(commands(), words[0]):
 		words = slices.Concat([]string{"write", "leader"}, words)
-	case "get":
+	case words[0] == "get":
 		words = slices.Concat([]string{"read", "leader"}, words[1:])
 	}
 
 	const afterKey = 4 // write n1 delete k
 	for i := len(words) - 2; words[0] == "write" && i >= afterKey; i-- {
-		if words[i] == "if" && (i > afterKey || words[2] == "delete") {
+		if words[i] == "if" && (i > afterKey || words[2] != "put") {
 			return slices.Concat(words[:i], []string{"if=" + words[i+1]}, words[i+2:])
 		}
 	}
@@ -100,8 +104,9 @@ func formsOf(usage, verb string) (forms []string) {
 	return forms
 }
 
-// matchForm finds the form of s, and notes where its options begin.
-func (s Line) matchForm() (Line, error) {
+// matchForm finds the form of s, and notes where its options begin. An error shows the forms of the
+// verb that was typed.
+func (s Line) matchForm(typed string) (Line, error) {
 	forms := formsOf(s.recipe.Usage, s.Word(0))
 	if len(forms) == 0 {
 		if s.Word(0) == "cluster" {
@@ -109,49 +114,64 @@ func (s Line) matchForm() (Line, error) {
 		}
 		forms = formsOf(usage, s.Word(0))
 	}
-	if len(forms) == 0 {
-		return s, fmt.Errorf("%q is not a verb.\n%s", s.Word(0), s.listVerbs())
-	}
+
+	var nearest misfit
 	for _, form := range forms {
-		if options, ok := s.match(strings.Fields(form)); ok {
+		options, miss := s.match(strings.Fields(form))
+		if miss == nil {
 			s.options = options
-			if s.Value("seen") != "" && s.Value("level") != "session" {
-				return s, errors.New("seen= counts only with level=session")
-			}
-			return s, nil
+			return s, s.checkMeaning()
+		}
+		if miss.at > nearest.at || miss.at == nearest.at && nearest.patterns == nil {
+			nearest = *miss
 		}
 	}
-	return s, fmt.Errorf("those words do not fit %s. Write:\n  %s\nA NODE is n1 to n%d, or leader. A key or value is one word.\n%s",
-		s.Word(0), strings.Join(forms, "\n  "), len(s.Members), s.listVerbs())
+	if short := formsOf(usage, typed); typed != s.Word(0) && len(short) > 0 {
+		forms = short
+	}
+	return s, fmt.Errorf("%s. Write:\n  %s", s.explain(nearest), strings.Join(forms, "\n  "))
 }
 
-// match reports whether form uses every word of s. It returns the index of the first option.
-func (s Line) match(form []string) (at int, ok bool) {
-	var options []string
+// checkMeaning refuses a line that fits its form, and would still not do what it says.
+func (s Line) checkMeaning() error {
+	if s.Value("seen") != "" && s.Value("level") != "session" {
+		return errors.New("seen= counts only with level=session")
+	}
+	if s.Word(0) != "write" || s.recipe.Verbs["write"] != nil {
+		return nil
+	}
+	_, err := s.command()
+	return err
+}
+
+// match returns the index of the first option, or a misfit unless form uses every word of s.
+func (s Line) match(form []string) (at int, miss *misfit) {
+	var options, repeatable []string
 	for _, pattern := range form {
 		repeated, repeats := strings.CutSuffix(pattern, "...")
 		switch {
 		case strings.HasPrefix(pattern, "["):
 			options = append(options, strings.Trim(pattern, "[]"))
 		case repeats:
+			repeatable = []string{repeated}
 			for s.fits(s.Word(at), repeated) {
 				at++
 			}
 		case s.fits(s.Word(at), pattern):
 			at++
 		default:
-			return 0, false
+			return 0, &misfit{at, []string{pattern}}
 		}
 	}
 
-	for _, word := range s.Words[at:] {
+	for n, word := range s.Words[at:] {
 		i := slices.IndexFunc(options, func(option string) bool { return s.fits(word, option) })
 		if i < 0 {
-			return 0, false
+			return 0, &misfit{at + n, slices.Concat(repeatable, options)}
 		}
 		options = slices.Delete(options, i, i+1) // each at most once
 	}
-	return at, true
+	return at, nil
 }
 
 // fits reports whether word can stand where a form has pattern.
@@ -192,21 +212,4 @@ func (w *World) fits(word, pattern string) bool {
 		return word != ""
 	}
 	return slices.Contains(strings.Split(pattern, "|"), word)
-}
-
-// listVerbs names every verb once, on short lines.
-func (w *World) listVerbs() string {
-	verbs := []string{"put", "delete", "get"}
-	for line := range strings.SplitSeq(usage+w.recipe.Usage, "\n") {
-		if first, _, _ := strings.Cut(line, " "); first != "" {
-			verbs = append(verbs, strings.Split(first, "|")...)
-		}
-	}
-	slices.Sort(verbs)
-
-	text := "The verbs are:"
-	for row := range slices.Chunk(slices.Compact(verbs), 10) {
-		text += "\n  " + strings.Join(row, " ")
-	}
-	return text
 }

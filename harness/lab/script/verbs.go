@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"zeyrho/steps/05-replication/node"
@@ -41,6 +40,8 @@ func (w *World) Do(s Line) error {
 	case "pass":
 		d, _ := time.ParseDuration(s.Word(1)) // parse has checked it
 		w.Pass(d)
+	case "wait":
+		return s.Wait()
 	case "cut", "heal":
 		return s.changeLinks()
 	case "promote":
@@ -48,7 +49,7 @@ func (w *World) Do(s Line) error {
 	case "status":
 		w.status()
 	case "help":
-		w.Say("%s", strings.TrimSpace(usage+strings.TrimSpace(w.recipe.Usage)))
+		return w.help(s.Word(1))
 	default:
 		return s.about(m)
 	}
@@ -57,6 +58,9 @@ func (w *World) Do(s Line) error {
 
 // about carries out a verb that concerns one node.
 func (s Line) about(m *Member) error {
+	if m == nil {
+		return s.lacksCode()
+	}
 	if up := []string{"log", "sync", "pause", "resume"}; m.Node == nil && slices.Contains(up, s.Word(0)) {
 		return fmt.Errorf("%v is down", m.ID)
 	}
@@ -109,8 +113,14 @@ func (s Line) about(m *Member) error {
 		}
 	case "log":
 		return s.showLog(m)
+	default:
+		return s.lacksCode()
 	}
 	return nil
+}
+
+func (s Line) lacksCode() error {
+	return fmt.Errorf("%s has a form, but no code: add a case to World.Do, in harness/lab/script/verbs.go", s.Word(0))
 }
 
 func (s Line) cluster() (err error) {
@@ -135,6 +145,23 @@ func (w *World) settle() {
 	w.status()
 }
 
+// Wait carries out "wait TIME". It ends early once another node leads.
+func (s Line) Wait() error {
+	const tick = 10 * time.Millisecond
+	d, _ := time.ParseDuration(s.Word(1)) // parse has checked it
+	if d > time.Minute && s.Audience != nil {
+		return errors.New("in a story, wait takes at most a minute")
+	}
+	had := s.Leader()
+	s.WithoutHeartbeats(func() {
+		for end := s.Now + d; s.Now < end && (s.Leader() == had || s.Leader() == nil); {
+			s.Pass(tick)
+			s.Stabilize()
+		}
+	})
+	return nil
+}
+
 // promote promotes m or, if that is nil, does as the shell's "promote longest".
 func (s Line) promote(m *Member) error {
 	if m == nil {
@@ -142,6 +169,9 @@ func (s Line) promote(m *Member) error {
 	}
 	if m.Node == nil {
 		return fmt.Errorf("%v is down", m.ID)
+	}
+	if m.Node.Promote == nil {
+		return fmt.Errorf("%v is not a server, so it cannot lead", m.ID)
 	}
 	return s.Begin(m, s.Promote(m))
 }
@@ -220,31 +250,4 @@ func (s Line) Begin(m *Member, in ...any) error {
 	}
 	s.Turn(m, in...)
 	return nil
-}
-
-func (w *World) status() {
-	w.Say("node  role      term   log      synced  committed  applied")
-	for _, m := range w.Members {
-		switch {
-		case m.Node == nil:
-			w.Say("%-5v down", m.ID)
-			continue
-		case m.Replication != nil:
-			role := "follower"
-			if m.Leads {
-				role = "leader"
-			} else if m.Replication.Heard() == 0 {
-				role = "starting"
-			}
-			w.Say("%-5v %-9s %-6v %-8v %-7d %-10d %d", m.ID, role, m.Epoch, m.Log.Last(), m.Log.Synced(), m.Committed, m.Applied)
-			if alarm := m.Replication.Alarm(); alarm != "" {
-				w.Say("      ALARM: %s", alarm)
-			}
-		}
-		if w.recipe.Status != nil {
-			if text := w.recipe.Status(m); text != "" {
-				w.Say("      %s", text)
-			}
-		}
-	}
 }

@@ -37,6 +37,7 @@ func TestTheShellsWordsMeanWhatTheyDoThere(t *testing.T) {
 		"put k v; write n1\nput k w if 99; settle":        `"w".*: conflict`,
 		"put if=9 unsynced; settle; get if=9":             `"unsynced"`,
 		"put k v unsynced; pass 1ms; net":                 `^n1 → n2.*entry 2`,
+		"cut 2; put k v; heal; wait 1s; status":           `n2 +follower +1.n1 +2@`,
 		"kill leader; status":                             `n1 +down`,
 		"pause 2; put k v; settle":                        `n2 +follower +1.n1 +1@`,
 		"pause 2; put k v; settle; resume 2":              `I have 2`,
@@ -69,4 +70,39 @@ func TestAnImpossibleMoveSaysWhy(t *testing.T) {
 func TestUnsyncedWritesShareATurnAndNoAnswerIsLost(t *testing.T) {
 	assert.Regexp(t, `"a" "1": done.*\n.*"b" "2": done`, play(t, "put a 1 unsynced; put b 2 unsynced; sync n1; settle").Text.String())
 	assert.Regexp(t, `^\(0 under way`, play(t, "put a 1 unsynced; put b 2 unsynced; net").Text.String())
+}
+
+func TestARefusedLineSaysWhichWordIsWrong(t *testing.T) {
+	for text, want := range map[string]string{
+		"wait 2":            `"2" is not a time with its unit, such as 2s or 50ms. Write:` + "\n  wait TIME",
+		"cluster nodes=100": `"100" is not a number of nodes from 1 to 99. Write:` + "\n  cluster [nodes=NODES] [acks=ACKS] [batch=NUMBER] [cold]",
+		"cut n1 n9":         `"n9" is not a node: n1 to n3, or leader. Write:` + "\n  cut NODE NODE...",
+		"put k":             "VALUE is missing. Write:\n  put KEY VALUE [if VERSION]",
+		"put k v if soon":   `"soon" is not a version, such as 7 or absent. Write:` + "\n  put KEY VALUE [if VERSION]",
+		"kill n1 n2":        `"n2" does not fit. Write:` + "\n  kill NODE",
+	} {
+		assert.EqualError(t, play(t, "heal").Do(line(text)), want)
+	}
+}
+
+func TestAnUnknownCommandDoesNotRunAsAnother(t *testing.T) {
+	w := play(t, "put k v; settle")
+	assert.ErrorContains(t, w.Do(line("incr k")), `"incr" is not a verb`)
+	assert.ErrorContains(t, w.Do(line("write n1 incr k")), `"incr" does not fit`)
+	assert.ErrorContains(t, w.Do(line("write n1\nincr k")), `"incr" does not fit`)
+	assert.Empty(t, w.InFlight)
+}
+
+func TestHelpLeadsWithOneVerbOfEachPairAndExplainsEveryVerb(t *testing.T) {
+	everyday, others, _ := strings.Cut(play(t, "help").Text.String(), "For finer moves")
+	for first, second := range map[string]string{"settle": "stabilize", "wait": "pass", "kill": "crash"} {
+		assert.Regexp(t, `(?m)^`+first, everyday)
+		assert.NotRegexp(t, `(?m)^`+second, everyday)
+		assert.Contains(t, others, second)
+	}
+
+	all, _ := play(t, "heal").Verbs()
+	for _, verb := range all {
+		assert.Regexp(t, `(?m)^(\S+\|)?`+verb+`\b(.*\n)+    \w`, play(t, "help "+verb).Text.String())
+	}
 }

@@ -27,7 +27,7 @@ const (
 )
 
 // Paint says how the store is drawn. While a page is being made, and at no other time, paint is called
-// after each move and each Show, in the goroutine that gets there. It must not wait for a lock or change the store.
+// before and after each move and at each Show, in the goroutine that gets there. It must not wait for a lock or change the store.
 func (s *Story) Paint(paint func(*Picture)) {
 	if os.Getenv(tale.PicturesVariable) == "" {
 		return
@@ -59,3 +59,6 @@ func (s *Story) direct(direction tale.Event) {
 		s.add(direction)
 	}
 }
+
+// Peek returns a private field for a picture, as in Peek[int](store, "queue.bytes"). It takes no lock.
+func Peek[T any](owner any, path string) T { return diagram.Peek[T](owner, path) }

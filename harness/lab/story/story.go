@@ -133,6 +133,7 @@ func (s *Story) Move(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	client, _ := tale.SplitRequest(text)
 	s.add(tale.Event{Kind: tale.Move, Client: client, Text: text})
+	s.Look()
 }
 
 // Show notes something inside the store. It is never judged.

@@ -30,6 +30,7 @@ func start(c *cast.Cast) *server { return startWith(c, queue.Config{}) }
 
 func startWith(c *cast.Cast, q queue.Config) *server {
 	s := &server{cast: c, queue: q}
+	c.Paint(s.paint)
 	s.open(slowdisk.New(c))
 	return s
 }

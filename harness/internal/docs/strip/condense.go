@@ -7,9 +7,13 @@ import (
 	"zeyrho/harness/internal/diagram"
 )
 
+// MaxColumns is how many entries of a log fit into a tall strip.
+const MaxColumns = (tallWidth - 2*margin - logsLeft) / entryPitch
+
 // Condense makes long logs fit a phone. It joins neighbouring indexes that look alike in every log of
 // every frame, renumbers the logs in place, and returns the labels of the new indexes, such as "2–11".
-func Condense(frames []Frame) (labels []string) {
+// It also returns the new index for from.
+func Condense(frames []Frame, from int) (labels []string, newFrom int) {
 	longest := 0
 	for _, f := range frames {
 		for _, l := range f.Logs {
@@ -20,7 +24,7 @@ func Condense(frames []Frame) (labels []string) {
 	columns := make([]int, longest+1) // the new index for each old one
 	first := 1
 	for index := 1; index <= longest; index++ {
-		if index > 1 && looksLikePrevious(frames, index) {
+		if index > 1 && index != from && looksLikePrevious(frames, index) {
 			labels[len(labels)-1] = fmt.Sprintf("%d–%d", first, index)
 		} else {
 			first = index
@@ -35,7 +39,7 @@ func Condense(frames []Frame) (labels []string) {
 			frames[i].Logs[node] = renumber(l, columns)
 		}
 	}
-	return labels
+	return labels, max(1, columns[min(max(from, 0), longest)])
 }
 
 func looksLikePrevious(frames []Frame, index int) bool {

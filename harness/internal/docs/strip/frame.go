@@ -253,10 +253,12 @@ func (c cell) drawRequests(b *strings.Builder, y float64) float64 {
 		left := c.x + boxWidth + 6
 		room := c.x + c.width - left
 		end := paragraph(b, "note", left, y-2, room, r.Text)
-		if textWidth(r.Text)+textWidth(outcome) > room {
-			end += captionLine
+		if textWidth(r.Text+outcome) <= room+2*svg.LetterWidth { // these letters are small
+			svg.Text(b, class, c.x+c.width, end, "end", outcome)
+		} else {
+			end += smallLine + 1
+			svg.Text(b, class, left, end, "start", outcome)
 		}
-		svg.Text(b, class, c.x+c.width, end, "end", outcome)
 		y = end + 7
 	}
 	return y

@@ -188,7 +188,7 @@ func legend(frames string) string {
 		{"ring", "Ring: leader."},
 		{"term", "t1: term 1."},
 		{"pending", "Dashed box: not committed."},
-		{"unsynced", "Empty box: not synced."},
+		{"unsynced", "Hollow box: not synced."},
 		{"new", "+: new."},
 		{"struck", "Struck out: gone."},
 		{"zigzag", "Zigzag: cut off."},

@@ -108,10 +108,21 @@ func (in *inserter) statement(s ast.Stmt) {
 	case *ast.SwitchStmt:
 		in.outcome(s.Tag)
 	case *ast.ReturnStmt:
-		for _, e := range s.Results {
-			in.outcome(e)
-		}
-		in.spellIfWorth(s.Results...)
+		in.returned(s.Results)
+	}
+}
+
+func (in *inserter) returned(results []ast.Expr) {
+	for _, e := range results {
+		in.outcome(e)
+	}
+	if len(results) != 1 {
+		return
+	}
+	if call, ok := results[0].(*ast.CallExpr); ok {
+		in.spellCall(call)
+	} else {
+		in.spellIfWorth(results[0])
 	}
 }
 
@@ -161,6 +172,9 @@ func (in *inserter) beginAt(e ast.Expr) bool {
 
 // outcome adds e to the site's results.
 func (in *inserter) outcome(e ast.Expr) {
+	if in.info.Types[e].Value != nil {
+		in.site().results = append(in.site().results, piece{source: types.ExprString(e)})
+	}
 	if !in.isVariable(e) {
 		return
 	}

@@ -46,6 +46,8 @@ func (r Run) Results() string {
 	var all []string
 	for _, p := range r.results {
 		switch value := r.values[p.slot]; {
+		case p.slot == 0 && len(r.results) > 1: // a constant
+			all = append(all, p.source)
 		case value == "":
 		case p.source == "":
 			all = append(all, value)

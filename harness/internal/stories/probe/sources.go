@@ -23,26 +23,33 @@ import (
 // sources holds the text of some files, by absolute path.
 type sources map[string]string
 
-// edit changes the functions that the edits name.
-func (s sources) edit(root string, edits []zoo.Edit) error {
-	changed := map[string]*zoo.Function{}
-	var order []*zoo.Function
+// Edit returns the functions that the edits change, each with its new Body, in the order of their first edit.
+func Edit(root string, edits []zoo.Edit) (changed []*zoo.Function, err error) {
+	byName := map[string]*zoo.Function{}
 	for _, e := range edits {
-		if changed[e.In] == nil {
+		if byName[e.In] == nil {
 			f, err := zoo.Find(root, e.In)
 			if err != nil {
-				return fmt.Errorf("only an edit within a function can be shown: %w", err)
+				return nil, fmt.Errorf("only an edit within a function can be shown: %w", err)
 			}
-			changed[e.In], order = &f, append(order, &f)
+			byName[e.In], changed = &f, append(changed, &f)
 		}
-		if err := changed[e.In].Replace(e.Old, strings.TrimSpace(e.New)); err != nil {
-			return fmt.Errorf("%s: %w", e.In, err)
+		if err := byName[e.In].Replace(e.Old, strings.TrimSpace(e.New)); err != nil {
+			return nil, fmt.Errorf("%s: %w", e.In, err)
 		}
 	}
+	return changed, nil
+}
 
+// edit adds the files that the edits change.
+func (s sources) edit(root string, edits []zoo.Edit) error {
+	changed, err := Edit(root, edits)
+	if err != nil {
+		return err
+	}
 	// Last first, so that a change moves no function that is still to come.
-	slices.SortFunc(order, func(a, b *zoo.Function) int { return int(b.Decl.Pos() - a.Decl.Pos()) })
-	for _, f := range order {
+	slices.SortFunc(changed, func(a, b *zoo.Function) int { return int(b.Decl.Pos() - a.Decl.Pos()) })
+	for _, f := range changed {
 		if s[f.File] == "" {
 			s[f.File] = f.Text
 		}

@@ -2,7 +2,6 @@ package cluster07
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -13,8 +12,10 @@ import (
 	"zeyrho/steps/07-failover/election"
 )
 
-// tick is how much time passes between two turns of a node that waits.
-const tick = 10 * time.Millisecond
+const (
+	tick           = 10 * time.Millisecond  // how much time passes between two turns of a node that waits
+	defaultTimeout = 500 * time.Millisecond // as in store.Config
+)
 
 // clock is a node's Env, with a clock that can stop.
 type clock struct {
@@ -54,26 +55,11 @@ func (w *Cluster) timeout(_ script.Line, m *script.Member) error {
 	return nil
 }
 
-// wait shows what happens until there is a leader of a later term.
-func wait(s script.Line, _ *script.Member) error {
-	d, _ := time.ParseDuration(s.Word(1)) // the usage has checked it
-	if d > time.Minute && s.Audience != nil {
-		return errors.New("in a story, wait takes at most a minute")
-	}
-	had := s.Leader()
-	s.WithoutHeartbeats(func() {
-		for end := s.Now + d; s.Now < end && (s.Leader() == had || s.Leader() == nil); {
-			s.Pass(tick)
-			s.Stabilize()
-		}
-	})
-	return nil
-}
-
 // outgoing is a node's last module, which sees what the node is about to send.
 type outgoing struct {
 	cluster *Cluster
 	out     *node.Outbox
+	voter   *voter
 }
 
 // Handle implements node.Module.
@@ -82,6 +68,9 @@ func (outgoing) Handle(any) {}
 // Tick implements node.Module. A story loses every report on a disk's pace: those are never shown, so
 // "deliver" would seem to do nothing.
 func (o outgoing) Tick() {
+	if o.cluster.Audience != nil {
+		o.voter.explainRefusals()
+	}
 	for _, m := range o.out.Messages {
 		if request, asks := m.Body.(election.VoteRequest); asks {
 			o.cluster.noteRequest(m.From, request)

@@ -28,8 +28,6 @@ timeout NODE
     time passes until it asks for votes, and no other node takes a turn
 stop-clock NODE
     its clock stands still until it is restarted
-wait TIME
-    time passes and messages arrive, until another node leads
 promote NODE [unsynced]
     in this step, only a wish: the node asks for votes
 elect NODE
@@ -69,7 +67,7 @@ func New(n int, c store.Config) *Cluster {
 		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who,
 		Verbs: map[string]func(script.Line, *script.Member) error{
 			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire,
-			"elect": w.elect, "wait": wait, "timeout": w.timeout, "stop-clock": w.stopClock,
+			"elect": w.elect, "timeout": w.timeout, "stop-clock": w.stopClock,
 		},
 	})
 	return w
@@ -93,7 +91,7 @@ func (p *fixedJitter) Uint64() uint64 {
 func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if w.Nodes[m.ID] == nil {
 		more := []time.Duration{450, 400, 200, 100, 300}[m.ID%5] * time.Millisecond
-		m.Random = rand.New(&fixedJitter{uint64(m.ID) << 20, uint64(500 * time.Millisecond), uint64(more)})
+		m.Random = rand.New(&fixedJitter{uint64(m.ID) << 20, uint64(defaultTimeout), uint64(more)})
 	}
 	c := w.config
 	if c.Self, c.Peers = m.ID, m.Others(); first {
@@ -104,7 +102,7 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.Modules = append(n.Modules, outgoing{w, n.Out})
+	n.Modules = append(n.Modules, outgoing{w, n.Out, newVoter(w.World, n, c.Timeout)})
 	w.Nodes[m.ID], w.said[m.ID] = n, ""
 	return &script.Node{Node: &n.Node, Replication: n.Catchup.Replication, Promote: n.Election.Promote}, nil
 }
@@ -157,7 +155,7 @@ func (w *Cluster) elect(_ script.Line, m *script.Member) error {
 		if m.Leads {
 			return nil
 		}
-		w.Now += 500 * time.Millisecond // long enough for every node to give up on the leader
+		w.Now += defaultTimeout // long enough for every node to give up on the leader
 		w.Turn(m, func() { w.Nodes[m.ID].Election.Promote() })
 		for i := 0; i < len(w.InFlight); {
 			msg := w.InFlight[i]

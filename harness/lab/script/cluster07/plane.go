@@ -79,13 +79,13 @@ func (w *planeCluster) status(m *script.Member) string {
 	return "voters " + strings.Join(voters, ", ")
 }
 
-func (w *planeCluster) wait(s script.Line, m *script.Member) error {
+func (w *planeCluster) wait(s script.Line, _ *script.Member) error {
 	if s.Word(1) == "" {
 		return w.awaitOrder()
 	}
 	w.quiet = true
 	defer func() { w.quiet = false }()
-	return wait(s, m)
+	return s.Wait()
 }
 
 // awaitOrder waits until the plane names another leader. A conversation shows only the last message and

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -56,6 +57,8 @@ func format(v reflect.Value) string {
 	switch value := v.Interface().(type) {
 	case error:
 		return strconv.Quote(value.Error())
+	case time.Duration:
+		return value.Round(time.Millisecond).String()
 	case fmt.Stringer:
 		return value.String()
 	case []byte:

@@ -1,0 +1,35 @@
+story: 05 booking
+frames:
+  - move: "Alice: write"
+    function: replication.Replication.propose
+    line: r.Log.Append
+    keep: ["record := .. r.pending"]
+    headline: n1 logs Alice's put, and lets her wait.
+    caption: >-
+      In the same turn it writes a message to each follower. So far all of this is only in memory,
+      so the messages are held back. (Entry 1 holds the cluster's settings.)
+  - move: "Alice: write"
+    function: replication.Replication.sendEntries
+    line: "Prev:"
+    picture: turn
+    keep: ["Prev: .. Entries:", "r.Send("]
+    headline: The sync ends, and the messages leave.
+    caption: >-
+      Each has the new entry, and names the entry *before* it, by index and term. That is `Prev`:
+      “take this only if your log ends as mine did”.
+  - move: deliver n1 n2
+    function: replication.Replication.receiveAppend
+    line: ok, at :=
+    keep: ["ok, at :=", "return r.Ack(m.Sent, ok"]
+    headline: n2 has that entry, so it takes the new one.
+    caption: >-
+      Its answer is held back too. n1 is going to count it, so “I have 2” must still be true after a power failure.
+  - move: deliver n2 n1
+    function: replication.Replication.receiveAck
+    line: f.advance
+    picture: turn
+    keep: ["case a.OK .. f.advance"]
+    headline: Two disks of three have it, and Alice hears “ok”.
+    caption: >-
+      n1 notes how far n2 has got. That makes a quorum, so in the same turn it commits entry 2, applies it
+      and answers. It doesn't wait for n3.

@@ -1,0 +1,53 @@
+story: 05 prefix-check
+frames:
+  - move: promote n2
+    hide: [" to n"]
+    headline: Two nodes have an entry 2, and mean different things.
+    caption: >-
+      Alice's booking got no further than n1, which was cut off. The operator has promoted n2, and
+      it has begun term 2 with a no-op entry.
+  - move: stabilize
+    function: replication.Replication.appendEntries
+    line: if !r.Log.Has(m.Prev)
+    keep: ["if !r.Log.Has(m.Prev) .. return false"]
+    headline: The network heals, and Bob's booking reaches n1.
+    caption: >-
+      It's entry 3, and n1's log ends at 2, so it seems to fit.
+    ask: Suppose n1 doesn't check `Prev`. Once all is committed, whose seat does it show?
+without:
+  - move: stabilize
+    function: replication.Replication.appendEntries
+    line: r.Log.Append
+    keep: ["if !r.Log.Has(m.Prev) .. \t}"]
+    headline: n1 puts Bob's booking after Alice's.
+    caption: >-
+      It answers “I have 3”. n2 takes that to mean that the two logs agree up to there, and will never send entry 2 again.
+  - move: "Alice: read"
+    headline: Each node gives the seat to somebody else.
+    caption: >-
+      Told that 3 is committed, n1 applies *its own* entries 2 and 3. There, Alice gets the seat, and Bob's
+      `if absent` fails. At n2 the seat is his.
+with:
+  - move: stabilize
+    function: replication.Replication.appendEntries
+    line: if !r.Log.Has(m.Prev)
+    picture: turn
+    keep: ["if !r.Log.Has(m.Prev) .. return false"]
+    headline: n1 refuses, and says where to try again.
+    caption: >-
+      Its entry 2 is of term 1, so it isn't the one that n2 means. The logs may still agree at entry 1.
+  - move: stabilize
+    function: replication.Replication.appendEntries
+    line: r.DiscardAfter
+    picture: turn
+    keep: ["if e.Index <= .. r.DiscardAfter", "r.Log.Append"]
+    headline: n2 goes back to entry 1, and n1 erases the rest.
+    caption: >-
+      This time `Prev` fits, so n2's entries 2 and 3 replace what n1 had. Alice's booking may go,
+      because she never heard “ok”.
+  - move: "Alice: read"
+    headline: The logs agree, and so do the maps.
+    caption: >-
+      Every entry was taken only after the one before it had matched. So if two logs agree at one entry, they agree all the way back.
+ending: >-
+  An index doesn't name an entry. An index and a term do.

@@ -1,0 +1,186 @@
+package play
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/tale"
+)
+
+// shot is a frame with everything that the run has supplied.
+type shot struct {
+	Frame
+	drawn   strip.Frame
+	listing *listing // nil if the frame has no function
+	at      int      // the index of its picture among the events
+}
+
+// span is the events from one index up to another, which is not included.
+type span struct{ from, to int }
+
+// shoot finds the frames in the run. They must follow the event at index after.
+func (r *recording) shoot(frames []Frame, hide []string, after int) (shots []shot, err error) {
+	for _, f := range frames {
+		s, err := r.shootOne(f, slices.Concat(hide, f.Hide))
+		if err == nil && s.at < after {
+			err = errors.New("its picture is taken before that of the previous frame")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("the frame “%s”: %w", f.Headline, err)
+		}
+		shots, after = append(shots, s), s.at
+	}
+	return shots, nil
+}
+
+func (r *recording) shootOne(f Frame, hide []string) (s shot, err error) {
+	s.Frame = f
+	move, err := r.findMove(f.Move)
+	if err != nil {
+		return s, err
+	}
+	line := -1
+	if f.Function != "" {
+		if s.listing, line, err = r.list(f, move); err != nil {
+			return s, err
+		}
+	}
+	if s.at, err = r.findPicture(f, move, line); err != nil {
+		return s, err
+	}
+
+	state := *r.Events[s.at].State
+	s.drawn = strip.Frame{State: state, Caption: strings.ReplaceAll(f.Headline, "`", ""), Requests: r.requestsAt(s.at)}
+	s.drawn.Lanes = visible(state.Lanes, hide, func(l diagram.Lane) string { return l.Owner + ": " + l.Name })
+	s.drawn.Messages = visible(state.Messages, hide, func(m diagram.Message) string { return m.From + " to " + m.To + ": " + m.Text })
+	s.drawn.Requests = visible(s.drawn.Requests, hide, func(q strip.Request) string { return q.Client + " asks: " + q.Text })
+	return s, nil
+}
+
+func visible[T any](all []T, hide []string, describe func(T) string) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(one T) bool { return isHidden(describe(one), hide) })
+}
+
+// isHidden reports whether a description has one of the texts. A lane is described as "n1: map",
+// a message as "n1 to n2: heartbeat", and a request as "Bob asks: get seat".
+func isHidden(description string, hide []string) bool {
+	return slices.ContainsFunc(hide, func(text string) bool { return strings.Contains(description, text) })
+}
+
+var nth = regexp.MustCompile(`^(.*) #([1-9]\d?)$`)
+
+// findMove returns the events of the move that a frame names.
+func (r *recording) findMove(name string) (span, error) {
+	beginning, number := name, 0
+	if m := nth.FindStringSubmatch(name); m != nil {
+		beginning = m[1]
+		number, _ = strconv.Atoi(m[2]) // they are digits
+	}
+	var found []span
+	for _, move := range r.moves() {
+		if strings.HasPrefix(r.Events[move.from].Text, beginning) {
+			found = append(found, move)
+		}
+	}
+	if number > len(found) || number == 0 && len(found) != 1 {
+		return span{}, fmt.Errorf("%d moves begin with %q. Name one of these:\n%s", len(found), beginning, tale.Text(tale.Only(r.Events, tale.Move)))
+	}
+	return found[max(number-1, 0)], nil
+}
+
+func (r *recording) moves() (all []span) {
+	for i, e := range r.Events {
+		if e.Kind != tale.Move {
+			continue
+		}
+		if len(all) > 0 {
+			all[len(all)-1].to = i
+		}
+		all = append(all, span{i, len(r.Events)})
+	}
+	return all
+}
+
+// findLine returns the index of the event with which a frame's line begins to run.
+func (r *recording) findLine(f Frame, move span, file string, number int) (int, error) {
+	var runs []int
+	node, site := "", -1 // a line may have several sites, and the first is the statement
+	for i := move.from; i < move.to; i++ {
+		e := r.Events[i]
+		if e.Kind == tale.Turn {
+			node = e.Text
+		}
+		if e.Kind != tale.Line || f.Node != "" && node != f.Node {
+			continue
+		}
+		if s := r.program.Sites[e.Site]; s.File == file && s.Line == number && (site < 0 || site == e.Site) {
+			runs, site = append(runs, i), e.Site
+		}
+	}
+
+	i := cmp.Or(f.Time, 1) - 1
+	if f.Time < 0 {
+		i = len(runs) + f.Time
+	}
+	if i < 0 || i >= len(runs) {
+		return 0, fmt.Errorf("the line %q ran %d times during the move %q", f.Line, len(runs), r.Events[move.from].Text)
+	}
+	return runs[i], nil
+}
+
+// findPicture returns the index of a frame's picture. line is the index of its lit line, or -1.
+func (r *recording) findPicture(f Frame, move span, line int) (int, error) {
+	first := func(from int, fits func(tale.Event) bool) int {
+		if i := slices.IndexFunc(r.Events[from:move.to], fits); i >= 0 {
+			return from + i
+		}
+		return move.to
+	}
+	isPicture := func(e tale.Event) bool { return e.Kind == tale.Picture }
+
+	var end int // the last picture before this index is the frame's
+	switch when, text, _ := strings.Cut(f.when(), " "); {
+	case when == "move":
+		end = move.to
+	case when == "shown":
+		end = first(move.from, func(e tale.Event) bool { return e.Kind == tale.Detail && strings.Contains(e.Text, text) })
+		if end == move.to {
+			return 0, fmt.Errorf("its move does not show %q:\n%s", text, tale.Text(r.Events[move.from:move.to]))
+		}
+		end = first(end, isPicture) + 1
+	case when == "before" && line >= 0:
+		end = line
+	case when == "after" && line >= 0:
+		end = first(line, isPicture) + 1
+	case when == "turn" && line >= 0:
+		end = first(line, func(e tale.Event) bool { return e.Kind == tale.Turn })
+	default:
+		return 0, errors.New(`a picture is taken at "move" or "shown TEXT", or with a line at "before", "after" or "turn"`)
+	}
+
+	for i := min(end, move.to) - 1; i >= move.from; i-- {
+		if isPicture(r.Events[i]) {
+			return i, nil
+		}
+	}
+	return 0, errors.New("the story takes no pictures: see story.Story.Paint")
+}
+
+func (f Frame) when() string {
+	switch {
+	case f.Picture != "":
+		return f.Picture
+	case f.Line == "":
+		return "move"
+	case f.Ask != "":
+		return "before"
+	}
+	return "after"
+}

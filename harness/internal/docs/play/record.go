@@ -1,0 +1,81 @@
+package play
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/stories/probe"
+	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/zoo"
+)
+
+// recording is one run of a story, with its pictures and the lines that ran.
+type recording struct {
+	tale.Tale
+	root      string
+	program   *probe.Program
+	functions map[string]zoo.Function // the probed functions, as they are in the working copy
+}
+
+// record plays p's story with some edits. The functions that the frames list are probed.
+func (p Play) record(ctx context.Context, root string, frames []Frame, edits []zoo.Edit) (*recording, error) {
+	dir, err := os.MkdirTemp("", "play")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+
+	step, name, _ := strings.Cut(p.Story, " ")
+	r := &recording{root: root, functions: map[string]zoo.Function{}}
+	plan := probe.Plan{Step: step, Edits: edits}
+	for _, f := range frames {
+		if _, isKnown := r.functions[f.Function]; isKnown || f.Function == "" {
+			continue
+		}
+		if r.functions[f.Function], err = zoo.Find(root, f.Function); err != nil {
+			return nil, err
+		}
+		plan.Lines = append(plan.Lines, r.functions[f.Function])
+	}
+	if r.program, err = probe.Build(ctx, root, dir, plan); err != nil {
+		return nil, err
+	}
+
+	r.Tale, err = playOne(ctx, r.program, name)
+	if err == nil && r.Failed() != (len(edits) > 0) {
+		err = fmt.Errorf("the story must end well with its rule, and in harm without:\n%s", r.Tell())
+	}
+	return r, err
+}
+
+func playOne(ctx context.Context, program *probe.Program, name string) (tale.Tale, error) {
+	program.Env = []string{tale.ListVariable + "=1"}
+	all, err := program.Play(ctx, "")
+	if err != nil {
+		return tale.Tale{}, err
+	}
+	i := slices.IndexFunc(all, func(t tale.Tale) bool { return t.Name == name })
+	if i < 0 {
+		return tale.Tale{}, fmt.Errorf("%s has no story %s", program.Dir, name)
+	}
+
+	program.Env = []string{tale.PicturesVariable + "=1"}
+	played, err := program.Play(ctx, all[i].Test)
+	if err != nil {
+		return tale.Tale{}, err
+	}
+	if failures := tale.Only(played[0].Events, tale.Failure, tale.Misread); len(failures) > 0 {
+		return tale.Tale{}, fmt.Errorf("the story %s breaks off:\n%s", name, tale.Text(failures))
+	}
+	return played[0], nil
+}
+
+// removalOf returns the edits that take a story's rule away.
+func removalOf(root string, about tale.About) ([]zoo.Edit, error) {
+	bug, err := zoo.Read(filepath.Join(root, about.Without))
+	return bug.Edits, err
+}

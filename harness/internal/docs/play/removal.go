@@ -1,0 +1,40 @@
+package play
+
+import (
+	"go/format"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/stories/probe"
+	"zeyrho/harness/internal/tale"
+)
+
+// Removal returns the edit that takes a story's rule away, as a diff for a reader to type. Each function
+// has its first line, its changes, and their neighbours.
+func Removal(root string, about tale.About) (diff []string, err error) {
+	edits, err := removalOf(root, about)
+	if err != nil {
+		return nil, err
+	}
+	changed, err := probe.Edit(root, edits)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range changed {
+		original := f.Source(f.Decl)
+		edited, err := format.Source([]byte(strings.TrimSuffix(original, f.Source(f.Decl.Body)) + f.Body))
+		if err != nil {
+			return nil, err
+		}
+		l := listing{lines: compare(original, string(edited), 1)}
+		l.keepOnly(l.isNearChange)
+		lines := l.markdown()
+		diff = append(diff, lines[1:len(lines)-1]...)
+	}
+	return diff, nil
+}
+
+func (l *listing) isNearChange(i int) bool {
+	near := l.lines[max(i-1, 0):min(i+2, len(l.lines))]
+	return strings.TrimSpace(l.lines[i].text) != "" && slices.ContainsFunc(near, func(c codeLine) bool { return c.change != 0 })
+}

@@ -1,0 +1,110 @@
+package play
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"zeyrho/harness/internal/docs/strip"
+	"zeyrho/harness/internal/tale"
+)
+
+// requestsAt returns each client's latest request before the event at that index, in the order of their first.
+func (r *recording) requestsAt(index int) (all []strip.Request) {
+	for i, e := range r.Events[:index] {
+		at := slices.IndexFunc(all, func(q strip.Request) bool { return q.Client == e.Client })
+		switch {
+		case e.Kind == tale.Move && e.Client != "":
+			if at < 0 {
+				at, all = len(all), append(all, strip.Request{})
+			}
+			_, text := tale.SplitRequest(e.Text)
+			all[at] = strip.Request{Client: e.Client, Text: shortRequest(text)}
+		case e.Kind == tale.Answer && at >= 0 && e.Text != "no answer":
+			all[at].Heard, all[at].IsWrong = shortAnswer(e.Text), r.isJudgedWrong(i)
+		}
+	}
+	return all
+}
+
+// isJudgedWrong reports whether the story objects to the answer at that index, however much later.
+func (r *recording) isJudgedWrong(index int) bool {
+	answer := r.Events[index]
+	for _, e := range r.Events[index:] {
+		switch {
+		case e.Client != answer.Client:
+		case e.Kind == tale.Move:
+			return false
+		case e.Kind == tale.Wrong:
+			return true
+		}
+	}
+	return false
+}
+
+var (
+	scriptWrite = regexp.MustCompile(`^write (n\d+) (.*)`)
+	scriptRead  = regexp.MustCompile(`^read (n\d+) (\S+).*`)
+	position    = regexp.MustCompile(`, (at|as of) \d+@.*`)
+)
+
+// shortRequest puts a script's request into the shell's words.
+func shortRequest(text string) string {
+	return scriptRead.ReplaceAllString(scriptWrite.ReplaceAllString(text, "$2, at $1"), "get $2, at $1")
+}
+
+// shortAnswer leaves out a position, which the logs show, and a long explanation.
+func shortAnswer(text string) string {
+	const room = 24
+	if text = position.ReplaceAllString(text, ""); len(text) > room {
+		return tale.Gist(text)
+	}
+	return text
+}
+
+// judgement is a story's verdict on one answer.
+type judgement struct {
+	tale.Event
+	request string
+}
+
+func (r *recording) judgements() (all []judgement) {
+	requests := map[string]string{}
+	for _, e := range r.Events {
+		switch e.Kind {
+		case tale.Move:
+			_, requests[e.Client] = tale.SplitRequest(e.Text)
+		case tale.Right, tale.Wrong:
+			all = append(all, judgement{e, shortRequest(requests[e.Client])})
+		}
+	}
+	return all
+}
+
+func (j judgement) String() string {
+	sign := "✓"
+	if j.Kind == tale.Wrong {
+		sign = "✗"
+	}
+	heard := "hears `" + shortAnswer(j.Heard) + "`"
+	if j.Heard == "no answer" {
+		heard = "waits"
+	}
+	return strings.ReplaceAll(fmt.Sprintf("%s %s asks `%s` and %s", sign, j.Client, j.request, heard), "|", `\|`)
+}
+
+// endings pairs each wrong answer of the run without the rule with the answer that the client gets with it.
+func endings(without, with *recording) (rows [][2]string, err error) {
+	right := with.judgements()
+	for i, wrong := range without.judgements() {
+		if wrong.Kind != tale.Wrong {
+			continue
+		}
+		if i >= len(right) || right[i].Client != wrong.Client {
+			return nil, fmt.Errorf("only the run without the rule judges this answer: %s", wrong)
+		}
+		rows = append(rows, [2]string{wrong.String(), right[i].String()})
+	}
+	return rows, nil
+}

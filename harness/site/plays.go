@@ -1,0 +1,155 @@
+package site
+
+import (
+	"cmp"
+	"fmt"
+	"html"
+	"regexp"
+	"strings"
+
+	"zeyrho/harness/internal/docs/play"
+	"zeyrho/harness/internal/docs/strip"
+)
+
+// These match a play in its still form, and its parts; see package play.
+var (
+	stillPlay    = regexp.MustCompile(`(?s)<!-- play: \S+ -->\n(.*?)<!-- /play -->`)
+	stillPart    = regexp.MustCompile("(?ms)^```.*?^```$|^\\S.*?$(?:\n\\S.*?$)*") // a listing, or a paragraph
+	stillStrip   = regexp.MustCompile(`^!\[(.*)\]\((\S+)\)$`)
+	stillCaption = regexp.MustCompile(`^\*\*\d+\. (.*?)\*\*`)
+)
+
+// frame is a frame of a play, as Markdown and HTML.
+type frame struct {
+	run     string // "without" or "with" the rule, "endings", or empty
+	words   string
+	picture string
+	listing string
+}
+
+// playReader gathers the frames of one play.
+type playReader struct {
+	site *Site
+	page string
+
+	frames  []*frame
+	legend  []string
+	run     string
+	listing []string // a listing whose file is not known yet
+
+	address string      // of the current strip
+	parts   strip.Parts // with only those frames that are still to come
+}
+
+// layOutPlays puts each frame of a page's plays next to its words. docs/assets/play.js then shows one at a time.
+func (s *Site) layOutPlays(page, text string) string {
+	return stillPlay.ReplaceAllStringFunc(text, func(still string) string {
+		r := playReader{site: s, page: page}
+		for _, part := range stillPart.FindAllString(stillPlay.FindStringSubmatch(still)[1], -1) {
+			if !r.read(part) {
+				return still // make refresh has not run, and the still form has the whole lesson
+			}
+		}
+		return r.markup()
+	})
+}
+
+// read takes in a paragraph or a listing. It reports whether that can stand where it does.
+func (r *playReader) read(part string) bool {
+	picture, caption := stillStrip.FindStringSubmatch(part), stillCaption.FindStringSubmatch(part)
+	switch {
+	case part == play.Fold, part == "</details>":
+	case part == play.WithoutMark:
+		r.run = "without"
+	case part == play.WithMark:
+		r.run = "with"
+	case picture != nil:
+		return r.openStrip(picture[2])
+	case caption != nil:
+		r.frames = append(r.frames, &frame{run: r.run, words: part, picture: r.nextPicture(caption[1])})
+	case len(r.frames) == 0:
+		return false
+	default:
+		r.addTo(r.frames[len(r.frames)-1], part)
+	}
+	return true
+}
+
+func (r *playReader) addTo(f *frame, part string) {
+	switch file := footnote.FindStringSubmatch(part); {
+	case strings.HasPrefix(part, "```"):
+		r.listing = strings.Split(part, "\n")
+	case file != nil:
+		code := readListing(r.listing)
+		f.listing = strings.Join(r.site.caption(r.page, linkedFile(r.page, file[1]), code.original()), "\n") + "\n" + code.html()
+	case strings.HasPrefix(part, play.EndingsHead):
+		f.run, f.picture = "endings", r.ending("without", 1, part)+"\n"+r.ending("with", 2, part)
+	case strings.HasPrefix(part, play.QuestionMark):
+		f.words += "\n\n" + division("question", part)
+	}
+}
+
+func (r *playReader) openStrip(link string) bool {
+	text, err := r.site.read(linkedFile(r.page, link))
+	if err == nil {
+		r.parts, err = strip.ReadParts([]byte(text))
+	}
+	r.address = strings.Trim(r.site.link(r.page, "]("+link+")"), "]()")
+	for _, sentence := range strings.SplitAfter(r.parts.Legend+" ", ". ") {
+		if !strings.Contains(strings.Join(r.legend, ""), sentence) {
+			r.legend = append(r.legend, sentence)
+		}
+	}
+	return err == nil
+}
+
+// nextPicture returns the strip, cropped to its next frame, or "" if it has no more.
+func (r *playReader) nextPicture(headline string) string {
+	if len(r.parts.Frames) == 0 {
+		return ""
+	}
+	f := r.parts.Frames[0]
+	r.parts.Frames = r.parts.Frames[1:]
+	height := f.To - f.From
+	return fmt.Sprintf(`<p class="picture"><img src="%s" alt="%s" style="aspect-ratio: %d / %d; object-position: 0 %.3f%%"></p>`,
+		html.EscapeString(r.address), html.EscapeString(strings.ReplaceAll(headline, "`", "")),
+		r.parts.Width, height, 100*float64(f.From)/float64(r.parts.Height-height))
+}
+
+var labels = map[string]string{"without": "Without the rule", "with": "With the rule"}
+
+func label(run string) string { return `<p class="label">` + labels[run] + "</p>\n\n" }
+
+// ending returns the last picture of a run, and that column of the table of endings.
+func (r *playReader) ending(run string, column int, table string) string {
+	var picture string
+	for _, f := range r.frames {
+		if f.run == run {
+			picture = cmp.Or(f.picture, picture)
+		}
+	}
+	text := label(run)
+	for _, row := range strings.Split(table, "\n")[2:] {
+		text += strings.TrimSuffix(strings.Split(" "+row, " | ")[column], " |") + "\n\n"
+	}
+	return division("ending "+run, text+picture)
+}
+
+func (r *playReader) markup() string {
+	var shown, folded string
+	for _, f := range r.frames {
+		if labels[f.run] != "" {
+			f.words = label(f.run) + f.words
+		}
+		text := division(strings.TrimSpace("frame "+f.run), division("words", f.words)+"\n"+f.picture+"\n"+f.listing) + "\n"
+		if f.run == "" {
+			shown += text
+		} else {
+			folded += text
+		}
+	}
+	if folded != "" {
+		shown += play.Fold + "\n\n" + folded + "</details>\n\n"
+	}
+	return division("play", shown+`<p class="legend">`+html.EscapeString(strings.Join(r.legend, ""))+"</p>")
+}
