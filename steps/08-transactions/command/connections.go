@@ -64,8 +64,10 @@ func (g *groupFlags) identify(uid int) {
 	// Nodes that were started one by one may be on several machines, where user IDs differ.
 	startedByHand := g.serves && !g.host.WithParent
 	if !startedByHand {
-		namesStore := given["cluster"] || given["connect"]
-		g.book.IdentifyUser(strconv.Itoa(uid), !namesStore)
+		g.book.IdentifyUser(strconv.Itoa(uid), !given["cluster"])
+	}
+	if given["connect"] {
+		g.book.FollowUser(g.flags.Lookup("connect").Value.String())
 	}
 }
 

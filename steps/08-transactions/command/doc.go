@@ -24,7 +24,8 @@
 //
 // The nodes that a shell starts with -group also refuse the groups of the machine's other users, and their
 // shells, unless those already belong to the same store or were given -cluster. Nodes that you start
-// with -serve make no such difference. Nor is curl refused, or a shell with -connect.
+// with -serve make no such difference. Nor is curl refused. A shell with -connect counts as a shell of
+// the user who runs the nodes that it names.
 //
 // You need not change the file when you replace nodes. The groups tell each other where they are, and
 // keep that in their logs. For lost disks and restored copies, see docs/backup.md; for upgrades, docs/upgrading.md.

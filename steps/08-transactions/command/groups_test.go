@@ -47,7 +47,7 @@ func TestAShellAndItsNodesKeepToTheirUserUnlessTheyNameACluster(t *testing.T) {
 		"a shell":               {user: "1000"},
 		"a shell's node":        {serves: true, withParent: true, user: "1000"},
 		"a shell with -cluster": {flags: []string{"-cluster", "ours"}},
-		"a shell with -connect": {flags: []string{"-connect", "URL"}},
+		"a shell with -connect": {flags: []string{"-connect", "URL"}, user: "1000"},
 		"a node by hand":        {serves: true},
 	} {
 		g := &groupFlags{serves: c.serves, host: &host.Flags{WithParent: c.withParent}, book: partition.NewBook(nil)}

@@ -3,8 +3,10 @@
 package addressbook
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"zeyrho/steps/03-server/server"
 )
@@ -39,7 +41,7 @@ func (b *Book) clusterName() string {
 	return b.cluster
 }
 
-// hear notes which cluster the node at address belongs to, if its answer says so.
+// hear notes which cluster and user the node at address belongs to, if its answer says so.
 func (b *Book) hear(address string, answer http.Header) {
 	names := answer.Values(clusterHeader)
 
@@ -49,6 +51,9 @@ func (b *Book) hear(address string, answer http.Header) {
 		b.cluster = names[0]
 	}
 	b.otherUsers[address] = answer.Get(userHeader)
+	if slices.Contains(b.chosen, address) {
+		b.followed = cmp.Or(b.otherUsers[address], b.followed)
+	}
 	otherCluster := len(names) > 0 && names[0] != b.cluster
 	b.foreign[address] = otherCluster || b.otherUsers[address] != ""
 }
@@ -78,7 +83,7 @@ func (t clusterTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.Header.Set(clusterHeader, t.book.clusterName())
 	if t.book.onlyOwn {
-		r.Header.Set(userHeader, t.book.user)
+		r.Header.Set(userHeader, t.book.meantUser())
 		r.Header.Set(storeHeader, t.book.storeName())
 	}
 	resp, err := t.inner.RoundTrip(r)

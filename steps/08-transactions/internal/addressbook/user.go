@@ -3,10 +3,12 @@
 package addressbook
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
 
+	"zeyrho/steps/01-map/saved"
 	"zeyrho/steps/03-server/server"
 	"zeyrho/steps/08-transactions/rebalance"
 )
@@ -28,6 +30,24 @@ const storeHeader = "Store"
 // IdentifyUser sets the user who runs this program. If onlyOwn is true, requests are meant only for that
 // user's nodes, and for nodes of the same store. It must be called before b is used.
 func (b *Book) IdentifyUser(user string, onlyOwn bool) { b.user, b.onlyOwn = user, onlyOwn }
+
+// FollowUser makes requests name the user who runs the nodes at urls, URL[,URL...], if that is not this
+// program's. A person who names those nodes means their store, and still no third user's. It must be
+// called before b is used.
+func (b *Book) FollowUser(urls string) {
+	for _, at := range saved.List(urls) {
+		if address, err := Address(at); err == nil {
+			b.chosen = append(b.chosen, address)
+		}
+	}
+}
+
+// meantUser returns the value of a request's userHeader.
+func (b *Book) meantUser() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return cmp.Or(b.followed, b.user)
+}
 
 // IdentifyStore sets the store that this program belongs to, if the group with that state has joined one.
 func (b *Book) IdentifyStore(state rebalance.State) {

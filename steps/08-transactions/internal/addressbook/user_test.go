@@ -89,3 +89,43 @@ func TestAShellReachesAnotherUsersGroupOnlyInItsOwnStore(t *testing.T) {
 		})
 	}
 }
+
+func TestAShellThatNamesNodesActsForTheirUserAndNoOther(t *testing.T) {
+	for name, c := range map[string]struct {
+		named, other string // the users who run groups a and b; the shell's is 1000
+		served       bool
+	}{
+		"its own store":                   {named: "1000", other: "1000", served: true},
+		"another user's store":            {named: "1001", other: "1001", served: true},
+		"its own group and a stranger's":  {named: "1000", other: "1001"},
+		"the groups of two other users":   {named: "1001", other: "1002"},
+		"nodes by hand, and a stranger's": {other: "1001"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				serve := func(user string) (url string) {
+					node := addressbook.New()
+					node.IdentifyUser(user, true)
+					return memnet.Server(t, node.Guard(http.NotFoundHandler())).URL
+				}
+				a, b := serve(c.named), serve(c.other)
+
+				shell := addressbook.New()
+				shell.IdentifyUser("1000", true)
+				shell.FollowUser(a)
+				direct := &http.Transport{DialContext: memnet.Dial, DisableKeepAlives: true}
+				serves := func(url string) bool {
+					resp, err := (&http.Client{Transport: shell.Wrap(direct)}).Get(url)
+					require.NoError(t, err)
+					resp.Body.Close()
+					return resp.StatusCode == http.StatusNotFound
+				}
+
+				serves(a) // the first try may be refused
+				require.True(t, serves(a))
+				serves(b)
+				require.Equal(t, c.served, serves(b), "a refusal by another node must teach the shell nothing")
+			})
+		})
+	}
+}
