@@ -51,5 +51,6 @@ func TestEachLimitIsExact(t *testing.T) {
 	}{{keys, mvcc.MaxKeys}, {ranges, mvcc.MaxRanges}, {scanned, mvcc.MaxScanned}} {
 		require.NoError(t, c.with(c.limit).Check())
 		require.ErrorIs(t, c.with(c.limit+1).Check(), mvcc.ErrTooLarge)
+		require.ErrorContains(t, c.with(c.limit+1).Check(), fmt.Sprint("the limit is ", c.limit, " "))
 	}
 }

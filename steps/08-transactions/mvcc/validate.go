@@ -56,9 +56,13 @@ func (t Txn) checkSize(writes []kv.Command) error {
 		scanned += min(r.Count, MaxScanned+1) // so that the sum cannot overflow
 	}
 
-	if keys > MaxKeys || len(t.Ranges) > MaxRanges || scanned > MaxScanned {
-		return fmt.Errorf("%w: it has %d keys, and %d ranges with %d keys; at most %d, and %d with %d, can be compared",
-			ErrTooLarge, keys, len(t.Ranges), scanned, MaxKeys, MaxRanges, MaxScanned)
+	switch {
+	case keys > MaxKeys:
+		return fmt.Errorf("%w: it has %d keys; the limit is %d keys", ErrTooLarge, keys, MaxKeys)
+	case len(t.Ranges) > MaxRanges:
+		return fmt.Errorf("%w: it has %d ranges; the limit is %d ranges", ErrTooLarge, len(t.Ranges), MaxRanges)
+	case scanned > MaxScanned:
+		return fmt.Errorf("%w: its ranges have too many keys; the limit is %d keys in all", ErrTooLarge, MaxScanned)
 	}
 	return nil
 }

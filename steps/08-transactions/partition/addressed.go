@@ -37,7 +37,7 @@ func send[T any](ctx context.Context, a *addressed, request func(context.Context
 	if err != nil && e.Misdirected && !errors.Is(err, kv.ErrUnknown) {
 		err = a.refresh(ctx, err)
 	}
-	return answer, err
+	return answer, withWaiting(ctx, err, e.Waiting)
 }
 
 // refresh fetches the layout from the group, which is always right about its own borders. It returns

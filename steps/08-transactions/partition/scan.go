@@ -24,7 +24,7 @@ func (c *Client) Scan(ctx context.Context, r kv.Range) (kv.Page, error) {
 		if err != nil || asked == 1 {
 			return page, err
 		}
-		return v.rereadHeld(ctx, r, endOf(page))
+		return explained(ctx, func(ctx context.Context) (kv.Page, error) { return v.rereadHeld(ctx, r, endOf(page)) })
 	})
 }
 

@@ -1,10 +1,12 @@
 package twophase
 
 import (
+	"errors"
 	"fmt"
 
 	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/08-transactions/internal/strict"
+	"zeyrho/steps/08-transactions/mvcc"
 )
 
 // Parse parses a part that a client has sent, and translates older words. Its errors wrap
@@ -18,7 +20,11 @@ func parseAsSent(b []byte) (Part, error) {
 	const form = `part: it must look like {"id": "T7", "do": "prepare", "primary": "a", "txn": {"put": {"KEY": "VALUE"}}}, {"id": "T7", "do": "commit", "txn": {...}}, or {"id": "T7", "do": "commit"}, or "abort" or "forget"`
 
 	var p Part
-	if err := strict.Unmarshal(b, &p, form); err != nil {
+	err := strict.Unmarshal(b, &p, form)
+	if errors.Is(err, mvcc.ErrTooLarge) {
+		return p, fmt.Errorf("%w; the limit is %d keys and %d ranges", err, mvcc.MaxKeys, mvcc.MaxRanges)
+	}
+	if err != nil {
 		return p, err
 	}
 	validID := p.ID != "" && len(noteKey(p.ID)) <= kv.MaxKey

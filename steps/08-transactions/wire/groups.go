@@ -1,8 +1,12 @@
 package wire
 
 import (
+	"cmp"
 	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
 	"net/url"
+	"sync/atomic"
 
 	"zeyrho/steps/07-failover/reads"
 	"zeyrho/steps/08-transactions/internal/envelope"
@@ -32,11 +36,29 @@ func (t groupTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.URL.RawQuery = query.Encode()
 	}
 
-	resp, err := t.RoundTripper.RoundTrip(r)
+	resp, waiting, err := t.roundTripWaiting(r)
+	e.Waiting = cmp.Or(waiting, e.Waiting)
 	if err != nil {
 		return resp, err
+	}
+	if resp.StatusCode != http.StatusTemporaryRedirect && resp.StatusCode != http.StatusServiceUnavailable {
+		e.Waiting = ""
 	}
 	e.Misdirected = resp.StatusCode == http.StatusMisdirectedRequest
 	e.Share = resp.Header.Get(envelope.ShareHeader)
 	return resp, nil
+}
+
+// roundTripWaiting sends r, which it may change. It also returns what the server said r was waiting for, or "".
+func (t groupTransport) roundTripWaiting(r *http.Request) (resp *http.Response, waiting string, err error) {
+	var said atomic.Value // the transport calls the trace from a goroutine of its own
+	trace := &httptrace.ClientTrace{Got1xxResponse: func(_ int, header textproto.MIMEHeader) error {
+		text, _ := url.QueryUnescape(header.Get(envelope.WaitingHeader)) // a garbled header says nothing
+		said.Store(text)
+		return nil
+	}}
+	r.Header.Set(envelope.WaitingHeader, "?")
+	resp, err = t.RoundTripper.RoundTrip(r.WithContext(httptrace.WithClientTrace(r.Context(), trace)))
+	waiting, _ = said.Load().(string)
+	return resp, waiting, err
 }

@@ -10,6 +10,10 @@ import "context"
 const (
 	GroupHeader = "Group" // the group that a request is meant for, escaped as in a query
 	ShareHeader = "Share" // sent with a page of a scan: from=KEY&next=GROUP&to=KEY
+
+	// WaitingHeader in a request asks for an interim answer, 102, if a lock keeps the request waiting. In that
+	// answer it says for what. A client that gives up on a try would otherwise never learn why.
+	WaitingHeader = "Waiting"
 )
 
 // Envelope belongs to one request, with all its tries.
@@ -18,6 +22,7 @@ type Envelope struct {
 
 	Misdirected bool   // whether the last answer was other-group
 	Share       string // the last answer's ShareHeader
+	Waiting     string // the last WaitingHeader, unescaped; "" once a final answer has come
 }
 
 type key struct{}
