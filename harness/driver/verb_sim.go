@@ -34,11 +34,7 @@ func runSim(c config, out io.Writer) error {
 		return fmt.Errorf("driver: %w", err)
 	}
 	if c.out != "" {
-		h := *r.History
-		if c.brief && asExpected(r) {
-			h = history.History{Header: h.Header, Ops: answer.Cited(h, r.Findings)}
-		}
-		if err := history.Write(out, h); err != nil {
+		if err := writeSimHistory(out, c, r); err != nil {
 			return err
 		}
 	}
@@ -51,6 +47,18 @@ func runSim(c config, out io.Writer) error {
 		return violated("%s: %s", r.Checker, r.Reason)
 	}
 	return err
+}
+
+// writeSimHistory writes as much of a run's history as the flags ask for.
+func writeSimHistory(out io.Writer, c config, r *sim.Report) error {
+	h := *r.History
+	switch {
+	case c.brief && asExpected(r):
+		return nil
+	case c.cited && asExpected(r):
+		h = history.History{Header: h.Header, Ops: answer.Cited(h, r.Findings)}
+	}
+	return history.Write(out, h)
 }
 
 // asExpected reports whether a run has broken the promise that its scenario must break, if any, and no

@@ -89,7 +89,7 @@ func simulate(r *rig.Run, name string) {
 	file := filepath.Join(r.Dir, "simulated.jsonl")
 	got, err := adapterOf(r).runSim(r.Ctx, "-column", column(r), "-scenario", name, "-out", file,
 		"-seeds", fmt.Sprint(n), "-seed", fmt.Sprint(1+(r.Seed-1)*mostSeeds), fmt.Sprintf("-quick=%v", r.Size == rig.Quick),
-		fmt.Sprintf("-brief=%v", adapterOf(r).brief), fmt.Sprintf("-keep-going=%v", adapterOf(r).keepGoing))
+		fmt.Sprintf("-cited=%v", adapterOf(r).brief), fmt.Sprintf("-keep-going=%v", adapterOf(r).keepGoing))
 	r.Must(err)
 	h, err := cmdline.ReadHistory(file)
 	r.Must(err)
