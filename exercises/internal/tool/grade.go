@@ -33,7 +33,14 @@ type result struct {
 	Verdict  string `json:"verdict" xml:"status,attr"` // solved, same as ours, not yet, does not build, too slow, not judged
 	Why      string `json:"why,omitempty" xml:"failure,omitempty"`
 	Commit   string `json:"commit,omitempty" xml:"commit,attr,omitempty"` // the earlier version of the course that gave the verdict, if any
+
+	// Work that passes at Commit keeps its verdict. These two are set if it does not pass today's tests.
+	Latest string `json:"latest,omitempty" xml:"latest,attr,omitempty"` // the verdict that -latest gives
+	Note   string `json:"note,omitempty" xml:"system-out,omitempty"`    // the same in words, with the reason
 }
+
+// passes reports whether the tests have found nothing.
+func (r result) passes() bool { return r.Verdict == "solved" || r.Verdict == "same as ours" }
 
 // junitSuite is a JUnit report, with a test case for each clone.
 type junitSuite struct {
@@ -160,7 +167,7 @@ func report(ctx context.Context, clones []string, judged func(clone string) resu
 		case asJSON:
 			err = json.NewEncoder(os.Stdout).Encode(r)
 		default:
-			line := strings.TrimSpace(fmt.Sprintf("%-14s  %s\n%s", r.Verdict, clone, r.Why))
+			line := strings.TrimSpace(fmt.Sprintf("%-14s  %s\n%s", r.Verdict, clone, cmp.Or(r.Why, r.Note)))
 			fmt.Println(strings.ReplaceAll(line, "\n", "\n    "))
 		}
 		suite.add(r)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"zeyrho/harness/exercise"
@@ -18,8 +19,8 @@ import (
 // earlierTree holds an earlier version while it judges.
 const earlierTree = ".build/grade-earlier"
 
-// judgeByItsVersion judges a clone's work by the version that it was written for. Work that fails there also gets
-// today's tests, because the update may have corrected one.
+// judgeByItsVersion judges a clone's work by the version that it was written for. The work also gets today's
+// tests: the update may have corrected one, or added one that the teacher wants to hear about.
 func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exercise, clone string) result {
 	if r, fetched := fetch(e, clone); !fetched {
 		return r
@@ -35,11 +36,16 @@ func judgeByItsVersion(ctx context.Context, limit time.Duration, e exercise.Exer
 
 	fmt.Fprintf(os.Stderr, "  It was written for commit %.12s, so that commit's tests judge it (-latest uses today's) …\n", commit)
 	then := judgeAt(ctx, commit, limit, e, clone)
-	if then.Verdict == "solved" || then.Verdict == "same as ours" || ctx.Err() != nil {
+	if ctx.Err() != nil {
 		return then
 	}
-	if now := judgeFetched(ctx, limit, e, clone); now.Verdict == "solved" {
+	now := judgeFetched(ctx, limit, e, clone)
+	switch {
+	case now.passes() && !then.passes():
 		return now
+	case then.passes() && !now.passes():
+		then.Latest = now.Verdict
+		then.Note = fmt.Sprintf("It passes the tests of commit %.12s, but fails today's (%s):\n%s", commit, now.Verdict, now.Why)
 	}
 	return then
 }
@@ -53,33 +59,74 @@ func earlierVersion(id string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	changed, err := sh(`git diff --name-only "$1" HEAD -- `+judgingFolders, commit)
+	changed, err := sh(`git diff --name-only "$1" HEAD -- `+judgingFolders+" "+idlePages, commit)
 	if changed == "" {
 		return "", err
 	}
 	return commit, err
 }
 
-// judgingFolders are the folders that a verdict depends on. Of their pages, only an exercise's counts.
-const judgingFolders = "steps harness exercises ':!steps/*.md' ':!harness/*.md'"
+// judgingFolders are the folders that a verdict depends on.
+const judgingFolders = "steps harness exercises"
+
+// idlePages matches the pages in those folders that no verdict depends on: all but the exercises'.
+const idlePages = "':!steps/*.md' ':!harness/*.md'"
 
 // mostAlike serves a branch that shares no commit with ours: a hunt, or work in a handout. It returns our latest
 // commit that differs in the fewest files from where the branch began, or from where it last merged an update.
+// A folder that the branch lacks altogether does not count.
 func mostAlike(id string) (string, error) {
-	return sh(`cd .build/grade
+	start, err := sh(`cd .build/grade
 		begun=$(git log -1 --format=%H --grep="^begun: $1$" FETCH_HEAD)
 		test -n "$begun" || begun=$(git rev-parse FETCH_HEAD)
 		merged=$(git rev-list -1 --merges "$begun..FETCH_HEAD")
-		git log --format="%H ${merged:-$begun}" HEAD |
-			git diff-tree --stdin --always -r -- `+judgingFolders+` |
-			awk '
-				/^:/ { files[n]++; next }
-				{ commits[++n] = $1 }
-				END {
-					best = 1
-					for (i = 2; i <= n; i++) if (files[i] + 0 < files[best] + 0) best = i
-					print commits[best]
-				}'`, id)
+		echo "${merged:-$begun}"`, id)
+	if err != nil {
+		return "", err
+	}
+	files, err := sh(`git ls-tree -r "$1" -- `+judgingFolders, start)
+	if err != nil {
+		return "", err
+	}
+	changes, err := sh(`folders=$(git ls-tree --name-only "$1" -- `+judgingFolders+`)
+		git rev-list --reverse --topo-order --parents HEAD | cut -d ' ' -f 1,2 |
+			git diff-tree --stdin --root --always -r --format='%H %P' -- ${folders:-steps} `+idlePages, start)
+	return closest(files, changes), err
+}
+
+// closest returns the latest commit that differs from files, the output of git ls-tree, in the fewest paths.
+// changes lists the commits, parents first. Each has a line "COMMIT PARENT", and then what git diff-tree prints for it.
+// To compare every commit with the files would take far longer than to add up what each commit has changed.
+func closest(files, changes string) (best string) {
+	theirs := map[string]string{} // the blob of each path
+	for _, line := range lines(files) {
+		about, path, _ := strings.Cut(line, "\t")
+		theirs[path] = strings.Fields(about)[2]
+	}
+	differs := func(path, blob string) int {
+		isAbsent := strings.Trim(blob, "0") == ""
+		if blob == theirs[path] || isAbsent && theirs[path] == "" {
+			return 0
+		}
+		return 1
+	}
+
+	var commits []string
+	distance := map[string]int{} // relative to an empty tree's
+	for _, line := range lines(changes) {
+		if about, path, isChange := strings.Cut(line, "\t"); isChange {
+			blobs := strings.Fields(about)[2:4] // before and after
+			distance[commits[len(commits)-1]] += differs(path, blobs[1]) - differs(path, blobs[0])
+		} else if commit, parent, _ := strings.Cut(line, " "); commit != "" {
+			commits, distance[commit] = append(commits, commit), distance[parent]
+		}
+	}
+	for _, commit := range commits {
+		if best == "" || distance[commit] <= distance[best] {
+			best = commit
+		}
+	}
+	return best
 }
 
 // judgeAt has the program of an earlier commit grade a clone. Only that program knows its exercises and hunts.

@@ -2,6 +2,7 @@ package tool
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -41,7 +42,7 @@ func TestAnUpdateOfTheCourseChangesNoVerdict(t *testing.T) {
 			d.commitFile("steps/01-a/greet/bye_test.go", "package greet\n\nvar _ = bye\n")
 
 			said := d.run(d.tool, "grade", "1.1", "-json", right, wrong, copied)
-			require.Regexp(t, `(?s)"solved","commit":"`+before+`".*"not yet","why":"--- FAIL: TestWord.*"same as ours"`, said)
+			require.Regexp(t, `(?s)"solved","commit":"`+before+`","latest":"does not build".*"not yet","why":"--- FAIL: TestWord.*"same as ours"`, said)
 			require.Contains(t, d.run(d.tool, "grade", "1.1", "-latest", right), "does not build")
 			require.Len(t, lines(d.run("git", "worktree", "list")), 1)
 		})
@@ -53,6 +54,30 @@ func TestACorrectedTestCountsForEarlierWork(t *testing.T) {
 	clone := d.handIn("true", `"hi"`)
 	d.commitFile(greetTest, strings.Replace(contents(t, greetTest), `!= "HELLO"`, `== ""`, 1))
 	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved"}`)
+}
+
+func TestWorkThatFailsAnAddedTestStaysSolvedAndTheVerdictSaysSo(t *testing.T) {
+	d := newTeachersDesk(t)
+	fails, passes := d.handIn("true", `"HELLO"`), d.handIn("true", `"hel" + "lo"`)
+	d.commitFile(greetTest, strings.Replace(contents(t, greetTest), `!= "HELLO"`, `!= "HELLO" || Word() != "hello"`, 1))
+
+	junit := filepath.Join(t.TempDir(), "marks.xml")
+	said := d.run(d.tool, "grade", "1.1", "-junit", junit, fails, passes)
+	require.Regexp(t, `(?m)^solved +\S+\n +It passes the tests of commit \w+, but fails today's \(not yet\):\n +--- FAIL: TestWord`, said)
+	require.Equal(t, 1, strings.Count(said, "fails today's"))
+	require.Regexp(t, `(?s)failures="0".*status="solved" commit="\w+" latest="not yet">\s*<system-out>It passes.*TestWord`, contents(t, junit))
+	require.Regexp(t, `"verdict":"solved","commit":"\w+","latest":"not yet","note":"It passes.*TestWord`, d.run(d.tool, "grade", "1.1", "-json", fails))
+}
+
+func TestARepositoryWithOnlyTheStepsIsForTheLatestCommitThatHasThem(t *testing.T) {
+	d := newTeachersDesk(t)
+	d.commitFile("harness/README.txt", "one more file that the student lacks")
+	before := strings.TrimSpace(d.run("git", "rev-parse", "HEAD"))
+	clone := d.handIn("true", `"hel" + "lo"`)
+	d.run("env", "EMAIL=a@b", "sh", "-ec", `cd "$1"; tree=$(git ls-tree HEAD steps | git mktree)
+		git update-ref refs/heads/exercise/1.1 "$(git commit-tree -m mine "$tree")"`, "sh", clone)
+	d.commitFile("steps/01-a/greet/bye_test.go", "package greet\n")
+	require.Contains(t, d.run(d.tool, "grade", "1.1", "-json", clone), `"verdict":"solved","commit":"`+before+`"}`)
 }
 
 func TestTodaysAnswerOnAnEarlierBranchIsOurs(t *testing.T) {
