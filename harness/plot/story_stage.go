@@ -51,7 +51,7 @@ func playStage(root string, lines []tale.Event) ([]strip.Frame, error) {
 	var complaint bytes.Buffer
 	cmd := exec.Command("go", "run", "-overlay", overlayFile, stage)
 	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "DIR="+dir)
+	cmd.Env = append(cmd.Environ(), "DIR="+dir) // with PWD, so that go spells root as the overlay does
 	cmd.Stdin = strings.NewReader(strings.Join(moves, "\n"))
 	cmd.Stderr = &complaint
 	said, err := cmd.Output()

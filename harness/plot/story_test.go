@@ -68,6 +68,17 @@ func TestFigure8BeginsWhereItsQuestionEnds(t *testing.T) {
 	assert.Equal(t, question.Frames[len(question.Frames)-1].Logs, answer.Frames[0].Logs)
 }
 
+// On macOS, every clone below /tmp is behind a link.
+func TestAStageIsPlayedInACloneBehindALink(t *testing.T) {
+	root, err := filepath.Abs("../..")
+	require.NoError(t, err)
+	link := filepath.Join(t.TempDir(), "link")
+	require.NoError(t, os.Symlink(root, link))
+	t.Chdir(filepath.Join(link, "harness", "plot"))
+	_, err = playStory("07-figure-8")
+	require.NoError(t, err)
+}
+
 func TestAMistakeInAStoryIsQuoted(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
