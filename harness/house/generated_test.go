@@ -25,6 +25,23 @@ func TestRefreshCopiesTheChangedFileAndLosesNoChange(t *testing.T) {
 	assert.Equal(t, "new\nnew\nother", output(t, dir+"/"+stages, "cat", "a", "b", "c"))
 }
 
+func TestRefreshSpreadsACommittedChangeOrRefuses(t *testing.T) {
+	const stages = "solutions/from-scratch/"
+	const commit = "; git add .; git -c user.name=a -c user.email=a@b commit -qm x; "
+	for changes, want := range map[string]string{
+		"echo new >c" + commit:                            "new\nnew\nnew",
+		"echo new >c" + commit + "rm a; ":                 "new\nnew\nnew",
+		"echo new >c" + commit + "echo newer >c; ":        "newer\nnewer\nnewer",
+		"echo new >c" + commit + "echo other >a; ":        "other\nold\nnew",
+		"echo new >c" + commit + "echo other >a" + commit: "other\nold\nnew",
+	} {
+		dir := tinyCourse(t, map[string]string{stages + "copies.txt": "a b c\n", stages + "a": "old\n", stages + "b": "old\n", stages + "c": "old\n"})
+		said, status := typeInCourse(t, dir, "git init -q"+commit+"cd "+stages+"; "+changes+"cd ../..; sh harness/scripts/copies.sh")
+		assert.Equal(t, want, output(t, dir+"/"+stages, "cat", "a", "b", "c"), changes)
+		assert.Equal(t, strings.Contains(want, "old"), status != 0, "%s: %s", changes, said)
+	}
+}
+
 var drawnPicture = regexp.MustCompile(`(?ms)^<!-- drawn:.*?\]\(([^)]+)\.svg\)`)
 
 func TestDrawnPicturesAreMarkedAsGenerated(t *testing.T) {
