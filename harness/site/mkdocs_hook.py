@@ -63,6 +63,11 @@ def is_worth_saying(record: logging.LogRecord) -> bool:
     return 'not included in the "nav"' not in record.getMessage()
 
 
+def is_not_list_of_watched_paths(record: logging.LogRecord) -> bool:
+    """Drops the line that names every watched page: it would bury the server's address."""
+    return "Watching paths for changes" not in record.getMessage()
+
+
 def on_config(config: Config) -> None:
     if "SITE_DOCS" in os.environ:
         return
@@ -87,6 +92,7 @@ def on_post_build(config: Config) -> None:
 
 def on_serve(server: Server, **_: object) -> None:
     """Watches the pages outside docs/, but no code: mkdocs answers no request while it builds."""
+    logging.getLogger("mkdocs.livereload").addFilter(is_not_list_of_watched_paths)
     for folder in ("steps", "exercises"):
         for page in (ROOT / folder).rglob("[!.]*.md"):
             server.watch(str(page))

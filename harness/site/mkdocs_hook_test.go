@@ -83,7 +83,8 @@ func TestTheServedSiteFollowsAnEdit(t *testing.T) {
 	server := exec.CommandContext(t.Context(), "mkdocs", "serve", "--dev-addr", address)
 	temporary := t.TempDir()
 	server.Env = append(os.Environ(), "TMPDIR="+temporary)
-	server.Stderr = t.Output()
+	var said strings.Builder
+	server.Stderr = io.MultiWriter(t.Output(), &said)
 	require.NoError(t, server.Start())
 	t.Cleanup(func() { _ = server.Wait() })
 
@@ -111,6 +112,8 @@ func TestTheServedSiteFollowsAnEdit(t *testing.T) {
 	require.NoError(t, server.Process.Signal(syscall.SIGHUP))
 	require.NoError(t, server.Wait())
 	assert.Empty(t, testdir.Files(t, temporary), "closing the terminal leaves nothing behind")
+	assert.Contains(t, said.String(), "Serving on")
+	assert.NotContains(t, said.String(), "Watching paths", "the list of pages would bury the address")
 }
 
 func TestTheServerWatchesNoFolderOfCode(t *testing.T) {
