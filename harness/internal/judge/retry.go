@@ -107,14 +107,20 @@ func (v verdict) failedToStart() bool {
 	return v.result != grade.Pass && slices.ContainsFunc(v.History.Events, stages.IsFailedStart)
 }
 
-// whyAgain says why v was set aside, and what it had found. The text continues the test's name.
-func (v verdict) whyAgain() string {
-	why := retryReasonFor[v.obstacle]
-	if v.obstacle != rig.Undecided {
+// whyAgain says why an earlier run of v's test was set aside. The text continues the test's name. What that run had
+// found is left out if the test has passed since: it would only alarm a reader whose store is right.
+func (v verdict) whyAgain(earlier verdict) string {
+	why := retryReasonFor[earlier.obstacle]
+	switch {
+	case earlier.obstacle != rig.Undecided:
 		return why
+	case v.result == grade.Pass && earlier.finding.Cause == cause.Busy:
+		return "ran again, because this machine was busy."
+	case v.result == grade.Pass:
+		return "ran again, because its first attempt could not be judged."
 	}
-	found, _, _ := strings.Cut(v.finding.Reason, "\n")
-	if v.finding.Checker == raftrules.Name {
+	found := strings.Join(strings.Fields(earlier.finding.Reason), " ")
+	if earlier.finding.Checker == raftrules.Name {
 		found = "some rules could not be tested"
 	}
 	return fmt.Sprintf("%s Set aside: %s.", why, strings.TrimSuffix(found, "."))
@@ -127,7 +133,10 @@ func (j *judgeRun) printSetAside(v verdict, file string) error {
 		if err := cmdline.WriteHistory(kept, earlier.History); err != nil {
 			return err
 		}
-		lines := append(describe.Wrap(v.Name+" "+earlier.whyAgain(), wrapWidth), "History: "+kept)
+		lines := describe.Wrap(v.Name+" "+v.whyAgain(earlier), wrapWidth)
+		if v.result != grade.Pass || earlier.obstacle != rig.Undecided {
+			lines = append(lines, "History: "+kept)
+		}
 		j.progressBar.Above(j.out, "   … "+strings.Join(lines, "\n     "))
 	}
 	if text := v.conversationsSetAside(); text != "" {
@@ -142,5 +151,9 @@ func (v verdict) conversationsSetAside() string {
 	if open == nil {
 		return ""
 	}
-	return fmt.Sprintf("The judge set aside %s. In the first, %s.", describe.Plural(len(open), "conversation"), open[0].Text)
+	text := "The judge set aside " + describe.Plural(len(open), "conversation")
+	if v.result == grade.Pass {
+		return text + ": this machine was busy."
+	}
+	return fmt.Sprintf("%s. In the first, %s.", text, open[0].Text)
 }

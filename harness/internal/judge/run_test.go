@@ -68,7 +68,7 @@ func TestTheLinesAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		lines                  string
 	}{
 		{"✓", "✓", "✗", cmdline.ExitOK, `^✓ a: Well\? ✓ b: Well\? ✗ c: .* Your store keeps the guarantees of stage 01\. Next: stage 02\.$`},
-		{"?✓", "✓", "??", cmdline.ExitOK, `^… a could not be judged; trying once more\. Set aside: as scripted\. History: \S+ ✓ a: .* \? c: .* Your store keeps`},
+		{"?✓", "✓", "??", cmdline.ExitOK, `^… a ran again, because its first attempt could not be judged\. ✓ a: .* \? c: .* Your store keeps`},
 		{"??", "✓", "✗", cmdline.ExitInconclusive, `\? a: .* ✓ b: .* No guarantee of stage 01 was broken, but a test marked \? is still open\.`},
 		{"??", "✗", "✗", cmdline.ExitViolation, `\? a: .* ✗ b: .*\(open it in a browser\)$`},
 		{"✗", "✓", "✗", cmdline.ExitViolation, `^✗ a: Well\? dictated: as scripted [^✓✗]*\(open it in a browser\)$`},
@@ -134,7 +134,7 @@ func TestTheSheetAndTheExitStatusFollowTheVerdicts(t *testing.T) {
 		sheet, why      string
 	}{
 		{"✓", "✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "^$"},
-		{"✓", "?✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "✓ baseline: It could not be judged; trying once more. Set aside: as scripted."},
+		{"✓", "?✓", cmdline.ExitOK, "stage 1, 2 of 2: pass, pass", "✓ baseline: It ran again, because its first attempt could not be judged."},
 		{"✓", "??", cmdline.ExitInconclusive, "stage 0, 1 of 1: pass, inconclusive", `(?s)\? baseline.*as scripted`},
 		{"✓", "✗", cmdline.ExitViolation, "stage 0, 1 of 2: pass, fail", "(?s)✗ baseline.*as scripted"},
 		{"✗", "✓", cmdline.ExitViolation, "stage 0, 0 of 2: fail, not asked", "✗ hello"},
@@ -228,15 +228,23 @@ func TestALineSaysWhatWasNotAsked(t *testing.T) {
 	}
 }
 
-func TestAnAttemptThatIsSetAsideIsMentionedAndKept(t *testing.T) {
+func TestAnAttemptThatIsSetAsideIsKeptButQuotedOnlyIfTheTestDoesNotPass(t *testing.T) {
 	t.Parallel()
-	j, out := newJudgeRun(t)
-	_, err := j.runTests(t.Context(), []placedTest{scripted("q", "?✓")})
-	require.NoError(t, err)
-	kept, _ := filepath.Glob(filepath.Join(j.outputDir, "runs", "*-attempt-1.jsonl"))
-	require.Len(t, kept, 1)
-	assert.Contains(t, out.String(), "Set aside: as scripted.")
-	assert.Contains(t, out.String(), "History: "+kept[0])
+	for marks, isQuoted := range map[string]bool{"?✓": false, "??": true, "?✗": true} {
+		j, out := newJudgeRun(t)
+		_, err := j.runTests(t.Context(), []placedTest{scripted("q", marks)})
+		require.NoError(t, err)
+		kept, _ := filepath.Glob(filepath.Join(j.outputDir, "runs", "*-attempt-1.jsonl"))
+		require.Len(t, kept, 1)
+		assert.Equal(t, isQuoted, strings.Contains(out.String(), "Set aside: as scripted."), "%s", out)
+		assert.Equal(t, isQuoted, strings.Contains(out.String(), "History: "+kept[0]), "%s", out)
+	}
+}
+
+func TestANoticeOfABusyMachineIsQuietAfterAPassAndWholeOtherwise(t *testing.T) {
+	busy := verdict{obstacle: rig.Undecided, finding: check.Finding{Cause: cause.Busy, Reason: "PUT /kv/k\n  got no answer"}}
+	assert.Equal(t, "ran again, because this machine was busy.", verdict{result: grade.Pass}.whyAgain(busy))
+	assert.Contains(t, verdict{result: grade.Inconclusive}.whyAgain(busy), "PUT /kv/k got no answer.")
 }
 
 func TestNothingLowersAWrongAnswer(t *testing.T) {

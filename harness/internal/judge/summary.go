@@ -189,7 +189,7 @@ func (all verdictList) caveat() string {
 func (v verdict) remarks() string {
 	var lines []string
 	for _, earlier := range v.setAside {
-		lines = append(lines, "It "+earlier.whyAgain())
+		lines = append(lines, "It "+v.whyAgain(earlier))
 	}
 	if text := v.conversationsSetAside(); text != "" {
 		lines = append(lines, text)
