@@ -43,6 +43,12 @@ func TestItIsSafeToBeWrong(t *testing.T) {
 	}
 }
 
+func TestEndlessSplitVotesPointToTheTimeout(t *testing.T) {
+	t.Parallel()
+	output := requireStatus(t, cmdline.ExitViolation, 7, writeStore(t, "the-timeout-is-not-random"))
+	assert.Contains(t, oneLine(output), "Is the election timeout random")
+}
+
 func TestACompileErrorNamesTheReadersFile(t *testing.T) {
 	t.Parallel()
 	output := requireStatus(t, cmdline.ExitUsage, 4, copyStage(t, 4, inMain("nonsense()")))

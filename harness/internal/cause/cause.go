@@ -126,6 +126,9 @@ const RuleOverdue = "rule-overdue"
 // CrashPoint marks a guarantee that a store broke when it was started on what a power failure between two calls had left.
 const CrashPoint = "crash-point"
 
+// LostLock is why a second start got into a store's directory, although an earlier one was kept out.
+const LostLock = "lost-lock"
+
 // What the page cache showed when a write was acknowledged.
 const (
 	NothingWritten = "nothing-written"

@@ -459,3 +459,42 @@ func TestAFurtherFieldExcusesOnlyWhatItCanExplain(t *testing.T) {
 	}))
 	assert.Equal(t, Broken, result.Verdict, result.Observed)
 }
+
+// With several writers, such a leader passes its limit by a few entries, so the sample snapshot ends too late.
+func TestALeaderThatCommitsABatchAtOnceIsAskedJustBehindItsCut(t *testing.T) {
+	t.Parallel()
+	const name = "a follower that is just behind the cut gets the snapshot"
+	commitsBatches := func(n *raft) {
+		n.snapshotEvery = 98
+		n.do.advanceCommit = func() {
+			for index := n.lastIndex(); index > n.commitIndex; index-- {
+				if n.mayCommit(index) {
+					n.commit(index)
+				}
+			}
+		}
+	}
+	result := askOne(t, name, commitsBatches)
+	assert.Equal(t, Kept, result.Verdict, result.Observed)
+	for _, m := range replicationMistakes[name] {
+		assert.Equal(t, Broken, askOne(t, name, both(commitsBatches, m.change)).Verdict, m.name)
+	}
+}
+
+func TestDelaysDoNotMakeATimeoutRandom(t *testing.T) {
+	t.Parallel()
+	const name = "the election timeout is random"
+	between := func(shortest, longest time.Duration) func(*raft) {
+		return withTimeouts(func(n *raft) time.Duration { return shortest + time.Duration(n.rng.Int64N(int64(longest-shortest)+1)) })
+	}
+	asksLate := func(n *raft) {
+		n.do.requestVotes = func(a voteArgs) {
+			n.after(time.Duration(n.rng.Int64N(int64(200*time.Millisecond))), func() { n.requestVotes(a) })
+		}
+	}
+	const ms = time.Millisecond
+	assert.Equal(t, Unknown, askOne(t, name, both(between(400*ms, 400*ms), asksLate)).Verdict, "fixed, and delayed")
+	assert.Equal(t, Kept, askOne(t, name, both(between(400*ms, 800*ms), asksLate)).Verdict, "random, and delayed")
+	assert.Equal(t, Kept, askOne(t, name, between(150*ms, 300*ms)).Verdict, "the narrowest range")
+	assert.Equal(t, Kept, askOne(t, name, between(1850*ms, 2000*ms)).Verdict, "the longest timeouts")
+}

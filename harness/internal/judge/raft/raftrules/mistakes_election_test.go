@@ -34,6 +34,11 @@ func afterCampaigning(wrong func(n *raft, before raft)) func(*raft) {
 	}
 }
 
+// withTimeouts replaces a candidate's timeout.
+func withTimeouts(draw func(*raft) time.Duration) func(*raft) {
+	return afterCampaigning(func(n *raft, _ raft) { n.deadline = time.Now().Add(draw(n)) })
+}
+
 // afterVoteRequest is like afterFollowing, for a RequestVote.
 func afterVoteRequest(wrong func(n *raft, before raft)) func(*raft) {
 	return func(n *raft) {
@@ -174,6 +179,13 @@ var electionMistakes = map[string][]mistake{
 	},
 	"a candidate gives the voters time": {
 		{"its timer is not reset", "elections within", afterCampaigning(func(n *raft, before raft) { n.deadline = before.deadline })},
+	},
+	"the election timeout is random": {
+		{"it is fixed", "14 times out of 14 began its next election after the same time, about 410 ms", withTimeouts(func(*raft) time.Duration { return 405 * time.Millisecond })},
+		{"it is drawn once", "after the same time", func(n *raft) {
+			drawn := n.timeout + time.Duration(n.rng.Int64N(int64(n.timeout)))
+			withTimeouts(func(*raft) time.Duration { return drawn })(n)
+		}},
 	},
 	"a leader that is followed stays the leader": {
 		{"its timer runs", "began an election while it led", func(n *raft) {

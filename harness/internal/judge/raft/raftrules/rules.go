@@ -12,7 +12,7 @@ type rule struct {
 
 	takesSnapshot bool // its conversation yields the sample of a snapshot
 	askedOnce     bool // it is not asked again on a log that is only a snapshot: it makes its own log, is not about the log, or is slow
-	waitsLong     bool // it takes longer than any other, so it begins first, and has no ending
+	waitsLong     bool // it may take longer than the others, so it begins first, and has no ending
 	hasNoEnding   bool // its node is not restarted at the end, to save time
 
 	// isHabit reports whether a Raft from elsewhere may break the rule without harm. It is nil for a rule of the paper.
@@ -92,6 +92,8 @@ var rules = []rule{
 		sentence: "A candidate's timer runs too. If no node wins, it begins another election in the next term."},
 	{stage: 7, piece: 4, name: givesVotersTime, script: askWaitsForVotes, askedOnce: true,
 		sentence: "Reset the timer when you become a candidate. Otherwise the next election begins before a vote for this one can arrive. If you do, check the unit of your timeout: it must be at least 150 ms."},
+	{stage: 7, piece: 4, name: "the election timeout is random", script: askTimeoutIsRandom, isHabit: keepsRunning, askedOnce: true, waitsLong: true,
+		sentence: "Draw a new random timeout at each reset. Otherwise two candidates that split the vote do so again and again. If you do, check the unit of the random part: it must be a few hundred milliseconds."},
 	{stage: 7, piece: 4, name: "a leader that is followed stays the leader", script: askFollowedLeaderStays, askedOnce: true,
 		sentence: "Only followers and candidates time out. A leader that starts an election forces every waiting client to retry."},
 	{stage: 7, piece: 4, name: "a candidate needs a quorum, counted afresh in each term", script: askCandidateNeedsQuorum, variants: inEvenClusters(askHalfTheVotesAreNotEnough), askedOnce: true,

@@ -1,6 +1,7 @@
 package raftrules
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -55,7 +56,7 @@ func askSendsSnapshot(c *conversation) {
 		}
 		return lost != nil
 	}
-	c.fillLog(seesSnapshot)
+	c.fillLog(writerCount, seesSnapshot)
 
 	c.noteCut(true, nil)
 	filled := time.Now()
@@ -82,9 +83,9 @@ func askSendsSnapshot(c *conversation) {
 	})
 }
 
-// fillLog has clients write until the pages would have cut the log, or enough returns true for a message.
-func (c *conversation) fillLog(enough func(*call) bool) {
-	writes := make([]*request, writerCount)
+// fillLog has that many clients write until the pages would have cut the log, or enough returns true for a message.
+func (c *conversation) fillLog(writers int, enough func(*call) bool) {
+	writes := make([]*request, writers)
 	for written := 0; written < entriesPastCut && !enough(nil); {
 		before := written
 		c.awaitOrFail("stops answering writes, although one follower acknowledges everything", func(m *call) bool {
@@ -157,6 +158,9 @@ func (c *conversation) startOnSnapshot() {
 // askSendsSnapshotJustBehindCut has the second played node stop one entry short of the place where the store cuts its log.
 func askSendsSnapshotJustBehindCut(c *conversation) {
 	cut := c.awaitSampleSnapshot().Last.Index
+	if c.missedCut {
+		cut = cmp.Or(c.measureCut(), cut)
+	}
 	c.beginNewTerm()
 	c.replicateTo(c.secondPeer(), c.entry(max(0, cut-3)))
 	c.sendEntries(logStart, c.leader.lastEntry())
@@ -180,9 +184,32 @@ func askSendsSnapshotJustBehindCut(c *conversation) {
 			pastCut = time.Now()
 		}
 		keepsEntries := c.loses(m) && hasEntries(m) && !pastCut.IsZero() && time.Since(pastCut) > 2*initialWatchTime
-		c.skipUnlessApplicable(!keepsEntries, "your leader does not cut its log at the same place each time")
+		if keepsEntries {
+			c.retryable, c.missedCut = !c.missedCut, true
+			c.end(Skipped, "the judge expected your leader to cut its log at entry %d, but it kept that entry", cut)
+		}
 		return c.loses(m) && m.isKind(raftwatch.InstallSnapshot)
 	})
+}
+
+// measureCut returns where a new leader first cuts its log if the writes come one at a time, or 0. The sample may end
+// later than that: several clients wrote for it, and a leader may commit their entries at once.
+func (s *suite) measureCut() (cut int) {
+	c := s.newConversation(s.ctx)
+	defer c.close()
+	c.skipsQueue, c.yieldsSamples = true, true
+	c.run(func(c *conversation) {
+		c.leadWithOneWrite()
+		c.loses = c.keepSecondPeerEmpty
+		seesSnapshot := func(m *call) bool {
+			if cut == 0 && m.isKind(raftwatch.InstallSnapshot) {
+				cut = m.Last.Index
+			}
+			return cut != 0
+		}
+		c.fillLog(1, seesSnapshot)
+	})
+	return cut
 }
 
 // installSnapshot has the node accept a snapshot.

@@ -48,6 +48,23 @@ func Tally(h history.History) []string {
 	return append([]string{heading + "these requests:"}, lines...)
 }
 
+// SplitVotes counts the terms with an election in the time that Tally covers, and those with several candidates.
+func SplitVotes(h history.History) (split, all int) {
+	events, _ := lastStretch(h.Events)
+	candidates := map[string][]string{} // for each term
+	for _, e := range events {
+		if e.Code == string(raftwatch.RequestVote) && !slices.Contains(candidates[e.Epoch], e.Node) {
+			candidates[e.Epoch] = append(candidates[e.Epoch], e.Node)
+		}
+	}
+	for _, nodes := range candidates {
+		if len(nodes) > 1 {
+			split++
+		}
+	}
+	return split, len(candidates)
+}
+
 // maxRefusals is how many different errors are quoted. Their bodies may hold a number that changes.
 const maxRefusals = 3
 
