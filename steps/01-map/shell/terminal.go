@@ -45,11 +45,19 @@ func (s *session) converse(ctx context.Context, greeting string) {
 	fmt.Fprintln(s.out, greeting)
 	fmt.Fprintln(s.out, `Type "help" for the commands, ctrl-D to leave.`)
 	s.out.Flush()
-	t := newTerminal(s.complete)
+	t := newTerminal(s.prompt, s.complete)
 	defer t.close()
 	if err := s.loop(ctx, t); err != errExit {
 		fmt.Println() // the cursor is still on the line of the prompt
 	}
+}
+
+// prompt shows whether the lines that are typed now belong together.
+func (s *session) prompt() string {
+	if t, ok := s.store.(Transactional); ok && t.Unfinished() != nil {
+		return "txn> "
+	}
+	return "> "
 }
 
 // hintAfter is how long a person waits for an answer without a word from us.
@@ -94,6 +102,7 @@ func (s *session) complete(line string) (lines []string) {
 // wins.
 type terminal struct {
 	liner   *liner.State
+	prompt  func() string
 	history string // a path, or "" for none
 }
 
@@ -101,8 +110,8 @@ type terminal struct {
 // library cannot read back lines longer than 4 KiB.
 const maxRemembered = 1 << 10
 
-func newTerminal(complete liner.Completer) *terminal {
-	t := &terminal{liner: liner.NewLiner()}
+func newTerminal(prompt func() string, complete liner.Completer) *terminal {
+	t := &terminal{liner: liner.NewLiner(), prompt: prompt}
 	t.liner.SetCtrlCAborts(true)
 	t.liner.SetTabCompletionStyle(liner.TabPrints)
 	t.liner.SetCompleter(complete)
@@ -117,7 +126,7 @@ func newTerminal(complete liner.Completer) *terminal {
 }
 
 func (t *terminal) next() (string, error) {
-	line, err := t.liner.Prompt("> ")
+	line, err := t.liner.Prompt(t.prompt())
 	if errors.Is(err, liner.ErrPromptAborted) {
 		fmt.Println("(ctrl-D leaves)")
 		return "", nil

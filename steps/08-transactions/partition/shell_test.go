@@ -13,7 +13,9 @@ import (
 )
 
 // typed runs a line with one of the verbs for groups and returns what it prints.
-func (s *served) typed(line string) (string, error) {
+func (s *served) typed(line string) (string, error) { return s.typedWith(s.Verbs(), line) }
+
+func (s *served) typedWith(verbs []shell.Verb, line string) (string, error) {
 	words := strings.Fields(line)
 	var args []shell.Word
 	for _, word := range words[1:] {
@@ -21,7 +23,7 @@ func (s *served) typed(line string) (string, error) {
 	}
 
 	var out strings.Builder
-	for _, verb := range s.Verbs() {
+	for _, verb := range verbs {
 		if verb.Name == words[0] {
 			err := verb.Run(s.t.Context(), args, &out)
 			return out.String(), err

@@ -115,6 +115,7 @@ func TestAScriptThatEndsInATransactionSaysSo(t *testing.T) {
 		assert.Contains(t, got.stderr, "without commit", script)
 	}
 	assert.Zero(t, runScript(t, "begin; put a 1; abort", 0).status)
+	assert.Zero(t, runScript(t, "begin; put a 1; rollback", 0).status)
 	assert.Zero(t, runScript(t, "begin; put a 1; commit", 0).status)
 }
 

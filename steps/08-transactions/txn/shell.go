@@ -43,6 +43,7 @@ func (d *Desk) Verbs() []shell.Verb {
 		{Name: "begin", Usage: "[snapshot | serializable]", Help: helpBegin, Run: d.begin},
 		{Name: "commit", Help: "make everything since begin happen at once", Run: d.commit},
 		{Name: "abort", Help: "forget everything since begin", Run: d.abort},
+		{Name: "rollback", Help: "abort, as SQL calls it", Run: d.abort},
 	}
 }
 

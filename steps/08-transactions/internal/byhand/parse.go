@@ -1,0 +1,66 @@
+//go:build !js
+
+package byhand
+
+import (
+	"fmt"
+	"strconv"
+
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/01-map/shell"
+	"zeyrho/steps/08-transactions/mvcc"
+)
+
+// request is the arguments of a verb: NAME at GROUP [put KEY VALUE [if VERSION]] [primary GROUP].
+type request struct {
+	name, group string
+	share       *mvcc.Txn // nil without a put
+	primary     string
+}
+
+// words is the rest of a line.
+type words []shell.Word
+
+// take removes a keyword and the n words after it, and returns those. It returns nil if w begins otherwise.
+func (w *words) take(keyword string, n int) []shell.Word {
+	rest := *w
+	if len(rest) <= n || rest[0] != (shell.Word{Text: keyword}) {
+		return nil
+	}
+	*w = rest[1+n:]
+	return rest[1 : 1+n]
+}
+
+func parse(args []shell.Word) (request, error) {
+	if len(args) == 0 {
+		return request{}, shell.UsageError("it needs a name")
+	}
+	rest := words(args[1:])
+	at := rest.take("at", 1)
+	if at == nil {
+		return request{}, shell.UsageError(`"at" and a group must follow the name`)
+	}
+	r := request{name: args[0].Text, group: at[0].Text}
+
+	if put := rest.take("put", 2); put != nil {
+		key := put[0].Text
+		r.share = &mvcc.Txn{Put: map[string]mvcc.Value{key: mvcc.Value(put[1].Text)}}
+		if condition := rest.take("if", 1); condition != nil {
+			version, err := strconv.ParseUint(condition[0].Text, 10, 64)
+			if err != nil || version == 0 {
+				return request{}, shell.UsageError(`a version must follow "if"`)
+			}
+			r.share.If = map[string]kv.Version{key: kv.Version(version)}
+		}
+		if err := kv.CheckKey(key); err != nil {
+			return request{}, err
+		}
+	}
+	if primary := rest.take("primary", 1); primary != nil {
+		r.primary = primary[0].Text
+	}
+	if len(rest) > 0 {
+		return request{}, shell.UsageError(fmt.Sprintf("the line makes no sense from %.60q on", rest[0].Text))
+	}
+	return r, nil
+}
