@@ -22,6 +22,11 @@
  * @property {boolean} [drawing] shows the three torn files
  * @property {boolean} [matrix] shows a corner of the matrix
  *
+ * @typedef {object} Story in the units of its SVG
+ * @property {number} width
+ * @property {number[]} ends where each frame ends, from the top
+ * @property {string} legend
+ *
  * @typedef {object} Phase
  * @property {string} title
  * @property {number} minutes
@@ -236,9 +241,19 @@ function pictureName(slide) {
   return slide.picture ?? slide.predict;
 }
 
+/**
+ * story returns what is known about a picture that has several frames, one below the other.
+ * @param {Slide} slide
+ * @returns {Story | undefined}
+ */
+function story(slide) {
+  const json = $(`template[data-picture="${pictureName(slide)}"]`)?.dataset.story;
+  return json ? JSON.parse(json) : undefined;
+}
+
 /** @param {Slide} slide */
 function frameCount(slide) {
-  return Number($(`template[data-picture="${pictureName(slide)}"]`)?.dataset.frames ?? 1);
+  return story(slide)?.ends.length ?? 1;
 }
 
 /**
@@ -272,6 +287,23 @@ function terminalLines(lines) {
 }
 
 /**
+ * takesTurns reports whether a slide has the class type into more than one terminal.
+ * @param {Slide} slide
+ */
+function takesTurns({ type = [] }) {
+  return new Set(type.map((line) => line.match(/^\d/)?.[0]).filter(Boolean)).size > 1;
+}
+
+/**
+ * numberTurns labels each line at which the keyboard changes hands.
+ * @param {HTMLElement[]} lines
+ */
+function numberTurns(lines) {
+  const firsts = lines.filter((line, i) => line.dataset.terminal !== lines[i - 1]?.dataset.terminal);
+  for (const [i, line] of firsts.entries()) line.dataset.turn = `turn ${i + 1}`;
+}
+
+/**
  * @param {HTMLElement} figure
  * @param {Slide} slide
  */
@@ -288,6 +320,7 @@ function drawCluster(figure, { cluster = [], type }) {
 /** @param {Slide} slide */
 function label(slide) {
   if (slide.result) return slide.output ? "What happened" : "The answer";
+  if (takesTurns(slide)) return "Take turns: wait until the line above yours has its answer";
   if (slide.rules) return `Rules ${slide.rules}`;
   return slide.predict?.replace(/^(\d+)\S* (\d+)$/, "Predict: chapter $1, question $2");
 }
@@ -317,7 +350,9 @@ function render(slide) {
   const lines = [...type, ...output];
   const fitsColumns = lines.every((line) => line.length <= columnWidth);
   part("terminal").classList.toggle("columns", fitsColumns && !slide.picture && !cluster);
-  fill(part("terminal"), ...terminalLines(lines));
+  const shown = terminalLines(lines);
+  if (takesTurns(slide)) numberTurns(shown);
+  fill(part("terminal"), ...shown);
   fill(part("source"), label(slide));
   fill(part("say"), slide.say ?? slide.result);
   fill(part("question"), quote("question", questionName(slide)));
@@ -334,6 +369,21 @@ function render(slide) {
 let shownSlide;
 
 /**
+ * drawFrame crops a story's picture to one frame, which the style sheet enlarges.
+ * @param {Story} story
+ * @param {number} frame
+ */
+function drawFrame({ width, ends, legend }, frame) {
+  const top = (ends[frame - 1] ?? 0) + 1; // the rules between the frames stay out of sight
+  const image = $("main .picture img");
+  image.style.marginTop = `${(-100 * top) / width}%`; // of the width, as for every margin
+  const crop = element("div", "", "frame");
+  crop.style.setProperty("--ratio", String(width / (ends[frame] - top - 1)));
+  crop.append(image);
+  $("main .picture").replaceChildren(crop, element("figcaption", legend));
+}
+
+/**
  * @param {Slide} slide
  * @param {number} frame
  */
@@ -341,13 +391,9 @@ function drawSlide(slide, frame) {
   if (slide !== shownSlide) $("main").replaceChildren(render(slide)); // a screen reader reads it once
   shownSlide = slide;
 
-  // Asked for #frames-2, a story's SVG hides the frames after its second.
-  const fragment = frame + 1 < frameCount(slide) ? `#frames-${frame + 1}` : "";
-  $("main").classList.toggle("unfinished", fragment !== "" && slide.result !== undefined);
-  for (const [tag, attribute] of Object.entries({ source: "srcset", img: "src" })) {
-    const image = $(`main ${tag}`);
-    image?.setAttribute(attribute, image.getAttribute(attribute)?.split("#")[0] + fragment);
-  }
+  const frames = story(slide);
+  if (frames) drawFrame(frames, frame);
+  $("main").classList.toggle("unfinished", frame + 1 < frameCount(slide) && !!slide.result);
 }
 
 /** @param {number} n */
@@ -385,7 +431,7 @@ function printedPages({ title, minutes, slides }) {
     );
     const page = element("section", "");
     page.append(heading, render(slide));
-    $("source", page)?.removeAttribute("media"); // the paper is wide, whatever the screen is
+    $("source", page)?.removeAttribute("media"); // so that it has loaded before anybody prints
     return page;
   });
 }
@@ -450,14 +496,15 @@ function tick() {
   $("#bar").style.setProperty("--left", `${(100 * left) / planned}%`);
 }
 
-// A presenter's remote control sends PageUp and PageDown.
+// A presenter's remote control sends PageUp and PageDown, or the arrows up and down.
+// KeyM is a place on the keyboard, for layouts that have no Latin M.
 const controls = [
   { button: "#start", keys: [" "], change: () => setClock(timeLeft(), !place().since) },
   { button: "#more", keys: ["+", "="], change: () => setClock(timeLeft() + minute) },
   { button: "#restart", keys: ["Home"], change: restart },
-  { button: "#choose", keys: ["m", "M"], change: openMenu },
-  { button: "#back", keys: ["ArrowLeft", "PageUp"], change: () => move(-1) },
-  { button: "#next", keys: ["ArrowRight", "PageDown"], change: () => move(1) },
+  { button: "#choose", keys: ["m", "M", "KeyM"], change: openMenu },
+  { button: "#back", keys: ["ArrowLeft", "ArrowUp", "PageUp"], change: () => move(-1) },
+  { button: "#next", keys: ["ArrowRight", "ArrowDown", "PageDown"], change: () => move(1) },
 ];
 
 for (const { button, change } of controls) $(button).onclick = () => act(change);
@@ -477,7 +524,7 @@ addEventListener("click", (event) => {
   if (event.detail) dropFocus();
 });
 addEventListener("keydown", (event) => {
-  const control = controls.find(({ keys }) => keys.includes(event.key));
+  const control = controls.find(({ keys }) => keys.includes(event.key) || keys.includes(event.code));
   if (!control || menu.open || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === " " && event.target instanceof HTMLButtonElement) return;
   event.preventDefault();

@@ -1,6 +1,7 @@
 package material
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -75,8 +76,13 @@ func quotes(t *testing.T) (templates []string) {
 		add(fmt.Sprintf("data-question=%q", name), toHTML(t, markdown))
 	}
 	addPicture := func(name, line string) {
-		frames := frameCount(t, pictureLine.FindStringSubmatch(line)[1])
-		add(fmt.Sprintf(`data-picture=%q data-frames="%d"`, name, frames), pictureHTML(t, line))
+		attributes := fmt.Sprintf("data-picture=%q", name)
+		if s := storyOf(t, pictureLine.FindStringSubmatch(line)[1]); len(s.Ends) > 1 {
+			text, err := json.Marshal(s)
+			require.NoError(t, err)
+			attributes += fmt.Sprintf(" data-story='%s'", text)
+		}
+		add(attributes, pictureHTML(t, line))
 	}
 	pictures := chapterPictures(t)
 	for _, p := range plans(t) {
@@ -103,19 +109,46 @@ func quotes(t *testing.T) (templates []string) {
 	return slices.Compact(templates)
 }
 
-// frameCount returns the number of frames in a story of logs. Any other picture is one frame.
-func frameCount(t *testing.T, picture string) int {
-	return max(1, strings.Count(contents(t, repository+"/docs/assets/"+picture+".svg"), `class="frame"`))
+// story says how the projector cuts a picture into frames. docs/assets/projector.js explains the fields.
+type story struct {
+	Width  int    `json:"width"`
+	Ends   []int  `json:"ends"`
+	Legend string `json:"legend"`
 }
 
-// pictureHTML converts a picture's line of Markdown. A projector gets the wide variant, if there is one.
+var (
+	viewBox    = regexp.MustCompile(`viewBox="0 0 (\d+)`)
+	frameEnd   = regexp.MustCompile(`class="rule" d="M\d+ (\d+) h`)
+	legendLine = regexp.MustCompile(`>([^<]+)</text>`)
+)
+
+// storyOf measures a picture, in which a horizontal rule ends each frame.
+func storyOf(t *testing.T, picture string) story {
+	svg := contents(t, repository+"/docs/assets/"+picture+".svg")
+	number := func(m []string) int {
+		n, err := strconv.Atoi(m[1])
+		require.NoError(t, err)
+		return n
+	}
+	s := story{Width: number(viewBox.FindStringSubmatch(svg))}
+	for _, m := range frameEnd.FindAllStringSubmatch(svg, -1) {
+		s.Ends = append(s.Ends, number(m))
+	}
+	_, legend, _ := strings.Cut(svg, `<g class="legend">`)
+	for _, m := range legendLine.FindAllStringSubmatch(legend, -1) {
+		s.Legend = strings.TrimSpace(s.Legend + " " + m[1])
+	}
+	return s
+}
+
+// pictureHTML converts a picture's line of Markdown. Paper gets the wide variant, if there is one.
 func pictureHTML(t *testing.T, line string) string {
 	img := matches(t, `(<img .*?>)`, toHTML(t, line))[0]
 	wide := "assets/" + pictureLine.FindStringSubmatch(line)[1] + "-wide.svg"
 	if _, err := os.Stat(repository + "/docs/" + wide); err != nil {
 		return img
 	}
-	return fmt.Sprintf(`<picture><source media="(orientation: landscape)" srcset=%q>%s</picture>`, wide, img)
+	return fmt.Sprintf(`<picture><source media="print" srcset=%q>%s</picture>`, wide, img)
 }
 
 // allRules returns the Markdown of each of the game's rules, with its number.

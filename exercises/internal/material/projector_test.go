@@ -109,16 +109,16 @@ func TestAStoryComesOneFrameAtATime(t *testing.T) {
 	b, address := project(t, projector, 1280, 720)
 	b.Open(address + "#failover/the-leader-dies/4")
 	drawn := func() string {
-		b.Await(`$("main img").complete && $("main img").currentSrc.endsWith($("main source").srcset)`)
+		b.Await(`$("main img").complete`)
 		belowTheHeader := browsertest.Params{"x": 0, "y": 100, "width": 1280, "height": 550, "scale": 1}
 		return b.Call("Page.captureScreenshot", browsertest.Params{"clip": belowTheHeader})["data"].(string)
 	}
-	frames := frameCount(t, "05-sold-twice")
+	frames := len(storyOf(t, "05-sold-twice").Ends)
 	require.Greater(t, frames, 1)
 	seen := map[string]bool{}
 	for i := range frames {
 		seen[drawn()] = true
-		assert.Equal(t, i == frames-1, b.Value(`getComputedStyle($("main .say")).visibility`) == "visible", "the result comes last")
+		assert.Equal(t, i == frames-1, b.Value(`$("main .say").checkVisibility()`) == "true", "the result comes last")
 		b.Press("ArrowRight")
 	}
 	assert.Equal(t, frames, len(seen), "each key changes the picture")
@@ -174,11 +174,35 @@ func TestPrintingGivesTheWholePlan(t *testing.T) {
 	}
 }
 
-// finishStory presses on until the slide shows all its frames.
-func finishStory(b *browsertest.Tab) {
-	for b.Value(`$('main img[src*="#frames-"]') !== null`) == "true" {
+// finishStory presses on to a story's last frame. Each must be at least half as large again as it is drawn.
+func finishStory(t *testing.T, b *browsertest.Tab) {
+	for b.Value(`$("main .frame") !== null`) == "true" {
+		assert.Equal(t, "true", b.Value(`$("main .frame").clientWidth >= 1.5 * story(shownSlide).width`), b.Value("location.hash")+", "+b.Text("#slide"))
+		if b.Value(`place().frame + 1 === frameCount(shownSlide)`) == "true" {
+			return
+		}
 		b.Press("ArrowRight")
 	}
+}
+
+func TestARemoteControlAndAnyKeyboardWork(t *testing.T) {
+	b, _ := project(t, projector, 1280, 720)
+	press := func(key, code string) {
+		b.Call("Input.dispatchKeyEvent", browsertest.Params{"type": "keyDown", "key": key, "code": code})
+	}
+	press("ArrowDown", "ArrowDown")
+	assert.Equal(t, "slide 2 of 3", b.Text("#slide"))
+	press("ArrowUp", "ArrowUp")
+	assert.Equal(t, "slide 1 of 3", b.Text("#slide"))
+	press("ь", "KeyM")
+	assert.Contains(t, b.Text("#menu"), "Failover")
+}
+
+func TestASlideNumbersThePairsTurns(t *testing.T) {
+	b, address := project(t, projector, 1280, 720)
+	b.Open(address + "#transactions/a-transfer/2")
+	assert.Contains(t, b.Text("main .source"), "Take turns")
+	assert.Equal(t, "turn 1,turn 2,turn 3,,,turn 4,turn 5", b.Value(`[...document.querySelectorAll("main .command")].map(e => e.dataset.turn).join()`))
 }
 
 func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
@@ -198,7 +222,7 @@ func TestEverySlideFitsTheProjectorOnTheSite(t *testing.T) {
 						assert.Equal(t, "true", b.Value(`$("main .picture img").decode().then(() => $("main .picture img").height > 350)`), s.Picture)
 					}
 					assert.Equal(t, fmt.Sprint(width, height), b.Value(`document.documentElement.scrollWidth + " " + document.documentElement.scrollHeight`), b.Value("location.hash"))
-					finishStory(b)
+					finishStory(t, b)
 					b.Press("ArrowRight")
 				}
 			}

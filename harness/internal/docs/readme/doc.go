@@ -9,7 +9,7 @@
 // a single page twice, add -run Twice/./docs-07 or -run Twice/./steps-05.
 //
 // That job also types the workshop's plans without code, twice: -run EachWorkshop. It takes the blocks
-// marked Experiment or Control in docs/workshop*.md, and compares every line of their answers.
+// marked Experiment in docs/workshop*.md, and compares every line of their answers.
 //
 // In a chapter, every line of an sh block is typed, and every line of another block that begins with
 // a prompt: "$ ", "> ", or "1> " for terminal 1. Where the block shows an answer, the first line must

@@ -19,8 +19,7 @@ import (
 
 var (
 	// experimentBlock matches a transcript in a teacher's notes. The slides have every Experiment.
-	// A Control repeats one on a store without the cure, where the class does not do that itself.
-	experimentBlock = regexp.MustCompile("(?s)<!-- (?:Experiment|Control) -->\n```text\n(.*?)```")
+	experimentBlock = regexp.MustCompile("(?s)<!-- Experiment -->\n```text\n(.*?)```")
 	// exchange matches a terminal's number, its prompt and a command.
 	exchange = regexp.MustCompile(`(?m)^(\d?)([$>]) (.*)\n`)
 	// startsProgram matches an experiment before which the class leaves its shells.
