@@ -299,7 +299,9 @@ function takesTurns({ type = [] }) {
  * @param {HTMLElement[]} lines
  */
 function numberTurns(lines) {
-  const firsts = lines.filter((line, i) => line.dataset.terminal !== lines[i - 1]?.dataset.terminal);
+  const firsts = lines.filter(
+    (line, i) => line.dataset.terminal !== lines[i - 1]?.dataset.terminal,
+  );
   for (const [i, line] of firsts.entries()) line.dataset.turn = `turn ${i + 1}`;
 }
 
@@ -524,7 +526,9 @@ addEventListener("click", (event) => {
   if (event.detail) dropFocus();
 });
 addEventListener("keydown", (event) => {
-  const control = controls.find(({ keys }) => keys.includes(event.key) || keys.includes(event.code));
+  const control = controls.find(
+    ({ keys }) => keys.includes(event.key) || keys.includes(event.code),
+  );
   if (!control || menu.open || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === " " && event.target instanceof HTMLButtonElement) return;
   event.preventDefault();
