@@ -17,7 +17,8 @@ func (t *tester) writeEnding() {
 	t.writeFindings()
 	fmt.Fprintln(t.out)
 	findings := t.findings()
-	isBroken := len(findings) > 0 && t.isProven(findings[0])
+	isProven := len(findings) > 0 && t.isProven(findings[0])
+	isBroken := isProven && findings[0].Kind != guarantee.Delay
 	if t.failedStory != nil && !isBroken && !t.stopped {
 		fmt.Fprintf(t.out, "%s\n%s\n", t.failedStory, noHarm)
 		return
@@ -27,7 +28,7 @@ func (t *tester) writeEnding() {
 		fmt.Fprint(t.out, t.change)
 	}
 	switch {
-	case isBroken:
+	case isProven:
 		t.tellFinding(findings[0])
 	case len(t.failures) > 0:
 		t.tellGoTest(t.nearestFailure())
@@ -41,7 +42,7 @@ func (t *tester) writeEnding() {
 	}
 }
 
-const noHarm = "No scenario has shown that a client is hurt."
+const noHarm = "No scenario has shown a wrong answer or a broken invariant."
 
 // isProven reports whether f is the store's doing.
 func (t *tester) isProven(f finding) bool {
@@ -83,9 +84,13 @@ func (t *tester) tellWorst(worst result.Cell) {
 }
 
 func (t *tester) tellFinding(f finding) {
-	t.marked(result.Unexpected, "Step %s is broken.", t.step)
-	t.part("guarantee", f.Rule, 2)
-	t.part("without it", f.Harm, 2)
+	if f.Kind == guarantee.Delay { // the limit is ours, and a slower store may be right
+		t.marked(result.Unexpected, "Step %s keeps clients waiting for longer than a scenario allows.", t.step)
+	} else {
+		t.marked(result.Unexpected, "Step %s is broken.", t.step)
+		t.part("guarantee", f.Rule, 2)
+		t.part("without it", f.Harm, 2)
+	}
 	t.part("scenario", f.run.Scenario+". "+f.run.Job.Cell.Asks, 3)
 	isSequel := false
 	switch {

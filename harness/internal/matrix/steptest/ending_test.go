@@ -56,8 +56,8 @@ func TestTheFirstHarmEndsTheRunOnlyAfterAChange(t *testing.T) {
 }
 
 func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T) {
-	silence := violation("answered", "one request got no answer")
-	passed := check.Finding{Checker: "answered", Verdict: check.Pass}
+	silence := violation("refusal", "one request got no answer")
+	passed := check.Finding{Checker: "refusal", Verdict: check.Pass}
 	for _, c := range []struct {
 		body  string
 		alone check.Finding
@@ -76,6 +76,16 @@ func TestWhatABusyMachineCanCauseIsBrokenOnlyIfItRecursAfterAChange(t *testing.T
 		assert.Regexp(t, c.want, finish(run))
 		assert.Equal(t, cmdline.ExitViolation, run.status())
 	}
+}
+
+func TestAStoreThatIsOnlySlowIsNotCalledBroken(t *testing.T) {
+	run := pretend("06", in(map[string]check.Finding{"power-loss 06": violation("liveness", "client 4 completed 0")}))
+	run.change = changedSnapshots(t, "return")
+	assert.False(t, slices.ContainsFunc(run.runs, run.isEnough), "a later scenario may show harm")
+	said := finish(run)
+	assert.Regexp(t, `(?s)‼ Step 06 keeps clients waiting.*client 4 completed 0`, said)
+	assert.NotContains(t, said, "broken")
+	assert.Equal(t, cmdline.ExitViolation, run.status())
 }
 
 func TestATranscriptThatDiffersIsNotCalledBroken(t *testing.T) {

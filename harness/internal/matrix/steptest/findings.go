@@ -48,6 +48,7 @@ func (t *tester) findings() []finding {
 	slices.SortStableFunc(all, func(a, b finding) int {
 		return cmp.Or(
 			trueFirst(a.isHang, b.isHang),
+			trueFirst(a.isCertain(), b.isCertain()),
 			trueFirst(!a.mayBeTheMachine(), !b.mayBeTheMachine()),
 			trueFirst(a.Kind == guarantee.Invariant, b.Kind == guarantee.Invariant),
 			cmp.Compare(leads[b.run.Scenario].nearness, leads[a.run.Scenario].nearness),
@@ -59,6 +60,9 @@ func (t *tester) findings() []finding {
 	})
 	return all
 }
+
+// isCertain reports whether f shows by itself that the store is wrong, and not only slow.
+func (f finding) isCertain() bool { return f.Kind != guarantee.Delay && !f.mayBeTheMachine() }
 
 // mayBeTheMachine reports whether a busy machine can cause f: time was real, and nobody saw a wrong answer or a crash.
 func (f finding) mayBeTheMachine() bool {

@@ -142,8 +142,7 @@ func (t *tester) seeksHarm() bool { return !t.wantsAll && len(t.change.Packages(
 
 // isEnough reports whether r ends the run.
 func (t *tester) isEnough(r batch.Run) bool {
-	isCertain := func(f finding) bool { return !f.mayBeTheMachine() }
-	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), isCertain)
+	return r.Hangs() || t.seeksHarm() && slices.ContainsFunc(findingsOf([]batch.Run{r}, false), finding.isCertain)
 }
 
 // runScenarios runs the jobs and prints what came out as planned.
