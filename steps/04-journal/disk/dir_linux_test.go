@@ -3,7 +3,9 @@ package disk_test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,13 +18,8 @@ import (
 func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 	const variable, volume = "ZEYRHO_TEST_VOLUME", "/proc/fs"
 	if os.Getenv(variable) != "" {
-		above, err := os.Open("/proc")
-		require.NoError(t, err)
-		defer above.Close()
-		if above.Sync() == nil {
-			t.Skip("needs a file system that cannot be synced, and /proc can be")
-		}
-		_, err = disk.OpenDir(volume)
+		skipIfProcCanBeSynced(t)
+		_, err := disk.OpenDir(volume)
 		require.NoError(t, err)
 		return
 	}
@@ -35,5 +32,34 @@ func TestAVolumeNeedsNothingOfTheDirectoryThatItIsMountedOn(t *testing.T) {
 	require.NoError(t, err, "%s", out)
 	if strings.Contains(string(out), "--- SKIP") {
 		t.Skipf("%s", out)
+	}
+}
+
+// No test can cut the power, but Linux refuses to sync a pipe or /proc. That refusal proves the call.
+func TestASyncReachesTheKernel(t *testing.T) {
+	path := t.TempDir()
+	require.NoError(t, syscall.Mkfifo(filepath.Join(path, "pipe"), 0o600))
+	require.NoError(t, os.Symlink("/proc", filepath.Join(path, "proc")))
+	skipIfProcCanBeSynced(t)
+
+	d, err := disk.OpenDir(path)
+	require.NoError(t, err)
+	f, err := d.Open("pipe")
+	require.NoError(t, err)
+	defer f.Close()
+	require.ErrorIs(t, f.Sync(), syscall.EINVAL, "a file's Sync must call fsync")
+
+	d, err = disk.OpenDir(filepath.Join(path, "proc"))
+	require.NoError(t, err)
+	require.ErrorIs(t, d.SyncDir(), syscall.EINVAL, "SyncDir must call fsync")
+}
+
+func skipIfProcCanBeSynced(t *testing.T) {
+	t.Helper()
+	proc, err := os.Open("/proc")
+	require.NoError(t, err)
+	defer proc.Close()
+	if proc.Sync() == nil {
+		t.Skip("needs a file system that cannot be synced, and /proc can be")
 	}
 }

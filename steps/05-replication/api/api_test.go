@@ -327,3 +327,14 @@ func TestNobodyIsSentToALeaderThatHasLongBeenSilent(t *testing.T) {
 		}
 	})
 }
+
+func TestEachClientGetsASessionOfItsOwn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader := start(t).stores[0]
+		alice, err := leader.OpenSession(t.Context())
+		require.NoError(t, err)
+		bob, err := leader.OpenSession(t.Context())
+		require.NoError(t, err)
+		require.NotEqual(t, alice, bob)
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
 
 	"zeyrho/harness/lab/labtest"
 	"zeyrho/steps/03-server/program"
@@ -94,4 +95,18 @@ func setStdin(t *testing.T, text string) {
 		os.Stdin = before
 		r.Close()
 	})
+}
+
+func TestANodeLearnsHowMuchSpaceItsDirectoryHas(t *testing.T) {
+	h, _ := serve(t, "-new")
+	var volume unix.Statfs_t
+	require.NoError(t, unix.Statfs(h.Flags.Dir, &volume))
+
+	var free int64
+	require.NoError(t, h.Do(t.Context(), func() error {
+		free = h.World.Disk.(interface{ Free() int64 }).Free()
+		return nil
+	}))
+	require.Positive(t, free)
+	require.LessOrEqual(t, uint64(free), volume.Blocks*uint64(volume.Bsize))
 }
