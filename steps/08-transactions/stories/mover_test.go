@@ -12,6 +12,25 @@ import (
 
 func (w *world) layout() rebalance.Layout { return w.groups["a"].m.State.Layout }
 
+// move plans a move and sends all its phases. If a client has asked for it, it hears whether it has ended.
+func (w *world) move(client, group, from string) error {
+	before := w.layout().Number
+	if err := w.plan(group, from); err != nil {
+		return err
+	}
+	if err := w.carryOn("finish"); err != nil || client == "" {
+		return err
+	}
+
+	hasEnded := w.layout().Number > before && !w.groups["a"].m.State.Moving()
+	if hasEnded {
+		w.story.Answer(client, "ok")
+	} else {
+		w.story.Answer(client, "error: the move has not ended")
+	}
+	return nil
+}
+
 // plan sends the plan of a move after which a group begins at from.
 func (w *world) plan(group, from string) error {
 	l := w.layout()
