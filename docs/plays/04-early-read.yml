@@ -6,7 +6,7 @@ frames:
     keep: ["// Write it down. .. e.journal.Append", "// Make it safe. .. e.Sync()", "// Apply it. .. e.machine.Apply"]
     headline: Alice's put is about to be committed.
     caption: >-
-      Its sync will be slow, and Bob will read the seat in the meantime.
+      Its sync will be slow.
     ask: >-
       Suppose `Commit` applied the put first, before this line. Alice would still hear “ok” only after the sync.
       Could anybody be hurt?
@@ -27,6 +27,7 @@ without:
     caption: >-
       A read asks only the map. Bob tells his friends that the seat has gone to Alice.
   - move: "Carol: get"
+    hide: ["Alice asks"]
     headline: The power fails, and the booking was never made.
     caption: >-
       The unsynced frame is gone. The replay builds an empty map, and Carol finds the seat free,
@@ -41,6 +42,7 @@ with:
       The sync is under way, but nobody holds `e.mu`. His answer is right: Alice hasn't heard
       “ok”, so her put may count as later than his read.
   - move: "Carol: get"
+    hide: ["Alice asks"]
     headline: The power fails, and Carol sees what Bob saw.
     caption: >-
       The same frame is lost. But nobody had been told of it.

@@ -8,12 +8,8 @@ frames:
     headline: Alice's put is written, and its sync has begun.
     caption: >-
       She was alone in the queue, so her batch is a frame with one entry. It lies beyond the synced part,
-      so a power failure could still take it. It isn't in the map yet, and she waits.
+      so a power failure could still take it. It isn't in the map yet, and she waits. (`Lazy` is off unless you ask for it.)
   - move: "Dave: put"
-    function: queue.Queue.Enter
-    line: q.line.PushBack
-    picture: move
-    keep: ["p := &Place .. q.signal()"]
     headline: Three more puts arrive, and wait in the queue.
     caption: >-
       The goroutine that commits is still inside Alice's sync. Bob, Carol and Dave each have a

@@ -18,18 +18,18 @@ frames:
       Each has the new entry, and names the entry *before* it, by index and term. That is `Prev`:
       “take this only if your log ends as mine did”.
   - move: deliver n1 n2
-    function: replication.Replication.receiveAppend
-    line: ok, at :=
-    keep: ["ok, at :=", "return r.Ack(m.Sent, ok"]
+    function: replication.Replication.appendEntries
+    line: if !r.Log.Has(m.Prev)
+    keep: ["r.Log.Append"]
     headline: n2 has that entry, so it takes the new one.
     caption: >-
       Its answer is held back too. n1 is going to count it, so “I have 2” must still be true after a power failure.
   - move: deliver n2 n1
-    function: replication.Replication.receiveAck
-    line: f.advance
-    picture: turn
-    keep: ["case a.OK .. f.advance"]
+    function: replication.Replication.Tick
+    line: r.Apply(r.answerPending)
+    picture: move
+    keep: ["r.advanceCommitIndex() .. r.Apply"]
     headline: Two disks of three have it, and Alice hears “ok”.
     caption: >-
-      n1 notes how far n2 has got. That makes a quorum, so in the same turn it commits entry 2, applies it
-      and answers. It doesn't wait for n3.
+      Every turn ends here. `advanceCommitIndex` counts the disks, and `Apply` carries out what is committed
+      and answers its client. Nobody waits for n3.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html"
 	"regexp"
+	"slices"
 	"strings"
 
 	"zeyrho/harness/internal/docs/play"
@@ -96,7 +97,7 @@ func (r *playReader) openStrip(link string) bool {
 	}
 	r.address = strings.Trim(r.site.link(r.page, "]("+link+")"), "]()")
 	for _, sentence := range strings.SplitAfter(r.parts.Legend+" ", ". ") {
-		if !strings.Contains(strings.Join(r.legend, ""), sentence) {
+		if strings.TrimSpace(sentence) != "" && !slices.Contains(r.legend, sentence) {
 			r.legend = append(r.legend, sentence)
 		}
 	}
@@ -151,5 +152,8 @@ func (r *playReader) markup() string {
 	if folded != "" {
 		shown += play.Fold + "\n\n" + folded + "</details>\n\n"
 	}
-	return division("play", shown+`<p class="legend">`+html.EscapeString(strings.Join(r.legend, ""))+"</p>")
+	if len(r.legend) > 1 { // a lone “+: new” would seem to speak of the listing above it
+		shown += `<p class="legend">` + html.EscapeString(strings.Join(r.legend, "")) + "</p>"
+	}
+	return division("play", shown)
 }

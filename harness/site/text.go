@@ -161,6 +161,9 @@ func relative(page, to string) string {
 // block converts a block of code or output: the harness's output gets colours, and so do stories and several shells.
 func (s *Site) block(page string, lines []string, above directives) []string {
 	body := lines[1 : len(lines)-1]
+	if above.isStory && lines[0] == "```diff" {
+		return []string{readListing(lines).html()}
+	}
 	if above.isStory {
 		return markStory(body, above.lacksRule)
 	}

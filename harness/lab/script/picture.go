@@ -89,7 +89,7 @@ func (m *Member) paintLog() diagram.Log {
 func (m *Member) paintedRole() string {
 	switch {
 	case m.paused:
-		return "asleep"
+		return "paused"
 	case m.Leads:
 		return diagram.Leader
 	case m.candidacy() != 0:

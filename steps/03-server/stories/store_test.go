@@ -15,11 +15,15 @@ type store struct {
 	*session.Store
 	cast *cast.Cast
 	slow *cast.Pause // reached when the map has applied a command and has not yet returned
+
+	copies *copies
 }
 
 func newStore(c *cast.Cast) *store {
-	m := watchedMap{locked.NewMap(), c, c.NewPause()}
-	return &store{session.NewStore(m, session.NewTable("s", 2)), c, m.slow}
+	m := watchedMap{locked.NewMap(), c, c.NewPause(), &copies{}}
+	s := &store{session.NewStore(m, session.NewTable("s", 2)), c, m.slow, m.copies}
+	c.Paint(s.paint)
+	return s
 }
 
 func (s *store) openSession() session.ID {
@@ -37,7 +41,12 @@ func (s *store) newcomer(name string) {
 // numbered returns the request that sends a command under a session's number.
 func (s *store) numbered(in session.ID, number uint64, command kv.Command) cast.Request {
 	id := session.Identity{Session: in, Number: number}
-	r := cast.Write(func(ctx context.Context, c kv.Command) (kv.Result, error) { return s.DoOnce(ctx, id, c) }, command)
+	r := cast.Write(func(ctx context.Context, c kv.Command) (kv.Result, error) {
+		ctx, leave := s.copies.enter(ctx)
+		defer leave()
+		s.cast.Look()
+		return s.DoOnce(ctx, id, c)
+	}, command)
 	r.Words += fmt.Sprintf(" (request %s)", id)
 	return r
 }
@@ -45,7 +54,8 @@ func (s *store) numbered(in session.ID, number uint64, command kv.Command) cast.
 // losingReply returns a request that reaches the store as r does, and whose client waits in vain.
 func (s *store) losingReply(r cast.Request) cast.Request {
 	return cast.Request{Words: r.Words, Send: func(ctx context.Context) (string, error) {
-		r.Send(ctx)
+		reply, _ := r.Send(ctx)
+		s.copies.lose(reply)
 		s.cast.Show("network: the reply is lost")
 		<-ctx.Done()
 		return "", ctx.Err()
@@ -58,9 +68,12 @@ type watchedMap struct {
 	kv.Store
 	cast *cast.Cast
 	slow *cast.Pause
+
+	copies *copies
 }
 
 func (m watchedMap) Do(ctx context.Context, c kv.Command) (kv.Result, error) {
+	m.copies.atMap(ctx)
 	r, err := m.Store.Do(ctx, c)
 	m.cast.Show("map: %s", cast.Outcome(r))
 	m.slow.Here()

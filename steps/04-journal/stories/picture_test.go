@@ -30,6 +30,9 @@ func (s *server) paint(p *story.Picture) {
 		{Owner: "in memory", Name: "map", Boxes: s.keys()},
 		{Owner: "in the file", Name: "frames", Boxes: frames},
 	}
+	if s.restarted != "" {
+		p.Lanes = slices.Insert(p.Lanes, 0, story.Lane{Name: "restart", Boxes: []story.Box{{Text: s.restarted, Hue: 5, Style: story.Held}}})
+	}
 }
 
 func (s *server) queued() (boxes []story.Box) {

@@ -3,6 +3,7 @@ package play
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -131,6 +132,9 @@ func (l *listing) cut(parts []string) error {
 	return nil
 }
 
+// isPlain matches a line that a mark would not make any easier to read.
+var isPlain = regexp.MustCompile(`^\s*($|return|continue|defer|//)`)
+
 // keepOnly replaces each run of unwanted lines with a mark. A lit or changed line always stays, and so do
 // the lines that open and close the blocks around those that stay.
 func (l *listing) keepOnly(isWanted func(index int) bool) {
@@ -148,7 +152,7 @@ func (l *listing) keepOnly(isWanted func(index int) bool) {
 	isCut := false // whether the last kept line is a mark
 	for i, c := range l.lines {
 		switch {
-		case stays[i], stays[i-1] && stays[i+1]: // a mark would be no shorter than one line
+		case stays[i], stays[i-1] && stays[i+1] && isPlain.MatchString(c.text):
 			kept, isCut = append(kept, c), false
 		case !isCut && c.text != "":
 			kept, isCut = append(kept, codeLine{text: indentOf(c.text) + "// …"}), true
@@ -161,15 +165,28 @@ func (l *listing) keepOnly(isWanted func(index int) bool) {
 // opens or closes a block, that includes the other end of this block.
 func (l *listing) markBlocks(marked []bool, from, direction int) {
 	text := l.lines[from].text
-	depth := len(indentOf(text))
+	depth := depthOf(text)
 	if direction > 0 && strings.HasSuffix(text, "{") || direction < 0 && strings.TrimSpace(text) == "}" {
 		depth++
 	}
 	for i := from + direction; 0 <= i && i < len(l.lines); i += direction {
-		if c := l.lines[i]; c.text != "" && len(indentOf(c.text)) < depth {
-			marked[i], depth = true, len(indentOf(c.text))
+		text := l.lines[i].text
+		isLaterCase := direction > 0 && isCase.MatchString(text)
+		if text != "" && depthOf(text) < depth && !isLaterCase {
+			marked[i], depth = true, depthOf(text)
 		}
 	}
+}
+
+var isCase = regexp.MustCompile(`^\s*(case |default:)`)
+
+// depthOf puts a case between its switch and its statements, although it is not indented.
+func depthOf(line string) int {
+	depth := 2 * len(indentOf(line))
+	if isCase.MatchString(line) {
+		depth++
+	}
+	return depth
 }
 
 func indentOf(line string) string { return line[:len(line)-len(strings.TrimLeft(line, "\t"))] }

@@ -19,7 +19,7 @@ import (
 const (
 	LitMark      = "// ▲ "     // begins the line below the lit line
 	NoValues     = "this line" // follows LitMark if there is nothing more to say
-	QuestionMark = "**Predict:** "
+	QuestionMark = "**The rule:** "
 	Fold         = `<details markdown="1"><summary>The answers: without the rule, and with it</summary>`
 	WithoutMark  = "**Without the rule**"
 	WithMark     = "**With the rule**"
@@ -49,7 +49,7 @@ func (p Play) Still(ctx context.Context, root, page string) (Still, error) {
 	if err != nil {
 		return Still{}, err
 	}
-	w := writer{root: root, page: page, Still: Still{Pictures: map[string][]byte{}}}
+	w := writer{root: root, page: page, rule: with.About.Rule, Still: Still{Pictures: map[string][]byte{}}}
 	acts := []act{{shots: opening}}
 	if p.hasRule() {
 		if acts, w.endings, err = p.playBothWays(ctx, with, opening); err != nil {
@@ -111,6 +111,7 @@ func (r *recording) follow(events []tale.Event) (int, error) {
 type writer struct {
 	Still
 	root, page string
+	rule       string
 	endings    [][2]string
 	frames     int // how many have been written
 }
@@ -170,7 +171,7 @@ func (w *writer) writeFrame(s shot) {
 		w.paragraph(fmt.Sprintf("<sup>[%s](%s)</sup>", file, w.linkTo(file)))
 	}
 	if s.Ask != "" {
-		w.paragraph(QuestionMark + oneLine(s.Ask))
+		w.paragraph(QuestionMark+w.rule+"<br>", "**Predict:** "+oneLine(s.Ask))
 	}
 }
 

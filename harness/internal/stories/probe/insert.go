@@ -103,8 +103,8 @@ func (in *inserter) statement(s ast.Stmt) {
 			in.spellCall(call)
 		}
 	case *ast.IfStmt:
-		in.outcome(s.Cond)
-		in.spellIfWorth(s.Cond)
+		in.outcome(withoutNot(s.Cond))
+		in.spellIfWorth(withoutNot(s.Cond))
 	case *ast.SwitchStmt:
 		in.outcome(s.Tag)
 	case *ast.ReturnStmt:
@@ -149,9 +149,18 @@ func (in *inserter) cases(s *ast.SwitchStmt) {
 }
 
 func (in *inserter) condition(e ast.Expr) {
+	e = withoutNot(e)
 	if in.beginAt(e) {
 		in.spellIfWorth(e)
 	}
+}
+
+// withoutNot returns x for !x. Readers take "!Has(2) → true" to mean that it has.
+func withoutNot(e ast.Expr) ast.Expr {
+	if not, ok := e.(*ast.UnaryExpr); ok && not.Op == token.NOT {
+		return not.X
+	}
+	return e
 }
 
 func (in *inserter) field(f *ast.KeyValueExpr) {

@@ -13,6 +13,7 @@ import (
 	"zeyrho/steps/06-catchup/catchup"
 	"zeyrho/steps/06-catchup/snapshot"
 	"zeyrho/steps/06-catchup/store"
+	"zeyrho/steps/06-catchup/tree"
 )
 
 // Usage gives the verbs that this step adds to script.Line's.
@@ -59,12 +60,14 @@ type part struct {
 	table map[node.ID]string // the peer addresses that it knows
 	shown catchup.Status
 	first uint64 // the log's first index, when it was last shown
+
+	frozen *tree.Frozen // its map, as it was last frozen
 }
 
 // New returns n nodes that have not been started. All of them use c.
 func New(n int, c store.Config) *Cluster {
 	w := &Cluster{config: c, voters: n, parts: map[node.ID]*part{}}
-	w.World = script.New(n, script.Recipe{Usage: Usage, Open: w.open, Changed: w.changed, Status: w.status, Verbs: map[string]func(script.Line, *script.Member) error{
+	w.World = script.New(n, script.Recipe{Usage: Usage, Open: w.open, Changed: w.changed, Status: w.status, Lanes: w.lanes, Verbs: map[string]func(script.Line, *script.Member) error{
 		"join": script.Join, "add": w.add, "table": w.showTable, "damage": w.damage, "files": w.files, "hold": w.hold, "work": w.work,
 	}})
 	return w
@@ -80,6 +83,9 @@ func (w *Cluster) open(m *script.Member, first bool) (*script.Node, error) {
 	}
 	c.Catchup.Join = int(m.ID) > w.voters
 	c.Catchup.Table = func(id node.ID, peer string) { p.table[id] = peer }
+	if c.Catchup.Map == nil {
+		c.Catchup.Map = func(keys *tree.Map) catchup.Map { return drawnMap{keys, p} }
+	}
 	c.Replication.Peers = slices.DeleteFunc(m.Others(), func(id node.ID) bool { return int(id) > w.voters })
 	n, err := store.Open(c, m, limitedDisk{m.Disk, w.space})
 	if err != nil {

@@ -64,7 +64,7 @@ type Cluster struct {
 func New(n int, c store.Config) *Cluster {
 	w := &Cluster{config: c, Nodes: map[node.ID]*store.Node{}, said: map[node.ID]string{}, clocks: map[node.ID]*clock{}}
 	w.World = script.New(n, script.Recipe{
-		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who,
+		Usage: Usage, Open: w.open, Hide: isPace, Changed: w.changed, Status: w.who, Lanes: w.lanes,
 		Verbs: map[string]func(script.Line, *script.Member) error{
 			"join": script.Join, "add": w.change, "learn": w.change, "remove": w.change, "retire": w.retire,
 			"elect": w.elect, "timeout": w.timeout, "stop-clock": w.stopClock,

@@ -1,0 +1,29 @@
+story: 01 last-seat
+hide: ["Carol asks"]
+frames:
+  - move: "Bob: get"
+    headline: Alice and Bob both see the seat at version 1.
+    caption: >-
+      A read takes no version, so the counter hasn't moved. Each of them will now put “if 1”.
+  - move: "Alice: put"
+    function: kv.Entry.Decide
+    line: case !c.If.holds(old)
+    keep: ["case !c.If.holds .. return Result{Conflict", "return Result{Done"]
+    headline: Alice's put becomes entry 2, and its condition holds.
+    caption: >-
+      `old` is the version that the key has now. It's the one that she named, so the seat is hers, at version 2.
+  - move: "Bob: put"
+    function: kv.Map.Apply
+    line: m.applied = e.Version
+    picture: before
+    keep: ["m.applied = e.Version .. e.Decide"]
+    headline: Bob's put becomes entry 3.
+    caption: >-
+      The counter is about to move, although nobody has looked at his condition yet. That comes two lines later.
+  - move: "Bob: put"
+    function: kv.Entry.Decide
+    line: case !c.If.holds(old)
+    keep: ["case !c.If.holds .. return Result{Conflict", "return Result{Done"]
+    headline: His condition fails, and the map stays as it was.
+    caption: >-
+      The key is at version 2 now. Version 3 is used up all the same: it belongs to an entry that changed nothing.

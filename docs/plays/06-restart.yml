@@ -1,0 +1,38 @@
+story: 06 restart
+hide: ["frozen map", "n1: live map", " to n"]
+frames:
+  - move: fill
+    headline: n2 is cut off, and n1 drops the entries that it lacks.
+    caption: >-
+      Alice's booking was entry 2. Here n1 waits for no other disk, so she has heard “ok”.
+  - move: settle
+    function: catchup.Catchup.continueFrom
+    line: c.publish
+    keep: ["c.publish .. c.Install"]
+    headline: The network heals, and n2 fetches the snapshot.
+    caption: >-
+      The file is whole, checked and synced. `publish` only renames it, and `Install` replaces n2's map and log.
+    ask: Suppose n2 skipped `publish`. It has the right map and a synced file. When would that hurt?
+without:
+  - move: settle
+    function: catchup.Catchup.continueFrom
+    line: c.Install
+    picture: move
+    keep: ["c.Install"]
+    headline: n2 has caught up, and all looks well.
+    caption: >-
+      It has dropped its log, and tells n1 that it has everything up to 12. But the file still has its temporary name.
+  - move: "Alice: read"
+    headline: n1 dies, and n2 cannot start again.
+    caption: >-
+      The power has failed at n2. A file with a temporary name may be half a snapshot, so a starting node ignores it.
+      That leaves a log which begins after 12, and nothing before it.
+with:
+  - move: settle
+    headline: The file has its real name before the log goes.
+  - move: "Alice: read"
+    headline: n1 dies, and n2 starts from its snapshot.
+    caption: >-
+      The same power failure does no harm. n2 is promoted, and has Alice's booking.
+ending: >-
+  First put the new thing in place, and then drop the old. A node can be stopped between any two lines.

@@ -1,0 +1,69 @@
+package cluster06
+
+import (
+	"fmt"
+	"strings"
+
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/06-catchup/snapshot"
+	"zeyrho/steps/06-catchup/tree"
+)
+
+// drawnMap is a node's map, which remembers how it was last frozen.
+type drawnMap struct {
+	*tree.Map
+	part *part
+}
+
+// Freeze implements catchup.Map.
+func (m drawnMap) Freeze() *tree.Frozen {
+	m.part.frozen = m.Map.Freeze()
+	return m.part.frozen
+}
+
+// lanes draws a node's live map, the frozen map that it is writing, and the snapshots on its disk.
+func (w *Cluster) lanes(m *script.Member) []diagram.Lane {
+	owner := m.ID.String()
+	live, frozen := diagram.Lane{Owner: owner, Name: "live map"}, diagram.Lane{Owner: owner, Name: "frozen map"}
+	if m.Node != nil && m.Machine != nil {
+		live.Boxes = keysOf(m.Machine.Scan(kv.Range{}), 3)
+		if p := w.parts[m.ID]; p.frozen != nil && diagram.Peek[bool](p.Catchup, "writing") {
+			frozen.Boxes = keysOf(p.frozen.Scan(kv.Range{}), 2)
+		}
+	}
+	return []diagram.Lane{live, frozen, {Owner: owner, Name: "files", Boxes: snapshotsOn(m.Disk)}}
+}
+
+// keysOf gives each key a box, but only one to all that the verb "fill" has written.
+func keysOf(page kv.Page, hue int) (boxes []diagram.Box) {
+	others := 0
+	for _, it := range page.Items {
+		if strings.Trim(string(it.Value), "x") == "" {
+			others++
+		} else {
+			boxes = append(boxes, diagram.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Hue: hue})
+		}
+	}
+	if others > 0 {
+		boxes = append([]diagram.Box{{Text: fmt.Sprint(others, " other keys"), Hue: hue}}, boxes...)
+	}
+	return boxes
+}
+
+// snapshotsOn returns a box for each whole snapshot, and says which still have a temporary name.
+func snapshotsOn(disk *script.Memory) (boxes []diagram.Box) {
+	for _, name := range disk.Names() {
+		s, _, err := snapshot.Read(disk.Clone(), name)
+		if err != nil {
+			continue
+		}
+		box := diagram.Box{Text: fmt.Sprint("snapshot of ", s.Index), Hue: 5}
+		if name != snapshot.Name(s.Index) {
+			box.Note, box.Style = "temporary name", diagram.Pending
+		}
+		boxes = append(boxes, box)
+	}
+	return boxes
+}

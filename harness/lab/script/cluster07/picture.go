@@ -1,0 +1,52 @@
+package cluster07
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"zeyrho/harness/internal/diagram"
+	"zeyrho/harness/lab/script"
+	"zeyrho/steps/05-replication/replication"
+	"zeyrho/steps/07-failover/election"
+	"zeyrho/steps/07-failover/members"
+)
+
+// lanes draws a candidate's tally, and the reads that wait at a leader.
+func (w *Cluster) lanes(m *script.Member) (lanes []diagram.Lane) {
+	if m.Node == nil || m.Replication == nil {
+		return nil
+	}
+	if e := w.Nodes[m.ID].Election; e != nil && e.Standing() != 0 {
+		lanes = append(lanes, tally(m, e))
+	}
+	if reads := diagram.Peek[[]replication.Read](m.Replication, "reads"); m.Leads && len(reads) > 0 {
+		lanes = append(lanes, timeline(m, reads[0]))
+	}
+	return lanes
+}
+
+func tally(m *script.Member, e *election.Election) diagram.Lane {
+	lane := diagram.Lane{Owner: m.ID.String(), Name: "votes"}
+	if diagram.Peek[bool](e, "request.PreVote") {
+		lane.Name = "pre-votes"
+	}
+	for _, voter := range diagram.Peek[[]members.Voter](e, "votes") {
+		lane.Boxes = append(lane.Boxes, diagram.Box{Text: voter.ID.String()})
+	}
+	return lane
+}
+
+// timeline puts a read and the latest heartbeat that a quorum has answered in the order of the leader's clock.
+func timeline(m *script.Member, read replication.Read) diagram.Lane {
+	type event struct {
+		at  time.Duration
+		box diagram.Box
+	}
+	events := []event{
+		{m.Replication.FollowedAt(), diagram.Box{Text: "heartbeat sent", Note: "and answered", Hue: 1}},
+		{read.Came, diagram.Box{Text: "read arrives", Style: diagram.Pending}},
+	}
+	slices.SortFunc(events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
+	return diagram.Lane{Owner: m.ID.String(), Name: "in order of time", Boxes: []diagram.Box{events[0].box, events[1].box}}
+}

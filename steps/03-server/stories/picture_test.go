@@ -1,0 +1,82 @@
+package stories_test
+
+import (
+	"container/list"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"zeyrho/harness/lab/cast"
+	"zeyrho/harness/lab/story"
+	"zeyrho/steps/01-map/kv"
+)
+
+// copies follows the copies of requests through the store, for its picture.
+type copies struct {
+	mu        sync.Mutex
+	arrived   int
+	inside    []*story.Box
+	lostReply string // "" unless the latest reply was lost
+}
+
+type copyKey struct{}
+
+// enter notes that a copy has arrived. Its context goes on to atMap, and leave must be called when it is answered.
+func (c *copies) enter(ctx context.Context) (_ context.Context, leave func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.arrived++
+	box := &story.Box{Text: fmt.Sprint("copy ", c.arrived), Style: story.Pending}
+	c.inside, c.lostReply = append(c.inside, box), ""
+	return context.WithValue(ctx, copyKey{}, box), func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.inside = slices.DeleteFunc(c.inside, func(b *story.Box) bool { return b == box })
+	}
+}
+
+func (c *copies) atMap(ctx context.Context) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if box, ok := ctx.Value(copyKey{}).(*story.Box); ok {
+		box.Note, box.Style, box.Hue = "at the map", "", 5
+	}
+}
+
+func (c *copies) lose(reply string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.lostReply = reply
+}
+
+// paint draws the copies that are in the server, the sessions' slots, the map, and a reply that was lost.
+func (s *store) paint(p *story.Picture) {
+	const owner = "server"
+	s.copies.mu.Lock()
+	defer s.copies.mu.Unlock()
+
+	inside := story.Lane{Owner: owner, Name: "working on"}
+	for _, box := range s.copies.inside {
+		inside.Boxes = append(inside.Boxes, *box)
+	}
+	keys := story.Lane{Owner: owner, Name: "map"}
+	page, _ := s.Scan(context.Background(), kv.Range{}) // that range is valid
+	for _, it := range page.Items {
+		keys.Boxes = append(keys.Boxes, story.Box{Text: fmt.Sprintf("%s: %s", it.Key, it.Value), Note: fmt.Sprint("version ", it.Version), Hue: 3})
+	}
+	p.Lanes = []story.Lane{inside, {Owner: owner, Name: "her slot", Boxes: s.slots()}, keys}
+	if reply := s.copies.lostReply; reply != "" {
+		p.Messages = []story.Message{{From: owner, To: "Alice", Text: reply, Fate: "lost"}}
+	}
+}
+
+func (s *store) slots() (boxes []story.Box) {
+	for slot := story.Peek[*list.List](s.Store, "table.order").Front(); slot != nil; slot = slot.Next() {
+		if number := story.Peek[uint64](slot.Value, "number"); number > 0 {
+			answer := cast.Outcome(story.Peek[kv.Result](slot.Value, "result"))
+			boxes = append(boxes, story.Box{Text: fmt.Sprint("request ", number), Note: answer, Hue: 1})
+		}
+	}
+	return boxes
+}
