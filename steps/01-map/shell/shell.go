@@ -138,7 +138,7 @@ func plain(_ color.Attribute, text string) string { return text }
 // if somebody asks to leave, and otherwise the error from src or out.
 func (s *session) loop(ctx context.Context, src source) error {
 	for {
-		line, err := s.next(ctx, src)
+		line, err := nextLine(ctx, src)
 		s.line = line
 		s.lines++
 		switch {
@@ -159,9 +159,9 @@ func (s *session) loop(ctx context.Context, src source) error {
 	}
 }
 
-// next waits for a line, or until ctx is done. A read cannot be interrupted, so in that
+// nextLine waits for a line, or until ctx is done. A read cannot be interrupted, so in that
 // case it is abandoned and ends with the process.
-func (s *session) next(ctx context.Context, src source) (string, error) {
+func nextLine(ctx context.Context, src source) (string, error) {
 	type read struct {
 		line string
 		err  error

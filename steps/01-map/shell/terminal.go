@@ -127,9 +127,9 @@ func newTerminal(prompt func() string, complete liner.Completer) *terminal {
 
 func (t *terminal) next() (string, error) {
 	line, err := t.liner.Prompt(t.prompt())
-	if errors.Is(err, liner.ErrPromptAborted) {
+	for errors.Is(err, liner.ErrPromptAborted) {
 		fmt.Println("(ctrl-D leaves)")
-		return "", nil
+		line, err = t.liner.Prompt(t.prompt())
 	}
 	if strings.ContainsRune(line, utf8.RuneError) {
 		return "", errLost
