@@ -18,6 +18,7 @@ type inserter struct {
 	files      sources
 	insertions map[string][]insertion // by file
 	sites      []Site                 // the last is the one being probed
+	function   string                 // the label of the function being probed
 }
 
 type insertion struct {
@@ -70,8 +71,10 @@ func (in *inserter) probe(body *ast.BlockStmt) {
 
 func (in *inserter) begin(at token.Pos) (number int) {
 	p := in.set.Position(at)
-	in.sites = append(in.sites, Site{File: p.Filename, Line: p.Line})
-	return len(in.sites) - 1
+	source, _, _ := strings.Cut(in.files[p.Filename][p.Offset-p.Column+1:], "\n")
+	number = len(in.sites)
+	in.sites = append(in.sites, Site{Number: number, File: p.Filename, Line: p.Line, Source: strings.TrimSpace(source), Function: in.function})
+	return number
 }
 
 func (in *inserter) site() *Site { return &in.sites[len(in.sites)-1] }
@@ -92,6 +95,11 @@ func (in *inserter) statements(list []ast.Stmt) {
 }
 
 func (in *inserter) statement(s ast.Stmt) {
+	switch s.(type) {
+	case *ast.IfStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.RangeStmt:
+		in.site().IsTest = true
+	}
+
 	switch s := s.(type) {
 	case *ast.AssignStmt:
 		in.spellIfWorth(s.Rhs...)
@@ -130,7 +138,7 @@ func (in *inserter) returned(results []ast.Expr) {
 func (in *inserter) assigned(s ast.Stmt, variables ...ast.Expr) {
 	for _, v := range variables {
 		if name := types.ExprString(v); name != "_" && !strings.ContainsAny(name, "(…") { // a call must not run twice
-			slot := in.newSlot()
+			slot := in.newSlot(v)
 			in.insert(s.End(), fmt.Sprintf("; reporter.Value(%d, %d, %s)", len(in.sites)-1, slot, name))
 			in.site().results = append(in.site().results, piece{name, slot})
 		}
@@ -151,6 +159,7 @@ func (in *inserter) cases(s *ast.SwitchStmt) {
 func (in *inserter) condition(e ast.Expr) {
 	e = withoutNot(e)
 	if in.beginAt(e) {
+		in.site().IsTest = true
 		in.spellIfWorth(e)
 	}
 }
@@ -194,16 +203,18 @@ func (in *inserter) outcome(e ast.Expr) {
 	in.site().results = append(in.site().results, piece{name, in.report(e)})
 }
 
-func (in *inserter) newSlot() int {
-	in.site().slots++
-	return in.site().slots
+// newSlot makes room for the value of e.
+func (in *inserter) newSlot(e ast.Expr) int {
+	site := in.site()
+	site.slots = append(site.slots, constantsOf(in.info.TypeOf(e)))
+	return len(site.slots)
 }
 
 func (in *inserter) report(e ast.Expr) (slot int) { return in.wrap(e, fmt.Sprint(len(in.sites)-1)) }
 
 // wrap puts a call of reporter.Value around e. site is the code of its first argument.
 func (in *inserter) wrap(e ast.Expr, site string) (slot int) {
-	slot = in.newSlot()
+	slot = in.newSlot(e)
 	in.insert(e.Pos(), fmt.Sprintf("reporter.Value(%s, %d, ", site, slot))
 	in.insert(e.End(), ")")
 	return slot
@@ -276,7 +287,13 @@ func (in *inserter) spell(e ast.Expr) {
 }
 
 func (in *inserter) spellCall(call *ast.CallExpr) {
-	in.write(types.ExprString(call.Fun) + "(")
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && in.isPrintableReceiver(method) {
+		in.write("(")
+		in.operand(method.X)
+		in.write(")." + method.Sel.Name + "(")
+	} else {
+		in.write(types.ExprString(call.Fun) + "(")
+	}
 	for i, arg := range call.Args {
 		if i > 0 {
 			in.write(", ")
@@ -284,6 +301,19 @@ func (in *inserter) spellCall(call *ast.CallExpr) {
 		in.operand(arg)
 	}
 	in.write(")")
+}
+
+// isPrintableReceiver reports whether a method is called on a plain value that has a name for itself, as in a.Before(b).
+func (in *inserter) isPrintableReceiver(method *ast.SelectorExpr) bool {
+	if !in.isVariable(method.X) {
+		return false
+	}
+	t := in.info.TypeOf(method.X)
+	switch t.Underlying().(type) {
+	case *types.Struct, *types.Basic:
+		return hasMethod(t, "String") && hasMethod(t, method.Sel.Name)
+	}
+	return false
 }
 
 func (in *inserter) operand(e ast.Expr) {

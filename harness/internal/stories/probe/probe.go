@@ -76,7 +76,7 @@ func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sou
 			return nil, err
 		}
 	}
-	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
+	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}
 	if err := checkTypes(ctx, root, set, parsed, plan.Lines, info); err != nil {
 		return nil, err
 	}
@@ -84,9 +84,10 @@ func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sou
 	in := inserter{set: set, info: info, files: p.files, insertions: map[string][]insertion{}}
 	for _, f := range plan.Calls {
 		body := declarationOf(parsed[f.File], f).Body
-		in.insert(body.Lbrace+1, fmt.Sprintf(" reporter.Call(%q);", f.Decl.Name.Name+" "+f.Location(root)))
+		in.insert(body.Lbrace+1, fmt.Sprintf(" reporter.Call(%q);", Label(root, f)))
 	}
 	for _, f := range plan.Lines {
+		in.function = Label(root, f)
 		in.probe(declarationOf(parsed[f.File], f).Body)
 	}
 	p.Sites = in.sites
@@ -98,6 +99,9 @@ func (p *Program) insertProbes(ctx context.Context, root string, plan Plan) (sou
 	}
 	return probed, nil
 }
+
+// Label returns the name of f and its place, such as "Apply steps/01-map/kv/map.go:42". It is the text of a tale.Call.
+func Label(root string, f zoo.Function) string { return f.Decl.Name.Name + " " + f.Location(root) }
 
 // declarationOf finds f in its file, which may have been edited.
 func declarationOf(file *ast.File, f zoo.Function) *ast.FuncDecl {
@@ -126,7 +130,7 @@ func (p *Program) RunAt(events []tale.Event) Run {
 			break
 		}
 		if isHere && e.Kind == tale.Value {
-			r.values[e.Slot] = e.Text
+			r.values[e.Slot] = cmp.Or(r.slots[e.Slot-1][e.Text], e.Text)
 		}
 	}
 	return r

@@ -4,12 +4,16 @@ import "strings"
 
 // Site is a statement, a case, or a field of a literal that reports when it runs.
 type Site struct {
-	File string
-	Line int
+	Number   int // as in its events
+	File     string
+	Line     int
+	Source   string // that line, without its indentation
+	Function string // see Label
+	IsTest   bool   // whether it only chooses what runs next, as an if, a case or a loop does
 
-	expression []piece // what the site computes
-	results    []piece // what comes of that; the source of each is a name, or empty
-	slots      int     // how many values it reports
+	expression []piece     // what the site computes
+	results    []piece     // what comes of that; the source of each is a name, or empty
+	slots      []constants // one for each value that it reports; slot 1 is the first
 }
 
 // piece is a part of a site's source.
