@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"zeyrho/harness/internal/culprit"
@@ -26,6 +25,8 @@ type Program struct {
 	Path string
 	Dir  string   // the stories' folder
 	Env  []string // additions to its environment
+
+	CPU time.Duration // how much processor time one move may take; 0 means 3 s
 }
 
 // BuildError says that a step's stories cannot be compiled.
@@ -78,7 +79,8 @@ func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) 
 	cmd.Env = append(cmd.Environ(), tale.EventsVariable+"=1", "GOMAXPROCS=1")
 	cmd.Env = append(cmd.Env, p.Env...)
 	// No story sleeps, and all of a step's together need a fraction of a second.
-	stalled, exit := stall.Limits{Sleep: time.Second, CPU: 3 * time.Second, Progressed: out.isStarting}.Run(cmd)
+	limits := stall.Limits{Sleep: time.Second, CPU: cmp.Or(p.CPU, 3*time.Second), Progressed: out.hasProgressed}
+	stalled, exit := limits.Run(cmd)
 	if ctx.Err() != nil || cmd.Process == nil {
 		return nil, cmp.Or(ctx.Err(), exit)
 	}
@@ -97,26 +99,6 @@ func (p Program) play(ctx context.Context, args ...string) ([]tale.Tale, error) 
 		return nil, fmt.Errorf("no story was played in %s:\n%s", p.Dir, &out)
 	}
 	return tales, nil
-}
-
-// output collects what the stories write.
-type output struct {
-	strings.Builder
-	hasBegun atomic.Bool
-	looks    int
-}
-
-func (o *output) Write(b []byte) (int, error) {
-	o.hasBegun.Store(true)
-	return o.Builder.Write(b)
-}
-
-// isStarting excuses a program that has written nothing yet, for some twenty seconds. A new program may be
-// kept asleep while the system scans it for malware, or loads it from a shared folder.
-func (o *output) isStarting() bool {
-	const maxLooks = 200
-	o.looks++
-	return !o.hasBegun.Load() && o.looks < maxLooks
 }
 
 // withFailure turns the last words of a story that broke off into its failure.
@@ -139,9 +121,13 @@ var (
 	verdict   = regexp.MustCompile(`(?m)^ *(--- )?FAIL.*\n`)
 )
 
+// probeFrame matches a call of package reporter in a stack. It lies among the steps, but no reader has it.
+var probeFrame = regexp.MustCompile(`(?m)^zeyrho/steps/internal/reporter\..*\n.*\n`)
+
 // failureIn explains the last words of a story.
 func failureIn(lastWords string, stalled stall.Kind) tale.Event {
 	const maxLines = 8
+	lastWords = probeFrame.ReplaceAllString(lastWords, "")
 	e := tale.Event{Kind: tale.Failure}
 	switch {
 	case stalled != stall.None && strings.Contains(lastWords, "SIGQUIT: "):

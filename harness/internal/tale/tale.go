@@ -22,6 +22,9 @@ const (
 	PicturesVariable = "ZEYRHO_STORY_PICTURES" // if set, the events include pictures and directions
 )
 
+// AfterMoves is a value of PicturesVariable. A script then takes only one picture, after each move.
+const AfterMoves = "moves"
+
 // Tale is one run of a story.
 type Tale struct {
 	Name   string // such as lost-reply
@@ -70,6 +73,9 @@ const (
 	Print Kind = "print" // a line that the step's code printed
 	Turn  Kind = "turn"  // the node whose turn begins, or "" when it ends
 
+	Verbs    Kind = "verbs"    // all that the script's next move may begin with, parted by spaces
+	Requests Kind = "requests" // those of them that a client may use
+
 	Picture   Kind = "picture"   // the store as it is now
 	Direction Kind = "direction" // what follows the word "picture" in a script
 
@@ -109,6 +115,11 @@ func Read(output string) (tales []Tale) {
 		}
 	}
 	return tales
+}
+
+// Count returns how many events of one kind Event.Write has written to output. It is much quicker than Read.
+func Count(output string, kind Kind) int {
+	return strings.Count(output, Separator+`{"Kind":"`+string(kind)+`"`)
 }
 
 // eventsIn returns a print, an event, or both if the print lacks its newline.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"zeyrho/harness/internal/cmdline"
+	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/internal/tale"
 )
 
@@ -19,9 +20,8 @@ import (
 const maxLine = 4096
 
 var (
-	unnamedRequest = regexp.MustCompile(`^(put|delete|get|write|read|open) `)
-	onlyLooks      = regexp.MustCompile(`^(help|status|net|log)\b`)
-	storyName      = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+	onlyLooks = regexp.MustCompile(`^(help|status|net|log|table|files)( |$)`)
+	storyName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 )
 
 // takeOver makes a move of the reader's. One that is refused, or only looks, is not kept.
@@ -29,50 +29,41 @@ func (s *session) takeOver(ctx context.Context, line string) error {
 	if len(line) > maxLine {
 		return fmt.Errorf("a move has at most %d bytes", maxLine)
 	}
-	if unnamedRequest.MatchString(line) {
+	if verb, _, _ := strings.Cut(line, " "); slices.Contains(s.verbs(tale.Requests), verb) {
 		line = "Carol: " + line
 	}
 	events, err := s.replayWith(ctx, line)
 	if err != nil {
 		return err
 	}
-	if bad := tale.Only(events, tale.Misread); len(bad) > 0 {
-		return errors.New(bad[0].Text + "\n  and here: undo save quit")
-	}
 
-	show(s.out, events)
-	if line == "help" {
-		fmt.Fprintln(s.out, s.help())
+	if bad := tale.Only(events, tale.Misread); len(bad) > 0 {
+		return errors.New(bad[0].Text)
 	}
-	hasRun := len(tale.Only(events, tale.Turn)) > 0
-	wasImpossible := len(tale.Only(events, tale.Impossible)) > 0 && !hasRun
-	isEmpty := len(tale.Only(events, tale.Move, tale.Right, tale.Wrong)) == 0
-	if wasImpossible || isEmpty || onlyLooks.MatchString(line) {
+	if bad := tale.Only(events, tale.Impossible); len(bad) > 0 && len(tale.Only(events, tale.Turn)) == 0 {
+		return errors.New(bad[0].Text)
+	}
+	if len(tale.Only(events, tale.Move, tale.Right, tale.Wrong)) == 0 || onlyLooks.MatchString(line) {
+		show(s.out, events)
 		return nil
 	}
-	if s.storyGoesOn() {
+
+	isFirst := s.storyGoesOn()
+	s.keep(events)
+	s.own++
+	if isFirst {
 		fmt.Fprintln(s.out, "You have taken over. Enter now delivers the oldest message; undo leads back.")
 	}
-	s.shown = append(s.shown, events)
-	s.own++
 	return nil
 }
 
 // replayWith plays the moves so far and then line, and returns the events of that line.
 func (s *session) replayWith(ctx context.Context, line string) ([]tale.Event, error) {
 	const mark = "The new line follows."
-	script := "Title: A trace\n\n"
-	for _, e := range tale.Only(slices.Concat(s.shown...), tale.Move) {
-		script += e.Text + "\n"
-	}
-	file := filepath.Join(s.scratch, "trace.txt")
-	if err := os.WriteFile(file, []byte(script+"# "+mark+"\n\n"+line+"\n"), 0o644); err != nil {
+	program, test, err := s.withMovesSoFar(withBoxes(s.program), "# "+mark+"\n\n"+line+"\n")
+	if err != nil {
 		return nil, err
 	}
-
-	program := s.program
-	program.Env = []string{tale.ScriptVariable + "=" + file}
-	test, _, _ := strings.Cut(s.story.Test, "/")
 	tales, err := program.Play(ctx, test)
 	if err != nil {
 		return nil, err
@@ -83,6 +74,18 @@ func (s *session) replayWith(ctx context.Context, line string) ([]tale.Event, er
 		return nil, errors.New("an earlier move has ended the story: undo it first")
 	}
 	return events[at+1:], nil
+}
+
+// withMovesSoFar returns a program and its test that play the moves so far, and then more lines.
+func (s *session) withMovesSoFar(p stories.Program, more string) (_ stories.Program, test string, err error) {
+	script := "Title: A trace\n\n"
+	for _, e := range tale.Only(slices.Concat(s.shown...), tale.Move) {
+		script += e.Text + "\n"
+	}
+	file := filepath.Join(s.scratch, "trace.txt")
+	p.Env = append(slices.Clip(p.Env), tale.ScriptVariable+"="+file)
+	test, _, _ = strings.Cut(s.story.Test, "/")
+	return p, test, os.WriteFile(file, []byte(script+more), 0o644)
 }
 
 // save writes the moves so far as one more story of the step.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,10 +12,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"zeyrho/harness/internal/feature"
 	"zeyrho/harness/internal/stories"
 	"zeyrho/harness/internal/sys/overlay"
 	"zeyrho/harness/internal/sys/testdir"
 	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/lab/slow"
 )
 
 const booking = `Title: Alice books
@@ -25,41 +28,76 @@ settle
 Alice hears ok
 `
 
-// typeInto returns what a session prints for the lines, in a folder whose only story is booking.
-func typeInto(t *testing.T, p *stories.Program, lines ...string) string {
-	p.Dir = t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(p.Dir, "01-booking.txt"), []byte(booking), 0o644))
+func newSession(t *testing.T, step string) session {
+	root, err := filepath.Abs("../../..")
+	require.NoError(t, err)
+	s := session{root: root, step: step, scratch: t.TempDir()}
+	s.program, err = build(t.Context(), root, step, s.scratch)
+	require.NoError(t, err)
+	return s
+}
+
+// typeInto returns what s prints for the lines.
+func typeInto(t *testing.T, s *session, lines ...string) string {
 	var out strings.Builder
-	in := readLines(strings.NewReader(strings.Join(lines, "\r\n")))
-	s := session{step: "05", program: *p, scratch: t.TempDir(), in: in, out: &out}
-	require.NoError(t, s.run(t.Context(), ""))
+	s.out = &out
+	require.NoError(t, s.run(t.Context(), strings.NewReader(strings.Join(lines, "\r\n")), ""))
 	return out.String()
 }
 
 func TestATrace(t *testing.T) {
-	root, err := filepath.Abs("../../..")
-	require.NoError(t, err)
-	p, err := build(t.Context(), root, "05", t.TempDir())
-	require.NoError(t, err)
+	built := newSession(t, "05")
+	begin := func(t *testing.T) *session { // in a folder whose only story is booking
+		s := built
+		s.program.Dir = t.TempDir()
+		require.NoError(t, os.WriteFile(filepath.Join(s.program.Dir, "01-booking.txt"), []byte(booking), 0o644))
+		return &s
+	}
 
-	t.Run("plays to the end in a pipe, and gives true places", func(t *testing.T) {
-		out := typeInto(t, &p, "no such story", "booking")
-		assert.Contains(t, out, "✓ Alice must hear ok")
-		m := regexp.MustCompile(`n2 appendEntries +(\S+):(\d+)`).FindStringSubmatch(out)
+	t.Run("plays to the end in a pipe, with boxes where a log has changed, and no functions", func(t *testing.T) {
+		s := begin(t)
+		out := typeInto(t, s, "booking", "# a comment", "status", "cut n3", "undo")
+		assert.Regexp(t, `(?s)n1 .*\(1 Alice\).*✓ Alice must hear ok.*n3 .*\[1 Alice\]`, out)
+		assert.Equal(t, 3, strings.Count(out, "\n    n1  ["), out)
+		assert.NotContains(t, out, ".go:")
+		assert.False(t, s.hasRefused)
+	})
+
+	t.Run("shows the lines of a function with their values, at their true places", func(t *testing.T) {
+		s := begin(t)
+		out := typeInto(t, s, "booking", "", "deliver n1 n2", "why", "why appendentries", "why BecomeLeader", "why noteMatch", "why fly")
+		assert.Contains(t, out, "n2 runs receiveAppend, ")
+		assert.Contains(t, out, "// !r.Log.Has(1@1.n1) → false")
+		assert.Contains(t, out, "BecomeLeader has not run in this move")
+		assert.Contains(t, out, "n2 runs noteMatch, ", "it is not of the heart")
+		assert.Contains(t, out, `no function "fly"`)
+
+		m := regexp.MustCompile(`n2 runs appendEntries, (\S+):\d+\n +(\d+)  (if .* \{)`).FindStringSubmatch(out)
 		require.NotNil(t, m, out)
 		line, _ := strconv.Atoi(m[2])
-		assert.Contains(t, strings.Split(testdir.Text(t, filepath.Join(root, m[1])), "\n")[line-1], ") appendEntries(")
+		assert.Contains(t, strings.Split(testdir.Text(t, filepath.Join(s.root, m[1])), "\n")[line-1], m[3])
 	})
 
 	t.Run("loses nothing to bad input, and undo leads back", func(t *testing.T) {
-		out := typeInto(t, &p, "booking", "undo", "", "undo 2", "cut n9", "fly", "deliver n2 n3", "status", "kill leader", "undo", "save ../x", "save early")
-		assert.Equal(t, 6, strings.Count(out, "error: "), out)
-		assert.Equal(t, 1, strings.Count(out, "is not a verb"), out)
+		s := begin(t)
+		out := typeInto(t, s, "no such story", "booking", "undo", "", "undo 2", "cut n9", "fly", "deliver n2 n3", "put k \xff", "kill leader", "undo", "save ../x", "save early")
+		assert.Equal(t, 9, strings.Count(out, "error: "), out)
 		assert.Contains(t, out, "✓ Alice must hear ok")
+		assert.True(t, s.hasRefused)
+	})
+
+	t.Run("completes verbs and functions", func(t *testing.T) {
+		s := begin(t)
+		typeInto(t, s, "booking")
+		assert.Equal(t, []string{"wait ", "why ", "wipe ", "write "}, s.complete("w"))
+		assert.Equal(t, []string{"Bob: delete "}, s.complete("Bob: d"))
+		assert.Equal(t, []string{"why appendEntries "}, s.complete("why app"))
 	})
 
 	t.Run("saves a test that passes, and overwrites none", func(t *testing.T) {
-		out := typeInto(t, &p, "booking", "", "drop n1 n2", "", "", "get seat", "save mine", "kill 1", "save mine")
+		s := begin(t)
+		p := s.program
+		out := typeInto(t, s, "booking", "", "drop n1 n2", "", "", "get seat", "save mine", "kill 1", "save mine")
 		assert.Contains(t, out, "99-mine.txt exists")
 		assert.Equal(t, `Title: mine
 
@@ -78,19 +116,57 @@ Carol hears "Alice"
 	})
 }
 
-func TestAPrintFollowsItsFunctionAndAnIdleTurnIsLeftOut(t *testing.T) {
-	var out strings.Builder
-	show(&out, []tale.Event{
-		{Kind: tale.Turn, Text: "n1"}, {Kind: tale.Call, Text: "Tick a.go:1"}, {Kind: tale.Turn},
-		{Kind: tale.Turn, Text: "n2"}, {Kind: tale.Call, Text: "Tick a.go:1"}, {Kind: tale.Print, Text: "here"}, {Kind: tale.Turn},
-	})
-	assert.Equal(t, "    n2 Tick                a.go:1\n  | here\n", out.String())
+func TestAStoryIsFoundByWhateverNamesIt(t *testing.T) {
+	all := []tale.Tale{
+		{Name: "lost-reply", Test: "TestLostReply", About: tale.About{Title: "The reply is lost"}},
+		{Name: "fencing", Test: "TestScripts/fencing", Script: "11-fencing.txt"},
+	}
+	for name, want := range map[string]string{
+		"2": "fencing", "11-fencing": "fencing", "steps/05-replication/stories/11-fencing.txt": "fencing", "Fencing": "fencing",
+		"TestLostReply": "lost-reply", "lost_reply": "lost-reply", "the reply is lost": "lost-reply",
+		"3": "", "lost": "", "-": "", "steps/": "",
+	} {
+		found, ok := find(all, name)
+		assert.Equal(t, want != "", ok, name)
+		assert.Equal(t, want, found.Name, name)
+	}
 }
 
-func TestCallsAfterTheStoryAreLeftOut(t *testing.T) {
-	var out strings.Builder
-	show(&out, []tale.Event{{Kind: tale.Call, Text: "Sync a.go:1"}, {Kind: tale.Ended}})
-	assert.Empty(t, out.String())
+func TestARenamedFunctionIsMissedAloudAndFoundByItsNewName(t *testing.T) {
+	root := t.TempDir()
+	for file, text := range map[string]string{
+		heartsFile:               "01 - kv/map.go Apply Apply it\n01 - kv/map.go Scan List the keys\n",
+		"steps/01-map/kv/map.go": "package kv\nfunc CarryOut() {}\nfunc Scan() {}\n",
+	} {
+		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(root, file)), 0o755))
+		require.NoError(t, os.WriteFile(filepath.Join(root, file), []byte(text), 0o644))
+	}
+	h, err := findHeart(root, "01")
+	require.NoError(t, err)
+	assert.Equal(t, []string{"kv.Apply"}, h.missing)
+	assert.Len(t, h.lookUp(root, "carryOut"), 1)
+}
+
+func TestProbesChangeNoStory(t *testing.T) {
+	if !slow.Full() {
+		t.Skip("builds every step twice: FULL=1")
+	}
+	for n := 1; n <= feature.LastStep(); n++ {
+		s := newSession(t, fmt.Sprintf("%02d", n))
+		require.NoError(t, s.findHeart())
+		assert.Empty(t, s.heart.missing)
+		require.NoError(t, s.heart.build(t.Context(), s.root, s.step, t.TempDir()))
+
+		var told [2]string
+		for i, p := range []stories.Program{s.program, s.heart.program.Program} {
+			tales, err := p.Play(t.Context(), "")
+			require.NoError(t, err)
+			for _, one := range tales {
+				told[i] += tale.Text(one.Events)
+			}
+		}
+		assert.Equal(t, told[0], told[1], s.step)
+	}
 }
 
 const crashingStory = `package stories_test
@@ -116,8 +192,6 @@ func TestAStoryAfterACrashIsListedAndPlayed(t *testing.T) {
 	p, err := stories.Build(t.Context(), root, "01", filepath.Join(t.TempDir(), "stories"), "-overlay="+list)
 	require.NoError(t, err)
 
-	var out strings.Builder
-	s := session{step: "01", program: p, in: readLines(strings.NewReader("lost-update")), out: &out}
-	require.NoError(t, s.run(t.Context(), ""))
-	assert.Regexp(t, `(?s)✗  1  crash.*\? +\d+  lost-update.*✓ .*The story ends here`, out.String())
+	out := typeInto(t, &session{step: "01", program: p}, "lost-update")
+	assert.Regexp(t, `(?s)✗  1  crash.*\? +\d+  lost-update.*✓ .*The story ends here`, out)
 }

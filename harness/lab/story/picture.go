@@ -39,6 +39,18 @@ func (s *Story) Paint(paint func(*Picture)) {
 
 // Look takes a picture now; see Paint.
 func (s *Story) Look() {
+	if !s.looksAfterMoves() {
+		s.takePicture()
+	}
+}
+
+// looksAfterMoves reports whether the pictures within a move are left out. One move of a script may have
+// thousands of turns.
+func (s *Story) looksAfterMoves() bool {
+	return s.tale.Script != "" && os.Getenv(tale.PicturesVariable) == tale.AfterMoves
+}
+
+func (s *Story) takePicture() {
 	s.mu.Lock()
 	painters := slices.Clone(s.painters)
 	s.mu.Unlock()
@@ -55,7 +67,7 @@ func (s *Story) Look() {
 
 // direct passes a script's line about its picture on to the program that draws it.
 func (s *Story) direct(direction tale.Event) {
-	if os.Getenv(tale.PicturesVariable) != "" {
+	if os.Getenv(tale.PicturesVariable) != "" && !s.looksAfterMoves() {
 		s.add(direction)
 	}
 }

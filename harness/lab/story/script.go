@@ -61,6 +61,13 @@ func Scripts(t *testing.T, newPlayer func(*Story) Player) {
 	}
 }
 
+// Accept notes the verbs that a Player understands from now on, and those of them that a client may use.
+// With those, a reader can take over in make trace-N.
+func (s *Story) Accept(verbs, requests []string) {
+	s.add(tale.Event{Kind: tale.Verbs, Text: strings.Join(verbs, " ")})
+	s.add(tale.Event{Kind: tale.Requests, Text: strings.Join(requests, " ")})
+}
+
 func (s *Story) play(lines []tale.Event, p Player) error {
 	for _, line := range lines {
 		switch line.Kind {
@@ -91,7 +98,7 @@ func (s *Story) makeMove(line string, p Player) error {
 	s.Move("%s", line)
 	client, move := tale.SplitRequest(line)
 	err := p(client, strings.Fields(move))
-	s.Look()
+	s.takePicture()
 	if err == nil || errors.Is(err, ErrMisread) {
 		return err
 	}

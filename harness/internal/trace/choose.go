@@ -1,0 +1,132 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"zeyrho/harness/internal/stories"
+	"zeyrho/harness/internal/tale"
+	"zeyrho/harness/internal/text/describe"
+)
+
+// choose plays the story that name stands for, and asks for one if name is "".
+func (s *session) choose(ctx context.Context, name string) (ok bool, err error) {
+	all, err := s.list(ctx)
+	if err != nil {
+		return false, inWords(err)
+	}
+	if name == "" {
+		s.story, ok = s.askForStory(ctx, all)
+	} else if s.story, ok = find(all, name); !ok {
+		return false, fmt.Errorf("there is no story %s. %s", describe.QuotedExcerpt(name), s.menu(all))
+	}
+	if !ok || s.story.Test == "" { // a failure between the stories cannot be played alone
+		return ok, ctx.Err()
+	}
+
+	ctx, stop := interruptible(ctx)
+	defer stop()
+	alone, err := withBoxes(s.program).Play(ctx, s.story.Test)
+	if err != nil {
+		return false, inWords(err)
+	}
+	s.story = alone[0]
+	return true, nil
+}
+
+// withBoxes returns a program whose stories take a picture after each move.
+func withBoxes(p stories.Program) stories.Program {
+	p.Env = append(slices.Clip(p.Env), tale.PicturesVariable+"="+tale.AfterMoves)
+	return p
+}
+
+// list returns all the step's stories. Those after a crash or a hang are left unplayed, because each
+// might hang too.
+func (s *session) list(ctx context.Context) ([]tale.Tale, error) {
+	ctx, stop := interruptible(ctx)
+	defer stop()
+	all, err := s.program.Play(ctx, "")
+	if err != nil || all[len(all)-1].HasEnded() {
+		return all, err
+	}
+
+	lister := s.program
+	lister.Env = []string{tale.ListVariable + "=1"}
+	listed, err := lister.Play(ctx, "")
+	for _, t := range listed {
+		if !slices.ContainsFunc(all, func(played tale.Tale) bool { return played.Test == t.Test }) {
+			t.Events = nil
+			all = append(all, t)
+		}
+	}
+	return all, err
+}
+
+func isUnplayed(t tale.Tale) bool { return len(t.Events) == 0 }
+
+func (s *session) menu(all []tale.Tale) string {
+	text := "The stories of step " + s.step + ":"
+	for i, t := range all {
+		mark := " "
+		switch {
+		case t.Failed():
+			mark = "✗"
+		case isUnplayed(t):
+			mark = "?"
+		}
+		text += fmt.Sprintf("\n%s %2d  %-22s %s", mark, i+1, t.Name, describe.Excerpt(t.About.Title))
+	}
+	if slices.ContainsFunc(all, isUnplayed) {
+		text += "\n? has not run yet, because an earlier story crashed or hung. You can choose it."
+	}
+	return text
+}
+
+func (s *session) askForStory(ctx context.Context, all []tale.Tale) (tale.Tale, bool) {
+	for _, t := range all {
+		s.names = append(s.names, t.Name)
+	}
+	defer func() { s.names = nil }()
+
+	fmt.Fprintf(s.out, "%s\n\n", s.menu(all))
+	for {
+		name, ok := s.ask(ctx, "Which one? [1] ")
+		if !ok || name == "quit" || name == "exit" {
+			return tale.Tale{}, false
+		}
+		if t, ok := find(all, cmp.Or(name, "1")); ok {
+			return t, true
+		}
+		s.report(fmt.Errorf("type a story's name, a number from 1 to %d, or quit", len(all)))
+	}
+}
+
+// find returns the story that a reader means by its number in the menu, its name, its file, its test or its title.
+func find(all []tale.Tale, name string) (tale.Tale, bool) {
+	if n, err := strconv.Atoi(name); err == nil && 1 <= n && n <= len(all) {
+		return all[n-1], true
+	}
+
+	i := slices.IndexFunc(all, func(t tale.Tale) bool { return t.Name == name })
+	if i < 0 {
+		i = slices.IndexFunc(all, func(t tale.Tale) bool {
+			spellings := []string{loosely(t.Name), loosely(t.Script), loosely(t.Test), loosely(t.About.Title)}
+			return loosely(name) != "" && slices.Contains(spellings, loosely(name))
+		})
+	}
+	if i < 0 {
+		return tale.Tale{}, false
+	}
+	return all[i], true
+}
+
+// loosely returns a name without its folder, its ".txt", its capitals and whatever parts its words.
+func loosely(name string) string {
+	_, name = filepath.Split(strings.ToLower(strings.TrimSpace(name)))
+	return strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.TrimSuffix(name, ".txt"))
+}
