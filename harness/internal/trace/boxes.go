@@ -108,6 +108,8 @@ func drawLogs(logs []diagram.Log, from int) string {
 
 // columnsOf returns the last columns that fit, and at least one.
 func columnsOf(logs []diagram.Log, from int) (columns []column) {
+	leastCompacted := slices.MinFunc(logs, func(a, b diagram.Log) int { return a.Compacted - b.Compacted })
+	from = max(from, leastCompacted.Compacted) // one column stands for all that only snapshots hold
 	last, used := max(lastIndex(logs), 1), 0
 	for index := last; index >= max(min(from, last), 1); index-- {
 		width := len(fmt.Sprint(" ", index))

@@ -39,10 +39,16 @@ func Outcome(r kv.Result) string {
 }
 
 func words(c kv.Command) string {
-	text := fmt.Sprintf("put %s %s", c.Key, c.Value)
-	if c.Op == kv.OpDelete {
+	var text string
+	switch c.Op {
+	case kv.OpPut:
+		text = fmt.Sprintf("put %s %s", c.Key, c.Value)
+	case kv.OpDelete:
 		text = "delete " + c.Key
+	default: // a command that a reader has added
+		text = fmt.Sprintf("op %d %s %s", c.Op, c.Key, c.Value)
 	}
+
 	switch {
 	case !c.If.Checked:
 		return text
