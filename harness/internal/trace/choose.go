@@ -16,7 +16,7 @@ import (
 
 // choose plays the story that name stands for, and asks for one if name is "".
 func (s *session) choose(ctx context.Context, name string) (ok bool, err error) {
-	all, err := s.list(ctx)
+	all, err := s.list(ctx, name)
 	if err != nil {
 		return false, inWords(err)
 	}
@@ -45,19 +45,19 @@ func withBoxes(p stories.Program) stories.Program {
 	return p
 }
 
-// list returns all the step's stories. Those after a crash or a hang are left unplayed, because each
-// might hang too.
-func (s *session) list(ctx context.Context) ([]tale.Tale, error) {
+// list returns all the step's stories. Unless name stands for one, it plays them for the menu. Those
+// after a crash or a hang are left unplayed, because each might hang too.
+func (s *session) list(ctx context.Context, name string) ([]tale.Tale, error) {
 	ctx, stop := interruptible(ctx)
 	defer stop()
-	all, err := s.program.Play(ctx, "")
-	if err != nil || all[len(all)-1].HasEnded() {
-		return all, err
-	}
-
 	lister := s.program
 	lister.Env = []string{tale.ListVariable + "=1"}
 	listed, err := lister.Play(ctx, "")
+	if _, isNamed := find(listed, name); isNamed || err != nil {
+		return listed, err
+	}
+
+	all, err := s.program.Play(ctx, "")
 	for _, t := range listed {
 		if !slices.ContainsFunc(all, func(played tale.Tale) bool { return played.Test == t.Test }) {
 			t.Events = nil
@@ -111,12 +111,15 @@ func find(all []tale.Tale, name string) (tale.Tale, bool) {
 	if n, err := strconv.Atoi(name); err == nil && 1 <= n && n <= len(all) {
 		return all[n-1], true
 	}
+	if loosely(name) == "" {
+		return tale.Tale{}, false
+	}
 
 	i := slices.IndexFunc(all, func(t tale.Tale) bool { return t.Name == name })
 	if i < 0 {
 		i = slices.IndexFunc(all, func(t tale.Tale) bool {
 			spellings := []string{loosely(t.Name), loosely(t.Script), loosely(t.Test), loosely(t.About.Title)}
-			return loosely(name) != "" && slices.Contains(spellings, loosely(name))
+			return slices.Contains(spellings, loosely(name))
 		})
 	}
 	if i < 0 {
