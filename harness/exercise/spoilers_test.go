@@ -126,10 +126,19 @@ func TestAnInsidePageSaysAtItsTopWhichExercisesItAnswers(t *testing.T) {
 	}
 }
 
+// A lab's listings are cut, and may be diffs, so they are recognised by their first line.
 func TestALabShowsNoAnswerToTheExerciseThatItOffers(t *testing.T) {
-	for _, s := range spoilers(t, "steps/*/*.md") {
-		offered := regexp.MustCompile(`make\s+exercise-` + regexp.QuoteMeta(s.id) + `\b`).MatchString(s.page)
-		assert.False(t, offered, "%s shows the answer to exercise %s, which the lab offers: show another function, or offer another exercise", s.place, s.id)
+	all := answers(t)
+	for name, text := range pages(t, "steps/*/*.md") {
+		offered := regexp.MustCompile(`make\s+exercise-(\d+\.\d+)`).FindAllStringSubmatch(text, -1)
+		require.Len(t, offered, 1, "%s must offer one exercise", name)
+		isOffered := func(a answer) bool { return a.id == offered[0][1] }
+		require.True(t, slices.ContainsFunc(all, isOffered), name)
+		for _, a := range all {
+			firstLine, _, _ := strings.Cut(a.Source(a.Decl), "\n")
+			assert.False(t, isOffered(a) && strings.Contains(text, firstLine),
+				"%s shows the answer to exercise %s, which the lab offers: show another function, or offer another exercise", name, a.id)
+		}
 	}
 }
 

@@ -53,6 +53,7 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("shows its chapters on a phone", site.chapters)
 	t.Run("ranks the path first", site.ranking)
 	t.Run("shows its blocks and folds on a phone", site.blocks)
+	t.Run("plays a story by mouse, keyboard and touch", site.plays)
 	t.Run("is a place to read code", site.code)
 	t.Run("shows the playground's logs on a laptop", site.logs)
 	t.Run("opens its hardest chapters with a picture", site.openings)
@@ -231,4 +232,34 @@ func (p published) menu(t *testing.T) {
 	assert.Len(t, tabTo(phone, "02 "), 1, "Tab skips the panels that are out of sight")
 	phone.Press("Space")
 	assert.Len(t, tabTo(phone, "Chapter 02"), 1)
+}
+
+func (p published) plays(t *testing.T) {
+	const play, next = `[...document.querySelectorAll(".play")].at(-1)`, ".play:has(.endings) .controls button:last-child"
+	b := browsertest.Start(t, 390, 664)
+	b.Open(p.url + "source/steps/05-replication/README.md.html")
+	count := func() string { return b.Text(".play:has(.endings) .controls span") }
+	assert.Empty(t, b.Text(".play .without"), "the answer is out of sight")
+
+	b.Click(next)
+	assert.Equal(t, "Play it without the rule", b.Text(next))
+	assert.Contains(t, b.Text(".play .question"), "Predict")
+	b.Press("ArrowRight")
+	assert.Equal(t, "3 of 8", count())
+	assert.Contains(t, b.Text(".play del"), "r.Log.Has(m.Prev)")
+	b.Press("ArrowLeft")
+	assert.Equal(t, "2 of 8", count())
+
+	b.Call("Emulation.setTouchEmulationEnabled", browsertest.Params{"enabled": true})
+	for _, touch := range []struct {
+		kind string
+		x    int
+	}{{"touchStart", 300}, {"touchMove", 200}, {"touchMove", 100}, {"touchEnd", 100}} {
+		b.Call("Input.dispatchTouchEvent", browsertest.Params{"type": touch.kind, "touchPoints": []browsertest.Params{{"x": touch.x, "y": 150}}})
+	}
+	b.Await(play + `.querySelector(".current.without")`)
+	assert.Equal(t, "true", b.Value(`document.documentElement.scrollWidth <= innerWidth`))
+
+	b.Call("Emulation.setEmulatedMedia", browsertest.Params{"media": "print"})
+	assert.Equal(t, "8", b.Value(`[...`+play+`.querySelectorAll(".frame")].filter(e => e.checkVisibility()).length`), "paper has every frame")
 }

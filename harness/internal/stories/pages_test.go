@@ -2,6 +2,7 @@ package stories_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,7 +22,8 @@ import (
 	"zeyrho/harness/zoo"
 )
 
-var toldWithout = regexp.MustCompile(`<!-- story: (\d\d) (\S+) without\b`)
+// broken matches the comment above a story that an Inside page tells without its rule, or above the edit that a lab asks for.
+var broken = regexp.MustCompile(`<!-- story: (\d\d) (\S+) (without|edit)\b`)
 
 // plant makes the go command build the bugs in. zoo.Variable then picks one.
 func plant(t *testing.T, bugs []zoo.Bug) {
@@ -47,20 +49,35 @@ func removal(t *testing.T, programs, step, name string) zoo.Bug {
 	return bug
 }
 
+func distinct(bugs []zoo.Bug) []zoo.Bug {
+	byID := map[string]zoo.Bug{}
+	for _, b := range bugs {
+		byID[b.ID] = b
+	}
+	return slices.Collect(maps.Values(byID))
+}
+
 func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 	programs := t.TempDir()
 	for step := 1; step <= feature.LastStep(); step++ {
 		dir := feature.Dir(fmt.Sprintf("%02d", step))
 		t.Run(dir, func(t *testing.T) {
-			_, section, _ := strings.Cut(testdir.Text(t, filepath.Join(root, "docs", "inside", dir+".md")), "\n## Break it\n")
-			section, _, _ = strings.Cut(section, "\n## ")
-			quotes := toldWithout.FindAllStringSubmatch(section, -1)
-			require.NotEmpty(t, quotes)
+			pages, err := filepath.Glob(filepath.Join(root, "steps", dir, "*.md"))
+			require.NoError(t, err)
+			var quotes [][]string
+			var sections []string // the one that each quote stands in
+			for _, page := range append(pages, filepath.Join(root, "docs", "inside", dir+".md")) {
+				_, section, _ := strings.Cut(testdir.Text(t, page), "\n## Break it\n")
+				section, _, _ = strings.Cut(section, "\n## ")
+				found := broken.FindAllStringSubmatch(section, -1)
+				require.NotEmpty(t, found, page)
+				quotes, sections = append(quotes, found...), append(sections, slices.Repeat([]string{section}, len(found))...)
+			}
 			var bugs []zoo.Bug
 			for _, quote := range quotes {
 				bugs = append(bugs, removal(t, programs, quote[1], quote[2]))
 			}
-			plant(t, bugs)
+			plant(t, distinct(bugs))
 
 			for i, bug := range bugs {
 				t.Setenv(zoo.Variable, bug.ID)
@@ -70,8 +87,8 @@ func TestAfterEachChangeUnderBreakItTheQuotedStoryIsToldFirst(t *testing.T) {
 
 				changed, err := zoo.Find(root, bug.Edits[0].In)
 				require.NoError(t, err)
-				assert.Contains(t, section, changed.Decl.Name.Name)
-				assert.Contains(t, section, "git restore "+strings.TrimPrefix(changed.File, root+"/"))
+				assert.Contains(t, sections[i], changed.Decl.Name.Name)
+				assert.Contains(t, sections[i], "git restore "+strings.TrimPrefix(changed.File, root+"/"))
 			}
 		})
 	}

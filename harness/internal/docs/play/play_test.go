@@ -1,0 +1,118 @@
+package play
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"zeyrho/harness/lab/slow"
+)
+
+func TestMain(m *testing.M) { os.Exit(slow.Run(m)) }
+
+const fencing = `
+story: 05 fencing
+frames:
+  - move: "stabilize #2"
+    function: replication.Replication.receiveAppend
+    line: "fromLeader :="
+    node: n2
+    headline: n2 hears from n1.
+    ask: Well?
+without:
+  - {move: "stabilize #2", function: replication.Replication.receiveAppend, headline: It gives way.}
+with:
+  - move: "stabilize #2"
+    function: replication.Replication.receiveAppend
+    line: "fromLeader :="
+    node: n2
+    headline: It refuses.
+ending: That is fencing.
+`
+
+// still plays the play above, with one replacement in its text.
+func still(t *testing.T, old, fresh string) (Still, error) {
+	root, err := filepath.Abs("../../../..")
+	require.NoError(t, err)
+	require.Contains(t, fencing, old)
+	p, err := parse("x", []byte(strings.Replace(fencing, old, fresh, 1)))
+	if err != nil {
+		return Still{}, err
+	}
+	return p.Still(t.Context(), root, "steps/05-replication/README.md")
+}
+
+func TestARuleIsAskedAboutAndThenPlayedWithoutAndWith(t *testing.T) {
+	s, err := still(t, "", "")
+	require.NoError(t, err)
+	text := strings.Join(s.Markdown, "\n")
+	for _, next := range []string{
+		"](../../docs/assets/play-x.svg)", "// ▲ term 1 == term 2 && !r.Leads\n", "Well?", Fold,
+		WithoutMark, "-\tfromLeader := ",
+		WithMark, "// ▲ term 1 == term 2 && !r.Leads → fromLeader = false",
+		"| ✗ Bob asks `get seat, at n2` and hears `\"Alice\"` | ✓ Bob asks `get seat, at n2` and hears `\"Bob\"` |",
+	} {
+		require.Contains(t, text, next)
+		_, text, _ = strings.Cut(text, next)
+	}
+	assert.Len(t, s.Pictures, 3)
+	assert.Contains(t, string(s.Pictures["docs/assets/play-x-with.svg"]), "held until the sync")
+}
+
+func TestAPlayThatTheRunDoesNotBearOutIsRefused(t *testing.T) {
+	for _, c := range []struct{ old, fresh, want string }{
+		{`line: "fromLeader :="`, "line: r.noteLeader(m)", `the line "r.noteLeader(m)" ran 0 times`},
+		{"node: n2", "node: n3", "ran 0 times"},
+		{`line: "fromLeader :="`, "line: return", "must be in one line"},
+		{`"stabilize #2"`, "stabilize", "2 moves begin with"},
+		{"ask: Well?", "ask: Well?\n    picture: move", "differs before the question"},
+		{"function: replication.Replication.receiveAppend, ", "", "no frame without the rule shows it struck out"},
+	} {
+		_, err := still(t, c.old, c.fresh)
+		assert.ErrorContains(t, err, c.want)
+	}
+}
+
+func TestAPlayOfTheWrongShapeIsRefused(t *testing.T) {
+	for _, c := range []struct{ old, fresh, want string }{
+		{"ending:", "endnig:", "endnig"},
+		{"ask: Well?", "", "asks, and no other"},
+		{"ending: That is fencing.", "", "go together"},
+		{"with:", "with:" + strings.Repeat("\n  - {move: x, headline: x}", 5), "at most 8"},
+	} {
+		_, err := still(t, c.old, c.fresh)
+		assert.ErrorContains(t, err, c.want)
+	}
+}
+
+func TestACutKeepsTheBlocksAroundItsLines(t *testing.T) {
+	const function = "func f() {\n\ta()\n\tswitch {\n\tcase b:\n\t\tc()\n\tcase d:\n\t\te()\n\t\tg()\n\tcase h:\n\t\ti()\n\t}\n}"
+	l := listing{lines: compare(function, function, 1)}
+	require.NoError(t, l.cut([]string{"e()"}))
+	want := "```go\nfunc f() {\n\t// …\n\tswitch {\n\t// …\n\tcase d:\n\t\te()\n\t\t// …\n\t}\n}\n```"
+	assert.Equal(t, want, strings.Join(l.markdown(), "\n"))
+}
+
+// harness/listings plays them. This finds those that it would never get to.
+func TestEveryPlayAndEveryStripOfOneIsOnALab(t *testing.T) {
+	var labs string
+	pages, _ := filepath.Glob("../../../../steps/*/*.md")
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		labs += string(text)
+	}
+	plays, _ := filepath.Glob("../../../../docs/plays/*.yml")
+	require.NotEmpty(t, plays)
+	for _, file := range plays {
+		assert.True(t, strings.Contains(labs, "<!-- play: "+strings.TrimSuffix(filepath.Base(file), ".yml")+" -->"), file)
+	}
+	strips, _ := filepath.Glob("../../../../docs/assets/play-*.svg")
+	for _, file := range strips {
+		assert.True(t, strings.Contains(labs, filepath.Base(file)), file)
+	}
+}
