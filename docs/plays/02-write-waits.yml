@@ -10,8 +10,8 @@ frames:
       The operating system may do that to any goroutine, at any time.
   - move: "Carol: get"
     function: locked.Map.Get
-    line: return s.m.Get(key)
-    picture: before
+    line: s.lock.RLock()
+    hide: [" asks"]
     keep: ["s.lock.RLock() .. return s.m.Get"]
     headline: Carol reads too, and gets straight in.
     caption: >-
@@ -27,6 +27,7 @@ frames:
   - move: "Bob's goroutine goes on"
     function: locked.Map.Do
     line: return s.m.Apply
+    hide: [" asks"]
     picture: before
     keep: ["s.lock.Lock() .. return s.m.Apply"]
     headline: Bob leaves, and Alice has the map alone.

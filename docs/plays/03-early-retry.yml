@@ -16,7 +16,7 @@ without:
   - move: "Alice: put #2"
     function: session.Store.lookUp
     picture: move
-    keep: ["other := s.busy .. other := s.busy"]
+    keep: ["other := s.busy"]
     headline: Copy 2 goes to the map, and finds the seat taken.
     caption: >-
       It's taken by copy 1. Alice no longer listens for that one's answer, so she goes and books another seat.
@@ -32,6 +32,6 @@ with:
     keep: ["s.table.Answer(id) .. return r, false, err"]
     headline: Copy 1 fills the slot, and copy 2 looks again.
     caption: >-
-      That's what the `for` is for. Now it's an ordinary retry.
+      It goes round the loop once more, and now it's an ordinary retry.
 ending: >-
   A request has three states, not two: new, answered, and *under way*.

@@ -40,7 +40,6 @@ func (l *drawnLock) note(change func()) {
 	l.guard.Lock()
 	change()
 	l.guard.Unlock()
-	l.cast.Look()
 }
 
 func (l *drawnLock) take(lock func(), holders *[]string) {
@@ -54,6 +53,7 @@ func (l *drawnLock) take(lock func(), holders *[]string) {
 		l.waiting = slices.DeleteFunc(l.waiting, func(w string) bool { return w == client })
 		*holders = append(*holders, client)
 	})
+	l.cast.Look()
 	l.holding.Here()
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"zeyrho/harness/lab/cast"
@@ -56,7 +57,7 @@ func (s *store) paint(p *story.Picture) {
 	s.copies.mu.Lock()
 	defer s.copies.mu.Unlock()
 
-	inside := story.Lane{Owner: owner, Name: "working on"}
+	inside := story.Lane{Owner: owner, Name: "inside"}
 	for _, box := range s.copies.inside {
 		inside.Boxes = append(inside.Boxes, *box)
 	}
@@ -74,7 +75,7 @@ func (s *store) paint(p *story.Picture) {
 func (s *store) slots() (boxes []story.Box) {
 	for slot := story.Peek[*list.List](s.Store, "table.order").Front(); slot != nil; slot = slot.Next() {
 		if number := story.Peek[uint64](slot.Value, "number"); number > 0 {
-			answer := cast.Outcome(story.Peek[kv.Result](slot.Value, "result"))
+			answer, _, _ := strings.Cut(cast.Outcome(story.Peek[kv.Result](slot.Value, "result")), ":")
 			boxes = append(boxes, story.Box{Text: fmt.Sprint("request ", number), Note: answer, Hue: 1})
 		}
 	}

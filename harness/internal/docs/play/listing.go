@@ -63,13 +63,13 @@ func noteOn(run probe.Run, asks bool) string {
 // Empty lines are the original's, since an edit leaves them by chance.
 func compare(original, edited string, first int) (lines []codeLine) {
 	var before, after []codeLine
-	var a, b []string // what is compared
+	var a, b []string // what is compared: gofmt aligns comments and fields with their neighbours
 	for text := range strings.SplitSeq(original, "\n") {
-		before, a = append(before, codeLine{text: text}), append(a, strings.Join(strings.Fields(text), " "))
+		before, a = append(before, codeLine{text: text}), append(a, indentOf(text)+oneLine(text))
 	}
 	for i, text := range strings.Split(edited, "\n") {
 		if text != "" {
-			after, b = append(after, codeLine{text: text, change: '+', number: first + i}), append(b, strings.Join(strings.Fields(text), " "))
+			after, b = append(after, codeLine{text: text, change: '+', number: first + i}), append(b, indentOf(text)+oneLine(text))
 		}
 	}
 
