@@ -2,6 +2,7 @@ package shell_test
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"zeyrho/steps/01-map/kv"
 	"zeyrho/steps/01-map/shell"
 	"zeyrho/steps/01-map/store"
 )
@@ -35,10 +37,16 @@ func pseudoTerminal(t *testing.T) (person, program *os.File) {
 	return person, program
 }
 
+// unfinished is a Transactional store whose transaction never ends, which the prompt must show.
+type unfinished struct{ kv.Store }
+
+func (unfinished) LineFailed(int, string, error) {}
+func (unfinished) Unfinished() error             { return errors.New("no commit yet") }
+
 // The test starts itself a second time, on a terminal, to be the shell.
 func TestTabCompletesAVerbAndTheArrowBringsBackALine(t *testing.T) {
 	if os.Getenv("BE_THE_SHELL") != "" {
-		sh := shell.Shell{Store: store.Open()}
+		sh := shell.Shell{Store: unfinished{store.Open()}}
 		sh.Run(t.Context())
 		return
 	}
@@ -59,7 +67,7 @@ func TestTabCompletesAVerbAndTheArrowBringsBackALine(t *testing.T) {
 	}
 	const up, ctrlD = "\x1b[A", "\x04"
 	for _, line := range [][2]string{{"pu\tk v\r", "ok, version 1"}, {up + "\r", "ok, version 2"}, {ctrlD, "\n"}} {
-		await("> ")
+		await("txn> ")
 		_, err := person.WriteString(line[0])
 		require.NoError(t, err)
 		await(line[1])
