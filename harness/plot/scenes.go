@@ -17,6 +17,8 @@ import (
 // docs/runs/NAME.plan.json, so everything in the picture has happened.
 type scene struct {
 	title     string   // alternative text, for those who cannot see the picture
+	headline  string   // what the picture is about, in a few words
+	verdict   string   // how it ends; the run decides whether that gets a ✓ or a ✗
 	lanes     []string // clients and nodes, from left to right
 	positions bool     // if set, notes say what each node has written, synced and applied
 	elects    bool     // if set, a node is shown to enter a term before that term has a leader
@@ -33,6 +35,8 @@ func scenes() map[string]scene {
 		// One write that waits for two disks of three.
 		"05-write": {
 			title:     "A write: the leader writes it down and sends it, a follower acknowledges it, the client is told, and at last the followers hear that it is committed",
+			headline:  "One write, which becomes entry 2",
+			verdict:   "The client hears ok once two disks have it.",
 			lanes:     []string{"client 1", "n1", "n2", "n3"},
 			positions: true,
 			from:      func(e history.Event) bool { return e.Kind == history.Position && e.Positions.Written == 2 },
@@ -41,33 +45,41 @@ func scenes() map[string]scene {
 		},
 		// An old leader that learns too late that it is one.
 		"05-deposed": {
-			title: "An old leader is cut off and replaced; it answers a read with what was true before, until the first message of the later term arrives",
-			lanes: []string{"client 1", "client 2", "n1", "n2", "n3"},
-			from:  says(history.Fault, "n1", "split"),
-			until: reaches("n1", 4),
-			shows: deposes(),
+			title:    "An old leader is cut off and replaced; it answers a read with what was true before, until the first message of the later term arrives",
+			headline: "A leader is replaced, and does not know",
+			verdict:  "Client 2 reads an overwritten value.",
+			lanes:    []string{"client 1", "client 2", "n1", "n2", "n3"},
+			from:     says(history.Fault, "n1", "split"),
+			until:    reaches("n1", 4),
+			shows:    deposes(),
 		},
 		// A log whose end nobody else has.
 		"05-tail": {
-			title: "Asynchronous replication: a leader that is cut off acknowledges an entry that no other node has, and has to cut it off when it comes back",
-			lanes: []string{"client 1", "n1", "n2", "n3"},
-			from:  says(history.Fault, "n1", "split"),
-			until: reaches("n1", 4),
+			title:    "Asynchronous replication: a leader that is cut off acknowledges an entry that no other node has, and has to cut it off when it comes back",
+			headline: "A leader says ok without a follower",
+			verdict:  "The first ok was false: that write is gone.",
+			lanes:    []string{"client 1", "n1", "n2", "n3"},
+			from:     says(history.Fault, "n1", "split"),
+			until:    reaches("n1", 4),
 			shows: func(m history.Event) bool {
 				return carries(m) && (m.Until > 0 || m.Node == "n1") || m.To == "n1" && m.Until > 0
 			},
 		},
 		// A learner that is sent a snapshot, of which a chunk is lost.
 		"06-transfer": {
-			title: "A learner asks for a snapshot chunk by chunk; one is lost, and it asks again from there; then it is sent entries",
-			lanes: []string{"n1", "n4"},
-			from:  says(history.Note, "n4", "joins"),
-			until: reaches("n4", 153),
-			shows: transfers(),
+			title:    "A learner asks for a snapshot chunk by chunk; one is lost, and it asks again from there; then it is sent entries",
+			headline: "A snapshot is sent, and one chunk is lost",
+			verdict:  "n4 asks again, and catches up.",
+			lanes:    []string{"n1", "n4"},
+			from:     says(history.Note, "n4", "joins"),
+			until:    reaches("n4", 153),
+			shows:    transfers(),
 		},
 		// A node that no longer hears its leader and becomes the next one.
 		"07-election": {
 			title:     "n1 is gone; n3 asks n2 whether it would be elected, then becomes a candidate in term 2; n2 enters term 2 and votes; n3 leads and appends a no-op entry",
+			headline:  "The leader, n1, is gone",
+			verdict:   "n3 leads, with two votes of three.",
 			lanes:     []string{"n2", "n3"},
 			positions: true,
 			elects:    true,

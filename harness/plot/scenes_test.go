@@ -14,18 +14,18 @@ import (
 // The chapters tell each of these stories, in this order.
 func TestTheScenesShowWhatTheChaptersSay(t *testing.T) {
 	for scene, story := range map[string][]string{
-		"05-write": {"put k = v", "2 written", "2 synced", "append 2", "ack 2", "2 committed, applied", "ok, version 2", "ack 2", "committed 2"},
+		"05-write": {"put k = v", "entry 2 written", "entry 2 synced", "append 2", "ack 2", "entry 2 committed, applied", "ok, version 2", "ack 2", "committed 2", "✓"},
 		"05-deposed": {
 			"cut off", "promoted", "leader, term 2.n2", "no-op 3", "ack 3", "put k = new", "append 4", "ack 4", "ok, version 4", "get k", "old, version 2",
-			"reconnected", "term 2.n2", "follower, term 2.n2",
+			"reconnected", "term 2.n2", "follower, term 2.n2", "✗",
 		},
-		"05-tail": {"cut off", "put k = lost", "ok, version 3", "no-op 3", "reconnected", "append 3..4", "log cut back to 2", "map begins again"},
+		"05-tail": {"cut off", "put k = lost", "ok, version 3", "no-op 3", "reconnected", "append 3..4", "log cut back to 2", "map begins again", "✗"},
 		"06-transfer": {
-			"joins", "a snapshot: 725 KiB", "I want it from 256 KiB on", "256 to 512 KiB", "I want it from 256 KiB on", "append 119..153",
+			"joins", "a snapshot: 725 KiB", "I want it from 256 KiB on", "256 to 512 KiB", "I want it from 256 KiB on", "append 119..153", "✓",
 		},
 		"07-election": {
 			"would you vote for me?", "I would", "candidate, term 2.n3", "vote for me", "follower, term 2.n3", "you have my vote",
-			"leader, term 2.n3", "no-op 8", "ack 8", "8 committed, applied",
+			"leader, term 2.n3", "no-op 8", "ack 8", "entry 8 committed, applied", "✓",
 		},
 	} {
 		var b bytes.Buffer
@@ -44,6 +44,13 @@ func TestTheOperationsOfAViolationAreRed(t *testing.T) {
 	var b bytes.Buffer
 	require.NoError(t, run([]string{"05-deposed"}, &b))
 	assert.Equal(t, 2, strings.Count(b.String(), `<rect class="wrong"`))
+}
+
+func TestOnlyTheOkThatIsTakenBackIsRed(t *testing.T) {
+	var b bytes.Buffer
+	require.NoError(t, run([]string{"05-tail"}, &b))
+	assert.Regexp(t, `wrong"[^>]*>ok, version 3<`, b.String())
+	assert.Regexp(t, `client"[^>]*>ok, version 4<`, b.String())
 }
 
 func TestAMessageIsDrawnWhenItArrivesOrIsLost(t *testing.T) {

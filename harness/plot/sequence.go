@@ -12,10 +12,12 @@ import (
 // sequence is a sequence diagram: a lane for each client and node, and time
 // running downwards. Every event has a row to itself, so no two labels can collide.
 type sequence struct {
-	title string // alternative text, for those who cannot see the picture
-	lanes []lane // left to right; at least two
-	rows  []row  // sorted by time; the first is at 0 ms
-	spans []span // later ones are drawn over earlier ones
+	title    string // alternative text, for those who cannot see the picture
+	headline string
+	verdict  string // the last line, without its ✓ or ✗
+	lanes    []lane // left to right; at least two
+	rows     []row  // sorted by time; the first is at 0 ms
+	spans    []span // later ones are drawn over earlier ones
 }
 
 // lane is a client or a node.
@@ -45,11 +47,12 @@ const (
 	timesEnd  = 48 // the right edge of the column of times
 	firstLane = 68
 	lastLane  = 326 // leaves room for the lane's heading
-	laneTop   = 58
+	namesTop  = 26  // below the headline
+	laneTop   = namesTop + 58
 	rowHeight = 26
 	barWidth  = 6
 	labelGap  = 11 // between a lane and a label
-
+	edge      = 8  // around the headline and the verdict
 )
 
 // A label has an outline in the colour of what is behind it, which hides the lanes that it crosses.
@@ -61,7 +64,10 @@ const sequenceStyle = `
   path { stroke: currentColor; stroke-width: 1.6; fill: none; }
   .label { stroke: var(--ground); stroke-width: 7; stroke-linejoin: round; paint-order: stroke; }
   .shaded { stroke: var(--shade); }
-  .name { font-weight: bold; }
+  .name, .headline, .verdict { font-weight: bold; }
+  .headline, .verdict { font-size: 13px; }
+  rect.verdict { fill-opacity: .12; }
+  .right { color: var(--right); }
   .note, .time { color: var(--note); }
   .lane { color: var(--note); stroke-width: 1; stroke-dasharray: 3 4; opacity: 0.6; }
   .client { color: var(--client); }
@@ -75,16 +81,17 @@ const sequenceStyle = `
 
 func (s sequence) draw(w io.Writer) error {
 	var b strings.Builder
-	svg.Begin(&b, width, int(s.bottom())+4, s.title, sequenceStyle)
+	svg.Begin(&b, width, int(s.bottom())+rowHeight+2*edge, s.title, sequenceStyle)
+	svg.Text(&b, "headline", edge, 20, "start", s.headline)
 	for _, sp := range s.spans {
 		s.drawSpan(&b, sp)
 	}
 	svg.Text(&b, "time", timesEnd, laneTop+6, "end", "ms")
 	for _, l := range s.lanes {
 		x := s.x(l.name)
-		svg.Text(&b, "name", x, 20, "middle", l.name)
-		svg.Text(&b, "note", x, 36, "middle", l.role)
-		svg.Text(&b, "note", x, 51, "middle", l.term)
+		svg.Text(&b, "name", x, namesTop+20, "middle", l.name)
+		svg.Text(&b, "note", x, namesTop+36, "middle", l.role)
+		svg.Text(&b, "note", x, namesTop+51, "middle", l.term)
 		fmt.Fprintf(&b, `<path class="lane" d="M%.1f %d V%.1f"/>`+"\n", x, laneTop, s.bottom())
 	}
 	for i, r := range s.rows {
@@ -96,9 +103,21 @@ func (s sequence) draw(w io.Writer) error {
 			s.drawArrow(&b, r, y+7)
 		}
 	}
+	s.drawVerdict(&b, s.bottom()+edge)
 	b.WriteString("</svg>\n")
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// drawVerdict draws the last line below y. It gets a ✗ if a client was wronged.
+func (s sequence) drawVerdict(b *strings.Builder, y float64) {
+	class, sign := "verdict right", "✓"
+	if slices.ContainsFunc(s.spans, func(sp span) bool { return sp.class == "wrong" }) {
+		class, sign = "verdict wrong", "✗"
+	}
+	svg.Rect(b, class, edge, y, width-2*edge, rowHeight)
+	svg.Text(b, class, edge+6, y+17, "start", sign)
+	svg.Text(b, "verdict", edge+23, y+17, "start", s.verdict)
 }
 
 // index returns the number of the lane with that name, or -1 if there is none.

@@ -24,7 +24,7 @@ func (sc scene) sequence(h *history.History, findings []check.Finding) (sequence
 	}
 	from, until := h.Events[first].At, h.Events[first+last].At
 
-	s := sequence{title: sc.title}
+	s := sequence{title: sc.title, headline: sc.headline, verdict: sc.verdict}
 	for _, name := range sc.lanes {
 		s.lanes = append(s.lanes, lane{name: name})
 	}
@@ -33,7 +33,7 @@ func (sc scene) sequence(h *history.History, findings []check.Finding) (sequence
 	}
 	for _, op := range h.Ops {
 		if op.Return >= from && op.Call <= until && s.index(client(op)) >= 0 {
-			s.addOp(op, findings)
+			s.addOp(op, blamed(op, findings) || erased(op, h.Events))
 			from = min(from, op.Call)
 		}
 	}
@@ -63,12 +63,26 @@ func (s *sequence) addCut(e history.Event) {
 
 func client(op history.Op) string { return fmt.Sprintf("client %d", op.Client) }
 
-// addOp adds the request and the answer of a put or a get. They are red if they
-// show a violation.
-func (s *sequence) addOp(op history.Op, findings []check.Finding) {
+// blamed reports whether op is part of a violation.
+func blamed(op history.Op, findings []check.Finding) bool {
+	return slices.ContainsFunc(findings, func(f check.Finding) bool {
+		return f.Verdict == check.Violation && slices.Contains(f.Ops, op.ID)
+	})
+}
+
+// erased reports whether op is an acknowledged put that its node has since cut off its log. With
+// asynchronous replication that breaks no guarantee, so no checker blames it.
+func erased(op history.Op, events []history.Event) bool {
+	cutsBack := func(e history.Event) bool {
+		return e.Kind == history.Position && e.Node == op.Node && e.At > op.Return && e.Positions.Synced < op.Version
+	}
+	return op.Kind == history.Put && slices.ContainsFunc(events, cutsBack)
+}
+
+// addOp adds the request and the answer of a put or a get. They are red if the client was wronged.
+func (s *sequence) addOp(op history.Op, wronged bool) {
 	class := "client"
-	blames := func(f check.Finding) bool { return f.Verdict == check.Violation && slices.Contains(f.Ops, op.ID) }
-	if slices.ContainsFunc(findings, blames) {
+	if wronged {
 		class = "wrong"
 	}
 	request, answer := fmt.Sprintf("%s %s", op.Kind, op.Key), op.Value
@@ -145,12 +159,12 @@ func (s *sequence) addProgress(e history.Event, before history.Positions, forwar
 		return
 	}
 	if now.Written > before.Written {
-		s.note(e.At, e.Node, "note", fmt.Sprintf("%d written", now.Written))
+		s.note(e.At, e.Node, "note", fmt.Sprintf("entry %d written", now.Written))
 	}
 	if now.Synced > before.Synced {
-		s.note(e.At, e.Node, "note", fmt.Sprintf("%d synced", now.Synced))
+		s.note(e.At, e.Node, "note", fmt.Sprintf("entry %d synced", now.Synced))
 	}
 	if now.Applied > before.Applied && now.Applied == now.Committed {
-		s.note(e.At, e.Node, "note", fmt.Sprintf("%d committed, applied", now.Applied))
+		s.note(e.At, e.Node, "note", fmt.Sprintf("entry %d committed, applied", now.Applied))
 	}
 }
