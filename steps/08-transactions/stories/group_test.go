@@ -25,6 +25,7 @@ type group struct {
 	name  string
 	m     *rebalance.Map
 	last  kv.Version // the index of the last entry
+	log   []logged   // for the pictures
 }
 
 func newGroup(w *world, name string) *group {
@@ -98,6 +99,7 @@ func (g *group) settle(need mvcc.Txn) error {
 func (g *group) write(ctx context.Context, title string, need mvcc.Txn, log func() kv.Result) (r kv.Result, err error) {
 	err = g.whenFree(ctx, need, func() bool {
 		r = log()
+		g.log = append(g.log, logged{title, need, r})
 		g.show("%s: %s", title, outcome(r))
 		return !twophase.WasPutOff(r)
 	})

@@ -85,6 +85,7 @@ func (w *world) ask(g rebalance.Group, withItems bool) (rebalance.Report, error)
 func (g *group) logPhase(e rebalance.Entry) (kv.Version, error) {
 	for range maxTries {
 		r := g.apply(e.Record())
+		g.log = append(g.log, logged{title: string(e.Do), result: r})
 		g.show("%s of move %d: %s%s", e.Do, e.Move.Number(), outcome(r), g.contents())
 		if r.Status == kv.Conflict {
 			return 0, rebalance.ErrTooLate

@@ -24,7 +24,8 @@ type network struct {
 	story        *story.Story
 	faults       map[request]fault // each strikes once
 	delayed      map[request]arrival
-	senderIsDead bool // if so, nothing more is sent in this move
+	senderIsDead bool   // if so, nothing more is sent in this move
+	unheard      string // the group whose answer was lost in this move, if any
 }
 
 // arrival logs a request and returns the group's answer.
@@ -52,6 +53,7 @@ func (n *network) send(r request, arrive arrival) (kv.Version, error) {
 	v, err := arrive()
 	switch f {
 	case loseAnswer:
+		n.unheard = r.group
 		n.story.Show("%s: its answer is lost", r.group)
 		return 0, silence
 	case killSender:

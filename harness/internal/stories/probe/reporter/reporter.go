@@ -61,8 +61,9 @@ func format(v reflect.Value) string {
 		return value.Round(time.Millisecond).String()
 	case fmt.Stringer:
 		return value.String()
-	case []byte:
-		return formatBytes(value)
+	}
+	if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 {
+		return formatBytes(v.Bytes())
 	}
 
 	switch v.Kind() {

@@ -1,0 +1,51 @@
+story: 08 frozen-key
+hide: [": note", ": total", "put nina 100"]
+frames:
+  - move: freeze
+    headline: A move has got no further than its freeze.
+    caption: >-
+      Both groups are healthy, but nobody serves nina, and no mover is sending the next phase.
+  - move: "Alice: put nina 90"
+    function: rebalance.Map.veto
+    line: return kv.Result{}, true // put off
+    keep: ["case !m.State.Serves .. put off"]
+    headline: Alice's put of 90 reaches group b, just after the freeze.
+    caption: >-
+      A check on arrival isn't enough, since the freeze may be just ahead of her in the queue. So `veto` checks each entry as it's applied, and puts it off unless its keys are served here.
+    ask: Suppose `b` applied her put. Later, somebody finishes the move. Is nina 90 or 100?
+without:
+  - move: "Alice: put nina 90"
+    function: rebalance.Map.veto
+    keep: ["case !m.State.Serves .. put off"]
+    headline: Alice hears “ok”, and b has two ninas.
+    caption: >-
+      Her 90 goes into the map. The frozen copy, which is the one that will travel, still says 100.
+  - move: "Bob: get"
+    headline: The move is finished, with the old value.
+    caption: >-
+      Another mover sends all the phases, and Bob gets 100 from `a`. Alice's write is stranded in `b`, where nobody will look for it.
+with:
+  - move: "Alice: put nina 90"
+    picture: shown put off
+    headline: The put is in the log, but changes nothing.
+    caption: >-
+      Alice hasn't been refused. Her request waits for the move to end.
+  - move: "Alice: put nina 90"
+    function: rebalance.Finish
+    line: err := send(
+    time: -1
+    picture: shown done of move
+    keep: ["err := send("]
+    headline: No mover comes, so b finishes the move itself.
+    caption: >-
+      After a quarter of a second, it calls the function that the mover was running. That sends every phase after the plan. A second `freeze` changes nothing.
+  - move: "Alice: put nina 90"
+    function: partition.following
+    line: answer, err := request(
+    time: 2
+    picture: move
+    headline: Alice's client tries again, at group a.
+    caption: >-
+      Group `b` puts her off once more, and now says that nina has moved. The client fetches the new shard map, and goes round this loop again. All that Alice notices is a slow “ok”.
+ending: >-
+  The log's order decides. A write before the freeze travels with the key, and a write after it must go to the new group.

@@ -1,0 +1,40 @@
+story: 08 read-snapshot
+hide: [will write, "store: log", "Bob's client", Bob asks]
+frames:
+  - move: "Alice: begin"
+    function: mvcc.Map.Keep
+    line: m.readSnapshots = append
+    picture: move
+    keep: ["m.readSnapshots = append", "return version"]
+    headline: Alice begins, and the store keeps its root.
+    caption: >-
+      `Freeze` copies no keys. All that Alice gets is the number 2, her read timestamp, and she sends it with every read.
+  - move: "Bob: put alice"
+    headline: She has read one account when Bob moves 10.
+    caption: >-
+      His two puts, from his account to hers, change the map, and leave the old root as it was.
+  - move: "Alice: get bob"
+    function: mvcc.Map.At
+    line: if version(then.Applied()) == v
+    headline: Alice asks for the other account.
+    caption: >-
+      Bob has begun a transaction too, so there are two roots. `At` looks for hers.
+    ask: Suppose `At` gave her the present map instead. What would her sum be?
+without:
+  - move: "Alice: get bob"
+    function: mvcc.Map.At
+    line: return m.Freeze()
+    picture: move
+    headline: Alice counts 190.
+    caption: >-
+      She has `alice` from before Bob's puts, and `bob` from after them. She looks for 10 that nobody has lost.
+with:
+  - move: "Alice: get bob"
+    function: mvcc.Map.At
+    line: return then.Frozen
+    picture: move
+    headline: Alice reads the old root, and counts 200.
+    caption: >-
+      Her `bob` is out of date, but it belongs to the same moment as her `alice`. Neither she nor Bob has waited.
+ending: >-
+  For a sum, it matters more that the values belong together than that they are new.

@@ -1,0 +1,201 @@
+package stories_test
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"zeyrho/harness/lab/story"
+	"zeyrho/steps/01-map/kv"
+	"zeyrho/steps/06-catchup/tree"
+	"zeyrho/steps/08-transactions/mvcc"
+	"zeyrho/steps/08-transactions/rebalance"
+	"zeyrho/steps/08-transactions/twophase"
+	"zeyrho/steps/08-transactions/txn"
+)
+
+// The hues of a picture of two groups. With one group, a key's hue stands for its version.
+const (
+	logHue    = 1
+	recordHue = 2
+	keyHue    = 3
+)
+
+// logged is an entry of a group's log.
+type logged struct {
+	title  string
+	need   mvcc.Txn
+	result kv.Result
+}
+
+// painter draws the open transactions and the groups.
+type painter struct {
+	*world
+	values map[keyAt][]byte // all that the keys have held, since a transaction notes only versions
+}
+
+type keyAt struct {
+	key     string
+	version kv.Version
+}
+
+func newPainter(w *world) painter { return painter{w, map[keyAt][]byte{}} }
+
+func (p painter) paint(picture *story.Picture) {
+	var all []kv.Item
+	var groups []story.Lane
+	for _, name := range slices.Sorted(maps.Keys(p.groups)) {
+		g := p.groups[name]
+		all = append(all, itemsOf(g.m)...)
+		if len(p.groups) == 1 {
+			groups = g.roots()
+		} else {
+			groups = append(groups, g.lanes()...)
+		}
+	}
+	for _, it := range all {
+		p.values[keyAt{it.Key, it.Version}] = it.Value
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(p.clients)) {
+		picture.Lanes = append(picture.Lanes, p.transactionOf(name)...)
+	}
+	picture.Lanes = append(picture.Lanes, groups...)
+	if len(p.groups) > 1 {
+		picture.Lanes = append(picture.Lanes, story.Lane{Name: "total", Boxes: []story.Box{{Text: sumOf(all)}}})
+	}
+	if g := p.groups[p.network.unheard]; g != nil {
+		answer := outcome(g.log[len(g.log)-1].result)
+		picture.Messages = []story.Message{{From: g.owner(), To: "the sender", Text: answer, Fate: "lost"}}
+	}
+}
+
+// transactionOf draws what a client has noted, if it is in a transaction.
+func (p painter) transactionOf(client string) []story.Lane {
+	x := story.Peek[*txn.Tx](&p.clients[client].desk, "tx")
+	if x == nil {
+		return nil
+	}
+
+	var read []kv.Item
+	seen := story.Peek[map[string]kv.Version](x, "seen")
+	for _, key := range slices.Sorted(maps.Keys(seen)) {
+		read = append(read, kv.Item{Key: key, Value: p.values[keyAt{key, seen[key]}], Version: seen[key]})
+	}
+	var held []story.Box
+	writes := story.Peek[map[string]kv.Item](x, "writes")
+	for _, key := range slices.Sorted(maps.Keys(writes)) {
+		held = append(held, story.Box{Text: pair(key, writes[key].Value), Style: story.Pending})
+	}
+
+	owner := client + "'s client"
+	return []story.Lane{{Owner: owner, Name: "has read", Boxes: versioned(read)}, {Owner: owner, Name: "will write", Boxes: held}}
+}
+
+// roots draws the only group: the roots that it has kept, and its map as it is now.
+func (g *group) roots() (lanes []story.Lane) {
+	const owner = "the store"
+	for _, kept := range reflect.ValueOf(story.Peek[any](g.m.Map.Map, "readSnapshots")).Seq2() {
+		root := kept.FieldByName("Frozen").Interface().(*tree.Frozen)
+		lanes = append(lanes, story.Lane{Owner: owner, Name: fmt.Sprint("root at ", root.Applied()), Boxes: versioned(itemsOf(root))})
+	}
+	return append(lanes,
+		story.Lane{Owner: owner, Name: "map", Boxes: versioned(itemsOf(g.m))},
+		story.Lane{Owner: owner, Name: "log", Boxes: g.entries()})
+}
+
+// versioned returns a box for each item, and the sum of their values if there are several.
+func versioned(items []kv.Item) (boxes []story.Box) {
+	for _, it := range items {
+		boxes = append(boxes, story.Box{Text: pair(it.Key, it.Value), Note: fmt.Sprint("version ", it.Version), Hue: int(it.Version+4)%5 + 1})
+	}
+	if len(items) > 1 {
+		boxes = append(boxes, story.Box{Text: "sum", Note: sumOf(items), Style: story.Divider})
+	}
+	return boxes
+}
+
+func (g *group) owner() string { return "group " + g.name }
+
+// lanes draws one of several groups.
+func (g *group) lanes() []story.Lane {
+	var share []story.Box
+	if state := g.m.State; state.Joined() {
+		share = []story.Box{{Text: state.Layout.Share(g.name).String()}}
+	}
+	return []story.Lane{
+		{Owner: g.owner(), Name: "owns", Boxes: share},
+		{Owner: g.owner(), Name: "log", Boxes: g.entries()},
+		{Owner: g.owner(), Name: "map", Boxes: g.keys()},
+		{Owner: g.owner(), Name: "note", Boxes: g.notes()},
+	}
+}
+
+func (g *group) entries() (boxes []story.Box) {
+	for _, e := range g.log {
+		box := story.Box{Text: strings.Replace(e.title, "write of", "put", 1), Hue: logHue}
+		switch {
+		case e.result.Status != kv.Done:
+			box.Note, box.Hue = outcome(e.result), 0
+		case e.title == string(twophase.Commit) && len(e.need.Put) > 0:
+			box.Note = "commit point"
+		}
+		boxes = append(boxes, box)
+	}
+	return boxes
+}
+
+// keys draws the keys that clients can name, and then those in transit.
+func (g *group) keys() (boxes []story.Box) {
+	for _, it := range itemsOf(g.m) {
+		box := story.Box{Text: pair(it.Key, it.Value), Hue: keyHue}
+		if len(g.m.Open.InTheWay(twophase.Write(it.Key))) > 0 {
+			box.Note, box.Style = "locked", story.Held
+		} else if !g.m.State.Serves(reading(it.Key)) {
+			box.Note = "not served"
+		}
+		boxes = append(boxes, box)
+	}
+	for _, it := range g.m.InTransit() {
+		box := story.Box{Text: pair(it.Key, it.Value), Note: "hidden copy", Style: story.Pending, Hue: keyHue}
+		if g.m.State.Step == rebalance.Freeze {
+			box.Note, box.Style = "frozen", story.Held
+		}
+		boxes = append(boxes, box)
+	}
+	return boxes
+}
+
+// notes draws what the group has prepared, and the outcomes that it remembers.
+func (g *group) notes() (boxes []story.Box) {
+	for _, p := range g.m.Open {
+		var writes []string
+		for _, key := range slices.Sorted(maps.Keys(p.Txn.Put)) {
+			writes = append(writes, pair(key, p.Txn.Put[key]))
+		}
+		boxes = append(boxes, story.Box{Text: "prepared", Note: fmt.Sprintf("%s, if %s commits", strings.Join(writes, ", "), p.Primary), Hue: recordHue})
+	}
+	for it := range g.m.From("\xff") { // the hidden keys
+		if word, _, _ := strings.Cut(string(it.Value), " "); word == "committed" || word == "aborted" {
+			boxes = append(boxes, story.Box{Text: word, Hue: recordHue})
+		}
+	}
+	return boxes
+}
+
+func itemsOf(t twophase.Tree) []kv.Item { return twophase.Scan(t, kv.Range{}).Items }
+
+func pair(key string, value []byte) string { return fmt.Sprintf("%s: %s", key, value) }
+
+// sumOf adds up the values that are numbers.
+func sumOf(items []kv.Item) string {
+	sum := 0
+	for _, it := range items {
+		n, _ := strconv.Atoi(string(it.Value))
+		sum += n
+	}
+	return strconv.Itoa(sum)
+}
