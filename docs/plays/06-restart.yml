@@ -23,15 +23,17 @@ without:
     caption: >-
       It has dropped its log, and tells n1 that it has everything up to 12. But the file still has its temporary name.
   - move: "Alice: read"
-    headline: n1 dies, and n2 cannot start again.
+    hide: ["n1: files"]
+    headline: n1 dies for good, and n2 cannot start again.
     caption: >-
-      The power has failed at n2. A file with a temporary name may be half a snapshot, so a starting node ignores it.
+      The power has failed at n2. A file with a temporary name may be half a snapshot, so it doesn't outlive a restart.
       That leaves a log which begins after 12, and nothing before it.
 with:
   - move: settle
     headline: The file has its real name before the log goes.
   - move: "Alice: read"
-    headline: n1 dies, and n2 starts from its snapshot.
+    hide: ["n1: files"]
+    headline: n1 dies for good, and n2 starts from its snapshot.
     caption: >-
       The same power failure does no harm. n2 is promoted, and has Alice's booking.
 ending: >-

@@ -71,7 +71,7 @@ func (c cell) drawLanes(b *strings.Builder, owner string, y float64) float64 {
 
 // drawLane draws a lane's name, and its boxes in as many rows as they need.
 func (c cell) drawLane(b *strings.Builder, l diagram.Lane, top float64) float64 {
-	const nameRoom = logsLeft - gutter - gap
+	const nameRoom = logsLeft - gutter - 2*gap
 	names := plain.Wrap(l.Name, nameRoom/svg.LetterWidth)
 	writeLines(b, "note", c.x+gutter+gap, top, "start", names)
 	end := top + heightOf(len(names))
