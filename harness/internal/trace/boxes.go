@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"reflect"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -54,10 +53,20 @@ func showBoxes(out io.Writer, earlier, ofMove []diagram.State) {
 		}
 	}
 	for _, lane := range now.Lanes {
-		if !slices.ContainsFunc(before.Lanes, func(had diagram.Lane) bool { return reflect.DeepEqual(had, lane) }) {
+		if !slices.Equal(boxesIn(before, lane), lane.Boxes) {
 			fmt.Fprint(out, drawLane(lane))
 		}
 	}
+}
+
+// boxesIn returns the boxes that a lane has in another picture.
+func boxesIn(picture diagram.State, lane diagram.Lane) []diagram.Box {
+	for _, other := range picture.Lanes {
+		if other.Owner == lane.Owner && other.Name == lane.Name {
+			return other.Boxes
+		}
+	}
+	return nil
 }
 
 func isSameLog(a, b diagram.Log) bool {

@@ -43,6 +43,6 @@ func TestOnlyALaneThatHasChangedIsDrawn(t *testing.T) {
 	same := diagram.Lane{Name: "map", Boxes: []diagram.Box{{Text: "seat"}}}
 	queue := diagram.Lane{Owner: "n1", Name: "queue", Boxes: []diagram.Box{{Text: "Bob", Note: "waits", Style: diagram.Pending}}}
 	var out strings.Builder
-	showBoxes(&out, []diagram.State{{Lanes: []diagram.Lane{same}}}, []diagram.State{{Lanes: []diagram.Lane{same, queue}}})
+	showBoxes(&out, []diagram.State{{Lanes: []diagram.Lane{same}}}, []diagram.State{{Lanes: []diagram.Lane{same, queue, {Name: "files"}}}})
 	assert.Equal(t, "    n1 queue: (Bob, waits)\n", out.String())
 }
