@@ -34,6 +34,7 @@ func TestTheShellAnswersAsWritten(t *testing.T) {
 			shell.Shell{Store: store.Open(), In: in, Out: &heard}.Run(t.Context())
 			if *update {
 				require.NoError(t, os.WriteFile(file, heard.Bytes(), 0o644))
+				return
 			}
 			assert.Equal(t, string(written), heard.String())
 		})
