@@ -72,6 +72,7 @@ nav:
   - The course:
       - Home: index.md
       - The playground: playground.md
+      - Reading Go: go.md
       - "Build your own: set up": from-scratch/index.md
       - 01 A map:
           - "Chapter 01: A map": 01-map.md
@@ -106,6 +107,7 @@ nav:
           - "Step 08: Transactions": source/steps/08-transactions/README.md.md
           - "Build 08: Transactions": from-scratch/08-transactions.md
       - The last page: last-page.md
+  - Electives:
       - Members:
           - Membership changes: members.md
           - "Build: Members": from-scratch/members.md
@@ -116,6 +118,7 @@ nav:
       - Two-phase commit:
           - Two-phase commit: 08-two-phase-commit.md
           - "Step 08: Two-phase commit": source/steps/08-transactions/two-phase-commit.md.md
+      - The control plane: control-plane.md
       - What real systems do: real-systems.md
   - Go deeper:
       - Exercises: source/exercises/README.md.md
@@ -130,7 +133,6 @@ nav:
           - "Inside 05: Replication": inside/05-replication.md
           - "Inside 06: Snapshots": inside/06-catchup.md
           - "Inside 07: Failover": inside/07-failover.md
-          - The control plane: control-plane.md
           - "Inside 08: Transactions": inside/08-transactions.md
           - "Inside 08: Sharding": inside/08-partitions.md
           - "Inside 08: Two-phase commit": inside/08-two-phase-commit.md

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -87,6 +88,16 @@ func thePath(t *testing.T) []string {
 	return names
 }
 
+// lastPage ends the route, so it has no Next.
+const lastPage = "docs/last-page.md"
+
+// theRoute returns the pages that Next leads a reader through, from the playground on.
+func theRoute(t *testing.T) []string {
+	return slices.DeleteFunc(thePath(t), func(name string) bool {
+		return isBuildPage(name) || name == "docs/index.md" || name == "docs/go.md"
+	})
+}
+
 func isBuildPage(name string) bool { return strings.HasPrefix(name, "docs/from-scratch/") }
 
 // numbered returns the chapter, the step's page and the Build page of a number, which the menu must list in that order.
@@ -146,12 +157,70 @@ func TestALabLeadsToItsInsidePageAndThatToEveryExercise(t *testing.T) {
 }
 
 func TestNextLeadsAReaderAlongTheMenuPastEveryBuildPage(t *testing.T) {
-	names := slices.DeleteFunc(thePath(t), isBuildPage)
-	names = slices.DeleteFunc(names, func(name string) bool { return name == "docs/last-page.md" }) // only the menu leads there
-	assert.Equal(t, names[1], nextOf(t, "README.md"), "the README and the front page lead to the same place")
+	names := theRoute(t)
+	assert.Equal(t, names[0], nextOf(t, "README.md"))
+	assert.Equal(t, names[0], nextOf(t, "docs/index.md"))
 	for i, name := range names[:len(names)-1] {
 		next, _ := onwardsFrom(t, name)
 		assert.Equal(t, linkTo(t, names[i+1]), next, "after %s", name)
+	}
+	assert.Equal(t, lastPage, names[len(names)-1])
+}
+
+func TestEveryPageOfTheRouteSaysWhereItStands(t *testing.T) {
+	names := theRoute(t)
+	takes := regexp.MustCompile(`about (\d+) minutes`)
+	minutesLeft := 0
+	for i, name := range slices.Backward(names) {
+		line := readPage(t, name).lines[2]
+		m := takes.FindStringSubmatch(line)
+		require.NotNil(t, m, "%s must say below its title how many minutes it takes", name)
+		minutes, err := strconv.Atoi(m[1])
+		require.NoError(t, err)
+		minutesLeft += minutes
+
+		want := fmt.Sprintf("Page %d of %d · %s", i+1, len(names), m[0])
+		if name != lastPage {
+			want += " · " + inHours(minutesLeft) + " to go"
+		}
+		assert.Equal(t, "*"+want+"*", line, name)
+	}
+	for _, front := range []string{"README.md", "docs/index.md"} {
+		assert.Contains(t, strings.Join(readPage(t, front).lines, "\n"), "about "+inHours(minutesLeft), front)
+	}
+}
+
+// inHours rounds minutes to the nearest hour.
+func inHours(minutes int) string {
+	hours := (minutes + 30) / 60
+	if hours == 1 {
+		return "1 hour"
+	}
+	return fmt.Sprintf("%d hours", hours)
+}
+
+func TestTheLastPageOffersEveryElectiveAndNextLeadsBack(t *testing.T) {
+	_, offered, _ := strings.Cut(strings.Join(readPage(t, lastPage).lines, "\n"), "## If you want more")
+	names := slices.DeleteFunc(listedUnder(t, "  - Electives"), isBuildPage)
+	for i, name := range names {
+		if chapter, ok := strings.CutPrefix(name, "docs/"); ok {
+			assert.Contains(t, offered, "]("+chapter+")")
+		}
+		if next := nextOf(t, name); next != lastPage {
+			assert.Contains(t, names[i+1:], next, "after %s", name)
+		}
+	}
+}
+
+func TestAnExerciseLeadsBackToItsLab(t *testing.T) {
+	names, err := fs.Glob(os.DirFS("../.."), "exercises/[0-9]*/*/README.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, names)
+	for _, name := range names {
+		step := strings.Split(name, "/")[1]
+		text := strings.TrimSpace(strings.Join(readPage(t, name).lines, "\n"))
+		lastLine := text[strings.LastIndex(text, "\n")+1:]
+		assert.Regexp(t, `^\*\*Next:\*\* .*/steps/`+step+"/", lastLine, name)
 	}
 }
 
@@ -168,16 +237,14 @@ func TestNextOffersABuilderEachStageBeforeItsChapter(t *testing.T) {
 	leadsTo("docs/from-scratch/index.md", "docs/from-scratch/01-map.md")
 	for n := 1; n <= 8; n++ {
 		chapter, step, build := numbered(t, n)
-		nextBuild := "docs/from-scratch/members.md"
-		if n < 8 {
-			_, _, nextBuild = numbered(t, n+1)
-		}
 		leadsTo(build, chapter)
-		offers(chapter, nextBuild)
-		offers(step, nextBuild)
+		if n < 8 {
+			_, _, nextBuild := numbered(t, n+1)
+			offers(chapter, nextBuild)
+			offers(step, nextBuild)
+		}
 	}
 	leadsTo("docs/from-scratch/members.md", "docs/members.md")
-	offers("docs/members.md", "docs/from-scratch/shards.md")
 	leadsTo("docs/from-scratch/shards.md", "docs/08-partitions.md")
 }
 
@@ -188,12 +255,14 @@ func TestNextLeadsAlongTheTeachersTab(t *testing.T) {
 	}
 }
 
-func TestEveryPageEndsWithOneNext(t *testing.T) {
+func TestEveryPageButTheLastEndsWithOneNext(t *testing.T) {
 	names, err := pages("../../docs")
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	for _, name := range names {
-		assert.NotEqual(t, "docs/"+name, nextOf(t, "docs/"+name))
+		if name = "docs/" + name; name != lastPage {
+			assert.NotEqual(t, name, nextOf(t, name))
+		}
 	}
 }
 

@@ -27,6 +27,9 @@ var numbered = regexp.MustCompile(`^# (\d+\.\d+) `)
 // next matches the line with which a page ends.
 var next = regexp.MustCompile(`(?m)^\*\*Next:\*\* .*$`)
 
+// standing matches the line with which a page of the route says where it stands.
+var standing = regexp.MustCompile(`(?m)^\*(Page (\d+) of (\d+) · .*)\*$`)
+
 // forBuilders matches the note with which a chapter sends the readers of the other route ahead.
 var forBuilders = regexp.MustCompile(`(?m)^> \*\*Built .*(\n>.*)*`)
 
@@ -39,6 +42,7 @@ func division(class, markdown string) string {
 func (s *Site) text(name, text string) string {
 	page := next.ReplaceAllString(s.lines(name, embedTours(name, markFolds(name, s.layOutPlays(name, text)))), `<p class="next" markdown="1">$0</p>`)
 	page = forBuilders.ReplaceAllString(page, division("small-print", "$0"))
+	page = standing.ReplaceAllString(page, `<p class="standing">$1<progress value="$2" max="$3" aria-hidden="true"></progress></p>`)
 	switch name {
 	case "index.md":
 		page = "---\ntitle: Learn distributed systems with a key-value store in eight steps\nhide: [navigation, toc]\n---\n" + page

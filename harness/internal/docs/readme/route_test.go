@@ -16,26 +16,44 @@ import (
 
 const (
 	firstChapter = "docs/01-map.md"
-	lastChapter  = "docs/real-systems.md" // not typed, because it needs real databases
 	lastPage     = "docs/last-page.md"
+	realSystems  = "docs/real-systems.md" // not typed, because it needs real databases
+	controlPlane = "docs/control-plane.md"
 )
 
-var nextLink = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[[^\]]+\]\(([^)#]+)`)
+var (
+	nextLink = regexp.MustCompile(`(?m)^\*\*Next:\*\* \[[^\]]+\]\(([^)#]+)`)
+	// electiveRow matches a row of the last page's table of electives.
+	electiveRow = regexp.MustCompile(`(?m)^\| \[[^\]]+\]\(([^)#]+)\)`)
+)
 
-// route returns the pages that a reader meets by following Next, from the first chapter until the last,
-// and then the last page.
-func route(t *testing.T, root string) (pages []string) {
-	for name := firstChapter; name != lastChapter; {
+// route returns the pages that a reader meets by following Next: from the first chapter to the last
+// page, and then through each elective that it offers.
+func route(t *testing.T, root string) []string {
+	pages := append(untilLastPage(t, root, firstChapter), lastPage)
+	electives := electiveRow.FindAllStringSubmatch(testdir.Text(t, filepath.Join(root, lastPage)), -1)
+	for _, m := range electives {
+		if first := path.Join("docs", m[1]); first != realSystems && !slices.Contains(pages, first) {
+			pages = append(pages, untilLastPage(t, root, first)...)
+		}
+	}
+	return pages
+}
+
+// untilLastPage follows Next from a page, and stops before the last page.
+func untilLastPage(t *testing.T, root, name string) (pages []string) {
+	for name != lastPage {
 		require.NotContains(t, pages, name, "Next leads in a circle")
 		pages = append(pages, name)
 		m := nextLink.FindStringSubmatch(testdir.Text(t, filepath.Join(root, name)))
 		require.NotNil(t, m, "%s has no Next", name)
 		name = path.Join(path.Dir(name), m[1])
 	}
-	return append(pages, lastPage)
+	return pages
 }
 
-func isStepPage(name string) bool { return strings.HasPrefix(name, "steps/") }
+// isStepPage reports whether a page is about a step's code, and so needs a clone.
+func isStepPage(name string) bool { return strings.HasPrefix(name, "steps/") || name == controlPlane }
 
 // chapters returns the route without the steps' pages.
 func chapters(t *testing.T, root string) []string {
@@ -66,4 +84,14 @@ func TestEveryChapterSaysWhatItAssumes(t *testing.T) {
 		page := testdir.Text(t, filepath.Join(root, name))
 		assert.True(t, assumes.MatchString(page), "%s needs a line **It assumes**, with a link to the glossary", name)
 	}
+}
+
+func TestTheRouteGoesOnThroughTheElectives(t *testing.T) {
+	names := route(t, "../../../..")
+	assert.Equal(t, []string{
+		"docs/members.md",
+		"docs/08-partitions.md", "steps/08-transactions/shards.md",
+		"docs/08-two-phase-commit.md", "steps/08-transactions/two-phase-commit.md",
+		controlPlane,
+	}, names[slices.Index(names, lastPage)+1:])
 }
