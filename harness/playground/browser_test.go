@@ -93,6 +93,14 @@ func TestATourPlaysByItselfToItsLastPicture(t *testing.T) {
 	assert.Regexp(t, `^x=1 is lost.*\n.*nothing is lost`, r.Text(".verdict"))
 	assert.Equal(t, "false", r.Value(`playing`))
 	assert.Equal(t, "Now break it yourself", r.Text(".main"))
+	assert.Contains(t, r.Text(left+".story"), "We kill n1.", "the reader has clicked nothing")
+}
+
+func TestATourBeforeTheCourseLeadsOnlyToChapter01(t *testing.T) {
+	r := open(t, "tour=lose-a-write&embed&start")
+	r.do("#go", "#go", "#go", "#go", "#go")
+	assert.Equal(t, "Begin the course with chapter 01 (docs/01-map.md)", r.Text("#build"))
+	assert.Empty(t, r.Text("#onward span"))
 }
 
 func TestWhateverTheReaderDoesEndsAutoplay(t *testing.T) {

@@ -50,6 +50,7 @@ func TestThePublishedSite(t *testing.T) {
 	t.Run("finds exercises and no answers", site.search)
 	t.Run("knows its address", site.address)
 	t.Run("plays its front page on a phone", site.frontPage)
+	t.Run("shows the tour's verdict without scrolling", site.verdict)
 	t.Run("shows its chapters on a phone", site.chapters)
 	t.Run("ranks the path first", site.ranking)
 	t.Run("shows its blocks and folds on a phone", site.blocks)
@@ -106,6 +107,21 @@ func (p published) frontPage(t *testing.T) {
 
 	b.Open(p.url + "matrix.html")
 	assert.Equal(t, "true", b.Value(`document.querySelector(".matrix").checkVisibility() && `+fitsScreen), "nor does the matrix")
+}
+
+func (p published) verdict(t *testing.T) {
+	b := browsertest.Start(t, 390, 664)
+	b.Prefer("prefers-reduced-motion", "reduce") // a click then jumps to its result
+	b.Open(p.url)
+	b.Await(`document.querySelector(".tour.live")`)
+	for range 3 {
+		assert.NotRegexp(t, `ring|dot|cross|slice`, b.Value(inner+`.querySelector("#note").textContent`), "the nodes are hidden")
+		b.Value(inner + `.querySelector("#go").click()`)
+	}
+	b.Await(inner + `.querySelector(".verdict").textContent.startsWith("x=1 is lost")`)
+	const bottom = `document.querySelector("iframe").getBoundingClientRect().top + ` + inner + `.querySelector(".verdict").getBoundingClientRect().bottom`
+	assert.Equal(t, "true", b.Value(bottom+` + scrollY <= innerHeight`), "it ends at %s", b.Value(bottom))
+	assert.Equal(t, "0", b.Value(`document.querySelectorAll("article table:not([data-stacked])").length`))
 }
 
 func (p published) chapters(t *testing.T) {

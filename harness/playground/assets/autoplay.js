@@ -10,7 +10,7 @@ const readingTime = caption => Math.max(2500, 250 * caption.split(" ").length);
 // startAutoplay plays the tour, as soon as it is on the screen.
 function startAutoplay() {
   if (!guide?.cards || lessMotion()) return;
-  autoplay = true;
+  autoplay = guide.playsByItself = true;
   const watch = new IntersectionObserver(seen => {
     if (!seen.some(s => s.isIntersecting)) return;
     watch.disconnect();
@@ -19,6 +19,9 @@ function startAutoplay() {
   watch.observe($("#editions"));
   draw();
 }
+
+// narrated words a line of the story. In a tour that began by itself, the reader has killed nobody.
+const narrated = line => guide?.playsByItself ? line.replace(/^You /, "We ") : line;
 
 // waitAtCard leaves time to read, and then goes on. At the last card, autoplay ends.
 function waitAtCard() {

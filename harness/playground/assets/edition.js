@@ -57,7 +57,7 @@ class Edition {
     set($(".groups", this.svg), (this.state.groups ?? []).map(groupLabel).join(""));
     this.drawVerdict();
     this.drawLogs();
-    set($(".story", this.root), this.state.story.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(e.text)}</span></li>`).join(""));
+    set($(".story", this.root), this.state.story.slice(-100).reverse().map(e => `<li class="${e.kind}" data-at="${e.at}"><time>${Math.round(e.at)} ms</time><span>${safe(narrated(e.text))}</span></li>`).join(""));
   }
 
   drawNode(n) {

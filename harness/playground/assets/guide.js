@@ -40,6 +40,7 @@ function tourCard() {
   const i = guide.cards.findLastIndex(at => at <= now), all = tours[guide.number].cards, next = tours[guide.number + 1];
   const card = { ...all[i], title: `${guide.title}, ${i + 1} of ${all.length}` };
   if (card.go) return { ...card, go: !playing && now > guide.cards[i] ? "Go on" : card.go };
+  if (guide.startsCourse) return { ...card, go: "Now break it yourself", build: linkTo("01-map", "Begin the course with chapter 01") };
   const more = [
     editions.length > 1 ? `<button data-puzzle="challenge-1">Try a puzzle</button>` : editions[0].kind.step === 5 && `<button data-compare>The same with elections</button>`,
     next && `<button data-tour="${guide.number + 1}">Next: ${safe(next.title)}</button>`,
@@ -103,17 +104,18 @@ function explainTerms(edition) {
 
 // Each idea has a test for whether an edition shows it, and a text, or a function that makes one for that edition.
 const entries = n => n.log.map((e, i) => ({ ...e, index: n.first + i }));
+const showsNodes = e => getComputedStyle(e.svg).display !== "none"; // a narrow page may show only the logs
 const ideas = [
-  [e => e.state.nodes.some(n => n.leads), "The double ring marks the leader. The small dots are its heartbeats and the answers."],
-  [e => e.state.nodes.some(n => n.writes), "A turning ring inside a node means that it is waiting for its disk."],
+  [e => showsNodes(e) && e.state.nodes.some(n => n.leads), "The double ring marks the leader. The small dots are its heartbeats and the answers."],
+  [e => showsNodes(e) && e.state.nodes.some(n => n.writes), "A turning ring inside a node means that it is waiting for its disk."],
   [e => e.state.nodes.some(n => n.log.some(x => x.text)), "Each row of boxes is a node's log. A box is an entry, and t1 is its term. The row “client” is what the client was told is safe."],
-  [e => e.state.nodes.some(worried), "The orange slice is the election timeout: it grows while a node hears no leader. Once it is full, the node may become a candidate."],
-  [e => e.state.nodes.some(n => n.votes), "A candidate has a dot for each node. The filled ones are its votes, or at first its pre-votes. It needs more than half."],
+  [e => showsNodes(e) && e.state.nodes.some(worried), "The orange slice is the election timeout: it grows while a node hears no leader. Once it is full, the node may become a candidate."],
+  [e => showsNodes(e) && e.state.nodes.some(n => n.votes), "A candidate has a dot for each node. The filled ones are its votes, or at first its pre-votes. It needs more than half."],
   [e => e.state.nodes.some(n => n.first > 1), "A grey box is an entry that log compaction has removed, because a snapshot covers it."],
   [e => e.state.nodes.some(n => parseInt(n.epoch, 10) > 1), explainTerms],
   [e => e.state.nodes.some(n => n.up && entries(n).some(x => x.text && x.index > n.committed)), "A solid box is committed. A dashed box is not yet, as far as that node knows."],
-  [e => !e.kind.groups && e.state.nodes.filter(n => n.leads).length > 1, "Two double rings are a split brain: two nodes believe that they lead."],
-  [e => e.state.cuts.length > 0, "A cross marks a link that loses every message. Nodes that live but cannot reach each other are in a network partition."],
+  [e => showsNodes(e) && !e.kind.groups && e.state.nodes.filter(n => n.leads).length > 1, "Two double rings are a split brain: two nodes believe that they lead."],
+  [e => showsNodes(e) && e.state.cuts.length > 0, "A cross marks a link that loses every message. Nodes that live but cannot reach each other are in a network partition."],
   [e => e.state.nodes.some(n => entries(n).some(x => x.index > n.synced)), "An entry in italics is in the node's memory, but not yet on its disk."],
   [e => e.state.nodes.every(n => n.first === 1), "Indexes begin at 1. The first few entries only set the store up, so they are not drawn."],
 ];

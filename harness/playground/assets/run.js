@@ -67,7 +67,7 @@ function act(action) {
   proceed();
 }
 
-// ---- Addresses: #tour=NAME, #challenge for a puzzle, or a whole run; with &embed within a page, with &play by itself. ----
+// ---- Addresses: #tour=NAME, #challenge for a puzzle, or a whole run; with &embed within a page, with &play by itself, with &start before chapter 01. ----
 
 const longest = 60000, mostActions = 500; // limits of a run in an address; longest is in milliseconds
 
@@ -98,6 +98,7 @@ function follow(text) {
     const puzzle = puzzles.find(c => q.has(c.anchor) || q.get("tour") === c.anchor);
     if (puzzle) return startPuzzle(puzzle.anchor);
     startTour(Math.max(0, tours.findIndex(t => t.name === q.get("tour"))));
+    guide.startsCourse = q.has("start");
     if (q.has("play")) startAutoplay();
     return;
   }
