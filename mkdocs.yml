@@ -6,7 +6,7 @@ site_url: !ENV [SITE_URL, ""] # where it is published: for the 404 page, the sit
 repo_url: !ENV [SITE_REPO, ""]
 edit_uri: ""
 docs_dir: !ENV [SITE_DOCS, docs] # for a builder that runs no hooks: see .github/CONTRIBUTING.md
-hooks: [harness/site/mkdocs_hook.py] # adds the steps' pages and the playground; needs Go
+hooks: [harness/site/mkdocs_hook.py, harness/site/source_hook.py] # the first adds the steps' pages and the playground, and needs Go
 site_dir: site
 # Pages are files, so that links work when the site is opened from a disk.
 use_directory_urls: false

@@ -185,6 +185,9 @@ func (p published) code(t *testing.T) {
 	assert.Equal(t, "0", b.Value(`document.querySelector(".numbers").offsetHeight - document.querySelector(".source code").offsetHeight`), "the numbers keep step with the lines")
 	assert.Equal(t, "0", b.Value(cutOff))
 	assert.Contains(t, b.Text(".trail"), "Back to Step 07")
+	file := strings.TrimSpace(b.Value(`document.querySelector("h1").firstChild.textContent`))
+	assert.Equal(t, strings.TrimSpace(testdir.Text(t, "../../"+file)), b.Value(`document.querySelector(".source code").textContent.trim()`))
+	assert.Equal(t, "package", b.Value(`document.querySelector(".source .k").textContent`), "keywords have a colour")
 }
 
 func (p published) logs(t *testing.T) {
