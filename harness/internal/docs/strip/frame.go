@@ -253,7 +253,8 @@ func (c cell) drawRequests(b *strings.Builder, y float64) float64 {
 		left := c.x + boxWidth + 6
 		room := c.x + c.width - left
 		end := paragraph(b, "note", left, y-2, room, r.Text)
-		if textWidth(r.Text+outcome) <= room+2*svg.LetterWidth { // these letters are small
+		const small, bold = 0.9, 1.03 // of the usual width
+		if small*textWidth(r.Text)+bold*textWidth(outcome)+margin <= room {
 			svg.Text(b, class, c.x+c.width, end, "end", outcome)
 		} else {
 			end += smallLine + 1

@@ -52,7 +52,7 @@ func (r Run) Results() string {
 		switch value := r.values[p.slot]; {
 		case p.slot == 0 && len(r.results) > 1: // a constant
 			all = append(all, p.source)
-		case value == "":
+		case value == "", value == "nil" && p.source == "err": // that is no news
 		case p.source == "":
 			all = append(all, value)
 		default:
